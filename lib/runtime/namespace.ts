@@ -32,16 +32,34 @@ export interface ContainerSet {
 const COMMAND_MARK = "quorate-lab";
 
 /** What pid 1 of a container runs: our boot script, or the init of a host that has its own system. */
-const FIRST_PROGRAM = /^(sh|\/sbin\/init)\0/;
+const BOOT_PROGRAM = "sh\0";
+const INIT_PROGRAM = /^(\/sbin\/init|[^\0]*\/systemd)\0/;
+
+/** Returns a file of a process; nothing if it has ended. */
+function processFile(pid: number, name: "cmdline" | "status"): string {
+  try {
+    return readFileSync(`/proc/${pid}/${name}`, "latin1");
+  } catch {
+    return "";
+  }
+}
 
 /** Returns the pids of a process in all its namespaces, from ours to its own. */
 function pidsInside(pid: number): readonly number[] {
-  try {
-    const line = /^NSpid:\s*(.*)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? "";
-    return line.split(/\s+/).map(Number);
-  } catch {
-    return [];
-  }
+  const line = /^NSpid:\s*(.*)$/m.exec(processFile(pid, "status"))?.[1];
+  return line?.split(/\s+/).map(Number) ?? [];
+}
+
+/**
+ * Returns the command line that says to which container a process belongs, if it can be a pid 1. systemd replaces its own when it starts
+ * itself anew (`systemctl daemon-reexec`), but the `unshare` that waits for it has the same last words.
+ */
+function identifyingWords(pid: number): string {
+  const own = processFile(pid, "cmdline");
+  if (own.startsWith(BOOT_PROGRAM)) return own;
+  if (!INIT_PROGRAM.test(own)) return "";
+  const parent = /^PPid:\s*(\d+)$/m.exec(processFile(pid, "status"))?.[1];
+  return processFile(Number(parent), "cmdline");
 }
 
 /** A process that is just executing another program has no command line for a moment, so look more than once. */
@@ -62,13 +80,7 @@ function scan(set: ContainerSet, host: string | undefined): number | undefined {
   const ending = `\0${COMMAND_MARK}\0${set.id}\0${host === undefined ? "" : `${host}\0`}`;
   for (const name of readdirSync("/proc")) {
     if (!/^\d+$/.test(name)) continue;
-    let words: string;
-    try {
-      words = readFileSync(`/proc/${name}/cmdline`, "latin1");
-    } catch {
-      continue;
-    }
-    if (!FIRST_PROGRAM.test(words) || !words.endsWith(ending)) continue;
+    if (!identifyingWords(Number(name)).endsWith(ending)) continue;
     if (pidsInside(Number(name)).at(-1) === 1) return Number(name);
   }
   return undefined;
@@ -181,12 +193,8 @@ async function boot(set: ContainerSet, step: NamespaceStep): Promise<void> {
  * in the container are gone; its command line disappears long before.
  */
 function isFirstProcess(pid: number): boolean {
-  try {
-    const status = readFileSync(`/proc/${pid}/status`, "utf8");
-    return /^NSpid:.*\s1$/m.test(status) && !/^State:\s+[ZX]/m.test(status);
-  } catch {
-    return false;
-  }
+  const status = processFile(pid, "status");
+  return /^NSpid:.*\s1$/m.test(status) && !/^State:\s+[ZX]/m.test(status);
 }
 
 async function kill(set: ContainerSet, step: NamespaceStep): Promise<void> {

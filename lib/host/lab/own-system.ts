@@ -17,15 +17,12 @@ export function mountOwnSystem(folder: string): string {
 mount -t overlay -o ${shellQuote(`lowerdir=${folder}`)},upperdir=$R/changes,workdir=$R/work root $R`;
 }
 
-/**
- * Starts the init of the host as its pid 1. systemd ignores the words after its name, by which lib/runtime/namespace.ts finds the
- * process.
- */
+/** Starts the init of the host as its pid 1. Until then, the shell keeps the words by which lib/runtime/namespace.ts finds the process. */
 export function startInit(spec: Pick<LabSpec, "name">, host: LabHost): string {
   const group = `/sys/fs/cgroup/${GROUPS}/${spec.name}/${host.name}`;
   const init = [
     "mount -t cgroup2 cgroup2 /sys/fs/cgroup",
-    `exec setpriv --bounding-set ${DENIED_CAPABILITIES} env -i container=quorate-lab /sbin/init "$0" "$@"`,
+    `exec setpriv --bounding-set ${DENIED_CAPABILITIES} env -i container=quorate-lab /sbin/init`,
   ].join("\n");
   return `echo ${host.name} > /etc/hostname
 mount -t cgroup2 cgroup2 /sys/fs/cgroup

@@ -23,6 +23,7 @@ import { Context } from "./context.ts";
 import { Bootstrapper } from "./controller/bootstrapper.ts";
 import { Controller } from "./controller/controller.ts";
 import { FencingEntries } from "./controller/fencing-entries.ts";
+import { noQuorumPolicy } from "./controller/input.ts";
 import { Departure } from "./departure.ts";
 import { executorPort } from "./executor/cluster-port.ts";
 import { Executor } from "./executor/executor.ts";
@@ -224,7 +225,7 @@ export class Replica {
     this.watchdog = new Watchdog(this.context, {
       hasQuorum: () => this.quorum.current?.quorate === true,
       ringTrustedUntil: () => this.isolation.trustedUntil,
-      policy: () => this.controller.option("no-quorum-policy"),
+      policy: () => noQuorumPolicy(this.state.doc),
       isIdle,
     });
     this.state.onChange = (op, before, after) => this.door.cib.notify(op, before, after);

@@ -59,7 +59,7 @@ export interface WatchdogPort {
   hasQuorum(): boolean;
   /** Until when a node whose corosync has fallen silent can still believe its last report (isolation.ts). */
   ringTrustedUntil(): Millis;
-  policy(): string | undefined;
+  policy(): string;
   /** Nothing runs here or is about to start. */
   isIdle(): boolean;
 }
@@ -113,7 +113,7 @@ export class Watchdog {
     // A slow manager is also slow to notice that corosync is silent.
     const quorateAt = port.hasQuorum() ? Math.min(known, port.ringTrustedUntil()) : undefined;
     if (quorateAt === known) return known;
-    return CALM_POLICIES.has(port.policy() ?? "stop") && port.isIdle() ? known : quorateAt;
+    return CALM_POLICIES.has(port.policy()) && port.isIdle() ? known : quorateAt;
   }
 
   private lease({ timeoutMs }: WatchdogConfig, until: Millis): void {

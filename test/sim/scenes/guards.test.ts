@@ -66,6 +66,21 @@ test("a node of corosync.conf that was never seen is listed, and fenced before s
   expect(stage.count("Peer server8 was terminated")).toBeGreaterThan(0);
 });
 
+test.each(["ignore", "IGNORE"])(
+  "with no-quorum-policy=%s, a single node fences them first",
+  (policy) => {
+    const stage = new Stage({}, 1);
+    stage.start("server6");
+    stage.pass(6);
+    stage.configure(`${DEVICE}\n${WEB}\nproperty no-quorum-policy=${policy}`);
+    stage.untilRuns("web", "server6");
+    expect(stage.world.power.calls.map(({ target }) => target).sort()).toEqual([
+      "server7",
+      "server8",
+    ]);
+  },
+);
+
 test("it is spared if it joins within dc-deadtime", () => {
   const stage = withoutThird(`${DEVICE}\n${WEB}`);
   stage.pass(5);

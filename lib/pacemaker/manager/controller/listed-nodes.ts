@@ -3,11 +3,12 @@
  * any resource starts (unseen-nodes.ts). Only the list that this manager has started with counts: a node that is added later is about to
  * join, and one whose entry is deleted is being removed.
  */
+
 import { attr, element, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
-import { clusterOption } from "../cib/deliver.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
+import { noQuorumPolicy } from "./input.ts";
 
 export class ListedNodes {
   private readonly membership: Membership;
@@ -32,7 +33,7 @@ export class ListedNodes {
   /** Returns the entries to write. A partition that starts nothing needs none, and its change could win against real ones. */
   entries(doc: CibDoc, isQuorate: boolean): readonly XmlElement[] {
     this.consider(doc);
-    if (!isQuorate && clusterOption(doc, "no-quorum-policy") !== "ignore") return [];
+    if (!isQuorate && noQuorumPolicy(doc) !== "ignore") return [];
     return this.unknown.map(([id, uname]) => element("node", { id: String(id), uname }));
   }
 }

@@ -14,7 +14,7 @@ import type { JobDoneEvent } from "../api.ts";
 import { clusterOption } from "../cib/deliver.ts";
 import type { Context, KeyedTimers } from "../context.ts";
 import { type AgentOperation, OpStatus } from "../controller/history.ts";
-import { fencingEnabled } from "../controller/input.ts";
+import { fencingEnabled, noQuorumPolicy } from "../controller/input.ts";
 import { Executor, type ExecutorPort } from "../executor/executor.ts";
 import { STOPPING_OPERATIONS } from "../executor/overtaking.ts";
 import type { RemoteLeases } from "../fencer/remote-leases.ts";
@@ -416,9 +416,7 @@ export class Remotes {
   /** Others may soon connect to our remote hosts. */
   private get isCutOff(): boolean {
     if (this.port.mustStop()) return true;
-    return (
-      !this.port.hasQuorum() && clusterOption(this.port.doc(), "no-quorum-policy") !== "ignore"
-    );
+    return !this.port.hasQuorum() && noQuorumPolicy(this.port.doc()) !== "ignore";
   }
 
   /** Prepares for stopping everything at once, without the help of the cluster. */

@@ -204,6 +204,7 @@ export class RemoteHosts {
         host.current = connection;
       }
       this.transmit(connection, "toMember", () => member.post({ kind: "remote-opened", link }));
+      if (host.isLeaving && !isTrial) this.shutDown(host);
     });
   }
 

@@ -159,6 +159,8 @@ export class Remoted implements Core<RemotedEvent, RemotedEffect>, RemotedContex
     member.state = "current";
     this.log("notice", `The cluster has connected from ${member.address} (${name})`);
     this.send(link, { kind: "reply", to: number, call, code: 0, client: this.uuid() });
+    // The member that was asked may have been lost, and with it all knowledge of the request.
+    if (this.isEnding) this.askToLeave(link);
   }
 
   private poked(link: number, to: number, call: number, until: Millis | undefined): void {
@@ -290,8 +292,12 @@ export class Remoted implements Core<RemotedEvent, RemotedEffect>, RemotedContex
       return;
     }
     this.isEnding = true;
+    this.askToLeave(current);
+  }
+
+  private askToLeave(link: number): void {
     this.log("notice", "Asking the cluster to stop the resources on this node");
-    this.send(current, { kind: "shutdown-request" });
+    this.send(link, { kind: "shutdown-request" });
     this.effect({ kind: "set-timer", name: SHUTDOWN_TIMER, delayMs: SHUTDOWN_ANSWER_MS });
   }
 

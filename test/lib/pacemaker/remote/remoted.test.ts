@@ -174,6 +174,14 @@ test("it ends only after the cluster has stopped its resources and disconnected"
   expect(scene.take("exit")).toMatchObject([{ code: 0 }]);
 });
 
+test("a member that connects while it waits is asked, too", () => {
+  const scene = managed();
+  scene.post({ kind: "terminate" });
+  scene.send(1, { kind: "shutdown-accepted" });
+  scene.connect(2);
+  expect(scene.received(2).at(-1)).toEqual({ kind: "shutdown-request" });
+});
+
 test("it does not wait for a cluster that refuses, does not answer, or is not there", () => {
   const refused = managed();
   refused.post({ kind: "terminate" });

@@ -2,12 +2,25 @@
  * What nodes have said about fencing themselves, stored as their attributes. A node that does not join after a restart of the whole
  * cluster cannot say it again, and tools have no other way to learn it.
  */
-import { attr, element, type XmlElement } from "../../base/xml/node.ts";
+
+import { findById } from "../../base/xml/index.ts";
+import {
+  attr,
+  element,
+  idOf,
+  mapElements,
+  replaceElement,
+  withAppended,
+  withChild,
+  type XmlElement,
+} from "../../base/xml/node.ts";
 import { nvpairValue } from "./attributes.ts";
-import { sectionOf } from "./document.ts";
+import { sectionOf, withSection } from "./document.ts";
+import { withNvpair } from "./properties.ts";
 
 /** `#watchdog`: the timings of a member's watchdog. `#lease`: when a remote node resets itself. `#sbd`: `DISKS` if sbd guards the node. */
-export type GuardName = "#watchdog" | "#lease" | "#sbd";
+const GUARD_NAMES = ["#watchdog", "#lease", "#sbd"] as const;
+export type GuardName = (typeof GUARD_NAMES)[number];
 
 /** The value for a node that has said that it has no such guard. */
 export const NO_GUARD = "none";
@@ -20,9 +33,13 @@ export function isSbdAgent(agent: string): boolean {
   return agent === "fence_sbd" || agent === "external/sbd";
 }
 
+function entryOf(root: XmlElement, uname: string): XmlElement | undefined {
+  return sectionOf(root, "nodes")?.children.find((one) => attr(one, "uname") === uname);
+}
+
 /** Returns what is stored for the node with this name. */
 export function storedGuard(root: XmlElement, uname: string, name: GuardName): string | undefined {
-  const node = sectionOf(root, "nodes")?.children.find((one) => attr(one, "uname") === uname);
+  const node = entryOf(root, uname);
   return node && nvpairValue(node, "instance_attributes", name);
 }
 
@@ -36,4 +53,50 @@ export function guardEntry(
   return element("node", { ...node }, [
     element("instance_attributes", { id: `nodes-${node.id}` }, [pair]),
   ]);
+}
+
+/** Returns the CIB with a value in the entry of a node; the same if the entry is gone, or if another element has one of the usual ids. */
+function withGuard(root: XmlElement, uname: string, name: GuardName, value: string): XmlElement {
+  const entry = entryOf(root, uname);
+  if (entry === undefined || storedGuard(root, uname, name) === value) return root;
+  const [setId, pairId] = [`nodes-${idOf(entry)}`, `nodes-${idOf(entry)}-${name.slice(1)}`];
+  const isTaken = (id: string): boolean => findById(root, id) !== findById(entry, id);
+  if (isTaken(setId) || isTaken(pairId)) return root;
+  const isStale = (one: XmlElement): boolean => attr(one, "name") === name || idOf(one) === pairId;
+  const changed = withChild(
+    mapElements(entry, (one) => (isStale(one) ? [] : one)),
+    (set) => idOf(set) === setId,
+    (set = element("instance_attributes", { id: setId })) => withNvpair(set, pairId, name, value),
+  );
+  return replaceElement(root, entry, changed);
+}
+
+/**
+ * Returns the CIB after an administrator's change, with what the nodes had said before. One that is out of reach cannot correct an old
+ * copy, and could not be fenced without any.
+ * @param remotes the remote nodes that are still configured; these also get their entry back
+ */
+export function withGuardsOf(
+  before: XmlElement,
+  after: XmlElement,
+  remotes: readonly string[],
+): XmlElement {
+  let root = after;
+  for (const entry of sectionOf(before, "nodes")?.children ?? []) {
+    const uname = attr(entry, "uname") ?? "";
+    for (const name of GUARD_NAMES) {
+      const value = storedGuard(before, uname, name);
+      if (value === undefined) continue;
+      const isLost = entryOf(root, uname) === undefined && remotes.includes(uname);
+      if (isLost && findById(root, idOf(entry), "node") === undefined) {
+        root = withSection(
+          root,
+          "nodes",
+          (all) => all && withAppended(all, element("node", entry.attrs)),
+        );
+      }
+      root = withGuard(root, uname, name, value);
+    }
+  }
+  return root;
 }

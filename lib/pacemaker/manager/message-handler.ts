@@ -21,7 +21,7 @@ import {
   withRootAttrs,
 } from "./cib/deliver.ts";
 import type { Durable } from "./cib/durable.ts";
-import { withCurrentNodes } from "./cib/pushed.ts";
+import { isReplacing, withKnownNodes } from "./cib/pushed.ts";
 import {
   hasFailures,
   type NodeName,
@@ -45,7 +45,6 @@ import { bodyOf, tryParse } from "./parse.ts";
 import type { Divergence } from "./protocol/divergence.ts";
 import type { Negotiation } from "./protocol/negotiation.ts";
 import type { Recorder } from "./recorder.ts";
-import { withRemotesRestored } from "./remote/memory.ts";
 import type { Remotes } from "./remote/remotes.ts";
 import {
   applyConnected,
@@ -84,9 +83,6 @@ export interface MessageHandlerParts {
   readonly leaving: boolean;
   askToLeave(): void;
 }
-
-/** Operations that can replace the status section with an older one. */
-const replacing: ReadonlySet<string> = new Set(["cib_erase", "cib_replace"]);
 
 /** Returns the node whose history a member writes: its own, or that of a remote node. */
 function ownerOf(member: NodeName, { node }: { readonly node?: string }): NodeName {
@@ -290,7 +286,8 @@ export class MessageHandler {
       node.uname,
       own,
     );
-    const changed = this.state.set(request.op, this.withKnownNodes(request, applied.doc));
+    const doc = withKnownNodes(this.state.doc, applied.doc, request, this.context.level);
+    const changed = this.state.set(request.op, doc);
     if (applied.configurationChanged) {
       if (!this.durable.isCounted) {
         const by = `by ${request.user} via ${request.client} on ${node.uname}`;
@@ -298,7 +295,7 @@ export class MessageHandler {
       }
       this.durable.changed();
       this.controller.pacing.configurationChanged();
-      this.configurationChanged(request, applied.doc, node, own);
+      this.configurationChanged(request, doc, node, own);
     }
     if (own && request.id === 0) this.bootstrapper.delivered();
     this.door.cib.afterDelivery();
@@ -332,19 +329,12 @@ export class MessageHandler {
     return all ? request : { ...request, groups: [] };
   }
 
-  /** A client may also have deleted what is known of remote nodes. Not all of these have somebody who could publish it again. */
-  private withKnownNodes(request: Request, doc: CibDoc): CibDoc {
-    const [before, { level }] = [this.state.doc, this.context];
-    const after = withCurrentNodes(before, doc, request, level);
-    return withRemotesRestored(before, after, replacing.has(request.op), level);
-  }
-
   /**
    * A client may have deleted or replaced the state of members. These count as unpublished until they have published again what
    * runs there, so that nothing is scheduled from incomplete data. This node does so at once if it is affected.
    */
   private restoreOwnState(op: string): void {
-    const isReplaced = replacing.has(op);
+    const isReplaced = isReplacing(op);
     for (const nodeId of this.membership.members) {
       if (isReplaced || !this.isWhole(nodeId)) this.membership.published.delete(nodeId);
     }

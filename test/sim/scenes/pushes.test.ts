@@ -1,9 +1,11 @@
 /** Facts about nodes outlast a whole CIB that is pushed, and new ids. */
+
 import { expect, test } from "bun:test";
-import { child, withAttr, withChild } from "../../../lib/base/xml/node.ts";
+import { child, element, withAttr, withChild } from "../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
 import { nvpairValue } from "../../../lib/pacemaker/cib/attributes.ts";
 import { sectionOf } from "../../../lib/pacemaker/cib/document.ts";
+import { storedGuard } from "../../../lib/pacemaker/cib/guards.ts";
 import { transientAttributes } from "../../../lib/pacemaker/manager/cib/status.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 
@@ -78,4 +80,31 @@ test.each([
   ]);
   expect(entries.sort()).toEqual(world.nodes.map(({ id, name }) => [name, id, `of ${name}`]));
   expect(stage.status("server6")).toContain("Online: [ server6 server7 server8 ]");
+});
+
+const GUARDED = "property stonith-watchdog-timeout=20s";
+
+test("a remote node that is out of reach is fenced, although the nodes were replaced", () => {
+  const far = `primitive far ocf:pacemaker:remote op monitor interval=10s\n${WEB.replace("server7", "far")}`;
+  const stage = Stage.open(`${GUARDED}\n${far}`, { remoteHosts: ["far"], watchdogMs: 10_000 });
+  expect(stage.hostsOf("web")).toBe("server500");
+  stage.world.network.partition(new Set([500]), new Set([6, 7, 8]));
+  stage.workload.request(stage.node("server6"), "cib_replace", "nodes", element("nodes"), "");
+  stage.until("web runs on a member", () => /^server[678]$/.test(stage.hostsOf("web")), 300);
+});
+
+test("a saved CIB does not bring back the watchdog that a node has lost since", () => {
+  const stage = Stage.open(`${GUARDED}\n${WEB}`, { watchdogMs: 10_000 });
+  const saved = stage.view("server6").doc.root;
+  const sim = stage.node("server7");
+  stage.world.terminate(sim);
+  stage.pass(10);
+  sim.hasWatchdog = false;
+  stage.start("server7");
+  stage.pass(5);
+  stage.world.terminate(sim);
+  stage.pass(10);
+  push(stage, saved);
+  expect(storedGuard(saved, "server7", "#watchdog")).toMatch(/^10000/);
+  expect(storedGuard(stage.view("server8").doc.root, "server7", "#watchdog")).toBe("none");
 });

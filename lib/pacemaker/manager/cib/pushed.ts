@@ -2,6 +2,7 @@
  * A whole CIB that an administrator pushes has the status of the time at which it was saved. Members publish their histories again, but nobody
  * would correct old promotion scores and fail counts, or the state of a node that has been lost since.
  */
+
 import {
   attr,
   child,
@@ -11,11 +12,35 @@ import {
   type XmlElement,
 } from "../../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../../cib/document.ts";
+import { withGuardsOf } from "../../cib/guards.ts";
 import type { Request } from "../messages.ts";
 import { has } from "../protocol/gates.ts";
+import { withRemotesRestored } from "../remote/memory.ts";
+import { connectionNames } from "../remote/scheduling.ts";
+
+/** Returns whether a request may bring outdated states of nodes. */
+export function isReplacing(op: string): boolean {
+  return op === "cib_erase" || op === "cib_replace";
+}
+
+/** Returns the CIB after a request, with the facts about nodes that it has deleted or outdated, and that nobody might publish again. */
+export function withKnownNodes(
+  before: CibDoc,
+  after: CibDoc,
+  request: Request,
+  level: number,
+): CibDoc {
+  const current = withCurrentNodes(before, after, request, level);
+  const doc = withRemotesRestored(before, current, isReplacing(request.op), level);
+  const isSame = sectionOf(before.root, "nodes") === sectionOf(doc.root, "nodes");
+  // The managers' own requests have the id 0.
+  if (isSame || request.id === 0 || !has("a push keeps the attributes", level)) return doc;
+  const root = withGuardsOf(before.root, doc.root, connectionNames(doc));
+  return root === doc.root ? doc : cibDoc(root);
+}
 
 /** Returns the CIB after a request, with what was known of the nodes before if the request has replaced all of it. */
-export function withCurrentNodes(
+function withCurrentNodes(
   before: CibDoc,
   after: CibDoc,
   { op, body }: Request,

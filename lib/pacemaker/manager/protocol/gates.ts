@@ -23,7 +23,7 @@ const ruleLevels = {
   "guards are stated": 5,
   /** Shutdown locks stay in the history of a node that starts again (shutdown-locks.ts). */
   "locks outlast a return": 5,
-  /** A whole CIB that is pushed changes no transient attribute, and no state of a node that is away (cib/pushed.ts). */
+  /** A whole CIB that is pushed changes no transient attribute, and no state of a node that is away; no client changes a stated guard (cib/pushed.ts). */
   "a push keeps the attributes": 5,
 } as const;
 

@@ -34,8 +34,11 @@ export interface WideOptions {
 const HEAL_MS = 300_000;
 /** Longer than a monitor interval, so that unnoticed failures are found. */
 const REST_MS = 6000;
-/** Twenty times as many as usual: something is repeated without a pause. */
-const MOST_STEPS = 300_000;
+/**
+ * With more, something is repeated without a pause. Most seeds take 15,000, but over a one-way link the token rotates at full speed
+ * until `fail_recv_const` is reached.
+ */
+const MOST_STEPS = 2_000_000;
 const LOOK_MS = 250;
 const BOOT_MS = [500, 8000] as const;
 

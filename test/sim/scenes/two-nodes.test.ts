@@ -19,3 +19,18 @@ test("a stale node gains no rank while the other one is on the ring without its 
   stage.pass(15);
   expect(findById(stage.view("server6").doc.root, mark)).toBeDefined();
 });
+
+test.each([6, 7])("a slow start on server%d does not change which node survives", (id) => {
+  const slow = `primitive db ocf:pacemaker:Dummy op monitor interval=1s\nlocation home db 100: server${id}`;
+  const stage = Stage.open(`${DEVICE}\n${slow}`, { nodes: 2, isTwoNode: true });
+  const { world } = stage;
+  world.agents.durationOf = ({ resource, action }) =>
+    resource === "db" && action === "start" ? 18_000 : undefined;
+  world.agents.die(world.now, id, "db");
+  stage.untilLogged("Initiating start operation db_start_0");
+  stage.pass(0.5);
+  world.network.partition(new Set([6]), new Set([7]));
+  stage.pass(60);
+  expect(world.power.calls.map(({ target }) => target)).toEqual(["server7"]);
+  expect(stage.hostsOf("db")).toBe("server6");
+});

@@ -7,6 +7,7 @@
 import { listText } from "../../../base/list-text.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
+import type { TransitionGraph } from "../../scheduler/graph/model.ts";
 import type { Hold } from "../../status/holds.ts";
 import { INFINITE_PRIORITY } from "../../transition/engine.ts";
 import type { QuorumEvent, VotesKnown } from "../api.ts";
@@ -20,6 +21,7 @@ import type { Membership } from "../membership.ts";
 import type { Result } from "../messages.ts";
 import { isRemote } from "../remote/state.ts";
 import { Fencing } from "./fencing.ts";
+import { FirstFencing } from "./first-fencing.ts";
 import { FirstProbes } from "./first-probes.ts";
 import { HeldBack } from "./held-back.ts";
 import { type AgentOperation, foundActive } from "./history.ts";
@@ -84,6 +86,8 @@ export class Controller {
   /** The input of the last plan. */
   private input: CibDoc | undefined;
   private computing: number | undefined;
+  /** Operations were in progress when it was taken. */
+  private onlyFences = false;
   readonly pacing: Pacing;
   private nextCompute = 1;
   /** Number of the last plan. */
@@ -94,6 +98,7 @@ export class Controller {
   private leavesAfterPlan = false;
   private readonly heldBack: HeldBack;
   private readonly firstProbes = new FirstProbes();
+  private readonly firstFencing: FirstFencing;
   private readonly recheck: Timer;
   private readonly transitionPort: TransitionPort;
 
@@ -113,6 +118,7 @@ export class Controller {
     this.inFlight = this.waits.inFlight;
     this.takeover = this.waits.takeover;
     this.heldBack = new HeldBack(context);
+    this.firstFencing = new FirstFencing(membership);
     this.load = new OwnLoad(context, membership, (name) => this.option(name));
     this.planLog = new PlanLog((level, text) => context.log(level, text));
     this.plans = new PlanHistory(context, membership, (name) => this.option(name));
@@ -238,6 +244,7 @@ export class Controller {
     this.waits.unseen.watch(this.port.doc());
     this.computing = this.nextCompute++;
     this.planNumber++;
+    this.onlyFences = this.awaitsResults;
     const mayTakeOver = this.takeover.isAllowed(this.quorate === true, this.port.votes());
     if (mayTakeOver && this.quorate === true && !this.isWaiting) this.waits.absent.tookOver();
     const abandoned = this.waits.absent.abandoned(this.port.doc());
@@ -294,12 +301,16 @@ export class Controller {
     return !["ignore", "freeze"].includes(noQuorumPolicy(this.port.doc()));
   }
 
+  /** Without quorum, the others take over after a fixed time, however long an operation here takes. */
+  private get awaitsResults(): boolean {
+    return this.waits.awaitsResults(this.port.doc()) && !this.mustStop;
+  }
+
   private maySchedule(): boolean {
     const { membership } = this;
     if (!membership.isSettled || this.quorate === undefined) return false;
     if (this.stopsAll) return true;
-    // Without quorum, the others take over after a fixed time, however long an operation here takes.
-    const isBusy = this.waits.awaitsResults(this.port.doc()) && !this.mustStop;
+    const isBusy = this.awaitsResults && !this.firstFencing.isDue(this.port.votes());
     if (isBusy || this.fencing.isAnnouncing) return false;
     // Without quorum, resources must stop here in any case, and a plan without quorum starts nothing.
     if (this.foreign.length > 0 && !this.mustStop) {
@@ -338,7 +349,9 @@ export class Controller {
     const isDown = this.stopsAll && ++this.plansDown > PLANS_DOWN;
     if (isDown || whole.synapses.length === 0) this.mayRunTwice = false;
     // A slow probe must not hold up the stops of other resources.
-    const graph = this.mustStop ? whole : this.firstProbes.choose(whole, this.isWaiting);
+    const graph = this.mustStop ? whole : this.firstPart(whole);
+    this.firstFencing.planned();
+    if (this.onlyFences && graph.synapses.length === 0) return;
     // Apart from its probes, this plan is a guess until they have results.
     if (graph === whole) this.planLog.logPlan(result);
     const isEmpty = isDown || graph.synapses.length === 0;
@@ -363,6 +376,13 @@ export class Controller {
       isUrgent: this.mustStop,
     });
     if (graph !== whole) this.transition.abort(0, "");
+  }
+
+  private firstPart(whole: TransitionGraph): TransitionGraph {
+    if (this.onlyFences && !this.isWaiting) return this.firstFencing.choose(whole);
+    return this.onlyFences
+      ? { ...whole, synapses: [] }
+      : this.firstProbes.choose(whole, this.isWaiting);
   }
 
   private armRecheck(recheckBy: number | undefined): void {

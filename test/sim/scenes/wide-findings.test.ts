@@ -52,3 +52,19 @@ test("a node that joins a side which has just lost quorum is not taken for hung"
   expect(stage.view("server6").membership.members).toEqual([6, 8]);
   expect(stage.count("pacemakerd on server8 does not respond")).toBe(0);
 });
+
+test("a group stops in order, although the probe of a member waits for unfencing", () => {
+  const member = (id) => `primitive ${id} ocf:pacemaker:Dummy`;
+  const group = `${member("g1")}\n${member("g2")}\ngroup g g1 g2\nlocation home g 100: server7`;
+  const stage = Stage.open(`${DEVICE} meta provides=unfencing\n${group}`);
+  const { world, workload } = stage;
+  // The slow start holds up the next plan until it has all three reasons.
+  world.agents.durationOf = ({ resource }) => (resource === "slow" ? 5000 : undefined);
+  stage.configure(member("slow"));
+  stage.pass(1);
+  stage.attribute("server6", "server7", "#node-unfenced", "0");
+  workload.cleanUp(stage.node("server6"), stage.node("server7"), "g2");
+  stage.configure("location away g -inf: server7");
+  stage.until("g1 has stopped", () => !world.agents.isRunning(7, "g1"));
+  expect(world.agents.isRunning(7, "g2")).toBe(false);
+});

@@ -5,7 +5,7 @@
  *
  * Also, only probes are carried out while a node or manager may return shortly.
  */
-import type { GraphAction, TransitionGraph } from "../../scheduler/graph/model.ts";
+import type { GraphAction, Synapse, TransitionGraph } from "../../scheduler/graph/model.ts";
 
 function isProbe(action: GraphAction): boolean {
   return (
@@ -13,6 +13,29 @@ function isProbe(action: GraphAction): boolean {
     action.operation === "monitor" &&
     !action.attributes.has("CRM_meta_interval")
   );
+}
+
+/**
+ * Returns the probes that can begin at once. A node is unfenced before its probes but after its stops, which would then not wait for a
+ * dependent resource that only a probe can find. So on a node that has something to stop, probes do without unfencing.
+ */
+function readyProbes({ synapses }: TransitionGraph): readonly Synapse[] {
+  const afterStops = new Set(
+    synapses
+      .filter(({ inputs }) => inputs.some(({ operation }) => operation === "stop"))
+      .flatMap(({ actions }) => actions)
+      .filter(
+        (one) =>
+          one.operation === "stonith" && one.attributes.get("CRM_meta_stonith_action") === "on",
+      )
+      .map(({ id }) => id),
+  );
+  return synapses
+    .filter(
+      ({ actions, inputs }) =>
+        actions.every(isProbe) && inputs.every(({ id }) => afterStops.has(id)),
+    )
+    .map((synapse) => ({ ...synapse, inputs: [] }));
 }
 
 export class FirstProbes {
@@ -25,7 +48,7 @@ export class FirstProbes {
 
   /** Returns the whole plan or only its probes; probes that changed nothing last time are not repeated. */
   choose(graph: TransitionGraph, isWaiting: boolean): TransitionGraph {
-    const probes = graph.synapses.filter((s) => s.inputs.length === 0 && s.actions.every(isProbe));
+    const probes = readyProbes(graph);
     const text = probes.map((s) => s.actions.map((a) => `${a.operationKey}@${a.node?.id}`)).join();
     const isNew = text !== this.last;
     this.last = text;

@@ -112,7 +112,10 @@ const otherCommands = table<Command>({
     return await testWatchdog(session, watchdogIn(variables), seconds);
   },
   start: (options, session) => start(variablesOf(options, session), session),
-  stop: async () => await (await import("../../lib/daemon/sbd/service.ts")).stopService(),
+  stop: async (_options, session) => {
+    const { stopService } = await import("../../lib/daemon/sbd/service.ts");
+    return await stopService((text) => session.warn(text));
+  },
   watch: (options, session) => watch(options, session, variablesOf(options, session)),
   // The helper processes of the daemon, of the other commands, and of the manager.
   "serve-disk": async () => {

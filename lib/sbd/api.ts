@@ -40,8 +40,13 @@ export type InquisitorEvent =
   | { readonly kind: "disk-lost"; readonly device: string; readonly reason: string }
   /** Answer to `check-cluster`; `problem` is undefined if this node can go on without its disks. */
   | { readonly kind: "cluster-checked"; readonly problem: string | undefined }
-  /** An administrator or the init system stops the daemon. */
-  | { readonly kind: "stop" };
+  /** An administrator or the init system stops the daemon. `isNeeded`: the manager has ended, and may have left services running. */
+  | { readonly kind: "stop"; readonly isNeeded: boolean };
+
+/** Why the daemon does not stop. */
+export const STILL_NEEDED =
+  "staying on, because services may still run here and other nodes count on fencing this one. " +
+  "Start the cluster again, or stop the services by hand and run `sbd message LOCAL exit`";
 
 export type InquisitorEffect =
   | SetTimer

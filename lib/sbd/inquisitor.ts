@@ -6,7 +6,13 @@
  * A look counts from the moment at which it was requested, since a message may have arrived right after that (timing.ts).
  */
 import type { Core, LogLevel, Millis } from "../base/core.ts";
-import type { InquisitorConfig, InquisitorEffect, InquisitorEvent, StopAction } from "./api.ts";
+import {
+  type InquisitorConfig,
+  type InquisitorEffect,
+  type InquisitorEvent,
+  STILL_NEEDED,
+  type StopAction,
+} from "./api.ts";
 import type { DiskTimeouts, Mail, SbdCommand } from "./disk.ts";
 import { proofLimit, timeoutProblem } from "./timing.ts";
 
@@ -99,7 +105,8 @@ export class Inquisitor implements Core<InquisitorEvent, InquisitorEffect> {
         this.cluster.problem = event.problem ?? "it has not answered";
         break;
       case "stop":
-        this.leave();
+        if (event.isNeeded && this.phase === "guarding") this.log("warning", STILL_NEEDED);
+        else this.leave();
     }
   }
 

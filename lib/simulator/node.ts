@@ -316,6 +316,7 @@ export class SimulatedHost {
       case "shutdown-waits":
       case "keep-input":
       case "ring-access":
+      case "release-sbd":
         break;
       default:
         this.onCommonEffect("pacemakerd", effect);

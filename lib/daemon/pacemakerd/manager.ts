@@ -28,6 +28,7 @@ import { entropyBytes } from "../../runtime/entropy.ts";
 import { lockProgram } from "../../runtime/ffi/memory-lock.ts";
 import { type Carriers, type Host, runCore } from "../../runtime/host.ts";
 import type { IpcServer } from "../../runtime/ipc-server.ts";
+import { claimSbd, releaseSbd } from "../../runtime/sbd-claim.ts";
 import { onSignals, onUncaught } from "../../runtime/signals.ts";
 import { UserDirectory } from "../../runtime/user-directory.ts";
 import { zoneOffset } from "../../runtime/zone.ts";
@@ -142,6 +143,7 @@ class Manager {
     lockProgram();
     for (const folder of [CIB_FOLDER, INPUT_FOLDER]) makeFolder(folder, 0o750);
     makeAgentFolders();
+    claimSbd();
     const log = (level: LogLevel, text: string) => this.log(level, text);
     const warn = (text: string) => this.log("warning", text);
     const post = (event: PacemakerdEvent) => this.post(event);
@@ -222,6 +224,7 @@ class Manager {
       compute: (effect) => scheduler.run(effect),
       "feed-watchdog": ({ until }) => watchdog.feed(until),
       "release-watchdog": () => watchdog.release(),
+      "release-sbd": releaseSbd,
       "reset-machine": ({ action }) => {
         this.options.log.flush(RESET_LOG_MS);
         watchdog.reset(action);

@@ -12,6 +12,7 @@ import { connectVotequorum } from "../../client/votequorum.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { fileExists } from "../../runtime/ffi/file.ts";
 import { PACEMAKERD_PID_FILE } from "../../runtime/pidfile.ts";
+import { isSbdClaimLeft } from "../../runtime/sbd-claim.ts";
 import { VotequorumFlag, type VotequorumInfo } from "../../wire/ipc/services-votequorum.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import { Helper, serveRequests } from "./helper.ts";
@@ -52,12 +53,12 @@ async function problemOf(host: ClientHost, nodeName: string): Promise<string | u
 }
 
 /**
- * Returns whether there is no manager, and none that has crashed: one that ends regularly stops all resources, and then removes its
+ * Returns whether there is no manager, and none that has crashed or left services behind: one that ends regularly removes its
  * pid file.
  */
 function isUnmanaged(error: unknown): boolean {
   const isAbsent = error instanceof IpcError && error.code === "refused";
-  return isAbsent && !fileExists(PACEMAKERD_PID_FILE);
+  return isAbsent && !fileExists(PACEMAKERD_PID_FILE) && !isSbdClaimLeft();
 }
 
 /** Returns why the cluster does not vouch for this node; undefined if it does, or if nothing runs here. */

@@ -4,6 +4,7 @@ import { CrmError, messageOf } from "../../base/error.ts";
 import { sleepMs } from "../../runtime/clock.ts";
 import { reportFailure, reportReady } from "../../runtime/daemonize.ts";
 import { type Host, runCore } from "../../runtime/host.ts";
+import { isSbdClaimLeft } from "../../runtime/sbd-claim.ts";
 import { onSignals } from "../../runtime/signals.ts";
 import { openSyslog } from "../../runtime/syslog.ts";
 import { becomeUrgent } from "../../runtime/urgent.ts";
@@ -106,11 +107,8 @@ export async function runInquisitor(settings: DaemonSettings, nodeName: string):
       },
     },
   );
-  const dropSignals = onSignals({
-    SIGTERM: () => post({ kind: "stop" }),
-    SIGINT: () => post({ kind: "stop" }),
-    SIGHUP: () => {},
-  });
+  const stop = () => post({ kind: "stop", isNeeded: isSbdClaimLeft() });
+  const dropSignals = onSignals({ SIGTERM: stop, SIGINT: stop, SIGHUP: () => {} });
   post({ kind: "start" });
   const exit = await host.done;
   dropSignals();

@@ -14,7 +14,9 @@ import {
   sendSignal,
 } from "../../runtime/pidfile.ts";
 import { useIdleDaemonSettings } from "../../runtime/process-settings.ts";
+import { isSbdClaimLeft } from "../../runtime/sbd-claim.ts";
 import type { Variables } from "../../runtime/service-settings.ts";
+import { STILL_NEEDED } from "../../sbd/api.ts";
 import { type DaemonSettings, daemonSettings } from "./settings.ts";
 
 /** For the disks' own timeouts, which are not known before they can be read. */
@@ -77,9 +79,14 @@ export function requireStoppedCluster(): void {
 }
 
 /** Stops the daemon and disarms the watchdog. Nobody could fence this node any more, so its cluster must be stopped before. */
-export async function stopService(): Promise<ToolResult> {
+export async function stopService(warn: (text: string) => void): Promise<ToolResult> {
   requireStoppedCluster();
   const pid = pidOfSbd();
+  if (pid !== undefined && isSbdClaimLeft()) {
+    // Not a failure, which would keep a restart of the cluster from starting it again.
+    warn(`sbd: ${STILL_NEEDED}\n`);
+    return { exit: Exit.ok };
+  }
   if (pid !== undefined) sendSignal(pid, "SIGTERM");
   while (pid !== undefined && isProcessRunning(pid)) await sleepMs(POLL_MS);
   return { exit: Exit.ok };

@@ -280,6 +280,7 @@ export type PacemakerdEffect =
   | RingAccessEffect
   | FeedWatchdogEffect
   | ReleaseWatchdogEffect
+  | ReleaseSbdEffect
   | ResetMachineEffect
   | ComputeEffect;
 
@@ -293,6 +294,11 @@ export interface FeedWatchdogEffect {
 /** Switch the watchdog off: nothing runs here that needs it. */
 export interface ReleaseWatchdogEffect {
   readonly kind: "release-watchdog";
+}
+
+/** Allow sbd to end after this manager. Otherwise, it goes on reading the disks. */
+interface ReleaseSbdEffect {
+  readonly kind: "release-sbd";
 }
 
 /** Reboot or power off the machine at once, without a clean shutdown. */

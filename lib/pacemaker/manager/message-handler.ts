@@ -230,7 +230,7 @@ export class MessageHandler {
         this.recorder.leaves(node.uname);
         if (own) {
           this.recorder.node("stopped");
-          this.endGuards();
+          if (!this.withdrawal.keepWord()) this.watchdog.release();
           this.durable.writer.copyNow();
           this.context.effect({ kind: "exit", code: 0 });
         }
@@ -241,19 +241,6 @@ export class MessageHandler {
       default:
         this.fencer.apply(from, message);
     }
-  }
-
-  /** A word that could not be taken back is kept, as far as that is up to this manager. */
-  private endGuards(): void {
-    if (!this.withdrawal.isBound) {
-      this.watchdog.release();
-      return;
-    }
-    const remedy = this.fencer.guards.isBySbd
-      ? "stop them by hand before other nodes form a quorum without this one"
-      : "the watchdog stays on, and resets this machine if it was armed";
-    const text = `Services may be left running, and no quorum has stored that this node will not fence itself: ${remedy}`;
-    this.context.log("warning", text);
   }
 
   /** The controller has proof that a node is off: records it in the CIB. */

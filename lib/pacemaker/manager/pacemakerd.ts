@@ -31,7 +31,7 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
       context.log("error", text);
       const { fencer, withdrawal } = this.replica;
       const stop = () => this.stopEverything(this.ending ?? Exit.ok);
-      // Our own watchdog stays on if something cannot be stopped, but sbd does not.
+      // Our own watchdog stays on if something cannot be stopped, but the original sbd may not.
       if (fencer.guards.isBySbd) withdrawal.beforeExit(stop);
       else stop();
     });
@@ -124,12 +124,13 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
 
   private end(code: number): void {
     this.hasEnded = true;
-    const { context, durable, executor, watchdog } = this.replica;
+    const { context, durable, executor, watchdog, withdrawal } = this.replica;
     this.replica.fencer.ownFencing.finish();
     const left = executor.runningResources.join(" ");
     if (left === "") watchdog.release();
-    if (left !== "") {
+    else {
       context.log("warning", `Left running on this node, unmanaged or impossible to stop: ${left}`);
+      withdrawal.keepWord();
     }
     durable.writer.copyNow();
     context.effect({ kind: "exit", code });

@@ -69,6 +69,7 @@ export class Watchdog {
   private readonly port: WatchdogPort;
   private readonly beat: Timer;
   private isArmed = false;
+  private hadQuorum = false;
   private isOver = false;
   private lastBeat: Millis = 0;
   private lastFed: Millis = 0;
@@ -87,6 +88,7 @@ export class Watchdog {
   /** Starts the keep-alive: this membership has quorum, so resources may be started here from now on. */
   begin(): void {
     const { config } = this;
+    this.hadQuorum = true;
     if (config === undefined || this.isArmed || this.isOver) return;
     this.isArmed = true;
     this.lastFed = this.context.now;
@@ -129,10 +131,18 @@ export class Watchdog {
     );
   }
 
-  /** Switches the watchdog off: this manager exits, and nothing is left running that needs it. */
+  /** Switches the watchdog off, and lets sbd end: this manager exits, and nothing is left running that needs them. */
   release(): void {
-    if (this.isArmed && !this.isOver) this.context.effect({ kind: "release-watchdog" });
+    if (this.isOver) return;
     this.isOver = true;
+    if (this.isArmed) this.context.effect({ kind: "release-watchdog" });
+    this.context.effect({ kind: "release-sbd" });
+  }
+
+  /** This manager exits while other nodes count on a reset. An sbd without disks would not bring it about, so that is done here. */
+  keepWord(): void {
+    const isDue = this.context.config.watchdog?.keeper === "sbd" && this.hadQuorum;
+    if (isDue && !this.isOver) this.reset("reboot");
   }
 
   /** Resets this machine at the cluster's request. If that fails, the watchdog does it. */

@@ -189,3 +189,15 @@ test("whatever happens to the disks, nobody is reset if nobody asked for it", ()
     if (machine.end !== undefined) throw new Error(`seed ${seed}: ${machine.end}`);
   }
 });
+
+test.each([
+  ["reset", "reboot"],
+  ["exit", "exit 0"],
+])("a daemon that services still need does not stop, and obeys %s", (command, end) => {
+  const machine = running();
+  machine.stop(true);
+  expect(machine.runUntil(30_000).end).toBeUndefined();
+  expect(machine.log.join()).toContain("sbd message LOCAL exit");
+  machine.disk().send(command);
+  expect(machine.runUntil(32_000).end).toBe(end);
+});

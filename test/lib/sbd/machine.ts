@@ -77,8 +77,8 @@ export class SimulatedMachine {
     this.suspendedUntil = this.now + ms;
   }
 
-  stop(): void {
-    this.step({ kind: "stop" });
+  stop(isNeeded = false): void {
+    this.step({ kind: "stop", isNeeded });
   }
 
   runUntil(ms: number): this {

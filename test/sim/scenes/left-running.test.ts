@@ -1,5 +1,5 @@
 /** A node that leaves services running and ends its guard must not be taken for one that fences itself. */
-import { expect, setDefaultTimeout, test } from "bun:test";
+import { expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { storedGuard } from "../../../lib/pacemaker/cib/guards.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 
@@ -109,4 +109,19 @@ test("a node whose corosync hangs fences nobody, even with no-quorum-policy=igno
   stage.pass(5);
   expect(stage.count("server7: Requesting fencing")).toBe(0);
   expect(stage.hostsOf("web")).toBe("server7");
+});
+
+test.each([
+  ["keeps sbd on if it has no quorum", false],
+  ["lets sbd end once a quorum knows", true],
+])("a node that leaves in maintenance %s", (_, hasQuorum) => {
+  const stage = open("#sbd");
+  change(stage, MAINTENANCE);
+  if (!hasQuorum) stage.world.network.partition(new Set([7]), new Set([6, 8]));
+  stage.world.power.withSbd.delete("server7");
+  stage.until("it knows", () => stage.view("server7").controller.quorate === hasQuorum);
+  const effect = spyOn(stage.view("server7").context, "effect");
+  stop(stage, "server7");
+  expect(effect.mock.calls.some(([{ kind }]) => kind === "release-sbd")).toBe(hasQuorum);
+  expect(stage.count("sbd stays on")).toBe(hasQuorum ? 0 : 1);
 });

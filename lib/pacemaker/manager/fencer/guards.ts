@@ -62,14 +62,18 @@ export class Guards {
     return statesGuard(this.actual);
   }
 
-  /** The guard is sbd, which is stopped after this manager, whatever still runs. */
+  get hasDisks(): boolean {
+    return this.mode === "disks";
+  }
+
+  /** The guard is sbd. If that is the original, its own service may stop it after this manager, whatever still runs. */
   get isBySbd(): boolean {
-    return this.mode === "disks" || this.context.config.watchdog?.keeper === "sbd";
+    return this.hasDisks || this.context.config.watchdog?.keeper === "sbd";
   }
 
   private get actual(): Word {
     const { watchdog } = this.context.config;
-    const hasSbdDisks = this.mode === "disks";
+    const hasSbdDisks = this.hasDisks;
     const isVoid = watchdog?.keeper === "sbd" && (this.isSbdReplaced || hasSbdDisks);
     if (watchdog === undefined || isVoid) return { hasSbdDisks };
     const { timeoutMs, lateMs } = promiseOf(watchdog);

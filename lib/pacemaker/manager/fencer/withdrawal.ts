@@ -20,6 +20,7 @@ import type { Executor } from "../executor/executor.ts";
 import type { Membership } from "../membership.ts";
 import type { Quorum } from "../quorum.ts";
 import type { FrontDoor } from "../services/front-door.ts";
+import type { Watchdog } from "../watchdog.ts";
 import type { Fencer } from "./fencer.ts";
 import { statesGuard } from "./guards.ts";
 import { watchdogTimeout } from "./self-fencing.ts";
@@ -38,6 +39,7 @@ export interface WithdrawalParts {
   readonly fencer: Fencer;
   readonly quorum: Quorum;
   readonly door: FrontDoor;
+  readonly watchdog: Watchdog;
 }
 
 function hasActive(lrm: XmlElement | undefined): boolean {
@@ -68,10 +70,10 @@ export class Withdrawal {
   constructor(parts: WithdrawalParts) {
     this.parts = parts;
     this.deadline = parts.context.timer("withdrawal", () => this.go());
-    // Our watchdog is not armed until there is quorum, so the word must not be given earlier.
+    // The watchdog resets nothing until there is quorum, so the word must not be given earlier.
     const { nodeName, watchdog } = parts.context.config;
     this.cameWithdrawn = storedGuard(parts.doc.root, nodeName, "#watchdog") === NO_GUARD;
-    parts.fencer.guards.isWithdrawn = this.cameWithdrawn && watchdog?.keeper === "manager";
+    parts.fencer.guards.isWithdrawn = this.cameWithdrawn && watchdog !== undefined;
   }
 
   /** Calls `then` once this node may go, or when waiting does not help. */
@@ -81,8 +83,21 @@ export class Withdrawal {
     this.consider();
   }
 
+  /** This manager exits. Returns whether it has a word to keep, because that could not be taken back. */
+  keepWord(): boolean {
+    if (!this.isBound) return false;
+    const { context, fencer, watchdog } = this.parts;
+    const outcome = fencer.guards.hasDisks
+      ? "sbd stays on, so that other nodes can fence it"
+      : "the watchdog stays on, and resets this machine if it was armed";
+    const text = `Services may be left running, and no quorum has stored that this node will not fence itself: ${outcome}`;
+    context.log("warning", text);
+    watchdog.keepWord();
+    return true;
+  }
+
   /** Something may run here, and other nodes may still count on a reset. */
-  get isBound(): boolean {
+  private get isBound(): boolean {
     const { doc, fencer } = this.parts;
     const isWatched = watchdogTimeout(doc) !== undefined;
     const isReliedOn = fencingEnabled(doc) && (isWatched || fencer.hasSbdDevice);

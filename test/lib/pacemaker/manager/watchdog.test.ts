@@ -111,6 +111,24 @@ describe("the watchdog", () => {
     const ends = kinds.filter((kind) => kind === "release-watchdog" || kind === "exit");
     expect(ends).toEqual(["release-watchdog", "exit"]);
   });
+
+  test("of an sbd without disks is replaced by a reset if a service is left running", () => {
+    const lone = new Lone({ watchdog: { timeoutMs: 5000, keeper: "sbd" } });
+    lone.schedules = true;
+    lone.join();
+    const pairs =
+      '<nvpair id="m" name="maintenance-mode" value="true"/><nvpair id="w" name="stonith-watchdog-timeout" value="-1"/>';
+    const options = `<cluster_property_set id="s">${pairs}</cluster_property_set>`;
+    lone.ask("cib_rw", change("crm_config", options));
+    const resource = '<primitive id="r" class="ocf" provider="pacemaker" type="Dummy"/>';
+    lone.ask("cib_rw", change("resources", resource));
+    lone.wait(5000);
+    lone.post({ kind: "ring-lost" });
+    while (lone.runs.length > 0) lone.finish(0);
+    lone.wait(60_000);
+    const ends = lone.effects.map(({ kind }) => kind).filter((kind) => /^re[ls]e|exit/.test(kind));
+    expect(ends).toEqual(["reset-machine", "exit"]);
+  });
 });
 
 test("a history proves that nothing runs only if it covers all resources", () => {

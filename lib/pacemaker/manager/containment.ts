@@ -6,6 +6,7 @@ import { assert } from "../../base/assert.ts";
 import type { Millis } from "../../base/core.ts";
 import { internalErrorText } from "../../base/internal-error.ts";
 import type { Context, Timer } from "./context.ts";
+import { longerPause } from "./growing-pause.ts";
 import type { Membership } from "./membership.ts";
 
 /** If the cause persists, rounds must not keep the cluster from its work. */
@@ -45,7 +46,7 @@ export class Containment {
       context.log("crit", internalErrorText("applying a message", error));
       if (context.now - this.failedAt > 2 * LONGEST_PAUSE_MS) this.pauseMs = 0;
       this.failedAt = context.now;
-      this.pauseMs = Math.min(Math.max(FIRST_PAUSE_MS, 2 * this.pauseMs), LONGEST_PAUSE_MS);
+      this.pauseMs = longerPause(this.pauseMs, FIRST_PAUSE_MS, LONGEST_PAUSE_MS);
       this.isRequesting = true;
       this.request.set(this.pauseMs);
     }

@@ -5,15 +5,10 @@
 
 import { limits } from "../../base/limits.ts";
 import type { RingSeq } from "../../wire/ring-seq.ts";
-import type {
-  GroupConfigurationEvent,
-  GroupMember,
-  Votes,
-  VotesKnown,
-  WatchdogPromise,
-} from "./api.ts";
+import type { GroupConfigurationEvent, GroupMember, VotesKnown, WatchdogPromise } from "./api.ts";
 import { candidatesIn } from "./identity/kinship.ts";
 import type { Joined, Label, Statement } from "./messages.ts";
+import { votesOf } from "./votes.ts";
 
 export type Phase = "none" | "gathering" | "transferring" | "synchronised";
 
@@ -231,7 +226,7 @@ export class Membership {
     if (this.withoutManager.length === 0) return true;
     const needed =
       quorum?.neededVotes ?? 1 + Math.floor((quorum?.expectedVotes ?? this.ringMembers.length) / 2);
-    return this.votesOf(quorum?.votes) >= needed;
+    return votesOf(this.members, quorum?.votes) >= needed;
   }
 
   /**
@@ -241,13 +236,8 @@ export class Membership {
   votesForDurability(quorum: VotesKnown | undefined): number {
     const { neededVotes, expectedVotes, votes } = quorum ?? {};
     if (neededVotes === undefined || expectedVotes === undefined || votes === undefined) return 0;
-    const suffices = 2 * neededVotes > expectedVotes && this.votesOf(votes) >= neededVotes;
+    const suffices = 2 * neededVotes > expectedVotes && votesOf(this.members, votes) >= neededVotes;
     return suffices ? neededVotes : 0;
-  }
-
-  private votesOf(votes: Votes | undefined): number {
-    const known = new Map(votes);
-    return this.members.reduce((sum, id) => sum + (known.get(id) ?? 1), 0);
   }
 
   /** Returns the statement of a member in this round. */

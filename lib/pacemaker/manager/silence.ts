@@ -6,6 +6,7 @@ import type { Millis } from "../../base/core.ts";
 import { listText } from "../../base/list-text.ts";
 import type { GroupMember } from "./api.ts";
 import type { Context, Timer } from "./context.ts";
+import { longerPause } from "./growing-pause.ts";
 import type { Membership } from "./membership.ts";
 import { negotiates } from "./protocol/admission.ts";
 
@@ -160,7 +161,7 @@ export class Silence {
     if (!this.isQuorate || !this.owing.includes(config.nodeId)) return 0;
     const { at, pauseMs } = this.leftOut;
     const isAgain = now - at < pauseMs + 2 * SILENT_MS;
-    const longer = Math.min(Math.max(FIRST_PAUSE_MS, 2 * pauseMs), LONGEST_PAUSE_MS);
+    const longer = longerPause(pauseMs, FIRST_PAUSE_MS, LONGEST_PAUSE_MS);
     this.leftOut = { at: now, pauseMs: isAgain ? longer : 0 };
     return this.leftOut.pauseMs;
   }

@@ -10,6 +10,7 @@ import type { VotesKnown } from "../api.ts";
 import { type NodeName, nodeState } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
 import type { Membership } from "../membership.ts";
+import { votesOf } from "../votes.ts";
 import { FormerManagers } from "./former-managers.ts";
 import { fencingEnabled, noQuorumPolicy, runsNothing } from "./input.ts";
 
@@ -126,10 +127,8 @@ export class AbsentManagers {
    */
   spare(doc: CibDoc, { votes, neededVotes = 0, hasDevice }: VotesKnown): readonly NodeName[] {
     const unclean = this.missing.filter((id) => this.suspects(doc, id).length > 0);
-    const known = new Map(votes);
-    const left = this.membership.ringMembers
-      .filter((id) => !unclean.includes(id))
-      .reduce((sum, id) => sum + (known.get(id) ?? 1), 0);
+    const others = this.membership.ringMembers.filter((id) => !unclean.includes(id));
+    const left = votesOf(others, votes);
     const isNeeded = left < neededVotes && hasDevice !== true && noQuorumPolicy(doc) !== "ignore";
     const isSpared = isNeeded && fencingEnabled(doc);
     this.spared = isSpared ? unclean.filter((id) => this.idle.includes(id)) : [];

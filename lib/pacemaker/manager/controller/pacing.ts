@@ -1,6 +1,7 @@
 /** When the next plan may be made. */
 import type { Millis } from "../../../base/core.ts";
 import type { Context, Timer } from "../context.ts";
+import { longerPause } from "../growing-pause.ts";
 
 /**
  * After a plan with nothing to do, the controller rests for a multiple of the time that it took, so that many changes in a row share
@@ -76,7 +77,7 @@ export class Pacing {
     if (hasActed) this.pauseMs = 0;
     else {
       this.restUntil = this.context.now + this.pauseMs;
-      this.pauseMs = Math.min(Math.max(FIRST_PAUSE_MS, 2 * this.pauseMs), LONGEST_PAUSE_MS);
+      this.pauseMs = longerPause(this.pauseMs, FIRST_PAUSE_MS, LONGEST_PAUSE_MS);
     }
   }
 }

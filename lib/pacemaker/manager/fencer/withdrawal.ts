@@ -20,6 +20,7 @@ import type { Executor } from "../executor/executor.ts";
 import type { Membership } from "../membership.ts";
 import type { Quorum } from "../quorum.ts";
 import type { FrontDoor } from "../services/front-door.ts";
+import { votesOf } from "../votes.ts";
 import type { Watchdog } from "../watchdog.ts";
 import type { Fencer } from "./fencer.ts";
 import { statesGuard } from "./guards.ts";
@@ -197,8 +198,7 @@ export class Withdrawal {
     const { membership, quorum } = this.parts;
     const staying = membership.members.filter((id) => !this.isLeaving(id));
     if (staying.length === membership.members.length) return false;
-    const votes = new Map(quorum.current?.votes);
-    const left = staying.reduce((sum, id) => sum + (votes.get(id) ?? 1), 0);
+    const left = votesOf(staying, quorum.current?.votes);
     return staying.length < 2 || left < (quorum.current?.neededVotes ?? Number.POSITIVE_INFINITY);
   }
 

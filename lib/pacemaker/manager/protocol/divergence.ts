@@ -7,6 +7,7 @@
  */
 import type { Millis } from "../../../base/core.ts";
 import type { Context, Timer } from "../context.ts";
+import { longerPause } from "../growing-pause.ts";
 import type { Membership } from "../membership.ts";
 import type { Audit } from "../messages.ts";
 import type { ReplicatedState } from "../replicated-state.ts";
@@ -89,7 +90,7 @@ export class Divergence {
     const { context, membership } = this;
     if (!this.isNoticed || !membership.isSynchronised) return;
     this.requestedAt = context.now;
-    this.pauseMs = Math.min(Math.max(FIRST_PAUSE_MS, 2 * this.pauseMs), LONGEST_PAUSE_MS);
+    this.pauseMs = longerPause(this.pauseMs, FIRST_PAUSE_MS, LONGEST_PAUSE_MS);
     context.multicast({ kind: "anew", label: membership.label, diverged: true });
   }
 

@@ -13,7 +13,6 @@ import type { ComputeEffect, PacemakerdEvent, RunEffect } from "../pacemaker/man
 import type { RemoteEffect, RemoteEvent } from "../pacemaker/manager/remote/api.ts";
 import type { Replica } from "../pacemaker/manager/replica.ts";
 import type { ScheduleResult } from "../pacemaker/scheduler/api.ts";
-import { schedule } from "../pacemaker/scheduler/schedule.ts";
 import { Agents, type AgentWatch, type PendingAction } from "./agents.ts";
 import { nodesOf, type WorldOptions } from "./configuration.ts";
 import { CIB_FOLDER } from "./disk.ts";
@@ -25,6 +24,7 @@ import type { NodeEffect } from "./node.ts";
 import { PowerSwitch } from "./power.ts";
 import { type DeviceWorld, SimulatedQuorumDevice } from "./quorum-device.ts";
 import { RemoteHosts } from "./remote-hosts.ts";
+import { outcomeOf } from "./scheduling.ts";
 import { CLOCKS_MS, SimNode } from "./sim-node.ts";
 import { StartOptions } from "./start-options.ts";
 import { ProcessTimers } from "./timers.ts";
@@ -469,18 +469,19 @@ export class World {
 
   private compute(sim: SimNode, effect: ComputeEffect): void {
     this.watch.scheduled(sim, effect);
-    const result = schedule(effect.cib, effect.now, effect.options);
-    this.mix(result.graph.synapses.length);
-    this.watch.planned?.(sim, result);
-    if (this.isAwaitingFirstPlan && this.isWhole(sim)) {
-      this.isAwaitingFirstPlan = false;
-      this.after(0, () => this.startAtOnce(result));
-      return;
+    const event = outcomeOf(effect, this.options.survivesBugs === true);
+    if (event.kind === "computed") {
+      this.mix(event.result.graph.synapses.length);
+      this.watch.planned?.(sim, event.result);
+      if (this.isAwaitingFirstPlan && this.isWhole(sim)) {
+        this.isAwaitingFirstPlan = false;
+        this.after(0, () => this.startAtOnce(event.result));
+        return;
+      }
     }
     const { managerLife } = sim;
     this.after(2 + this.prng.fraction() * 30, () => {
-      if (sim.managerLife !== managerLife) return;
-      this.toManager(sim, { kind: "computed", id: effect.id, result });
+      if (sim.managerLife === managerLife) this.toManager(sim, event);
     });
   }
 }

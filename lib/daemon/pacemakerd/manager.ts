@@ -169,11 +169,7 @@ class Manager {
       onEvent: post,
       log: (text) => log("debug", text),
     });
-    this.scheduler = new ScheduleRunner({
-      post,
-      isPlanNeeded: () => this.core.replica.controller.state === "S_POLICY_ENGINE",
-      logError: (text) => log("error", text),
-    });
+    this.scheduler = new ScheduleRunner(post);
     this.agents = new AgentRunner(post, agentDefaults(env, options.tools), records);
     this.remotes = new RemoteLinks({
       ...{ env, nodeName: place.nodeName, post },

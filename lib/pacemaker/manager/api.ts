@@ -126,6 +126,13 @@ export interface ComputedEvent {
   readonly result: ScheduleResult;
 }
 
+/** The scheduler has thrown, or has missed its deadline. */
+export interface ComputeFailedEvent {
+  readonly kind: "compute-failed";
+  readonly id: number;
+  readonly reason: string;
+}
+
 /** A `persist` that takes longer has failed. Storage that switches paths recovers sooner, and tools wait longer for their answer. */
 export const PERSIST_MS = 25_000;
 
@@ -152,6 +159,7 @@ export type PacemakerdEvent =
   | JobDoneEvent
   | RemoteEvent
   | ComputedEvent
+  | ComputeFailedEvent
   | PersistFailedEvent
   | FrontDoorEvent
   | TimerEvent;
@@ -248,7 +256,7 @@ export interface KeepInputEffect {
   readonly cib: CibDoc;
 }
 
-/** Run the scheduler, possibly in another thread; `computed` follows. */
+/** Run the scheduler, possibly in another thread; `computed` or `compute-failed` follows. */
 export interface ComputeEffect {
   readonly kind: "compute";
   readonly id: number;

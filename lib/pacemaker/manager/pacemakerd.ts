@@ -67,6 +67,9 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
       case "sbd":
         replica.fencer.guards.onSbd(event);
         return;
+      case "compute-failed":
+        replica.controller.computation.failed(event.id, event.reason);
+        return;
       case "terminate":
         this.terminate();
         return;

@@ -304,9 +304,8 @@ export class Replica {
         this.controller.trigger("Other managers");
         return;
       case "computed":
-        if (!this.departure.computed(event.id, event.result)) {
-          this.controller.computed(event.id, event.result);
-        }
+        if (this.departure.computed(event.id, event.result)) return;
+        this.controller.computation.finished(event.id, event.result);
         return;
       case "persist-failed":
         if (this.remotes.store.persistFailed(event.path, event.reason)) return;

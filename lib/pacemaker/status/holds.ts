@@ -65,6 +65,11 @@ const holdKinds = {
     text: (nodes) => `the scheduler on ${nodes} has not finished the next plan`,
     advice: "if this lasts, undo the last change of the configuration",
   },
+  "no-plan": {
+    affects: "plans",
+    text: (nodes) => `the scheduler on ${nodes} fails, and its log says why`,
+    advice: "undo the last change of the configuration",
+  },
   aborts: {
     affects: "plans",
     text: () => "plans are aborted before they have done anything",

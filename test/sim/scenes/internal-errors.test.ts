@@ -1,6 +1,7 @@
 /** A bug that every member runs into at the same point of the sequence ends none of them. */
 import { expect, test } from "bun:test";
 import { findById } from "../../../lib/base/xml/index.ts";
+import { shown } from "./holding.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 
 const open = () => Stage.open(`${DEVICE}\n${WEB}`, { survivesBugs: true });
@@ -58,6 +59,32 @@ test("a configuration keeps all managers from deciding: it can be undone, or the
   stage.event(() => stage.workload.option(stage.node("server7"), "stonith-timeout", "poison"));
   stage.pass(55);
   expect(() => stage.pass(10)).toThrow("a bug");
+});
+
+test("a configuration makes planning throw: the controller stays, says so, and plans once it is undone", () => {
+  const stage = open();
+  const before = lives(stage);
+  const { controller, context } = stage.view("server6");
+  const effect = context.effect.bind(context);
+  const faults = {
+    input: (isOn) => breakMethod(controller.waits, "planned", isOn),
+    result: (isOn) => breakMethod(controller.planLog, "logMessages", isOn),
+    scheduler: (isOn) => {
+      context.effect = (one) =>
+        effect(one.kind === "compute" && isOn() ? { ...one, cib: {} } : one);
+    },
+  };
+  for (const [name, inject] of Object.entries(faults)) {
+    inject(() => controller.option("stonith-timeout") === name);
+    stage.event(() => stage.workload.option(stage.node("server7"), "stonith-timeout", name));
+    stage.pass(8);
+    expect(stage.log.match(/(?<=Trying again in )\d+/g)).toEqual(["1", "2", "4", "8"]);
+    expect(shown(stage, "server7", "web").monitor).toContain("the scheduler on server6 fails");
+    stage.workload.option(stage.node("server7"), "stonith-timeout", "60s");
+    stage.pass(1);
+    expect(shown(stage, "server7", "web").monitor).not.toContain("Held Back");
+  }
+  expect([lives(stage), controller.isIdle]).toEqual([before, true]);
 });
 
 test("a message throws in a service of every corosync: the ring stays", () => {

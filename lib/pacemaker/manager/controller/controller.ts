@@ -20,6 +20,7 @@ import { watchdogTimeout } from "../fencer/self-fencing.ts";
 import type { Membership } from "../membership.ts";
 import type { Result } from "../messages.ts";
 import { isRemote } from "../remote/state.ts";
+import { Computation } from "./computation.ts";
 import { Fencing } from "./fencing.ts";
 import { FirstFencing } from "./first-fencing.ts";
 import { FirstProbes } from "./first-probes.ts";
@@ -28,7 +29,7 @@ import { type AgentOperation, foundActive } from "./history.ts";
 import { type InFlight, resultWithin } from "./in-flight.ts";
 import { fencingEnabled, noQuorumPolicy, schedulingInput } from "./input.ts";
 import { OwnLoad } from "./own-load.ts";
-import { Pacing } from "./pacing.ts";
+import { Pacing, recheckDelay } from "./pacing.ts";
 import { PlanHistory } from "./plan-history.ts";
 import { PlanLog, planSteps } from "./plan-log.ts";
 import { type LatestPlan, takeAck, takeDeletion, takeResult } from "./results.ts";
@@ -38,7 +39,6 @@ import { Throttle } from "./throttle.ts";
 import { Transition, type TransitionPort } from "./transition.ts";
 import { Waits } from "./waits.ts";
 
-const RECHECK_MS = 15 * 60 * 1000;
 /**
  * Stopping everything takes a few plans: probes, stops, and a check of the rest. What still fails after this many will not stop.
  */
@@ -85,11 +85,10 @@ export class Controller {
   private readonly plans: PlanHistory;
   /** The input of the last plan. */
   private input: CibDoc | undefined;
-  private computing: number | undefined;
   /** Operations were in progress when it was taken. */
   private onlyFences = false;
+  readonly computation: Computation;
   readonly pacing: Pacing;
-  private nextCompute = 1;
   /** Number of the last plan. */
   private planNumber = -1;
   /** The plan that is being carried out. */
@@ -127,6 +126,11 @@ export class Controller {
       this.trigger("Recheck");
     });
     this.pacing = new Pacing(context);
+    this.computation = new Computation(context, this.pacing, {
+      request: (id) => this.compute(id),
+      take: (result) => this.computed(result),
+      undo: () => this.discard("Internal error"),
+    });
     this.transitionPort = {
       inFlight: this.inFlight,
       fencing: this.fencing,
@@ -165,7 +169,7 @@ export class Controller {
   suspend(): void {
     this.enter("round begins");
     this.transition = undefined;
-    this.computing = undefined;
+    this.computation.discard();
     this.quorate = undefined;
     this.leavesAfterPlan = false;
     this.fencing.suspend();
@@ -213,7 +217,7 @@ export class Controller {
       return;
     }
     this.enter("something changed");
-    this.computing = undefined;
+    this.computation.discard();
   }
 
   /** Does whatever is possible now; called at the end of every step. */
@@ -228,7 +232,8 @@ export class Controller {
     return this.waits.holds({
       mustStop: this.mustStop,
       isNeeded: this.current === "S_POLICY_ENGINE" || this.transition?.completion === "restart",
-      isComputing: this.computing !== undefined,
+      isComputing: this.computation.isRunning,
+      hasFailed: this.computation.hasFailed,
       isAbortedOften: this.pacing.isAbortedOften,
       hasOtherManager: this.foreign.length > 0,
       hasFewManagers: this.quorate === false && this.port.votes().quorate === true,
@@ -238,11 +243,13 @@ export class Controller {
   private plan(): void {
     this.fencing.announceDeaths();
     this.drive();
-    if (this.current !== "S_POLICY_ENGINE" || this.computing !== undefined) return;
-    if (!this.maySchedule() || !this.pacing.begin()) return;
+    if (this.current !== "S_POLICY_ENGINE" || this.computation.isRunning) return;
+    if (this.maySchedule() && this.pacing.begin()) this.computation.begin();
+  }
+
+  private compute(id: number): void {
     const { context } = this;
     this.waits.unseen.watch(this.port.doc());
-    this.computing = this.nextCompute++;
     this.planNumber++;
     this.onlyFences = this.awaitsResults;
     const mayTakeOver = this.takeover.isAllowed(this.quorate === true, this.port.votes());
@@ -265,7 +272,7 @@ export class Controller {
     this.waits.planned(this.port.doc(), this.input, abandoned);
     context.effect({
       kind: "compute",
-      id: this.computing,
+      id,
       cib: this.input,
       now: context.epoch(),
       options: { transitionId: this.planNumber },
@@ -339,11 +346,9 @@ export class Controller {
   }
 
   /** Takes a schedule and starts to carry it out. */
-  computed(id: number, result: ScheduleResult): void {
-    if (id !== this.computing) return;
-    this.computing = undefined;
+  private computed(result: ScheduleResult): void {
     this.planLog.logMessages(result.messages);
-    this.armRecheck(result.recheckBy);
+    this.recheck.set(recheckDelay(result.recheckBy, this.context.epochMs()));
     const whole = result.graph;
     this.fencing.spare(whole);
     const isDown = this.stopsAll && ++this.plansDown > PLANS_DOWN;
@@ -383,14 +388,6 @@ export class Controller {
     return this.onlyFences
       ? { ...whole, synapses: [] }
       : this.firstProbes.choose(whole, this.isWaiting);
-  }
-
-  private armRecheck(recheckBy: number | undefined): void {
-    let delay = RECHECK_MS;
-    if (recheckBy !== undefined) {
-      delay = Math.min(delay, Math.max(500, recheckBy * 1000 - this.context.epochMs()));
-    }
-    this.recheck.set(delay);
   }
 
   /** Carries out the plan as far as possible. */

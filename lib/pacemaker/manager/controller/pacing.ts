@@ -17,6 +17,16 @@ const DISK_MS = 50;
 /** After plans that ended before they had done anything. The cause may last, and each plan writes a file. */
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 5000;
+/** After no plan could be made. */
+const FIRST_RETRY_MS = 1000;
+const LONGEST_RETRY_MS = 30_000;
+const RECHECK_MS = 15 * 60 * 1000;
+
+/** Returns when to plan again although nothing has changed. @param recheckBy epoch seconds at which a rule or a timeout takes effect */
+export function recheckDelay(recheckBy: number | undefined, epochMs: number): Millis {
+  if (recheckBy === undefined) return RECHECK_MS;
+  return Math.min(RECHECK_MS, Math.max(500, recheckBy * 1000 - epochMs));
+}
 
 export class Pacing {
   private readonly context: Context;
@@ -26,6 +36,7 @@ export class Pacing {
   /** When the last change of the configuration should be on the disks; 0 if it is. */
   private storedBy: Millis = 0;
   private pauseMs = 0;
+  private retryMs = 0;
 
   constructor(context: Context) {
     this.context = context;
@@ -39,6 +50,8 @@ export class Pacing {
    */
   configurationChanged(): void {
     if (this.storedBy === 0) this.storedBy = this.context.now + DISK_MS;
+    // It may be the cure.
+    if (this.retryMs > 0) this.endPause();
   }
 
   /** The last change of the configuration is on the disks. */
@@ -59,6 +72,18 @@ export class Pacing {
     if (now < readyAt) this.rest.set(readyAt - now);
     else this.computeBegan = now;
     return now >= readyAt;
+  }
+
+  /** No plan could be made. Returns the pause before the next attempt. */
+  failed(): Millis {
+    this.retryMs = longerPause(this.retryMs, FIRST_RETRY_MS, LONGEST_RETRY_MS);
+    this.restUntil = this.context.now + this.retryMs;
+    this.rest.set(this.retryMs);
+    return this.retryMs;
+  }
+
+  planned(): void {
+    this.retryMs = 0;
   }
 
   nothingToDo(): void {

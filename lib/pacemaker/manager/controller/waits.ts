@@ -22,6 +22,7 @@ export interface PlanFacts {
   /** A plan is needed, and would be made if no operation were in progress. */
   readonly isNeeded: boolean;
   readonly isComputing: boolean;
+  readonly hasFailed: boolean;
   readonly isAbortedOften: boolean;
   readonly hasOtherManager: boolean;
   /** The ring has quorum, but its managers have not. */
@@ -117,6 +118,7 @@ export class Waits {
       ...state("few-managers", facts.hasFewManagers, membership.withoutManager),
       ...(facts.mustStop ? [] : waits),
       ...state("planning", facts.isComputing, [membership.self.nodeId]),
+      ...state("no-plan", facts.hasFailed, [membership.self.nodeId]),
       ...state("aborts", facts.isAbortedOften, []),
       ...this.leftAlone,
       ...state("spared", spared.length > 0, spared),

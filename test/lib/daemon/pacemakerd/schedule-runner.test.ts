@@ -9,16 +9,11 @@ const HUGE = `${SMALL}\nclone C P meta clone-max=1024 clone-node-max=1024 global
 
 function start(times) {
   const results = [];
-  const errors = [];
-  const runner = new ScheduleRunner({
-    post: (event) => results.push(event),
-    logError: (text) => errors.push(text),
-    isPlanNeeded: () => true,
-    times: { deadlineMs: 600_000, pauseMs: 1, outdatedMs: 1, ...times },
-  });
+  const all = { deadlineMs: 600_000, outdatedMs: 1, ...times };
+  const runner = new ScheduleRunner((event) => results.push(event), all);
   const run = (id, text, options = { transitionId: id }) =>
     runner.run({ kind: "compute", id, cib: cluster(text), now: NOW, options });
-  return { runner, run, results, errors };
+  return { runner, run, results };
 }
 
 async function until(isTrue) {
@@ -26,22 +21,36 @@ async function until(isTrue) {
 }
 
 test("a plan replaces an older one that takes long, but not a schedule that explains something", async () => {
-  const { runner, run, results, errors } = start({});
+  const { runner, run, results } = start({});
   run(1, HUGE);
   run(-1, SMALL, {});
   run(2, SMALL);
   expect(results).toEqual([]);
   await until(() => results.length === 2);
-  expect([results.map(({ id }) => id), errors]).toEqual([[2, -1], []]);
+  expect(results).toMatchObject([2, -1].map((id) => ({ kind: "computed", id })));
   expect(results[0].result.summary.resources).toMatchObject([{ verb: "Start", resource: "P" }]);
   runner.close();
 }, 30_000);
 
-test("a schedule that misses its deadline is reported, and tried again with more time", async () => {
-  const { runner, run, results, errors } = start({ deadlineMs: 5 });
-  run(1, HUGE);
-  await until(() => errors.length === 2);
+test("a schedule that misses its deadline is reported, and the next gets more time", async () => {
+  const { runner, run, results } = start({ deadlineMs: 5 });
+  for (const id of [1, 2]) {
+    run(id, HUGE);
+    await until(() => results.length === id);
+  }
   runner.close();
-  expect(results).toEqual([]);
-  expect(errors.map((text) => /more than (\S+) s/.exec(text)[1])).toEqual(["0.005", "0.01"]);
+  expect(results.map(({ reason }) => /more than (\S+) s/.exec(reason)[1])).toEqual([
+    "0.005",
+    "0.01",
+  ]);
 });
+
+test("a schedule that throws is reported, and the next one works", async () => {
+  const { runner, run, results } = start({});
+  runner.run({ kind: "compute", id: 1, cib: {}, now: NOW, options: { transitionId: 1 } });
+  await until(() => results.length === 1);
+  run(2, SMALL);
+  await until(() => results.length === 2);
+  runner.close();
+  expect(results.map(({ kind }) => kind)).toEqual(["compute-failed", "computed"]);
+}, 30_000);

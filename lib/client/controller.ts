@@ -1,5 +1,6 @@
 /** Client of the controller (lib/wire/ipc/PROTOCOL.md "Controller and launcher"): nodes, DC, histories of resources. */
 import { Errno } from "../base/errno.ts";
+import { CrmError } from "../base/error.ts";
 import { Exit } from "../base/exit.ts";
 import { attr, childrenOf, element, type XmlElement } from "../base/xml/node.ts";
 import { IpcError } from "../wire/ipc/transport.ts";
@@ -59,6 +60,22 @@ export interface ResourceTarget {
 const helloAttributes = { major_version: "1", minor_version: "0" };
 /** What Pacemaker sends if the request does not belong to a transition. */
 const NO_TRANSITION = "0:0:xxxxxxxx-xrsc-opxx-xcrm-resourcexxxx";
+
+/** The status of an operation that an executor has not carried out. */
+const NOT_DONE = "4";
+
+/** A request about a resource was refused. Pacemaker's answers have no reference, so of several requests, it may be any. */
+export class RequestRefused extends CrmError {
+  constructor(
+    readonly resource: string,
+    readonly node: string,
+  ) {
+    super(
+      `The cluster refuses to change the history of ${resource} on ${node}: no manager reaches that node, and the resource may be ` +
+        `running there. Start the cluster there, or make sure that it is off and use stonith_admin --confirm`,
+    );
+  }
+}
 
 export class ControllerClient {
   readonly connection: PacemakerConnection;
@@ -140,18 +157,22 @@ export class ControllerClient {
     this.connection.close();
   }
 
-  /** Sends a request that an executor answers. Throws ManagerError if permission is denied. */
+  /** Sends a request that an executor answers. Throws ManagerError if permission is denied, or RequestRefused. */
   private async invoke(
     fields: Omit<EnvelopeFields, "from">,
     timeoutMs: number | undefined,
   ): Promise<XmlElement> {
     const answered = (event: XmlElement) => attr(event, "crm_task") === "lrm_invoke";
     const event = await this.ask(fields, timeoutMs, answered);
-    let outcome = dataOf(event, "crm_xml");
-    while (outcome !== undefined && outcome.name !== "lrm_rsc_op") outcome = outcome.children[0];
-    const rc = outcome && attr(outcome, "rc-code");
-    if (rc === String(Exit.insufficientPrivileges)) throw new ManagerError(Errno.EACCES);
-    return event;
+    const value = (of: string, name: string): string => {
+      let part = dataOf(event, "crm_xml");
+      while (part !== undefined && part.name !== of) part = part.children[0];
+      return (part && attr(part, name)) ?? "";
+    };
+    if (value("lrm_rsc_op", "rc-code") === String(Exit.insufficientPrivileges))
+      throw new ManagerError(Errno.EACCES);
+    if (value("lrm_rsc_op", "op-status") !== NOT_DONE) return event;
+    throw new RequestRefused(value("lrm_resource", "id"), value("node_state", "uname"));
   }
 
   private resourceRequest(

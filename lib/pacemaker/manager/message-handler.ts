@@ -192,7 +192,7 @@ export class MessageHandler {
         return;
       case "ack":
         this.controller.onAck(from.nodeId, message.key, message.rc, message.status);
-        this.door.controller.onExecutorDone(message.key);
+        this.door.controller.onExecutorDone(message.key, message.rc !== 0);
         return;
       case "attribute":
       case "clear-failure":

@@ -3,7 +3,7 @@ import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { parseTimeoutMs } from "../../base/time/interval.ts";
 import { connectAttributes } from "../../client/attributes.ts";
-import { connectController, type ResourceTarget } from "../../client/controller.ts";
+import { connectController, RequestRefused, type ResourceTarget } from "../../client/controller.ts";
 import type { NodeState, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
 import {
@@ -44,8 +44,7 @@ function historiesToDelete(
     if (names !== undefined && !names.has(history.id)) continue;
     if (!hasHistory(history.node)) continue;
     // A node that is down is asked only by name, as that ends a shutdown lock.
-    const isAsked = node !== undefined && !history.node.unclean;
-    if (!history.node.online && !isAsked) continue;
+    if (!history.node.online && node === undefined) continue;
     if (onlyFailed && !failed.has(`${history.node.name}\n${history.id}`)) continue;
     const leaf = leaves.find((l) => l.id === history.id || l.name === history.id);
     if (leaf !== undefined) found.push({ resource: leaf, node: history.node });
@@ -77,21 +76,30 @@ const BATCH_SIZE = 100;
 /**
  * Deletes histories and waits until that is done. The requests for all nodes are sent together, so that all nodes are probed at
  * the same time. If a resource were found on one node after the other, the cluster would move it each time.
+ * A refusal does not keep the others from being deleted.
  */
 async function deleteHistories(context: ResourceContext, rows: readonly History[]): Promise<void> {
   if (rows.length === 0) return;
   const controller = await connectController(context.session);
+  const refused: RequestRefused[] = [];
+  const note = (error: unknown): void => {
+    if (!(error instanceof RequestRefused)) throw error;
+    refused.push(error);
+  };
   try {
     for (let at = 0; at < rows.length; at += BATCH_SIZE) {
       const batch = rows.slice(at, at + BATCH_SIZE);
-      await Promise.all(batch.map((row) => controller.deleteHistory(targetOf(row))));
+      await Promise.all(batch.map((row) => controller.deleteHistory(targetOf(row)).catch(note)));
       for (const { resource, node } of batch) {
+        if (refused.some((one) => one.resource === resource.name && one.node === node.name))
+          continue;
         context.output.line(`Cleaned up ${resource.name} on ${node.name}`);
       }
     }
   } finally {
     controller.close();
   }
+  if (refused[0] !== undefined) throw refused[0];
 }
 
 async function clearFailCounts(

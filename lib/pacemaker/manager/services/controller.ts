@@ -22,6 +22,7 @@ import {
 
 /** Results in the form of an executor: exit code of the agent, and status of the operation. */
 const DONE = { "rc-code": "0", "op-status": "0" };
+const REFUSED = { "rc-code": "1", "op-status": "4" };
 const NOT_PERMITTED = { "rc-code": "4", "op-status": "4" };
 
 interface ExecutorCall {
@@ -235,7 +236,10 @@ export class ControllerService implements Service {
     // A refresh ends a shutdown lock, so this member answers for a remote node that nobody is connected to.
     const standIn = { to: this.context.config.nodeId, node: call.node };
     const target = this.targetOf(call.node) ?? (task === "delete" ? standIn : undefined);
-    if (data === undefined || call.resource === "" || target === undefined) return;
+    if (data === undefined || call.resource === "" || target === undefined) {
+      this.replyOutcome(call, REFUSED);
+      return;
+    }
     const key = `${message.client.uuid}/${call.reference}`;
     this.waiting.set(key, call);
     this.context.multicast({
@@ -258,12 +262,12 @@ export class ControllerService implements Service {
     return host === undefined ? undefined : { to: host, node };
   }
 
-  /** An executor has carried out a tool's request: answers the tool. */
-  onExecutorDone(key: string): void {
+  /** An executor has carried out or refused a tool's request: answers the tool. */
+  onExecutorDone(key: string, isRefused = false): void {
     const call = this.waiting.get(key);
     if (call === undefined) return;
     this.waiting.delete(key);
-    this.replyOutcome(call, DONE);
+    this.replyOutcome(call, isRefused ? REFUSED : DONE);
   }
 
   private replyOutcome(call: ExecutorCall, outcome: Readonly<Record<string, string>>): void {

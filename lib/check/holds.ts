@@ -13,8 +13,10 @@ const effects = {
 /** Findings have no time zone of their own. */
 const utcTime = (epoch: number): string => formatTime("%H:%M:%S UTC", epoch * 1000, 0);
 
-function findingOf(hold: Hold): CheckFinding {
+function findingOf(hold: Hold): CheckFinding | undefined {
   const { affects } = kindOf(hold);
+  // state.ts reports such a disk, together with its error.
+  if (affects === "changes") return undefined;
   const advice = holdAdvice(hold);
   return {
     topic: "state",
@@ -26,5 +28,5 @@ function findingOf(hold: Hold): CheckFinding {
 }
 
 export function holdFindings(status: ClusterStatus): readonly CheckFinding[] {
-  return holdsOf(status).map(findingOf);
+  return holdsOf(status).flatMap((hold) => findingOf(hold) ?? []);
 }

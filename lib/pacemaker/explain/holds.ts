@@ -12,8 +12,9 @@ function concerns({ schedule, live }: Inquiry, hold: Hold, leaf: ResourceState):
   const { resources } = hold;
   if (resources !== undefined) return [leaf, rootOf(leaf)].some((r) => resources.includes(r.name));
   const hasStep = schedule.summary.resources.some(({ resource }) => resource === leaf.id);
-  if (kindOf(hold).affects === "plans") return hasStep;
-  return leaf.active.some(({ name }) => hold.nodes.includes(name));
+  const { affects } = kindOf(hold);
+  if (affects === "plans") return hasStep;
+  return affects === "some" && leaf.active.some(({ name }) => hold.nodes.includes(name));
 }
 
 export function heldBack(inquiry: Inquiry, leaf: ResourceState): Obstacle[] {

@@ -181,6 +181,7 @@ export class Replica {
       incompatible: () => this.negotiation.incompatible,
       votes: () => this.quorum.current ?? {},
       isCorosyncSilent: () => this.isolation.isCorosyncSilent,
+      failedDisks: () => this.durable.ballot.troubled,
       announceTime: () => this.timekeeper.announce(),
     });
     this.departure = new Departure(

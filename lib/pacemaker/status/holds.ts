@@ -21,8 +21,8 @@ export interface Hold {
 }
 
 interface HoldKind {
-  /** "stale": this node does not know the present state. "plans": all plans wait. "some": the rest goes on. */
-  readonly affects: "stale" | "plans" | "some";
+  /** "stale": this node does not know the present state. "plans": all plans wait. "some": the rest goes on. "changes": no resource waits. */
+  readonly affects: "stale" | "plans" | "some" | "changes";
   text(nodes: string, resources: string): string;
   /** What an administrator can do if the cluster does not end it. */
   readonly advice?: string;
@@ -106,6 +106,12 @@ const holdKinds = {
     affects: "some",
     text: (nodes) => `operations on ${nodes} have no result, and count as timed out`,
     advice: "look there for agents that cannot be killed",
+  },
+  disk: {
+    affects: "changes",
+    text: (nodes) =>
+      `changes of the configuration are not saved on ${nodes}, where writes fail or hang`,
+    advice: "free some space in /var/lib/pacemaker there, or repair its disk",
   },
 } satisfies Readonly<Record<string, HoldKind>>;
 

@@ -3,6 +3,7 @@
  * 5). This is pure bookkeeping: reports and marks are delivered in the same sequence everywhere, so all members agree.
  */
 import type { Votes } from "../api.ts";
+import { votesOf } from "../votes.ts";
 
 /** The part of a quorum mark that is about votes. */
 export interface VoteRule {
@@ -16,7 +17,6 @@ export interface VoteRule {
 export class Ballot {
   private members: readonly number[] = [];
   private rule: VoteRule | undefined;
-  private votes = new Map<number, number>();
   private readonly reports = new Map<number, number>();
   /** Members that cannot write to their disks, and why. */
   private readonly troubles = new Map<number, string>();
@@ -31,7 +31,6 @@ export class Ballot {
 
   mark(rule: VoteRule): void {
     this.rule = rule;
-    this.votes = new Map(rule.votes);
   }
 
   get isMarked(): boolean {
@@ -77,11 +76,12 @@ export class Ballot {
   private haveEnoughVotes(counts: (nodeId: number) => boolean): boolean {
     const needed = this.isQuorate ? (this.rule?.needed ?? 0) : 0;
     if (needed === 0) return this.members.every(counts);
-    const sum = this.members.reduce(
-      (total, id) => total + (counts(id) ? (this.votes.get(id) ?? 1) : 0),
-      0,
-    );
-    return sum >= needed;
+    return votesOf(this.members.filter(counts), this.rule?.votes) >= needed;
+  }
+
+  /** The members that cannot write to their disks. */
+  get troubled(): readonly number[] {
+    return [...this.troubles.keys()].sort((a, b) => a - b);
   }
 
   /** Returns the names of the members that cannot write to their disks, and the reason of one of them. */
@@ -89,10 +89,7 @@ export class Ballot {
     readonly names: string;
     readonly reason: string;
   } {
-    const names = [...this.troubles.keys()]
-      .sort((a, b) => a - b)
-      .map(nameOf)
-      .join(" and ");
+    const names = this.troubled.map(nameOf).join(" and ");
     return { names, reason: [...this.troubles.values()].find((r) => r !== "") ?? "" };
   }
 }

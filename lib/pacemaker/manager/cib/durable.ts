@@ -80,7 +80,7 @@ export interface DurablePort {
 export class Durable {
   private readonly context: Context;
   private readonly membership: Membership;
-  private readonly ballot: Ballot;
+  readonly ballot: Ballot;
   private readonly port: DurablePort;
   readonly writer: CibWriter;
   /**

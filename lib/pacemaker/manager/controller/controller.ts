@@ -55,6 +55,8 @@ export interface ControllerPort {
   /** Returns the current votes. */
   votes(): VotesKnown & Partial<Pick<QuorumEvent, "quorate">>;
   isCorosyncSilent(): boolean;
+  /** Returns the members that cannot write to their disks. */
+  failedDisks(): readonly number[];
   /** Multicasts the time. Called now and then, because the steady clocks of two machines drift apart, too. */
   announceTime(): void;
 }
@@ -235,6 +237,7 @@ export class Controller {
       isComputing: this.computation.isRunning,
       hasFailed: this.computation.hasFailed,
       isAbortedOften: this.pacing.isAbortedOften,
+      failedDisks: this.port.failedDisks(),
       hasOtherManager: this.foreign.length > 0,
       hasFewManagers: this.quorate === false && this.port.votes().quorate === true,
     });

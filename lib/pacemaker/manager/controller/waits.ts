@@ -24,6 +24,7 @@ export interface PlanFacts {
   readonly isComputing: boolean;
   readonly hasFailed: boolean;
   readonly isAbortedOften: boolean;
+  readonly failedDisks: readonly number[];
   readonly hasOtherManager: boolean;
   /** The ring has quorum, but its managers have not. */
   readonly hasFewManagers: boolean;
@@ -123,6 +124,7 @@ export class Waits {
       ...this.leftAlone,
       ...state("spared", spared.length > 0, spared),
       ...state("lost", lost.length > 0, lost),
+      ...state("disk", facts.failedDisks.length > 0, facts.failedDisks),
     ];
   }
 }

@@ -20,7 +20,7 @@ async function measure(call: AgentCall): Promise<number> {
     .filter((h) => h !== "");
   const answers = await Promise.all(hosts.map((host) => reachable(call, host)));
   const score = answers.filter(Boolean).length * call.number("multiplier");
-  const name = ["-n", call.parameter("name"), "-U", String(score), "-d", call.parameter("dampen")];
+  const name = ["-n", call.parameter("name"), "-B", String(score), "-d", call.parameter("dampen")];
   const done = await call.run([...selfCommand(), "attrd_updater", ...name]);
   if (done.exit !== 0) call.log(`attrd_updater: ${done.stderr.trim()}`);
   return score < call.number("failure_score")

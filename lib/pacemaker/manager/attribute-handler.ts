@@ -8,7 +8,7 @@ import type { Context } from "./context.ts";
 import type { Controller } from "./controller/controller.ts";
 import type { InstructionHandler } from "./instruction-handler.ts";
 import type { Membership } from "./membership.ts";
-import type { AttributeUpdate, ClearFailure } from "./messages.ts";
+import type { AttributeDelay, AttributesDue, AttributeUpdate, ClearFailure } from "./messages.ts";
 import type { ReplicatedState } from "./replicated-state.ts";
 
 export interface AttributeParts {
@@ -28,7 +28,24 @@ export class AttributeHandler {
     this.instructions = instructions;
   }
 
-  apply(message: AttributeUpdate | ClearFailure): void {
+  apply(message: AttributeUpdate | AttributeDelay | AttributesDue | ClearFailure): void {
+    if (message.kind === "clear-failure") this.write(message);
+    else for (const update of this.dueAfter(message)) this.write(update);
+  }
+
+  /** Returns the changes that are written now. No plan begins between them, because they belong to one step. */
+  private dueAfter(
+    message: AttributeUpdate | AttributeDelay | AttributesDue,
+  ): readonly AttributeUpdate[] {
+    const { dampening } = this.parts.state;
+    // The level may have dropped while the message was under way.
+    if (!dampening.isShared) return message.kind === "attribute" ? [message] : [];
+    if (message.kind === "attribute") return dampening.take(message);
+    if (message.kind === "attribute-delay") return dampening.setDelay(message);
+    return dampening.release(message.name);
+  }
+
+  private write(message: AttributeUpdate | ClearFailure): void {
     const node = this.parts.state.nodeByUname(message.node);
     if (node === undefined) return;
     if (message.kind === "attribute" && this.isPrivate(node, message)) {

@@ -69,6 +69,7 @@ const headerFields: Readonly<Record<Message["kind"], Readonly<Record<string, Fie
     absent: "pairs",
     remotes: "optional-text",
     privateAttributes: "optional-text",
+    dampened: "optional-text",
   },
   state: {
     label: "text",
@@ -133,6 +134,8 @@ const headerFields: Readonly<Record<Message["kind"], Readonly<Record<string, Fie
     pattern: "boolean",
     isPrivate: "optional-boolean",
   },
+  "attribute-delay": { name: "text", delayMs: "integer", creates: "boolean" },
+  "attributes-due": { name: "optional-text" },
   "clear-failure": {
     node: "text",
     resource: "text",

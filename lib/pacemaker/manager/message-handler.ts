@@ -195,6 +195,8 @@ export class MessageHandler {
         this.door.controller.onExecutorDone(message.key, message.rc !== 0);
         return;
       case "attribute":
+      case "attribute-delay":
+      case "attributes-due":
       case "clear-failure":
         this.attributes.apply(message);
         return;

@@ -180,6 +180,21 @@ export interface AttributeUpdate {
   readonly isPrivate?: boolean;
 }
 
+/** Sets for how long changes of an attribute are held back (dampening.ts). */
+export interface AttributeDelay {
+  readonly kind: "attribute-delay";
+  readonly name: string;
+  readonly delayMs: number;
+  /** A value follows, so the attribute need not exist. */
+  readonly creates: boolean;
+}
+
+/** Writes the values that are held back for this attribute, or for all. */
+export interface AttributesDue {
+  readonly kind: "attributes-due";
+  readonly name?: string;
+}
+
 /** Clears the fail counts of a resource (or of all, if empty) on a node, optionally of one operation only. */
 export interface ClearFailure {
   readonly kind: "clear-failure";
@@ -407,6 +422,8 @@ export type Message =
   | Result
   | Ack
   | AttributeUpdate
+  | AttributeDelay
+  | AttributesDue
   | ClearFailure
   | ExecutorRequest
   | StateQuestion

@@ -5,6 +5,7 @@ import { type CibDoc, sectionOf } from "../cib/document.ts";
 import { emptyCib } from "../cib/empty.ts";
 import type { NodeName } from "./cib/status.ts";
 import type { Context } from "./context.ts";
+import { Dampening } from "./dampening.ts";
 import type { Membership } from "./membership.ts";
 import type { Message } from "./messages.ts";
 import { isRemote, remoteName } from "./remote/state.ts";
@@ -17,6 +18,7 @@ export class ReplicatedState {
    * so that changing them does not abort a plan.
    */
   privateDoc: CibDoc = emptyCib({ epoch: 0 });
+  readonly dampening: Dampening;
   private readonly context: Context;
   private readonly membership: Membership;
   private current: CibDoc;
@@ -26,6 +28,7 @@ export class ReplicatedState {
     this.context = context;
     this.membership = membership;
     this.current = doc;
+    this.dampening = new Dampening(context, this);
   }
 
   get doc(): CibDoc {

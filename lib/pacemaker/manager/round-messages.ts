@@ -69,6 +69,8 @@ export interface Statement {
   readonly remotes?: string;
   /** Its private attributes, as a second `transient_attributes` element. */
   readonly privateAttributes?: string;
+  /** The delays of attributes, and its values that wait to be written (dampening.ts). */
+  readonly dampened?: string;
   readonly body: string;
 }
 

@@ -116,6 +116,7 @@ export class Round {
       life: config.bootId,
       absent: this.port.absent(),
       ...this.port.guards(),
+      ...state.dampening.stated,
       ...(remotes === undefined ? {} : { remotes }),
       ...(privateAttributes === undefined
         ? {}
@@ -193,6 +194,7 @@ export class Round {
     const doc = this.adopted(base);
     this.port.lineage.adopts(doc);
     state.privateDoc = adoptedPrivate(membership, (id) => state.nameOf(id));
+    state.dampening.adopt(membership.members.flatMap((id) => membership.statementOf(id) ?? []));
     this.port.ended({ doc, kept, rank, isFirst });
   }
 

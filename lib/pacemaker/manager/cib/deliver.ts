@@ -140,13 +140,17 @@ export function applyAttribute(doc: CibDoc, node: NodeName, update: AttributeUpd
   const names = update.pattern ? matchingNames(update.name, current.keys()) : [update.name];
   let result = doc;
   for (const name of names) {
-    const value =
-      update.value === undefined || update.value === ""
-        ? undefined
-        : expandValue(current.get(name), update.value);
-    result = withTransient(result, node, name, value);
+    result = withTransient(result, node, name, valueAfter(current.get(name), update.value));
   }
   return result;
+}
+
+/** Returns the value of an attribute after an update; undefined if that removes it. */
+export function valueAfter(
+  before: string | undefined,
+  update: string | undefined,
+): string | undefined {
+  return update === undefined || update === "" ? undefined : expandValue(before, update);
 }
 
 function isFailureName(name: string, clear: ClearFailure): boolean {

@@ -6,7 +6,11 @@ import type { Message } from "../messages.ts";
 export const LEVELS: LevelRange = { lowest: 4, highest: 5 };
 
 /** The level that each kind of message needs, if that is not the lowest. */
-const kindLevels: Readonly<Partial<Record<Message["kind"], number>>> = { audit: 5 };
+const kindLevels: Readonly<Partial<Record<Message["kind"], number>>> = {
+  audit: 5,
+  "attribute-delay": 5,
+  "attributes-due": 5,
+};
 
 /** Returns whether all members at this level understand a kind of message. */
 export function isUnderstood(kind: Message["kind"], level: number): boolean {
@@ -25,6 +29,8 @@ const ruleLevels = {
   "locks outlast a return": 5,
   /** A whole CIB that is pushed changes no transient attribute, and no state of a node that is away; no client changes a stated guard (cib/pushed.ts). */
   "a push keeps the attributes": 5,
+  /** All members hold back the changes of an attribute that has a delay, and write them together (dampening.ts). */
+  "dampening is shared": 5,
 } as const;
 
 /** Returns whether a rule applies at this level. */

@@ -2,21 +2,17 @@
  * The endpoint attrd (lib/wire/ipc/PROTOCOL.md): transient attributes. They are read from the status section and updated by
  * multicast (BEHAVIOUR.md "Transient attributes").
  */
+import { parseIntervalMs } from "../../../base/time/interval.ts";
 import { attr, element, type XmlElement } from "../../../base/xml/node.ts";
 import { transientAttributes } from "../cib/status.ts";
-import type { Context, KeyedTimers } from "../context.ts";
+import type { Context } from "../context.ts";
+import type { Dampening } from "../dampening.ts";
 import type { Membership } from "../membership.ts";
+import type { AttributeUpdate } from "../messages.ts";
 import type { Access } from "./access.ts";
 import { type ClientMessage, type Clients, FOLLOWS, type Service } from "./session.ts";
 
 const PROTOCOL = "4";
-
-interface Delayed {
-  readonly node: string;
-  readonly name: string;
-  readonly value: string | undefined;
-  readonly isPrivate: boolean;
-}
 
 /** A client that is answered when these nodes have its change. */
 interface Waiting {
@@ -24,30 +20,26 @@ interface Waiting {
   readonly missing: Set<number>;
 }
 
-/** Parses a delay such as "5", "5s" or "200ms"; returns milliseconds, 0 if it is missing or invalid. */
-function delayMs(text: string | undefined): number {
-  const found = /^(\d+)(ms|s|m)?$/.exec(text ?? "");
-  if (found === null) return 0;
-  const unit = { ms: 1, s: 1000, m: 60_000 }[found[2] ?? "s"] ?? 1000;
-  return Number(found[1]) * unit;
-}
-
 export class AttributesService implements Service {
   private readonly context: Context;
   private readonly clients: Clients;
   private readonly membership: Membership;
   private readonly access: Access;
-  private readonly dampening = new Map<string, number>();
-  private readonly delayed = new Map<string, Map<string, Delayed>>();
+  private readonly dampening: Dampening;
   private readonly waiting = new Map<string, Waiting>();
-  private readonly delays: KeyedTimers;
 
-  constructor(context: Context, clients: Clients, membership: Membership, access: Access) {
+  constructor(
+    context: Context,
+    clients: Clients,
+    membership: Membership,
+    access: Access,
+    dampening: Dampening,
+  ) {
     this.context = context;
     this.clients = clients;
     this.membership = membership;
     this.access = access;
-    this.delays = context.timers("attribute", (name) => this.sendDelayed(name));
+    this.dampening = dampening;
   }
 
   request(message: ClientMessage): void {
@@ -60,13 +52,11 @@ export class AttributesService implements Service {
     const awaited = task.startsWith("update") ? this.awaitedNodes(xml) : [];
     if (awaited.length === 0) this.clients.acknowledge(message, FOLLOWS, PROTOCOL);
     const node = attr(xml, "attr_host") || this.context.config.nodeName;
-    if (task === "clear-failure") this.clearFailure(xml);
-    else if (task === "update" || task === "update-both") this.update(xml, node, task);
-    else if (task === "update-delay") {
-      this.dampening.set(attr(xml, "attr_name") ?? "", delayMs(attr(xml, "attr_dampening")));
-    } else if (task === "refresh") {
-      for (const name of [...this.delayed.keys()]) this.sendDelayed(name);
-    }
+    if (task === "update-both" || task === "update-delay")
+      this.setDelay(xml, task === "update-both");
+    if (task === "update" || task === "update-both") this.update(xml, node);
+    else if (task === "clear-failure") this.clearFailure(xml);
+    else if (task === "refresh") this.dampening.writeNow();
     if (awaited.length > 0) this.acknowledgeLater(message, awaited);
   }
 
@@ -112,39 +102,40 @@ export class AttributesService implements Service {
     this.clients.acknowledge(message, -errno, PROTOCOL);
   }
 
-  private update(xml: XmlElement, node: string, task: string): void {
+  private setDelay(xml: XmlElement, creates: boolean): void {
+    const name = attr(xml, "attr_name");
+    if (name === undefined || name === "") return;
+    const text = attr(xml, "attr_dampening") ?? "";
+    const delayMs = parseIntervalMs(text);
+    if (delayMs === undefined) {
+      this.context.log(
+        "warning",
+        `Ignoring the delay '${text}' for attribute ${name}: use a time such as 5s`,
+      );
+      return;
+    }
+    const delay = { kind: "attribute-delay", name, delayMs, creates } as const;
+    const { dampening } = this;
+    for (const message of dampening.isShared ? [delay] : dampening.setDelay(delay))
+      this.context.multicast(message);
+  }
+
+  private update(xml: XmlElement, node: string): void {
     const pattern = attr(xml, "attr_regex");
     const name = pattern ?? attr(xml, "attr_name");
     if (name === undefined || name === "") return;
     const value = attr(xml, "attr_value");
-    const isPrivate = attr(xml, "attr_is_private") === "1";
-    if (task === "update-both") this.dampening.set(name, delayMs(attr(xml, "attr_dampening")));
-    // The delay also applies to later changes; otherwise, an older value that is still waiting could override a newer one.
-    const delay = pattern === undefined ? (this.dampening.get(name) ?? 0) : 0;
-    if (delay > 0) {
-      const values = this.delayed.get(name) ?? new Map<string, Delayed>();
-      values.set(node, { node, name, value, isPrivate });
-      this.delayed.set(name, values);
-      this.delays.set(name, delay);
-      return;
-    }
-    this.send({ node, name, value, isPrivate }, pattern !== undefined);
-  }
-
-  private send({ node, name, value, isPrivate }: Delayed, pattern: boolean): void {
-    this.context.multicast({
+    const update: AttributeUpdate = {
       kind: "attribute",
       node,
       name,
       ...(value === undefined ? {} : { value }),
-      pattern,
-      ...(isPrivate ? { isPrivate } : {}),
-    });
-  }
-
-  private sendDelayed(name: string): void {
-    for (const update of this.delayed.get(name)?.values() ?? []) this.send(update, false);
-    this.delayed.delete(name);
+      pattern: pattern !== undefined,
+      ...(attr(xml, "attr_is_private") === "1" ? { isPrivate: true } : {}),
+    };
+    const { dampening } = this;
+    for (const message of dampening.isShared ? [update] : dampening.take(update))
+      this.context.multicast(message);
   }
 
   private clearFailure(xml: XmlElement): void {
@@ -156,7 +147,7 @@ export class AttributesService implements Service {
         node,
         resource: attr(xml, "attr_resource") ?? "",
         operation: attr(xml, "attr_clear_operation") ?? "",
-        intervalMs: delayMs(attr(xml, "attr_clear_interval")),
+        intervalMs: parseIntervalMs(attr(xml, "attr_clear_interval") ?? "") ?? 0,
         dropEntry: false,
       });
     }
@@ -168,12 +159,12 @@ export class AttributesService implements Service {
     const name = attr(xml, "attr_name") ?? "";
     const host = attr(xml, "attr_host");
     // Delayed values are in no document yet, so access rules cannot be applied to them.
-    const waiting = this.access.isUnrestricted(user) ? this.delayed.get(name) : undefined;
+    const waiting = this.access.isUnrestricted(user) ? this.dampening.held(name) : undefined;
     const nodes: XmlElement[] = [];
     for (const { id, uname } of this.access.nodes) {
       if (host !== undefined && host !== uname) continue;
       const written = docs.flatMap((doc) => transientAttributes(doc, id).get(name) ?? []);
-      const value = waiting?.has(uname) ? waiting.get(uname)?.value : written[0];
+      const value = waiting?.has(uname) ? waiting.get(uname) : written[0];
       if (value === undefined) continue;
       nodes.push(element("node", { attr_host: uname, attr_value: value }));
     }

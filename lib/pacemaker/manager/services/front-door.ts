@@ -16,6 +16,7 @@ import type { Fencer } from "../fencer/fencer.ts";
 import type { Operations } from "../fencer/operations.ts";
 import type { Membership } from "../membership.ts";
 import { hostOf, remoteName, remoteStates } from "../remote/state.ts";
+import type { ReplicatedState } from "../replicated-state.ts";
 import { Access, requestName } from "./access.ts";
 import { AttributesService } from "./attributes.ts";
 import { CibService, type CibServicePort, type Shown } from "./cib.ts";
@@ -30,6 +31,7 @@ export interface FrontDoorParts {
   readonly controller: Controller;
   readonly durable: Durable;
   readonly fencer: Fencer;
+  readonly state: ReplicatedState;
 }
 
 export interface FrontDoorPort extends CibServicePort {
@@ -53,7 +55,7 @@ export class FrontDoor {
   constructor(
     context: Context,
     membership: Membership,
-    { controller, durable, fencer }: FrontDoorParts,
+    { controller, durable, fencer, state }: FrontDoorParts,
     port: FrontDoorPort,
   ) {
     this.context = context;
@@ -76,7 +78,7 @@ export class FrontDoor {
     this.controller = new ControllerService(context, clients, {
       ...{ membership, controller, access, hostOf: connectionHost },
     });
-    this.attributes = new AttributesService(context, clients, membership, access);
+    this.attributes = new AttributesService(context, clients, membership, access, state.dampening);
     this.fencer = new FencerService(context, clients, membership, fencer);
     this.launcher = new LauncherService(context, clients);
     this.services = {

@@ -1,0 +1,171 @@
+/**
+ * Holds back changes of transient attributes that have a delay (BEHAVIOUR.md "Transient attributes").
+ *
+ * From level 5 on, this is replicated state: changes get here when they are delivered, and one message writes the values of all nodes, so
+ * that no plan sees only some of them. Below, each member holds back the changes of its own clients.
+ */
+import { attr, element, idOf, type XmlElement } from "../../base/xml/node.ts";
+import { writeXml } from "../../base/xml/write.ts";
+import { type CibDoc, sectionOf } from "../cib/document.ts";
+import { matchingNames, valueAfter } from "./cib/deliver.ts";
+import { type NodeName, transientAttributes } from "./cib/status.ts";
+import type { Context, KeyedTimers } from "./context.ts";
+import type { AttributeDelay, AttributeUpdate, Statement } from "./messages.ts";
+import { tryParse } from "./parse.ts";
+import { has } from "./protocol/gates.ts";
+import { hostOf } from "./remote/state.ts";
+
+export interface DampeningPort {
+  readonly doc: CibDoc;
+  readonly privateDoc: CibDoc;
+  nodeByUname(uname: string): NodeName | undefined;
+}
+
+/** Values that wait to be written, by node; undefined removes the attribute. */
+type Held = Map<string, string | undefined>;
+
+function updateOf(node: string, name: string, value: string | undefined): AttributeUpdate {
+  return { kind: "attribute", node, name, ...(value !== undefined && { value }), pattern: false };
+}
+
+export class Dampening {
+  private readonly context: Context;
+  private readonly state: DampeningPort;
+  private readonly attributes = new Map<
+    string,
+    { readonly delayMs: number; readonly held: Held }
+  >();
+  private readonly timers: KeyedTimers;
+  private readonly running = new Set<string>();
+  /** As of the last round. */
+  private wasShared = false;
+
+  constructor(context: Context, state: DampeningPort) {
+    this.context = context;
+    this.state = state;
+    this.timers = context.timers("attribute", (name) => {
+      this.running.delete(name);
+      this.writeNow(name);
+    });
+  }
+
+  get isShared(): boolean {
+    return has("dampening is shared", this.context.level);
+  }
+
+  /** Returns the values of an attribute that are not written yet. */
+  held(name: string): ReadonlyMap<string, string | undefined> | undefined {
+    return this.attributes.get(name)?.held;
+  }
+
+  /** Has the values of one attribute, or of all, written without further delay. */
+  writeNow(name?: string): void {
+    if (this.isShared) {
+      this.context.multicast({ kind: "attributes-due", ...(name !== undefined && { name }) });
+    } else for (const update of this.release(name)) this.context.multicast(update);
+  }
+
+  /** Takes a change; returns what of it must be written at once. */
+  take(update: AttributeUpdate): readonly AttributeUpdate[] {
+    if (this.attributes.size === 0) return [update];
+    const id = this.state.nodeByUname(update.node)?.id ?? "";
+    const written = transientAttributes(this.state.doc, id);
+    const hidden = transientAttributes(this.state.privateDoc, id);
+    if (update.pattern) {
+      const waiting = [...this.attributes.keys()].filter((n) => this.held(n)?.has(update.node));
+      const known = new Set([...written.keys(), ...hidden.keys(), ...waiting]);
+      const names = matchingNames(update.name, known.keys());
+      if (!names.some((name) => this.attributes.has(name))) return [update];
+      return names.flatMap((name) => this.take({ ...update, name, pattern: false }));
+    }
+    const { node, name } = update;
+    const held = this.attributes.get(name)?.held;
+    if (held === undefined || hidden.has(name)) return [update];
+    if (update.isPrivate && !written.has(name) && !held.has(node)) return [update];
+    const before = held.has(node) ? held.get(node) : written.get(name);
+    const value = valueAfter(before, update.value);
+    // An agent that repeats its value more often than the delay lasts must not put the write off for ever.
+    if (value === before) return held.has(node) ? [] : [update];
+    held.set(node, value);
+    this.startTimer(name);
+    return [];
+  }
+
+  /** Takes a delay; returns the values that have waited under another one, and must be written at once. */
+  setDelay({ name, delayMs, creates }: AttributeDelay): readonly AttributeUpdate[] {
+    if (delayMs === (this.attributes.get(name)?.delayMs ?? 0)) return [];
+    if (!creates && !this.exists(name)) {
+      this.context.log("warning", `Ignoring the delay for attribute ${name}: no node has it`);
+      return [];
+    }
+    const released = this.release(name);
+    if (delayMs > 0) this.attributes.set(name, { delayMs, held: new Map() });
+    else this.attributes.delete(name);
+    return released;
+  }
+
+  /** Returns the waiting values of one attribute, or of all, and forgets them. */
+  release(only?: string): readonly AttributeUpdate[] {
+    const updates: AttributeUpdate[] = [];
+    for (const [name, { held }] of this.attributes) {
+      if (only !== undefined && only !== name) continue;
+      for (const [node, value] of held) updates.push(updateOf(node, name, value));
+      held.clear();
+      if (this.running.delete(name)) this.timers.cancel(name);
+    }
+    return updates;
+  }
+
+  /** For a round: all delays, and the waiting values of this node and of its remote nodes. */
+  get stated(): Pick<Statement, "dampened"> {
+    if (this.attributes.size === 0) return {};
+    const self = this.context.config.nodeName;
+    const entries = [...this.attributes].map(([name, { delayMs, held }]) => {
+      const own = [...held].filter(([node]) => (hostOf(this.state.doc, node) ?? node) === self);
+      const values = own.map(([node, value]) => element("held", { node, value }));
+      return element("attribute", { name, delay: String(delayMs) }, values);
+    });
+    return { dampened: writeXml(element("dampened", {}, entries), { indent: false }) };
+  }
+
+  /** Ends a round. Timers that are running go on, so that frequent rounds put no write off. */
+  adopt(statements: readonly Statement[]): void {
+    const self = this.context.config.nodeName;
+    // Only this member knows what it has taken since its statement.
+    if (this.isShared && !this.wasShared) {
+      for (const update of this.release()) this.context.multicast(update);
+    }
+    // When the level drops, each member keeps its own values.
+    if (this.isShared || this.wasShared) this.attributes.clear();
+    for (const { uname, dampened } of statements) {
+      if (dampened === undefined || !(this.isShared || (this.wasShared && uname === self)))
+        continue;
+      for (const entry of tryParse(dampened, "dampened attributes")?.children ?? [])
+        this.add(entry);
+    }
+    this.wasShared = this.isShared;
+    for (const [name, { held }] of this.attributes) {
+      if (held.size > 0 && !this.running.has(name)) this.startTimer(name);
+    }
+  }
+
+  private add(entry: XmlElement): void {
+    const name = attr(entry, "name") ?? "";
+    const delayMs = Number(attr(entry, "delay"));
+    if (!(delayMs > 0)) return;
+    const held: Held = this.attributes.get(name)?.held ?? new Map();
+    for (const value of entry.children) held.set(attr(value, "node") ?? "", attr(value, "value"));
+    this.attributes.set(name, { delayMs, held });
+  }
+
+  private exists(name: string): boolean {
+    const states = sectionOf(this.state.doc.root, "status")?.children ?? [];
+    const isOn = (node: XmlElement) => transientAttributes(this.state.doc, idOf(node)).has(name);
+    return this.attributes.has(name) || states.some(isOn);
+  }
+
+  private startTimer(name: string): void {
+    this.running.add(name);
+    this.timers.set(name, this.attributes.get(name)!.delayMs);
+  }
+}

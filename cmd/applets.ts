@@ -7,6 +7,8 @@ export interface Applet {
   readonly summary: string;
   /** "traditional" tools are linked by name; "quorate" ones are subcommands only. */
   readonly group: "corosync" | "pacemaker" | "crm" | "sbd" | "quorate";
+  /** It serves this host, whichever cluster the shell that starts it talks to. */
+  readonly isService?: boolean;
   readonly load: () => Promise<{ readonly default: Tool }>;
 }
 
@@ -32,6 +34,7 @@ export const applets = table<Applet>({
   corosync: {
     summary: "the cluster communication daemon",
     group: "corosync",
+    isService: true,
     load: () => import("./corosync/corosync.ts"),
   },
   "corosync-cfgtool": {
@@ -132,6 +135,7 @@ export const applets = table<Applet>({
   web: {
     summary: "serve a page with the live state of the cluster",
     group: "quorate",
+    isService: true,
     load: () => import("./quorate/web.ts"),
   },
   accept: {
@@ -162,11 +166,13 @@ export const applets = table<Applet>({
   pacemakerd: {
     summary: "the cluster resource manager daemon",
     group: "pacemaker",
+    isService: true,
     load: () => import("./pacemaker/pacemakerd.ts"),
   },
   "pacemaker-remoted": {
     summary: "let a cluster run resources on this host, which is not one of its nodes",
     group: "pacemaker",
+    isService: true,
     load: () => import("./pacemaker/pacemaker-remoted.ts"),
   },
   crm_mon: {
@@ -187,6 +193,7 @@ export const applets = table<Applet>({
   sbd: {
     summary: "fence nodes through shared disks, and watch for their messages",
     group: "sbd",
+    isService: true,
     load: () => import("./sbd/sbd.ts"),
   },
   cibsecret: {

@@ -10,7 +10,8 @@ import { originalVersions } from "../lib/base/original-versions.ts";
 import { COMMIT, VERSION, versionLine } from "../lib/base/version.ts";
 import { helpText } from "../lib/cli/help.ts";
 import { parseOptions, passThrough, withCommonOptions } from "../lib/cli/options.ts";
-import type { ParsedOptions, Tool, ToolResult } from "../lib/cli/tool.ts";
+import type { ParsedOptions, Session, Tool, ToolResult } from "../lib/cli/tool.ts";
+import { OTHER_CLUSTER_VARIABLES, unlessOtherCluster } from "../lib/client/other-cluster.ts";
 import { explainError } from "../lib/runtime/disk-error.ts";
 import { realSession } from "../lib/runtime/session.ts";
 import { IpcError } from "../lib/wire/ipc/transport.ts";
@@ -66,9 +67,19 @@ function versionText(name: string): string {
   return isPacemakers ? `Pacemaker ${originalVersions.pacemaker}\n${own}` : own;
 }
 
+function sessionOf({ name }: Tool): Session {
+  const session = realSession(name, toolbox);
+  const { group, isService } = applets[name] ?? {};
+  // Otherwise, the tools that its agents call would refuse to work.
+  if (isService) for (const variable of OTHER_CLUSTER_VARIABLES) delete process.env[variable];
+  if (group === "corosync") return session;
+  // A copy would look up all that the session only looks up on demand.
+  return Object.assign(session, { ipc: unlessOtherCluster(session.ipc, session.env) });
+}
+
 /** Runs one tool with its arguments. */
 async function runTool(tool: Tool, args: readonly string[]): Promise<ToolResult> {
-  const session = realSession(tool.name, toolbox);
+  const session = sessionOf(tool);
   try {
     if (tool.parsing === "pass") return await tool.run(passThrough(args), session);
     const options = parsed(tool, args);

@@ -1,4 +1,5 @@
 /** `quorate adopt`: takes a running cluster over from the original corosync and Pacemaker, or returns it. */
+
 import { appendFileSync } from "node:fs";
 import type { AdoptionConfig } from "../../lib/adopt/adoption.ts";
 import type { HostFacts, NodeJob, Stack } from "../../lib/adopt/model.ts";
@@ -6,6 +7,7 @@ import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
 import { flag } from "../../lib/cli/option-makers.ts";
 import { defineTool, type ParsedOptions, type Session } from "../../lib/cli/tool.ts";
+import { unlessOtherCluster } from "../../lib/client/other-cluster.ts";
 import { confPath } from "../../lib/corosync/conf/path.ts";
 import type { InstallOptions } from "../../lib/host/install/layout.ts";
 import {
@@ -79,7 +81,8 @@ async function workOn(job: NodeJob, goal: Stack, layout: InstallOptions, session
 
 async function adopt(options: ParsedOptions, given: Session): Promise<number> {
   // Polling leaves the event loop free for the other nodes' messages.
-  const session: Session = { ...given, ipc: localTransport("polling") };
+  const ipc = unlessOtherCluster(localTransport("polling"), given.env);
+  const session: Session = { ...given, ipc };
   const goal: Stack = options.flag("back") ? "original" : "quorate";
   const inspect = () => factsOf(session, goal);
   const [facts, cib] = [await inspect(), await storedCib(session)];

@@ -98,7 +98,7 @@ export const limits = {
   ipcHandlesPerClient: 1024,
   /** Scheduling delays of the ring's process that are kept for the statistics. */
   scheduleMisses: 10,
-  /** When pacemakerd stops, it first moves its resources away; after this time it is killed. */
+  /** When pacemakerd stops, it first moves its resources away; after this time without a sign of life, it is killed. */
   managerStopMs: 20 * 60 * 1000,
   /** Longest delay before pacemakerd is restarted. */
   managerBackoffMs: 10_000,

@@ -63,6 +63,7 @@ export class Supervisor {
   private backoffMs = 0;
   private hasSpoken = false;
   private silentLooks = 0;
+  private lastReason: string | undefined;
   /** A manager that is not corosync's child may be running, as after `service pacemaker restart`. */
   private mayHaveOther = false;
   private out: SupervisorEffect[] = [];
@@ -215,11 +216,24 @@ export class Supervisor {
       const why = reason === undefined ? "" : ` It is waiting for ${reason}`;
       this.log("notice", "pcmk_shutdown", text + why);
       this.out.push({ kind: "set-timer", name: REMIND, delayMs: REMIND_MS });
+      this.spareWorkingManager(reason);
     } else if (name === ESCALATE) {
       const text = `Child ${NAME} taking too long to terminate, sending SIGKILL`;
       this.log("error", "pcmk_shutdown", text);
       this.out.push({ kind: "stop-process", name: NAME, signal: "SIGKILL" });
     }
+  }
+
+  /**
+   * A manager that works has its own deadlines: `shutdown-escalation` and the timeouts of its stops. One that is not our child shows that
+   * it works by what it waits for.
+   */
+  private spareWorkingManager(reason: string | undefined): void {
+    if (this.hasSpoken || reason !== this.lastReason) {
+      this.out.push({ kind: "set-timer", name: ESCALATE, delayMs: limits.managerStopMs });
+    }
+    this.hasSpoken = false;
+    this.lastReason = reason;
   }
 }
 

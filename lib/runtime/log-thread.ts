@@ -12,14 +12,15 @@ const LAST_LINES_MS = 5000;
 /** Without a line, the file is opened again. */
 interface LogTask {
   readonly path: string;
+  readonly mode: number | undefined;
   readonly line?: string;
 }
 
 /** The thread's side: returns a function that carries out a task, and answers why there is no file. */
 export function logWriter(): (task: LogTask) => string | undefined {
   let file: LogFile | undefined;
-  return ({ path, line }) => {
-    file ??= openLogFile(path);
+  return ({ path, mode, line }) => {
+    file ??= openLogFile(path, mode);
     if (line === undefined) file.reopen();
     else file.write(line);
     return file.trouble();
@@ -33,6 +34,7 @@ export class LogThread {
   /** Why there is no file at the moment, for users; undefined if all is well. */
   trouble: string | undefined;
   private readonly path: string;
+  private readonly mode: number | undefined;
   private readonly format: LogFormat;
   private readonly worker = openWorker<LogTask, string | undefined>("cmd/log-worker.ts");
   private backlog = 0;
@@ -40,10 +42,11 @@ export class LogThread {
   private isClosed = false;
 
   /** Waits for the disk once, as whoever starts a daemon or names another file has to learn if that cannot be written. */
-  constructor(path: string, format: LogFormat) {
+  constructor(path: string, format: LogFormat, mode?: number) {
+    this.mode = mode;
     this.path = path;
     this.format = format;
-    const file = openLogFile(path);
+    const file = openLogFile(path, mode);
     this.trouble = file.trouble();
     file.close();
     process.on("exit", this.atExit);
@@ -58,7 +61,7 @@ export class LogThread {
     }
     const line = this.format(record, epochMs());
     this.backlog += line.length;
-    void this.send({ path: this.path, line }).then(() => {
+    void this.send({ path: this.path, mode: this.mode, line }).then(() => {
       this.backlog -= line.length;
       if (this.backlog > 0 || this.lost === 0) return;
       const text = `${this.lost} lines are missing in this log, because its disk was too slow`;
@@ -69,7 +72,7 @@ export class LogThread {
 
   /** Continues in a new file with the same name, after a log rotation. */
   reopen(): Promise<void> {
-    return this.send({ path: this.path });
+    return this.send({ path: this.path, mode: this.mode });
   }
 
   private async send(task: LogTask): Promise<void> {

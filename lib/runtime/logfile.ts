@@ -7,6 +7,7 @@ import {
   closeSync,
   constants,
   existsSync,
+  fchmodSync,
   fchownSync,
   fstatSync,
   openSync,
@@ -52,8 +53,8 @@ function letRead(fd: number, group: number): void {
   }
 }
 
-/** Opens the file, and creates its folder if necessary. */
-export function openLogFile(path: string): LogFile {
+/** Opens the file, and creates its folder if necessary. @param mode permissions, which an existing file gets too */
+export function openLogFile(path: string, mode?: number): LogFile {
   const readers = process.getuid?.() === 0 ? readersGroup() : undefined;
   let fd = -1;
   let trouble: string | undefined;
@@ -69,8 +70,9 @@ export function openLogFile(path: string): LogFile {
     trouble = undefined;
     try {
       makeFolder(dirname(path));
-      fd = openSync(path, APPEND, MODE);
+      fd = openSync(path, APPEND, mode ?? MODE);
       if (readers !== undefined) letRead(fd, readers);
+      if (mode !== undefined && fstatSync(fd).isFile()) fchmodSync(fd, mode);
     } catch (error) {
       trouble = `cannot write to the log file ${path} at the moment: ${diskErrorCode(error)}`;
     }

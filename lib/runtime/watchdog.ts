@@ -87,8 +87,15 @@ export function canResetMachine(): boolean {
 /** What to write to the kernel's trigger file. */
 const triggerLetters = { reboot: "b", off: "o", crashdump: "c" } as const;
 
+export type ResetAction = keyof typeof triggerLetters;
+
+/** Returns a shell command that does the same as `resetMachine`; undefined if the kernel does not support that. */
+export function resetScript(action: ResetAction, trigger = TRIGGER): string | undefined {
+  return existsSync(trigger) ? `printf ${triggerLetters[action]} > '${trigger}'` : undefined;
+}
+
 /** Resets the machine, switches it off, or lets it write a crash dump, immediately; false if the kernel does not support that. */
-export function resetMachine(action: keyof typeof triggerLetters, trigger = TRIGGER): boolean {
+export function resetMachine(action: ResetAction, trigger = TRIGGER): boolean {
   if (!existsSync(trigger)) return false;
   const fd = openSync(trigger, "w");
   try {

@@ -4,6 +4,7 @@
  */
 
 import type { Millis } from "../base/core.ts";
+import type { PacemakerdConfig } from "../pacemaker/manager/api.ts";
 import type { Program } from "../pacemaker/status/programs.ts";
 import type { SimulatedNode } from "./configuration.ts";
 import { Disk } from "./disk.ts";
@@ -59,6 +60,8 @@ export class SimNode implements SimulatedNode {
   endsLeftovers = true;
   /** False if it lacks the watchdog that the other nodes have. */
   hasWatchdog = true;
+  /** Settings of its host, for its next manager. */
+  settings: Pick<PacemakerdConfig, "actionLimit" | "inputs" | "spareWatchdog"> = {};
   /** A foreign cluster manager is installed there. */
   hasForeignManager = false;
   /** Those of its latest manager. */

@@ -86,6 +86,7 @@ export class StartOptions {
       ...(watchdogMs !== undefined && {
         watchdog: { timeoutMs: watchdogMs, keeper: "manager" as const },
       }),
+      ...sim.settings,
       ...(this.shared && { sharedWork: this.shared }),
     };
   }

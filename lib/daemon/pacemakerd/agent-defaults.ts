@@ -1,5 +1,5 @@
 /** The environment variables that every agent gets, in addition to those of its operation. */
-import { wantsDebug } from "./manager-log.ts";
+import { logFileOf, wantsDebug } from "./manager-log.ts";
 import { toolsEnvironment } from "./tools-environment.ts";
 
 /** @param tools names of our tools that agents can call */
@@ -8,15 +8,17 @@ export function agentDefaults(
   tools: readonly string[],
 ): Readonly<Record<string, string>> {
   const debug = wantsDebug(env["PCMK_debug"]) ? "1" : "0";
-  const file = env["QUORATE_LOGFILE"] ?? "/var/log/pacemaker/pacemaker.log";
+  const ringFile = env["PCMK_logfile"] ? undefined : env["QUORATE_LOGFILE"];
+  const file = ringFile ?? logFileOf({ PCMK_logfile: env["PCMK_logfile"] });
+  const facility = env["PCMK_logfacility"] || "daemon";
   return {
     ...toolsEnvironment(env, tools),
-    HA_LOGFACILITY: "daemon",
-    HA_logfacility: "daemon",
-    HA_LOGFILE: file,
+    HA_LOGFACILITY: facility,
+    HA_logfacility: facility,
+    ...(file !== undefined && { HA_LOGFILE: file }),
     HA_debug: debug,
     PCMK_debug: debug,
-    PCMK_logfile: file,
+    PCMK_logfile: file ?? "none",
     PCMK_service: "pacemaker-execd",
     PCMK_cluster_type: "corosync",
     HA_cluster_type: "corosync",

@@ -11,9 +11,9 @@ import { runProgram } from "../../runtime/spawn.ts";
 import { zoneOffset } from "../../runtime/zone.ts";
 import type { LogPositions } from "../../wire/host-exchange.ts";
 import { type HostLog, LOG_PART_BYTES, type LogPart } from "../../wire/host-log.ts";
+import { logFileOf } from "./manager-log.ts";
 import { allSecrets } from "./secrets.ts";
 
-const MANAGER_LOG = "/var/log/pacemaker/pacemaker.log";
 const JOURNAL = "journal";
 const JOURNAL_MS = 3000;
 const JOURNAL_LINES = 200;
@@ -22,7 +22,7 @@ const JOURNAL_LINES = 200;
 function logFiles(confFile: string): readonly string[] {
   const conf = readTextFile(confFile, inputs.corosyncConf) ?? "";
   const configured = readConfig(conf, confFile).config?.logging.logfile;
-  const files = [configured, process.env["PCMK_logfile"] ?? MANAGER_LOG];
+  const files = [configured, logFileOf(process.env)];
   return [...new Set(files.flatMap((path) => path ?? []))].filter((path) => existsSync(path));
 }
 

@@ -2,25 +2,36 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { writeXml } from "../../base/xml/write.ts";
-import type { InputFiles, KeepInputEffect } from "../../pacemaker/manager/api.ts";
+import type { InputFiles, InputSeries, KeepInputEffect } from "../../pacemaker/manager/api.ts";
 import { sleepMs } from "../../runtime/clock.ts";
 
-/** Name of the file with the number of the next input. */
-const NEXT = "pe-input.last";
 /** So many inputs can wait for a slow disk; further ones are lost. */
 const MOST_WAITING = 100;
 /** The plan has begun; its first actions should not have to wait for a compressor. */
 const DELAY_MS = 200;
 
-/** Returns how the next input will be named. */
+/** Returns the file with the number of the next input. */
+const counterOf = (folder: string, series: InputSeries): string => join(folder, `${series}.last`);
+
+/** Returns how the next inputs will be named. */
 export function findInputs(folder: string): InputFiles {
-  const suffix = Bun.which("bzip2") === null ? "xml" : "bz2";
-  try {
-    const next = Number.parseInt(readFileSync(join(folder, NEXT), "utf8"), 10);
-    return { folder, next: Number.isSafeInteger(next) ? next : 0, suffix };
-  } catch {
-    return { folder, next: 0, suffix };
-  }
+  const nextOf = (series: InputSeries): number => {
+    try {
+      const next = Number.parseInt(readFileSync(counterOf(folder, series), "utf8"), 10);
+      return Number.isSafeInteger(next) ? next : 0;
+    } catch {
+      return 0;
+    }
+  };
+  return {
+    folder,
+    next: {
+      "pe-input": nextOf("pe-input"),
+      "pe-warn": nextOf("pe-warn"),
+      "pe-error": nextOf("pe-error"),
+    },
+    suffix: Bun.which("bzip2") === null ? "xml" : "bz2",
+  };
 }
 
 export class InputKeeper {
@@ -43,10 +54,10 @@ export class InputKeeper {
   }
 
   /** A shell opens the files, as that too can take forever. */
-  private async write({ name, next, cib }: KeepInputEffect): Promise<void> {
+  private async write({ series, name, next, cib }: KeepInputEffect): Promise<void> {
     const filter = name.endsWith(".bz2") ? "bzip2 -c" : "cat";
     const script = `umask 077; ${filter} > "$1" && printf %s "$2" > "$3"`;
-    const words = [join(this.folder, name), String(next), join(this.folder, NEXT)];
+    const words = [join(this.folder, name), String(next), counterOf(this.folder, series)];
     const stdin = Buffer.from(writeXml(cib.root));
     await Bun.spawn(["/bin/sh", "-c", script, "sh", ...words], {
       stdio: [stdin, "ignore", "ignore"],

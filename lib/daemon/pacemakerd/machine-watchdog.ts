@@ -1,20 +1,26 @@
 /** The manager's watchdog on a real machine: its settings, the device, and the messages if the device fails. */
+import { existsSync } from "node:fs";
 import { messageOf } from "../../base/error.ts";
 import { pidOfSbd } from "../../runtime/pidfile.ts";
 import { serviceVariables, type Variables } from "../../runtime/service-settings.ts";
-import { resetMachine, WatchdogDevice } from "../../runtime/watchdog.ts";
+import { WatchdogDevice } from "../../runtime/watchdog.ts";
 import { WatchdogKeeper } from "../../runtime/watchdog-keeper.ts";
-import { type WatchdogSettings, watchdogSettings } from "./watchdog-settings.ts";
+import { type PanicAction, panic, panicAction } from "./panic.ts";
+import { spareSettings, type WatchdogSettings, watchdogSettings } from "./watchdog-settings.ts";
 
-type Log = (level: "crit" | "error", text: string) => void;
+type Log = (level: "crit" | "error" | "warning", text: string) => void;
 
 export class MachineWatchdog {
   readonly settings: WatchdogSettings | undefined;
+  /** For a cluster that relies on watchdogs, if there are no `settings`. */
+  readonly spare: WatchdogSettings | undefined;
+  private readonly panicAction: PanicAction;
   private readonly keeper: WatchdogKeeper | undefined;
   private readonly log: Log;
 
   constructor(env: Variables, log: Log) {
     this.log = log;
+    this.panicAction = panicAction(env, (text) => log("warning", text));
     const sbd = serviceVariables("sbd");
     const isRunning = pidOfSbd() !== undefined;
     if (!isRunning && (sbd["SBD_DEVICE"] ?? "") !== "") {
@@ -24,7 +30,11 @@ export class MachineWatchdog {
       );
     }
     this.settings = watchdogSettings(env, isRunning ? sbd : undefined);
-    const { device, timeoutMs } = this.settings ?? { device: undefined, timeoutMs: 0 };
+    const spare = isRunning ? undefined : spareSettings(env, sbd);
+    // Packages name a device whether or not it exists. Without one, this node tells the others that nothing guards it.
+    this.spare = spare?.device !== undefined && existsSync(spare.device) ? spare : undefined;
+    const { device, timeoutMs } = this.settings ??
+      this.spare ?? { device: undefined, timeoutMs: 0 };
     if (device === undefined) return;
     const warn = (text: string) => log("error", text);
     this.keeper = new WatchdogKeeper(new WatchdogDevice(device, timeoutMs / 1000), warn);
@@ -49,7 +59,7 @@ export class MachineWatchdog {
   }
 
   reset(action: "reboot" | "off"): void {
-    if (resetMachine(action)) return;
+    if (panic({ ...this.panicAction, ...(action === "off" && { action }) })) return;
     this.log(
       "error",
       "The kernel cannot reset the machine (/proc/sysrq-trigger): leaving it to the watchdog",

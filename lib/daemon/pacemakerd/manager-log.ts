@@ -32,6 +32,21 @@ export function wantsDebug(value = "no"): boolean {
   return word !== "" && isTrue(word, true);
 }
 
+/** Returns the manager's log file; undefined if there is none. */
+export function logFileOf(env: Environment): string | undefined {
+  const named = env["PCMK_logfile"] || undefined;
+  if (named === "/dev/null" || named?.toLowerCase() === "none") return undefined;
+  return named ?? (env["QUORATE_LOGFORM"] === "legacy" ? env["QUORATE_LOGFILE"] : DEFAULT_FILE);
+}
+
+/** Returns the permissions of the log file, from `PCMK_logfile_mode`; undefined for the usual ones. */
+function logModeOf(env: Environment, warn: (text: string) => void): number | undefined {
+  const value = env["PCMK_logfile_mode"] ?? "";
+  if (/^0*[0-7]{3}$/.test(value)) return Number.parseInt(value, 8);
+  if (value !== "") warn(`PCMK_logfile_mode must be like 0640, not ${JSON.stringify(value)}`);
+  return undefined;
+}
+
 /** Returns the severity up to which lines go to syslog, from `PCMK_logpriority`; `notice` by default. */
 export function syslogThreshold(env: Environment): number {
   const named = new Map<string, number>(Object.entries(severityByName));
@@ -62,8 +77,8 @@ export function managerLine(record: LogEffect, at: Date, host: string, pid: numb
 
 /**
  * Opens the log. Never throws: without a log, the manager still works and reports the problem on stderr.
- * @param env settings from /etc/default/pacemaker, under Pacemaker's names (PCMK_logfile, PCMK_logfacility,
- *   PCMK_logpriority, PCMK_debug); QUORATE_LOGFILE, QUORATE_LOGFORM and QUORATE_LOGFACILITY come from corosync's
+ * @param env settings from /etc/default/pacemaker, under Pacemaker's names (PCMK_logfile, PCMK_logfile_mode,
+ *   PCMK_logfacility, PCMK_logpriority, PCMK_debug); QUORATE_LOGFILE, QUORATE_LOGFORM and QUORATE_LOGFACILITY come from corosync's
  *   supervisor.
  */
 export function openManagerLog(
@@ -73,7 +88,9 @@ export function openManagerLog(
   program = "pacemakerd",
 ): ManagerLog {
   const legacy = env["QUORATE_LOGFORM"] === "legacy";
-  const path = legacy ? env["QUORATE_LOGFILE"] : (env["PCMK_logfile"] ?? DEFAULT_FILE);
+  const path = logFileOf(env);
+  const warnings: string[] = [];
+  const mode = logModeOf(env, (text) => warnings.push(text));
   const format = (record: LogEffect, atMs: number) =>
     legacy
       ? pluginLine(record, new Date(atMs))
@@ -83,7 +100,7 @@ export function openManagerLog(
   const facility = env["PCMK_logfacility"] ?? env["QUORATE_LOGFACILITY"] ?? "daemon";
   const threshold = syslogThreshold(env);
   const syslog = facility === "none" ? undefined : openSyslog(program, facility);
-  const file = path === undefined ? undefined : new LogThread(path, format);
+  const file = path === undefined ? undefined : new LogThread(path, format, mode);
   const trouble = file?.trouble;
   if (trouble !== undefined) terminal(`${program}: ${trouble}\n`);
   const write = (record: LogEffect) => {
@@ -93,6 +110,7 @@ export function openManagerLog(
       syslog?.write(record.level, `${record.level}: ${record.text}`);
     }
   };
+  for (const text of warnings) write({ kind: "log", level: "warning", subsystem: program, text });
   return {
     write,
     toggleDebug: () => {

@@ -13,7 +13,6 @@ import type {
   PacemakerdEffect,
   PacemakerdEvent,
   StoredState,
-  WatchdogConfig,
 } from "../../pacemaker/manager/api.ts";
 import { loadStored } from "../../pacemaker/manager/cib/load.ts";
 import { Pacemakerd } from "../../pacemaker/manager/pacemakerd.ts";
@@ -50,6 +49,7 @@ import { MachineWatchdog } from "./machine-watchdog.ts";
 import { ManagerDisk } from "./manager-disk.ts";
 import type { ManagerLog } from "./manager-log.ts";
 import { ManagerRing } from "./manager-ring.ts";
+import { guardAgainstCrash } from "./panic.ts";
 import { RemoteLinks } from "./remote-links.ts";
 import type { NodeIdentity } from "./ring-link.ts";
 import { watchSbd } from "./sbd-watch.ts";
@@ -88,16 +88,29 @@ function ownerOf({ uid, gid }: ClusterAccounts): DurableOptions {
   return { ...(uid === undefined ? {} : { uid }), ...(gid === undefined ? {} : { gid }) };
 }
 
+function warnIn(log: ManagerLog, text: string): void {
+  log.write({ kind: "log", level: "warning", subsystem: "pacemakerd", text });
+}
+
+function actionLimitOf(env: ManagerOptions["env"], log: ManagerLog): number | undefined {
+  const value = env["PCMK_node_action_limit"] ?? "";
+  if (/^\d{1,6}$/.test(value)) return Number(value);
+  const text = `PCMK_node_action_limit must be a number, not ${JSON.stringify(value)}; using node-action-limit`;
+  if (value !== "") warnIn(log, text);
+  return undefined;
+}
+
 function configOf(
-  { place, startState = "default" }: ManagerOptions,
+  { place, env, log, startState = "default" }: ManagerOptions,
   stored: StoredState,
   directory: UserDirectory,
-  watchdog: WatchdogConfig | undefined,
+  { settings: watchdog, spare: spareWatchdog }: MachineWatchdog,
 ): PacemakerdConfig {
   return {
     program: { version: VERSION, commit: COMMIT, ...LEVELS },
     startState,
     ...(watchdog && { watchdog }),
+    ...(spareWatchdog && { spareWatchdog }),
     // Each client was looked up when it connected.
     userOf: (uid) => directory.lastKnown(uid)?.name ?? `uid ${uid}`,
     groupsOf: (uid) => directory.lastKnown(uid)?.groups.map((group) => group.name) ?? [],
@@ -114,6 +127,7 @@ function configOf(
     stored,
     ringTimers: place.ringTimers,
     cores: cpus().length,
+    actionLimit: actionLimitOf(env, log),
     utcOffsetSeconds: zoneOffset(epochMs() / 1000),
     statusText: textForReader,
   };
@@ -155,7 +169,7 @@ class Manager {
     const { directory, accounts } = this;
     this.watchdog = new MachineWatchdog(env, log);
     const records = new AgentRecords(warn);
-    const config = configOf(options, loaded, directory, this.watchdog.settings);
+    const config = configOf(options, loaded, directory, this.watchdog);
     this.core = new Pacemakerd({ ...config, interrupted: records.endLeftovers() });
     const owner = ownerOf(accounts);
     this.disk = new ManagerDisk({ owner, post });
@@ -314,7 +328,14 @@ class Manager {
 
 /** Runs the manager until it ends, and returns its exit code. Rejects if endpoints or the ring cannot be opened. */
 export async function runManager(options: ManagerOptions): Promise<number> {
-  return new Manager(options).run();
+  const guard = guardAgainstCrash(options.env, (text) => warnIn(options.log, text));
+  let code: number | undefined;
+  try {
+    code = await new Manager(options).run();
+    return code;
+  } finally {
+    if (code !== EXIT_SOFTWARE) guard?.release();
+  }
 }
 
 function errorText(error: unknown): string {

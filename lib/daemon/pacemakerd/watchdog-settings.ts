@@ -1,7 +1,7 @@
 /**
  * Determines who feeds this machine's watchdog, from the settings that administrators know from sbd: sbd if it is
  * running, otherwise this manager if `SBD_WATCHDOG_DEV` is set for it (in /etc/default/pacemaker). A watchdog is never
- * opened unless it has been configured.
+ * opened unless it has been configured: the one in sbd's own file only if the cluster relies on watchdogs.
  */
 import type { WatchdogConfig } from "../../pacemaker/manager/api.ts";
 import type { Variables } from "../../runtime/service-settings.ts";
@@ -10,6 +10,7 @@ import type { Variables } from "../../runtime/service-settings.ts";
 const SBD_DEFAULT_SECONDS = 5;
 /** Longer, since this process has garbage collection and shares the machine with the resources. */
 const DEFAULT_SECONDS = 10;
+const SBD_DEFAULT_DEVICE = "/dev/watchdog";
 const NONE = "/dev/null";
 
 export interface WatchdogSettings extends WatchdogConfig {
@@ -43,4 +44,15 @@ export function watchdogSettings(env: Variables, sbd?: Variables): WatchdogSetti
   const device = env["SBD_WATCHDOG_DEV"] ?? "";
   if (device === "" || device === NONE) return undefined;
   return { keeper: "manager", timeoutMs: 1000 * secondsOf(env, DEFAULT_SECONDS), device };
+}
+
+/**
+ * Returns the watchdog that sbd would use without disks; undefined if there is none, or this manager has a setting of its own.
+ * @param sbd settings of sbd, which is not running.
+ */
+export function spareSettings(env: Variables, sbd: Variables): WatchdogSettings | undefined {
+  const hasSettings = Object.keys(sbd).some((name) => name.startsWith("SBD_"));
+  if (!hasSettings || sbd["SBD_DEVICE"] || env["SBD_WATCHDOG_DEV"]) return undefined;
+  const device = sbd["SBD_WATCHDOG_DEV"] || SBD_DEFAULT_DEVICE;
+  return watchdogSettings({ ...sbd, ...env, SBD_WATCHDOG_DEV: device });
 }

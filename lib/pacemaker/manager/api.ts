@@ -250,6 +250,7 @@ export interface RecordEffect {
 /** Keep an input of the scheduler, so that `crm_simulate` can replay the plan. */
 export interface KeepInputEffect {
   readonly kind: "keep-input";
+  readonly series: InputSeries;
   readonly name: string;
   /** Number of the file after this one. */
   readonly next: number;
@@ -323,11 +324,14 @@ export interface StoredVersion {
   readonly isAgreed: boolean;
 }
 
+/** Inputs that gave errors or warnings are kept apart, so that ordinary ones do not replace them. */
+export type InputSeries = "pe-input" | "pe-warn" | "pe-error";
+
 /** The numbered files with inputs of the scheduler. */
 export interface InputFiles {
   readonly folder: string;
-  /** Number of the next file. */
-  readonly next: number;
+  /** Number of the next file of each series. */
+  readonly next: Readonly<Record<InputSeries, number>>;
   /** How the names end: "bz2" if they are compressed, otherwise "xml". */
   readonly suffix: string;
 }
@@ -397,6 +401,8 @@ export interface PacemakerdConfig {
   /** The nodes of corosync.conf whose names are known. */
   readonly listedNodes?: readonly (readonly [nodeId: number, uname: string])[];
   readonly watchdog?: WatchdogConfig;
+  /** Instead of `watchdog`: one that is left alone until the cluster relies on watchdogs (spare-watchdog.ts). */
+  readonly spareWatchdog?: WatchdogConfig;
   readonly startState?: StartState;
   readonly cibFolder: string;
   /** Where inputs of the scheduler are kept; none are if this is undefined. */
@@ -406,6 +412,8 @@ export interface PacemakerdConfig {
   readonly interrupted?: ReadonlyMap<string, string>;
   readonly ringTimers: RingTimers;
   readonly cores: number;
+  /** How many operations may run here at once, whatever `node-action-limit` says. */
+  readonly actionLimit?: number | undefined;
   /** Returns the name of a user, for access rules and for `update-user`. */
   readonly userOf: (uid: number) => string;
   /** Returns the names of a user's groups, for access rules. */

@@ -2,7 +2,7 @@
 import { assert } from "../../base/assert.ts";
 import type { CancelTimer, LogLevel, Millis, SetTimer } from "../../base/core.ts";
 import { uuidOf } from "../../base/uuid.ts";
-import type { PacemakerdConfig, PacemakerdEffect, RingTimers } from "./api.ts";
+import type { PacemakerdConfig, PacemakerdEffect, RingTimers, WatchdogConfig } from "./api.ts";
 import type { NodeName } from "./cib/status.ts";
 import { ClusterClock } from "./clock.ts";
 import type { GroupPort } from "./group-port.ts";
@@ -39,6 +39,8 @@ export class Context {
   private jobs = 0;
   /** The ring's timers as currently in effect. */
   ringTimers: RingTimers;
+  /** The watchdog that guards this node. */
+  watchdog: WatchdogConfig | undefined;
   /** The protocol level of this membership (protocol/negotiation.ts). Whatever changes messages or replicated state depends on it. */
   level: number;
   /** This node is isolated: its messages are delivered only to itself (isolation.ts). */
@@ -53,6 +55,7 @@ export class Context {
     this.shared = config.sharedWork ?? ownWork;
     this.port = port;
     this.ringTimers = config.ringTimers;
+    this.watchdog = config.watchdog;
     this.level = config.stored.level ?? config.program.lowest;
   }
 

@@ -82,11 +82,12 @@ const headerFields: Readonly<Record<Message["kind"], Readonly<Record<string, Fie
     inFlight: "texts",
     load: "integer",
     cores: "integer",
+    actionLimit: "optional-integer",
     featureSet: "optional-text",
   },
   "remote-state": { label: "text", node: "text", container: "optional-text", isUp: "boolean" },
   "remote-maintenance": { label: "text", entering: "texts", leaving: "texts" },
-  load: { label: "text", load: "integer", cores: "integer" },
+  load: { label: "text", load: "integer", cores: "integer", actionLimit: "optional-integer" },
   request: {
     id: "integer",
     op: "text",

@@ -176,7 +176,7 @@ export class MessageHandler {
         this.state.set("cib_modify", applyMaintenance(this.state.doc, message));
         return;
       case "load":
-        this.controller.onLoad(from.nodeId, message.load, message.cores);
+        this.controller.onLoad(from.nodeId, message);
         return;
       case "quorum-mark":
         this.applyMark(message, node);
@@ -351,8 +351,7 @@ export class MessageHandler {
       kind: "publish",
       label: this.membership.label,
       inFlight: [...this.executor.inFlight, ...this.remotes.inFlight],
-      load: this.controller.load.level,
-      cores: this.context.config.cores,
+      ...this.controller.load.report,
       ...(this.context.config.form === "legacy" ? {} : { featureSet: OUR_FEATURE_SET }),
       body: writeXml(this.executor.lrm, { indent: false }),
     });
@@ -376,7 +375,7 @@ export class MessageHandler {
     if (nodeId === this.context.config.nodeId && history) this.executor.published(history);
     this.membership.published.add(nodeId);
     this.controller.inFlight.replace(nodeId, message.inFlight);
-    this.controller.throttle.report(nodeId, message.load, message.cores);
+    this.controller.throttle.report(nodeId, message);
     this.controller.trigger("Node state");
   }
 

@@ -14,9 +14,10 @@ export interface Publish {
   readonly label: Label;
   /** Transition keys of operations in progress. */
   readonly inFlight: readonly string[];
-  /** Load level of its machine (controller/throttle.ts), and number of processors. */
+  /** Load level of its machine (controller/throttle.ts), number of processors, and its own limit of operations. */
   readonly load: number;
   readonly cores: number;
+  readonly actionLimit?: number | undefined;
   /** What today's tools show of it and compare; the legacy form's tools do not know it. */
   readonly featureSet?: string;
   readonly body: string;
@@ -50,6 +51,7 @@ export interface Load {
   readonly label: Label;
   readonly load: number;
   readonly cores: number;
+  readonly actionLimit?: number | undefined;
 }
 
 /** A CIB operation of a client. Body: the call data, or nothing. */

@@ -4,12 +4,14 @@
  */
 import type { Core, Millis } from "../../base/core.ts";
 import { Exit } from "../../base/exit.ts";
+import { parseIntervalMs } from "../../base/time/interval.ts";
 import type { PacemakerdConfig, PacemakerdEffect, PacemakerdEvent } from "./api.ts";
 import { Containment } from "./containment.ts";
 import type { Timer } from "./context.ts";
 import { Replica } from "./replica.ts";
+import { considerSpareWatchdog, withSpareWatchdog } from "./spare-watchdog.ts";
 
-/** How long the cluster may take to stop a leaving node's resources before the node does it itself. */
+/** How long the cluster may take to stop a leaving node's resources before the node does it itself, unless `shutdown-escalation` is set. */
 const LEAVE_ESCALATION_MS = 20 * 60 * 1000;
 
 export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
@@ -22,7 +24,7 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
   private readonly containment: Containment;
 
   constructor(config: PacemakerdConfig) {
-    this.replica = new Replica(config);
+    this.replica = new Replica(withSpareWatchdog(config));
     const { context, membership, door } = this.replica;
     this.containment = new Containment(context, membership, () => door.cib.abandonSent());
     this.escalation = context.timer("leave-escalation", () => {
@@ -42,6 +44,7 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
     context.begin(now);
     this.dispatch(event);
     if (this.replica.door.launcher.isQuitRequested) this.terminate();
+    considerSpareWatchdog(this.replica);
     this.containment.decide(() => this.replica.finishStep());
     if (this.replica.isBelievedOff && this.ending === undefined) this.stopEverything(Exit.fatal);
     this.endWhenIdle();
@@ -101,7 +104,8 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
       this.stopEverything(Exit.ok);
       return;
     }
-    this.escalation.set(LEAVE_ESCALATION_MS);
+    const option = this.replica.controller.option("shutdown-escalation");
+    this.escalation.set(parseIntervalMs(option ?? "") || LEAVE_ESCALATION_MS);
     this.replica.askToLeave();
   }
 

@@ -81,7 +81,7 @@ export class Watchdog {
   }
 
   private get config(): WatchdogConfig | undefined {
-    const { watchdog } = this.context.config;
+    const { watchdog } = this.context;
     return watchdog?.keeper === "manager" ? watchdog : undefined;
   }
 

@@ -56,6 +56,10 @@ const holdKinds = {
     affects: "plans",
     text: (nodes) => `the cluster gives ${nodes} time to stop resources (takeover-delay)`,
   },
+  delay: {
+    affects: "plans",
+    text: () => "the next plan waits for further events (transition-delay)",
+  },
   operations: {
     affects: "plans",
     text: (nodes) => `the next plan waits for operations in progress on ${nodes}`,

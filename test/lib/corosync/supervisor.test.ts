@@ -115,6 +115,19 @@ test("a stop sends SIGTERM to the manager, logs reminders, and finally kills it"
   expect(run.exits(undefined, 5)).toEqual(["stopped"]);
 });
 
+test("a manager that still works on its shutdown is not killed", () => {
+  const run = new Run();
+  run.step({ kind: "ready" });
+  run.step({ kind: "process-started", pid: 5 });
+  run.step({ kind: "stop" });
+  const isSpared = () =>
+    run.step({ kind: "timer", name: "supervisor.remind" }).join().includes("escalate");
+  run.supervisor.heard(5);
+  expect([isSpared(), isSpared()]).toEqual([true, false]);
+  run.waitsFor = "operation db_stop_0 on server6, which has been running for 35 s";
+  expect([isSpared(), isSpared()]).toEqual([true, false]);
+});
+
 test("the reminder names what the manager is waiting for", () => {
   const run = new Run();
   run.step({ kind: "ready" });

@@ -85,7 +85,7 @@ export class Bootstrapper {
       form: config.form,
       version: this.version(),
       clusterName: config.clusterName,
-      hasWatchdog: config.watchdog !== undefined,
+      hasWatchdog: this.context.watchdog !== undefined,
       watchdogOf: (uname) => this.membership.watchdogOf(uname),
       members: this.members,
       expectedVotes: this.expectedVotes(),

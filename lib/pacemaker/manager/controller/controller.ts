@@ -10,7 +10,6 @@ import type { ScheduleResult } from "../../scheduler/api.ts";
 import type { TransitionGraph } from "../../scheduler/graph/model.ts";
 import type { Hold } from "../../status/holds.ts";
 import { INFINITE_PRIORITY } from "../../transition/engine.ts";
-import type { QuorumEvent, VotesKnown } from "../api.ts";
 import { clusterOption } from "../cib/deliver.ts";
 import type { NodeName } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
@@ -31,11 +30,12 @@ import { fencingEnabled, noQuorumPolicy, schedulingInput } from "./input.ts";
 import { OwnLoad } from "./own-load.ts";
 import { Pacing, recheckDelay } from "./pacing.ts";
 import { PlanHistory } from "./plan-history.ts";
-import { PlanLog, planSteps } from "./plan-log.ts";
+import { PlanLog } from "./plan-log.ts";
+import type { ControllerPort } from "./port.ts";
 import { type LatestPlan, takeAck, takeDeletion, takeResult } from "./results.ts";
 import { type ControllerInput, type ControllerState, nextState } from "./states.ts";
 import type { Takeover } from "./takeover.ts";
-import { Throttle } from "./throttle.ts";
+import { type NodeLoad, Throttle } from "./throttle.ts";
 import { Transition, type TransitionPort } from "./transition.ts";
 import { Waits } from "./waits.ts";
 
@@ -43,23 +43,6 @@ import { Waits } from "./waits.ts";
  * Stopping everything takes a few plans: probes, stops, and a check of the rest. What still fails after this many will not stop.
  */
 const PLANS_DOWN = 8;
-
-export interface ControllerPort {
-  doc(): CibDoc;
-  /** Writes configuration that must exist before the first plan; returns true if anything was sent. */
-  bootstrap(): boolean;
-  /** Returns how the CIB identifies the members. */
-  members(): readonly NodeName[];
-  /** Returns the names of members that do not speak the protocol level. */
-  incompatible(): readonly string[];
-  /** Returns the current votes. */
-  votes(): VotesKnown & Partial<Pick<QuorumEvent, "quorate">>;
-  isCorosyncSilent(): boolean;
-  /** Returns the members that cannot write to their disks. */
-  failedDisks(): readonly number[];
-  /** Multicasts the time. Called now and then, because the steady clocks of two machines drift apart, too. */
-  announceTime(): void;
-}
 
 export class Controller {
   readonly inFlight: InFlight;
@@ -136,6 +119,7 @@ export class Controller {
     this.transitionPort = {
       inFlight: this.inFlight,
       fencing: this.fencing,
+      doc: () => port.doc(),
       results: context.timers("action", (key) => this.transition?.resultIsMissing(key)),
       jobs: (nodeId) =>
         this.mustStop
@@ -201,8 +185,8 @@ export class Controller {
   }
 
   /** Takes a member's load level. */
-  onLoad(nodeId: number, load: number, cores: number): void {
-    this.throttle.report(nodeId, load, cores);
+  onLoad(nodeId: number, load: NodeLoad): void {
+    this.throttle.report(nodeId, load);
     this.transition?.requestPass();
   }
 
@@ -214,6 +198,7 @@ export class Controller {
   trigger(reason: string, priority = INFINITE_PRIORITY, cause = reason): void {
     if (!this.membership.isController) return;
     this.plans.needed(cause);
+    this.pacing.triggered(this.option("transition-delay"));
     if (this.transition !== undefined) {
       this.transition.abort(priority, reason);
       return;
@@ -238,6 +223,7 @@ export class Controller {
       hasFailed: this.computation.hasFailed,
       isAbortedOften: this.pacing.isAbortedOften,
       failedDisks: this.port.failedDisks(),
+      delayedUntil: this.pacing.delayedUntil,
       hasOtherManager: this.foreign.length > 0,
       hasFewManagers: this.quorate === false && this.port.votes().quorate === true,
     });
@@ -247,7 +233,8 @@ export class Controller {
     this.fencing.announceDeaths();
     this.drive();
     if (this.current !== "S_POLICY_ENGINE" || this.computation.isRunning) return;
-    if (this.maySchedule() && this.pacing.begin()) this.computation.begin();
+    const isUrgent = this.mustStop || this.firstFencing.isDue(this.port.votes());
+    if (this.maySchedule() && this.pacing.begin(isUrgent)) this.computation.begin();
   }
 
   private compute(id: number): void {
@@ -299,7 +286,7 @@ export class Controller {
   /** Nodes without a fence device can fence themselves with their watchdog. */
   get hasWatchdog(): boolean {
     const isWanted = watchdogTimeout(this.port.doc()) !== undefined;
-    return isWanted && this.context.config.watchdog !== undefined;
+    return isWanted && this.context.watchdog !== undefined;
   }
 
   /** Resources must stop here, because other nodes may soon start them and we cannot prevent that. */
@@ -365,9 +352,7 @@ export class Controller {
     const isEmpty = isDown || graph.synapses.length === 0;
     // A plan that only probes is followed by the real one.
     const isReal = !isEmpty && graph === whole && this.input !== undefined;
-    const path = isReal
-      ? this.plans.made(this.planNumber, planSteps(result), this.input!)
-      : undefined;
+    const path = isReal ? this.plans.made(this.planNumber, result, this.input!) : undefined;
     const kept = path === undefined ? "" : `, saving inputs in ${path}`;
     this.context.log("notice", `Calculated transition ${this.planNumber}${kept}`);
     this.enter(isEmpty ? "plan is empty" : "plan is made");
@@ -444,7 +429,7 @@ export class Controller {
 
   /** An instruction was delivered: its operation is now in progress. */
   onInstruction(nodeId: number, operation: AgentOperation): void {
-    const dueAt = this.context.now + resultWithin(operation.attributes);
+    const dueAt = this.context.now + resultWithin(this.port.doc(), operation.attributes);
     if (isAwaited(operation)) this.inFlight.add(nodeId, operation.key, dueAt);
     this.transition?.instructionDelivered(nodeId);
   }

@@ -7,18 +7,23 @@ import type { Millis } from "../../../base/core.ts";
 import { parseIntervalMs } from "../../../base/time/interval.ts";
 import { attr, mapElements, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
+import { clusterOption } from "../cib/deliver.ts";
 import { withAttrs, withStatus } from "../cib/status.ts";
 import { startDelay } from "../executor/resource.ts";
 import { OpStatus } from "./history.ts";
 
-/** How much longer than its timeout an operation may take until its result arrives. */
-const CLUSTER_DELAY_MS = 60_000;
+const DEFAULT_MS = 60_000;
+
+/** Returns how much longer than its timeout an operation may take until its result arrives. */
+function clusterDelay(doc: CibDoc): Millis {
+  return parseIntervalMs(clusterOption(doc, "cluster-delay") ?? "") || DEFAULT_MS;
+}
 
 /** Returns how long the result of an action with these attributes may take. */
-export function resultWithin(attributes: ReadonlyMap<string, string>): Millis {
+export function resultWithin(doc: CibDoc, attributes: ReadonlyMap<string, string>): Millis {
   const timeout = Number.parseInt(attributes.get("CRM_meta_timeout") ?? "", 10);
-  const own = Number.isSafeInteger(timeout) && timeout > 0 ? timeout : CLUSTER_DELAY_MS;
-  return startDelay({ attributes }) + own + CLUSTER_DELAY_MS;
+  const own = Number.isSafeInteger(timeout) && timeout > 0 ? timeout : DEFAULT_MS;
+  return startDelay({ attributes }) + own + clusterDelay(doc);
 }
 
 /** Returns the longest time that an option of any operation has, as an attribute of `op` or as a pair. */
@@ -31,8 +36,8 @@ function longest(node: XmlElement, name: string): Millis {
 /** Returns how long the result of any operation of this configuration may take. */
 export function anyResultWithin(doc: CibDoc): Millis {
   const all = sectionOf(doc.root, "configuration") ?? doc.root;
-  const timeout = Math.max(CLUSTER_DELAY_MS, longest(all, "timeout"));
-  return longest(all, "start-delay") + timeout + CLUSTER_DELAY_MS;
+  const timeout = Math.max(DEFAULT_MS, longest(all, "timeout"));
+  return longest(all, "start-delay") + timeout + clusterDelay(doc);
 }
 
 /** The deadline of an operation whose instruction this member has not seen, until `expire` gives it one. */

@@ -1,5 +1,6 @@
 /** When the next plan may be made. */
 import type { Millis } from "../../../base/core.ts";
+import { parseIntervalMs } from "../../../base/time/interval.ts";
 import type { Context, Timer } from "../context.ts";
 import { longerPause } from "../growing-pause.ts";
 
@@ -27,6 +28,8 @@ export function recheckDelay(recheckBy: number | undefined, epochMs: number): Mi
   if (recheckBy === undefined) return RECHECK_MS;
   return Math.min(RECHECK_MS, Math.max(500, recheckBy * 1000 - epochMs));
 }
+/** Each event begins `transition-delay` again, but events that never end put a plan off for at most this multiple of it. */
+const MOST_DELAYS = 5;
 
 export class Pacing {
   private readonly context: Context;
@@ -37,6 +40,10 @@ export class Pacing {
   private storedBy: Millis = 0;
   private pauseMs = 0;
   private retryMs = 0;
+  /** The first event since the last plan. */
+  private triggeredAt: Millis = 0;
+  /** When `transition-delay` ends; 0 if no event waits for that. */
+  delayedUntil: Millis = 0;
 
   constructor(context: Context) {
     this.context = context;
@@ -65,10 +72,22 @@ export class Pacing {
     this.restUntil = Math.min(this.restUntil, this.context.now + LONGEST_REST_MS);
   }
 
-  /** Returns whether a plan may be made now; if not, there is another step when it may. */
-  begin(): boolean {
+  /** An event needs a plan. @param option the value of `transition-delay` */
+  triggered(option: string | undefined): void {
     const { now } = this.context;
-    const readyAt = Math.max(this.restUntil, this.storedBy);
+    const delayMs = parseIntervalMs(option ?? "") ?? 0;
+    if (this.delayedUntil === 0) this.triggeredAt = now;
+    this.delayedUntil =
+      delayMs === 0 ? 0 : Math.min(now + delayMs, this.triggeredAt + MOST_DELAYS * delayMs);
+  }
+
+  /**
+   * Returns whether a plan may be made now; if not, there is another step when it may.
+   * @param isUrgent other nodes act after a fixed time, so `transition-delay` does not apply
+   */
+  begin(isUrgent: boolean): boolean {
+    const { now } = this.context;
+    const readyAt = Math.max(this.restUntil, this.storedBy, isUrgent ? 0 : this.delayedUntil);
     if (now < readyAt) this.rest.set(readyAt - now);
     else this.computeBegan = now;
     return now >= readyAt;
@@ -84,6 +103,7 @@ export class Pacing {
 
   planned(): void {
     this.retryMs = 0;
+    this.delayedUntil = 0;
   }
 
   nothingToDo(): void {

@@ -4,18 +4,31 @@
  */
 import type { Millis } from "../../../base/core.ts";
 import type { CibDoc } from "../../cib/document.ts";
+import type { ScheduleResult } from "../../scheduler/api.ts";
+import type { InputSeries } from "../api.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
+import { planSteps } from "./plan-log.ts";
 
-/** How many inputs are kept unless the option `pe-input-series-max` says otherwise. */
-const MOST_INPUTS = 4000;
+/** How many inputs are kept unless options such as `pe-input-series-max` say otherwise; negative: all. */
+const MOST_INPUTS: Readonly<Record<InputSeries, number>> = {
+  "pe-input": 4000,
+  "pe-warn": 5000,
+  "pe-error": -1,
+};
+
+/** Complaints about the configuration do not count: they would come with every plan. */
+function seriesOf({ findings, summary }: ScheduleResult): InputSeries {
+  if (findings.some(({ kind }) => kind === "too-active")) return "pe-error";
+  return summary.nodes.some(({ kind }) => kind === "fence") ? "pe-warn" : "pe-input";
+}
 
 export class PlanHistory {
   private readonly context: Context;
   private readonly membership: Membership;
   private readonly option: (name: string) => string | undefined;
   private cause = "";
-  private nextInput: number;
+  private readonly nextInput: Partial<Record<InputSeries, number>> = {};
   /** The announced plan that is being carried out. */
   private current: { readonly number: number; readonly beganAt: Millis } | undefined;
 
@@ -27,7 +40,6 @@ export class PlanHistory {
     this.context = context;
     this.membership = membership;
     this.option = option;
-    this.nextInput = context.config.inputs?.next ?? 0;
   }
 
   /** Something makes a new plan necessary. The first reason since the last plan is its cause. */
@@ -41,14 +53,15 @@ export class PlanHistory {
   }
 
   /** A plan will be carried out. Returns the path of the scheduler's input, if it is kept. */
-  made(number: number, steps: readonly string[], cib: CibDoc): string | undefined {
+  made(number: number, result: ScheduleResult, cib: CibDoc): string | undefined {
+    const steps = planSteps(result);
     const cause = this.cause || "the last plan";
     this.cause = "";
     this.current = undefined;
     if (steps.length === 0) return undefined;
     this.current = { number, beganAt: this.context.now };
     this.context.log("notice", `Transition ${number} is caused by ${cause}`);
-    const input = this.keep(cib);
+    const input = this.keep(cib, seriesOf(result));
     const { label } = this.membership;
     this.context.multicast({ kind: "plan", label, number, cause, steps, input: input ?? "" });
     return input && `${this.context.config.inputs?.folder}/${input}`;
@@ -70,14 +83,16 @@ export class PlanHistory {
   }
 
   /** Keeps an input of the scheduler; returns the name of its file. */
-  private keep(cib: CibDoc): string | undefined {
+  private keep(cib: CibDoc, series: InputSeries): string | undefined {
     const { inputs } = this.context.config;
-    const wanted = Number(this.option("pe-input-series-max") ?? MOST_INPUTS);
+    const wanted = Number(this.option(`${series}-series-max`) ?? MOST_INPUTS[series]);
     const most = wanted < 0 ? Number.POSITIVE_INFINITY : wanted;
     if (inputs === undefined || !(most > 0)) return undefined;
-    const name = `pe-input-${this.nextInput % most}.${inputs.suffix}`;
-    this.nextInput = (this.nextInput + 1) % most;
-    this.context.effect({ kind: "keep-input", name, next: this.nextInput, cib });
+    const number = (this.nextInput[series] ?? inputs.next[series]) % most;
+    const name = `${series}-${number}.${inputs.suffix}`;
+    const next = (number + 1) % most;
+    this.nextInput[series] = next;
+    this.context.effect({ kind: "keep-input", series, name, next, cib });
     return name;
   }
 }

@@ -77,17 +77,19 @@ export function loadNotice(
   );
 }
 
-interface NodeLoad {
-  readonly level: number;
+/** What a member reports about its machine. */
+export interface NodeLoad {
+  readonly load: number;
   readonly cores: number;
+  /** Takes the place of the option node-action-limit. */
+  readonly actionLimit?: number | undefined;
 }
 
 export class Throttle {
   private readonly loads = new Map<number, NodeLoad>();
 
-  /** Takes the load level and the number of processors that a member reports. */
-  report(nodeId: number, level: number, cores: number): void {
-    this.loads.set(nodeId, { level, cores });
+  report(nodeId: number, { load, cores, actionLimit }: NodeLoad): void {
+    this.loads.set(nodeId, { load, cores, actionLimit });
   }
 
   keep(members: readonly number[]): void {
@@ -96,8 +98,8 @@ export class Throttle {
 
   /** Returns how many jobs a node may run at once. `limit`: the option node-action-limit. */
   jobs(nodeId: number, limit: string | undefined): number {
-    const { level, cores } = this.loads.get(nodeId) ?? { level: 1, cores: 1 };
-    return jobsAllowed(level, mostJobs(cores, limit));
+    const { load, cores, actionLimit } = this.loads.get(nodeId) ?? { load: 1, cores: 1 };
+    return jobsAllowed(load, mostJobs(cores, actionLimit?.toString() ?? limit));
   }
 }
 

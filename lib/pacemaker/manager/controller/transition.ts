@@ -3,6 +3,7 @@
  * is made or given up is up to the controller. The rules are in BEHAVIOUR.md "Carrying out a plan".
  */
 import { writeXml } from "../../../base/xml/write.ts";
+import type { CibDoc } from "../../cib/document.ts";
 import type { GraphAction, TransitionGraph } from "../../scheduler/graph/model.ts";
 import {
   type FireResult,
@@ -28,6 +29,7 @@ export interface TransitionPort {
   readonly fencing: Fencing;
   /** Until when an action must have its result, by `TRANSITION:ACTION`. */
   readonly results: KeyedTimers;
+  doc(): CibDoc;
   /** Returns how many operations a member may carry out at once. */
   jobs(nodeId: number): number;
   /** Requests a new plan. */
@@ -157,7 +159,10 @@ export class Transition {
     if (action.attributes.get("CRM_meta_op_no_wait") === "true" || !isAwaited(action))
       return "done";
     this.limits.started(action, nodeId);
-    this.port.results.set(`${this.number}:${action.id}`, resultWithin(action.attributes));
+    this.port.results.set(
+      `${this.number}:${action.id}`,
+      resultWithin(this.port.doc(), action.attributes),
+    );
     return "pending";
   }
 
@@ -232,7 +237,10 @@ export class Transition {
     this.hasActed = true;
     const resource = action.primitive?.id ?? "";
     this.context.multicast(unlocking(action.node?.id ?? "", resource, this.keyOf(action)));
-    this.port.results.set(`${this.number}:${action.id}`, resultWithin(action.attributes));
+    this.port.results.set(
+      `${this.number}:${action.id}`,
+      resultWithin(this.port.doc(), action.attributes),
+    );
     return "pending";
   }
 

@@ -25,6 +25,8 @@ export interface PlanFacts {
   readonly hasFailed: boolean;
   readonly isAbortedOften: boolean;
   readonly failedDisks: readonly number[];
+  /** When `transition-delay` ends. */
+  readonly delayedUntil: Millis;
   readonly hasOtherManager: boolean;
   /** The ring has quorum, but its managers have not. */
   readonly hasFewManagers: boolean;
@@ -108,7 +110,9 @@ export class Waits {
     ): readonly Hold[] => (applies ? [{ reason, nodes: ids.map(nameOf) }] : []);
     const lost = [...new Set(this.inFlight.lost.values())];
     const { spared } = this.absent;
+    const isDelayed = facts.isNeeded && facts.delayedUntil > context.now;
     const waits = [
+      ...(isDelayed ? wait("delay", new Map([[membership.self.nodeId, facts.delayedUntil]])) : []),
       ...wait("manager", this.absent.deadlines),
       ...waitFor(context, "unseen", this.unseen.awaited),
       ...wait("takeover", this.takeover.holding),

@@ -72,7 +72,7 @@ export class Guards {
   }
 
   private get actual(): Word {
-    const { watchdog } = this.context.config;
+    const { watchdog } = this.context;
     const hasSbdDisks = this.hasDisks;
     const isVoid = watchdog?.keeper === "sbd" && (this.isSbdReplaced || hasSbdDisks);
     if (watchdog === undefined || isVoid) return { hasSbdDisks };

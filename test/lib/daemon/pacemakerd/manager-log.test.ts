@@ -1,11 +1,16 @@
 /** Which lines of pacemakerd go to the log file and to syslog, depending on the variables in /etc/default/pacemaker. */
 import { afterAll, expect, test } from "bun:test";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { LogLevel } from "../../../../lib/base/core.ts";
 import { severityOf } from "../../../../lib/base/severity.ts";
-import { openManagerLog, syslogThreshold } from "../../../../lib/daemon/pacemakerd/manager-log.ts";
+import { agentDefaults } from "../../../../lib/daemon/pacemakerd/agent-defaults.ts";
+import {
+  logFileOf,
+  openManagerLog,
+  syslogThreshold,
+} from "../../../../lib/daemon/pacemakerd/manager-log.ts";
 import { debugSignals } from "../../../../lib/runtime/signals.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-manager-log-"));
@@ -66,4 +71,30 @@ test("the signals for the originals' blackbox do not end the daemon, and SIGUSR1
   log.close();
   const text = readFileSync(PCMK_logfile, "utf8");
   expect([...text.matchAll(/debug: (\w+)/g)].map(([, word]) => word)).toEqual(["between"]);
+});
+
+test.each([
+  [{}, "/var/log/pacemaker/pacemaker.log"],
+  [{ PCMK_logfile: "" }, "/var/log/pacemaker/pacemaker.log"],
+  [{ PCMK_logfile: "/srv/log" }, "/srv/log"],
+  [{ PCMK_logfile: "none" }, undefined],
+  [{ PCMK_logfile: "/dev/null" }, undefined],
+  [{ QUORATE_LOGFORM: "legacy", QUORATE_LOGFILE: "/ring" }, "/ring"],
+  [{ QUORATE_LOGFORM: "legacy", QUORATE_LOGFILE: "/ring", PCMK_logfile: "NONE" }, undefined],
+])("PCMK_logfile names the log of the manager and its agents: %j", (env, path) => {
+  expect(logFileOf(env)).toBe(path);
+  expect(agentDefaults({ ...env, HA_SBIN_DIR: folder }, [])["HA_LOGFILE"]).toBe(path);
+});
+
+test.each([
+  ["0600", 0o600, ""],
+  ["664", 0o664, ""],
+  ["rw", 0o644, 'PCMK_logfile_mode must be like 0640, not "rw"'],
+])("PCMK_logfile_mode=%s", (PCMK_logfile_mode, mode, warning) => {
+  const PCMK_logfile = join(folder, `${PCMK_logfile_mode}.log`);
+  writeFileSync(PCMK_logfile, "", { mode: 0o644 });
+  const env = { PCMK_logfile, PCMK_logfile_mode, PCMK_logfacility: "none" };
+  openManagerLog(env, "node1", () => {}).close();
+  expect(statSync(PCMK_logfile).mode & 0o777).toBe(mode);
+  expect(readFileSync(PCMK_logfile, "utf8").replace(/^.*warning: |\n/g, "")).toBe(warning);
 });

@@ -1,7 +1,10 @@
 /** Whether sbd or the manager feeds the watchdog, depending on their settings. */
 
 import { expect, test } from "bun:test";
-import { watchdogSettings } from "../../../../lib/daemon/pacemakerd/watchdog-settings.ts";
+import {
+  spareSettings,
+  watchdogSettings,
+} from "../../../../lib/daemon/pacemakerd/watchdog-settings.ts";
 import { parseEnvironmentFile } from "../../../../lib/runtime/environment-file.ts";
 
 test("the manager opens a watchdog only if one is configured for it", () => {
@@ -24,4 +27,15 @@ test("sbd has its own timeout; if it watches disks, it keeps nodes without quoru
   expect(watchdogSettings(env, sbd)).toEqual(byOther);
   expect(watchdogSettings(env, {})).toEqual({ ...byOther, timeoutMs: 5000 });
   expect(watchdogSettings(env, { SBD_DEVICE: "/dev/sdb" })).toBeUndefined();
+});
+
+test("the settings of an sbd without disks name a spare watchdog", () => {
+  const sbd = { SBD_WATCHDOG_DEV: "/dev/watchdog1", SBD_WATCHDOG_TIMEOUT: "7" };
+  const spare = { keeper: "manager", timeoutMs: 7000, device: "/dev/watchdog1" };
+  expect(spareSettings({}, sbd)).toEqual(spare);
+  expect(spareSettings({}, { SBD_PACEMAKER: "yes" })?.device).toBe("/dev/watchdog");
+  expect(spareSettings({}, {})).toBeUndefined();
+  expect(spareSettings({}, { ...sbd, SBD_DEVICE: "/dev/sdb" })).toBeUndefined();
+  expect(spareSettings({}, { SBD_WATCHDOG_DEV: "/dev/null" })).toBeUndefined();
+  expect(spareSettings({ SBD_WATCHDOG_DEV: "/dev/null" }, sbd)).toBeUndefined();
 });

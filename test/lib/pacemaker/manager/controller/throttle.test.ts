@@ -28,8 +28,8 @@ describe("load", () => {
 describe("limits", () => {
   test("jobs: twice the number of the node's own processors, or the value of the option", () => {
     const throttle = new Throttle();
-    throttle.report(1, 0, 8);
-    throttle.report(2, 1, 2);
+    throttle.report(1, { load: 0, cores: 8 });
+    throttle.report(2, { load: 1, cores: 2 });
     expect([1, 2].map((id) => throttle.jobs(id, undefined))).toEqual([16, 2]);
     expect(throttle.jobs(1, "3")).toBe(3);
     expect(throttle.jobs(1, "0")).toBe(16);
@@ -42,8 +42,8 @@ describe("limits", () => {
 
   test("a node under full load runs one job at a time and does not slow down others", () => {
     const throttle = new Throttle();
-    throttle.report(1, 3, 2);
-    throttle.report(2, 0, 2);
+    throttle.report(1, { load: 3, cores: 2 });
+    throttle.report(2, { load: 0, cores: 2 });
     expect([1, 2].map((id) => throttle.jobs(id, undefined))).toEqual([1, 4]);
   });
 

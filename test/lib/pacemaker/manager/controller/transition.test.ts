@@ -1,5 +1,6 @@
 /** How a plan is carried out: which instructions are sent, and what a result or its absence means. */
 import { expect, test } from "bun:test";
+import { emptyCib } from "../../../../../lib/pacemaker/cib/empty.ts";
 import type { PacemakerdConfig } from "../../../../../lib/pacemaker/manager/api.ts";
 import { Context } from "../../../../../lib/pacemaker/manager/context.ts";
 import type { Fencing } from "../../../../../lib/pacemaker/manager/controller/fencing.ts";
@@ -37,6 +38,7 @@ function carryOut(
   const port = {
     ...{ inFlight, fencing: {} as Fencing, jobs: () => jobs, leaveAfterwards: () => {} },
     results: context.timers("action", () => {}),
+    doc: () => emptyCib({ epoch: 0 }),
     trigger: (reason: string) => triggers.push(reason),
   };
   const synapses = actions.map((action) => {

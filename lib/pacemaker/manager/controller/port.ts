@@ -1,0 +1,21 @@
+/** What the controller needs from the rest of its manager. */
+import type { CibDoc } from "../../cib/document.ts";
+import type { QuorumEvent, VotesKnown } from "../api.ts";
+import type { NodeName } from "../cib/status.ts";
+
+export interface ControllerPort {
+  doc(): CibDoc;
+  /** Writes configuration that must exist before the first plan; returns true if anything was sent. */
+  bootstrap(): boolean;
+  /** Returns how the CIB identifies the members. */
+  members(): readonly NodeName[];
+  /** Returns the names of members that do not speak the protocol level. */
+  incompatible(): readonly string[];
+  /** Returns the current votes. */
+  votes(): VotesKnown & Partial<Pick<QuorumEvent, "quorate">>;
+  isCorosyncSilent(): boolean;
+  /** Returns the members that cannot write to their disks. */
+  failedDisks(): readonly number[];
+  /** Multicasts the time. Called now and then, because the steady clocks of two machines drift apart, too. */
+  announceTime(): void;
+}

@@ -78,18 +78,28 @@ describe.skipIf(skip !== undefined)("a cluster with fencing", () => {
   });
 });
 
-test.skipIf(skip !== undefined)(
-  "a host that never arrives is taken out without being fenced",
-  async () => {
-    const lab = Lab.open(`unseen${process.pid}`, "2", "--bare");
+test.skipIf(skip !== undefined).each([1, 2])(
+  "a host that never arrives in a cluster of %d is taken out, without fencing or a loss of quorum",
+  async (count) => {
+    const lab = Lab.open(`unseen${process.pid}`, String(count + 1), "--bare");
+    const [members, newcomer] = [lab.hosts.slice(0, -1), lab.hosts.at(-1)];
     try {
       await lab.must("server6", "quorate init --name web");
-      await lab.must("server7", CLOSE_RING_PORT);
-      await interrupt(lab, "server7", await joinLine(lab, "server6"), "[ -e /run/corosync.pid ]");
-      await eventually(lab, "server6", `! grep -q server7 ${CONF}`, SLOW_MS);
-      await settled(lab, ["server6"]);
-      expect(await lab.must("server6", "crm_mon -1")).not.toContain("server7");
-      await lab.must("server7", `test ! -e ${CONF}`);
+      for (const host of members.slice(1)) await lab.must(host, await joinLine(lab, "server6"));
+      await lab.must(
+        "server6",
+        `crm configure primitive power stonith:fence_lab; crm configure property stonith-enabled=true
+         crm configure primitive d ocf:pacemaker:Dummy && crm_resource --wait`,
+      );
+      await lab.must(newcomer, CLOSE_RING_PORT);
+      await interrupt(lab, newcomer, await joinLine(lab, "server6"), "[ -e /run/corosync.pid ]");
+      await eventually(lab, "server6", `! grep -q ${newcomer} ${CONF}`, SLOW_MS);
+      await settled(lab, members);
+      expect(await lab.must("server6", "crm_mon -1")).not.toContain(newcomer);
+      await lab.must(newcomer, `test ! -e ${CONF}`);
+      const history = await lab.must("server6", "quorate history --resource d --kind operation");
+      expect(history).toContain("d started");
+      expect(history).not.toContain("d stopped");
     } finally {
       lab.down();
     }

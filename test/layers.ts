@@ -57,7 +57,7 @@ export const rooms: readonly Room[] = [
   { folder: "sbd", mayImport: ["base", "wire"] },
   {
     folder: "check",
-    mayImport: ["base", "wire", "corosync/conf", "crm", ...PACEMAKER],
+    mayImport: ["base", "wire", "corosync/conf", "crm", "adopt", ...PACEMAKER],
   },
   // What `quorate web` shows, as data. The page runs in browsers, which only need the types of this data and functions for it.
   {
@@ -82,7 +82,7 @@ export const rooms: readonly Room[] = [
     folder: "daemon/pacemakerd",
     mayImport: [
       ...["base", "wire", "cli", "client", "runtime", "pacemaker", "agents"],
-      "corosync/conf",
+      ...["corosync/conf", "adopt"],
     ],
   },
   {

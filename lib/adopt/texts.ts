@@ -36,6 +36,14 @@ export function pausedAdvice(goal: Stack): string {
   );
 }
 
+/** For whoever finds the record of a change. Its direction is not stored, and only all nodes together can end it. */
+export const UNFINISHED = {
+  what: "quorate adopt has not finished",
+  why:
+    "It has turned maintenance mode on and fencing off, and only its end turns them back. " +
+    `Unless it is still running, run \`${commandFor("quorate")}\` on every node, or \`${commandFor("original")}\` for the originals.`,
+} as const;
+
 /** Returns what is about to happen, for the people who must agree. */
 export function descriptionOf(
   goal: Stack,

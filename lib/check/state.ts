@@ -1,5 +1,7 @@
 /** Checks the current state: quorum, nodes, resources that do not run, failures. */
 
+import { hasRecord } from "../adopt/pause.ts";
+import { commandFor, UNFINISHED } from "../adopt/texts.ts";
 import { listText } from "../base/list-text.ts";
 import { exitCode } from "../base/result-code.ts";
 import { attr } from "../base/xml/node.ts";
@@ -15,9 +17,14 @@ import { outsiderFindings } from "./protocol.ts";
 const topic = "state";
 
 /** Returns what cluster options keep from working. */
-export function optionFindings({ options }: ClusterStatus): readonly CheckFinding[] {
+export function optionFindings({ options, cib, nodes }: ClusterStatus): readonly CheckFinding[] {
   const found: CheckFinding[] = [];
-  if (options.maintenanceMode) {
+  if (hasRecord(cib.doc.root)) {
+    // Ending only the maintenance would leave fencing off.
+    const members = nodes.filter(({ kind }) => kind === "member");
+    const remedies = members.map(({ name }) => ({ on: name, command: commandFor("quorate") }));
+    found.push({ topic, level: "error", ...UNFINISHED, remedies });
+  } else if (options.maintenanceMode) {
     found.push({
       topic,
       level: "warning",

@@ -4,6 +4,8 @@
  */
 
 import { cpus, loadavg } from "node:os";
+import { hasRecord } from "../../adopt/pause.ts";
+import { UNFINISHED } from "../../adopt/texts.ts";
 import type { LogLevel } from "../../base/core.ts";
 import { limits } from "../../base/limits.ts";
 import { COMMIT, VERSION } from "../../base/version.ts";
@@ -163,6 +165,8 @@ class Manager {
     const post = (event: PacemakerdEvent) => this.post(event);
     const loaded = loadStored(CIB_FOLDER, readStored, place.clusterName);
     for (const text of loaded.errors) log("error", text);
+    if (loaded.cib !== undefined && hasRecord(loaded.cib.root))
+      warn(`${UNFINISHED.what}. ${UNFINISHED.why}`);
     this.directory = new UserDirectory(warn);
     // Nobody is waiting for us yet, so a slow directory does no harm.
     this.accounts = clusterAccounts();

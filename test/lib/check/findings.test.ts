@@ -1,8 +1,10 @@
 /** Each rule of `quorate check`: one fault in a cluster that has none, what is reported, and the commands that mend it. */
 import { expect, test } from "bun:test";
+import { pause } from "../../../lib/adopt/pause.ts";
 import type { Facts } from "../../../lib/check/facts.ts";
 import { findings } from "../../../lib/check/findings.ts";
 import { reportText } from "../../../lib/check/text.ts";
+import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { readMetadata } from "../../../lib/pacemaker/ocf/metadata.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
 import type { HostHealth } from "../../../lib/wire/host-health.ts";
@@ -381,6 +383,18 @@ test("a member that cannot write to its disk is an error, because changes need e
     "error: b cannot write the configuration to its disk (ENOSPC)",
     "b# df -h /var/lib/pacemaker",
   ]);
+});
+
+test("an adoption that has not finished is ended by its command, not by leaving maintenance mode", () => {
+  const facts = factsWith([], {});
+  const root = pause(facts.cluster.root, { services: [], attributes: [] });
+  const status = readStatus(cibDoc(root), NOW);
+  const lines = reported({ ...facts, cluster: { ...facts.cluster, root, status } });
+  expect(lines.slice(0, 4)).toEqual([
+    "error: quorate adopt has not finished",
+    ...["a", "b", "c"].map((name) => `${name}# quorate adopt`),
+  ]);
+  expect(lines.join()).not.toContain("maintenance-mode=false");
 });
 
 test("with two hosts, nobody knows whose clock is right", () => {

@@ -23,7 +23,7 @@ import {
 import { ringIdPath } from "../../corosync/settings.ts";
 import { readWhole } from "../../runtime/disk.ts";
 import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
-import { CHANGE_NOTE_BYTES, pendingChangePath, readRingChange } from "../../wire/ring-change.ts";
+import { readChangeNote } from "../../runtime/ring-change-note.ts";
 import { allowedAccounts } from "./accounts.ts";
 import { readKey } from "./sealing.ts";
 
@@ -59,10 +59,8 @@ function readFiles(file: string): LoadedConfiguration | readonly string[] {
 
 /** A note that cannot be read is for the manager to report. */
 function changeVersions(file: string): readonly bigint[] {
-  const path = pendingChangePath(file);
-  const data = readWhole(path, CHANGE_NOTE_BYTES);
-  const change = data instanceof Uint8Array ? readRingChange(decodeText(data), path) : "";
-  if (typeof change === "string") return [];
+  const change = readChangeNote(file);
+  if (typeof change !== "object") return [];
   return [change.before, change.after].flatMap(
     (text) => readConfig(text, file).config?.totem.config_version ?? [],
   );

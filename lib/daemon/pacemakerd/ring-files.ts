@@ -1,20 +1,17 @@
 /** Compares corosync's files on this host with what corosync uses. */
 import { inputs } from "../../base/input-kinds.ts";
-import { decodeText } from "../../base/text-bytes.ts";
 import { type CmapClient, connectCmap } from "../../client/cmap.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import { configKeys } from "../../corosync/conf/keys.ts";
 import { readWhole } from "../../runtime/disk.ts";
+import { readChangeNote } from "../../runtime/ring-change-note.ts";
 import type { IpcTransport } from "../../wire/ipc/transport.ts";
 import {
-  CHANGE_NOTE_BYTES,
   KEY_HELD,
   KEY_IN_USE,
   type KeyFacts,
   keyFingerprint,
-  pendingChangePath,
   type RingChange,
-  readRingChange,
   stagedKeyPath,
 } from "../../wire/ring-change.ts";
 
@@ -72,11 +69,7 @@ export async function keyFacts(ipc: IpcTransport, { totem }: CorosyncConfig): Pr
 
 /** Returns the change that this node has not finished. @throws Error if its note cannot be read */
 export function pendingChange(confFile: string): RingChange | undefined {
-  const path = pendingChangePath(confFile);
-  const data = readWhole(path, CHANGE_NOTE_BYTES);
-  if (data === undefined) return undefined;
-  if (!(data instanceof Uint8Array)) throw new Error(data.text);
-  const change = readRingChange(decodeText(data), path);
+  const change = readChangeNote(confFile);
   if (typeof change === "string") throw new Error(change);
   return change;
 }

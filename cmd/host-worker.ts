@@ -1,6 +1,6 @@
-/** The worker that changes files for administrators on other hosts. build.ts compiles it in. */
+/** The worker that reads and changes files for administrators on other hosts. build.ts compiles it in. */
 
-import { changeFiles } from "../lib/daemon/pacemakerd/host-files.ts";
+import { useFiles } from "../lib/daemon/pacemakerd/host-files.ts";
 import { serveTasks } from "../lib/runtime/worker.ts";
 
-serveTasks(changeFiles);
+serveTasks(useFiles);

@@ -1,5 +1,5 @@
 /** Takes the lead in a change of the ring if nobody asks about it any more, because a terminal or a node was lost. */
-import { existsSync } from "node:fs";
+import { exists } from "node:fs/promises";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { type RunningProgram, runProgram } from "../../runtime/spawn.ts";
 import { pendingChangePath } from "../../wire/ring-change.ts";
@@ -50,7 +50,9 @@ export class ChangeWatch {
 
   private async takeOver(): Promise<void> {
     const { confFile, say } = this.options;
-    if (this.running !== undefined || !existsSync(pendingChangePath(confFile))) return;
+    // This follows every new member, and must not make the manager wait for a disk.
+    const hasNote = await exists(pendingChangePath(confFile));
+    if (!hasNote || this.running !== undefined || this.isClosed) return;
     this.pauseMs = Math.min(2 * this.pauseMs, LONGEST_PAUSE_MS);
     this.running = runProgram({ argv: [...selfCommand(), "join", "--finish"], timeoutMs: RUN_MS });
     const { stdout, stderr } = await this.running.done;

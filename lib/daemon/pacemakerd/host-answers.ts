@@ -4,7 +4,6 @@
  * every request is refused there.
  */
 
-import { readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { messageOf } from "../../base/error.ts";
@@ -17,7 +16,6 @@ import { isRingEncrypted } from "../../client/host-exchange.ts";
 import { readConfig } from "../../corosync/conf/config.ts";
 import { sleepMs } from "../../runtime/clock.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
-import { readTextFile } from "../../runtime/disk.ts";
 import { runProgram, startBackground } from "../../runtime/spawn.ts";
 import {
   type ChangeQuestion,
@@ -63,8 +61,8 @@ async function configure(text: string, { confFile, say }: HostAnswersOptions): P
   return { ok: true, text: "" };
 }
 
-function confText(confFile: string): string {
-  const text = readTextFile(confFile, inputs.corosyncConf);
+async function confText(confFile: string): Promise<string> {
+  const text = await inBackground("readTextFile", confFile, inputs.corosyncConf);
   if (text === undefined) throw new Error(`${confFile} does not exist`);
   return text;
 }
@@ -110,10 +108,7 @@ async function report({ from, to, secrets }: HostQuestion & { ask: "report" }): 
     const argv = [...selfCommand(), "crm_report", "-S", "-d", ...times, ...masks, target];
     const done = await runProgram({ argv, timeoutMs: REPORT_MS }).done;
     if (done.exit !== 0) return { ok: false, text: done.stderr.trim() || "crm_report failed" };
-    const names = readdirSync(target, { recursive: true, encoding: "utf8" });
-    const files = names.filter((n) => /^[^/]+\/[^/]+$/.test(n));
-    const texts = files.map((n) => [n.split("/")[1], readFileSync(join(target, n), "utf8")]);
-    const text = JSON.stringify(Object.fromEntries(texts));
+    const text = await inBackground("readReport", target);
     return text.length > ANSWER_BYTES
       ? { ok: false, text: "its logs are too large for the ring: choose a shorter period" }
       : { ok: true, text };
@@ -147,7 +142,7 @@ async function answer(
   if (isAboutChange(question)) return { ok: true, text: await changes.answer(question) };
   switch (question.ask) {
     case "configuration":
-      return { ok: true, text: confText(options.confFile), knowsChanges: true };
+      return { ok: true, text: await confText(options.confFile), knowsChanges: true };
     case "history":
       return await history(question);
     case "configure":
@@ -162,12 +157,18 @@ async function answer(
       return await report(question);
     case "log": {
       const { confFile, nodeName, secretsFolder } = options;
-      const log = await hostLog(confFile, question.after[nodeName] ?? {}, secretsFolder);
+      const log = await hostLog(confFile, question.after[nodeName] ?? {}, (file, after) =>
+        inBackground("logFileParts", file, after, secretsFolder),
+      );
       return { ok: true, text: JSON.stringify(log) };
     }
     case "health": {
       const { confFile } = options;
-      const found = await hostHealth(ipc, question, { version: VERSION, confFile });
+      const found = await hostHealth(ipc, question, {
+        version: VERSION,
+        confFile,
+        read: (file, agents) => inBackground("healthFiles", file, agents),
+      });
       return { ok: true, text: JSON.stringify(found) };
     }
   }

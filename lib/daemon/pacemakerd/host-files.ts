@@ -1,10 +1,25 @@
-/** The files that other hosts ask this one to change. A worker does that, one after the other, so that only the answer waits for the disk. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { writeDurably, writeNamedFile } from "../../runtime/disk.ts";
+/** The files that other hosts ask this one to read or change. A worker does that, one after the other, so that only the answer waits for the disk. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { readTextFile, writeDurably, writeNamedFile } from "../../runtime/disk.ts";
 import { openWorker } from "../../runtime/worker.ts";
+import { healthFiles } from "./host-health.ts";
+import { logFileParts } from "./host-log.ts";
 import { deleteSecret, writeSecret } from "./secrets.ts";
 
-const changes = {
+/** Returns the files of this host in a folder of crm_report, by name, as JSON. */
+function readReport(folder: string): string {
+  const names = readdirSync(folder, { recursive: true, encoding: "utf8" });
+  const files = names.filter((n) => /^[^/]+\/[^/]+$/.test(n));
+  const texts = files.map((n) => [n.split("/")[1], readFileSync(join(folder, n), "utf8")]);
+  return JSON.stringify(Object.fromEntries(texts));
+}
+
+const tasks = {
+  readTextFile,
+  healthFiles,
+  logFileParts,
+  readReport,
   writeDurably,
   writeNamedFile,
   writeSecret,
@@ -12,24 +27,24 @@ const changes = {
   makeTemporaryFolder: (prefix: string): string => mkdtempSync(prefix),
   removeFolder: (path: string): void => rmSync(path, { recursive: true, force: true }),
 };
-type Changes = typeof changes;
+type Tasks = typeof tasks;
 
 interface FileTask {
-  readonly name: keyof Changes;
+  readonly name: keyof Tasks;
   readonly words: readonly unknown[];
 }
 
 /** The worker's side. */
-export function changeFiles({ name, words }: FileTask): unknown {
-  return Reflect.apply(changes[name], undefined, words);
+export function useFiles({ name, words }: FileTask): unknown {
+  return Reflect.apply(tasks[name], undefined, words);
 }
 
 const worker = openWorker<FileTask, unknown>("cmd/host-worker.ts");
 
 /** Calls the function with this name in the worker. Rejects if it throws. */
-export function inBackground<Name extends keyof Changes>(
+export function inBackground<Name extends keyof Tasks>(
   name: Name,
-  ...words: Parameters<Changes[Name]>
-): Promise<ReturnType<Changes[Name]>> {
-  return worker.run({ name, words }) as Promise<ReturnType<Changes[Name]>>;
+  ...words: Parameters<Tasks[Name]>
+): Promise<ReturnType<Tasks[Name]>> {
+  return worker.run({ name, words }) as Promise<ReturnType<Tasks[Name]>>;
 }

@@ -26,9 +26,9 @@ import type {
   HostHealth,
 } from "../../wire/host-health.ts";
 import { IpcError, type IpcTransport } from "../../wire/ipc/transport.ts";
-import { pendingChangePath } from "../../wire/ring-change.ts";
+import { type KeyFacts, pendingChangePath } from "../../wire/ring-change.ts";
 import { agentCommand } from "./agent-runner.ts";
-import { keyFacts, keysNotInUse, pendingChange } from "./ring-files.ts";
+import { keyFacts, keysNotInUse, keysOnDisk, pendingChange } from "./ring-files.ts";
 
 /** Folders without which the cluster cannot store its configuration, its ring number or its log. */
 const FOLDERS = ["/var/lib/pacemaker/cib", "/var/lib/corosync", "/var/log"];
@@ -46,20 +46,22 @@ const CHANGE_MS = 5000;
 export interface HealthOptions {
   readonly version: string;
   readonly confFile: string;
+  /** Calls `healthFiles`, which waits for the disk. */
+  readonly read?: (confFile: string, agents: readonly string[]) => Promise<HealthFiles>;
+}
+
+type FromFiles = "configuration" | "unfinished" | "agents" | "serviceTool" | "folders";
+
+interface HealthFiles extends Pick<HostHealth, FromFiles> {
+  readonly keys: KeyFacts;
+  /** The init scripts that are started at boot. */
+  readonly scripts: readonly string[];
 }
 
 async function addressesOf(name: string): Promise<readonly string[]> {
   const found = lookup(name, { all: true }).catch(() => []);
   const all = await Promise.race([found, sleepMs(LOOKUP_MS).then(() => [])]);
   return [...new Set(all.map(({ address }) => canonicalIp(address)))];
-}
-
-async function entriesFor<Value>(
-  names: readonly string[],
-  find: (name: string) => Value | Promise<Value>,
-): Promise<Readonly<Record<string, Value>>> {
-  const found = names.map(async (name) => [name, await find(name)] as const);
-  return Object.fromEntries(await Promise.all(found));
 }
 
 /** Returns the path of a unit's file; undefined if there is none or the unit is masked. */
@@ -100,18 +102,17 @@ function startedScripts(): readonly string[] {
       ? []
       : readdirSync(folder).filter((link) => existsSync(`${folder}/${link}`));
   });
-  return links.flatMap((link) => /^S\d\d(.+)$/.exec(link)?.[1] ?? []);
+  const scripts = links.flatMap((link) => /^S\d\d(.+)$/.exec(link)?.[1] ?? []);
+  // systemd ignores the init script of a service that also has a unit.
+  return scripts.filter((name) => !hasSystemd() || unitFile(`${name}.service`) === undefined);
 }
 
-async function bootServices(): Promise<readonly string[]> {
-  if (!hasSystemd()) return [...new Set(startedScripts())].sort();
+async function enabledUnits(): Promise<readonly string[]> {
+  if (!hasSystemd()) return [];
   const words = ["--type=service", "--state=enabled", "--no-legend", "--plain"];
   const argv = ["systemctl", "list-unit-files", ...words];
   const { stdout } = await runProgram({ argv, timeoutMs: SYSTEMCTL_MS }).done;
-  const units = stdout.split("\n").flatMap((line) => /^(\S+)\.service\s/.exec(line)?.[1] ?? []);
-  // systemd ignores the init script of a service that also has a unit.
-  const scripts = startedScripts().filter((name) => unitFile(`${name}.service`) === undefined);
-  return [...new Set([...units, ...scripts])].sort();
+  return stdout.split("\n").flatMap((line) => /^(\S+)\.service\s/.exec(line)?.[1] ?? []);
 }
 
 function serviceTool(): HostHealth["serviceTool"] {
@@ -149,6 +150,7 @@ async function brokenLinks(cfg: CfgClient, config: CorosyncConfig): Promise<read
 async function ringFacts(
   ipc: IpcTransport,
   config: CorosyncConfig | undefined,
+  stored: KeyFacts,
 ): Promise<Pick<HostHealth, "ring">> {
   if (config === undefined) return {};
   const opened: { close(): void }[] = [];
@@ -159,7 +161,7 @@ async function ringFacts(
     if (config.totem.transport !== "knet") return { ring: { notInUse, brokenLinks: [] } };
     const cfg = await connectCfg(ipc);
     opened.push(cfg);
-    const keys = await keyFacts(ipc, config);
+    const keys = await keyFacts(ipc, stored);
     return { ring: { notInUse, brokenLinks: await brokenLinks(cfg, config), keys } };
   } catch (error) {
     if (error instanceof IpcError || error instanceof CorosyncError) return {};
@@ -182,27 +184,39 @@ function unfinishedChange(confFile: string): Pick<HostHealth, "unfinished"> {
   }
 }
 
+/** Returns the facts that come from this host's files. */
+export function healthFiles(confFile: string, agents: readonly string[]): HealthFiles {
+  const data = readWhole(confFile, inputs.corosyncConf);
+  const configuration = data instanceof Uint8Array ? decodeText(data) : "";
+  const { config } = readConfig(configuration, confFile);
+  return {
+    configuration,
+    keys: config === undefined ? {} : keysOnDisk(config),
+    ...unfinishedChange(confFile),
+    agents: Object.fromEntries(agents.map((agent) => [agent, agentDigest(agent)])),
+    scripts: startedScripts(),
+    serviceTool: serviceTool(),
+    folders: FOLDERS.filter((path) => existsSync(path)).map(spaceOf),
+  };
+}
+
 /** Returns the facts about this host. */
 export async function hostHealth(
   ipc: IpcTransport,
   { at, names, agents }: HealthQuestion,
-  { version, confFile }: HealthOptions,
+  { version, confFile, read }: HealthOptions,
 ): Promise<HostHealth> {
   const clockAheadMs = epochMs() - at;
-  const data = readWhole(confFile, inputs.corosyncConf);
-  const configuration = data instanceof Uint8Array ? decodeText(data) : "";
+  const { keys, scripts, ...files } = await (read ?? healthFiles)(confFile, agents);
   const own = interfaceAddresses().filter(({ loopback }) => !loopback);
+  const found = names.map(async (name) => [name, await addressesOf(name)] as const);
   return {
     version,
     clockAheadMs,
-    configuration,
-    ...(await ringFacts(ipc, readConfig(configuration, confFile).config)),
-    ...unfinishedChange(confFile),
-    agents: await entriesFor(agents, agentDigest),
-    bootServices: await bootServices(),
-    serviceTool: serviceTool(),
-    folders: FOLDERS.filter((path) => existsSync(path)).map(spaceOf),
-    names: await entriesFor(names, addressesOf),
+    ...files,
+    ...(await ringFacts(ipc, readConfig(files.configuration, confFile).config, keys)),
+    bootServices: [...new Set([...(await enabledUnits()), ...scripts])].sort(),
+    names: Object.fromEntries(await Promise.all(found)),
     addresses: own.map(({ address }) => address),
   };
 }

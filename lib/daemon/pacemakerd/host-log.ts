@@ -39,18 +39,16 @@ async function journal(after: number | undefined): Promise<readonly LogPart[]> {
 }
 
 /**
- * Returns the lines since the last question. Throws an error with a readable message if a file cannot be read.
+ * Returns the lines of the log files since the last question. Throws an error with a readable message if a file cannot be read.
  * @param after by path, where they begin; empty: the newest ones
  */
-export async function hostLog(
+export function logFileParts(
   confFile: string,
   after: LogPositions,
   secretsFolder?: string,
-): Promise<HostLog> {
-  const now = epochMs();
+): readonly LogPart[] {
   const secrets = allSecrets(secretsFolder);
-  const files = logFiles(confFile);
-  const parts = files.map((path): LogPart => {
+  return logFiles(confFile).map((path): LogPart => {
     try {
       const { text, end } = readLogTail(path, after[path], LOG_PART_BYTES);
       return { path, text: maskValues(text, secrets), end };
@@ -58,9 +56,19 @@ export async function hostLog(
       throw new Error(`${path} cannot be read: ${diskErrorCode(error)}`);
     }
   });
+}
+
+/** Returns the lines since the last question. @param read calls `logFileParts`, which waits for the disk */
+export async function hostLog(
+  confFile: string,
+  after: LogPositions,
+  read?: (confFile: string, after: LogPositions) => Promise<readonly LogPart[]>,
+): Promise<HostLog> {
+  const now = epochMs();
+  const parts = await (read ?? logFileParts)(confFile, after);
   return {
     now,
     offset: zoneOffset(Math.floor(now / 1000)),
-    parts: files.length > 0 ? parts : await journal(after[JOURNAL]),
+    parts: parts.length > 0 ? parts : await journal(after[JOURNAL]),
   };
 }

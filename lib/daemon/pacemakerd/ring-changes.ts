@@ -23,7 +23,7 @@ import {
   stagedKeyPath,
 } from "../../wire/ring-change.ts";
 import { inBackground } from "./host-files.ts";
-import { areNodesInUse, keyFacts, pendingChange } from "./ring-files.ts";
+import { areNodesInUse, keyFacts, keysOnDisk, pendingChange } from "./ring-files.ts";
 
 export const CONF_MODE = 0o644;
 export const KEY_MODE = 0o400;
@@ -102,7 +102,7 @@ export class RingChanges {
       text,
       ageMs: Math.abs(epochMs() - statSync(confFile).mtimeMs),
       isInUse: await areNodesInUse(ipc, config),
-      keys: await keyFacts(ipc, config),
+      keys: await keyFacts(ipc, keysOnDisk(config)),
     };
   }
 
@@ -173,7 +173,7 @@ export class RingChanges {
     if (change.key !== undefined) {
       const config = this.parse(change.after);
       // The only copy of the key in use must not be removed.
-      if ((await keyFacts(this.ipc, config)).inUse === change.key) await this.apply(change);
+      if ((await keyFacts(this.ipc, {})).inUse === change.key) await this.apply(change);
       must(await inBackground("writeDurably", stagedKeyPath(config.totem.keyfile), undefined));
     }
     must(await inBackground("writeDurably", pendingChangePath(this.options.confFile), undefined));

@@ -52,13 +52,20 @@ function fingerprintOf(path: string): string | undefined {
   return key instanceof Uint8Array ? keyFingerprint(key) : undefined;
 }
 
-export async function keyFacts(ipc: IpcTransport, { totem }: CorosyncConfig): Promise<KeyFacts> {
+export function keysOnDisk({ totem }: CorosyncConfig): KeyFacts {
+  return {
+    onDisk: fingerprintOf(totem.keyfile),
+    staged: fingerprintOf(stagedKeyPath(totem.keyfile)),
+  };
+}
+
+/** Adds the keys that corosync has to those on disk. */
+export async function keyFacts(ipc: IpcTransport, stored: KeyFacts): Promise<KeyFacts> {
   const cmap = await connectCmap(ipc);
   try {
     await cmap.selectMap(STATISTICS_MAP);
     return {
-      onDisk: fingerprintOf(totem.keyfile),
-      staged: fingerprintOf(stagedKeyPath(totem.keyfile)),
+      ...stored,
       inUse: await cmap.getString(`stats.${KEY_IN_USE}`),
       held: await cmap.getString(`stats.${KEY_HELD}`),
     };

@@ -70,6 +70,26 @@ test("secrets are stored and deleted only inside their folder", async () => {
   expect(existsSync(file)).toBe(false);
 });
 
+test.each([
+  { ask: "configuration" },
+  { ask: "health", at: 0, names: [], agents: [] },
+  { ask: "log", after: {} },
+])("a read that hangs holds up only the answer to $ask", async (question) => {
+  const path = confOf("n2");
+  rmSync(path);
+  Bun.spawnSync(["mkfifo", path]);
+  // Also if this thread is blocked, the read ends at some point.
+  const script = 'timeout 3 cat; printf %s "$1" > "$2"';
+  const writer = Bun.spawn(["sh", "-c", script, "sh", CONF, path], { stdin: "pipe" });
+  const answers = askHosts(session(), question, ["n2"]);
+  const early = await Promise.race([answers, Bun.sleep(50)]);
+  writer.stdin.end();
+  const [answer] = await answers;
+  await writer.exited;
+  rmSync(path);
+  expect([early, answer.ok]).toEqual([undefined, true]);
+});
+
 test("hosts report their health, but only to harmless questions", async () => {
   const agents = ["ocf:heartbeat:IPaddr2", "ocf:heartbeat:nonsense"];
   setSystemTime(1_700_000_060_000);

@@ -1,5 +1,5 @@
 /** The files that other hosts ask this one to read or change. A worker does that, one after the other, so that only the answer waits for the disk. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { readTextFile, writeDurably, writeNamedFile } from "../../runtime/disk.ts";
 import { openWorker } from "../../runtime/worker.ts";
@@ -10,8 +10,11 @@ import { deleteSecret, writeSecret } from "./secrets.ts";
 /** Returns the files of this host in a folder of crm_report, by name, as JSON. */
 function readReport(folder: string): string {
   const names = readdirSync(folder, { recursive: true, encoding: "utf8" });
-  const files = names.filter((n) => /^[^/]+\/[^/]+$/.test(n));
-  const texts = files.map((n) => [n.split("/")[1], readFileSync(join(folder, n), "utf8")]);
+  const files = names.filter((n) => n.includes("/") && statSync(join(folder, n)).isFile());
+  const texts = files.map((n) => [
+    n.slice(n.indexOf("/") + 1),
+    readFileSync(join(folder, n), "utf8"),
+  ]);
   return JSON.stringify(Object.fromEntries(texts));
 }
 

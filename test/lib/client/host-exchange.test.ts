@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { askHosts, askHostsIfPossible } from "../../../lib/client/host-exchange.ts";
 import { answerHosts } from "../../../lib/daemon/pacemakerd/host-answers.ts";
+import { inBackground } from "../../../lib/daemon/pacemakerd/host-files.ts";
 import type { HostQuestion } from "../../../lib/wire/host-exchange.ts";
 import { decodeHostMessage, encodeHostMessage } from "../../../lib/wire/host-exchange.ts";
 import { type HostHealth, readHealth } from "../../../lib/wire/host-health.ts";
@@ -88,6 +89,17 @@ test.each([
   await writer.exited;
   rmSync(path);
   expect([early, answer.ok]).toEqual([undefined, true]);
+});
+
+test("a host's part of a report includes the directory with the controller's inputs", async () => {
+  const report = join(folder, "report");
+  mkdirSync(join(report, "n2/pengine"), { recursive: true });
+  for (const name of ["analysis.txt", "n2/cib.xml", "n2/pengine/1.xml"])
+    writeFileSync(join(report, name), name);
+  expect(JSON.parse(await inBackground("readReport", report))).toEqual({
+    "cib.xml": "n2/cib.xml",
+    "pengine/1.xml": "n2/pengine/1.xml",
+  });
 });
 
 test("hosts report their health, but only to harmless questions", async () => {

@@ -184,7 +184,9 @@ test("after the first answer, a host that hangs holds nobody up for long", async
     return Bun.sleep(0);
   };
   const counting = { ...session(), sleep };
-  const asked = askHosts(counting, { ask: "configuration" }, ["n2", "nobody"], 4000, 60);
+  // This is refused at once, without the worker.
+  const question = { ask: "configure", text: "totem {" } as const;
+  const asked = askHosts(counting, question, ["n2", "nobody"], 4000, 60);
   expect((await asked).map(({ node }) => node)).toEqual(["n2"]);
   expect(waitedMs).toBe(60);
 });

@@ -1,6 +1,7 @@
 /**
  * The manager's claim on sbd (ARCHITECTURE.md "Safety rules" 23): a file that it creates at its start, and removes when it ends and
  * nothing needs sbd any more. So the claim also stays after a crash. A boot ends it, together with the services.
+ * On a remote node, it exists while services may be running.
  */
 import { writeFileSync } from "node:fs";
 import { removeFile } from "./disk.ts";

@@ -2,6 +2,7 @@
  * Runs pacemaker-remoted on a real machine: links to the cluster, the manager's services for tools on this host, agents, and the log for the
  * core in lib/pacemaker/remote. It makes no decisions.
  */
+
 import { Errno } from "../../base/errno.ts";
 import { limits } from "../../base/limits.ts";
 import { ENDPOINTS } from "../../pacemaker/manager/services/endpoints.ts";
@@ -13,6 +14,7 @@ import { requireGnutls } from "../../runtime/ffi/gnutls.ts";
 import { type Host, runCore } from "../../runtime/host.ts";
 import { pidOfSbd } from "../../runtime/pidfile.ts";
 import { readRemoteKey, remoteKeyPath } from "../../runtime/remote-key.ts";
+import { claimSbd, releaseSbd } from "../../runtime/sbd-claim.ts";
 import { serviceVariables } from "../../runtime/service-settings.ts";
 import { debugSignals, onSignals } from "../../runtime/signals.ts";
 import { UserDirectory } from "../../runtime/user-directory.ts";
@@ -26,6 +28,7 @@ import {
   serveClients,
 } from "../pacemakerd/local-clients.ts";
 import type { ManagerLog } from "../pacemakerd/manager-log.ts";
+import { sbdMode } from "../pacemakerd/sbd-watch.ts";
 import { sbdTimeoutMs } from "../pacemakerd/watchdog-settings.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";
 import { ClusterLinks } from "./links.ts";
@@ -105,6 +108,7 @@ export async function runRemoted(options: RemotedOptions): Promise<number> {
       run: (effect) => agents.run(effect),
       kill: (effect) => agents.kill(effect.job),
       "hold-lease": ({ until }) => keeper.hold(until),
+      "need-sbd": ({ isNeeded }) => (isNeeded && sbdMode() === "disks" ? claimSbd() : releaseSbd()),
       "link-send": (effect) => links.send(effect),
       "link-close": (effect) => links.disconnect(effect),
       respond: toClient,

@@ -28,6 +28,8 @@ export type RemotedEffect =
   | KillEffect
   /** Reset this host at this time, even if the daemon has ended by then (lib/wire/remote/lease.ts). */
   | { readonly kind: "hold-lease"; readonly until: Millis }
+  /** Whether services may be running here, so that sbd has to go on reading the disks, also after this daemon has ended. */
+  | { readonly kind: "need-sbd"; readonly isNeeded: boolean }
   | { readonly kind: "link-send"; readonly link: number; readonly text: string }
   | { readonly kind: "link-close"; readonly link: number };
 

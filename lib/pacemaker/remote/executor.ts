@@ -3,6 +3,7 @@
  * with recurring ones in between. Unlike the executor of a member (lib/pacemaker/manager/executor), it keeps no history and decides
  * nothing by itself: the cluster does both.
  */
+
 import type { Millis } from "../../base/core.ts";
 import { Errno } from "../../base/errno.ts";
 import type { ExecuteRequest, ResourceAgent } from "../../wire/remote/cluster-message.ts";
@@ -13,6 +14,7 @@ import { AgentLog } from "../manager/executor/agent-log.ts";
 import { actionWord, agentEnvironment } from "../manager/executor/environment.ts";
 import { agentResult } from "../manager/executor/exit-status.ts";
 import { knownResult } from "../manager/executor/known-results.ts";
+import { provesStopped } from "../status/activity.ts";
 import type { RemotedContext } from "./api.ts";
 
 interface Command {
@@ -51,6 +53,8 @@ type ResultPart = Pick<ExecuteResult, "rc" | "status"> & Partial<ExecuteResult>;
 const RECURRING = "recurring";
 const START_DELAY = "start-delay";
 
+const STARTING: ReadonlySet<string> = new Set(["start", "migrate_from"]);
+
 const nameOf = ({ operation, intervalMs }: Pick<ExecuteRequest, "operation" | "intervalMs">) =>
   `${operation}_${intervalMs}`;
 
@@ -59,6 +63,8 @@ export class RemoteExecutor {
   private readonly jobs = new Map<number, { resource: Resource; command: Command }>();
   private readonly agentLog: AgentLog;
   private lastJob = 0;
+  /** Resources that may be running here; undefined before the first operation. */
+  private active: Set<string> | undefined;
 
   /**
    * @param report sends a result to the cluster
@@ -250,6 +256,7 @@ export class RemoteExecutor {
       });
       return;
     }
+    if (STARTING.has(operation.operation)) this.setActive(resource.id, true);
     this.context.effect({
       ...{ kind: "run", job, standard, provider, agent, resource: resource.id },
       action: actionWord(operation, undefined),
@@ -265,6 +272,8 @@ export class RemoteExecutor {
     const { operation, timeoutMs } = request;
     const result = agentResult(event, standard, operation, agent, timeoutMs);
     this.agentLog.ended(operationOf(resource, request), result, event.stderr);
+    if (operation === "monitor" || operation === "stop")
+      this.setActive(resource.id, !provesStopped({ ...request, ...result }));
     const recurring = resource.recurring.get(nameOf(request));
     const isFirst = recurring?.reported === undefined;
     const epoch = this.context.epoch();
@@ -286,6 +295,15 @@ export class RemoteExecutor {
     recurring.reported = text;
     const name = timerName(RECURRING, resource.id, nameOf(request));
     this.context.effect({ kind: "set-timer", name, delayMs: request.intervalMs });
+  }
+
+  private setActive(id: string, isActive: boolean): void {
+    const wasNeeded = this.active && this.active.size > 0;
+    this.active ??= new Set();
+    if (isActive) this.active.add(id);
+    else this.active.delete(id);
+    const isNeeded = this.active.size > 0;
+    if (isNeeded !== wasNeeded) this.context.effect({ kind: "need-sbd", isNeeded });
   }
 
   private reportCancelled(resource: Resource, which: Command | Recurring): void {

@@ -174,6 +174,19 @@ test("it ends only after the cluster has stopped its resources and disconnected"
   expect(scene.take("exit")).toMatchObject([{ code: 0 }]);
 });
 
+test("sbd is needed from a start on, until a stop has succeeded", () => {
+  const scene = managed();
+  const after = (operation, job, rc) => {
+    scene.execute(operation);
+    scene.ends(job, rc);
+    return scene.take("need-sbd").map(({ isNeeded }) => isNeeded);
+  };
+  expect(after("monitor", 1, 7)).toEqual([false]);
+  expect(after("start", 2, 1)).toEqual([true]);
+  expect(after("stop", 3, 1)).toEqual([]);
+  expect(after("stop", 4, 0)).toEqual([false]);
+});
+
 test("a member that connects while it waits is asked, too", () => {
   const scene = managed();
   scene.post({ kind: "terminate" });

@@ -1,4 +1,5 @@
 /** Reads what the ring delivers, and passes each message on. Those that need a common CIB wait until the round is over. */
+
 import { isRejection } from "../../base/error.ts";
 import type { GroupMember } from "./api.ts";
 import type { Context } from "./context.ts";
@@ -8,6 +9,7 @@ import type { Membership } from "./membership.ts";
 import { decodeMessage } from "./message-codec.ts";
 import type { MessageHandler } from "./message-handler.ts";
 import type { Message } from "./messages.ts";
+import { has } from "./protocol/gates.ts";
 import type { Round } from "./round.ts";
 import { BEAT, type Silence } from "./silence.ts";
 
@@ -19,12 +21,22 @@ export interface InboxParts {
   readonly handler: MessageHandler;
 }
 
+interface Queued {
+  readonly from: GroupMember;
+  readonly message: Message;
+  /**
+   * It is meant for one membership, and its sender has begun another since. The label does not always tell: a manager that leaves the
+   * group and joins again forms the same one twice.
+   */
+  isOutdated?: boolean;
+}
+
 export class Inbox {
   private readonly context: Context;
   private readonly membership: Membership;
   private readonly parts: InboxParts;
   /** Messages delivered during a round. */
-  private queue: { readonly from: GroupMember; readonly message: Message }[] = [];
+  private queue: Queued[] = [];
   /** Members whose messages could not be read; each is logged once. */
   private readonly refused = new Set<number>();
 
@@ -55,6 +67,9 @@ export class Inbox {
     const { round, silence, isolation, handler } = this.parts;
     switch (message.kind) {
       case "statement":
+        for (const one of this.queue) {
+          if (one.from.nodeId === from.nodeId && "label" in one.message) one.isOutdated = true;
+        }
         round.onStatement(from, message);
         silence.check();
         return;
@@ -79,7 +94,12 @@ export class Inbox {
   drain(): void {
     const { queue } = this;
     this.queue = [];
-    for (const { from, message } of queue) this.parts.handler.apply(from, message);
+    const isStrict = has("a statement ends a membership", this.context.level);
+    for (const { from, message, isOutdated } of queue) {
+      // `seen` changes no replicated state, so it needs no gate.
+      const isVoid = isOutdated === true && (isStrict || message.kind === "seen");
+      if (!isVoid) this.parts.handler.apply(from, message);
+    }
   }
 
   /** Drops the waiting messages of these nodes, or all. */

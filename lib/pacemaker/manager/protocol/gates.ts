@@ -31,6 +31,8 @@ const ruleLevels = {
   "a push keeps the attributes": 5,
   /** All members hold back the changes of an attribute that has a delay, and write them together (dampening.ts). */
   "dampening is shared": 5,
+  /** What a member has sent for a membership before its next statement is void, even if the label is the same again (inbox.ts). */
+  "a statement ends a membership": 5,
 } as const;
 
 /** Returns whether a rule applies at this level. */

@@ -48,9 +48,13 @@ function complaint(cluster: Cluster, victims: readonly Host[], doomed: Lives): s
     const view = world.view(sim);
     if (view === undefined) return `${sim.name} has no manager`;
     if (!view.membership.isSettled) return `${sim.name}: ${view.membership.phase}, not settled`;
-    const isBusy = view.membership.isController && !view.controller.isIdle;
-    if (isBusy && !isRetrying) return `${sim.name} is busy`;
     const { members } = view.membership;
+    // The controller can be a victim that still works.
+    const busy = world.nodes.find((one) => {
+      const theirs = members.includes(one.id) ? world.view(one) : undefined;
+      return theirs?.membership.isController === true && !theirs.controller.isIdle;
+    });
+    if (busy !== undefined && !isRetrying) return `${busy.name} is busy`;
     const isGone = (one: SimNode) =>
       one.node.isManagerHeld ||
       one.node.manager === undefined ||

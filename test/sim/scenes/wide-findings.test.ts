@@ -68,3 +68,32 @@ test("a group stops in order, although the probe of a member waits for unfencing
   stage.until("g1 has stopped", () => !world.agents.isRunning(7, "g1"));
   expect(world.agents.isRunning(7, "g2")).toBe(false);
 });
+
+test.each(["fenced", "stopped"])(
+  "a node that was %s and has corosync only does not keep new services from starting",
+  (how) => {
+    const stage = Stage.open(DEVICE);
+    const sim = stage.node("server8");
+    if (how === "fenced") stage.world.crash(sim);
+    else stage.world.terminate(sim);
+    stage.pass(15);
+    sim.hasForeignManager = true;
+    stage.start("server8");
+    stage.configure(WEB);
+    stage.untilRuns("web", "server7", 25);
+  },
+);
+
+test("a late confirmation does not count in another round of the same processes", () => {
+  const stage = Stage.open(DEVICE);
+  const { world } = stage;
+  world.stall(stage.node("server7"), 3000);
+  stage.workload.mark(stage.node("server8"));
+  stage.pass(1);
+  // As after a manager has left the group and joined it again.
+  const { last } = stage.view("server6").isolation;
+  for (const sim of world.nodes) world.toManager(sim, last);
+  stage.pass(5);
+  expect(stage.count("has quorum")).toBeGreaterThan(0);
+  expect(stage.count("differs from ours")).toBe(0);
+});

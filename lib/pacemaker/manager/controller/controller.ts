@@ -253,6 +253,7 @@ export class Controller {
       mayTakeOver: mayTakeOver && !this.mustSpareOthers,
       abandoned,
       spared: this.waits.absent.spare(this.port.doc(), this.port.votes()),
+      passedOver: this.waits.pending.overdue(this.port.doc()),
       lost: [...this.inFlight.lost.keys()],
       beingFenced: this.beingFenced(),
       hasWatchdog: this.hasWatchdog,

@@ -25,7 +25,7 @@ import { HOLDS_ATTRIBUTE, reportedHolds } from "../../status/holds.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import { isKnownDown } from "../activity.ts";
-import { applyOff, clusterOption } from "../cib/deliver.ts";
+import { applyLoss, applyOff, clusterOption } from "../cib/deliver.ts";
 import { type NodeName, nodeState, withTransient } from "../cib/status.ts";
 import {
   hostsShutDown,
@@ -53,6 +53,8 @@ export interface SchedulingFacts {
   readonly abandoned: readonly string[];
   /** Nodes without a manager that run nothing, and are not to be fenced (absent-managers.ts). */
   readonly spared?: readonly NodeName[];
+  /** Nodes that count as off the ring, because their manager has not come (pending-nodes.ts). */
+  readonly passedOver?: readonly NodeName[];
   /** Transition keys of operations whose results are overdue. */
   readonly lost?: readonly string[];
   /** Members that are being fenced. */
@@ -247,6 +249,7 @@ export function schedulingInput(doc: CibDoc, facts: SchedulingFacts): CibDoc {
     copy = withTransient(copy, { id, uname: id }, HOLDS_ATTRIBUTE, undefined);
   }
   copy = withTimedOut((facts.spared ?? []).reduce(applyOff, copy), facts.lost ?? []);
+  for (const node of facts.passedOver ?? []) copy = applyLoss(copy, node, false);
   if (!facts.mayTakeOver) copy = frozen(copy);
   if (facts.mustStop === true) copy = withoutUnreachedNodes(copy);
   if (facts.stopsAll === true) {

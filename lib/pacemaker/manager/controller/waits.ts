@@ -1,4 +1,5 @@
 /** All that a plan may have to wait for, each with its deadline (ARCHITECTURE.md "Safety rules" 9, 13 and 20). */
+
 import type { Millis } from "../../../base/core.ts";
 import { attr, idOf } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
@@ -12,6 +13,7 @@ import { AbsentManagers } from "./absent-managers.ts";
 import { waitFor } from "./held-back.ts";
 import { anyResultWithin, InFlight } from "./in-flight.ts";
 import { heldResources } from "./input.ts";
+import { PendingNodes } from "./pending-nodes.ts";
 import { Takeover } from "./takeover.ts";
 import { UnseenNodes } from "./unseen-nodes.ts";
 
@@ -36,6 +38,7 @@ export class Waits {
   readonly inFlight = new InFlight();
   readonly absent: AbsentManagers;
   readonly unseen: UnseenNodes;
+  readonly pending: PendingNodes;
   readonly takeover: Takeover;
   private readonly context: Context;
   private readonly membership: Membership;
@@ -53,6 +56,7 @@ export class Waits {
     this.membership = membership;
     this.absent = new AbsentManagers(context, membership, trigger);
     this.unseen = new UnseenNodes(context, membership, trigger);
+    this.pending = new PendingNodes(context, membership, trigger);
     this.takeover = new Takeover(context, membership, trigger);
     // Every step ends with a look at what can be done.
     this.overdue = context.timer("overdue", () => {});
@@ -64,6 +68,7 @@ export class Waits {
     this.absent.watch(doc);
     this.takeover.watch(doc);
     this.unseen.watch(doc);
+    this.pending.watch();
     if (!this.membership.isController) this.leftAlone = [];
   }
 

@@ -201,6 +201,8 @@ export interface RunEffect {
   readonly timeoutMs: Millis;
   /** The resource instance, for the simulator and the log. */
   readonly resource: string;
+  /** Known only for the monitor of a systemd unit. */
+  readonly isUnmanaged?: true;
 }
 
 /** Send SIGKILL to a job's process group; its `job-done` follows. */

@@ -11,7 +11,7 @@ import type { ExecuteResult } from "../../wire/remote/remote-message.ts";
 import type { JobDoneEvent } from "../manager/api.ts";
 import { type AgentOperation, OpStatus } from "../manager/controller/history.ts";
 import { AgentLog } from "../manager/executor/agent-log.ts";
-import { actionWord, agentEnvironment } from "../manager/executor/environment.ts";
+import { agentRun } from "../manager/executor/environment.ts";
 import { agentResult } from "../manager/executor/exit-status.ts";
 import { knownResult } from "../manager/executor/known-results.ts";
 import { provesStopped } from "../status/activity.ts";
@@ -235,7 +235,6 @@ export class RemoteExecutor {
     command.startedAt = now;
     const job = ++this.lastJob;
     this.jobs.set(job, { resource, command });
-    const { standard, provider, agent } = resource.agent;
     const operation = operationOf(resource, command.request);
     const known = knownResult(
       operation,
@@ -257,12 +256,7 @@ export class RemoteExecutor {
       return;
     }
     if (STARTING.has(operation.operation)) this.setActive(resource.id, true);
-    this.context.effect({
-      ...{ kind: "run", job, standard, provider, agent, resource: resource.id },
-      action: actionWord(operation, undefined),
-      environment: agentEnvironment(operation),
-      timeoutMs: command.request.timeoutMs,
-    });
+    this.context.effect(agentRun(operation, undefined, job, command.request.timeoutMs));
   }
 
   /** Reports the end of an agent, and plans the next run of a recurring operation. */

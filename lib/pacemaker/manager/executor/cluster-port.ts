@@ -1,5 +1,6 @@
 /** Connects executors to the cluster: multicasts their results, and has the fencer monitor fence devices. */
 import { writeXml } from "../../../base/xml/write.ts";
+import type { CibDoc } from "../../cib/document.ts";
 import type { Alerts } from "../alerts.ts";
 import type { Context } from "../context.ts";
 import type { Controller } from "../controller/controller.ts";
@@ -9,9 +10,11 @@ import type { Remotes } from "../remote/remotes.ts";
 import type { Timekeeper } from "../timekeeper.ts";
 import type { ExecutorPort } from "./executor.ts";
 import { resultLine } from "./result-log.ts";
+import { markedIfUnmanaged } from "./unmanaged.ts";
 
 export interface ClusterParts {
   readonly context: Context;
+  readonly doc: CibDoc;
   readonly alerts: Alerts;
   readonly controller: Controller;
   readonly fencer: Fencer;
@@ -29,6 +32,8 @@ export function executorPort(parts: ClusterParts, remote?: string): ExecutorPort
     log: (level, text) => context.log(level, text),
     newJob: () => context.newJob(),
     run: (effect) => context.effect(effect),
+    marked: (operation) =>
+      markedIfUnmanaged(operation, parts.doc, remote ?? context.config.nodeName, context.epoch()),
     connect: (operation, timeoutMs, then) => parts.remotes.connect(operation, timeoutMs, then),
     monitorDevice: (operation, timeoutMs, then) =>
       parts.fencer.monitor(deviceOfOperation(operation), timeoutMs, then),

@@ -6,6 +6,7 @@ import type { Millis } from "../../../base/core.ts";
 import type { AgentTraits } from "../../ocf/traits.ts";
 import type { RunEffect } from "../api.ts";
 import type { AgentOperation } from "../controller/history.ts";
+import { isMarkedUnmanaged } from "./unmanaged.ts";
 
 /** Returns the name of the action as this agent expects it. */
 export function actionWord(
@@ -50,6 +51,7 @@ export function agentRun(
     ...{ kind: "run", job, standard, provider, agent, resource, timeoutMs },
     action: actionWord(operation, traits),
     environment: agentEnvironment(operation),
+    ...(isMarkedUnmanaged(operation) ? { isUnmanaged: true } : {}),
   };
 }
 

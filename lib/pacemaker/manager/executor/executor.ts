@@ -41,6 +41,8 @@ export interface ExecutorPort {
   timers(kind: string, expired: (key: string) => void): KeyedTimers;
   /** Runs an agent where this executor's resources are; its `job-done` follows. */
   run(effect: RunEffect, operation: AgentOperation): void;
+  /** Returns the operation with what its agent has to know about the present configuration. */
+  marked(operation: AgentOperation): AgentOperation;
   /** Starts, stops or monitors the connection to a remote node, which has no process of its own. */
   connect(operation: AgentOperation, timeoutMs: Millis, then: (event: JobDoneEvent) => void): void;
   /** Runs the monitor of a fence device. */
@@ -323,7 +325,10 @@ export class Executor {
       end({ kind: "job-done", job, timedOut: false, stdout: "", stderr: "", execMs: 0, ...known });
     } else if (operation.standard === "stonith") this.port.monitorDevice(operation, timeoutMs, end);
     else if (isConnection(operation)) this.port.connect(operation, timeoutMs, end);
-    else this.port.run(agentRun(operation, this.metadata.of(operation), job, timeoutMs), operation);
+    else {
+      const marked = this.port.marked(operation);
+      this.port.run(agentRun(marked, this.metadata.of(operation), job, timeoutMs), marked);
+    }
   }
 
   /** Handles the end of an agent. */

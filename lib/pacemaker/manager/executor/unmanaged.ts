@@ -1,0 +1,55 @@
+/**
+ * Tells whoever runs a monitor that its resource is unmanaged, which plans do not say. The monitor of a systemd unit needs that: it must not
+ * take the restarts away from systemd if the cluster will not make any (BEHAVIOUR.md "Units").
+ */
+import type { XmlElement } from "../../../base/xml/node.ts";
+import { type CibDoc, cibDoc, sectionOf, withSection } from "../../cib/document.ts";
+import { upgradedIfPossible } from "../../cib/upgrade.ts";
+import { readStatus } from "../../status/status.ts";
+import { leavesOf } from "../../status/tree.ts";
+import type { AgentOperation } from "../controller/history.ts";
+
+/** As an attribute of the operation, it also reaches remote nodes. */
+const MARK = "CRM_meta_is_managed";
+
+interface LeftAlone {
+  readonly resources: ReadonlySet<string>;
+  readonly nodes: ReadonlySet<string>;
+}
+
+const byConfiguration = new WeakMap<XmlElement, LeftAlone>();
+
+function leftAlone({ root }: CibDoc, now: number): LeftAlone {
+  const configuration = sectionOf(root, "configuration") ?? root;
+  const known = byConfiguration.get(configuration);
+  if (known !== undefined) return known;
+  const doc = cibDoc(withSection(root, "status", () => undefined));
+  const { resources, nodes } = readStatus(upgradedIfPossible(doc), now);
+  const unmanaged = resources.flatMap(leavesOf).filter(({ managed }) => !managed);
+  const found = {
+    resources: new Set(unmanaged.map(({ config }) => config.id)),
+    nodes: new Set(nodes.filter(({ maintenance }) => maintenance).map(({ name }) => name)),
+  };
+  byConfiguration.set(configuration, found);
+  return found;
+}
+
+/** Returns the operation, marked if it may monitor a unit that is unmanaged on this node. `now`: epoch seconds. */
+export function markedIfUnmanaged(
+  operation: AgentOperation,
+  doc: CibDoc,
+  node: string,
+  now: number,
+): AgentOperation {
+  const { standard, resource, attributes } = operation;
+  if (operation.operation !== "monitor" || !["systemd", "service"].includes(standard)) {
+    return operation;
+  }
+  const { resources, nodes } = leftAlone(doc, now);
+  if (!nodes.has(node) && !resources.has(resource.replace(/:\d+$/, ""))) return operation;
+  return { ...operation, attributes: new Map([...attributes, [MARK, "false"]]) };
+}
+
+export function isMarkedUnmanaged({ attributes }: AgentOperation): boolean {
+  return attributes.get(MARK) === "false";
+}

@@ -6,7 +6,7 @@
 import { SHUTDOWN_WAITS_KEY } from "../../corosync/conf/keys.ts";
 import { sbdFunctions } from "./sbd-service.ts";
 import { scriptWords } from "./script-words.ts";
-import { environmentLines, loadSettings } from "./service-settings.ts";
+import { AFTER_WHAT_AGENTS_NEED, environmentLines, loadSettings } from "./service-settings.ts";
 
 /**
  * Returns /etc/init.d/corosync. `programs` is the folder with the links. `start` waits until the daemon responds, so that the next
@@ -184,6 +184,7 @@ ConditionPathExists=/etc/corosync/corosync.conf
 Wants=network-online.target
 Requires=quorate-sbd.service
 After=network-online.target quorate-sbd.service
+${AFTER_WHAT_AGENTS_NEED}
 StartLimitIntervalSec=10min
 StartLimitBurst=5
 
@@ -213,7 +214,8 @@ export function pacemakerUnit(programs: string): string {
   return `[Unit]
 Description=Pacemaker High Availability Cluster Manager (Quorate)
 Documentation=man:pacemakerd(8)
-After=network.target time-sync.target dbus.service rsyslog.service corosync.service
+After=network.target corosync.service
+${AFTER_WHAT_AGENTS_NEED}
 Requires=corosync.service
 StartLimitIntervalSec=25s
 StartLimitBurst=5

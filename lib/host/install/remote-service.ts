@@ -1,6 +1,6 @@
 /** The service pacemaker_remote, with the name that it has in the packages of the originals: its LSB script and its systemd unit. */
 import { scriptWords } from "./script-words.ts";
-import { environmentLines, loadSettings } from "./service-settings.ts";
+import { AFTER_WHAT_AGENTS_NEED, environmentLines, loadSettings } from "./service-settings.ts";
 
 /**
  * Returns /etc/init.d/pacemaker_remote. `stop` waits until the cluster has stopped the resources of this host. The pid comes from the
@@ -60,7 +60,8 @@ export function remoteUnit(programs: string): string {
 Description=Pacemaker Remote (Quorate)
 Documentation=man:pacemaker-remoted(8)
 Wants=network-online.target
-After=network-online.target time-sync.target dbus.service
+After=network-online.target
+${AFTER_WHAT_AGENTS_NEED}
 Conflicts=pacemaker.service
 
 [Service]

@@ -37,3 +37,10 @@ export function loadSettings(programs: string, files: readonly string[] = CLUSTE
     set +a
 done`;
 }
+
+/**
+ * Lines for a unit that runs agents: what they need starts before it, and stops after it. Agents such as LVM-activate add their own needs to
+ * resource-agents-deps.target.
+ */
+export const AFTER_WHAT_AGENTS_NEED = `Wants=dbus.service resource-agents-deps.target
+After=time-sync.target dbus.service rsyslog.service resource-agents-deps.target`;

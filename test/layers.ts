@@ -39,6 +39,7 @@ export const rooms: readonly Room[] = [
   { folder: "qdevice", mayImport: ["base", "wire", "corosync/conf", "qnetd"] },
   ...PACEMAKER.map((folder) => ({ folder, mayImport: ["base", ...before(folder)] })),
   { folder: "pacemaker/explain", mayImport: ["base", ...PACEMAKER] },
+  { folder: "pacemaker/systemd", mayImport: ["base", "pacemaker/status"] },
   { folder: "pacemaker/manager", mayImport: ["base", "wire", ...PACEMAKER] },
   { folder: "pacemaker/remote", mayImport: ["base", "wire", ...PACEMAKER, "pacemaker/manager"] },
   { folder: "pacemaker/view", mayImport: ["base", ...PACEMAKER] },

@@ -1,6 +1,6 @@
 /** Detects systemd, and notifies it of the state of a service with `Type=notify`. */
 import { nodeFs } from "./builtin.ts";
-import { fileExists } from "./ffi/file.ts";
+import { fileExists, readFileBytes } from "./ffi/file.ts";
 
 /** Environment variable with the path of the socket on which systemd waits. */
 const SOCKET_VARIABLE = "NOTIFY_SOCKET";
@@ -18,12 +18,27 @@ export function hasSystemd(): boolean {
   return fileExists("/run/systemd/system");
 }
 
+/** Returns the service in which this process runs; "" if there is none. */
+export function ownUnit(): string {
+  const groups = new TextDecoder().decode(readFileBytes("/proc/self/cgroup"));
+  return /\/([^/\n]+\.service)$/m.exec(groups)?.[1] ?? "";
+}
+
 /** True if what this process writes to stderr goes to systemd's journal, which also gets what goes to syslog. */
 export function isStderrJournal(): boolean {
   const stream = process.env["JOURNAL_STREAM"];
   if (stream === undefined) return false;
   const { dev, ino } = nodeFs().fstatSync(2);
   return stream === `${dev}:${ino}`;
+}
+
+/** Returns this process's environment for a program that it starts, which must not answer systemd in its name. */
+export function childEnvironment(): Record<string, string> {
+  const environment: Record<string, string> = {};
+  for (const [name, value] of Object.entries(process.env)) {
+    if (value !== undefined && name !== SOCKET_VARIABLE) environment[name] = value;
+  }
+  return environment;
 }
 
 async function notify(message: string): Promise<void> {

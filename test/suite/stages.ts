@@ -98,6 +98,7 @@ export const STAGES: readonly Stage[] = [
       ...LAB,
       ...ORIGINALS,
       "apache2-bin",
+      "debootstrap",
       "nftables",
       "openssl",
       "sbd",

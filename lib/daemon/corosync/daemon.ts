@@ -33,6 +33,7 @@ import { type Host, runCore } from "../../runtime/host.ts";
 import { type IpcServer, serveIpc } from "../../runtime/ipc-server.ts";
 import { PACEMAKERD_PID_FILE, signalDaemon } from "../../runtime/pidfile.ts";
 import { debugSignals, onSignals, onUncaught, REOPEN_SIGNAL } from "../../runtime/signals.ts";
+import { childEnvironment } from "../../runtime/systemd.ts";
 import { UserDirectory } from "../../runtime/user-directory.ts";
 import { FieldReader } from "../../wire/fields.ts";
 import { serviceNames } from "../../wire/service.ts";
@@ -89,7 +90,7 @@ class Children {
       spawn(program, words, {
         detached: true,
         stdio: "ignore",
-        env: { ...process.env, ...env },
+        env: { ...childEnvironment(), ...env },
       }),
     );
     let over = false;

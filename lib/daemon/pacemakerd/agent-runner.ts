@@ -1,6 +1,6 @@
 /**
  * Finds and runs resource agents (lib/pacemaker/manager/BEHAVIOUR.md "Agents"): ocf from the installed folders first,
- * otherwise our built-in one with that name; lsb from /etc/init.d; systemd through systemctl; service is whichever of
+ * otherwise our built-in one with that name; lsb from /etc/init.d; systemd over D-Bus (units.ts); service is whichever of
  * these two exists; stonith from /usr/sbin.
  */
 
@@ -16,22 +16,21 @@ import type {
   RunEffect,
 } from "../../pacemaker/manager/api.ts";
 import { FENCE_AGENT_FOLDER, FENCE_PLUGIN_PROGRAM } from "../../pacemaker/ocf/fence-agent.ts";
+import { unitName } from "../../pacemaker/systemd/names.ts";
 import { monotonicMs } from "../../runtime/clock.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { makeFolder } from "../../runtime/disk.ts";
 import { killProcesses, RESOURCE_MARK } from "../../runtime/resource-processes.ts";
 import { type RunningProgram, runProgram } from "../../runtime/spawn.ts";
-import { hasSystemd } from "../../runtime/systemd.ts";
+import { childEnvironment, hasSystemd } from "../../runtime/systemd.ts";
 import type { AgentRecords } from "./agent-records.ts";
 import { pluginCall } from "./fence-plugin.ts";
 import { ReadyAgent } from "./ready-agent.ts";
 import { secretValues, withSecrets } from "./secrets.ts";
-import { inspectUnit } from "./units.ts";
+import { UnitRunner } from "./units.ts";
 
 const OCF_FOLDERS = "/usr/lib/ocf/resource.d";
 const INIT_FOLDER = "/etc/init.d";
-const SYSTEMCTL = "systemctl";
-const SYSTEMCTL_MS = 5000;
 /** Exit codes of agents. */
 const INVALID_PARAMETER = 2;
 const UNIMPLEMENTED = 3;
@@ -44,13 +43,16 @@ const STATE_FOLDER = "/run/resource-agents";
 const BUILTIN = "agent";
 const isBuiltin = (argv: readonly string[]) => argv.at(-3) === BUILTIN;
 
+const scriptPath = (agent: string): string =>
+  isAbsolute(agent) ? agent : `${INIT_FOLDER}/${agent}`;
+
 /** Creates the folders that agents need. */
 export function makeAgentFolders(): void {
   makeFolder(WORKING_FOLDER, 0o750);
   makeFolder(STATE_FOLDER);
 }
 
-/** Returns the command for an action; undefined if there is no such agent. */
+/** Returns the command for an action; undefined if there is no such agent, or it is a unit. */
 export function agentCommand(
   effect: Pick<RunEffect, "standard" | "provider" | "agent" | "action">,
   folders = OCF_FOLDERS,
@@ -71,22 +73,18 @@ export function agentCommand(
     if (existsSync(path)) return [path];
     return existsSync(FENCE_PLUGIN_PROGRAM) ? [FENCE_PLUGIN_PROGRAM] : undefined;
   }
-  const script = isAbsolute(agent) ? agent : `${INIT_FOLDER}/${agent}`;
-  const unit = /\.(service|socket|mount|timer|path)$/.test(agent) ? agent : `${agent}.service`;
-  const verb = action === "status" ? "is-active" : action;
-  if (standard === "lsb") return existsSync(script) ? [script, action] : undefined;
-  if (standard === "service" && existsSync(script)) return [script, action];
-  const isUnit = standard === "service" || standard === "systemd";
-  return isUnit && hasSystemd() ? [SYSTEMCTL, verb, unit] : undefined;
+  const isScript = standard === "lsb" || standard === "service";
+  return isScript && existsSync(scriptPath(agent)) ? [scriptPath(agent), action] : undefined;
 }
 
-function plainEnvironment(): Record<string, string> {
-  const environment: Record<string, string> = {};
-  for (const [name, value] of Object.entries(process.env)) {
-    // Services that agents start must not answer systemd in our name.
-    if (value !== undefined && name !== "NOTIFY_SOCKET") environment[name] = value;
-  }
-  return environment;
+/** Returns the systemd unit that is the agent, whether or not it exists; undefined if the agent is none. */
+export function agentUnit({
+  standard,
+  agent,
+}: Pick<RunEffect, "standard" | "agent">): string | undefined {
+  const isUnit =
+    standard === "systemd" || (standard === "service" && !existsSync(scriptPath(agent)));
+  return isUnit && hasSystemd() ? unitName(agent) : undefined;
 }
 
 /** How an agent ended; missing fields have their default. */
@@ -118,7 +116,8 @@ function startFailure(path: string, error: string): AgentEnd {
 
 /** Runs jobs and reports the result of each once. */
 export class AgentRunner {
-  private readonly running = new Map<number, RunningProgram>();
+  private readonly running = new Map<number, Pick<RunningProgram, "kill">>();
+  private readonly units = new UnitRunner();
   private readonly post: (event: JobDoneEvent) => void;
   private readonly environment: Readonly<Record<string, string>>;
   private readonly cwd = existsSync(WORKING_FOLDER) ? WORKING_FOLDER : undefined;
@@ -133,7 +132,7 @@ export class AgentRunner {
   ) {
     this.records = records;
     this.post = post;
-    this.environment = { ...plainEnvironment(), ...environment };
+    this.environment = { ...childEnvironment(), ...environment };
     this.readyAgent = new ReadyAgent(this.environment, this.cwd);
   }
 
@@ -156,6 +155,8 @@ export class AgentRunner {
     const { standard, provider, agent, action, job, resource } = wanted;
     const isRemote = standard === "ocf" && provider === "pacemaker" && agent === "remote";
     if (isRemote && action !== "meta-data") return remoteConnection(action);
+    const unit = agentUnit(wanted);
+    if (unit !== undefined) return this.performOnUnit(unit, wanted);
     const { call: effect, missing } = withSecrets(wanted, resource);
     // A stop must be attempted even without the secrets.
     if (missing.length > 0 && action !== "stop") {
@@ -186,13 +187,24 @@ export class AgentRunner {
     const result = await program.done;
     records?.ended(resource, action);
     this.running.delete(job);
-    const [path = "", , unit] = argv;
+    const [path = ""] = argv;
     if (result.error !== undefined) return startFailure(path, result.error);
     const { exit, timedOut, stdout, ms: execMs } = result;
     const stderr = maskValues(result.stderr, secretValues(wanted, effect));
-    const end = { exit, timedOut, stdout, stderr, execMs, pid: program.pid };
-    if (path !== SYSTEMCTL || unit === undefined || exit === 0 || timedOut) return end;
-    return { ...end, ...(await inspectUnit(unit, action, this.environment)) };
+    return { exit, timedOut, stdout, stderr, execMs, pid: program.pid };
+  }
+
+  /** Leaves no record for the next manager: systemd carries a job on, and a probe waits for its end. */
+  private async performOnUnit(unit: string, effect: RunEffect): Promise<AgentEnd> {
+    const { job, resource, action, timeoutMs, isUnmanaged = false } = effect;
+    const started = monotonicMs();
+    const running = this.units.run({ unit, action, timeoutMs, isUnmanaged });
+    this.running.set(job, running);
+    const end = await running.done;
+    this.running.delete(job);
+    this.records?.ended(resource, action);
+    const execMs = monotonicMs() - started;
+    return end === undefined ? { execMs } : { result: end.result, stderr: end.complaint, execMs };
   }
 
   /**
@@ -221,12 +233,8 @@ export class AgentRunner {
   async endProcesses(effect: EndProcessesEffect): Promise<void> {
     const { job, resource, pidFiles } = effect;
     const started = monotonicMs();
-    const [program, , unit] =
-      agentCommand({ ...effect, provider: undefined, action: "stop" }) ?? [];
-    if (program === SYSTEMCTL && unit !== undefined) {
-      const argv = [SYSTEMCTL, "kill", "--signal=KILL", unit];
-      await runProgram({ argv, env: this.environment, timeoutMs: SYSTEMCTL_MS }).done;
-    }
+    const unit = agentUnit(effect);
+    if (unit !== undefined) await this.units.killProcesses(unit);
     const { ended, left } = await killProcesses(resource, pidFiles);
     const stuck = left.length === 0 ? "" : `; these could not be killed: ${left.join(" ")}`;
     this.post({

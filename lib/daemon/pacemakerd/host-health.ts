@@ -4,7 +4,7 @@
  */
 
 import { lookup } from "node:dns/promises";
-import { existsSync, readdirSync, readFileSync, readlinkSync, statfsSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statfsSync, statSync } from "node:fs";
 import { inputs } from "../../base/input-kinds.ts";
 import { canonicalIp } from "../../base/ip-address.ts";
 import { decodeText } from "../../base/text-bytes.ts";
@@ -27,14 +27,12 @@ import type {
 } from "../../wire/host-health.ts";
 import { IpcError, type IpcTransport } from "../../wire/ipc/transport.ts";
 import { type KeyFacts, pendingChangePath } from "../../wire/ring-change.ts";
-import { agentCommand } from "./agent-runner.ts";
+import { agentCommand, agentUnit } from "./agent-runner.ts";
 import { keyFacts, keysNotInUse, keysOnDisk, pendingChange } from "./ring-files.ts";
+import { isUnitUsable, unitFile } from "./unit-files.ts";
 
 /** Folders without which the cluster cannot store its configuration, its ring number or its log. */
 const FOLDERS = ["/var/lib/pacemaker/cib", "/var/lib/corosync", "/var/log"];
-const UNIT_FOLDERS = ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map(
-  (root) => `${root}/systemd/system`,
-);
 /** Run levels in which a host offers its services. */
 const RUN_LEVELS = [2, 3, 4, 5];
 const SYSTEMCTL_MS = 5000;
@@ -64,16 +62,9 @@ async function addressesOf(name: string): Promise<readonly string[]> {
   return [...new Set(all.map(({ address }) => canonicalIp(address)))];
 }
 
-/** Returns the path of a unit's file; undefined if there is none or the unit is masked. */
-function unitFile(unit: string): string | undefined {
-  const names = [unit, unit.replace(/@.*(?=\.)/, "@")];
-  const paths = UNIT_FOLDERS.flatMap((folder) => names.map((name) => `${folder}/${name}`));
-  const path = paths.find((p) => existsSync(p));
-  try {
-    return path !== undefined && readlinkSync(path) === "/dev/null" ? undefined : path;
-  } catch {
-    return path;
-  }
+/** Returns whether a service has a unit that was not generated from its init script. */
+function hasOwnUnit(name: string): boolean {
+  return unitFile(`${name}.service`)?.startsWith("/run/systemd/generator") === false;
 }
 
 /**
@@ -84,10 +75,10 @@ function agentDigest(agent: string): string {
   const words = agent.split(":");
   const [standard = "", type = ""] = [words[0], words.at(-1)];
   const provider = words.length > 2 ? words[1] : undefined;
-  const command = agentCommand({ standard, provider, agent: type, action: "meta-data" });
-  const [program, , unit] = command ?? [];
+  const unit = agentUnit({ standard, agent: type });
+  if (unit !== undefined) return isUnitUsable(unit) ? "unit" : "";
+  const [program] = agentCommand({ standard, provider, agent: type, action: "meta-data" }) ?? [];
   if (program === undefined) return "";
-  if (program === "systemctl") return unitFile(unit ?? "") === undefined ? "" : "unit";
   if (program === selfCommand()[0]) return "built-in";
   if (standard !== "ocf" && standard !== "stonith") return "script";
   return Bun.CryptoHasher.hash("md5", readFileSync(program), "hex");
@@ -104,7 +95,7 @@ function startedScripts(): readonly string[] {
   });
   const scripts = links.flatMap((link) => /^S\d\d(.+)$/.exec(link)?.[1] ?? []);
   // systemd ignores the init script of a service that also has a unit.
-  return scripts.filter((name) => !hasSystemd() || unitFile(`${name}.service`) === undefined);
+  return scripts.filter((name) => !hasOwnUnit(name));
 }
 
 async function enabledUnits(): Promise<readonly string[]> {

@@ -1,66 +1,111 @@
-/**
- * Interprets a failed systemctl call for a resource. Its exit codes do not distinguish a unit that does not exist from
- * one that fails to start. Even if systemd is missing or does not respond, a unit is known to be stopped if it has no
- * processes.
- */
-import { readFileSync } from "node:fs";
-import type { JobDoneEvent } from "../../pacemaker/manager/api.ts";
-import { runProgram } from "../../runtime/spawn.ts";
+/** Carries out actions on systemd units for the core in lib/pacemaker/systemd: asks systemd, and writes the overrides. */
+import { readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import { messageOf } from "../../base/error.ts";
+import {
+  UnitAction,
+  type UnitEffect,
+  type UnitEvent,
+  type UnitQuestion,
+  type UnitRequest,
+} from "../../pacemaker/systemd/action.ts";
+import { unitObject } from "../../pacemaker/systemd/names.ts";
+import { type Override, overrideFolder, overridePaths } from "../../pacemaker/systemd/override.ts";
+import { UNIT_PROPERTIES, unitState } from "../../pacemaker/systemd/state.ts";
+import { sleepMs } from "../../runtime/clock.ts";
+import { makeFolder } from "../../runtime/disk.ts";
+import { type Host, runCore } from "../../runtime/host.ts";
+import { ownUnit } from "../../runtime/systemd.ts";
+import { SystemdLink } from "../../runtime/systemd-link.ts";
 
-/** The result of an action, where it differs from systemctl's own. */
-export type UnitAnswer = Partial<Pick<JobDoneEvent, "exit" | "missing" | "reason">>;
+const SIGKILL = 9;
+const KILL_MS = 5000;
 
-/** Exit codes of init scripts. */
-const NOT_RUNNING = 3;
-const ASK_MS = 5000;
-const CONTROL_GROUPS = ["/sys/fs/cgroup", "/sys/fs/cgroup/systemd", "/sys/fs/cgroup/unified"];
+export type UnitEnd = Extract<UnitEffect, { readonly kind: "done" }>;
 
-function hasProcesses(unit: string): boolean {
-  const template = /^(.+?)@/.exec(unit)?.[1];
-  const slice = template === undefined ? "system.slice" : `system.slice/system-${template}.slice`;
-  return CONTROL_GROUPS.some((root) => {
+export interface RunningAction {
+  /** undefined after `kill`. */
+  readonly done: Promise<UnitEnd | undefined>;
+  /** Stops waiting. A job that systemd has already got goes on, until a stop replaces it. */
+  kill(): void;
+}
+
+function readOverride(unit: string): Override {
+  const files = overridePaths(unit).flatMap((path) => {
     try {
-      return readFileSync(`${root}/${slice}/${unit}/cgroup.procs`, "latin1").trim() !== "";
+      return [[path, readFileSync(path, "utf8")] as const];
     } catch {
-      return false;
+      return [];
     }
   });
+  return new Map(files);
 }
 
-/**
- * Returns the result of `action` after systemctl has failed.
- * @param shown LoadState and ActiveState as `systemctl show` prints them; undefined if it does not respond.
- */
-export function unitAnswer(
-  unit: string,
-  action: string,
-  shown: string | undefined,
-  runs: boolean,
-): UnitAnswer {
-  const state = (name: string) => new RegExp(`^${name}=(.*)$`, "m").exec(shown ?? "")?.[1];
-  const load = state("LoadState");
-  const isUp = load === undefined ? runs : !["inactive", "failed"].includes(state("ActiveState")!);
-  if (action === "stop" && !isUp) return { exit: 0 };
-  if (load === undefined) {
-    const reason = `systemd does not respond, so ${unit} cannot be checked or changed`;
-    return action === "status" && !runs ? { exit: NOT_RUNNING } : { reason };
+function writeOverride(unit: string, files: Override): void {
+  for (const path of overridePaths(unit)) {
+    const text = files.get(path);
+    if (text === undefined) rmSync(path, { force: true });
+    else {
+      makeFolder(overrideFolder(unit));
+      // A reload for another unit must not find half a file.
+      writeFileSync(`${path}.new`, text, { mode: 0o644 });
+      renameSync(`${path}.new`, path);
+    }
   }
-  if (isUp) return {};
-  if (load === "masked") {
-    const reason = `${unit} is masked: run \`systemctl unmask ${unit}\` to allow it to start`;
-    return { missing: "not-installed", reason };
+  try {
+    rmdirSync(overrideFolder(unit));
+  } catch {
+    // It has other drop-ins, or does not exist.
   }
-  if (load === "not-found") return { missing: "not-installed", reason: `${unit} not found` };
-  return {};
 }
 
-/** Asks systemd about a unit for which systemctl has failed. */
-export async function inspectUnit(
-  unit: string,
-  action: string,
-  env: Readonly<Record<string, string>>,
-): Promise<UnitAnswer> {
-  const argv = ["systemctl", "show", "--property=LoadState,ActiveState", unit];
-  const { exit, stdout } = await runProgram({ argv, env, timeoutMs: ASK_MS }).done;
-  return unitAnswer(unit, action, exit === 0 ? stdout : undefined, hasProcesses(unit));
+export class UnitRunner {
+  private readonly hosts = new Set<Host<UnitEvent>>();
+  private readonly systemd = new SystemdLink(UNIT_PROPERTIES, (unit, result) => {
+    for (const host of this.hosts) host.post({ kind: "job-ended", unit, result });
+  });
+
+  run(request: Omit<UnitRequest, "daemonUnit">): RunningAction {
+    const { promise, resolve, reject } = Promise.withResolvers<UnitEnd | undefined>();
+    const ask = (question: UnitQuestion): void =>
+      void this.answer(request.unit, question).then((event) => host.post(event), reject);
+    const host = runCore<UnitEvent, UnitEffect>(
+      new UnitAction({ ...request, daemonUnit: ownUnit() }),
+      { look: ask, "set-override": ask, "queue-job": ask, done: resolve, log: () => {} },
+      { onError: reject },
+    );
+    const stop = (): void => {
+      host.stop();
+      this.hosts.delete(host);
+    };
+    this.hosts.add(host);
+    host.post({ kind: "begin" });
+    return { done: promise.finally(stop), kill: () => resolve(undefined) };
+  }
+
+  /** Sends SIGKILL to all processes of a unit. */
+  async killProcesses(unit: string): Promise<void> {
+    await Promise.race([this.systemd.call("KillUnit", unit, "all", SIGKILL), sleepMs(KILL_MS)]);
+  }
+
+  private async answer(unit: string, question: UnitQuestion): Promise<UnitEvent> {
+    if (question.kind === "look") return this.look(unit);
+    if (question.kind === "queue-job") return this.systemd.call(question.method, unit, "replace");
+    try {
+      writeOverride(question.unit, question.files);
+    } catch (error) {
+      return { kind: "refused", reason: messageOf(error) };
+    }
+    return this.systemd.reload();
+  }
+
+  private async look(unit: string): Promise<UnitEvent> {
+    const properties = await this.systemd.properties(unitObject(unit));
+    if (properties.kind !== "accepted") return properties;
+    const state = unitState(new Map(properties.values[0] as [string, unknown][]));
+    const seen = { kind: "seen", state, override: readOverride(state.id), survivors: 0 } as const;
+    if (!state.isGivenUp) return seen;
+    const processes = await this.systemd.call("GetUnitProcesses", unit);
+    if (processes.kind !== "accepted") return processes;
+    return { ...seen, survivors: (processes.values[0] as unknown[]).length };
+  }
 }

@@ -30,7 +30,7 @@ Architecture: ${architecture}
 Maintainer: ${facts.maintainer}
 Installed-Size: ${kilobytes}
 Pre-Depends: libc6 (>= ${OLDEST_GLIBC})
-Depends: libgnutls30, passwd
+Depends: libgnutls30, libsystemd0, passwd
 Recommends: fence-agents, iproute2, logrotate, openssl, pacemaker-resource-agents, resource-agents
 Provides: ${provided}
 Conflicts: ${replaced}

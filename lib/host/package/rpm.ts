@@ -83,6 +83,7 @@ Requires(pre): libc.so.6(GLIBC_${OLDEST_GLIBC})(64bit)
 Requires(pre): shadow-utils
 Recommends: fence-agents
 Requires: libgnutls.so.30()(64bit)
+Requires: libsystemd.so.0()(64bit)
 Recommends: openssl
 Recommends: resource-agents
 ${replaced}

@@ -9,9 +9,10 @@ import { table } from "../../base/table.ts";
 import { parseTimeoutMs } from "../../base/time/interval.ts";
 import { element } from "../../base/xml/node.ts";
 import type { ParsedOptions, Session } from "../../cli/tool.ts";
-import { agentCommand } from "../../daemon/pacemakerd/agent-runner.ts";
+import { agentCommand, agentUnit } from "../../daemon/pacemakerd/agent-runner.ts";
 import { withSecrets } from "../../daemon/pacemakerd/secrets.ts";
 import { toolsEnvironment } from "../../daemon/pacemakerd/tools-environment.ts";
+import { UnitRunner } from "../../daemon/pacemakerd/units.ts";
 import { parametersOf } from "../../pacemaker/status/parameters.ts";
 import { currentNode } from "../../pacemaker/status/tree.ts";
 import { RESOURCE_MARK } from "../../runtime/resource-processes.ts";
@@ -145,6 +146,17 @@ function environmentOf(session: Session, call: Call, timeoutMs: number): Record<
   };
 }
 
+/** Acts on a systemd unit as the manager does. A check changes nothing. */
+async function runUnit(
+  unit: string,
+  action: string,
+  timeoutMs: number,
+): Promise<{ exit: number; stdout: string; stderr: string }> {
+  const end = await new UnitRunner().run({ unit, action, timeoutMs, isUnmanaged: true }).done;
+  const stderr = [end?.complaint, end?.result.exitReason].filter(Boolean).join("\n");
+  return { exit: end?.result.rc ?? Exit.error, stdout: "", stderr };
+}
+
 async function perform(
   given: ParsedOptions,
   session: Session,
@@ -166,17 +178,17 @@ async function perform(
     );
   }
   const env = known.environment;
-  const done =
-    argv === undefined
-      ? { exit: Exit.notInstalled, stdout: "", stderr: "" }
-      : await session.runProgram(argv, { env, timeoutMs });
+  const unit = agentUnit({ standard, agent: type });
+  const ran =
+    unit === undefined
+      ? argv && (await session.runProgram(argv, { env, timeoutMs }))
+      : await runUnit(unit, verb, timeoutMs);
+  const done = ran ?? { exit: Exit.notInstalled, stdout: "", stderr: "" };
   const { text } = exitCode(done.exit);
   const name = [standard, provider, type].filter((part) => part !== undefined).join(":");
   const whose = call.resource === undefined ? "" : ` for ${call.resource}`;
   const result =
-    argv === undefined
-      ? "could not be executed (Not installed)"
-      : `returned ${done.exit} (${text})`;
+    ran === undefined ? "could not be executed (Not installed)" : `returned ${done.exit} (${text})`;
   output.line(`Operation ${call.command}${whose} (${name}) ${result}`);
   for (const [source, printed] of [
     ["stdout", done.stdout],
@@ -193,8 +205,8 @@ async function perform(
         element("agent-status", {
           code: String(done.exit),
           message: text,
-          execution_code: argv === undefined ? "7" : "0",
-          execution_message: argv === undefined ? "Not installed" : "Done",
+          execution_code: ran === undefined ? "7" : "0",
+          execution_message: ran === undefined ? "Not installed" : "Done",
         }),
       ],
     ),

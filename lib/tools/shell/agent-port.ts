@@ -3,21 +3,22 @@ import { builtinAgents } from "../../../agents/table.ts";
 import { CrmError } from "../../base/error.ts";
 import type { Session } from "../../cli/tool.ts";
 import type { AgentName, AgentPort } from "../../crm/ports.ts";
+import { agentUnit } from "../../daemon/pacemakerd/agent-runner.ts";
 import { toolsEnvironment } from "../../daemon/pacemakerd/tools-environment.ts";
+import { unitFile, unitTypes } from "../../daemon/pacemakerd/unit-files.ts";
 import { asFenceDevice, FENCE_AGENT_FOLDER } from "../../pacemaker/ocf/fence-agent.ts";
 import { type AgentInfo, readMetadata } from "../../pacemaker/ocf/metadata.ts";
+import { unitMetadata } from "../../pacemaker/systemd/metadata.ts";
 import { nodeFs } from "../../runtime/builtin.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { isExecutable } from "../../runtime/ffi/file.ts";
-import { hasSystemd } from "../../runtime/systemd.ts";
 import { fencePlugins, pluginMetadataCommand } from "./fence-plugins.ts";
 import { namesIn, programsIn } from "./programs.ts";
 
 const INIT_SCRIPTS = "/etc/init.d";
-const UNIT_FOLDERS = ["/etc/systemd/system", "/run/systemd/system", "/lib/systemd/system"];
 /** Long enough to start an interpreter, which is all that an agent's meta-data action needs. */
 const METADATA_TIMEOUT_MS = 20_000;
-/** The actions of init scripts and units, which have no metadata. */
+/** The actions of init scripts, which have no metadata. */
 const serviceActions = ["start", "stop", "status", "restart", "monitor"].map((name) => ({
   name,
   attrs: new Map([["timeout", "15"]]),
@@ -25,15 +26,19 @@ const serviceActions = ["start", "stop", "status", "restart", "monitor"].map((na
 
 const isFenceAgent = (name: string) => name.startsWith("fence_");
 
-/** Returns the units in a directory, except masked ones, which cannot be started. */
-function unitsIn(folder: string): readonly string[] {
-  return namesIn(folder).filter((name) => {
-    try {
-      return nodeFs().readlinkSync(`${folder}/${name}`) !== "/dev/null";
-    } catch {
-      return true;
-    }
-  });
+/** Returns the file of the unit that is the agent; undefined if it is no unit, or a missing one. */
+function unitFileOf({ standard, type }: AgentName): string | undefined {
+  const unit = agentUnit({ standard, agent: type });
+  return unit === undefined ? undefined : unitFile(unit);
+}
+
+/** Returns the start of a file; "" if it cannot be read. */
+function headerOf(path: string): string {
+  try {
+    return nodeFs().readFileSync(path, "utf8").slice(0, 4096);
+  } catch {
+    return "";
+  }
 }
 
 export class HostAgents implements AgentPort {
@@ -47,7 +52,7 @@ export class HostAgents implements AgentPort {
   }
 
   classes(): readonly { readonly name: string; readonly providers: readonly string[] }[] {
-    const units = this.units().length > 0;
+    const units = unitTypes().length > 0;
     const found = [
       ...(namesIn(INIT_SCRIPTS).length > 0 ? ["lsb"] : []),
       "ocf",
@@ -67,9 +72,9 @@ export class HostAgents implements AgentPort {
       case "lsb":
         return this.initScripts();
       case "systemd":
-        return this.units();
+        return unitTypes();
       case "service":
-        return [...new Set([...this.initScripts(), ...this.units()])].sort();
+        return [...new Set([...this.initScripts(), ...unitTypes()])].sort();
       case "stonith":
         return [...namesIn(FENCE_AGENT_FOLDER).filter(isFenceAgent), ...fencePlugins()].sort();
       default:
@@ -81,7 +86,9 @@ export class HostAgents implements AgentPort {
     return this.providers().filter((p) => this.typesOf(p).includes(type));
   }
 
-  exists({ standard, provider, type }: AgentName): boolean {
+  exists(agent: AgentName): boolean {
+    const { standard, provider, type } = agent;
+    if (unitFileOf(agent) !== undefined) return true;
     if (standard === "ocf") return this.typesOf(provider ?? "").includes(type);
     return this.list(standard, undefined).includes(type);
   }
@@ -113,7 +120,7 @@ export class HostAgents implements AgentPort {
 
   private async readInfo(agent: AgentName): Promise<AgentInfo | undefined> {
     const { standard, type } = agent;
-    if (standard === "lsb" || standard === "service" || standard === "systemd") {
+    if (standard === "lsb" || (standard === "service" && unitFileOf(agent) === undefined)) {
       return this.exists(agent) ? this.serviceInfo(agent) : undefined;
     }
     try {
@@ -128,9 +135,11 @@ export class HostAgents implements AgentPort {
     }
   }
 
-  /** Returns the metadata of an OCF or fence agent; undefined if there is no such agent, or it has none. */
+  /** Returns the metadata of an OCF agent, a fence agent or a unit; undefined if there is no such agent, or it has none. */
   async metadata(agent: AgentName): Promise<string | undefined> {
     const { standard, provider, type } = agent;
+    const file = unitFileOf(agent);
+    if (file !== undefined) return unitMetadata(type, headerOf(file));
     const argv = this.metadataCommand(agent);
     if (argv === undefined) {
       const load = standard === "ocf" ? builtinAgents[`${provider}:${type}`] : undefined;
@@ -195,15 +204,9 @@ export class HostAgents implements AgentPort {
     return programsIn(INIT_SCRIPTS);
   }
 
-  private units(): readonly string[] {
-    if (!hasSystemd()) return [];
-    const names = UNIT_FOLDERS.flatMap(unitsIn).filter((n) => n.endsWith(".service"));
-    return [...new Set(names.map((n) => n.slice(0, -".service".length)))].sort();
-  }
-
-  /** Describes an init script or unit, from the script's header. */
+  /** Describes an init script, from its header. */
   private serviceInfo({ standard, type }: AgentName): AgentInfo {
-    const header = standard === "systemd" ? "" : this.header(type);
+    const header = headerOf(`${INIT_SCRIPTS}/${type}`);
     const short = /^#\s*Short-Description:\s*(.+)$/m.exec(header)?.[1] ?? `${standard} ${type}`;
     const long = /^#\s*Description:\s*(.+)$/m.exec(header)?.[1] ?? "";
     return {
@@ -213,13 +216,5 @@ export class HostAgents implements AgentPort {
       parameters: [],
       actions: serviceActions,
     };
-  }
-
-  private header(type: string): string {
-    try {
-      return nodeFs().readFileSync(`${INIT_SCRIPTS}/${type}`, "utf8").slice(0, 4096);
-    } catch {
-      return "";
-    }
   }
 }

@@ -26,7 +26,12 @@ test("the oldest glibc has every function that is opened without a fallback", ()
 
 test("no other part of glibc is opened, as its functions have moved between libraries", () => {
   const libraries = sources.flatMap(({ text }) => text.match(/(?<=")lib[\w-]+\.so[.\d]*/g) ?? []);
-  expect(libraries.sort()).toEqual(["libgnutls.so.30", "libpam.so.0", "libpthread.so.0"]);
+  expect(libraries.sort()).toEqual([
+    "libgnutls.so.30",
+    "libpam.so.0",
+    "libpthread.so.0",
+    "libsystemd.so.0",
+  ]);
 });
 
 test("the runtime is not linked against a later glibc", async () => {

@@ -21,7 +21,7 @@ function lsbStatus(exit: number): number {
   }
 }
 
-/** Returns the exit code of an agent as an OCF code. systemctl uses LSB codes, so `systemd` is treated like `lsb`. */
+/** Returns the exit code of an agent as an OCF code. */
 export function ocfCode(standard: string, operation: string, exit: number): number {
   // The fencer has already reduced the exit codes of fence agents to success or failure.
   if (standard === "stonith") return exit;

@@ -4,7 +4,6 @@ import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AgentRunner } from "../../../../lib/daemon/pacemakerd/agent-runner.ts";
-import { unitAnswer } from "../../../../lib/daemon/pacemakerd/units.ts";
 import type { JobDoneEvent } from "../../../../lib/pacemaker/manager/api.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "agents-"));
@@ -106,28 +105,4 @@ describe("fence agents", () => {
       expect((await call("reboot", "nodename=n1\n")).exit).toBe(0);
     },
   );
-});
-
-describe("units for which systemctl failed", () => {
-  const shown = (load: string, active: string) => `LoadState=${load}\nActiveState=${active}\n`;
-
-  test("are not installed if they are missing or masked, and count as stopped", () => {
-    for (const load of ["not-found", "masked"]) {
-      const text = shown(load, "inactive");
-      expect(unitAnswer("x.service", "status", text, false).missing).toBe("not-installed");
-      expect(unitAnswer("x.service", "start", text, false).missing).toBe("not-installed");
-      expect(unitAnswer("x.service", "stop", text, false)).toEqual({ exit: 0 });
-    }
-  });
-
-  test("have failed if they did not stop or start", () => {
-    expect(unitAnswer("x.service", "stop", shown("loaded", "active"), true)).toEqual({});
-    expect(unitAnswer("x.service", "start", shown("loaded", "failed"), false)).toEqual({});
-  });
-
-  test("count as running if their processes are, when systemd does not answer", () => {
-    expect(unitAnswer("x.service", "stop", undefined, false)).toEqual({ exit: 0 });
-    expect(unitAnswer("x.service", "status", undefined, false)).toEqual({ exit: 3 });
-    expect(unitAnswer("x.service", "stop", undefined, true).reason).toContain("does not respond");
-  });
 });

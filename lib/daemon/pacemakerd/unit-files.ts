@@ -1,0 +1,37 @@
+/** Finds the files of this host's systemd units, for checks and lists that must not depend on an answer from systemd. */
+import { resourceType, unitFileNames } from "../../pacemaker/systemd/names.ts";
+import { nodeFs } from "../../runtime/builtin.ts";
+import { fileExists } from "../../runtime/ffi/file.ts";
+import { hasSystemd } from "../../runtime/systemd.ts";
+
+/** In systemd's order of precedence. Generators make units of /etc/fstab, of init scripts and of containers. */
+const FOLDERS = [
+  "/run/systemd/transient",
+  "/run/systemd/generator.early",
+  "/etc/systemd/system",
+  "/run/systemd/system",
+  "/run/systemd/generator",
+  "/usr/local/lib/systemd/system",
+  "/usr/lib/systemd/system",
+  "/lib/systemd/system",
+  "/run/systemd/generator.late",
+];
+
+/** Returns the path of a unit's file, or of its template's; undefined if there is none. */
+export function unitFile(unit: string): string | undefined {
+  const paths = unitFileNames(unit).flatMap((name) => FOLDERS.map((folder) => `${folder}/${name}`));
+  return hasSystemd() ? paths.find((path) => fileExists(path)) : undefined;
+}
+
+/** Returns whether a unit has a file and is not masked. */
+export function isUnitUsable(unit: string): boolean {
+  const path = unitFile(unit);
+  return path !== undefined && nodeFs().realpathSync(path) !== "/dev/null";
+}
+
+/** Returns the types that resources of the class systemd can have here, sorted. Those of templates end in "@". */
+export function unitTypes(): readonly string[] {
+  const folders = hasSystemd() ? FOLDERS.filter((folder) => fileExists(folder)) : [];
+  const files = folders.flatMap((folder) => nodeFs().readdirSync(folder));
+  return [...new Set(files.flatMap((file) => resourceType(file) ?? []))].sort();
+}

@@ -1,0 +1,37 @@
+/** How the type of a resource names a unit. */
+
+const UNIT_TYPE = /\.(service|socket|mount|timer|path)$/;
+/** The instance of a template that is configured without one, as in `systemd:db@`. */
+const DEFAULT_INSTANCE = "pacemaker";
+const LONGEST_NAME = 255;
+
+/** Replaces each match by the bytes of its UTF-8 form, in hex after a prefix. */
+function escaped(text: string, special: RegExp, prefix: string): string {
+  const hex = (byte: number): string => prefix + byte.toString(16).padStart(2, "0");
+  return text.replace(special, (found) => [...new TextEncoder().encode(found)].map(hex).join(""));
+}
+
+/** Returns the unit for the type of a resource, escaped as systemctl does it; undefined if no unit can have such a name. */
+export function unitName(type: string): string | undefined {
+  const whole = UNIT_TYPE.test(type) ? type : `${type}.service`;
+  const name = escaped(whole.replaceAll("/", "-"), /[^\w:.@\\-]/gu, "\\x").replace(
+    /^([^@]+@)(\.\w+)$/,
+    `$1${DEFAULT_INSTANCE}$2`,
+  );
+  return /^[^@].*\.\w+$/.test(name) && name.length <= LONGEST_NAME ? name : undefined;
+}
+
+/** Returns the type of a resource for a unit file; undefined if the cluster does not run such units. */
+export function resourceType(file: string): string | undefined {
+  return UNIT_TYPE.test(file) ? file.replace(/\.service$/, "") : undefined;
+}
+
+/** Returns the names of the files that can define a unit: its own, and that of its template. */
+export function unitFileNames(unit: string): readonly string[] {
+  return [...new Set([unit, unit.replace(/@.*(?=\.)/, "@")])];
+}
+
+/** Returns the D-Bus object of a unit. systemd loads the unit when the object is used. */
+export function unitObject(unit: string): string {
+  return `/org/freedesktop/systemd1/unit/${escaped(unit, /^\d|[^A-Za-z\d]/g, "_")}`;
+}

@@ -1,0 +1,53 @@
+/**
+ * The drop-ins of a unit that the cluster runs. With them, systemd does not restart the unit, and at a shutdown it leaves the stop to the
+ * cluster. They are in /run, so they end with the boot.
+ */
+import type { UnitState } from "./state.ts";
+
+/** Texts by path. */
+export type Override = ReadonlyMap<string, string>;
+
+/** The name that Pacemaker uses too, so each removes what the other has left. */
+const FILE = "50-pacemaker.conf";
+/** Drop-ins apply in the order of their names, and the one of `systemctl edit` comes after that file. */
+const LAST_FILE = "zz-pacemaker.conf";
+const DAEMONS = ["pacemaker.service", "pacemaker_remote.service"];
+const COROSYNC = "corosync.service";
+
+const nameOf = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
+
+/** Returns the folder for the drop-ins of a unit. */
+export function overrideFolder(unit: string): string {
+  return `/run/systemd/system/${unit}.d`;
+}
+
+/** Returns the paths that an override of a unit can have. */
+export function overridePaths(unit: string): readonly string[] {
+  return [FILE, LAST_FILE].map((name) => `${overrideFolder(unit)}/${name}`);
+}
+
+/** Returns the override of a running unit. @param daemonUnit the unit in which this process runs */
+export function overrideFor({ id, after, dropIns }: UnitState, daemonUnit: string): Override {
+  // With `ver: 0` the manager is part of corosync's unit.
+  const daemons = daemonUnit === COROSYNC ? [...DAEMONS, COROSYNC] : DAEMONS;
+  // In a cycle, systemd would drop one of the stops, maybe that of the cluster.
+  const before = daemons.filter((daemon) => !after.includes(daemon));
+  const text = `[Unit]
+Description=Cluster Controlled ${id.replace(/\.service$/, "")}
+Before=${before.join(" ")}
+StopWhenUnneeded=no
+${id.endsWith(".service") ? "\n[Service]\nRestart=no\nRestartForceExitStatus=\n" : ""}`;
+  const isOverruled = dropIns.map(nameOf).some((name) => name > FILE && name !== LAST_FILE);
+  const paths = overridePaths(id).slice(0, isOverruled ? 2 : 1);
+  return new Map(paths.map((path) => [path, text]));
+}
+
+/** Returns whether exactly the wanted files exist, and systemd has loaded them. */
+export function isInEffect(wanted: Override, found: Override, state: UnitState): boolean {
+  return overridePaths(state.id).every((path) => {
+    if (wanted.get(path) !== found.get(path)) return false;
+    if (!wanted.has(path)) return !state.dropIns.includes(path);
+    // systemd need not read drop-ins for a unit that is missing or masked, and one in /etc hides ours if it has the same name.
+    return state.load !== "loaded" || state.dropIns.map(nameOf).includes(nameOf(path));
+  });
+}

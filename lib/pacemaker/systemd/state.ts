@@ -1,0 +1,55 @@
+/** What the properties of a unit mean for a resource (org.freedesktop.systemd1(5)). */
+
+/** A unit that is neither up nor down is changing, also in a state that we do not know (ARCHITECTURE.md "Safety rules" 19). */
+export type UnitPhase = "up" | "down" | "changing";
+
+export interface UnitState {
+  /** Its main name, also if it was asked for by an alias. */
+  readonly id: string;
+  readonly load: string;
+  readonly active: string;
+  readonly phase: UnitPhase;
+  /** A job for it is running or waiting. */
+  readonly hasJob: boolean;
+  /** Why it has failed, or "success". */
+  readonly result: string;
+  /** It is active as soon as it has a process, whether or not that works. */
+  readonly isActiveEarly: boolean;
+  /** systemd has stopped waiting for processes that it was meant to end. */
+  readonly isGivenUp: boolean;
+  readonly after: readonly string[];
+  /** Paths of the drop-ins that systemd has loaded. */
+  readonly dropIns: readonly string[];
+}
+
+/** The properties that `unitState` reads. */
+export const UNIT_PROPERTIES: ReadonlySet<string> = new Set([
+  ...["Id", "LoadState", "ActiveState", "Job", "Result"],
+  ...["Type", "KillMode", "SendSIGKILL", "After", "DropInPaths"],
+]);
+
+const UP = ["active", "reloading", "refreshing"];
+const DOWN = ["inactive", "failed"];
+/** Types of services that never say that they are ready. */
+const SILENT_TYPES = ["simple", "exec", "idle", "forking"];
+
+/** Interprets the properties of a unit, in which structures are arrays. */
+export function unitState(properties: ReadonlyMap<string, unknown>): UnitState {
+  const text = (name: string): string => String(properties.get(name) ?? "");
+  const list = (name: string): readonly unknown[] => [properties.get(name) ?? []].flat();
+  const active = text("ActiveState");
+  // With KillMode=process, children are meant to stay, and SIGKILL has ended the main process.
+  const keepsChildren = text("KillMode") === "process" && properties.get("SendSIGKILL") === true;
+  return {
+    id: text("Id"),
+    load: text("LoadState"),
+    active,
+    phase: UP.includes(active) ? "up" : DOWN.includes(active) ? "down" : "changing",
+    hasJob: list("Job")[0] !== 0,
+    result: text("Result"),
+    isActiveEarly: text("Id").endsWith(".service") && SILENT_TYPES.includes(text("Type")),
+    isGivenUp: active === "failed" && text("Result") === "timeout" && !keepsChildren,
+    after: list("After").map(String),
+    dropIns: list("DropInPaths").map(String),
+  };
+}

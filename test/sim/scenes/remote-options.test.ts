@@ -84,3 +84,15 @@ describe("a lock to a remote node that has shut down outlasts the member that wa
     stage.untilRuns("web", "server500", 20);
   });
 });
+
+test("with start-failure-is-fatal=false, a host that cannot be reached holds up no service", () => {
+  const stage = Stage.open("property stonith-enabled=false start-failure-is-fatal=false", {
+    remoteHosts: ["far"],
+  });
+  const host = stage.world.remotes.find("far");
+  stage.world.remotes.crash(host);
+  stage.configure(FAR);
+  stage.until("web runs on a member", () => /^server[678]$/.test(stage.hostsOf("web")), 100);
+  stage.world.remotes.boot(host);
+  stage.untilRuns("web", "server500");
+});

@@ -32,6 +32,7 @@ import {
   unreached,
   withoutConnectionsOf,
   withoutFormerConnections,
+  withoutSilentHosts,
   withoutUnreachedNodes,
 } from "../remote/scheduling.ts";
 import { withTimedOut } from "./in-flight.ts";
@@ -259,7 +260,10 @@ export function schedulingInput(doc: CibDoc, facts: SchedulingFacts): CibDoc {
     copy = withOption(copy, "shutdown-lock", "false");
   }
   for (const node of facts.beingFenced ?? []) copy = withTransient(copy, node, "terminate", "true");
-  const abandoned = withAbandoned(withoutFormerConnections(copy), facts.abandoned);
+  const abandoned = withAbandoned(
+    withoutSilentHosts(withoutFormerConnections(copy)),
+    facts.abandoned,
+  );
   const careful = withoutAbsentHosts(withUnreached(withoutDoubtfulRecovery(abandoned)));
   const upgraded = upgradeRoot(careful.root);
   return isRejection(upgraded) || upgraded.root === careful.root ? careful : cibDoc(upgraded.root);

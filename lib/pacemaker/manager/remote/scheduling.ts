@@ -1,21 +1,27 @@
 /** What the scheduler has to know about remote nodes besides their state (BEHAVIOUR.md "What the scheduler gets"). */
+
 import { isTrue } from "../../../base/truth.ts";
 import {
   attr,
   child,
+  element,
   idOf,
   mapElements,
+  withAppended,
   withChild,
   withChildren,
   type XmlElement,
 } from "../../../base/xml/node.ts";
 import { nvpairValue } from "../../cib/attributes.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../../cib/document.ts";
+import { lastEntry } from "../../status/activity.ts";
 import { bundleOf } from "../../status/bundles.ts";
+import { OpStatus } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf, isUnprobed, SERIAL } from "../../status/unreached.ts";
 import { isKnownDown, mayRun } from "../activity.ts";
+import { clusterOption } from "../cib/deliver.ts";
 import { transientAttributes, withAttrs } from "../cib/status.ts";
 import { withoutFailedMoves } from "./failed-moves.ts";
 import { CONTAINER, hostOf, remoteStates } from "./state.ts";
@@ -61,6 +67,41 @@ export function hostsShutDown(doc: CibDoc): readonly string[] {
   return unreachedStates(doc)
     .map(idOf)
     .filter((name) => (transientAttributes(doc, name).get("shutdown") ?? "0") !== "0");
+}
+
+/**
+ * Returns the document in which nothing is placed or probed on a remote node while attempts to connect fail. With
+ * `start-failure-is-fatal=false` they never end, and every start would wait for them.
+ */
+export function withoutSilentHosts(doc: CibDoc): CibDoc {
+  if (isTrue(clusterOption(doc, "start-failure-is-fatal"), true)) return doc;
+  const names = connectionNames(doc).filter((name) => hostOf(doc, name) === undefined);
+  if (names.length === 0) return doc;
+  const hasFailed = (history: XmlElement): boolean => {
+    const last = lastEntry(history);
+    if (last === undefined || attr(last, "operation") !== "start") return false;
+    return ![OpStatus.done, OpStatus.pending].some(
+      (one) => attr(last, "op-status") === String(one),
+    );
+  };
+  const histories = (sectionOf(doc.root, "status")?.children ?? []).flatMap(historiesOf);
+  const bans = names
+    .filter((name) => histories.some((history) => idOf(history) === name && hasFailed(history)))
+    .map((node) =>
+      element("rsc_location", {
+        id: `quorate-silent-${node}`,
+        "rsc-pattern": ".",
+        node,
+        score: "-INFINITY",
+        "resource-discovery": "never",
+      }),
+    );
+  if (bans.length === 0) return doc;
+  return cibDoc(
+    withSection(doc.root, "constraints", (all = element("constraints")) =>
+      withAppended(all, ...bans),
+    ),
+  );
 }
 
 /** Returns the document without the history of some connections. */

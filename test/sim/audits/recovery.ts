@@ -43,7 +43,7 @@ function complaint(cluster: Cluster, victims: readonly Host[], doomed: Lives): s
   // With this option, the cluster never stops trying to connect to a remote host.
   const isRetrying =
     cluster.features.properties.has("start-failure-is-fatal") &&
-    world.remotes.hosts.some((host) => victims.includes(host));
+    world.remotes.hosts.some((host) => [host, ...healthy].some((one) => victims.includes(one)));
   for (const sim of healthy) {
     const view = world.view(sim);
     if (view === undefined) return `${sim.name} has no manager`;

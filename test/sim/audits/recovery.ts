@@ -2,7 +2,12 @@
  * A healthy majority recovers while a fault lasts (ARCHITECTURE.md "Safety rules" 9, 17 and 20): it takes over what it can, accepts
  * changes and keeps them, restarts a service that dies, and shows the truth.
  */
+
 import { findById } from "../../../lib/base/xml/index.ts";
+import { idOf } from "../../../lib/base/xml/node.ts";
+import { nodeState } from "../../../lib/pacemaker/manager/cib/status.ts";
+import { isKnownDown } from "../../../lib/pacemaker/status/activity.ts";
+import { historiesOf } from "../../../lib/pacemaker/status/unreached.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { Cluster } from "../wide/cluster.ts";
 import { auditStatus } from "./status.ts";
@@ -34,6 +39,21 @@ function survivors({ world }: Cluster, victims: readonly Host[]): readonly SimNo
   if (world.nodes.length > 2) return world.nodes.filter((sim) => !victims.includes(sim));
   const left = world.nodes.filter((sim) => isLeft(sim) && hasQuorum(sim));
   return left.length > 1 ? left.filter((sim) => !victims.includes(sim)) : left;
+}
+
+/** Without fencing, a survivor that is cut off cannot learn that the other node has stopped a resource on a remote host (rule 25). */
+function isOutOfReach(
+  { world, hasFencing }: Cluster,
+  healthy: readonly SimNode[],
+  victims: readonly Host[],
+  resource: string,
+): boolean {
+  const survivor = healthy.find((sim) => victims.includes(sim));
+  if (hasFencing || survivor === undefined) return false;
+  return world.remotes.hosts.some(({ name }) => {
+    const state = nodeState(world.view(survivor)!.doc, name);
+    return historiesOf(state).some((one) => idOf(one) === resource && !isKnownDown(one));
+  });
 }
 
 function complaint(cluster: Cluster, victims: readonly Host[], doomed: Lives): string | undefined {
@@ -69,6 +89,7 @@ function complaint(cluster: Cluster, victims: readonly Host[], doomed: Lives): s
     );
     // Without fencing, a manager that cannot act stops nothing.
     const [holder, second] = holders.filter((one) => hasFencing || !victims.includes(one));
+    if (holders.length === 0 && isOutOfReach(cluster, healthy, victims, resource)) continue;
     if (holders.length === 0) return `${resource} runs nowhere`;
     if (second !== undefined) return `${resource} runs twice`;
     const isLost = holder !== undefined && doomed.get(holder) === holder.life;

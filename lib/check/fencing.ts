@@ -9,6 +9,7 @@ import { type FencingGap, fencingGaps, hasSelfFencing } from "../crm/levels/chec
 import { DISKS, isSbdAgent, NO_GUARD, storedGuard } from "../pacemaker/cib/guards.ts";
 import { clusterOptions } from "../pacemaker/cib/options.ts";
 import { rawClusterOption } from "../pacemaker/cib/properties.ts";
+import { allowsWatchdog } from "../pacemaker/cib/watchdog-device.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import type { ClusterFacts } from "./facts.ts";
 import type { CheckFinding, RemedyCommand } from "./finding.ts";
@@ -105,7 +106,7 @@ const LEFT_SERVICES = "A node that has left with services running is not guarded
 /** Returns whether the cluster relies on the watchdog of this node, and may do so. */
 function isWatched({ root }: ClusterFacts, node: string): boolean {
   const stored = storedGuard(root, node, "#watchdog") ?? storedGuard(root, node, "#lease");
-  return hasSelfFencing(root) && (stored ?? NO_GUARD) !== NO_GUARD;
+  return hasSelfFencing(root) && allowsWatchdog(root, node) && (stored ?? NO_GUARD) !== NO_GUARD;
 }
 
 function sbdFinding({ root }: ClusterFacts, node: string, isOnlyWay: boolean): CheckFinding[] {
@@ -150,7 +151,8 @@ function guardFindings(facts: ClusterFacts): readonly CheckFinding[] {
       ? sbdFinding(facts, name, !isByWatchdog && agents.every(isSbdAgent))
       : [];
     const hasDisks = storedGuard(root, name, "#sbd") === DISKS && agents.some(isSbdAgent);
-    if (!hasSelfFencing(root) || isByWatchdog || hasDisks) return bySbd;
+    const isMeant = hasSelfFencing(root) && allowsWatchdog(root, name);
+    if (!isMeant || isByWatchdog || hasDisks) return bySbd;
     return [...bySbd, watchdogFinding(name, kind === "remote", agents.length === 0)];
   });
 }

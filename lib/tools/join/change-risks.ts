@@ -1,4 +1,5 @@
 /** What would suffer from a change of the ring. The commands ask before they change anything; removal-risks.ts has more. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { listText } from "../../base/list-text.ts";
@@ -8,6 +9,7 @@ import { deviceVotes } from "../../corosync/conf/device.ts";
 import { fenceDevices } from "../../crm/agent-name.ts";
 import { fencingGaps, hasSelfFencing } from "../../crm/levels/checks-fencing.ts";
 import { withSection } from "../../pacemaker/cib/document.ts";
+import { WATCHDOG_AGENT } from "../../pacemaker/cib/watchdog-device.ts";
 import type { ChangeState } from "../../wire/ring-change.ts";
 import { votesOf } from "../what-if/votes.ts";
 import type { CibAndVotes } from "./cluster-facts.ts";
@@ -54,7 +56,7 @@ const uncoveredNodes = (root: XmlElement): readonly string[] =>
 export function twoNodeRisks(root: XmlElement): readonly string[] {
   if (fencingGaps(root).some(({ kind }) => kind === "disabled") || !hasSelfFencing(root)) return [];
   const hasDevice = fenceDevices(root).some(
-    (device) => attr(device.element, "type") !== "fence_watchdog",
+    (device) => attr(device.element, "type") !== WATCHDOG_AGENT,
   );
   if (hasDevice && uncoveredNodes(root).length === 0) return [];
   return [

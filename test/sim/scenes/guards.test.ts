@@ -121,3 +121,17 @@ test.each([
   stage.fence("server6", "confirm", "server8");
   stage.untilRuns("web", "server7");
 });
+
+test.each([
+  ["server7", true],
+  ["server6 server8", false],
+])("fence_watchdog with the hosts %s decides whose watchdog is relied on", (hosts, isListed) => {
+  const device = `primitive watchdog stonith:fence_watchdog params pcmk_host_list="${hosts}" op monitor interval=10s`;
+  const stage = Stage.open(`${device}\n${WEB}\nproperty stonith-watchdog-timeout=-1`, {
+    watchdogMs: 5000,
+  });
+  expect(stage.status("server6")).toMatch(/fence_watchdog\):\s+Started/);
+  stage.world.crash(stage.node("server7"));
+  stage.pass(45);
+  expect([isTakenOver(stage), stage.world.power.calls]).toEqual([isListed, []]);
+});

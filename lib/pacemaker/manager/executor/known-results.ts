@@ -1,5 +1,7 @@
 /** Operations whose result is known without running an agent. */
+
 import { Exit } from "../../../base/exit.ts";
+import { WATCHDOG_AGENT } from "../../cib/watchdog-device.ts";
 import type { JobDoneEvent } from "../api.ts";
 import type { AgentOperation } from "../controller/history.ts";
 
@@ -11,7 +13,7 @@ export type KnownResult = Pick<JobDoneEvent, "exit" | "reason">;
  * @param interrupted the action that was in progress on it when the previous manager died
  */
 export function knownResult(
-  { operation, intervalMs, standard }: AgentOperation,
+  { operation, intervalMs, standard, agent }: AgentOperation,
   isRunning: boolean,
   interrupted: string | undefined,
   daemon = "pacemakerd",
@@ -20,6 +22,7 @@ export function knownResult(
   // A fence device has no process of its own: "started" only means that it is monitored here.
   if (standard === "stonith" && operation === "stop") return { exit: Exit.ok };
   if (standard === "stonith" && isProbe && !isRunning) return { exit: Exit.notRunning };
+  if (standard === "stonith" && agent === WATCHDOG_AGENT) return { exit: Exit.ok };
   if (!isProbe || interrupted === undefined) return undefined;
   // An agent would call a service that is half started "not running", and nobody would stop that half.
   return { exit: Exit.error, reason: `${daemon} ended during its ${interrupted} operation` };

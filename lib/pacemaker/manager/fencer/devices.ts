@@ -2,9 +2,11 @@
  * The fence devices of this node: those in the configuration, and those registered manually with a tool. Only this node knows the
  * latter, until its manager exits.
  */
+
 import type { XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { upgradedIfPossible } from "../../cib/upgrade.ts";
+import { WATCHDOG_AGENT } from "../../cib/watchdog-device.ts";
 import { usableDevices } from "../../scheduler/usable-devices.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import type { AgentOperation } from "../controller/history.ts";
@@ -62,12 +64,12 @@ export class Devices {
 
   /** Returns the configured devices that a node may use. */
   usableBy(nodeName: string): readonly Device[] {
-    return usableDevices(this.doc, this.port.epoch(), nodeName).map(
-      ({ id, agent, parameters, meta }) => {
+    return usableDevices(this.doc, this.port.epoch(), nodeName)
+      .filter(({ agent }) => agent !== WATCHDOG_AGENT)
+      .map(({ id, agent, parameters, meta }) => {
         const provides = [...meta].filter(([name]) => name === "provides");
         return new Device(id, agent, new Map([...parameters, ...provides]));
-      },
-    );
+      });
   }
 
   private read(): void {

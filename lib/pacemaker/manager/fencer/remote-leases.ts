@@ -16,6 +16,7 @@ import {
   storedGuard,
   UNSAID,
 } from "../../cib/guards.ts";
+import { allowsWatchdog } from "../../cib/watchdog-device.ts";
 import { historiesIn, historiesOf } from "../../status/unreached.ts";
 import { isKnownDown } from "../activity.ts";
 import { nodeState } from "../cib/status.ts";
@@ -126,7 +127,7 @@ export class RemoteLeases {
   private wanted(lease: Lease): Millis | undefined {
     const doc = this.port.doc();
     const leaseMs = fencingEnabled(doc) ? this.fencer.selfFencing.leaseMs : undefined;
-    if (leaseMs === undefined) return undefined;
+    if (leaseMs === undefined || !allowsWatchdog(doc.root, lease.host.name)) return undefined;
     const configuration = sectionOf(doc.root, "configuration");
     if (lease.maintenance?.configuration !== configuration) {
       const isOn = isInMaintenance(doc, lease.host.name, this.context.epoch());

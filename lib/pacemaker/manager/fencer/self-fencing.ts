@@ -3,10 +3,12 @@
  * device named `watchdog` that only waits until the node is certain to be off (FENCING.md "Watchdog"). What a node does with its
  * own watchdog is in ../watchdog.ts.
  */
+
 import type { Millis } from "../../../base/core.ts";
 import { parseTimeoutMs } from "../../../base/time/interval.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { NO_GUARD, storedGuard } from "../../cib/guards.ts";
+import { allowsWatchdog } from "../../cib/watchdog-device.ts";
 import type { VotesKnown, WatchdogPromise } from "../api.ts";
 import { clusterOption } from "../cib/deliver.ts";
 import type { Context, KeyedTimers } from "../context.ts";
@@ -78,6 +80,7 @@ export class SelfFencing {
 
   /** Returns the time without quorum after which a node is certain to be off; undefined if it does not fence itself. */
   private needed(target: string): Millis | undefined {
+    if (!allowsWatchdog(this.port.doc().root, target)) return undefined;
     if (this.isRemote(target)) {
       const leaseMs = knownLease(this.port.doc(), target);
       return leaseMs === undefined || this.leaseMs === undefined ? undefined : leaseMs + RESET_MS;

@@ -2,9 +2,11 @@
  * The endpoint stonith-ng (lib/wire/ipc/PROTOCOL.md "Fencer"): requests of tools, DLM and others to the fencer, and events for
  * them.
  */
+
 import { Errno } from "../../../base/errno.ts";
 import { exitOfResult } from "../../../base/result-code.ts";
 import { attr, child, childrenOf, element, idOf, type XmlElement } from "../../../base/xml/node.ts";
+import { WATCHDOG_AGENT } from "../../cib/watchdog-device.ts";
 import type { Context } from "../context.ts";
 import { OpStatus } from "../controller/history.ts";
 import type { CallResult } from "../fencer/calls.ts";
@@ -140,7 +142,7 @@ export class FencerService implements Service {
     const { all } = this.fencer.devices;
     if (target === undefined || all.length === 0) {
       const isListed = target === undefined && this.fencer.selfFencing.protectsThisNode;
-      reply(isListed ? [...all, { id: WATCHDOG, agent: "fence_watchdog" }] : all);
+      reply(isListed ? [...all, { id: WATCHDOG, agent: WATCHDOG_AGENT }] : all);
       return;
     }
     const question = {

@@ -86,7 +86,7 @@ export async function loadConfiguration(
   }
 }
 
-/** Address families, in the order in which they are tried. */
+/** Address families, the preferred one first. */
 const FAMILIES: Readonly<Record<IpVersion, readonly (4 | 6)[]>> = {
   ipv4: [4],
   ipv6: [6],
@@ -100,13 +100,15 @@ const lastKnown = new Map<string, string>();
 async function addressOf(name: string, version: IpVersion): Promise<string | undefined> {
   if (isIpv4(name) || isIpv6(name)) return canonicalIp(name);
   const key = `${version} ${name}`;
-  for (const family of FAMILIES[version]) {
-    const found = await lookup(name, { family, all: true }).catch(() => []);
-    const address = ringAddress(found.map((one) => canonicalIp(one.address)));
-    if (address === undefined) continue;
-    lastKnown.set(key, address);
-    break;
-  }
+  const families = FAMILIES[version];
+  // One question for both families: asked for IPv6 alone, the resolver passes over an IPv4 entry in /etc/hosts and waits for DNS.
+  const family = families.length === 1 ? families[0] : 0;
+  const found = await lookup(name, { family, all: true }).catch(() => []);
+  const address = families
+    .map((wanted) => found.filter((one) => one.family === wanted))
+    .map((alike) => ringAddress(alike.map((one) => canonicalIp(one.address))))
+    .find((one) => one !== undefined);
+  if (address !== undefined) lastKnown.set(key, address);
   return lastKnown.get(key);
 }
 

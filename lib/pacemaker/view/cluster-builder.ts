@@ -4,6 +4,7 @@ import { parseScore } from "../../base/score.ts";
 import { parseIntervalMs } from "../../base/time/interval.ts";
 import { attr } from "../../base/xml/node.ts";
 import { EXPECTED_VOTES, shownStack } from "../cib/plugin-stack.ts";
+import { configuredLocations } from "../scheduler/constraints/configured-locations.ts";
 import { type FailureSource, leafFailCount } from "../status/failcounts.ts";
 import { holdsOf } from "../status/holds.ts";
 import { type ProtocolState, protocolState } from "../status/programs.ts";
@@ -268,22 +269,13 @@ function attributes(status: ClusterStatus, form: TextForm): NodeAttributesView[]
 }
 
 function bans(status: ClusterStatus): BanView[] {
-  const found: BanView[] = [];
-  for (const constraint of status.cib.constraints) {
-    if (constraint.kind !== "location") continue;
-    const score = parseScore(attr(constraint.xml, "score") ?? "");
-    const node = attr(constraint.xml, "node");
-    if (score === undefined || score >= 0 || node === undefined) continue;
-    const role = attr(constraint.xml, "role") ?? "";
-    found.push({
-      id: constraint.id,
-      resource: constraint.resource ?? "",
-      node,
-      score,
-      promotedOnly: /^(promoted|master)$/i.test(role),
-    });
-  }
-  return found;
+  // Most clusters have only preferences for named nodes, and their status should not pay for opening a plan.
+  const mayBan = status.cib.constraints.some(
+    ({ kind, xml }) => kind === "location" && (parseScore(attr(xml, "score") ?? "") ?? -1) < 0,
+  );
+  return (mayBan ? configuredLocations(status) : []).flatMap(({ nodes, ...location }) =>
+    nodes.filter(({ score }) => score < 0).map((place) => ({ ...location, ...place })),
+  );
 }
 
 /** Returns everything that a monitor can show of a status. */

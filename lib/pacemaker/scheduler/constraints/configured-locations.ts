@@ -1,6 +1,7 @@
 /** Location constraints as they apply to a status: rules evaluated, patterns and sets expanded. */
 import type { Score } from "../../../base/score.ts";
 import { attr } from "../../../base/xml/node.ts";
+import { Role } from "../../status/roles.ts";
 import type { ClusterStatus } from "../../status/state.ts";
 import { openPlan } from "../open-plan.ts";
 import { variants } from "../variant/variants.ts";
@@ -12,6 +13,7 @@ export interface ConfiguredLocation {
   readonly id: string;
   /** Id as configured. */
   readonly resource: string;
+  readonly promotedOnly: boolean;
   readonly nodes: readonly { readonly node: string; readonly score: Score }[];
 }
 
@@ -21,9 +23,10 @@ export function configuredLocations(status: ClusterStatus): readonly ConfiguredL
   for (const constraint of status.cib.constraints) {
     if (constraint.kind === "location") unpackLocation(plan, constraint);
   }
-  return plan.locations.map(({ id, rule, rsc, nodes }) => ({
+  return plan.locations.map(({ id, rule, rsc, role, nodes }) => ({
     id: (rule === undefined ? undefined : attr(rule, "id")) ?? id,
     resource: rsc.config.id,
+    promotedOnly: role === Role.promoted,
     nodes: nodes.map(({ node, score }) => ({ node: node.name, score })),
   }));
 }

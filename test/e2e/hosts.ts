@@ -114,6 +114,11 @@ export class Lab {
     if (answer.exit !== 0) throw new Error(`${action} of ${host}: ${answer.err}`);
   }
 
+  /** Returns the id by which this machine knows the first process of a host; undefined if the host is off. */
+  pidOf(host: string): number | undefined {
+    return containerPid(this.set, host);
+  }
+
   down(): void {
     this.verb("down");
   }

@@ -1,0 +1,263 @@
+/**
+ * The one list of the ways in which Quorate differs from the originals on purpose. docs/differences.md is made from it
+ * (`UPDATE=1 bun test test/compare`). A fault never belongs here.
+ */
+
+export interface Deliberate {
+  /** What Quorate does, and what the original does unless that is plain. */
+  readonly what: string;
+  readonly why: string;
+  /** How a comparison sees it: `as` matches the line of the difference, and `after` the steps up to there. */
+  readonly shows?: { readonly as: RegExp; readonly after?: RegExp };
+}
+
+const nodes: readonly Deliberate[] = [
+  {
+    what: "Without fencing, the services of a lost node are taken over only after the token timeout (`takeover-delay`).",
+    why: "A node that is only cut off needs that time to stop them.",
+    shows: { as: /^overlap .* → nothing$/, after: /^cut /m },
+  },
+  {
+    what: 'A manager that hangs is left out after about 45 s, and its node is fenced 20 s later. If it runs nothing and quorum needs its vote, fencing waits until another node is back. `crm_mon` lists such waits under "Held Back".',
+    why: "One member must not hold up the others.",
+  },
+  {
+    what: "Without fencing, whatever may be running on a node whose manager has ended without shutting down is not started elsewhere, even after a restart of all other nodes. Start its manager, stop its corosync, or use `stonith_admin --confirm`. A host that has only ever run corosync counts as a vote.",
+    why: "Running twice is worse than not running.",
+  },
+  {
+    what: "With `shutdown-lock`, a lock ends when the service starts on its node again, after `shutdown-lock-limit`, or with `crm resource refresh RESOURCE NODE`. While a node runs Quorate 0.1.0, it ends as soon as its node is back.",
+    why: "0.1.0 forgets the locks of a node that returns.",
+  },
+  {
+    what: "Each node has the transient attribute `#quorate`.",
+    why: "It says which version runs there, for upgrades.",
+    shows: { as: /^attribute \S+ #quorate: nothing/ },
+  },
+  {
+    what: "A node that is shutting down reports what it is waiting for.",
+    why: "Nobody has to find the controller's log.",
+  },
+  {
+    what: "A node under load slows down only its own operations.",
+    why: "A slow start does not hold up a failover elsewhere.",
+  },
+];
+
+const resources: readonly Deliberate[] = [
+  {
+    what: "Plans always finish. In Pacemaker, whatever waits forever is never done.",
+    why: "One impossible action must not keep other services down.",
+  },
+  {
+    what: 'A one-way order such as "demote this, then stop that" does not apply once there is nothing left to demote.',
+    why: "In Pacemaker the second resource stays up and keeps its node from shutting down.",
+  },
+  {
+    what: "A promoted instance that restarts because of an order is promoted again in the same plan.",
+    why: "In Pacemaker it stays unpromoted, so its next monitor fails, and it restarts once more.",
+  },
+  {
+    what: "After a failed stop, the processes of a resource are killed if other nodes may take it over.",
+    why: "A resource must not run twice.",
+  },
+  {
+    what: "Agents also get `HA_SBIN_DIR` and `QUORATE_RESOURCE`, and their `PATH` begins with the directory of Quorate's tools.",
+    why: "They find the tools wherever these are installed, and the manager finds the processes of a resource.",
+    shows: { as: /^surroundings .* (HA_SBIN_DIR|QUORATE_RESOURCE|PATH):/ },
+  },
+  {
+    what: "After a live migration, a stop gets the parameters with which the resource has arrived, and a failed migration shows its exit reason. Pacemaker 2.1 passes those of its last probe or start on that node, and shows none.",
+    why: "These are the parameters with which it runs.",
+    shows: {
+      as: /^(environment .* stop=0 OCF_RESKEY_(fixed|setting):|status failure op_key=\S+_migrate_.* → .*exitreason)/,
+      after: /allow-migrate=true/,
+    },
+  },
+  {
+    what: "systemd neither restarts nor stops a unit that the cluster has found running, or whose drop-in sets `Restart=` (`systemd.md`). Pacemaker sees to that only for units that it has started.",
+    why: "Crashes would go uncounted, and a shutdown would ignore the constraints.",
+  },
+  {
+    what: "The meta-data of an agent is read while its first operation runs.",
+    why: "No start has to wait for it.",
+  },
+];
+
+const fencing: readonly Deliberate[] = [
+  {
+    what: 'If two nodes lose each other, the one with the higher id waits for ten seconds before it fences the other (`fencing.md` "Two nodes").',
+    why: "Otherwise both can be turned off.",
+  },
+  {
+    what: "Fencing fails if `pcmk_host_map` gives a node no plug, an unescaped space or two entries, or with `pcmk_reboot_action=status`. Pacemaker uses an empty plug, the first word or the last entry, and takes a status as proof. A plug with colons, which Pacemaker rejects, is passed whole.",
+    why: "A guess can turn off another machine, or none.",
+  },
+  {
+    what: "A device's parameter `action` has no effect; Pacemaker 2 uses it in place of `reboot`.",
+    why: "No request to a device is replaced by another one; `pcmk_reboot_action` is for that.",
+  },
+  {
+    what: "After a failed `list`, a device is asked for the `status` of the node at once, not only at the next request. `list` is tried again after a minute. Plugins of cluster-glue are not asked.",
+    why: "The first request can succeed. The `status` of a plugin says nothing about a node.",
+  },
+  {
+    what: "A watchdog or sbd counts only for a node that has said that it is guarded. Pacemaker counts on those of all nodes, even of one that it has never seen, or that has left in maintenance and switched its watchdog off.",
+    why: "Such a node would go on running its services.",
+  },
+  {
+    what: "A node that hears of its own fencing ends its resources and leaves the ring. Pacemaker exits without stopping anything, and leaves corosync running.",
+    why: "The others are about to start these resources.",
+  },
+  {
+    what: "After `stonith-max-attempts` failures, fencing is tried again with pauses of up to two minutes. Pacemaker waits for the next recheck.",
+    why: "Services stay down until it succeeds.",
+  },
+];
+
+const remote: readonly Deliberate[] = [
+  {
+    what: "Without fencing, what ran on a lost remote node is shown there and started nowhere else. Pacemaker shows it as stopped, and starts a second copy.",
+    why: "Only the connection may be lost.",
+  },
+  {
+    what: "A connection that cannot move to another node stays where it is. Pacemaker fences the remote node.",
+    why: "The remote node and its services are healthy.",
+  },
+  {
+    what: "When a connection has moved to another node, the services of the remote node are probed.",
+    why: "That node has to know what runs there, to stop it if it loses quorum.",
+    shows: { as: /^calls .*: nothing → probe=\d$/, after: /ocf:pacemaker:remote/ },
+  },
+  {
+    what: "A remote host that comes back is used again.",
+    why: "Otherwise somebody would have to clean up its failures.",
+  },
+  {
+    what: "If `pacemaker-remoted` dies while a service starts or stops, the next one kills the agent and reports the service as failed. Pacemaker's daemon lets the agent go on.",
+    why: "Nobody would hear its result.",
+  },
+  {
+    what: "What the host of a guest must run with never runs on that guest.",
+    why: "Pacemaker alternately starts and stops such resources.",
+  },
+  {
+    what: "If somebody stops a bundle's container, its service is stopped properly first.",
+    why: "A database does not have to recover.",
+  },
+];
+
+const configuration: readonly Deliberate[] = [
+  {
+    what: "When copies of the configuration meet, the later change with quorum wins, not only the higher version (`copies.md`).",
+    why: "In Pacemaker, many changes on a node without quorum beat one change of the majority.",
+  },
+  {
+    what: "A node with the configuration of another cluster stays out until an administrator decides.",
+    why: "In Pacemaker, the higher version replaces the other.",
+  },
+  {
+    what: "After a node has started, changes wait until it has met the others.",
+    why: "Changes made alone would be lost when it meets them.",
+  },
+  {
+    what: "Digests are written before `cib.xml`.",
+    why: "A crash between the two is not mistaken for damage.",
+  },
+  {
+    what: "Every request is checked against the access rules, and refusals are reported.",
+    why: "The rules cannot be bypassed.",
+  },
+  {
+    what: 'For a user who may not use the cluster, tools exit with 4, "permission denied". Pacemaker\'s exit with 102, "not connected".',
+    why: "The user must not take the cluster for down.",
+    shows: { as: /^exit: 102 → 4$/, after: /-u nobody .*\n$/ },
+  },
+];
+
+const tools: readonly Deliberate[] = [
+  {
+    what: "Help texts and descriptions of options have other words.",
+    why: "Quorate takes no text from the originals.",
+  },
+  {
+    what: "Errors in the input are reported with a line or a reason.",
+    why: "Administrators do not have to search.",
+  },
+  {
+    what: "`crm_resource --force-start`, `--force-stop` and `--force-check` also work for systemd units, which Pacemaker 2.1 refuses.",
+    why: "A unit can be tried like any other resource.",
+  },
+  {
+    what: "`crm_shadow` starts no shell, but prints what to type.",
+    why: "Scripts never hang.",
+  },
+  {
+    what: "`stonith_admin -H` without `-V` shows the latest success, not the latest event; `-q` omits counts.",
+    why: "This is what users want to know.",
+  },
+  {
+    what: "`stonith_admin -Q` fails if the device's monitor fails.",
+    why: "A dead device must not look healthy.",
+  },
+  {
+    what: "`stonith_admin -I` does not list plugins of cluster-glue.",
+    why: "Only fence agents can be used with it.",
+  },
+  {
+    what: "`crm_simulate -P` sorts files by name, and reports a directory that does not exist.",
+    why: "Directories have no fixed order.",
+  },
+  {
+    what: "`crm_mon -s` works with any stack.",
+    why: "Current clusters need monitoring too.",
+  },
+  {
+    what: "`crm_mon` starts no program (`--external-agent`).",
+    why: "Alerts do this.",
+  },
+  {
+    what: "`crm_verify` does not warn of nodes that will be fenced, or of deleted resources that are still running.",
+    why: "These are states of the cluster, not errors in the configuration.",
+  },
+];
+
+const sbd: readonly Deliberate[] = [
+  {
+    what: "Errors are printed with their reason, and are also in the system's log. Commands without a disk fail, and all of them find `SBD_DEVICE` in `/etc/default/sbd`.",
+    why: "Nothing fails in silence.",
+  },
+  {
+    what: "Without `-4`, `create` sets msgwait to twice the timeout of `-1`. It refuses a disk that the kernel is using, for example for a file system.",
+    why: "A shorter wait proves nothing, and `create` overwrites data.",
+  },
+  {
+    what: "`message NODE test` returns as soon as the node has read the message, and says so if it has not. `clear` does not wait.",
+    why: "A test must be able to fail.",
+  },
+  {
+    what: "`start` and `stop` are for services. `stop` refuses while the cluster is running.",
+    why: "Nobody could fence the node any more.",
+  },
+  {
+    what: "`test-watchdog` asks first.",
+    why: "It resets the machine.",
+  },
+  {
+    what: "Without disks, the daemon is not needed.",
+    why: "The manager keeps the watchdog alive itself.",
+  },
+];
+
+/** By the headings of the page. */
+export const TOPICS: Readonly<Record<string, readonly Deliberate[]>> = {
+  Nodes: nodes,
+  "Resources and agents": resources,
+  Fencing: fencing,
+  "Remote nodes and bundles": remote,
+  "The configuration": configuration,
+  Tools: tools,
+  sbd,
+};
+
+export const DELIBERATE: readonly Deliberate[] = Object.values(TOPICS).flat();

@@ -74,6 +74,11 @@ export function effectiveRc(rc: number): number {
   return rc === 190 ? 0 : rc === 191 ? 8 : rc;
 }
 
+/** A degraded result is no failure, but the status shows it like one until it is cleaned up. */
+function isDegraded(rc: number): boolean {
+  return effectiveRc(rc) !== rc;
+}
+
 /** Returns whether a probe found its resource active although it was expected to be stopped. */
 export function foundActive(
   result: Pick<Result, "operation" | "intervalMs" | "rc" | "targetRc">,
@@ -169,7 +174,7 @@ function entry(
     crm_feature_set: operation.attributes.get("crm_feature_set") ?? OUR_FEATURE_SET,
     "transition-key": operation.key,
     "transition-magic": `${outcome.status}:${outcome.rc};${operation.key}`,
-    "exit-reason": failed ? outcome.exitReason : "",
+    "exit-reason": failed || isDegraded(outcome.rc) ? outcome.exitReason : "",
     on_node: operation.nodeName,
     "call-id": String(outcome.callId),
     "rc-code": String(outcome.rc),
@@ -190,11 +195,11 @@ export function entryIds(operation: AgentOperation, status: number, rc: number):
   const { resource, intervalMs } = operation;
   const task = recordedTask(operation, status);
   if (task === "migrate_to" || task === "migrate_from") return [`${resource}_${task}_0`];
-  if (isFailure(status, rc, operation.targetRc)) {
-    const failure = `${resource}_last_failure_0`;
-    return intervalMs === 0 ? [failure, `${resource}_last_0`] : [failure];
-  }
-  return [intervalMs === 0 ? `${resource}_last_0` : `${resource}_${task}_${intervalMs}`];
+  const failure = `${resource}_last_failure_0`;
+  const usual = intervalMs === 0 ? `${resource}_last_0` : `${resource}_${task}_${intervalMs}`;
+  if (isFailure(status, rc, operation.targetRc))
+    return intervalMs === 0 ? [failure, usual] : [failure];
+  return isDegraded(rc) ? [failure, usual] : [usual];
 }
 
 /** Returns whether an operation leaves a history entry. */

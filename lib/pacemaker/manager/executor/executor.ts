@@ -414,7 +414,9 @@ export class Executor {
       const first = recurring.reported === undefined;
       recurring.reported = text;
       recurring.hasFailed = isFailure(outcome.status, outcome.rc, operation.targetRc);
-      this.report(operation, first ? outcome : { ...outcome, execMs: 0 }, command.onFail);
+      // Only the first result answers a plan, which may ignore its failure. Later ones are always counted.
+      if (first) this.report(operation, outcome, command.onFail);
+      else this.report(operation, { ...outcome, execMs: 0 }, "");
     }
     this.recurrences.set(`${resource.id}:${name}`, operation.intervalMs);
   }

@@ -95,11 +95,11 @@ export class LocalResource {
   /** Returns an operation as it has to be carried out: a stop gets the parameters with which the resource runs. */
   prepared(operation: AgentOperation): AgentOperation {
     if (operation.operation !== "stop" || this.parameters === undefined) return operation;
-    const merged = new Map(this.parameters);
-    for (const [name, value] of operation.attributes) {
-      if (name.startsWith("CRM_meta_") || name === "crm_feature_set") merged.set(name, value);
-    }
-    return { ...operation, attributes: merged };
+    const isOfOperation = ([name]: readonly [string, string]): boolean =>
+      name.startsWith("CRM_meta_") || name === "crm_feature_set";
+    const remembered = [...this.parameters].filter((pair) => !isOfOperation(pair));
+    const own = [...operation.attributes].filter(isOfOperation);
+    return { ...operation, attributes: new Map([...remembered, ...own]) };
   }
 
   /** Returns whether this recurring operation is in progress. */

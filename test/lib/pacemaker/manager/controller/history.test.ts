@@ -56,6 +56,13 @@ describe("entries", () => {
     expect(entryIds(operation("migrate_to", 0), OpStatus.done, 1)).toEqual(["P1_migrate_to_0"]);
   });
 
+  test("a degraded result stays in the history when the next one is healthy", () => {
+    expect(entryIds(operation("monitor", 5000), OpStatus.done, 190)).toEqual([
+      "P1_last_failure_0",
+      "P1_monitor_5000",
+    ]);
+  });
+
   test("attributes have the order of the original, even in pending entries", () => {
     const [entry] = pendingUpdate(operation("start", 0), 1795355589).children;
     expect([...entry!.attrs.keys()]).toEqual([

@@ -45,9 +45,10 @@ test("a resource runs from its start until a stop succeeds or a monitor does not
   expect(after("stop", 0)).toBe(false);
 });
 
-test("a stop gets the parameters of the last start, and its own timeout", () => {
+test("a stop gets the parameters of the last start, and only its own meta-attributes", () => {
   const resource = new LocalResource(operation("start"));
-  resource.ended(operation("start", 0, { port: "80", CRM_meta_timeout: "1" }), result(0));
+  const start = { port: "80", CRM_meta_timeout: "1", CRM_meta_name: "start" };
+  resource.ended(operation("start", 0, start), result(0));
   resource.ended(operation("monitor", 10, { port: "81" }), result(0));
   const stop = operation("stop", 0, { port: "82", CRM_meta_timeout: "2" });
   expect(Object.fromEntries(resource.prepared(stop).attributes)).toEqual({

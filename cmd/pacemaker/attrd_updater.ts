@@ -122,8 +122,9 @@ async function query(
   } catch (error) {
     const rc = daemonResult(error);
     if (rc === undefined) throw error;
-    const why = rc === Errno.ENXIO ? "attribute does not exist" : resultText(rc);
-    throw new CrmError(`Could not query value of ${name}: ${why}`, exitOfResult(rc));
+    const isUnknown = rc === Errno.ENXIO;
+    const text = `Could not query value of ${name}: ${isUnknown ? "attribute does not exist" : resultText(rc)}`;
+    throw new CrmError(text, isUnknown ? Exit.configError : exitOfResult(rc));
   } finally {
     attributes.close();
   }

@@ -189,6 +189,14 @@ const tools: readonly Deliberate[] = [
     why: "A unit can be tried like any other resource.",
   },
   {
+    what: "For `attrd_updater --query`, an attribute that was deleted on all nodes does not exist. Pacemaker prints an empty value until it restarts.",
+    why: "All nodes give the same answer, however long they have been running.",
+    shows: {
+      as: /^(exit: 0 → 78|output: .* value="" → )$/,
+      after: /attrd_updater .* -D\n.*attrd_updater -Q .*\n$/,
+    },
+  },
+  {
     what: "`crm_shadow` starts no shell, but prints what to type.",
     why: "Scripts never hang.",
   },

@@ -207,7 +207,7 @@ test("attrd_updater sets and reads attributes, and reports what is wrong", async
   expect([attr(sent, "attr_is_private"), attr(sent, "attr_host")]).toEqual(["1", "node2"]);
   expect(await run(attrdUpdater, "-n a -Q")).toEqual([0, 'name="a" host="node2" value="1"\n', ""]);
   expect(await run(attrdUpdater, "-n nope -Q")).toEqual([
-    105,
+    78,
     "",
     "attrd_updater: Could not query value of nope: attribute does not exist\n",
   ]);

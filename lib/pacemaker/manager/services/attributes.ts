@@ -160,18 +160,18 @@ export class AttributesService implements Service {
     const host = attr(xml, "attr_host");
     // Delayed values are in no document yet, so access rules cannot be applied to them.
     const waiting = this.access.isUnrestricted(user) ? this.dampening.held(name) : undefined;
-    const nodes: XmlElement[] = [];
+    const values = new Map<string, string>();
     for (const { id, uname } of this.access.nodes) {
-      if (host !== undefined && host !== uname) continue;
       const written = docs.flatMap((doc) => transientAttributes(doc, id).get(name) ?? []);
       const value = waiting?.has(uname) ? waiting.get(uname) : written[0];
-      if (value === undefined) continue;
-      nodes.push(element("node", { attr_host: uname, attr_value: value }));
+      if (value !== undefined) values.set(uname, value);
     }
-    return element(
-      "x",
-      { t: "attrd", subt: "query", attr_version: PROTOCOL, attr_name: name },
-      nodes,
+    const head = { t: "attrd", subt: "query", attr_version: PROTOCOL };
+    // An answer without the name says that no node has such an attribute.
+    if (values.size === 0) return element("x", head);
+    const nodes = (host === undefined ? [...values.keys()] : [host]).map((uname) =>
+      element("node", { attr_host: uname, attr_value: values.get(uname) }),
     );
+    return element("x", { ...head, attr_name: name }, nodes);
   }
 }

@@ -180,6 +180,8 @@ describe("other endpoints", () => {
     lone.ask("attrd", '<x t="attrd" task="update" attr_name="a" attr_value="value++"/>');
     const query = lone.ask("attrd", '<x t="attrd" task="query" attr_name="a"/>');
     expect(attr(query[0]!.xml.children[0]!, "attr_value")).toBe("1");
+    const [unknown] = lone.ask("attrd", '<x t="attrd" task="query" attr_name="b"/>');
+    expect(attr(unknown!.xml, "attr_name")).toBeUndefined();
     const fence = lone.ask(
       "stonith-ng",
       `<stonith_command t="stonith-ng" st_op="st_fence" st_callid="2" st_callopt="${SYNC}"><st_calldata>

@@ -42,7 +42,7 @@ async function showTable(cpg: CpgClient, cfg: CfgClient, raw: boolean): Promise<
   for (const { group, nodeId, pid } of await cpg.processes()) {
     if (group !== last) out += `${groupText(group, raw)}\n`;
     last = group;
-    const address = (await cfg.nodeAddresses(nodeId)).join(", ");
+    const address = (await cfg.nodeAddresses(nodeId)).join(" ");
     out += `\t\t${cell(String(pid))}\t${cell(String(nodeId))} (${address})\n`;
   }
   return out;

@@ -96,6 +96,8 @@ export const limits = {
   cmapKeys: 100_000,
   /** Iterations and trackers that one client of cmap or cpg may have open. */
   ipcHandlesPerClient: 1024,
+  /** Buffers that all clients of cpg together may share with the daemon. */
+  cpgBuffers: 256,
   /** Scheduling delays of the ring's process that are kept for the statistics. */
   scheduleMisses: 10,
   /** When pacemakerd stops, it first moves its resources away; after this time without a sign of life, it is killed. */

@@ -23,6 +23,6 @@ function isNamed(map: ConfigurationMap, kind: "uid" | "gid", word: number | stri
   if (typeof word === "string" && /^\d+$/.test(word)) return false;
   return [`uidgid.${kind}.${word}`, `uidgid.config.${kind}.${word}`].some((key) => {
     const item = map.get(key);
-    return item !== undefined && Number(item.value) === 1;
+    return item?.type === "u8" && item.value === 1;
   });
 }

@@ -18,6 +18,7 @@ import {
   encodeCfgStatus,
   encodeCfgTestShutdown,
   type LinkStatus,
+  type RingStatus,
 } from "../wire/ipc/services-cfg.ts";
 import type { ServiceEvent, ServiceMulticast } from "../wire/service.ts";
 import type { CryptoPhase, NodeLink } from "./api.ts";
@@ -49,8 +50,8 @@ export interface CfgView {
   /** Largest totem frame in bytes. */
   readonly mtu: number;
   readonly members: () => readonly number[];
-  /** Returns whether this is a node of the configuration or of the ring. */
-  readonly knows: (nodeId: number) => boolean;
+  /** Returns the nodes of corosync.conf. */
+  readonly listed: () => readonly number[];
   readonly addressOf: (nodeId: number) => string | undefined;
   /** Undefined if the transport has no links. */
   readonly linksOf: (nodeId: number) => readonly NodeLink[] | undefined;
@@ -111,7 +112,7 @@ export class Cfg {
         this.multicastCryptoPhase(1);
         break;
       case "timer":
-        if (event.name === SHUTDOWN_TIMER) this.decideShutdown(CsError.timeout);
+        if (event.name === SHUTDOWN_TIMER) this.onSilence();
         break;
     }
     return this.out;
@@ -168,27 +169,22 @@ export class Cfg {
       case "local":
         this.respond(client, encodeCfgLocal(this.view.nodeId));
         break;
-      case "ring-status": {
-        const text = "ring 0 active with no faults";
-        this.respond(client, encodeCfgRingStatus([{ name: this.view.address, text }]));
+      case "ring-status":
+        this.respond(client, encodeCfgRingStatus(this.ringStatus()));
         break;
-      }
       case "node-status":
         this.respond(client, this.nodeStatus(request.nodeId, request.version));
         break;
       case "node-addresses": {
-        const address = this.view.addressOf(request.nodeId || this.view.nodeId);
-        const found = address === undefined ? [] : [address];
-        const error = address === undefined ? CsError.notExist : CsError.ok;
+        const found = this.addressesOf(request.nodeId || this.view.nodeId);
+        const error = found.length === 0 ? CsError.notExist : CsError.ok;
         this.respond(client, encodeCfgAddresses(error, found));
         break;
       }
-      case "track": {
-        const known = this.trackers.has(client);
+      case "track":
         this.trackers.add(client);
-        this.respond(client, encodeCfgStatus("track", known ? CsError.exist : CsError.ok));
+        ok();
         break;
-      }
       case "untrack":
         this.trackers.delete(client);
         ok();
@@ -205,7 +201,7 @@ export class Cfg {
         this.onTryShutdown(client, request.flags);
         break;
       case "kill-node":
-        if (this.view.knows(request.nodeId)) {
+        if (this.view.members().includes(request.nodeId)) {
           this.multicastRequest(request);
           ok();
         } else this.respond(client, encodeCfgStatus("kill-node", CsError.notExist));
@@ -242,17 +238,44 @@ export class Cfg {
     this.out.push({ kind: "multicast", body: encodeCfg(message) });
   }
 
+  /** With knet, the text of a link has a character for each node: n this one, 3 connected, 1 not connected, 0 without this link. */
+  private ringStatus(): readonly RingStatus[] {
+    const { nodeId, address, listed, linksOf } = this.view;
+    const own = linksOf(nodeId);
+    if (own === undefined) return [{ name: `0 ${address}`, text: "OK" }];
+    const nodes = listed().toSorted((a, b) => a - b);
+    return own.map(({ link, source }) => {
+      const codes = nodes.map((id) => {
+        if (id === nodeId) return "n";
+        const found = linksOf(id)?.find((one) => one.link === link);
+        return found === undefined ? "0" : found.connected ? "3" : "1";
+      });
+      return { name: `${link} ${source}`, text: codes.join("") };
+    });
+  }
+
+  private addressesOf(nodeId: number): readonly string[] {
+    const links = this.view.linksOf(nodeId) ?? [];
+    if (links.length > 0) return links.map((link) => link.destination);
+    const address = this.view.addressOf(nodeId);
+    return address === undefined ? [] : [address];
+  }
+
   private nodeStatus(nodeId: number, version: number): Uint8Array {
     const member = this.view.members().includes(nodeId);
     const known = this.view.linksOf(nodeId);
     if (known === undefined) {
       // Like the originals, this puts the peer's address here on udp and udpu.
-      const source = this.view.addressOf(nodeId) ?? "";
-      const links = [this.linkStatus({ source, destination: "", connected: member })];
+      const links = this.addressesOf(nodeId).map((source) =>
+        this.linkStatus({ source, destination: "", connected: member }),
+      );
       return encodeCfgNodeStatus({ nodeId, reachable: member, links }, version);
     }
+    if (known.length === 0) return encodeCfgStatus("node-status", CsError.failedOperation);
     const links: LinkStatus[] = Array.from({ length: 8 }, () => NO_LINK);
-    for (const link of known) links[link.link] = this.linkStatus(link);
+    // A node reaches itself over one link only.
+    const shown = nodeId === this.view.nodeId ? known.slice(0, 1) : known;
+    for (const link of shown) links[link.link] = this.linkStatus(link);
     const reachable = known.some((link) => link.connected);
     return encodeCfgNodeStatus({ nodeId, reachable, links }, version);
   }
@@ -285,6 +308,11 @@ export class Cfg {
     if (pending === undefined || !pending.waiting.delete(client)) return;
     if (!yes && pending.flags !== SHUTDOWN_REGARDLESS) this.decideShutdown(CsError.busy);
     else if (pending.waiting.size === 0) this.decideShutdown(CsError.ok);
+  }
+
+  /** A tracker that does not reply in time has refused. */
+  private onSilence(): void {
+    this.decideShutdown(this.pending?.flags === SHUTDOWN_REGARDLESS ? CsError.ok : CsError.busy);
   }
 
   private decideShutdown(error: CsError): void {

@@ -98,10 +98,7 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
     this.ring = ringOf(options);
     this.sync = syncOf(() => this.votes.device.isAwaited);
     this.votes = new Votequorum(votesOf(options));
-    this.voteServices = new VoteServices(this.votes, {
-      isSynchronising: () => this.sync.running,
-      changes: () => this.changes,
-    });
+    this.voteServices = new VoteServices(this.votes, () => this.sync.running);
     this.cpg = new Cpg(nodeId);
     this.outbox = new Outbox((bytes) => this.ring.queueRoom(bytes));
     this.statistics = statisticsOf(options, this.ring, this.clients, this.outbox, this.ringWatch);
@@ -167,6 +164,7 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
     this.updateFlow();
     this.watchRing();
     this.statistics.noteToken(now);
+    this.out.push(...this.cmap.statisticsEvents(now));
     this.clients.countSent(this.out);
     return this.out;
   }
@@ -286,14 +284,11 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
     else {
       this.changes = { ...this.changes, joined: change.joined };
       this.putAll(this.memberKeys.changed(change.members, change.joined, this.changes.left));
+      this.out.push(...this.voteServices.membersChanged({ ...change, ...this.changes }));
     }
     this.onSync(this.sync.step(this.now, change));
-    if (change.type === "regular") {
-      const { ringId, members } = change;
-      if (config.form === "nodelist") {
-        this.out.push(...syncMemberLines(members, change.joined, this.changes.left));
-      }
-      this.out.push(...this.voteServices.membersChanged(ringId, members));
+    if (change.type === "regular" && config.form === "nodelist") {
+      this.out.push(...syncMemberLines(change.members, change.joined, this.changes.left));
     }
   }
 

@@ -42,14 +42,12 @@ export function syncOf(isDeviceAwaited: () => boolean): SyncCore {
 export function cfgOf(configuration: ActiveConfiguration, ring: TotemRing): Cfg {
   const { options } = configuration;
   const { config, nodeId } = options;
-  const isListed = (id: number): boolean =>
-    configuration.options.config.nodes.some((node) => node.nodeId === id);
   return new Cfg({
     nodeId,
     address: options.address,
     mtu: timersOf(config).netMtu - FRAME_OVERHEAD,
     members: () => ring.members,
-    knows: (id) => isListed(id) || ring.members.includes(id),
+    listed: () => configuration.options.config.nodes.flatMap((node) => node.nodeId ?? []),
     addressOf: options.addressOf,
     linksOf: (id) => options.linksOf?.(id),
   });

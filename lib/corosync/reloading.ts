@@ -5,7 +5,7 @@ import type { CorosyncEffect, CorosyncEvent } from "./api.ts";
 import type { CmapService } from "./cmap/service.ts";
 import type { CorosyncConfig } from "./conf/config.ts";
 
-const PROGRESS_KEYS = ["config.reload_in_progress", "config.totemconfig_reload_in_progress"];
+const PROGRESS_KEYS = ["config.totemconfig_reload_in_progress", "config.reload_in_progress"];
 
 /** What a reload needs from the rest of the process. */
 export interface ReloadingPort {

@@ -36,12 +36,12 @@ export class MemberKeys {
     const path = `runtime.members.${id}`;
     const address = this.addressOf(id);
     return [
-      [`${path}.config_version`, { type: "u64", value: 0n }],
       ...(address === undefined
         ? []
         : [[`${path}.ip`, text(`r(0) ip(${address}) `)] satisfies KeyChange]),
       [`${path}.join_count`, u32(count)],
       [`${path}.status`, text("joined")],
+      [`${path}.config_version`, { type: "u64", value: 0n }],
     ];
   }
 }

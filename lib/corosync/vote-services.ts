@@ -5,9 +5,8 @@
 import type { Millis } from "../base/core.ts";
 import type { FrontDoorEffect, FrontDoorEvent } from "../wire/ipc/front-door.ts";
 import type { ServiceEvent } from "../wire/service.ts";
-import type { RingId } from "../wire/totem.ts";
 import { membersLine } from "./log-lines.ts";
-import { QuorumService } from "./quorum/service.ts";
+import { type NewRing, QuorumService } from "./quorum/service.ts";
 import type { Votequorum, VotequorumEffect, VotequorumInput } from "./quorum/votequorum.ts";
 import { type KeyChange, voteKeys } from "./runtime-keys.ts";
 
@@ -21,19 +20,12 @@ export type VoteServicesEffect =
   | { readonly kind: "multicast"; readonly body: Uint8Array; readonly isUrgent: boolean }
   | { readonly kind: "set-keys"; readonly changes: readonly KeyChange[] };
 
-/** What these services read from the rest of the process. */
-export interface VoteServicesView {
-  readonly isSynchronising: () => boolean;
-  /** Returns how the members of the ring differ from those of the last one. */
-  readonly changes: () => { readonly joined: readonly number[]; readonly left: readonly number[] };
-}
-
 export class VoteServices {
   private readonly clients: QuorumService;
 
   constructor(
     private readonly counter: Votequorum,
-    private readonly view: VoteServicesView,
+    private readonly isSynchronising: () => boolean,
   ) {
     this.clients = new QuorumService(counter);
   }
@@ -67,8 +59,8 @@ export class VoteServices {
   }
 
   /** Returns the events about new members of the ring, for clients that track them. */
-  membersChanged(ringId: RingId, members: readonly number[]): readonly FrontDoorEffect[] {
-    return this.clients.membersChanged(ringId, members);
+  membersChanged(change: NewRing): readonly FrontDoorEffect[] {
+    return this.clients.membersChanged(change);
   }
 
   private count(now: Millis, event: VotequorumInput): readonly VoteServicesEffect[] {
@@ -85,10 +77,8 @@ export class VoteServices {
         return { ...effect, isUrgent: this.isUrgent(cause) };
       case "device-registered":
         return this.clients.deviceRegistered();
-      case "quorum": {
-        const events = this.clients.changed(effect, this.view.changes());
-        return [this.keys(), membersLine(effect.members), ...events];
-      }
+      case "quorum":
+        return [this.keys(), membersLine(effect.members), ...this.clients.changed(effect)];
       case "expected-votes":
         return this.clients.expectedChanged(effect.votes);
       default:
@@ -98,7 +88,7 @@ export class VoteServices {
 
   private isUrgent(cause: VotequorumInput["kind"]): boolean {
     if (cause === "service-process" || cause === "start") return true;
-    return this.view.isSynchronising() && (cause === "device" || cause === "timer");
+    return this.isSynchronising() && (cause === "device" || cause === "timer");
   }
 
   private keys(): VoteServicesEffect {

@@ -7,7 +7,8 @@ export type CmapValue =
       readonly value: number;
     }
   | { readonly type: "i64" | "u64"; readonly value: bigint }
-  | { readonly type: "string"; readonly value: string }
+  /** `raw` has the bytes of a string that is not UTF-8, so that its client gets them back. */
+  | { readonly type: "string"; readonly value: string; readonly raw?: Uint8Array }
   | { readonly type: "binary"; readonly value: Uint8Array };
 
 export type CmapType = CmapValue["type"];
@@ -56,7 +57,7 @@ const decoder = new TextDecoder();
 export function encodeCmapValue(item: CmapValue): Uint8Array {
   if (item.type === "binary") return item.value;
   if (item.type === "string") {
-    const text = encoder.encode(item.value);
+    const text = item.raw ?? encoder.encode(item.value);
     const bytes = new Uint8Array(text.length + 1);
     bytes.set(text);
     return bytes;
@@ -128,7 +129,9 @@ export function decodeCmapValue(code: number, bytes: Uint8Array): CmapValue | un
       return { type, value: view.getFloat64(0, true) };
     case "string": {
       const end = bytes.indexOf(0);
-      return { type, value: decoder.decode(end < 0 ? bytes : bytes.subarray(0, end)) };
+      const raw = end < 0 ? bytes : bytes.subarray(0, end);
+      const value = decoder.decode(raw);
+      return value.includes("\ufffd") ? { type, value, raw: raw.slice() } : { type, value };
     }
     case "binary":
       return { type, value: bytes.slice() };

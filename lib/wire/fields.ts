@@ -177,7 +177,7 @@ export function writeCpgName(w: FieldWriter, offset: number, name: string): void
 /** Returns undefined if the length is 0 or larger than the field. */
 export function readCpgName(r: FieldReader, offset: number): string | undefined {
   const length = r.u32(offset);
-  if (length === 0 || length > CPG_NAME_MAX || r.size < offset + CPG_NAME_BYTES) return undefined;
+  if (length > CPG_NAME_MAX || r.size < offset + CPG_NAME_BYTES) return undefined;
   if (length !== lastName.length || !r.holds(offset + 8, lastName)) {
     lastName = r.text(offset + 8, length);
   }

@@ -18,6 +18,16 @@ export interface TrackNotice {
   readonly change: CmapTrackEvent;
 }
 
+function isPrefix(track: Track): boolean {
+  return (track.bits & CmapTrack.prefix) !== 0;
+}
+
+/** Sorts tracks that match one key, oldest first, into the order of their events: those of the key itself, newest first, then the longest prefixes. */
+function inOrderOfEvents(tracks: readonly Track[]): readonly Track[] {
+  const prefixes = tracks.filter(isPrefix).sort((a, b) => b.key.length - a.key.length);
+  return [...tracks.filter((track) => !isPrefix(track)).reverse(), ...prefixes];
+}
+
 export class ConfigurationMap {
   private readonly values = new Map<string, CmapValue>();
   private readonly tracks = new Map<bigint, Track>();
@@ -67,13 +77,15 @@ export class ConfigurationMap {
     newValue: CmapValue | undefined,
     oldValue: CmapValue | undefined,
   ): readonly TrackNotice[] {
-    const found: TrackNotice[] = [];
-    for (const { client, key: watched, bits, cookie } of this.tracks.values()) {
-      const matches = (bits & CmapTrack.prefix) !== 0 ? key.startsWith(watched) : key === watched;
-      if (!matches || (bits & event) === 0) continue;
-      found.push({ client, change: { cookie, key, event, newValue, oldValue } });
-    }
-    return found;
+    const matching = [...this.tracks.values()].filter(
+      (track) =>
+        (track.bits & event) !== 0 &&
+        (isPrefix(track) ? key.startsWith(track.key) : key === track.key),
+    );
+    return inOrderOfEvents(matching).map(({ client, cookie }) => ({
+      client,
+      change: { cookie, key, event, newValue, oldValue },
+    }));
   }
 
   /** Watches a key or a prefix; returns the handle that stops it. */
@@ -96,6 +108,10 @@ export class ConfigurationMap {
     for (const [handle, track] of this.tracks) {
       if (track.client === client) this.tracks.delete(handle);
     }
+  }
+
+  get isTracked(): boolean {
+    return this.tracks.size > 0;
   }
 
   tracksOf(client: number): number {

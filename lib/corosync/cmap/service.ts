@@ -2,6 +2,7 @@
  * The cmap service for clients: requests in, responses and track events out (SERVICES.md "cmap"). It has two maps: the
  * configuration map, and `stats`, which is built on request.
  */
+import type { LogEffect, Millis } from "../../base/core.ts";
 import { limits } from "../../base/limits.ts";
 import type { CmapValue } from "../../wire/cmap.ts";
 import { readHeader, statusResponse } from "../../wire/fields.ts";
@@ -21,6 +22,7 @@ import {
   encodeCmapStatus,
 } from "../../wire/ipc/services-cmap.ts";
 import { ConfigurationMap, type TrackNotice } from "./map.ts";
+import { StatisticsTracks } from "./statistics-tracks.ts";
 
 /** The part of a map that reading needs. */
 interface ReadableMap {
@@ -30,12 +32,15 @@ interface ReadableMap {
 
 const KEY_MINIMUM = 3;
 /** Keys of the stats map that reset counters when they are set. */
-const CLEAR_KEY = /^stats\.clear\.(knet|ipc|totem|schedmiss|all)$/;
+const CLEAR_KEY = /^stats\.clear\.(?:(knet|ipc|totem|schedmiss|all)$)?/;
 const VALID_KEY = /^[A-Za-z0-9._/:-]+$/;
 
 /** Keys that clients must not write, since they show the current state rather than a setting. */
 const READ_ONLY =
-  /^(internal_configuration\.|runtime\.(services|config|totem|members|votequorum|connections)\.|uidgid\.config\.|system\.|nodelist\.|totem\.(version|transport|interface\.|secauth$|crypto_|key|rrp_mode$|ip_version$|netmtu$|threads$|nodeid$))/;
+  /^(internal_configuration\.|config\.(totemconfig_)?reload_in_progress$|runtime\.(services|config|totem|members|votequorum|connections)\.|uidgid\.config\.|system\.|nodelist\.|totem\.(version|transport|interface\.|secauth$|crypto_|key|rrp_mode$|ip_version$|netmtu$|threads$|nodeid$|cluster_name$|clear_node_high_bit$))/;
+
+/** Entries of corosync.conf that take effect only with a reload, though clients can change their keys. */
+const NEEDS_RELOAD = /^(totem\.|quorum\.(?!cancel_wait_for_all$)|logging\.(?!debug$))/;
 
 /** Provides the `stats` map. */
 export interface StatisticsSource {
@@ -76,9 +81,15 @@ function adjusted(value: CmapValue, step: number): CmapValue | undefined {
   }
 }
 
+function noEffectLine(key: string): LogEffect {
+  const text = `a client has changed ${key} in the map, which has no effect: change corosync.conf, then run corosync-cfgtool -R`;
+  return { kind: "log", level: "warning", subsystem: "CMAP", text };
+}
+
 export class CmapService {
   readonly map = new ConfigurationMap();
   private readonly stats: StatisticsSource;
+  private readonly statisticsTracks = new StatisticsTracks(() => this.stats.all());
   private readonly selectedMaps = new Map<number, ReadableMap>();
   private readonly iterations = new Map<bigint, Iteration>();
   private nextHandle = 1n;
@@ -97,6 +108,11 @@ export class CmapService {
     return this.trackEvents(this.map.delete(key) ?? []);
   }
 
+  /** Returns the events for the tracks of the `stats` map that are due. */
+  statisticsEvents(now: Millis): readonly FrontDoorEffect[] {
+    return this.trackEvents(this.statisticsTracks.notices(now));
+  }
+
   private trackEvents(notices: readonly TrackNotice[]): readonly FrontDoorEffect[] {
     return notices.map(({ client, change }) => ({
       kind: "send-event",
@@ -108,6 +124,7 @@ export class CmapService {
   /** Removes everything that belongs to a client that has disconnected. */
   dropClient(client: number): void {
     this.map.dropClient(client);
+    this.statisticsTracks.copy.dropClient(client);
     this.selectedMaps.delete(client);
     for (const [handle, iteration] of this.iterations) {
       if (iteration.client === client) this.iterations.delete(handle);
@@ -115,7 +132,7 @@ export class CmapService {
   }
 
   /** Answers one request. */
-  request(client: number, message: Uint8Array): readonly FrontDoorEffect[] {
+  request(client: number, message: Uint8Array): readonly (FrontDoorEffect | LogEffect)[] {
     const request = decodeCmapRequest(message);
     const respond = (bytes: Uint8Array): FrontDoorEffect => ({
       kind: "respond",
@@ -146,8 +163,8 @@ export class CmapService {
       case "track":
         return [respond(this.track(client, request))];
       case "untrack": {
-        const cookie = this.map.removeTrack(client, request.handle);
-        const error = cookie === undefined ? CsError.notExist : CsError.ok;
+        const cookie = this.trackedMapOf(client).removeTrack(client, request.handle);
+        const error = cookie === undefined ? CsError.badHandle : CsError.ok;
         return [respond(encodeCmapHandle("untrack", error, cookie ?? 0n))];
       }
       case "select-map":
@@ -159,6 +176,10 @@ export class CmapService {
     return this.selectedMaps.get(client) ?? this.map;
   }
 
+  private trackedMapOf(client: number): ConfigurationMap {
+    return this.selectedMaps.has(client) ? this.statisticsTracks.copy : this.map;
+  }
+
   private read(client: number, key: string, bufferBytes: number): Uint8Array {
     const value = this.mapOf(client).get(key);
     if (value === undefined) return encodeCmapGetError(CsError.notExist);
@@ -168,18 +189,20 @@ export class CmapService {
   private write(
     client: number,
     request: Extract<CmapRequest, { op: "set" | "delete" | "adjust" }>,
-  ): readonly FrontDoorEffect[] {
+  ): readonly (FrontDoorEffect | LogEffect)[] {
     const { key } = request;
     const status = (error: number, notices: readonly TrackNotice[] = []) => [
       { kind: "respond", client, message: encodeCmapStatus(request.op, error) } as const,
       ...this.trackEvents(notices),
+      ...(error === CsError.ok && NEEDS_RELOAD.test(key) ? [noEffectLine(key)] : []),
     ];
     if (key.length > CMAP_NAME_MAX) return status(CsError.nameTooLong);
     // The original uses this error also for keys that are too short or contain forbidden characters.
-    if (key.length < KEY_MINIMUM || !VALID_KEY.test(key)) return status(CsError.nameTooLong);
+    const isValid = key.length >= KEY_MINIMUM && VALID_KEY.test(key);
+    if (request.op === "set" && !isValid) return status(CsError.nameTooLong);
     if (this.selectedMaps.has(client)) {
-      const what = request.op === "set" ? CLEAR_KEY.exec(key)?.[1] : undefined;
-      if (what === undefined) return status(CsError.access);
+      const [isClear, what] = (request.op === "set" ? CLEAR_KEY.exec(key) : null) ?? [];
+      if (what === undefined) return status(isClear ? CsError.notSupported : CsError.access);
       this.stats.clear(what);
       return status(CsError.ok);
     }
@@ -223,13 +246,17 @@ export class CmapService {
 
   private track(client: number, request: Extract<CmapRequest, { op: "track" }>): Uint8Array {
     const { key, bits, cookie } = request;
-    if ((bits & ~15) !== 0 || (bits & 7) === 0) {
+    if ((bits & ~15) !== 0) {
       return encodeCmapHandle("track", CsError.invalidParameter, 0n);
     }
-    if (this.map.tracksOf(client) >= limits.ipcHandlesPerClient) {
+    if (this.trackedMapOf(client).tracksOf(client) >= limits.ipcHandlesPerClient) {
       return encodeCmapHandle("track", CsError.noResources, 0n);
     }
-    return encodeCmapHandle("track", CsError.ok, this.map.addTrack({ client, key, bits, cookie }));
+    const track = { client, key, bits, cookie };
+    const isStatistics = this.selectedMaps.has(client);
+    const handle = isStatistics ? this.statisticsTracks.add(track) : this.map.addTrack(track);
+    if (handle === undefined) return encodeCmapHandle("track", CsError.notSupported, 0n);
+    return encodeCmapHandle("track", CsError.ok, handle);
   }
 
   private selectMap(client: number, map: number): Uint8Array {

@@ -26,14 +26,13 @@ import {
   cpgResponseIdOf,
   decodeCpgRequest,
   encodeCpgEvent,
-  encodeCpgIterated,
-  encodeCpgIterator,
   encodeCpgLocal,
   encodeCpgMembership,
   encodeCpgStatus,
 } from "../../wire/ipc/services-cpg.ts";
 import type { ServiceEvent, ServiceMulticast } from "../../wire/service.ts";
 import type { RingId } from "../../wire/totem.ts";
+import { GroupIterations, type Process } from "./iterations.ts";
 
 export type CpgCoreEvent =
   | ServiceEvent
@@ -42,12 +41,6 @@ export type CpgCoreEvent =
   | { readonly kind: "client-gone"; readonly client: number };
 
 export type CpgCoreEffect = ServiceMulticast | FrontDoorEffect | LogEffect;
-
-interface Process {
-  readonly group: string;
-  readonly nodeId: number;
-  readonly pid: number;
-}
 
 /** A local connection. It is outside any group, joining one, in one, or leaving it. */
 interface Client {
@@ -58,13 +51,8 @@ interface Client {
   state: "out" | "joining" | "in" | "leaving";
   /** True from the delivery of its join to the delivery of its leave: it gets the group's events. */
   isListening: boolean;
-  wantsRingEvents: boolean;
-}
-
-interface Iteration {
-  readonly client: number;
-  readonly entries: readonly Process[];
-  next: number;
+  /** Whether it has asked to be told of the current ring when it has joined. */
+  wantsFirstRing: boolean;
 }
 
 const byNodeThenPid = (a: Process, b: Process) => a.nodeId - b.nodeId || a.pid - b.pid;
@@ -76,8 +64,7 @@ export class Cpg {
   private readonly nodeId: number;
   private processes: readonly Process[] = [];
   private readonly clients = new Map<number, Client>();
-  private readonly iterations = new Map<bigint, Iteration>();
-  private nextHandle = 1n;
+  private readonly iterations = new GroupIterations();
   private ringId: RingId = { rep: 0, seq: 0 };
   private members: readonly number[] = [];
   /** Nodes that have left since the last activation, including aborted rounds. */
@@ -125,7 +112,7 @@ export class Cpg {
           pid: 0,
           state: "out",
           isListening: false,
-          wantsRingEvents: false,
+          wantsFirstRing: false,
         });
         break;
       case "client-request":
@@ -175,9 +162,7 @@ export class Cpg {
       (this.joinLists.get(p.nodeId) ?? []).some((e) => e.pid === p.pid && e.group === p.group);
     this.remove((p) => !listed(p), CpgReason.processDown);
     this.joinLists = new Map();
-    for (const { client, state, wantsRingEvents } of this.clients.values()) {
-      if (wantsRingEvents && state === "in") this.notifyRing(client);
-    }
+    for (const client of this.clients.keys()) this.notifyRing(client);
   }
 
   private onMessage(from: number, body: Uint8Array): void {
@@ -210,12 +195,12 @@ export class Cpg {
       client.isListening = true;
       // It may have asked to leave in the meantime.
       if (client.state === "joining") client.state = "in";
-      if (client.wantsRingEvents) this.notifyRing(client.client);
     }
     // If a local process died before its join was delivered, the leave message that follows removes it.
     if (this.find(group, nodeId, pid) === undefined) {
       this.add([{ group, nodeId, pid }], CpgReason.join);
     }
+    if (client?.wantsFirstRing === true) this.notifyRing(client.client);
   }
 
   private onLeave(nodeId: number, group: string, pid: number, reason: number): void {
@@ -330,13 +315,8 @@ export class Cpg {
   private onGone(id: number): void {
     const client = this.clients.get(id);
     this.clients.delete(id);
-    for (const [handle, iteration] of this.iterations) {
-      if (iteration.client === id) this.iterations.delete(handle);
-    }
-    if (client?.group === undefined || (client.state !== "in" && client.state !== "joining"))
-      return;
-    const { group, pid } = client;
-    this.multicast({ kind: "leave", group, pid, reason: CpgReason.processDown });
+    this.iterations.dropClient(id);
+    if (client !== undefined) this.finalize(client);
   }
 
   private onRequest(id: number, message: Uint8Array): void {
@@ -361,6 +341,13 @@ export class Cpg {
       case "partial":
         this.answer(id, encodeCpgStatus("partial", this.requestPartial(client, request)));
         break;
+      case "allocate-buffer":
+      case "free-buffer":
+        this.answer(id, encodeCpgStatus(request.op, CsError.ok));
+        break;
+      case "multicast-buffer":
+        this.answer(id, encodeCpgStatus(request.op, this.send(client, request.data)));
+        break;
       case "membership": {
         const members = this.membersOf(request.group);
         this.answer(id, encodeCpgMembership(members.map((p) => ({ ...p, reason: 0 }))));
@@ -374,18 +361,14 @@ export class Cpg {
         this.answer(id, encodeCpgStatus("finalize", CsError.ok));
         break;
       case "iterate":
-        this.answer(id, this.iterate(id, request));
+        this.answer(id, this.iterations.begin(id, request, this.processes));
         break;
       case "iterate-next":
-        this.answer(id, this.iterateNext(id, request.handle));
+        this.answer(id, this.iterations.next(id, request.handle));
         break;
-      case "iterate-end": {
-        const known = this.iterations.get(request.handle)?.client === id;
-        if (known) this.iterations.delete(request.handle);
-        const error = known ? CsError.ok : CsError.badHandle;
-        this.answer(id, encodeCpgStatus("iterate-end", error));
+      case "iterate-end":
+        this.answer(id, this.iterations.end(id, request.handle));
         break;
-      }
     }
   }
 
@@ -406,7 +389,7 @@ export class Cpg {
     client.group = group;
     client.pid = pid;
     client.state = "joining";
-    client.wantsRingEvents = (flags & 1) !== 0;
+    client.wantsFirstRing = (flags & 1) !== 0;
     this.multicast({ kind: "join", group, pid, reason: CpgReason.join });
     return CsError.ok;
   }
@@ -421,15 +404,12 @@ export class Cpg {
     return CsError.ok;
   }
 
-  /**
-   * Handles an explicit end of a connection: its process leaves the group, but the connection stays open until the
-   * client closes it.
-   */
+  /** Takes a client out of its group because its connection ends. To the others, its process has died. */
   private finalize(client: Client): void {
     if (client.group === undefined || (client.state !== "in" && client.state !== "joining")) return;
     client.state = "leaving";
     const { group, pid } = client;
-    this.multicast({ kind: "leave", group, pid, reason: CpgReason.leave });
+    this.multicast({ kind: "leave", group, pid, reason: CpgReason.processDown });
   }
 
   /**
@@ -437,13 +417,16 @@ export class Cpg {
    * with a warning in the log.
    */
   private requestMulticast(client: Client, data: Uint8Array): void {
-    const { group, pid } = client;
-    if (group === undefined || client.state === "leaving" || data.length > MESSAGE_MAX) {
-      const text = `dropped a message of ${data.length} bytes from pid ${pid}: not in a group, or too long`;
-      this.out.push({ kind: "log", level: "warning", subsystem: "CPG", text });
-      return;
-    }
+    if (this.send(client, data) === CsError.ok) return;
+    const text = `dropped a message of ${data.length} bytes from pid ${client.pid}: not in a group, or too long`;
+    this.out.push({ kind: "log", level: "warning", subsystem: "CPG", text });
+  }
+
+  private send({ group, pid, state }: Client, data: Uint8Array): number {
+    if (group === undefined || state === "leaving") return CsError.notExist;
+    if (data.length > MESSAGE_MAX) return CsError.tooBig;
     this.multicast({ kind: "multicast", group, pid, data });
+    return CsError.ok;
   }
 
   private requestPartial(client: Client, request: Extract<CpgRequest, { op: "partial" }>): number {
@@ -454,33 +437,6 @@ export class Cpg {
     if (data.length > MESSAGE_MAX) return CsError.tooBig;
     this.multicast({ kind: "partial", group, pid, totalBytes, part, data });
     return CsError.ok;
-  }
-
-  private iterate(client: number, request: Extract<CpgRequest, { op: "iterate" }>): Uint8Array {
-    const own = [...this.iterations.values()].filter((i) => i.client === client).length;
-    if (own >= limits.ipcHandlesPerClient) return encodeCpgIterator(CsError.noResources, 0n);
-    const entries =
-      request.what === 1
-        ? [...new Set(this.processes.map((p) => p.group))].map((group) => ({
-            group,
-            nodeId: 0,
-            pid: 0,
-          }))
-        : this.processes.filter((p) => request.what === 3 || p.group === request.group);
-    const handle = this.nextHandle++;
-    const sorted = entries.toSorted((a, b) => (a.group < b.group ? -1 : a.group > b.group ? 1 : 0));
-    this.iterations.set(handle, { client, entries: sorted, next: 0 });
-    return encodeCpgIterator(CsError.ok, handle);
-  }
-
-  private iterateNext(client: number, handle: bigint): Uint8Array {
-    const iteration = this.iterations.get(handle);
-    if (iteration === undefined || iteration.client !== client) {
-      return encodeCpgIterated(CsError.badHandle, undefined);
-    }
-    const entry = iteration.entries[iteration.next++];
-    if (entry === undefined) return encodeCpgIterated(CsError.noSections, undefined);
-    return encodeCpgIterated(CsError.ok, entry);
   }
 }
 

@@ -68,6 +68,8 @@ export class QuorumDevice {
   /** The part with the device's vote is quorate, however few nodes it has. */
   isMaster = false;
   private isAlive = false;
+  /** Its registration is on its way around the ring. */
+  private isRegistering = false;
   /** The ring in which the device last voted for this node; undefined if it does not vote for it. */
   private vote: RingId | undefined;
   /** Until when the synchronisation waits for the device; undefined if it does not. */
@@ -104,6 +106,7 @@ export class QuorumDevice {
 
   /** Begins a registration. It is complete when the ring delivers it. */
   register(name: string): void {
+    this.isRegistering = true;
     this.send({ kind: "device-registration", isRegistered: true, name });
   }
 
@@ -113,9 +116,10 @@ export class QuorumDevice {
 
   /** Takes a registration from the ring. Those of other nodes only tell the name. */
   onRegistration({ isRegistered, name }: DeviceRegistration, isOwn: boolean): void {
-    if (!isRegistered) return;
-    this.name = name;
-    if (!isOwn) return;
+    if (isRegistered) this.name = name;
+    else if (!this.isRegistered) this.name = "";
+    if (!isRegistered || !isOwn || !this.isRegistering) return;
+    this.isRegistering = false;
     this.isRegistered = true;
     this.port.announce(true);
     this.port.emit({ kind: "device-registered" });
@@ -125,17 +129,20 @@ export class QuorumDevice {
   handle(input: DeviceInput): void {
     const before = this.flags;
     switch (input.op) {
-      case "poll-device":
-        this.isAlive = true;
+      case "poll-device": {
+        const isCurrent = sameRing(input.ringId, this.port.ringId());
+        this.isAlive ||= isCurrent;
         if (!input.castsVote) this.vote = undefined;
-        else if (sameRing(input.ringId, this.port.ringId())) this.vote = input.ringId;
+        else if (isCurrent) this.vote = input.ringId;
         this.armVote();
         break;
+      }
       case "master-wins":
         this.isMaster = input.allowed;
         break;
       case "rename-device":
         this.name = input.next;
+        this.send({ kind: "device-registration", isRegistered: true, name: this.name });
         break;
       case "unregister-device":
         this.isRegistered = false;

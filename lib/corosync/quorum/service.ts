@@ -32,6 +32,9 @@ import type { KnownVoter, VoterStatus } from "./voters.ts";
 
 const STATES: Readonly<Record<VoterStatus, VoterState>> = { member: 1, dead: 2, leaving: 3 };
 
+/** The quorum device in a list of nodes. */
+const DEVICE_ENTRY = { nodeId: 0, state: 0 } as const;
+
 type StatusAnswer = (error: number) => FrontDoorEffect;
 
 interface VotequorumAnswer {
@@ -40,16 +43,38 @@ interface VotequorumAnswer {
   readonly change?: VotequorumInput;
 }
 
+/** A new ring, and how its members differ from those of the last one. */
+export interface NewRing {
+  readonly ringId: RingId;
+  readonly members: readonly number[];
+  readonly joined: readonly number[];
+  readonly left: readonly number[];
+}
+
+/** A client that tracks changes also gets the state that they start from, unless it asks for changes only. */
+function wantsState(flags: number): boolean {
+  return (flags & (QuorumTrack.current | QuorumTrack.changes)) !== 0;
+}
+
+function wantsChanges(flags: number): boolean {
+  return (flags & (QuorumTrack.changes | QuorumTrack.changesOnly)) !== 0;
+}
+
+function votersEvent(
+  client: number,
+  context: bigint,
+  { ringId, members }: Pick<NewRing, "ringId" | "members">,
+): FrontDoorEffect {
+  const message = encodeVotequorumEvent({ event: "nodes", context, ringId, members });
+  return { kind: "send-event", client, message };
+}
+
 export class QuorumService {
   private readonly counter: Votequorum;
   private readonly models = new Map<number, 0 | 1>();
-  /** Clients that track; true if they also want changes. */
-  private readonly trackers = new Map<number, boolean>();
+  private readonly trackers = new Set<number>();
+  /** The context that each tracker of votequorum has given. */
   private readonly votequorumTrackers = new Map<number, bigint>();
-  private lastNodes: { readonly joined: readonly number[]; readonly left: readonly number[] } = {
-    joined: [],
-    left: [],
-  };
 
   /** The program behind the quorum device. */
   private deviceClient: number | undefined;
@@ -100,65 +125,54 @@ export class QuorumService {
         return [respond(encodeQuorumNumber(request.op, 1))];
       case "track":
         return this.track(client, request.flags);
-      case "untrack": {
-        const known = this.trackers.delete(client);
-        return [respond(encodeQuorumStatus("untrack", known ? CsError.ok : CsError.notExist))];
-      }
+      case "untrack":
+        this.trackers.delete(client);
+        return [respond(encodeQuorumStatus("untrack", CsError.ok))];
     }
   }
 
   private track(client: number, flags: number): readonly FrontDoorEffect[] {
-    const status = (error: number): FrontDoorEffect => ({
-      kind: "respond",
-      client,
-      message: encodeQuorumStatus("track", error),
-    });
-    if (this.trackers.has(client)) return [status(CsError.exist)];
-    const changes = QuorumTrack.changes | QuorumTrack.changesOnly;
-    if ((flags & (QuorumTrack.current | changes)) === 0) return [status(CsError.invalidParameter)];
-    const first =
-      (flags & QuorumTrack.current) !== 0 ? this.events(client, this.counter.state) : [];
-    // A client that asked only for the current state is a tracker too, since tools stop what they started.
-    this.trackers.set(client, (flags & changes) !== 0);
-    return [...first, status(CsError.ok)];
+    const { state } = this.counter;
+    const events = wantsState(flags)
+      ? [...this.nodesEvents(client, { ...state, joined: [], left: [] }), this.event(client, state)]
+      : [];
+    const error = this.trackers.has(client) ? CsError.exist : CsError.ok;
+    if (wantsChanges(flags)) this.trackers.add(client);
+    return [...events, { kind: "respond", client, message: encodeQuorumStatus("track", error) }];
   }
 
-  /** Returns the events about a state for one client, in the model that it chose. */
-  private events(client: number, state: QuorumState): readonly FrontDoorEffect[] {
+  /** Returns the event about a state for one client, in the model that it chose. */
+  private event(client: number, { quorate, ringId, members }: QuorumState): FrontDoorEffect {
     const model = this.models.get(client) ?? 0;
-    const { quorate, ringId, members } = state;
-    const quorum: FrontDoorEffect = {
-      kind: "send-event",
-      client,
-      message: encodeQuorumEvent({ event: "quorum", model, quorate, ringId, members }),
-    };
-    if (model === 0) return [quorum];
-    const nodes = encodeQuorumEvent({ event: "nodes", ringId, members, ...this.lastNodes });
-    return [{ kind: "send-event", client, message: nodes }, quorum];
+    const message = encodeQuorumEvent({ event: "quorum", model, quorate, ringId, members });
+    return { kind: "send-event", client, message };
+  }
+
+  /** Returns the event about a ring for one client, if its model has such events. */
+  private nodesEvents(client: number, change: NewRing): readonly FrontDoorEffect[] {
+    if (this.models.get(client) !== 1) return [];
+    const message = encodeQuorumEvent({ ...change, event: "nodes" });
+    return [{ kind: "send-event", client, message }];
   }
 
   /** Returns the events about a change of quorum or membership, for all trackers of both services. */
-  changed(
-    state: QuorumState,
-    nodes: { readonly joined: readonly number[]; readonly left: readonly number[] },
-  ): readonly FrontDoorEffect[] {
-    this.lastNodes = nodes;
-    const quorumEvents = [...this.trackers].flatMap(([client, changes]) =>
-      changes ? this.events(client, state) : [],
-    );
-    const votequorumEvents = [...this.votequorumTrackers].map(
-      ([client, context]): FrontDoorEffect => this.votequorumEvent(client, context, state),
-    );
-    return [...quorumEvents, ...votequorumEvents];
+  changed(state: QuorumState): readonly FrontDoorEffect[] {
+    return [
+      ...[...this.trackers].map((client) => this.event(client, state)),
+      ...[...this.votequorumTrackers].map(([client, context]) =>
+        this.votequorumEvent(client, context, state),
+      ),
+    ];
   }
 
-  /** Returns the events about new members of the ring; votequorum's trackers get them before quorum is known. */
-  membersChanged(ringId: RingId, members: readonly number[]): readonly FrontDoorEffect[] {
-    return [...this.votequorumTrackers].map(([client, context]) => ({
-      kind: "send-event",
-      client,
-      message: encodeVotequorumEvent({ event: "nodes", context, ringId, members }),
-    }));
+  /** Returns the events about a new ring, which the trackers of both services get before its quorum is known. */
+  membersChanged(change: NewRing): readonly FrontDoorEffect[] {
+    return [
+      ...[...this.trackers].flatMap((client) => this.nodesEvents(client, change)),
+      ...[...this.votequorumTrackers].map(([client, context]) =>
+        votersEvent(client, context, change),
+      ),
+    ];
   }
 
   /** Returns the events about a change of the expected votes. */
@@ -171,10 +185,12 @@ export class QuorumService {
   }
 
   private votequorumEvent(client: number, context: bigint, state: QuorumState): FrontDoorEffect {
-    const nodes = this.counter.known.map((voter) => ({
-      nodeId: voter.nodeId,
-      state: STATES[voter.status],
-    }));
+    const { known, settings, device } = this.counter;
+    const isOwn = (voter: KnownVoter): number => Number(voter.nodeId === settings.nodeId);
+    const voters = known
+      .toSorted((a, b) => isOwn(a) - isOwn(b))
+      .map(({ nodeId, status }) => ({ nodeId, state: STATES[status] }));
+    const nodes = device.isRegistered ? [...voters, DEVICE_ENTRY] : voters;
     const { quorate } = state;
     const message = encodeVotequorumEvent({ event: "quorum", context, quorate, nodes });
     return { kind: "send-event", client, message };
@@ -201,15 +217,18 @@ export class QuorumService {
       case "get-info":
         return { effects: [respond(this.info(request.nodeId))] };
       case "set-expected": {
-        if (!areVotesAcceptable(this.counter.counts.totalVotes, request.votes)) {
-          return { effects: [status(CsError.invalidParameter)] };
-        }
+        const { counts, quorate } = this.counter;
+        const isAcceptable = quorate
+          ? areVotesAcceptable(counts.totalVotes, request.votes)
+          : request.votes > 0 && request.votes >= counts.totalVotes;
+        if (!isAcceptable) return { effects: [status(CsError.invalidParameter)] };
         const change = { kind: "set-expected", votes: request.votes } as const;
         return { effects: [status(CsError.ok)], change };
       }
       case "set-votes": {
         const { votes } = request;
-        const voter = this.counter.voter(request.nodeId);
+        // Node 0 is the quorum device here, whose votes only corosync.conf sets.
+        const voter = request.nodeId === 0 ? undefined : this.counter.voter(request.nodeId);
         if (voter === undefined) return { effects: [status(CsError.nameNotFound)] };
         const { totalVotes, highestExpected } = this.counter.counts;
         const after = totalVotes + (voter.status === "member" ? votes - voter.votes : 0);
@@ -222,10 +241,11 @@ export class QuorumService {
         };
       }
       case "track":
-        return { effects: this.trackVotes(client, request.context, status(CsError.ok)) };
-      case "untrack":
-        this.votequorumTrackers.delete(client);
-        return { effects: [status(CsError.ok)] };
+        return { effects: this.trackVotes(client, request, status) };
+      case "untrack": {
+        const wasTracker = this.votequorumTrackers.delete(client);
+        return { effects: [status(wasTracker ? CsError.ok : CsError.notExist)] };
+      }
       case "register-device":
         return this.registerDevice(client, request.name, status);
       default:
@@ -257,9 +277,8 @@ export class QuorumService {
 
   private deviceRequest(input: RegisteredRequest, status: StatusAnswer): VotequorumAnswer {
     const { device, state } = this.counter;
-    if (!device.isRegistered || input.name !== device.name) {
-      return { effects: [status(CsError.notExist)] };
-    }
+    if (!device.isRegistered) return { effects: [status(CsError.notExist)] };
+    if (input.name !== device.name) return { effects: [status(CsError.invalidParameter)] };
     const isOld = input.op === "poll-device" && !sameRing(input.ringId, state.ringId);
     return {
       effects: [status(isOld ? CsError.messageError : CsError.ok)],
@@ -269,18 +288,16 @@ export class QuorumService {
 
   private trackVotes(
     client: number,
-    context: bigint,
-    answer: FrontDoorEffect,
+    { context, flags }: { readonly context: bigint; readonly flags: number },
+    status: StatusAnswer,
   ): readonly FrontDoorEffect[] {
-    this.votequorumTrackers.set(client, context);
     const { state } = this.counter;
-    const { ringId, members } = state;
-    const nodes = encodeVotequorumEvent({ event: "nodes", context, ringId, members });
-    return [
-      answer,
-      { kind: "send-event", client, message: nodes },
-      this.votequorumEvent(client, context, state),
-    ];
+    const events = wantsState(flags)
+      ? [votersEvent(client, context, state), this.votequorumEvent(client, context, state)]
+      : [];
+    if (this.votequorumTrackers.has(client)) return [status(CsError.exist), ...events];
+    if (wantsChanges(flags)) this.votequorumTrackers.set(client, context);
+    return [status(CsError.ok), ...events];
   }
 
   /** Returns the flags of this node, and those of the device as `voter` sees it. */
@@ -306,16 +323,20 @@ export class QuorumService {
     const { counts, settings, device } = this.counter;
     const voter = this.counter.voter(nodeId);
     if (voter === undefined) return encodeVotequorumInfoError(CsError.notExist);
+    const flags = this.flags(voter);
+    const deviceVotes = settings.device?.votes ?? 0;
+    // The device counts for the node that is asked about if it votes for that node.
+    const cast = (flags & VotequorumFlag.deviceCastsVote) === 0 ? 0 : deviceVotes;
     return encodeVotequorumInfo({
       nodeId: voter.nodeId,
       state: STATES[voter.status],
       votes: voter.votes,
       expectedVotes: voter.expectedVotes,
       highestExpected: counts.highestExpected,
-      totalVotes: counts.totalVotes,
+      totalVotes: counts.totalVotes - device.votes + cast,
       quorum: counts.quorum,
-      flags: this.flags(voter),
-      deviceVotes: settings.device?.votes ?? 0,
+      flags,
+      deviceVotes,
       deviceName: device.name,
     });
   }

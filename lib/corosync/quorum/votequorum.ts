@@ -358,6 +358,9 @@ export class Votequorum {
   private onReconfigure(message: { nodeId: number; value: number; param: 1 | 2 | 3 }): void {
     if (message.param === 1) {
       const expected = Math.max(message.value, this.leastExpected);
+      // Trackers hear of each such command, even if the number stays the same.
+      const isSame = expected === this.voters.self.expectedVotes;
+      if (isSame) this.out.push({ kind: "expected-votes", votes: expected });
       this.expectFrom(this.voters.present(), expected);
       this.recalculate(true, false);
     } else if (message.param === 2) {

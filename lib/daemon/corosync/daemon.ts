@@ -42,6 +42,7 @@ import { ConfigurationError, LiveConfiguration } from "./configuration.ts";
 import { openKnet } from "./knet.ts";
 import { LogSinks } from "./log-sinks.ts";
 import { Reconfiguration } from "./reconfiguration.ts";
+import { SharedBuffers } from "./shared-buffers.ts";
 import { StateFiles } from "./state-files.ts";
 import { openTransport, type Transport, type TransportListener } from "./transport.ts";
 
@@ -233,6 +234,7 @@ function serve(
   onEvent: (event: CorosyncEvent) => void,
   log: (text: string) => void,
 ): IpcServer {
+  const buffers = new SharedBuffers();
   return serveIpc({
     services: serviceNames,
     type: config.system.qb_ipc_type,
@@ -245,7 +247,7 @@ function serve(
           account !== undefined && core.mayAccountConnect(account) ? 0 : -Errno.EACCES,
         );
     },
-    onEvent,
+    onEvent: (event) => onEvent(buffers.pass(event)),
     log,
   });
 }

@@ -371,6 +371,8 @@ export class RingClient implements Core<RingClientEvent, RingClientEffect> {
     if (this.avoided !== undefined) return;
     const event = decodeCpgEvent(message);
     if (event?.event === "ring") {
+      // A ring that forms while this manager is joining is reported again when it has joined.
+      if (this.ring?.ringId.seq === event.ringId.seq) return;
       this.ring = event;
       this.emitConfiguration();
     } else if (event?.group !== MANAGER_GROUP) return;

@@ -3,8 +3,8 @@
 /** 0: open; 1: closed; 2: closed for cpg requests that multicast, open for everything else. */
 export type FlowLevel = 0 | 1 | 2;
 
-/** Ids of cpg requests that multicast: whole messages and fragments. */
-const CPG_MULTICASTS = [2, 12];
+/** Ids of cpg requests that multicast: whole messages, shared buffers and fragments. */
+const CPG_MULTICASTS = [2, 11, 12];
 /** Ids of cpg requests that only read: members of a group, the local node, iterations over groups. */
 const CPG_QUESTIONS = [3, 4, 5, 6, 7];
 

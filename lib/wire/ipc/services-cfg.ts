@@ -86,7 +86,7 @@ export function decodeCfgRequest(message: Uint8Array): CfgRequest | undefined {
     case 3:
       return { op: "try-shutdown", flags: r.u32(16) };
     case 4:
-      return { op: "reply-to-shutdown", yes: r.u32(16) === 1 };
+      return { op: "reply-to-shutdown", yes: r.u32(16) !== 0 };
     case 5:
       return { op: "node-addresses", nodeId: r.u32(16) };
     case 6:
@@ -109,7 +109,7 @@ export function encodeCfgStatus(op: CfgRequest["op"], error: number): Uint8Array
 }
 
 export interface RingStatus {
-  /** The interface's address. */
+  /** The number of the link, and its address. */
   readonly name: string;
   readonly text: string;
 }

@@ -17,7 +17,7 @@ export type CpgRequest =
       readonly op: "join";
       readonly group: string;
       readonly pid: number;
-      /** Bit 1: also report the ring's members, now and whenever they change. */
+      /** Bit 1: report the ring's members once the process has joined. */
       readonly flags: number;
     }
   | { readonly op: "leave"; readonly group: string; readonly pid: number }
@@ -30,6 +30,11 @@ export type CpgRequest =
   | { readonly op: "iterate-next"; readonly handle: bigint }
   | { readonly op: "iterate-end"; readonly handle: bigint }
   | { readonly op: "finalize" }
+  /** The client has created a file from which it will send messages. */
+  | { readonly op: "allocate-buffer"; readonly path: string }
+  | { readonly op: "free-buffer"; readonly buffer: bigint }
+  /** libcpg sends no data: the daemon adds it from the buffer, before the core gets the request. */
+  | { readonly op: "multicast-buffer"; readonly buffer: bigint; readonly data: Uint8Array }
   | {
       readonly op: "partial";
       readonly totalBytes: number;
@@ -49,6 +54,9 @@ const messageIds: Readonly<
   "iterate-next": { id: 6, answer: 10 },
   "iterate-end": { id: 7, answer: 11 },
   finalize: { id: 8, answer: 12 },
+  "allocate-buffer": { id: 9, answer: 0 },
+  "free-buffer": { id: 10, answer: 0 },
+  "multicast-buffer": { id: 11, answer: 2 },
   partial: { id: 12, answer: 18 },
 };
 
@@ -60,6 +68,7 @@ export function cpgResponseIdOf(requestId: number): number | undefined {
 
 const MCAST_HEADER = 40;
 const PARTIAL_HEADER = 56;
+const BUFFER_PATH_BYTES = 128;
 
 export function encodeCpgRequest(message: CpgRequest): Uint8Array {
   const { id } = messageIds[message.op];
@@ -95,6 +104,14 @@ export function encodeCpgRequest(message: CpgRequest): Uint8Array {
     case "iterate-next":
     case "iterate-end":
       return request(id, 24).u64(16, message.handle).bytes;
+    case "allocate-buffer":
+      return request(id, 24 + BUFFER_PATH_BYTES).text(24, message.path, BUFFER_PATH_BYTES).bytes;
+    case "free-buffer":
+      return request(id, 32).u64(24, message.buffer).bytes;
+    case "multicast-buffer":
+      return request(id, 24 + message.data.length)
+        .u64(16, message.buffer)
+        .raw(24, message.data).bytes;
     case "partial":
       return request(id, PARTIAL_HEADER + message.data.length)
         .u32(24, 2)
@@ -118,6 +135,18 @@ function decodeIterate(r: FieldReader): CpgRequest | undefined {
   const group = readCpgName(r, 16);
   if (group === undefined && what === 2) return undefined;
   return { op: "iterate", group: group ?? "", what };
+}
+
+function decodeBuffer(r: FieldReader): CpgRequest | undefined {
+  if (r.size < 24) return undefined;
+  switch (r.i32(0)) {
+    case 9:
+      return { op: "allocate-buffer", path: r.cstring(24, BUFFER_PATH_BYTES) };
+    case 10:
+      return { op: "free-buffer", buffer: r.u64(24) };
+    default:
+      return { op: "multicast-buffer", buffer: r.u64(16), data: r.part(24, r.size - 24) };
+  }
 }
 
 function decodePartial(r: FieldReader): CpgRequest | undefined {
@@ -159,6 +188,10 @@ export function decodeCpgRequest(message: Uint8Array): CpgRequest | undefined {
       return r.size < 24 ? undefined : { op: "iterate-end", handle: r.u64(16) };
     case 8:
       return { op: "finalize" };
+    case 9:
+    case 10:
+    case 11:
+      return decodeBuffer(r);
     case 12:
       return decodePartial(r);
     default:

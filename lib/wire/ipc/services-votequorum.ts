@@ -19,8 +19,8 @@ export const VotequorumFlag = {
   deviceMasterWins: 512,
 } as const;
 
-/** 1 member, 2 dead, 3 leaving. */
-export type VoterState = 1 | 2 | 3;
+/** 1 member, 2 dead, 3 leaving; 0 for the quorum device. */
+export type VoterState = 0 | 1 | 2 | 3;
 
 export type VotequorumRequest =
   /** nodeId 0 stands for the quorum device. */

@@ -44,10 +44,7 @@ class Alone {
       addressOf: () => undefined,
     }),
   );
-  readonly services = new VoteServices(this.counter, {
-    isSynchronising: () => this.synchronising,
-    changes: () => ({ joined: [1], left: [] }),
-  });
+  readonly services = new VoteServices(this.counter, () => this.synchronising);
 
   step(event: Parameters<VoteServices["step"]>[1]): readonly VoteServicesEffect[] {
     const effects = this.services.step(0, event);

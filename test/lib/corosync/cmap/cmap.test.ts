@@ -23,6 +23,16 @@ function ask(service: CmapService, request: CmapRequest, client = 1) {
 }
 
 describe("the configuration map", () => {
+  test("warns that an entry of corosync.conf has no effect when it is set here", () => {
+    const warns = (key: string) =>
+      ask(new CmapService(), { op: "set", key, value: u32(1) }).events.some(
+        (e) => e.kind === "log",
+      );
+    const idle = ["totem.token", "quorum.expected_votes", "logging.to_syslog"];
+    const others = ["logging.debug", "quorum.cancel_wait_for_all", "totem.version", "a.key"];
+    expect([...idle, ...others].filter(warns)).toEqual(idle);
+  });
+
   test("sets, gets, adjusts, deletes", () => {
     const service = new CmapService();
     expect(ask(service, { op: "set", key: "a.key", value: u32(5) }).error).toBe(CsError.ok);
@@ -103,7 +113,7 @@ describe("the configuration map", () => {
         },
       ],
     ]);
-    expect(ask(service, { op: "untrack", handle }, 4).error).toBe(CsError.notExist);
+    expect(ask(service, { op: "untrack", handle }, 4).error).toBe(CsError.badHandle);
     service.dropClient(3);
     expect(service.put("a.key", u32(9))).toEqual([]);
   });
@@ -122,7 +132,7 @@ describe("the configuration map", () => {
     expect(got.value).toEqual({ type: "u64", value: 1n });
     const write = (key: string) => ask(service, { op: "set", key, value: u32(1) }).error;
     expect(write("a.key")).toBe(CsError.access);
-    expect(write("stats.clear.nothing")).toBe(CsError.access);
+    expect(write("stats.clear.nothing")).toBe(CsError.notSupported);
     expect(write("stats.clear.ipc")).toBe(CsError.ok);
     expect(cleared).toEqual(["ipc"]);
     expect(ask(service, { op: "select-map", map: 2 }).error).toBe(CsError.notExist);

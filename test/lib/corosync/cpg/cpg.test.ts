@@ -136,11 +136,11 @@ describe("joining and leaving", () => {
     expect(a.answers.at(-1)).toBe(CsError.exist);
   });
 
-  test("the membership can be queried, and a flag asks for ring events", () => {
+  test("the membership can be queried, and a flag asks for the current ring", () => {
     const { cluster } = two();
     const c = cluster.connect(1, 2);
     cluster.request(1, 2, join(300, 1));
-    expect(c.events.map((e) => e.event)).toEqual(["ring", "configuration"]);
+    expect(c.events.map((e) => e.event)).toEqual(["configuration", "ring"]);
     const [answer] = cluster.cores.get(1)!.step(0, {
       kind: "client-request",
       client: 2,
@@ -194,16 +194,17 @@ describe("messages", () => {
   });
 });
 
+// Each change ends with the event about the ring.
 describe("changes of the ring", () => {
   test("processes of a lost node leave with the reason node down, and return with node up", () => {
     const { cluster, a, b } = two();
     cluster.form(1);
-    expect(changeText(a.events.at(-1))).toBe("[1/200] +[] -[2/100:3]");
+    expect(changeText(a.events.at(-2))).toBe("[1/200] +[] -[2/100:3]");
     cluster.form(2);
-    expect(changeText(b.events.at(-1))).toBe("[2/100] +[] -[1/200:3]");
+    expect(changeText(b.events.at(-2))).toBe("[2/100] +[] -[1/200:3]");
     cluster.form(1, 2);
-    expect(changeText(a.events.at(-1))).toBe("[1/200,2/100] +[2/100:4] -[]");
-    expect(changeText(b.events.at(-1))).toBe("[1/200,2/100] +[1/200:4] -[]");
+    expect(changeText(a.events.at(-2))).toBe("[1/200,2/100] +[2/100:4] -[]");
+    expect(changeText(b.events.at(-2))).toBe("[1/200,2/100] +[1/200:4] -[]");
   });
 
   test("a node that restarts within one change first leaves, then joins", () => {
@@ -213,11 +214,11 @@ describe("changes of the ring", () => {
     cluster.form(2);
     cluster.request(2, 5, join(101));
     cluster.form(1, 2);
-    expect(a.events.slice(-2).map(changeText)).toEqual([
+    expect(a.events.slice(-3, -1).map(changeText)).toEqual([
       "[1/200] +[] -[2/100:3]",
       "[1/200,2/101] +[2/101:4] -[]",
     ]);
-    expect(changeText(again.events.at(-1))).toBe("[1/200,2/101] +[1/200:4] -[]");
+    expect(changeText(again.events.at(-2))).toBe("[1/200,2/101] +[1/200:4] -[]");
   });
 
   test("a process that its node no longer lists is dropped", () => {
@@ -225,7 +226,7 @@ describe("changes of the ring", () => {
     const forgetful = new Cpg(2);
     cluster.cores.set(2, forgetful);
     cluster.form(1, 2);
-    expect(changeText(a.events.at(-1))).toBe("[1/200] +[] -[2/100:5]");
+    expect(changeText(a.events.at(-2))).toBe("[1/200] +[] -[2/100:5]");
   });
 
   test("processes that have left are reported even after an aborted round", () => {
@@ -237,7 +238,7 @@ describe("changes of the ring", () => {
     cluster.send(1, { kind: "service-init", ringId: next, transitional: [1], members: [1] });
     cluster.send(1, { kind: "service-process" });
     cluster.send(1, { kind: "service-activate" });
-    expect(changeText(a.events.at(-1))).toBe("[1/200] +[] -[2/100:3]");
+    expect(changeText(a.events.at(-2))).toBe("[1/200] +[] -[2/100:3]");
   });
 
   test("a join must be tried again while members synchronise", () => {

@@ -106,6 +106,20 @@ class FakeCorosync {
 }
 
 describe("the group", () => {
+  test("has one configuration if its ring is reported before and after the join", () => {
+    const ring = { event: "ring", ringId: { rep: 1, seq: 8 }, members: [1] } as const;
+    const members = [{ nodeId: 1, pid: PID, reason: 0 }];
+    const joined = {
+      event: "configuration",
+      group: "quorate",
+      members,
+      left: [],
+      joined: [],
+    } as const;
+    const { events } = new FakeCorosync().start().cpg(ring).cpg(joined).cpg(ring);
+    expect(events.filter((event) => event.kind === "cpg-configuration")).toHaveLength(1);
+  });
+
   test("is joined after a check for other managers", () => {
     const corosync = new FakeCorosync().start();
     expect(corosync.asked).toEqual(["get-type", "track", "membership", "membership", "join"]);

@@ -17,9 +17,16 @@ const SIGNS = {
   debootstrap: "debootstrap",
   "fence-agents": "fence_ipmilan",
   fish: "fish",
+  gcc: "gcc",
   ipmitool: "ipmitool",
   iproute2: "ip",
   "iputils-ping": "ping",
+  "libc6-dev": "/usr/include/stdio.h",
+  "libcfg-dev": "/usr/include/corosync/cfg.h",
+  "libcmap-dev": "/usr/include/corosync/cmap.h",
+  "libcpg-dev": "/usr/include/corosync/cpg.h",
+  "libquorum-dev": "/usr/include/corosync/quorum.h",
+  "libvotequorum-dev": "/usr/include/corosync/votequorum.h",
   "libxml2-utils": "xmllint",
   lintian: "lintian",
   logrotate: "logrotate",
@@ -56,6 +63,17 @@ export const ORIGINALS: readonly DebianPackage[] = [
   "pacemaker",
   "pacemaker-cli-utils",
   "crmsh",
+];
+
+/** What it takes to compile a client of corosync's libraries. */
+export const CLIENT_LIBRARIES: readonly DebianPackage[] = [
+  "gcc",
+  "libc6-dev",
+  "libcfg-dev",
+  "libcmap-dev",
+  "libcpg-dev",
+  "libquorum-dev",
+  "libvotequorum-dev",
 ];
 
 /** An ordinary user's search path lacks the directories with daemons. */

@@ -128,7 +128,7 @@ export class Hosts {
   private readonly daemons = new Map<number, Bun.Subprocess>();
   private readonly bridge = new Network();
   private readonly networks: Network[] = [];
-  /** The corosync.conf with which every daemon starts. */
+  /** The corosync.conf with which daemons start, unless `prepare` has set another. */
   readonly configuration: string;
 
   constructor(
@@ -147,7 +147,7 @@ export class Hosts {
     } = {},
   ) {
     this.configuration = configuration(transport, count, token, patient, lossy, family);
-    writeFileSync(join(this.folder, "corosync.conf"), this.configuration);
+    this.prepare(this.configuration);
     writeFileSync(join(this.folder, "authkey"), key, { mode: 0o400 });
     this.bridge.ip("link", "add", "ring", "type", "bridge", "mcast_snooping", "0");
     this.bridge.ip("link", "set", "ring", "up");
@@ -165,6 +165,11 @@ export class Hosts {
       network.ip("link", "set", "lo", "up");
       mkdirSync(join(this.folder, `${host}/state`), { recursive: true });
     }
+  }
+
+  /** Sets the corosync.conf of daemons that start from now on. */
+  prepare(text: string): void {
+    writeFileSync(join(this.folder, "corosync.conf"), text);
   }
 
   start(host: number, kind: Kind): void {
@@ -192,6 +197,11 @@ export class Hosts {
     daemon?.kill("SIGKILL");
     await daemon?.exited;
     this.daemons.delete(host);
+  }
+
+  isRunning(host: number): boolean {
+    const daemon = this.daemons.get(host);
+    return daemon?.exitCode === null && daemon.signalCode === null;
   }
 
   /** The daemon's pid on this machine. */
@@ -269,6 +279,11 @@ export class Hosts {
 
   cut(host: number, apart: boolean): void {
     this.bridge.ip("link", "set", this.link(host), apart ? "down" : "up");
+  }
+
+  /** Like `cut`, but the host's interface keeps its carrier. */
+  isolate(host: number, apart: boolean): void {
+    this.bridge.ip("link", "set", this.link(host), ...(apart ? ["nomaster"] : ["master", "ring"]));
   }
 
   async close(): Promise<void> {

@@ -1,7 +1,7 @@
 /** The stages of `npm test`, what they need, and which test files belong to each. */
 import { readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type DebianPackage, LAB, ORIGINALS } from "../packages.ts";
+import { CLIENT_LIBRARIES, type DebianPackage, LAB, ORIGINALS } from "../packages.ts";
 
 export const ROOT = resolve(import.meta.dir, "../..");
 
@@ -54,7 +54,7 @@ export const STAGES: readonly Stage[] = [
   },
   { name: "lint", command: ["biome", "check", "--error-on-warnings", "."], isQuick: true },
 
-  endToEnd("rings", /^e2e\/ring-/, "iproute2", "nftables", "corosync"),
+  endToEnd("rings", /^e2e\/ring-/, "iproute2", "nftables", "corosync", ...CLIENT_LIBRARIES),
   endToEnd("browser", /^e2e\/page\./, ...LAB, "chromium"),
   endToEnd("containers", /^e2e\/bundles\./, ...LAB, "apache2-bin", "podman", "resource-agents"),
   endToEnd(
@@ -97,6 +97,7 @@ export const STAGES: readonly Stage[] = [
       /^long\//,
       ...LAB,
       ...ORIGINALS,
+      ...CLIENT_LIBRARIES,
       "apache2-bin",
       "debootstrap",
       "nftables",

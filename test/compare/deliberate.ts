@@ -257,6 +257,78 @@ const sbd: readonly Deliberate[] = [
   },
 ];
 
+/** The scripts in test/libraries refer to these by words of their text. */
+const libraries: readonly Deliberate[] = [
+  {
+    what: "A loss of quorum is reported twice: when the new ring forms, and when its members have synchronised.",
+    why: "A synchronisation may never end, and others may take over meanwhile.",
+  },
+  {
+    what: "With a nodelist but no quorum provider, votes are counted all the same. corosync then calls every part quorate.",
+    why: "Both halves of a split would run the services.",
+  },
+  {
+    what: "A quorum device and its votes need `quorum.device` in corosync.conf. Without it, `votequorum_qdevice_register` fails, and `votequorum_setvotes` never accepts node 0.",
+    why: "All nodes must expect the same votes.",
+  },
+  {
+    what: "The vote of a quorum device ends as soon as its program disconnects.",
+    why: "The device may give it to the other side.",
+  },
+  {
+    what: "`votequorum_setexpected` rejects every number that would cost quorum, even 4294967295.",
+    why: "A mistyped number must not stop the cluster.",
+  },
+  {
+    what: "Trackers hear of each change of the expected votes, also by `allow_downscale`.",
+    why: "Otherwise they would keep an old number.",
+  },
+  {
+    what: "The vote of a quorum device does not change what `votequorum_getinfo` shows as the expected votes of another member.",
+    why: "corosync then shows a number that this member does not use.",
+  },
+  {
+    what: "Only root can join the CPG group `quorate`.",
+    why: "The managers trust each other's messages.",
+  },
+  {
+    what: "`cpg_leave` leaves the group of the handle, whichever name it is given. The handle then gets no more callbacks of that group, and can join again.",
+    why: "In corosync, such a handle is neither in a group nor free.",
+  },
+  {
+    what: "When a node stops cleanly, its processes leave their CPG groups with the reason `NODEDOWN`, not `PROCDOWN`.",
+    why: "They have not died, and go in one step with their node.",
+  },
+  {
+    what: "Iterations of CPG groups are sorted by name, node and pid.",
+    why: "All nodes show the same list.",
+  },
+  {
+    what: "An iteration of cmap leaves out keys that are added after its start.",
+    why: "It ends even while a client keeps adding keys.",
+  },
+  {
+    what: "A value in cmap can be larger than 16 KiB, up to nearly 1 MiB.",
+    why: "Whatever fits into a request is kept.",
+  },
+  {
+    what: "Clients also cannot write below `runtime.members`, `runtime.votequorum`, `runtime.connections` and `totem.interface` in cmap.",
+    why: "Tools take these keys for the state of the daemon.",
+  },
+  {
+    what: "Setting an entry of corosync.conf in cmap has no effect, and the log says so. The exceptions are `logging.debug`, `quorum.cancel_wait_for_all` and `uidgid`.",
+    why: "Nodes with different timeouts or votes come to different conclusions. A reload changes all of them.",
+  },
+  {
+    what: "A reload notifies trackers only of keys that change, and sets both `reload_in_progress` keys back to 0 even if it fails.",
+    why: "Clients wait for these keys.",
+  },
+  {
+    what: "cmap has other keys about the daemon itself: none for the services `pload`, `mon` and `wd`, the black box, `runtime.force_gather` or a `bindnetaddr` that is not configured, but always those of the tie breaker.",
+    why: "The keys show what this daemon has.",
+  },
+];
+
 /** By the headings of the page. */
 export const TOPICS: Readonly<Record<string, readonly Deliberate[]>> = {
   Nodes: nodes,
@@ -266,6 +338,7 @@ export const TOPICS: Readonly<Record<string, readonly Deliberate[]>> = {
   "The configuration": configuration,
   Tools: tools,
   sbd,
+  "corosync's client libraries": libraries,
 };
 
 export const DELIBERATE: readonly Deliberate[] = Object.values(TOPICS).flat();

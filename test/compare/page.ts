@@ -3,7 +3,7 @@ import { TOPICS } from "./deliberate.ts";
 
 const INTRODUCTION = `# Differences from the originals
 
-Quorate differs from Pacemaker and sbd on purpose in the ways below. Any other difference in what a cluster does is a bug. \`from-pacemaker.md\` says
+Quorate differs from corosync, Pacemaker and sbd on purpose in the ways below. Any other difference in what a cluster does is a bug. \`from-pacemaker.md\` says
 what is missing, and \`lib/corosync/totem/PROTOCOL.md\` "Differences from corosync" how the ring's protocol differs inside.
 
 <!-- Made from test/compare/deliberate.ts. -->

@@ -1,5 +1,6 @@
 /** Debian's client libraries get from our corosync what they have got from Debian's (test/libraries/README.md). */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
+import { DELIBERATE } from "../compare/deliberate.ts";
 import { play } from "../libraries/player.ts";
 import { exportedFunctions, LIBRARIES, useProbe, whyNoProbe } from "../libraries/probe.ts";
 import { expectedOfOurs, readScript, SCRIPTS, transcript } from "../libraries/script.ts";
@@ -11,6 +12,11 @@ setDefaultTimeout(180_000);
 
 /** The other scripts wait for timeouts or start many daemons, and are played by long/libraries.test.ts. */
 const QUICK = ["tracking", "cpg", "zero-copy", "cmap", "cfg"];
+
+test("each difference in the scripts is on the list of deliberate ones", () => {
+  const names = SCRIPTS.flatMap(readScript).flatMap(({ difference }) => difference?.name ?? []);
+  expect(names.filter((name) => !DELIBERATE.some(({ what }) => what.includes(name)))).toEqual([]);
+});
 
 describe.skipIf(skip !== undefined)("corosync's libraries", () => {
   const probe = useProbe();

@@ -50,6 +50,8 @@ function readState(reader: StatusReader, node: MutableNode, state: XmlElement): 
   // A guest ends with its container or virtual machine.
   if (connection === undefined || connection.launcher?.active.length === 0) return;
   if (!node.historyRead) readRemoteState(reader, node, state);
+  // To the scheduler, a connection that is being started is as good as open.
+  if (!node.isGuest) node.online = false;
   readActive(reader, node, state);
 }
 
@@ -63,8 +65,9 @@ function readActive(reader: StatusReader, node: MutableNode, state: XmlElement):
     const role = lastRole(resource, history);
     if (role > resource.role) resource.role = role;
     addActive(reader, resource, node, false);
-    if (!node.online && !node.maintenance && !node.isGuest) node.unclean = true;
   }
+  if (node.running.length > 0 && !node.online && !node.maintenance && !node.isGuest)
+    node.unclean = true;
 }
 
 /** Adds what may be running on such nodes; to be called after all histories are read. */

@@ -1,6 +1,9 @@
 /** Remote nodes together with options that wide seeds have combined them with. */
+
 import { describe, expect, test } from "bun:test";
-import { element } from "../../../lib/base/xml/node.ts";
+import { child, element } from "../../../lib/base/xml/node.ts";
+import { parseXml } from "../../../lib/base/xml/parse.ts";
+import { writeXml } from "../../../lib/base/xml/write.ts";
 import { transientAttributes } from "../../../lib/pacemaker/manager/cib/status.ts";
 import { DEVICE, Stage } from "./stage.ts";
 
@@ -95,4 +98,27 @@ test("with start-failure-is-fatal=false, a host that cannot be reached holds up 
   stage.until("web runs on a member", () => /^server[678]$/.test(stage.hostsOf("web")), 100);
   stage.world.remotes.boot(host);
   stage.untilRuns("web", "server500");
+});
+
+test("a host that is cut off is shown as unclean during all attempts to connect", () => {
+  const stage = open("property stonith-enabled=false");
+  stage.event(() => stage.world.network.partition(new Set([500]), new Set([6, 7, 8])));
+  stage.untilLogged("Initiating start operation far_start_0");
+  for (let left = 12; left > 0; left--) {
+    stage.pass(3);
+    expect(stage.status("server6")).toMatch(/far: UNCLEAN \(offline\).*web\s[^\n]*Started far/s);
+  }
+});
+
+test("a connection that gets another name is closed before the new one is opened", () => {
+  const stage = Stage.open(
+    `${DEVICE}\n${FAR.replace("remote op", "remote params server=far op")}`,
+    { remoteHosts: ["far"] },
+  );
+  const text = writeXml(child(stage.view("server6").doc.root, "configuration"));
+  const renamed = parseXml(text.replace(/(id|node)="far"/g, '$1="near"'));
+  stage.workload.request(stage.node("server6"), "cib_replace", "configuration", renamed, "");
+  stage.pass(30);
+  expect([stage.hostsOf("web"), stage.world.power.calls]).toEqual(["server500", []]);
+  expect(stage.status("server6")).toMatch(/web\s.*Started near/);
 });

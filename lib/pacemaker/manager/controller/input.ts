@@ -30,6 +30,7 @@ import { type NodeName, nodeState, withTransient } from "../cib/status.ts";
 import {
   hostsShutDown,
   unreached,
+  waitingConnections,
   withoutConnectionsOf,
   withoutFormerConnections,
   withoutSilentHosts,
@@ -216,9 +217,9 @@ function withUnreached(whole: CibDoc): CibDoc {
   return there.size === 0 ? doc : withUnmanaged(doc, (id) => there.has(id));
 }
 
-/** Nobody connects to remote hosts that have shut down, until they are back (remote/returning.ts). */
+/** Nobody connects to remote hosts that have shut down, until they are back (remote/returning.ts), or that may be connected under a former name. */
 function withoutAbsentHosts(doc: CibDoc): CibDoc {
-  const names = hostsShutDown(doc);
+  const names = [...hostsShutDown(doc), ...waitingConnections(doc)];
   return names.length === 0
     ? doc
     : withMeta(doc, (id) => names.includes(id), "target-role", "Stopped");

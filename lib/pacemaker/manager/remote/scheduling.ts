@@ -22,7 +22,7 @@ import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf, isUnprobed, SERIAL } from "../../status/unreached.ts";
 import { isKnownDown, mayRun } from "../activity.ts";
 import { clusterOption } from "../cib/deliver.ts";
-import { transientAttributes, withAttrs } from "../cib/status.ts";
+import { nodeState, transientAttributes, withAttrs } from "../cib/status.ts";
 import { withoutFailedMoves } from "./failed-moves.ts";
 import { CONTAINER, hostOf, remoteStates } from "./state.ts";
 
@@ -67,6 +67,21 @@ export function hostsShutDown(doc: CibDoc): readonly string[] {
   return unreachedStates(doc)
     .map(idOf)
     .filter((name) => (transientAttributes(doc, name).get("shutdown") ?? "0") !== "0");
+}
+
+/**
+ * Returns the connections that wait until those that were deleted are closed. One may be the same under another name: the host would drop the
+ * old one, which looks like a failure.
+ */
+export function waitingConnections(doc: CibDoc): readonly string[] {
+  const open = remoteStates(doc).filter((state) => hostOf(doc, idOf(state)) !== undefined);
+  if (open.length === 0) return [];
+  const names = connectionNames(doc);
+  const isDeleted = (state: XmlElement): boolean =>
+    attr(state, CONTAINER) === undefined && !names.includes(idOf(state));
+  const isNew = (name: string): boolean => nodeState(doc, name) === undefined;
+  const closes = isTrue(clusterOption(doc, "stop-orphan-resources"), true);
+  return closes && open.some(isDeleted) ? names.filter(isNew) : [];
 }
 
 /**

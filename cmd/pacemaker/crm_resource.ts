@@ -1,4 +1,5 @@
 /** crm_resource: queries and manages resources (lib/tools/TOOLS.md "crm_resource"); the commands are in lib/tools/resource. */
+
 import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
 import { exitCode, exitOfResult } from "../../lib/base/result-code.ts";
@@ -18,6 +19,7 @@ import { ManagerError } from "../../lib/client/pacemaker.ts";
 import type { CibDoc } from "../../lib/pacemaker/cib/document.ts";
 import { readStatus } from "../../lib/pacemaker/status/status.ts";
 import { listOptions } from "../../lib/tools/list-options.ts";
+import { clusterInstant } from "../../lib/tools/local-time.ts";
 import {
   agentActions,
   agentOptionProblem,
@@ -287,7 +289,7 @@ async function run(given: ParsedOptions, session: Session): Promise<ToolResult> 
     const source = await opened(given, session);
     try {
       const doc = await currentCib(source, output);
-      const status = readStatus(doc, session.clusterTime());
+      const status = readStatus(doc, clusterInstant(session));
       logStatus(given, session, status);
       return output.finish(await command({ given, session, source, output, status }, word));
     } catch (error) {

@@ -3,7 +3,7 @@
 import { CrmError, isRejection } from "../../lib/base/error.ts";
 import { Exit, type ExitCode } from "../../lib/base/exit.ts";
 import { exitOfResult } from "../../lib/base/result-code.ts";
-import { parseDateTime } from "../../lib/base/time/iso8601.ts";
+import type { LocalInstant } from "../../lib/base/time/instant.ts";
 import { xmlBytes } from "../../lib/base/xml/encoding.ts";
 import { XmlError } from "../../lib/base/xml/error.ts";
 import { attr, child, childrenOf, element, type XmlElement } from "../../lib/base/xml/node.ts";
@@ -23,7 +23,7 @@ import {
   type DateOutcome,
   evaluateDateExpression,
 } from "../../lib/pacemaker/rules/date-expression.ts";
-import { zoneOffset } from "../../lib/runtime/zone.ts";
+import { localInstant, parseInstant } from "../../lib/tools/local-time.ts";
 import { outputOptions, withOutput } from "../../lib/tools/tool-output.ts";
 
 interface Verdict {
@@ -59,7 +59,7 @@ function rulesNamed(root: XmlElement, id: string): readonly XmlElement[] {
 }
 
 /** Checks one rule at the time `now`. */
-function check(root: XmlElement, id: string, now: number, offset: number): Verdict {
+function check(root: XmlElement, id: string, now: LocalInstant): Verdict {
   const [rule, second] = rulesNamed(root, id);
   if (rule === undefined) return unclear(id, "Rule not found", Exit.noSuch);
   if (second !== undefined) {
@@ -78,7 +78,7 @@ function check(root: XmlElement, id: string, now: number, offset: number): Verdi
     const why = "Rule must either not use date_spec, or use date_spec with years=";
     return unclear(id, why, Exit.unimplemented);
   }
-  const { outcome, problem } = evaluateDateExpression(date, { now, offset });
+  const { outcome, problem } = evaluateDateExpression(date, now);
   const [exit, text] = outcomes[outcome];
   if (outcome === "undetermined") return unclear(id, problem ?? "unexpected error", exit);
   return { exit, text: `Rule ${id} ${text}`, isError: false };
@@ -117,21 +117,14 @@ async function run(given: ParsedOptions, session: Session): Promise<ToolResult> 
     if (!given.flag("check")) throw new CrmError("No mode operation given", Exit.usage);
     const ids = given.list("rule");
     if (ids.length === 0) throw new CrmError("--check requires use of --rule=", Exit.usage);
-    let now = Math.floor(session.now() / 1000);
-    let offset = zoneOffset(now);
-    const word = given.value("date");
-    if (word !== undefined && word !== "") {
-      const time = parseDateTime(word, { now, offset });
-      if (isRejection(time)) {
-        throw new CrmError(`Invalid date specified: '${word}'`, Exit.dataError);
-      }
-      now = time.epoch;
-      offset = time.offset;
-    }
+    const today = Math.floor(session.now() / 1000);
+    const word = given.value("date") ?? "";
+    const now = word === "" ? localInstant(today) : parseInstant(word, today);
+    if (isRejection(now)) throw new CrmError(`Invalid date specified: '${word}'`, Exit.dataError);
     const root = await readRoot(given, session);
     let exit: ExitCode = Exit.ok;
     for (const id of ids) {
-      const verdict = check(root, id, now, offset);
+      const verdict = check(root, id, now);
       if (verdict.exit !== Exit.ok) exit = verdict.exit;
       if (verdict.isError) output.error(verdict.text);
       else output.line(verdict.text);

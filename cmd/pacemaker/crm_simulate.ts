@@ -95,7 +95,7 @@ function withInjections(
   output: ToolOutput,
 ): CibDoc {
   const injections = injectionsOf(given);
-  const injected = inject(doc, injections, clock.now);
+  const injected = inject(doc, injections, clock.time.now);
   if (!hasInjections(injections)) return injected.doc;
   print.section(() => modificationLines(injections, injected.items));
   print.xml(() => modificationsXml(injections, injected.items));
@@ -188,7 +188,7 @@ async function simulateOne(
   }
   const clock = clockOf(given, input.doc, session);
   if (clock.line !== "") print.lines([clock.line]);
-  const status = quiet ? undefined : readStatus(input.doc, clock.now);
+  const status = quiet ? undefined : readStatus(input.doc, clock.time);
   if (status !== undefined) {
     logStatus(given, session, status);
     print.lines([
@@ -206,7 +206,7 @@ async function simulateOne(
   if (saveOutput !== undefined) await session.writeFile(saveOutput, writeXml(stored.root));
   if (!schedule) return output.finish(Exit.ok);
   const simulation = simulate(doc, {
-    now: clock.now,
+    now: clock.time,
     recordedAt: Math.floor(session.now() / 1000),
     schedule,
     execute,

@@ -1,4 +1,5 @@
 /** crm_verify: checks whether a configuration is valid and usable by the cluster (lib/tools/TOOLS.md "crm_verify"). */
+
 import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
 import { exitOfResult, Rc, resultText } from "../../lib/base/result-code.ts";
@@ -23,6 +24,7 @@ import {
   worstLevel,
 } from "../../lib/pacemaker/view/verification.ts";
 import { prepareForInput } from "../../lib/runtime/large-input.ts";
+import { clusterInstant } from "../../lib/tools/local-time.ts";
 import {
   outputOptions,
   PlainError,
@@ -144,7 +146,7 @@ async function run(given: ParsedOptions, session: Session): Promise<ToolResult> 
     const doc = await readConfiguration(given, session);
     const copy = given.value("save-xml");
     if (copy !== undefined) await session.writeFile(copy, writeXml(doc.root), 0o600);
-    const verification = verifyCluster(doc, session.clusterTime());
+    const verification = verifyCluster(doc, clusterInstant(session));
     const quiet = given.flag("quiet");
     const verbosity = quiet ? 0 : given.count("verbose");
     const render =

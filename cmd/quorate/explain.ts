@@ -16,7 +16,7 @@ import { explanationsJson } from "../../lib/pacemaker/explain/json.ts";
 import { explanationText } from "../../lib/pacemaker/render/explanation.ts";
 import { schedule } from "../../lib/pacemaker/scheduler/schedule.ts";
 import { liveFacts } from "../../lib/tools/live-facts.ts";
-import { localTime } from "../../lib/tools/local-time.ts";
+import { clusterInstant, localTime } from "../../lib/tools/local-time.ts";
 
 async function run(given: ParsedOptions, session: Session): Promise<ToolResult> {
   const [name, node, ...rest] = given.positionals;
@@ -31,7 +31,7 @@ async function run(given: ParsedOptions, session: Session): Promise<ToolResult> 
   try {
     const upgraded = upgradeRoot((await source.document()).root);
     if (isRejection(upgraded)) throw new CrmError(upgraded.text, Exit.configError);
-    const plan = schedule(cibDoc(upgraded.root), session.clusterTime(), { traceCauses: true });
+    const plan = schedule(cibDoc(upgraded.root), clusterInstant(session), { traceCauses: true });
     const isLive = given.value("xml-file") === undefined && session.env["CIB_file"] === undefined;
     const found = explain(plan, name, isLive ? await liveFacts(session, plan.status) : {});
     if (found.length === 0) throw new CrmError(`Resource '${name}' not found`, Exit.noSuch);

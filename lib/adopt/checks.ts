@@ -1,6 +1,8 @@
 /** Whether a cluster can change its manager now: what both managers would do with it, and what only one of them can run. */
+
 import { isRejection } from "../base/error.ts";
 import { listText } from "../base/list-text.ts";
+import type { Instant } from "../base/time/instant.ts";
 import { isTrue } from "../base/truth.ts";
 import { attr, type XmlElement } from "../base/xml/node.ts";
 import { type CibDoc, cibDoc } from "../pacemaker/cib/document.ts";
@@ -19,7 +21,7 @@ function current(root: XmlElement): CibDoc | string {
 }
 
 /** Returns the state of the cluster. @throws Error if the CIB cannot be upgraded, which `clusterObstacles` has excluded */
-export function statusOf(root: XmlElement, now: number): ClusterStatus {
+export function statusOf(root: XmlElement, now: Instant): ClusterStatus {
   const doc = current(root);
   if (typeof doc === "string") throw new Error(doc);
   return readStatus(doc, now);
@@ -38,7 +40,7 @@ function changeText({ kind, resource = "", from = "", to = "" }: Consequence): s
  */
 export function plannedChanges(
   root: XmlElement,
-  now: number,
+  now: Instant,
   isRecovery = false,
 ): readonly string[] {
   const doc = current(root);
@@ -84,7 +86,7 @@ function unsupportedParts(root: XmlElement, status: ClusterStatus): readonly str
  */
 export function clusterObstacles(
   root: XmlElement,
-  now: number,
+  now: Instant,
   isForced = false,
 ): readonly string[] {
   const doc = current(root);

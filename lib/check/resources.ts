@@ -8,6 +8,7 @@ import { attr, childrenOf, type XmlElement } from "../base/xml/node.ts";
 import { advisedAction } from "../crm/levels/checks.ts";
 import { banId, preferenceId } from "../pacemaker/cib/move-constraints.ts";
 import type { AgentInfo } from "../pacemaker/ocf/metadata.ts";
+import { contextOf } from "../pacemaker/status/nvsets.ts";
 import {
   defineOperation,
   intervalOf,
@@ -107,7 +108,7 @@ function timeoutFinding(facts: ClusterFacts, leaf: ResourceState): CheckFinding 
   const { status } = facts;
   const info = infoOf(facts, leaf);
   if (info === undefined || leaf.fenceDevice) return undefined;
-  const context = { cib: status.cib, now: status.now, recheckAt: () => {} };
+  const context = contextOf(status);
   const short = timedOperations(leaf).flatMap(({ task, intervalMs, role }) => {
     const { timeoutMs: advised } = advice(info, task, role);
     const { meta } = defineOperation(context, leaf, undefined, task, intervalMs);

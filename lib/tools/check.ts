@@ -26,6 +26,7 @@ import { type HealthQuestion, type HostHealth, readHealth } from "../wire/host-h
 import { IpcError } from "../wire/ipc/transport.ts";
 import { fullDisks } from "./history/latest.ts";
 import { localName } from "./local-name.ts";
+import { clusterInstant } from "./local-time.ts";
 import { HostAgents } from "./shell/agent-port.ts";
 
 export interface CollectedFacts {
@@ -52,7 +53,7 @@ async function readCib(session: Session, file: string | undefined): Promise<CibD
 export async function clusterFacts(session: Session, { root }: CibDoc): Promise<ClusterFacts> {
   const upgraded = upgradeRoot(root);
   if (isRejection(upgraded)) throw new CrmError(upgraded.text, Exit.configError);
-  const status = readStatus(cibDoc(upgraded.root), session.clusterTime());
+  const status = readStatus(cibDoc(upgraded.root), clusterInstant(session));
   const port = new HostAgents(session);
   const agents = new Map<string, AgentInfo>();
   const used = new Map(status.cib.resources.flatMap(primitivesOf).map((p) => [agentName(p), p]));

@@ -1,4 +1,5 @@
 /** Shows and changes the managers' protocol level, through settings in the CIB that the controller follows. */
+
 import { CrmError } from "../base/error.ts";
 import { Exit } from "../base/exit.ts";
 import { listText } from "../base/list-text.ts";
@@ -18,6 +19,7 @@ import { CallOption, type CibRequest } from "../pacemaker/cib/request.ts";
 import { rangeText } from "../pacemaker/status/program-texts.ts";
 import { type ProtocolState, protocolState } from "../pacemaker/status/programs.ts";
 import { readStatus } from "../pacemaker/status/status.ts";
+import { clusterInstant } from "./local-time.ts";
 
 /** A round takes milliseconds, unless a member hangs. */
 const CHANGE_MS = 30_000;
@@ -33,7 +35,7 @@ export class ProtocolLevel {
   }
 
   private async reported(): Promise<ProtocolState | undefined> {
-    return protocolState(readStatus(await this.source.document(), this.session.clusterTime()));
+    return protocolState(readStatus(await this.source.document(), clusterInstant(this.session)));
   }
 
   /** Returns the state. Throws CrmError if no manager reports one. */

@@ -19,7 +19,7 @@ import type { ClusterView } from "../pacemaker/view/cluster.ts";
 import { clusterView } from "../pacemaker/view/cluster-builder.ts";
 import type { FencingView } from "../pacemaker/view/fencing.ts";
 import { nodesNamed, onlyNodes, onlyResources, resourcesNamed } from "../pacemaker/view/filter.ts";
-import { localTime } from "./local-time.ts";
+import { localInstant, localTime } from "./local-time.ts";
 import type { MonitoredCib } from "./monitored-cib.ts";
 import { logStatus } from "./status-log.ts";
 import { displayOf, type StatusFormat, type StatusRequest } from "./status-request.ts";
@@ -66,7 +66,7 @@ export function renderStatus(
 ): ToolResult {
   const { given, format, isOnce } = request;
   const now = session.clusterTime();
-  const status = readStatus(snapshot.doc, now);
+  const status = readStatus(snapshot.doc, localInstant(now));
   // Messages on stderr would disturb a display that keeps running.
   if (isOnce) logStatus(given, session, status);
   const view = filtered(status, snapshot.fencing, given);

@@ -3,7 +3,7 @@ import { isRejection } from "../error.ts";
 import { durationSeconds, parseDuration } from "./duration.ts";
 
 /** A hundred years. Longer times count as this, so that sums of them remain exact and fit into messages. */
-const LONGEST_MS = 36_500 * 86_400_000;
+export const LONGEST_MS = 36_500 * 86_400_000;
 
 /**
  * Returns the milliseconds of an interval specification: an ISO 8601 duration, or a number with a unit (seconds if

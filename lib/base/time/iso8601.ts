@@ -15,11 +15,11 @@ import {
 } from "./calendar.ts";
 import { addDuration, type Duration, parseDuration, subtractDuration } from "./duration.ts";
 
-/** What to assume for a time without a date, or a date without an offset. */
+/** What to assume for a time without a date, or without an offset. */
 export interface LocalClock {
   /** Current time in epoch seconds, for a time without a date; 0 if absent. */
   readonly now?: number;
-  /** Seconds east of UTC, for a date without an offset; 0 if absent. */
+  /** Seconds east of UTC, for a time without an offset; 0 if absent. */
   readonly offset?: number;
 }
 
@@ -58,8 +58,8 @@ export function parseDateTime(text: string, clock: LocalClock = {}): DateTime | 
     day = parsed;
   }
   const { year, ordinal, rest } = day;
-  if (rest === "" || rest[0] === "/") return fromOrdinal(year, ordinal, 0, local);
-  if (rest[0] === "Z") return fromOrdinal(year, ordinal, 0, 0);
+  // As in the original, a date without a time begins at midnight UTC.
+  if (rest === "" || rest[0] === "/" || rest[0] === "Z") return fromOrdinal(year, ordinal, 0, 0);
   if (rest[0] !== "T" && rest[0] !== " ") return noDate;
   const time = parseHms(rest.slice(1));
   if (isRejection(time)) return time;

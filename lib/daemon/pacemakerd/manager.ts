@@ -302,8 +302,14 @@ class Manager {
   }
 
   private postTime(): void {
+    const utcOffsetSeconds = zoneOffset(epochMs() / 1000);
     // The clock is read last: a delay until the core's step would look like a change of it.
-    this.post({ kind: "wall-clock", loadAverage: loadavg()[0] ?? 0, epochMs: epochMs() });
+    this.post({
+      kind: "wall-clock",
+      utcOffsetSeconds,
+      loadAverage: loadavg()[0] ?? 0,
+      epochMs: epochMs(),
+    });
   }
 
   private async joinRing(host: Host<PacemakerdEvent>): Promise<void> {

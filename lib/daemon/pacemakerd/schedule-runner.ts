@@ -4,6 +4,7 @@
  */
 
 import { messageOf } from "../../base/error.ts";
+import type { Instant } from "../../base/time/instant.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import type {
   ComputedEvent,
@@ -28,7 +29,7 @@ const MOST_DOUBLINGS = 5;
 /** The CIB is passed as text: it is parsed outside the event loop and shares nothing with the sender. */
 export interface ScheduleTask {
   readonly cib: string;
-  readonly now: number;
+  readonly now: Instant;
   readonly options: ScheduleOptions;
 }
 

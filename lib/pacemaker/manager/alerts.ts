@@ -1,14 +1,18 @@
 /**
  * Alerts: programs that are run for cluster events (BEHAVIOUR.md "Alerts"). They are read from the configuration at each event;
- * callers decide which node reports what. Rules in the blocks of alerts are ignored.
+ * callers decide which node reports what.
  */
+
 import { originalVersions } from "../../base/original-versions.ts";
 import { exitCode } from "../../base/result-code.ts";
+import type { LocalInstant } from "../../base/time/instant.ts";
 import { parseTimeoutMs } from "../../base/time/interval.ts";
 import { formatTime } from "../../base/time/pattern.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, child, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../cib/document.ts";
+import { unpackBlocks } from "../rules/nvset.ts";
+import type { RuleContext } from "../rules/rule.ts";
 import type { Context } from "./context.ts";
 import { type AgentOperation, OpStatus, type Outcome } from "./controller/history.ts";
 import { endSentence, type FencingOperation, OperationState } from "./fencer/operations.ts";
@@ -38,16 +42,20 @@ export interface AlertCall {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-function pairsOf(owner: XmlElement, block: string): Readonly<Record<string, string>> {
-  const pairs = childrenOf(owner, block).flatMap((set) => childrenOf(set, "nvpair"));
-  // The first pair with a name takes precedence.
-  return Object.fromEntries(
-    pairs.reverse().map((pair) => [attr(pair, "name") ?? "", attr(pair, "value") ?? ""]),
-  );
+function pairsOf(
+  owner: XmlElement,
+  block: string,
+  context: RuleContext,
+): Readonly<Record<string, string>> {
+  const values = new Map<string, string>();
+  // Among blocks with the same score, the first one takes precedence here.
+  unpackBlocks(childrenOf(owner, block).toReversed(), context, values);
+  return Object.fromEntries(values);
 }
 
-/** Returns the calls that the configuration defines. */
-export function alertCalls(doc: CibDoc): readonly AlertCall[] {
+/** Returns the calls that the configuration defines at this time. */
+export function alertCalls(doc: CibDoc, time: LocalInstant): readonly AlertCall[] {
+  const context = { ...time, document: doc.root };
   const alerts = sectionOf(doc.root, "alerts")?.children.filter((c) => c.name === "alert") ?? [];
   return alerts.flatMap((alert) => {
     const select = child(alert, "select");
@@ -59,7 +67,7 @@ export function alertCalls(doc: CibDoc): readonly AlertCall[] {
     const targets = recipients.length === 0 ? [undefined] : recipients;
     return targets.flatMap((recipient) => {
       const owners = recipient === undefined ? [alert] : [alert, recipient];
-      const meta = Object.assign({}, ...owners.map((o) => pairsOf(o, "meta_attributes")));
+      const meta = Object.assign({}, ...owners.map((o) => pairsOf(o, "meta_attributes", context)));
       if (!isTrue(meta["enabled"], true)) return [];
       return {
         path: attr(alert, "path") ?? "",
@@ -68,7 +76,10 @@ export function alertCalls(doc: CibDoc): readonly AlertCall[] {
         attributes,
         timeoutMs: parseTimeoutMs(meta["timeout"] ?? "") ?? TIMEOUT_MS,
         timestampFormat: meta["timestamp-format"] ?? TIMESTAMP,
-        environment: Object.assign({}, ...owners.map((o) => pairsOf(o, "instance_attributes"))),
+        environment: Object.assign(
+          {},
+          ...owners.map((o) => pairsOf(o, "instance_attributes", context)),
+        ),
       };
     });
   });
@@ -88,7 +99,7 @@ export class Alerts {
   private run(kind: AlertKind, facts: Readonly<Record<string, string | number>>): void {
     const { context } = this;
     const epochMs = context.epochMs();
-    for (const call of alertCalls(this.doc())) {
+    for (const call of alertCalls(this.doc(), context.instant())) {
       if (!call.kinds.has(kind)) continue;
       const name = facts["attribute_name"];
       if (kind === "attribute" && call.attributes.size > 0 && !call.attributes.has(String(name))) {
@@ -99,7 +110,7 @@ export class Alerts {
         version: originalVersions.pacemaker,
         recipient: call.recipient,
         node_sequence: ++this.sequence,
-        timestamp: formatTime(call.timestampFormat, epochMs, context.config.utcOffsetSeconds),
+        timestamp: formatTime(call.timestampFormat, epochMs, context.utcOffsetSeconds),
         timestamp_epoch: Math.floor(epochMs / 1000),
         timestamp_usec: String((epochMs % 1000) * 1000).padStart(6, "0"),
         ...facts,

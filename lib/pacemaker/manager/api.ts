@@ -4,6 +4,7 @@
  */
 
 import type { CommonEffect, Millis, TimerEvent } from "../../base/core.ts";
+import type { Instant } from "../../base/time/instant.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import type { FrontDoorEffect, FrontDoorEvent } from "../../wire/ipc/front-door.ts";
 import type { RingSeq } from "../../wire/ring-seq.ts";
@@ -150,8 +151,13 @@ export interface PersistFailedEvent {
 export type PacemakerdEvent =
   /** The first event; `epochMs` is the wall clock time at this `now`. */
   | { readonly kind: "start"; readonly epochMs: number }
-  /** Sent periodically: the wall clock, which may have been changed, and the machine's load average of the last minute. */
-  | { readonly kind: "wall-clock"; readonly epochMs: number; readonly loadAverage?: number }
+  /** Sent periodically: the wall clock and its offset from UTC, which may have changed, and the machine's load average of the last minute. */
+  | {
+      readonly kind: "wall-clock";
+      readonly epochMs: number;
+      readonly utcOffsetSeconds?: number;
+      readonly loadAverage?: number;
+    }
   /** SIGTERM: stop resources, then leave. */
   | { readonly kind: "terminate" }
   | RingEvent
@@ -264,8 +270,7 @@ export interface ComputeEffect {
   readonly kind: "compute";
   readonly id: number;
   readonly cib: CibDoc;
-  /** Epoch seconds. */
-  readonly now: number;
+  readonly now: Instant;
   readonly options: ScheduleOptions;
 }
 
@@ -423,7 +428,7 @@ export interface PacemakerdConfig {
   /** Offset of local time in seconds east of UTC, for times that tools show. */
   readonly utcOffsetSeconds: number;
   /** Makes the text of a display of the status (`textForReader` in lib/pacemaker/render). Without it, tools do so themselves. */
-  readonly statusText?: (root: XmlElement, now: number, settings: string) => string | undefined;
+  readonly statusText?: (root: XmlElement, now: Instant, settings: string) => string | undefined;
   /** For several managers in one process, which is only so in a simulation. */
   readonly sharedWork?: SharedWork;
 }

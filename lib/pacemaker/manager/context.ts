@@ -1,6 +1,8 @@
 /** What all parts of pacemakerd share within one step: time, the list of effects, timers, names. It makes no decisions. */
+
 import { assert } from "../../base/assert.ts";
 import type { CancelTimer, LogLevel, Millis, SetTimer } from "../../base/core.ts";
+import type { LocalInstant } from "../../base/time/instant.ts";
 import { uuidOf } from "../../base/uuid.ts";
 import type { PacemakerdConfig, PacemakerdEffect, RingTimers, WatchdogConfig } from "./api.ts";
 import type { NodeName } from "./cib/status.ts";
@@ -32,6 +34,8 @@ export class Context {
   readonly config: PacemakerdConfig;
   readonly clock = new ClusterClock();
   now: Millis = 0;
+  /** This host's present offset. Members can have different ones, so replicated state must not depend on it. */
+  utcOffsetSeconds: number;
   private out: PacemakerdEffect[] = [];
   /** What to call when a timer expires, by the name that its owner declared. */
   private readonly expiries = new Map<string, (key: string) => void>();
@@ -54,6 +58,7 @@ export class Context {
     this.config = config;
     this.shared = config.sharedWork ?? ownWork;
     this.port = port;
+    this.utcOffsetSeconds = config.utcOffsetSeconds;
     this.ringTimers = config.ringTimers;
     this.watchdog = config.watchdog;
     this.level = config.stored.level ?? config.program.lowest;
@@ -78,6 +83,11 @@ export class Context {
   /** The same in seconds. */
   epoch(): number {
     return Math.floor(this.epochMs() / 1000);
+  }
+
+  /** The same in this host's time zone, for rules. */
+  instant(): LocalInstant {
+    return { now: this.epoch(), offset: this.utcOffsetSeconds };
   }
 
   effect(effect: Effect): void {

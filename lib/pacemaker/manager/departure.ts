@@ -71,7 +71,7 @@ export class Departure {
         hasWatchdog: this.controller.hasWatchdog,
         abandoned: [],
       }),
-      now: context.epoch(),
+      now: context.instant(),
       options: {},
     });
   }

@@ -60,6 +60,7 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
         return;
       case "wall-clock":
         replica.timekeeper.onWallClock(event.epochMs);
+        this.followZone(event.utcOffsetSeconds);
         if (event.loadAverage !== undefined) replica.controller.load.measured(event.loadAverage);
         return;
       case "job-done":
@@ -93,6 +94,14 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
       default:
         replica.event(event);
     }
+  }
+
+  /** When summer time begins or ends, other rules may apply, and the next plan may be due at another time. */
+  private followZone(utcOffsetSeconds: number | undefined): void {
+    const { context, controller } = this.replica;
+    if (utcOffsetSeconds === undefined || utcOffsetSeconds === context.utcOffsetSeconds) return;
+    context.utcOffsetSeconds = utcOffsetSeconds;
+    controller.trigger("Clock set");
   }
 
   /** SIGTERM or `pacemakerd -S`: the cluster stops our resources first; without a cluster, we do it ourselves. */

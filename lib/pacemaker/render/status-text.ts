@@ -2,6 +2,7 @@
  * The status as crm_mon's text. The manager makes it for requests that need nothing else: it has the CIB, and its code has run before,
  * while a tool that has just started takes longer for this than for all the rest of its work.
  */
+import type { Instant } from "../../base/time/instant.ts";
 import { child, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import { cibDoc } from "../cib/document.ts";
 import { readStatus } from "../status/status.ts";
@@ -36,10 +37,13 @@ function isSmall(root: XmlElement): boolean {
  * Returns the text for a reader in another process; undefined if the reader has to make it itself, as the cluster is large or the settings
  * are those of another version.
  * @param root the CIB as the reader may see it
- * @param now epoch seconds
  * @param settings `displayJson`
  */
-export function textForReader(root: XmlElement, now: number, settings: string): string | undefined {
+export function textForReader(
+  root: XmlElement,
+  now: Instant,
+  settings: string,
+): string | undefined {
   const show = parseDisplay(settings);
   if (show === undefined || !isSmall(root)) return undefined;
   return clusterText(clusterView(readStatus(cibDoc(root), now)), show, markTime);

@@ -2,6 +2,7 @@
  * Evaluates `date_expression` elements: ranges, before, after, and date_spec (RULES.md "Dates"). The outcomes are those
  * that crm_rule distinguishes.
  */
+
 import { isRejection } from "../../base/error.ts";
 import {
   addMonths,
@@ -10,16 +11,9 @@ import {
   type DateTime,
   fieldsOf,
 } from "../../base/time/calendar.ts";
+import type { LocalInstant } from "../../base/time/instant.ts";
 import { parseDateTime } from "../../base/time/iso8601.ts";
 import { attr, child, type XmlElement } from "../../base/xml/node.ts";
-
-/** The moment for which a date expression is evaluated. */
-export interface DateContext {
-  /** Epoch seconds. */
-  readonly now: number;
-  /** Offset of local time in seconds east of UTC; the default is 0. */
-  readonly offset?: number;
-}
 
 export type DateOutcome =
   | "before-range"
@@ -37,7 +31,7 @@ export interface DateResult {
 }
 
 /** Evaluates a `date_expression` element. */
-export function evaluateDateExpression(expression: XmlElement, context: DateContext): DateResult {
+export function evaluateDateExpression(expression: XmlElement, context: LocalInstant): DateResult {
   const operation = (attr(expression, "operation") ?? "in_range").toLowerCase();
   if (operation === "date_spec") return evaluateDateSpec(expression, context);
   const start = boundary(expression, "start", context);
@@ -68,7 +62,7 @@ function undetermined(problem: string): DateResult {
 function boundary(
   expression: XmlElement,
   name: "start" | "end",
-  context: DateContext,
+  context: LocalInstant,
 ): DateTime | "invalid" | undefined {
   const text = attr(expression, name);
   if (text === undefined) return undefined;
@@ -134,10 +128,13 @@ const specFields = [
   ["weekdays", "weekday"],
 ] as const;
 
-function evaluateDateSpec(expression: XmlElement, context: DateContext): DateResult {
+function evaluateDateSpec(expression: XmlElement, context: LocalInstant): DateResult {
   const spec = child(expression, "date_spec");
   if (spec === undefined) return undetermined("a date_expression with date_spec has no date_spec");
-  const fields = fieldsOf({ epoch: context.now, offset: context.offset ?? 0 });
+  const fields = fieldsOf({
+    epoch: context.now,
+    offset: context.givenOffset ?? context.offset ?? 0,
+  });
   for (const [name, field] of specFields) {
     const range = attr(spec, name);
     if (range === undefined) continue;

@@ -3,6 +3,7 @@
  * a rule is true"). A condition that cannot be evaluated counts as not true; the problem is returned, not logged.
  */
 
+import type { LocalInstant } from "../../base/time/instant.ts";
 import { parseIntervalMs } from "../../base/time/interval.ts";
 import { findById } from "../../base/xml/index.ts";
 import { attr, type XmlElement } from "../../base/xml/node.ts";
@@ -12,11 +13,7 @@ import { evaluateDateExpression } from "./date-expression.ts";
 export type Lookup = (name: string) => string | undefined;
 
 /** What a rule is evaluated against. Only `now` is mandatory; anything that is absent counts as having no values. */
-export interface RuleContext {
-  /** Epoch seconds. */
-  readonly now: number;
-  /** Offset of local time in seconds east of UTC, for dates without one and for date_spec. */
-  readonly offset?: number;
+export interface RuleContext extends LocalInstant {
   /** The document, for id-ref. */
   readonly document?: XmlElement;
   readonly nodeAttribute?: Lookup;

@@ -5,9 +5,6 @@ import type { Role } from "../status/roles.ts";
 import type { MultipleActive } from "../status/state.ts";
 import type { TransitionGraph } from "./graph/model.ts";
 
-/** Epoch seconds at which the schedule is made; rules and failure timeouts are evaluated against it. */
-export type Instant = number;
-
 export interface ScheduleOptions {
   /** Number of the transition (transition_id). */
   readonly transitionId?: number;
@@ -34,7 +31,7 @@ export interface ScheduleResult {
   readonly findings: readonly Finding[];
   readonly messages: readonly ScheduleMessage[];
   /** Epoch seconds at which a new schedule may differ (rules, failure timeouts); undefined if time alone changes nothing. */
-  readonly recheckBy: Instant | undefined;
+  readonly recheckBy: number | undefined;
 }
 
 export interface NodeItem {

@@ -125,7 +125,7 @@ export class Plan {
     this.recheckBy = status.recheckBy;
     this.surroundings = {
       cib: status.cib,
-      now: status.now,
+      time: status.time,
       recheckAt: (time) => this.recheckAt(time),
     };
     const copies = copyStatus(status);

@@ -5,6 +5,7 @@
  *
  * Example: `schedule(doc, 1_700_000_000, {}).graph.synapses`.
  */
+import type { Instant } from "../../base/time/instant.ts";
 import type { CibDoc } from "../cib/document.ts";
 import type { ClusterStatus } from "../status/state.ts";
 import { readStatus } from "../status/status.ts";
@@ -14,14 +15,7 @@ import { checkConfigChanges } from "./actions/config-change.ts";
 import { scheduleProbes } from "./actions/probes.ts";
 import { orderRemoteActions } from "./actions/remote.ts";
 import { fenceAndShutdown } from "./actions/shutdown.ts";
-import type {
-  Contribution,
-  Instant,
-  Note,
-  OrderCycle,
-  ScheduleOptions,
-  ScheduleResult,
-} from "./api.ts";
+import type { Contribution, Note, OrderCycle, ScheduleOptions, ScheduleResult } from "./api.ts";
 import { assignResources } from "./assign/assign-all.ts";
 import { unpackConstraints } from "./constraints/unpack.ts";
 import { applyNodeCriteria } from "./criteria/criteria.ts";

@@ -2,14 +2,15 @@
  * Which fence devices a node may use (RULES.md "Fencing"): all that are configured and not banned there, whether they are
  * started or not. The node on which a device is started only determines who monitors it.
  */
+
 import { addScores, type Score } from "../../base/score.ts";
+import type { Instant } from "../../base/time/instant.ts";
 import { attr, withChild, withChildren, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc, withSection } from "../cib/document.ts";
 import { parametersOf } from "../status/parameters.ts";
 import { parseRole, Role } from "../status/roles.ts";
 import { readStatus } from "../status/status.ts";
 import { leavesOf } from "../status/tree.ts";
-import type { Instant } from "./api.ts";
 import { unpackConstraints } from "./constraints/unpack.ts";
 import type { Node, Rsc } from "./model.ts";
 import { openPlan } from "./open-plan.ts";

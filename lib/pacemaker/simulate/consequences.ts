@@ -2,6 +2,7 @@
  * What a cluster is going to do: the operations of a transition, combined into changes of resources. It reads the operations rather
  * than the scheduler's summary, because they are exactly what the agents will be asked to do.
  */
+import type { Instant } from "../../base/time/instant.ts";
 import type { CibDoc } from "../cib/document.ts";
 import type { GraphAction } from "../scheduler/graph/model.ts";
 import { type Schedule, schedule } from "../scheduler/schedule.ts";
@@ -187,12 +188,12 @@ function impliedStops(action: GraphAction, { nodes }: ClusterStatus): readonly O
 
 /**
  * Returns what the cluster is going to do with this CIB, which must have the current schema. Only the next plan counts: an idle
- * cluster makes another one only if something else happens. `now` is in epoch seconds.
+ * cluster makes another one only if something else happens.
  * @param recorded durations of operations that the status no longer has
  */
 export function consequences(
   doc: CibDoc,
-  now: number,
+  now: Instant,
   recorded: DurationOf = () => undefined,
 ): readonly Consequence[] {
   const known = pastDurations(doc);

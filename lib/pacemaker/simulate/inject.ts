@@ -16,7 +16,7 @@ import {
 import { withClusterOption } from "../cib/properties.ts";
 import { readCib } from "../cib/read.ts";
 import { OUR_FEATURE_SET } from "../cib/schema.ts";
-import { resolveSets } from "../status/nvsets.ts";
+import { contextOf, resolveSets } from "../status/nvsets.ts";
 import { withoutInstance } from "../status/tree.ts";
 import { offlineState, StatusEdit } from "./status-edit.ts";
 
@@ -146,7 +146,7 @@ function isFatal(doc: CibDoc, task: string): boolean {
   if (task !== "start") return false;
   const cib = readCib(doc);
   const texts = new Map<string, string>();
-  resolveSets({ cib, now: 0, recheckAt: () => {} }, cib.propertySets, {}, texts);
+  resolveSets(contextOf({ cib, time: { now: 0 } }), cib.propertySets, {}, texts);
   const text = texts.get("start-failure-is-fatal");
   return text === undefined || isTrue(text);
 }

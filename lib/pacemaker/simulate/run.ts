@@ -2,6 +2,7 @@
  * Does the work of crm_simulate and returns it as data: reads the status, schedules and executes. The tool prints the result
  * (lib/pacemaker/render/simulation.ts).
  */
+import { asLocal, type Instant } from "../../base/time/instant.ts";
 import type { CibDoc } from "../cib/document.ts";
 import { type Schedule, scheduleStatus } from "../scheduler/schedule.ts";
 import type { ClusterStatus, ResourceState } from "../status/state.ts";
@@ -10,7 +11,7 @@ import { type Execution, executeGraph, type PlannedFailure } from "./fake-execut
 
 export interface SimulationOptions {
   /** The time for which the schedule is made, in epoch seconds. */
-  readonly now: number;
+  readonly now: Instant;
   /** The time recorded with results, in epoch seconds; `now` can be earlier than the latest history entry. */
   readonly recordedAt?: number;
   readonly schedule: boolean;
@@ -54,7 +55,7 @@ export function simulate(doc: CibDoc, options: SimulationOptions): Simulation {
   if (!options.execute) return { status, schedule, execution: undefined, revised: undefined };
   const names = namesOf(status.resources);
   const execution = executeGraph(doc, schedule.graph, {
-    now: options.recordedAt ?? options.now,
+    now: options.recordedAt ?? asLocal(options.now).now,
     failures: options.failures ?? [],
     exists: (id) => names.has(id),
   });

@@ -2,6 +2,7 @@
  * What a configuration alone says about fencing: whether it is enabled, and whether there is anything to fence with. readStatus finds the
  * same, but reads everything else, too.
  */
+import { asLocal, type Instant } from "../../base/time/instant.ts";
 import { parseIntervalMs } from "../../base/time/interval.ts";
 import { attr, childrenOf, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { sectionOf } from "../cib/document.ts";
@@ -25,12 +26,12 @@ export const NO_FENCE_DEVICE: StatusMessage = {
     "need fencing to ensure data integrity.",
 };
 
-/** Reads it from a `<cib>` in the newest schema. `now` is epoch seconds, for rules. */
-export function readFencingSetup(root: XmlElement, now: number): FencingSetup {
+/** Reads it from a `<cib>` in the newest schema. */
+export function readFencingSetup(root: XmlElement, now: Instant): FencingSetup {
   const texts = new Map<string, string>();
   const config = sectionOf(root, "crm_config");
   const sets = config === undefined ? [] : childrenOf(config, "cluster_property_set");
-  unpackBlocks(sets, { now, document: root }, texts);
+  unpackBlocks(sets, { ...asLocal(now), document: root }, texts);
   const { fencingEnabled, haveWatchdog } = parseClusterOptions(texts, parseIntervalMs);
   return { isEnabled: fencingEnabled, isPossible: haveWatchdog || hasFenceDevice(root) };
 }

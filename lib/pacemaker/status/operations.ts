@@ -2,7 +2,9 @@
  * Finds configured operations, their meta-attributes and the reaction to their failure (RULES.md "Operations as configured",
  * "Reactions to failures").
  */
+
 import { isRejection } from "../../base/error.ts";
+import type { LocalInstant } from "../../base/time/instant.ts";
 import { parseIntervalMs, parseTimeoutMs } from "../../base/time/interval.ts";
 import { parseDateTime } from "../../base/time/iso8601.ts";
 import { parseBoolean } from "../../base/truth.ts";
@@ -76,12 +78,16 @@ function shortestMonitor(resource: ResourceState): XmlElement | undefined {
 }
 
 /** Returns the start-delay in milliseconds that `interval-origin` implies; undefined if it is not a date. */
-function delayFromOrigin(origin: string, intervalMs: number, now: number): number | undefined {
-  const time = parseDateTime(origin, { now });
+function delayFromOrigin(
+  origin: string,
+  intervalMs: number,
+  local: LocalInstant,
+): number | undefined {
+  const time = parseDateTime(origin, local);
   if (isRejection(time)) return undefined;
   const interval = Math.floor(intervalMs / 1000);
   if (interval <= 0) return undefined;
-  const remainder = (now - time.epoch) % interval;
+  const remainder = (local.now - time.epoch) % interval;
   return (remainder <= 0 ? -remainder : interval - remainder) * 1000;
 }
 
@@ -180,11 +186,11 @@ function operationMeta(
     if (override !== undefined) meta.set("timeout", override);
   }
   meta.set("timeout", String(timeoutMs(meta.get("timeout"))));
-  normaliseDelay(meta, intervalMs, surroundings.now);
+  normaliseDelay(meta, intervalMs, surroundings.time);
   return meta;
 }
 
-function normaliseDelay(meta: Map<string, string>, intervalMs: number, now: number): void {
+function normaliseDelay(meta: Map<string, string>, intervalMs: number, local: LocalInstant): void {
   const delay = meta.get("start-delay");
   if (delay !== undefined) {
     meta.set("start-delay", String(Math.max(0, parseIntervalMs(delay) ?? 0)));
@@ -192,7 +198,7 @@ function normaliseDelay(meta: Map<string, string>, intervalMs: number, now: numb
   }
   const origin = meta.get("interval-origin");
   if (origin === undefined || intervalMs === 0) return;
-  const computed = delayFromOrigin(origin, intervalMs, now);
+  const computed = delayFromOrigin(origin, intervalMs, local);
   if (computed !== undefined) meta.set("start-delay", String(computed));
 }
 

@@ -2,8 +2,10 @@
  * The working state while a status is read: the nodes, resources and intents found so far, with lookups. Code outside
  * lib/pacemaker/status sees it only as a ClusterStatus.
  */
+
 import { parseScore } from "../../base/score.ts";
 import { compareNames } from "../../base/sorting.ts";
+import type { LocalInstant } from "../../base/time/instant.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import type { Cib } from "../cib/model.ts";
@@ -25,6 +27,7 @@ import {
 export class StatusReader {
   readonly cib: Cib;
   readonly now: number;
+  readonly time: LocalInstant;
   readonly options: ClusterOptions;
   readonly surroundings: ResolveContext;
   readonly quorate: boolean;
@@ -54,9 +57,10 @@ export class StatusReader {
   private readonly requestedStops = new Set<string>();
   private historyIndex: Map<string, Map<string, XmlElement>> | undefined;
 
-  constructor(cib: Cib, now: number, options: ClusterOptions, surroundings: ResolveContext) {
+  constructor(cib: Cib, options: ClusterOptions, surroundings: ResolveContext) {
     this.cib = cib;
-    this.now = now;
+    this.time = surroundings.time;
+    this.now = this.time.now;
     this.options = options;
     this.surroundings = surroundings;
     this.quorate = isTrue(attr(cib.doc.root, "have-quorum"));

@@ -14,7 +14,9 @@
  * Only lib/pacemaker/status changes nodes and resources, while it reads them. Everyone else sees the read-only types `NodeState`
  * and `ResourceState`, and the scheduler works on its own copies (lib/pacemaker/scheduler/plan.ts).
  */
+
 import { INFINITY, type Score } from "../../base/score.ts";
+import type { LocalInstant } from "../../base/time/instant.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import type { Cib, Resource as ResourceConfig } from "../cib/model.ts";
 import { Discovery, NodeTable, type ReadonlyNodeTable } from "./node-table.ts";
@@ -361,6 +363,8 @@ export type Intent =
 export interface ClusterStatus {
   readonly cib: Cib;
   readonly now: number;
+  /** The same with its time zone, for rules. */
+  readonly time: LocalInstant;
   readonly options: ClusterOptions;
   readonly quorate: boolean;
   /** The policy that applies, as "fence" has conditions (RULES.md "Options"). */

@@ -5,6 +5,7 @@
  * Example: `const status = readStatus(doc, now); status.nodes.filter((n) => n.online)`. The document must have been upgraded
  * to the newest schema (lib/pacemaker/cib/upgrade.ts).
  */
+import { asLocal, type Instant } from "../../base/time/instant.ts";
 import { parseIntervalMs } from "../../base/time/interval.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, child, childrenOf, type XmlElement } from "../../base/xml/node.ts";
@@ -23,13 +24,13 @@ import type { ClusterStatus, MutableNode, MutableResource, NodeState } from "./s
 import { leavesOf } from "./tree.ts";
 import { readUnreached } from "./unreached.ts";
 
-function openReader(doc: CibDoc, now: number): StatusReader {
+function openReader(doc: CibDoc, now: Instant): StatusReader {
   const cib = readCib(doc);
   const early: number[] = [];
   let reader: StatusReader | undefined;
   const surroundings: ResolveContext = {
     cib,
-    now,
+    time: asLocal(now),
     recheckAt(time) {
       if (reader === undefined) early.push(time);
       else reader.recheckAt(time);
@@ -37,7 +38,7 @@ function openReader(doc: CibDoc, now: number): StatusReader {
   };
   const texts = new Map<string, string>();
   resolveSets(surroundings, cib.propertySets, {}, texts);
-  reader = new StatusReader(cib, now, parseClusterOptions(texts, parseIntervalMs), surroundings);
+  reader = new StatusReader(cib, parseClusterOptions(texts, parseIntervalMs), surroundings);
   for (const time of early) reader.recheckAt(time);
   return reader;
 }
@@ -185,12 +186,12 @@ function forgetPending(resource: MutableResource): void {
 }
 
 /**
- * Reads the whole status. `now` is in epoch seconds. The result must not be changed. `pending: false` leaves out operations in
+ * Reads the whole status. The result must not be changed. `pending: false` leaves out operations in
  * progress, for displays that do not show them.
  */
 export function readStatus(
   doc: CibDoc,
-  now: number,
+  now: Instant,
   options: { readonly pending?: boolean } = {},
 ): ClusterStatus {
   const reader = openReader(doc, now);

@@ -1,4 +1,5 @@
 /** Verifies a configuration together with the status: what the scheduler has to say when it plans from both. */
+import type { Instant } from "../../base/time/instant.ts";
 import { type CibDoc, cibDoc, sectionOf } from "../cib/document.ts";
 import type { ScheduleMessage } from "../scheduler/api.ts";
 import { scheduleStatus } from "../scheduler/schedule.ts";
@@ -7,8 +8,8 @@ import type { ClusterStatus } from "../status/state.ts";
 import { readStatus } from "../status/status.ts";
 import { type Verification, verifyConfiguration } from "./verification.ts";
 
-/** Verifies a CIB. Without a status there is nothing to plan. `now` is epoch seconds. */
-export function verifyCluster(doc: CibDoc, now: number): Verification {
+/** Verifies a CIB. Without a status there is nothing to plan. */
+export function verifyCluster(doc: CibDoc, now: Instant): Verification {
   const verification = verifyConfiguration(doc, now);
   const { upgraded, form } = verification;
   if (upgraded === undefined || sectionOf(doc.root, "status") === undefined) {

@@ -2,7 +2,9 @@
  * What an edit of the configuration would cause on the running cluster: what the cluster would do with the edited configuration,
  * compared with what it is going to do anyway.
  */
+
 import { isRejection, type Rejection } from "../../base/error.ts";
+import type { Instant } from "../../base/time/instant.ts";
 import { attr, withAttr, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../cib/document.ts";
 import { upgradeRoot } from "../cib/upgrade.ts";
@@ -65,13 +67,12 @@ function withConfiguration(live: XmlElement, edited: XmlElement): XmlElement {
  * Returns the plan for an edit.
  * @param live the CIB with the present status
  * @param edited a CIB with the edited configuration; its status does not matter
- * @param now epoch seconds
  * @param recorded durations of operations that the status no longer has
  */
 export function planEdit(
   live: CibDoc,
   edited: CibDoc,
-  now: number,
+  now: Instant,
   recorded?: DurationOf,
 ): EditPlan | Rejection {
   const before = upgradeRoot(live.root);

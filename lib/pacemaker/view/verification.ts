@@ -3,7 +3,9 @@
  * (lib/tools/TOOLS.md "crm_verify") print them, in the form of text that the cluster's stack requires. cluster-verification.ts adds what
  * depends on the status.
  */
+
 import { isRejection } from "../../base/error.ts";
+import type { Instant } from "../../base/time/instant.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, sectionOf, withStatusSection } from "../cib/document.ts";
 import { rawClusterOption } from "../cib/properties.ts";
@@ -35,8 +37,8 @@ export const UNUSABLE =
   "The cluster will NOT be able to use this configuration.\nPlease manually update the " +
   `configuration to conform to the ${schemaName(NEWEST_SCHEMA)} syntax.`;
 
-/** Verifies the configuration of a CIB; its status does not matter. `now` is epoch seconds. */
-export function verifyConfiguration(doc: CibDoc, now: number): Verification {
+/** Verifies the configuration of a CIB; its status does not matter. */
+export function verifyConfiguration(doc: CibDoc, now: Instant): Verification {
   const form = textForm(rawClusterOption(doc.root, "cluster-infrastructure"));
   const whole = withStatusSection(doc.root);
   const schemaProblems = validateCib(whole);

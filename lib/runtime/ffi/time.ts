@@ -4,7 +4,12 @@ import { lazy } from "../../base/lazy.ts";
 import { openLibc } from "./libc.ts";
 
 /** Most tools that could need a local time print none. */
-const libc = lazy(() => openLibc({ localtime_r: { args: ["ptr", "ptr"], returns: "ptr" } }));
+const libc = lazy(() =>
+  openLibc({
+    tzset: { args: [], returns: "void" },
+    localtime_r: { args: ["ptr", "ptr"], returns: "ptr" },
+  }),
+);
 
 /** Size of `struct tm` with some to spare, and the offset of tm_gmtoff (64-bit Linux). */
 const TM_BYTES = 64;
@@ -17,6 +22,8 @@ const OFFSET_AT = 40;
 export function brokenDownZone(epoch: number): number | undefined {
   const time = new BigInt64Array([BigInt(Math.floor(epoch))]);
   const tm = new Uint8Array(TM_BYTES);
+  // localtime_r alone would not notice that the host has got another time zone.
+  libc().tzset();
   if (libc().localtime_r(ptr(time), ptr(tm)) === null) return undefined;
   return Number(new DataView(tm.buffer).getBigInt64(OFFSET_AT, true));
 }

@@ -1,4 +1,5 @@
 /** The leader's work on the whole cluster for `quorate adopt`: checks, the pause, and its end (lib/adopt decides). */
+
 import type { ClusterTask } from "../../adopt/adoption.ts";
 import { absentNodes, clusterObstacles, plannedChanges, statusOf } from "../../adopt/checks.ts";
 import { ADOPTION_GROUP } from "../../adopt/messages.ts";
@@ -21,6 +22,7 @@ import {
 } from "../../adopt/texts.ts";
 import { messageOf } from "../../base/error.ts";
 import { listText } from "../../base/list-text.ts";
+import type { Instant } from "../../base/time/instant.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, type XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
@@ -31,6 +33,7 @@ import { connectCpg } from "../../client/cpg.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { MANAGER_GROUP } from "../../wire/cpg.ts";
 import { HOSTS_GROUP } from "../../wire/host-exchange.ts";
+import { localInstant } from "../local-time.ts";
 
 /** What a task returns: why it could not be done, otherwise a text for all nodes. */
 export interface TaskResult {
@@ -92,8 +95,8 @@ export class ClusterTasks {
     }
   }
 
-  private get now(): number {
-    return Math.floor(this.session.now() / 1000);
+  private get now(): Instant {
+    return localInstant(Math.floor(this.session.now() / 1000));
   }
 
   private async cib(): Promise<XmlElement> {

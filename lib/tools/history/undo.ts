@@ -1,4 +1,5 @@
 /** `quorate history restore` and `revert`. Each is a new change: the version number rises. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { sameXml } from "../../base/xml/diff.ts";
@@ -14,6 +15,7 @@ import {
   versionName,
 } from "../../pacemaker/history/versions.ts";
 import { isTerminal } from "../../runtime/terminal.ts";
+import { clusterInstant } from "../local-time.ts";
 import { ShellCib } from "../shell/cib-port.ts";
 import { planReport } from "../shell/plan-report.ts";
 import { differenceText } from "./configurations.ts";
@@ -57,7 +59,7 @@ function keptText(root: XmlElement, including: (kind: FactKind) => XmlElement): 
 function planText(session: Session, now: CibDoc, wanted: CibDoc): string {
   const known = new Set(checkCoverage(now.root).map(({ text }) => text));
   const warnings = checkCoverage(wanted.root).filter(({ text }) => !known.has(text));
-  const plan = planReport(now, wanted, session.clusterTime()).print("text", "");
+  const plan = planReport(now, wanted, clusterInstant(session)).print("text", "");
   return `${warnings.map(({ text }) => `WARNING: ${text}\n`).join("")}${plan}`;
 }
 

@@ -1,4 +1,5 @@
 /** Leads a change of the ring to its end (CHANGES.md). The command that began it does this, and any manager if that is lost. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { listText } from "../../base/list-text.ts";
@@ -10,6 +11,7 @@ import { pendingChange } from "../../daemon/pacemakerd/ring-files.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import type { HostQuestion } from "../../wire/host-exchange.ts";
 import { type ChangeState, type RingChange, readChangeState } from "../../wire/ring-change.ts";
+import { clusterInstant } from "../local-time.ts";
 import { runTool } from "../run-tool.ts";
 import { isReversal, nextChangeStep, reversed } from "./change-steps.ts";
 import { currentCib, nodesWithoutVote, onlineNodes } from "./cluster-facts.ts";
@@ -194,7 +196,7 @@ class Lead {
     const stopping = waiting(`${name} has not stopped; "crm status" shows why`, STOP_MS);
     if (isOnline && this.isLeaveAsked) return stopping;
     // A stop can have failed, or maintenance can have begun meanwhile.
-    const [doc, now] = [await currentCib(session), session.clusterTime()];
+    const [doc, now] = [await currentCib(session), clusterInstant(session)];
     if (!isOnline && isReversal(this.change) && hasNeverArrived(doc, now, name)) return undefined;
     const risk = secondCopyRisk({ doc, now, name, silent: [] });
     if (risk !== undefined) return waiting(risk, PATIENCE_MS, Exit.unsafe);
@@ -257,7 +259,7 @@ class Lead {
     if (name === undefined) return undefined;
     const { exit, err } = await runTool(session, "crm_node", ["--force", "-R", name]);
     if (exit === 0) return undefined;
-    const { nodes } = readStatus(await currentCib(session), session.clusterTime());
+    const { nodes } = readStatus(await currentCib(session), clusterInstant(session));
     const isThere = nodes.some((node) => node.name === name);
     return isThere ? waiting(`${name} is still in the CIB: ${err.trim()}`) : undefined;
   }

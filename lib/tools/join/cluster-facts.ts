@@ -1,4 +1,6 @@
 /** What the commands that change the ring need to know about the running cluster. */
+
+import type { Instant } from "../../base/time/instant.ts";
 import type { Session } from "../../cli/tool.ts";
 import { openCib } from "../../client/cib-source.ts";
 import { connectController } from "../../client/controller.ts";
@@ -7,6 +9,7 @@ import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { VotequorumFlag } from "../../wire/ipc/services-votequorum.ts";
+import { clusterInstant } from "../local-time.ts";
 import { ringKnowledge } from "../what-if/ring-knowledge.ts";
 import type { VoteFacts } from "../what-if/votes.ts";
 
@@ -21,13 +24,12 @@ export async function currentCib(session: Session): Promise<CibDoc> {
 
 export interface CibAndVotes {
   readonly doc: CibDoc;
-  /** Epoch seconds. */
-  readonly now: number;
+  readonly now: Instant;
   readonly votes: VoteFacts;
 }
 
 export async function clusterFacts(session: Session): Promise<CibAndVotes> {
-  const [doc, now] = [await currentCib(session), session.clusterTime()];
+  const [doc, now] = [await currentCib(session), clusterInstant(session)];
   const members = readStatus(doc, now).nodes.filter(({ isRemote }) => !isRemote);
   return { doc, now, votes: (await ringKnowledge(session, members)).votes };
 }

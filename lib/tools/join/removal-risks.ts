@@ -1,5 +1,7 @@
 /** What would suffer if a node were taken out of the cluster. `quorate remove` asks before it changes anything. */
+
 import { listText } from "../../base/list-text.ts";
+import type { Instant } from "../../base/time/instant.ts";
 import { attr, child, withChild } from "../../base/xml/node.ts";
 import { fenceDevices } from "../../crm/agent-name.ts";
 import { fencingGaps } from "../../crm/levels/checks-fencing.ts";
@@ -17,8 +19,7 @@ import { twoNodeRisks } from "./change-risks.ts";
 
 export interface Removal {
   readonly doc: CibDoc;
-  /** Epoch seconds. */
-  readonly now: number;
+  readonly now: Instant;
   /** The node to take out. */
   readonly name: string;
   /** The other nodes of corosync.conf. */
@@ -34,7 +35,7 @@ export interface Removal {
 const PLANS = 3;
 
 /** Returns the status after the cluster has done all that it can. */
-function settled(doc: CibDoc, now: number): ClusterStatus {
+function settled(doc: CibDoc, now: Instant): ClusterStatus {
   let next = doc;
   for (let plan = 0; plan < PLANS; plan++) {
     next = simulate(next, { now, schedule: true, execute: true }).execution?.doc ?? next;
@@ -43,7 +44,7 @@ function settled(doc: CibDoc, now: number): ClusterStatus {
 }
 
 /** Returns the status after a node has given up all that it can. */
-function drained(doc: CibDoc, { name, id }: NodeState, now: number): ClusterStatus {
+function drained(doc: CibDoc, { name, id }: NodeState, now: Instant): ClusterStatus {
   const edit = new StatusEdit(doc);
   edit.setAttribute(name, id, "standby", "on");
   return settled(edit.close(), now);
@@ -54,7 +55,7 @@ const nodeIn = ({ nodes }: ClusterStatus, name: string) => nodes.find((node) => 
 /** Returns the resources that the cluster would not stop on a node, or has left running when the node stopped. */
 function leftBehind(doc: CibDoc, status: ClusterStatus, node: NodeState): readonly string[] {
   if (node.online) {
-    const running = nodeIn(drained(doc, node, status.now), node.name)?.running ?? [];
+    const running = nodeIn(drained(doc, node, status.time), node.name)?.running ?? [];
     return running.filter(({ fenceDevice }) => !fenceDevice).map(({ name }) => name);
   }
   // The status takes a node that has stopped for empty, but its history knows better.
@@ -102,7 +103,7 @@ export function secondCopyRisk({
 }
 
 /** Returns whether a new host has never been with this cluster. It then has neither its resources nor a quorum, unclean or not. */
-export function hasNeverArrived(doc: CibDoc, now: number, name: string): boolean {
+export function hasNeverArrived(doc: CibDoc, now: Instant, name: string): boolean {
   const status = readStatus(doc, now);
   const node = nodeIn(status, name);
   const state = node && nodeState(doc, node.id);

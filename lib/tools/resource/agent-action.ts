@@ -2,6 +2,7 @@
  * crm_resource --validate and --force-ACTION: runs a resource agent directly on this host, bypassing the cluster. It is the
  * agent of a configured resource (-r), or the one that --class, --provider and --agent name.
  */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { exitCode } from "../../base/result-code.ts";
@@ -13,6 +14,7 @@ import { agentCommand, agentUnit } from "../../daemon/pacemakerd/agent-runner.ts
 import { withSecrets } from "../../daemon/pacemakerd/secrets.ts";
 import { toolsEnvironment } from "../../daemon/pacemakerd/tools-environment.ts";
 import { UnitRunner } from "../../daemon/pacemakerd/units.ts";
+import { contextOf } from "../../pacemaker/status/nvsets.ts";
 import { parametersOf } from "../../pacemaker/status/parameters.ts";
 import { currentNode } from "../../pacemaker/status/tree.ts";
 import { RESOURCE_MARK } from "../../runtime/resource-processes.ts";
@@ -113,7 +115,7 @@ export async function runResourceAgent(
       "use --force to do it anyway";
     throw new CrmError(text, Exit.unsafe);
   }
-  const surroundings = { cib: status.cib, now: status.now, recheckAt: () => {} };
+  const surroundings = contextOf(status);
   const own = parametersOf(surroundings, resource, currentNode(resource));
   const agent: Agent = {
     standard: config.standard,

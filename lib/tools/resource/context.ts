@@ -1,4 +1,5 @@
 /** Shared by the commands of crm_resource: their arguments, and functions that find resources and nodes. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { exitOfResult, resultText } from "../../base/result-code.ts";
@@ -8,6 +9,7 @@ import type { CibRequest } from "../../pacemaker/cib/operations.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { topOf, withoutInstance } from "../../pacemaker/status/tree.ts";
+import { clusterInstant } from "../local-time.ts";
 import type { ToolOutput } from "../tool-output.ts";
 
 export interface ResourceContext {
@@ -114,5 +116,5 @@ export async function change(context: ResourceContext, request: CibRequest): Pro
 
 /** Reads the status again, after a change. */
 export async function freshStatus(context: ResourceContext): Promise<ClusterStatus> {
-  return readStatus(await context.source.document(), context.session.clusterTime());
+  return readStatus(await context.source.document(), clusterInstant(context.session));
 }

@@ -1,10 +1,12 @@
 /** crm_resource --digests: shows the parameter digests that the cluster would now compute for an operation. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { parseIntervalMs } from "../../base/time/interval.ts";
 import { parametersDigest } from "../../base/xml/digest.ts";
 import { element } from "../../base/xml/node.ts";
 import { operationDigests } from "../../pacemaker/status/digests.ts";
+import { contextOf } from "../../pacemaker/status/nvsets.ts";
 import { type ResourceContext, wantedNode, wantedResource } from "./context.ts";
 
 /** Parses NAME=VALUE arguments, which replace parameters. */
@@ -43,7 +45,7 @@ export function digests(context: ResourceContext): number {
   const entry = history?.operations.find(
     (op) => op.task === task && op.intervalMs === recordedMs,
   )?.xml;
-  const surroundings = { cib: status.cib, now: status.now, recheckAt: () => {} };
+  const surroundings = contextOf(status);
   const found = operationDigests(surroundings, resource, node, task, intervalMs, entry);
   const all = new Map(found.parameters.all);
   for (const [name, value] of overrides) {

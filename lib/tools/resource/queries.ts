@@ -14,6 +14,7 @@ import {
   writeResources,
 } from "../../pacemaker/render/status-lists.ts";
 import { locationsOf } from "../../pacemaker/status/locations.ts";
+import { contextOf } from "../../pacemaker/status/nvsets.ts";
 import { parametersOf } from "../../pacemaker/status/parameters.ts";
 import type { Operation, ResourceHistory, ResourceState } from "../../pacemaker/status/state.ts";
 import { currentNode } from "../../pacemaker/status/tree.ts";
@@ -117,8 +118,7 @@ function parameterValue(context: ResourceContext, resource: ResourceState, name:
     const what = `returning the default value for ${name}`;
     context.output.log(`${resource.id} is active on more than one node, ${what}`);
   }
-  const recheckAt = () => {};
-  const surroundings = { cib: status.cib, now: status.now, recheckAt };
+  const surroundings = contextOf(status);
   return parametersOf(surroundings, resource, several ? undefined : currentNode(resource)).get(
     name,
   );

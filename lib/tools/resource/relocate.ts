@@ -12,7 +12,7 @@ import {
 } from "../../pacemaker/cib/move-constraints.ts";
 import { CallOption } from "../../pacemaker/cib/operations.ts";
 import { impliedNode, locationsOf } from "../../pacemaker/status/locations.ts";
-import { rulePasses } from "../../pacemaker/status/nvsets.ts";
+import { contextOf, rulePasses } from "../../pacemaker/status/nvsets.ts";
 import type { ResourceState } from "../../pacemaker/status/state.ts";
 import { topOf } from "../../pacemaker/status/tree.ts";
 import { zoneOffset } from "../../runtime/zone.ts";
@@ -204,10 +204,8 @@ function isExpired(context: ResourceContext, c: Constraint): boolean {
   const rule = child(c.xml, "rule");
   const dates = rule?.children.filter((r) => r.name === "date_expression") ?? [];
   if (rule === undefined || dates.length === 0) return false;
-  const now = context.session.clusterTime();
-  const surroundings = { cib: context.status.cib, now, recheckAt: () => {} };
   const onlyDates = element("rule", { id: "expired", "boolean-op": "and" }, dates);
-  return !rulePasses(surroundings, onlyDates, {});
+  return !rulePasses(contextOf(context.status), onlyDates, {});
 }
 
 /** -U, also with --expired. */

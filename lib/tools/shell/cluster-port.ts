@@ -2,14 +2,17 @@
  * The shell's access to the cluster: status, verification, locations of resources, clean-ups, attributes, fencing. Modules that
  * only a few commands need are loaded on demand, so that the others start fast.
  */
+
 import { CrmError } from "../../base/error.ts";
 import { resultText } from "../../base/result-code.ts";
+import type { Instant } from "../../base/time/instant.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import { parseOptions, withCommonOptions } from "../../cli/options.ts";
 import type { Session } from "../../cli/tool.ts";
 import type { CibPort, ClusterPort, PlanReport, VerifyResult } from "../../crm/ports.ts";
 import { type CibDoc, sectionOf } from "../../pacemaker/cib/document.ts";
 import type { ResourceLocation } from "../../pacemaker/status/locations.ts";
+import { clusterInstant } from "../local-time.ts";
 
 /** How long `--wait` waits for the cluster to settle. */
 const SETTLE_TIMEOUT = "120s";
@@ -180,7 +183,7 @@ export class ShellCluster implements ClusterPort {
   }
 
   /** Epoch seconds. */
-  private now(): number {
-    return this.session.clusterTime();
+  private now(): Instant {
+    return clusterInstant(this.session);
   }
 }

@@ -1,4 +1,5 @@
 /** What the shell derives from a CIB with its status: the output of `crm_mon -1` and `resource status`, and locations. */
+import type { Instant } from "../../base/time/instant.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import { clusterText } from "../../pacemaker/render/status-text.ts";
 import {
@@ -11,17 +12,17 @@ import { clusterView } from "../../pacemaker/view/cluster-builder.ts";
 import { type Display, defaultDisplay } from "../../pacemaker/view/display.ts";
 import { localTime } from "../local-time.ts";
 
-function text(doc: CibDoc, now: number, show: Display): string {
+function text(doc: CibDoc, now: Instant, show: Display): string {
   return clusterText(clusterView(readStatus(doc, now)), show, localTime);
 }
 
-/** Returns the output of crm_mon -1. `now` is in epoch seconds, also below. */
-export function statusText(doc: CibDoc, now: number): string {
+/** Returns the output of crm_mon -1. */
+export function statusText(doc: CibDoc, now: Instant): string {
   return text(doc, now, defaultDisplay);
 }
 
 /** Returns the output of crm_resource -L. */
-export function resourceListText(doc: CibDoc, now: number): string {
+export function resourceListText(doc: CibDoc, now: Instant): string {
   const show = { ...defaultDisplay, inactive: true, summary: false, nodes: false };
   const list = text(doc, now, { ...show, times: false, failures: false });
   // In Pacemaker 1.1.10, this list has no title and no names of nodes.
@@ -38,7 +39,7 @@ function flat(resources: readonly ResourceState[]): readonly ResourceState[] {
 /** A command can ask about thousands of resources, and reading the status takes much longer than each answer. */
 const resourcesByName = new WeakMap<CibDoc, ReadonlyMap<string, readonly ResourceState[]>>();
 
-function resourcesNamed(doc: CibDoc, now: number, id: string): readonly ResourceState[] {
+function resourcesNamed(doc: CibDoc, now: Instant, id: string): readonly ResourceState[] {
   const known = resourcesByName.get(doc);
   if (known !== undefined) return known.get(id) ?? [];
   const byName = new Map<string, readonly ResourceState[]>();
@@ -54,7 +55,7 @@ function resourcesNamed(doc: CibDoc, now: number, id: string): readonly Resource
 /** Returns the nodes on which the resource, or a member of it, is active. */
 export function locationsOfResource(
   doc: CibDoc,
-  now: number,
+  now: Instant,
   id: string,
 ): readonly ResourceLocation[] {
   const found = new Map<string, ResourceLocation>();
@@ -66,7 +67,7 @@ export function locationsOfResource(
 }
 
 /** Returns the names of the nodes that are online. */
-export function onlineNodes(doc: CibDoc, now: number): readonly string[] {
+export function onlineNodes(doc: CibDoc, now: Instant): readonly string[] {
   return readStatus(doc, now)
     .nodes.filter((n) => n.online)
     .map((n) => n.name);

@@ -1,5 +1,7 @@
 /** Plans an edit of the configuration for the shell (`crm configure plan`, `commit`). */
+
 import { CrmError, isRejection } from "../../base/error.ts";
+import type { Instant } from "../../base/time/instant.ts";
 import type { PlanReport } from "../../crm/ports.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import { editPlanText, editPlanXml, interruptionText } from "../../pacemaker/render/edit-plan.ts";
@@ -9,14 +11,14 @@ import type { DurationOf } from "../../pacemaker/simulate/timetable.ts";
 import { planEdit } from "../../pacemaker/view/edit-plan.ts";
 
 /**
- * Returns what the edited configuration would cause. `now` is in epoch seconds.
+ * Returns what the edited configuration would cause.
  * @param recorded durations of operations from the history
  * @throws CrmError
  */
 export function planReport(
   live: CibDoc,
   edited: CibDoc,
-  now: number,
+  now: Instant,
   recorded?: DurationOf,
 ): PlanReport {
   const plan = planEdit(live, edited, now, recorded);

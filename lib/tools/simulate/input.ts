@@ -2,10 +2,11 @@
  * Reads crm_simulate's CIB, checks that it is valid, and upgrades it to the newest schema for the scheduler. Saved files keep the
  * schema of the input, so that installed originals can load them.
  */
+
 import { CrmError, isRejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { exitOfResult, resultText } from "../../base/result-code.ts";
-import { parseDateTime } from "../../base/time/iso8601.ts";
+import type { LocalInstant } from "../../base/time/instant.ts";
 import { attr, child, withAttr, withChild, type XmlElement } from "../../base/xml/node.ts";
 import { parseXmlBytes } from "../../base/xml/parse.ts";
 import { writeXml } from "../../base/xml/write.ts";
@@ -22,6 +23,7 @@ import { upgradeRoot } from "../../pacemaker/cib/upgrade.ts";
 import { problemLine, validateCib } from "../../pacemaker/cib/validate.ts";
 import { executionDateLine } from "../../pacemaker/render/simulation.ts";
 import { prepareForInput } from "../../runtime/large-input.ts";
+import { localInstant, parseInstant } from "../local-time.ts";
 import { PlainError } from "../tool-output.ts";
 
 /** The oldest schema that is not upgraded when a CIB is saved (3.0). */
@@ -123,8 +125,7 @@ export function withSchemaOf(stored: XmlElement, result: XmlElement): XmlElement
 
 /** The time that a simulation assumes. */
 export interface Clock {
-  /** Epoch seconds. */
-  readonly now: number;
+  readonly time: LocalInstant;
   /** A line of output about where the time comes from; "" for the real time. */
   readonly line: string;
 }
@@ -134,12 +135,12 @@ export function clockOf(given: ParsedOptions, doc: CibDoc, session: Session): Cl
   const real = Math.floor(session.now() / 1000);
   const text = given.value("set-datetime");
   if (text !== undefined) {
-    const parsed = parseDateTime(text, { now: real });
+    const parsed = parseInstant(text, real);
     if (isRejection(parsed)) throw new CrmError(parsed.text, Exit.usage);
-    return { now: parsed.epoch, line: `Setting effective cluster time: ${text}` };
+    return { time: parsed, line: `Setting effective cluster time: ${text}` };
   }
   const date = doc.root.attrs.get("execution-date");
   const epoch = Number.parseInt(date ?? "", 10);
-  if (Number.isNaN(epoch)) return { now: real, line: "" };
-  return { now: epoch, line: executionDateLine(epoch) };
+  if (Number.isNaN(epoch)) return { time: localInstant(real), line: "" };
+  return { time: localInstant(epoch), line: executionDateLine(epoch) };
 }

@@ -1,4 +1,5 @@
 /** Who can read the history through the page, and what it knows. Everybody who can shares one copy of the entries in memory. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import type { Session } from "../../cli/tool.ts";
@@ -13,6 +14,7 @@ import { type Chronology, chronologyOf } from "../../web/history/chronology.ts";
 import { presentCluster } from "../../web/history/present.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import { History } from "../history/history.ts";
+import { localInstant } from "../local-time.ts";
 import { HistoryTail } from "./history-tail.ts";
 import { liveDocument } from "./live-document.ts";
 import type { LiveState } from "./live-state.ts";
@@ -97,7 +99,7 @@ export class HistoryStore {
     const nodeName: NodeNaming = (id) => names.get(id) ?? id;
     // The last entry can be newer than a clock that only knows seconds.
     const now = Math.max(this.session.clusterTime() * 1000, entries.entries.at(-1)?.at ?? 0);
-    const view = doc && clusterView(readStatus(doc, Math.floor(now / 1000)));
+    const view = doc && clusterView(readStatus(doc, localInstant(Math.floor(now / 1000))));
     const chronology = chronologyOf(entries.entries, presentCluster(view, now), nodeName);
     this.entries = entries;
     this.known = { chronology, notes: entries.notes, doc };

@@ -3,6 +3,7 @@
  * an *audience*.
  */
 
+import type { Instant } from "../../base/time/instant.ts";
 import { sameXml } from "../../base/xml/diff.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import { fencingFindings } from "../../check/fencing.ts";
@@ -23,6 +24,7 @@ import { clusterSnapshot, silentSnapshot } from "../../web/now/cluster-snapshot.
 import { outlooksOf } from "../../web/now/outlooks.ts";
 import { linkSummary } from "../../web/ring.ts";
 import { type Outlook, type Snapshot, snapshotChange } from "../../web/snapshot.ts";
+import { clusterInstant } from "../local-time.ts";
 import { type MonitoredCib, openMonitoredCib } from "../monitored-cib.ts";
 import { RecentHistory } from "./recent-history.ts";
 import type { RingWatcher } from "./ring-facts.ts";
@@ -54,7 +56,7 @@ function findingsIn(status: ClusterStatus) {
 }
 
 /** Returns the status of a CIB of any schema. */
-function statusOf(doc: CibDoc, now: number): ClusterStatus {
+function statusOf(doc: CibDoc, now: Instant): ClusterStatus {
   return readStatus(upgradedIfPossible(doc), now);
 }
 
@@ -208,7 +210,7 @@ class Follower {
       return silentSnapshot(this.known?.snapshot, source, cib.reason, this.known?.at);
     }
     this.root = doc.root;
-    const status = statusOf(doc, session.clusterTime());
+    const status = statusOf(doc, clusterInstant(session));
     const entries = (await this.history?.read()) ?? [];
     const at = session.clusterTime() * 1000;
     const findings = findingsIn(status);

@@ -3,6 +3,7 @@
  * know, and the state is computed only if something has changed, so that a scrape costs almost nothing. While the manager does not
  * answer, the last known state remains.
  */
+
 import type { Session } from "../../cli/tool.ts";
 import { type CibDoc, compareVersions } from "../../pacemaker/cib/document.ts";
 import { reportedHolds } from "../../pacemaker/status/holds.ts";
@@ -10,6 +11,7 @@ import { readStatus } from "../../pacemaker/status/status.ts";
 import type { ClusterView } from "../../pacemaker/view/cluster.ts";
 import { clusterView } from "../../pacemaker/view/cluster-builder.ts";
 import { localName } from "../local-name.ts";
+import { clusterInstant } from "../local-time.ts";
 import { type MonitoredCib, openMonitoredCib } from "../monitored-cib.ts";
 import { HistoryFollower } from "./history-follower.ts";
 import { RingWatcher } from "./ring-facts.ts";
@@ -88,7 +90,7 @@ export class Monitor {
       compareVersions(before.doc.version, doc.version) === 0 &&
       holds(before.doc) === holds(doc);
     if (isSame && computedAt - before.computedAt < RECOMPUTE_MS) return before;
-    const view = clusterView(readStatus(doc, session.clusterTime()));
+    const view = clusterView(readStatus(doc, clusterInstant(session)));
     return { doc, view, node: before?.node ?? (await localName(session)), computedAt };
   }
 }

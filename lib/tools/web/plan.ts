@@ -1,6 +1,8 @@
 /** Plans an edit of the configuration for the page, and commits it as `crm configure commit --check` does. */
+
 import { CrmError, isRejection } from "../../base/error.ts";
 import { SECRET_MASK } from "../../base/secrets.ts";
+import type { Instant } from "../../base/time/instant.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
 import { configurationDifference } from "../../crm/difference.ts";
@@ -24,6 +26,7 @@ import { differenceLines } from "../../web/difference.ts";
 import type { WebResult } from "../../web/messages.ts";
 import { timetableOf } from "../../web/timetable-rows.ts";
 import { recordedDurations } from "../history/latest.ts";
+import { clusterInstant } from "../local-time.ts";
 import { openPorts } from "../shell/ports.ts";
 import { bodyAs } from "./body.ts";
 import { plainMessages } from "./crm-messages.ts";
@@ -63,7 +66,7 @@ function problemsIn({ lines, areOldErrors, messages }: CheckResult, text: string
 }
 
 /** Returns the resources that a plan leaves alone, with the state of those that are stopped. */
-function stayingResources(live: CibDoc, now: number, { changes }: EditPlan): readonly string[] {
+function stayingResources(live: CibDoc, now: Instant, { changes }: EditPlan): readonly string[] {
   const withoutNumber = (id: string | undefined) => id?.replace(/:\d+$/, "");
   const changed = new Set(changes.map(({ resource }) => withoutNumber(resource)));
   const parts = clusterView(readStatus(live, now)).resources.flatMap(partsOf);
@@ -88,7 +91,7 @@ function nodeChanges({ changes }: EditPlan): readonly NodeChange[] {
   });
 }
 
-function changePlan(live: CibDoc, now: number, plan: EditPlan): ChangePlan {
+function changePlan(live: CibDoc, now: Instant, plan: EditPlan): ChangePlan {
   const staying = stayingResources(live, now, plan);
   const notes = [
     ...plan.prevented.map(
@@ -145,7 +148,7 @@ async function planRoot(
     problems: problemsIn(checks, text),
   };
   if (!checks.isGood || !isChanged(copy)) return answer;
-  const now = session.clusterTime();
+  const now = clusterInstant(session);
   const recorded = ports.cib.live
     ? await recordedDurations(await readingSession(context))
     : undefined;

@@ -1,4 +1,5 @@
 /** Runs commands of crm for the page, and says beforehand what they would do. */
+
 import { CrmError, isRejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import type { Consequence } from "../../pacemaker/simulate/consequences.ts";
@@ -8,6 +9,7 @@ import type { CommandPreview, CommandResult } from "../../web/change/answers.ts"
 import { priceOf } from "../../web/change/price.ts";
 import { commandRequest } from "../../web/change/requests.ts";
 import { recordedDurations } from "../history/latest.ts";
+import { clusterInstant } from "../local-time.ts";
 import { runTool } from "../run-tool.ts";
 import { openPorts } from "../shell/ports.ts";
 import { bodyAs } from "./body.ts";
@@ -45,7 +47,7 @@ async function preview(context: RouteContext, action: ClusterAction): Promise<Co
   const words = isRestart(action) ? action.words.with(1, "stop") : action.words;
   const after = await tryCommands(session, ports, live, [words]);
   const recorded = await recordedDurations(await readingSession(context));
-  const plan = planEdit(live, after, session.clusterTime(), recorded);
+  const plan = planEdit(live, after, clusterInstant(session), recorded);
   if (isRejection(plan)) throw new CrmError(plan.text);
   const changes = isRestart(action) ? plan.changes.map(asRestart) : plan.changes;
   return { ...about, ...priceOf(changes) };

@@ -8,7 +8,7 @@ import { readStatus } from "../../pacemaker/status/status.ts";
 import { scenarioRequest } from "../../web/what-if/request.ts";
 import { isNothing, NOTHING } from "../../web/what-if/scenario.ts";
 import { recordedDurations } from "../history/latest.ts";
-import { localTime } from "../local-time.ts";
+import { clusterInstant, localTime } from "../local-time.ts";
 import { predict } from "../what-if/predict.ts";
 import { ringKnowledge } from "../what-if/ring-knowledge.ts";
 import { bodyAs } from "./body.ts";
@@ -32,7 +32,7 @@ export const answerWhatIf: RouteHandler = async (context) => {
   const upgraded = upgradeRoot((await liveDocument(session)).root);
   if (isRejection(upgraded)) throw new CrmError(upgraded.text);
   const doc = cibDoc(upgraded.root);
-  const now = session.clusterTime();
+  const now = clusterInstant(session);
   const members = readStatus(doc, now).nodes.filter(({ kind }) => kind === "member");
   const known = pastDurations(doc);
   const recorded = await recordedDurations(own);

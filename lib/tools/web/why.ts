@@ -15,7 +15,7 @@ import type { WhyOption } from "../../web/why/view.ts";
 import { mainExplanation, whyView } from "../../web/why/why-view.ts";
 import { recordedDurations, resourceHistory } from "../history/latest.ts";
 import { liveFacts } from "../live-facts.ts";
-import { localTime } from "../local-time.ts";
+import { clusterInstant, localTime } from "../local-time.ts";
 import { openPorts } from "../shell/ports.ts";
 import { tryCommands } from "./draft.ts";
 import { liveDocument } from "./live-document.ts";
@@ -41,7 +41,7 @@ async function priced(option: WhyOption, pricing: Pricing): Promise<WhyOption> {
   const words = commands.map((command) => command.split(" ").slice(1));
   try {
     const edited = await tryCommands(session, ports, doc, words);
-    const plan = planEdit(doc, edited, session.clusterTime(), durations);
+    const plan = planEdit(doc, edited, clusterInstant(session), durations);
     if (isRejection(plan)) return option;
     const { headline, detail } = priceOf(plan.changes);
     return { ...option, text: [headline, detail, option.text].filter((part) => part).join(" ") };
@@ -58,7 +58,7 @@ export const answerWhy: RouteHandler = async (context) => {
   const upgraded = upgradeRoot(doc.root);
   if (isRejection(upgraded)) throw new CrmError(upgraded.text);
   const current = cibDoc(upgraded.root);
-  const now = session.clusterTime();
+  const now = clusterInstant(session);
   const plan = schedule(current, now, { traceCauses: true });
   const reading = await readingSession(context);
   const explanations = explain(plan, name, await liveFacts(reading, plan.status));

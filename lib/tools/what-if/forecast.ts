@@ -1,7 +1,9 @@
 /** Lets a scenario happen to copies of the CIB, one for each part of the cluster that stays together. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { listText } from "../../base/list-text.ts";
+import type { Instant } from "../../base/time/instant.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import { constraintScore, explain } from "../../pacemaker/explain/explain.ts";
 import type { RingTimers } from "../../pacemaker/manager/api.ts";
@@ -24,8 +26,7 @@ import { type SideVotes, type VoteFacts, votesLater, votesOf } from "./votes.ts"
 export interface WhatIfFacts {
   /** With the current schema. */
   readonly doc: CibDoc;
-  /** Epoch seconds. */
-  readonly now: number;
+  readonly now: Instant;
   readonly votes: VoteFacts;
   readonly timers: RingTimers;
   readonly durationOf: DurationOf;

@@ -1,4 +1,5 @@
 /** Lets nodes that stay together do what they would do, on a copy of the CIB: with the controller's own input for the scheduler. */
+import { asLocal, type Instant } from "../../base/time/instant.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import { rawClusterOption } from "../../pacemaker/cib/properties.ts";
 import { applyLoss } from "../../pacemaker/manager/cib/deliver.ts";
@@ -18,8 +19,7 @@ const MOST_PLANS = 8;
 
 export interface SideQuestion {
   readonly doc: CibDoc;
-  /** Epoch seconds. */
-  readonly now: number;
+  readonly now: Instant;
   /** Nodes that disappear without a word, seen from this side. */
   readonly lost: readonly string[];
   readonly standby: readonly string[];
@@ -44,7 +44,7 @@ export function outcomeOf(question: SideQuestion): SideOutcome {
     ...{ quorum: undefined, watchdog: undefined, nodesUp: [], nodesDown: [], nodesFailed: [] },
     ...{ ticketsGranted: [], ticketsRevoked: [], ticketsStandby: [], ticketsActivated: [] },
   };
-  let { doc } = inject(question.doc, { ...nothing, operations }, now);
+  let { doc } = inject(question.doc, { ...nothing, operations }, asLocal(now).now);
   for (const name of lost) doc = applyLoss(doc, nodeNamed(doc, name), false);
   for (const name of standby) doc = withTransient(doc, nodeNamed(doc, name), "standby", "on");
   doc = schedulingInput(doc, {
@@ -64,7 +64,7 @@ export function outcomeOf(question: SideQuestion): SideOutcome {
     const starting = agents.missing(doc, changes);
     const names = namesOf(made.status.resources);
     const execution = executeGraph(doc, made.graph, {
-      ...{ now, exists: (id) => names.has(id) },
+      ...{ now: asLocal(now).now, exists: (id) => names.has(id) },
       // The new score makes another plan necessary, before anything is promoted.
       isHeld: ({ operation, primitive }) =>
         operation === "promote" && starting.some(({ name }) => name === scoreName(primitive?.id)),

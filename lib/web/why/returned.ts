@@ -2,6 +2,7 @@
  * Nodes that cannot be used count as impossible for groups and colocations, whatever else speaks for them. So that people can see where a
  * resource would rather be, their columns are those of a cluster in which they are back.
  */
+import type { Instant } from "../../base/time/instant.ts";
 import { attr, element, mapElements, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
 import { explain } from "../../pacemaker/explain/explain.ts";
@@ -28,7 +29,7 @@ function withNodesBack(doc: CibDoc, names: ReadonlySet<string>): CibDoc {
 }
 
 /** Returns an explanation in which nodes that cannot be used now have the scores that they would have. */
-export function withScoresOfReturned(doc: CibDoc, now: number, e: Explanation): Explanation {
+export function withScoresOfReturned(doc: CibDoc, now: Instant, e: Explanation): Explanation {
   const away = e.nodes.filter(({ decision }) => decision.kind === "node").map(({ node }) => node);
   if (away.length === 0) return e;
   const plan = schedule(withNodesBack(doc, new Set(away)), now, { traceCauses: true });

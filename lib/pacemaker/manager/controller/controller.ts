@@ -265,7 +265,7 @@ export class Controller {
       kind: "compute",
       id,
       cib: this.input,
-      now: context.epoch(),
+      now: context.instant(),
       options: { transitionId: this.planNumber },
     });
   }
@@ -339,7 +339,7 @@ export class Controller {
   /** Takes a schedule and starts to carry it out. */
   private computed(result: ScheduleResult): void {
     this.planLog.logMessages(result.messages);
-    this.recheck.set(recheckDelay(result.recheckBy, this.context.epochMs()));
+    this.recheck.set(recheckDelay(result.recheckBy, this.context.epochMs(), this.port.doc()));
     const whole = result.graph;
     this.fencing.spare(whole);
     const isDown = this.stopsAll && ++this.plansDown > PLANS_DOWN;

@@ -1,6 +1,9 @@
 /** When the next plan may be made. */
+
 import type { Millis } from "../../../base/core.ts";
-import { parseIntervalMs } from "../../../base/time/interval.ts";
+import { LONGEST_MS, parseIntervalMs } from "../../../base/time/interval.ts";
+import type { CibDoc } from "../../cib/document.ts";
+import { clusterOption } from "../cib/deliver.ts";
 import type { Context, Timer } from "../context.ts";
 import { longerPause } from "../growing-pause.ts";
 
@@ -24,9 +27,12 @@ const LONGEST_RETRY_MS = 30_000;
 const RECHECK_MS = 15 * 60 * 1000;
 
 /** Returns when to plan again although nothing has changed. @param recheckBy epoch seconds at which a rule or a timeout takes effect */
-export function recheckDelay(recheckBy: number | undefined, epochMs: number): Millis {
-  if (recheckBy === undefined) return RECHECK_MS;
-  return Math.min(RECHECK_MS, Math.max(500, recheckBy * 1000 - epochMs));
+export function recheckDelay(recheckBy: number | undefined, epochMs: number, doc: CibDoc): Millis {
+  const intervalMs =
+    parseIntervalMs(clusterOption(doc, "cluster-recheck-interval") ?? "") ?? RECHECK_MS;
+  const dueMs = recheckBy === undefined ? LONGEST_MS : Math.max(500, recheckBy * 1000 - epochMs);
+  // An interval of 0 turns the regular plans off.
+  return Math.min(intervalMs || LONGEST_MS, dueMs);
 }
 /** Each event begins `transition-delay` again, but events that never end put a plan off for at most this multiple of it. */
 const MOST_DELAYS = 5;

@@ -143,7 +143,7 @@ export class Delays {
 
   private hasPriorities(): boolean {
     if (this.priorityDelayMs === 0) return false;
-    const { nodes } = readStatus(this.devices.doc, this.context.epoch());
+    const { nodes } = readStatus(this.devices.doc, this.context.instant());
     const members = nodes.filter(({ isRemote }) => !isRemote);
     return new Set(members.map(({ priority }) => priority)).size > 1;
   }

@@ -3,6 +3,7 @@
  * latter, until its manager exits.
  */
 
+import type { Instant } from "../../../base/time/instant.ts";
 import type { XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { upgradedIfPossible } from "../../cib/upgrade.ts";
@@ -23,7 +24,7 @@ export interface DevicesPort {
   /** Another number means that the configuration may have changed. */
   configurations(): number;
   /** Epoch seconds, for rules. */
-  epoch(): number;
+  instant(): Instant;
   readonly nodeName: string;
   /** A device was changed or removed. */
   changed(id: string): void;
@@ -64,7 +65,7 @@ export class Devices {
 
   /** Returns the configured devices that a node may use. */
   usableBy(nodeName: string): readonly Device[] {
-    return usableDevices(this.doc, this.port.epoch(), nodeName)
+    return usableDevices(this.doc, this.port.instant(), nodeName)
       .filter(({ agent }) => agent !== WATCHDOG_AGENT)
       .map(({ id, agent, parameters, meta }) => {
         const provides = [...meta].filter(([name]) => name === "provides");

@@ -105,7 +105,7 @@ export class Fencer {
     this.devices = new Devices({
       doc: () => port.doc(),
       configurations: () => port.configurations(),
-      epoch: () => context.epoch(),
+      instant: () => context.instant(),
       nodeName: context.config.nodeName,
       changed: (id) => this.reach.forget(id),
     });

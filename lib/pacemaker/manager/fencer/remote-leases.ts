@@ -130,7 +130,7 @@ export class RemoteLeases {
     if (leaseMs === undefined || !allowsWatchdog(doc.root, lease.host.name)) return undefined;
     const configuration = sectionOf(doc.root, "configuration");
     if (lease.maintenance?.configuration !== configuration) {
-      const isOn = isInMaintenance(doc, lease.host.name, this.context.epoch());
+      const isOn = isInMaintenance(doc, lease.host.name, this.context.instant());
       lease.maintenance = { configuration, isOn };
     }
     return lease.maintenance?.isOn ? undefined : leaseMs;

@@ -3,6 +3,7 @@
  * they guard it (FENCING.md "Leaving services behind"). It does so with a statement in a new round, which every release understands.
  */
 
+import type { Instant } from "../../../base/time/instant.ts";
 import { attr, child, element, type XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { guardEntry, NO_GUARD, storedGuard } from "../../cib/guards.ts";
@@ -48,7 +49,7 @@ function hasActive(lrm: XmlElement | undefined): boolean {
 }
 
 /** Returns the nodes on which a shutdown leaves something running: it is unmanaged, in maintenance, or blocked. */
-function unmanagedHosts(doc: CibDoc, now: number): readonly string[] {
+function unmanagedHosts(doc: CibDoc, now: Instant): readonly string[] {
   const { resources } = readStatus(upgradedIfPossible(doc), now);
   const left = resources.flatMap(leavesOf).filter(({ managed }) => !managed);
   return left.flatMap(({ active }) => active.map(({ name }) => name));
@@ -188,7 +189,7 @@ export class Withdrawal {
     });
     if (guarded.length === 0) return [];
     if (this.unmanaged?.doc !== doc)
-      this.unmanaged = { doc, hosts: unmanagedHosts(doc, context.epoch()) };
+      this.unmanaged = { doc, hosts: unmanagedHosts(doc, context.instant()) };
     const { hosts } = this.unmanaged;
     return guarded.filter((id) => hosts.includes(membership.nameOf(id)));
   }

@@ -304,7 +304,7 @@ export class Remotes {
   /** No plan would stop anything on a host in maintenance, so its daemon may end at once. Returns whether that is the case. */
   private releaseInMaintenance(remote: Remote): boolean {
     const { name, connection } = remote;
-    if (!isInMaintenance(this.port.doc(), name, this.context.epoch())) return false;
+    if (!isInMaintenance(this.port.doc(), name, this.context.instant())) return false;
     connection.send({ kind: "refuse-shutdown" });
     if (remote.isLeaving) this.setShutdown(name);
     const reason = `pacemaker-remoted on ${name} ends during maintenance: its resources are left as they are`;

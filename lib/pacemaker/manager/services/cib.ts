@@ -224,7 +224,7 @@ export class CibService implements Service {
       groups: who.user.groups,
       client: who.client,
       now: this.context.epoch(),
-      offset: this.context.config.utcOffsetSeconds,
+      offset: this.context.utcOffsetSeconds,
       body: data === undefined ? "" : writeXml(withStoredOptions(data), { indent: false }),
     };
   }

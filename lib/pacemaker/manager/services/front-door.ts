@@ -99,7 +99,7 @@ export class FrontDoor {
     const canHaveText = history?.children.length === 0 && root !== undefined;
     const text =
       canHaveText && settings !== undefined
-        ? context.config.statusText?.(root, context.epoch(), settings)
+        ? context.config.statusText?.(root, context.instant(), settings)
         : undefined;
     const attrs = { launcher: LAUNCHER_STATE, text: text && Buffer.from(text).toString("base64") };
     return element(CIB_COMPANION, attrs, history === undefined ? [] : [history]);

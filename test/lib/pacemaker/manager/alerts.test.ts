@@ -21,7 +21,7 @@ const MAIL =
 
 describe("configured alerts", () => {
   test("there is one call per enabled recipient, whose own settings take precedence", () => {
-    const calls = alertCalls(configured(MAIL));
+    const calls = alertCalls(configured(MAIL), { now: 0 });
     expect(calls.map((c) => [c.recipient, c.timeoutMs, c.environment["color"]])).toEqual([
       ["me", 7000, "red"],
       ["them", 7000, "blue"],
@@ -32,7 +32,7 @@ describe("configured alerts", () => {
   test("without recipients there is one call; kinds and attributes can be selected", () => {
     const select =
       '<select><select_attributes><attribute id="x" name="ping"/></select_attributes><select_nodes/></select>';
-    const [call] = alertCalls(configured(`<alert id="a" path="/p">${select}</alert>`));
+    const [call] = alertCalls(configured(`<alert id="a" path="/p">${select}</alert>`), { now: 0 });
     expect(call).toMatchObject({ path: "/p", recipient: undefined, timeoutMs: 30_000 });
     expect([...call!.kinds].sort()).toEqual(["attribute", "node"]);
     expect([...call!.attributes]).toEqual(["ping"]);

@@ -159,6 +159,8 @@ export async function compileProgram({
       ...runtime,
       // Compiling a function to machine code pays off after some ten thousand calls, not in the 50 ms that a tool runs.
       jitPolicy: 300,
+      // Refuses code from outside the program, such as `--preload` in BUN_OPTIONS.
+      execArgv: ["--disallow-code-generation-from-strings=strict"],
       // A daemon must not read .env or bunfig.toml from the folder it happens to start in.
       autoloadDotenv: false,
       autoloadBunfig: false,

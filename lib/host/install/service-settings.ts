@@ -8,6 +8,9 @@ const CLUSTER_FILES = ["sysconfig", "default"].flatMap((folder) =>
   ["corosync", "pacemaker"].map((name) => `/etc/${folder}/${name}`),
 );
 
+/** Bun reads these before any of our code runs. Set for other programs, they would change or replace ours. */
+const BUN_VARIABLES = "BUN_OPTIONS BUN_BE_BUN";
+
 /** Returns the files of a service of the quorum device. */
 export function deviceSettingsFiles(name: string): readonly string[] {
   return ["default", "sysconfig"].map((folder) => `/etc/${folder}/${name}`);
@@ -24,13 +27,15 @@ export function environmentLines(
 ): string {
   return [
     ...[...files, output].map((path) => `EnvironmentFile=-${path}`),
+    `UnsetEnvironment=${BUN_VARIABLES}`,
     `ExecStartPre=-${programs}/quorate settings --output ${output} ${files.join(" ")}`,
   ].join("\n");
 }
 
 /** Returns lines for a shell script. */
 export function loadSettings(programs: string, files: readonly string[] = CLUSTER_FILES): string {
-  return `for settings in ${files.join(" ")}; do
+  return `unset ${BUN_VARIABLES}
+for settings in ${files.join(" ")}; do
     [ -r "$settings" ] || continue
     set -a
     eval "$(${programs}/quorate settings "$settings")"

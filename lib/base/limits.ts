@@ -20,6 +20,9 @@ export const limits = {
   valueFileBytes: 4 * 1024 * 1024,
   /** What is kept of the output of a program, such as a filter of crm. */
   programOutputBytes: 10 * 1024 * 1024,
+  /** What the CIB keeps of an agent's exit reason, as in Pacemaker; and what the log keeps of a line of its error output. */
+  exitReasonCharacters: 128,
+  agentLineCharacters: 1000,
   /** Any other file that a tool reads as a whole, such as a log for a report. */
   otherFileBytes: 2 * 1024 * 1024 * 1024,
   /**

@@ -3,12 +3,14 @@
  * a pipe that it is ready, so that the exit code of an init script is correct. If there is no service manager that
  * would restart the daemon, its parent is a small shell script that does. systemd gets the same reports.
  */
+
 import { Exit } from "../base/exit.ts";
 import { nodeFs } from "./builtin.ts";
+import { noteOpenFiles } from "./open-files.ts";
 import { notifyStarted } from "./systemd.ts";
 
 /** Environment variable of the child with the file descriptor to report on. */
-const REPORT_VARIABLE = "QUORATE_STARTUP_REPORT";
+export const REPORT_VARIABLE = "QUORATE_STARTUP_REPORT";
 const REPORT_DESCRIPTOR = 3;
 const READY = "ready";
 
@@ -66,6 +68,7 @@ export async function startDaemon(
 ): Promise<DaemonStart> {
   const { spawn } = await import("node:child_process");
   const [program = "", ...args] = argv;
+  noteOpenFiles();
   const child = spawn(program, args, {
     detached: true,
     stdio: ["ignore", "ignore", "ignore", "pipe"],

@@ -2,7 +2,9 @@
  * Settings of the engine and its allocator for daemons. build.ts sets both for tools, where the time to start matters
  * most. A daemon calls one of these functions before it opens anything, because they restart the program.
  */
+
 import { compileEarly } from "./jit-policy.ts";
+import { noteOpenFiles } from "./open-files.ts";
 import { restartWith } from "./restart.ts";
 
 /** Undoes the settings for tools: freed memory is returned to the system, after the allocator's usual delay. */
@@ -18,11 +20,13 @@ export const noPurgeSettings = { MIMALLOC_PURGE_DELAY: "-1" } as const;
 /** Applies the settings for a daemon that is mostly idle. */
 export function useIdleDaemonSettings(): void {
   restartWith(lowMemorySettings);
+  noteOpenFiles();
   compileEarly("manager");
 }
 
 /** Applies the settings for a daemon that allocates and frees buffers all the time. */
 export function useBusyDaemonSettings(): void {
   restartWith({ ...lowMemorySettings, ...noPurgeSettings });
+  noteOpenFiles();
   compileEarly("ring");
 }

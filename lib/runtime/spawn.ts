@@ -6,27 +6,20 @@
  * that starts a daemon leaves them open.
  */
 
-import { type ChildProcess, spawn } from "node:child_process";
 import { limits } from "../base/limits.ts";
 import { MAX_TIMEOUT_MS, monotonicMs } from "./clock.ts";
 import { diskErrorCode } from "./disk.ts";
+import { PipedProcess, type ProcessOptions } from "./piped-process.ts";
 
-export interface RunOptions {
-  readonly argv: readonly string[];
-  /** The whole environment; default: ours. */
-  readonly env?: Readonly<Record<string, string>>;
-  readonly cwd?: string;
-  readonly uid?: number;
-  readonly gid?: number;
-  readonly stdin?: string;
+export interface RunOptions extends ProcessOptions {
   /** Counted from the start of the process; undefined: no limit. */
   readonly timeoutMs?: number;
   /** Time between SIGTERM and SIGKILL after a timeout; 0 (default) kills immediately, as the original does. */
   readonly graceMs?: number;
   /** Bytes kept of stdout and of stderr; the rest is read and discarded. */
   readonly outputBytes?: number;
-  /** A process from `startProcess` that waits for its input, and already runs what `argv` says. */
-  readonly ready?: ChildProcess | undefined;
+  /** A process that waits for its input, and already runs what `argv` says. */
+  readonly ready?: PipedProcess | undefined;
   /** After a timeout or `kill`, only kill the process itself, not its whole group. */
   readonly killOnlyProcess?: boolean;
 }
@@ -53,9 +46,13 @@ export interface RunningProgram {
   kill(): void;
 }
 
-/** After the process has ended: how long its pipes must be silent, and how long we wait for that in total. */
-const QUIET_MS = 20;
-const DRAIN_MS = 500;
+/**
+ * After the process has ended: for how many looks its pipes must be silent, and how many we take in total. Looks are counted instead of
+ * time, because time also passes while this thread is too busy to read.
+ */
+const LOOK_MS = 5;
+const QUIET_LOOKS = 4;
+const MOST_LOOKS = 100;
 
 class Capture {
   private readonly chunks: Uint8Array[] = [];
@@ -79,42 +76,20 @@ class Capture {
   }
 }
 
-/** Starts a process, which then waits for its input if `stdin` is set. @throws an error of the system */
-export function startProcess(
-  options: Pick<RunOptions, "argv" | "env" | "uid" | "gid" | "stdin"> & {
-    cwd?: string | undefined;
-  },
-): ChildProcess {
-  const { argv, env, cwd, uid, gid, stdin } = options;
-  const [program = "", ...args] = argv;
-  return spawn(program, args, {
-    detached: true,
-    stdio: [stdin === undefined ? "ignore" : "pipe", "pipe", "pipe"],
-    ...(env === undefined ? {} : { env: { ...env } }),
-    ...(cwd === undefined ? {} : { cwd }),
-    ...(uid === undefined ? {} : { uid }),
-    ...(gid === undefined ? {} : { gid }),
-  });
-}
-
 /** Starts a program that outlives this one. Returns the first line that it prints; "" if it ends or fails before that. */
 export async function startBackground(argv: readonly string[], input = ""): Promise<string> {
-  const child = startProcess({ argv, cwd: "/", stdin: input });
-  child.unref();
-  child.stdin?.end(input);
-  const { stdout, stderr } = child;
-  if (stdout === null) return "";
+  const piped = new PipedProcess({ argv, cwd: "/", stdin: input });
+  piped.send(Buffer.from(input));
   const line = await new Promise<string>((resolve) => {
     let text = "";
-    stdout.on("data", (data: Buffer) => {
-      text += data.toString();
+    const take = (data: Uint8Array) => {
+      text += Buffer.from(data).toString();
       if (text.includes("\n")) resolve(text.slice(0, text.indexOf("\n")));
-    });
-    stdout.on("end", () => resolve(text));
-    child.on("error", () => resolve(""));
+    };
+    void piped.read("stdout", take).then(() => resolve(text));
+    piped.child.on("error", () => resolve(""));
   });
-  stdout.destroy();
-  stderr?.destroy();
+  piped.close();
   return line;
 }
 
@@ -122,7 +97,7 @@ class Run implements RunningProgram {
   readonly pid: number;
   readonly done: Promise<RunResult>;
   private readonly options: RunOptions;
-  private readonly child: ChildProcess | undefined;
+  private readonly piped: PipedProcess | undefined;
   private readonly stdout: Capture;
   private readonly stderr: Capture;
   private readonly started = monotonicMs();
@@ -132,7 +107,7 @@ class Run implements RunningProgram {
   private killed = false;
   private ended = false;
   private finished = false;
-  private lastOutput = 0;
+  private quietLooks = 0;
 
   constructor(options: RunOptions) {
     this.options = options;
@@ -143,14 +118,14 @@ class Run implements RunningProgram {
       this.resolve = resolve;
     });
     try {
-      this.child = options.ready ?? startProcess(options);
+      this.piped = options.ready ?? new PipedProcess(options);
     } catch (error) {
       this.pid = 0;
       this.finish(undefined, undefined, diskErrorCode(error));
       return;
     }
-    this.pid = this.child.pid ?? 0;
-    this.watch(this.child);
+    this.pid = this.piped.child.pid ?? 0;
+    this.watch(this.piped);
   }
 
   kill(): void {
@@ -159,20 +134,22 @@ class Run implements RunningProgram {
     this.signal("SIGKILL");
   }
 
-  private watch(child: ChildProcess): void {
+  private watch(piped: PipedProcess): void {
+    const { child } = piped;
     const collect = (capture: Capture) => (chunk: Uint8Array) => {
-      this.lastOutput = monotonicMs();
+      this.quietLooks = 0;
       capture.add(chunk);
     };
-    child.stdout?.on("data", collect(this.stdout));
-    child.stderr?.on("data", collect(this.stderr));
-    child.stdout?.on("error", () => {});
-    child.stderr?.on("error", () => {});
-    child.stdin?.on("error", () => {});
-    child.stdin?.end(this.options.stdin ?? "");
+    const closed = Promise.all([
+      piped.read("stdout", collect(this.stdout)),
+      piped.read("stderr", collect(this.stderr)),
+    ]);
+    piped.send(Buffer.from(this.options.stdin ?? ""));
     child.on("error", (error) => this.finish(undefined, undefined, diskErrorCode(error)));
-    child.on("exit", (exit, signal) => this.onExit(exit ?? undefined, signal ?? undefined));
-    child.on("close", (exit, signal) => this.finish(exit ?? undefined, signal ?? undefined));
+    child.on("exit", (exit, signal) => {
+      this.onExit(exit ?? undefined, signal ?? undefined);
+      void closed.then(() => this.finish(exit ?? undefined, signal ?? undefined));
+    });
     if (this.options.timeoutMs !== undefined) {
       const ms = Math.min(this.options.timeoutMs, MAX_TIMEOUT_MS);
       this.timers.push(setTimeout(() => this.onTimeout(), ms));
@@ -204,14 +181,12 @@ class Run implements RunningProgram {
   /** The process has ended; its last output may still be in the pipes. */
   private onExit(exit: number | undefined, signal: string | undefined): void {
     this.ended = true;
-    const ended = monotonicMs();
+    let looks = 0;
     const look = () => {
-      const now = monotonicMs();
-      const quiet = now - Math.max(this.lastOutput, ended) >= QUIET_MS;
-      if (quiet || now - ended >= DRAIN_MS) this.finish(exit, signal);
-      else this.timers.push(setTimeout(look, QUIET_MS / 4));
+      if (++this.quietLooks > QUIET_LOOKS || ++looks > MOST_LOOKS) this.finish(exit, signal);
+      else this.timers.push(setTimeout(look, LOOK_MS));
     };
-    this.timers.push(setTimeout(look, QUIET_MS));
+    look();
   }
 
   private finish(exit: number | undefined, signal: string | undefined, error?: string): void {
@@ -219,9 +194,7 @@ class Run implements RunningProgram {
     this.finished = true;
     this.ended = true;
     for (const timer of this.timers) clearTimeout(timer);
-    this.child?.stdout?.destroy();
-    this.child?.stderr?.destroy();
-    this.child?.unref();
+    this.piped?.close();
     this.resolve({
       exit: signal === undefined ? exit : undefined,
       signal,

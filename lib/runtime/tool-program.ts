@@ -1,6 +1,8 @@
 /** Runs programs for tools, which learn how a program ended as from a shell: as one exit code. */
+
 import { table } from "../base/table.ts";
 import type { Session } from "../cli/tool.ts";
+import { noteOpenFiles } from "./open-files.ts";
 import { type RunResult, runProgram } from "./spawn.ts";
 
 /** Shells report signal N as exit code 128 + N. */
@@ -33,9 +35,11 @@ function definedEnv(): Record<string, string> {
 /** `Session.runProgram` (lib/cli/tool.ts). */
 export const runToolProgram: Session["runProgram"] = async (argv, options = {}) => {
   const { env, stdin, timeoutMs, signal } = options;
+  // The program may be an agent, or start the cluster.
+  noteOpenFiles();
   const program = runProgram({
     argv,
-    ...(env === undefined ? {} : { env: { ...definedEnv(), ...env } }),
+    env: { ...definedEnv(), ...env },
     ...(stdin === undefined ? {} : { stdin }),
     ...(timeoutMs === undefined ? {} : { timeoutMs }),
   });

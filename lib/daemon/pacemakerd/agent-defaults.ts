@@ -13,15 +13,21 @@ export function agentDefaults(
   const facility = env["PCMK_logfacility"] || "daemon";
   return {
     ...toolsEnvironment(env, tools),
+    // Agents read the output of other programs.
+    LC_ALL: "C",
+    OCF_OUTPUT_FORMAT: "text",
     HA_LOGFACILITY: facility,
     HA_logfacility: facility,
-    ...(file !== undefined && { HA_LOGFILE: file }),
+    ...(file !== undefined && { HA_LOGFILE: file, HA_logfile: file }),
+    PCMK_logfacility: facility,
     HA_debug: debug,
     PCMK_debug: debug,
     PCMK_logfile: file ?? "none",
     PCMK_service: "pacemaker-execd",
     PCMK_cluster_type: "corosync",
     HA_cluster_type: "corosync",
+    PCMK_quorum_type: "corosync",
+    HA_quorum_type: "corosync",
     PCMK_mcp: "true",
     HA_mcp: "true",
   };

@@ -15,6 +15,7 @@ import type {
   JobDoneEvent,
   RunEffect,
 } from "../../pacemaker/manager/api.ts";
+import { linesToLog } from "../../pacemaker/manager/executor/agent-log.ts";
 import { FENCE_AGENT_FOLDER, FENCE_PLUGIN_PROGRAM } from "../../pacemaker/ocf/fence-agent.ts";
 import { unitName } from "../../pacemaker/systemd/names.ts";
 import { monotonicMs } from "../../runtime/clock.ts";
@@ -177,7 +178,7 @@ export class AgentRunner {
     const readyJob: AgentJob = { words: argv.slice(-2), env };
     const input = ready === undefined ? effect.input : JSON.stringify(readyJob);
     const program = runProgram({
-      ...{ argv: call.argv, env, ready, timeoutMs: effect.timeoutMs },
+      ...{ argv: call.argv, env, ready, timeoutMs: effect.timeoutMs, isAgent: true },
       ...(this.cwd === undefined ? {} : { cwd: this.cwd }),
       ...(input === undefined ? {} : { stdin: input }),
     });
@@ -211,15 +212,20 @@ export class AgentRunner {
    * Runs an alert's program as the user hacluster, independently of everything else. Resolves with a line for the log
    * if something is wrong.
    * @param user never root, since anyone who can edit the configuration chooses the program.
+   * @param output takes each line of its error output.
    */
   async alert(
     { path, environment, timeoutMs }: AlertEffect,
     user: { readonly uid: number; readonly gid: number } | undefined,
+    output: (text: string) => void,
   ): Promise<string | undefined> {
     if (user === undefined) return `Alert ${path} was not run: there is no user hacluster`;
     const env = { ...this.environment, ...environment };
-    const { pid, done } = runProgram({ argv: [path], env, timeoutMs, ...user });
-    const { error, timedOut, exit } = await done;
+    const options = { argv: [path], env, cwd: this.cwd, timeoutMs, isAgent: true };
+    const { pid, done } = runProgram({ ...options, ...user });
+    const { error, timedOut, exit, stderr } = await done;
+    for (const line of linesToLog(stderr))
+      output(`Alert [${pid}] ${path} error output [ ${line} ]`);
     if (error !== undefined) return `Alert ${path} could not be run: ${error}`;
     if (timedOut) return `Alert [${pid}] ${path} did not complete within ${timeoutMs} ms`;
     return exit === 0 ? undefined : `Alert [${pid}] completed but exited with status ${exit}`;

@@ -253,7 +253,8 @@ class Manager {
   private alert(effect: AlertEffect): void {
     const { uid, gid } = this.accounts;
     const user = uid === undefined || gid === undefined ? undefined : { uid, gid };
-    void this.agents.alert(effect, user).then((text) => {
+    const output = (text: string) => this.log("notice", text);
+    void this.agents.alert(effect, user, output).then((text) => {
       if (text !== undefined) this.log("warning", text);
     });
   }

@@ -2,9 +2,8 @@
  * Keeps a process ready for the next action of a built-in agent. To start our program takes longer than to move an address, and a
  * failover waits for both.
  */
-import type { ChildProcess } from "node:child_process";
 import { selfCommand } from "../../runtime/command-line.ts";
-import { startProcess } from "../../runtime/spawn.ts";
+import { PipedProcess } from "../../runtime/piped-process.ts";
 
 /** How long after an action the next process starts, so that it takes no processor time from a failover. */
 const PAUSE_MS = 1000;
@@ -12,7 +11,7 @@ const PAUSE_MS = 1000;
 export class ReadyAgent {
   private readonly environment: Readonly<Record<string, string>>;
   private readonly cwd: string | undefined;
-  private process: ChildProcess | undefined;
+  private process: PipedProcess | undefined;
   private timer: NodeJS.Timeout | undefined;
 
   constructor(environment: Readonly<Record<string, string>>, cwd: string | undefined) {
@@ -21,21 +20,28 @@ export class ReadyAgent {
   }
 
   /** Returns the process if there is one. It waits for an `AgentJob` as JSON on its standard input. */
-  take(): ChildProcess | undefined {
+  take(): PipedProcess | undefined {
     const { process } = this;
     this.process = undefined;
     clearTimeout(this.timer);
     this.timer = setTimeout(() => this.start(), PAUSE_MS).unref();
-    const isAlive = process?.exitCode === null && process.signalCode === null;
-    return isAlive ? process : undefined;
+    if (process?.child.exitCode === null && process.child.signalCode === null) return process;
+    process?.close();
+    return undefined;
   }
 
   private start(): void {
     const argv = [...selfCommand(), "agent", "--ready"];
     try {
-      this.process = startProcess({ argv, env: this.environment, cwd: this.cwd, stdin: "" });
+      this.process = new PipedProcess({
+        argv,
+        env: this.environment,
+        cwd: this.cwd,
+        stdin: "",
+        isAgent: true,
+      });
       // If it cannot be started or is killed, the next action starts its own process.
-      this.process.on("error", () => {});
+      this.process.child.on("error", () => {});
     } catch {
       this.process = undefined;
     }

@@ -3,6 +3,7 @@
  * callers decide which node reports what.
  */
 
+import { Exit } from "../../base/exit.ts";
 import { originalVersions } from "../../base/original-versions.ts";
 import { exitCode } from "../../base/result-code.ts";
 import type { LocalInstant } from "../../base/time/instant.ts";
@@ -11,8 +12,10 @@ import { formatTime } from "../../base/time/pattern.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, child, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../cib/document.ts";
+import { resultName } from "../ocf/result-names.ts";
 import { unpackBlocks } from "../rules/nvset.ts";
 import type { RuleContext } from "../rules/rule.ts";
+import { type NodeName, transientAttributes } from "./cib/status.ts";
 import type { Context } from "./context.ts";
 import { type AgentOperation, OpStatus, type Outcome } from "./controller/history.ts";
 import { endSentence, type FencingOperation, OperationState } from "./fencer/operations.ts";
@@ -29,6 +32,10 @@ const statusTexts: Readonly<Record<number, string>> = {
   [OpStatus.error]: "Error",
   [OpStatus.notInstalled]: "Not installed",
 };
+
+/** Agents compare these words, as the sample for SNMP does with "ok". */
+const resultText = (rc: number): string =>
+  rc > Exit.failedPromoted ? exitCode(rc).text : resultName(rc, false);
 
 /** One program for one recipient. */
 export interface AlertCall {
@@ -117,7 +124,10 @@ export class Alerts {
       };
       const environment: Record<string, string> = { ...call.environment };
       for (const [variable, value] of Object.entries(variables)) {
-        if (value !== undefined) environment[`CRM_alert_${variable}`] = String(value);
+        if (value === undefined) continue;
+        environment[`CRM_alert_${variable}`] = String(value);
+        // For scripts that were written for ClusterMon.
+        environment[`CRM_notify_${variable}`] = String(value);
       }
       context.effect({ kind: "alert", path: call.path, environment, timeoutMs: call.timeoutMs });
     }
@@ -128,7 +138,7 @@ export class Alerts {
     const isProbe = operation.operation === "monitor" && operation.intervalMs === 0;
     if (isProbe && outcome.rc === operation.targetRc) return;
     this.run("resource", {
-      node: this.context.config.nodeName,
+      node: operation.nodeName || this.context.config.nodeName,
       rsc: operation.resource,
       task: operation.operation,
       interval: operation.intervalMs,
@@ -136,7 +146,7 @@ export class Alerts {
       status: outcome.status,
       rc: outcome.rc,
       exec_time: outcome.execMs,
-      desc: statusTexts[outcome.status] ?? exitCode(outcome.rc).text,
+      desc: statusTexts[outcome.status] ?? resultText(outcome.rc),
     });
   }
 
@@ -167,8 +177,20 @@ export class Alerts {
     changed(before, ring, "lost");
   }
 
-  /** Reports a change of a transient attribute; only the controller does so. */
-  attribute(node: string, nodeId: string, name: string, value: string): void {
-    this.run("attribute", { node, nodeid: nodeId, attribute_name: name, attribute_value: value });
+  /** Reports how the transient attributes of a node differ from those in an earlier CIB; only the controller does so. */
+  attributes({ id, uname }: NodeName, earlier: CibDoc): void {
+    const now = this.doc();
+    if (!sectionOf(now.root, "alerts")?.children.length) return;
+    const [before, after] = [transientAttributes(earlier, id), transientAttributes(now, id)];
+    for (const name of new Set([...before.keys(), ...after.keys()])) {
+      if (before.get(name) === after.get(name)) continue;
+      const value = after.get(name) ?? "";
+      this.run("attribute", {
+        node: uname,
+        nodeid: id,
+        attribute_name: name,
+        attribute_value: value,
+      });
+    }
   }
 }

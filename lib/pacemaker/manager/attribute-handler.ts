@@ -1,4 +1,5 @@
 /** What delivered changes of transient attributes and fail counts do (BEHAVIOUR.md "Transient attributes", "Fail counts"). */
+import type { CibDoc } from "../cib/document.ts";
 import { HOLDS_ATTRIBUTE } from "../status/holds.ts";
 import { REPORT_ATTRIBUTE } from "../status/programs.ts";
 import type { Alerts } from "./alerts.ts";
@@ -52,6 +53,7 @@ export class AttributeHandler {
       this.parts.state.privateDoc = applyAttribute(this.parts.state.privateDoc, node, message);
       if (!message.pattern) return;
     }
+    const before = this.parts.state.doc;
     const isChanged = this.parts.state.change(message, [node.id, node.uname], (doc) =>
       message.kind === "attribute"
         ? applyAttribute(doc, node, message)
@@ -65,16 +67,18 @@ export class AttributeHandler {
     // They concern neither alerts nor plans.
     if (message.kind === "attribute" && [REPORT_ATTRIBUTE, HOLDS_ATTRIBUTE].includes(message.name))
       return;
-    if (message.kind === "attribute" && !message.pattern && this.parts.membership.isController) {
-      const value = transientAttributes(this.parts.state.doc, node.id).get(message.name) ?? "";
-      this.parts.alerts.attribute(node.uname, node.id, message.name, value);
-    }
+    this.report(node, before);
     if (this.parts.controller.isDownExpected(node.id)) return;
     // If the plan itself clears a failure, it is still valid, and the next plan takes the cleared failure into account. Aborted
     // between a demotion and the stop after it, a restart would be forgotten, because the history has the new parameters by then.
     const isPlanned = message.kind === "clear-failure" && message.dropEntry;
     const cause = `attribute ${message.kind === "attribute" ? message.name : "fail-count"} of ${node.uname}`;
     this.parts.controller.trigger("Transient attribute change", isPlanned ? 0 : undefined, cause);
+  }
+
+  /** Runs the alerts for the attributes of a node that have changed since `before`. */
+  report(node: NodeName, before: CibDoc): void {
+    if (this.parts.membership.isController) this.parts.alerts.attributes(node, before);
   }
 
   /** An attribute stays private or public as long as it exists. A pattern can match both kinds. */

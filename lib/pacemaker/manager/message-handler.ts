@@ -443,12 +443,14 @@ export class MessageHandler {
     const update = bodyOf(this.context, message, "a result");
     if (update === undefined) return;
     const shift = this.timekeeper.resultShift(nodeId, message);
+    const before = this.state.doc;
     const isStarted = message.operation === "start" && message.rc === Exit.ok;
     this.state.change(message, [node.id, node.uname, shift], (doc) => {
       const timed = { ...message, now: message.now + shift };
       const next = applyResult(doc, node, timed, shiftedTimes(update, shift));
       return isStarted ? applyGuestStarted(next, message.resource) : next;
     });
+    this.attributes.report(node, before);
     this.recorder.result(node.uname, message, update);
     this.controller.onResult(nodeId, message);
     const isGuestGone =

@@ -13,6 +13,19 @@ test("the result has the exit code and both outputs; stdin is the given text or 
   expect(nothing.stdout).toBe("/dev/null\n");
 });
 
+test("the standard streams can be opened by name, and take more than a pipe holds", async () => {
+  const script = "set -e; wc -c /dev/stdin > /dev/stdout; echo err > /dev/stderr";
+  const result = await shell(script, { stdin: "x".repeat(200_000) }).done;
+  expect(result).toMatchObject({ exit: 0, stdout: "200000 /dev/stdin\n", stderr: "err\n" });
+});
+
+test("an agent gets its own umask and limit of open files, and we keep ours", async () => {
+  const state = async (options) => (await shell("umask; ulimit -Sn", options).done).stdout;
+  const ours = await state({});
+  expect(await state({ isAgent: true, env: { QUORATE_OPEN_FILES: "777" } })).toBe("0026\n777\n");
+  expect(await state({})).toBe(ours);
+});
+
 test("the program leads a process group and inherits none of our descriptors", async () => {
   const result = await shell("cut -d ' ' -f 5 /proc/$$/stat; echo $$; ls /proc/self/fd").done;
   const [group, pid, ...descriptors] = result.stdout.trim().split("\n");

@@ -2,8 +2,11 @@
  * Logs what agents write to standard error. If an action succeeds although a tool that it calls is missing or fails, the resource
  * may, for example, never be promoted, with no visible reason. So such a complaint is logged as a warning, once.
  */
+
 import type { LogLevel } from "../../../base/core.ts";
+import { limits } from "../../../base/limits.ts";
 import { type AgentOperation, OpStatus, type Outcome } from "../controller/history.ts";
+import { shortened } from "./environment.ts";
 
 /** Only this many lines of one action are logged, the last ones. */
 const LINES = 20;
@@ -12,6 +15,12 @@ const REMEMBERED = 500;
 /** Shell messages about missing or forbidden programs, cluster tools without a connection, and plain errors. */
 const COMPLAINT =
   /: not found$|command not found|bin\/[^ :]+: (No such file or directory|Permission denied)|Could not connect|\bERROR\b/;
+
+/** Returns what the log gets of an agent's error output. */
+export function linesToLog(stderr: string): readonly string[] {
+  const lines = stderr.split("\n").filter((line) => line.trim() !== "");
+  return lines.slice(-LINES).map((line) => shortened(line, limits.agentLineCharacters));
+}
 
 export class AgentLog {
   private readonly log: (level: LogLevel, text: string) => void;
@@ -30,8 +39,7 @@ export class AgentLog {
     const name = `${operation.resource}_${operation.operation}_${operation.intervalMs}`;
     const succeeded = status === OpStatus.done && (rc === 0 || rc === 8);
     const failed = !succeeded && (status !== OpStatus.done || rc !== 7);
-    const lines = stderr.split("\n").filter((line) => line !== "");
-    for (const line of lines.slice(-LINES)) {
+    for (const line of linesToLog(stderr)) {
       if (succeeded && this.isNewComplaint(`${operation.resource} ${line}`, line)) {
         this.log("warning", `${name} succeeded, but its agent complains: ${line}`);
       } else this.log(failed ? "notice" : "info", `${name} error output [ ${line} ]`);

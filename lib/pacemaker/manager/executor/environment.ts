@@ -2,7 +2,9 @@
  * The environment variables of agents (BEHAVIOUR.md "Environment of agents"). Only OCF agents get parameters; the runtime adds
  * the daemon's own variables.
  */
+
 import type { Millis } from "../../../base/core.ts";
+import { limits } from "../../../base/limits.ts";
 import type { AgentTraits } from "../../ocf/traits.ts";
 import type { RunEffect } from "../api.ts";
 import type { AgentOperation } from "../controller/history.ts";
@@ -55,13 +57,19 @@ export function agentRun(
   };
 }
 
-/** Returns the text after the last `ocf-exit-reason:` in stderr. */
+/** Returns the text after the last `ocf-exit-reason:` in stderr, as far as the CIB keeps it. */
 export function exitReason(stderr: string): string {
   const mark = "ocf-exit-reason:";
   const lines = stderr.split("\n");
   for (let at = lines.length - 1; at >= 0; at--) {
     const found = lines[at]!.indexOf(mark);
-    if (found >= 0) return lines[at]!.slice(found + mark.length).trim();
+    if (found >= 0)
+      return shortened(lines[at]!.slice(found + mark.length).trim(), limits.exitReasonCharacters);
   }
   return "";
+}
+
+/** Returns the beginning of a text, without half a character at its end. */
+export function shortened(text: string, length: number): string {
+  return text.length <= length ? text : text.slice(0, length).replace(/[\uD800-\uDBFF]$/, "");
 }

@@ -2,10 +2,12 @@
  * Runs fence agents on this node: limits how many run at once for each device, decides which goes first, and retries failed calls
  * (FENCING.md "Calls of agents"). It does not know why a node is fenced.
  */
+
 import type { Millis } from "../../../base/core.ts";
 import type { JobDoneEvent } from "../api.ts";
 import type { Context, KeyedTimers } from "../context.ts";
 import { OpStatus } from "../controller/history.ts";
+import { linesToLog } from "../executor/agent-log.ts";
 import { type Abilities, readAbilities } from "./agent.ts";
 import type { Device, FenceAgentAction } from "./device.ts";
 
@@ -59,7 +61,7 @@ const FENCING: ReadonlySet<string> = new Set(["reboot", "off", "on"]);
 export function resultOf(event: JobDoneEvent, agent: string, timeoutMs: Millis): CallResult {
   const { exit, stdout: output, pid } = event;
   const common = { exit, output, pid, event };
-  const lastLine = event.stderr.trim().split("\n").at(-1) ?? "";
+  const lastLine = linesToLog(event.stderr).at(-1)?.trim() ?? "";
   if (event.missing === "not-installed") {
     const reason = event.reason ?? `${agent}: No such file or directory`;
     return { ...common, status: OpStatus.notInstalled, reason };
@@ -169,7 +171,7 @@ export class FenceCalls {
       provider: undefined,
       agent: device.agent,
       action,
-      environment: {},
+      environment: { PCMK_service: "pacemaker-fenced", OCF_OUTPUT_FORMAT: "log" },
       input: device.input(action, target, hostArgument),
       timeoutMs,
       resource: device.id,
@@ -205,7 +207,7 @@ export class FenceCalls {
 
   private logErrorOutput({ stderr }: JobDoneEvent, { pid, exit }: CallResult, agent: string): void {
     if (exit === 0) return;
-    for (const line of stderr.split("\n").filter((text) => text.trim() !== "")) {
+    for (const line of linesToLog(stderr)) {
       this.context.log("warning", `${agent}[${pid ?? 0}] stderr: [ ${line.trim()} ]`);
     }
   }

@@ -1,6 +1,7 @@
 /** Alerts (lib/pacemaker/manager/BEHAVIOUR.md "Alerts"). */
 import { describe, expect, test } from "bun:test";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
+import { writeXml } from "../../../../lib/base/xml/write.ts";
 import { cibDoc, withSection } from "../../../../lib/pacemaker/cib/document.ts";
 import { emptyCib } from "../../../../lib/pacemaker/cib/empty.ts";
 import { alertCalls } from "../../../../lib/pacemaker/manager/alerts.ts";
@@ -39,17 +40,17 @@ describe("configured alerts", () => {
   });
 });
 
-describe("sent alerts", () => {
-  const sent = (lone: Lone) => lone.effects.filter((e): e is AlertEffect => e.kind === "alert");
-  const stored = (alerts: string) => ({
-    cib: configured(alerts),
-    quorateSeq: 0,
-    quoratePosition: 0,
-    withoutQuorum: "",
-    promised: 0,
-    backupSequence: 0,
-  });
+const sent = (lone: Lone) => lone.effects.filter((e): e is AlertEffect => e.kind === "alert");
+const stored = (alerts: string) => ({
+  cib: configured(alerts),
+  quorateSeq: 0,
+  quoratePosition: 0,
+  withoutQuorum: "",
+  promised: 0,
+  backupSequence: 0,
+});
 
+describe("sent alerts", () => {
   test("a node that joins is reported, the first membership is not", () => {
     const lone = new Lone({ stored: stored('<alert id="a" path="/p"/>') }).join();
     expect(sent(lone)).toEqual([]);
@@ -78,4 +79,28 @@ describe("sent alerts", () => {
     }
     expect(sent(lone).map((e) => e.environment["CRM_alert_attribute_name"])).toEqual(["ping"]);
   });
+});
+
+test("a failure is reported in Pacemaker's words, with its fail count and a short reason", () => {
+  const select = "<select><select_resources/><select_attributes/></select>";
+  const resource = '<primitive id="r" class="ocf" provider="pacemaker" type="Dummy"/>';
+  const options =
+    '<cluster_property_set id="o"><nvpair id="f" name="stonith-enabled" value="false"/></cluster_property_set>';
+  let { root } = configured(`<alert id="a" path="/p">${select}</alert>`);
+  root = withSection(root, "resources", () => parseXml(`<resources>${resource}</resources>`));
+  root = withSection(root, "crm_config", () => parseXml(`<crm_config>${options}</crm_config>`));
+  const lone = new Lone({ stored: { ...stored(""), cib: cibDoc(root) } });
+  lone.schedules = true;
+  lone.join().wait(2000);
+  lone.finish(7);
+  lone.wait(1000);
+  const stderr = `ocf-exit-reason:${"x".repeat(5000)}`;
+  const end = { exit: 6, timedOut: false, stdout: "", stderr, execMs: 1 };
+  lone.post({ kind: "job-done", job: lone.runs.shift().job, ...end });
+  const reported = sent(lone).map(
+    ({ environment: e }) => e.CRM_notify_desc ?? e.CRM_alert_attribute_name,
+  );
+  expect(reported).toEqual(["not configured", "last-failure-r#start_0", "fail-count-r#start_0"]);
+  expect(writeXml(lone.core.replica.doc.root)).toContain(`exit-reason="${"x".repeat(128)}"`);
+  expect(Math.max(...lone.logs("notice").map((line) => line.length))).toBeLessThan(1100);
 });

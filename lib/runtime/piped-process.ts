@@ -1,0 +1,104 @@
+/** A child process in a session of its own, with pipes as its standard streams. */
+import { type ChildProcess, spawn } from "node:child_process";
+import { closeSync, writeSync } from "node:fs";
+import { diskErrorCode } from "./disk.ts";
+import { withAgentState, withOpenFiles } from "./ffi/inheritance.ts";
+import { openPipe, type Pipe } from "./ffi/pipe.ts";
+import { openFilesOf } from "./open-files.ts";
+
+export interface ProcessOptions {
+  readonly argv: readonly string[];
+  /** The whole environment; default: ours. */
+  readonly env?: Readonly<Record<string, string>>;
+  readonly cwd?: string | undefined;
+  readonly uid?: number;
+  readonly gid?: number;
+  /** Without it, the standard input is /dev/null. */
+  readonly stdin?: string;
+  /** A resource, fence or alert agent, which gets Pacemaker's umask and normal priority. */
+  readonly isAgent?: boolean;
+}
+
+/** How long to wait when the child has not read enough of its input yet. */
+const FULL_PIPE_MS = 5;
+
+export class PipedProcess {
+  readonly child: ChildProcess;
+  private input: number | undefined;
+  private readonly outputs: Readonly<Record<"stdout" | "stderr", number>>;
+  private readonly readers: { cancel(): Promise<void> }[] = [];
+  private isClosed = false;
+
+  /** Starts the process, which then waits for its input if `stdin` is set. @throws an error of the system */
+  constructor({ argv, env, cwd, uid, gid, stdin, isAgent }: ProcessOptions) {
+    const [program = "", ...args] = argv;
+    const pipes: Pipe[] = [];
+    try {
+      pipes.push(openPipe("writes"));
+      pipes.push(openPipe("writes"));
+      if (stdin !== undefined) pipes.push(openPipe("reads"));
+      const [out, err, input] = pipes as [Pipe, Pipe, Pipe?];
+      const start = () =>
+        withOpenFiles(openFilesOf(env ?? {}), () =>
+          spawn(program, args, {
+            detached: true,
+            stdio: [input?.theirs ?? "ignore", out.theirs, err.theirs],
+            ...(env === undefined ? {} : { env: { ...env } }),
+            ...(cwd === undefined ? {} : { cwd }),
+            ...(uid === undefined ? {} : { uid }),
+            ...(gid === undefined ? {} : { gid }),
+          }),
+        );
+      this.child = isAgent ? withAgentState(start) : start();
+      this.input = input?.ours;
+      this.outputs = { stdout: out.ours, stderr: err.ours };
+    } catch (error) {
+      for (const { ours } of pipes) closeSync(ours);
+      throw error;
+    } finally {
+      for (const { theirs } of pipes) closeSync(theirs);
+    }
+  }
+
+  /** Writes the whole input, and closes it. A child need not read it. */
+  send(bytes: Uint8Array): void {
+    if (this.input === undefined) return;
+    let left = bytes;
+    try {
+      while (left.length > 0) left = left.subarray(writeSync(this.input, left));
+    } catch (error) {
+      if (diskErrorCode(error) === "EAGAIN") {
+        setTimeout(() => this.send(left), FULL_PIPE_MS);
+        return;
+      }
+    }
+    this.closeInput();
+  }
+
+  /** Passes on what the child writes. Resolves when no process has the stream open any more, or after `close`. */
+  async read(stream: "stdout" | "stderr", take: (chunk: Uint8Array) => void): Promise<void> {
+    const reader = Bun.file(this.outputs[stream]).stream().getReader();
+    this.readers.push(reader);
+    try {
+      for (let next = await reader.read(); !next.done; next = await reader.read()) take(next.value);
+    } catch {
+      // A pipe that cannot be read has ended.
+    }
+  }
+
+  /** Closes our ends of the pipes, and no longer waits for the child. */
+  close(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.closeInput();
+    this.child.unref();
+    void Promise.allSettled(this.readers.map((reader) => reader.cancel())).then(() => {
+      for (const fd of Object.values(this.outputs)) closeSync(fd);
+    });
+  }
+
+  private closeInput(): void {
+    if (this.input !== undefined) closeSync(this.input);
+    this.input = undefined;
+  }
+}

@@ -49,6 +49,11 @@ export interface AgentDefinition {
   readonly short: string;
   readonly long: string;
   readonly parameters: readonly AgentParameter[];
+  /**
+   * Parameters of the namesake in resource-agents that this agent lacks, each with the value that asks for nothing. They are not in the
+   * meta-data, so crm refuses them, and so do `start` and `validate-all`.
+   */
+  readonly lacking?: Readonly<Record<string, string>>;
   readonly actions: readonly AgentAction[];
 }
 
@@ -180,6 +185,13 @@ function parameterProblem(d: AgentDefinition, call: AgentCall): string | undefin
   return undefined;
 }
 
+/** Returns the first parameter that is set, but would have no effect. */
+function lackingParameter({ lacking = {} }: AgentDefinition, call: AgentCall): string | undefined {
+  return Object.keys(lacking).find(
+    (name) => call.isSet(name) && call.parameter(name) !== lacking[name],
+  );
+}
+
 /**
  * Returns the exit code for an error of the system. It decides what the cluster does: with EACCES, or a wrong path,
  * another node may still run the resource.
@@ -199,6 +211,8 @@ const DESCRIBING = new Set(["meta-data", "usage", "help"]);
  */
 const UNCHECKED = new Set(["stop", "demote", "status"]);
 
+const STARTING = new Set(["start", "validate-all"]);
+
 /** Creates an agent from its definition. */
 export function defineAgent(definition: AgentDefinition): Agent {
   const meta: AgentDefinition = {
@@ -215,6 +229,14 @@ export function defineAgent(definition: AgentDefinition): Agent {
       const isChecked = !call.isProbe && !UNCHECKED.has(call.action);
       const wrong = isChecked ? parameterProblem(definition, call) : undefined;
       if (wrong !== undefined) return call.fail(Exit.notConfigured, wrong);
+      // What runs already is not stopped for this. Another node may have the namesake.
+      const lacking = STARTING.has(call.action) ? lackingParameter(definition, call) : undefined;
+      if (lacking !== undefined) {
+        return call.fail(
+          Exit.notInstalled,
+          `the built-in agent has no parameter ${lacking}: remove it, or install resource-agents`,
+        );
+      }
       try {
         return await action.run(call);
       } catch (error) {

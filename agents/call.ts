@@ -1,6 +1,9 @@
 /** The real `AgentCall`: reads parameters from OCF_RESKEY_*, runs programs on this machine, logs to stderr. */
+
 import { nodeFs } from "../lib/runtime/builtin.ts";
 import { sleepMs } from "../lib/runtime/clock.ts";
+import { withOpenFiles } from "../lib/runtime/ffi/inheritance.ts";
+import { openFilesOf } from "../lib/runtime/open-files.ts";
 import type { AgentCall, AgentDefinition } from "./agent.ts";
 
 /** The words of OCF's own shell functions, so that a parameter means the same for all agents; `y` is not among them. */
@@ -93,12 +96,14 @@ function programsFor(env: AgentCall["env"]): Pick<AgentCall, "runSync" | "run" |
       const out = open(options.stdout);
       const err = open(options.stderr);
       try {
-        const child = Bun.spawn([...argv], {
-          detached: true,
-          stdio: ["ignore", out, err],
-          env: childEnv,
-          ...(options.cwd === undefined || options.cwd === "" ? {} : { cwd: options.cwd }),
-        });
+        const start = () =>
+          Bun.spawn([...argv], {
+            detached: true,
+            stdio: ["ignore", out, err],
+            env: childEnv,
+            ...(options.cwd === undefined || options.cwd === "" ? {} : { cwd: options.cwd }),
+          });
+        const child = withOpenFiles(openFilesOf(env), start);
         child.unref();
         return child.pid;
       } catch {

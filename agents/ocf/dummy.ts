@@ -1,5 +1,7 @@
-/** Shared by ocf:heartbeat:Dummy and ocf:pacemaker:Dummy: a resource that consists only of a state file, for tests. */
+/** Shared by the agents for tests, whose resources consist only of a state file. */
+
 import { Exit } from "../../lib/base/exit.ts";
+import { nodeFs } from "../../lib/runtime/builtin.ts";
 import type { AgentAction, AgentCall, AgentParameter } from "../agent.ts";
 import { readState, removeState, statePath, writeState } from "./state-file.ts";
 
@@ -22,35 +24,73 @@ export const DUMMY_PARAMETERS: readonly AgentParameter[] = [
   },
 ];
 
-/** Waits for the number of seconds in op_sleep, if the agent has that parameter. */
-async function delay(call: AgentCall): Promise<void> {
-  const seconds = call.number("op_sleep");
+/** Appends the environment to `envfile`, if the agent has that parameter. */
+function dumpEnvironment(call: AgentCall): void {
+  if (!call.isSet("envfile")) return;
+  const variables = Object.entries(call.env).map(([name, value]) => `${name}=${value}\n`);
+  const text = `### ${call.action} @ ${new Date().toISOString()} ###\n${variables.sort().join("")}###\n`;
+  try {
+    nodeFs().appendFileSync(call.parameter("envfile"), text);
+  } catch (error) {
+    call.log(`could not write envfile: ${String(error)}`);
+  }
+}
+
+export const ENVFILE: AgentParameter = {
+  name: "envfile",
+  type: "string",
+  default: "",
+  reloadable: true,
+  short: "Environment dump",
+  long: "Each action appends its environment to this file.",
+};
+
+/** Returns actions that honour `envfile`. */
+export function withEnvfile(actions: readonly AgentAction[]): readonly AgentAction[] {
+  return actions.map((action) => ({
+    ...action,
+    run: (call) => {
+      dumpEnvironment(call);
+      return action.run!(call);
+    },
+  }));
+}
+
+/** Waits for the seconds in a parameter, if the agent has it. */
+export async function delay(call: AgentCall, name: string): Promise<void> {
+  const seconds = Number(call.parameter(name));
   if (seconds > 0) await call.sleep(seconds * 1000);
 }
 
-async function start(call: AgentCall): Promise<number> {
-  await delay(call);
+/** Returns the result that `fail_start_on` asks for. The action has taken effect all the same. */
+function requestedResult(call: AgentCall): number {
   const node = call.env["OCF_RESKEY_CRM_meta_on_node"] ?? "";
-  if (node !== "" && call.parameter("fail_start_on") === node) {
-    return call.fail(Exit.error, `not started on ${node}, as fail_start_on requests`);
-  }
+  if (node === "" || call.parameter("fail_start_on") !== node) return Exit.ok;
+  return call.fail(Exit.error, `${call.action} fails on ${node}, as fail_start_on requests`);
+}
+
+async function start(call: AgentCall): Promise<number> {
+  await delay(call, "op_sleep");
   writeState(statePath(call, "Dummy"), "running");
-  return Exit.ok;
+  return requestedResult(call);
 }
 
 async function stop(call: AgentCall): Promise<number> {
-  await delay(call);
+  await delay(call, "op_sleep");
   removeState(statePath(call, "Dummy"));
   return Exit.ok;
 }
 
-function monitor(call: AgentCall): number {
-  return readState(statePath(call, "Dummy")) === undefined ? Exit.notRunning : Exit.ok;
+const isRunning = (call: AgentCall) => readState(statePath(call, "Dummy")) !== undefined;
+
+async function monitor(call: AgentCall): Promise<number> {
+  await delay(call, "op_sleep");
+  return isRunning(call) ? Exit.ok : Exit.notRunning;
 }
 
 function reload(call: AgentCall): number {
   call.log(`reloaded with fake="${call.parameter("fake")}"`);
-  return Exit.ok;
+  return requestedResult(call);
 }
 
 export const DUMMY_ACTIONS: readonly AgentAction[] = [
@@ -62,7 +102,7 @@ export const DUMMY_ACTIONS: readonly AgentAction[] = [
   {
     name: "migrate_to",
     timeoutS: 20,
-    run: (call) => (monitor(call) === Exit.ok ? stop(call) : Exit.error),
+    run: (call) => (isRunning(call) ? stop(call) : Exit.error),
   },
   { name: "migrate_from", timeoutS: 20, run: start },
   { name: "validate-all", timeoutS: 20, run: () => Exit.ok },

@@ -52,6 +52,12 @@ export function startTimeOf(pid: number): number | undefined {
   return fields && Number(fields[19]);
 }
 
+/** Returns the session of a process; undefined if it has ended. */
+export function sessionOf(pid: number): number | undefined {
+  const fields = statFields(String(pid));
+  return fields && Number(fields[3]);
+}
+
 function readProcess(pid: string, resource: string): Process | undefined {
   const fields = statFields(pid);
   if (fields === undefined) return undefined;

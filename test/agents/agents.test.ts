@@ -1,4 +1,5 @@
 /** Every built-in agent: its meta-data, and the OCF exit codes of actions that do not need a real machine. */
+
 import { afterAll, beforeEach, describe, expect, test } from "bun:test";
 import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,13 +7,32 @@ import { join } from "node:path";
 import { XMLParser, XMLValidator } from "fast-xml-parser";
 import type { Agent, AgentCall } from "../../agents/agent.ts";
 import { agentCall } from "../../agents/call.ts";
-import { directive, startProblem } from "../../agents/ocf/heartbeat/apache.ts";
+import { startProblem } from "../../agents/ocf/heartbeat/apache.ts";
+import { directives } from "../../agents/ocf/heartbeat/apache-server.ts";
+import { runningPid } from "../../agents/ocf/process.ts";
 import { agentKey, builtinAgents } from "../../agents/table.ts";
 import { Exit } from "../../lib/base/exit.ts";
 
 const all: readonly (readonly [string, Agent])[] = await Promise.all(
   Object.entries(builtinAgents).map(async ([key, load]) => [key, (await load()).default] as const),
 );
+
+/** The parameters in the meta-data of the agents of Debian 12 and 13. */
+const ADDRESS = "ip nic cidr_netmask broadcast iflabel lvs_support";
+const NAMESAKES = {
+  "heartbeat:Dummy": "state fake",
+  "heartbeat:IPaddr": `${ADDRESS} local_stop_script local_start_script ARP_INTERVAL_MS ARP_REPEAT ARP_BACKGROUND ARP_NETMASK`,
+  "heartbeat:IPaddr2": `${ADDRESS} lvs_ipv6_addrlabel lvs_ipv6_addrlabel_value mac clusterip_hash unique_clone_address arp_interval arp_count
+    arp_count_refresh arp_bg arp_sender send_arp_opts flush_routes run_arping nodad noprefixroute preferred_lft network_namespace proto`,
+  "heartbeat:anything":
+    "binfile cmdline_options workdir pidfile logfile errlogfile user monitor_hook stop_timeout",
+  "heartbeat:apache":
+    "configfile httpd port statusurl testregex client testurl testregex10 testconffile testname options envfiles use_ipv6",
+  "pacemaker:Dummy": "state passwd fake op_sleep fail_start_on envfile",
+  "pacemaker:Stateful": "state envfile notify_delay",
+  "pacemaker:ping":
+    "pidfile dampen name multiplier host_list attempts timeout options failure_score use_fping debug",
+};
 
 const scratch = mkdtempSync(join(tmpdir(), "agents-"));
 const stateFile = join(scratch, "state");
@@ -89,6 +109,17 @@ describe.each(all)("%s", (key, agent) => {
         );
       }
       expect([value, ...codes]).toEqual([value, 7, 0]);
+    }
+  });
+
+  test("has each parameter of its namesake, or refuses it", async () => {
+    const { parameters, lacking = {} } = agent.definition;
+    const known = [...parameters.map(({ name }) => name), ...Object.keys(lacking)];
+    expect(NAMESAKES[key].split(/\s+/).filter((name) => !known.includes(name))).toEqual([]);
+    for (const name of Object.keys(lacking)) {
+      const given = { ip: "172.25.12.200", [name]: "other" };
+      const { call, reasons } = fakeCall(agent, "validate-all", given, () => ({ exit: 0 }));
+      expect([await agent.perform(call), reasons[0]]).toEqual([5, expect.stringContaining(name)]);
     }
   });
 
@@ -195,6 +226,79 @@ describe("IPaddr", () => {
   });
 });
 
+describe("IPaddr2", () => {
+  const agent = all.find(([key]) => key === "heartbeat:IPaddr2")![1];
+  const ADD = "ip address add 172.25.12.200/24 broadcast 172.25.12.255 dev eth0";
+  const LOOPBACK = {
+    ifname: "lo",
+    addr_info: [{ family: "inet", local: "172.25.12.200", prefixlen: 32 }],
+  };
+  const clone = { CRM_meta_clone: "3", CRM_meta_clone_max: "4", CRM_meta_globally_unique: "true" };
+
+  /** Returns the exit code, and the commands that change something or ask the network. */
+  async function run(action, parameters, { here = [], more = [], arping = 0 } = {}) {
+    const stdout = JSON.stringify([...more, ...JSON.parse(addresses("172.25.12.6", ...here))]);
+    const given = { ip: "172.25.12.200", arp_count: "0", ...parameters };
+    const answer = ([program]) => ({ exit: program === "arping" ? arping : 0, stdout });
+    const { call, ran } = fakeCall(agent, action, given, answer);
+    return [await agent.perform(call), ...ran.filter((line) => !/-json|link set/.test(line))];
+  }
+
+  test.each([
+    [{ iflabel: "x" }, [0, `${ADD} label eth0:x`]],
+    [{ nic: "eth0:a", iflabel: "b" }, [0, `${ADD} label eth0:a`]],
+    [{ broadcast: "+" }, [0, ADD.replace("172.25.12.255", "+")]],
+    [{ unique_clone_address: "true", ...clone }, [0, ADD.replace(".200", ".203")]],
+    [{ unique_clone_address: "true" }, [6]],
+    [clone, [6]],
+    [{ arp_sender: "send_arp", preferred_lft: "0" }, [0, ADD]],
+    [{ network_namespace: "blue" }, [5]],
+  ])("start with %j", async (parameters, expected) => {
+    expect(await run("start", parameters)).toEqual(expected);
+  });
+
+  test("run_arping keeps an address that another host has from being added", async () => {
+    const ran = await run("start", { run_arping: "true" }, { arping: 1 });
+    expect(ran).toEqual([1, "arping -D -q -c 2 -w 3 -I eth0 172.25.12.200"]);
+  });
+
+  test("an address on lo is not the resource; with lvs_support, it moves from there and back", async () => {
+    const [lvs, more] = [{ lvs_support: "true", flush_routes: "true" }, [LOOPBACK]];
+    expect([await run("monitor", {}, { more }), await run("monitor", lvs, { more })]).toEqual([
+      [7],
+      [7],
+    ]);
+    expect(await run("start", lvs, { more })).toEqual([
+      0,
+      "ip address del 172.25.12.200/32 dev lo",
+      ADD,
+    ]);
+    expect(await run("stop", lvs, { here: ["172.25.12.200"] })).toEqual([
+      0,
+      "ip address del 172.25.12.200/24 dev eth0",
+      "ip route flush cache",
+      "ip address add 172.25.12.200/32 dev lo",
+    ]);
+  });
+});
+
+test("ping passes its options on, and sets its score with the delay", async () => {
+  const agent = all.find(([key]) => key === "pacemaker:ping")![1];
+  const pidfile = join(scratch, "ping");
+  const parameters = {
+    host_list: "a b",
+    options: "-I eth1",
+    multiplier: "5",
+    dampen: "1min",
+    pidfile,
+  };
+  const answer = (argv) => ({ exit: argv.includes("b") ? 1 : 0 });
+  const { call, ran } = fakeCall(agent, "start", parameters, answer);
+  expect([await agent.perform(call), existsSync(pidfile)]).toEqual([0, true]);
+  expect(ran[0]).toBe("ping -n -q -W 2 -c 3 -I eth1 a");
+  expect(ran[2]).toEndWith("attrd_updater -n pingd -B 5 -d 1min");
+});
+
 describe("agents with a state file", () => {
   const state = `/tmp/quorate-agents-test-${process.pid}`;
 
@@ -228,10 +332,10 @@ describe("agents with a state file", () => {
   });
 });
 
-test("apache uses the last of several directives with the same name, quoted or not", () => {
+test("apache finds all directives with the same name, quoted or not", () => {
   const text = 'PidFile /a\n# PidFile /c\n  pidfile "/b b"\nServerRoot /etc/apache2\n';
-  expect(directive(text, "PidFile")).toBe("/b b");
-  expect(directive(text, "Listen")).toBeUndefined();
+  expect(directives(text, "PidFile")).toEqual(["/a", "/b b"]);
+  expect(directives(text, "Listen")).toEqual([]);
 });
 
 test("apache reports the problem, not its usual warning about the host's name", () => {
@@ -258,9 +362,9 @@ describe("apache", () => {
     "state",
   ].map((name) => join(folder, name)) as [string, string, string, string, string, string];
 
-  async function run(action: string): Promise<number> {
+  async function run(action: string, more = {}): Promise<number> {
     const agent = (await builtinAgents["heartbeat:apache"]!()).default;
-    const parameters = { httpd, configfile, envfiles, state };
+    const parameters = { httpd, configfile, envfiles, state, ...more };
     const env = Object.entries(parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value]);
     const call = agentCall(agent.definition, action, {
       ...process.env,
@@ -271,7 +375,10 @@ describe("apache", () => {
   }
 
   beforeEach(() => {
-    writeFileSync(httpd, `#!/bin/sh\nsleep 60 > /dev/null 2>&1 &\necho $! > ${pidFile}\n`);
+    writeFileSync(
+      httpd,
+      `#!/bin/sh\n[ $3 = -k ] || exit 1\nsleep 60 > /dev/null 2>&1 &\necho $! > ${pidFile}\n`,
+    );
     chmodSync(httpd, 0o755);
     writeFileSync(configfile, `PidFile ${pidFile}\n`);
     writeFileSync(envfiles, `APACHE_LOCK_DIR=${locks}\n`);
@@ -292,6 +399,39 @@ describe("apache", () => {
     expect(existsSync(pidFile)).toBe(false);
   });
 
+  test("finds the pid file and the port in included files, and fetches the page that is asked for", async () => {
+    const page = (request) =>
+      new Response(new URL(request.url).pathname === "/app" ? "All well" : "");
+    using server = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: page });
+    const tests = join(folder, "tests");
+    writeFileSync(configfile, "Include *.part\n");
+    writeFileSync(join(folder, "a.part"), `PidFile ${pidFile}\nListen 127.0.0.1:${server.port}\n`);
+    writeFileSync(
+      tests,
+      "test a\nurl /other\nmatch well\nend\ntest b\nurl /app\nmatch all[[:space:]]well\nend\n",
+    );
+    const deep = (more) => run("monitor", { CRM_meta_interval: "1", ...more });
+    expect([await run("start"), await deep({ statusurl: "/app", testregex: "WELL" })]).toEqual([
+      0, 0,
+    ]);
+    process.env["OCF_CHECK_LEVEL"] = "10";
+    const codes = [
+      await deep({ testurl: "/app", testregex10: "sick" }),
+      await deep({ testconffile: tests }),
+      await deep({ testconffile: tests, testname: "b" }),
+    ];
+    delete process.env["OCF_CHECK_LEVEL"];
+    expect([...codes, await run("stop")]).toEqual([1, 1, 0, 0]);
+  });
+
+  test("stops a server that no pid file names", async () => {
+    const argv = ["sh", "-c", "read line", "-f", configfile];
+    const server = Bun.spawn(argv, { argv0: "httpd", stdin: "pipe" });
+    expect([await run("monitor"), await run("stop")]).toEqual([Exit.error, Exit.ok]);
+    await server.exited;
+    expect(server.signalCode).toBe("SIGTERM");
+  });
+
   test("stops a server whose configuration was removed", async () => {
     expect(await run("start")).toBe(Exit.ok);
     rmSync(configfile);
@@ -300,6 +440,26 @@ describe("apache", () => {
     expect(existsSync(pidFile)).toBe(false);
     expect(await run("monitor")).toBe(Exit.notRunning);
   });
+});
+
+test("anything stops what its program has started, even without the pid file", async () => {
+  const agent = (await builtinAgents["heartbeat:anything"]!()).default;
+  const [pidfile, child] = [join(scratch, "pid"), join(scratch, "child")];
+  const cmdline_options = `-c 'sleep 60 & echo $! > ${child}; wait'`;
+  const run = (action) => {
+    const { call } = fakeCall(agent, action, { binfile: "sh", cmdline_options, pidfile }, () => ({
+      exit: 0,
+    }));
+    return agent.perform({
+      ...call,
+      spawnDetached: agentCall(agent.definition, action, process.env).spawnDetached,
+    });
+  };
+  expect(await run("start")).toBe(0);
+  while (runningPid(child) === undefined) await Bun.sleep(10);
+  rmSync(pidfile);
+  expect([await run("monitor"), await run("stop"), await run("monitor")]).toEqual([1, 0, 7]);
+  expect(runningPid(child)).toBeUndefined();
 });
 
 test("anything starts no program whose pid it cannot record", async () => {

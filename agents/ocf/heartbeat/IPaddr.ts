@@ -36,14 +36,21 @@ export const ADDRESS_PARAMETERS: readonly AgentParameter[] = [
     type: "string",
     default: "",
     short: "Broadcast address",
-    long: "The broadcast address. Default: derived from the address and the netmask.",
+    long: "The broadcast address; + and - set or clear all bits of the host. Default: derived from the address and the netmask.",
   },
   {
     name: "iflabel",
     type: "string",
     default: "",
     short: "Label of the address",
-    long: "A label for the address, appended to the interface name (eth0:LABEL). Only used together with nic.",
+    long: "A label for the address, appended to the interface name (eth0:LABEL). A label in nic overrides it.",
+  },
+  {
+    name: "lvs_support",
+    type: "boolean",
+    default: "false",
+    short: "Direct routing of LVS",
+    long: "If true, start takes an IPv4 address from the loopback interface if it is there, and stop returns it.",
   },
 ];
 
@@ -71,11 +78,34 @@ export default defineAgent({
       short: "Number of announcements",
       long: "How many gratuitous ARP packets to send. The first is sent immediately, the others in the background.",
     },
+    {
+      name: "ARP_BACKGROUND",
+      type: "boolean",
+      default: "yes",
+      short: "Announce in the background",
+      long: "If false, start waits until all packets are sent.",
+    },
+    {
+      name: "local_start_script",
+      type: "string",
+      default: "",
+      short: "Command after a start",
+      long: "A shell command to run when the address has been added.",
+    },
+    {
+      name: "local_stop_script",
+      type: "string",
+      default: "",
+      short: "Command after a stop",
+      long: "A shell command to run when the address has been removed.",
+    },
   ],
+  lacking: { ARP_NETMASK: "ffffffffffff" },
   actions: addressActions({
     announce: (call) => ({
       count: call.number("ARP_REPEAT"),
       intervalMs: call.number("ARP_INTERVAL_MS"),
+      isBackground: call.flag("ARP_BACKGROUND"),
     }),
     addOptions: () => [],
   }),

@@ -28,6 +28,62 @@ export default defineAgent({
       long: "How many announcements to send. The first is sent immediately, the others in the background.",
     },
     {
+      name: "arp_count_refresh",
+      type: "integer",
+      default: "0",
+      short: "Announcements at each monitor",
+      long: "How many announcements of an IPv4 address each recurring monitor sends.",
+    },
+    {
+      name: "arp_bg",
+      type: "boolean",
+      default: "true",
+      short: "Announce in the background",
+      long: "If false, an action waits until all its announcements are sent.",
+    },
+    {
+      name: "run_arping",
+      type: "boolean",
+      default: "false",
+      short: "Check for duplicates (IPv4)",
+      long: "If true, start fails when another host answers for the address. Needs arping of iputils.",
+    },
+    {
+      name: "nodad",
+      type: "boolean",
+      default: "true",
+      short: "No check for duplicates (IPv6)",
+      long: "If false, start waits for duplicate address detection, and fails when another host has the address.",
+    },
+    {
+      name: "unique_clone_address",
+      type: "boolean",
+      default: "false",
+      short: "An address for each instance",
+      long: "If true, the number of the instance is added to the address. Needs a clone with globally-unique=true.",
+    },
+    {
+      name: "flush_routes",
+      type: "boolean",
+      default: "false",
+      short: "Flush routes on stop",
+      long: "If true, stop flushes the routing cache, so that local programs no longer reach the address on this host.",
+    },
+    {
+      name: "lvs_ipv6_addrlabel",
+      type: "boolean",
+      default: "false",
+      short: "Direct routing of LVS (IPv6)",
+      long: "If true, the address gets a label in the policy table, so that this host does not choose it as a source.",
+    },
+    {
+      name: "lvs_ipv6_addrlabel_value",
+      type: "integer",
+      default: "99",
+      short: "Label for LVS",
+      long: "The label for lvs_ipv6_addrlabel: one that `ip addrlabel list` does not show yet.",
+    },
+    {
       name: "preferred_lft",
       type: "string",
       default: "forever",
@@ -42,13 +98,24 @@ export default defineAgent({
       long: "If true, adding the address does not create a route to its network.",
     },
   ],
+  lacking: {
+    arp_sender: "send_arp",
+    send_arp_opts: "",
+    clusterip_hash: "sourceip-sourceport",
+    mac: "",
+    network_namespace: "",
+    proto: "",
+  },
   actions: addressActions({
     announce: (call) => ({
       count: call.number("arp_count"),
       intervalMs: call.number("arp_interval"),
+      isBackground: call.flag("arp_bg"),
     }),
     addOptions: (call) => [
-      ...(call.isSet("preferred_lft") ? ["preferred_lft", call.parameter("preferred_lft")] : []),
+      ...(call.isSet("preferred_lft") && call.parameter("ip").includes(":")
+        ? ["preferred_lft", call.parameter("preferred_lft")]
+        : []),
       ...(call.flag("noprefixroute") ? ["noprefixroute"] : []),
     ],
   }),

@@ -9,6 +9,8 @@ export interface HostAddress {
   readonly address: string;
   readonly prefix: number;
   readonly broadcast: string | undefined;
+  /** Set while IPv6 checks that no other host has the address, and after that has failed. */
+  readonly doubt?: "tentative" | "duplicate";
 }
 
 export interface InterfaceSettings {
@@ -70,8 +72,24 @@ export function prefixOf(text: string, family: 4 | 6): number | undefined {
 export function broadcastOf(address: string, prefix: number): string | undefined {
   const value = parse4(address);
   if (value === undefined || prefix > 30) return undefined;
-  const last = value | ((1n << BigInt(32 - prefix)) - 1n);
-  return [24n, 16n, 8n, 0n].map((shift) => String((last >> shift) & 255n)).join(".");
+  return addressText(value | ((1n << BigInt(32 - prefix)) - 1n), 4);
+}
+
+function addressText(bits: bigint, family: 4 | 6): string {
+  const [width, radix, separator] = family === 4 ? [8, 10, "."] : [16, 16, ":"];
+  const parts: string[] = [];
+  for (let shift = familyBits[family] - width; shift >= 0; shift -= width) {
+    parts.push(BigInt.asUintN(width, bits >> BigInt(shift)).toString(radix));
+  }
+  return parts.join(separator);
+}
+
+/** Returns the address that comes `count` after this one; a text that is no address stays as it is. */
+export function addressAfter(address: string, count: number): string {
+  const family = familyOf(address);
+  return family === undefined
+    ? address
+    : addressText(addressBits(address, family)! + BigInt(count), family);
 }
 
 function sameNetwork(a: bigint, b: bigint, prefix: number, family: 4 | 6): boolean {
@@ -88,6 +106,8 @@ export function readAddresses(json: string): readonly HostAddress[] {
       readonly local?: string;
       readonly prefixlen?: number;
       readonly broadcast?: string;
+      readonly tentative?: boolean;
+      readonly dadfailed?: boolean;
     }[];
   }
   const rows = JSON.parse(json) as readonly Row[];
@@ -96,7 +116,9 @@ export function readAddresses(json: string): readonly HostAddress[] {
       const family = a.family === "inet" ? 4 : a.family === "inet6" ? 6 : undefined;
       if (family === undefined || a.local === undefined) return [];
       const prefix = a.prefixlen ?? familyBits[family];
-      return [{ nic: row.ifname, family, address: a.local, prefix, broadcast: a.broadcast }];
+      const doubt = a.dadfailed ? "duplicate" : a.tentative ? "tentative" : undefined;
+      const found = { nic: row.ifname, address: a.local, prefix, broadcast: a.broadcast };
+      return [{ ...found, family, ...(doubt && { doubt }) }];
     }),
   );
 }

@@ -1,35 +1,25 @@
 /** ocf:heartbeat:apache: runs the Apache web server with its own configuration file. */
-import { Exit } from "../../../lib/base/exit.ts";
-import { nodeFs } from "../../../lib/runtime/builtin.ts";
-import { type AgentCall, defineAgent } from "../../agent.ts";
-import { runningPid, stopProcess } from "../process.ts";
-import { isFile, readState, removeState, statePath, writeState } from "../state-file.ts";
 
-const CONFIGURATION_FILES = [
-  "/etc/apache2/apache2.conf",
-  "/etc/httpd/conf/httpd.conf",
-  "/etc/apache2/httpd.conf",
-];
-const PROGRAMS = ["apache2", "httpd"];
-const ENVIRONMENT_FILES = ["/etc/apache2/envvars", "/etc/sysconfig/httpd"];
+import { Exit } from "../../../lib/base/exit.ts";
+import { nodeFs, nodePath } from "../../../lib/runtime/builtin.ts";
+import { type AgentCall, defineAgent } from "../../agent.ts";
+import { runningPid, stopService } from "../process.ts";
+import { readState, removeState, statePath, writeState } from "../state-file.ts";
+import { pageProblem } from "./apache-page.ts";
+import {
+  findServer,
+  pidFileOf,
+  type Server,
+  serverCommand,
+  serverProcesses,
+  withVariables,
+  writtenPidFile,
+} from "./apache-server.ts";
+
 const DEFAULT_TIMEOUT_MS = 40_000;
 const POLL_MS = 100;
 /** Share of a timeout that we wait ourselves, so that there is time left to report what went wrong. */
 const TIMEOUT_SHARE = 0.8;
-const FETCH_MS = 10_000;
-
-interface Server {
-  readonly program: string;
-  readonly configuration: string;
-  readonly environment: string | undefined;
-  readonly pidFile: string;
-}
-
-/** Returns the value of a directive in a configuration file; the last one counts. */
-export function directive(text: string, name: string): string | undefined {
-  const lines = text.matchAll(new RegExp(`^[ \\t]*${name}[ \\t]+"?([^"\\n]+?)"?[ \\t]*$`, "gim"));
-  return [...lines].at(-1)?.[1];
-}
 
 const serverState = (call: AgentCall) => statePath(call, "apache");
 
@@ -42,79 +32,22 @@ function startedPidFile(call: AgentCall): string | undefined {
   return path !== undefined && runningPid(path) !== undefined ? path : undefined;
 }
 
-/** Finds the program, its configuration and its pid file. Returns an exit code if one is missing. */
-async function findServer(call: AgentCall): Promise<Server | number> {
-  const asked = call.parameter("httpd");
-  const program =
-    asked === "" ? PROGRAMS.find((p) => isInstalled(p)) : isInstalled(asked) ? asked : undefined;
-  if (program === undefined) {
-    return call.fail(Exit.notInstalled, `web server not found: ${asked || PROGRAMS.join(" or ")}`);
-  }
-  const file = call.parameter("configfile");
-  const configuration = file === "" ? CONFIGURATION_FILES.find(nodeFs().existsSync) : file;
-  if (configuration === undefined || !isFile(configuration)) {
-    return call.fail(
-      Exit.notInstalled,
-      `configuration file not found: ${file || CONFIGURATION_FILES.join(" or ")}`,
-    );
-  }
-  const named = call.parameter("envfiles");
-  const environment = named === "" ? ENVIRONMENT_FILES.find(nodeFs().existsSync) : named;
-  const text = nodeFs().readFileSync(configuration, "utf8");
-  const raw = directive(text, "PidFile") ?? "/run/apache2/apache2.pid";
-  const root = directive(text, "ServerRoot") ?? "";
-  const expanded = await expandVariables(call, environment, raw);
-  const pidFile = expanded.startsWith("/") ? expanded : `${root}/${expanded}`;
-  return { program, configuration, environment, pidFile };
-}
-
-function isInstalled(program: string): boolean {
-  return Bun.which(program, { PATH: `${process.env["PATH"]}:/usr/sbin:/sbin` }) !== null;
-}
-
-/** Expands shell variables: Debian's configuration takes the name of its pid file from envvars. */
-async function expandVariables(
+/** Returns the pid file of the server that runs, or else the one that it would have. */
+async function presentPidFile(
   call: AgentCall,
-  environment: string | undefined,
-  text: string,
-): Promise<string> {
-  if (!text.includes("$")) return text;
-  const source = environment === undefined ? "" : `. ${environment}; `;
-  const done = await call.run(["sh", "-c", `${source}printf %s "${text.replaceAll('"', "")}"`]);
-  return done.stdout;
+  server: Server | number,
+): Promise<string | undefined> {
+  return (
+    startedPidFile(call) ?? (typeof server === "number" ? undefined : await pidFileOf(call, server))
+  );
 }
 
 /**
  * Creates the folders that the server needs in /run. They are missing after a boot, because only the distribution's own service
  * creates them. The lock folder is Debian's, and the server writes to it as its user.
  */
-const CREATE_FOLDERS = `mkdir -p "\${2%/*}"
+const CREATE_FOLDERS = `mkdir -p "\${0%/*}"
 [ -z "$APACHE_LOCK_DIR" ] || [ -d "$APACHE_LOCK_DIR" ] || install -d -o "\${APACHE_RUN_USER:-root}" "$APACHE_LOCK_DIR"`;
-
-function startCommand(call: AgentCall, server: Server): readonly string[] {
-  const source = server.environment === undefined ? "" : `. ${server.environment}\n`;
-  const line = `${source}${CREATE_FOLDERS}\nexec "$0" -f "$1" ${call.parameter("options")} -k start`;
-  return ["sh", "-c", line, server.program, server.configuration, server.pidFile];
-}
-
-/** Returns the URL of the page that a deep monitor fetches. */
-function statusUrl(call: AgentCall): string {
-  const given = call.parameter("statusurl");
-  const port = call.parameter("port");
-  return given === "" ? `http://localhost${port === "" ? "" : `:${port}`}/server-status` : given;
-}
-
-async function pageProblem(call: AgentCall): Promise<string | undefined> {
-  try {
-    const answer = await fetch(statusUrl(call), { signal: AbortSignal.timeout(FETCH_MS) });
-    const text = await answer.text();
-    if (!answer.ok) return `${statusUrl(call)} returned status ${answer.status}`;
-    const pattern = new RegExp(call.parameter("testregex"), "i");
-    return pattern.test(text) ? undefined : `${statusUrl(call)} does not match testregex`;
-  } catch (error) {
-    return `${statusUrl(call)}: ${String(error)}`;
-  }
-}
 
 /** Apache's warning that the host has no full name. It comes first, whatever the real problem is. */
 const NAME_WARNING = "AH00558";
@@ -126,11 +59,15 @@ export function startProblem(printed: string): string {
 }
 
 async function start(call: AgentCall): Promise<number> {
-  const server = await findServer(call);
+  const server = findServer(call);
   if (typeof server === "number") return server;
-  writeState(serverState(call), server.pidFile);
-  if (runningPid(server.pidFile) !== undefined) return Exit.ok;
-  const done = await call.run(startCommand(call, server));
+  // The server names its pid file only if the folders exist.
+  await call.run(withVariables(call, CREATE_FOLDERS, await writtenPidFile(call, server)));
+  const pidFile = await pidFileOf(call, server);
+  nodeFs().mkdirSync(nodePath().dirname(pidFile), { recursive: true });
+  writeState(serverState(call), pidFile);
+  if (runningPid(pidFile) !== undefined) return Exit.ok;
+  const done = await call.run(serverCommand(call, server, "-k start"));
   if (done.exit !== 0) {
     const problem =
       startProblem(done.stderr) || `${server.program} ended with exit code ${done.exit}`;
@@ -138,17 +75,17 @@ async function start(call: AgentCall): Promise<number> {
   }
   const waitMs = (call.timeoutMs ?? DEFAULT_TIMEOUT_MS) * TIMEOUT_SHARE;
   for (let waited = 0; waited < waitMs; waited += POLL_MS) {
-    if (runningPid(server.pidFile) !== undefined) return Exit.ok;
+    if (runningPid(pidFile) !== undefined) return Exit.ok;
     await call.sleep(POLL_MS);
   }
-  return call.fail(Exit.error, `${server.program} did not write ${server.pidFile}`);
+  return call.fail(Exit.error, `${server.program} did not write ${pidFile}`);
 }
 
 async function stop(call: AgentCall): Promise<number> {
-  const server = await findServer(call);
-  const pidFile = startedPidFile(call) ?? (typeof server === "number" ? undefined : server.pidFile);
+  const pidFile = await presentPidFile(call, findServer(call));
+  const main = pidFile === undefined ? undefined : runningPid(pidFile);
   const waitMs = (call.timeoutMs ?? DEFAULT_TIMEOUT_MS) * TIMEOUT_SHARE;
-  if (pidFile !== undefined && !(await stopProcess(call, pidFile, waitMs))) {
+  if (!(await stopService(call, { pidFile, main, others: () => serverProcesses(call) }, waitMs))) {
     return call.fail(Exit.error, "the web server could not be stopped");
   }
   removeState(serverState(call));
@@ -156,16 +93,19 @@ async function stop(call: AgentCall): Promise<number> {
 }
 
 async function monitor(call: AgentCall): Promise<number> {
-  const server = await findServer(call);
-  if (typeof server === "number") {
-    if (startedPidFile(call) !== undefined) return Exit.ok;
-    return call.isProbe ? Exit.notRunning : server;
+  const server = findServer(call);
+  const pidFile = await presentPidFile(call, server);
+  if (pidFile === undefined || runningPid(pidFile) === undefined) {
+    const left = serverProcesses(call);
+    if (left.length > 0)
+      return call.fail(
+        Exit.error,
+        `no pid file names the web server, but its process ${left[0]} runs`,
+      );
+    return typeof server === "number" && !call.isProbe ? server : Exit.notRunning;
   }
-  if (runningPid(startedPidFile(call) ?? server.pidFile) === undefined) return Exit.notRunning;
-  const depth = Number(call.env["OCF_CHECK_LEVEL"] ?? "0");
-  const deep = depth >= 10 || call.isSet("statusurl");
-  if (!deep || call.isProbe) return Exit.ok;
-  const wrong = await pageProblem(call);
+  if (typeof server === "number" || call.isProbe) return Exit.ok;
+  const wrong = await pageProblem(call, server);
   return wrong === undefined ? Exit.ok : call.fail(Exit.error, wrong);
 }
 
@@ -196,7 +136,7 @@ export default defineAgent({
       type: "integer",
       default: "",
       short: "Port",
-      long: "The port of the status page. Only used if statusurl is not set.",
+      long: "The port to which monitors connect, unless a URL names one. Default: that of the first Listen. If it is set, every monitor connects.",
     },
     {
       name: "statusurl",
@@ -210,7 +150,49 @@ export default defineAgent({
       type: "string",
       default: "</ *html *>",
       short: "Expected page content",
-      long: "A regular expression that the status page must match, regardless of case.",
+      long: "A regular expression that the status page must match, regardless of case. If it is set, every monitor fetches that page.",
+    },
+    {
+      name: "client",
+      type: "string",
+      default: "",
+      short: "Client program",
+      long: "The program that fetches pages, such as curl or wget. Default: the agent itself.",
+    },
+    {
+      name: "testurl",
+      type: "string",
+      default: "",
+      short: "Test page",
+      long: "The page that monitors with OCF_CHECK_LEVEL 10 fetch instead of the status page: a URL, or a path on this server.",
+    },
+    {
+      name: "testregex10",
+      type: "string",
+      default: "",
+      short: "Expected content of the test page",
+      long: "A regular expression that the test page must match, regardless of case. Default: testregex.",
+    },
+    {
+      name: "testconffile",
+      type: "string",
+      default: "",
+      short: "File of tests",
+      long: "Tests for monitors with OCF_CHECK_LEVEL 10. Each begins with a line 'test NAME' and ends with 'end'; the lines between begin with url, match, user, password, client or client_opts.",
+    },
+    {
+      name: "testname",
+      type: "string",
+      default: "",
+      short: "Name of the test",
+      long: "The test in testconffile to run. Default: the first one.",
+    },
+    {
+      name: "use_ipv6",
+      type: "boolean",
+      default: "false",
+      short: "Monitor over IPv6",
+      long: "If true, monitors connect to ::1 when the server listens on all addresses.",
     },
     {
       name: "options",
@@ -223,8 +205,8 @@ export default defineAgent({
       name: "envfiles",
       type: "string",
       default: "",
-      short: "Environment file",
-      long: "A shell file that sets the variables used in the configuration. Default: the distribution's.",
+      short: "Environment files",
+      long: "Shell files that set the variables used in the configuration, separated by spaces; empty for none. Default: the distribution's.",
     },
   ],
   actions: [
@@ -235,8 +217,8 @@ export default defineAgent({
     {
       name: "validate-all",
       timeoutS: 20,
-      run: async (call) => {
-        const server = await findServer(call);
+      run: (call) => {
+        const server = findServer(call);
         return typeof server === "number" ? server : Exit.ok;
       },
     },

@@ -14,14 +14,22 @@ import {
   type HostAddress,
   type InterfaceSettings,
   placeAddress,
-  prefixOf,
   readAddresses,
 } from "./address.ts";
+import {
+  type AddressParameters,
+  ipOf,
+  LOOPBACK,
+  nicOf,
+  readParameters,
+} from "./address-parameters.ts";
 
 /** How often to announce the address, from the agent's own parameters. */
 export interface AnnounceOptions {
   readonly count: number;
   readonly intervalMs: number;
+  /** The action does not wait for any but the first. */
+  readonly isBackground: boolean;
 }
 
 export interface AddressAgentTraits {
@@ -30,18 +38,15 @@ export interface AddressAgentTraits {
   readonly addOptions: (call: AgentCall) => readonly string[];
 }
 
-interface AddressParameters {
-  readonly ip: string;
-  readonly nic: string | undefined;
-  /** Complete label, for example "eth0:1". */
-  readonly label: string | undefined;
-  readonly prefix: number | undefined;
-  readonly broadcast: string | undefined;
-}
-
-const nicOf = (call: AgentCall) => call.parameter("nic").split(":")[0] || undefined;
+/** How often to look whether IPv6 has finished its check for duplicates, and how many times. */
+const DETECTION_MS = 100;
+const DETECTION_LOOKS = 100;
+/** The exit code of `arping -D` if another host answers. */
+const ARPING_ANSWERED = 1;
 
 const addressState = (call: AgentCall) => statePath(call, "IPaddr");
+/** With `lvs_support`: holds the address that was taken from the loopback interface. */
+const loopbackState = (call: AgentCall) => `${addressState(call)}.lo`;
 
 /** Records the address that this resource has here, so that it is found even if the parameters no longer name it. */
 function remember(call: AgentCall, ip: string, nic: string): void {
@@ -57,38 +62,20 @@ function remember(call: AgentCall, ip: string, nic: string): void {
 /** Returns the recorded address if the host has it. Another valid address in `ip` means that it may belong to another resource. */
 function rememberedAddress(call: AgentCall, all: readonly HostAddress[]): HostAddress | undefined {
   const [ip = "", nic] = readState(addressState(call))?.split(" ") ?? [];
-  const given = call.parameter("ip");
+  const given = ipOf(call);
   return given === ip || familyOf(given) === undefined ? findAddress(all, ip, nic) : undefined;
 }
 
-/** Reads the parameters. Returns an exit code if one of them is wrong. */
-function readParameters(call: AgentCall): AddressParameters | number {
-  const ip = call.parameter("ip");
-  const family = familyOf(ip);
-  if (family === undefined) return call.fail(Exit.notConfigured, `ip="${ip}" is not an IP address`);
-  const mask = call.parameter("cidr_netmask");
-  const prefix = mask === "" ? undefined : prefixOf(mask, family);
-  if (mask !== "" && prefix === undefined) {
-    return call.fail(
-      Exit.notConfigured,
-      `cidr_netmask="${mask}" is not a netmask; use a form like 24 or 255.255.255.0`,
-    );
-  }
-  const broadcast = call.parameter("broadcast");
-  if (broadcast !== "" && familyOf(broadcast) !== 4) {
-    return call.fail(Exit.notConfigured, `broadcast="${broadcast}" is not an IPv4 address`);
-  }
-  const nic = nicOf(call);
-  const [, alias] = call.parameter("nic").split(":");
-  const named = call.parameter("iflabel");
-  const label = named === "" ? alias : named;
-  return {
-    ip,
-    nic,
-    label: label === undefined || nic === undefined ? undefined : `${nic}:${label}`,
-    prefix,
-    broadcast: broadcast === "" ? undefined : broadcast,
-  };
+/**
+ * Returns the addresses without a copy of ours on the loopback interface, as real servers behind a load balancer have one. It counts only if
+ * no other interface is meant.
+ */
+function withoutLoopbackCopy(call: AgentCall, all: readonly HostAddress[]): readonly HostAddress[] {
+  const copy = findAddress(all, ipOf(call), LOOPBACK);
+  if (copy === undefined || nicOf(call) === LOOPBACK) return all;
+  const others = all.filter((one) => one !== copy);
+  const place = placeAddress(others, copy.address, {})?.nic ?? LOOPBACK;
+  return call.flag("lvs_support") || place !== LOOPBACK ? others : all;
 }
 
 /** Returns all addresses of this host, or an exit code if `ip` fails. */
@@ -113,24 +100,118 @@ function hostAddresses(call: AgentCall): readonly HostAddress[] | number {
 
 async function announceAddress(
   call: AgentCall,
-  traits: AddressAgentTraits,
+  { count, intervalMs, isBackground }: AnnounceOptions,
   nic: string,
   ip: string,
 ): Promise<void> {
-  const { count, intervalMs } = traits.announce(call);
   if (count < 1) return;
+  // Loaded here because most actions do not need it, and a start only once the address has been added.
+  const { announce, announceOnce } = await import("./announce.ts");
   try {
-    // Loaded here because only a start needs it, once the address has been added.
-    const { announceOnce } = await import("./announce.ts");
     announceOnce(nic, ip);
   } catch (error) {
     call.log(`could not announce ${ip} on ${nic}: ${String(error)}`);
     return;
   }
-  if (count > 1) {
-    const rest = ["agent", "announce", nic, ip, String(count - 1), String(intervalMs)];
-    call.spawnDetached([...selfCommand(), ...rest]);
+  const rest = [nic, ip, String(count - 1), String(intervalMs)];
+  if (!isBackground) await announce(rest);
+  else if (count > 1) call.spawnDetached([...selfCommand(), "agent", "announce", ...rest]);
+}
+
+/** Runs `ip`. Returns an exit code; `harmless` is a complaint that means that nothing had to be done. */
+function change(call: AgentCall, what: string, words: readonly string[], harmless: string): number {
+  const done = call.runSync(["ip", ...words]);
+  if (done.exit === 0 || done.stderr.includes(harmless)) return Exit.ok;
+  return call.fail(Exit.error, `could not ${what}: ${done.stderr.trim()}`);
+}
+
+function remove(call: AgentCall, { address, prefix, nic }: HostAddress): number {
+  const words = ["address", "del", `${address}/${prefix}`, "dev", nic];
+  return change(call, `remove ${address} from ${nic}`, words, "Cannot assign requested address");
+}
+
+/** Runs the command in a parameter. The address has moved by then, so a failure is only logged. */
+async function runScript(call: AgentCall, name: string): Promise<void> {
+  if (!call.isSet(name)) return;
+  const done = await call.run(["sh", "-c", call.parameter(name)]);
+  if (done.exit !== 0) call.log(`${name} exited with ${done.exit}: ${done.stderr.trim()}`);
+}
+
+/** Adds or deletes the label that keeps an IPv6 address from being chosen as a source. */
+function labelForLvs(call: AgentCall, verb: "add" | "del"): number {
+  const ip = ipOf(call);
+  if (!call.flag("lvs_ipv6_addrlabel") || familyOf(ip) !== 6) return Exit.ok;
+  const words = [
+    "addrlabel",
+    verb,
+    "prefix",
+    ip,
+    "label",
+    call.parameter("lvs_ipv6_addrlabel_value"),
+  ];
+  return change(
+    call,
+    `${verb} the label of ${ip}`,
+    words,
+    verb === "add" ? "File exists" : "No such",
+  );
+}
+
+/** With `run_arping`, asks whether another host has the address. */
+function checkUnused(call: AgentCall, ip: string, nic: string): number {
+  if (!call.flag("run_arping") || familyOf(ip) !== 4) return Exit.ok;
+  const { exit, stderr } = call.runSync([
+    "arping",
+    "-D",
+    "-q",
+    "-c",
+    "2",
+    "-w",
+    "3",
+    "-I",
+    nic,
+    ip,
+  ]);
+  if (exit === 0) return Exit.ok;
+  if (exit === ARPING_ANSWERED) return call.fail(Exit.error, `another host has ${ip}`);
+  const code = exit === EXIT_NOT_FOUND ? Exit.notInstalled : Exit.error;
+  return call.fail(code, `run_arping needs arping of iputils: ${stderr.trim()}`);
+}
+
+const detectsDuplicates = (call: AgentCall) => call.isSet("nodad") && !call.flag("nodad");
+
+/** With `nodad=false`, waits until IPv6 has found that no other host has the address. */
+async function awaitDetection(call: AgentCall, ip: string, nic: string): Promise<number> {
+  if (!detectsDuplicates(call) || familyOf(ip) !== 6) return Exit.ok;
+  for (let look = 0; look < DETECTION_LOOKS; look++) {
+    const all = hostAddresses(call);
+    if (typeof all === "number") return all;
+    const doubt = findAddress(all, ip, nic)?.doubt;
+    if (doubt === undefined) return Exit.ok;
+    if (doubt === "duplicate") return call.fail(Exit.error, `another host has ${ip}`);
+    await call.sleep(DETECTION_MS);
   }
+  return call.fail(Exit.error, `${ip} is still tentative on ${nic}: is the link up?`);
+}
+
+function takeFromLoopback(
+  call: AgentCall,
+  all: readonly HostAddress[],
+  ip: string,
+  nic: string,
+): number {
+  const copy = findAddress(all, ip, LOOPBACK);
+  if (!call.flag("lvs_support") || copy === undefined || nic === LOOPBACK) return Exit.ok;
+  writeState(loopbackState(call), `${copy.address}/${copy.prefix}`);
+  return remove(call, copy);
+}
+
+function returnToLoopback(call: AgentCall): void {
+  const address = readState(loopbackState(call));
+  if (address === undefined) return;
+  const words = ["address", "add", address, "dev", LOOPBACK];
+  if (change(call, `return ${address} to ${LOOPBACK}`, words, "File exists") === Exit.ok)
+    removeState(loopbackState(call));
 }
 
 async function start(call: AgentCall, traits: AddressAgentTraits): Promise<number> {
@@ -138,12 +219,14 @@ async function start(call: AgentCall, traits: AddressAgentTraits): Promise<numbe
   if (typeof want === "number") return want;
   const all = hostAddresses(call);
   if (typeof all === "number") return all;
-  const found = findAddress(all, want.ip, want.nic);
+  const { ip } = want;
+  const usable = withoutLoopbackCopy(call, all);
+  const found = findAddress(usable, ip, want.nic);
   if (found !== undefined) {
-    remember(call, want.ip, found.nic);
+    remember(call, ip, found.nic);
     return Exit.ok;
   }
-  const settings = placeAddress(all, want.ip, {
+  const settings = placeAddress(usable, ip, {
     ...(want.nic === undefined ? {} : { nic: want.nic }),
     ...(want.prefix === undefined ? {} : { prefix: want.prefix }),
     ...(want.broadcast === undefined ? {} : { broadcast: want.broadcast }),
@@ -151,14 +234,22 @@ async function start(call: AgentCall, traits: AddressAgentTraits): Promise<numbe
   if (settings === undefined) {
     return call.fail(
       Exit.notInstalled,
-      `no interface of this node has an address in the network of ${want.ip}; set nic and cidr_netmask`,
+      `no interface of this node has an address in the network of ${ip}; set nic and cidr_netmask`,
     );
   }
-  remember(call, want.ip, settings.nic);
-  const added = add(call, traits, want, settings);
-  if (added !== Exit.ok) return added;
-  call.runSync(["ip", "link", "set", settings.nic, "up"]);
-  await announceAddress(call, traits, settings.nic, want.ip);
+  const { nic } = settings;
+  remember(call, ip, nic);
+  const failure =
+    checkUnused(call, ip, nic) ||
+    takeFromLoopback(call, all, ip, nic) ||
+    labelForLvs(call, "add") ||
+    add(call, traits, want, settings);
+  if (failure !== Exit.ok) return failure;
+  call.runSync(["ip", "link", "set", nic, "up"]);
+  const detected = await awaitDetection(call, ip, nic);
+  if (detected !== Exit.ok) return detected;
+  await announceAddress(call, traits.announce(call), nic, ip);
+  await runScript(call, "local_start_script");
   return Exit.ok;
 }
 
@@ -168,52 +259,53 @@ function add(
   want: AddressParameters,
   settings: InterfaceSettings,
 ): number {
-  const words = ["ip", "address", "add", `${want.ip}/${settings.prefix}`];
+  const words = ["address", "add", `${want.ip}/${settings.prefix}`];
   if (settings.broadcast !== undefined) words.push("broadcast", settings.broadcast);
   words.push("dev", settings.nic);
-  if (want.label !== undefined) words.push("label", want.label);
-  if (familyOf(want.ip) === 6) words.push("nodad");
-  const done = call.runSync([...words, ...traits.addOptions(call)]);
-  if (done.exit === 0 || done.stderr.includes("File exists")) return Exit.ok;
-  return call.fail(
-    Exit.error,
-    `could not add ${want.ip} to ${settings.nic}: ${done.stderr.trim()}`,
-  );
+  if (want.label !== undefined) words.push("label", `${settings.nic}:${want.label}`);
+  if (familyOf(want.ip) === 6 && !detectsDuplicates(call)) words.push("nodad");
+  const what = `add ${want.ip} to ${settings.nic}`;
+  return change(call, what, [...words, ...traits.addOptions(call)], "File exists");
 }
 
 /** Returns the resource's address on this host, undefined if it is not here, or an exit code. Invalid parameters do not matter. */
 function presentAddress(call: AgentCall): HostAddress | undefined | number {
-  const ip = call.parameter("ip");
+  const ip = ipOf(call);
   const isRemembered = readState(addressState(call)) !== undefined;
   if (familyOf(ip) === undefined && !isRemembered) return undefined;
   const all = hostAddresses(call);
   if (typeof all !== "number") {
-    return findAddress(all, ip, nicOf(call)) ?? rememberedAddress(call, all);
+    return (
+      findAddress(withoutLoopbackCopy(call, all), ip, nicOf(call)) ?? rememberedAddress(call, all)
+    );
   }
   // Without a usable `ip`, no start can have added the address.
   return all === Exit.notInstalled && !isRemembered ? undefined : all;
 }
 
-function stop(call: AgentCall): number {
+async function stop(call: AgentCall): Promise<number> {
   const found = presentAddress(call);
   if (typeof found === "number") return found;
   if (found !== undefined) {
-    const { address, prefix, nic } = found;
-    const done = call.runSync(["ip", "address", "del", `${address}/${prefix}`, "dev", nic]);
-    if (done.exit !== 0 && !done.stderr.includes("Cannot assign requested address")) {
-      const reason = `could not remove ${address} from ${nic}: ${done.stderr.trim()}`;
-      return call.fail(Exit.error, reason);
-    }
+    const removed = remove(call, found);
+    if (removed !== Exit.ok) return removed;
+    if (call.flag("flush_routes")) call.runSync(["ip", "route", "flush", "cache"]);
+    await runScript(call, "local_stop_script");
   }
+  // The address is gone, so the stop has succeeded, whatever becomes of these.
+  labelForLvs(call, "del");
+  returnToLoopback(call);
   removeState(addressState(call));
   return Exit.ok;
 }
 
-function monitor(call: AgentCall): number {
+async function monitor(call: AgentCall, traits: AddressAgentTraits): Promise<number> {
   const found = presentAddress(call);
   if (typeof found === "number") return found;
   if (found === undefined) return Exit.notRunning;
   remember(call, found.address, found.nic);
+  const count = call.isProbe || found.family === 6 ? 0 : call.number("arp_count_refresh");
+  await announceAddress(call, { ...traits.announce(call), count }, found.nic, found.address);
   return Exit.ok;
 }
 
@@ -227,8 +319,8 @@ export function addressActions(traits: AddressAgentTraits): readonly AgentAction
   return [
     { name: "start", timeoutS: 20, run: (call) => start(call, traits) },
     { name: "stop", timeoutS: 20, run: stop },
-    { name: "status", timeoutS: 20, intervalS: 10, run: monitor },
-    { name: "monitor", timeoutS: 20, intervalS: 10, run: monitor },
+    { name: "status", timeoutS: 20, intervalS: 10, run: (call) => monitor(call, traits) },
+    { name: "monitor", timeoutS: 20, intervalS: 10, run: (call) => monitor(call, traits) },
     { name: "validate-all", timeoutS: 20, run: validate },
   ];
 }

@@ -1,13 +1,13 @@
 /** ocf:pacemaker:Dummy: like ocf:heartbeat:Dummy, with delays and failures on request. */
 import { defineAgent } from "../../agent.ts";
-import { DUMMY_ACTIONS, DUMMY_PARAMETERS } from "../dummy.ts";
+import { DUMMY_ACTIONS, DUMMY_PARAMETERS, ENVFILE, withEnvfile } from "../dummy.ts";
 
 export default defineAgent({
   provider: "pacemaker",
   name: "Dummy",
   version: "1.0",
   short: "A resource that does nothing, with optional delays and failures",
-  long: "Does nothing except record in a file whether it is running. It can delay starts and stops, and refuse to start on a node.",
+  long: "Does nothing except record in a file whether it is running. It can delay its actions, and report a failed start on a node.",
   parameters: [
     ...DUMMY_PARAMETERS,
     {
@@ -20,11 +20,11 @@ export default defineAgent({
     },
     {
       name: "op_sleep",
-      type: "integer",
+      type: "string",
       default: "0",
       reloadable: true,
       short: "Delay (seconds)",
-      long: "How many seconds start and stop wait before they do anything.",
+      long: "How many seconds start, stop and monitor wait before they do anything.",
     },
     {
       name: "fail_start_on",
@@ -32,8 +32,9 @@ export default defineAgent({
       default: "",
       reloadable: true,
       short: "Node where start fails",
-      long: "Name of a node on which start returns an error.",
+      long: "Name of a node on which start and reload return an error, although the resource runs.",
     },
+    ENVFILE,
   ],
-  actions: DUMMY_ACTIONS,
+  actions: withEnvfile(DUMMY_ACTIONS),
 });

@@ -1,7 +1,9 @@
 /** ocf:pacemaker:Stateful: a promotable resource that consists only of a state file and reports its promotion score. */
+
 import { Exit } from "../../../lib/base/exit.ts";
 import { selfCommand } from "../../../lib/runtime/command-line.ts";
 import { type AgentCall, defineAgent } from "../../agent.ts";
+import { delay, ENVFILE, withEnvfile } from "../dummy.ts";
 import { readState, removeState, statePath, writeState } from "../state-file.ts";
 
 /** Promotion score of an instance that is promoted, and of one that could be. */
@@ -49,8 +51,17 @@ export default defineAgent({
       short: "State file",
       long: "File that holds the role. Default: a file in /run/resource-agents.",
     },
+    ENVFILE,
+    {
+      name: "notify_delay",
+      type: "string",
+      default: "",
+      reloadable: true,
+      short: "Delay of notifications (seconds)",
+      long: "How many seconds notify waits before it returns.",
+    },
   ],
-  actions: [
+  actions: withEnvfile([
     {
       name: "start",
       timeoutS: 20,
@@ -84,7 +95,8 @@ export default defineAgent({
       run: monitor,
     },
     { name: "monitor", timeoutS: 20, intervalS: 11, depth: 0, role: "Unpromoted", run: monitor },
-    { name: "notify", timeoutS: 5, run: () => Exit.ok },
+    { name: "notify", timeoutS: 5, run: (call) => delay(call, "notify_delay").then(() => Exit.ok) },
+    { name: "reload-agent", timeoutS: 10, run: () => Exit.ok },
     { name: "validate-all", timeoutS: 20, run: () => Exit.ok },
-  ],
+  ]),
 });

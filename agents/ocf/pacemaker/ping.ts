@@ -1,25 +1,52 @@
 /** ocf:pacemaker:ping: records in a node attribute how many of the given hosts this node can reach. Needs `ping`. */
+
 import { Exit } from "../../../lib/base/exit.ts";
+import { parseIntervalMs } from "../../../lib/base/time/interval.ts";
 import { selfCommand } from "../../../lib/runtime/command-line.ts";
 import { type AgentCall, defineAgent } from "../../agent.ts";
+import { EXIT_NOT_FOUND } from "../../call.ts";
 import { readState, removeState, statePath, writeState } from "../state-file.ts";
 
-async function reachable(call: AgentCall, host: string): Promise<boolean> {
+const wordsIn = (text: string) => text.split(/\s+/).filter((word) => word !== "");
+
+const pingState = (call: AgentCall) => call.parameter("pidfile") || statePath(call, "ping");
+
+/** Returns the exit code of `ping`. */
+async function ping(call: AgentCall, host: string): Promise<number> {
   const seconds = String(Math.max(1, call.number("timeout")));
   const attempts = String(Math.max(1, call.number("attempts")));
-  const family = host.includes(":") ? ["-6"] : [];
-  const done = await call.run(["ping", "-n", "-q", "-W", seconds, "-c", attempts, ...family, host]);
-  return done.exit === 0;
+  const options = [...(host.includes(":") ? ["-6"] : []), ...wordsIn(call.parameter("options"))];
+  const done = await call.run([
+    "ping",
+    "-n",
+    "-q",
+    "-W",
+    seconds,
+    "-c",
+    attempts,
+    ...options,
+    host,
+  ]);
+  if (call.flag("debug")) call.log(`ping ${host} exited with ${done.exit}`);
+  // 1 only means that there was no answer.
+  if (done.exit > 1) call.log(done.stderr.trim());
+  return done.exit;
+}
+
+function validate(call: AgentCall): number {
+  const dampen = call.parameter("dampen");
+  if (parseIntervalMs(dampen) !== undefined) return Exit.ok;
+  return call.fail(Exit.notConfigured, `dampen="${dampen}" is not a time such as 5s`);
 }
 
 /** Pings all hosts in parallel and publishes the score. */
 async function measure(call: AgentCall): Promise<number> {
-  const hosts = call
-    .parameter("host_list")
-    .split(/\s+/)
-    .filter((h) => h !== "");
-  const answers = await Promise.all(hosts.map((host) => reachable(call, host)));
-  const score = answers.filter(Boolean).length * call.number("multiplier");
+  const exits = await Promise.all(
+    wordsIn(call.parameter("host_list")).map((host) => ping(call, host)),
+  );
+  if (exits.includes(EXIT_NOT_FOUND))
+    return call.fail(Exit.notInstalled, "the program ping is not installed");
+  const score = exits.filter((exit) => exit === 0).length * call.number("multiplier");
   const name = ["-n", call.parameter("name"), "-B", String(score), "-d", call.parameter("dampen")];
   const done = await call.run([...selfCommand(), "attrd_updater", ...name]);
   if (done.exit !== 0) call.log(`attrd_updater: ${done.stderr.trim()}`);
@@ -86,6 +113,35 @@ export default defineAgent({
       long: "Start and monitor fail if the score is lower than this. 0 disables the check.",
     },
     {
+      name: "options",
+      type: "string",
+      default: "",
+      short: "Options of ping",
+      long: "Further options for ping, separated by spaces.",
+    },
+    {
+      name: "use_fping",
+      type: "boolean",
+      default: "1",
+      short: "Allow fping",
+      long: "Allows fping in the place of ping. This agent uses ping either way, for all hosts in parallel.",
+    },
+    {
+      name: "debug",
+      type: "boolean",
+      default: "false",
+      short: "Log each ping",
+      long: "If true, the result of each ping is logged.",
+    },
+    {
+      name: "pidfile",
+      type: "string",
+      default: "",
+      unique: true,
+      short: "State file",
+      long: "Another name for state, which it overrides.",
+    },
+    {
       name: "state",
       type: "string",
       unique: true,
@@ -99,7 +155,9 @@ export default defineAgent({
       name: "start",
       timeoutS: 60,
       run: async (call) => {
-        writeState(statePath(call, "ping"), "running");
+        const invalid = validate(call);
+        if (invalid !== Exit.ok) return invalid;
+        writeState(pingState(call), "running");
         return await measure(call);
       },
     },
@@ -107,7 +165,7 @@ export default defineAgent({
       name: "stop",
       timeoutS: 20,
       run: async (call) => {
-        removeState(statePath(call, "ping"));
+        removeState(pingState(call));
         await call.run([...selfCommand(), "attrd_updater", "-D", "-n", call.parameter("name")]);
         return Exit.ok;
       },
@@ -117,9 +175,9 @@ export default defineAgent({
       timeoutS: 60,
       intervalS: 10,
       depth: 0,
-      run: (call) =>
-        readState(statePath(call, "ping")) === undefined ? Exit.notRunning : measure(call),
+      run: (call) => (readState(pingState(call)) === undefined ? Exit.notRunning : measure(call)),
     },
-    { name: "validate-all", timeoutS: 20, run: () => Exit.ok },
+    { name: "reload-agent", timeoutS: 20, run: validate },
+    { name: "validate-all", timeoutS: 20, run: validate },
   ],
 });

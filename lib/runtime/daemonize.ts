@@ -7,10 +7,8 @@
 import { Exit } from "../base/exit.ts";
 import { nodeFs } from "./builtin.ts";
 import { noteOpenFiles } from "./open-files.ts";
-import { notifyStarted } from "./systemd.ts";
+import { notifyStarted, REPORT_VARIABLE } from "./systemd.ts";
 
-/** Environment variable of the child with the file descriptor to report on. */
-export const REPORT_VARIABLE = "QUORATE_STARTUP_REPORT";
 const REPORT_DESCRIPTOR = 3;
 const READY = "ready";
 

@@ -4,6 +4,8 @@ import { fileExists, readFileBytes } from "./ffi/file.ts";
 
 /** Environment variable with the path of the socket on which systemd waits. */
 const SOCKET_VARIABLE = "NOTIFY_SOCKET";
+/** The same without systemd: the file descriptor on which whoever has started a daemon waits (daemonize.ts). */
+export const REPORT_VARIABLE = "QUORATE_STARTUP_REPORT";
 /** An abstract address starts with "@". systemd itself uses a file for its services. */
 const SOCKET_PATH = /^\//;
 const MESSAGE_BYTES = 4096;
@@ -32,11 +34,12 @@ export function isStderrJournal(): boolean {
   return stream === `${dev}:${ino}`;
 }
 
-/** Returns this process's environment for a program that it starts, which must not answer systemd in its name. */
+/** Returns this process's environment for a program that it starts, which must not report to systemd or its starter in its name. */
 export function childEnvironment(): Record<string, string> {
   const environment: Record<string, string> = {};
   for (const [name, value] of Object.entries(process.env)) {
-    if (value !== undefined && name !== SOCKET_VARIABLE) environment[name] = value;
+    if (value !== undefined && name !== SOCKET_VARIABLE && name !== REPORT_VARIABLE)
+      environment[name] = value;
   }
   return environment;
 }

@@ -2,7 +2,6 @@
  * Runs the first process on a real machine: provides sockets, IPC servers, log files, signals and child processes for
  * the core in lib/corosync. It makes no decisions.
  */
-
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Core } from "../../base/core.ts";
 import { Errno } from "../../base/errno.ts";
@@ -21,7 +20,6 @@ import { SCHEDULE_MISS_SHARE } from "../../corosync/log-lines.ts";
 import { expectedVotesPath, ringIdPath, timersOf } from "../../corosync/settings.ts";
 import { epochMs, monotonicMs } from "../../runtime/clock.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
-import { REPORT_VARIABLE } from "../../runtime/daemonize.ts";
 import { diskErrorCode, makeFolder, readWhole } from "../../runtime/disk.ts";
 import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
 import { lockProcess } from "../../runtime/ffi/memory-lock.ts";
@@ -93,7 +91,7 @@ class Children {
       spawn(program, words, {
         detached: true,
         stdio: "ignore",
-        env: { ...childEnvironment(), [REPORT_VARIABLE]: undefined, ...env },
+        env: { ...childEnvironment(), ...env },
       }),
     );
     let over = false;

@@ -62,9 +62,17 @@ const resources: readonly Deliberate[] = [
     why: "A resource must not run twice.",
   },
   {
-    what: "Agents also get `HA_SBIN_DIR` and `QUORATE_RESOURCE`, and their `PATH` begins with the directory of Quorate's tools.",
-    why: "They find the tools wherever these are installed, and the manager finds the processes of a resource.",
-    shows: { as: /^surroundings .* (HA_SBIN_DIR|QUORATE_RESOURCE|PATH):/ },
+    what: "Agents also get `HA_SBIN_DIR`, `QUORATE_RESOURCE` and `QUORATE_OPEN_FILES`, and their `PATH` begins with the directory of Quorate's tools.",
+    why: "They find the tools wherever these are installed, the manager finds the processes of a resource, and built-in agents pass their limit of open files on.",
+    shows: { as: /^surroundings .* (HA_SBIN_DIR|QUORATE_RESOURCE|QUORATE_OPEN_FILES|PATH):/ },
+  },
+  {
+    what: "`attrd_updater --update-both` takes its value even if the delay is missing or no time. Pacemaker drops the update.",
+    why: "A wrong delay must not lose a measurement.",
+  },
+  {
+    what: "The built-in agents, which run where resource-agents is not installed, refuse `ARP_NETMASK` of IPaddr, and `arp_sender`, `send_arp_opts`, `clusterip_hash`, `mac`, `network_namespace` and `proto` of IPaddr2. A cloned address needs `unique_clone_address` or `nic=lo`, and `nodad` is true by default.",
+    why: "They announce addresses themselves, Linux has dropped CLUSTERIP, and a failover does not wait for the check for duplicates.",
   },
   {
     what: "After a live migration, a stop gets the parameters with which the resource has arrived, and a failed migration shows its exit reason. Pacemaker 2.1 passes those of its last probe or start on that node, and shows none.",

@@ -190,7 +190,9 @@ describe.skipIf(skip !== undefined)("trouble", () => {
   });
 
   test("Ctrl-C ends what waits for the cluster: the prompt returns, and no process is left", async () => {
-    const made = "crm configure primitive tardy ocf:pacemaker:Dummy params op_sleep=3";
+    // The delay comes after the probes, which would otherwise use it up.
+    const made = `crm configure primitive tardy ocf:pacemaker:Dummy meta target-role=Stopped && crm_resource --wait &&
+      crm_resource -r tardy -p op_sleep -v 3 && crm_resource -r tardy --meta -d target-role`;
     await lab.must("server6", made);
     const [bash, shell] = [/\$ $/, /crm\(live\)resource# $/];
     const person = lab.talk("server6", "env", "PS1=$ ", "bash", "--norc", "--noprofile", "-i");

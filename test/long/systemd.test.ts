@@ -163,6 +163,15 @@ describe.skipIf(skip !== undefined)("systemd units", () => {
     expect([await property("held@orphan", "MainPID"), await failures("orphan")]).toEqual([pid, 0]);
   });
 
+  test("are stopped when their resource gets another type", async () => {
+    await add("changed", "systemd:plain@old");
+    await shows("changed.*Started");
+    await on6(`cibadmin -M -X '<primitive id="changed" class="systemd" type="plain@new"/>'`);
+    await succeeds("server6", "systemctl is-active plain@new && crm_resource --wait");
+    expect(await property("plain@old", "ActiveState")).toBe("inactive");
+    expect(await failures("changed")).toBe(0);
+  });
+
   test("get no notification from a program that the cluster has started", async () => {
     expect(await on6("journalctl -b")).not.toContain("Got notification message");
   });

@@ -63,8 +63,8 @@ export class LocalResource {
   active: ExecutorCommand | undefined;
   /** By `recurringName`. */
   readonly recurring = new Map<string, Recurring>();
-  /** Parameters of the last start, reload or probe. */
-  private parameters: ReadonlyMap<string, string> | undefined;
+  /** The last start, reload or probe. */
+  private begun: AgentOperation | undefined;
   private running = false;
 
   constructor(operation: AgentOperation) {
@@ -92,14 +92,21 @@ export class LocalResource {
     return [...single, ...unreported.map(({ command }) => command)].map((c) => c.operation.key);
   }
 
-  /** Returns an operation as it has to be carried out: a stop gets the parameters with which the resource runs. */
+  /** Returns an operation as it has to be carried out: a stop gets the agent and the parameters with which the resource runs. */
   prepared(operation: AgentOperation): AgentOperation {
-    if (operation.operation !== "stop" || this.parameters === undefined) return operation;
+    if (operation.operation !== "stop" || this.begun === undefined) return operation;
+    const { standard, provider, agent, attributes } = this.begun;
     const isOfOperation = ([name]: readonly [string, string]): boolean =>
       name.startsWith("CRM_meta_") || name === "crm_feature_set";
-    const remembered = [...this.parameters].filter((pair) => !isOfOperation(pair));
+    const remembered = [...attributes].filter((pair) => !isOfOperation(pair));
     const own = [...operation.attributes].filter(isOfOperation);
-    return { ...operation, attributes: new Map([...remembered, ...own]) };
+    return {
+      ...operation,
+      standard,
+      provider,
+      agent,
+      attributes: new Map([...remembered, ...own]),
+    };
   }
 
   /** Returns whether this recurring operation is in progress. */
@@ -117,11 +124,12 @@ export class LocalResource {
   }
 
   /** Learns from the result of an operation whether the resource runs, and with which parameters. */
-  ended({ operation, intervalMs, attributes }: AgentOperation, { rc, status }: Outcome): void {
+  ended(done: AgentOperation, { rc, status }: Outcome): void {
+    const { operation, intervalMs } = done;
     if (operation !== "notify" && operation !== "migrate_to") {
       this.running = !provesStopped({ operation, intervalMs, rc, status });
     }
     const isRepeated = operation === "monitor" && intervalMs > 0;
-    if (REMEMBERED.has(operation) && !isRepeated) this.parameters = attributes;
+    if (REMEMBERED.has(operation) && !isRepeated) this.begun = done;
   }
 }

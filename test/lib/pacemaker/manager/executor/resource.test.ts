@@ -59,6 +59,13 @@ test("a stop gets the parameters of the last start, and only its own meta-attrib
   expect(resource.prepared(monitor)).toBe(monitor);
 });
 
+test("a stop goes to the agent that started the resource, whatever it is configured with by now", () => {
+  const resource = new LocalResource(operation("start"));
+  resource.ended(operation("start"), result(0));
+  const stop = { ...operation("stop"), standard: "systemd", provider: undefined, agent: "nginx" };
+  expect(resource.prepared(stop)).toEqual(operation("stop"));
+});
+
 test("a recurring operation is in flight until its first result, and leaves the queue when it is withdrawn", () => {
   const resource = new LocalResource(operation("start"));
   resource.active = command(operation("start"));

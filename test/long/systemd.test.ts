@@ -163,6 +163,17 @@ describe.skipIf(skip !== undefined)("systemd units", () => {
     expect([await property("held@orphan", "MainPID"), await failures("orphan")]).toEqual([pid, 0]);
   });
 
+  test("stand in for init scripts that only call systemctl", async () => {
+    const check = async (script: string) => {
+      await put("server6", "/etc/init.d/ends", `#!/bin/sh\n${script}`);
+      await on6("chmod +x /etc/init.d/ends");
+      return (await lab.sh("server6", "crm_resource --force-check --class service --agent ends"))
+        .exit;
+    };
+    expect(await check("exit 0")).toBe(0);
+    expect(await check(". /lib/lsb/init-functions")).toBe(7);
+  });
+
   test("are stopped when their resource gets another type", async () => {
     await add("changed", "systemd:plain@old");
     await shows("changed.*Started");

@@ -28,6 +28,7 @@ import type { AgentRecords } from "./agent-records.ts";
 import { pluginCall } from "./fence-plugin.ts";
 import { ReadyAgent } from "./ready-agent.ts";
 import { secretValues, withSecrets } from "./secrets.ts";
+import { hasOwnUnit, isForwarding } from "./unit-files.ts";
 import { UnitRunner } from "./units.ts";
 
 const OCF_FOLDERS = "/usr/lib/ocf/resource.d";
@@ -53,7 +54,7 @@ export function makeAgentFolders(): void {
   makeFolder(STATE_FOLDER);
 }
 
-/** Returns the command for an action; undefined if there is no such agent, or it is a unit. */
+/** Returns the command for an action; undefined if there is no such program. `agentUnit` takes precedence. */
 export function agentCommand(
   effect: Pick<RunEffect, "standard" | "provider" | "agent" | "action">,
   folders = OCF_FOLDERS,
@@ -83,8 +84,10 @@ export function agentUnit({
   standard,
   agent,
 }: Pick<RunEffect, "standard" | "agent">): string | undefined {
-  const isUnit =
-    standard === "systemd" || (standard === "service" && !existsSync(scriptPath(agent)));
+  // Through a script, a unit that is starting would count as stopped, and it would get no override.
+  const isScript = (path: string): boolean =>
+    existsSync(path) && !(hasOwnUnit(agent) && isForwarding(path));
+  const isUnit = standard === "systemd" || (standard === "service" && !isScript(scriptPath(agent)));
   return isUnit && hasSystemd() ? unitName(agent) : undefined;
 }
 

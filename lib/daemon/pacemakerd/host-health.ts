@@ -29,7 +29,7 @@ import { IpcError, type IpcTransport } from "../../wire/ipc/transport.ts";
 import { type KeyFacts, pendingChangePath } from "../../wire/ring-change.ts";
 import { agentCommand, agentUnit } from "./agent-runner.ts";
 import { keyFacts, keysNotInUse, keysOnDisk, pendingChange } from "./ring-files.ts";
-import { isUnitUsable, unitFile } from "./unit-files.ts";
+import { hasOwnUnit, isUnitUsable } from "./unit-files.ts";
 
 /** Folders without which the cluster cannot store its configuration, its ring number or its log. */
 const FOLDERS = ["/var/lib/pacemaker/cib", "/var/lib/corosync", "/var/log"];
@@ -60,11 +60,6 @@ async function addressesOf(name: string): Promise<readonly string[]> {
   const found = lookup(name, { all: true }).catch(() => []);
   const all = await Promise.race([found, sleepMs(LOOKUP_MS).then(() => [])]);
   return [...new Set(all.map(({ address }) => canonicalIp(address)))];
-}
-
-/** Returns whether a service has a unit that was not generated from its init script. */
-function hasOwnUnit(name: string): boolean {
-  return unitFile(`${name}.service`)?.startsWith("/run/systemd/generator") === false;
 }
 
 /**

@@ -17,6 +17,8 @@ const FOLDERS = [
   "/run/systemd/generator.late",
 ];
 
+const LOADS_FUNCTIONS = /^[^#\n]*(\/lsb\/init-functions|\/init-d-script|\/init\.d\/functions)\b/m;
+
 /** Returns the path of a unit's file, or of its template's; undefined if there is none. */
 export function unitFile(unit: string): string | undefined {
   const paths = unitFileNames(unit).flatMap((name) => FOLDERS.map((folder) => `${folder}/${name}`));
@@ -27,6 +29,21 @@ export function unitFile(unit: string): string | undefined {
 export function isUnitUsable(unit: string): boolean {
   const path = unitFile(unit);
   return path !== undefined && nodeFs().realpathSync(path) !== "/dev/null";
+}
+
+/** Returns whether a service has a unit that was not generated from its init script. */
+export function hasOwnUnit(name: string): boolean {
+  return unitFile(`${name}.service`)?.startsWith("/run/systemd/generator") === false;
+}
+
+/** Returns whether an init script loads the distribution's shell functions, which pass its actions on to systemctl. */
+export function isForwarding(script: string): boolean {
+  try {
+    const text = nodeFs().readFileSync(script, "latin1");
+    return LOADS_FUNCTIONS.test(text) && !text.includes("SYSTEMCTL_SKIP_REDIRECT");
+  } catch {
+    return false;
+  }
 }
 
 /** Returns the types that resources of the class systemd can have here, sorted. Those of templates end in "@". */

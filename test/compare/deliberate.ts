@@ -83,6 +83,14 @@ const resources: readonly Deliberate[] = [
     },
   },
   {
+    what: "The class `service` uses the systemd unit if the init script of that name only passes its actions on to systemctl. Pacemaker uses the script.",
+    why: "Through the script, a unit that is starting counts as stopped, and systemd stops it before the cluster does.",
+  },
+  {
+    what: "A systemd unit that has failed by a timeout does not count as stopped while it has processes that systemd was meant to end.",
+    why: "The service would run twice.",
+  },
+  {
     what: "systemd neither restarts nor stops a unit that the cluster has found running, or whose drop-in sets `Restart=` (`systemd.md`). Pacemaker sees to that only for units that it has started.",
     why: "Crashes would go uncounted, and a shutdown would ignore the constraints.",
   },

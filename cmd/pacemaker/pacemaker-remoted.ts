@@ -103,7 +103,7 @@ Then start the service pacemaker_remote here, and configure the remote node in t
     ["/etc/pacemaker/authkey", "The key that the cluster and its remote nodes share."],
     [
       "/etc/default/pacemaker",
-      `Environment variables: PCMK_remote_port (default: ${DEFAULT_PORT}), PCMK_remote_address (default: all addresses), PCMK_authkey_location. On Red Hat and SUSE, it is /etc/sysconfig/pacemaker.`,
+      `Environment variables: PCMK_remote_port (default: ${DEFAULT_PORT}), PCMK_remote_address (default: all addresses), PCMK_authkey_location, PCMK_tls_priorities (a priority string of GnuTLS). With PCMK_ca_file, PCMK_cert_file, PCMK_key_file and optionally PCMK_crl_file, certificates take the place of the key. On Red Hat and SUSE, it is /etc/sysconfig/pacemaker.`,
     ],
     ["/var/log/pacemaker/pacemaker.log", "The log."],
   ],

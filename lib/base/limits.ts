@@ -128,7 +128,7 @@ export const limits = {
   remoteConnections: 16,
   /** A host that has not read this many bytes of a remote connection is disconnected. */
   remoteBacklogBytes: 128 * 1024 * 1024,
-  /** Size of the key for remote nodes. */
+  /** Size of the key for remote nodes, and of each file with certificates. */
   remoteKeyBytes: 64 * 1024,
   /** Size of the ring's key: what corosync-keygen creates and the originals accept. */
   ringKeyMinimumBytes: 128,

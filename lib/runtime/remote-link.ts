@@ -1,12 +1,13 @@
 /**
- * A connection between a cluster and a remote node (lib/wire/remote/PROTOCOL.md): TCP, encryption with the key that both have, and
+ * A connection between a cluster and a remote node (lib/wire/remote/PROTOCOL.md): TCP, encryption with a shared key or certificates, and
  * frames. Either side can use it. The handshake has a time limit, and whoever fails it gets no further.
  */
 import { connect, type Socket } from "node:net";
 import { isRejection } from "../base/error.ts";
 import { limits } from "../base/limits.ts";
 import { encodeRemoteFrame, REMOTE_HEADER_BYTES, RemoteFrames } from "../wire/remote/frame.ts";
-import { PskSession } from "./ffi/gnutls.ts";
+import { TlsSession } from "./ffi/gnutls.ts";
+import type { RemoteCredentials } from "./remote-key.ts";
 
 const KEY_NAME = "lrmd";
 /** Small messages are sent at once, and after some time, it is noticed if the other host has lost its power. */
@@ -20,7 +21,7 @@ export const linkSocketOptions = {
 export type LinkFailure = "wrong-key" | "refused" | "unreachable" | "invalid" | "closed";
 
 export interface LinkOwner {
-  /** Both sides have proved that they have the key. */
+  /** Both sides have proved who they are. */
   readonly onOpen: () => void;
   readonly onMessage: (text: string) => void;
   /** Called once, unless we have closed the link. `detail` is for the log. */
@@ -40,7 +41,7 @@ export class RemoteLink {
   /** @param handshakeMs time until the link must be open */
   constructor(
     private readonly socket: Socket,
-    private readonly tls: PskSession,
+    private readonly tls: TlsSession,
     handshakeMs: number,
     owner: LinkOwner,
   ) {
@@ -132,24 +133,28 @@ export class RemoteLink {
 export interface RemoteTarget {
   readonly host: string;
   readonly port: number;
-  readonly key: Uint8Array;
+  readonly credentials: RemoteCredentials;
   /** Time until the link must be open. */
   readonly timeoutMs: number;
 }
 
-/** Connects a member of a cluster to a remote node. @throws Error if GnuTLS is not installed */
+/** Connects a member of a cluster to a remote node. @throws Error if GnuTLS is not installed, or cannot use the credentials */
 export function connectRemote(
-  { host, port, key, timeoutMs }: RemoteTarget,
+  { host, port, credentials, timeoutMs }: RemoteTarget,
   owner: LinkOwner,
 ): RemoteLink {
   // This comes first, so that no socket is left behind if it fails.
-  const tls = new PskSession({ side: "client", identity: KEY_NAME, key });
+  const tls = new TlsSession({ side: "client", identity: KEY_NAME, ...credentials });
   const socket = connect({ host, port, ...linkSocketOptions });
   return new RemoteLink(socket, tls, timeoutMs, owner);
 }
 
-/** Answers a member of a cluster that has connected to this remote node. */
-export function acceptMember(socket: Socket, key: Uint8Array, owner: LinkOwner): RemoteLink {
-  const tls = new PskSession({ side: "server", identity: KEY_NAME, key });
+/** Answers a member of a cluster that has connected to this remote node. @throws Error like `connectRemote` */
+export function acceptMember(
+  socket: Socket,
+  credentials: RemoteCredentials,
+  owner: LinkOwner,
+): RemoteLink {
+  const tls = new TlsSession({ side: "server", identity: KEY_NAME, ...credentials });
   return new RemoteLink(socket, tls, limits.remoteHandshakeMs, owner);
 }

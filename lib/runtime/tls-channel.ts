@@ -2,7 +2,7 @@
  * Messages between two hosts that share a secret, over TLS 1.3 with that secret as the pre-shared key and an ephemeral exchange
  * (psk_dhe_ke). A listener learns nothing, even one who has the secret. A channel has no socket: bytes go in and out as arrays.
  */
-import { PskSession } from "./ffi/gnutls.ts";
+import { TlsSession } from "./ffi/gnutls.ts";
 import { type Received, SealedChannel } from "./sealed-channel.ts";
 
 const IDENTITY = "quorate";
@@ -24,7 +24,7 @@ export interface Channel {
 }
 
 export class TlsChannel implements Channel {
-  private readonly tls: PskSession;
+  private readonly tls: TlsSession;
   private buffered = Buffer.alloc(0);
 
   /** @param mostBytes of one message. @throws Error if GnuTLS is not installed */
@@ -34,7 +34,7 @@ export class TlsChannel implements Channel {
     private readonly mostBytes: number,
   ) {
     const role = side === "caller" ? "client" : "server";
-    this.tls = new PskSession({ side: role, identity: IDENTITY, key: secret, isEphemeral: true });
+    this.tls = new TlsSession({ side: role, identity: IDENTITY, proof: secret, isEphemeral: true });
     if (side === "caller") this.tls.receive(new Uint8Array(0));
   }
 

@@ -61,7 +61,7 @@ export class SimNode implements SimulatedNode {
   /** False if it lacks the watchdog that the other nodes have. */
   hasWatchdog = true;
   /** Settings of its host, for its next manager. */
-  settings: Pick<PacemakerdConfig, "actionLimit" | "inputs" | "spareWatchdog"> = {};
+  settings: Pick<PacemakerdConfig, "actionLimit" | "inputs" | "remotePort" | "spareWatchdog"> = {};
   /** A foreign cluster manager is installed there. */
   hasForeignManager = false;
   /** Those of its latest manager. */

@@ -1,10 +1,13 @@
 /** Who on this host can connect to the manager's services: root, hacluster, and members of the group haclient. */
+
 import { Errno } from "../../base/errno.ts";
+import { limits } from "../../base/limits.ts";
 import { gidOf, uidOf } from "../../runtime/ffi/accounts.ts";
 import { SystemError } from "../../runtime/ffi/libc.ts";
 import type { PeerCredentials } from "../../runtime/ffi/socket.ts";
 import type { ChannelAccess } from "../../runtime/ipc-channel.ts";
 import { type IpcServer, type IpcServerOptions, serveIpc } from "../../runtime/ipc-server.ts";
+import type { Variables } from "../../runtime/service-settings.ts";
 import type { UserDirectory } from "../../runtime/user-directory.ts";
 
 const GROUP = "haclient";
@@ -24,9 +27,17 @@ export function clusterAccounts(): ClusterAccounts {
  * Offers the manager's services.
  * @throws Error with the text `whenTaken` if another program on this host offers them
  */
-export function serveClients(whenTaken: string, options: IpcServerOptions): IpcServer {
+export function serveClients(
+  whenTaken: string,
+  env: Variables,
+  options: Omit<IpcServerOptions, "minimumMessageBytes">,
+): IpcServer {
   try {
-    return serveIpc(options);
+    return serveIpc({
+      ...options,
+      type: env["PCMK_ipc_type"] === "socket" ? "socket" : "shm",
+      minimumMessageBytes: Number(env["PCMK_ipc_buffer"]) || limits.managerMessageBytes,
+    });
   } catch (error) {
     if (!(error instanceof SystemError) || error.errno !== Errno.EADDRINUSE) throw error;
     throw new Error(whenTaken, { cause: error });

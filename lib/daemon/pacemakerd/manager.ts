@@ -94,20 +94,22 @@ function warnIn(log: ManagerLog, text: string): void {
   log.write({ kind: "log", level: "warning", subsystem: "pacemakerd", text });
 }
 
-function actionLimitOf(env: ManagerOptions["env"], log: ManagerLog): number | undefined {
-  const value = env["PCMK_node_action_limit"] ?? "";
-  if (/^\d{1,6}$/.test(value)) return Number(value);
-  const text = `PCMK_node_action_limit must be a number, not ${JSON.stringify(value)}; using node-action-limit`;
-  if (value !== "") warnIn(log, text);
+/** Returns the value of a variable that is a number up to 65535; undefined if it is not set, or is something else. */
+function numberIn({ env, log }: ManagerOptions, name: string): number | undefined {
+  const value = env[name] ?? "";
+  if (/^\d+$/.test(value) && Number(value) < 2 ** 16) return Number(value);
+  if (value !== "")
+    warnIn(log, `${name} is ignored: ${JSON.stringify(value)} is not a number from 0 to 65535`);
   return undefined;
 }
 
 function configOf(
-  { place, env, log, startState = "default" }: ManagerOptions,
+  options: ManagerOptions,
   stored: StoredState,
   directory: UserDirectory,
   { settings: watchdog, spare: spareWatchdog }: MachineWatchdog,
 ): PacemakerdConfig {
+  const { place, startState = "default" } = options;
   return {
     program: { version: VERSION, commit: COMMIT, ...LEVELS },
     startState,
@@ -129,7 +131,8 @@ function configOf(
     stored,
     ringTimers: place.ringTimers,
     cores: cpus().length,
-    actionLimit: actionLimitOf(env, log),
+    actionLimit: numberIn(options, "PCMK_node_action_limit"),
+    remotePort: numberIn(options, "PCMK_remote_port") || undefined,
     utcOffsetSeconds: zoneOffset(epochMs() / 1000),
     statusText: textForReader,
   };
@@ -179,9 +182,8 @@ class Manager {
     this.disk = new ManagerDisk({ owner, post });
     this.history = new HistoryFiles({ folder: HISTORY_FOLDER, owner, warn });
     const isRemoteNode = "this host is a remote node: stop the service pacemaker_remote first";
-    this.server = serveClients(isRemoteNode, {
+    this.server = serveClients(isRemoteNode, env, {
       services: ENDPOINTS,
-      minimumMessageBytes: Number(env["PCMK_ipc_buffer"]) || limits.managerMessageBytes,
       authorize: (_service, client) => authorize(directory, client, accounts),
       access: (client) => channelAccess(client, accounts),
       onEvent: post,

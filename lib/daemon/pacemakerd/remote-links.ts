@@ -3,7 +3,7 @@ import { messageOf } from "../../base/error.ts";
 import type { RemoteEffect, RemoteEvent } from "../../pacemaker/manager/remote/api.ts";
 import { RemoteSession } from "../../pacemaker/manager/remote/session.ts";
 import { RemoteTools } from "../../pacemaker/manager/remote/tools.ts";
-import { readRemoteKey, remoteKeyPath } from "../../runtime/remote-key.ts";
+import { readRemoteCredentials } from "../../runtime/remote-key.ts";
 import type { RemoteLink } from "../../runtime/remote-link.ts";
 import type { DropClient, FrontDoorEvent, Respond, SendEvent } from "../../wire/ipc/front-door.ts";
 
@@ -45,9 +45,9 @@ export class RemoteLinks {
       this.forget(link);
       post({ kind: "remote-closed", link, failure: "unable", detail });
     };
-    const key = readRemoteKey(remoteKeyPath(env));
-    if (typeof key === "string") {
-      fail(key);
+    const credentials = readRemoteCredentials(env);
+    if (typeof credentials === "string") {
+      fail(credentials);
       return;
     }
     // Most clusters have no remote nodes.
@@ -58,7 +58,7 @@ export class RemoteLinks {
         session: undefined,
         tools: undefined,
         link: connectRemote(
-          { host: address, port, key, timeoutMs },
+          { host: address, port, credentials, timeoutMs },
           {
             onOpen: () => this.introduce(effect, made),
             onMessage: (text) => made.session?.received(text),

@@ -4,7 +4,6 @@
  */
 
 import { Errno } from "../../base/errno.ts";
-import { limits } from "../../base/limits.ts";
 import { ENDPOINTS } from "../../pacemaker/manager/services/endpoints.ts";
 import type { RemotedEffect, RemotedEvent } from "../../pacemaker/remote/api.ts";
 import { Remoted } from "../../pacemaker/remote/remoted.ts";
@@ -13,7 +12,7 @@ import { entropyBytes } from "../../runtime/entropy.ts";
 import { requireGnutls } from "../../runtime/ffi/gnutls.ts";
 import { type Host, runCore } from "../../runtime/host.ts";
 import { pidOfSbd } from "../../runtime/pidfile.ts";
-import { readRemoteKey, remoteKeyPath } from "../../runtime/remote-key.ts";
+import { readRemoteCredentials } from "../../runtime/remote-key.ts";
 import { claimSbd, releaseSbd } from "../../runtime/sbd-claim.ts";
 import { serviceVariables } from "../../runtime/service-settings.ts";
 import { debugSignals, onSignals } from "../../runtime/signals.ts";
@@ -87,19 +86,21 @@ export async function runRemoted(options: RemotedOptions): Promise<number> {
   const post = (event: RemotedEvent) => host?.post(event);
   const agents = new AgentRunner(post, agentDefaults(env, options.tools), records);
   const { address, port } = options;
-  const keyPath = remoteKeyPath(env);
-  const key = readRemoteKey(keyPath);
-  if (typeof key === "string") warn(key);
-  const links = new ClusterLinks({ address, port, keyPath, post, warn });
-  const server = serveClients("this host is a node of a cluster already: pacemakerd is running", {
-    services: ENDPOINTS,
-    minimumMessageBytes: Number(env["PCMK_ipc_buffer"]) || limits.managerMessageBytes,
-    authorize: (_service, client) =>
-      core.isManaged ? authorize(directory, client, accounts) : -Errno.EREMOTEIO,
-    access: (client) => channelAccess(client, accounts),
-    onEvent: post,
-    log: (text) => logText("debug", text),
-  });
+  const credentials = readRemoteCredentials(env);
+  if (typeof credentials === "string") warn(credentials);
+  const links = new ClusterLinks({ address, port, env, post, warn });
+  const server = serveClients(
+    "this host is a node of a cluster already: pacemakerd is running",
+    env,
+    {
+      services: ENDPOINTS,
+      authorize: (_service, client) =>
+        core.isManaged ? authorize(directory, client, accounts) : -Errno.EREMOTEIO,
+      access: (client) => channelAccess(client, accounts),
+      onEvent: post,
+      log: (text) => logText("debug", text),
+    },
+  );
   const toClient = (effect: Parameters<typeof server.perform>[0]) => server.perform(effect);
   host = runCore<RemotedEvent, RemotedEffect>(
     core,

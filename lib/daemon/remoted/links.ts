@@ -1,17 +1,19 @@
 /**
- * The TCP port of pacemaker-remoted: accepts members of the cluster that have the key, and carries out the core's effects on their links.
+ * The TCP port of pacemaker-remoted: accepts members of the cluster that have the key or a certificate, and carries out the core's effects on their links.
  * Others can neither keep them out nor fill the log.
  */
 import { createServer, type Server, type Socket } from "node:net";
+import { messageOf } from "../../base/error.ts";
 import { limits } from "../../base/limits.ts";
 import type { RemotedEffect, RemotedEvent } from "../../pacemaker/remote/api.ts";
-import { readRemoteKey } from "../../runtime/remote-key.ts";
+import { readRemoteCredentials, remoteKeyPath } from "../../runtime/remote-key.ts";
 import {
   acceptMember,
   type LinkFailure,
   linkSocketOptions,
   type RemoteLink,
 } from "../../runtime/remote-link.ts";
+import type { Variables } from "../../runtime/service-settings.ts";
 
 type EffectOf<Kind extends RemotedEffect["kind"]> = Extract<RemotedEffect, { readonly kind: Kind }>;
 
@@ -19,7 +21,8 @@ export interface LinksOptions {
   /** undefined: all addresses */
   readonly address: string | undefined;
   readonly port: number;
-  readonly keyPath: string;
+  /** Names the key or the certificates. */
+  readonly env: Variables;
   readonly post: (event: RemotedEvent) => void;
   readonly warn: (text: string) => void;
 }
@@ -52,20 +55,25 @@ export class ClusterLinks {
 
   private accept(socket: Socket): void {
     const address = (socket.remoteAddress ?? "?").replace(/^::ffff:/, "");
-    // Read each time, so that a new key needs no restart.
-    const key = readRemoteKey(this.options.keyPath);
-    if (typeof key === "string") {
-      this.refuse(address, key);
+    try {
+      this.shakeHands(socket, address);
+    } catch (error) {
+      this.refuse(address, messageOf(error));
       socket.destroy();
-      return;
     }
+  }
+
+  private shakeHands(socket: Socket, address: string): void {
+    // Read each time, so that a new key or a revoked certificate needs no restart.
+    const credentials = readRemoteCredentials(this.options.env);
+    if (typeof credentials === "string") throw new Error(credentials);
     const [oldest] = this.handshakes;
     if (this.handshakes.size >= limits.remoteHandshakes && oldest !== undefined) {
       this.handshakes.delete(oldest[0]);
       oldest[1].close();
     }
     const link = this.next++;
-    const made = acceptMember(socket, key, {
+    const made = acceptMember(socket, credentials, {
       onOpen: () => {
         this.handshakes.delete(link);
         this.makeRoom();
@@ -94,7 +102,7 @@ export class ClusterLinks {
       return;
     }
     this.handshakes.delete(link);
-    const { keyPath } = this.options;
+    const keyPath = remoteKeyPath(this.options.env);
     const isWrongKey = failure === "wrong-key";
     this.refuse(address, isWrongKey ? `the key in ${keyPath} differs from the key there` : detail);
   }

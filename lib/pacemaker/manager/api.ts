@@ -421,6 +421,8 @@ export interface PacemakerdConfig {
   readonly cores: number;
   /** How many operations may run here at once, whatever `node-action-limit` says. */
   readonly actionLimit?: number | undefined;
+  /** The port of remote nodes whose connections name none. */
+  readonly remotePort?: number | undefined;
   /** Returns the name of a user, for access rules and for `update-user`. */
   readonly userOf: (uid: number) => string;
   /** Returns the names of a user's groups, for access rules. */

@@ -1,5 +1,5 @@
 /**
- * TLS with a pre-shared key, which Bun's own TLS does not offer, through the system's GnuTLS. OpenSSL is no alternative: it refuses keys
+ * TLS with a pre-shared key, which Bun's own TLS does not offer, or with certificates, through the system's GnuTLS. OpenSSL is no alternative: it refuses keys
  * of more than 512 bytes, and those of Pacemaker usually have 4096. A session has no socket: encrypted bytes go in and out as arrays.
  */
 import {
@@ -18,7 +18,10 @@ const LIBRARY = "libgnutls.so.30";
 const SERVER = 1;
 const CLIENT = 2;
 const NONBLOCK = 8;
+const CREDENTIALS_CERTIFICATE = 1;
 const CREDENTIALS_PSK = 4;
+const FORMAT_PEM = 1;
+const CERTIFICATE_REQUIRED = 2;
 const KEY_RAW = 0;
 const SHUT_WRITE = 1;
 /** 2048 bits, the least that is still regarded as safe. */
@@ -33,7 +36,7 @@ const E_SESSION_EOF = -328;
 /** Alerts that the other side sends if our key is not its own: bad_record_mac, illegal_parameter, decrypt_error, unknown_psk_identity. */
 const KEY_ALERTS = [20, 47, 51, 115];
 /** Only pre-shared keys, preferably with an exchange that keeps recordings secret even if the key becomes known later. */
-const PRIORITIES = "NORMAL:-KX-ALL:+ECDHE-PSK:+DHE-PSK:+PSK";
+const PSK_ONLY = ":-KX-ALL:+ECDHE-PSK:+DHE-PSK:+PSK";
 /** Between our own programs, that exchange is a must. */
 const EPHEMERAL_PRIORITIES = "NORMAL:-VERS-ALL:+VERS-TLS1.3:-KX-ALL:+ECDHE-PSK";
 /** Largest piece of plain text in a TLS record. */
@@ -51,6 +54,13 @@ const calls = {
   gnutls_psk_free_server_credentials: { args: ["ptr"], returns: "void" },
   gnutls_psk_set_server_credentials_function: { args: ["ptr", "ptr"], returns: "void" },
   gnutls_psk_set_server_known_dh_params: { args: ["ptr", "i32"], returns: "i32" },
+  gnutls_certificate_allocate_credentials: { args: ["ptr"], returns: "i32" },
+  gnutls_certificate_free_credentials: { args: ["ptr"], returns: "void" },
+  gnutls_certificate_set_x509_trust_mem: { args: ["ptr", "ptr", "i32"], returns: "i32" },
+  gnutls_certificate_set_x509_crl_mem: { args: ["ptr", "ptr", "i32"], returns: "i32" },
+  gnutls_certificate_set_x509_key_mem: { args: ["ptr", "ptr", "ptr", "i32"], returns: "i32" },
+  gnutls_certificate_server_set_request: { args: ["ptr", "i32"], returns: "void" },
+  gnutls_session_set_verify_cert: { args: ["ptr", "ptr", "u32"], returns: "void" },
   gnutls_transport_set_ptr: { args: ["ptr", "ptr"], returns: "void" },
   gnutls_transport_set_push_function: { args: ["ptr", "ptr"], returns: "void" },
   gnutls_transport_set_pull_function: { args: ["ptr", "ptr"], returns: "void" },
@@ -64,7 +74,7 @@ const calls = {
   gnutls_strerror: { args: ["i32"], returns: "ptr" },
 } as const satisfies Record<string, FFIFunction>;
 
-const sessions = new Map<Pointer, PskSession>();
+const sessions = new Map<Pointer, TlsSession>();
 
 /** Returns the library with the callbacks through which its sessions read, write and look up the key. @throws Error if it is missing */
 const gnutls = lazy(() => {
@@ -113,6 +123,10 @@ function openLibrary() {
 
 const cString = (text: string) => Buffer.from(`${text}\0`);
 
+/** Returns the structure in which GnuTLS takes bytes. */
+const datumOf = (bytes: Uint8Array): BigUint64Array =>
+  new BigUint64Array([BigInt(ptr(bytes)), BigInt(bytes.length)]);
+
 /** Calls `create` with room for a pointer, and returns the pointer that it has stored there. */
 function created(what: string, create: (out: Pointer) => number): Pointer {
   const out = new BigUint64Array(1);
@@ -132,54 +146,96 @@ export interface TlsFailure {
   readonly text: string;
 }
 
-export interface PskOptions {
+/** In PEM format, none of them empty. Each side needs a certificate that one of the authorities has signed; its name does not matter. */
+export interface Certificates {
+  readonly authorities: Uint8Array;
+  readonly own: Uint8Array;
+  readonly privateKey: Uint8Array;
+  readonly revoked: Uint8Array | undefined;
+}
+
+/** @throws Error that says which of them GnuTLS cannot use */
+function certificateCredentials({ authorities, own, privateKey, revoked }: Certificates): Pointer {
+  const tls = gnutls();
+  const made = created("gnutls_certificate_allocate_credentials", (out) =>
+    tls.gnutls_certificate_allocate_credentials(out),
+  );
+  const require = (what: string, code: number, least: number): void => {
+    if (code >= least) return;
+    tls.gnutls_certificate_free_credentials(made);
+    throw new Error(`${what} cannot be used: ${code < 0 ? errorText(code) : "the file has none"}`);
+  };
+  const trusted = tls.gnutls_certificate_set_x509_trust_mem(made, datumOf(authorities), FORMAT_PEM);
+  require("The certificate authority", trusted, 1);
+  const pair = [datumOf(own), datumOf(privateKey)] as const;
+  const paired = tls.gnutls_certificate_set_x509_key_mem(made, ...pair, FORMAT_PEM);
+  require("The certificate with its private key", paired, 0);
+  if (revoked === undefined) return made;
+  const lists = tls.gnutls_certificate_set_x509_crl_mem(made, datumOf(revoked), FORMAT_PEM);
+  require("The list of revoked certificates", lists, 1);
+  return made;
+}
+
+export interface TlsOptions {
   readonly side: "client" | "server";
-  /** Name of the key, which both sides must use. */
+  /** Name of a pre-shared key, which both sides must use. */
   readonly identity: string;
-  readonly key: Uint8Array;
-  /** Only TLS 1.3 with ephemeral keys, so that a recording stays secret from those who have `key`. */
+  /** A pre-shared key, or certificates. */
+  readonly proof: Uint8Array | Certificates;
+  /** The allowed versions and ciphers, as a priority string of GnuTLS. */
+  readonly priorities?: string | undefined;
+  /** Only TLS 1.3 with ephemeral keys, so that a recording stays secret from those who have the pre-shared key. */
   readonly isEphemeral?: boolean;
 }
 
 /** One side of an encrypted connection. Must be closed, because its memory belongs to the library. */
-export class PskSession {
+export class TlsSession {
   private readonly handle: Pointer;
   private readonly credentials: Pointer;
-  private readonly options: PskOptions;
+  private readonly options: TlsOptions;
   private incoming: Uint8Array[] = [];
   private outgoing: Uint8Array[] = [];
   private readonly record = new Uint8Array(RECORD_BYTES);
   private state: "handshake" | "open" | "ended" | "closed" = "handshake";
   private failed: TlsFailure | undefined;
 
-  /** @throws Error if GnuTLS is not installed */
-  constructor(options: PskOptions) {
+  /** @throws Error if GnuTLS is not installed, or cannot use the options */
+  constructor(options: TlsOptions) {
     const tls = gnutls();
+    const { proof, isEphemeral, priorities = "NORMAL" } = options;
     const isServer = options.side === "server";
+    const isKey = proof instanceof Uint8Array;
     this.options = options;
+    if (!isKey) this.credentials = certificateCredentials(proof);
+    else this.credentials = isServer ? this.serverCredentials() : this.clientCredentials(proof);
     this.handle = created("gnutls_init", (out) =>
       tls.gnutls_init(out, (isServer ? SERVER : CLIENT) | NONBLOCK),
     );
-    const priorities = cString(options.isEphemeral ? EPHEMERAL_PRIORITIES : PRIORITIES);
-    // Fails if the administrator of this machine has forbidden pre-shared keys.
-    const allowed = tls.gnutls_priority_set_direct(this.handle, ptr(priorities), null);
-    if (allowed < 0) throw new Error(`TLS with a pre-shared key: ${errorText(allowed)}`);
-    this.credentials = isServer ? this.serverCredentials() : this.clientCredentials();
-    tls.gnutls_credentials_set(this.handle, CREDENTIALS_PSK, this.credentials);
+    const wanted = isEphemeral ? EPHEMERAL_PRIORITIES : `${priorities}${isKey ? PSK_ONLY : ""}`;
+    // Also fails if the administrator of this machine has forbidden pre-shared keys.
+    const allowed = tls.gnutls_priority_set_direct(this.handle, cString(wanted), null);
+    if (allowed < 0) {
+      this.close();
+      throw new Error(`TLS with the priorities ${wanted}: ${errorText(allowed)}`);
+    }
+    const kind = isKey ? CREDENTIALS_PSK : CREDENTIALS_CERTIFICATE;
+    tls.gnutls_credentials_set(this.handle, kind, this.credentials);
+    if (!isKey) tls.gnutls_session_set_verify_cert(this.handle, null, 0);
+    if (!isKey && isServer)
+      tls.gnutls_certificate_server_set_request(this.handle, CERTIFICATE_REQUIRED);
     tls.gnutls_transport_set_ptr(this.handle, this.handle);
     tls.gnutls_transport_set_push_function(this.handle, tls.push.ptr);
     tls.gnutls_transport_set_pull_function(this.handle, tls.pull.ptr);
     sessions.set(this.handle, this);
   }
 
-  private clientCredentials(): Pointer {
+  private clientCredentials(key: Uint8Array): Pointer {
     const tls = gnutls();
-    const { identity, key } = this.options;
+    const { identity } = this.options;
     const made = created("gnutls_psk_allocate_client_credentials", (out) =>
       tls.gnutls_psk_allocate_client_credentials(out),
     );
-    const datum = new BigUint64Array([BigInt(ptr(key)), BigInt(key.length)]);
-    tls.gnutls_psk_set_client_credentials(made, ptr(cString(identity)), ptr(datum), KEY_RAW);
+    tls.gnutls_psk_set_client_credentials(made, cString(identity), datumOf(key), KEY_RAW);
     return made;
   }
 
@@ -193,7 +249,7 @@ export class PskSession {
     return made;
   }
 
-  /** True once both sides have proved that they have the key. */
+  /** True once both sides have proved who they are. */
   get isOpen(): boolean {
     return this.state === "open";
   }
@@ -237,6 +293,7 @@ export class PskSession {
     const alert = code === E_FATAL_ALERT ? gnutls().gnutls_alert_get(this.handle) : undefined;
     const isWrongKey =
       this.state === "handshake" &&
+      this.options.proof instanceof Uint8Array &&
       (code === E_DECRYPTION_FAILED ||
         code === E_ILLEGAL_PARAMETER ||
         (alert !== undefined && KEY_ALERTS.includes(alert)));
@@ -274,7 +331,9 @@ export class PskSession {
     const tls = gnutls();
     sessions.delete(this.handle);
     tls.gnutls_deinit(this.handle);
-    if (this.options.side === "server") tls.gnutls_psk_free_server_credentials(this.credentials);
+    const { proof, side } = this.options;
+    if (!(proof instanceof Uint8Array)) tls.gnutls_certificate_free_credentials(this.credentials);
+    else if (side === "server") tls.gnutls_psk_free_server_credentials(this.credentials);
     else tls.gnutls_psk_free_client_credentials(this.credentials);
   }
 
@@ -300,6 +359,7 @@ export class PskSession {
 
   /** Called by GnuTLS. Returns the key with this name. */
   keyFor(identity: string): Uint8Array | undefined {
-    return identity === this.options.identity ? this.options.key : undefined;
+    const { proof } = this.options;
+    return identity === this.options.identity && proof instanceof Uint8Array ? proof : undefined;
   }
 }

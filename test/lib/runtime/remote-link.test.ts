@@ -55,9 +55,9 @@ async function pair(clientKey: Uint8Array, serverKey: Uint8Array) {
   const server = new Witness();
   let remote: RemoteLink | undefined;
   const port = await listen((socket) => {
-    remote = acceptMember(socket, serverKey, server);
+    remote = acceptMember(socket, { proof: serverKey }, server);
   });
-  const target = { host: "127.0.0.1", port, key: clientKey, timeoutMs: 5000 };
+  const target = { host: "127.0.0.1", port, credentials: { proof: clientKey }, timeoutMs: 5000 };
   const link = connectRemote(target, client);
   return { client, server, link, remote: () => remote };
 }
@@ -85,19 +85,19 @@ tlsTest("a host on which nothing listens refuses", async () => {
   const port = await listen(() => {});
   await new Promise((resolve) => servers.pop()?.close(resolve));
   const client = new Witness();
-  connectRemote({ host: "127.0.0.1", port, key, timeoutMs: 5000 }, client);
+  connectRemote({ host: "127.0.0.1", port, credentials: { proof: key }, timeoutMs: 5000 }, client);
   await client.until("refused");
 });
 
 tlsTest("whoever is silent or speaks another language gets no further", async () => {
   const silent = new Witness();
   const port = await listen(() => {});
-  connectRemote({ host: "127.0.0.1", port, key, timeoutMs: 50 }, silent);
+  connectRemote({ host: "127.0.0.1", port, credentials: { proof: key }, timeoutMs: 50 }, silent);
   await silent.until("unreachable");
 
   const server = new Witness();
   const open = await listen((socket) => {
-    acceptMember(socket, key, server);
+    acceptMember(socket, { proof: key }, server);
   });
   connect(open, "127.0.0.1").end("GET / HTTP/1.1\r\n\r\n");
   await server.until("invalid");

@@ -9,11 +9,16 @@ const DEFAULT_PORT = 3121;
 /**
  * Returns the address of a remote node; without one, its name has to be known to the network.
  * @param parameter returns the value of a parameter
+ * @param usualPort for a connection that names none
  */
-export function addressOf(node: string, parameter: (name: string) => string | undefined): Address {
-  const port = Number(parameter("port") ?? DEFAULT_PORT);
+export function addressOf(
+  node: string,
+  parameter: (name: string) => string | undefined,
+  usualPort = DEFAULT_PORT,
+): Address {
+  const port = Number(parameter("port") ?? usualPort);
   return {
     address: parameter("addr") ?? parameter("server") ?? node,
-    port: Number.isInteger(port) && port > 0 && port < 65_536 ? port : DEFAULT_PORT,
+    port: Number.isInteger(port) && port > 0 && port < 65_536 ? port : usualPort,
   };
 }

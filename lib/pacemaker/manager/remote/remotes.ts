@@ -153,7 +153,11 @@ export class Remotes {
       case "start":
       case "migrate_from":
         remote.container = parameter("CRM_meta_container");
-        remote.connection.open(addressOf(remote.name, parameter), timeoutMs, end);
+        remote.connection.open(
+          addressOf(remote.name, parameter, this.context.config.remotePort),
+          timeoutMs,
+          end,
+        );
         return;
       case "monitor":
         remote.connection.check(timeoutMs, end);

@@ -88,7 +88,7 @@ export class ReturningHosts {
         const node = this.context.cibName(id, this.membership.nameOf(id));
         return !hasInterval && hasFailed(doc, node.id, name) ? [node.uname] : [];
       });
-      const to = addressOf(name, parameter);
+      const to = addressOf(name, parameter, this.context.config.remotePort);
       return isShutDown || givenUpBy.length > 0 ? [{ name, to, isShutDown, givenUpBy }] : [];
     });
   }

@@ -160,6 +160,7 @@ export default defineTool({
     "  test-watchdog       Find out whether the watchdog resets this machine\n\n" +
     "The settings in /etc/default/sbd are:\n\n" +
     "  SBD_DEVICE          The disks, separated by semicolons\n" +
+    "  SBD_PACEMAKER       no = reset without the disks even if the cluster is healthy (yes)\n" +
     "  SBD_STARTMODE       clean = do not start while a fencing message is waiting (always)\n" +
     "  SBD_DELAY_START     yes, or seconds: let the cluster start later, when fencing is over (no)\n" +
     "  SBD_WATCHDOG_DEV    The watchdog; /dev/null = none (/dev/watchdog)\n" +

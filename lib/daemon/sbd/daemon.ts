@@ -88,7 +88,10 @@ export async function runInquisitor(settings: DaemonSettings, nodeName: string):
       "read-mail": ({ device }) => disks.get(device)?.read(),
       "discard-mail": ({ device, command }) => disks.get(device)?.discard(command),
       "check-cluster": () => {
-        cluster.problem().then((problem) => post({ kind: "cluster-checked", problem }));
+        const answer = settings.asksCluster
+          ? cluster.problem()
+          : Promise.resolve("SBD_PACEMAKER is no");
+        answer.then((problem) => post({ kind: "cluster-checked", problem }));
       },
       "arm-watchdog": ({ timeoutMs }) => machine.arm(timeoutMs),
       "feed-watchdog": () => machine.feed(),

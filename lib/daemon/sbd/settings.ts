@@ -14,6 +14,8 @@ export interface DaemonSettings {
   readonly watchdog: string | undefined;
   /** Whether to write unsaved data to the disks before the machine is stopped. */
   readonly isFlushed: boolean;
+  /** Whether a healthy cluster keeps this machine alive without its disks. */
+  readonly asksCluster: boolean;
 }
 
 /** Returns the devices in the value of SBD_DEVICE. */
@@ -31,8 +33,8 @@ export function watchdogIn(variables: Variables): string | undefined {
 }
 
 function startDelay(text: string): InquisitorConfig["startDelay"] {
-  // "1" is a number of seconds here, not a boolean.
-  if (/^\d{1,5}$/.test(text)) return 1000 * Number(text);
+  // "1" means yes, as sbd(8) says.
+  if (text !== "1" && /^\d{1,5}$/.test(text)) return 1000 * Number(text);
   const isDelayed = parseBoolean(text);
   if (isDelayed !== undefined) return isDelayed ? "msgwait" : 0;
   throw new CrmError(`SBD_DELAY_START must be yes, no or a number of seconds, not "${text}"`);
@@ -65,6 +67,10 @@ export function daemonSettings(
   if (!["always", "clean", "0", "1"].includes(mode)) {
     throw new CrmError(`SBD_STARTMODE must be always or clean, not "${mode}"`);
   }
+  const asksCluster = parseBoolean(variables["SBD_PACEMAKER"] || "yes");
+  if (asksCluster === undefined) {
+    throw new CrmError(`SBD_PACEMAKER must be yes or no, not "${variables["SBD_PACEMAKER"]}"`);
+  }
   const { lastResort, isFlushed } = timeoutActions(variables["SBD_TIMEOUT_ACTION"]);
   return {
     config: {
@@ -76,5 +82,6 @@ export function daemonSettings(
     },
     watchdog: watchdogIn(variables),
     isFlushed,
+    asksCluster,
   };
 }

@@ -3,6 +3,7 @@
 import { CrmError } from "../../base/error.ts";
 import { inputs } from "../../base/input-kinds.ts";
 import type { Session } from "../../cli/tool.ts";
+import { hasSelfFencing } from "../../crm/levels/checks-fencing.ts";
 import { listSecrets, readSecret } from "../../daemon/pacemakerd/secrets.ts";
 import type { JoinGrant, JoinRequest } from "../../wire/invitation.ts";
 import { leadChange } from "./change-lead.ts";
@@ -39,13 +40,14 @@ export async function prepareAdmission(session: Session, request: JoinRequest): 
   const key = Buffer.from(await session.readFile(keyfile, inputs.ringKey)).toString("base64");
   const survey = await surveyNodes(session, before);
   const { name, takesSettings, force } = request;
-  const settings = await settingsOfThisHost(session);
+  const facts = await clusterFacts(session);
+  const settings = await settingsOfThisHost(session, hasSelfFencing(facts.doc.root));
   if (takesSettings !== true && (settings.sbd ?? settings.watchdog) !== undefined) {
     const text = `${name} could not be fenced, because its version of Quorate does not take the settings of sbd and the watchdog over. Upgrade it first`;
     throw new CrmError(text);
   }
   const config = configOf({ ...before, text: configuration });
-  const risks = [...joinRisks(await clusterFacts(session), config, name), ...survey.risks];
+  const risks = [...joinRisks(facts, config, name), ...survey.risks];
   const words = { refused: `${name} was not added`, anyway: "adds it" };
   const warnings = acceptRisks(risks, force === true, words);
   const change = newChange(survey, {

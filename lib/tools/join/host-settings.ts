@@ -3,12 +3,14 @@
  * for the quorum device. A member reads them, and a new host takes them over. Where it has settings of its own, these stay, since paths
  * can differ between hosts.
  */
+
 import { CrmError, isRejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { inputs } from "../../base/input-kinds.ts";
 import { limits } from "../../base/limits.ts";
 import { encodeText } from "../../base/text-bytes.ts";
 import type { Session } from "../../cli/tool.ts";
+import { spareSettings } from "../../daemon/pacemakerd/watchdog-settings.ts";
 import { devicesIn } from "../../daemon/sbd/settings.ts";
 import { CERTIFICATE_FILE } from "../../qdevice/settings.ts";
 import { nodePath } from "../../runtime/builtin.ts";
@@ -61,11 +63,16 @@ function fileOf(path: string): string | undefined {
   return data && Buffer.from(data).toString("base64");
 }
 
-/** Returns the settings of this member. @throws CrmError */
-export async function settingsOfThisHost(session: Session): Promise<HostSettings> {
+/** Returns the settings of this member. @param usesWatchdogs the cluster relies on them @throws CrmError */
+export async function settingsOfThisHost(
+  session: Session,
+  usesWatchdogs: boolean,
+): Promise<HostSettings> {
   const [sbd, manager] = [serviceVariables("sbd"), serviceVariables("pacemaker")];
   // Quorate's sbd needs disks. Without them, the manager feeds the watchdog.
-  const isDiskless = pidOfSbd() !== undefined && !hasDisks(sbd);
+  const isDiskless =
+    (pidOfSbd() !== undefined && !hasDisks(sbd)) ||
+    (usesWatchdogs && spareSettings(manager, sbd) !== undefined);
   const feeder = isDiskless ? { SBD_WATCHDOG_DEV: DEFAULT_WATCHDOG, ...sbd } : manager;
   const [remoteKey, deviceCertificate] = [remoteKeyPath(manager), CERTIFICATE_FILE].map(fileOf);
   return {

@@ -78,7 +78,8 @@ test("settings are those of the original; a wrong one is refused", () => {
     watchdog: undefined,
     isFlushed: false,
   });
-  expect(settings({ SBD_DELAY_START: "1" }).config.startDelay).toBe(1000);
+  expect(settings({ SBD_DELAY_START: "1" }).config.startDelay).toBe("msgwait");
+  expect(settings({ SBD_DELAY_START: "2" }).config.startDelay).toBe(2000);
   expect(() => settings({ SBD_STARTMODE: "maybe" })).toThrow("must be always or clean");
   expect(() => settings({ SBD_DELAY_START: "soon" })).toThrow("must be yes, no or a number");
   expect(() => settings({ SBD_TIMEOUT_ACTION: "explode" })).toThrow('"explode" is not an action');

@@ -8,6 +8,7 @@ import { levelFindings } from "./protocol.ts";
 import { resourceFindings } from "./resources.ts";
 import { isEncrypted, ringFindings } from "./ring.ts";
 import { diskFindings, stateFindings } from "./state.ts";
+import { withoutEffectFindings } from "./without-effect.ts";
 
 const NOT_RUNNING: CheckFinding = {
   topic: "state",
@@ -32,6 +33,7 @@ export function findings(facts: Facts): readonly CheckFinding[] {
     ...(cluster === undefined
       ? []
       : resourceFindings(cluster, config === undefined || isEncrypted(config))),
+    ...withoutEffectFindings(facts),
   ];
   const rank = ({ level, topic }: CheckFinding) =>
     LEVELS.indexOf(level) * TOPICS.length + TOPICS.indexOf(topic);

@@ -220,10 +220,15 @@ function secretFindings(
   });
 }
 
-/** Passes on what `crm configure verify` reports. Timeouts have their own check. */
+/** Passes on what `crm configure verify` reports. Timeouts and settings without effect have their own checks. */
 function verifyFindings({ messages }: ClusterFacts): readonly CheckFinding[] {
   return messages.flatMap(({ object, message }) => {
-    if (message.isShortTimeout === true || message.level === "info") return [];
+    if (
+      message.isShortTimeout === true ||
+      message.isWithoutEffect === true ||
+      message.level === "info"
+    )
+      return [];
     return [
       {
         topic,

@@ -4,7 +4,7 @@
  */
 import type { LogEffect } from "../base/core.ts";
 import { severityByName, severityOf } from "../base/severity.ts";
-import type { CorosyncConfig, LogPriority } from "./conf/config.ts";
+import { type CorosyncConfig, type LogPriority, loggingOf } from "./conf/config.ts";
 
 /** Local time, split into its parts. */
 export interface LogTime {
@@ -46,7 +46,7 @@ export function fileLine(
   origin: LogOrigin,
   config: CorosyncConfig,
 ): string {
-  const when = stamp(time, config.logging.timestamp);
+  const when = stamp(time, loggingOf(config.logging, record.subsystem).timestamp);
   if (config.form === "legacy") return `${when}corosync ${subsystem(record)} ${record.text}`;
   const where = `[${origin.pid}] ${origin.hostName} corosync`;
   return `${when}${where} ${record.level.padEnd(7)} ${subsystem(record)} ${record.text}`;
@@ -54,7 +54,7 @@ export function fileLine(
 
 /** Returns a line for stderr. */
 export function terminalLine(record: LogEffect, time: LogTime, config: CorosyncConfig): string {
-  const when = stamp(time, config.logging.timestamp);
+  const when = stamp(time, loggingOf(config.logging, record.subsystem).timestamp);
   if (config.form === "legacy") return `${when}corosync ${subsystem(record)} ${record.text}`;
   return `${when}${record.level.padEnd(7)} ${subsystem(record)} ${record.text}`;
 }
@@ -72,8 +72,7 @@ export function passes(
   threshold: LogPriority,
   logging: CorosyncConfig["logging"],
 ): boolean {
-  const own = logging.subsystems[record.subsystem.toUpperCase()]?.debug;
   if (record.level === "trace") return false;
-  if (record.level === "debug") return own ?? logging.debug;
+  if (record.level === "debug") return loggingOf(logging, record.subsystem).debug;
   return severityOf[record.level] <= severityByName[threshold];
 }

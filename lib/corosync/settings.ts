@@ -62,7 +62,9 @@ const NO_EXTRAS = {
  * restarted.
  */
 function credibleVotes({ config, storedExpectedVotes }: CorosyncOptions): number {
-  const most = limits.ringMembers * Math.max(1, ...config.nodes.map((node) => node.votes));
+  const most =
+    limits.ringMembers *
+    Math.max(1, config.quorum?.votes ?? 1, ...config.nodes.map((node) => node.votes));
   return storedExpectedVotes === undefined || storedExpectedVotes > most ? 0 : storedExpectedVotes;
 }
 
@@ -84,7 +86,7 @@ export function votesOf(options: CorosyncOptions): VotequorumOptions {
   const stored = credibleVotes(options);
   const common = {
     nodeId,
-    votes: nodes.find((node) => node.nodeId === nodeId)?.votes ?? 1,
+    votes: nodes.find((node) => node.nodeId === nodeId)?.votes ?? quorum?.votes ?? 1,
     configuredNodes: nodes.flatMap((node) => (node.nodeId === undefined ? [] : [node.nodeId])),
     expectedVotesPath: expectedVotesPath(config),
   };
@@ -215,7 +217,7 @@ export function effectiveKeys(options: CorosyncOptions): ReadonlyMap<string, Cma
     ["runtime.config.totem.send_join", u32(totem.send_join)],
     ["runtime.config.totem.heartbeat_failures_allowed", u32(0)],
     ["runtime.config.totem.max_network_delay", u32(50)],
-    ["runtime.config.totem.cancel_token_hold_on_retransmit", u32(0)],
+    ["runtime.config.totem.cancel_token_hold_on_retransmit", u32(timers.cancelsHold ? 1 : 0)],
     ["runtime.config.totem.block_unlisted_ips", u32(totem.block_unlisted_ips ? 1 : 0)],
     ...knetKeys(config, timers.tokenMs),
   ]);

@@ -9,6 +9,8 @@ export interface EditMessage {
   readonly line?: number;
   /** Set if an operation's timeout is shorter than the agent advises, which `default-timeouts` corrects. */
   readonly isShortTimeout?: boolean;
+  /** Set if a setting is valid, but does nothing. */
+  readonly isWithoutEffect?: boolean;
 }
 
 /** The result of a change: the new tree and the messages to show. */

@@ -12,6 +12,7 @@ import {
   seeAlso,
   text,
 } from "./page.ts";
+import { withoutEffectPart } from "./without-effect.ts";
 
 const EXAMPLE = `totem {
     version: 2
@@ -77,16 +78,14 @@ function entryItem(key: string, rule: EntryRule, about: string): Definition {
   return { term: `\`${key}:\``, text: sentences.join(" ") };
 }
 
-/** Returns the blocks of a section: its purpose, the entries, and the names of those that have no effect. */
+/** Returns the blocks of a section: its purpose, and the entries that have an effect. */
 function sectionBlocks(path: string, { entries, needs = [] }: SectionRule): readonly Block[] {
   const { about = "", entries: texts = {} } = describeSection(path) ?? {};
   const described = Object.entries(entries).filter(([key]) => texts[key] !== undefined);
-  const others = Object.keys(entries).filter((key) => texts[key] === undefined);
   const required = needs.length === 0 ? "" : ` Required: ${listed(needs)}.`;
   return [
     text(`${about}${required}`),
     definitions(described.map(([key, rule]) => entryItem(key, rule, texts[key] ?? ""))),
-    ...(others.length === 0 ? [] : [text(`Accepted without effect: ${listed(others)}.`)]),
   ];
 }
 
@@ -116,9 +115,7 @@ const INTRODUCTION: readonly Block[] = [
 
 /** Returns the page. */
 export function corosyncConfPage(): ManualPage {
-  const sections = [...allSections(rootRule)];
-  const known = sections.filter(([path]) => describeSection(path) !== undefined);
-  const others = sections.filter(([path]) => describeSection(path) === undefined);
+  const known = [...allSections(rootRule)].filter(([path]) => describeSection(path) !== undefined);
   return {
     name: "corosync.conf",
     section: 5,
@@ -129,14 +126,7 @@ export function corosyncConfPage(): ManualPage {
         title: `SECTION ${path}`,
         blocks: sectionBlocks(path, rule),
       })),
-      {
-        title: "OTHER SECTIONS",
-        blocks: [
-          text(
-            `Files of corosync 1 and 3 can also contain ${listed(others.map(([path]) => path))}. They have no effect.`,
-          ),
-        ],
-      },
+      withoutEffectPart(["corosync.conf"], "`corosync -t` and `quorate check`"),
       {
         title: "EXAMPLES",
         blocks: [text("Two nodes with an encrypted ring:"), example(EXAMPLE)],

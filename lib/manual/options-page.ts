@@ -1,4 +1,5 @@
 /** quorate-options(7): everything that can be set in the configuration of the cluster, made of the tables in lib/pacemaker/cib. */
+import { idleSetting } from "../base/without-effect.ts";
 import { fencingParameters } from "../pacemaker/cib/fencing-parameters.ts";
 import { type MetaAttribute, operationMeta, resourceMeta } from "../pacemaker/cib/meta.ts";
 import { nodeAttributes } from "../pacemaker/cib/node-attributes.ts";
@@ -13,6 +14,7 @@ import {
   seeAlso,
   text,
 } from "./page.ts";
+import { withoutEffectPart } from "./without-effect.ts";
 
 /** What the tables have in common. */
 type Option = Pick<ClusterOption, "name" | "type" | "values" | "default" | "help"> &
@@ -80,7 +82,7 @@ export function optionsPage(): ManualPage {
         "CLUSTER OPTIONS",
         "They apply to the whole cluster.",
         "crm configure property no-quorum-policy=freeze",
-        clusterOptions,
+        clusterOptions.filter(({ name }) => idleSetting("option", name) === undefined),
       ),
       part(
         "RESOURCE OPTIONS",
@@ -98,7 +100,7 @@ export function optionsPage(): ManualPage {
         "OPERATION OPTIONS",
         "They belong to one operation of a resource, such as its monitor. `op_defaults` sets them for all operations that have no value of their own.",
         "crm configure op_defaults timeout=60s",
-        operationMeta,
+        operationMeta.filter(({ name }) => idleSetting("operation", name) === undefined),
       ),
       part(
         "FENCING PARAMETERS",
@@ -111,6 +113,10 @@ export function optionsPage(): ManualPage {
         "The cluster reads these attributes itself. Any other name can be used in rules.",
         "crm node attribute node1 set rack 3",
         nodeAttributes,
+      ),
+      withoutEffectPart(
+        ["option", "cib", "meta", "operation", "device"],
+        "`crm configure` and `quorate check`",
       ),
       seeAlso(["crm(8)", "crm_attribute(8)", "crm_resource(8)", "corosync.conf(5)", "quorate(8)"]),
     ],

@@ -1,6 +1,7 @@
 /** quorate(8): what Quorate is, and where to find everything else. */
 import { definitions, example, glossary, heading, type ManualPage, seeAlso, text } from "./page.ts";
 import { type ToolEntry, toolPageName } from "./tool-page.ts";
+import { withoutEffectPart } from "./without-effect.ts";
 
 const FILES: readonly (readonly [string, string])[] = [
   [
@@ -22,7 +23,40 @@ const FILES: readonly (readonly [string, string])[] = [
 const VARIABLES: readonly (readonly [string, string])[] = [
   ["CIB_file", "Tools work on this file instead of the running cluster."],
   ["CIB_shadow", "Tools work on this shadow copy; see crm_shadow(8)."],
+  [
+    "CIB_server, CIB_port",
+    "They name another cluster, which Quorate cannot reach. While one is set, tools refuse to work on the local one.",
+  ],
+  ["COROSYNC_OPTIONS", "Options with which the service starts corosync."],
   ["PCMK_debug", "`yes` makes the manager log the reasons for its decisions."],
+  [
+    "PCMK_logfile, PCMK_logfile_mode",
+    "The manager's log file, or `none`; and its permissions, such as `0600`.",
+  ],
+  [
+    "PCMK_logfacility, PCMK_logpriority",
+    "The facility in the system log, or `none`; and the least important messages that go there.",
+  ],
+  ["PCMK_stderr", "`yes` makes a manager in the foreground log to standard error as well."],
+  ["PCMK_node_start_state", "`standby` or `online`: the state in which this node joins."],
+  ["PCMK_node_action_limit", "Takes the place of `node-action-limit` for this node."],
+  ["PCMK_fail_fast", "`yes` brings this host down if its manager crashes or is killed."],
+  [
+    "PCMK_panic_action",
+    "How the manager brings this host down: `reboot`, `off` or `crash`. With `sync-` before it, the disks get a second to store what is unsaved.",
+  ],
+  [
+    "PCMK_ipc_type, PCMK_ipc_buffer",
+    "`socket` keeps Pacemaker's own libraries from using shared memory; and the size of their largest message in bytes.",
+  ],
+  [
+    "PCMK_authkey_location, PCMK_ca_file, PCMK_cert_file, PCMK_key_file, PCMK_crl_file, PCMK_tls_priorities, PCMK_remote_port",
+    "For connections to remote nodes; see pacemaker-remoted(8).",
+  ],
+  [
+    "SBD_WATCHDOG_DEV, SBD_WATCHDOG_TIMEOUT",
+    "The watchdog that the manager keeps alive if sbd does not run, and its timeout in seconds.",
+  ],
   ["QUORATE_TRACE", "If it is set, unexpected errors include a stack trace."],
 ];
 
@@ -62,6 +96,7 @@ export function overviewPage(
         ]),
       },
       { title: "ENVIRONMENT", blocks: [glossary(VARIABLES)] },
+      withoutEffectPart(["variable"], "`quorate check` and the log of the manager"),
       { title: "FILES", blocks: [glossary(FILES)] },
       {
         title: "EXAMPLES",

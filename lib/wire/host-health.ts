@@ -40,6 +40,8 @@ export interface HostHealth {
   readonly unfinished?: string;
   /** By agent: a digest of its program, or "" if the host does not have it. */
   readonly agents: Readonly<Record<string, string>>;
+  /** Names of the variables in the files of its services that have no effect; undefined from 0.1.0. */
+  readonly idleVariables?: readonly string[];
   /** Services that start when the host boots. */
   readonly bootServices: readonly string[];
   /** The command that changes which services start at boot. */
@@ -121,6 +123,7 @@ function isHealth(value: unknown): value is HostHealth {
     configuration.length <= LONGEST_CONFIGURATION &&
     (ring === undefined || isRing(ring)) &&
     isTableOf(value["agents"], isText) &&
+    areTexts(value["idleVariables"] ?? []) &&
     areTexts(value["bootServices"]) &&
     /^(systemctl|chkconfig|update-rc\.d)$/.test(String(value["serviceTool"])) &&
     Array.isArray(folders) &&

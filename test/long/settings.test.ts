@@ -1,8 +1,9 @@
-/** Environment variables of the daemons and the tools, on a real host. */
+/** Environment variables, and the entries of corosync.conf that concern the machine, on a real host. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { allOnline } from "../e2e/cluster.ts";
 import { Lab, until, whyNot } from "../e2e/hosts.ts";
+import { SharedDisk } from "../e2e/shared-disk.ts";
 
 const hasFuse = existsSync("/dev/fuse") && process.getuid?.() === 0;
 const skip = whyNot() ?? (hasFuse ? undefined : "resets need root and /dev/fuse");
@@ -14,6 +15,7 @@ describe.skipIf(skip !== undefined)("settings of a host", () => {
   const HOST = "server6";
   const OTHER = "CIB_server=127.0.0.1 CIB_port=1234";
   let lab: Lab;
+  let disk: SharedDisk;
   const run = (line) => lab.must(HOST, line);
   const shows = (line, text) =>
     until(`${line} shows ${text}`, 30_000, async () =>
@@ -27,7 +29,15 @@ describe.skipIf(skip !== undefined)("settings of a host", () => {
   }
 
   beforeAll(() => {
-    lab = Lab.open(`settings${process.pid}`, "1", "--form=nodelist");
+    disk = new SharedDisk();
+    lab = Lab.open(
+      `settings${process.pid}`,
+      "1",
+      "--form=nodelist",
+      "--originals",
+      "--bind",
+      disk.folder,
+    );
   });
 
   test("PCMK_logfile=none writes no log, and a daemon's CIB_server does not reach its agents", async () => {
@@ -70,6 +80,37 @@ describe.skipIf(skip !== undefined)("settings of a host", () => {
     expect(await run(`${OTHER} corosync-quorumtool -s`)).toContain("Quorate");
   });
 
+  test("PCMK_node_start_state and COROSYNC_OPTIONS reach the daemons, and check names variables without effect", async () => {
+    await run(
+      "sed 's/version: 2/&\\n token: 4321\\n knet_mtu: 1400/' /etc/corosync/corosync.conf > /tmp/other.conf",
+    );
+    await run(`service corosync stop
+      printf '%s\\n' PCMK_node_start_state=standby 'COROSYNC_OPTIONS="-c /tmp/other.conf"' PCMK_blackbox=yes > /etc/default/pacemaker
+      service corosync start`);
+    await shows("crm_mon -1", "server6: standby");
+    await shows("corosync-cmapctl -g totem.token", "4321");
+    await shows("quorate check", "on server6, PCMK_blackbox has no effect");
+    await shows("cat /var/log/pacemaker/pacemaker.log", "warning: PCMK_blackbox has no effect");
+    await run("crm node online");
+  });
+
+  test.skipIf(!existsSync("/usr/sbin/crm_mon"))(
+    "PCMK_ipc_type and PCMK_ipc_buffer decide how Pacemaker's own tools are connected",
+    async () => {
+      const sharedKb = async (settings) => {
+        await restartWith(settings);
+        const sizes =
+          await run(`/usr/sbin/crm_mon -d --output-as=xml --output-to=/tmp/status > /dev/null 2>&1
+          until [ -s /tmp/status ]; do sleep 0.1; done; rm /tmp/status
+          du -k --apparent-size /dev/shm/qb-*/*request-cib_ro-data 2> /dev/null; kill $(pidof crm_mon)`);
+        return Number.parseInt(sizes, 10) || 0;
+      };
+      expect(await sharedKb("PCMK_ipc_buffer=20971520")).toBeGreaterThanOrEqual(20_480);
+      expect(await sharedKb("PCMK_ipc_type=shared-mem")).toBeWithin(1, 20_480);
+      expect(await sharedKb("PCMK_ipc_type=socket")).toBe(0);
+    },
+  );
+
   test("PCMK_fail_fast resets the host if the manager crashes, but not if it is stopped", async () => {
     await restartWith("PCMK_fail_fast=yes PCMK_panic_action=sync-reboot");
     await restartWith("PCMK_fail_fast=yes PCMK_panic_action=sync-reboot");
@@ -80,6 +121,169 @@ describe.skipIf(skip !== undefined)("settings of a host", () => {
       20_000,
       async () => /reboot.*sysrq/.exec(lab.verb("log"))?.[0],
     );
+  });
+
+  test("with SBD_PACEMAKER=no, a healthy cluster does not keep a host without its disk alive; SBD_OPTS names its slot", async () => {
+    await until("the host is back", 30_000, () => run("echo up").catch(() => undefined));
+    await run(`sbd -d ${disk.path} -1 3 create
+      printf '%s\\n' SBD_DEVICE=${disk.path} SBD_PACEMAKER=no 'SBD_OPTS="-n sixth"' > /etc/default/sbd`);
+    await restartWith("");
+    await shows("sbd list", "sixth");
+    const before = lab.verb("log");
+    disk.vanish();
+    await until("the host is reset", 20_000, async () => lab.verb("log") !== before || undefined);
+    expect(lab.verb("log").slice(before.length)).toContain("server6 reboot");
+  });
+
+  afterAll(() => {
+    lab?.down();
+    disk?.remove();
+  });
+});
+
+describe.skipIf(skip !== undefined)("daemons on their own", () => {
+  let lab: Lab;
+  const run = (line, host = "server6") => lab.must(host, line);
+
+  async function startRing({ totem = "", link = "", rest = "" }, host = "server6") {
+    const text = `totem {\nversion: 2\nsecauth: off\n${totem}\ninterface {\nbindnetaddr: 172.25.12.0\n${link}\n}\n}
+      logging {\nto_logfile: yes\nlogfile: /tmp/ring.log\n}\n${rest}\n`;
+    await lab.sh(host, "rm -f /tmp/ring.log; cat > /tmp/ring.conf", text);
+    await run("COROSYNC_MAIN_CONFIG_FILE=/tmp/ring.conf corosync", host);
+  }
+
+  const stopRing = (host = "server6") =>
+    run("kill $(corosync --pid); while corosync --pid; do sleep 0.1; done", host);
+
+  /** Runs corosync with these entries while `line` runs, and returns what that prints. */
+  async function withRing(entries, line) {
+    await startRing(entries);
+    const { text } = await lab.sh("server6", `pid=$(corosync --pid); ${line}`);
+    await stopRing();
+    return text.trim();
+  }
+
+  beforeAll(() => {
+    lab = Lab.open(`daemons${process.pid}`, "2", "--originals");
+  });
+
+  const SOCKETS = "ss -Huan | awk '{ print $4 }' | sort | xargs";
+  const NODE_ID = "corosync-cmapctl -g runtime.votequorum.this_node_id | cut -d= -f2";
+  const CLASS = "ps -o cls=,rtprio=,ni= $pid | xargs";
+  const AS_NOBODY =
+    "setpriv --reuid=65534 --regid=65534 --clear-groups corosync-cmapctl -g totem.version > /dev/null 2>&1; echo $?";
+  const SHARED = `sleep 30 2> /dev/null | /usr/sbin/corosync-cmapctl -t totem > /dev/null 2>&1 & client=$!
+    for n in $(seq 100); do grep -q 'qb-.*cmap' /proc/$client/maps && break; sleep 0.1; done; sleep 0.5
+    grep -oE -m1 '(request|control)-cmap' /proc/$client/maps; kill $client`;
+  const system = (entries) => ({ rest: `system {\nmove_to_root_cgroup: no\n${entries}\n}` });
+
+  test.each([
+    [
+      "bindnetaddr, mcastaddr and mcastport",
+      { link: "mcastaddr: 239.1.2.3\nmcastport: 6001" },
+      SOCKETS,
+      "172.25.12.6:6000 172.25.12.6:6001 239.1.2.3:6001",
+    ],
+    [
+      "cluster_name gives the multicast address",
+      { totem: "cluster_name: a" },
+      SOCKETS,
+      "172.25.12.6:5404 172.25.12.6:5405 239.192.0.97:5405",
+    ],
+    [
+      "broadcast",
+      { link: "broadcast: yes" },
+      SOCKETS,
+      "172.25.12.6:5404 172.25.12.6:5405 255.255.255.255:5405",
+    ],
+    ["totem.nodeid", { totem: "nodeid: 42" }, NODE_ID, "42"],
+    ["a node id from the address", {}, NODE_ID, "2887322630"],
+    ["clear_node_high_bit", { totem: "clear_node_high_bit: yes" }, NODE_ID, "739838982"],
+    ["sched_rr and priority", system("sched_rr: no\npriority: 5"), CLASS, "TS - 5"],
+    ["a stranger is refused", {}, AS_NOBODY, "1"],
+    ["uidgid.uid", { rest: "uidgid {\nuid: nobody\n}" }, AS_NOBODY, "0"],
+    ["uidgid.gid", { rest: "uidgid {\ngid: nogroup\n}" }, AS_NOBODY, "0"],
+    ["shared memory is the usual way", {}, SHARED, "request-cmap"],
+    ["qb_ipc_type", system("qb_ipc_type: socket"), SHARED, "control-cmap"],
+    ["qb.ipc_type", { rest: "qb {\nipc_type: socket\n}" }, SHARED, "control-cmap"],
+  ])("%s", async (_, entries, line, shown) => {
+    expect(await withRing(entries, line)).toBe(shown);
+  });
+
+  test("ttl is in the multicast packets", async () => {
+    const count = `nft 'add table t; add chain t out { type filter hook output priority 0; }; add rule t out ip ttl 7 counter'
+      until nft list table t | grep -q 'packets [1-9]' || [ $((n += 1)) = 30 ]; do sleep 0.1; done
+      nft list table t | grep -c 'packets [1-9]'; nft delete table t`;
+    expect([await withRing({ link: "ttl: 7" }, count), await withRing({}, count)]).toEqual([
+      "1",
+      "0",
+    ]);
+  });
+
+  test("downcheck is how soon a lost address is noticed", async () => {
+    const noticed = `nic=$(ip -o address show to 172.25.12.6 | cut -d' ' -f2); sleep 1; ip address del 172.25.12.6/24 dev $nic
+      sleep 4; grep -c 'interface is down' /tmp/ring.log; ip address add 172.25.12.6/24 dev $nic`;
+    const seen = [
+      await withRing({}, noticed),
+      await withRing({ totem: "downcheck: 600000" }, noticed),
+    ];
+    expect(seen).toEqual(["1", "0"]);
+  });
+
+  test("block_unlisted_ips keeps out a host that is not in the nodelist", async () => {
+    const listed = (...ids) =>
+      `nodelist {\n${ids.map((id) => `node {\nnodeid: ${id}\nring0_addr: 172.25.12.${id}\n}\n`).join("")}}`;
+    const refused = "grep -q 172.25.12.7 /tmp/ring.log";
+    const joined = "corosync-cmapctl runtime.members.7 | grep -q joined";
+    const outcome = `for n in $(seq 100); do ${joined} && echo joined && break; ${refused} && ! ${joined} && [ $n -gt 20 ] && echo refused && break; sleep 0.1; done; cat /tmp/ring.log`;
+    const meet = (blocks) =>
+      withRing(
+        { totem: `transport: udp\nblock_unlisted_ips: ${blocks}`, rest: listed(6) },
+        outcome,
+      );
+    await startRing({ totem: "transport: udp", rest: listed(6, 7) }, "server7");
+    const seen = [await meet("yes"), await meet("no")];
+    await stopRing("server7");
+    expect(seen).toEqual(["refused", "joined"]);
+  });
+
+  test("move_to_root_cgroup writes to the root group, for which a file stands in", async () => {
+    const procs = "/sys/fs/cgroup/cgroup.procs";
+    await run(`mount -t tmpfs none /sys/fs/cgroup && : > ${procs}`);
+    const moves = (word) =>
+      withRing(
+        { rest: `system {\nsched_rr: no\nmove_to_root_cgroup: ${word}\n}` },
+        `grep -cx $pid ${procs}`,
+      );
+    expect([await moves("no"), await moves("yes")]).toEqual(["0", "1"]);
+  });
+
+  test("secauth needs the key in keyfile, and the node has the name of the nodelist", async () => {
+    const rest = "nodelist {\nnode {\nnodeid: 6\nname: sixth\nring0_addr: 172.25.12.6\n}\n}";
+    const ring = { totem: "transport: knet\nsecauth: on\nkeyfile: /tmp/key", rest };
+    await expect(startRing(ring)).rejects.toThrow("/tmp/key");
+    await run("corosync-keygen -k /tmp/key");
+    expect(await withRing(ring, "corosync-quorumtool -l")).toContain("sixth");
+  });
+
+  test("ip_version chooses among the addresses of a name", async () => {
+    await run(
+      "ip address add fd00::6/64 dev $(ip -o address show to 172.25.12.6 | cut -d' ' -f2) nodad; printf '%s both\\n' fd00::6 172.25.12.6 >> /etc/hosts",
+    );
+    const rest = "nodelist {\nnode {\nnodeid: 6\nring0_addr: both\n}\n}";
+    const bound = (version) =>
+      withRing({ totem: `transport: udpu\nip_version: ${version}`, rest }, SOCKETS);
+    expect([await bound("ipv4-6"), await bound("ipv6-4")]).toEqual([
+      "172.25.12.6:5405",
+      "[fd00::6]:5405",
+    ]);
+  });
+
+  test("PCMK_remote_address and PCMK_remote_port are where pacemaker-remoted listens", async () => {
+    const listening =
+      await run(`PCMK_remote_address=127.0.0.1 PCMK_remote_port=4000 quorate pacemaker-remoted --background
+      ss -Htln | awk '{ print $4 }'; kill $(quorate pacemaker-remoted --pid)`);
+    expect(listening.trim()).toBe("127.0.0.1:4000");
   });
 
   afterAll(() => lab?.down());

@@ -5,6 +5,7 @@
 import { isIpv4, isIpv6 } from "../../base/ip-address.ts";
 import { didYouMean } from "../../base/nearest.ts";
 import { table } from "../../base/table.ts";
+import { noEffectText } from "../../base/without-effect.ts";
 import { meaningOf } from "./descriptions.ts";
 import type { EntryRule, ValueRule } from "./entry.ts";
 import { misspelt, rootRule, type SectionRule } from "./schema.ts";
@@ -114,4 +115,16 @@ function checkSection(
 /** Returns all problems of a file's content, in order of their lines. */
 export function checkConf(children: readonly ConfNode[]): readonly Problem[] {
   return checkSection(children, rootRule, "", 0);
+}
+
+/** Returns a warning for each entry that has no effect. */
+export function entriesWithoutEffect(children: readonly ConfNode[], path = ""): readonly Problem[] {
+  return children.flatMap((child): readonly Problem[] => {
+    if (child.kind === "remark") return [];
+    if (child.kind !== "entry") {
+      return entriesWithoutEffect(child.children, `${path}${misspelt[child.name] ?? child.name}.`);
+    }
+    const text = noEffectText("corosync.conf", `${path}${child.key}`, child.value);
+    return text === undefined ? [] : [{ line: child.line, severity: "warning", text }];
+  });
 }

@@ -5,7 +5,7 @@
 
 import { isIpv4, isIpv6, isLinkLocal } from "../../base/ip-address.ts";
 import { withoutKeptBytes } from "../../base/text-bytes.ts";
-import { checkConf } from "./check.ts";
+import { checkConf, entriesWithoutEffect } from "./check.ts";
 import { type DeviceConfig, deviceConflict, readDevice, tieBreakerError } from "./device.ts";
 import { type Values, valuesOf } from "./entry.ts";
 import { type ConfForm, formOf } from "./form.ts";
@@ -20,7 +20,7 @@ import {
 } from "./schema.ts";
 import { merged, sections } from "./sections.ts";
 import { LINK_LOCAL_HINT, LINKS, readTotem, type TotemSettings } from "./totem.ts";
-import { type ConfNode, entryOf, type Problem, parseConf } from "./tree.ts";
+import { type ConfNode, type Entry, entryOf, type Problem, parseConf } from "./tree.ts";
 
 export interface NodeConfig {
   readonly line: number;
@@ -46,8 +46,14 @@ export interface LoggingConfig extends Omit<LoggingEntries, "debug" | "timestamp
   readonly to_logfile: boolean;
   readonly timestamp: "on" | "off" | "hires";
   readonly debug: boolean;
-  /** Subsystems with their own debug setting; names are in upper case. */
-  readonly subsystems: Readonly<Record<string, { readonly debug: boolean | undefined }>>;
+  /** What subsystems set for themselves; names are in upper case. */
+  readonly subsystems: Readonly<Record<string, Partial<LoggingConfig>>>;
+}
+
+/** Returns the settings that apply to the messages of a subsystem. */
+export function loggingOf(logging: LoggingConfig, subsystem: string): LoggingConfig {
+  const own = logging.subsystems[subsystem.toUpperCase()];
+  return own === undefined ? logging : { ...logging, ...own };
 }
 
 export interface SystemConfig extends Omit<Values<typeof systemEntries>, "priority"> {
@@ -147,24 +153,21 @@ function readQuorum(children: readonly ConfNode[], problems: Problem[]): QuorumC
   };
 }
 
-function readLogging(
-  children: readonly ConfNode[],
+/** Reads the entries of `logging`, followed by those of a subsystem. */
+function readSinks(
+  logging: readonly ConfNode[],
   form: ConfForm,
   problems: Problem[],
-): LoggingConfig {
-  const logging = merged(children, "logging");
+): Omit<LoggingConfig, "subsystems"> {
   const given = valuesOf(loggingEntries, logging);
   const { logfile, timestamp } = given;
-  const to_logfile = given.to_logfile ?? given.to_file ?? false;
+  const toFile = logging.findLast(
+    (one): one is Entry => one.kind === "entry" && /^to_(log)?file$/.test(one.key),
+  );
+  const to_logfile = toFile !== undefined && loggingEntries.to_logfile.read(toFile.value) === true;
   if (to_logfile && logfile === undefined) {
-    const line = (entryOf(logging, "to_logfile") ?? entryOf(logging, "to_file"))!.line;
     const text = "logging.to_logfile is on, but there is no logfile entry; add `logfile: /path`";
-    problems.push({ line, severity: "error", text });
-  }
-  const subsystems: Record<string, { debug: boolean | undefined }> = {};
-  for (const section of sections(logging, "logger_subsys")) {
-    const own = valuesOf(subsystemEntries, section.children);
-    if (own.subsys !== undefined) subsystems[own.subsys.toUpperCase()] = { debug: own.debug };
+    problems.push({ line: toFile.line, severity: "error", text });
   }
   return {
     ...given,
@@ -173,8 +176,24 @@ function readLogging(
     debug: given.debug ?? false,
     timestamp:
       timestamp === "hires" ? "hires" : timestamp === "off" || timestamp === "no" ? "off" : "on",
-    subsystems,
   };
+}
+
+function readLogging(
+  children: readonly ConfNode[],
+  form: ConfForm,
+  problems: Problem[],
+): LoggingConfig {
+  const logging = merged(children, "logging");
+  const common = readSinks(logging, form, problems);
+  const subsystems: Record<string, Partial<LoggingConfig>> = {};
+  for (const section of sections(logging, "logger_subsys")) {
+    const { subsys = "", debug } = valuesOf(subsystemEntries, section.children);
+    // `logging.debug` can change while corosync runs, and applies to subsystems that do not have their own.
+    const { debug: _, ...sinks } = readSinks([...logging, ...section.children], form, []);
+    subsystems[subsys.toUpperCase()] = { ...sinks, ...(debug !== undefined && { debug }) };
+  }
+  return { ...common, subsystems };
 }
 
 const familyOf = (text: string | undefined) =>
@@ -264,6 +283,10 @@ function checkQuorum(
   if (quorum.two_node && expected !== 2) {
     error(`quorum.two_node: 1 needs exactly two expected votes, but there are ${expected}`);
   }
+  if (quorum.votes !== undefined && nodes.length > 0) {
+    const text = "quorum.votes has no effect: with a nodelist, each node has its quorum_votes";
+    problems.push({ line, severity: "warning", text });
+  }
   if (quorum.last_man_standing && nodes.some((n) => n.votes !== 1)) {
     error("quorum.last_man_standing: 1 needs exactly one vote per node");
   }
@@ -352,5 +375,5 @@ export function readConfig(text: string, file: string): ReadResult {
     allowed: readAllowed(children),
     children,
   };
-  return { config, problems };
+  return { config, problems: [...problems, ...entriesWithoutEffect(children)] };
 }

@@ -33,11 +33,14 @@ const logging: SectionDescription = {
 };
 
 const subsystem: SectionDescription = {
-  about: "Another `debug` setting for one part of corosync. Repeat the section for each of them.",
+  about:
+    "Other settings for one part of corosync; those that are missing come from `logging`. Repeat the section for each part.",
   entries: {
     subsys:
       "Name of the part, as the log prints it in brackets, such as `TOTEM`, `QUORUM` or `CPG`.",
-    debug: "Whether to log the decisions of this part in detail.",
+    ...Object.fromEntries(
+      Object.keys(logging.entries).map((key) => [key, `\`logging.${key}\` for this part.`]),
+    ),
   },
 };
 
@@ -48,6 +51,7 @@ const quorum: SectionDescription = {
     provider: "The way in which votes are counted; there is only this one.",
     expected_votes:
       "The number of votes when all nodes are present. By default, it is the sum of all `quorum_votes` in the nodelist, so set it only without a nodelist.",
+    votes: "The number of votes of this node, if there is no nodelist. By default, it is 1.",
     two_node:
       "Whether this is a cluster of two nodes, in which a single node keeps quorum when the other one is lost. Use it only together with fencing: otherwise both nodes go on when the network between them fails. It also turns on `wait_for_all`.",
     wait_for_all:

@@ -22,11 +22,8 @@ export interface EntryRule<Value = unknown> {
   readonly fallback: Value;
   /** Type in the configuration map. Tools expect certain entries to be numbers; everything else is text there. */
   readonly type: "u8" | "u16" | "u32" | "u64" | "string";
-  /**
-   * "reload": at the next reload; "restart": at the next restart; "none": accepted without effect, like some entries in
-   * the originals.
-   */
-  readonly takesEffect: "reload" | "restart" | "none";
+  /** At the next reload, or at the next restart. */
+  readonly takesEffect: "reload" | "restart";
 }
 
 export type EntryRules = Readonly<Record<string, EntryRule>>;
@@ -92,15 +89,6 @@ export function inMap<Value>(type: EntryRule["type"], rule: EntryRule<Value>): E
 
 export function atRestart<Value>(rule: EntryRule<Value>): EntryRule<Value> {
   return { ...rule, takesEffect: "restart" };
-}
-
-export function withoutEffect<Value>(rule: EntryRule<Value>): EntryRule<Value> {
-  return { ...rule, takesEffect: "none" };
-}
-
-export function withoutEffects<Rules extends EntryRules>(rules: Rules): Rules {
-  const marked = Object.entries(rules).map(([key, rule]) => [key, withoutEffect(rule)] as const);
-  return Object.fromEntries(marked) as unknown as Rules;
 }
 
 /** Reads the entries of a section that has been checked; the last of several with the same name wins. */

@@ -1,6 +1,7 @@
 /**
  * The schema of corosync.conf: its sections and their entries. A new entry is one row here: check.ts validates with it,
  * config.ts reads with it, keys.ts puts it into the configuration map, and a reload uses it to decide what can change.
+ * Those that are accepted without effect are listed in lib/base/without-effect.ts.
  */
 import { table } from "../../base/table.ts";
 import {
@@ -19,8 +20,6 @@ import {
   path,
   text,
   withDefault,
-  withoutEffect,
-  withoutEffects,
   yesNo,
 } from "./entry.ts";
 
@@ -57,9 +56,9 @@ export const interfaceEntries = {
   knet_link_priority: withDefault(1, number(0, 255)),
   knet_ping_interval: milliseconds,
   knet_ping_timeout: milliseconds,
-  knet_ping_precision: withoutEffect(number(1, 2048)),
+  knet_ping_precision: withDefault(32, number(1, 2048)),
   knet_pong_count: withDefault(2, number(1, 255)),
-  knet_transport: withoutEffect(oneOf("udp", "sctp")),
+  knet_transport: oneOf("udp", "sctp"),
 } satisfies EntryRules;
 
 export const totemEntries = {
@@ -69,13 +68,13 @@ export const totemEntries = {
   /** Default: udp in the legacy form, otherwise knet. */
   transport: atRestart(oneOf("udp", "udpu", "knet")),
   secauth: onOff,
-  threads: withoutEffect(count),
-  vsftype: withoutEffect(oneOf("none", "ykd")),
+  threads: count,
+  vsftype: oneOf("none", "ykd"),
   crypto_cipher: oneOf("none", "aes256", "aes192", "aes128", "3des"),
   crypto_hash: oneOf("none", "md5", "sha1", "sha256", "sha384", "sha512"),
-  crypto_model: withoutEffect(oneOf("nss", "openssl")),
-  crypto_type: withoutEffect(oneOf("nss", "aes256", "aes192", "aes128", "3des", "sober")),
-  crypto_accept: withoutEffect(oneOf("new", "old")),
+  crypto_model: oneOf("nss", "openssl"),
+  crypto_type: oneOf("nss", "aes256", "aes192", "aes128", "3des", "sober"),
+  crypto_accept: oneOf("new", "old"),
   keyfile: withDefault("/etc/corosync/authkey", path),
   key: text,
   link_mode: atRestart(withDefault("passive", oneOf("active", "passive", "rr"))),
@@ -85,7 +84,7 @@ export const totemEntries = {
   nodeid: atRestart(id),
   clear_node_high_bit: withDefault(false, yesNo),
   block_unlisted_ips: withDefault(true, yesNo),
-  cancel_token_hold_on_retransmit: withoutEffect(yesNo),
+  cancel_token_hold_on_retransmit: withDefault(false, yesNo),
   netmtu: atRestart(u32(256, 65536)),
   /** The defaults of the timers depend on each other (lib/corosync/totem/timers.ts). */
   token: timer,
@@ -95,32 +94,32 @@ export const totemEntries = {
   token_retransmits_before_loss_const: withDefault(4, u32(1, 1000)),
   hold: u32(14, 3_600_000),
   join: withDefault(50, timer),
-  send_join: withoutEffect(withDefault(0, inMap("u32", milliseconds))),
+  send_join: withDefault(0, inMap("u32", milliseconds)),
   consensus: timer,
   merge: withDefault(200, timer),
   downcheck: withDefault(1000, timer),
   fail_recv_const: withDefault(2500, counted),
   seqno_unchanged_const: withDefault(30, counted),
   miss_count_const: withDefault(5, counted),
-  heartbeat_failures_allowed: withoutEffect(count),
-  max_network_delay: withoutEffect(milliseconds),
+  heartbeat_failures_allowed: count,
+  max_network_delay: milliseconds,
   window_size: withDefault(50, u32(1, 16384)),
   max_messages: withDefault(17, u32(1, 16384)),
-  rrp_problem_count_timeout: withoutEffect(milliseconds),
-  rrp_problem_count_threshold: withoutEffect(count),
-  rrp_problem_count_mcast_threshold: withoutEffect(count),
-  rrp_token_expired_timeout: withoutEffect(milliseconds),
-  rrp_autorecovery_check_timeout: withoutEffect(milliseconds),
-  knet_pmtud_interval: withoutEffect(count),
-  knet_mtu: withoutEffect(number(0, 65535)),
+  rrp_problem_count_timeout: milliseconds,
+  rrp_problem_count_threshold: count,
+  rrp_problem_count_mcast_threshold: count,
+  rrp_token_expired_timeout: milliseconds,
+  rrp_autorecovery_check_timeout: milliseconds,
+  knet_pmtud_interval: count,
+  knet_mtu: number(0, 65535),
   knet_compression_model: text,
-  knet_compression_threshold: withoutEffect(count),
-  knet_compression_level: withoutEffect(number(-100, 100)),
+  knet_compression_threshold: count,
+  knet_compression_level: number(-100, 100),
 } satisfies EntryRules;
 
 export const loggingEntries = {
-  fileline: withoutEffect(onOff),
-  function_name: withoutEffect(onOff),
+  fileline: onOff,
+  function_name: onOff,
   timestamp: withDefault("on", oneOf("on", "off", "yes", "no", "hires")),
   /** Default: on, except in the legacy form. */
   to_stderr: onOff,
@@ -133,21 +132,17 @@ export const loggingEntries = {
   syslog_facility: withDefault("daemon", facility),
   syslog_priority: withDefault("info", priority),
   debug: debugSwitch,
-  blackbox: withoutEffect(onOff),
-  tags: withoutEffect(text),
+  blackbox: onOff,
+  tags: text,
 } satisfies EntryRules;
 
-/** For a subsystem, only its own `debug` has an effect. */
-export const subsystemEntries = {
-  ...withoutEffects(loggingEntries),
-  debug: loggingEntries.debug,
-  subsys: text,
-} satisfies EntryRules;
+/** Those that are missing come from `logging`. */
+export const subsystemEntries = { ...loggingEntries, subsys: text } satisfies EntryRules;
 
 export const quorumEntries = {
   provider: oneOf("corosync_votequorum"),
   expected_votes: id,
-  votes: withoutEffect(counted),
+  votes: counted,
   two_node: withDefault(false, bit),
   /** Default: the value of two_node. */
   wait_for_all: bit,
@@ -168,7 +163,7 @@ export const deviceEntries = {
   timeout: withDefault(10_000, u32(1000, 3_600_000)),
   sync_timeout: withDefault(30_000, u32(1000, 3_600_000)),
   /** corosync-qdevice decides this by itself. */
-  master_wins: withoutEffect(bit),
+  master_wins: bit,
 } satisfies EntryRules;
 
 const oneSecondAtLeast = number(1000, 120_000);
@@ -229,7 +224,7 @@ export const systemEntries = {
   priority: atRestart(text),
   /** Leave the service's control group: always, never, or when it does not allow the realtime class. */
   move_to_root_cgroup: atRestart(withDefault("auto", oneOf("yes", "no", "auto"))),
-  allow_knet_handle_fallback: withoutEffect(yesNo),
+  allow_knet_handle_fallback: yesNo,
   state_dir: atRestart(withDefault("/var/lib/corosync", path)),
 } satisfies EntryRules;
 
@@ -237,29 +232,29 @@ export const serviceEntries = {
   name: atRestart(oneOf("pacemaker")),
   /** 0: corosync starts and supervises the manager; 1: the administrator does. */
   ver: atRestart(withDefault("0", oneOf("0", "1"))),
-  clustername: withoutEffect(text),
-  expected_nodes: withoutEffect(count),
-  use_logd: withoutEffect(oneOf("yes", "no", "0", "1")),
-  use_mgmtd: withoutEffect(oneOf("yes", "no", "0", "1")),
+  clustername: text,
+  expected_nodes: count,
+  use_logd: oneOf("yes", "no", "0", "1"),
+  use_mgmtd: oneOf("yes", "no", "0", "1"),
 } satisfies EntryRules;
 
 export const uidgidEntries = { uid: text, gid: text } satisfies EntryRules;
 
 /** corosync 1.4's watchdog over memory and load. */
 const watched: SectionRule = {
-  entries: withoutEffects({ max: text, poll_period: count, recovery: text }),
+  entries: { max: text, poll_period: count, recovery: text },
 };
 
 /** The whole file. */
 export const rootRule: SectionRule = {
-  entries: { compatibility: withoutEffect(oneOf("whitetank", "none")) },
+  entries: { compatibility: oneOf("whitetank", "none") },
   sections: {
     totem: {
       entries: totemEntries,
       sections: {
         interface: {
           entries: interfaceEntries,
-          sections: { member: { entries: { memberaddr: withoutEffect(host) } } },
+          sections: { member: { entries: { memberaddr: host } } },
         },
       },
       needs: ["version"],
@@ -269,7 +264,7 @@ export const rootRule: SectionRule = {
       sections: {
         logger_subsys: { entries: subsystemEntries, needs: ["subsys"] },
         logging_daemon: {
-          entries: withoutEffects({ ...loggingEntries, name: text, subsys: text }),
+          entries: { ...loggingEntries, name: text, subsys: text },
         },
       },
     },
@@ -282,9 +277,9 @@ export const rootRule: SectionRule = {
     /** Holds the entry that corosync 3 calls system.qb_ipc_type. */
     qb: { entries: { ipc_type: systemEntries.qb_ipc_type } },
     uidgid: { entries: uidgidEntries },
-    amf: { entries: withoutEffects({ mode: oneOf("enabled", "disabled") }) },
+    amf: { entries: { mode: oneOf("enabled", "disabled") } },
     service: { entries: serviceEntries, needs: ["name"] },
-    aisexec: { entries: withoutEffects({ user: text, group: text }) },
+    aisexec: { entries: { user: text, group: text } },
     resources: {
       entries: {},
       sections: {

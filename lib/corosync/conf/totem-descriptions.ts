@@ -46,6 +46,10 @@ const totem = {
       "How many times the token is sent again before it counts as lost. Increase it on networks that lose packets.",
     hold: "How long an idle ring holds the token, in milliseconds. By default, it is calculated from `token_retransmit`.",
     join: "How long a node waits for answers while a ring forms, in milliseconds.",
+    send_join:
+      "Nodes spread their first messages for a new ring over this many milliseconds. It spares the network with more than 32 nodes; keep it far below `consensus`.",
+    cancel_token_hold_on_retransmit:
+      "Whether the token goes on at once, even on an idle ring, while a node asks for lost messages.",
     consensus:
       "How long the nodes can take to agree on a new ring, in milliseconds. By default, it is 1.2 times the whole token timeout; never set it lower than that.",
     merge: "How often a ring looks for other rings, in milliseconds.",
@@ -83,6 +87,8 @@ const link = {
       "How often the link is tested, in milliseconds. By default, it is calculated from `token`.",
     knet_ping_timeout:
       "How long a link stays up without an answer, in milliseconds. By default, it is calculated from `token`.",
+    knet_ping_precision:
+      "How many of the last answers the average latency in the statistics is made of.",
     knet_pong_count: "How many answers after the first one it takes until a link is used.",
   },
 };

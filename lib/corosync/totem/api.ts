@@ -24,6 +24,10 @@ export interface TotemTimers {
   /** A missing token is logged after this percentage of tokenMs; 0 = never (legacy form). */
   readonly tokenWarningPercent: number;
   readonly joinMs: Millis;
+  /** The first join is sent up to this much later. */
+  readonly sendJoinMs: Millis;
+  /** The token is not held while it asks for messages. */
+  readonly cancelsHold: boolean;
   readonly consensusMs: Millis;
   readonly mergeMs: Millis;
   readonly downcheckMs: Millis;

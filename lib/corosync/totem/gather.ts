@@ -9,11 +9,14 @@ import type { CommitToken, Join } from "../../wire/totem.ts";
 import { ascending, isSubset, sameMembers, without } from "./membership.ts";
 import { type GatherReason, gatherReasons, type RingState } from "./ring-state.ts";
 
+const GOLDEN_RATIO = 1.618034;
+
 const emptyEntry = { ringId: { rep: 0, seq: 0 }, aru: 0, highDelivered: 0, receivedFlag: 0 };
 
 export function enterGather(ring: RingState, reason: GatherReason): void {
   const [number, words] = gatherReasons[reason];
   ring.log("debug", `entering GATHER state from ${number}(${words}).`);
+  const isBeginning = ring.state !== "gather";
   ring.state = "gather";
   ring.heldToken = undefined;
   ring.mayBeHeld = false;
@@ -24,9 +27,16 @@ export function enterGather(ring: RingState, reason: GatherReason): void {
   ring.setTimer("consensus", ring.timers.consensusMs);
   ring.statistics.gather_entered++;
   ring.statistics.continuous_gather++;
-  sendJoin(ring);
+  const delayMs = isBeginning ? joinDelay(ring) : 0;
+  if (delayMs === 0) sendJoin(ring);
+  else ring.setTimer("join", delayMs);
   // Written while the others answer, so that the commit token does not have to wait for the disk.
   ring.reserveRingSeq(ringSeqAfter([ring.ringId.seq, ring.heardRingSeq]));
+}
+
+/** Spreads the nodes over `send_join`. Multiples of the golden ratio are evenly spread, whatever the node ids are. */
+function joinDelay({ nodeId, timers }: RingState): number {
+  return Math.floor(timers.sendJoinMs * ((nodeId * GOLDEN_RATIO) % 1));
 }
 
 function ownAgreement(ring: RingState): Map<number, RingSeq> {

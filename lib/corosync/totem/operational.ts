@@ -135,7 +135,8 @@ export function onTokenInOperational(ring: RingState, token: OrfToken): void {
     return;
   }
   ring.restartTokenTimer();
-  const holdMs = holdTime(ring, draft);
+  const isAsking = token.entries.length > 0 || draft.entries.length > 0;
+  const holdMs = isAsking && ring.timers.cancelsHold ? 0 : holdTime(ring, draft);
   if (holdMs === 0) ring.sendToken(encodeDraft(ring, draft));
   else {
     ring.heldToken = draft;

@@ -29,6 +29,8 @@ export function totemTimers(options: TimerOptions = {}): TotemTimers {
     holdMs: given.hold ?? Math.trunc(tokenRetransmitMs * 0.8 - 1000 / TICKS_PER_SECOND),
     tokenWarningPercent: given.token_warning ?? (legacy ? 0 : 75),
     joinMs: given.join,
+    sendJoinMs: given.send_join,
+    cancelsHold: given.cancel_token_hold_on_retransmit,
     consensusMs: given.consensus ?? Math.trunc(1.2 * tokenMs),
     mergeMs: given.merge,
     downcheckMs: given.downcheck,

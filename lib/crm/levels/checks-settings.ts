@@ -3,10 +3,13 @@
  * defaults. Custom names are allowed in most places, so only likely typos are reported there.
  */
 import { didYouMean } from "../../base/nearest.ts";
+import { table } from "../../base/table.ts";
+import { idleSetting, noEffectTexts, type SettingKind } from "../../base/without-effect.ts";
 import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import { operationMeta, resourceMeta } from "../../pacemaker/cib/meta.ts";
 import { clusterOption } from "../../pacemaker/cib/options.ts";
 import { isValidSetting, type Setting } from "../../pacemaker/cib/setting-value.ts";
+import { agentOf } from "../agent-name.ts";
 import type { EditMessage } from "../message.ts";
 import { type ConfigObject, isModernCib, listObjects } from "../objects.ts";
 import {
@@ -58,13 +61,64 @@ const metaSetting = (name: string) => resourceMeta.find((m) => m.name === name);
 const operationSetting = (name: string) => operationMeta.find((m) => m.name === name);
 
 function pairsOf(el: XmlElement, set: string): readonly (readonly [string, string])[] {
-  return childrenOf(el, set)
-    .flatMap((s) => childrenOf(s, "nvpair"))
-    .map((pair) => [attr(pair, "name") ?? "", attr(pair, "value") ?? ""] as const);
+  return childrenOf(el, set).flatMap(ownPairs);
+}
+
+function operationsOf(el: XmlElement): readonly XmlElement[] {
+  return childrenOf(el, "operations").flatMap((o) => childrenOf(o, "op"));
+}
+
+function withoutEffect(
+  id: string,
+  kind: SettingKind,
+  settings: Iterable<readonly [string, string]>,
+): readonly EditMessage[] {
+  return noEffectTexts(kind, settings).map((text) => ({
+    ...warning(id, text),
+    isWithoutEffect: true,
+  }));
+}
+
+const ownPairs = (el: XmlElement): readonly (readonly [string, string])[] =>
+  childrenOf(el, "nvpair").map((pair) => [attr(pair, "name") ?? "", attr(pair, "value") ?? ""]);
+
+const setKinds = table<SettingKind>({
+  property: "option",
+  rsc_defaults: "meta",
+  op_defaults: "operation",
+});
+
+/** Reports the settings of an object that are accepted without effect. */
+function checkEffects(
+  root: XmlElement,
+  { id, element: el, kind }: ConfigObject,
+): readonly EditMessage[] {
+  const setKind = setKinds[kind.word];
+  if (setKind !== undefined) return withoutEffect(id, setKind, ownPairs(el));
+  const isDevice = agentOf(root, el)?.standard === "stonith";
+  const ofOperations = operationsOf(el).flatMap((op) => [
+    ...op.attrs,
+    ...pairsOf(op, "meta_attributes"),
+    ...pairsOf(op, "instance_attributes"),
+  ]);
+  return [
+    ...withoutEffect(id, "meta", pairsOf(el, "meta_attributes")),
+    ...withoutEffect(id, "operation", ofOperations),
+    ...withoutEffect(id, "device", isDevice ? pairsOf(el, "instance_attributes") : []),
+  ];
+}
+
+/** Reports the attributes of the CIB itself that are accepted without effect. */
+export function checkRootEffects(root: XmlElement): readonly EditMessage[] {
+  return withoutEffect("cib", "cib", root.attrs);
 }
 
 /** Checks the settings of one object of any kind. */
 export function checkSettings(root: XmlElement, object: ConfigObject): readonly EditMessage[] {
+  return [...checkNamesAndValues(root, object), ...checkEffects(root, object)];
+}
+
+function checkNamesAndValues(root: XmlElement, object: ConfigObject): readonly EditMessage[] {
   switch (object.kind.word) {
     case "primitive":
     case "rsc_template":
@@ -85,10 +139,7 @@ export function checkSettings(root: XmlElement, object: ConfigObject): readonly 
 
 /** Checks the options of `property`, `rsc_defaults` or `op_defaults`. */
 function checkOptions({ id, element: el, kind }: ConfigObject): readonly EditMessage[] {
-  const pairs = childrenOf(el, "nvpair").map(
-    (pair) => [attr(pair, "name") ?? "", attr(pair, "value") ?? ""] as const,
-  );
-  return pairs.flatMap(([name, value]) => {
+  return ownPairs(el).flatMap(([name, value]) => {
     switch (kind.word) {
       case "rsc_defaults":
         if (!DEFAULT_META.has(name)) return [unknownName(id, name, metaAttributes)];
@@ -112,6 +163,7 @@ function unknownName(id: string, name: string, known: readonly string[]): EditMe
 function checkProperty(id: string, name: string, value: string): readonly EditMessage[] {
   const option = clusterOption(name);
   if (option !== undefined) return checkValue(id, name, value, option);
+  if (idleSetting("option", name) !== undefined) return [];
   const meant = didYouMean(name, clusterProperties);
   return meant === "" ? [] : [warning(id, `unknown option ${name}${meant}`)];
 }
@@ -145,8 +197,7 @@ function isKnownMeta(root: XmlElement, { kind, container }: ConfigObject, name: 
 
 /** Checks the attributes of operations. Those that the cluster does not know are passed to the agent. */
 function checkOperations({ id, element: el }: ConfigObject): readonly EditMessage[] {
-  const operations = childrenOf(el, "operations").flatMap((o) => childrenOf(o, "op"));
-  return operations.flatMap((op) => {
+  return operationsOf(el).flatMap((op) => {
     const where = `${id}: ${attr(op, "name") ?? "op"}`;
     const own = operationMeta.flatMap((setting) => {
       // Schema validation checks these.

@@ -7,6 +7,7 @@ import { type ConfigObject, listObjects, orderObjects } from "../objects.ts";
 import type { WorkingCopy } from "../working-copy.ts";
 import { checkObject } from "./checks.ts";
 import { checkCoverage } from "./checks-fencing.ts";
+import { checkRootEffects } from "./checks-settings.ts";
 import type { Command, Shell } from "./shell.ts";
 
 /** Returns the objects to check: those that changed, or all of them for an explicit verify. */
@@ -67,7 +68,9 @@ export async function checkCopy(
     }
   }
   const isBad = messages.some(({ level }) => level === "error");
-  if (all && isCheckWanted(shell, all)) messages.push(...checkCoverage(copy.root));
+  if (all && isCheckWanted(shell, all)) {
+    messages.push(...checkCoverage(copy.root), ...checkRootEffects(copy.root));
+  }
   const isGood = !isBad && (errors.length === 0 || areOldErrors);
   return { lines, areOldErrors, messages, isGood };
 }

@@ -17,8 +17,6 @@ const STAMP_OFFSET = 7;
 /** The ping's timestamp is our own clock as a 64-bit float. */
 const STAMP_BYTES = 8;
 const NEVER = 0xffffffff;
-/** The average latency is about this many of the last answers, so that it shows a change even after years. */
-const LATENCY_ANSWERS = 32;
 
 function kindOf(data: Uint8Array): Kind {
   const type = data[TYPE_OFFSET] ?? 0;
@@ -36,6 +34,8 @@ class LinkCounters {
   readonly bytes = { tx: counts(), rx: counts() };
   ups = 0;
   downs = 0;
+  /** The average latency is about this many of the last answers, so that it shows a change even after years. */
+  precision = 1;
   private latency = { samples: 0, averageUs: 0, minUs: NEVER, maxUs: 0 };
 
   count(direction: "tx" | "rx", data: Uint8Array, bytes: number): void {
@@ -49,7 +49,7 @@ class LinkCounters {
     const samples = this.latency.samples + 1;
     this.latency = {
       samples,
-      averageUs: averageUs + (us - averageUs) / Math.min(samples, LATENCY_ANSWERS),
+      averageUs: averageUs + (us - averageUs) / Math.min(samples, this.precision),
       minUs: Math.min(minUs, us),
       maxUs: Math.max(maxUs, us),
     };
@@ -115,13 +115,16 @@ export class KnetStatistics {
   use(
     links: readonly { readonly link: number; readonly peers: ReadonlyMap<number, unknown> }[],
     self: number,
+    precisionOf: (link: number) => number,
   ): void {
     const before = new Map(this.links);
     this.links.clear();
     for (const { link, peers } of links) {
       for (const nodeId of [self, ...peers.keys()]) {
         const key = keyOf(nodeId, link);
-        this.links.set(key, before.get(key) ?? new LinkCounters());
+        const counters = before.get(key) ?? new LinkCounters();
+        counters.precision = precisionOf(link);
+        this.links.set(key, counters);
       }
     }
   }

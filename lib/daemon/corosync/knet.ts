@@ -116,7 +116,7 @@ class Knet implements Transport {
       Math.max(0, room(core.datagramBytes(id, link) ?? 0) - PING_BYTES),
     );
     this.counters = new KnetStatistics(() => this.sealing.isEncrypted);
-    this.counters.use(links, nodeId);
+    this.counters.use(links, nodeId, (link) => this.precisionOf(link));
     this.host = runCore<KnetEvent, KnetEffect>(
       core,
       {
@@ -177,6 +177,11 @@ class Knet implements Transport {
     return this.table.of(nodeId);
   }
 
+  private precisionOf(link: number): number {
+    const { interfaces } = this.config.totem;
+    return (interfaces[link] ?? interfaces[0]).knet_ping_precision;
+  }
+
   statistics(): ReadonlyMap<string, CmapValue> {
     return new Map([...this.counters.values(this.table.all()), ...this.sealing.fingerprints()]);
   }
@@ -196,7 +201,7 @@ class Knet implements Transport {
     this.nodes = next.nodes;
     const links = linksOf(next, nodeId, next.nodes);
     this.table.links = links;
-    this.counters.use(links, nodeId);
+    this.counters.use(links, nodeId, (link) => this.precisionOf(link));
     await this.sockets.use(links);
     this.host.post({ kind: "configure", links });
   }

@@ -1,6 +1,6 @@
 /** Writes the daemon's log lines to a file, syslog and stderr, each with its own threshold. */
 import type { LogEffect } from "../../base/core.ts";
-import type { CorosyncConfig } from "../../corosync/conf/config.ts";
+import { type CorosyncConfig, type LoggingConfig, loggingOf } from "../../corosync/conf/config.ts";
 import {
   fileLine,
   type LogOrigin,
@@ -27,12 +27,14 @@ function timeOf(atMs: number): LogTime {
   };
 }
 
-function syslogOf({ logging }: CorosyncConfig): Syslog | undefined {
-  return logging.to_syslog ? openSyslog("corosync", logging.syslog_facility) : undefined;
+function pathOf(logging: LoggingConfig): string | undefined {
+  return logging.to_logfile ? logging.logfile : undefined;
 }
 
-function pathOf({ logging }: CorosyncConfig): string | undefined {
-  return logging.to_logfile ? logging.logfile : undefined;
+/** Returns all files that are written: subsystems can have their own. */
+function pathsOf({ logging }: CorosyncConfig): ReadonlySet<string> {
+  const all = ["", ...Object.keys(logging.subsystems)].map((name) => loggingOf(logging, name));
+  return new Set(all.flatMap((one) => pathOf(one) ?? []));
 }
 
 /** Differs: the originals do not start without their log file; a full disk is no reason to leave the ring. */
@@ -41,9 +43,11 @@ export class LogSinks implements DebugLog {
   private readonly terminal: ((text: string) => void) | undefined;
   private readonly isJournal = isStderrJournal();
   private config: CorosyncConfig;
-  private path: string | undefined;
-  private file: LogThread | undefined;
-  private syslog: Syslog | undefined;
+  private files: ReadonlyMap<string, LogThread>;
+  /** The settings that name these files; older than `config` while a new file cannot be opened. */
+  private filesOf: LoggingConfig;
+  /** By facility; each is opened when it is first needed. */
+  private readonly syslogs = new Map<string, Syslog>();
 
   /**
    * Opens all sinks.
@@ -57,14 +61,12 @@ export class LogSinks implements DebugLog {
     this.origin = { pid: process.pid, hostName };
     this.terminal = terminal;
     this.config = config;
-    this.path = pathOf(config);
-    this.file = this.openFile(this.path);
-    this.syslog = syslogOf(config);
+    this.files = new Map([...pathsOf(config)].map((path) => [path, this.openFile(path)]));
+    this.filesOf = config.logging;
     this.reportTrouble();
   }
 
-  private openFile(path: string | undefined): LogThread | undefined {
-    if (path === undefined) return undefined;
+  private openFile(path: string): LogThread {
     const format = (record: LogEffect, atMs: number) =>
       fileLine(record, timeOf(atMs), this.origin, this.config);
     return new LogThread(path, format);
@@ -72,7 +74,7 @@ export class LogSinks implements DebugLog {
 
   /** Returns why the log file cannot be written at the moment; undefined if it can, or if none is configured. */
   trouble(): string | undefined {
-    return this.file?.trouble;
+    return [...this.files.values()].find(({ trouble }) => trouble !== undefined)?.trouble;
   }
 
   /** Reports the problem to the remaining sinks: syslog or the terminal. */
@@ -82,12 +84,13 @@ export class LogSinks implements DebugLog {
   }
 
   write(record: LogEffect): void {
-    const { config, syslog } = this;
-    const { logging } = config;
+    const { config } = this;
+    const logging = loggingOf(config.logging, record.subsystem);
     const isForFile = passes(record, logging.logfile_priority, logging);
-    if (isForFile) this.file?.write(record);
-    if (syslog !== undefined && passes(record, logging.syslog_priority, logging)) {
-      syslog.write(record.level, syslogText(record, config));
+    const path = pathOf(loggingOf(this.filesOf, record.subsystem));
+    if (isForFile && path !== undefined) this.files.get(path)?.write(record);
+    if (logging.to_syslog && passes(record, logging.syslog_priority, logging)) {
+      this.syslogFor(logging.syslog_facility).write(record.level, syslogText(record, config));
       // The journal would have the line twice.
       if (this.isJournal) return;
     }
@@ -96,13 +99,20 @@ export class LogSinks implements DebugLog {
     }
   }
 
+  private syslogFor(facility: string): Syslog {
+    const syslog = this.syslogs.get(facility) ?? openSyslog("corosync", facility);
+    this.syslogs.set(facility, syslog);
+    return syslog;
+  }
+
   /** Writes a line of this text. */
   log(level: LogEffect["level"], subsystem: string, text: string): void {
     this.write({ kind: "log", level, subsystem, text });
   }
 
   reopen(): void {
-    void this.file?.reopen().then(() => this.reportTrouble());
+    const files = [...this.files.values()];
+    void Promise.all(files.map((file) => file.reopen())).then(() => this.reportTrouble());
   }
 
   toggleDebug(): void {
@@ -117,28 +127,21 @@ export class LogSinks implements DebugLog {
    * keeps the old one until the next call.
    */
   use(next: CorosyncConfig): void {
-    const before = this.config.logging;
-    const { to_syslog, syslog_facility } = next.logging;
     this.config = next;
-    if (to_syslog !== before.to_syslog || syslog_facility !== before.syslog_facility) {
-      this.syslog?.close();
-      this.syslog = syslogOf(next);
-    }
-    const path = pathOf(next);
-    if (path === this.path) return;
-    const file = this.openFile(path);
-    const trouble = file?.trouble;
-    if (trouble !== undefined) {
-      file?.close();
-      throw new Error(trouble);
-    }
-    this.file?.close();
-    this.file = file;
-    this.path = path;
+    const before = this.files;
+    const files = new Map(
+      [...pathsOf(next)].map((path) => [path, before.get(path) ?? this.openFile(path)]),
+    );
+    const trouble = [...files].find(([path, file]) => !before.has(path) && file.trouble)?.[1]
+      .trouble;
+    const [kept, dropped] = trouble === undefined ? [files, before] : [before, files];
+    for (const [path, file] of dropped) if (!kept.has(path)) file.close();
+    if (trouble !== undefined) throw new Error(trouble);
+    this.files = files;
+    this.filesOf = next.logging;
   }
 
   close(): void {
-    this.file?.close();
-    this.syslog?.close();
+    for (const sink of [...this.files.values(), ...this.syslogs.values()]) sink.close();
   }
 }

@@ -8,6 +8,7 @@ import { existsSync, readdirSync, readFileSync, statfsSync, statSync } from "nod
 import { inputs } from "../../base/input-kinds.ts";
 import { canonicalIp } from "../../base/ip-address.ts";
 import { decodeText } from "../../base/text-bytes.ts";
+import { noEffectText } from "../../base/without-effect.ts";
 import { type CfgClient, connectCfg } from "../../client/cfg.ts";
 import { connectCmap } from "../../client/cmap.ts";
 import { CorosyncError } from "../../client/corosync.ts";
@@ -17,6 +18,7 @@ import { epochMs, sleepMs } from "../../runtime/clock.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { readWhole } from "../../runtime/disk.ts";
 import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
+import { serviceVariables } from "../../runtime/service-settings.ts";
 import { runProgram } from "../../runtime/spawn.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
 import type {
@@ -48,7 +50,13 @@ export interface HealthOptions {
   readonly read?: (confFile: string, agents: readonly string[]) => Promise<HealthFiles>;
 }
 
-type FromFiles = "configuration" | "unfinished" | "agents" | "serviceTool" | "folders";
+type FromFiles =
+  | "idleVariables"
+  | "configuration"
+  | "unfinished"
+  | "agents"
+  | "serviceTool"
+  | "folders";
 
 interface HealthFiles extends Pick<HostHealth, FromFiles> {
   readonly keys: KeyFacts;
@@ -99,6 +107,12 @@ async function enabledUnits(): Promise<readonly string[]> {
   const argv = ["systemctl", "list-unit-files", ...words];
   const { stdout } = await runProgram({ argv, timeoutMs: SYSTEMCTL_MS }).done;
   return stdout.split("\n").flatMap((line) => /^(\S+)\.service\s/.exec(line)?.[1] ?? []);
+}
+
+function idleVariables(): readonly string[] {
+  return ["corosync", "pacemaker", "sbd"]
+    .flatMap((service) => Object.entries(serviceVariables(service)))
+    .flatMap(([name, value = ""]) => (noEffectText("variable", name, value) ? [name] : []));
 }
 
 function serviceTool(): HostHealth["serviceTool"] {
@@ -181,6 +195,7 @@ export function healthFiles(confFile: string, agents: readonly string[]): Health
     ...unfinishedChange(confFile),
     agents: Object.fromEntries(agents.map((agent) => [agent, agentDigest(agent)])),
     scripts: startedScripts(),
+    idleVariables: idleVariables(),
     serviceTool: serviceTool(),
     folders: FOLDERS.filter((path) => existsSync(path)).map(spaceOf),
   };

@@ -2,9 +2,12 @@
  * Writes pacemakerd's log lines: in the legacy form into corosync's own log file, as its plugin did; otherwise into
  * /var/log/pacemaker/pacemaker.log in Pacemaker's format. The most important lines also go to syslog.
  */
+
 import type { LogEffect, LogLevel } from "../../base/core.ts";
 import { severityByName, severityOf } from "../../base/severity.ts";
 import { isTrue } from "../../base/truth.ts";
+import { noEffectTexts } from "../../base/without-effect.ts";
+import { epochMs } from "../../runtime/clock.ts";
 import { LogThread } from "../../runtime/log-thread.ts";
 import { type DebugLog, debugNotice } from "../../runtime/signals.ts";
 import { openSyslog } from "../../runtime/syslog.ts";
@@ -78,7 +81,7 @@ export function managerLine(record: LogEffect, at: Date, host: string, pid: numb
 /**
  * Opens the log. Never throws: without a log, the manager still works and reports the problem on stderr.
  * @param env settings from /etc/default/pacemaker, under Pacemaker's names (PCMK_logfile, PCMK_logfile_mode,
- *   PCMK_logfacility, PCMK_logpriority, PCMK_debug); QUORATE_LOGFILE, QUORATE_LOGFORM and QUORATE_LOGFACILITY come from corosync's
+ *   PCMK_logfacility, PCMK_logpriority, PCMK_debug, PCMK_stderr); QUORATE_LOGFILE, QUORATE_LOGFORM and QUORATE_LOGFACILITY come from corosync's
  *   supervisor.
  */
 export function openManagerLog(
@@ -89,7 +92,7 @@ export function openManagerLog(
 ): ManagerLog {
   const legacy = env["QUORATE_LOGFORM"] === "legacy";
   const path = logFileOf(env);
-  const warnings: string[] = [];
+  const warnings = [...noEffectTexts("variable", Object.entries(env))];
   const mode = logModeOf(env, (text) => warnings.push(text));
   const format = (record: LogEffect, atMs: number) =>
     legacy
@@ -98,6 +101,7 @@ export function openManagerLog(
   let debug = wantsDebug(env["PCMK_debug"]);
   const isHidden = ({ level }: LogEffect) => level === "trace" || (level === "debug" && !debug);
   const facility = env["PCMK_logfacility"] ?? env["QUORATE_LOGFACILITY"] ?? "daemon";
+  const isEchoed = isTrue(env["PCMK_stderr"]);
   const threshold = syslogThreshold(env);
   const syslog = facility === "none" ? undefined : openSyslog(program, facility);
   const file = path === undefined ? undefined : new LogThread(path, format, mode);
@@ -106,6 +110,7 @@ export function openManagerLog(
   const write = (record: LogEffect) => {
     if (isHidden(record)) return;
     file?.write(record);
+    if (isEchoed) terminal(`${format(record, epochMs())}\n`);
     if (severityOf[record.level] <= threshold) {
       syslog?.write(record.level, `${record.level}: ${record.text}`);
     }

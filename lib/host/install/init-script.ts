@@ -49,7 +49,7 @@ start() {
     if running; then echo '[  OK  ]'; show_waiting; return 0; fi
     [ -x "$daemon" ] || { echo '[FAILED]'; echo "$daemon is not installed" >&2; return 5; }
     start_sbd || { echo '[FAILED]'; return 1; }
-    if "$daemon" --respawn "$@" < /dev/null; then echo '[  OK  ]'; return 0; fi
+    if "$daemon" --respawn $COROSYNC_OPTIONS $OPTIONS "$@" < /dev/null; then echo '[  OK  ]'; return 0; fi
     echo '[FAILED]'
     return 1
 }
@@ -191,7 +191,7 @@ StartLimitBurst=5
 [Service]
 Type=notify
 ${environmentLines(programs, "/run/corosync.env")}
-ExecStart=${programs}/corosync -f
+ExecStart=${programs}/corosync -f $COROSYNC_OPTIONS
 KillMode=process
 TimeoutStopSec=60min
 Restart=on-abnormal

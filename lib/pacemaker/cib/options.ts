@@ -282,7 +282,7 @@ const rows: readonly Row[] = [
     "duration",
     "0s",
     "How long to wait for further events before acting on one",
-    { note: "advanced" },
+    { aliases: ["crmd-transition-delay"], note: "advanced" },
   ],
   [
     "takeover-delay",

@@ -273,3 +273,41 @@ describe("settings that cannot work are refused", () => {
     expect(settingsOf(device)).toMatch(text);
   });
 });
+
+describe("entries of corosync.conf", () => {
+  const net = (entry) => `net {\n host: qnetd\n ${entry}\n }`;
+
+  test("timeout, algorithm, tie_breaker and keep_active_partition_tie_breaker go to the server", () => {
+    const told = (device) => new Scene(device).connect().sent().slice(1, 3);
+    const [init, option] = told(NET);
+    const entries = "algorithm: lms\n tie_breaker: 7";
+    const [own] = told(`timeout: 5000\n ${net(entries)}`);
+    expect([init, own]).toMatchObject([
+      { heartbeatMs: 8000, algorithm: "ffsplit", tieBreaker: "lowest" },
+      { heartbeatMs: 4000, algorithm: "lms", tieBreaker: 7 },
+    ]);
+    const [, other] = told(net("keep_active_partition_tie_breaker: off"));
+    expect([option.keepActivePartition, other.keepActivePartition]).toEqual([true, false]);
+  });
+
+  test("connect_timeout ends an attempt to connect", () => {
+    const scene = new Scene(net("connect_timeout: 1500"));
+    scene.post({ kind: "start" });
+    const givesUpWithin = (ms) => {
+      scene.pass(ms);
+      return scene.did().some(({ kind }) => kind === "disconnect");
+    };
+    expect([givesUpWithin(1400), givesUpWithin(200)]).toEqual([false, true]);
+  });
+
+  test("mode, sync_timeout, interval and timeout of the heuristics time their runs", () => {
+    const entries = "exec_a: /bin/true\n sync_timeout: 1100\n interval: 1200\n timeout: 1300";
+    const runs = (mode) => {
+      const scene = new Scene(`${NET}\n heuristics {\n mode: ${mode}\n ${entries}\n }`).connect();
+      scene.post({ kind: "heuristics-done", run: 1, result: "pass" });
+      scene.pass(1250);
+      return scene.did().flatMap((e) => (e.kind === "run-heuristics" ? e.timeoutMs : []));
+    };
+    expect(["off", "sync", "on"].map(runs)).toEqual([[], [1100], [1100, 1300]]);
+  });
+});

@@ -193,16 +193,16 @@ export class FenceCalls {
     const result = resultOf(event, device.agent, timeoutMs);
     this.logErrorOutput(event, result, device.agent);
     const isOver = this.context.now - task.since > RETRY_SHARE * timeoutMs;
-    const failed = result.status === OpStatus.done && result.exit !== 0 && !this.isAnswer(task);
+    const failed = result.status === OpStatus.done && result.exit !== 0 && !this.isAnswer(task, result);
     if (failed && !isOver && task.tries < device.tries(action)) this.pause(task, String(event.job));
     else for (const then of task.then) then(result);
     this.advance(device);
     return true;
   }
 
-  /** Returns whether the exit code is an answer and not an error: that of `status` is the state of the node. */
-  private isAnswer({ call }: Task): boolean {
-    return call.action === "status";
+  /** The exit code of `status` is the state of the node. Only `pcmk_status_retries` makes 1, "unknown", a reason to ask again. */
+  private isAnswer({ call: { action, device } }: Task, { exit }: CallResult): boolean {
+    return action === "status" && (exit !== 1 || device.setting("status_retries") === undefined);
   }
 
   private logErrorOutput({ stderr }: JobDoneEvent, { pid, exit }: CallResult, agent: string): void {

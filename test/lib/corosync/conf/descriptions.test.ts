@@ -1,5 +1,7 @@
 /** The manual of corosync.conf is complete. */
+
 import { expect, test } from "bun:test";
+import { idleSetting } from "../../../../lib/base/without-effect.ts";
 import { readConfig } from "../../../../lib/corosync/conf/config.ts";
 import { describeSection } from "../../../../lib/corosync/conf/descriptions.ts";
 import { rootRule, type SectionRule } from "../../../../lib/corosync/conf/schema.ts";
@@ -8,7 +10,9 @@ import { rootRule, type SectionRule } from "../../../../lib/corosync/conf/schema
 function entries(rule: SectionRule, path: string): { working: string[]; described: string[] } {
   const texts = Object.keys(describeSection(path)?.entries ?? {});
   const found = {
-    working: Object.keys(rule.entries).filter((key) => rule.entries[key]?.takesEffect !== "none"),
+    working: Object.keys(rule.entries).filter(
+      (key) => !idleSetting("corosync.conf", path === "" ? key : `${path}.${key}`),
+    ),
     described: texts,
   };
   const full = (key: string) => `${path}.${key}`;

@@ -143,6 +143,17 @@ test("a frozen device holds up the others only until its last vote expires", () 
   expect(pair.cluster.nodes.get(6)!.log.at(-1)).toContain("Completed service synchronization");
 });
 
+test("sync_timeout limits the wait for a device that has not decided", () => {
+  const hasEnded = (device) => {
+    const pair = new Pair(device);
+    pair.split();
+    pair.cluster.run(1200);
+    return pair.cluster.nodes.get(6)!.log.at(-1).includes("Completed service synchronization");
+  };
+  const short = DEVICE.replace("model: net", "model: net\nsync_timeout: 1000");
+  expect([hasEnded(short), hasEnded(DEVICE)]).toEqual([true, false]);
+});
+
 test("if the device's program dies, its vote ends at once, also while members synchronise", () => {
   const pair = new Pair();
   pair.split();

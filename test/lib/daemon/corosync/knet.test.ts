@@ -25,8 +25,8 @@ nodelist {
 ${ADDRESSES.map((address, i) => `  node {\n    ring0_addr: ${address}\n    nodeid: ${i + 1}\n  }\n`).join("")}}
 `;
 
-async function open(nodeId: number) {
-  const { config, problems } = readConfig(CONF, "corosync.conf");
+async function open(nodeId: number, text = CONF) {
+  const { config, problems } = readConfig(text, "corosync.conf");
   if (config === undefined) throw new Error(JSON.stringify(problems));
   const received: string[] = [];
   const errors: Error[] = [];
@@ -82,4 +82,28 @@ test("what a node sends to itself arrives, but only after the current step", asy
   expect(received).toEqual([]);
   await until(() => received.length > 0);
   expect(received).toEqual(["token"]);
+});
+
+const LINKS = [0, 1, 2, 3, 4, 5, 6, 7];
+
+test.each([
+  ["passive", [0, 0, 0, 0, 0, 8, 0, 0]],
+  ["active", [8, 8, 8, 8, 8, 8, 8, 8]],
+  ["rr", [1, 1, 1, 1, 1, 1, 1, 1]],
+])("link_mode and knet_link_priority choose among eight links: %s", async (mode, packets) => {
+  const links = LINKS.map(
+    (n) => `interface {\n${n % 2 ? "ringnumber" : "linknumber"}: ${n}\nmcastport: ${15410 + n}
+      knet_ping_interval: 10\nknet_ping_timeout: 5000\nknet_link_priority: ${n === 5 ? 9 : 1}\n}\n`,
+  );
+  const nodes = ADDRESSES.map(
+    (address, i) =>
+      `node {\nnodeid: ${i + 1}\n${LINKS.map((n) => `ring${n}_addr: ${address}\n`).join("")}}\n`,
+  );
+  const text = `totem {\nversion: 2\nlink_mode: ${mode}\n${links.join("")}}\nnodelist {\n${nodes.join("")}}\n`;
+  const [{ transport }] = [await open(1, text), await open(2, text)];
+  await until(() => LINKS.every((n) => transport.linksOf(2)?.[n]?.connected));
+  for (const _ of LINKS) transport.send({ kind: "send", to: 2, data: datagram("text") });
+  const counters = transport.statistics();
+  const sent = LINKS.map((n) => Number(counters.get(`knet.node2.link${n}.tx_data_packets`).value));
+  expect(sent).toEqual(packets);
 });

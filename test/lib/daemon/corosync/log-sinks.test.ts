@@ -1,6 +1,6 @@
 /** corosync's log file and syslog when a reload changes them. */
 import { afterAll, expect, spyOn, test } from "bun:test";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readConfig } from "../../../../lib/corosync/conf/config.ts";
@@ -30,8 +30,8 @@ test("a log file that cannot be opened is tried again at the next reload, and do
   writeFileSync(join(folder, "later"), "");
   const next = configuration("later/b.log", "local3");
   expect(() => logs.use(next)).toThrow("cannot write to the log file");
-  expect(openSyslog.mock.lastCall).toEqual(["corosync", "local3"]);
   log("one");
+  expect(openSyslog.mock.lastCall).toEqual(["corosync", "local3"]);
   rmSync(join(folder, "later"));
   logs.use(next);
   log("two");
@@ -65,4 +65,41 @@ test("the terminal gets the lines that the file gets, if to_stderr is on", () =>
   logs.close();
   expect(texts).toHaveLength(1);
   expect(texts[0]).toMatch(/shown\n$/);
+});
+
+/** Returns where a notice of this subsystem goes with these entries of `logging`. */
+function destinations(entries, subsystem) {
+  const text = `totem {\n version: 2\n interface {\n bindnetaddr: 10.0.0.0\n }\n}\nlogging {\n${entries}\n}\n`;
+  const files = ["one", "two"];
+  const found = [];
+  for (const file of files) rmSync(join(folder, file), { force: true });
+  openSyslog.mockImplementation((_, facility) => ({
+    write: () => found.push(facility),
+    close() {},
+  }));
+  const { config } = readConfig(text.replaceAll("~", folder), "corosync.conf");
+  const logs = new LogSinks(config, "n1", (line) =>
+    found.push(/^\w+ \d/.test(line) ? "stderr" : "bare"),
+  );
+  logs.log("notice", subsystem, "text");
+  logs.close();
+  const isWritten = (path) => existsSync(path) && readFileSync(path, "utf8") !== "";
+  return [...found, ...files.filter((file) => isWritten(join(folder, file)))].join();
+}
+
+const STDERR = "to_syslog: no\nto_stderr: yes";
+test.each([
+  ["to_syslog: no", "", "", "daemon"],
+  ["syslog_facility: local3", "", "local3", "daemon"],
+  ["syslog_priority: warning", "", "", "daemon"],
+  ["to_stderr: yes", "to_syslog: no", "stderr", ""],
+  ["timestamp: off", STDERR, "bare", "stderr"],
+  ["logfile_priority: warning", STDERR, "", "stderr"],
+  ["to_logfile: yes", "logfile: ~/one", "daemon,one", "daemon"],
+  ["to_file: yes", "logfile: ~/one", "daemon,one", "daemon"],
+  ["logfile: ~/two", "to_logfile: yes\nlogfile: ~/one", "daemon,two", "daemon,one"],
+])("an entry of logging acts on all subsystems, or on one: %s", (entry, others, changed, usual) => {
+  const own = `${others}\nlogger_subsys {\nsubsys: cpg\n${entry}\n}`;
+  expect(destinations(`${others}\n${entry}`, "MAIN")).toBe(changed);
+  expect([destinations(own, "CPG"), destinations(own, "MAIN")]).toEqual([changed, usual]);
 });

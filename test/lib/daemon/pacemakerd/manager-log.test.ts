@@ -1,5 +1,5 @@
 /** Which lines of pacemakerd go to the log file and to syslog, depending on the variables in /etc/default/pacemaker. */
-import { afterAll, expect, test } from "bun:test";
+import { afterAll, expect, spyOn, test } from "bun:test";
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,6 +12,7 @@ import {
   syslogThreshold,
 } from "../../../../lib/daemon/pacemakerd/manager-log.ts";
 import { debugSignals } from "../../../../lib/runtime/signals.ts";
+import * as syslog from "../../../../lib/runtime/syslog.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-manager-log-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -98,3 +99,24 @@ test.each([
   expect(statSync(PCMK_logfile).mode & 0o777).toBe(mode);
   expect(readFileSync(PCMK_logfile, "utf8").replace(/^.*warning: |\n/g, "")).toBe(warning);
 });
+
+test.each([
+  [{}, ["daemon"]],
+  [{ PCMK_logfacility: "local3" }, ["local3"]],
+  [{ PCMK_logfacility: "none" }, []],
+  [{ PCMK_logpriority: "warning" }, []],
+  [{ PCMK_stderr: "yes" }, ["stderr", "daemon"]],
+])(
+  "PCMK_logfacility, PCMK_logpriority and PCMK_stderr decide where a notice goes: %j",
+  (env, wanted) => {
+    const found = [];
+    const open = spyOn(syslog, "openSyslog");
+    open.mockImplementation((_, facility) => ({ write: () => found.push(facility), close() {} }));
+    const log = openManagerLog({ PCMK_logfile: "none", ...env }, "node1", () =>
+      found.push("stderr"),
+    );
+    open.mockRestore();
+    log.write({ kind: "log", level: "notice", subsystem: "pacemakerd", text: "one" });
+    expect(found).toEqual(wanted);
+  },
+);

@@ -70,6 +70,16 @@ describe("sent alerts", () => {
     ]);
   });
 
+  test("timeout and timestamp-format reach the program", () => {
+    const meta = `<meta_attributes id="m"><nvpair id="t" name="timeout" value="7s"/>
+      <nvpair id="f" name="timestamp-format" value="year %Y"/></meta_attributes>`;
+    const lone = new Lone({ stored: stored(`<alert id="a" path="/p">${meta}</alert>`) }).join();
+    lone.core.replica.alerts.nodes([1, 2], String);
+    const [alert] = lone.core.replica.context.end().filter(({ kind }) => kind === "alert");
+    expect(alert.timeoutMs).toBe(7000);
+    expect(alert.environment.CRM_alert_timestamp).toMatch(/^year \d{4}$/);
+  });
+
   test("only selected attributes are reported", () => {
     const select =
       '<select><select_attributes><attribute id="x" name="ping"/></select_attributes></select>';

@@ -1,5 +1,6 @@
 /** knet's decisions: links come up and go down, and datagrams arrive once and complete, over the links that the mode selects. */
 import { describe, expect, test } from "bun:test";
+import { pingTimers } from "../../../../../lib/corosync/settings.ts";
 import {
   type KnetConfig,
   type KnetEffect,
@@ -7,6 +8,7 @@ import {
 } from "../../../../../lib/corosync/totem/transport/knet.ts";
 import { KnetReceiver } from "../../../../../lib/corosync/totem/transport/knet-receiver.ts";
 import { decodeKnet, encodeKnet, type KnetData } from "../../../../../lib/wire/knet.ts";
+import { configOf, LEGACY_CONF } from "../../simulated-cluster.ts";
 
 const timers = { pingIntervalMs: 250, pingTimeoutMs: 500, pongCount: 2 };
 const addressOf = (node: number, link: number) => ({
@@ -40,6 +42,7 @@ class Network {
     count: number,
     private readonly linkCount: number,
     private readonly mode: KnetConfig["mode"],
+    private readonly pings = timers,
   ) {
     this.ids = Array.from({ length: count }, (_, index) => index + 1);
     for (const nodeId of this.ids) {
@@ -61,7 +64,7 @@ class Network {
       priority: link,
       local: addressOf(nodeId, link),
       peers: new Map(this.ids.map((id) => [id, addressOf(id, link)] as const)),
-      timers,
+      timers: this.pings,
     }));
     const { mode } = this;
     return new KnetTransport({ nodeId, mode, links, room: (bytes: number) => bytes });
@@ -329,4 +332,22 @@ describe("a new configuration at run time", () => {
     node.step(network.now, { kind: "configure", links: [link(0, [1, 2], 9), link(1, [1, 2], 1)] });
     expect(used()).toEqual([0]);
   });
+});
+
+test.each([
+  ["", 520, 520],
+  ["knet_ping_interval: 100", 200, 520],
+  ["knet_ping_timeout: 2000", 520, 2020],
+  ["knet_pong_count: 5\nknet_ping_interval: 100\nknet_ping_timeout: 500", 500, 520],
+])("the entries for pings decide when a link comes up and goes down: %s", (entry, upMs, downMs) => {
+  const { totem } = configOf(LEGACY_CONF.replace("bindnetaddr", `${entry}\nbindnetaddr`));
+  const network = new Network(2, 1, "passive", pingTimers(totem.interfaces[0], 1000));
+  const until = (state) => {
+    const since = network.now;
+    while (!network.links.includes(`1>2/0 ${state}`)) network.run(20);
+    return network.now - since;
+  };
+  const up = until("up");
+  network.dead.add(0);
+  expect([up, until("down")]).toEqual([upMs, downMs]);
 });

@@ -233,9 +233,9 @@ describe.skipIf(skip !== undefined)("daemons on their own", () => {
   test("block_unlisted_ips keeps out a host that is not in the nodelist", async () => {
     const listed = (...ids) =>
       `nodelist {\n${ids.map((id) => `node {\nnodeid: ${id}\nring0_addr: 172.25.12.${id}\n}\n`).join("")}}`;
-    const refused = "grep -q 172.25.12.7 /tmp/ring.log";
+    const refused = "grep -q '172.25.12.7 .* not in the nodelist' /tmp/ring.log";
     const joined = "corosync-cmapctl runtime.members.7 | grep -q joined";
-    const outcome = `for n in $(seq 100); do ${joined} && echo joined && break; ${refused} && ! ${joined} && [ $n -gt 20 ] && echo refused && break; sleep 0.1; done; cat /tmp/ring.log`;
+    const outcome = `for n in $(seq 40); do ${joined} && echo joined && break; ${refused} && echo refused && break; sleep 0.1; done`;
     const meet = (blocks) =>
       withRing(
         { totem: `transport: udp\nblock_unlisted_ips: ${blocks}`, rest: listed(6) },

@@ -97,7 +97,8 @@ class AddressBook {
   }
 
   learn(data: Uint8Array, address: string): void {
-    if (this.listed.size > 0 || claimedKind(data) !== "join") return;
+    // Beside a nodelist, other senders get this far only with `block_unlisted_ips: no`.
+    if (claimedKind(data) !== "join" || (this.listed.size > 0 && this.admits(address))) return;
     const message = decodeTotem(data);
     if (message?.kind !== "join") return;
     // If a node's id is derived from its address, a stray datagram cannot move it to another one.

@@ -50,6 +50,7 @@ function steady(name: string, value: string, { given }: Call): string {
   if (/^CRM_(alert|notify)_desc$/.test(name) && given.get("CRM_alert_kind") === "fencing") {
     return value.replace(/ by server\d/, " by HOST").replace(/ for \S+@server\d.*/, " for CLIENT");
   }
+  if (name === "process.Uid") return value === "0" ? "root" : "another";
   if (name === "QUORATE_RESOURCE") return "NAME";
   if (given.get("OCF_RESKEY_CRM_meta_globally_unique") === "true") return value;
   if (name === "OCF_RESKEY_CRM_meta_clone") return "N";

@@ -75,6 +75,23 @@ const resources: readonly Deliberate[] = [
     why: "They announce addresses themselves, Linux has dropped CLUSTERIP, and a failover does not wait for the check for duplicates.",
   },
   {
+    what: "All kinds of agents get the same variables about logging and the daemon, those of resource agents in Pacemaker 2.1. None gets `PCMK_watchdog`, `NOTIFY_SOCKET`, or the `USER`, `PCMK_LOGFILE` and `PCMK_LOGFACILITY` of Pacemaker 3.0.",
+    why: "One process runs them all, and Debian's agents need no more.",
+    shows: {
+      as: /^surroundings .* (PCMK_(watchdog|LOGFILE|LOGFACILITY)|NOTIFY_SOCKET|USER): .* → nothing$|^surroundings .* (HA|PCMK)_(mcp|quorum_type): nothing|^surroundings fence (HA_LOGFILE|PCMK_service|OCF_OUTPUT_FORMAT):/,
+    },
+  },
+  {
+    what: "Agents and alerts see the version 2.1.5 and its feature set, 3.16.1.",
+    why: "They choose by it which options of the tools they use, and Pacemaker 2.1.5 must be able to take a cluster back.",
+    shows: { as: /(feature.set: .* → 3\.16\.1|CRM_(alert|notify)_version: .* → 2\.1\.5)$/ },
+  },
+  {
+    what: "No alert is sent when a monitor is cancelled.",
+    why: "Nothing has happened to the service, and the stop that follows has its own alert.",
+    shows: { as: /^alerts .*: (.*)monitor=cancelled (.*) → \1\2$/ },
+  },
+  {
     what: "After a live migration, a stop gets the parameters with which the resource has arrived, and a failed migration shows its exit reason. Pacemaker 2.1 passes those of its last probe or start on that node, and shows none.",
     why: "These are the parameters with which it runs.",
     shows: {
@@ -144,6 +161,11 @@ const remote: readonly Deliberate[] = [
     what: "When a connection has moved to another node, the services of the remote node are probed.",
     why: "That node has to know what runs there, to stop it if it loses quorum.",
     shows: { as: /^calls .*: nothing → probe=\d$/, after: /ocf:pacemaker:remote/ },
+  },
+  {
+    what: "The transient attributes and fail counts of a remote node are removed when it is connected again, not when its connection ends.",
+    why: "Until then, its services may still be running, and `shutdown` says that nobody should connect.",
+    shows: { as: /^(attribute|failures) far .*: nothing → /, after: /ocf:pacemaker:remote/ },
   },
   {
     what: "A remote host that comes back is used again.",

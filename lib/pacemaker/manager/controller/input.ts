@@ -19,6 +19,7 @@ import {
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../../cib/document.ts";
 import { namesOfOption } from "../../cib/option-names.ts";
 import { withClusterOption } from "../../cib/properties.ts";
+import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import { upgradeRoot } from "../../cib/upgrade.ts";
 import { bundleOf } from "../../status/bundles.ts";
 import { HOLDS_ATTRIBUTE, reportedHolds } from "../../status/holds.ts";
@@ -242,6 +243,8 @@ export function schedulingInput(doc: CibDoc, facts: SchedulingFacts): CibDoc {
     facts.controllerId,
   );
   root = withAttr(root, "have-quorum", facts.quorate ? "1" : "0");
+  // With the feature set of an older Pacemaker, a change of `pcmk_host_map` would unfence no node again.
+  root = withAttr(root, "crm_feature_set", OUR_FEATURE_SET);
   if (!facts.quorate && facts.mayFenceItself === true) {
     root = withAttr(root, "no-quorum-panic", "1");
   }

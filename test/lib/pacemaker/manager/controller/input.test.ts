@@ -1,7 +1,7 @@
 /** What the scheduler gets for nodes whose managers have disappeared (ARCHITECTURE.md "Safety rules" 9). */
 import { expect, test } from "bun:test";
 import { findById } from "../../../../../lib/base/xml/index.ts";
-import { child } from "../../../../../lib/base/xml/node.ts";
+import { attr, child } from "../../../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../../../lib/base/xml/parse.ts";
 import { cibDoc } from "../../../../../lib/pacemaker/cib/document.ts";
 import {
@@ -113,4 +113,10 @@ test("of the two names of an option, the manager reads the one that the schedule
     hasWatchdog: false,
   };
   expect(isEnabled(schedulingInput(doc, { ...facts, stopsAll: true }))).toEqual([false, false]);
+});
+
+test("plans are made with our feature set, whichever program has written the CIB", () => {
+  const doc = cibDoc(parseXml('<cib crm_feature_set="3.0.14"><configuration/></cib>'));
+  const facts = { controllerId: "1", quorate: true, mayTakeOver: true, abandoned: [] };
+  expect(attr(schedulingInput(doc, facts).root, "crm_feature_set")).toBe("3.16.1");
 });

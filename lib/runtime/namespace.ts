@@ -31,9 +31,9 @@ export interface ContainerSet {
 
 const COMMAND_MARK = "quorate-lab";
 
-/** What pid 1 of a container runs: our boot script, or the init of a host that has its own system. */
+/** What pid 1 of a container runs: our boot script, or the init of a host that has its own system and the programs that lead to it. */
 const BOOT_PROGRAM = "sh\0";
-const INIT_PROGRAM = /^(\/sbin\/init|[^\0]*\/systemd)\0/;
+const INIT_PROGRAM = /^(unshare|setpriv|env|\/sbin\/init|[^\0]*\/systemd)\0/;
 
 /** Returns a file of a process; nothing if it has ended. */
 function processFile(pid: number, name: "cmdline" | "status"): string {

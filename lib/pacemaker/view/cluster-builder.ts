@@ -268,6 +268,15 @@ function attributes(status: ClusterStatus, form: TextForm): NodeAttributesView[]
     .filter((row) => row.attributes.length > 0);
 }
 
+/** Returns the tickets of the status, and as revoked those that only a constraint names. */
+function tickets(status: ClusterStatus): ClusterView["tickets"] {
+  const named = status.cib.constraints.flatMap((c) => (c.kind === "ticket" && c.ticket) || []);
+  return [...new Set([...status.tickets.keys(), ...named])].map((id) => {
+    const { granted = false, standby = false, lastGranted } = status.tickets.get(id) ?? {};
+    return { id, granted, standby, lastGranted };
+  });
+}
+
 function bans(status: ClusterStatus): BanView[] {
   // Most clusters have only preferences for named nodes, and their status should not pay for opening a plan.
   const mayBan = status.cib.constraints.some(
@@ -293,12 +302,7 @@ export function clusterView(status: ClusterStatus): ClusterView {
     attributes: attributes(status, form),
     history: histories(status),
     failures: failures(status),
-    tickets: [...status.tickets.values()].map((t) => ({
-      id: t.id,
-      granted: t.granted,
-      standby: t.standby,
-      lastGranted: t.lastGranted,
-    })),
+    tickets: tickets(status),
     bans: bans(status),
     protocol,
     holds: holdsOf(status),

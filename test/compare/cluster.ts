@@ -26,11 +26,13 @@ export interface Setup {
 
 const NODES = labHosts(HOSTS.length);
 
+export const TOKEN_MS = 2000;
+
 const COROSYNC_CONF = `totem {
     version: 2
     cluster_name: compare
     transport: knet
-    token: 2000
+    token: ${TOKEN_MS}
     token_coefficient: 0
 }
 nodelist {

@@ -108,6 +108,21 @@ const resources: readonly Deliberate[] = [
     why: "The service would run twice.",
   },
   {
+    what: "The exit reason of a failed unit is a sentence. Pacemaker gives only the unit's state.",
+    why: "It says what to look for.",
+    shows: {
+      as: /^status failure .*: (exitcode=\d+) exitreason=(failed|inactive) → \1 exitreason=/,
+    },
+  },
+  {
+    what: "A probe that meets a unit while it is starting waits for the outcome. In Pacemaker 2.1, the probe stays pending.",
+    why: "The cluster goes on as soon as it knows whether the unit runs.",
+    shows: {
+      as: /^(settles: no → yes|runs unit: .* → server7 Started$|(calls|status) )/,
+      after: /start --no-block trace@unit/,
+    },
+  },
+  {
     what: "systemd neither restarts nor stops a unit that the cluster has found running, or whose drop-in sets `Restart=` (`systemd.md`). Pacemaker sees to that only for units that it has started.",
     why: "Crashes would go uncounted, and a shutdown would ignore the constraints.",
   },
@@ -233,6 +248,11 @@ const tools: readonly Deliberate[] = [
       as: /^(exit: 0 → 78|output: .* value="" → )$/,
       after: /attrd_updater .* -D\n.*attrd_updater -Q .*\n$/,
     },
+  },
+  {
+    what: "`crm_resource --fail` adds one to the fail count; Pacemaker 2.1 adds two.",
+    why: "It is one failure.",
+    shows: { as: /^failures \S+ fail-count-\S+#asyncmon_0: (2 → 1|4 → 2)$/ },
   },
   {
     what: "`crm_shadow` starts no shell, but prints what to type.",

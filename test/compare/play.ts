@@ -3,7 +3,7 @@ import { appendFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { attr, type XmlElement } from "../../lib/base/xml/node.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
-import { type Cluster, namesIn, service, textOf } from "./cluster.ts";
+import { type Cluster, namesIn, service, TOKEN_MS, textOf } from "./cluster.ts";
 import { elementsNamed, patchFor } from "./configuration.ts";
 import { type Action, ANY, HOSTS, type Scenario } from "./scenario.ts";
 
@@ -253,6 +253,11 @@ export async function play(cluster: Cluster, { steps }: Scenario): Promise<reado
     for (const [at, { action, isHasty }] of steps.entries()) {
       const outcome = await player.act(action);
       if (isHasty || isPreparation(action)) continue;
+      if (action.verb === "kill" || action.verb === "cut") {
+        // Without fencing, our controller is idle for this long before it takes over.
+        await player.settle();
+        await Bun.sleep(TOKEN_MS);
+      }
       const look = await player.look(at, outcome);
       looks.push(look);
       if (!look.isSettled) break;

@@ -87,6 +87,13 @@ const resources: readonly Deliberate[] = [
     shows: { as: /(feature.set: .* → 3\.16\.1|CRM_(alert|notify)_version: .* → 2\.1\.5)$/ },
   },
   {
+    what: "Alerts get the variables of Pacemaker 2.1: `CRM_notify_` beside `CRM_alert_`, and descriptions such as `ok` and `error`. Pacemaker 3.0 has only the latter variables, with `OK` and `Error occurred`.",
+    why: "Alert agents that were written for 2.1 keep working.",
+    shows: {
+      as: /^environment alert .* (CRM_notify_\w+: nothing → |CRM_alert_desc: [A-Z].* → [a-z])/,
+    },
+  },
+  {
     what: "No alert is sent when a monitor is cancelled.",
     why: "Nothing has happened to the service, and the stop that follows has its own alert.",
     shows: { as: /^alerts .*: (.*)monitor=cancelled (.*) → \1\2$/ },

@@ -122,3 +122,15 @@ test("a connection that gets another name is closed before the new one is opened
   expect([stage.hostsOf("web"), stage.world.power.calls]).toEqual(["server500", []]);
   expect(stage.status("server6")).toMatch(/web\s.*Started near/);
 });
+
+test("a connection that is lost while it migrates is not probed again and again", () => {
+  const stage = open("property stonith-enabled=false\nlocation line far 100: server7");
+  const host = stage.world.remotes.find("far");
+  stage.world.remotes.crash(host);
+  stage.configure("location line far 100: server8");
+  stage.pass(3);
+  stage.world.remotes.boot(host);
+  stage.pass(15);
+  expect(host.current.member.id).toBe(8);
+  expect(actionsAfterChange(stage)).toBe(0);
+});

@@ -160,6 +160,8 @@ export class Remotes {
         );
         return;
       case "monitor":
+        // Once another member has connected, the scheduler ignores this failure and probes again.
+        if (remote.connection.state === "lost" && this.isElsewhere(remote)) this.disconnect(remote);
         remote.connection.check(timeoutMs, end);
         return;
       case "stop":
@@ -174,6 +176,11 @@ export class Remotes {
       default:
         end(ok);
     }
+  }
+
+  private isElsewhere({ name }: Remote): boolean {
+    const { nodeName } = this.context.config;
+    return (hostOf(this.port.doc(), name) ?? nodeName) !== nodeName;
   }
 
   private disconnect(remote: Remote, isAbrupt = false, isTakenOver = false): void {

@@ -56,6 +56,7 @@ type QnetdProcess = SimulatedProcess<QnetdServerEvent, ServerAction>;
 
 /** corosync-qdevice on one node. */
 class NodeProgram {
+  readonly core: QdeviceClient;
   readonly daemon: QdeviceProcess;
   private readonly client: number;
   /** What votequorum has yet to answer. */
@@ -73,11 +74,12 @@ class NodeProgram {
       { kind: "entry", line: 0, comment: "", key: "model", value: "net" },
     ])!;
     const settings = { nodeId, clusterName: "sim", configured: world.nodes, device };
+    this.core = new QdeviceClient(
+      { ...settings, device: { ...device, host: "qnetd" } },
+      { hasCertificate: false },
+    );
     this.daemon = new SimulatedProcess(
-      new QdeviceClient(
-        { ...settings, device: { ...device, host: "qnetd" } },
-        { hasCertificate: false },
-      ),
+      this.core,
       world,
       (effect) => this.carryOut(effect),
       (record) => world.log(`qdevice on ${nodeId}`, record),
@@ -182,6 +184,11 @@ export class SimulatedQuorumDevice {
 
   constructor(private readonly world: DeviceWorld) {
     this.startServer(0);
+  }
+
+  /** The server has accepted all nodes. After a reboot, it refuses one until its former connection has timed out. */
+  get hasAllNodes(): boolean {
+    return this.world.nodes.every((id) => this.programs.get(id)?.core.phase === "ready");
   }
 
   // --- the server ---

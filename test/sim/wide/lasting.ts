@@ -87,6 +87,9 @@ function drawVictim({ world, prng, resources }: Cluster): SimNode {
 
 export function lastingFault(cluster: Cluster): void {
   const { world, prng, features } = cluster;
+  cluster.until("the quorum device works", () =>
+    world.device?.hasAllNodes === false ? "it lacks a node" : undefined,
+  );
   const victims = [drawVictim(cluster)];
   if (world.nodes.length === 5 && prng.chance(0.7)) {
     victims.push(prng.pick(world.nodes.filter((sim) => sim !== victims[0])));

@@ -51,9 +51,11 @@ export interface AgentDefinition {
   readonly parameters: readonly AgentParameter[];
   /**
    * Parameters of the namesake in resource-agents that this agent lacks, each with the value that asks for nothing. They are not in the
-   * meta-data, so crm refuses them, and so do `start` and `validate-all`.
+   * meta-data, so crm refuses them, and so does `validate-all`. `start` only warns: a stored configuration must still run after an upgrade.
    */
   readonly lacking?: Readonly<Record<string, string>>;
+  /** Those of them without which the resource would start in the wrong place, so that `start` refuses them, too. */
+  readonly indispensable?: readonly string[];
   readonly actions: readonly AgentAction[];
 }
 
@@ -185,11 +187,19 @@ function parameterProblem(d: AgentDefinition, call: AgentCall): string | undefin
   return undefined;
 }
 
-/** Returns the first parameter that is set, but would have no effect. */
-function lackingParameter({ lacking = {} }: AgentDefinition, call: AgentCall): string | undefined {
-  return Object.keys(lacking).find(
-    (name) => call.isSet(name) && call.parameter(name) !== lacking[name],
-  );
+/** Warns of parameters that are set, but have no effect. Returns why this action refuses one. What runs already is not stopped for that. */
+function lackingProblem(
+  { lacking = {}, indispensable = [] }: AgentDefinition,
+  call: AgentCall,
+): string | undefined {
+  if (call.action !== "start" && call.action !== "validate-all") return undefined;
+  for (const [name, harmless] of Object.entries(lacking)) {
+    if (!call.isSet(name) || call.parameter(name) === harmless) continue;
+    const text = `the built-in agent has no parameter ${name}: remove it, or install resource-agents`;
+    if (call.action === "validate-all" || indispensable.includes(name)) return text;
+    call.log(text);
+  }
+  return undefined;
 }
 
 /**
@@ -211,8 +221,6 @@ const DESCRIBING = new Set(["meta-data", "usage", "help"]);
  */
 const UNCHECKED = new Set(["stop", "demote", "status"]);
 
-const STARTING = new Set(["start", "validate-all"]);
-
 /** Creates an agent from its definition. */
 export function defineAgent(definition: AgentDefinition): Agent {
   const meta: AgentDefinition = {
@@ -229,14 +237,9 @@ export function defineAgent(definition: AgentDefinition): Agent {
       const isChecked = !call.isProbe && !UNCHECKED.has(call.action);
       const wrong = isChecked ? parameterProblem(definition, call) : undefined;
       if (wrong !== undefined) return call.fail(Exit.notConfigured, wrong);
-      // What runs already is not stopped for this. Another node may have the namesake.
-      const lacking = STARTING.has(call.action) ? lackingParameter(definition, call) : undefined;
-      if (lacking !== undefined) {
-        return call.fail(
-          Exit.notInstalled,
-          `the built-in agent has no parameter ${lacking}: remove it, or install resource-agents`,
-        );
-      }
+      const lacking = lackingProblem(definition, call);
+      // Another node may have the namesake.
+      if (lacking !== undefined) return call.fail(Exit.notInstalled, lacking);
       try {
         return await action.run(call);
       } catch (error) {

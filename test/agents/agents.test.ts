@@ -120,6 +120,12 @@ describe.each(all)("%s", (key, agent) => {
       const given = { ip: "172.25.12.200", [name]: "other" };
       const { call, reasons } = fakeCall(agent, "validate-all", given, () => ({ exit: 0 }));
       expect([await agent.perform(call), reasons[0]]).toEqual([5, expect.stringContaining(name)]);
+      const start = fakeCall(agent, "start", given, () => ({ exit: 0 }));
+      await agent.perform(start.call);
+      expect([name, start.reasons.some((one) => one.includes(name))]).toEqual([
+        name,
+        name === "network_namespace",
+      ]);
     }
   });
 

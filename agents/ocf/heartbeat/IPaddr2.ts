@@ -106,6 +106,7 @@ export default defineAgent({
     network_namespace: "",
     proto: "",
   },
+  indispensable: ["network_namespace"],
   actions: addressActions({
     announce: (call) => ({
       count: call.number("arp_count"),

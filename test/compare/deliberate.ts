@@ -58,6 +58,10 @@ const resources: readonly Deliberate[] = [
     why: "In Pacemaker it stays unpromoted, so its next monitor fails, and it restarts once more.",
   },
   {
+    what: "When a node is lost, the other instances of a clone stay where they are, as in Pacemaker 3.0. Pacemaker 2.1 may move one and start another in its place.",
+    why: "A healthy instance is not interrupted.",
+  },
+  {
     what: "After a failed stop, the processes of a resource are killed if other nodes may take it over.",
     why: "A resource must not run twice.",
   },

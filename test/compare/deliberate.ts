@@ -42,6 +42,10 @@ const nodes: readonly Deliberate[] = [
     what: "A node under load slows down only its own operations.",
     why: "A slow start does not hold up a failover elsewhere.",
   },
+  {
+    what: "A node that was fenced or stopped, and runs corosync without a manager, holds up the start of services that were not probed there for 20 s. Pacemaker 2.1.5 waits until it joins.",
+    why: "Its manager may never come.",
+  },
 ];
 
 const resources: readonly Deliberate[] = [
@@ -172,6 +176,14 @@ const fencing: readonly Deliberate[] = [
     what: "After `stonith-max-attempts` failures, fencing is tried again with pauses of up to two minutes. Pacemaker waits for the next recheck.",
     why: "Services stay down until it succeeds.",
   },
+  {
+    what: "If all levels of a topology fail, the cluster still waits for the watchdog of a node that has said that it is guarded. The `pcmk_host_list` of a `fence_watchdog` device excludes nodes from that.",
+    why: "The node resets itself either way.",
+  },
+  {
+    what: "Of two nodes that lose each other, neither waits for operations in progress before it fences.",
+    why: "A slow start would cancel out the delay that chooses the survivor.",
+  },
 ];
 
 const remote: readonly Deliberate[] = [
@@ -208,6 +220,18 @@ const remote: readonly Deliberate[] = [
   {
     what: "If somebody stops a bundle's container, its service is stopped properly first.",
     why: "A database does not have to recover.",
+  },
+  {
+    what: "A remote node is shown as offline until a connection is open, and as UNCLEAN if something may run there. The original shows it as online during each attempt to connect.",
+    why: "The status must be true.",
+  },
+  {
+    what: "A new connection waits until deleted ones are closed, so that a connection can be renamed. The original fences the host.",
+    why: "A healthy host must not be reset.",
+  },
+  {
+    what: "With `start-failure-is-fatal=false`, services start elsewhere after the first failed attempt to connect, unless they may be running there.",
+    why: "The attempts never end.",
   },
 ];
 

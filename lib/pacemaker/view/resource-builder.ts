@@ -1,7 +1,6 @@
 /** Turns the resource trees of a ClusterStatus into views. */
 
 import { attr } from "../../base/xml/node.ts";
-import { frozenResources } from "../scheduler/constraints/frozen.ts";
 import { parseRole, Role, roleText } from "../status/roles.ts";
 import type { ClusterStatus, FailedOperation, NodeState, ResourceState } from "../status/state.ts";
 import { currentNode, isActive, leavesOf, topOf } from "../status/tree.ts";
@@ -67,13 +66,12 @@ function failedProbes(failures: readonly FailedOperation[]): FailedProbes {
 export interface ViewContext {
   readonly probes: FailedProbes;
   readonly form: TextForm;
-  readonly frozen: ReadonlySet<ResourceState>;
 }
 
 /** Returns the context for views of a status; its stack decides the form of text. */
 export function viewContextOf(status: ClusterStatus): ViewContext {
   const form = textForm(status.options.texts.get("cluster-infrastructure"));
-  return { probes: failedProbes(status.failures), form, frozen: frozenResources(status) };
+  return { probes: failedProbes(status.failures), form };
 }
 
 /**
@@ -101,7 +99,6 @@ export function primitiveView(resource: ResourceState, context: ViewContext): Pr
 function recordedView(resource: ResourceState, context: ViewContext): PrimitiveView {
   const config = resource.config;
   const agent = config.kind === "primitive" ? config : undefined;
-  const isFrozen = context.frozen.has(resource);
   return {
     kind: "primitive",
     id: resource.id,
@@ -115,10 +112,10 @@ function recordedView(resource: ResourceState, context: ViewContext): PrimitiveV
     active: isActive(resource, true),
     nodes: resource.active.map(nodeRef),
     current: currentNodeRef(resource),
-    management: isFrozen ? "blocked" : management(resource),
-    managed: resource.managed && !isFrozen,
+    management: management(resource),
+    managed: resource.managed,
     maintenance: resource.maintenance,
-    blocked: resource.blocked || isFrozen,
+    blocked: resource.blocked,
     failed: resource.failed,
     failureIgnored: resource.failureIgnored,
     removed: resource.removed,

@@ -147,12 +147,14 @@ class Run {
   /** Waits until the cluster has recovered, and checks that no promised change is lost. */
   private async settle(): Promise<void> {
     const from = performance.now();
+    // Fencing that was still due can take the power of a host while it is being asked.
+    const complaint = () => this.complaint().catch((error: Error) => error.message);
     try {
       await until(
         "the cluster is well",
         SETTLING_MS,
-        async () => ((await this.complaint()) === undefined ? true : undefined),
-        async () => (await this.complaint()) ?? "it is, just now",
+        async () => ((await complaint()) === undefined ? true : undefined),
+        async () => (await complaint()) ?? "it is, just now",
       );
       const lost = await this.changes.lost();
       for (const what of lost) this.scene.violated(what);

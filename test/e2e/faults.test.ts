@@ -210,7 +210,7 @@ describe.skipIf(skip !== undefined)("faults", () => {
       await until("the alerts have arrived", 10_000, async () => {
         const all = await Promise.all(lab.hosts.map((one) => lab.must(one, `cat ${alertLog}`)));
         const lines = all.join("").split("\n");
-        const words = ["start OK", "reload-agent OK", "stop OK"];
+        const words = ["start ok", "reload-agent ok", "stop ok"];
         return words.every((word) => lines.includes(`hacluster ${word}`)) ? true : undefined;
       });
       await lab.must(host!, "crm configure property stop-all-resources=true");

@@ -95,6 +95,8 @@ export function fuzzRemote(seed: number, count: number) {
   const answers = target.answers.length;
   target.post({ kind: "link-opened", link: HONEST, address: "10.0.0.2" });
   target.post({ kind: "link-message", link: HONEST, text: register });
-  if (!target.answers.at(-1)?.includes("lrmd_clientid=")) throw new Error("no answer to register");
+  // A daemon that is ending also asks to shut down.
+  const isAnswered = target.answers.slice(answers).some((text) => text.includes("lrmd_clientid="));
+  if (!isAnswered) throw new Error("no answer to register");
   return { answers, understood };
 }

@@ -189,7 +189,8 @@ shows(
     return expected(ring.after(2000));
   },
   [2, 3],
-  FEWER,
+  // With `ver: 0`, corosync would wait for the end of a manager that does not exist here.
+  { more: { ...FEWER.more, service: "ver: 1" } },
 );
 shows(
   "quorum.expected_votes_tracking: 1",

@@ -263,7 +263,7 @@ export class Workload {
       this.world.view(sim)?.membership.members.length === 1;
     const quorate = attr(reply, CIB_NOTE) === undefined && !isHalf;
     // One millisecond less, because sums of times are not exact. Without corosync, there is nobody to wait for.
-    const isExpecting = !sim.hasMet && sim.node.corosync !== undefined;
+    const isExpecting = !sim.hasMet && !isHalf && sim.node.corosync !== undefined;
     const early = isExpecting && this.world.now - sim.managerSince < MEETING_MS - 1;
     const { label = "", roundSeq: round = 0 } = this.world.view(sim)?.membership ?? {};
     this.acknowledged.push({ mark, quorate, early, label, round });

@@ -37,6 +37,8 @@ const rows = [
   ["name of a node", limitText(NAME_FIELD_BYTES - 1)],
   ["cmap", limitText(CMAP_NAME_MAX)],
   ["CPG", limitText(CPG_NAME_MAX)],
+  ["cpg_zcb_alloc", String(limits.cpgBuffers)],
+  ["exit reason", `${limits.exitReasonCharacters} characters`],
   ["a message", limitText(limits.ringMessageBytes)],
   ["clients", count(limits.ipcClientsPerService)],
 ] as const;

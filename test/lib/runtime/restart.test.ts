@@ -26,7 +26,7 @@ test("the program restarts itself once, as the same process with the same argume
     first,
     first.replace("undefined", "-1"),
     `undefined kept ü ${name}`,
-    "KEPT,PATH",
+    "KEPT,PATH,QUORATE_OPEN_FILES",
   ]);
   expect(await new Response(child.stderr).text()).toBe("");
 });

@@ -2,6 +2,7 @@
  * migration-threshold and failure-timeout depend on the age of a failure. By the controller's clock, a failure must be as old
  * as it really is, whatever the clocks of the nodes show and however often they are set.
  */
+import { asLocal } from "../../../lib/base/time/instant.ts";
 import type { ComputeEffect } from "../../../lib/pacemaker/manager/api.ts";
 import { transientAttributes } from "../../../lib/pacemaker/manager/cib/status.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
@@ -20,7 +21,7 @@ export function auditFailureAges(world: World, sim: SimNode, { cib, now }: Compu
       const resource = /^last-failure-(.*)#/.exec(name)?.[1];
       // The agents do not know when a connection to a remote host has failed.
       if (resource === undefined || world.remotes.find(resource) !== undefined) continue;
-      const age = now - Number(value);
+      const age = asLocal(now).now - Number(value);
       const ages = world.agents.failuresOf(node.id, resource).map((at) => (world.now - at) / 1000);
       if (ages.some((real) => Math.abs(real - age) <= BOUND_S)) continue;
       const last = ages.at(-1)?.toFixed(0) ?? "never";

@@ -193,7 +193,8 @@ export class FenceCalls {
     const result = resultOf(event, device.agent, timeoutMs);
     this.logErrorOutput(event, result, device.agent);
     const isOver = this.context.now - task.since > RETRY_SHARE * timeoutMs;
-    const failed = result.status === OpStatus.done && result.exit !== 0 && !this.isAnswer(task, result);
+    const failed =
+      result.status === OpStatus.done && result.exit !== 0 && !this.isAnswer(task, result);
     if (failed && !isOver && task.tries < device.tries(action)) this.pause(task, String(event.job));
     else for (const then of task.then) then(result);
     this.advance(device);

@@ -15,13 +15,16 @@ function pong(sentMs: number): Uint8Array {
 test.each([
   [32, 48],
   [2048, 3],
-])("with knet_ping_precision %d, 100 slow answers raise the average latency to %d ms", (precision, ms) => {
-  const statistics = new KnetStatistics(() => false);
-  const link = { link: 0, peers: new Map([[2, undefined]]) };
-  statistics.use([link], 1, () => precision);
-  for (let i = 0; i < 10_000; i++) statistics.received(1, 0, pong(0), 64);
-  for (let i = 0; i < 100; i++) statistics.received(50, 0, pong(0), 64);
-  const row = { nodeId: 2, link: 0, connected: true, mtu: 1400 };
-  const found = statistics.values([row]).get("knet.node2.link0.latency_ave");
-  expect(Math.round(Number(found?.value) / 1000)).toBe(ms);
-});
+])(
+  "with knet_ping_precision %d, 100 slow answers raise the average latency to %d ms",
+  (precision, ms) => {
+    const statistics = new KnetStatistics(() => false);
+    const link = { link: 0, peers: new Map([[2, undefined]]) };
+    statistics.use([link], 1, () => precision);
+    for (let i = 0; i < 10_000; i++) statistics.received(1, 0, pong(0), 64);
+    for (let i = 0; i < 100; i++) statistics.received(50, 0, pong(0), 64);
+    const row = { nodeId: 2, link: 0, connected: true, mtu: 1400 };
+    const found = statistics.values([row]).get("knet.node2.link0.latency_ave");
+    expect(Math.round(Number(found?.value) / 1000)).toBe(ms);
+  },
+);

@@ -127,7 +127,10 @@ export class QdeviceClient implements Core<QdeviceEvent, QdeviceEffect> {
   constructor(settings: QdeviceSettings, tls: ClientTls) {
     this.settings = settings;
     this.tls = tls;
-    this.vote = new DeviceVote((effect) => this.out.push(effect));
+    this.vote = new DeviceVote(
+      (effect) => this.out.push(effect),
+      () => this.settings.device.syncTimeoutMs,
+    );
     this.heuristics = new HeuristicsRuns(
       () => this.settings.device.heuristics,
       (effect) => this.out.push(effect),

@@ -23,7 +23,14 @@ export class DeviceVote {
   private confirming: readonly number[] = [];
   private toConfirm: readonly number[] = [];
 
-  constructor(private readonly emit: (effect: QdeviceEffect) => void) {}
+  /** Since when there has been nothing to say. */
+  private quietSince: Millis | undefined;
+
+  /** @param syncTimeoutMs returns how long votequorum waits for a decision */
+  constructor(
+    private readonly emit: (effect: QdeviceEffect) => void,
+    private readonly syncTimeoutMs: () => Millis,
+  ) {}
 
   /** Returns for how long votequorum has not answered. */
   silenceAt(now: Millis): Millis {
@@ -55,7 +62,10 @@ export class DeviceVote {
     }
     // Votequorum may be waiting for the decision, so there is nothing to say yet, unless it still counts a vote.
     const isKnown = this.ringId === undefined && this.lastPoll?.castsVote !== true;
-    if (this.isUndecided && isKnown) return;
+    // But only a poll shows that corosync hangs, and the server would wait for ever for this node's new ring.
+    this.quietSince = this.isUndecided && isKnown ? (this.quietSince ?? now) : undefined;
+    if (this.quietSince !== undefined && now - this.quietSince <= this.syncTimeoutMs()) return;
+    this.quietSince = undefined;
     const castsVote = this.ringId !== undefined;
     this.pendingSince = now;
     this.isDue = false;

@@ -97,3 +97,13 @@ test("a late confirmation does not count in another round of the same processes"
   expect(stage.count("has quorum")).toBeGreaterThan(0);
   expect(stage.count("differs from ours")).toBe(0);
 });
+
+test("a node gets the vote of a device that has just restarted, although the other one's corosync hangs", () => {
+  const stage = Stage.open(`${DEVICE}\n${WEB}`, { nodes: 2, hasDevice: true });
+  const { world } = stage;
+  world.device.resetServer(17_000);
+  stage.until("the device is lost", () => !world.device.hasAllNodes);
+  stage.until("the device is back", () => world.device.hasAllNodes);
+  world.freezeCorosync(stage.node("server7"), 1e9);
+  stage.untilRuns("web", "server6");
+});

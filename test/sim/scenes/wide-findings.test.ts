@@ -107,3 +107,14 @@ test("a node gets the vote of a device that has just restarted, although the oth
   world.freezeCorosync(stage.node("server7"), 1e9);
   stage.untilRuns("web", "server6");
 });
+
+test("a node is fenced, even if its entry and its state were deleted just as it was lost", () => {
+  const stage = Stage.open(`${DEVICE}\n${WEB}\nproperty no-quorum-policy=freeze`);
+  const sim = stage.node("server6");
+  stage.world.network.partition(new Set([7]), new Set([6, 8]));
+  stage.pass(0.2);
+  stage.workload.request(sim, "cib_replace", "nodes", element("nodes"), "");
+  stage.workload.emptyStatus(sim);
+  stage.until("web is taken over", () => /^server[68]$/.test(stage.hostsOf("web")));
+  expect(stage.world.power.cuts).toBe(1);
+});

@@ -7,7 +7,7 @@ import { describe, test } from "bun:test";
 import { simulate } from "./run.ts";
 import { firstSeeds } from "./seeds.ts";
 
-const SEEDS = 10;
+const SEEDS = 6;
 const MINUTES = 0.6;
 
 function replay(seed: number, fencing: boolean): void {

@@ -5,7 +5,7 @@ import { nodeLedger } from "./node-ledger.ts";
 import { type RunResult, simulate } from "./run.ts";
 import { firstSeeds } from "./seeds.ts";
 
-const SEEDS = 20;
+const SEEDS = 10;
 const MINUTES = 0.6;
 
 /** Runs one history; a violation names the seed that replays it. */

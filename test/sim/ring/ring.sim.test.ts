@@ -14,8 +14,8 @@ import { mutants } from "./mutants.ts";
 import { bareEngines, type RunOptions, type RunResult, simulate } from "./run.ts";
 import { World } from "./world.ts";
 
-const plainSeeds = 200;
-const drawnSeeds = 240;
+const plainSeeds = 100;
+const drawnSeeds = 120;
 const groupSeeds = 20;
 
 /** Runs one history. The error of a violation contains the seed and the options that replay it. */

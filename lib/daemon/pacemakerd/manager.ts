@@ -140,6 +140,7 @@ function configOf(
 
 /** The core, and the parts that carry out its effects on this machine. */
 class Manager {
+  private needsSbd = false;
   private readonly options: ManagerOptions;
   private readonly directory: UserDirectory;
   private readonly accounts: ClusterAccounts;
@@ -162,7 +163,6 @@ class Manager {
     lockProgram();
     for (const folder of [CIB_FOLDER, INPUT_FOLDER]) makeFolder(folder, 0o750);
     makeAgentFolders();
-    claimSbd();
     const log = (level: LogLevel, text: string) => this.log(level, text);
     const warn = (text: string) => this.log("warning", text);
     const post = (event: PacemakerdEvent) => this.post(event);
@@ -228,7 +228,12 @@ class Manager {
       "ask-ring": (effect) => ring.post(effect),
       "leave-group": (effect) => ring.post(effect),
       "leave-ring": () => ring.leave(),
-      run: (effect) => agents.run(effect),
+      run: (effect) => {
+        // Not at the start: a manager that is stopped while it starts would leave its claim behind.
+        if (!this.needsSbd) claimSbd();
+        this.needsSbd = true;
+        return agents.run(effect);
+      },
       kill: (effect) => agents.kill(effect.job),
       "end-processes": (effect) => void agents.endProcesses(effect),
       "remote-open": (effect) => void remotes.open(effect),

@@ -70,7 +70,7 @@ export class Controller {
   private readonly plans: PlanHistory;
   /** The input of the last plan. */
   private input: CibDoc | undefined;
-  /** Operations were in progress when it was taken. */
+  /** Operations were in progress when that input was made, so its plan may only fence. */
   private onlyFences = false;
   readonly computation: Computation;
   readonly pacing: Pacing;
@@ -373,10 +373,8 @@ export class Controller {
   }
 
   private firstPart(whole: TransitionGraph): TransitionGraph {
-    if (this.onlyFences && !this.isWaiting) return this.firstFencing.choose(whole);
-    return this.onlyFences
-      ? { ...whole, synapses: [] }
-      : this.firstProbes.choose(whole, this.isWaiting);
+    if (!this.onlyFences) return this.firstProbes.choose(whole, this.isWaiting);
+    return this.isWaiting ? { ...whole, synapses: [] } : this.firstFencing.choose(whole);
   }
 
   /** Carries out the plan as far as possible. */

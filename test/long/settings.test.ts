@@ -8,6 +8,9 @@ import { SharedDisk } from "../e2e/shared-disk.ts";
 const hasFuse = existsSync("/dev/fuse") && process.getuid?.() === 0;
 const skip = whyNot() ?? (hasFuse ? undefined : "resets need root and /dev/fuse");
 if (skip !== undefined) console.log(`e2e of settings skipped: ${skip}`);
+const lacksOriginal = !existsSync("/usr/sbin/crm_mon");
+if (lacksOriginal)
+  console.log("skipped: a test of settings, because Debian's crm_mon is not installed");
 
 setDefaultTimeout(150_000);
 
@@ -94,7 +97,7 @@ describe.skipIf(skip !== undefined)("settings of a host", () => {
     await run("crm node online");
   });
 
-  test.skipIf(!existsSync("/usr/sbin/crm_mon"))(
+  test.skipIf(lacksOriginal)(
     "PCMK_ipc_type and PCMK_ipc_buffer decide how Pacemaker's own tools are connected",
     async () => {
       const sharedKb = async (settings) => {

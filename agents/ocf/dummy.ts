@@ -62,7 +62,7 @@ export async function delay(call: AgentCall, name: string): Promise<void> {
   if (seconds > 0) await call.sleep(seconds * 1000);
 }
 
-/** Returns the result that `fail_start_on` asks for. The action has taken effect all the same. */
+/** Returns the result that `fail_start_on` asks for. The action itself has already taken effect. */
 function requestedResult(call: AgentCall): number {
   const node = call.env["OCF_RESKEY_CRM_meta_on_node"] ?? "";
   if (node === "" || call.parameter("fail_start_on") !== node) return Exit.ok;

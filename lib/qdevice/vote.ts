@@ -62,7 +62,7 @@ export class DeviceVote {
     }
     // Votequorum may be waiting for the decision, so there is nothing to say yet, unless it still counts a vote.
     const isKnown = this.ringId === undefined && this.lastPoll?.castsVote !== true;
-    // But only a poll shows that corosync hangs, and the server would wait for ever for this node's new ring.
+    // After the sync timeout we poll anyway: otherwise a hung corosync goes unnoticed, and the server waits forever for our new ring.
     this.quietSince = this.isUndecided && isKnown ? (this.quietSince ?? now) : undefined;
     if (this.quietSince !== undefined && now - this.quietSince <= this.syncTimeoutMs()) return;
     this.quietSince = undefined;

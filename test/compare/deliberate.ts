@@ -357,7 +357,7 @@ const libraries: readonly Deliberate[] = [
     why: "A synchronisation may never end, and others may take over meanwhile.",
   },
   {
-    what: "With a nodelist but no quorum provider, votes are counted all the same. corosync then calls every part quorate.",
+    what: "With a nodelist but no quorum provider, votes are still counted. The original treats every partition as quorate.",
     why: "Both halves of a split would run the services.",
   },
   {

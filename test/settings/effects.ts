@@ -25,7 +25,7 @@ export const effects = {
   },
   "sim/scenes/settings": {
     "shutdown-escalation: a node whose shutdown is held up": option("shutdown-escalation"),
-    "transition-delay puts a plan off": option("transition-delay"),
+    "transition-delay postpones a plan": option("transition-delay"),
     "cluster-delay is how long a result may be late": option("cluster-delay"),
     "node-action-limit limits each node": [
       "option:node-action-limit",

@@ -15,7 +15,7 @@ const FLUSH_SECONDS = 1;
 
 const actions = table<ResetAction>({ reboot: "reboot", off: "off", crash: "crashdump" });
 
-/** Reads PCMK_panic_action. Whatever is not understood means a reboot, and `warn` is told. */
+/** Reads PCMK_panic_action. An unknown value is reported to `warn`, and falls back to a reboot. */
 export function panicAction(env: Variables, warn = (_text: string): void => {}): PanicAction {
   const text = env["PCMK_panic_action"] || "reboot";
   const word = text.replace(/^sync-/, "");

@@ -65,7 +65,7 @@ export class Dampening {
     } else for (const update of this.release(name)) this.context.multicast(update);
   }
 
-  /** Takes a change; returns what of it must be written at once. */
+  /** Takes a change; returns the updates that must be written immediately. */
   take(update: AttributeUpdate): readonly AttributeUpdate[] {
     if (this.attributes.size === 0) return [update];
     const id = this.state.nodeByUname(update.node)?.id ?? "";
@@ -84,7 +84,7 @@ export class Dampening {
     if (update.isPrivate && !written.has(name) && !held.has(node)) return [update];
     const before = held.has(node) ? held.get(node) : written.get(name);
     const value = valueAfter(before, update.value);
-    // An agent that repeats its value more often than the delay lasts must not put the write off for ever.
+    // A repeated value does not restart the timer, or a frequent monitor would postpone the write forever.
     if (value === before) return held.has(node) ? [] : [update];
     held.set(node, value);
     this.startTimer(name);

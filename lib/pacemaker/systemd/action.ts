@@ -62,7 +62,7 @@ const DEADLINE = "deadline";
 const LOOK = "look";
 const FIRST_PAUSE_MS = 10;
 const LONGEST_PAUSE_MS = 250;
-/** A service that cannot work mostly ends at once. If that fails its start, it moves; as a failed monitor, it would be restarted for ever. */
+/** A broken service usually exits right away. A failed start moves it elsewhere, whereas a failed monitor would restart it forever. */
 const PROBATION_MS = 2000;
 const PROBATIONS_PER_TIMEOUT = 10;
 const NO_OVERRIDE: Override = new Map();

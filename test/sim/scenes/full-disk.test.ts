@@ -1,4 +1,4 @@
-/** A disk that cannot be written takes no node down, so only the status tells of it. */
+/** A disk that cannot be written takes no node down, so the status has to report it. */
 import { expect, test } from "bun:test";
 import { NO_FENCING, shown } from "./holding.ts";
 import { Stage, WEB } from "./stage.ts";

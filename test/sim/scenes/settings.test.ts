@@ -43,7 +43,7 @@ test("a stop may take longer than 20 minutes during a shutdown", () => {
   expect([stage.node("server6").isUp, stage.hostsOf("db")]).toEqual([false, ""]);
 });
 
-test("transition-delay puts a plan off until events have ended, but not for ever, and not stops without quorum", () => {
+test("transition-delay postpones a plan until events settle, up to a limit, but never delays stops without quorum", () => {
   const stage = withSettings(() => ({}), `${NO_FENCING} transition-delay=4s\n${WEB}`);
   stage.pass(3);
   expect(shown(stage, "server6", "web").monitor).toContain("(transition-delay)");

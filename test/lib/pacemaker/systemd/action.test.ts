@@ -199,7 +199,7 @@ describe("a stop", () => {
   });
 });
 
-test("other actions are not implemented", () => {
+test("an action that units lack returns OCF code 3", () => {
   expect(play("promote", [is("active")])).toMatchObject({ rc: 3, changes: [] });
 });
 

@@ -46,6 +46,8 @@ export class SimNode implements SimulatedNode {
   boots = 1;
   /** When the manager's current life began. */
   managerSince: Millis = 0;
+  /** A manager has run since it booted. */
+  hadManager = false;
   /** True if the manager has synchronised with another one in this life. */
   hasMet = false;
   /** Of both processes. */
@@ -106,6 +108,7 @@ export class SimNode implements SimulatedNode {
   /** Ends everything that runs there. */
   powerOff(now: Millis): void {
     this.watchdog.release();
+    this.hadManager = false;
     this.life++;
     this.managerLife++;
     this.boots++;
@@ -117,6 +120,7 @@ export class SimNode implements SimulatedNode {
 
   /** Begins a life of the manager. */
   beginManager(now: Millis, writes: ManagerWrites): void {
+    this.hadManager = true;
     this.managerLife++;
     this.managerSince = now;
     this.hasMet = false;

@@ -186,9 +186,11 @@ export class World {
       });
       return;
     }
+    const hasPredecessor = sim.hadManager;
     sim.beginManager(this.now, this.newWrites(sim));
     const interrupted = sim.endsLeftovers ? this.agents.endLeftovers(sim.id) : new Map();
-    const config = { ...this.startOptions.ofManager(sim, `${this.prng.u32()}`), interrupted };
+    const options = this.startOptions.ofManager(sim, `${this.prng.u32()}`);
+    const config = { ...options, interrupted, hasPredecessor };
     this.perform(sim, sim.node.startManager(this.now, config, this.epochMs(sim)));
     if (this.power.withSbd.has(sim.name)) this.toManager(sim, { kind: "sbd", mode: "disks" });
   }

@@ -2,7 +2,7 @@
  * Records which agents are changing a resource, so that the next manager can end them if this one dies (ARCHITECTURE.md "Safety
  * rules" 9). The records are in /run, as nothing that they describe survives a reboot.
  */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { makeFolder } from "../../runtime/disk.ts";
 import { startTimeOf } from "../../runtime/resource-processes.ts";
 
@@ -11,6 +11,8 @@ const FOLDER = "/run/quorate-agents";
 const HARMLESS: ReadonlySet<string> = new Set(["monitor", "status", "meta-data", "notify"]);
 
 export class AgentRecords {
+  /** Another manager has run since the host booted. */
+  readonly hasPredecessor: boolean;
   private readonly folder: string;
   private readonly warn: (text: string) => void;
   /** Resources that have a record. */
@@ -19,6 +21,7 @@ export class AgentRecords {
   constructor(warn: (text: string) => void, folder = FOLDER) {
     this.warn = warn;
     this.folder = folder;
+    this.hasPredecessor = existsSync(folder);
     makeFolder(folder, 0o700);
   }
 

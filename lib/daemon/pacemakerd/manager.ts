@@ -177,7 +177,8 @@ class Manager {
     this.watchdog = new MachineWatchdog(env, log);
     const records = new AgentRecords(warn);
     const config = configOf(options, loaded, directory, this.watchdog);
-    this.core = new Pacemakerd({ ...config, interrupted: records.endLeftovers() });
+    const { hasPredecessor } = records;
+    this.core = new Pacemakerd({ ...config, hasPredecessor, interrupted: records.endLeftovers() });
     const owner = ownerOf(accounts);
     this.disk = new ManagerDisk({ owner, post });
     this.history = new HistoryFiles({ folder: HISTORY_FOLDER, owner, warn });

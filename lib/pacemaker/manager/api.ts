@@ -417,6 +417,8 @@ export interface PacemakerdConfig {
   readonly stored: StoredState;
   /** By resource, the action during which the previous manager died. Its agent has been ended. */
   readonly interrupted?: ReadonlyMap<string, string>;
+  /** Another manager has run since the host booted, and may have left resources running. */
+  readonly hasPredecessor?: boolean;
   readonly ringTimers: RingTimers;
   readonly cores: number;
   /** How many operations may run here at once, whatever `node-action-limit` says. */

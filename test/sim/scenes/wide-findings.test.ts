@@ -118,3 +118,33 @@ test("a node is fenced, even if its entry and its state were deleted just as it 
   stage.until("web is taken over", () => /^server[68]$/.test(stage.hostsOf("web")));
   expect(stage.world.power.cuts).toBe(1);
 });
+
+const GROUP = `property stonith-enabled=false
+primitive g1 ocf:pacemaker:Dummy
+primitive g2 ocf:pacemaker:Dummy
+group g g1 g2
+location home g 100: server7`;
+
+test.each([
+  ["one member of a group", ["g2"]],
+  ["all that runs", ["g1", "g2"]],
+])("a new manager without quorum stops in order, although the probe of %s hangs", (_, slow) => {
+  const stage = Stage.open(GROUP);
+  const { world } = stage;
+  world.agents.durationOf = ({ resource, action }) =>
+    action === "monitor" && slow.includes(resource) ? Number.POSITIVE_INFINITY : undefined;
+  world.network.partition(new Set([7]), new Set([6, 8]));
+  world.killManager(stage.node("server7"));
+  stage.until("g1 has stopped", () => !world.agents.isRunning(7, "g1"), 5);
+  expect(world.agents.isRunning(7, "g2")).toBe(false);
+});
+
+test("a host that boots without quorum waits for a slow probe, and stops nothing", () => {
+  const stage = Stage.open(GROUP);
+  const { world } = stage;
+  for (const name of ["server6", "server7", "server8"]) world.crash(stage.node(name));
+  world.agents.durationOf = ({ action }) => (action === "monitor" ? 8000 : undefined);
+  stage.event(() => stage.start("server7"));
+  stage.untilLogged("Result of probe operation for g2 on server7: not running");
+  expect(stage.count("Initiating stop")).toBe(0);
+});

@@ -33,6 +33,7 @@ import { PlanHistory } from "./plan-history.ts";
 import { PlanLog } from "./plan-log.ts";
 import type { ControllerPort } from "./port.ts";
 import { type LatestPlan, takeAck, takeDeletion, takeResult } from "./results.ts";
+import { SlowProbes } from "./slow-probes.ts";
 import { type ControllerInput, type ControllerState, nextState } from "./states.ts";
 import type { Takeover } from "./takeover.ts";
 import { type NodeLoad, Throttle } from "./throttle.ts";
@@ -83,6 +84,7 @@ export class Controller {
   private readonly heldBack: HeldBack;
   private readonly firstProbes = new FirstProbes();
   private readonly firstFencing: FirstFencing;
+  private readonly slowProbes: SlowProbes;
   private readonly recheck: Timer;
   private readonly transitionPort: TransitionPort;
 
@@ -103,6 +105,7 @@ export class Controller {
     this.takeover = this.waits.takeover;
     this.heldBack = new HeldBack(context);
     this.firstFencing = new FirstFencing(membership);
+    this.slowProbes = new SlowProbes(context, trigger);
     this.load = new OwnLoad(context, membership, (name) => this.option(name));
     this.planLog = new PlanLog((level, text) => context.log(level, text));
     this.plans = new PlanHistory(context, membership, (name) => this.option(name));
@@ -245,7 +248,8 @@ export class Controller {
     const mayTakeOver = this.takeover.isAllowed(this.quorate === true, this.port.votes());
     if (mayTakeOver && this.quorate === true && !this.isWaiting) this.waits.absent.tookOver();
     const abandoned = this.waits.absent.abandoned(this.port.doc());
-    this.input = schedulingInput(this.port.doc(), {
+    const doc = this.isProbingUrgent ? this.slowProbes.assumed(this.port.doc()) : this.port.doc();
+    this.input = schedulingInput(doc, {
       controllerId: context.self.id,
       members: this.port.members(),
       quorate: this.quorate === true,
@@ -293,6 +297,12 @@ export class Controller {
   /** Resources must stop here, because other nodes may soon start them and we cannot prevent that. */
   get mustStop(): boolean {
     return this.stopsAll || (this.quorate === false && this.stopsWithoutQuorum);
+  }
+
+  /** A host that has just booted without quorum runs nothing, so its probes may take their time. */
+  private get isProbingUrgent(): boolean {
+    const mayRun = this.hadQuorum || this.mayRunTwice || this.context.config.hasPredecessor;
+    return this.mustStop && mayRun === true && (this.stopsAll || !fencingEnabled(this.port.doc()));
   }
 
   get stopsWithoutQuorum(): boolean {
@@ -347,6 +357,7 @@ export class Controller {
     // A slow probe must not hold up the stops of other resources.
     const graph = this.mustStop ? whole : this.firstPart(whole);
     this.firstFencing.planned();
+    this.slowProbes.planned(whole, this.isProbingUrgent);
     if (this.onlyFences && graph.synapses.length === 0) return;
     // Apart from its probes, this plan is a guess until they have results.
     if (graph === whole) this.planLog.logPlan(result);

@@ -7,7 +7,7 @@
  */
 import type { GraphAction, Synapse, TransitionGraph } from "../../scheduler/graph/model.ts";
 
-function isProbe(action: GraphAction): boolean {
+export function isProbe(action: GraphAction): boolean {
   return (
     action.kind === "rsc_op" &&
     action.operation === "monitor" &&

@@ -155,7 +155,10 @@ class Player {
   }
 
   private async fail(fault: Extract<Action, { verb: "fail" }>): Promise<void> {
-    const { name, action, host, result, isLasting } = fault;
+    const { name, action, result, isLasting } = fault;
+    // Of a clone, the instance whose monitor happens to be next would fail.
+    const isOfOneCopy = action === "monitor" && !isLasting;
+    const host = (isOfOneCopy && this.copiesOf(name, fault.host)[0]?.[1]) || fault.host;
     const file = this.path("faults", `${name}.${action}.${host}`);
     const write = () => writeFileSync(file, `${result} ${isLasting ? "always" : "once"}\n`);
     if (action === "monitor") await this.untilMonitored(name, host, write);

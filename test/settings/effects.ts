@@ -105,7 +105,7 @@ export const effects = {
     ],
     "ip_version chooses among": conf("totem", "ip_version transport"),
   },
-  "e2e/ring-rekey": {
+  "long/ring-rekey": {
     "changes to another hash and another cipher": conf("totem", "crypto_cipher crypto_hash"),
   },
   "e2e/watchdog": {

@@ -4,7 +4,7 @@
  * the change, but all nodes are in one ring again afterwards.
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { Hosts, type Kind, whyNoRing } from "./ring-hosts.ts";
+import { Hosts, type Kind, whyNoRing } from "../e2e/ring-hosts.ts";
 
 const skip = whyNoRing();
 if (skip !== undefined) console.log(`e2e of a change of encryption skipped: ${skip}`);

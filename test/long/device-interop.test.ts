@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, expect, setDefaultTimeout, test } from 
 import qdevice from "../../cmd/corosync/corosync-qdevice.ts";
 import qnetd from "../../cmd/corosync/corosync-qnetd.ts";
 import type { Tool } from "../../lib/cli/tool.ts";
-import { Lab, until, whyNotAsRoot } from "./hosts.ts";
+import { Lab, until, whyNotAsRoot } from "../e2e/hosts.ts";
 
 const ORIGINALS = ["/usr/sbin/corosync-qdevice", "/usr/bin/corosync-qnetd", "/usr/bin/pk12util"];
 

@@ -5,12 +5,18 @@
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync } from "node:fs";
-import { Lab, until, whyNot } from "./hosts.ts";
-import { playBlock, silent, type World } from "./story.ts";
-import { TYPED, typeConfiguration } from "./typed-configuration.ts";
-import { move, remove, stonith, vip } from "./walkthrough/address.ts";
-import { currentText, onCurrentStack } from "./walkthrough/current.ts";
-import { colocation, order, test as service, webip, webserver } from "./walkthrough/service.ts";
+import { Lab, until, whyNot } from "../e2e/hosts.ts";
+import { playBlock, silent, type World } from "../e2e/story.ts";
+import { TYPED, typeConfiguration } from "../e2e/typed-configuration.ts";
+import { move, remove, stonith, vip } from "../e2e/walkthrough/address.ts";
+import { currentText, onCurrentStack } from "../e2e/walkthrough/current.ts";
+import {
+  colocation,
+  order,
+  test as service,
+  webip,
+  webserver,
+} from "../e2e/walkthrough/service.ts";
 
 const originals = ["/usr/sbin/corosync", "/usr/sbin/pacemakerd", "/usr/sbin/crm"];
 

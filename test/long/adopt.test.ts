@@ -5,9 +5,9 @@
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { VIRTUAL_ADDRESS } from "../../lib/host/lab/spec.ts";
-import { allOnline, clusterOf } from "./cluster.ts";
-import { Lab, OUTSIDE, until, whyNot } from "./hosts.ts";
-import { adoptEverywhere, useLocalPrograms } from "./original-cluster.ts";
+import { allOnline, clusterOf } from "../e2e/cluster.ts";
+import { Lab, OUTSIDE, until, whyNot } from "../e2e/hosts.ts";
+import { adoptEverywhere, useLocalPrograms } from "../e2e/original-cluster.ts";
 
 function reason(): string | undefined {
   if (process.getuid?.() !== 0) return "the originals need root";

@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync } from "node:fs";
-import { Lab, until, whyNot } from "./hosts.ts";
+import { Lab, until, whyNot } from "../e2e/hosts.ts";
 
 const ORIGINALS = ["/usr/sbin/corosync", "/usr/sbin/pacemakerd", "/usr/sbin/crm_mon"];
 

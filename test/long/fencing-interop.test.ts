@@ -4,9 +4,9 @@
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync } from "node:fs";
-import { allOnline } from "./cluster.ts";
-import { Lab, until, whyNotAsRoot } from "./hosts.ts";
-import { TYPED, typeConfiguration } from "./typed-configuration.ts";
+import { allOnline } from "../e2e/cluster.ts";
+import { Lab, until, whyNotAsRoot } from "../e2e/hosts.ts";
+import { TYPED, typeConfiguration } from "../e2e/typed-configuration.ts";
 
 const originals = ["/usr/sbin/stonith_admin", "/usr/sbin/crm", "/usr/sbin/pcs"];
 

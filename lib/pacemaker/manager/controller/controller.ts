@@ -35,7 +35,7 @@ import type { ControllerPort } from "./port.ts";
 import { type LatestPlan, takeAck, takeDeletion, takeResult } from "./results.ts";
 import { SlowProbes } from "./slow-probes.ts";
 import { type ControllerInput, type ControllerState, nextState } from "./states.ts";
-import type { Takeover } from "./takeover.ts";
+import { otherSideStops, type Takeover } from "./takeover.ts";
 import { type NodeLoad, Throttle } from "./throttle.ts";
 import { Transition, type TransitionPort } from "./transition.ts";
 import { Waits } from "./waits.ts";
@@ -305,6 +305,10 @@ export class Controller {
     return this.mustStop && mayRun === true && (this.stopsAll || !fencingEnabled(this.port.doc()));
   }
 
+  private get othersStop(): boolean {
+    return this.quorate === true && this.stopsWithoutQuorum && otherSideStops(this.port.votes());
+  }
+
   get stopsWithoutQuorum(): boolean {
     return !["ignore", "freeze"].includes(noQuorumPolicy(this.port.doc()));
   }
@@ -350,8 +354,8 @@ export class Controller {
   private computed(result: ScheduleResult): void {
     this.planLog.logMessages(result.messages);
     this.recheck.set(recheckDelay(result.recheckBy, this.context.epochMs(), this.port.doc()));
-    const whole = result.graph;
-    this.fencing.spare(whole);
+    this.fencing.spare(result.graph);
+    const whole = this.waits.starts.allowed(result.graph, this.port.doc(), this.othersStop);
     const isDown = this.stopsAll && ++this.plansDown > PLANS_DOWN;
     if (isDown || whole.synapses.length === 0) this.mayRunTwice = false;
     // A slow probe must not hold up the stops of other resources.
@@ -360,10 +364,10 @@ export class Controller {
     this.slowProbes.planned(whole, this.isProbingUrgent);
     if (this.onlyFences && graph.synapses.length === 0) return;
     // Apart from its probes, this plan is a guess until they have results.
-    if (graph === whole) this.planLog.logPlan(result);
+    if (graph === result.graph) this.planLog.logPlan(result);
     const isEmpty = isDown || graph.synapses.length === 0;
     // A plan that only probes is followed by the real one.
-    const isReal = !isEmpty && graph === whole && this.input !== undefined;
+    const isReal = !isEmpty && graph === result.graph && this.input !== undefined;
     const path = isReal ? this.plans.made(this.planNumber, result, this.input!) : undefined;
     const kept = path === undefined ? "" : `, saving inputs in ${path}`;
     this.context.log("notice", `Calculated transition ${this.planNumber}${kept}`);

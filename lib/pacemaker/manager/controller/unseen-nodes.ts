@@ -16,6 +16,20 @@ import { fencingEnabled } from "./input.ts";
 
 const DEADTIME_MS = 20_000;
 
+export function deadtime(doc: CibDoc): Millis {
+  return parseIntervalMs(clusterOption(doc, "dc-deadtime") ?? "") ?? DEADTIME_MS;
+}
+
+/** Returns the names of the configured nodes of which nothing is known. */
+export function unseenNodes(doc: CibDoc, membership: Membership): readonly string[] {
+  return (sectionOf(doc.root, "nodes")?.children ?? []).flatMap((node) => {
+    const uname = attr(node, "uname") ?? idOf(node);
+    const isHere = membership.isMember(uname);
+    const isRemote = attr(node, "type") === "remote";
+    return isHere || isRemote || nodeState(doc, idOf(node)) !== undefined ? [] : [uname];
+  });
+}
+
 export class UnseenNodes {
   private readonly context: Context;
   private readonly membership: Membership;
@@ -50,21 +64,12 @@ export class UnseenNodes {
     this.deadlines = new Map();
     const isFencedAtStart = isTrue(clusterOption(doc, "startup-fencing"), true);
     if (fencingEnabled(doc) && isFencedAtStart) {
-      const wanted = parseIntervalMs(clusterOption(doc, "dc-deadtime") ?? "") ?? DEADTIME_MS;
-      for (const uname of this.missing(doc)) {
+      const wanted = deadtime(doc);
+      for (const uname of unseenNodes(doc, this.membership)) {
         this.deadlines.set(uname, before.get(uname) ?? this.context.now + wanted);
       }
     }
     if (before.size + this.deadlines.size > 0) this.arm();
-  }
-
-  private missing(doc: CibDoc): readonly string[] {
-    return (sectionOf(doc.root, "nodes")?.children ?? []).flatMap((node) => {
-      const uname = attr(node, "uname") ?? idOf(node);
-      const isHere = this.membership.isMember(uname);
-      const isRemote = attr(node, "type") === "remote";
-      return isHere || isRemote || nodeState(doc, idOf(node)) !== undefined ? [] : [uname];
-    });
   }
 
   private arm(): void {

@@ -10,6 +10,7 @@ import type { Context, Timer } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import { hostOf, remoteStates } from "../remote/state.ts";
 import { AbsentManagers } from "./absent-managers.ts";
+import { FirstStarts } from "./first-starts.ts";
 import { waitFor } from "./held-back.ts";
 import { anyResultWithin, InFlight } from "./in-flight.ts";
 import { heldResources } from "./input.ts";
@@ -38,6 +39,7 @@ export class Waits {
   readonly inFlight = new InFlight();
   readonly absent: AbsentManagers;
   readonly unseen: UnseenNodes;
+  readonly starts: FirstStarts;
   readonly pending: PendingNodes;
   readonly takeover: Takeover;
   private readonly context: Context;
@@ -56,6 +58,7 @@ export class Waits {
     this.membership = membership;
     this.absent = new AbsentManagers(context, membership, trigger);
     this.unseen = new UnseenNodes(context, membership, trigger);
+    this.starts = new FirstStarts(context, membership, trigger);
     this.pending = new PendingNodes(context, membership, trigger);
     this.takeover = new Takeover(context, membership, trigger);
     // Every step ends with a look at what can be done.
@@ -68,6 +71,7 @@ export class Waits {
     this.absent.watch(doc);
     this.takeover.watch(doc);
     this.unseen.watch(doc);
+    this.starts.reset();
     this.pending.watch();
     if (!this.membership.isController) this.leftAlone = [];
   }
@@ -119,14 +123,15 @@ export class Waits {
     const waits = [
       ...(isDelayed ? wait("delay", new Map([[membership.self.nodeId, facts.delayedUntil]])) : []),
       ...wait("manager", this.absent.deadlines),
-      ...waitFor(context, "unseen", this.unseen.awaited),
       ...wait("takeover", this.takeover.holding),
       ...(facts.isNeeded ? wait("operations", this.inFlight.awaited) : []),
     ];
+    const unseen = [...this.starts.awaited, ...(facts.mustStop ? [] : this.unseen.awaited)];
     return [
       ...state("other-manager", facts.hasOtherManager, []),
       ...state("few-managers", facts.hasFewManagers, membership.withoutManager),
       ...(facts.mustStop ? [] : waits),
+      ...waitFor(context, "unseen", new Map(unseen)),
       ...state("planning", facts.isComputing, [membership.self.nodeId]),
       ...state("no-plan", facts.hasFailed, [membership.self.nodeId]),
       ...state("aborts", facts.isAbortedOften, []),

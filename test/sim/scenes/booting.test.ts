@@ -1,0 +1,33 @@
+/** A host that boots does not start what the others are running, even if that needs no quorum. */
+import { expect, test } from "bun:test";
+import { Stage, WEB } from "./stage.ts";
+
+const NO_FENCING = "property stonith-enabled=false";
+
+/** Boots server7, which prefers the service, while it cannot reach the others. */
+function bootedAlone(settings) {
+  const stage = Stage.open(`${NO_FENCING}\n${WEB}\n${settings}`);
+  stage.world.crash(stage.node("server7"));
+  stage.until("web has moved", () => /server[68]/.test(stage.hostsOf("web")));
+  stage.world.network.partition(new Set([7]), new Set([6, 8]));
+  stage.event(() => stage.start("server7"));
+  return stage;
+}
+
+test.each(["property no-quorum-policy=ignore", "rsc_defaults requires=nothing"])(
+  "with %s, it waits for the ring, and says so",
+  (settings) => {
+    const stage = bootedAlone(settings);
+    stage.pass(15);
+    expect(stage.hostsOf("web")).not.toContain("server7");
+    expect(stage.status("server7")).toContain("the cluster waits for server6 and server8");
+    stage.world.network.heal();
+    stage.untilRuns("web", "server7", 10);
+  },
+);
+
+test("a lone survivor starts its services after dc-deadtime", () => {
+  const stage = bootedAlone("property no-quorum-policy=ignore dc-deadtime=8s");
+  for (const name of ["server6", "server8"]) stage.world.crash(stage.node(name));
+  expect(stage.untilRuns("web", "server7", 15)).toBeGreaterThan(8);
+});

@@ -171,6 +171,7 @@ export async function fail(context: ResourceContext): Promise<number> {
   if (context.source.kind !== "live") {
     throw new CrmError("--fail needs a running cluster, not a CIB file", Exit.unimplemented);
   }
+  if (!node.online) throw failure(Exit.disconnected, `Node ${node.name} is not online`);
   const controller = await connectController(context.session);
   try {
     await controller.failResource(targetOf({ resource, node }));

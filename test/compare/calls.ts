@@ -172,15 +172,20 @@ function peaks(before: readonly string[], look: Look, calls: readonly Call[]): r
   return [...most].map(([key, number]) => [key, `${number} at once`]);
 }
 
-/** @param before what ran before the step */
+/**
+ * @param before what ran before the step
+ * @param ignored a host whose calls of resource agents only count for the number of copies
+ */
 export function callFacts(
   before: readonly string[],
   look: Look,
   sequences: readonly Sequence[],
+  ignored = "",
 ): readonly Fact[] {
-  const calls = callsIn(look);
+  const all = callsIn(look);
+  const calls = all.filter(({ kind, host }) => kind !== "resource" || host !== ignored);
   return [
-    ...peaks(before, look, calls),
+    ...peaks(before, look, all),
     ...deeds(calls),
     ...order(calls, sequences),
     ...environments(calls),

@@ -30,6 +30,10 @@ const nodes: readonly Deliberate[] = [
     why: "0.1.0 forgets the locks of a node that returns.",
   },
   {
+    what: "A cluster starts its services as soon as all nodes are there, or as soon as it has quorum and any other partition would stop. Pacemaker always waits for `dc-deadtime`.",
+    why: "Nothing can be running on the missing nodes for long.",
+  },
+  {
     what: "Each node has the transient attribute `#quorate`.",
     why: "It says which version runs there, for upgrades.",
     shows: { as: /^attribute \S+ #quorate: nothing/ },
@@ -179,6 +183,11 @@ const fencing: readonly Deliberate[] = [
   {
     what: "If all levels of a topology fail, the cluster still waits for the watchdog of a node that has said that it is guarded. The `pcmk_host_list` of a `fence_watchdog` device excludes nodes from that.",
     why: "The node resets itself either way.",
+  },
+  {
+    what: "A node that returns shows the history of fencing at once. In Pacemaker, it gets the history some seconds later.",
+    why: "The history is part of what a node adopts when it joins.",
+    shows: { as: /^status fence_event .*: nothing → .*status=success$/, after: /^start /m },
   },
   {
     what: "Of two nodes that lose each other, neither waits for operations in progress before it fences.",

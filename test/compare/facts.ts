@@ -106,9 +106,12 @@ function outcome(look: Look): readonly Fact[] {
 export function factsOf({ steps }: Scenario, looks: readonly Look[]): Run {
   return looks.map((look, at) => {
     const sequences = sequencesOf(configurationOf(steps.slice(0, look.step + 1)));
+    const { action } = steps[look.step] ?? {};
+    // What a host still does between losing quorum and being fenced is a race.
+    const doomed = action?.verb === "cut" && !look.hostsOn.includes(action.host) ? action.host : "";
     const facts = [
       ...outcome(look),
-      ...callFacts(looks[at - 1]?.running ?? [], look, sequences),
+      ...callFacts(looks[at - 1]?.running ?? [], look, sequences, doomed),
       ...(look.cib === "" ? [] : attributes(parseXml(look.cib))),
       ...(look.status === "" ? [] : status(parseXml(look.status))),
     ];

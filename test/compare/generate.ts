@@ -38,6 +38,7 @@ class Author {
   /** The resources that constraints and commands name. */
   private readonly tops: string[] = [];
   private readonly promotable: string[] = [];
+  private readonly cloned: string[] = [];
   private readonly hasFencing: boolean;
   /** The steps that bring back the host that is away. One at a time, so that quorum stays. */
   private wayBack: readonly string[] | undefined;
@@ -77,6 +78,7 @@ class Author {
       const [second, more] = this.primitive();
       return [statement, more, `group ${top} ${name} ${second}`];
     }
+    this.cloned.push(name);
     if (kind === "promotable") this.promotable.push(top);
     const meta = [`promotable=${kind === "promotable"}`, ...this.some(CLONE_META, 0.3)];
     return [statement, `clone ${top} ${name} meta ${meta.join(" ")}`];
@@ -144,7 +146,8 @@ class Author {
     const { random } = this;
     const name = random.pick(this.primitives);
     const action = random.pick(["start", "start", "stop", "promote", "demote", "migrate_to"]);
-    const crash = `crash ${name} ${random.pick([host, "any"])}`;
+    // If all instances of a clone crashed, chance would decide whose monitor notices that before it is stopped.
+    const crash = `crash ${name} ${random.pick([host, this.cloned.includes(name) ? host : "any"])}`;
     return random.pick([
       [crash],
       [`fail ${name} monitor any ${random.pick([1, 1, 2, 5, 6, 7, 9, 190])}`],

@@ -34,6 +34,7 @@ const SETTLE_MS = 45_000;
 const QUIET_MS = 300;
 /** Longer than the intervals of the monitors in scenarios. */
 const MONITOR_MS = 3_000;
+const NEXT_MONITOR_MS = 600;
 const POLL_MS = 50;
 
 const SHOW_STATUS = "exec crm_mon --output-as=xml --inactive";
@@ -260,6 +261,11 @@ export async function play(cluster: Cluster, { steps }: Scenario): Promise<reado
         // Without fencing, our controller is idle for this long before it takes over.
         await player.settle();
         await Bun.sleep(TOKEN_MS);
+      }
+      if (action.verb === "fail" && !action.isLasting) {
+        // If the resource is left running, its next monitor succeeds, which belongs to this step.
+        await player.settle();
+        await Bun.sleep(NEXT_MONITOR_MS);
       }
       const look = await player.look(at, outcome);
       looks.push(look);

@@ -28,7 +28,7 @@ export function statusXml(
     failCounts: options.failCounts,
     failures: options.failCounts,
   };
-  return element(name, {}, clusterXml(clusterView(status), show, formatTime));
+  return element(name, {}, clusterXml(clusterView(status, false), show, formatTime));
 }
 
 function injectionXml(item: Injection): XmlElement {

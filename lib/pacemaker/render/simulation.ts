@@ -46,7 +46,7 @@ export interface StatusOptions {
 /** Returns what is printed before the first status: settings and counts that explain why little happens. */
 export function preambleLines(status: ClusterStatus): string[] {
   const lines = managementLines(status);
-  const { disabled, blocked, resources } = clusterView(status).summary;
+  const { disabled, blocked, resources } = clusterView(status, false).summary;
   if (disabled > 0 || blocked > 0) {
     if (lines.length > 0) lines.push("");
     lines.push(
@@ -64,7 +64,7 @@ export function statusLines(
   options: StatusOptions,
   formatTime: FormatTime,
 ): string[] {
-  const view = clusterView(status);
+  const view = clusterView(status, false);
   const lines: string[] = [];
   const out: ListWriter = new Writer();
   out.begin(title);

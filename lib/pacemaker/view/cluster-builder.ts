@@ -287,11 +287,14 @@ function bans(status: ClusterStatus): BanView[] {
   );
 }
 
-/** Returns everything that a monitor can show of a status. */
-export function clusterView(status: ClusterStatus): ClusterView {
+/**
+ * Returns everything that a monitor can show of a status.
+ * @param heedsTickets shows what a lost ticket freezes as blocked, as crm_mon does and crm_simulate does not
+ */
+export function clusterView(status: ClusterStatus, heedsTickets = true): ClusterView {
   const protocol = protocolState(status);
   const head = summary(status, protocol);
-  const context = viewContextOf(status);
+  const context = viewContextOf(status, heedsTickets);
   const { form } = context;
   return {
     kind: "cluster",

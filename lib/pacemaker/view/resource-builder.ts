@@ -1,6 +1,7 @@
 /** Turns the resource trees of a ClusterStatus into views. */
 
 import { attr } from "../../base/xml/node.ts";
+import { frozenResources } from "../scheduler/constraints/frozen.ts";
 import { parseRole, Role, roleText } from "../status/roles.ts";
 import type { ClusterStatus, FailedOperation, NodeState, ResourceState } from "../status/state.ts";
 import { currentNode, isActive, leavesOf, topOf } from "../status/tree.ts";
@@ -66,12 +67,14 @@ function failedProbes(failures: readonly FailedOperation[]): FailedProbes {
 export interface ViewContext {
   readonly probes: FailedProbes;
   readonly form: TextForm;
+  readonly frozen: ReadonlySet<ResourceState>;
 }
 
 /** Returns the context for views of a status; its stack decides the form of text. */
-export function viewContextOf(status: ClusterStatus): ViewContext {
+export function viewContextOf(status: ClusterStatus, heedsTickets = true): ViewContext {
   const form = textForm(status.options.texts.get("cluster-infrastructure"));
-  return { probes: failedProbes(status.failures), form };
+  const frozen = heedsTickets ? frozenResources(status) : new Set<ResourceState>();
+  return { probes: failedProbes(status.failures), form, frozen };
 }
 
 /**
@@ -99,6 +102,7 @@ export function primitiveView(resource: ResourceState, context: ViewContext): Pr
 function recordedView(resource: ResourceState, context: ViewContext): PrimitiveView {
   const config = resource.config;
   const agent = config.kind === "primitive" ? config : undefined;
+  const isFrozen = context.frozen.has(resource);
   return {
     kind: "primitive",
     id: resource.id,
@@ -112,10 +116,10 @@ function recordedView(resource: ResourceState, context: ViewContext): PrimitiveV
     active: isActive(resource, true),
     nodes: resource.active.map(nodeRef),
     current: currentNodeRef(resource),
-    management: management(resource),
-    managed: resource.managed,
+    management: isFrozen ? "blocked" : management(resource),
+    managed: resource.managed && !isFrozen,
     maintenance: resource.maintenance,
-    blocked: resource.blocked,
+    blocked: resource.blocked || isFrozen,
     failed: resource.failed,
     failureIgnored: resource.failureIgnored,
     removed: resource.removed,

@@ -19,6 +19,8 @@ function viewWith(policy: string) {
   return clusterView(readStatus(cibDoc(root), 1_500_000_000));
 }
 
-test("a ticket that was never granted is listed", () => {
+test("a ticket that was never granted is listed, and what it freezes is blocked", () => {
   expect(viewWith("stop").tickets).toMatchObject([{ id: "site", granted: false }]);
+  expect(viewWith("stop").resources).toMatchObject([{ managed: true, blocked: false }]);
+  expect(viewWith("freeze").resources).toMatchObject([{ managed: false, blocked: true }]);
 });

@@ -98,6 +98,12 @@ const KEYS = new Map([
 const isQuestion = ({ kind, action }: Call) =>
   kind === "fence" && /list|status|monitor/.test(action);
 
+/** Whether a healthy monitor runs between two changes of its resource depends on when the second plan is made. */
+function isInterim(call: Call, at: number, own: readonly Call[]): boolean {
+  const isHealthy = call.action.startsWith("monitor/") && ["0", "8"].includes(call.exit);
+  return isHealthy && own.slice(at + 1).some(({ action }) => ROLE_AFTER.has(action));
+}
+
 function deeds(calls: readonly Call[]): readonly Fact[] {
   const keyOf = (call: Call) => `${KEYS.get(call.kind)} ${subjectOf(call)}`;
   const groups = Map.groupBy(
@@ -105,7 +111,7 @@ function deeds(calls: readonly Call[]): readonly Fact[] {
     keyOf,
   );
   return [...groups].map(([key, own]) => {
-    const words = own.map(deedOf);
+    const words = own.filter((call, at) => !isInterim(call, at, own)).map(deedOf);
     // Alerts run side by side.
     return [key, (own[0]?.kind === "alert" ? words.sort() : words).join(" ")];
   });

@@ -7,6 +7,7 @@ import { connectController, RequestRefused, type ResourceTarget } from "../../cl
 import type { NodeState, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
 import {
+  failure,
   outermostUnlessForced,
   type ResourceContext,
   wantedNode,

@@ -8,8 +8,18 @@ export interface Deliberate {
   readonly what: string;
   readonly why: string;
   /** How a comparison sees it: `as` matches the line of the difference, and `after` the steps up to there. */
-  readonly shows?: { readonly as: RegExp; readonly after?: RegExp };
+  readonly shows?: { readonly as: Pick<RegExp, "test">; readonly after?: RegExp };
 }
+
+/** Matches calls that differ only in their notifications, and what notifications say. */
+const onlyNotifications = {
+  test(line: string): boolean {
+    if (/^environment .* OCF_RESKEY_CRM_meta_notify_/.test(line)) return true;
+    const sides = /^calls [^:]*: (.*) → (.*)$/.exec(line)?.slice(1) ?? [];
+    const deeds = sides.map((side) => side.replace(/(pre|post)-\w+=0|nothing| /g, ""));
+    return deeds.length === 2 && deeds[0] === deeds[1];
+  },
+};
 
 const nodes: readonly Deliberate[] = [
   {
@@ -32,6 +42,15 @@ const nodes: readonly Deliberate[] = [
   {
     what: "A cluster starts its services as soon as all nodes are there, or as soon as it has quorum and any other partition would stop. Pacemaker always waits for `dc-deadtime`.",
     why: "Nothing can be running on the missing nodes for long.",
+  },
+  {
+    what: "A transient attribute that is set for a node that is off shows in the CIB at once. Pacemaker accepts it, but does not write it.",
+    why: "What was accepted can be read back.",
+    shows: {
+      as: /^attribute server\d (standby|#health-disk): nothing → /,
+      after:
+        /^(?:kill|cut|stop) (server\d)\n(?:(?!start ).*\n)*.* -N \1 -n (standby .* reboot|'#health)/m,
+    },
   },
   {
     what: "Each node has the transient attribute `#quorate`.",
@@ -66,8 +85,13 @@ const resources: readonly Deliberate[] = [
     why: "In Pacemaker it stays unpromoted, so its next monitor fails, and it restarts once more.",
   },
   {
-    what: "When a node is lost, the other instances of a clone stay where they are, as in Pacemaker 3.0. Pacemaker 2.1 may move one and start another in its place.",
+    what: "When a node is lost, or an instance of a clone fails or is probed, the other instances stay where they are, as in Pacemaker 3.0. Pacemaker 2.1 may restart or move them.",
     why: "A healthy instance is not interrupted.",
+  },
+  {
+    what: "The instances of a clone with `ordered=true` may take their turns in another sequence, and so get other notifications.",
+    why: "In Pacemaker, the sequence depends on which node has joined first.",
+    shows: { as: onlyNotifications, after: /notify=true.* ordered=true/ },
   },
   {
     what: "After a failed stop, the processes of a resource are killed if other nodes may take it over.",

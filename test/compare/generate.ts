@@ -38,6 +38,7 @@ class Author {
   /** The resources that constraints and commands name. */
   private readonly tops: string[] = [];
   private readonly promotable: string[] = [];
+  private readonly hasRoles: string[] = [];
   private readonly cloned: string[] = [];
   private readonly hasFencing: boolean;
   /** The steps that bring back the host that is away. One at a time, so that quorum stays. */
@@ -56,6 +57,7 @@ class Author {
     const { random } = this;
     const name = "abcdefghij"[this.primitives.length] ?? "";
     this.primitives.push(name);
+    if (isPromotable) this.hasRoles.push(name);
     const reactions = [...ON_FAIL, ...(this.hasFencing ? ["fence"] : [])];
     const onFail = random.chance(0.25) ? ` on-fail=${random.pick(reactions)}` : "";
     const promoted = ` role=Unpromoted op monitor interval=1200ms role=Promoted${random.chance(0.3) ? " on-fail=demote" : ""}`;
@@ -148,12 +150,15 @@ class Author {
     const action = random.pick(["start", "start", "stop", "promote", "demote", "migrate_to"]);
     // If all instances of a clone crashed, chance would decide whose monitor notices that before it is stopped.
     const crash = `crash ${name} ${random.pick([host, this.cloned.includes(name) ? host : "any"])}`;
+    // Overwriting the role of a promoted instance would race with its monitor.
+    const file = `/run/trace/${name}.role`;
+    const unlessRunning = this.hasRoles.includes(name) ? `[ -e ${file} ] || ` : "";
     return random.pick([
       [crash],
       [`fail ${name} monitor any ${random.pick([1, 1, 2, 5, 6, 7, 9, 190])}`],
       [`fail ${name} ${action} ${host} ${random.pick([1, 1, 5, 6])}`, crash],
       [`fail ${name} ${action} ${host} 1`, `any: crm_attribute -N ${host} -n standby -v true`],
-      [`${host}: echo Started > /run/trace/${name}.role`, `any: crm_resource --refresh -r ${name}`],
+      [`${host}: ${unlessRunning}echo Started > ${file}`, `any: crm_resource --refresh -r ${name}`],
     ]);
   }
 

@@ -98,10 +98,15 @@ const KEYS = new Map([
 const isQuestion = ({ kind, action }: Call) =>
   kind === "fence" && /list|status|monitor/.test(action);
 
-/** Whether a healthy monitor runs between two changes of its resource depends on when the second plan is made. */
-function isInterim(call: Call, at: number, own: readonly Call[]): boolean {
-  const isHealthy = call.action.startsWith("monitor/") && ["0", "8"].includes(call.exit);
-  return isHealthy && own.slice(at + 1).some(({ action }) => ROLE_AFTER.has(action));
+const isHealthy = ({ action, exit }: Call): boolean =>
+  action.startsWith("monitor/") && ["0", "8"].includes(exit);
+
+/** Whether a healthy monitor runs before another change of its resource, or before a notification, depends on when plans are made. */
+function withoutTiming(calls: readonly Call[]): readonly Call[] {
+  const lastChange = calls.findLastIndex(({ action }) => ROLE_AFTER.has(action));
+  const isNotified = calls.slice(lastChange + 1).some(({ action }) => /^(pre|post)-/.test(action));
+  const kept = calls.filter((call, at) => at > lastChange || !isHealthy(call));
+  return isNotified ? kept.toSorted((a, b) => Number(isHealthy(a)) - Number(isHealthy(b))) : kept;
 }
 
 function deeds(calls: readonly Call[]): readonly Fact[] {
@@ -111,7 +116,7 @@ function deeds(calls: readonly Call[]): readonly Fact[] {
     keyOf,
   );
   return [...groups].map(([key, own]) => {
-    const words = own.filter((call, at) => !isInterim(call, at, own)).map(deedOf);
+    const words = withoutTiming(own).map(deedOf);
     // Alerts run side by side.
     return [key, (own[0]?.kind === "alert" ? words.sort() : words).join(" ")];
   });

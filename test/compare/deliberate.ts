@@ -11,15 +11,18 @@ export interface Deliberate {
   readonly shows?: { readonly as: Pick<RegExp, "test">; readonly after?: RegExp };
 }
 
-/** Matches calls that differ only in their notifications, and what notifications say. */
-const onlyNotifications = {
-  test(line: string): boolean {
-    if (/^environment .* OCF_RESKEY_CRM_meta_notify_/.test(line)) return true;
-    const sides = /^calls [^:]*: (.*) → (.*)$/.exec(line)?.slice(1) ?? [];
-    const deeds = sides.map((side) => side.replace(/(pre|post)-\w+=0|nothing| /g, ""));
-    return deeds.length === 2 && deeds[0] === deeds[1];
-  },
-};
+/** Matches a difference of calls that is gone without these calls, and the lines of `also`. */
+function onlyIn(calls: RegExp, also?: RegExp): Pick<RegExp, "test"> {
+  return {
+    test(line) {
+      const sides = /^calls [^:]*: (.*) → (.*)$/.exec(line)?.slice(1) ?? [];
+      const [first, second] = sides.map((side) =>
+        side.replace(calls, "").replace(/nothing| /g, ""),
+      );
+      return (first !== undefined && first === second) || also?.test(line) === true;
+    },
+  };
+}
 
 const nodes: readonly Deliberate[] = [
   {
@@ -91,7 +94,18 @@ const resources: readonly Deliberate[] = [
   {
     what: "The instances of a clone with `ordered=true` may take their turns in another sequence, and so get other notifications.",
     why: "In Pacemaker, the sequence depends on which node has joined first.",
-    shows: { as: onlyNotifications, after: /notify=true.* ordered=true/ },
+    shows: {
+      as: onlyIn(/(pre|post)-\w+=0/g, /^environment .* OCF_RESKEY_CRM_meta_notify_/),
+      after: /notify=true.* ordered=true/,
+    },
+  },
+  {
+    what: "A plan that follows a start knows the promotion score that this start has set. Pacemaker may plan before the score is written, and promote another instance for a moment.",
+    why: "Attributes and results arrive in the order in which they were sent.",
+    shows: {
+      as: onlyIn(/promote=0 demote=0( monitor\/1000=0)?|monitor\/1000=0/g),
+      after: /promotable=true/,
+    },
   },
   {
     what: "After a failed stop, the processes of a resource are killed if other nodes may take it over.",
@@ -321,6 +335,11 @@ const tools: readonly Deliberate[] = [
     what: "`crm_resource --fail` adds one to the fail count; Pacemaker 2.1 adds two.",
     why: "It is one failure.",
     shows: { as: /^failures \S+ fail-count-\S+#asyncmon_0: (2 → 1|4 → 2)$/ },
+  },
+  {
+    what: "`crm_resource --refresh` for a node that is off returns at once. In Pacemaker 3.0, it waits for an answer from that node.",
+    why: "Scripts never hang.",
+    shows: { as: /^exit: 137 → 0$/, after: /--refresh -N server\d\n$/ },
   },
   {
     what: "`crm_shadow` starts no shell, but prints what to type.",

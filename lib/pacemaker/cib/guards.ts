@@ -33,7 +33,8 @@ export function isSbdAgent(agent: string): boolean {
   return agent === "fence_sbd" || agent === "external/sbd";
 }
 
-function entryOf(root: XmlElement, uname: string): XmlElement | undefined {
+/** Returns the `node` element with this name. */
+export function entryOf(root: XmlElement, uname: string): XmlElement | undefined {
   return sectionOf(root, "nodes")?.children.find((one) => attr(one, "uname") === uname);
 }
 
@@ -43,23 +44,26 @@ export function storedGuard(root: XmlElement, uname: string, name: GuardName): s
   return node && nvpairValue(node, "instance_attributes", name);
 }
 
+function guardIds(nodeId: string, name: GuardName): readonly [setId: string, pairId: string] {
+  return [`nodes-${nodeId}`, `nodes-${nodeId}-${name.slice(1)}`];
+}
+
 /** Returns the `node` element that stores a value. */
 export function guardEntry(
   node: { readonly id: string; readonly uname: string; readonly type?: "remote" },
   name: GuardName,
   value: string,
 ): XmlElement {
-  const pair = element("nvpair", { id: `nodes-${node.id}-${name.slice(1)}`, name, value });
-  return element("node", { ...node }, [
-    element("instance_attributes", { id: `nodes-${node.id}` }, [pair]),
-  ]);
+  const [setId, pairId] = guardIds(node.id, name);
+  const pair = element("nvpair", { id: pairId, name, value });
+  return element("node", { ...node }, [element("instance_attributes", { id: setId }, [pair])]);
 }
 
 /** Returns the CIB with a value in the entry of a node; the same if the entry is gone, or if another element has one of the usual ids. */
 function withGuard(root: XmlElement, uname: string, name: GuardName, value: string): XmlElement {
   const entry = entryOf(root, uname);
   if (entry === undefined || storedGuard(root, uname, name) === value) return root;
-  const [setId, pairId] = [`nodes-${idOf(entry)}`, `nodes-${idOf(entry)}-${name.slice(1)}`];
+  const [setId, pairId] = guardIds(idOf(entry), name);
   const isTaken = (id: string): boolean => findById(root, id) !== findById(entry, id);
   if (isTaken(setId) || isTaken(pairId)) return root;
   const isStale = (one: XmlElement): boolean => attr(one, "name") === name || idOf(one) === pairId;

@@ -4,6 +4,7 @@
  * and are read as it reads them. The same applies to members without a manager, while the controller holds their resources back.
  */
 import { attr, child, idOf, type XmlElement } from "../../base/xml/node.ts";
+import { type CibDoc, sectionOf } from "../cib/document.ts";
 import { addActive } from "./active.ts";
 import { isKnownDown } from "./activity.ts";
 import { AgentRc, OpStatus, parseOperation } from "./history.ts";
@@ -29,6 +30,11 @@ export function historiesIn(lrm: XmlElement | undefined): readonly XmlElement[] 
 /** Returns the `lrm_resource` elements of a `node_state`. */
 export function historiesOf(state: XmlElement | undefined): readonly XmlElement[] {
   return historiesIn(state && child(state, "lrm"));
+}
+
+/** Returns the `lrm_resource` elements of all nodes. */
+export function allHistories(doc: CibDoc): readonly XmlElement[] {
+  return (sectionOf(doc.root, "status")?.children ?? []).flatMap(historiesOf);
 }
 
 /** Returns whether a history has no result at all. */

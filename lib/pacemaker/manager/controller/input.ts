@@ -24,7 +24,7 @@ import { upgradeRoot } from "../../cib/upgrade.ts";
 import { bundleOf } from "../../status/bundles.ts";
 import { HOLDS_ATTRIBUTE, reportedHolds } from "../../status/holds.ts";
 import { withoutInstance } from "../../status/tree.ts";
-import { historiesOf } from "../../status/unreached.ts";
+import { allHistories, historiesOf } from "../../status/unreached.ts";
 import { isKnownDown } from "../activity.ts";
 import { applyLoss, applyOff, clusterOption } from "../cib/deliver.ts";
 import { type NodeName, nodeState, withTransient } from "../cib/status.ts";
@@ -185,8 +185,7 @@ function isDoubtful(resource: XmlElement): boolean {
 function withoutDoubtfulRecovery(doc: CibDoc): CibDoc {
   const hasQuorum = attr(doc.root, "have-quorum") === "1";
   if (hasQuorum || noQuorumPolicy(doc) !== "freeze") return doc;
-  const histories = (sectionOf(doc.root, "status")?.children ?? []).flatMap(historiesOf);
-  const doubtful = withBundles(doc, histories.filter(isDoubtful).map(resourceOf));
+  const doubtful = withBundles(doc, allHistories(doc).filter(isDoubtful).map(resourceOf));
   if (doubtful.size === 0) return doc;
   return withUnmanaged(doc, (id) => doubtful.has(id));
 }

@@ -5,11 +5,12 @@
  */
 
 import type { Millis } from "../../../base/core.ts";
-import { attr, element, idOf, type XmlElement } from "../../../base/xml/node.ts";
+import { element, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { LEASE_OVER, NO_LEASE, type RemoteGuard } from "../../../wire/remote/lease.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import {
   DISKS,
+  entryOf,
   type GuardName,
   guardEntry,
   NO_GUARD,
@@ -195,7 +196,7 @@ export class RemoteLeases {
     const isSent = lease.written?.text === text && now - lease.written.at < REWRITE_MS;
     if (isSent || !this.port.hasQuorum()) return;
     lease.written = { text, at: now };
-    const entry = sectionOf(root, "nodes")?.children.find((one) => attr(one, "uname") === uname);
+    const entry = entryOf(root, uname);
     const node = { id: entry === undefined ? uname : idOf(entry), uname, type: "remote" } as const;
     for (const [name, value] of changed) {
       this.port.write(element("nodes", {}, [guardEntry(node, name, value)]));

@@ -19,7 +19,7 @@ import { bundleOf } from "../../status/bundles.ts";
 import { OpStatus } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
 import { withoutInstance } from "../../status/tree.ts";
-import { historiesOf, isUnprobed, SERIAL } from "../../status/unreached.ts";
+import { allHistories, historiesOf, isUnprobed, SERIAL } from "../../status/unreached.ts";
 import { isKnownDown, mayRun } from "../activity.ts";
 import { clusterOption } from "../cib/deliver.ts";
 import { nodeState, transientAttributes, withAttrs } from "../cib/status.ts";
@@ -99,7 +99,7 @@ export function withoutSilentHosts(doc: CibDoc): CibDoc {
       (one) => attr(last, "op-status") === String(one),
     );
   };
-  const histories = (sectionOf(doc.root, "status")?.children ?? []).flatMap(historiesOf);
+  const histories = allHistories(doc);
   const bans = names
     .filter((name) => histories.some((history) => idOf(history) === name && hasFailed(history)))
     .map((node) =>

@@ -1,5 +1,5 @@
 /** Faults that wide seeds have found, each reduced to what it takes. */
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { element } from "../../../lib/base/xml/node.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 
@@ -83,6 +83,19 @@ test.each(["fenced", "stopped"])(
     stage.untilRuns("web", "server7", 25);
   },
 );
+
+test("a node whose manager has died is not taken for a pending one", () => {
+  const stage = Stage.open("property stonith-enabled=false");
+  const { controller } = stage.view("server6");
+  const trigger = spyOn(controller, "trigger");
+  const sim = stage.node("server8");
+  sim.managerBlockedUntil = Number.POSITIVE_INFINITY;
+  stage.world.killManager(sim);
+  stage.pass(30);
+  const reasons = trigger.mock.calls.map(([reason]) => reason);
+  expect(reasons).toContain("Manager lost");
+  expect(reasons).not.toContain("A pending node has not joined");
+});
 
 test("a late confirmation does not count in another round of the same processes", () => {
   const stage = Stage.open(DEVICE);

@@ -100,7 +100,7 @@ export class Controller {
       confirm: (action, failed, follows) => this.transition?.fenced(action, failed, follows),
       trigger,
     });
-    this.waits = new Waits(context, membership, trigger);
+    this.waits = new Waits(context, membership, trigger, () => port.doc());
     this.inFlight = this.waits.inFlight;
     this.takeover = this.waits.takeover;
     this.heldBack = new HeldBack(context);

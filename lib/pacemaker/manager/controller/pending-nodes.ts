@@ -17,12 +17,17 @@ export class PendingNodes {
   private deadlines = new Map<number, Millis>();
   private readonly timer: Timer;
 
-  constructor(context: Context, membership: Membership, trigger: (reason: string) => void) {
+  constructor(
+    context: Context,
+    membership: Membership,
+    trigger: (reason: string) => void,
+    doc: () => CibDoc,
+  ) {
     this.context = context;
     this.membership = membership;
     this.timer = context.timer("pending-nodes", () => {
       this.arm();
-      trigger("A pending node has not joined");
+      if (this.overdue(doc()).length > 0) trigger("A pending node has not joined");
     });
   }
 

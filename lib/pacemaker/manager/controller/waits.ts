@@ -53,13 +53,14 @@ export class Waits {
     context: Context,
     membership: Membership,
     trigger: (reason: string, cause?: string) => void,
+    doc: () => CibDoc,
   ) {
     this.context = context;
     this.membership = membership;
     this.absent = new AbsentManagers(context, membership, trigger);
     this.unseen = new UnseenNodes(context, membership, trigger);
     this.starts = new FirstStarts(context, membership, trigger);
-    this.pending = new PendingNodes(context, membership, trigger);
+    this.pending = new PendingNodes(context, membership, trigger, doc);
     this.takeover = new Takeover(context, membership, trigger);
     // Every step ends with a look at what can be done.
     this.overdue = context.timer("overdue", () => {});

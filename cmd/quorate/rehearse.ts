@@ -163,7 +163,7 @@ export default defineTool({
   summary: "Let your own cluster fail in a simulation, and see what happens",
   usage: "[OPTION ...]",
   description: `Starts the cluster's configuration in a simulator that runs the same daemons, lets nodes, networks and services fail, and measures
-how long each service is missing. The real cluster is only read.
+how long each service is missing. The real cluster is only read. Rules see its present time, in the time zone of this host.
 
 Failures: ${NAMES.join(", ")} (default: all)`,
   examples: [

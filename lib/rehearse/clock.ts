@@ -1,4 +1,5 @@
-/** Times as people read them. The clock of a simulated cluster shows UTC. */
+/** Times as people read them. */
+import type { LocalInstant } from "../base/time/instant.ts";
 import { timeText } from "../pacemaker/history/sentences.ts";
 
 /** Returns "0.8 s", "12 s" or "2.5 min". */
@@ -7,5 +8,7 @@ export function durationText(ms: number): string {
   return `${(ms / 1000).toFixed(ms < 9950 ? 1 : 0)} s`;
 }
 
-/** Returns the time of day for epoch seconds. */
-export const clockText = (epoch: number) => timeText(epoch * 1000, 0).slice("2026-12-22 ".length);
+/** Returns a function that gives the time of day for epoch seconds, in the time zone of an instant. */
+export function clockOf({ offset = 0 }: LocalInstant): (epoch: number) => string {
+  return (epoch) => timeText(epoch * 1000, offset).slice("2026-12-22 ".length);
+}

@@ -3,6 +3,7 @@ import type { Millis } from "../base/core.ts";
 import { CrmError, isRejection } from "../base/error.ts";
 import { Exit } from "../base/exit.ts";
 import { parseScore } from "../base/score.ts";
+import type { LocalInstant } from "../base/time/instant.ts";
 import { parseTimeoutMs } from "../base/time/interval.ts";
 import {
   attr,
@@ -85,6 +86,8 @@ export const memoryFor = (cluster: RehearsedCluster) =>
 /** What is known about a cluster besides its CIB. */
 export interface ClusterKnowledge {
   readonly config?: CorosyncConfig | undefined;
+  /** Its time, on which rules can depend. */
+  readonly now?: LocalInstant;
   /** Meta-data by `agentName`. */
   readonly agents?: ReadonlyMap<string, AgentInfo>;
   /** How long actions took, from the cluster's history; what the status remembers counts first. */
@@ -181,7 +184,7 @@ function servicesOf({ cib }: ClusterStatus): readonly Primitive[] {
 /** Prepares a cluster. @throws CrmError if the configuration cannot be used */
 export function rehearsedCluster(
   doc: CibDoc,
-  { config, agents, recorded, takes, tries = new Map() }: ClusterKnowledge = {},
+  { config, agents, recorded, takes, tries = new Map(), now }: ClusterKnowledge = {},
 ): RehearsedCluster {
   const upgraded = upgradeRoot(doc.root);
   if (isRejection(upgraded)) throw new CrmError(upgraded.text, Exit.configError);
@@ -190,7 +193,7 @@ export function rehearsedCluster(
   if (nodes.length === 0) {
     throw new CrmError("the configuration has no nodes; name a corosync.conf too", Exit.dataError);
   }
-  const status = readStatus(cibDoc(root), 0);
+  const status = readStatus(cibDoc(root), now ?? 0);
   const leaves = status.resources.flatMap((resource) => leavesOf(resource));
   const promotable = [
     ...new Set(leaves.filter((leaf) => topOf(leaf).promotable).map(({ name }) => name)),
@@ -210,6 +213,7 @@ export function rehearsedCluster(
   return {
     nodes: nodes.map(({ id, name, address }) => ({ id, name, address })),
     conf,
+    startsAt: now,
     cib: writeXml(
       withSection(clean, "nodes", (known) => simulatedNodes(known, status, nodes, promotable)),
     ),

@@ -1,11 +1,12 @@
 /** Why services do not run at a moment of a trial, as `quorate explain` would say it. */
+import type { LocalInstant } from "../base/time/instant.ts";
 import type { CibDoc } from "../pacemaker/cib/document.ts";
 import { constraintScore, explain } from "../pacemaker/explain/explain.ts";
 import type { Explanation, Obstacle } from "../pacemaker/explain/explanation.ts";
 import { obstacleText } from "../pacemaker/render/causes.ts";
 import { explanationText } from "../pacemaker/render/explanation.ts";
 import { schedule } from "../pacemaker/scheduler/schedule.ts";
-import { clockText } from "./clock.ts";
+import { clockOf } from "./clock.ts";
 
 /** A service that does not run, and why. */
 export interface MissingService {
@@ -63,17 +64,17 @@ function missing(service: string, e: Explanation | undefined, text: (one: Obstac
   };
 }
 
-/** Returns why these services do not run. @param now epoch seconds */
+/** Returns why these services do not run. */
 export function reasonsFor(
   doc: CibDoc,
-  now: number,
+  now: LocalInstant,
   services: readonly string[],
 ): readonly MissingService[] {
   if (services.length === 0) return [];
   const plan = schedule(doc, now, { traceCauses: true });
   const wording = {
     scoreOf: (id: string) => constraintScore(plan.status, id),
-    formatTime: clockText,
+    formatTime: clockOf(now),
   };
   return services.map((service) => {
     const all = explain(plan, service);
@@ -82,12 +83,16 @@ export function reasonsFor(
   });
 }
 
-/** Returns what `quorate explain` says about a service. @param now epoch seconds */
-export function explanationsOf(doc: CibDoc, now: number, services: readonly string[]): string {
+/** Returns what `quorate explain` says about a service. */
+export function explanationsOf(
+  doc: CibDoc,
+  now: LocalInstant,
+  services: readonly string[],
+): string {
   const plan = schedule(doc, now, { traceCauses: true });
   const display = {
     scoreOf: (id: string) => constraintScore(plan.status, id),
-    ...{ formatTime: clockText, node: undefined, scores: false },
+    ...{ formatTime: clockOf(now), node: undefined, scores: false },
   };
   return services
     .flatMap((service) => explain(plan, service))

@@ -10,7 +10,7 @@ import { clusterView } from "../pacemaker/view/cluster-builder.ts";
 import { defaultDisplay } from "../pacemaker/view/display.ts";
 import type { SimNode } from "../simulator/sim-node.ts";
 import type { InstanceState } from "./availability.ts";
-import { clockText, durationText } from "./clock.ts";
+import { clockOf, durationText } from "./clock.ts";
 import type { RehearsedCluster } from "./cluster.ts";
 import { type RehearsedFault, rehearsedFaults } from "./faults.ts";
 import { explanationsOf } from "./reasons.ts";
@@ -168,12 +168,12 @@ function frameOf(stage: Stage, from: Millis): StoryFrame {
 
 /** Returns what crm_mon shows, and why each service that is down does not run. */
 function statusText(stage: Stage): string {
-  const { controller, epoch, cluster, availability } = stage;
+  const { controller, instant, cluster, availability } = stage;
   if (controller === undefined) return "No node is a member of a cluster at this moment.\n";
-  const view = clusterView(readStatus(controller.doc, epoch));
-  const shown = currentText(view, { ...defaultDisplay, inactive: true }, clockText);
+  const view = clusterView(readStatus(controller.doc, instant));
+  const shown = currentText(view, { ...defaultDisplay, inactive: true }, clockOf(instant));
   const down = cluster.services.filter((name) => !availability.isUp(name));
-  const why = down.length === 0 ? "" : `\n${explanationsOf(controller.doc, epoch, down)}`;
+  const why = down.length === 0 ? "" : `\n${explanationsOf(controller.doc, instant, down)}`;
   return `${shown}${why}`;
 }
 

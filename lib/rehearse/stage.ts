@@ -1,5 +1,6 @@
 /** A cluster in the simulator that has started, and to which something can happen. */
 import type { Millis } from "../base/core.ts";
+import type { LocalInstant } from "../base/time/instant.ts";
 import { attr, element, type XmlElement } from "../base/xml/node.ts";
 import type { HistoryEntry } from "../pacemaker/history/record.ts";
 import { transientAttributes } from "../pacemaker/manager/cib/status.ts";
@@ -217,10 +218,11 @@ export class Stage {
     )[0];
   }
 
-  /** Epoch seconds in the cluster. */
-  get epoch(): number {
+  /** The time in the cluster. */
+  get instant(): LocalInstant {
     const [first] = this.world.nodes;
-    return first === undefined ? 0 : Math.floor(this.world.epochMs(first) / 1000);
+    const now = first === undefined ? 0 : Math.floor(this.world.epochMs(first) / 1000);
+    return { ...this.cluster.startsAt, now };
   }
 
   private get isCalm(): boolean {

@@ -60,8 +60,8 @@ export interface TrialObserver extends StageObserver {
 }
 
 function missingNow(stage: Stage, services: readonly string[]): readonly MissingService[] {
-  const { controller, epoch } = stage;
-  return controller === undefined ? [] : reasonsFor(controller.doc, epoch, services);
+  const { controller, instant } = stage;
+  return controller === undefined ? [] : reasonsFor(controller.doc, instant, services);
 }
 
 /** Returns the nodes on which clients can use a service. */

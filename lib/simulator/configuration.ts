@@ -1,5 +1,6 @@
 /** What is simulated: the nodes of a cluster, and the corosync.conf that they share, in the legacy form or with a nodelist. */
 import type { Millis } from "../base/core.ts";
+import type { LocalInstant } from "../base/time/instant.ts";
 
 const FIRST_ADDRESS = 6;
 
@@ -16,6 +17,8 @@ export interface KnownCluster {
   readonly conf: string;
   /** Its CIB, which all nodes have on their disks when they start. */
   readonly cib: string;
+  /** What its clocks show when it starts, and their time zone. */
+  readonly startsAt?: LocalInstant | undefined;
 }
 
 export interface WorldOptions {

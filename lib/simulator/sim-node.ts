@@ -15,7 +15,7 @@ import { ProcessTimers } from "./timers.ts";
 import type { HardwareWatchdog } from "./watchdog.ts";
 
 /** Start of a run's wall clock: a Friday evening in May 2017, as in the walkthrough. */
-const EPOCH_MS = 1_495_800_000_000;
+export const EPOCH_MS = 1_495_800_000_000;
 /**
  * Possible offsets of the nodes' clocks: most are correct, some were set by hand, and one machine has no battery and
  * starts in 1970.

@@ -82,7 +82,7 @@ export class StartOptions {
       cores: 2,
       userOf: () => "root",
       groupsOf: () => [],
-      utcOffsetSeconds: 0,
+      utcOffsetSeconds: this.options.cluster?.startsAt?.offset ?? 0,
       ...(watchdogMs !== undefined && {
         watchdog: { timeoutMs: watchdogMs, keeper: "manager" as const },
       }),

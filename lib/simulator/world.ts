@@ -25,7 +25,7 @@ import { PowerSwitch } from "./power.ts";
 import { type DeviceWorld, SimulatedQuorumDevice } from "./quorum-device.ts";
 import { RemoteHosts } from "./remote-hosts.ts";
 import { outcomeOf } from "./scheduling.ts";
-import { CLOCKS_MS, SimNode } from "./sim-node.ts";
+import { CLOCKS_MS, EPOCH_MS, SimNode } from "./sim-node.ts";
 import { StartOptions } from "./start-options.ts";
 import { ProcessTimers } from "./timers.ts";
 import { HardwareWatchdog } from "./watchdog.ts";
@@ -98,12 +98,13 @@ export class World {
       },
       after: (delayMs, what) => this.after(delayMs, what),
     });
+    const aheadMs = cluster?.startsAt === undefined ? 0 : 1000 * cluster.startsAt.now - EPOCH_MS;
     for (const one of nodesOf(options)) {
       const watchdog = new HardwareWatchdog(this.prng, {
         after: (delayMs, what) => this.after(delayMs, what),
         reset: () => this.reset(sim),
       });
-      const clockMs = cluster === undefined ? this.prng.pick(CLOCKS_MS) : 0;
+      const clockMs = cluster === undefined ? this.prng.pick(CLOCKS_MS) : aheadMs;
       const sim: SimNode = new SimNode(one, this.heap, watchdog, clockMs);
       if (cluster !== undefined) sim.disk.persist(`${CIB_FOLDER}/cib.xml`, cib);
       this.nodes.push(sim);

@@ -19,6 +19,7 @@ import { parseTakes } from "../../rehearse/past.ts";
 import { ringConfig } from "../../rehearse/ring.ts";
 import { clusterFacts } from "../check.ts";
 import { pastOperations } from "../history/latest.ts";
+import { clusterInstant } from "../local-time.ts";
 import { HostAgents } from "../shell/agent-port.ts";
 
 /** The files that describe a cluster; without any, it is the one that runs on this host. */
@@ -112,6 +113,7 @@ export async function loadClusters(
       ? undefined
       : ringConfig(await readText(session, path, inputs.corosyncConf), path);
   const known = isLive ? await pastOperations(session) : {};
+  const now = clusterInstant(session);
   const load = async (one: CibDoc): Promise<AdviceFacts> => {
     const facts = await clusterFacts(session, one);
     const { agents } = facts;
@@ -119,7 +121,7 @@ export async function loadClusters(
     return {
       facts,
       config,
-      cluster: rehearsedCluster(one, { config, agents, takes, ...known }),
+      cluster: rehearsedCluster(one, { config, agents, takes, now, ...known }),
     };
   };
   const changed = change === undefined ? undefined : await withLines(session, doc, change);

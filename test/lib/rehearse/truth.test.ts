@@ -206,6 +206,16 @@ describe("agents", () => {
     expect(trialOf(cluster, "service", "web").neverStarted).toEqual([]);
   });
 
+  test("rules see the date and the time zone of the real cluster", () => {
+    const rule = "location night web rule -inf: date spec years=2031 hours=0-5\n";
+    const reasons = (offset) => {
+      const now = { now: Date.parse("2031-03-04T22:00Z") / 1000, offset };
+      const cluster = rehearsedCluster(cibOf(`${THREE_NODES}${WEB}${rule}`), { now });
+      return trialOf(cluster, "power", "beta").neverStarted.flatMap((one) => one.constraints);
+    };
+    expect([reasons(0), reasons(3 * 3600)]).toEqual([[], ["night"]]);
+  });
+
   test("a service that never runs is reported with the reason", () => {
     const cluster = rehearsedCluster(
       cibOf(

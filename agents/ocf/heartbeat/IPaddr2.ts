@@ -53,7 +53,7 @@ export default defineAgent({
       type: "boolean",
       default: "true",
       short: "No check for duplicates (IPv6)",
-      long: "If false, start waits for duplicate address detection, and fails when another host has the address.",
+      long: "If false, start waits for duplicate address detection, and fails when another host has the address. The kernel skips the detection if the sysctl accept_dad is 0.",
     },
     {
       name: "unique_clone_address",

@@ -186,9 +186,13 @@ async function awaitDetection(call: AgentCall, ip: string, nic: string): Promise
   for (let look = 0; look < DETECTION_LOOKS; look++) {
     const all = hostAddresses(call);
     if (typeof all === "number") return all;
-    const doubt = findAddress(all, ip, nic)?.doubt;
-    if (doubt === undefined) return Exit.ok;
-    if (doubt === "duplicate") return call.fail(Exit.error, `another host has ${ip}`);
+    const found = findAddress(all, ip, nic);
+    if (found?.doubt === undefined) return Exit.ok;
+    if (found.doubt === "duplicate") {
+      // The kernel keeps the unusable address, and a probe would take it for the running resource.
+      remove(call, found);
+      return call.fail(Exit.error, `another host has ${ip}`);
+    }
     await call.sleep(DETECTION_MS);
   }
   return call.fail(Exit.error, `${ip} is still tentative on ${nic}: is the link up?`);

@@ -122,13 +122,13 @@ const otherCommands = table<Command>({
     await (await import("../../lib/daemon/sbd/disk-process.ts")).serveDisk();
     return { exit: Exit.ok };
   },
-  "serve-watchdog": async () => {
-    (await import("../../lib/runtime/urgent.ts")).becomeUrgent();
+  "serve-watchdog": async (options, session) => {
+    (await import("../../lib/runtime/urgent.ts")).becomeUrgent(variablesOf(options, session));
     await (await import("../../lib/runtime/watchdog-keeper.ts")).serveLeases();
     return { exit: Exit.ok };
   },
-  "serve-lease": async () => {
-    (await import("../../lib/runtime/urgent.ts")).becomeUrgent();
+  "serve-lease": async (options, session) => {
+    (await import("../../lib/runtime/urgent.ts")).becomeUrgent(variablesOf(options, session));
     await (await import("../../lib/daemon/remoted/lease-keeper.ts")).keepLease(console);
     return { exit: Exit.ok };
   },
@@ -165,6 +165,7 @@ export default defineTool({
     "  SBD_DELAY_START     yes, or seconds: let the cluster start later, when fencing is over (no)\n" +
     "  SBD_WATCHDOG_DEV    The watchdog; /dev/null = none (/dev/watchdog)\n" +
     "  SBD_TIMEOUT_ACTION  What to do if the watchdog does not reset the machine (flush,reboot)\n" +
+    "  SBD_MOVE_TO_ROOT_CGROUP  Leave the control group of the service: yes, no, or if it forbids realtime (auto)\n" +
     "  SBD_OPTS            Options for watch",
   arguments: [COMMANDS, "NODE", "test|reset|off|exit|crashdump|clear"],
   examples: [

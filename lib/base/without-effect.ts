@@ -41,7 +41,7 @@ const rows: Readonly<Record<SettingKind, readonly Row[]>> = {
     ["crmd-integration-timeout crmd-finalization-timeout", NO_ELECTION],
     [
       "node-pending-timeout",
-      "a node whose manager is missing is dealt with after a fixed time, and a host that has never had one only votes",
+      "a pending node holds up resources for 20 s at most, and is then left out, so fencing it would free nothing",
       "0 0s",
     ],
     ["cluster-ipc-limit", "the parts of the manager are one process, with no IPC between them"],
@@ -49,14 +49,7 @@ const rows: Readonly<Record<SettingKind, readonly Row[]>> = {
   ],
   cib: [["remote-tls-port remote-clear-port", NO_TCP, "0"]],
   meta: [["restart-type", REMOVED, "ignore"]],
-  operation: [
-    [
-      "record-pending",
-      "operations in progress are always recorded, because a new controller must know what may be running",
-      "true yes on 1",
-    ],
-    ["can_fail role_after_failure", REMOVED],
-  ],
+  operation: [["can_fail role_after_failure", REMOVED]],
   device: [
     [
       "action",
@@ -79,7 +72,7 @@ const rows: Readonly<Record<SettingKind, readonly Row[]>> = {
     ],
     [
       "totem.heartbeat_failures_allowed totem.max_network_delay",
-      "takeovers and watchdogs rely on all nodes noticing a loss after the same time; lower totem.token instead",
+      "the others must not act on a loss before the lost node has noticed it, which they know only from totem.token; lower that instead",
       "0",
     ],
     [
@@ -147,11 +140,6 @@ const rows: Readonly<Record<SettingKind, readonly Row[]>> = {
       "SBD_SYNC_RESOURCE_STARTUP",
       "sbd starts before the cluster, and a node counts as guarded only once it has said so",
       "yes true on 1",
-    ],
-    [
-      "SBD_MOVE_TO_ROOT_CGROUP",
-      "sbd stays in the control group of its service, and logs a warning if that forbids the realtime class",
-      `auto ${OFF}`,
     ],
   ],
 };

@@ -146,6 +146,7 @@ describe.skipIf(skip !== undefined)("settings of a host", () => {
 
 describe.skipIf(skip !== undefined)("daemons on their own", () => {
   let lab: Lab;
+  let disk: SharedDisk;
   const run = (line, host = "server6") => lab.must(host, line);
 
   async function startRing({ totem = "", link = "", rest = "" }, host = "server6") {
@@ -167,7 +168,8 @@ describe.skipIf(skip !== undefined)("daemons on their own", () => {
   }
 
   beforeAll(() => {
-    lab = Lab.open(`daemons${process.pid}`, "2", "--originals");
+    disk = new SharedDisk();
+    lab = Lab.open(`daemons${process.pid}`, "2", "--originals", "--bind", disk.folder);
   });
 
   const SOCKETS = "ss -Huan | awk '{ print $4 }' | sort | xargs";
@@ -261,6 +263,24 @@ describe.skipIf(skip !== undefined)("daemons on their own", () => {
     expect([await moves("no"), await moves("yes")]).toEqual(["0", "1"]);
   });
 
+  test.each([
+    ["sbd", "sbd start; pid=$(cat /run/sbd.pid); sbd stop"],
+    ["the keeper of a watchdog", "sbd serve-watchdog < /dev/null & pid=$!; wait"],
+    ["the keeper of a lease", "sbd serve-lease < /dev/null & pid=$!; wait"],
+  ])("SBD_MOVE_TO_ROOT_CGROUP moves %s, with auto only if realtime is refused", async (_, line) => {
+    const procs = "/sys/fs/cgroup/cgroup.procs";
+    await run(`mount -t tmpfs none /sys/fs/cgroup; mkdir -p /etc/default
+      sbd -d ${disk.path} create`);
+    const moves = async (word, prefix = "") => {
+      await run(`: > ${procs}
+        printf '%s\\n' SBD_DEVICE=${disk.path} SBD_WATCHDOG_DEV=/dev/null SBD_MOVE_TO_ROOT_CGROUP=${word} > /etc/default/sbd`);
+      return (await run(`${prefix} sh -ec '${line}; grep -cx $pid ${procs} || :'`)).trim();
+    };
+    const refused = "prlimit --rtprio=0 setpriv --bounding-set -sys_nice";
+    expect([await moves("yes"), await moves("auto")]).toEqual(["1", "0"]);
+    expect([await moves("auto", refused), await moves("no", refused)]).toEqual(["1", "0"]);
+  });
+
   test("secauth needs the key in keyfile, and the node has the name of the nodelist", async () => {
     const rest = "nodelist {\nnode {\nnodeid: 6\nname: sixth\nring0_addr: 172.25.12.6\n}\n}";
     const ring = { totem: "transport: knet\nsecauth: on\nkeyfile: /tmp/key", rest };
@@ -282,6 +302,17 @@ describe.skipIf(skip !== undefined)("daemons on their own", () => {
     ]);
   });
 
+  test("IPaddr2 with nodad=false does not take an address that another host has", async () => {
+    // Lab hosts boot with the detection turned off.
+    await run("sysctl -qw net.ipv6.conf.eth0.accept_dad=1");
+    await run("ip address add fd00::99/64 dev eth0 nodad", "server7");
+    const exits = (ip, nodad) =>
+      run(`export OCF_RESOURCE_INSTANCE=vip OCF_RESKEY_ip=${ip} OCF_RESKEY_nodad=${nodad} OCF_RESKEY_nic=eth0 OCF_RESKEY_cidr_netmask=64
+        for action in start monitor stop; do quorate agent ocf:heartbeat:IPaddr2 $action 2> /dev/null; printf $?; done`);
+    expect(await exits("fd00::99", false)).toBe("170");
+    expect([await exits("fd00::98", false), await exits("fd00::99", true)]).toEqual(["000", "000"]);
+  });
+
   test("PCMK_remote_address and PCMK_remote_port are where pacemaker-remoted listens", async () => {
     const listening =
       await run(`PCMK_remote_address=127.0.0.1 PCMK_remote_port=4000 quorate pacemaker-remoted --background
@@ -289,5 +320,8 @@ describe.skipIf(skip !== undefined)("daemons on their own", () => {
     expect(listening.trim()).toBe("127.0.0.1:4000");
   });
 
-  afterAll(() => lab?.down());
+  afterAll(() => {
+    lab?.down();
+    disk?.remove();
+  });
 });

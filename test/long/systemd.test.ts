@@ -34,6 +34,8 @@ const UNITS = {
   "resource-agents-deps.target": "[Unit]\nRequires=storage.service\nAfter=storage.service",
 };
 
+const CONF = "/etc/corosync/corosync.conf";
+const MANAGER = "service {\nname: pacemaker\nver: 0\n}";
 const conf = (number, more) => `totem {\nversion: 2\ncluster_name: c${number}\ntransport: knet\n}
 quorum {\nprovider: corosync_votequorum\n}
 nodelist {\nnode {\nname: server${number}\nnodeid: ${number}\nring0_addr: 172.25.12.${number}\n}\n}
@@ -75,12 +77,11 @@ describe.skipIf(skip !== undefined)("systemd units", () => {
       await lab.must(host, `${BINARY} install --systemd; systemctl daemon-reload`);
     };
     await Promise.all(lab.hosts.map(prepare));
-    const path = "/etc/corosync/corosync.conf";
-    await put("server6", path, conf(6, "service {\nname: pacemaker\nver: 0\n}"));
-    await put("server7", path, conf(7, ""));
-    await on6("systemctl start corosync");
-    await lab.must("server7", "systemctl start pacemaker");
-    await lab.must("server8", "systemctl start pacemaker_remote");
+    await put("server6", CONF, conf(6, MANAGER));
+    await put("server7", CONF, conf(7, ""));
+    await on6("systemctl enable --now corosync");
+    await lab.must("server7", "systemctl enable --now pacemaker");
+    await lab.must("server8", "systemctl enable --now pacemaker_remote");
     for (const host of ["server6", "server7"]) {
       await shows("Online", host);
       await lab.must(host, "crm configure property stonith-enabled=false load-threshold=10000%");
@@ -187,25 +188,52 @@ describe.skipIf(skip !== undefined)("systemd units", () => {
     expect(await on6("journalctl -b")).not.toContain("Got notification message");
   });
 
-  test.each([
+  test("of the quorum device get COROSYNC_QNETD_OPTIONS and COROSYNC_QDEVICE_OPTIONS", async () => {
+    await put("server8", "/etc/default/corosync-qnetd", 'COROSYNC_QNETD_OPTIONS="-s off -p 5999"');
+    await lab.must("server8", "systemctl start corosync-qnetd");
+    const options = 'COROSYNC_QDEVICE_OPTIONS="-S votequorum_device_name=Referee"';
+    await put("server6", "/etc/default/corosync-qdevice", options);
+    const device =
+      "device {\nmodel: net\nvotes: 1\nnet {\nhost: 172.25.12.8\nport: 5999\ntls: off\n}\n}";
+    await on6("systemctl stop corosync");
+    await put("server6", CONF, conf(6, MANAGER).replace("votequorum", `votequorum\n${device}`));
+    await on6("systemctl start corosync-qdevice");
+    await succeeds("server6", "corosync-quorumtool -s | grep -E '^ +0 +1 +Referee'");
+    await on6("systemctl stop corosync");
+    await put("server6", CONF, conf(6, MANAGER));
+    await on6("systemctl start corosync");
+    await shows("Online");
+  });
+
+  describe.each([
     ["corosync starts the manager", "server6", "server6"],
     ["it is a remote node", "server8", "server7"],
     ["the manager is a service of its own", "server7", "server7"],
-  ])("stop in the cluster's order at a shutdown of a host, if %s", async (_, host, node) => {
+  ])("on a host where %s", (_, host, node) => {
     const site = `primitive db systemd:db op monitor interval=1s timeout=100s
 primitive app systemd:app
-group site db app`;
-    const remote = `primitive server8 ocf:pacemaker:remote params server=172.25.12.8
-location home site 100: server8`;
-    await lab.sh(node, "crm -F configure load update -", `${site}\n${host === node ? "" : remote}`);
-    await shows(`app.*Started ${host}`, node);
-    await lab.must(node, "crm_resource --wait");
-    await lab.sh(host, "rm -f /root/stopped; systemctl poweroff");
-    await until(`${host} is off`, 90_000, async () =>
-      (await lab.sh(host, "true").catch(() => undefined))?.exit === 0 ? undefined : true,
-    );
-    await lab.power("off", host);
-    await lab.power("on", host);
-    expect(await lab.must(host, "cat /root/stopped")).toBe("app\ndb\nstorage\n");
+group site db app
+location home site 100: ${host}`;
+    const remote = "primitive server8 ocf:pacemaker:remote params server=172.25.12.8";
+
+    test.each(["reboot", "poweroff"])("stop in the cluster's order at %s", async (command) => {
+      await lab.sh(
+        node,
+        "crm -F configure load update -",
+        `${site}\n${host === node ? "" : remote}`,
+      );
+      await shows(`app.*Started ${host}`, node);
+      await lab.must(node, "crm_resource --wait");
+      await lab.sh(host, `rm -f /root/stopped; ${command}`);
+      // A lab host ends with its process 1, also after `reboot`.
+      await until(`${host} is off`, 90_000, async () => (lab.pidOf(host) ? undefined : true));
+      await lab.power("off", host);
+      await lab.power("on", host);
+      expect(await lab.must(host, "cat /root/stopped")).toBe("app\ndb\nstorage\n");
+      await shows(`app.*Started ${host}`, node);
+      expect(await lab.must(node, "crm_mon -1")).not.toMatch(
+        /(app|db|server8)[_ ](start|stop|.*monitor)/,
+      );
+    });
   });
 });

@@ -31,6 +31,7 @@ export const effects = {
       "option:node-action-limit",
       "variable:PCMK_node_action_limit",
     ],
+    "record-pending=false hides": ["operation:record-pending"],
     "batch-limit limits the whole cluster": option("batch-limit"),
     "migration-limit limits the live migrations": option("migration-limit"),
     "pe-input-series-max, pe-warn-series-max and": option(
@@ -99,11 +100,15 @@ export const effects = {
     "downcheck is how soon": conf("totem", "downcheck"),
     "block_unlisted_ips keeps out": conf("totem", "block_unlisted_ips"),
     "move_to_root_cgroup writes": conf("system", "move_to_root_cgroup"),
+    "SBD_MOVE_TO_ROOT_CGROUP moves": variable("SBD_MOVE_TO_ROOT_CGROUP"),
     "secauth needs the key in keyfile": [
       ...conf("totem", "secauth keyfile"),
       ...conf("nodelist.node", "name"),
     ],
     "ip_version chooses among": conf("totem", "ip_version transport"),
+  },
+  "long/systemd": {
+    "of the quorum device get": variable("COROSYNC_QDEVICE_OPTIONS COROSYNC_QNETD_OPTIONS"),
   },
   "long/ring-rekey": {
     "changes to another hash and another cipher": conf("totem", "crypto_cipher crypto_hash"),
@@ -201,9 +206,6 @@ export const effects = {
     ],
   },
 };
-
-/** They are passed to a program by its systemd unit, and no test starts one with them. */
-export const UNTESTED = variable("COROSYNC_QDEVICE_OPTIONS COROSYNC_QNETD_OPTIONS");
 
 /** What the manuals of the originals list, and no table of ours has. The others come from the tables. */
 export const FROM_MANUALS = [

@@ -6,7 +6,7 @@ import { rootRule } from "../../lib/corosync/conf/schema.ts";
 import { fencingParameters } from "../../lib/pacemaker/cib/fencing-parameters.ts";
 import { operationMeta, resourceMeta } from "../../lib/pacemaker/cib/meta.ts";
 import { clusterOption, clusterOptions } from "../../lib/pacemaker/cib/options.ts";
-import { effects, FROM_MANUALS, SCENE_FILES, UNTESTED } from "./effects.ts";
+import { effects, FROM_MANUALS, SCENE_FILES } from "./effects.ts";
 
 const source = (file) => readFileSync(`${import.meta.dir}/../${file}.test.ts`, "utf8");
 const named = (kind, rows) => rows.map(({ name }) => `${kind}:${name}`);
@@ -42,11 +42,7 @@ const listed = Object.values(effects).flatMap((tests) => Object.values(tests).fl
 function statesOf(setting) {
   const [kind, name] = setting.split(":");
   const isPlayed = !["alert", "variable"].includes(kind) && played.has(name);
-  return [
-    isPlayed || listed.includes(setting),
-    idleSetting(kind, name),
-    UNTESTED.includes(setting),
-  ];
+  return [isPlayed || listed.includes(setting), idleSetting(kind, name)];
 }
 
 test("each setting has either a test or a reason, and not both", () => {

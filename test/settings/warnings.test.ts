@@ -41,7 +41,7 @@ test("crm configure and quorate check name those of the configuration", () => {
   );
   const set = (kind) =>
     namesOf(kind)
-      .map((name) => `${name}=${name === "record-pending" ? "false" : "7"}`)
+      .map((name) => `${name}=7`)
       .join(" ");
   const lines = `property stonith-enabled=false ${set("option")}
     primitive a ocf:pacemaker:Dummy meta ${set("meta")} op monitor interval=10s timeout=20s ${set("operation")}\n`;
@@ -112,8 +112,8 @@ test("quorate check names each variable once, with its hosts", () => {
 });
 
 test("a value that asks for what happens anyway gets no warning", () => {
-  expect(idleSetting("operation", "record-pending")).toBeDefined();
-  expect(noEffectText("operation", "record-pending", "TRUE")).toBeUndefined();
+  expect(idleSetting("meta", "restart-type")).toBeDefined();
+  expect(noEffectText("meta", "restart-type", "IGNORE")).toBeUndefined();
   const entries = [
     ["totem.threads", "0"],
     ["logging.fileline", "off"],

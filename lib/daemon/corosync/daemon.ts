@@ -173,8 +173,7 @@ function raisePriority({
     warnings.push("Could not move to the root control group");
   }
   if (sched_rr) {
-    const run = () => useRealtimeScheduling(priority ?? "max");
-    if (!run() && !(leave === "auto" && moveToRootGroup() && run())) {
+    if (!useRealtimeScheduling(priority ?? "max", leave === "auto")) {
       warnings.push("Could not set SCHED_RR: the token may be late under high load");
     }
   } else if (priority !== undefined && !useNormalScheduling(priority)) {

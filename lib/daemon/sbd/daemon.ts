@@ -5,6 +5,7 @@ import { sleepMs } from "../../runtime/clock.ts";
 import { reportFailure, reportReady } from "../../runtime/daemonize.ts";
 import { type Host, runCore } from "../../runtime/host.ts";
 import { isSbdClaimLeft } from "../../runtime/sbd-claim.ts";
+import type { Variables } from "../../runtime/service-settings.ts";
 import { onSignals } from "../../runtime/signals.ts";
 import { openSyslog } from "../../runtime/syslog.ts";
 import { becomeUrgent } from "../../runtime/urgent.ts";
@@ -69,11 +70,15 @@ class MachineStop {
 }
 
 /** Runs until it is stopped, or has to stop the machine. Returns the exit code. */
-export async function runInquisitor(settings: DaemonSettings, nodeName: string): Promise<number> {
+export async function runInquisitor(
+  settings: DaemonSettings,
+  nodeName: string,
+  variables: Variables,
+): Promise<number> {
   const { config } = settings;
   const syslog = openSyslog("sbd", "daemon");
   const log: Log = (level, text) => syslog.write(level, text);
-  for (const text of becomeUrgent()) log("warning", text);
+  for (const text of becomeUrgent(variables)) log("warning", text);
   const cluster = new ClusterCheck(nodeName);
   const post = (event: InquisitorEvent) => host.post(event);
   const disks = new Map(

@@ -40,7 +40,10 @@ function alreadyRunning(pid: number): string {
   return `already running as process ${pid}`;
 }
 
-async function runHere(settings: DaemonSettings, nodeName: string): Promise<ToolResult> {
+async function runHere(
+  settings: DaemonSettings,
+  { nodeName, variables }: ServiceOptions,
+): Promise<ToolResult> {
   useIdleDaemonSettings();
   const pidFile = lockPidFile(SBD_PID_FILE);
   if (typeof pidFile === "number") {
@@ -48,16 +51,16 @@ async function runHere(settings: DaemonSettings, nodeName: string): Promise<Tool
     return { exit: Exit.error };
   }
   const { runInquisitor } = await import("./daemon.ts");
-  const exit = await runInquisitor(settings, nodeName);
+  const exit = await runInquisitor(settings, nodeName, variables);
   pidFile.drop();
   return { exit };
 }
 
 /** Starts the daemon. Returns when it has found this node healthy and armed the watchdog. */
 export async function startService(options: ServiceOptions): Promise<ToolResult> {
-  const { devices, nodeName, variables, startSeconds, words } = options;
+  const { devices, variables, startSeconds, words } = options;
   const settings = daemonSettings(devices, variables, startSeconds);
-  if (isStartedAsDaemon()) return await runHere(settings, nodeName);
+  if (isStartedAsDaemon()) return await runHere(settings, options);
   const running = pidOfSbd();
   if (running !== undefined) throw new CrmError(alreadyRunning(running));
   const limitMs = settings.config.startLimitMs + START_MARGIN_MS;

@@ -4,6 +4,7 @@
  */
 import { exitCode } from "../../base/result-code.ts";
 import { INFINITY } from "../../base/score.ts";
+import { isTrue } from "../../base/truth.ts";
 import { operationDigests } from "./digests.ts";
 import { leafFailCount, neverExpire, secondsOf } from "./failcounts.ts";
 import { requestFencing } from "./fence-request.ts";
@@ -391,6 +392,8 @@ function readPending(reader: StatusReader, p: Progress, op: Operation): void {
     }
     resource.pendingAction = op.task;
     resource.pendingNode = node;
+    const { meta } = defineOperation(reader.surroundings, resource, node, op.task, op.intervalMs);
+    resource.hidesPending = !isTrue(meta.get("record-pending"), true);
   }
 }
 

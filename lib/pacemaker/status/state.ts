@@ -194,6 +194,8 @@ export class MutableResource {
   active: MutableNode[] = [];
   pendingAction: string | undefined;
   pendingNode: MutableNode | undefined;
+  /** The pending action has `record-pending=false`. It is recorded all the same, so that a new controller knows what may be running. */
+  hidesPending = false;
   /** Its id in the operation history, if that is not `id`. */
   historyId: string | undefined;
   lockNode: MutableNode | undefined;

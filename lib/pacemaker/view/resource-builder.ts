@@ -78,8 +78,8 @@ export function viewContextOf(status: ClusterStatus, heedsTickets = true): ViewC
 }
 
 /**
- * Returns a primitive as Pacemaker 1.1.10 showed it. That version recorded operations only after they had finished, so a
- * primitive is inactive until its start has succeeded, and active until its stop has.
+ * Returns a primitive as if operations were recorded only after they have finished, as in Pacemaker 1.1.10 or with
+ * `record-pending=false`: it keeps its role until the action that changes it has succeeded.
  */
 function withoutPending(view: PrimitiveView, resource: ResourceState): PrimitiveView {
   const { pendingNode } = resource;
@@ -87,16 +87,21 @@ function withoutPending(view: PrimitiveView, resource: ResourceState): Primitive
   if (view.pendingAction === "start") {
     return { ...ended, role: roleText(Role.stopped), active: false, nodes: [], current: undefined };
   }
-  if (view.pendingAction !== "stop" || view.active || pendingNode === undefined) return ended;
+  if (view.pendingAction === "promote") return { ...ended, role: roleText(Role.unpromoted) };
+  const isDemoting = view.pendingAction === "demote";
+  const isStopping = view.pendingAction === "stop" && !view.active;
+  if (!(isDemoting || isStopping) || pendingNode === undefined) return ended;
   const place = nodeRef(pendingNode);
-  const role = shownRole(resource, Role.started);
+  const role = shownRole(resource, isDemoting ? Role.promoted : Role.started);
   return { ...ended, role, active: true, nodes: [place], current: place };
 }
 
 /** Returns the view of a primitive, or of one instance of a cloned primitive. */
 export function primitiveView(resource: ResourceState, context: ViewContext): PrimitiveView {
   const view = recordedView(resource, context);
-  return context.form === "classic" ? withoutPending(view, resource) : view;
+  // On a node that is lost, the action never finishes, and "Stopped" would not be true.
+  const isHidden = resource.hidesPending && resource.pendingNode?.unclean === false;
+  return context.form === "classic" || isHidden ? withoutPending(view, resource) : view;
 }
 
 function recordedView(resource: ResourceState, context: ViewContext): PrimitiveView {

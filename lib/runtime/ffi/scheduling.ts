@@ -58,10 +58,15 @@ export function moveToRootGroup(): boolean {
   });
 }
 
-/** Switches all threads to realtime scheduling. New threads and child processes inherit it. False if the system does not allow it. */
-export function useRealtimeScheduling(priority: Priority): boolean {
+/**
+ * Switches all threads to realtime scheduling. New threads and child processes inherit it. False if the system does not allow it.
+ * @param mayLeaveGroup if it is refused, try again in the root control group
+ */
+export function useRealtimeScheduling(priority: Priority, mayLeaveGroup = false): boolean {
   const wanted = new Int32Array([realtimePriority(priority)]);
-  if (libc.sched_setscheduler(0, SCHED_RR, wanted) !== 0) return false;
+  if (libc.sched_setscheduler(0, SCHED_RR, wanted) !== 0) {
+    return mayLeaveGroup && moveToRootGroup() && useRealtimeScheduling(priority);
+  }
   parameters = wanted;
   const done = new Set<string>();
   // A thread may start another before its own turn has come.

@@ -64,6 +64,45 @@ test("transition-delay postpones a plan until events settle, up to a limit, but 
   expect(stage.untilRuns("web", undefined)).toBeLessThan(4);
 });
 
+test("record-pending=false hides actions in progress from the status", () => {
+  const stage = Stage.open(`${NO_FENCING}\nop_defaults record-pending=false`);
+  const slow = ["start", "promote", "demote", "stop"].map((action) => [`db ${action}`, 4000]);
+  takes(stage, Object.fromEntries(slow));
+  const during = (action) => {
+    const before = stage.count(`Initiating ${action} operation db`);
+    stage.until(action, () => stage.count(`Initiating ${action} operation db`) > before);
+    stage.pass(1);
+    return /<resource id="db".* role="(\w+)"(?:.*( pending="\w+"))?/
+      .exec(shown(stage, "server6", "db").xml)
+      .slice(1)
+      .join("");
+  };
+  const set = (role) =>
+    stage.configure(`clone dbs db meta promotable=true clone-max=1 target-role=${role}`);
+  stage.attribute("server6", "server7", "master-db", "10");
+  stage.configure(`primitive db ocf:pacemaker:Stateful
+    clone dbs db meta promotable=true clone-max=1
+    location home dbs inf: server7`);
+  expect([during("start"), during("promote")]).toEqual(["Stopped", "Unpromoted"]);
+  set("Stopped");
+  expect([during("demote"), during("stop")]).toEqual(["Promoted", "Unpromoted"]);
+  stage.configure("op_defaults record-pending=true");
+  set("Started");
+  expect(during("start")).toBe('Unpromoted pending="start"');
+});
+
+test("a start with record-pending=false is shown once its node is unclean", () => {
+  const stage = Stage.open(`${DEVICE} params pcmk_delay_base=15s`);
+  takes(stage, { "db start": 60_000 });
+  stage.configure(`primitive db ocf:pacemaker:Dummy op start timeout=2min record-pending=false
+    location home db 100: server7`);
+  stage.pass(2);
+  expect(stage.status("server6", { inactive: true })).toMatch(/db.*Stopped/);
+  stage.world.crash(stage.node("server7"));
+  stage.pass(5);
+  expect(stage.status("server6")).toMatch(/db.*Starting server7 \(UNCLEAN\)/);
+});
+
 test("cluster-delay is how long a result may be late", () => {
   const stage = Stage.open(`${NO_FENCING} cluster-delay=7s`);
   // An agent that the kernel cannot end.

@@ -157,6 +157,18 @@ const resources: readonly Deliberate[] = [
     },
   },
   {
+    what: "A resource that starts again on the node from which it had migrated to a node that is now lost is shown as started. Pacemaker shows it as failed.",
+    why: "Nothing has failed there.",
+    shows: {
+      as: /^status resource \S+: (.*)managed failed (.*) → \1managed \2$/,
+      after: /allow-migrate=true[\s\S]*^(kill|cut) /m,
+    },
+  },
+  {
+    what: "With `record-pending=false`, the status hides operations in progress, but the CIB still has their entries.",
+    why: "The next controller must know that the resource may be running.",
+  },
+  {
     what: "The class `service` uses the systemd unit if the init script of that name only passes its actions on to systemctl. Pacemaker uses the script.",
     why: "Through the script, a unit that is starting counts as stopped, and systemd stops it before the cluster does.",
   },

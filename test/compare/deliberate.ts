@@ -169,6 +169,22 @@ const resources: readonly Deliberate[] = [
     why: "The next controller must know that the resource may be running.",
   },
   {
+    what: "A resource that a failure keeps stopped everywhere starts as soon as the node of that failure is fenced. Pacemaker starts it with the next event or recheck.",
+    why: "The failure is gone with the history of its node.",
+    shows: {
+      as: /^(runs \S+: nothing → |calls .*: nothing → start=0|status (node|resource) )/,
+      after: /stonith-enabled=true[\s\S]*(on-fail=stop|\nfail .* 6\n)[\s\S]*\n(kill|cut) \S+\n$/,
+    },
+  },
+  {
+    what: "A refresh probes all nodes before the next plan, so `multiple-active` applies to two copies that it finds. Pacemaker may find one after the other, and only stop the first.",
+    why: "A service is not moved because of the order of its probes.",
+    shows: {
+      as: onlyIn(/(demote=0 )?stop=0 start=0( promote=0)?|monitor\/\d+=[08]/g),
+      after: /echo Started .*\n.*--refresh -r \S+\n$/,
+    },
+  },
+  {
     what: "The class `service` uses the systemd unit if the init script of that name only passes its actions on to systemctl. Pacemaker uses the script.",
     why: "Through the script, a unit that is starting counts as stopped, and systemd stops it before the cluster does.",
   },
@@ -349,9 +365,12 @@ const tools: readonly Deliberate[] = [
     shows: { as: /^failures \S+ fail-count-\S+#asyncmon_0: (2 → 1|4 → 2)$/ },
   },
   {
-    what: "`crm_resource --refresh` for a node that is off returns at once. In Pacemaker 3.0, it waits for an answer from that node.",
+    what: "`crm_resource --refresh` and `--cleanup` do not wait for a node that is off. In Pacemaker 3.0, they wait for its answer.",
     why: "Scripts never hang.",
-    shows: { as: /^exit: 137 → 0$/, after: /--refresh -N server\d\n$/ },
+    shows: {
+      as: /^exit: 137 → 0$/,
+      after: /^(kill|cut|stop) [\s\S]*--(refresh|cleanup).*\n$(?![\s\S])/m,
+    },
   },
   {
     what: "`crm_shadow` starts no shell, but prints what to type.",

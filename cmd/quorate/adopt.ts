@@ -2,31 +2,34 @@
 
 import { appendFileSync } from "node:fs";
 import type { AdoptionConfig } from "../../lib/adopt/adoption.ts";
-import type { HostFacts, NodeJob, Stack } from "../../lib/adopt/model.ts";
+import type { AdoptionIntent, HostFacts, NodeJob, Stack } from "../../lib/adopt/model.ts";
+import { ADOPT_LOG_FILE } from "../../lib/adopt/texts.ts";
 import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
-import { flag } from "../../lib/cli/option-makers.ts";
+import { flag, value } from "../../lib/cli/option-makers.ts";
 import { defineTool, type ParsedOptions, type Session } from "../../lib/cli/tool.ts";
 import { unlessOtherCluster } from "../../lib/client/other-cluster.ts";
 import { confPath } from "../../lib/corosync/conf/path.ts";
 import type { InstallOptions } from "../../lib/host/install/layout.ts";
+import {
+  installAtBoot,
+  isInstalledAtBoot,
+  removeAtBoot,
+  STAND_IN_PROGRAM,
+} from "../../lib/host/machine/adopt-at-boot.ts";
 import {
   doJob,
   originalObstacles,
   runningPrograms,
 } from "../../lib/host/machine/cluster-programs.ts";
 import { readInstallOptions } from "../../lib/host/machine/install-options.ts";
-import { selfCommand } from "../../lib/runtime/command-line.ts";
+import { bootIdentity } from "../../lib/runtime/boot-identity.ts";
 import { localTransport } from "../../lib/runtime/ipc-transport.ts";
-import { lockPidFile } from "../../lib/runtime/pidfile.ts";
-import { startBackground } from "../../lib/runtime/spawn.ts";
 import { isTerminal } from "../../lib/runtime/terminal.ts";
 import { configurationProblems, storedCib } from "../../lib/tools/adopt/host-files.ts";
 import { runAdoption } from "../../lib/tools/adopt/run.ts";
-import { ADOPT_PID_FILE, mustStandIn } from "../../lib/tools/adopt/stand-in.ts";
+import { type AdoptingNode, runCommand, runStandIn } from "../../lib/tools/adopt/stand-in.ts";
 import { pendingChangePath } from "../../lib/wire/ring-change.ts";
-
-const LOG_FILE = "/var/log/quorate-adopt.log";
 
 /** Ignores errors: a closed terminal or a full disk must not stop a change halfway. */
 function attempt(write: () => void): void {
@@ -41,7 +44,7 @@ function attempt(write: () => void): void {
 function printerOf(session: Session): (text: string) => void {
   return (text) => {
     const time = new Date(session.now()).toISOString().slice(0, 19).replace("T", " ");
-    attempt(() => appendFileSync(LOG_FILE, `${text.replace(/^/gm, `${time} `)}\n`));
+    attempt(() => appendFileSync(ADOPT_LOG_FILE, `${text.replace(/^/gm, `${time} `)}\n`));
     attempt(() => session.print(`${text}\n`));
   };
 }
@@ -55,7 +58,7 @@ async function factsOf(session: Session, goal: Stack): Promise<HostFacts> {
       : []),
   ];
   const { hasBegun, isPaused } = await storedCib(session);
-  return { ...runningPrograms(), hasBegun, isPaused, obstacles };
+  return { ...runningPrograms(), hasBegun, isPaused, obstacles, bootId: bootIdentity() };
 }
 
 /** Rejects unless the cluster leaves the services alone: whoever stops a manager would otherwise stop them. */
@@ -76,44 +79,55 @@ async function workOn(job: NodeJob, goal: Stack, layout: InstallOptions, session
     return;
   }
   if (job === "stop-manager" || job === "swap-ring") await checkPause(session);
-  await doJob(job, goal, layout);
+  await doJob(job, goal, layout).catch(async (error: unknown) => {
+    if (job !== "start-ring" || !(await storedCib(session)).isPaused) throw error;
+    // A power cut during the installation can leave a service that lacks some of its files.
+    await doJob("swap-ring", goal, layout);
+  });
 }
 
-async function adopt(options: ParsedOptions, given: Session): Promise<number> {
+function intentOf(options: ParsedOptions, session: Session): AdoptionIntent {
+  return {
+    goal: options.flag("back") ? "original" : "quorate",
+    isRecovery: options.flag("recover"),
+    isForced: options.flag("force"),
+    givenAt: Number(options.value("stand-in") ?? Math.floor(session.now())),
+  };
+}
+
+async function nodeOf(
+  options: ParsedOptions,
+  given: Session,
+  isStandIn: boolean,
+): Promise<AdoptingNode> {
   // Polling leaves the event loop free for the other nodes' messages.
   const ipc = unlessOtherCluster(localTransport("polling"), given.env);
-  const session: Session = { ...given, ipc };
-  const goal: Stack = options.flag("back") ? "original" : "quorate";
-  const inspect = () => factsOf(session, goal);
-  const [facts, cib] = [await inspect(), await storedCib(session)];
-  if (facts.ring === undefined && !facts.hasBegun) {
-    throw new CrmError("corosync is not running here; start the cluster first", Exit.notRunning);
-  }
+  const session: Session = { ...given, ipc, ...(isStandIn && { print: () => {} }) };
   const { documents } = await import("../documents.ts");
   const layout = readInstallOptions(options, session.tools.linked, await documents());
-  const config: AdoptionConfig = {
-    goal,
-    members: cib.members,
-    facts,
-    answer: options.flag("yes") ? "yes" : undefined,
-    isRecovery: options.flag("recover"),
-    ...(options.flag("force") && { isForced: true }),
-    canAnswer: isTerminal("stdin") && isTerminal("stdout"),
-  };
-  if (!options.flag("stand-in")) {
-    // Without --yes, it can go on with a change, but not begin one.
-    const words = ["back", "recover", "force"].flatMap((name) =>
-      options.flag(name) ? `--${name}` : [],
-    );
-    await startBackground([...selfCommand(), "adopt", "--stand-in", ...words]);
-  }
-  return await runAdoption({
+  return {
     session,
-    config,
-    inspect,
-    work: (job) => workOn(job, goal, layout, session),
     print: printerOf(session),
-  });
+    atBoot: {
+      program: STAND_IN_PROGRAM,
+      isInstalled: isInstalledAtBoot,
+      install: installAtBoot,
+      remove: removeAtBoot,
+    },
+    takePart: async (intent, print) => {
+      const inspect = () => factsOf(session, intent.goal);
+      const config: AdoptionConfig = {
+        ...intent,
+        members: (await storedCib(session)).members,
+        facts: await inspect(),
+        answer: options.flag("yes") ? "yes" : undefined,
+        canAnswer: isTerminal("stdin") && isTerminal("stdout"),
+        isStandIn,
+      };
+      const work = (job: NodeJob) => workOn(job, intent.goal, layout, session);
+      return await runAdoption({ session, config, inspect, work, print });
+    },
+  };
 }
 
 export default defineTool({
@@ -124,47 +138,46 @@ export default defineTool({
   description:
     "Run it on every node of the cluster. When all take part, it checks the cluster, says what will happen and asks on the\n" +
     "nodes with a terminal; one answer is enough. The packages of the originals must stay installed: --back starts them again.\n\n" +
-    "It goes on by itself if its terminal is lost or it is killed. After a power cut, the services keep running, but the cluster\n" +
-    "stays in maintenance mode. Run the command on every node again to go on, or with --back to go back.",
+    "If its terminal is lost, it is killed or nodes are rebooted, it goes on in the background as soon as all nodes are up. Until then,\n" +
+    "the cluster stays in maintenance mode. A new command, with or without --back, takes over from the one in the background.",
   examples: [
     ["quorate adopt", "Take part in taking this cluster over"],
     ["quorate adopt --back", "Take part in returning it to the originals"],
   ],
-  files: [[LOG_FILE, "What the command has printed on this node."]],
+  files: [
+    [ADOPT_LOG_FILE, "What the command has printed on this node, also in the background."],
+    [
+      STAND_IN_PROGRAM,
+      "The copy that the service quorate-adopt runs at boot, until the change is over.",
+    ],
+  ],
   options: [
     flag("back", "b", "Return the cluster to the original corosync and Pacemaker"),
     flag("yes", "y", "Do not ask; one node with this option is enough"),
     flag(
       "recover",
       "r",
-      "End the maintenance even if services have stopped or moved meanwhile; the cluster then starts what is missing",
+      "End the maintenance even if services have stopped or moved on nodes that were not rebooted; the cluster then starts what is missing",
     ),
     flag("force", "f", "Go on although the cluster would then stop, restart or move services"),
-    { ...flag("stand-in", undefined, "Go on if the command is killed"), hidden: true },
+    { ...value("stand-in", undefined, "TIME", "Go on for the command of that time"), hidden: true },
   ],
   run: async (options, session) => {
     if (session.user.uid !== 0) {
       return { exit: Exit.insufficientPrivileges, err: "adopt: only root can do this\n" };
     }
-    if (options.flag("stand-in")) {
+    const isStandIn = options.value("stand-in") !== undefined;
+    const node = await nodeOf(options, session, isStandIn);
+    const intent = intentOf(options, session);
+    if (isStandIn) {
       // Whoever started this process waits for a line, and reads nothing more.
-      session.print("\n");
-      if (!(await mustStandIn(session))) return { exit: Exit.ok };
+      await runStandIn(node, intent, () => session.print("\n"));
+      return { exit: Exit.ok };
     }
-    const lock = lockPidFile(ADOPT_PID_FILE);
-    if (typeof lock === "number") {
-      const text = `adopt: this is already running as process ${lock}; ${LOG_FILE} shows how far it is\n`;
-      return { exit: Exit.exists, err: text };
+    const facts = await factsOf(node.session, intent.goal);
+    if (facts.ring === undefined && !facts.hasBegun) {
+      throw new CrmError("corosync is not running here; start the cluster first", Exit.notRunning);
     }
-    try {
-      return {
-        exit: await adopt(
-          options,
-          options.flag("stand-in") ? { ...session, print: () => {} } : session,
-        ),
-      };
-    } finally {
-      lock.drop();
-    }
+    return { exit: await runCommand(node, intent) };
   },
 });

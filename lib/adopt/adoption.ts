@@ -2,18 +2,20 @@
  * One instance of `quorate adopt`, as a core. All instances keep the same list of reports. As soon as every node of the configuration
  * has an instance and none is working, the one on the lowest node id takes the next step (next-step.ts).
  *
- * Nothing about the progress is stored. If an instance, a terminal or a node is lost, the others wait for it and then end; the
- * cluster stays paused. Whoever runs the command again, in either direction, starts from what is found.
+ * Nothing about the progress is stored. If an instance or a node is lost, the others wait for it and then end; the cluster stays
+ * paused. The next instances, which are stand-ins or commands in either direction, start from what is found.
  */
 import type { CancelTimer, Core, ExitEffect, Millis, SetTimer, TimerEvent } from "../base/core.ts";
 import { listText } from "../base/list-text.ts";
+import { followedIntent, mustFollow } from "./intent.ts";
 import type {
+  AdoptionIntent,
   AdoptionMessage,
   ConfiguredNode,
   HostFacts,
+  NodeBoot,
   NodeJob,
   NodeReport,
-  Stack,
 } from "./model.ts";
 import { nextStep, type Step } from "./next-step.ts";
 import { commandFor, jobText, pausedAdvice, stackName } from "./texts.ts";
@@ -25,6 +27,11 @@ export type ClusterTask =
   | "pause"
   /** Compare what runs with what ran before, and end the pause. */
   | "finish";
+
+/** What the instances have reported that a task needs. An option counts if one of them has it. */
+export interface TaskInput extends AdoptionIntent {
+  readonly boots: readonly NodeBoot[];
+}
 
 export type AdoptionEvent =
   | TimerEvent
@@ -48,24 +55,21 @@ export type AdoptionEffect =
   | ExitEffect
   | { readonly kind: "send"; readonly message: AdoptionMessage }
   | { readonly kind: "work"; readonly job: NodeJob }
-  | {
-      readonly kind: "cluster";
-      readonly task: ClusterTask;
-      readonly isRecovery: boolean;
-      readonly isForced: boolean;
-    }
+  | { readonly kind: "cluster"; readonly task: ClusterTask; readonly input: TaskInput }
+  /** The task must end soon, and without ending the pause. */
+  | { readonly kind: "cancel-task" }
+  /** This stand-in ends, and the next one on this node goes in the other direction. */
+  | { readonly kind: "follow"; readonly intent: AdoptionIntent }
   | { readonly kind: "ask" }
   | { readonly kind: "print"; readonly text: string };
 
-export interface AdoptionConfig {
-  readonly goal: Stack;
+export interface AdoptionConfig extends AdoptionIntent {
   readonly members: readonly ConfiguredNode[];
   readonly facts: HostFacts;
   /** With "yes", nobody is asked. */
   readonly answer: "yes" | undefined;
-  readonly isRecovery: boolean;
-  readonly isForced?: boolean;
   readonly canAnswer: boolean;
+  readonly isStandIn?: boolean;
 }
 
 /** Nodes leave the ring for some seconds while corosync is replaced, which is not worth a line. */
@@ -85,6 +89,9 @@ export class Adoption implements Core<AdoptionEvent, AdoptionEffect> {
   private isProposed = false;
   /** The cluster was paused since this instance started. */
   private wasPaused = false;
+  /** The change was described here. From then on, the leader can pause the cluster before this instance learns of it. */
+  private wasDescribed = false;
+  private isTaskCancelled = false;
   /** The question is on the terminal. It stays there if the change is described again. */
   private isAsking = false;
   private isWaiting = false;
@@ -108,6 +115,11 @@ export class Adoption implements Core<AdoptionEvent, AdoptionEffect> {
   /** Returns whether stopping this instance now would leave the cluster paused. */
   get isUnderWay(): boolean {
     return (this.hasBegun || this.pending === "pause") && !this.hasEnded;
+  }
+
+  /** Returns false only if the cluster cannot have been paused with this instance. */
+  get mayHaveBegun(): boolean {
+    return this.hasBegun || this.wasDescribed;
   }
 
   /** The cluster was paused, now or by an earlier attempt. */
@@ -145,6 +157,11 @@ export class Adoption implements Core<AdoptionEvent, AdoptionEffect> {
     this.nodeId = nodeId;
     const known = new Set(this.reports.keys());
     for (const id of known) if (!members.includes(id)) this.reports.delete(id);
+    if (this.pending === "finish" && this.reports.size < known.size) {
+      // The node may return with another boot id than the task knows.
+      this.isTaskCancelled = true;
+      this.effects.push({ kind: "cancel-task" });
+    }
     // What was on its way may be lost, and what was checked may have changed.
     if (this.pending === "delivery") this.pending = undefined;
     if (!this.hasBegun) this.isProposed = false;
@@ -160,12 +177,13 @@ export class Adoption implements Core<AdoptionEvent, AdoptionEffect> {
     if (isDecision && from === this.nodeId) this.pending = undefined;
     switch (message.kind) {
       case "report":
-        this.reports.set(from, message.report);
+        this.onReport(from, message.report);
         break;
       case "instruct":
         this.onInstruction(message.job, message.to);
         break;
       case "propose":
+        this.wasDescribed = true;
         this.print(message.text);
         this.ask();
         break;
@@ -177,6 +195,16 @@ export class Adoption implements Core<AdoptionEvent, AdoptionEffect> {
         break;
       case "end":
         this.end(message.isDone, message.text);
+    }
+  }
+
+  private onReport(from: number, report: NodeReport): void {
+    if (mustFollow(this.own, report)) {
+      this.effects.push({ kind: "follow", intent: followedIntent(this.own, report) });
+      this.end(false, `Going on with \`${commandFor(report.goal)}\`, as on ${report.name}.`);
+    } else if (!mustFollow(report, this.own)) {
+      // A stand-in that must follow counts as missing until it returns with this direction.
+      this.reports.set(from, report);
     }
   }
 
@@ -206,7 +234,7 @@ export class Adoption implements Core<AdoptionEvent, AdoptionEffect> {
     const task = this.pending;
     this.pending = undefined;
     if (problems.length > 0) {
-      this.fail(problems);
+      if (!this.isTaskCancelled) this.fail(problems);
     } else if (task === "check") {
       this.isProposed = true;
       this.send({ kind: "propose", text });
@@ -223,7 +251,8 @@ export class Adoption implements Core<AdoptionEvent, AdoptionEffect> {
     if (names.length === 0) return;
     const where = listText(names);
     if (name === "note") {
-      this.print(`Waiting for ${where}: run \`${commandFor(this.config.goal)}\` there too.`);
+      const advice = `run \`${commandFor(this.config.goal)}\` there too`;
+      this.print(`Waiting for ${where}: ${this.hasBegun ? "if it is up, " : ""}${advice}.`);
     } else if (this.hasBegun) {
       const text = `${where} did not take part within ${GIVE_UP_MS / 60_000} minutes.`;
       this.end(false, `${text}\n${pausedAdvice(this.config.goal)}`);
@@ -304,9 +333,15 @@ export class Adoption implements Core<AdoptionEvent, AdoptionEffect> {
 
   private startTask(task: ClusterTask): void {
     this.pending = task;
-    const isRecovery = [...this.reports.values()].some((node) => node.isRecovery);
-    const isForced = [...this.reports.values()].some((node) => node.isForced === true);
-    this.effects.push({ kind: "cluster", task, isRecovery, isForced });
+    this.isTaskCancelled = false;
+    const nodes = [...this.reports.values()];
+    const input: TaskInput = {
+      goal: this.config.goal,
+      isRecovery: nodes.some((node) => node.isRecovery),
+      isForced: nodes.some((node) => node.isForced === true),
+      boots: nodes.flatMap(({ name, bootId }) => (bootId ? [{ node: name, bootId }] : [])),
+    };
+    this.effects.push({ kind: "cluster", task, input });
   }
 
   private work(job: NodeJob): void {

@@ -29,18 +29,19 @@ const jobOf = (value: unknown) => jobs.find((job) => job === value);
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
 function factsOf(value: Fields): HostFacts {
-  const { ring, manager, hasBegun, isPaused, obstacles } = value;
+  const { ring, manager, hasBegun, isPaused, obstacles, bootId } = value;
   return {
     ring: isStack(ring) ? ring : undefined,
     manager: isStack(manager) ? manager : undefined,
     hasBegun: hasBegun === true,
     isPaused: isPaused === true,
     obstacles: listOf(obstacles).filter(isText),
+    ...(isText(bootId) && { bootId }),
   };
 }
 
 function reportOf(value: Fields): NodeReport | undefined {
-  const { name, goal, answer, error } = value;
+  const { name, goal, answer, error, givenAt } = value;
   if (!isText(name) || !isStack(goal)) return undefined;
   return {
     ...factsOf(value),
@@ -49,6 +50,8 @@ function reportOf(value: Fields): NodeReport | undefined {
     answer: answer === "yes" || answer === "no" ? answer : undefined,
     isRecovery: value["isRecovery"] === true,
     ...(value["isForced"] === true && { isForced: true }),
+    ...(typeof givenAt === "number" && { givenAt }),
+    ...(value["isStandIn"] === true && { isStandIn: true }),
     canAnswer: value["canAnswer"] === true,
     job: jobOf(value["job"]),
     error: isText(error) ? error : undefined,

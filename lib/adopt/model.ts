@@ -1,6 +1,7 @@
 /**
  * The words of `quorate adopt`. One process on every node, an *instance*, takes part in the change from one stack to the other. The
- * one on the lowest node id leads: it compares what all report, and instructs them.
+ * one on the lowest node id leads: it compares what all report, and instructs them. A *stand-in* is an instance in the background, which
+ * goes on with a change after the command has ended, or the node has booted.
  */
 
 /** Whose corosync and Pacemaker run on a node. */
@@ -32,19 +33,33 @@ export interface HostFacts {
   readonly isPaused: boolean;
   /** Why this node cannot run the new stack, with what to do about it. */
   readonly obstacles: readonly string[];
+  /** Changes with every boot. Release 0.1.0 does not report it. */
+  readonly bootId?: string;
 }
 
-/** What an instance reports to the others. */
-export interface NodeReport extends HostFacts {
-  readonly name: string;
-  /** The stack that should run in the end, as the command line of this instance says. */
+export interface NodeBoot {
+  readonly node: string;
+  readonly bootId: string;
+}
+
+/** What the command line of an instance asks for. */
+export interface AdoptionIntent {
+  /** The stack that should run in the end. */
   readonly goal: Stack;
-  /** What somebody has answered here to the question whether to go on. */
-  readonly answer: "yes" | "no" | undefined;
   /** The change can end even if services have stopped meanwhile; the cluster then starts them again. */
   readonly isRecovery: boolean;
   /** The change can be made even if the cluster would then stop or move services. */
   readonly isForced?: boolean;
+  /** When the command was given, in milliseconds since the epoch. Release 0.1.0 does not report it. */
+  readonly givenAt?: number;
+}
+
+/** What an instance reports to the others. */
+export interface NodeReport extends HostFacts, AdoptionIntent {
+  readonly name: string;
+  readonly isStandIn?: boolean;
+  /** What somebody has answered here to the question whether to go on. */
+  readonly answer: "yes" | "no" | undefined;
   /** Somebody can be asked here. */
   readonly canAnswer: boolean;
   readonly job: NodeJob | undefined;

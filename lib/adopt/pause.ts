@@ -9,6 +9,7 @@ import { formatOfJson, whyNewer } from "../base/formats.ts";
 import { attr, element, idOf, withChild, type XmlElement } from "../base/xml/node.ts";
 import { sectionOf, withSection } from "../pacemaker/cib/document.ts";
 import { withNvpair } from "../pacemaker/cib/properties.ts";
+import type { NodeBoot } from "./model.ts";
 import type { RunningService } from "./running.ts";
 
 /** A transient attribute of a node. The manager forgets them when it stops, but resources need their promotion scores. */
@@ -21,6 +22,8 @@ export interface KeptAttribute {
 export interface PauseRecord {
   readonly services: readonly RunningService[];
   readonly attributes: readonly KeptAttribute[];
+  /** Without the nodes on which release 0.1.0 took part. */
+  readonly boots?: readonly NodeBoot[];
 }
 
 const OPTIONS_ID = "cib-bootstrap-options";

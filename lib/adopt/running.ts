@@ -29,6 +29,19 @@ export function runningServices(status: ClusterStatus): readonly RunningService[
 
 const keyOf = ({ resource, node }: RunningService) => `${resource} ${node}`;
 
+/** Returns the services from before, without what the reboot of these nodes has ended or demoted. */
+export function survivingServices(
+  before: readonly RunningService[],
+  now: readonly RunningService[],
+  rebooted: ReadonlySet<string>,
+): readonly RunningService[] {
+  return before.flatMap((service) => {
+    if (!rebooted.has(service.node)) return [service];
+    const found = now.find((other) => keyOf(other) === keyOf(service));
+    return found ? [{ ...service, isPromoted: service.isPromoted && found.isPromoted }] : [];
+  });
+}
+
 /** Returns what is different now, as sentences: services that stopped, run on another node, or have another role. */
 export function compareServices(
   before: readonly RunningService[],

@@ -2,6 +2,8 @@
 import { listText } from "../base/list-text.ts";
 import { type NodeJob, otherStack, type Stack } from "./model.ts";
 
+export const ADOPT_LOG_FILE = "/var/log/quorate-adopt.log";
+
 /** Returns the command that leads to this stack. */
 export function commandFor(goal: Stack): string {
   return goal === "quorate" ? "quorate adopt" : "quorate adopt --back";
@@ -31,17 +33,19 @@ export function jobText(job: NodeJob, goal: Stack): string {
 export function pausedAdvice(goal: Stack): string {
   return (
     "The cluster is still in maintenance mode: what runs keeps running, nothing is watched, and fencing is off.\n" +
-    `To go on, run on every node:    ${commandFor(goal)}\n` +
+    `The change is tried again in the background, also after a reboot; ${ADOPT_LOG_FILE} shows how far it is.\n` +
+    `To watch it, run on every node: ${commandFor(goal)}\n` +
     `To go back, run on every node:  ${commandFor(otherStack(goal))}`
   );
 }
 
-/** For whoever finds the record of a change. Its direction is not stored, and only all nodes together can end it. */
+/** For whoever finds the record of a change. Its direction is not in the record, and only all nodes together can end it. */
 export const UNFINISHED = {
   what: "quorate adopt has not finished",
   why:
     "It has turned maintenance mode on and fencing off, and only its end turns them back. " +
-    `Unless it is still running, run \`${commandFor("quorate")}\` on every node, or \`${commandFor("original")}\` for the originals.`,
+    `It goes on by itself when all nodes are up, and ${ADOPT_LOG_FILE} says what it waits for. ` +
+    `If it does not, run \`${commandFor("quorate")}\` on every node, or \`${commandFor("original")}\` for the originals.`,
 } as const;
 
 /** Returns what is about to happen, for the people who must agree. */

@@ -36,7 +36,8 @@ export interface DurableOptions {
   readonly gid?: number;
 }
 
-function syncFolder(folder: string): void {
+/** Makes the names in a directory durable. */
+export function syncFolder(folder: string): void {
   const fd = openSync(folder, "r");
   try {
     fsyncSync(fd);

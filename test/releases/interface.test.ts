@@ -103,7 +103,10 @@ describe.skipIf(isReleaseMissing("the latest release as a reader"))("the latest 
       expect(decodeInvitationMessage(encodeInvitationMessage(request))).toMatchObject(request);
       const end = { kind: "end", isDone: false, text: "why" };
       expect((await old("adopt/messages")).decodeAdoption(encodeAdoption(end))).toEqual(end);
-      expect((await old("adopt/pause")).pauseRecord(pause(sample, record))).toEqual(record);
+      const withBoots = { ...record, boots: [{ node: "n1", bootId: "b" }] };
+      expect((await old("adopt/pause")).pauseRecord(pause(sample, withBoots))).toMatchObject(
+        record,
+      );
     },
     SLOW_MS,
   );

@@ -1,11 +1,13 @@
 /** The leader's work on the whole cluster for `quorate adopt`: checks, the pause, and its end (lib/adopt decides). */
 
-import type { ClusterTask } from "../../adopt/adoption.ts";
+import type { ClusterTask, TaskInput } from "../../adopt/adoption.ts";
 import { absentNodes, clusterObstacles, plannedChanges, statusOf } from "../../adopt/checks.ts";
+import { endObstacles, isOver, survivingAttributes } from "../../adopt/ending.ts";
 import { ADOPTION_GROUP } from "../../adopt/messages.ts";
 import { type ConfiguredNode, otherStack, type Stack } from "../../adopt/model.ts";
 import {
   isPaused,
+  type KeptAttribute,
   type PauseRecord,
   pause,
   pauseRecord,
@@ -13,13 +15,7 @@ import {
   transientAttributes,
 } from "../../adopt/pause.ts";
 import { compareServices, runningServices } from "../../adopt/running.ts";
-import {
-  acceptanceHint,
-  descriptionOf,
-  finishedText,
-  recoveryHint,
-  stackName,
-} from "../../adopt/texts.ts";
+import { descriptionOf, finishedText, recoveryHint, stackName } from "../../adopt/texts.ts";
 import { messageOf } from "../../base/error.ts";
 import { listText } from "../../base/list-text.ts";
 import type { Instant } from "../../base/time/instant.ts";
@@ -72,40 +68,53 @@ const NO_RECORD: PauseRecord = { services: [], attributes: [] };
 
 const failed = (...problems: readonly string[]): TaskResult => ({ problems, text: "" });
 
+const instantOf = (session: Session): Instant => localInstant(Math.floor(session.now() / 1000));
+
+async function liveCib(session: Session): Promise<XmlElement> {
+  const client = await connectCib(session);
+  try {
+    return (await client.document()).root;
+  } finally {
+    client.close();
+  }
+}
+
+/** Returns whether the manager of this node knows that no change is under way; false if it does not answer. */
+export function isChangeOver(session: Session): Promise<boolean> {
+  return liveCib(session).then(
+    (root) => isOver(root, instantOf(session)),
+    () => false,
+  );
+}
+
 export class ClusterTasks {
   private readonly session: Session;
   private isForced = false;
+  private isCancelled = false;
 
   constructor(private readonly options: TaskOptions) {
     this.session = options.session;
   }
 
-  /**
-   * Does a task. Errors are problems, too.
-   * @param isRecovery also end the pause if services have stopped meanwhile, so that the cluster starts them again
-   * @param isForced go on although the cluster will stop or move services
-   */
-  async run(task: ClusterTask, isRecovery: boolean, isForced: boolean): Promise<TaskResult> {
-    this.isForced = isForced;
+  /** Does a task. Errors are problems, too. */
+  async run(task: ClusterTask, input: TaskInput): Promise<TaskResult> {
+    this.isForced = input.isForced === true;
+    this.isCancelled = false;
     try {
       if (task === "check") return await this.check();
-      return await (task === "pause" ? this.pause() : this.finish(isRecovery));
+      return await (task === "pause" ? this.pause(input) : this.finish(input));
     } catch (error) {
       return failed(messageOf(error));
     }
   }
 
-  private get now(): Instant {
-    return localInstant(Math.floor(this.session.now() / 1000));
+  /** Lets the task fail instead of waiting for the cluster. */
+  cancel(): void {
+    this.isCancelled = true;
   }
 
-  private async cib(): Promise<XmlElement> {
-    const client = await connectCib(this.session);
-    try {
-      return (await client.document()).root;
-    } finally {
-      client.close();
-    }
+  private get now(): Instant {
+    return instantOf(this.session);
   }
 
   /** Replaces the cluster options by those of this CIB, in one change. */
@@ -154,7 +163,7 @@ export class ClusterTasks {
 
   private async check(): Promise<TaskResult> {
     const busy = await this.settle(CHECK_MS);
-    const root = await this.cib();
+    const root = await liveCib(this.session);
     const obstacles = await this.obstacles(root);
     const problems = obstacles.length === 0 && busy !== "" ? [busy] : obstacles;
     if (problems.length > 0) return failed(...problems);
@@ -169,18 +178,19 @@ export class ClusterTasks {
     };
   }
 
-  private async pause(): Promise<TaskResult> {
-    const root = await this.cib();
+  private async pause({ boots }: TaskInput): Promise<TaskResult> {
+    const root = await liveCib(this.session);
     // Somebody may have taken their time to answer.
     const problems = await this.obstacles(root);
     if (problems.length > 0) return failed(...problems);
     const record: PauseRecord = {
       services: runningServices(statusOf(root, this.now)),
       attributes: transientAttributes(root),
+      boots,
     };
     await this.replaceOptions(pause(root, record)).catch(async (error: unknown) => {
       // Only the answer may have been lost.
-      if (!isPaused(await this.cib())) throw error;
+      if (!isPaused(await liveCib(this.session))) throw error;
     });
     return { problems, text: "Maintenance mode is on, and fencing is off" };
   }
@@ -196,6 +206,7 @@ export class ClusterTasks {
         // The manager has just started, and does not serve clients yet.
         reason = messageOf(error);
       }
+      if (this.isCancelled) return "a node has left";
       idle = reason === "" ? idle + 1 : 0;
       if (idle === IDLE_POLLS || this.session.now() > until) return reason;
       await this.session.sleep(POLL_MS);
@@ -210,7 +221,7 @@ export class ClusterTasks {
 
   /** Returns what the cluster still has to do; "" if nothing. */
   private async unsettledReason(): Promise<string> {
-    const root = await this.cib();
+    const root = await liveCib(this.session);
     const absent = absentNodes(statusOf(root, this.now));
     if (absent.length > 0) return `not online: ${listText(absent)}`;
     if (!isTrue(attr(root, "have-quorum"))) return "no quorum";
@@ -218,12 +229,12 @@ export class ClusterTasks {
   }
 
   /** Sets the nodes' attributes again that the previous manager took with it. */
-  private async restoreAttributes({ attributes }: PauseRecord): Promise<void> {
+  private async restoreAttributes(attributes: readonly KeptAttribute[]): Promise<void> {
     const until = this.session.now() + ATTRIBUTE_MS;
     const client = await connectAttributes(this.session);
     try {
       for (let isFirst = true; ; isFirst = false) {
-        const present = transientAttributes(await this.cib());
+        const present = transientAttributes(await liveCib(this.session));
         const known = new Set(present.map(({ node, name }) => `${node} ${name}`));
         const missing = attributes.filter(({ node, name }) => !known.has(`${node} ${name}`));
         if (missing.length === 0) return;
@@ -241,44 +252,31 @@ export class ClusterTasks {
     }
   }
 
-  /** Returns why the pause cannot end: other services run than before, or the cluster would stop some. */
-  private differences(
-    root: XmlElement,
-    record: PauseRecord,
-    isRecovery: boolean,
-  ): readonly string[] {
-    // Somebody has ended the maintenance by hand, and the cluster has acted since.
-    if (!isPaused(root)) return [];
-    const { goal } = this.options;
-    const services = runningServices(statusOf(root, this.now));
-    const changes = compareServices(record.services, services);
-    if (changes.length > 0 && !isRecovery) return [...changes, recoveryHint(goal)];
-    const planned = plannedChanges(resume(root), this.now, isRecovery);
-    if (planned.length === 0 || this.isForced) return [];
-    const text = `at the end of the maintenance, the cluster would ${listText(planned, 5)}`;
-    return [text, acceptanceHint(goal)];
-  }
-
-  private async finish(isRecovery: boolean): Promise<TaskResult> {
-    const { goal } = this.options;
+  private async finish(input: TaskInput): Promise<TaskResult> {
+    const { goal, isRecovery, boots } = input;
     await this.settled("not every node has reported what runs on it");
     const others = (await this.groups()).filter((name) =>
       managerGroups[otherStack(goal)].has(name),
     );
     if (others.length > 0) return failed(`${stackName(otherStack(goal))}'s Pacemaker still runs`);
-    const record = pauseRecord(await this.cib()) ?? (isRecovery ? NO_RECORD : undefined);
+    const record = pauseRecord(await liveCib(this.session)) ?? (isRecovery ? NO_RECORD : undefined);
     if (record === undefined) {
       const text = "somebody has removed the record of what ran before from the CIB";
       return failed(text, recoveryHint(goal));
     }
-    await this.restoreAttributes(record);
+    await this.restoreAttributes(survivingAttributes(record, boots));
     await this.settled("the cluster does not settle");
-    const root = await this.cib();
-    const problems = this.differences(root, record, isRecovery);
+    const root = await liveCib(this.session);
+    const problems = endObstacles(root, this.now, record, boots, input);
     if (problems.length > 0) return failed(...problems);
     await this.replaceOptions(resume(root));
-    await this.settled("the cluster does not settle after the maintenance");
-    const after = runningServices(statusOf(await this.cib(), this.now));
+    await this.settled("the cluster does not settle after the maintenance").catch(
+      (error: unknown) => {
+        // A node that is lost from here on is the cluster's own business.
+        if (!this.isCancelled) throw error;
+      },
+    );
+    const after = runningServices(statusOf(await liveCib(this.session), this.now));
     return { problems, text: finishedText(goal, compareServices(record.services, after)) };
   }
 }

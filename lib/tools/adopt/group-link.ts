@@ -56,6 +56,7 @@ export class GroupLink {
       client.connection.onClose = () => resolve();
     });
     this.client = client;
+    if (!this.isOpen) return;
     this.nodeId = await client.localNodeId();
     client.onEvent = (event) => {
       if (event.event === "configuration") {

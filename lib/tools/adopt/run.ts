@@ -5,7 +5,7 @@ import {
   type AdoptionEffect,
   type AdoptionEvent,
 } from "../../adopt/adoption.ts";
-import type { HostFacts, NodeJob } from "../../adopt/model.ts";
+import type { AdoptionIntent, HostFacts, NodeJob } from "../../adopt/model.ts";
 import { messageOf } from "../../base/error.ts";
 import type { Session } from "../../cli/tool.ts";
 import { type Host, runCore } from "../../runtime/host.ts";
@@ -24,20 +24,30 @@ export interface AdoptionOptions {
   readonly print: (text: string) => void;
 }
 
+export interface AdoptionResult {
+  readonly exit: number;
+  readonly mayHaveBegun: boolean;
+  /** The direction in which a stand-in must go on instead. */
+  readonly followed: AdoptionIntent | undefined;
+}
+
 const INTERRUPTED = 130;
 const STAY = `The cluster is paused, so this goes on, even without a terminal. It ends by itself within minutes.
-Press Ctrl-C again to end it here anyway; nothing is lost, and the command can be run again.`;
+Press Ctrl-C again to leave it to the background; a new command, in either direction, takes over from there.`;
 
-/** Takes part in the change until it is done, or cannot go on. Returns the exit code. */
-export async function runAdoption(options: AdoptionOptions): Promise<number> {
+/** Takes part in the change until it is done, or cannot go on. */
+export async function runAdoption(options: AdoptionOptions): Promise<AdoptionResult> {
   const { session, config, inspect, work, print } = options;
   const core = new Adoption(config);
   const tasks = new ClusterTasks({ session, goal: config.goal, members: config.members });
   let host: Host<AdoptionEvent> | undefined;
   const post = (event: AdoptionEvent) => host?.post(event);
   const link = new GroupLink(session, post);
-  const doJob = async (job: NodeJob) => {
-    const error = await work(job).then(() => undefined, messageOf);
+  let followed: AdoptionIntent | undefined;
+  let job: Promise<void> | undefined;
+  let task: Promise<void> | undefined;
+  const doJob = async (given: NodeJob) => {
+    const error = await work(given).then(() => undefined, messageOf);
     const facts = await inspect().catch(() => config.facts);
     post({ kind: "worked", facts, error });
   };
@@ -46,11 +56,18 @@ export async function runAdoption(options: AdoptionOptions): Promise<number> {
     print: ({ text }) => print(text),
     send: ({ message }) => link.send(message),
     // Jobs take long, and the core must see the others leave meanwhile.
-    work: ({ job }) => void doJob(job),
-    cluster: ({ task, isRecovery, isForced }) =>
-      void tasks
-        .run(task, isRecovery, isForced)
-        .then((result) => post({ kind: "cluster-done", ...result })),
+    work: (effect) => {
+      job = doJob(effect.job);
+    },
+    cluster: (effect) => {
+      task = tasks
+        .run(effect.task, effect.input)
+        .then((result) => post({ kind: "cluster-done", ...result }));
+    },
+    "cancel-task": () => tasks.cancel(),
+    follow: ({ intent }) => {
+      followed = intent;
+    },
     ask: () => void askYes("Go on?").then((isYes) => post({ kind: "answered", isYes })),
   });
   const interrupted = Promise.withResolvers<number>();
@@ -60,14 +77,21 @@ export async function runAdoption(options: AdoptionOptions): Promise<number> {
     isWarned = true;
     print(STAY);
   };
-  const dropSignals = onSignals({ SIGINT: interrupt, SIGTERM: interrupt, SIGHUP: () => {} });
+  // A stand-in ends at once: at a shutdown, or because a command takes over.
+  const dropSignals = onSignals(
+    config.isStandIn ? {} : { SIGINT: interrupt, SIGTERM: interrupt, SIGHUP: () => {} },
+  );
   try {
     host.post({ kind: "start" });
     void link.run();
-    return await Promise.race([host.done, interrupted.promise]);
+    const exit = await Promise.race([host.done, interrupted.promise]);
+    return { exit, mayHaveBegun: core.mayHaveBegun, followed };
   } finally {
     dropSignals();
     link.close();
     host.stop();
+    tasks.cancel();
+    // Its next attempt runs in the same process.
+    if (config.isStandIn) await Promise.all([job, task]);
   }
 }

@@ -1,6 +1,6 @@
 /**
  * A cluster for `quorate adopt`, in memory: hosts with two stacks, a ring that delivers the same sequence to all instances, a CIB,
- * and a person who starts the command again. Everything that can happen next happens in an order that the seed decides.
+ * stand-ins, and a person who starts the command again. Everything that can happen next happens in an order that the seed decides.
  */
 import {
   Adoption,
@@ -8,7 +8,7 @@ import {
   type AdoptionEvent,
   type ClusterTask,
 } from "../../../lib/adopt/adoption.ts";
-import type { HostFacts, NodeJob, Stack } from "../../../lib/adopt/model.ts";
+import type { AdoptionIntent, HostFacts, NodeJob, Stack } from "../../../lib/adopt/model.ts";
 import { Prng } from "../../../lib/base/prng.ts";
 
 interface Host {
@@ -22,6 +22,8 @@ interface Host {
   /** The node's own copy of the CIB. */
   isPaused: boolean;
   instance: Instance | undefined;
+  /** What its stand-in goes on with. */
+  intent?: AdoptionIntent;
 }
 
 interface Instance {
@@ -51,6 +53,7 @@ export class Cluster {
   readonly exits: number[] = [];
   faults: number;
   private isPaused = false;
+  private commands = 0;
   private activities: Activity[] = [];
   private readonly random: Prng;
 
@@ -72,7 +75,22 @@ export class Cluster {
   /** A person starts the command on every node, those without power included. */
   start(goal: Stack): void {
     for (const host of this.hosts) if (!host.isOn) this.boot(host);
-    for (const host of this.hosts) this.startInstance(host, goal);
+    for (const host of this.hosts) this.command(host, goal);
+  }
+
+  /** A person starts the command on one node. */
+  command(host: Host, goal: Stack): void {
+    this.startInstance(host, { goal, isRecovery: false, givenAt: ++this.commands }, false);
+  }
+
+  /** All nodes boot, and each stand-in that finds the record on its disk makes an attempt. */
+  standIn(): void {
+    for (const host of this.hosts) if (!host.isOn) this.boot(host);
+    for (const host of this.hosts) {
+      if (host.manager !== undefined) host.isPaused = this.isPaused;
+      if (host.isPaused && host.intent && !host.instance)
+        this.startInstance(host, host.intent, true);
+    }
   }
 
   /** Runs until nothing happens any more. */
@@ -92,17 +110,18 @@ export class Cluster {
     return this.hosts.some((host) => host.isPaused) ? `${names}, paused` : names;
   }
 
-  private startInstance(host: Host, goal: Stack): void {
+  private startInstance(host: Host, intent: AdoptionIntent, isStandIn: boolean): void {
+    host.intent = intent;
     const core = new Adoption({
-      goal,
+      ...intent,
+      isStandIn,
       members: this.hosts,
       facts: this.factsOf(host),
-      answer: host.id === 1 ? "yes" : undefined,
-      isRecovery: false,
+      answer: host.id === 1 && !isStandIn ? "yes" : undefined,
       canAnswer: false,
     });
     const instance: Instance = {
-      goal,
+      goal: intent.goal,
       core,
       queue: [{ kind: "start" }],
       isInGroup: false,
@@ -189,6 +208,9 @@ export class Cluster {
         this.activities.push({ host, instance, end });
         return;
       }
+      case "follow":
+        host.intent = effect.intent;
+        return;
       case "set-timer":
         instance.timers.add(effect.name);
         return;

@@ -155,6 +155,7 @@ test("managers are stopped only in a pause, which begins again if somebody has e
 test("messages arrive as they were sent, and anything else is ignored", () => {
   for (const message of [
     { kind: "report", report },
+    { kind: "report", report: { ...report, isStandIn: true, givenAt: 5, bootId: "b" } },
     { kind: "instruct", job: "swap-ring", to: [1, 2] },
     { kind: "end", isDone: true, text: "done" },
   ] as const) {

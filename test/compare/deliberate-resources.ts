@@ -1,0 +1,167 @@
+/** The part of the list in deliberate.ts about resources and agents. */
+import type { Deliberate } from "./deliberate.ts";
+
+/** Matches a difference of calls that is gone without these calls, and the lines of `also`. */
+function onlyIn(calls: RegExp, also?: RegExp): Pick<RegExp, "test"> {
+  return {
+    test(line) {
+      const sides = /^calls [^:]*: (.*) → (.*)$/.exec(line)?.slice(1) ?? [];
+      const [first, second] = sides.map((side) =>
+        side.replace(calls, "").replace(/nothing| /g, ""),
+      );
+      return (first !== undefined && first === second) || also?.test(line) === true;
+    },
+  };
+}
+
+export const resources: readonly Deliberate[] = [
+  {
+    what: "Plans always finish. In Pacemaker, whatever waits forever is never done.",
+    why: "One impossible action must not keep other services down.",
+  },
+  {
+    what: 'A one-way order such as "demote this, then stop that" does not apply once there is nothing left to demote.',
+    why: "In Pacemaker the second resource stays up and keeps its node from shutting down.",
+  },
+  {
+    what: "A promoted instance that restarts because of an order is promoted again in the same plan.",
+    why: "In Pacemaker it stays unpromoted, so its next monitor fails, and it restarts once more.",
+    shows: {
+      as: /^environment .* (\w+-)?(demote|stop|start)=0 OCF_RESKEY_CRM_meta_notify_promote_\w+: +→ \S/,
+      after: /^ *order \S+ Mandatory: /m,
+    },
+  },
+  {
+    what: "When a node is lost, or an instance of a clone fails or is probed, the other instances stay where they are, as in Pacemaker 3.0. Pacemaker 2.1 may restart or move them.",
+    why: "A healthy instance is not interrupted.",
+  },
+  {
+    what: "The instances of a clone with `ordered=true` may take their turns in another sequence, and so get other notifications.",
+    why: "In Pacemaker, the sequence depends on which node has joined first.",
+    shows: {
+      as: onlyIn(/(pre|post)-\w+=0/g, /^environment .* OCF_RESKEY_CRM_meta_notify_/),
+      after: /notify=true.* ordered=true/,
+    },
+  },
+  {
+    what: "A plan that follows a start knows the promotion score that this start has set. Pacemaker may plan before the score is written, and promote another instance for a moment.",
+    why: "Attributes and results arrive in the order in which they were sent.",
+    shows: {
+      as: onlyIn(/promote=0 demote=0( monitor\/1000=0)?|monitor\/1000=0/g),
+      after: /promotable=true/,
+    },
+  },
+  {
+    what: "After a failed stop, the processes of a resource are killed if other nodes may take it over.",
+    why: "A resource must not run twice.",
+  },
+  {
+    what: "Agents also get `HA_SBIN_DIR`, `QUORATE_RESOURCE` and `QUORATE_OPEN_FILES`, and their `PATH` begins with the directory of Quorate's tools.",
+    why: "They find the tools wherever these are installed, the manager finds the processes of a resource, and built-in agents pass their limit of open files on.",
+    shows: { as: /^surroundings .* (HA_SBIN_DIR|QUORATE_RESOURCE|QUORATE_OPEN_FILES|PATH):/ },
+  },
+  {
+    what: "`attrd_updater --update-both` takes its value even if the delay is missing or no time. Pacemaker drops the update.",
+    why: "A wrong delay must not lose a measurement.",
+  },
+  {
+    what: "The built-in agents, which run where resource-agents is not installed, refuse `ARP_NETMASK` of IPaddr, and `arp_sender`, `send_arp_opts`, `clusterip_hash`, `mac`, `network_namespace` and `proto` of IPaddr2. A cloned address needs `unique_clone_address` or `nic=lo`, and `nodad` is true by default.",
+    why: "They announce addresses themselves, Linux has dropped CLUSTERIP, and a failover does not wait for the check for duplicates.",
+  },
+  {
+    what: "All kinds of agents get the same variables about logging and the daemon, those of resource agents in Pacemaker 2.1. None gets `PCMK_watchdog`, `NOTIFY_SOCKET`, or the `USER`, `PCMK_LOGFILE` and `PCMK_LOGFACILITY` of Pacemaker 3.0.",
+    why: "One process runs them all, and Debian's agents need no more.",
+    shows: {
+      as: /^surroundings .* (PCMK_(watchdog|LOGFILE|LOGFACILITY)|NOTIFY_SOCKET|USER): .* → nothing$|^surroundings .* (HA|PCMK)_(mcp|quorum_type): nothing|^surroundings fence (HA_LOGFILE|PCMK_service|OCF_OUTPUT_FORMAT):/,
+    },
+  },
+  {
+    what: "Agents and alerts see the version 2.1.5 and its feature set, 3.16.1.",
+    why: "They choose by it which options of the tools they use, and Pacemaker 2.1.5 must be able to take a cluster back.",
+    shows: { as: /(feature.set: .* → 3\.16\.1|CRM_(alert|notify)_version: .* → 2\.1\.5)$/ },
+  },
+  {
+    what: "Alerts get the variables of Pacemaker 2.1: `CRM_notify_` beside `CRM_alert_`, and descriptions such as `ok` and `error`. Pacemaker 3.0 has only the latter variables, with `OK` and `Error occurred`.",
+    why: "Alert agents that were written for 2.1 keep working.",
+    shows: {
+      as: /^environment alert .* (CRM_notify_\w+: nothing → |CRM_alert_desc: [A-Z].* → [a-z])/,
+    },
+  },
+  {
+    what: "No alert is sent when a monitor is cancelled.",
+    why: "Nothing has happened to the service, and the stop that follows has its own alert.",
+    shows: { as: /^alerts .*: (.*)monitor=cancelled (.*) → \1\2$/ },
+  },
+  {
+    what: "After a live migration, a stop gets the parameters with which the resource has arrived, and a failed migration shows its exit reason. Pacemaker 2.1 passes those of its last probe or start on that node, and shows none.",
+    why: "These are the parameters with which it runs.",
+    shows: {
+      as: /^(environment .* stop=0 OCF_RESKEY_(fixed|setting):|status failure op_key=\S+_migrate_.* → .*exitreason)/,
+      after: /allow-migrate=true/,
+    },
+  },
+  {
+    what: "A resource that starts again on the node from which it had migrated to a node that is now lost is shown as started. Pacemaker shows it as failed.",
+    why: "Nothing has failed there.",
+    shows: {
+      as: /^status resource \S+: (.*)managed failed (.*) → \1managed \2$/,
+      after: /allow-migrate=true[\s\S]*^(kill|cut) /m,
+    },
+  },
+  {
+    what: "With `record-pending=false`, the status hides operations in progress, but the CIB still has their entries.",
+    why: "The next controller must know that the resource may be running.",
+  },
+  {
+    what: "A resource that a failure keeps stopped everywhere starts as soon as the node of that failure is fenced. Pacemaker starts it with the next event or recheck.",
+    why: "The failure is gone with the history of its node.",
+    shows: {
+      as: /^(runs \S+: nothing → |calls .*: nothing → start=0|status (node|resource) )/,
+      after: /stonith-enabled=true[\s\S]*(on-fail=stop|\nfail .* 6\n)[\s\S]*\n(kill|cut) \S+\n$/,
+    },
+  },
+  {
+    what: "A refresh probes all nodes before the next plan, so `multiple-active` applies to two copies that it finds. Pacemaker may find one after the other, and only stop the first.",
+    why: "A service is not moved because of the order of its probes.",
+    shows: {
+      as: onlyIn(/(demote=0 )?stop=0 start=0( promote=0)?|monitor\/\d+=[08]/g),
+      after: /echo Started .*\n.*--refresh -r \S+\n$/,
+    },
+  },
+  {
+    what: "Nothing else is done until the probes of a plan have their results. Pacemaker begins meanwhile, and may announce a start or stop that does not come, or comes with the next plan.",
+    why: "A service is not moved on incomplete information.",
+    shows: { as: onlyIn(/pre-\w+=0/g), after: /(--refresh.*|\nstart \S+)\n$/ },
+  },
+  {
+    what: "The class `service` uses the systemd unit if the init script of that name only passes its actions on to systemctl. Pacemaker uses the script.",
+    why: "Through the script, a unit that is starting counts as stopped, and systemd stops it before the cluster does.",
+  },
+  {
+    what: "A systemd unit that has failed by a timeout does not count as stopped while it has processes that systemd was meant to end.",
+    why: "The service would run twice.",
+  },
+  {
+    what: "The exit reason of a failed unit is a sentence. Pacemaker gives only the unit's state.",
+    why: "It says what to look for.",
+    shows: {
+      as: /^status failure .*: (exitcode=\d+) exitreason=(failed|inactive) → \1 exitreason=/,
+    },
+  },
+  {
+    what: "A probe that meets a unit while it is starting waits for the outcome. In Pacemaker 2.1, the probe stays pending.",
+    why: "The cluster goes on as soon as it knows whether the unit runs.",
+    shows: {
+      as: /^(settles: no → yes|runs unit: .* → server7 Started$|(calls|status) )/,
+      after: /start --no-block trace@unit/,
+    },
+  },
+  {
+    what: "systemd neither restarts nor stops a unit that the cluster has found running, or whose drop-in sets `Restart=` (`systemd.md`). Pacemaker sees to that only for units that it has started.",
+    why: "Crashes would go uncounted, and a shutdown would ignore the constraints.",
+  },
+  {
+    what: "The meta-data of an agent is read while its first operation runs.",
+    why: "No start has to wait for it.",
+  },
+];

@@ -19,6 +19,11 @@ const nodes: readonly Deliberate[] = [
     shows: { as: /^overlap .* → nothing$/, after: /^cut /m },
   },
   {
+    what: "A node that is cut off acts at once, so it may start what has `requires=nothing` before it is fenced. In Pacemaker, it first elects a controller.",
+    why: "What needs quorum has to stop there without delay.",
+    shows: { as: /^overlap .*: nothing → /, after: /requires=nothing[\s\S]*\ncut \S+\n$/ },
+  },
+  {
     what: 'A manager that hangs is left out after about 45 s, and its node is fenced 20 s later. If it runs nothing and quorum needs its vote, fencing waits until another node is back. `crm_mon` lists such waits under "Held Back".',
     why: "One member must not hold up the others.",
   },

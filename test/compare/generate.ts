@@ -41,6 +41,7 @@ class Author {
   private readonly hasRoles: string[] = [];
   private readonly cloned: string[] = [];
   private readonly hasFencing: boolean;
+  private ignoresQuorum = false;
   /** The steps that bring back the host that is away. One at a time, so that quorum stays. */
   private wayBack: readonly string[] | undefined;
 
@@ -111,6 +112,7 @@ class Author {
     const { random } = this;
     const resources = Array.from({ length: random.between(1, 3) }, (_, at) => this.resource(at));
     const options = [`stonith-enabled=${this.hasFencing}`, ...this.some(OPTIONS, 0.1)];
+    this.ignoresQuorum = options.includes("no-quorum-policy=ignore");
     const power = [
       `primitive power stonith:fence_trace params pcmk_host_list="${HOSTS.join(" ")}"`,
       ...this.preferences("power", 0),
@@ -168,7 +170,9 @@ class Author {
       this.wayBack = undefined;
       return back;
     }
-    const verb = this.random.pick(["stop", "kill", ...(this.hasFencing ? ["cut"] : [])]);
+    // If both sides of a cut may fence, chance chooses the survivor.
+    const cut = this.ignoresQuorum ? "kill" : "cut";
+    const verb = this.random.pick(["stop", "kill", ...(this.hasFencing ? [cut] : [])]);
     this.wayBack = [...(verb === "cut" ? ["& heal"] : []), `start ${host}`];
     return [`${verb} ${host}`];
   }

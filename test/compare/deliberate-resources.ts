@@ -134,6 +134,28 @@ export const resources: readonly Deliberate[] = [
     shows: { as: onlyIn(/pre-\w+=0/g), after: /(--refresh.*|\nstart \S+)\n$/ },
   },
   {
+    what: "A colocation of `-inf` keeps two clones apart even if they are interleaved. Pacemaker 3.0 may start both on one node.",
+    why: "A mandatory constraint must hold.",
+    shows: {
+      as: /^(runs \S+: .* → nothing$|calls .*: probe=7 start=0 .* → probe=7$|status (node|resource) )/,
+      after:
+        /^ *clone (\S+) .*interleave=true[\s\S]*^ *colocation \S+ -inf: \1 (clone|promotable)/m,
+    },
+  },
+  {
+    what: "If more instances of a clone are found than `clone-max` allows, and all are equally sticky, another one may be stopped.",
+    why: "In Pacemaker, the choice depends on which node has joined first.",
+    shows: {
+      as: /^(runs |calls .*: probe=0( stop=0)? → probe=0( stop=0)?$|status (node|resource) )/,
+      after:
+        /stickiness=1000.*\n *clone .*clone-max=2[\s\S]*echo Started .*\n.*--refresh -r \S+\n$/,
+    },
+  },
+  {
+    what: "A failure causes one plan, which already knows its fail count. Pacemaker may make another when the count is written. If anti-colocations allow several placements, that one may move resources which Quorate moves only with the next event.",
+    why: "The result and its fail count are one change of the CIB.",
+  },
+  {
     what: "The class `service` uses the systemd unit if the init script of that name only passes its actions on to systemctl. Pacemaker uses the script.",
     why: "Through the script, a unit that is starting counts as stopped, and systemd stops it before the cluster does.",
   },

@@ -223,6 +223,11 @@ const tools: readonly Deliberate[] = [
     },
   },
   {
+    what: "`crm_resource --move` accepts a group whose node is in maintenance, as in Pacemaker 2.1. Pacemaker 3.0 refuses it with 109, as if it ran on several nodes.",
+    why: "It runs on one node, and moves when the maintenance ends.",
+    shows: { as: /^exit: 109 → 0$/, after: /-n maintenance -v true[\s\S]*--move -N \S+\n$/ },
+  },
+  {
     what: "`crm_shadow` starts no shell, but prints what to type.",
     why: "Scripts never hang.",
   },

@@ -1,11 +1,29 @@
 /**
- * Formats a time with a pattern like strftime(3), for the `timestamp-format` of alerts: supports the numeric fields,
- * and %N with a width for fractions of a second. Anything unknown is left as it is.
+ * Formats a time with a pattern like strftime(3), for the `timestamp-format` of alerts: names are English, the zone is named by its
+ * offset, and %N with a width gives fractions of a second. Anything unknown is left as it is.
  */
 import { table } from "../table.ts";
 import { fieldsOf } from "./calendar.ts";
 
 const MICROSECONDS = 6;
+
+/** Conversions that stand for several others. */
+const COMPOSED = table<string>({
+  c: "%a %b %e %H:%M:%S %Y",
+  D: "%m/%d/%y",
+  F: "%Y-%m-%d",
+  h: "%b",
+  r: "%I:%M:%S %p",
+  R: "%H:%M",
+  T: "%H:%M:%S",
+  x: "%m/%d/%y",
+  X: "%H:%M:%S",
+});
+const WEEKDAYS = "Monday Tuesday Wednesday Thursday Friday Saturday Sunday".split(" ");
+const MONTHS =
+  "January February March April May June July August September October November December".split(
+    " ",
+  );
 
 function two(value: number): string {
   return String(value).padStart(2, "0");
@@ -16,6 +34,10 @@ export function formatTime(pattern: string, epochMs: number, offset: number): st
   const epoch = Math.floor(epochMs / 1000);
   const fields = fieldsOf({ epoch, offset });
   const micros = String(Math.floor((epochMs - epoch * 1000) * 1000)).padStart(MICROSECONDS, "0");
+  const [weekday = "", month = ""] = [WEEKDAYS[fields.weekday - 1], MONTHS[fields.month - 1]];
+  const hour12 = fields.hour % 12 || 12;
+  const minutes = Math.floor(Math.abs(offset) / 60);
+  const zone = [`${offset < 0 ? "-" : "+"}${two(Math.floor(minutes / 60))}`, two(minutes % 60)];
   const values = table<string>({
     Y: String(fields.year),
     y: two(fields.year % 100),
@@ -27,12 +49,28 @@ export function formatTime(pattern: string, epochMs: number, offset: number): st
     M: two(fields.minute),
     S: two(fields.second),
     s: String(epoch),
-    F: `${fields.year}-${two(fields.month)}-${two(fields.day)}`,
-    T: `${two(fields.hour)}:${two(fields.minute)}:${two(fields.second)}`,
-    R: `${two(fields.hour)}:${two(fields.minute)}`,
+    a: weekday.slice(0, 3),
+    A: weekday,
+    b: month.slice(0, 3),
+    B: month,
+    u: String(fields.weekday),
+    w: String(fields.weekday % 7),
+    G: String(fields.weekYear),
+    V: two(fields.week),
+    k: String(fields.hour).padStart(2),
+    I: two(hour12),
+    l: String(hour12).padStart(2),
+    p: fields.hour < 12 ? "AM" : "PM",
+    z: zone.join(""),
+    ":z": zone.join(":"),
+    Z: offset === 0 ? "UTC" : zone.join(""),
+    n: "\n",
+    t: "\t",
     "%": "%",
   });
-  return pattern.replace(/%(\d*)([A-Za-z%])/g, (written, width: string, letter: string) => {
+  return pattern.replace(/%(\d*)(:z|[A-Za-z%])/g, (written, width: string, letter: string) => {
+    const composed = COMPOSED[letter];
+    if (composed !== undefined) return formatTime(composed, epochMs, offset);
     if (letter !== "N") return values[letter] ?? written;
     const digits = width === "" ? MICROSECONDS : Math.min(9, Number(width));
     return micros.padEnd(9, "0").slice(0, digits);

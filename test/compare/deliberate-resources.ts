@@ -143,7 +143,7 @@ export const resources: readonly Deliberate[] = [
     },
   },
   {
-    what: "If more instances of a clone are found than `clone-max` allows, and all are equally sticky, another one may be stopped.",
+    what: "If more instances of a clone are found than `clone-max` allows, another one may be stopped or restarted.",
     why: "In Pacemaker, the choice depends on which node has joined first.",
     shows: {
       as: /^(runs |calls .*: probe=0( stop=0)? → probe=0( stop=0)?$|status (node|resource) )/,
@@ -154,6 +154,14 @@ export const resources: readonly Deliberate[] = [
   {
     what: "A failure causes one plan, which already knows its fail count. Pacemaker may make another when the count is written. If anti-colocations allow several placements, that one may move resources which Quorate moves only with the next event.",
     why: "The result and its fail count are one change of the CIB.",
+  },
+  {
+    what: "An instance of a promotable clone with `allow-migrate` is stopped if its migration cannot be finished. Pacemaker 3.0 may repeat the migration many times.",
+    why: "Its node can shut down.",
+  },
+  {
+    what: "In the `timestamp-format` of alerts, names are always English, and `%Z` gives the offset, such as `+1100`, or `UTC`.",
+    why: "The manager knows only the offset of its time zone.",
   },
   {
     what: "The class `service` uses the systemd unit if the init script of that name only passes its actions on to systemctl. Pacemaker uses the script.",

@@ -133,7 +133,9 @@ export async function move(context: ResourceContext): Promise<number> {
   const resource = parentForMove(context, asked);
   const places = locationsOf(resource);
   const promoted = wantsPromoted(context, resource);
-  const counted = promoted ? places.filter((p) => p.promoted) : places;
+  // A clone with a promoted instance counts as being there, even without --promoted.
+  const leading = places.filter((p) => p.promoted);
+  const counted = promoted || leading.length > 0 ? leading : places;
   const force = context.given.flag("force");
   if (counted.length === 1 && counted[0]?.node === node.name && !force) throw failure(Exit.exists);
   if (counted.length > 1 && resource.variant !== "clone" && !force) throw failure(Exit.multiple);

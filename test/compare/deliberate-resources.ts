@@ -88,6 +88,10 @@ export const resources: readonly Deliberate[] = [
     },
   },
   {
+    what: "A recipient with `enabled=false` gets no alerts. Pacemaker 2.1.5 still calls the agent for it.",
+    why: "Later versions have this setting.",
+  },
+  {
     what: "No alert is sent when a monitor is cancelled.",
     why: "Nothing has happened to the service, and the stop that follows has its own alert.",
     shows: { as: /^alerts .*: (.*)monitor=cancelled (.*) → \1\2$/ },
@@ -172,10 +176,10 @@ export const resources: readonly Deliberate[] = [
     why: "The service would run twice.",
   },
   {
-    what: "The exit reason of a failed unit is a sentence. Pacemaker gives only the unit's state.",
+    what: "The exit reason of a failed unit is a sentence, and a masked unit counts as not installed. Pacemaker gives only the unit's state, or a general error.",
     why: "It says what to look for.",
     shows: {
-      as: /^status failure .*: (exitcode=\d+) exitreason=(failed|inactive) → \1 exitreason=/,
+      as: /^status failure .*: (exitcode=\d+) exitreason=(failed|inactive|Investigate .*) → \1 exitreason=/,
     },
   },
   {

@@ -14,7 +14,7 @@ test("fields and fractions of a second are formatted for an offset; unknown fiel
 
 test("names, the clock of twelve hours and zones are those of date(1) in the C locale", () => {
   const pattern = "%D|%a %A %b %h %B|%c|%r|%x %X|%u %w %G %V|%k %l|%z %:z";
-  const env = { PATH: process.env.PATH, LC_ALL: "C", TZ: "X+09:30" };
+  const env = { PATH: process.env.PATH, LC_ALL: "C", TZ: "XYZ+09:30" };
   const date = Bun.spawnSync(["date", "-d", `@${Math.floor(AT / 1000)}`, `+${pattern}`], { env });
   expect(`${formatTime(pattern, AT, -9.5 * 3600)}\n`).toBe(date.stdout.toString());
   expect([0, 39_600].map((offset) => formatTime("%Z", AT, offset))).toEqual(["UTC", "+1100"]);

@@ -32,7 +32,7 @@ export const resources: readonly Deliberate[] = [
     },
   },
   {
-    what: "When a node is lost, or an instance of a clone fails or is probed, the other instances stay where they are, as in Pacemaker 3.0. Pacemaker 2.1 may restart or move them.",
+    what: "When a node comes or goes, or an instance of a clone starts, fails or is probed, the other instances stay where they are, as in Pacemaker 3.0. Pacemaker 2.1 may restart or move them.",
     why: "A healthy instance is not interrupted.",
   },
   {
@@ -160,7 +160,7 @@ export const resources: readonly Deliberate[] = [
     why: "The result and its fail count are one change of the CIB.",
   },
   {
-    what: "An instance of a promotable clone with `allow-migrate` is stopped if its migration cannot be finished. Pacemaker 3.0 may repeat the migration many times.",
+    what: "An instance of a promotable clone with `allow-migrate` is stopped, also on the target, if its migration cannot be finished. Pacemaker may repeat the migration many times.",
     why: "Its node can shut down.",
   },
   {

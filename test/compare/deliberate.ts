@@ -40,6 +40,10 @@ const nodes: readonly Deliberate[] = [
     why: "Nothing can be running on the missing nodes for long.",
   },
   {
+    what: "`dc-deadtime` is never shorter than the ring's `token` and `consensus` together.",
+    why: "A host that boots would fence the healthy nodes before the ring has taken it in.",
+  },
+  {
     what: "A transient attribute that is set for a node that is off shows in the CIB at once. Pacemaker accepts it, but does not write it.",
     why: "What was accepted can be read back.",
     shows: {

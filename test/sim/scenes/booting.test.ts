@@ -1,6 +1,6 @@
-/** A host that boots does not start what the others are running, even if that needs no quorum. */
+/** A host that boots neither starts what the others are running nor fences them, even if that needs no quorum. */
 import { expect, test } from "bun:test";
-import { Stage, WEB } from "./stage.ts";
+import { DEVICE, Stage, WEB } from "./stage.ts";
 
 const NO_FENCING = "property stonith-enabled=false";
 
@@ -30,4 +30,19 @@ test("a lone survivor starts its services after dc-deadtime", () => {
   const stage = bootedAlone("property no-quorum-policy=ignore dc-deadtime=8s");
   for (const name of ["server6", "server8"]) stage.world.crash(stage.node(name));
   expect(stage.untilRuns("web", "server7", 15)).toBeGreaterThan(8);
+});
+
+test("the ring gets its time to take a host in, however short dc-deadtime is", () => {
+  const stage = Stage.open(`${DEVICE}\n${WEB}\nproperty no-quorum-policy=ignore dc-deadtime=100ms`);
+  stage.world.terminate(stage.node("server7"));
+  stage.pass(10);
+  stage.world.crash(stage.node("server7"));
+  stage.pass(5);
+  stage.world.network.partition(new Set([7]), new Set([6, 8]));
+  stage.event(() => stage.start("server7"));
+  stage.untilLogged("Members: server7;");
+  stage.pass(1);
+  stage.world.network.heal();
+  stage.untilRuns("web", "server7", 10);
+  expect(stage.world.power.cuts).toBe(0);
 });

@@ -53,13 +53,11 @@ export class FirstStarts {
    * @param othersStop this partition has quorum, and any other one stops its resources
    */
   allowed(graph: TransitionGraph, doc: CibDoc, othersStop: boolean): TransitionGraph {
-    const { now, ringTimers } = this.context;
+    const { now } = this.context;
     this.firstPlanAt ??= now;
     const hasWaited = this.awaited.size > 0;
     this.reset();
-    // The ring needs its time, however short `dc-deadtime` is.
-    const until =
-      this.firstPlanAt + Math.max(deadtime(doc), ringTimers.tokenMs + ringTimers.consensusMs);
+    const until = this.firstPlanAt + deadtime(doc, this.context);
     if (othersStop || until <= now) return graph;
     const missing = unseenNodes(doc, this.membership);
     if (missing.length === 0 || !graph.synapses.some(({ actions }) => actions.some(bringsUp))) {

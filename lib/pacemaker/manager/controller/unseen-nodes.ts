@@ -16,8 +16,10 @@ import { fencingEnabled } from "./input.ts";
 
 const DEADTIME_MS = 20_000;
 
-export function deadtime(doc: CibDoc): Millis {
-  return parseIntervalMs(clusterOption(doc, "dc-deadtime") ?? "") ?? DEADTIME_MS;
+/** Returns how long a node may take to join. The ring needs its time for that, however short `dc-deadtime` is. */
+export function deadtime(doc: CibDoc, { ringTimers }: Context): Millis {
+  const wanted = parseIntervalMs(clusterOption(doc, "dc-deadtime") ?? "") ?? DEADTIME_MS;
+  return Math.max(wanted, ringTimers.tokenMs + ringTimers.consensusMs);
 }
 
 /** Returns the names of the configured nodes of which nothing is known. */
@@ -64,7 +66,7 @@ export class UnseenNodes {
     this.deadlines = new Map();
     const isFencedAtStart = isTrue(clusterOption(doc, "startup-fencing"), true);
     if (fencingEnabled(doc) && isFencedAtStart) {
-      const wanted = deadtime(doc);
+      const wanted = deadtime(doc, this.context);
       for (const uname of unseenNodes(doc, this.membership)) {
         this.deadlines.set(uname, before.get(uname) ?? this.context.now + wanted);
       }

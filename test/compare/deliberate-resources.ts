@@ -160,12 +160,16 @@ export const resources: readonly Deliberate[] = [
     why: "The result and its fail count are one change of the CIB.",
   },
   {
-    what: "An instance of a promotable clone with `allow-migrate` is stopped, also on the target, if its migration cannot be finished. Pacemaker may repeat the migration many times.",
-    why: "Its node can shut down.",
+    what: "An instance of a promotable clone with `allow-migrate` is stopped, also on the target, if its migration cannot be finished. Pacemaker may repeat the migration many times. In both, a demotion can come after the migration has begun, and fail.",
+    why: "Its node can shut down. Avoid `allow-migrate` for promotable clones.",
   },
   {
     what: "In the `timestamp-format` of alerts, names are always English, and `%Z` gives the offset, such as `+1100`, or `UTC`.",
     why: "The manager knows only the offset of its time zone.",
+  },
+  {
+    what: "After a change of its parameters, the promoted instance of an ordered clone may restart where Pacemaker only demotes and promotes it.",
+    why: "In both, a plan that is given up between the demotion and the stop forgets the restart. Whether that happens depends on the sequence of the instances.",
   },
   {
     what: "The class `service` uses the systemd unit if the init script of that name only passes its actions on to systemctl. Pacemaker uses the script.",

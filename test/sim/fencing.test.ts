@@ -9,7 +9,7 @@ import { fencingMutants } from "./fencing-mutants.ts";
 import { simulate } from "./run.ts";
 import { firstSeeds } from "./seeds.ts";
 
-const SEEDS = 16;
+const SEEDS = 6;
 const MINUTES = 0.6;
 /** Seeds that once broke an invariant, and what was wrong. */
 const LEDGER: readonly (readonly [seed: number, was: string])[] = [

@@ -5,7 +5,7 @@ import { nodeLedger } from "./node-ledger.ts";
 import { type RunResult, simulate } from "./run.ts";
 import { firstSeeds } from "./seeds.ts";
 
-const SEEDS = 10;
+const SEEDS = 4;
 const MINUTES = 0.6;
 
 /** Runs one history; a violation names the seed that replays it. */

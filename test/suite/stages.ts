@@ -56,17 +56,6 @@ export const STAGES: readonly Stage[] = [
 
   endToEnd("rings", /^e2e\/ring-/, "iproute2", "nftables", "corosync", ...CLIENT_LIBRARIES),
   endToEnd("browser", /^e2e\/page\./, ...LAB, "chromium"),
-  endToEnd("containers", /^e2e\/bundles\./, ...LAB, "apache2-bin", "podman", "resource-agents"),
-  endToEnd(
-    "guide",
-    /^e2e\/guide\./,
-    ...LAB,
-    "apache2-bin",
-    "openssl",
-    "fence-agents",
-    "ipmitool",
-    "openipmi",
-  ),
   endToEnd("originals", /^e2e\/remote-nodes\./, ...LAB, ...ORIGINALS, "apache2-bin"),
   endToEnd(
     "devices",
@@ -95,10 +84,14 @@ export const STAGES: readonly Stage[] = [
       "corosync-qnetd",
       "debootstrap",
       "fence-agents",
+      "ipmitool",
       "nftables",
+      "openipmi",
       "openssl",
       "pcs",
+      "podman",
       "python3",
+      "resource-agents",
       "sbd",
     ),
     isLong: true,
@@ -137,5 +130,4 @@ export function filesByStage(): ReadonlyMap<Stage | undefined, readonly string[]
 }
 
 /** Files that take minutes start first, so that the run does not end with one of them alone. */
-export const LONG_FILES =
-  /\b(sim\/(fencing|sim|watchdog)|e2e\/(upgrade.*|guide|page|chaos|walkthrough))\.test/;
+export const LONG_FILES = /\b(sim\/(fencing|sim|watchdog)|e2e\/(upgrade.*|page|walkthrough))\.test/;

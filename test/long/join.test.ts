@@ -1,6 +1,6 @@
 /** A cluster that begins with `quorate init` on bare hosts and grows and shrinks with `quorate join` and `quorate remove`. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { Lab, until, whyNot } from "./hosts.ts";
+import { Lab, until, whyNot } from "../e2e/hosts.ts";
 
 const skip = whyNot();
 if (skip !== undefined) console.log(`e2e skipped: ${skip}`);

@@ -2,10 +2,10 @@
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { allOnline } from "./cluster.ts";
-import { type Example, examplesOf, withPlaceholders } from "./examples.ts";
-import { Lab, ROOT, whyNot } from "./hosts.ts";
-import { compare } from "./match.ts";
+import { allOnline } from "../e2e/cluster.ts";
+import { type Example, examplesOf, withPlaceholders } from "../e2e/examples.ts";
+import { Lab, ROOT, whyNot } from "../e2e/hosts.ts";
+import { compare } from "../e2e/match.ts";
 
 const skip = whyNot();
 if (skip !== undefined) console.log(`e2e skipped: ${skip}`);

@@ -3,10 +3,10 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { LabHost } from "../../lib/host/lab/spec.ts";
-import { startBoard, stopBoard } from "./bmc.ts";
-import { type Example, examplesOf, stepOf } from "./examples.ts";
-import { Lab, ROOT, until, whyNotAsRoot } from "./hosts.ts";
-import { playBlock, type Step, silent, type World } from "./story.ts";
+import { startBoard, stopBoard } from "../e2e/bmc.ts";
+import { type Example, examplesOf, stepOf } from "../e2e/examples.ts";
+import { Lab, ROOT, until, whyNotAsRoot } from "../e2e/hosts.ts";
+import { playBlock, type Step, silent, type World } from "../e2e/story.ts";
 
 /** They let the hosts turn each other off through IPMI. */
 const missing = ["fence_ipmilan", "ipmitool", "ipmi_sim"].find((name) => Bun.which(name) === null);

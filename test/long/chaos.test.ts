@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { Checker } from "../chaos/checker.ts";
 import { Marks } from "../chaos/marks.ts";
 import { playChaos, summary } from "../chaos/run.ts";
+import { until, whyNotAsRoot } from "../e2e/hosts.ts";
 import { whyNoPackages } from "../packages.ts";
-import { until, whyNotAsRoot } from "./hosts.ts";
 
 const skip = whyNoPackages(["nftables"]) ?? whyNotAsRoot();
 if (skip !== undefined) console.log(`e2e of chaos skipped: ${skip}`);

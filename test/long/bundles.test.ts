@@ -3,9 +3,9 @@
  * and comes back after the loss of the server, of its container, and of the host.
  */
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
-import { allOnline, clusterOf, startNodes } from "./cluster.ts";
-import { IMAGE, prepareContainers, REMOTE_DAEMON, whyNoContainers } from "./containers.ts";
-import { Lab, OUTSIDE, until, whyNot } from "./hosts.ts";
+import { allOnline, clusterOf, startNodes } from "../e2e/cluster.ts";
+import { IMAGE, prepareContainers, REMOTE_DAEMON, whyNoContainers } from "../e2e/containers.ts";
+import { Lab, OUTSIDE, until, whyNot } from "../e2e/hosts.ts";
 
 const skip = whyNoContainers() ?? whyNot();
 if (skip !== undefined) console.log(`e2e of bundles skipped: ${skip}`);

@@ -1,4 +1,4 @@
-/** Runs the examples in README.md and CONTRIBUTING.md in order, as a reader would type them (examples.ts). */
+/** Runs the examples in README.md and CONTRIBUTING.md in order, as a reader would type them (test/e2e/examples.ts). */
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -194,7 +194,7 @@ export class MutableResource {
   active: MutableNode[] = [];
   pendingAction: string | undefined;
   pendingNode: MutableNode | undefined;
-  /** The pending action has `record-pending=false`. It is recorded all the same, so that a new controller knows what may be running. */
+  /** Hides the pending action (`record-pending=false`). The CIB still records it, so a new controller knows what may be running. */
   hidesPending = false;
   /** Its id in the operation history, if that is not `id`. */
   historyId: string | undefined;

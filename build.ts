@@ -11,16 +11,16 @@ import {
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { applets } from "./cmd/applets.ts";
-import { allocatorOptionAt } from "./lib/base/allocator-option.ts";
-import { pageFiles } from "./lib/daemon/web/page-files.ts";
-import { sourceCommit } from "./lib/host/machine/source-commit.ts";
+import { sourceCommit } from "./lib/install/system/source-commit.ts";
+import { allocatorOptionAt } from "./lib/runtime/engine/allocator-option.ts";
+import { pageFiles } from "./lib/web/system/page-files.ts";
 
 /**
  * Allocator settings for tools, which end before it helps anybody that memory is returned to the system.
  *
  * Huge pages stay off. They save a quarter of the page faults, but a virtual machine may have to get them from its host first, and a command
  * after a pause then takes 40 ms instead of 25. Daemons and tools with a large input choose other settings when they start
- * (lib/runtime/process-settings.ts, lib/runtime/large-input.ts).
+ * (lib/runtime/engine/process-settings.ts, lib/runtime/engine/large-input.ts).
  */
 const allocatorOptions = { purge_delay: -1, scavenger: 0 } as const;
 
@@ -59,7 +59,7 @@ const pagePlugin: Bun.BunPlugin = {
     });
     const contents = `${imports.join("\n")}
       export const pageFiles = Object.assign(Object.create(null), { ${rows.join(", ")} });`;
-    build.onLoad({ filter: /\/lib\/daemon\/web\/page-files\.ts$/ }, () => ({
+    build.onLoad({ filter: /\/lib\/web\/system\/page-files\.ts$/ }, () => ({
       contents,
       loader: "js",
     }));

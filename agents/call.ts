@@ -1,8 +1,8 @@
 /** The real `AgentCall`: reads parameters from OCF_RESKEY_*, runs programs on this machine, logs to stderr. */
 
 import { processLine } from "../lib/base/watched-process.ts";
-import { nodeFs } from "../lib/runtime/builtin.ts";
 import { sleepMs } from "../lib/runtime/clock.ts";
+import { nodeFs } from "../lib/runtime/engine/builtin.ts";
 import { withOpenFiles } from "../lib/runtime/ffi/inheritance.ts";
 import { openFilesOf } from "../lib/runtime/open-files.ts";
 import type { AgentCall, AgentDefinition } from "./agent.ts";

@@ -2,7 +2,7 @@
  * The files by which other programs find the built-in agents, at the paths of the originals. Each is a script that only calls the
  * binary, so a copy under another name works too.
  */
-import { nodeFs } from "../lib/runtime/builtin.ts";
+import { nodeFs } from "../lib/runtime/engine/builtin.ts";
 import { builtinAgents, builtinPrograms } from "./table.ts";
 
 const MARK = "# Calls a built-in agent (Quorate).";

@@ -22,26 +22,26 @@ import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
 import { compileProgram } from "../build.ts";
 import { VERSION } from "../lib/base/version.ts";
-import type { InstallStep } from "../lib/host/install/steps.ts";
-import { carryOutInstall } from "../lib/host/machine/files.ts";
-import { archiveInstaller } from "../lib/host/package/archive.ts";
+import { archiveInstaller } from "../lib/install/package/archive.ts";
 import {
   billOfMaterials,
   type Component,
   componentsOf,
   copyrightText,
   type LockFile,
-} from "../lib/host/package/components.ts";
-import { packageSteps, stagedSteps } from "../lib/host/package/contents.ts";
+} from "../lib/install/package/components.ts";
+import { packageSteps, stagedSteps } from "../lib/install/package/contents.ts";
 import {
   debianChangelog,
   debianConffiles,
   debianControl,
   debianOverrides,
   debianScripts,
-} from "../lib/host/package/debian.ts";
-import type { PackageFacts } from "../lib/host/package/facts.ts";
-import { rpmSpec } from "../lib/host/package/rpm.ts";
+} from "../lib/install/package/debian.ts";
+import type { PackageFacts } from "../lib/install/package/facts.ts";
+import { rpmSpec } from "../lib/install/package/rpm.ts";
+import type { InstallStep } from "../lib/install/steps.ts";
+import { carryOutInstall } from "../lib/install/system/files.ts";
 import { toolbox } from "./applets.ts";
 import { documents } from "./documents.ts";
 
@@ -92,7 +92,7 @@ function readFacts(): PackageFacts {
     version: VERSION,
     maintainer: run(["git", "log", "-1", "--format=%an <%ae>"]),
     time: new Date(Number(seconds) * 1000),
-    hostCheck: readFileSync(join(root, "lib/host/package/check-host.sh"), "utf8"),
+    hostCheck: readFileSync(join(root, "lib/install/package/check-host.sh"), "utf8"),
   };
 }
 

@@ -1,16 +1,20 @@
 /**
- * The architecture as data: which room can import which, and what only the rooms with access to the machine can use
- * (ARCHITECTURE.md "Rooms").
+ * The architecture as data: which module can import which, and what only the modules with access to the machine can use
+ * (ARCHITECTURE.md "Modules").
  */
+import { dirname } from "node:path";
 
-export interface Room {
+export interface Module {
   /** Folder below lib/. A file belongs to the longest folder that contains it. */
   readonly folder: string;
-  /** Rooms with everything in them; "agents" is the folder next to lib/. */
+  /** Modules with everything in them except their `OUTER_PARTS`; "agents" is the folder next to lib/. */
   readonly mayImport: readonly string[];
 }
 
-/** The manager's rooms: each can import those before it. */
+/** The parts of a feature that are not pure. Whoever imports one must name it. */
+export const OUTER_PARTS = /(^|\/)(system|command|backend)\//;
+
+/** The manager's modules: each can import those before it. */
 const PACEMAKER = [
   "cib",
   "rules",
@@ -23,7 +27,87 @@ const PACEMAKER = [
 ].map((name) => `pacemaker/${name}`);
 const before = (folder: string) => PACEMAKER.slice(0, PACEMAKER.indexOf(folder));
 
-export const rooms: readonly Room[] = [
+/** What any command can use. */
+const FOR_COMMANDS = [
+  ...["base", "wire", "cli", "client", "runtime"],
+  ...["corosync/conf", "pacemaker", "daemon/pacemakerd", "crm"],
+];
+const command = (folder: string, ...more: readonly string[]): Module => ({
+  folder,
+  mayImport: [...FOR_COMMANDS, "tools", dirname(folder), ...more],
+});
+const system = (folder: string, ...more: readonly string[]): Module => ({
+  folder,
+  mayImport: ["base", "wire", "cli", "runtime", dirname(folder), ...more],
+});
+
+const FEATURES: readonly Module[] = [
+  {
+    folder: "adopt",
+    mayImport: ["base", ...["cib", "status", "scheduler", "simulate"].map((n) => `pacemaker/${n}`)],
+  },
+  system("adopt/system", "install", "install/system"),
+  command("adopt/command", "qdevice/server", "qdevice/system", "sbd/system"),
+
+  {
+    folder: "check",
+    mayImport: [
+      ...["base", "wire", "corosync", "crm", "adopt", ...PACEMAKER],
+      // Devices and levels must mean here what they mean to the fencer.
+      "pacemaker/manager/fencer",
+    ],
+  },
+  command("check/command", "shell"),
+
+  { folder: "install", mayImport: ["corosync/conf", "agents"] },
+  { folder: "install/package", mayImport: ["base", "install"] },
+  system("install/system"),
+
+  { folder: "join", mayImport: ["base"] },
+  system("join/system"),
+  command("join/command", "join/system", "qdevice/server", "sbd/system", "web/backend"),
+
+  { folder: "lab", mayImport: ["base", "install"] },
+  system("lab/system", "install/system"),
+
+  // The quorum device's server serves clusters of the originals as well, and so do its clients on the nodes.
+  { folder: "qdevice/server", mayImport: ["base", "wire"] },
+  { folder: "qdevice/client", mayImport: ["base", "wire", "corosync/conf", "qdevice/server"] },
+  system("qdevice/system"),
+  system("qdevice/server/system", "qdevice/system"),
+  system("qdevice/client/system", "qdevice/system", "qdevice/server", "client", "corosync/conf"),
+  command("qdevice/command", "qdevice/system"),
+
+  {
+    folder: "rehearse",
+    mayImport: ["base", "corosync", "simulator", "check", "crm", "pacemaker"],
+  },
+  command("rehearse/command", "check", "check/command", "shell"),
+
+  { folder: "sbd", mayImport: ["base", "wire"] },
+  system("sbd/system", "client"),
+  command("sbd/command", "sbd/system", "shell"),
+
+  command(
+    "setup/command",
+    ...["join", "join/command", "join/system", "qdevice/server", "sbd", "sbd/system"],
+  ),
+
+  // What `quorate web` shows, as data. The web UI runs in browsers, which only need the types of this data and functions for it.
+  {
+    folder: "web",
+    mayImport: [
+      ...["base", "check", "sbd", ...PACEMAKER],
+      ...["pacemaker/explain", "pacemaker/view", "pacemaker/render"],
+    ],
+  },
+  { folder: "web/page", mayImport: ["web"] },
+  system("web/system", "web/backend"),
+  // What if the network splits: the arithmetic of votes is corosync's.
+  command("web/backend", "check", "check/command", "shell", "corosync/quorum", "qdevice"),
+];
+
+export const modules: readonly Module[] = [
   { folder: "base", mayImport: [] },
   { folder: "wire", mayImport: ["base"] },
   // corosync and the manager are two processes that communicate only over the wire, so either can be replaced with the
@@ -34,9 +118,6 @@ export const rooms: readonly Room[] = [
   { folder: "corosync/cpg", mayImport: ["base", "wire", "corosync/conf"] },
   { folder: "corosync/cmap", mayImport: ["base", "wire", "corosync/conf"] },
   { folder: "corosync", mayImport: ["base", "wire", "corosync"] },
-  // The quorum device: its server serves clusters of the originals as well, and so do its clients on the nodes.
-  { folder: "qnetd", mayImport: ["base", "wire"] },
-  { folder: "qdevice", mayImport: ["base", "wire", "corosync/conf", "qnetd"] },
   ...PACEMAKER.map((folder) => ({ folder, mayImport: ["base", ...before(folder)] })),
   { folder: "pacemaker/explain", mayImport: ["base", ...PACEMAKER] },
   { folder: "pacemaker/systemd", mayImport: ["base", "pacemaker/status"] },
@@ -55,34 +136,11 @@ export const rooms: readonly Room[] = [
       ...["cib", "ocf", "status", "history"].map((name) => `pacemaker/${name}`),
     ],
   },
-  { folder: "sbd", mayImport: ["base", "wire"] },
-  {
-    folder: "check",
-    mayImport: [
-      ...["base", "wire", "corosync", "crm", "adopt", ...PACEMAKER],
-      // Devices and levels must mean here what they mean to the fencer.
-      "pacemaker/manager/fencer",
-    ],
-  },
-  // What `quorate web` shows, as data. The page runs in browsers, which only need the types of this data and functions for it.
-  {
-    folder: "web",
-    mayImport: [
-      ...["base", "check", "sbd", ...PACEMAKER],
-      ...["pacemaker/explain", "pacemaker/view", "pacemaker/render"],
-    ],
-  },
-  { folder: "web/page", mayImport: ["web"] },
   { folder: "cli", mayImport: ["base", "wire"] },
   { folder: "manual", mayImport: ["base", "cli", "corosync/conf", "pacemaker/cib", "crm"] },
   { folder: "client", mayImport: ["base", "wire", "cli", "pacemaker/cib"] },
   { folder: "runtime", mayImport: ["base", "wire", "cli"] },
   { folder: "daemon/corosync", mayImport: ["base", "wire", "runtime", "corosync"] },
-  { folder: "daemon/qnetd", mayImport: ["base", "wire", "cli", "runtime", "qnetd"] },
-  {
-    folder: "daemon/qdevice",
-    mayImport: ["base", "wire", "client", "runtime", "corosync/conf", "qnetd", "qdevice"],
-  },
   {
     folder: "daemon/pacemakerd",
     mayImport: [
@@ -94,44 +152,25 @@ export const rooms: readonly Room[] = [
     folder: "daemon/remoted",
     mayImport: ["base", "wire", "runtime", "pacemaker", "daemon/pacemakerd"],
   },
-  { folder: "daemon/sbd", mayImport: ["base", "wire", "cli", "client", "runtime", "sbd"] },
-  { folder: "daemon/web", mayImport: ["base", "cli", "runtime", "tools", "web"] },
+  { folder: "simulator", mayImport: ["base", "wire", "corosync", "pacemaker", "qdevice"] },
+  { folder: "tools", mayImport: [...FOR_COMMANDS, "shell"] },
   {
-    folder: "simulator",
-    mayImport: ["base", "wire", "corosync", "pacemaker", "qnetd", "qdevice"],
+    folder: "shell",
+    mayImport: [...FOR_COMMANDS, "tools", "agents", "check/command", "setup/command"],
   },
-  {
-    folder: "adopt",
-    mayImport: ["base", ...["cib", "status", "scheduler", "simulate"].map((n) => `pacemaker/${n}`)],
-  },
-  {
-    folder: "rehearse",
-    mayImport: ["base", "corosync", "simulator", "check", "crm", "pacemaker"],
-  },
-  { folder: "host/install", mayImport: ["corosync/conf", "agents"] },
-  { folder: "host/package", mayImport: ["base", "host/install"] },
-  { folder: "host/lab", mayImport: ["base", "host/install"] },
-  { folder: "host/machine", mayImport: ["base", "cli", "runtime", "host", "adopt"] },
-  {
-    folder: "tools",
-    mayImport: [
-      ...["base", "wire", "cli", "client", "runtime", "pacemaker", "crm", "agents"],
-      // What if the network splits: the arithmetic of votes is corosync's.
-      ...["corosync/conf", "corosync/quorum", "qnetd", "qdevice", "daemon/pacemakerd", "check"],
-      ...["web", "runtime", "sbd", "daemon/sbd", "adopt", "rehearse"],
-    ],
-  },
+  ...FEATURES,
 ];
 
-/** Rooms that use clock, files and processes directly. All other code uses effects, or calls one of these rooms. */
-export const machineRooms = /^lib\/(runtime|daemon|host\/machine|web\/page)\//;
+/** Modules that use clock, files and processes directly. All other code uses effects, or calls one of these modules. */
+export const machineModules = /^lib\/(runtime|daemon|web\/page|.*\/system)\//;
 
 /** Files that can wait for answers. */
 export const asyncAllowed = [
   /^lib\/client\//,
   /^lib\/cli\/tool\.ts$/,
   /^lib\/crm\//,
-  /^lib\/tools\//,
+  /^lib\/(tools|shell)\//,
+  /^lib\/\w+\/(command|backend)\//,
 ];
 
 /** Code that would make a core nondeterministic, and what to use instead. */
@@ -147,7 +186,7 @@ export const banned: readonly { readonly word: RegExp; readonly instead: string 
   { word: /\bperformance\.now\b/, instead: "the `now` that step() gets" },
 ];
 
-/** Exceptions for files outside these rooms. */
+/** Exceptions for files outside these modules. */
 export const bannedExceptions: readonly { readonly file: RegExp; readonly word: RegExp }[] = [
   // Pure functions.
   { file: /^lib\/base\/xml\/parse\.ts$/, word: /\bBun\.XML\b/ },
@@ -155,7 +194,7 @@ export const bannedExceptions: readonly { readonly file: RegExp; readonly word: 
   { file: /^lib\/pacemaker\/manager\/message-codec\.ts$/, word: /from "node:zlib"/ },
   // The interactive shell works directly with the person's terminal.
   {
-    file: /^lib\/tools\/shell\/(terminal|line-editor|history-search|history-file|pager)\.ts$/,
+    file: /^lib\/shell\/(terminal|line-editor|history-search|history-file|pager)\.ts$/,
     word: /./,
   },
 ];

@@ -5,7 +5,14 @@
 import { expect, test } from "bun:test";
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
-import { asyncAllowed, banned, bannedExceptions, machineRooms, rooms } from "./layers.ts";
+import {
+  asyncAllowed,
+  banned,
+  bannedExceptions,
+  machineModules,
+  modules,
+  OUTER_PARTS,
+} from "./layers.ts";
 import { brokenReferences } from "./references.ts";
 import { unsoundLines } from "./unsound.ts";
 
@@ -75,9 +82,9 @@ function target(from: Source, name: string): string | undefined {
 }
 
 const within = (path: string, folder: string) => path.startsWith(`${folder}/`);
-/** Returns the room of a file below lib/: the longest folder that contains it. */
-const roomOf = (path: string) =>
-  rooms
+/** Returns the module of a file below lib/: the longest folder that contains it. */
+const moduleOf = (path: string) =>
+  modules
     .filter(({ folder }) => within(path, `lib/${folder}`))
     .sort((a, b) => b.folder.length - a.folder.length)[0];
 
@@ -88,21 +95,24 @@ test("the top level has no unexpected files", () => {
   expect(extra).toEqual([]);
 });
 
-test("each room imports only what its row allows", () => {
+test("each module imports only what its row allows", () => {
   const wrong: string[] = [];
   for (const source of sources.filter((s) => s.path.startsWith("lib/"))) {
-    const room = roomOf(source.path);
-    if (room === undefined) {
+    const own = moduleOf(source.path);
+    if (own === undefined) {
       wrong.push(`${source.path}: its folder is not in test/layers.ts`);
       continue;
     }
-    const allowed = [room.folder, ...room.mayImport].map((folder) =>
+    const allowed = [own.folder, ...own.mayImport].map((folder) =>
       folder === "agents" ? folder : `lib/${folder}`,
     );
     for (const name of source.imports) {
       const to = target(source, name);
       if (to === undefined || to === "package.json") continue;
-      if (allowed.some((folder) => within(to, folder))) continue;
+      if (
+        allowed.some((folder) => within(to, folder) && !OUTER_PARTS.test(to.slice(folder.length)))
+      )
+        continue;
       wrong.push(`${source.path} imports ${to}`);
     }
   }
@@ -163,10 +173,10 @@ test("in lib, not even types make import cycles", () => {
   expect(importCycles(lib, ({ text }) => text)).toEqual(TYPE_CYCLES);
 });
 
-test("only rooms with access to the machine use clock, randomness, input and output", () => {
+test("only modules with access to the machine use clock, randomness, input and output", () => {
   const wrong: string[] = [];
   for (const source of sources) {
-    if (!source.path.startsWith("lib/") || machineRooms.test(source.path)) continue;
+    if (!source.path.startsWith("lib/") || machineModules.test(source.path)) continue;
     const text = source.text.split("\n");
     source.code.split("\n").forEach((line, at) => {
       for (const ban of banned) {
@@ -235,7 +245,7 @@ test("each type or class name has one meaning", () => {
   expect([...sameThing.keys()].filter((name) => (files.get(name)?.length ?? 0) < 2)).toEqual([]);
 });
 
-/** Rooms where "order" is the constraint, or how configured objects are sorted. */
+/** Modules where "order" is the constraint, or how configured objects are sorted. */
 const ordersResources = /^lib\/(crm|pacemaker\/(cib|scheduler))\//;
 
 test("exported names use the words of the glossary", () => {

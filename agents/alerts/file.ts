@@ -1,6 +1,6 @@
 /** The alert agent that appends a line for each event to a file. */
 import { isTrue } from "../../lib/base/truth.ts";
-import { nodeFs } from "../../lib/runtime/builtin.ts";
+import { nodeFs } from "../../lib/runtime/engine/builtin.ts";
 import { type Alert, defineAlert, oneLine, sentence, variableLines } from "./alert.ts";
 
 const KNOWN = ["node", "fencing", "resource", "attribute"];

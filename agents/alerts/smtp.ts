@@ -1,7 +1,7 @@
 /** The alert agent that sends a mail for each event, through this host's `sendmail`. */
 import { CrmError } from "../../lib/base/error.ts";
-import { nodeOs, nodePath } from "../../lib/runtime/builtin.ts";
 import { selfCommand } from "../../lib/runtime/command-line.ts";
+import { nodeOs, nodePath } from "../../lib/runtime/engine/builtin.ts";
 import type { ProgramCall } from "../program.ts";
 import {
   type Alert,

@@ -1,7 +1,7 @@
 /** The alert agent that posts each event as JSON to a URL. The URL is often the secret, so errors name only its host. */
 
 import { CrmError } from "../../lib/base/error.ts";
-import { nodeFs } from "../../lib/runtime/builtin.ts";
+import { nodeFs } from "../../lib/runtime/engine/builtin.ts";
 import { basicAuthorization, unreachableText, withoutLogin } from "../http.ts";
 import type { AgentProgram, ProgramCall } from "../program.ts";
 import { DEADLINE_MS, defineAlert, sentence } from "./alert.ts";

@@ -1,7 +1,7 @@
 /** Shared by the agents for tests, whose resources consist only of a state file. */
 
 import { Exit } from "../../lib/base/exit.ts";
-import { nodeFs } from "../../lib/runtime/builtin.ts";
+import { nodeFs } from "../../lib/runtime/engine/builtin.ts";
 import type { AgentAction, AgentCall, AgentParameter } from "../agent.ts";
 import { readState, removeState, statePath, writeState } from "./state-file.ts";
 

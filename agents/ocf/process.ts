@@ -1,7 +1,7 @@
 /** Finds the processes of a service, and stops them. */
 
-import { nodeFs } from "../../lib/runtime/builtin.ts";
 import { monotonicMs } from "../../lib/runtime/clock.ts";
+import { nodeFs } from "../../lib/runtime/engine/builtin.ts";
 import { readFileBytes } from "../../lib/runtime/ffi/file.ts";
 import { sendSignal } from "../../lib/runtime/pidfile.ts";
 import { startTimeOf } from "../../lib/runtime/resource-processes.ts";

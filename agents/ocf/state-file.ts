@@ -1,5 +1,5 @@
 /** State files in which agents record that a resource is running here. They are in /run, so a reboot clears them. */
-import { nodeFs, nodePath } from "../../lib/runtime/builtin.ts";
+import { nodeFs, nodePath } from "../../lib/runtime/engine/builtin.ts";
 import type { AgentCall } from "../agent.ts";
 
 /**

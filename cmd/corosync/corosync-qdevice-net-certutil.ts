@@ -6,23 +6,23 @@ import {
   requestCertificate,
   takeCertificate,
   trustAuthority,
-} from "../../lib/daemon/qdevice/node-database.ts";
-import {
-  AUTHORITY_FILE,
-  clusterFile,
-  KEY_FILE,
-  NODE_CERTIFICATES,
-  REQUEST_FILE,
-} from "../../lib/qnetd/certificate-paths.ts";
-import { lastAction } from "../../lib/tools/corosync.ts";
+} from "../../lib/qdevice/client/system/node-database.ts";
 import {
   actionResult,
   certificateArgument,
   clusterArgument,
   existingDatabase,
   newDatabase,
-} from "../../lib/tools/device-certificates/arguments.ts";
-import { certifyOverSsh } from "../../lib/tools/device-certificates/over-ssh.ts";
+} from "../../lib/qdevice/command/arguments.ts";
+import { certifyOverSsh } from "../../lib/qdevice/command/over-ssh.ts";
+import {
+  AUTHORITY_FILE,
+  clusterFile,
+  KEY_FILE,
+  NODE_CERTIFICATES,
+  REQUEST_FILE,
+} from "../../lib/qdevice/server/certificate-paths.ts";
+import { lastAction } from "../../lib/tools/corosync.ts";
 
 const NAME = "corosync-qdevice-net-certutil";
 const { database: folder } = NODE_CERTIFICATES;

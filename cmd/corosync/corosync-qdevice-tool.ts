@@ -1,8 +1,8 @@
 /** corosync-qdevice-tool: shows what the quorum device of this node is doing. */
 import { helpText } from "../../lib/cli/help.ts";
 import { defineTool, type Tool } from "../../lib/cli/tool.ts";
+import { askDaemon, questionOptions } from "../../lib/qdevice/command/daemon-question.ts";
 import { lastAction } from "../../lib/tools/corosync.ts";
-import { askDaemon, questionOptions } from "../../lib/tools/daemon-question.ts";
 
 const tool: Tool = defineTool({
   name: "corosync-qdevice-tool",

@@ -1,7 +1,6 @@
 /** corosync-qdevice: asks the quorum device for its vote and passes it on to corosync. It runs on every node. */
 import { table } from "../../lib/base/table.ts";
 import { defineTool, type ParsedOptions, type Session } from "../../lib/cli/tool.ts";
-import { NODE_CERTIFICATES, SERVER_NAME } from "../../lib/qnetd/certificate-paths.ts";
 import {
   daemonOptions,
   numberSetting,
@@ -9,7 +8,8 @@ import {
   runPlainDaemon,
   settingsOption,
   settingsText,
-} from "../../lib/tools/plain-daemon.ts";
+} from "../../lib/qdevice/command/plain-daemon.ts";
+import { NODE_CERTIFICATES, SERVER_NAME } from "../../lib/qdevice/server/certificate-paths.ts";
 
 /** Names and defaults of `-S`. All but the first are the original's. */
 const defaults = {
@@ -39,9 +39,9 @@ async function run(options: ParsedOptions, session: Session) {
     name,
     pidFile: settings.lock_file,
     run: async (terminal: ((text: string) => void) | undefined, onReady: () => void) => {
-      const { runQdevice } = await import("../../lib/daemon/qdevice/daemon.ts");
-      const { openPlainLog } = await import("../../lib/runtime/plain-log.ts");
-      const { readIdentity } = await import("../../lib/runtime/pem-file.ts");
+      const { runQdevice } = await import("../../lib/qdevice/client/system/daemon.ts");
+      const { openPlainLog } = await import("../../lib/qdevice/system/plain-log.ts");
+      const { readIdentity } = await import("../../lib/qdevice/system/pem-file.ts");
       const paths = {
         file: settings.certificate_file,
         database: settings.net_nss_db_dir,

@@ -2,9 +2,6 @@
 import { CrmError } from "../../lib/base/error.ts";
 import { helpText } from "../../lib/cli/help.ts";
 import { defineTool, type ParsedOptions, type Session, type Tool } from "../../lib/cli/tool.ts";
-import { makeAuthority, signRequest } from "../../lib/daemon/qnetd/authority.ts";
-import { SERVER_CERTIFICATES } from "../../lib/qnetd/certificate-paths.ts";
-import { lastAction } from "../../lib/tools/corosync.ts";
 import {
   actionResult,
   certificateArgument,
@@ -12,7 +9,10 @@ import {
   EXIT_FAILED,
   existingDatabase,
   newDatabase,
-} from "../../lib/tools/device-certificates/arguments.ts";
+} from "../../lib/qdevice/command/arguments.ts";
+import { SERVER_CERTIFICATES } from "../../lib/qdevice/server/certificate-paths.ts";
+import { makeAuthority, signRequest } from "../../lib/qdevice/server/system/authority.ts";
+import { lastAction } from "../../lib/tools/corosync.ts";
 
 const { file: pemFile, database: folder } = SERVER_CERTIFICATES;
 

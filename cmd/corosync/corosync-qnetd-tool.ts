@@ -1,8 +1,8 @@
 /** corosync-qnetd-tool: shows which clusters use the server of quorum devices on this host. */
 import { helpText } from "../../lib/cli/help.ts";
 import { defineTool, type Tool } from "../../lib/cli/tool.ts";
+import { askDaemon, questionOptions } from "../../lib/qdevice/command/daemon-question.ts";
 import { lastAction } from "../../lib/tools/corosync.ts";
-import { askDaemon, questionOptions } from "../../lib/tools/daemon-question.ts";
 
 const tool: Tool = defineTool({
   name: "corosync-qnetd-tool",

@@ -9,9 +9,6 @@ import {
   type Session,
   type ToolResult,
 } from "../../lib/cli/tool.ts";
-import type { QnetdDaemonOptions } from "../../lib/daemon/qnetd/daemon.ts";
-import { NODE_CERTIFICATES, SERVER_CERTIFICATES } from "../../lib/qnetd/certificate-paths.ts";
-import type { CertificatePaths } from "../../lib/runtime/nss-database.ts";
 import {
   daemonOptions,
   numberSetting,
@@ -19,7 +16,13 @@ import {
   runPlainDaemon,
   settingsOption,
   settingsText,
-} from "../../lib/tools/plain-daemon.ts";
+} from "../../lib/qdevice/command/plain-daemon.ts";
+import {
+  NODE_CERTIFICATES,
+  SERVER_CERTIFICATES,
+} from "../../lib/qdevice/server/certificate-paths.ts";
+import type { QnetdDaemonOptions } from "../../lib/qdevice/server/system/daemon.ts";
+import type { CertificatePaths } from "../../lib/runtime/nss-database.ts";
 import type { TlsSupport } from "../../lib/wire/qnetd.ts";
 
 const EXIT_USAGE = 1;
@@ -104,7 +107,7 @@ async function withIdentity(
   warn: (text: string) => void,
 ) {
   if (server.tls === "no") return { server, identity: undefined };
-  const { readIdentity } = await import("../../lib/runtime/pem-file.ts");
+  const { readIdentity } = await import("../../lib/qdevice/system/pem-file.ts");
   const identity = await readIdentity(session, paths, true, warn);
   if (identity !== undefined) return { server, identity };
   const missing = `neither ${paths.file} nor ${paths.database} has a usable certificate; \`corosync-qnetd --certificate=CLUSTER\` makes one`;
@@ -122,7 +125,7 @@ async function run(options: ParsedOptions, session: Session): Promise<ToolResult
   const paths = { file, database, nickname };
   const cluster = options.value("certificate");
   if (cluster !== undefined) {
-    const { makeCertificate } = await import("../../lib/daemon/qnetd/certificates.ts");
+    const { makeCertificate } = await import("../../lib/qdevice/server/system/certificates.ts");
     return { exit: 0, out: await makeCertificate(session, paths, cluster) };
   }
   const given = serverOptions(options, settings);
@@ -133,8 +136,8 @@ async function run(options: ParsedOptions, session: Session): Promise<ToolResult
     name,
     pidFile: settings.lock_file,
     run: async (terminal: ((text: string) => void) | undefined, onReady: () => void) => {
-      const { runQnetd } = await import("../../lib/daemon/qnetd/daemon.ts");
-      const { openPlainLog } = await import("../../lib/runtime/plain-log.ts");
+      const { runQnetd } = await import("../../lib/qdevice/server/system/daemon.ts");
+      const { openPlainLog } = await import("../../lib/qdevice/system/plain-log.ts");
       const log = openPlainLog(name, terminal, options.count("debug") > 0);
       const { server, identity } = await withIdentity(given, session, paths, (text) =>
         log({ kind: "log", level: "warning", subsystem: "QNETD", text }),

@@ -28,9 +28,9 @@ import {
   startDaemon,
   withRestarts,
 } from "../../lib/runtime/daemonize.ts";
+import { useBusyDaemonSettings } from "../../lib/runtime/engine/process-settings.ts";
 import { fileExists } from "../../lib/runtime/ffi/file.ts";
 import { COROSYNC_PID_FILE, lockPidFile, pidOfDaemon } from "../../lib/runtime/pidfile.ts";
-import { useBusyDaemonSettings } from "../../lib/runtime/process-settings.ts";
 
 /** Exit codes of the original. */
 const EXIT_CONFIG = 8;

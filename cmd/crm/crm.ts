@@ -25,7 +25,7 @@ import { top } from "../../lib/crm/levels/top.ts";
 import { hasErrors } from "../../lib/crm/message.ts";
 import { optionsPath } from "../../lib/crm/options.ts";
 import { isTerminal } from "../../lib/runtime/terminal.ts";
-import { openPorts } from "../../lib/tools/shell/ports.ts";
+import { openPorts } from "../../lib/shell/ports.ts";
 
 const DISPLAYS = ["plain", "color", "uppercase"] as const;
 
@@ -168,7 +168,7 @@ async function completions(session: Session, [point, text]: readonly string[]) {
 
 /** Runs the interactive shell, starting in the level that the command line names. */
 async function runInteractive(line: CommandLine, session: Session): Promise<ToolResult> {
-  const { InteractiveTerminal } = await import("../../lib/tools/shell/terminal.ts");
+  const { InteractiveTerminal } = await import("../../lib/shell/terminal.ts");
   const terminal = new InteractiveTerminal();
   const shell = await openShell(line, terminal.interruption.session(session), terminal);
   if (line.words.length > 0 && !(await shell.run(line.words))) return { exit: Exit.error };
@@ -189,11 +189,10 @@ function commandTerminal(line: CommandLine, session: Session): Terminal {
   return {
     ...terminal,
     confirm: async (question) => {
-      const { InteractiveTerminal } = await import("../../lib/tools/shell/terminal.ts");
+      const { InteractiveTerminal } = await import("../../lib/shell/terminal.ts");
       return await new InteractiveTerminal().confirm(question);
     },
-    page: async (text, pager) =>
-      (await import("../../lib/tools/shell/pager.ts")).showPaged(text, pager),
+    page: async (text, pager) => (await import("../../lib/shell/pager.ts")).showPaged(text, pager),
   };
 }
 

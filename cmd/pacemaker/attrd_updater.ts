@@ -14,11 +14,11 @@ import {
   type ToolResult,
 } from "../../lib/cli/tool.ts";
 import { type AttributeRequest, connectAttributes } from "../../lib/client/attributes.ts";
+import { selectedNode } from "../../lib/tools/attributes/selected-node.ts";
+import { syncPoint, waitOption } from "../../lib/tools/attributes/wait-option.ts";
 import { daemonResult } from "../../lib/tools/daemon-connection.ts";
 import { localName } from "../../lib/tools/local-name.ts";
-import { selectedNode } from "../../lib/tools/selected-node.ts";
 import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
-import { syncPoint, waitOption } from "../../lib/tools/wait-option.ts";
 
 const options: readonly OptionSpec[] = [
   value("name", "n", "NAME", "Name of the attribute", "Attribute"),

@@ -17,11 +17,11 @@ import {
   attributeSections,
   type FoundAttribute,
 } from "../../lib/pacemaker/cib/attributes.ts";
-import { AttributeAccess } from "../../lib/tools/attribute-access.ts";
-import { attributeOptions } from "../../lib/tools/crm-attribute-options.ts";
+import { AttributeAccess } from "../../lib/tools/attributes/attribute-access.ts";
+import { attributeOptions } from "../../lib/tools/attributes/crm-attribute-options.ts";
+import { syncPoint } from "../../lib/tools/attributes/wait-option.ts";
 import { listOptions } from "../../lib/tools/list-options.ts";
 import { type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
-import { syncPoint } from "../../lib/tools/wait-option.ts";
 
 function usage(text: string): CrmError {
   return new CrmError(text, Exit.usage);

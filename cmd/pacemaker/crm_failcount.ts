@@ -13,7 +13,7 @@ import {
   type ToolResult,
 } from "../../lib/cli/tool.ts";
 import type { AttributeSelector } from "../../lib/pacemaker/cib/attributes.ts";
-import { AttributeAccess } from "../../lib/tools/attribute-access.ts";
+import { AttributeAccess } from "../../lib/tools/attributes/attribute-access.ts";
 import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
 import resourceTool from "./crm_resource.ts";
 

@@ -9,7 +9,7 @@ import {
   type Session,
   type ToolResult,
 } from "../../lib/cli/tool.ts";
-import { attributeOptions } from "../../lib/tools/crm-attribute-options.ts";
+import { attributeOptions } from "../../lib/tools/attributes/crm-attribute-options.ts";
 import attributeTool from "./crm_attribute.ts";
 
 /** Runs crm_attribute on the attribute that holds the promotion score. */

@@ -18,14 +18,14 @@ import type { CibDoc } from "../../lib/pacemaker/cib/document.ts";
 import { FencingLevel } from "../../lib/pacemaker/view/fencing.ts";
 import { selfCommand } from "../../lib/runtime/command-line.ts";
 import { isStartedAsDaemon, reportReady, startDaemon } from "../../lib/runtime/daemonize.ts";
-import { type MonitoredCib, openMonitoredCib } from "../../lib/tools/monitored-cib.ts";
-import type { ClusterReading } from "../../lib/tools/status-display.ts";
+import { type MonitoredCib, openMonitoredCib } from "../../lib/tools/monitor/monitored-cib.ts";
+import type { ClusterReading } from "../../lib/tools/monitor/status-display.ts";
 import {
   displayOf,
   type StatusFormat,
   type StatusRequest,
   wantsMessages,
-} from "../../lib/tools/status-request.ts";
+} from "../../lib/tools/monitor/status-request.ts";
 import { htmlOptions } from "../../lib/tools/tool-output.ts";
 
 const FORMATS = ["console", "text", "xml", "json", "html", "none"];
@@ -143,7 +143,7 @@ function fencingLevelOf(given: ParsedOptions): number {
 }
 
 /** Loads the code that prints a status, most of what this tool can need. */
-const loadDisplay = () => import("../../lib/tools/status-display.ts");
+const loadDisplay = () => import("../../lib/tools/monitor/status-display.ts");
 
 /** Reads the current state of the cluster; undefined while it cannot be reached. */
 async function takeSnapshot(
@@ -242,7 +242,7 @@ async function startAgent(
   given: ParsedOptions,
   session: Session,
 ): Promise<{ readonly running: Promise<never> }> {
-  const { ExternalAgent } = await import("../../lib/tools/external-agent.ts");
+  const { ExternalAgent } = await import("../../lib/tools/monitor/external-agent.ts");
   const recipient = given.value("external-recipient");
   const watchesFencing = given.flag("watch-fencing");
   const tried = Promise.withResolvers<void>();

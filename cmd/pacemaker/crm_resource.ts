@@ -20,6 +20,7 @@ import type { CibDoc } from "../../lib/pacemaker/cib/document.ts";
 import { readStatus } from "../../lib/pacemaker/status/status.ts";
 import { listOptions } from "../../lib/tools/list-options.ts";
 import { clusterInstant } from "../../lib/tools/local-time.ts";
+import { logStatus } from "../../lib/tools/monitor/status-log.ts";
 import {
   agentActions,
   agentOptionProblem,
@@ -48,7 +49,6 @@ import {
 } from "../../lib/tools/resource/queries.ts";
 import { ban, clear, move } from "../../lib/tools/resource/relocate.ts";
 import { restart } from "../../lib/tools/resource/restart.ts";
-import { logStatus } from "../../lib/tools/status-log.ts";
 import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
 
 const QUERIES = "Queries";

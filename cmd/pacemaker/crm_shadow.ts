@@ -22,7 +22,7 @@ import { type CibDoc, sectionOf } from "../../lib/pacemaker/cib/document.ts";
 import { emptyCib } from "../../lib/pacemaker/cib/operations.ts";
 import { schemaOf } from "../../lib/pacemaker/cib/schema.ts";
 import { patchsetLines } from "../../lib/pacemaker/render/patchset.ts";
-import { ShellHost } from "../../lib/tools/shell/host-port.ts";
+import { ShellHost } from "../../lib/shell/host-port.ts";
 import {
   cdataElement,
   outputOptions,

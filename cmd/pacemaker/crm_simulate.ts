@@ -36,6 +36,7 @@ import {
 import { type Simulation, simulate } from "../../lib/pacemaker/simulate/run.ts";
 import { readStatus } from "../../lib/pacemaker/status/status.ts";
 import { localTime } from "../../lib/tools/local-time.ts";
+import { logStatus } from "../../lib/tools/monitor/status-log.ts";
 import {
   type Clock,
   clockOf,
@@ -44,7 +45,6 @@ import {
   upgraded,
   withSchemaOf,
 } from "../../lib/tools/simulate/input.ts";
-import { logStatus } from "../../lib/tools/status-log.ts";
 import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
 
 const NOT_VALIDATED =

@@ -10,7 +10,7 @@ import {
   type ToolResult,
 } from "../../lib/cli/tool.ts";
 import type { AttributeSelector } from "../../lib/pacemaker/cib/attributes.ts";
-import { AttributeAccess, type NodeSelector } from "../../lib/tools/attribute-access.ts";
+import { AttributeAccess, type NodeSelector } from "../../lib/tools/attributes/attribute-access.ts";
 import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
 
 type Lifetime = "forever" | "reboot";

@@ -23,7 +23,7 @@ import {
   type Verification,
   worstLevel,
 } from "../../lib/pacemaker/view/verification.ts";
-import { prepareForInput } from "../../lib/runtime/large-input.ts";
+import { prepareForInput } from "../../lib/runtime/engine/large-input.ts";
 import { clusterInstant } from "../../lib/tools/local-time.ts";
 import {
   outputOptions,

@@ -19,8 +19,8 @@ import {
   startDaemon,
   withRestarts,
 } from "../../lib/runtime/daemonize.ts";
+import { useIdleDaemonSettings } from "../../lib/runtime/engine/process-settings.ts";
 import { lockPidFile, pidOfDaemon, REMOTED_PID_FILE } from "../../lib/runtime/pidfile.ts";
-import { useIdleDaemonSettings } from "../../lib/runtime/process-settings.ts";
 
 const NAME = "pacemaker-remoted";
 const DEFAULT_PORT = 3121;

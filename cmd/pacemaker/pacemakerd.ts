@@ -29,14 +29,14 @@ import {
   reportRunning,
   startDaemon,
 } from "../../lib/runtime/daemonize.ts";
-import { localTransport } from "../../lib/runtime/ipc-transport.ts";
+import { useIdleDaemonSettings } from "../../lib/runtime/engine/process-settings.ts";
+import { localTransport } from "../../lib/runtime/ipc/transport.ts";
 import {
   lockPidFile,
   PACEMAKERD_PID_FILE,
   pidOfDaemon,
   signalDaemon,
 } from "../../lib/runtime/pidfile.ts";
-import { useIdleDaemonSettings } from "../../lib/runtime/process-settings.ts";
 import { debugSignals, onSignals } from "../../lib/runtime/signals.ts";
 import { reportAlive } from "../../lib/runtime/systemd.ts";
 import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";

@@ -3,12 +3,31 @@
 import { appendFileSync } from "node:fs";
 import type { AdoptionConfig } from "../../lib/adopt/adoption.ts";
 import {
+  forgetRemoteNodes,
+  ringConfiguration,
+  storedCib,
+} from "../../lib/adopt/command/host-files.ts";
+import { runAdoption } from "../../lib/adopt/command/run.ts";
+import { type AdoptingNode, runCommand, runStandIn } from "../../lib/adopt/command/stand-in.ts";
+import { trialProblems } from "../../lib/adopt/command/trials.ts";
+import {
   type AdoptionIntent,
   type HostFacts,
   type NodeJob,
   otherStack,
   type Stack,
 } from "../../lib/adopt/model.ts";
+import {
+  installAtBoot,
+  isInstalledAtBoot,
+  removeAtBoot,
+  STAND_IN_PROGRAM,
+} from "../../lib/adopt/system/adopt-at-boot.ts";
+import {
+  doJob,
+  originalObstacles,
+  runningPrograms,
+} from "../../lib/adopt/system/cluster-programs.ts";
 import { ADOPT_LOG_FILE } from "../../lib/adopt/texts.ts";
 import { CrmError, messageOf } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
@@ -16,30 +35,11 @@ import { flag, value } from "../../lib/cli/option-makers.ts";
 import { defineTool, type ParsedOptions, type Session } from "../../lib/cli/tool.ts";
 import { unlessOtherCluster } from "../../lib/client/other-cluster.ts";
 import { confPath } from "../../lib/corosync/conf/path.ts";
-import type { InstallOptions } from "../../lib/host/install/layout.ts";
-import {
-  installAtBoot,
-  isInstalledAtBoot,
-  removeAtBoot,
-  STAND_IN_PROGRAM,
-} from "../../lib/host/machine/adopt-at-boot.ts";
-import {
-  doJob,
-  originalObstacles,
-  runningPrograms,
-} from "../../lib/host/machine/cluster-programs.ts";
-import { readInstallOptions } from "../../lib/host/machine/install-options.ts";
+import type { InstallOptions } from "../../lib/install/layout.ts";
+import { readInstallOptions } from "../../lib/install/system/install-options.ts";
 import { bootIdentity } from "../../lib/runtime/boot-identity.ts";
-import { localTransport } from "../../lib/runtime/ipc-transport.ts";
+import { localTransport } from "../../lib/runtime/ipc/transport.ts";
 import { isTerminal } from "../../lib/runtime/terminal.ts";
-import {
-  forgetRemoteNodes,
-  ringConfiguration,
-  storedCib,
-} from "../../lib/tools/adopt/host-files.ts";
-import { runAdoption } from "../../lib/tools/adopt/run.ts";
-import { type AdoptingNode, runCommand, runStandIn } from "../../lib/tools/adopt/stand-in.ts";
-import { trialProblems } from "../../lib/tools/adopt/trials.ts";
 import { pendingChangePath } from "../../lib/wire/ring-change.ts";
 
 /** Ignores errors: a closed terminal or a full disk must not stop a change halfway. */

@@ -4,6 +4,7 @@ import { CrmError } from "../../lib/base/error.ts";
 import { Exit, type ExitCode } from "../../lib/base/exit.ts";
 import { VERSION } from "../../lib/base/version.ts";
 import { acknowledgements, byAcknowledgement } from "../../lib/check/acknowledged.ts";
+import { collectFacts, withTriedAdvice } from "../../lib/check/command/check.ts";
 import { versionsOf } from "../../lib/check/facts.ts";
 import { type CheckFinding, findingJson, TOPICS } from "../../lib/check/finding.ts";
 import { findings } from "../../lib/check/findings.ts";
@@ -17,7 +18,6 @@ import {
   type ToolResult,
 } from "../../lib/cli/tool.ts";
 import { protocolState } from "../../lib/pacemaker/status/programs.ts";
-import { collectFacts, withTriedAdvice } from "../../lib/tools/check.ts";
 
 /** Returns 0, 1 or 2, like monitoring plug-ins: nothing above a notice, warnings, errors. */
 function exitOf(found: readonly CheckFinding[]): ExitCode {
@@ -32,7 +32,7 @@ async function changeAcknowledgements(given: ParsedOptions, session: Session): P
       "--acknowledge and --withdraw take no topic and no --xml-file; to change a file, set CIB_file";
     throw new CrmError(text, Exit.usage);
   }
-  const { acknowledge, withdraw } = await import("../../lib/tools/advice/acknowledge.ts");
+  const { acknowledge, withdraw } = await import("../../lib/check/command/acknowledge.ts");
   const [added, removed] = [given.list("acknowledge"), given.list("withdraw")];
   if (added.length > 0) {
     const { facts } = await collectFacts(session, { file: undefined, version: VERSION });

@@ -1,6 +1,8 @@
 /** `quorate explain RESOURCE [NODE]`: why a resource runs where it does, for the running cluster or a CIB file. */
 import { CrmError, isRejection } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
+import { liveFacts } from "../../lib/check/command/live-facts.ts";
+import { triedExplanations } from "../../lib/check/command/tried-explanations.ts";
 import { flag, value } from "../../lib/cli/option-makers.ts";
 import {
   defineTool,
@@ -15,8 +17,6 @@ import { constraintScore, explain } from "../../lib/pacemaker/explain/explain.ts
 import { explanationsJson } from "../../lib/pacemaker/explain/json.ts";
 import { explanationText } from "../../lib/pacemaker/render/explanation.ts";
 import { schedule } from "../../lib/pacemaker/scheduler/schedule.ts";
-import { triedExplanations } from "../../lib/tools/advice/tried-explanations.ts";
-import { liveFacts } from "../../lib/tools/live-facts.ts";
 import { clusterInstant, localTime } from "../../lib/tools/local-time.ts";
 
 async function run(given: ParsedOptions, session: Session): Promise<ToolResult> {

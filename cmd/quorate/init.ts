@@ -4,8 +4,8 @@ import { Exit } from "../../lib/base/exit.ts";
 import { value } from "../../lib/cli/option-makers.ts";
 import { defineTool } from "../../lib/cli/tool.ts";
 import { isClusterName } from "../../lib/corosync/conf/new-cluster.ts";
-import { ringAddresses, startNewCluster, writeNewCluster } from "../../lib/tools/join/init.ts";
-import { invite } from "../../lib/tools/join/invite.ts";
+import { ringAddresses, startNewCluster, writeNewCluster } from "../../lib/join/command/init.ts";
+import { invite } from "../../lib/join/command/invite.ts";
 
 const DEFAULT_NAME = "cluster";
 

@@ -1,9 +1,9 @@
-/** `quorate install`: installs command links, services and directories; lib/host/install decides which. */
+/** `quorate install`: installs command links, services and directories; lib/install decides which. */
 import { Exit } from "../../lib/base/exit.ts";
 import { defineTool } from "../../lib/cli/tool.ts";
-import { installSteps } from "../../lib/host/install/layout.ts";
-import { carryOutInstall } from "../../lib/host/machine/files.ts";
-import { INSTALL_OPTIONS, readInstallOptions } from "../../lib/host/machine/install-options.ts";
+import { installSteps } from "../../lib/install/layout.ts";
+import { carryOutInstall } from "../../lib/install/system/files.ts";
+import { INSTALL_OPTIONS, readInstallOptions } from "../../lib/install/system/install-options.ts";
 
 export default defineTool({
   name: "install",

@@ -5,10 +5,10 @@ import { Exit } from "../../lib/base/exit.ts";
 import { inputs } from "../../lib/base/input-kinds.ts";
 import { flag, value } from "../../lib/cli/option-makers.ts";
 import { defineTool } from "../../lib/cli/tool.ts";
+import { INVITATION_PORT, serveInvitation } from "../../lib/join/command/invitation.ts";
+import { INVITATION_PID_FILE, invite, OPENED } from "../../lib/join/command/invite.ts";
+import { readToken } from "../../lib/join/invitation.ts";
 import { lockPidFile } from "../../lib/runtime/pidfile.ts";
-import { INVITATION_PORT, serveInvitation } from "../../lib/tools/join/invitation.ts";
-import { INVITATION_PID_FILE, invite, OPENED } from "../../lib/tools/join/invite.ts";
-import { readToken } from "../../lib/wire/invitation.ts";
 
 /** Returns the TCP port in an option. @throws CrmError */
 export function invitationPort(text: string | undefined): number {

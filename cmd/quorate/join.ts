@@ -4,12 +4,12 @@ import { Exit } from "../../lib/base/exit.ts";
 import { inputs } from "../../lib/base/input-kinds.ts";
 import { flag, value } from "../../lib/cli/option-makers.ts";
 import { defineTool } from "../../lib/cli/tool.ts";
-import { finishPending, outcomeText } from "../../lib/tools/join/change-lead.ts";
-import { onlineNodes } from "../../lib/tools/join/cluster-facts.ts";
-import { INVITATION_PORT } from "../../lib/tools/join/invitation.ts";
-import { finishJoining, joinCluster, ownRequest } from "../../lib/tools/join/new-member.ts";
-import { doTask } from "../../lib/tools/setup/tasks.ts";
-import { readToken } from "../../lib/wire/invitation.ts";
+import { finishPending, outcomeText } from "../../lib/join/command/change-lead.ts";
+import { onlineNodes } from "../../lib/join/command/cluster-facts.ts";
+import { INVITATION_PORT } from "../../lib/join/command/invitation.ts";
+import { finishJoining, joinCluster, ownRequest } from "../../lib/join/command/new-member.ts";
+import { readToken } from "../../lib/join/invitation.ts";
+import { doTask } from "../../lib/setup/command/tasks.ts";
 import { readSetupTask } from "../../lib/wire/setup-task.ts";
 import { invitationPort } from "./invite.ts";
 

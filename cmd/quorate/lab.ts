@@ -1,5 +1,5 @@
 /**
- * `quorate lab`: a test cluster on one machine. Parses the command line; lib/host/lab and lib/host/machine/lab.ts do the work.
+ * `quorate lab`: a test cluster on one machine. Parses the command line; lib/lab and lib/lab/system/lab.ts do the work.
  */
 import { resolve } from "node:path";
 import { builtinAgents } from "../../agents/table.ts";
@@ -14,17 +14,17 @@ import {
   type Session,
   type ToolResult,
 } from "../../lib/cli/tool.ts";
-import { startHostSteps } from "../../lib/host/lab/boot.ts";
+import { startHostSteps } from "../../lib/lab/boot.ts";
 import {
   cableSteps,
   healSteps,
   killSteps,
   parseGroups,
   partitionSteps,
-} from "../../lib/host/lab/faults.ts";
-import { hostNamed, type LabSpec, labHosts, sharedFolders } from "../../lib/host/lab/spec.ts";
-import type { LabStep } from "../../lib/host/lab/steps.ts";
-import { callFenceLab } from "../../lib/host/machine/fence-lab.ts";
+} from "../../lib/lab/faults.ts";
+import { hostNamed, type LabSpec, labHosts, sharedFolders } from "../../lib/lab/spec.ts";
+import type { LabStep } from "../../lib/lab/steps.ts";
+import { callFenceLab } from "../../lib/lab/system/fence-lab.ts";
 import {
   addedFolder,
   binaryFolder,
@@ -41,7 +41,7 @@ import {
   startLab,
   stopLab,
   systemFolder,
-} from "../../lib/host/machine/lab.ts";
+} from "../../lib/lab/system/lab.ts";
 
 function specOf(options: ParsedOptions, session: Session): LabSpec {
   const stack = choice(options, "stack", ["quorate", "original"], "quorate");
@@ -168,7 +168,7 @@ function faultSteps(
 
 /** Serves the page of the lab's cluster on this machine until Ctrl-C. */
 async function web(lab: Lab, options: ParsedOptions, session: Session): Promise<ToolResult> {
-  const { serveLabPage } = await import("../../lib/host/machine/lab-page.ts");
+  const { serveLabPage } = await import("../../lib/lab/system/lab-page.ts");
   const exit = await serveLabPage(lab, {
     port: Number(options.value("port") ?? PAGE_PORT),
     host: options.positionals[1],
@@ -284,7 +284,7 @@ async function serveSwitch([file, connection]: readonly string[]): Promise<ToolR
   if (file === undefined) {
     throw new CrmError("the power switch needs the path of its lab's file", Exit.usage);
   }
-  const { runSwitch } = await import("../../lib/host/machine/power-switch.ts");
+  const { runSwitch } = await import("../../lib/lab/system/power-switch.ts");
   return await runSwitch(file, connection === undefined ? undefined : Number(connection));
 }
 

@@ -7,7 +7,7 @@ import {
   followQuorumDevice,
   removeQuorumDevice,
   setQuorumDevice,
-} from "../../lib/tools/join/quorum-device.ts";
+} from "../../lib/join/command/quorum-device.ts";
 
 export default defineTool({
   name: "qdevice",

@@ -11,19 +11,19 @@ import {
   type ToolResult,
 } from "../../lib/cli/tool.ts";
 import { isHuge, type RehearsedCluster } from "../../lib/rehearse/cluster.ts";
+import { loadClusters } from "../../lib/rehearse/command/input.ts";
+import {
+  MEMORY_BUDGET_BYTES,
+  type RehearsalOptions,
+  rehearse,
+} from "../../lib/rehearse/command/run.ts";
 import { beyondLimits, type OutageLimit } from "../../lib/rehearse/compare.ts";
 import { rehearsedFaults } from "../../lib/rehearse/faults.ts";
 import { faultsNamed, trialNamed } from "../../lib/rehearse/rehearsal.ts";
 import { replay } from "../../lib/rehearse/replay.ts";
 import type { RehearsalReport } from "../../lib/rehearse/report.ts";
 import { changeLines, limitText, rehearsalText, storyText } from "../../lib/rehearse/text.ts";
-import { useMemoryBudget } from "../../lib/runtime/process-settings.ts";
-import { loadClusters } from "../../lib/tools/rehearse/input.ts";
-import {
-  MEMORY_BUDGET_BYTES,
-  type RehearsalOptions,
-  rehearse,
-} from "../../lib/tools/rehearse/run.ts";
+import { useMemoryBudget } from "../../lib/runtime/engine/process-settings.ts";
 
 /** How often each failure is tried before and after a change. */
 const ROUNDS_WITH_CHANGE = 2;
@@ -114,7 +114,7 @@ async function pageFor(
 ): Promise<string> {
   const [{ rehearsalPage, worstTrials }, { pageTheme }] = await Promise.all([
     import("../../lib/rehearse/page/page.ts"),
-    import("../../lib/daemon/web/theme.ts"),
+    import("../../lib/web/system/theme.ts"),
   ]);
   const cases = worstTrials(report).flatMap((name) => {
     const fault = rehearsedFaults.find((one) => one.name === name.fault);

@@ -3,7 +3,7 @@ import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
 import { flag } from "../../lib/cli/option-makers.ts";
 import { defineTool } from "../../lib/cli/tool.ts";
-import { changeKey } from "../../lib/tools/join/rekey.ts";
+import { changeKey } from "../../lib/join/command/rekey.ts";
 import { OLD_KEY_SECONDS } from "../../lib/wire/ring-change.ts";
 
 export default defineTool({

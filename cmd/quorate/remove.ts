@@ -3,8 +3,8 @@ import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
 import { flag } from "../../lib/cli/option-makers.ts";
 import { defineTool } from "../../lib/cli/tool.ts";
-import { onlineNodes } from "../../lib/tools/join/cluster-facts.ts";
-import { leaveCluster, leftoverWarning, removeNode } from "../../lib/tools/join/removal.ts";
+import { onlineNodes } from "../../lib/join/command/cluster-facts.ts";
+import { leaveCluster, leftoverWarning, removeNode } from "../../lib/join/command/removal.ts";
 
 export default defineTool({
   name: "remove",

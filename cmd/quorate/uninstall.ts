@@ -1,10 +1,10 @@
 /** `quorate uninstall`: removes what `quorate install` with the same options installed, and nothing else. */
 import { Exit } from "../../lib/base/exit.ts";
 import { defineTool } from "../../lib/cli/tool.ts";
-import { installSteps } from "../../lib/host/install/layout.ts";
-import { removalSteps } from "../../lib/host/install/steps.ts";
-import { carryOutRemoval } from "../../lib/host/machine/files.ts";
-import { INSTALL_OPTIONS, readInstallOptions } from "../../lib/host/machine/install-options.ts";
+import { installSteps } from "../../lib/install/layout.ts";
+import { removalSteps } from "../../lib/install/steps.ts";
+import { carryOutRemoval } from "../../lib/install/system/files.ts";
+import { INSTALL_OPTIONS, readInstallOptions } from "../../lib/install/system/install-options.ts";
 
 export default defineTool({
   name: "uninstall",

@@ -1,9 +1,9 @@
-/** `quorate web`: a page with the state of the cluster, and the HTTP API behind it. lib/daemon/web does the work. */
+/** `quorate web`: a page with the state of the cluster, and the HTTP API behind it. lib/web/system does the work. */
 import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
 import { flag, value } from "../../lib/cli/option-makers.ts";
 import { defineTool, type ParsedOptions, type Session } from "../../lib/cli/tool.ts";
-import type { WebOptions } from "../../lib/daemon/web/processes.ts";
+import type { WebOptions } from "../../lib/web/system/processes.ts";
 
 const DEFAULT_PORT = 7630;
 const DEFAULT_MONITORING_PORT = 7631;
@@ -62,7 +62,7 @@ function optionsOf(given: ParsedOptions, session: Session): WebOptions {
 
 async function runToken(given: ParsedOptions, session: Session) {
   const [, verb, name] = given.positionals;
-  const { TokenFile } = await import("../../lib/daemon/web/tokens.ts");
+  const { TokenFile } = await import("../../lib/web/system/tokens.ts");
   const tokens = new TokenFile();
   if (verb === "list") {
     const rows = tokens.list().map(({ name, user, canChange, since }) => {
@@ -145,10 +145,10 @@ export default defineTool({
     }
     const role = given.value("role");
     if (role === "password") {
-      const { runPasswordCheck } = await import("../../lib/daemon/web/accounts.ts");
+      const { runPasswordCheck } = await import("../../lib/web/system/accounts.ts");
       return await runPasswordCheck(session);
     }
-    const processes = await import("../../lib/daemon/web/processes.ts");
+    const processes = await import("../../lib/web/system/processes.ts");
     if (role === "http") return await processes.runHttp();
     if (role === "backend") return await processes.runBackend(session);
     return await processes.runSupervisor(session, optionsOf(given, session));

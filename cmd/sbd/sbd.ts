@@ -9,12 +9,12 @@ import {
   type Session,
   type ToolResult,
 } from "../../lib/cli/tool.ts";
-import { devicesIn, watchdogIn } from "../../lib/daemon/sbd/settings.ts";
 import { pidOfSbd } from "../../lib/runtime/pidfile.ts";
 import { serviceVariables, type Variables } from "../../lib/runtime/service-settings.ts";
+import type { SbdContext } from "../../lib/sbd/command/disks.ts";
+import { sbdOptions, secondsOf } from "../../lib/sbd/command/options.ts";
+import { devicesIn, watchdogIn } from "../../lib/sbd/system/settings.ts";
 import { defaultTimeouts } from "../../lib/sbd/timing.ts";
-import type { SbdContext } from "../../lib/tools/sbd/disks.ts";
-import { sbdOptions, secondsOf } from "../../lib/tools/sbd/options.ts";
 
 /** The settings of the service, as its own process would see them, with the options on top. */
 function variablesOf(options: ParsedOptions, session: Session): Variables {
@@ -45,7 +45,7 @@ async function contextOf(
   nodeName: string,
   session: Session,
 ): Promise<SbdContext> {
-  const { DiskProcess } = await import("../../lib/daemon/sbd/disk-process.ts");
+  const { DiskProcess } = await import("../../lib/sbd/system/disk-process.ts");
   const { openSyslog } = await import("../../lib/runtime/syslog.ts");
   const syslog = openSyslog("sbd", "daemon");
   return {
@@ -82,7 +82,7 @@ async function watch(
   session: Session,
   variables: Variables,
 ): Promise<ToolResult> {
-  const { startService } = await import("../../lib/daemon/sbd/service.ts");
+  const { startService } = await import("../../lib/sbd/system/service.ts");
   return await startService({
     devices: devicesOf(
       options,
@@ -102,33 +102,33 @@ type Command = (options: ParsedOptions, session: Session) => Promise<ToolResult>
 /** The commands that do not work with the disks themselves. */
 const otherCommands = table<Command>({
   "query-watchdog": async (_options, session) => {
-    const { describeWatchdogs } = await import("../../lib/tools/sbd/watchdogs.ts");
+    const { describeWatchdogs } = await import("../../lib/sbd/command/watchdogs.ts");
     return { exit: Exit.ok, out: await describeWatchdogs(session) };
   },
   "test-watchdog": async (options, session) => {
-    const { testWatchdog } = await import("../../lib/tools/sbd/watchdogs.ts");
+    const { testWatchdog } = await import("../../lib/sbd/command/watchdogs.ts");
     const variables = variablesOf(options, session);
     const seconds = Number(variables["SBD_WATCHDOG_TIMEOUT"]) || defaultTimeouts.watchdog;
     return await testWatchdog(session, watchdogIn(variables), seconds);
   },
   start: (options, session) => start(variablesOf(options, session), session),
   stop: async (_options, session) => {
-    const { stopService } = await import("../../lib/daemon/sbd/service.ts");
+    const { stopService } = await import("../../lib/sbd/system/service.ts");
     return await stopService((text) => session.warn(text));
   },
   watch: (options, session) => watch(options, session, variablesOf(options, session)),
   // The helper processes of the daemon, of the other commands, and of the manager.
   "serve-disk": async () => {
-    await (await import("../../lib/daemon/sbd/disk-process.ts")).serveDisk();
+    await (await import("../../lib/sbd/system/disk-process.ts")).serveDisk();
     return { exit: Exit.ok };
   },
   "serve-watchdog": async (options, session) => {
-    (await import("../../lib/runtime/urgent.ts")).becomeUrgent(variablesOf(options, session));
+    (await import("../../lib/sbd/system/urgent.ts")).becomeUrgent(variablesOf(options, session));
     await (await import("../../lib/runtime/watchdog-keeper.ts")).serveLeases();
     return { exit: Exit.ok };
   },
   "serve-lease": async (options, session) => {
-    (await import("../../lib/runtime/urgent.ts")).becomeUrgent(variablesOf(options, session));
+    (await import("../../lib/sbd/system/urgent.ts")).becomeUrgent(variablesOf(options, session));
     const { WatchdogDevice } = await import("../../lib/runtime/watchdog.ts");
     const { keepLease } = await import("../../lib/daemon/remoted/lease-keeper.ts");
     const [, path, seconds] = options.positionals;
@@ -137,7 +137,7 @@ const otherCommands = table<Command>({
     return { exit: Exit.ok };
   },
   "serve-cluster": async (_options, session) => {
-    await (await import("../../lib/daemon/sbd/cluster-check.ts")).serveCluster(session);
+    await (await import("../../lib/sbd/system/cluster-check.ts")).serveCluster(session);
     return { exit: Exit.ok };
   },
 });
@@ -194,7 +194,7 @@ export default defineTool({
     if (other !== undefined) return await other(options, session);
     const devices = devicesOf(options, variablesOf(options, session));
     const context = await contextOf(devices, nodeNameOf(options, session), session);
-    const { runOnDisks } = await import("../../lib/tools/sbd/commands.ts");
+    const { runOnDisks } = await import("../../lib/sbd/command/commands.ts");
     const isDone = await runOnDisks(command, words, options, context);
     if (isDone !== undefined) return { exit: isDone ? Exit.ok : Exit.error };
     throw new CrmError(`there is no command "${command}"; use ${COMMANDS.replaceAll("|", ", ")}`);

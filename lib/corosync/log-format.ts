@@ -1,6 +1,6 @@
 /**
  * Formats log records as lines: in corosync 1.4's form for legacy configurations, otherwise in 3.x's. The time is
- * passed in as parts, since code in this room has no clock.
+ * passed in as parts, since code in this module has no clock.
  */
 import type { LogEffect } from "../base/core.ts";
 import { severityByName, severityOf } from "../base/severity.ts";

@@ -1,5 +1,5 @@
 /**
- * The interfaces through which the shell uses the cluster and its host. lib/tools/shell/ports.ts implements them for a live
+ * The interfaces through which the shell uses the cluster and its host. lib/shell/ports.ts implements them for a live
  * cluster, a CIB file or a shadow; tests implement them in memory. The shell does no other input or output.
  */
 

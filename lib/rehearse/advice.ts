@@ -1,6 +1,6 @@
 /**
  * Advice: what is wrong in the configuration, which line says so, and the command that mends it. Some of it follows from the
- * configuration alone (lib/check), the rest from what happened in the trials. lib/tools/rehearse/tried-advice.ts tries it.
+ * configuration alone (lib/check), the rest from what happened in the trials. lib/rehearse/command/tried-advice.ts tries it.
  */
 import { listText } from "../base/list-text.ts";
 import { attr, childrenOf, type XmlElement } from "../base/xml/node.ts";

@@ -11,6 +11,7 @@ import type { CorosyncConfig } from "../corosync/conf/config.ts";
 import { propertyOf } from "../crm/settings.ts";
 import { type CibDoc, cibDoc, withSection } from "../pacemaker/cib/document.ts";
 import { upgradeRoot } from "../pacemaker/cib/upgrade.ts";
+import type { ActionTries } from "../pacemaker/history/record.ts";
 import type { AgentInfo } from "../pacemaker/ocf/metadata.ts";
 import { type DurationOf, pastDurations } from "../pacemaker/simulate/timetable.ts";
 import { intervalOf, operationsOf } from "../pacemaker/status/operations.ts";
@@ -24,13 +25,7 @@ import type { ClusterFeatures } from "./features.ts";
 import { fenceDevicesOf } from "./fence-devices.ts";
 import { remoteHostsOf } from "./hosts.ts";
 import { simulatedNodes } from "./node-entries.ts";
-import {
-  type ActionTries,
-  actionKey,
-  actionTimes,
-  knownFailures,
-  unreliableActions,
-} from "./past.ts";
+import { actionKey, actionTimes, knownFailures, unreliableActions } from "./past.ts";
 import { quorumDevice, ringConfig, ringNodes, simulatedConf } from "./ring.ts";
 import { configuredLeaves, hasAgent, rehearsedServices, serviceOf } from "./services.ts";
 import { grantedTickets } from "./tickets.ts";

@@ -2,6 +2,7 @@
 import type { Millis } from "../base/core.ts";
 import { parseIntervalMs, parseTimeoutMs } from "../base/time/interval.ts";
 import type { Primitive } from "../pacemaker/cib/model.ts";
+import type { ActionTries } from "../pacemaker/history/record.ts";
 import type { AgentInfo } from "../pacemaker/ocf/metadata.ts";
 import type { GraphPrimitive } from "../pacemaker/scheduler/graph/model.ts";
 import type { DurationOf } from "../pacemaker/simulate/timetable.ts";
@@ -77,12 +78,6 @@ export function knownFailures({ histories }: ClusterStatus): readonly KnownFailu
     const isFailed = last !== undefined && last.callId >= 0 && last.rc !== 0;
     return isFailed ? [{ node: node.name, resource: withoutInstance(id), action: "start" }] : [];
   });
-}
-
-/** How often an action was tried in the real cluster, and how often it failed. */
-export interface ActionTries {
-  readonly tried: number;
-  readonly failed: number;
 }
 
 /** An action that fails now and then. */

@@ -11,7 +11,7 @@ import {
   tooLargeText,
   wrongFileText,
 } from "../base/input-kinds.ts";
-import { nodeFs } from "./builtin.ts";
+import { nodeFs } from "./engine/builtin.ts";
 import { bytesLeft, fillFrom, withOpenFile } from "./ffi/file.ts";
 
 /** Most files are shorter. */

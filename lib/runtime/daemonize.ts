@@ -5,7 +5,7 @@
  */
 
 import { Exit } from "../base/exit.ts";
-import { nodeFs } from "./builtin.ts";
+import { nodeFs } from "./engine/builtin.ts";
 import { noteOpenFiles } from "./open-files.ts";
 import { notifyStarted, REPORT_VARIABLE } from "./systemd.ts";
 

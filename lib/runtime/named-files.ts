@@ -10,8 +10,8 @@ import { encodeText } from "../base/text-bytes.ts";
 import { XmlError } from "../base/xml/error.ts";
 import type { Session } from "../cli/tool.ts";
 import { readBounded, readOpenFile } from "./bounded-read.ts";
-import { nodeFs } from "./builtin.ts";
 import { diskErrorText } from "./disk-error.ts";
+import { nodeFs } from "./engine/builtin.ts";
 import { fileExists, writeFileBytes, writeFilePieces } from "./ffi/file.ts";
 
 function fileError(path: string, error: unknown): CrmError {

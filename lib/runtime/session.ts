@@ -1,10 +1,10 @@
 /** The real `Session` of lib/cli/tool.ts, which gives a tool access to the outside world. */
 import { lazy } from "../base/lazy.ts";
 import type { Session, Toolbox } from "../cli/tool.ts";
-import { nodeOs } from "./builtin.ts";
 import { epochMs, sleepMs } from "./clock.ts";
+import { nodeOs } from "./engine/builtin.ts";
 import { readFileBytes } from "./ffi/file.ts";
-import { localTransport } from "./ipc-transport.ts";
+import { localTransport } from "./ipc/transport.ts";
 import { namedFiles } from "./named-files.ts";
 import { writeAll } from "./output.ts";
 import { terminalColumns } from "./terminal.ts";

@@ -1,5 +1,5 @@
 /** Detects systemd, and notifies it of the state of a service with `Type=notify`. */
-import { nodeFs } from "./builtin.ts";
+import { nodeFs } from "./engine/builtin.ts";
 import { fileExists, readFileBytes } from "./ffi/file.ts";
 
 /** Environment variable with the path of the socket on which systemd waits. */

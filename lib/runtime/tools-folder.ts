@@ -3,8 +3,9 @@
  * default these are in /usr/sbin, where they may belong to another installation or not exist, so whoever runs an
  * agent sets HA_SBIN_DIR to our folder.
  */
-import { nodeFs } from "./builtin.ts";
+
 import { isCompiled } from "./command-line.ts";
+import { nodeFs } from "./engine/builtin.ts";
 
 /** Folder for the links if the binary is running without having been installed. */
 const OWN_FOLDER = "/run/quorate/sbin";

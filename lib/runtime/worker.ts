@@ -5,7 +5,7 @@
 import { freemem } from "node:os";
 import { messageOf } from "../base/error.ts";
 import { monotonicMs } from "./clock.ts";
-import { compileEarly } from "./jit-policy.ts";
+import { compileEarly } from "./engine/jit-policy.ts";
 
 /** Bun's name for the current thread, inside a Worker. */
 declare const self: Worker;

@@ -4,10 +4,10 @@
  */
 import type { CommonEffect, LogEffect, Millis } from "../base/core.ts";
 import { type DeviceConfig, readDevice } from "../corosync/conf/device.ts";
-import type { QdeviceEffect, QdeviceEvent } from "../qdevice/api.ts";
-import { QdeviceClient } from "../qdevice/client.ts";
-import type { QnetdServerEffect, QnetdServerEvent } from "../qnetd/api.ts";
-import { QnetdServer } from "../qnetd/server.ts";
+import type { QdeviceEffect, QdeviceEvent } from "../qdevice/client/api.ts";
+import { QdeviceClient } from "../qdevice/client/client.ts";
+import type { QnetdServerEffect, QnetdServerEvent } from "../qdevice/server/api.ts";
+import { QnetdServer } from "../qdevice/server/server.ts";
 import type { FrontDoorEffect, FrontDoorEvent } from "../wire/ipc/front-door.ts";
 import {
   type DeviceRequest,

@@ -21,7 +21,7 @@ export type LogPositions = Readonly<Record<string, number>>;
 /** By node, TLS records in base64. */
 export type TlsRecords = Readonly<Record<string, string>>;
 
-/** The steps of a change of corosync.conf or the key on all nodes (lib/tools/join/CHANGES.md). */
+/** The steps of a change of corosync.conf or the key on all nodes (lib/join/CHANGES.md). */
 export type ChangeQuestion =
   /** Asks how far that host is, as JSON (ring-change.ts). */
   | { readonly ask: "change" }

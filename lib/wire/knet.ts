@@ -1,7 +1,7 @@
 /**
  * Packets of knet, corosync 3's default transport below the ring (lib/corosync/totem/PROTOCOL.md "Knet"): data, ping,
  * pong and path MTU probes. Header fields are big endian; the size in a path MTU probe is in the sender's byte order.
- * Packets are encrypted and signed as a whole in lib/runtime/seal.ts.
+ * Packets are encrypted and signed as a whole in lib/daemon/corosync/seal.ts.
  */
 import { Reader } from "./reader.ts";
 import { Writer } from "./writer.ts";

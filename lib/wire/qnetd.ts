@@ -1,5 +1,5 @@
 /**
- * Messages between corosync-qdevice and corosync-qnetd (lib/qnetd/PROTOCOL.md). A message has a type and options, and all
+ * Messages between corosync-qdevice and corosync-qnetd (lib/qdevice/PROTOCOL.md). A message has a type and options, and all
  * integers are big endian. Options are written in the order of the object's keys, so a decoded message encodes to the
  * same bytes.
  */

@@ -1,4 +1,4 @@
-/** What the commands of `crm` that change hosts let a node do (lib/tools/setup/SETUP.md). It gets the task over the ring, or through ssh. */
+/** What the commands of `crm` that change hosts let a node do (lib/setup/SETUP.md). It gets the task over the ring, or through ssh. */
 
 /** A manager's process. */
 export interface ManagerProcess {

@@ -6,7 +6,7 @@
 import { element, type XmlElement } from "../../lib/base/xml/node.ts";
 import { connectCib } from "../../lib/client/cib.ts";
 import { sleepMs } from "../../lib/runtime/clock.ts";
-import { localTransport } from "../../lib/runtime/ipc-transport.ts";
+import { localTransport } from "../../lib/runtime/ipc/transport.ts";
 
 export type ChangedSection = "crm_config" | "status";
 

@@ -3,7 +3,7 @@
  * address. It measures what users and services have to wait for.
  */
 import { join } from "node:path";
-import { VIRTUAL_ADDRESS } from "../../lib/host/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { Lab, ROOT } from "../e2e/hosts.ts";
 import { LAB, ORIGINALS, offerPackages } from "../packages.ts";
 import { arrival, holder, online } from "./address.ts";

@@ -4,8 +4,8 @@
  * lab, not to the cluster. The lost host is never the controller's, because a new controller would cost each stack extra time.
  */
 
-import type { PowerAction } from "../../lib/host/lab/fence-agent.ts";
-import { VIRTUAL_ADDRESS } from "../../lib/host/lab/spec.ts";
+import type { PowerAction } from "../../lib/lab/fence-agent.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { Lab, until } from "../e2e/hosts.ts";
 import { arrival, holder, online } from "./address.ts";
 import { median } from "./table.ts";

@@ -7,7 +7,7 @@
  * for the membership without it. Both print one line of JSON.
  */
 import { readFileSync } from "node:fs";
-import { ipcTransport } from "../../lib/runtime/ipc-client.ts";
+import { ipcTransport } from "../../lib/runtime/ipc/client.ts";
 import { messageId } from "../../lib/wire/ipc/header.ts";
 import { decodeCpgEvent, encodeCpgRequest } from "../../lib/wire/ipc/services-cpg.ts";
 import type { IpcConnection } from "../../lib/wire/ipc/transport.ts";

@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { labHosts } from "../../lib/host/lab/spec.ts";
+import { labHosts } from "../../lib/lab/spec.ts";
 import { BINARY, Lab, until } from "../e2e/hosts.ts";
 import { HOSTS } from "./scenario.ts";
 

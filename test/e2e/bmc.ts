@@ -2,9 +2,9 @@
  * Management boards (BMCs) for the hosts of a lab, for fence agents that speak IPMI. ipmi_sim plays a board on the lab's network,
  * and the lab's power switch does what it asks for. This file is also the program that passes the request on.
  */
-import type { LabHost } from "../../lib/host/lab/spec.ts";
-import { switchFolder } from "../../lib/host/lab/switch.ts";
-import { askSwitch } from "../../lib/host/machine/fence-lab.ts";
+import type { LabHost } from "../../lib/lab/spec.ts";
+import { switchFolder } from "../../lib/lab/switch.ts";
+import { askSwitch } from "../../lib/lab/system/fence-lab.ts";
 import { type Lab, OUTSIDE, ROOT } from "./hosts.ts";
 
 /** The address of ipmi_sim's only controller in its own messages. */

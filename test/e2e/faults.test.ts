@@ -4,7 +4,7 @@
  * never on two hosts.
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { VIRTUAL_ADDRESS } from "../../lib/host/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { isNotRoot } from "../missing.ts";
 import {
   allOnline,

@@ -4,12 +4,12 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { readyFile } from "../../lib/host/lab/boot.ts";
-import type { PowerAction } from "../../lib/host/lab/fence-agent.ts";
-import { hostPath, type LabSpec } from "../../lib/host/lab/spec.ts";
-import { switchFolder } from "../../lib/host/lab/switch.ts";
-import { askSwitch } from "../../lib/host/machine/fence-lab.ts";
-import { type ContainerSet, containerPid, enterCommand } from "../../lib/runtime/namespace.ts";
+import { readyFile } from "../../lib/lab/boot.ts";
+import type { PowerAction } from "../../lib/lab/fence-agent.ts";
+import { hostPath, type LabSpec } from "../../lib/lab/spec.ts";
+import { switchFolder } from "../../lib/lab/switch.ts";
+import { askSwitch } from "../../lib/lab/system/fence-lab.ts";
+import { type ContainerSet, containerPid, enterCommand } from "../../lib/lab/system/namespace.ts";
 import { LAB, whyNoPackages } from "../packages.ts";
 import { Conversation } from "./conversation.ts";
 

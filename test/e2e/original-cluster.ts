@@ -1,5 +1,5 @@
 /** Lab hosts with Debian's corosync and Pacemaker, on which `quorate adopt` can run. */
-import { BINARY_FOLDER, BOOT_SCRIPT } from "../../lib/host/lab/spec.ts";
+import { BINARY_FOLDER, BOOT_SCRIPT } from "../../lib/lab/spec.ts";
 import type { Lab, Output } from "./hosts.ts";
 
 /** A lab host has the machine's /usr, which is read-only. This gives it a /usr/local of its own, also after a power cut. */

@@ -8,7 +8,7 @@ import { messageOf } from "../../lib/base/error.ts";
 import { withRetries } from "../../lib/client/corosync.ts";
 import { connectCpg } from "../../lib/client/cpg.ts";
 import { sleepMs } from "../../lib/runtime/clock.ts";
-import { ipcTransport } from "../../lib/runtime/ipc-client.ts";
+import { ipcTransport } from "../../lib/runtime/ipc/client.ts";
 
 /** What a client sent and received. */
 export interface FloodResult {

@@ -3,7 +3,7 @@
  * multicasts, and prints what arrived as one line of JSON. Arguments: peers, messages, largest message in bytes.
  */
 import { CpgClient } from "../../lib/client/cpg.ts";
-import { ipcTransport } from "../../lib/runtime/ipc-client.ts";
+import { ipcTransport } from "../../lib/runtime/ipc/client.ts";
 
 const [peers = 3, messages = 100, largest = 1000] = process.argv.slice(2).map(Number);
 const patienceMs = process.env["INTEROP"] === "full" ? 300_000 : 50_000;

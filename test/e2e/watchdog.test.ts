@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync } from "node:fs";
-import { VIRTUAL_ADDRESS } from "../../lib/host/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { allOnline, startNodes } from "./cluster.ts";
 import { Lab, until, whyNot } from "./hosts.ts";
 

@@ -4,10 +4,10 @@
  */
 import { Prng } from "../../lib/base/prng.ts";
 import { readDevice } from "../../lib/corosync/conf/device.ts";
-import type { QdeviceEvent } from "../../lib/qdevice/api.ts";
-import { QdeviceClient } from "../../lib/qdevice/client.ts";
-import type { QnetdServerEvent } from "../../lib/qnetd/api.ts";
-import { QnetdServer } from "../../lib/qnetd/server.ts";
+import type { QdeviceEvent } from "../../lib/qdevice/client/api.ts";
+import { QdeviceClient } from "../../lib/qdevice/client/client.ts";
+import type { QnetdServerEvent } from "../../lib/qdevice/server/api.ts";
+import { QnetdServer } from "../../lib/qdevice/server/server.ts";
 import { decodeQnetd, encodeQnetd, type QnetdMessage, supported } from "../../lib/wire/qnetd.ts";
 import { captures } from "../lib/wire/captures.ts";
 import { mutate } from "./mutation.ts";

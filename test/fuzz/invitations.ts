@@ -5,13 +5,13 @@
 import { CrmError } from "../../lib/base/error.ts";
 import { Prng } from "../../lib/base/prng.ts";
 import { newClusterConfiguration } from "../../lib/corosync/conf/new-cluster.ts";
-import { SealedChannel } from "../../lib/runtime/sealed-channel.ts";
-import { configOf, withNewHost } from "../../lib/tools/join/node-changes.ts";
+import { configOf, withNewHost } from "../../lib/join/command/node-changes.ts";
 import {
   decodeInvitationMessage,
   encodeInvitationMessage,
   type InvitationMessage,
-} from "../../lib/wire/invitation.ts";
+} from "../../lib/join/invitation.ts";
+import { SealedChannel } from "../../lib/runtime/sealed-channel.ts";
 import { mutate } from "./mutation.ts";
 
 const SECRET = Uint8Array.from({ length: 10 }, (_, at) => at);

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { LabHost } from "../../lib/host/lab/spec.ts";
+import type { LabHost } from "../../lib/lab/spec.ts";
 import { startBoard, stopBoard } from "../e2e/bmc.ts";
 import { type Example, examplesOf, stepOf } from "../e2e/examples.ts";
 import { Lab, ROOT, until, whyNotAsRoot } from "../e2e/hosts.ts";

@@ -1,8 +1,8 @@
 /** Hosts with systemd and Debian's originals, on which pcs sets a cluster up as administrators do. */
 import { expect } from "bun:test";
 import { dirname } from "node:path";
-import { FENCE_PROGRAM } from "../../lib/host/lab/fence-agent.ts";
-import { BINARY_FOLDER } from "../../lib/host/lab/spec.ts";
+import { FENCE_PROGRAM } from "../../lib/lab/fence-agent.ts";
+import { BINARY_FOLDER } from "../../lib/lab/spec.ts";
 import { BINARY, Lab } from "../e2e/hosts.ts";
 import { adoptEverywhere } from "../e2e/original-cluster.ts";
 import { systemWithOriginals } from "../pcs/systems.ts";

@@ -3,17 +3,17 @@
  * from a file. What only daemons know (votes, the history, the log) is made up here and passed to the code that presents it.
  */
 import { writeXml } from "../../lib/base/xml/write.ts";
-import { pageFiles } from "../../lib/daemon/web/page-files.ts";
 import { readStatus } from "../../lib/pacemaker/status/status.ts";
 import { clusterView } from "../../lib/pacemaker/view/cluster-builder.ts";
-import { WebBackend } from "../../lib/tools/web/backend.ts";
-import { predict } from "../../lib/tools/what-if/predict.ts";
+import { WebBackend } from "../../lib/web/backend/backend.ts";
+import { predict } from "../../lib/web/backend/what-if/predict.ts";
 import { chronologyOf } from "../../lib/web/history/chronology.ts";
 import { presentCluster } from "../../lib/web/history/present.ts";
 import { timelineOf } from "../../lib/web/history/timeline.ts";
 import type { LogAnswer } from "../../lib/web/log/lines.ts";
 import type { WebResult } from "../../lib/web/messages.ts";
 import { type BackendRouteName, findRoute, isOwnRoute } from "../../lib/web/routes.ts";
+import { pageFiles } from "../../lib/web/system/page-files.ts";
 import { NOTHING, type Scenario } from "../../lib/web/what-if/scenario.ts";
 import { IpcError } from "../../lib/wire/ipc/transport.ts";
 import { entriesFrom, operation } from "../lib/pacemaker/history/entries.ts";

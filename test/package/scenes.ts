@@ -1,5 +1,5 @@
 /** What administrators do with the packages, on hosts with a bare Debian. A scene throws an error at the first thing that is wrong. */
-import { VIRTUAL_ADDRESS } from "../../lib/host/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { type Lab, OUTSIDE } from "../e2e/hosts.ts";
 import type { Packages } from "./builds.ts";
 import { ORIGINALS } from "./debian.ts";

@@ -1,5 +1,5 @@
 /** What the scenes need: hosts with a bare Debian, their configuration, and an eye on the address of a service. */
-import { VIRTUAL_ADDRESS } from "../../lib/host/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { Lab, OUTSIDE, until } from "../e2e/hosts.ts";
 import type { Packages } from "./builds.ts";
 import { debianSystem } from "./debian.ts";

@@ -13,9 +13,9 @@ import {
 import { runningServices } from "../../lib/adopt/running.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
 import { writeXml } from "../../lib/base/xml/write.ts";
+import { encodeInvitationMessage } from "../../lib/join/invitation.ts";
 import { withSection } from "../../lib/pacemaker/cib/document.ts";
 import { encodeHostMessage } from "../../lib/wire/host-exchange.ts";
-import { encodeInvitationMessage } from "../../lib/wire/invitation.ts";
 import { BINARY, ROOT } from "../e2e/hosts.ts";
 import { isReleaseMissing, LATEST_RELEASE, RELEASES, releaseDirectory } from "./build.ts";
 import { Facts, fixture, lostSinceReleases } from "./facts.ts";

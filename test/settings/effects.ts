@@ -197,7 +197,7 @@ export const effects = {
     "a device that is not configured cannot register": conf("quorum.device", "model"),
     "sync_timeout limits the wait": conf("quorum.device", "sync_timeout"),
   },
-  "lib/qdevice/client": {
+  "lib/qdevice/client/client": {
     "timeout, algorithm, tie_breaker and": [
       ...conf("quorum.device", "timeout"),
       ...conf("quorum.device.net", "algorithm tie_breaker keep_active_partition_tie_breaker"),
@@ -209,7 +209,7 @@ export const effects = {
       "mode sync_timeout interval timeout",
     ),
   },
-  "lib/daemon/qdevice/server-link": {
+  "lib/qdevice/client/system/server-link": {
     "host and port name a server": conf("quorum.device.net", "host port force_ip_version"),
   },
   "settings/ring": { "quorum.device.votes are expected": conf("quorum.device", "votes") },

@@ -7,7 +7,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { constants } from "node:os";
 import { dirname } from "node:path";
-import { labFolder, readLab, stopLab } from "../../lib/host/machine/lab.ts";
+import { labFolder, readLab, stopLab } from "../../lib/lab/system/lab.ts";
 import { sendSignal } from "../../lib/runtime/pidfile.ts";
 
 export const MARK = "QUORATE_TEST_DIRECTORY";

@@ -117,7 +117,7 @@ export const STAGES: readonly Stage[] = [
       /^(cmd\/crm\/|lib\/(corosync\/corosync|pacemaker\/manager\/(cib\/durable|services\/access))\.)/,
   },
   unit("pacemaker", /^lib\/pacemaker\//, "libxml2-utils", "pacemaker-common"),
-  unit("daemons", /^lib\/(corosync|daemon|runtime)\//, "cluster-glue", "openssl"),
+  unit("daemons", /^lib\/(corosync|daemon|runtime|.*\/system)\//, "cluster-glue", "openssl"),
   unit("commands", /^cmd\//, "man-db", "mandoc", "zsh", "fish"),
   // This one matches every file, so that none is left out.
   unit(

@@ -2,8 +2,9 @@
  * Announces that an address has moved: with gratuitous ARP for IPv4 (RFC 5227) and an unsolicited neighbour
  * advertisement for IPv6 (RFC 4861). The frames are built here and sent raw, so arping is not needed.
  */
-import { nodeOs } from "../../../lib/runtime/builtin.ts";
+
 import { sleepMs } from "../../../lib/runtime/clock.ts";
+import { nodeOs } from "../../../lib/runtime/engine/builtin.ts";
 import { readFileBytes } from "../../../lib/runtime/ffi/file.ts";
 import { sendFrame } from "../../../lib/runtime/ffi/packet.ts";
 import { addressBits, familyOf } from "./address.ts";

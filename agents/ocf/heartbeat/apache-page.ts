@@ -1,6 +1,6 @@
 /** The pages that monitors of ocf:heartbeat:apache fetch. */
 import { table } from "../../../lib/base/table.ts";
-import { nodeFs } from "../../../lib/runtime/builtin.ts";
+import { nodeFs } from "../../../lib/runtime/engine/builtin.ts";
 import type { AgentCall } from "../../agent.ts";
 import { baseUrl, type Server } from "./apache-server.ts";
 

@@ -1,6 +1,6 @@
 /** Finds an Apache server: its program, what its configuration says, and its processes. */
 import { Exit } from "../../../lib/base/exit.ts";
-import { nodeFs, nodePath } from "../../../lib/runtime/builtin.ts";
+import { nodeFs, nodePath } from "../../../lib/runtime/engine/builtin.ts";
 import type { AgentCall } from "../../agent.ts";
 import { processesWhere, wordsOf } from "../process.ts";
 import { isFile } from "../state-file.ts";

@@ -1,7 +1,7 @@
 /** ocf:heartbeat:apache: runs the Apache web server with its own configuration file. */
 
 import { Exit } from "../../../lib/base/exit.ts";
-import { nodeFs, nodePath } from "../../../lib/runtime/builtin.ts";
+import { nodeFs, nodePath } from "../../../lib/runtime/engine/builtin.ts";
 import { type AgentCall, defineAgent } from "../../agent.ts";
 import { runningPid, stopService } from "../process.ts";
 import { readState, removeState, statePath, writeState } from "../state-file.ts";

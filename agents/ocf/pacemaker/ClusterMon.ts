@@ -1,7 +1,7 @@
 /** ocf:pacemaker:ClusterMon: keeps crm_mon running in the background, which writes the status as HTML and can call a program for events. */
 import { Exit } from "../../../lib/base/exit.ts";
-import { nodePath } from "../../../lib/runtime/builtin.ts";
 import { selfCommand } from "../../../lib/runtime/command-line.ts";
+import { nodePath } from "../../../lib/runtime/engine/builtin.ts";
 import { type AgentCall, defineAgent } from "../../agent.ts";
 import { processesWhere, stopService, waitFor, wordsOf } from "../process.ts";
 

@@ -1,6 +1,6 @@
 /** ocf:pacemaker:SysInfo: publishes facts about the host in node attributes, and #health_disk by the free space of its file systems. */
 import { Exit } from "../../../lib/base/exit.ts";
-import { nodeOs } from "../../../lib/runtime/builtin.ts";
+import { nodeOs } from "../../../lib/runtime/engine/builtin.ts";
 import { readFileBytes } from "../../../lib/runtime/ffi/file.ts";
 import { type AgentCall, defineAgent } from "../../agent.ts";
 import { deleteAttribute, setAttribute } from "../cluster.ts";

@@ -4,7 +4,7 @@
  */
 import { Exit } from "../../../lib/base/exit.ts";
 import { isTrue } from "../../../lib/base/truth.ts";
-import { nodeFs, nodePath } from "../../../lib/runtime/builtin.ts";
+import { nodeFs, nodePath } from "../../../lib/runtime/engine/builtin.ts";
 import { sendSignal } from "../../../lib/runtime/pidfile.ts";
 import { type Agent, type AgentCall, type AgentParameter, defineAgent } from "../../agent.ts";
 import { EXIT_NOT_FOUND } from "../../call.ts";

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { maskText } from "../../../lib/base/secrets.ts";
-import { nodeFs } from "../../../lib/runtime/builtin.ts";
+import { nodeFs } from "../../../lib/runtime/engine/builtin.ts";
 import type { AgentCall } from "../../agent.ts";
 import { basicAuthorization, unreachableText, withoutLogin } from "../../http.ts";
 

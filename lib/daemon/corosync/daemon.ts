@@ -31,7 +31,7 @@ import {
   withNormalChildren,
 } from "../../runtime/ffi/scheduling.ts";
 import { type Host, runCore } from "../../runtime/host.ts";
-import { type IpcServer, serveIpc } from "../../runtime/ipc-server.ts";
+import { type IpcServer, serveIpc } from "../../runtime/ipc/server.ts";
 import { beKilledLast, withKillableChildren } from "../../runtime/oom.ts";
 import { PACEMAKERD_PID_FILE, signalDaemon } from "../../runtime/pidfile.ts";
 import { debugSignals, onSignals, onUncaught, REOPEN_SIGNAL } from "../../runtime/signals.ts";

@@ -4,7 +4,7 @@
  */
 import type { LogEffect } from "../../base/core.ts";
 import type { KnetLinkConfig } from "../../corosync/totem/transport/knet.ts";
-import { isAddressMissing, openUdp, type UdpSocket } from "../../runtime/udp.ts";
+import { isAddressMissing, openUdp, type UdpSocket } from "./udp.ts";
 
 const BUFFER_BYTES = 4 * 1024 * 1024;
 const RETRY_MS = 1000;

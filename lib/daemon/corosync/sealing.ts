@@ -11,7 +11,6 @@ import { limits } from "../../base/limits.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import { monotonicMs } from "../../runtime/clock.ts";
 import { readWhole } from "../../runtime/disk.ts";
-import { Seals, type Secret } from "../../runtime/seals.ts";
 import type { CmapValue } from "../../wire/cmap.ts";
 import {
   KEY_HELD,
@@ -20,6 +19,7 @@ import {
   OLD_KEY_SECONDS,
   stagedKeyPath,
 } from "../../wire/ring-change.ts";
+import { Seals, type Secret } from "./seals.ts";
 
 /** Permission bits of group and others, who must not have access to the key. */
 const OPEN_TO_OTHERS = 0o077;

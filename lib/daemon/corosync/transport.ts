@@ -15,10 +15,10 @@ import type { LocalNode } from "../../corosync/local-node.ts";
 import { addressOfAutomaticId, automaticNodeId } from "../../corosync/settings.ts";
 import type { SendEffect } from "../../corosync/totem/api.ts";
 import { monotonicMs } from "../../runtime/clock.ts";
-import { openUdp, type UdpOptions, type UdpSocket } from "../../runtime/udp.ts";
 import type { CmapValue } from "../../wire/cmap.ts";
 import { claimedKind, decodeTotem, endOfTotem } from "../../wire/totem.ts";
 import { ForeignSenders } from "./foreign-senders.ts";
+import { openUdp, type UdpOptions, type UdpSocket } from "./udp.ts";
 
 export interface Transport {
   send(effect: SendEffect): void;

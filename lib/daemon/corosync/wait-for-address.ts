@@ -10,12 +10,12 @@ import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import { isTemporary, type LocalNode } from "../../corosync/local-node.ts";
 import { removeFile } from "../../runtime/disk.ts";
 import { writeFileBytes } from "../../runtime/ffi/file.ts";
-import { serveIpc } from "../../runtime/ipc-server.ts";
+import { serveIpc } from "../../runtime/ipc/server.ts";
 import { debugSignals, onSignals } from "../../runtime/signals.ts";
-import { isUsableAddress } from "../../runtime/udp.ts";
 import { serviceNames } from "../../wire/service.ts";
 import { ConfigurationError, loadConfiguration, lookUpLocalNode } from "./configuration.ts";
 import { LogSinks } from "./log-sinks.ts";
+import { isUsableAddress } from "./udp.ts";
 
 const RETRY_MS = 1000;
 /** Says what the daemon is waiting for, for the init script. */

@@ -5,7 +5,7 @@
 import { formatTime } from "../../base/time/pattern.ts";
 import { wasDestroyed } from "../../pacemaker/manager/cib/load.ts";
 import { PROMISE } from "../../pacemaker/manager/cib/store.ts";
-import { nodeFs, nodePath } from "../../runtime/builtin.ts";
+import { nodeFs, nodePath } from "../../runtime/engine/builtin.ts";
 
 const HOME = "/var/lib/pacemaker";
 

@@ -8,7 +8,7 @@ import {
   stashedIn,
 } from "../../pacemaker/history/masking.ts";
 import { parseRecorded } from "../../pacemaker/history/versions.ts";
-import { nodeFs } from "../../runtime/builtin.ts";
+import { nodeFs } from "../../runtime/engine/builtin.ts";
 
 /** Masks a history or a configuration. Whatever else a folder has is of no use without the secrets, or could contain them. */
 function maskOrRemove(path: string, stashed: Stashed): void {

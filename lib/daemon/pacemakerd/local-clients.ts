@@ -5,8 +5,8 @@ import { limits } from "../../base/limits.ts";
 import { gidOf, uidOf } from "../../runtime/ffi/accounts.ts";
 import { SystemError } from "../../runtime/ffi/libc.ts";
 import type { PeerCredentials } from "../../runtime/ffi/socket.ts";
-import type { ChannelAccess } from "../../runtime/ipc-channel.ts";
-import { type IpcServer, type IpcServerOptions, serveIpc } from "../../runtime/ipc-server.ts";
+import type { ChannelAccess } from "../../runtime/ipc/channel.ts";
+import { type IpcServer, type IpcServerOptions, serveIpc } from "../../runtime/ipc/server.ts";
 import type { Variables } from "../../runtime/service-settings.ts";
 import type { UserDirectory } from "../../runtime/user-directory.ts";
 

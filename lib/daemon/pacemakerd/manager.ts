@@ -28,7 +28,7 @@ import { type DurableOptions, makeFolder, readWhole } from "../../runtime/disk.t
 import { entropyBytes } from "../../runtime/entropy.ts";
 import { lockProgram } from "../../runtime/ffi/memory-lock.ts";
 import { type Carriers, type Host, runCore } from "../../runtime/host.ts";
-import type { IpcServer } from "../../runtime/ipc-server.ts";
+import type { IpcServer } from "../../runtime/ipc/server.ts";
 import { beKilledLast } from "../../runtime/oom.ts";
 import { claimSbd, releaseSbd } from "../../runtime/sbd-claim.ts";
 import { onSignals, onUncaught } from "../../runtime/signals.ts";

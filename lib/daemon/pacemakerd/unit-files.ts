@@ -1,6 +1,6 @@
 /** Finds the files of this host's systemd units, for checks and lists that must not depend on an answer from systemd. */
 import { resourceType, unitFileNames } from "../../pacemaker/systemd/names.ts";
-import { nodeFs } from "../../runtime/builtin.ts";
+import { nodeFs } from "../../runtime/engine/builtin.ts";
 import { fileExists } from "../../runtime/ffi/file.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
 

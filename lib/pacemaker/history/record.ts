@@ -200,3 +200,9 @@ export function parseEntry(line: string): HistoryEntry | undefined {
   const isWhole = Object.entries(fields).every(([name, kind]) => isOfKind[kind](entry[name]));
   return isWhole ? (entry as unknown as HistoryEntry) : undefined;
 }
+
+/** How often an action was tried, and how often it failed. */
+export interface ActionTries {
+  readonly tried: number;
+  readonly failed: number;
+}

@@ -10,7 +10,7 @@ import { type Pointer, ptr, toArrayBuffer } from "bun:ffi";
 import { assert } from "../../base/assert.ts";
 import { Errno } from "../../base/errno.ts";
 import type { RingSemaphore } from "../../wire/ipc/ring.ts";
-import { nodeFs } from "../builtin.ts";
+import { nodeFs } from "../engine/builtin.ts";
 import { openForUpdate } from "./file.ts";
 import { checked, errno, openLibc, openNewerLibc, SystemError } from "./libc.ts";
 

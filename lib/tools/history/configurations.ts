@@ -9,7 +9,7 @@ import { showText } from "../../crm/levels/configure-show.ts";
 import { listObjects } from "../../crm/objects.ts";
 import { maskedDifference } from "../../crm/secrets.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
-import { ShellCib } from "../shell/cib-port.ts";
+import { ShellCib } from "../../shell/cib-port.ts";
 
 /** Returns a configuration in crm syntax or as XML. */
 export function configurationText(doc: CibDoc, asXml: boolean, showsSecrets = false): string {

@@ -1,12 +1,11 @@
 /** What other tools want to know from the history. Without one, or for a user who cannot read it, the answer is empty. */
 import { CrmError } from "../../base/error.ts";
 import type { Session } from "../../cli/tool.ts";
-import type { HistoryEntry } from "../../pacemaker/history/record.ts";
+import type { ActionTries, HistoryEntry } from "../../pacemaker/history/record.ts";
 import { historyLines, isExpected } from "../../pacemaker/history/sentences.ts";
 import type { HistoryQuestion } from "../../pacemaker/history/timeline.ts";
 import type { DurationOf } from "../../pacemaker/simulate/timetable.ts";
 import { withoutInstance } from "../../pacemaker/status/tree.ts";
-import type { ActionTries } from "../../rehearse/past.ts";
 import { zoneOffset } from "../../runtime/zone.ts";
 import { History } from "./history.ts";
 

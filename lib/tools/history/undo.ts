@@ -18,9 +18,9 @@ import {
   versionName,
 } from "../../pacemaker/history/versions.ts";
 import { isTerminal } from "../../runtime/terminal.ts";
+import { ShellCib } from "../../shell/cib-port.ts";
+import { planReport } from "../../shell/plan-report.ts";
 import { clusterInstant } from "../local-time.ts";
-import { ShellCib } from "../shell/cib-port.ts";
-import { planReport } from "../shell/plan-report.ts";
 import { differenceText } from "./configurations.ts";
 import { FACT_KINDS, type FactKind, withPresentFacts } from "./facts.ts";
 import type { History } from "./history.ts";
@@ -82,7 +82,7 @@ async function carryOut(
   const isAsked = !force && isTerminal("stdin") && isTerminal("stdout");
   if (isAsked) {
     session.print(preview);
-    const { InteractiveTerminal } = await import("../shell/terminal.ts");
+    const { InteractiveTerminal } = await import("../../shell/terminal.ts");
     if (!(await new InteractiveTerminal().confirm(question))) return "Nothing was changed.\n";
   }
   const outcome = await cib.commit(now, wanted);

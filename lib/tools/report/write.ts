@@ -1,7 +1,7 @@
 /** Writes a report to disk, as a directory or an archive that only its owner can read. */
 import { CrmError } from "../../base/error.ts";
 import type { Session } from "../../cli/tool.ts";
-import { nodeFs, nodeOs, nodePath } from "../../runtime/builtin.ts";
+import { nodeFs, nodeOs, nodePath } from "../../runtime/engine/builtin.ts";
 
 const PRIVATE_FOLDER = 0o700;
 const PRIVATE_FILE = 0o600;

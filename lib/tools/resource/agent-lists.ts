@@ -4,8 +4,8 @@ import { Exit } from "../../base/exit.ts";
 import { table } from "../../base/table.ts";
 import { element } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
+import { HostAgents } from "../../shell/agent-port.ts";
 import { clusterMetadata } from "../fencing/agents.ts";
-import { HostAgents } from "../shell/agent-port.ts";
 import { cdataElement, type ToolOutput } from "../tool-output.ts";
 import { failure } from "./context.ts";
 

@@ -22,7 +22,7 @@ import {
 import { upgradeRoot } from "../../pacemaker/cib/upgrade.ts";
 import { problemLine, validateCib } from "../../pacemaker/cib/validate.ts";
 import { executionDateLine } from "../../pacemaker/render/simulation.ts";
-import { prepareForInput } from "../../runtime/large-input.ts";
+import { prepareForInput } from "../../runtime/engine/large-input.ts";
 import { localInstant, parseInstant } from "../local-time.ts";
 import { PlainError } from "../tool-output.ts";
 

@@ -1,6 +1,6 @@
 /**
  * The commands that the page can run on the cluster, exactly as people type them. Everything else is refused, so that no text from a
- * browser can become another command. Changes of the configuration go through a plan instead (lib/tools/web/plan.ts).
+ * browser can become another command. Changes of the configuration go through a plan instead (lib/web/backend/plan.ts).
  */
 
 /** A command that the page can run. */

@@ -6,7 +6,7 @@ import { alertFindings, bareFacts } from "../../../lib/check/selections.ts";
 import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
 import { runTool } from "../../../lib/tools/run-tool.ts";
-import { Glance } from "../../../lib/tools/web/glance.ts";
+import { Glance } from "../../../lib/web/backend/glance.ts";
 import { metricsText } from "../../../lib/web/metrics/exposition.ts";
 import { findingMetrics } from "../../../lib/web/metrics/quorate-metrics.ts";
 import { clusterSnapshot } from "../../../lib/web/now/cluster-snapshot.ts";

@@ -12,8 +12,8 @@ import { type CibDoc, cibDoc, withEmptyStatus } from "../../../lib/pacemaker/cib
 import type { AgentInfo } from "../../../lib/pacemaker/ocf/metadata.ts";
 import type { ResourceLocation } from "../../../lib/pacemaker/status/locations.ts";
 import { parseYaml } from "../../../lib/runtime/yaml.ts";
-import { historyPort } from "../../../lib/tools/shell/history-port.ts";
-import { planReport } from "../../../lib/tools/shell/plan-report.ts";
+import { historyPort } from "../../../lib/shell/history-port.ts";
+import { planReport } from "../../../lib/shell/plan-report.ts";
 import { MemoryHost } from "../support/memory-session.ts";
 
 export const EMPTY = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0">

@@ -15,7 +15,7 @@ import { type CibDoc, cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { maskedLines } from "../../../lib/pacemaker/history/masking.ts";
 import { reportedHistory } from "../../../lib/tools/report/history.ts";
 import { masker } from "../../../lib/tools/report/mask.ts";
-import { presentText } from "../../../lib/tools/web/edited-configuration.ts";
+import { presentText } from "../../../lib/web/backend/edited-configuration.ts";
 import {
   change,
   entriesFrom,

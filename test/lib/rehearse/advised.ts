@@ -1,10 +1,11 @@
 /** The advice of a rehearsal as users get it, for tests. */
+
+import { loadClusters } from "../../../lib/rehearse/command/input.ts";
+import { type Rehearsed, triedAdvice } from "../../../lib/rehearse/command/tried-advice.ts";
 import { faultNamed } from "../../../lib/rehearse/faults.ts";
 import type { RehearsalAdvice } from "../../../lib/rehearse/lines.ts";
 import { roundOf } from "../../../lib/rehearse/rehearsal.ts";
 import { runTrials } from "../../../lib/rehearse/trial.ts";
-import { loadClusters } from "../../../lib/tools/rehearse/input.ts";
-import { type Rehearsed, triedAdvice } from "../../../lib/tools/rehearse/tried-advice.ts";
 import { MemoryHost } from "../support/memory-session.ts";
 
 const play: Rehearsed["play"] = async (cluster, all) =>

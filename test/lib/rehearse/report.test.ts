@@ -2,6 +2,8 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import rehearseTool from "../../../cmd/quorate/rehearse.ts";
 import { rehearsedCluster } from "../../../lib/rehearse/cluster.ts";
+import { loadClusters } from "../../../lib/rehearse/command/input.ts";
+import { rehearse } from "../../../lib/rehearse/command/run.ts";
 import { beyondLimits, outageChanges } from "../../../lib/rehearse/compare.ts";
 import { lineOf } from "../../../lib/rehearse/lines.ts";
 import {
@@ -17,8 +19,6 @@ import {
   rehearsalReport,
 } from "../../../lib/rehearse/report.ts";
 import { rehearsalText } from "../../../lib/rehearse/text.ts";
-import { loadClusters } from "../../../lib/tools/rehearse/input.ts";
-import { rehearse } from "../../../lib/tools/rehearse/run.ts";
 import { MemoryHost } from "../support/memory-session.ts";
 import { cibOf, THREE_NODES } from "./clusters.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { openUdp, type UdpSocket } from "../../../lib/runtime/udp.ts";
+import { openUdp, type UdpSocket } from "../../../lib/daemon/corosync/udp.ts";
 
 async function until(condition: () => boolean): Promise<void> {
   const deadline = performance.now() + 4000;

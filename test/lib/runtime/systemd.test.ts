@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reportReady, reportRunning } from "../../../lib/runtime/daemonize.ts";
 import { datagramSocket } from "../../../lib/runtime/ffi/socket.ts";
-import { adoptDatagram } from "../../../lib/runtime/ipc-datagram.ts";
+import { adoptDatagram } from "../../../lib/runtime/ipc/datagram.ts";
 import { reportAlive } from "../../../lib/runtime/systemd.ts";
 import { encodeSocketAddress } from "../../../lib/wire/ipc/setup.ts";
 

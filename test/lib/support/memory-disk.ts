@@ -1,6 +1,6 @@
 /** A shared disk in memory, which can fail. */
 import { CrmError } from "../../../lib/base/error.ts";
-import type { SharedDisk } from "../../../lib/daemon/sbd/slot-disk.ts";
+import type { SharedDisk } from "../../../lib/sbd/system/slot-disk.ts";
 
 export class MemoryDisk implements SharedDisk {
   readonly bytes: Uint8Array;

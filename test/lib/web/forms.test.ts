@@ -5,8 +5,8 @@ import { splitWords } from "../../../lib/crm/language/lexer.ts";
 import { loadEditedText } from "../../../lib/crm/load.ts";
 import { findObject, listObjects } from "../../../lib/crm/objects.ts";
 import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
-import { formChoices, serviceOf } from "../../../lib/tools/web/configuration.ts";
-import { configurationText } from "../../../lib/tools/web/edited-configuration.ts";
+import { formChoices, serviceOf } from "../../../lib/web/backend/configuration.ts";
+import { configurationText } from "../../../lib/web/backend/edited-configuration.ts";
 import { isEdit } from "../../../lib/web/change/actions.ts";
 import {
   type ConfigurationForm,

@@ -1,6 +1,6 @@
 /** The files of the page. It is light: what a browser loads first is small, and screens are loaded when somebody wants to see them. */
 import { expect, test } from "bun:test";
-import { pageFiles } from "../../../lib/daemon/web/page-files.ts";
+import { pageFiles } from "../../../lib/web/system/page-files.ts";
 
 const FIRST_KB = 100;
 const bytesOf = async (path: string) => (await pageFiles[path]?.gzip.bytes()) ?? new Uint8Array();

@@ -1,7 +1,7 @@
 /** Captured knet packets, plain and sealed, decode and re-encode byte for byte; so do ours. */
 import { describe, expect, test } from "bun:test";
 import { createDecipheriv } from "node:crypto";
-import { makeSeal } from "../../../lib/runtime/seal.ts";
+import { makeSeal } from "../../../lib/daemon/corosync/seal.ts";
 import { decodeKnet, encodeKnet, type KnetPacket } from "../../../lib/wire/knet.ts";
 import { capturedKey, captures } from "./captures.ts";
 

@@ -1,7 +1,7 @@
 /**
  * knet: carries the ring's datagrams over up to eight links to each peer, and decides which links are up and which to
  * use (PROTOCOL.md "Knet"). It only decides: packets leave as effects, by link and address; the host seals them
- * (lib/runtime/seal.ts), and opens incoming ones before they become `packet` events.
+ * (lib/daemon/corosync/seal.ts), and opens incoming ones before they become `packet` events.
  *
  * The ring's `send` effects arrive as `ring-send`, and its datagrams leave as `datagram`. A datagram to ourselves is
  * returned as an effect, which the host must pass to the ring as a later event.

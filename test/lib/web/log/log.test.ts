@@ -4,7 +4,7 @@ import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readLogTail } from "../../../../lib/runtime/log-tail.ts";
-import { readHostLines } from "../../../../lib/tools/web/log-lines.ts";
+import { readHostLines } from "../../../../lib/web/backend/log-lines.ts";
 import { mergedLines, selectedLines } from "../../../../lib/web/log/lines.ts";
 
 /** 23 December 2026, 19:14. */

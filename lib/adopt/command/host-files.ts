@@ -1,0 +1,56 @@
+/** What the files of this host say for `quorate adopt`, also while nothing runs. */
+
+import { CrmError } from "../../base/error.ts";
+import { Exit } from "../../base/exit.ts";
+import { inputs } from "../../base/input-kinds.ts";
+import { decodeText } from "../../base/text-bytes.ts";
+import { attr, childrenOf, idOf } from "../../base/xml/node.ts";
+import { parseXmlBytes } from "../../base/xml/parse.ts";
+import type { Session } from "../../cli/tool.ts";
+import { type CorosyncConfig, problemText, readConfig } from "../../corosync/conf/config.ts";
+import { DEFAULT_CONF_PATH } from "../../corosync/conf/path.ts";
+import { CIB_FOLDER } from "../../daemon/pacemakerd/manager.ts";
+import { sectionOf } from "../../pacemaker/cib/document.ts";
+import { REMOTES_FILE } from "../../pacemaker/manager/remote/store.ts";
+import { removeFile } from "../../runtime/disk.ts";
+import type { ConfiguredNode } from "../model.ts";
+import { hasRecord, isPaused, refuseNewerRecord } from "../pause.ts";
+
+const CIB_FILE = `${CIB_FOLDER}/cib.xml`;
+
+export interface StoredCib {
+  readonly members: readonly ConfiguredNode[];
+  readonly hasBegun: boolean;
+  readonly isPaused: boolean;
+}
+
+/** Reads the copy of the CIB that both managers keep on disk. Rejects with CrmError if there is none, or a newer version has begun a change. */
+export async function storedCib(session: Session): Promise<StoredCib> {
+  if (!session.exists(CIB_FILE)) {
+    const text = `this host belongs to no cluster: ${CIB_FILE} does not exist`;
+    throw new CrmError(text, Exit.notConfigured);
+  }
+  const root = parseXmlBytes(await session.readFile(CIB_FILE, inputs.xml), CIB_FILE);
+  refuseNewerRecord(root);
+  const nodes = childrenOf(sectionOf(root, "nodes") ?? root, "node");
+  const members = nodes
+    .filter((node) => (attr(node, "type") ?? "member") === "member")
+    .map((node) => ({ id: Number(idOf(node)), name: attr(node, "uname") ?? idOf(node) }));
+  return { members, hasBegun: hasRecord(root), isPaused: isPaused(root) };
+}
+
+/** Reads corosync.conf as our corosync does. `errors` says why that would not start. */
+export async function ringConfiguration(session: Session): Promise<{
+  readonly config: CorosyncConfig | undefined;
+  readonly errors: readonly string[];
+}> {
+  const text = decodeText(await session.readFile(DEFAULT_CONF_PATH, inputs.corosyncConf));
+  const { config, problems } = readConfig(text, DEFAULT_CONF_PATH);
+  const errors = problems.filter(({ severity }) => severity === "error");
+  return { config, errors: errors.map((problem) => problemText(DEFAULT_CONF_PATH, problem)) };
+}
+
+/** What our manager remembers of remote nodes is outdated once another has run. The record of the pause has it meanwhile. */
+export function forgetRemoteNodes(): void {
+  removeFile(`${CIB_FOLDER}/${REMOTES_FILE}`);
+}

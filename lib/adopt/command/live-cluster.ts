@@ -1,0 +1,96 @@
+/** What `quorate adopt` asks of the running cluster, whichever stack that is. Each call has a connection of its own, as daemons come and go. */
+import type { Instant } from "../../base/time/instant.ts";
+import type { XmlElement } from "../../base/xml/node.ts";
+import { makePatchset } from "../../base/xml/patch.ts";
+import type { Session } from "../../cli/tool.ts";
+import { connectAttributes } from "../../client/attributes.ts";
+import { connectCib } from "../../client/cib.ts";
+import { connectController } from "../../client/controller.ts";
+import { connectCpg } from "../../client/cpg.ts";
+import { connectVotequorum } from "../../client/votequorum.ts";
+import type { FailedOperation } from "../../pacemaker/status/state.ts";
+import { localInstant } from "../../tools/local-time.ts";
+import { targetOf } from "../../tools/resource/history.ts";
+import { VotequorumFlag } from "../../wire/ipc/services-votequorum.ts";
+
+async function ask<Client extends { close(): void }, Answer>(
+  opening: Promise<Client>,
+  question: (client: Client) => Promise<Answer>,
+): Promise<Answer> {
+  const client = await opening;
+  try {
+    return await question(client);
+  } finally {
+    client.close();
+  }
+}
+
+export const instantOf = (session: Session): Instant =>
+  localInstant(Math.floor(session.now() / 1000));
+
+export function liveCib(session: Session): Promise<XmlElement> {
+  return ask(connectCib(session), async (client) => (await client.document()).root);
+}
+
+/** Returns the request that turns one CIB into another in a single change, and leaves alone what others have changed meanwhile. */
+export function changeRequest(
+  before: XmlElement,
+  after: XmlElement,
+): { readonly op: "cib_apply_diff"; readonly data: XmlElement } | undefined {
+  const data = makePatchset(before, after, { versions: false });
+  return data && { op: "cib_apply_diff", data };
+}
+
+export async function changeCib(
+  session: Session,
+  before: XmlElement,
+  after: XmlElement,
+): Promise<void> {
+  const request = changeRequest(before, after);
+  if (request !== undefined) await ask(connectCib(session), (client) => client.run(request));
+}
+
+export function isIdle(session: Session): Promise<boolean> {
+  return ask(
+    connectController(session),
+    async (client) => (await client.ping()).state === "S_IDLE",
+  );
+}
+
+export function ownNodeName(session: Session): Promise<string | undefined> {
+  return ask(connectController(session), async (client) => (await client.nodeInfo())?.name);
+}
+
+/** Returns the names of all process groups in the ring. */
+export function processGroups(session: Session): Promise<readonly string[]> {
+  return ask(connectCpg(session.ipc), async (cpg) => [
+    ...new Set((await cpg.groups()).map((name) => name.replace(/\0+$/, ""))),
+  ]);
+}
+
+/** Returns whether the quorum device gives its vote to this node. */
+export function hasDeviceVote(session: Session, nodeId: number): Promise<boolean> {
+  return ask(connectVotequorum(session.ipc), async (client) => {
+    const flags = (await client.info(nodeId))?.flags ?? 0;
+    return (flags & VotequorumFlag.deviceCastsVote) !== 0;
+  });
+}
+
+/** Makes the cluster forget these failed probes, so that it repeats them. */
+export async function repeatProbes(
+  session: Session,
+  failures: readonly FailedOperation[],
+): Promise<void> {
+  for (const { resource, node } of failures) {
+    const counted = {
+      host: node.name,
+      resource: resource.name,
+      operation: "monitor",
+      interval: "0",
+    };
+    await ask(connectAttributes(session), (client) => client.clearFailures(counted));
+    const routerNode = node.connection?.active[0]?.name ?? node.name;
+    const target = { ...targetOf({ resource, node }), routerNode };
+    await ask(connectController(session), (client) => client.deleteHistory(target));
+  }
+}

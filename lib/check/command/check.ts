@@ -1,0 +1,207 @@
+/** Collects the facts for `quorate check`: the configuration, agents, this host and, over the ring, the other hosts. */
+
+import { inputs } from "../../base/input-kinds.ts";
+import { isIpv4, isIpv6 } from "../../base/ip-address.ts";
+import { decodeText } from "../../base/text-bytes.ts";
+import type { Session } from "../../cli/tool.ts";
+import { cibFileFromEnvironment } from "../../client/cib-source.ts";
+import { askHostsIfPossible } from "../../client/host-exchange.ts";
+import { readConfig } from "../../corosync/conf/config.ts";
+import { confPath } from "../../corosync/conf/path.ts";
+import { agentOf } from "../../crm/agent-name.ts";
+import { checkObject } from "../../crm/levels/checks.ts";
+import { checkSettings } from "../../crm/levels/checks-settings.ts";
+import { listObjects } from "../../crm/objects.ts";
+import type { AgentPort } from "../../crm/ports.ts";
+import { hostHealth } from "../../daemon/pacemakerd/host-health.ts";
+import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
+import { upgradedIfPossible } from "../../pacemaker/cib/upgrade.ts";
+import type { AgentInfo } from "../../pacemaker/ocf/metadata.ts";
+import type { ClusterStatus } from "../../pacemaker/status/state.ts";
+import { readStatus } from "../../pacemaker/status/status.ts";
+import { HostAgents } from "../../shell/agent-port.ts";
+import { fullDisks } from "../../tools/history/latest.ts";
+import { localName } from "../../tools/local-name.ts";
+import { clusterInstant } from "../../tools/local-time.ts";
+import { type HealthQuestion, type HostHealth, readHealth } from "../../wire/host-health.ts";
+import { IpcError } from "../../wire/ipc/transport.ts";
+import { agentName, type ClusterFacts, type Facts, primitivesOf } from "../facts.ts";
+import type { CheckFinding } from "../finding.ts";
+import { findings } from "../findings.ts";
+import type { Unchecked } from "../text.ts";
+import { readConfiguration, readText } from "./configuration-file.ts";
+import { changesOf, isForCib, triedFindings } from "./tried.ts";
+
+export interface CollectedFacts {
+  readonly facts: Facts;
+  readonly unchecked: Unchecked | undefined;
+  /** It remembers the meta-data that it has read. */
+  readonly agents: AgentPort;
+}
+
+/** Returns the CIB; undefined if the cluster does not run on this host. */
+async function readCib(session: Session, file: string | undefined): Promise<CibDoc | undefined> {
+  try {
+    return await readConfiguration(session, file);
+  } catch (error) {
+    if (!(error instanceof IpcError) || error.code === "denied") throw error;
+    return undefined;
+  }
+}
+
+/** Returns the facts about a configuration. The agents are those of this host. */
+export async function clusterFacts(
+  session: Session,
+  { root }: CibDoc,
+  port: AgentPort = new HostAgents(session),
+): Promise<ClusterFacts> {
+  const status = readStatus(upgradedIfPossible(cibDoc(root)), clusterInstant(session));
+  const agents = new Map<string, AgentInfo>();
+  const used = new Map(status.cib.resources.flatMap(primitivesOf).map((p) => [agentName(p), p]));
+  await Promise.all(
+    [...used].map(async ([name, { standard, provider, agent: type }]) => {
+      const info = await port.info({ standard, provider, type });
+      if (info !== undefined) agents.set(name, info);
+    }),
+  );
+  const messages: ClusterFacts["messages"][number][] = [];
+  for (const object of listObjects(root)) {
+    const agent = agentOf(root, object.element);
+    // Other hosts may have an agent that is missing here, which is compared separately.
+    const isKnown = agent === undefined || port.exists(agent);
+    const found = isKnown ? await checkObject(root, object, port) : checkSettings(root, object);
+    messages.push(...found.map((message) => ({ object: object.id, message })));
+  }
+  return { root, status, messages, agents };
+}
+
+/** Asks the managers on these hosts. */
+async function askManagers(
+  session: Session,
+  names: readonly string[],
+  question: HealthQuestion,
+): Promise<{ hosts: Map<string, HostHealth>; reason: string }> {
+  const asked = { ask: "health", ...question } as const;
+  const { answers, reason } = await askHostsIfPossible(session, asked, names);
+  const hosts = new Map<string, HostHealth>();
+  for (const name of names) {
+    const answer = answers.find(({ node, ok }) => ok && node === name);
+    const health = answer && readHealth(answer.text, question);
+    if (health !== undefined) hosts.set(name, health);
+  }
+  return { hosts, reason: reason ?? "no answer, perhaps because of another version of Quorate" };
+}
+
+/** Returns what the hosts are asked about: names of nodes, names in corosync.conf, and agents of resources. */
+async function questionFor(
+  session: Session,
+  confFile: string,
+  status: ClusterStatus | undefined,
+): Promise<HealthQuestion> {
+  const text = session.exists(confFile)
+    ? decodeText(await session.readFile(confFile, inputs.corosyncConf))
+    : "";
+  const links = readConfig(text, confFile).config?.nodes.flatMap((node) => node.links) ?? [];
+  const named = links.filter((link) => link !== undefined && !isIpv4(link) && !isIpv6(link));
+  const nodes = status?.nodes.filter(({ kind }) => kind === "member").map(({ name }) => name);
+  const primitives = status?.cib.resources.flatMap(primitivesOf) ?? [];
+  return {
+    at: session.now(),
+    names: [...new Set([...(nodes ?? []), ...named])].filter((name) => name !== undefined),
+    agents: [...new Set(primitives.map(agentName))],
+  };
+}
+
+/** Returns the name of this node; undefined if CIB_file is used where no cluster runs. */
+async function ownNode(session: Session, isSaved: boolean): Promise<string | undefined> {
+  try {
+    return await localName(session);
+  } catch (error) {
+    if (isSaved && error instanceof IpcError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Collects the facts about the running cluster, or about the configuration in a file.
+ * @param conf the corosync.conf that belongs to the file
+ * @param version of this program
+ */
+export async function collectFacts(
+  session: Session,
+  {
+    file,
+    conf,
+    version,
+  }: {
+    readonly file: string | undefined;
+    readonly conf?: string | undefined;
+    readonly version: string;
+  },
+): Promise<CollectedFacts> {
+  const doc = await readCib(session, file);
+  const agents = new HostAgents(session);
+  const cluster = doc === undefined ? undefined : await clusterFacts(session, doc, agents);
+  const isSaved = (file ?? cibFileFromEnvironment(session)) !== undefined;
+  const here =
+    cluster === undefined || file !== undefined
+      ? session.hostName
+      : await ownNode(session, isSaved);
+  if (file !== undefined || here === undefined) {
+    const savedRing =
+      conf === undefined
+        ? undefined
+        : { file: conf, text: await readText(session, conf, inputs.corosyncConf) };
+    return {
+      facts: { cluster, isSaved, savedRing, hosts: new Map() },
+      unchecked: undefined,
+      agents,
+    };
+  }
+  const confFile = confPath(session.env);
+  const question = await questionFor(session, confFile, cluster?.status);
+  const online = cluster?.status.nodes.filter(({ kind, online }) => kind === "member" && online);
+  const others = (online ?? []).map(({ name }) => name).filter((name) => name !== here);
+  // This host's manager is asked too, because it may still run an older version than this program.
+  const { hosts, reason } =
+    others.length === 0
+      ? { hosts: new Map<string, HostHealth>(), reason: "" }
+      : await askManagers(session, [here, ...others], question);
+  const own = hosts.get(here) ?? (await hostHealth(session.ipc, question, { version, confFile }));
+  const missing = others.filter((name) => !hosts.has(name));
+  return {
+    agents,
+    facts: {
+      cluster,
+      isSaved,
+      hosts: new Map([[here, own], ...hosts]),
+      fullDisks: await fullDisks(session),
+    },
+    unchecked: missing.length === 0 ? undefined : { hosts: missing, reason },
+  };
+}
+
+/** A saved status says nothing about the cluster as it is now, so it is no reason to fence a node or to clear a failure. */
+function withoutLiveCommands(finding: CheckFinding): CheckFinding {
+  const isLive = changesOf(finding.remedies).some(
+    (one) => one.on === undefined && one.isTemplate !== true && !isForCib(one),
+  );
+  return isLive ? { ...finding, remedies: [] } : finding;
+}
+
+/** Returns some of the findings about these facts as they are shown: with advice that was tried on a copy. */
+export async function withTriedAdvice(
+  session: Session,
+  { facts, agents }: CollectedFacts,
+  found: readonly CheckFinding[],
+): Promise<readonly CheckFinding[]> {
+  if (facts.cluster === undefined) return found;
+  return await triedFindings(
+    {
+      ...{ session, agents, facts: facts.cluster },
+      factsOf: (doc) => clusterFacts(session, doc, agents),
+      findingsOf: (cluster) => findings({ ...facts, cluster }),
+    },
+    facts.isSaved === true ? found.map(withoutLiveCommands) : found,
+  );
+}

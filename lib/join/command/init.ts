@@ -1,0 +1,61 @@
+/** Creates a cluster of one node, this host, with settings that keep data safe. */
+import { CrmError } from "../../base/error.ts";
+import { Exit } from "../../base/exit.ts";
+import { isIpv4, isIpv6 } from "../../base/ip-address.ts";
+import type { Session } from "../../cli/tool.ts";
+import { newClusterConfiguration } from "../../corosync/conf/new-cluster.ts";
+import { confPath } from "../../corosync/conf/path.ts";
+import { setEarlierStateAside } from "../../daemon/pacemakerd/earlier-state.ts";
+import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
+import { runTool } from "../../tools/run-tool.ts";
+import { ringNetworks } from "./networks.ts";
+import { requireFreshHost } from "./new-member.ts";
+import { configOf } from "./node-changes.ts";
+import { newKey, writeConf, writeKey } from "./ring-configuration.ts";
+import { startCluster } from "./services.ts";
+
+export interface NewCluster {
+  readonly name: string;
+  /** The addresses of this host for the ring, one for each link. */
+  readonly addresses: readonly string[];
+}
+
+/** Returns the chosen addresses, or else one in each network of this host. @throws CrmError */
+export function ringAddresses(addresses: readonly string[] | undefined): readonly string[] {
+  const wrong = addresses?.find((address) => !isIpv4(address) && !isIpv6(address));
+  if (wrong !== undefined) throw new CrmError(`${wrong} is not an IP address`, Exit.usage);
+  const found = addresses ?? ringNetworks(interfaceAddresses()).map(({ address }) => address);
+  if (found.length > 0) return found;
+  const text = "this host has no address that other hosts could reach; name one with --address";
+  throw new CrmError(text, Exit.configError);
+}
+
+/** Writes corosync.conf and the key. @throws CrmError */
+export async function writeNewCluster(
+  session: Session,
+  { name, addresses }: NewCluster,
+): Promise<void> {
+  await requireFreshHost(session);
+  const text = newClusterConfiguration(name, { name: session.hostName, addresses });
+  const { keyfile } = configOf({ path: confPath(session.env), text }).totem;
+  setEarlierStateAside(session.now());
+  writeKey(keyfile, newKey());
+  writeConf(session, text);
+}
+
+/**
+ * Starts the cluster for the first time. Its resources will not move without need.
+ * @param needsFencing nothing starts until there is a fence device
+ * @throws CrmError
+ */
+export async function startNewCluster(session: Session, needsFencing: boolean): Promise<void> {
+  await startCluster(session, 1);
+  const settings = [
+    ["property", `stonith-enabled=${needsFencing}`],
+    ["rsc_defaults", "resource-stickiness=1"],
+  ];
+  for (const words of settings) {
+    const { exit, err } = await runTool(session, "crm", ["configure", ...words]);
+    if (exit !== 0) throw new CrmError(`crm configure ${words.join(" ")}: ${err.trim()}`);
+  }
+}

@@ -1,0 +1,245 @@
+/** The new host's side of `quorate join`: asks a member for admission, takes over its configuration and key, and starts the cluster. */
+import { CrmError } from "../../base/error.ts";
+import { Exit } from "../../base/exit.ts";
+import { isLoopback } from "../../base/ip-address.ts";
+import type { Session } from "../../cli/tool.ts";
+import { readConfig } from "../../corosync/conf/config.ts";
+import { confPath } from "../../corosync/conf/path.ts";
+import { setEarlierStateAside } from "../../daemon/pacemakerd/earlier-state.ts";
+import { deleteSecret, writeSecret } from "../../daemon/pacemakerd/secrets.ts";
+import { selfCommand } from "../../runtime/command-line.ts";
+import { makeFolder, writeDurably } from "../../runtime/disk.ts";
+import { nodeFs, nodePath } from "../../runtime/engine/builtin.ts";
+import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
+import { COROSYNC_PID_FILE, lockPidFile, pidOfDaemon } from "../../runtime/pidfile.ts";
+import { startBackground } from "../../runtime/spawn.ts";
+import type { InvitationMessage, JoinGrant, JoinRequest } from "../invitation.ts";
+import { ConnectionLost, callSealed, type SealedConnection } from "../system/sealed-connection.ts";
+import { checkSettings, installSettings } from "./host-settings.ts";
+import { nextMessage, requireTls, sendMessage } from "./invitation.ts";
+import { ringNetworks } from "./networks.ts";
+import { configOf } from "./node-changes.ts";
+import { followQuorumDevice } from "./quorum-device.ts";
+import { leaveCluster } from "./removal.ts";
+import { readConf, writeConf, writeKey } from "./ring-configuration.ts";
+import { onlineCount, startCluster } from "./services.ts";
+
+/** All nodes must take the new configuration, and the member waits for them. */
+const ADMISSION_MS = 60_000;
+const JOIN_PID_FILE = "/run/quorate-join.pid";
+const POLL_MS = 250;
+/** The member that accepted this node, and this node. */
+const LEAST_ONLINE = 2;
+
+/** This file exists from the first change on this host until it has seen another node. */
+export const joiningMarker = (session: Session): string => `${confPath(session.env)}.joining`;
+
+/**
+ * Makes sure that this host has no cluster yet. The file that Debian's corosync brings along does not count, since its only node is
+ * 127.0.0.1.
+ * @throws CrmError if there is a cluster, or if the user is not root
+ */
+export async function requireNoCluster(session: Session): Promise<void> {
+  if (session.user.uid !== 0) {
+    throw new CrmError("only root can do this", Exit.insufficientPrivileges);
+  }
+  const file = confPath(session.env);
+  if (!session.exists(file)) return;
+  const { config } = readConfig((await readConf(session)).text, file);
+  const addresses = config?.nodes.map(({ address }) => address) ?? [];
+  if (addresses.length > 0 && addresses.every(isLoopback)) {
+    if (pidOfDaemon(COROSYNC_PID_FILE) !== undefined) {
+      const text = `corosync is running here with ${file}, but without other hosts. Stop it first: crm cluster stop`;
+      throw new CrmError(text, Exit.exists);
+    }
+    return;
+  }
+  const text = `${file} exists, so this host already belongs to a cluster. "crm cluster start" starts it. To begin anew, move the file away first`;
+  throw new CrmError(text, Exit.exists);
+}
+
+/** Like `requireNoCluster`, and renames a file that does not count. */
+export async function requireFreshHost(session: Session): Promise<void> {
+  await requireNoCluster(session);
+  const file = confPath(session.env);
+  if (session.exists(file)) nodeFs().renameSync(file, `${file}.old`);
+}
+
+/** Returns what this host tells about itself. */
+export function ownRequest(
+  session: Session,
+  chosen: readonly string[] | undefined,
+  force: boolean,
+): JoinRequest {
+  const networks = ringNetworks(interfaceAddresses());
+  return {
+    name: session.hostName,
+    networks,
+    takesSettings: true,
+    force,
+    ...(chosen === undefined ? {} : { chosen }),
+  };
+}
+
+/** Returns the next message. @throws CrmError with the member's reason if it refused */
+async function answerOf(connection: SealedConnection): Promise<InvitationMessage> {
+  const message = await nextMessage(connection, ADMISSION_MS);
+  if (message.kind === "refused") throw new CrmError(message.reason);
+  return message;
+}
+
+/** Writes what the member sent, the configuration last. Returns a function that removes it again. @throws CrmError */
+function install(session: Session, grant: JoinGrant): () => void {
+  const { configuration, key, secrets, settings = {} } = grant;
+  const path = confPath(session.env);
+  const { keyfile } = configOf({ path, text: configuration }).totem;
+  const undo = () => {
+    for (const written of [path, keyfile, joiningMarker(session)])
+      nodeFs().rmSync(written, { force: true });
+    for (const { resource, parameter } of secrets) deleteSecret(resource, parameter);
+  };
+  makeFolder(nodePath().dirname(path));
+  const failure = writeDurably(joiningMarker(session), new Uint8Array());
+  if (failure !== undefined) throw new CrmError(failure.text, Exit.cannotCreate);
+  setEarlierStateAside(session.now());
+  for (const { resource, parameter, value } of secrets) writeSecret(resource, parameter, value);
+  try {
+    installSettings(session, settings);
+    writeKey(keyfile, Buffer.from(key, "base64"));
+    writeConf(session, configuration);
+  } catch (error) {
+    undo();
+    throw error;
+  }
+  return undo;
+}
+
+/** Explains a lost connection to somebody who has just typed a host and a token. */
+function explain({ reason, message }: ConnectionLost, host: string, port: number): CrmError {
+  switch (reason) {
+    case "no-listener": {
+      const text = `no invitation is open on ${host}; "quorate invite" opens one there`;
+      return new CrmError(text, Exit.unavailable);
+    }
+    case "no-answer": {
+      const text = `${host} does not answer at TCP port ${port} (${message}). Does a firewall close this port?`;
+      return new CrmError(text, Exit.unavailable);
+    }
+    case "not-quorate":
+      return new CrmError(`TCP port ${port} of ${host} belongs to another program`, Exit.protocol);
+    default: {
+      const text = `${host} did not accept the token: it is wrong, expired or already used. "quorate invite" on ${host} prints a new one`;
+      return new CrmError(text, Exit.noPermission);
+    }
+  }
+}
+
+export interface Invitation {
+  readonly host: string;
+  readonly port: number;
+  readonly token: Uint8Array;
+}
+
+/** What the process in the background gets, as JSON. */
+interface JoinAttempt extends Omit<Invitation, "token"> {
+  readonly request: JoinRequest;
+  readonly token: readonly number[];
+}
+
+/** Makes this host a member of the cluster, without starting it. @throws CrmError */
+async function beAdmitted(
+  session: Session,
+  request: JoinRequest,
+  { host, port, token }: Invitation,
+  beforeInstall: () => Promise<unknown> | undefined,
+): Promise<void> {
+  let connection: SealedConnection;
+  let answer: InvitationMessage;
+  try {
+    connection = await callSealed(host, port, token);
+    sendMessage(connection, { kind: "request", request });
+    answer = await answerOf(connection);
+  } catch (error) {
+    throw error instanceof ConnectionLost ? explain(error, host, port) : error;
+  }
+  if (answer.kind !== "grant") throw new CrmError(`${host} has another version of Quorate`);
+  try {
+    session.warn(answer.grant.warnings ?? "");
+    await checkSettings(session, answer.grant.settings ?? {});
+    // What an interrupted attempt has left.
+    if (session.exists(confPath(session.env))) await leaveCluster(session);
+    await beforeInstall();
+    const undo = install(session, answer.grant);
+    sendMessage(connection, { kind: "ready" });
+    await answerOf(connection).catch((error: unknown) => {
+      // The members may still have made the change. We find out when the cluster starts here.
+      if (error instanceof ConnectionLost) return;
+      undo();
+      throw error;
+    });
+  } finally {
+    connection.close();
+  }
+}
+
+/** Starts the cluster here. If no other node appears, this host leaves again and the members remove it. @throws CrmError */
+async function arrive(session: Session): Promise<void> {
+  const forgetAttempt = (): void => nodeFs().rmSync(joiningMarker(session), { force: true });
+  try {
+    await startCluster(session, LEAST_ONLINE);
+  } catch (error) {
+    if (!(error instanceof CrmError)) throw error;
+    const isMember = (await onlineCount(session)) >= LEAST_ONLINE;
+    if (!isMember) await leaveCluster(session);
+    forgetAttempt();
+    if (isMember) throw error;
+    const text = `${error.message}. This host has left again, and can join with a new token. Does a firewall close the ring's UDP port?`;
+    throw new CrmError(text, error.exit);
+  }
+  await followQuorumDevice(session).finally(forgetAttempt);
+}
+
+/** Makes this host a node of the cluster, and starts it. @throws CrmError */
+export async function joinCluster(
+  session: Session,
+  request: JoinRequest,
+  invitation: Invitation,
+): Promise<void> {
+  const isInterrupted = session.user.uid === 0 && session.exists(joiningMarker(session));
+  if (!isInterrupted || (await onlineCount(session)) >= LEAST_ONLINE) {
+    await requireFreshHost(session);
+  }
+  requireTls();
+  const lock = lockPidFile(JOIN_PID_FILE);
+  if (typeof lock === "number") {
+    throw new CrmError(`this host is joining already, in process ${lock}`, Exit.exists);
+  }
+  try {
+    const attempt: JoinAttempt = { request, ...invitation, token: [...invitation.token] };
+    await beAdmitted(session, request, invitation, () =>
+      startBackground([...selfCommand(), "join", "--this-host"], JSON.stringify(attempt)),
+    );
+    session.print(`${invitation.host} has accepted ${request.name}. The cluster starts here.\n`);
+    await arrive(session);
+  } finally {
+    lock.drop();
+  }
+}
+
+/** Waits in the background until `joinCluster` has ended, and does the rest if it was interrupted. @throws CrmError */
+export async function finishJoining(session: Session, input: string): Promise<void> {
+  const { request, host, port, token } = JSON.parse(input) as JoinAttempt;
+  let lock = lockPidFile(JOIN_PID_FILE);
+  for (; typeof lock === "number"; lock = lockPidFile(JOIN_PID_FILE)) await session.sleep(POLL_MS);
+  try {
+    if (!session.exists(joiningMarker(session))) return;
+    if (pidOfDaemon(COROSYNC_PID_FILE) === undefined) {
+      // The invitation is still open unless the members have made the change.
+      const invitation = { host, port, token: Uint8Array.from(token) };
+      await beAdmitted(session, request, invitation, () => undefined).catch(() => {});
+    }
+    if (session.exists(confPath(session.env))) await arrive(session);
+  } finally {
+    lock.drop();
+  }
+}

@@ -1,0 +1,130 @@
+/** Takes a node out of the cluster: its resources move, it stops, and the others forget it. */
+
+import { CrmError } from "../../base/error.ts";
+import { Exit } from "../../base/exit.ts";
+import type { Session } from "../../cli/tool.ts";
+import { askHosts } from "../../client/host-exchange.ts";
+import { setEarlierStateAside } from "../../daemon/pacemakerd/earlier-state.ts";
+import { forgetSecrets } from "../../daemon/pacemakerd/forget-secrets.ts";
+import { nodeFs } from "../../runtime/engine/builtin.ts";
+import { lockPidFile } from "../../runtime/pidfile.ts";
+import { localName } from "../../tools/local-name.ts";
+import { runTool } from "../../tools/run-tool.ts";
+import { pendingChangePath, stagedKeyPath } from "../../wire/ring-change.ts";
+import type { SetupTask } from "../../wire/setup-task.ts";
+import { finishPending, outcomeText } from "./change-lead.ts";
+import { acceptRisks } from "./change-risks.ts";
+import { clusterFacts, onlineNodes } from "./cluster-facts.ts";
+import { type ConfFile, configOf, withoutHost } from "./node-changes.ts";
+import { switchClient } from "./quorum-device.ts";
+import { otherRisks, type Removal, secondCopyRisk } from "./removal-risks.ts";
+import {
+  EARLIER_MS,
+  makeChange,
+  newChange,
+  nodeNames,
+  readConf,
+  surveyNodes,
+} from "./ring-configuration.ts";
+import { distrustNodes } from "./ssh-keys.ts";
+
+const LEAVING_PID_FILE = "/run/quorate-leave.pid";
+
+/** Collects what decides whether a node can go. */
+async function inspect(session: Session, file: ConfFile, name: string): Promise<Removal> {
+  const remaining = (await nodeNames(session, configOf(file))).filter((other) => other !== name);
+  const answers = await askHosts(session, { ask: "configuration" }, remaining);
+  const silent = remaining.filter((other) => !answers.some(({ node }) => node === other));
+  const { quorum } = configOf({ ...file, text: withoutHost(file, name) });
+  const willBeTwoNode = quorum?.two_node === true;
+  return { ...(await clusterFacts(session)), name, remaining, silent, willBeTwoNode };
+}
+
+/** Returns the warning about a host that was not there when it was removed. */
+export const leftoverWarning = (name: string): string =>
+  `${name} was not online, and still has the cluster's files. If it starts, it may get a quorum of its own and run the services too. Before that, run "quorate remove --this-host" there`;
+
+/**
+ * Takes a node out, or refuses before anything is changed.
+ * @param force accepts all risks but a second copy of a service
+ * @param say receives what is going on
+ * @throws CrmError
+ */
+export async function removeNode(
+  session: Session,
+  name: string,
+  force: boolean,
+  say: (text: string) => void,
+): Promise<void> {
+  const earlier = await finishPending(session, EARLIER_MS);
+  if (earlier?.outcome.kind === "done" && earlier.change.removes === name) return;
+  if (earlier?.outcome.kind === "waiting") {
+    // The removal of a node is the way out of a change that waits for it.
+    const { nodes, adds, removes } = earlier.change;
+    const isGone = nodes.includes(name) && !(await onlineNodes(session)).includes(name);
+    if (!isGone && name !== adds && name !== removes) {
+      throw new CrmError(outcomeText(earlier.change, earlier.outcome), Exit.tempFail);
+    }
+  }
+  const file = await readConf(session);
+  const { nodes } = configOf(file);
+  if (name === (await localName(session))) {
+    const text =
+      nodes.length === 1
+        ? `${name} is the only node of its cluster. "crm cluster stop" stops it`
+        : `${name} is this host; run "quorate remove ${name}" on another node`;
+    throw new CrmError(text, Exit.usage);
+  }
+  if (!nodes.some((node) => node.name === name)) {
+    const known = nodes.map((node) => node.name ?? node.address).join(", ");
+    throw new CrmError(
+      `there is no node ${name} in ${file.path}; it has ${known || "none"}`,
+      Exit.noHost,
+    );
+  }
+  const removal = await inspect(session, file, name);
+  const survey = await surveyNodes(session, file, [name, ...removal.silent]);
+  const copy = secondCopyRisk(removal);
+  if (copy !== undefined) throw new CrmError(copy, Exit.unsafe);
+  const risks = [...otherRisks(removal), ...survey.risks];
+  const exit = removal.silent.length > 0 ? Exit.unavailable : Exit.unsafe;
+  const words = { refused: `${name} was not removed`, anyway: "removes it" };
+  session.warn(acceptRisks(risks, force, words, exit));
+  if ((await onlineNodes(session)).includes(name)) say(`${name} moves its resources and stops.\n`);
+  const after = withoutHost(file, name);
+  const change = newChange(survey, { what: `quorate remove ${name}`, after, removes: name });
+  await makeChange(session, survey, change, { replaces: earlier?.change.id });
+  if (!distrustNodes(name)) return;
+  const task = JSON.stringify({ do: "distrust", node: name } satisfies SetupTask);
+  const answers = await askHosts(session, { ask: "setup", task });
+  for (const { node, text } of answers.filter(({ ok }) => !ok)) {
+    session.warn(`warning: root of ${name} may still log in to ${node} with ssh: ${text}\n`);
+  }
+}
+
+/**
+ * Stops the cluster on this host and makes it a host without a cluster. Its files are kept beside the old ones, without their secrets.
+ * @throws CrmError
+ */
+export async function leaveCluster(session: Session, isLast = false): Promise<void> {
+  const lock = lockPidFile(LEAVING_PID_FILE);
+  // A manager that takes the lead asks again.
+  if (typeof lock === "number") return;
+  const file = await readConf(session);
+  if (configOf(file).quorum?.device !== undefined) await switchClient(session, false);
+  // This fails for a service that was never enabled. Without its files, it cannot start at boot anyway.
+  const disabled = await runTool(session, "crm", ["cluster", "disable"]);
+  if (disabled.exit !== 0) session.warn(disabled.err);
+  const { exit, err } = await runTool(session, "crm", ["cluster", "stop"]);
+  if (exit !== 0) throw new CrmError(`crm cluster stop: ${err.trim()}`);
+  nodeFs().renameSync(file.path, `${file.path}.left`);
+  const { keyfile } = configOf(file).totem;
+  for (const path of [keyfile, stagedKeyPath(keyfile), pendingChangePath(file.path)]) {
+    nodeFs().rmSync(path, { force: true });
+  }
+  const aside = setEarlierStateAside(session.now());
+  distrustNodes();
+  // The last node has the only copy of the secrets.
+  if (!isLast) forgetSecrets(aside);
+  lock.drop();
+}

@@ -1,0 +1,46 @@
+/** Starts the cluster on this host as its services do, and waits until this node is online. */
+import { CrmError } from "../../base/error.ts";
+import { Exit } from "../../base/exit.ts";
+import type { Session } from "../../cli/tool.ts";
+import { runTool } from "../../tools/run-tool.ts";
+import { IpcError } from "../../wire/ipc/transport.ts";
+import { onlineNodes } from "./cluster-facts.ts";
+
+const ONLINE_MS = 90_000;
+const POLL_MS = 250;
+
+/** Returns how many nodes are online; none if the manager does not answer yet. */
+export async function onlineCount(session: Session): Promise<number> {
+  try {
+    return (await onlineNodes(session)).length;
+  } catch (error) {
+    if (error instanceof IpcError) return 0;
+    throw error;
+  }
+}
+
+/**
+ * Starts the cluster, now and at each boot, and waits for it.
+ * @param least how many nodes must be online, this one included
+ * @throws CrmError with what to do next
+ */
+export async function startCluster(session: Session, least: number): Promise<void> {
+  const run = async (verb: string): Promise<CrmError | undefined> => {
+    const { exit, err } = await runTool(session, "crm", ["cluster", verb]);
+    const text = `the cluster could not be started (crm cluster ${verb}): ${err.trim()}`;
+    return exit === 0 ? undefined : new CrmError(text, Exit.unavailable);
+  };
+  const notStarted = await run("start");
+  if (notStarted !== undefined) throw notStarted;
+  // The node runs even if this fails, and the caller must know whether it has seen the others.
+  const notEnabled = await run("enable");
+  for (let waited = 0; waited < ONLINE_MS; waited += POLL_MS) {
+    if ((await onlineCount(session)) >= least) {
+      if (notEnabled !== undefined) throw notEnabled;
+      return;
+    }
+    await session.sleep(POLL_MS);
+  }
+  const text = `the cluster was started, but ${least === 1 ? "this node" : "the other nodes"} cannot be seen after ${ONLINE_MS / 1000} s; "crm corosync log" shows why`;
+  throw new CrmError(text, Exit.timeout);
+}

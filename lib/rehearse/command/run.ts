@@ -1,0 +1,116 @@
+/** Runs the trials of a rehearsal on all processors. Their number does not change the result. */
+import { countText } from "../../base/count-text.ts";
+import type { Session } from "../../cli/tool.ts";
+import { openWorker, type WorkerLink, workersAtOnce } from "../../runtime/worker.ts";
+import { memoryFor, type RehearsedCluster } from "../cluster.ts";
+import type { RehearsedFault } from "../faults.ts";
+import { needsRound, roundOf, Surprises, untriedSeries } from "../rehearsal.ts";
+import { type RehearsalReport, rehearsalReport } from "../report.ts";
+import { runTrials, type Trial, type TrialSeries } from "../trial.ts";
+import type { LoadedCluster } from "./input.ts";
+import { triedAdvice } from "./tried-advice.ts";
+
+/** A task for cmd/rehearse-worker.ts. */
+export interface SeriesTask {
+  readonly cluster: RehearsedCluster;
+  readonly series: TrialSeries;
+}
+
+export interface RehearsalOptions {
+  readonly faults: readonly RehearsedFault[];
+  readonly seed: number;
+  /** How many minutes to simulate at least, in whole rounds; undefined to go on until trials show nothing new. */
+  readonly minutes: number | undefined;
+  /** How many rounds, whatever they show: two reports can be compared only if they have the same trials. */
+  readonly rounds?: number;
+  /** Services that every kind of failure of a service has to hit, also if rounds take only a sample. */
+  readonly limited?: readonly string[];
+  /** Undefined for one on each processor, as long as there is memory for them. */
+  readonly workers?: number;
+}
+
+/** What a rehearsal should take at most, as its host may have services to run. */
+export const MEMORY_BUDGET_BYTES = 3e9;
+
+class TrialRunner {
+  private readonly links: readonly WorkerLink<SeriesTask, readonly Trial[]>[];
+
+  constructor(
+    private readonly session: Session,
+    workers: number,
+  ) {
+    this.links = Array.from({ length: workers }, () => openWorker("cmd/rehearse-worker.ts"));
+  }
+
+  /** Returns the results in the sequence of the series. */
+  async run(
+    cluster: RehearsedCluster,
+    round: readonly TrialSeries[],
+    title: string,
+  ): Promise<readonly Trial[]> {
+    const results: (readonly Trial[])[] = [];
+    const waiting = [...round.entries()];
+    const all = round.reduce((sum, { trials }) => sum + trials.length, 0);
+    let done = 0;
+    const work = async (link: WorkerLink<SeriesTask, readonly Trial[]>) => {
+      for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+        const [at, series] = next;
+        this.progress(`${title}: ${done} of ${countText(all, "failure")}`);
+        // A worker that could not start does not end the rehearsal.
+        results[at] = await link.run({ cluster, series }).catch(() => runTrials(cluster, series));
+        done += series.trials.length;
+      }
+    };
+    await Promise.all(this.links.map(work));
+    this.progress("");
+    return results.flat();
+  }
+
+  private progress(text: string): void {
+    if (this.session.columns !== undefined) this.session.warn(`\r${text}\x1b[K`);
+  }
+
+  close(): void {
+    for (const link of this.links) link.close();
+  }
+}
+
+/** Lets a cluster fail until trials show nothing new, or for a number of minutes. */
+export async function rehearse(
+  session: Session,
+  loaded: LoadedCluster,
+  { faults, seed, minutes, rounds, workers, limited = [] }: RehearsalOptions,
+): Promise<RehearsalReport> {
+  const { cluster } = loaded;
+  const runner = new TrialRunner(
+    session,
+    workers ?? workersAtOnce(memoryFor(cluster), MEMORY_BUDGET_BYTES),
+  );
+  const trials: Trial[] = [];
+  const surprises = new Surprises();
+  const total = () => trials.reduce((sum, { simulatedMs }) => sum + simulatedMs, 0);
+  const isWanted = (round: number, wasNew: boolean) => {
+    if (rounds !== undefined) return round < rounds;
+    if (minutes === undefined) return needsRound(cluster, round, wasNew);
+    return round === 0 || total() < minutes * 60_000;
+  };
+  try {
+    let wasNew = true;
+    for (let round = 0; isWanted(round, wasNew); round++) {
+      const series = roundOf(cluster, faults, { seed, round });
+      if (series.length === 0) break;
+      const found = await runner.run(cluster, series, `Round ${round + 1}`);
+      trials.push(...found);
+      wasNew = found.map((trial) => surprises.add(trial)).includes(true);
+    }
+    const left = untriedSeries(cluster, { faults, seed }, limited, trials);
+    trials.push(...(await runner.run(cluster, left, "Services with a limit")));
+    const advice = await triedAdvice(session, {
+      ...{ loaded, faults, trials },
+      play: (changed, series) => runner.run(changed, series, "Trying advice"),
+    });
+    return rehearsalReport(cluster, trials, advice);
+  } finally {
+    runner.close();
+  }
+}

@@ -1,0 +1,208 @@
+/**
+ * The shell's access to the cluster: status, verification, locations of resources, clean-ups, attributes, fencing. Modules that
+ * only a few commands need are loaded on demand, so that the others start fast.
+ */
+
+import { CrmError } from "../base/error.ts";
+import { resultText } from "../base/result-code.ts";
+import type { Instant } from "../base/time/instant.ts";
+import { writeXml } from "../base/xml/write.ts";
+import { parseOptions, withCommonOptions } from "../cli/options.ts";
+import type { Session } from "../cli/tool.ts";
+import type { CibPort, ClusterPort, PlanReport, VerifyResult } from "../crm/ports.ts";
+import { type CibDoc, cibDoc, sectionOf } from "../pacemaker/cib/document.ts";
+import { spelledFor, withNodeTypes } from "../pacemaker/cib/spelling.ts";
+import type { ResourceLocation } from "../pacemaker/status/locations.ts";
+import { clusterInstant } from "../tools/local-time.ts";
+
+/** How long `--wait` waits for the cluster to settle. */
+const SETTLE_TIMEOUT_MS = 120_000;
+/** How long a fencing operation can take. */
+const FENCING_TIMEOUT_SECONDS = 120;
+
+const loadVerification = () => import("../pacemaker/view/verification.ts");
+/** Also loads the scheduler, which commits do without. */
+const loadClusterVerification = () => import("../pacemaker/view/cluster-verification.ts");
+const loadState = () => import("./cluster-state.ts");
+
+export class ShellCluster implements ClusterPort {
+  constructor(
+    private readonly session: Session,
+    private readonly cib: CibPort,
+  ) {}
+
+  /** The timer lets the shell send its request first, so that the code is loaded while the cluster answers. */
+  prepare(): void {
+    void this.session.sleep(0).then(loadVerification);
+  }
+
+  async verify(doc: CibDoc): Promise<VerifyResult> {
+    const { schemaLines, UNUSABLE, verifyConfiguration } = await loadVerification();
+    const verify =
+      sectionOf(doc.root, "status") === undefined
+        ? verifyConfiguration
+        : (await loadClusterVerification()).verifyCluster;
+    // As a commit would store it.
+    const found = verify(cibDoc(withNodeTypes(spelledFor(doc.root, doc.root))), this.now());
+    // While there are no resources, the scheduler's errors (nothing can start) do not matter, except those about wrong options.
+    const isEmpty = (sectionOf(doc.root, "resources")?.children.length ?? 0) === 0;
+    const messages = found.messages
+      // Two monitors with the same interval are a common mistake, but the cluster can handle them.
+      .map((m) => (m.source === "is_op_dup" ? { ...m, level: "warning" as const } : m))
+      .filter(({ level }) => level === "error" || level === "warning")
+      .filter(({ source }) => !isEmpty || source === "cluster_option_value");
+    const line = ({ level, source, text }: (typeof messages)[number]) =>
+      `${level.padStart(8)}: ${source}: ${text}`;
+    const fatal = [...schemaLines(found), ...(found.upgraded === undefined ? [UNUSABLE] : [])];
+    const errors = isEmpty ? [] : messages.filter(({ level }) => level === "error").map(line);
+    const problems = [
+      ...fatal.map((text) => ({ isError: true, text })),
+      ...messages.map(({ level, text }) => ({ isError: level === "error", text })),
+    ];
+    return { lines: [...fatal, ...messages.map(line)], problems, errors: [...fatal, ...errors] };
+  }
+
+  async risks(doc: CibDoc): Promise<readonly string[]> {
+    const { riskLines } = await import("../check/command/risks.ts");
+    return riskLines(doc, this.now());
+  }
+
+  async status(doc: CibDoc): Promise<string> {
+    return (await loadState()).statusText(doc, this.now());
+  }
+
+  async resourceList(doc: CibDoc): Promise<string> {
+    return (await loadState()).resourceListText(doc, this.now());
+  }
+
+  async places(doc: CibDoc, id: string): Promise<readonly ResourceLocation[]> {
+    return (await loadState()).locationsOfResource(doc, this.now(), id);
+  }
+
+  async online(doc: CibDoc): Promise<readonly string[]> {
+    return (await loadState()).onlineNodes(doc, this.now());
+  }
+
+  async simulate(
+    doc: CibDoc,
+    options: { readonly scores: boolean; readonly utilization: boolean },
+  ): Promise<string> {
+    const args = ["--xml-pipe", "--simulate"];
+    if (options.scores) args.push("--show-scores");
+    if (options.utilization) args.push("--show-utilization");
+    const data = new TextEncoder().encode(writeXml(doc.root));
+    return await this.tool("crm_simulate", args, { ...this.session, readStdin: async () => data });
+  }
+
+  async plan(live: CibDoc, edited: CibDoc): Promise<PlanReport> {
+    const { planReport } = await import("./plan-report.ts");
+    const { recordedDurations } = await import("../tools/history/latest.ts");
+    const recorded = this.cib.live ? await recordedDurations(this.session) : undefined;
+    return planReport(live, edited, this.now(), recorded);
+  }
+
+  async setTransient(node: string, name: string, value: string | undefined): Promise<void> {
+    this.needLive(`setting ${name} of ${node}`);
+    const { connectAttributes } = await import("../client/attributes.ts");
+    const attributes = await connectAttributes(this.session);
+    try {
+      const given = value === undefined ? {} : { value };
+      await attributes.update({ name, host: node, section: "status", ...given });
+    } finally {
+      attributes.close();
+    }
+  }
+
+  fence(node: string): Promise<void> {
+    return this.requestFencing(node, "reboot", false);
+  }
+
+  confirmDown(node: string): Promise<void> {
+    return this.requestFencing(node, "off", true);
+  }
+
+  private async requestFencing(target: string, action: string, confirmed: boolean): Promise<void> {
+    this.needLive(`fencing ${target}`);
+    const { connectFencer, FencerOption } = await import("../client/fencer.ts");
+    const options = confirmed ? FencerOption.manualAck : 0;
+    const fencer = await connectFencer(this.session);
+    try {
+      const { rc } = await fencer.fence({
+        target,
+        action,
+        options,
+        timeoutSeconds: FENCING_TIMEOUT_SECONDS,
+      });
+      if (rc !== 0) throw new CrmError(`fencing ${target} failed: ${resultText(rc)}`);
+    } finally {
+      fencer.close();
+    }
+  }
+
+  async removeNode(node: string): Promise<void> {
+    this.needLive(`removing ${node}`);
+    const { connectController } = await import("../client/controller.ts");
+    const controller = await connectController(this.session);
+    try {
+      await controller.removeNodeCache(node, undefined);
+    } finally {
+      controller.close();
+    }
+    const { connectAttributes } = await import("../client/attributes.ts");
+    const attributes = await connectAttributes(this.session);
+    try {
+      await attributes.removePeer(node);
+    } finally {
+      attributes.close();
+    }
+  }
+
+  async settle(stopping?: readonly string[]): Promise<void> {
+    if (!this.cib.live) return;
+    const { hasStopped, untilSettled } = await import("../tools/settling.ts");
+    const isDone = async (): Promise<boolean> => {
+      if (stopping === undefined) return false;
+      const [{ resourcesNamed }, doc] = [await loadState(), await this.cib.query()];
+      const resources = stopping.flatMap((id) => resourcesNamed(doc, this.now(), id));
+      return resources.length > 0 && resources.every((resource) => hasStopped(resource));
+    };
+    await untilSettled(this.session, SETTLE_TIMEOUT_MS, isDone);
+  }
+
+  resourceReport(options: readonly string[]): Promise<string> {
+    return this.crmResource(options);
+  }
+
+  async explain(resource: string, node: string | undefined): Promise<string> {
+    const words = [resource, ...(node === undefined ? [] : [node])];
+    return await this.tool("explain", words, this.sameCib());
+  }
+
+  /** Runs crm_resource on the same CIB. */
+  private async crmResource(args: readonly string[]): Promise<string> {
+    return await this.tool("crm_resource", args, this.sameCib());
+  }
+
+  /** Returns a session in which other tools use the same shadow CIB as the shell. */
+  private sameCib(): Session {
+    const shadow = this.cib.name === "live" ? undefined : this.cib.name;
+    return { ...this.session, env: { ...this.session.env, CIB_shadow: shadow } };
+  }
+
+  /** Runs another tool in this process and returns its output. @throws CrmError with its message and exit code if it fails */
+  private async tool(name: string, args: readonly string[], session: Session): Promise<string> {
+    const tool = await this.session.tools.load(name);
+    const done = await tool.run(parseOptions(withCommonOptions(tool.options), args), session);
+    if (done.exit !== 0) throw new CrmError((done.err ?? "").trimEnd(), done.exit);
+    return (done.out ?? "").trimEnd();
+  }
+
+  private needLive(what: string): void {
+    if (!this.cib.live) throw new CrmError(`${what} needs a running cluster, not a CIB file`);
+  }
+
+  /** Epoch seconds. */
+  private now(): Instant {
+    return clusterInstant(this.session);
+  }
+}

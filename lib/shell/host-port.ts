@@ -1,0 +1,105 @@
+/** The shell's access to this host: files, the clock, filters and the user's editor. */
+
+import { CrmError } from "../base/error.ts";
+import { inputs, limitText } from "../base/input-kinds.ts";
+import { limits } from "../base/limits.ts";
+import { decodeText, withoutKeptBytes } from "../base/text-bytes.ts";
+import type { DateTime } from "../base/time/calendar.ts";
+import type { XmlElement } from "../base/xml/node.ts";
+import { parseXmlBytes } from "../base/xml/parse.ts";
+import type { Session } from "../cli/tool.ts";
+import { readInputFile } from "../client/input-file.ts";
+import type { HostPort } from "../crm/ports.ts";
+import { nodeFs, nodeOs, nodePath } from "../runtime/engine/builtin.ts";
+
+const FILTER_TIMEOUT_MS = 60_000;
+
+export class ShellHost implements HostPort {
+  readonly env: Readonly<Record<string, string | undefined>>;
+
+  constructor(private readonly session: Session) {
+    this.env = session.env;
+  }
+
+  get hostName(): string {
+    return this.session.hostName;
+  }
+
+  async clusterTime(): Promise<DateTime> {
+    const epoch = this.session.clusterTime();
+    // Loaded on demand: it opens the C library, and few commands need it.
+    const { zoneOffset } = await import("../runtime/zone.ts");
+    return { epoch, offset: zoneOffset(epoch) };
+  }
+
+  sleep(ms: number): Promise<void> {
+    return this.session.sleep(ms);
+  }
+
+  async readText(path: string): Promise<string> {
+    const { session } = this;
+    const data = await (path === "-" ? session.readStdin() : session.readFile(path, inputs.text));
+    const text = decodeText(data);
+    if (text.isWellFormed()) return text;
+    const line = text.split("\n").findIndex((one) => !one.isWellFormed() && !/^\s*#/.test(one)) + 1;
+    if (line === 0) return withoutKeptBytes(text);
+    const name = path === "-" ? "standard input" : path;
+    throw new CrmError(
+      `${name}: not UTF-8 in line ${line}; convert it first, for example with iconv`,
+    );
+  }
+
+  async readConf(path: string): Promise<string> {
+    return decodeText(await this.session.readFile(path, inputs.corosyncConf));
+  }
+
+  async readLog(path: string): Promise<string> {
+    return new TextDecoder().decode(await this.session.readFile(path));
+  }
+
+  async readXml(path: string): Promise<XmlElement> {
+    return parseXmlBytes(await readInputFile(this.session, path), path);
+  }
+
+  async writeText(path: string, text: string, mode?: number): Promise<void> {
+    try {
+      nodeFs().mkdirSync(nodePath().dirname(path), { recursive: true });
+    } catch {
+      // Writing the file will report the problem.
+    }
+    await this.session.writeFile(path, text, mode);
+  }
+
+  async pipe(command: string, input: string): Promise<string> {
+    const done = await this.session.runProgram(["/bin/sh", "-c", command], {
+      stdin: input,
+      timeoutMs: FILTER_TIMEOUT_MS,
+    });
+    // What is missing from a filter's output is deleted, so a part of it must not count.
+    if (Buffer.byteLength(done.stdout) >= limits.programOutputBytes) {
+      const limit = limitText(limits.programOutputBytes);
+      throw new CrmError(
+        `${command}: its output reaches the limit of ${limit}; filter fewer objects`,
+      );
+    }
+    if (done.exit === 0) return done.stdout;
+    throw new CrmError(`${command}: exit status ${done.exit} ${done.stderr.trim()}`.trimEnd());
+  }
+
+  async edit(text: string, suffix: string, editor: string): Promise<string | undefined> {
+    const { join } = nodePath();
+    const folder = nodeFs().mkdtempSync(join(nodeOs().tmpdir(), "crm-"));
+    const file = join(folder, `edit${suffix}`);
+    try {
+      await this.session.writeFile(file, text, 0o600);
+      const { runInForeground } = await import("../runtime/foreground.ts");
+      const exit = await runInForeground(["/bin/sh", "-c", `${editor} "$1"`, "sh", file]);
+      if (exit !== 0) return undefined;
+      // To refuse the encoding of the editor would lose the user's work.
+      const edited = decodeText(await this.session.readFile(file, inputs.text));
+      return text.isWellFormed() ? withoutKeptBytes(edited) : edited;
+    } finally {
+      nodeFs().rmSync(folder, { recursive: true, force: true });
+    }
+  }
+}

@@ -1,0 +1,25 @@
+/** Implements lib/crm/ports.ts for this host: one CIB, its cluster, and the host's agents and files. */
+import type { Session } from "../cli/tool.ts";
+import type { Ports } from "../crm/ports.ts";
+import { HostAgents } from "./agent-port.ts";
+import { ShellCib } from "./cib-port.ts";
+import { ShellCluster } from "./cluster-port.ts";
+import { historyPort } from "./history-port.ts";
+import { ShellHost } from "./host-port.ts";
+import { ShellSystem } from "./system-port.ts";
+
+/** Creates the ports. Their connections stay open until the process exits. */
+export function openPorts(session: Session): Ports {
+  const cib = new ShellCib(session);
+  return {
+    cib,
+    shadow: cib,
+    agents: new HostAgents(session),
+    cluster: new ShellCluster(session, cib),
+    host: new ShellHost(session),
+    system: new ShellSystem(session, cib),
+    history: historyPort(session),
+    setup: async (conduct) =>
+      (await import("../setup/command/port.ts")).setupPort(session, conduct),
+  };
+}

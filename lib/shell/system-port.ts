@@ -1,0 +1,107 @@
+/** Runs our own tools in this process, runs programs of the host, and replaces files, for the shell's commands. */
+
+import { CrmError, messageOf } from "../base/error.ts";
+import { inputs } from "../base/input-kinds.ts";
+import { encodeText } from "../base/text-bytes.ts";
+import { parseXml } from "../base/xml/parse.ts";
+import { writeXml } from "../base/xml/write.ts";
+import type { Session } from "../cli/tool.ts";
+import { askHosts } from "../client/host-exchange.ts";
+import type { CibPort, HostAnswer, ProgramResult, SystemPort } from "../crm/ports.ts";
+import { type CibDoc, cibDoc } from "../pacemaker/cib/document.ts";
+import { nodeFs, nodePath } from "../runtime/engine/builtin.ts";
+import { parseYaml } from "../runtime/yaml.ts";
+import { runTool } from "../tools/run-tool.ts";
+import { namesIn } from "./programs.ts";
+
+/** Long, because an init script or unit can wait until a whole cluster has stopped. */
+const PROGRAM_TIMEOUT_MS = 600_000;
+
+export class ShellSystem implements SystemPort {
+  private readonly session: Session;
+  private readonly cib: CibPort;
+
+  constructor(session: Session, cib: CibPort) {
+    this.session = session;
+    this.cib = cib;
+  }
+
+  async tool(name: string, args: readonly string[], stdin?: string): Promise<ProgramResult> {
+    const shadow = this.cib.name === "live" ? undefined : this.cib.name;
+    const readStdin = async () => new TextEncoder().encode(stdin);
+    const session: Session = {
+      ...this.session,
+      env: { ...this.session.env, CIB_shadow: shadow },
+      ...(stdin === undefined ? {} : { readStdin }),
+    };
+    return await runTool(session, name, args);
+  }
+
+  async simulateEvents(doc: CibDoc, events: readonly string[]): Promise<CibDoc> {
+    let changed = "";
+    const session: Session = {
+      ...this.session,
+      readStdin: async () => new TextEncoder().encode(writeXml(doc.root)),
+      // The only file that crm_simulate writes is that of --save-input. It is kept in memory.
+      writeFile: async (_path, text) => {
+        changed = typeof text === "string" ? text : new TextDecoder().decode(text);
+      },
+    };
+    const args = ["--xml-pipe", "--quiet", "--save-input=-", ...events];
+    const { exit, err } = await runTool(session, "crm_simulate", args);
+    if (exit !== 0 || err !== "") throw new CrmError(err.replace("crm_simulate: ", "").trimEnd());
+    return cibDoc(parseXml(changed));
+  }
+
+  async exchangeConf(
+    text: string | undefined,
+    nodes: readonly string[],
+  ): Promise<readonly HostAnswer[]> {
+    const question =
+      text === undefined
+        ? ({ ask: "configuration" } as const)
+        : ({ ask: "configure", text } as const);
+    return await askHosts(this.session, question, nodes.length === 0 ? undefined : nodes);
+  }
+
+  async program(
+    argv: readonly string[],
+    options: { readonly stdin?: string; readonly timeoutMs?: number } = {},
+  ): Promise<ProgramResult> {
+    const done = await this.session.runProgram(argv, {
+      timeoutMs: PROGRAM_TIMEOUT_MS,
+      ...options,
+    });
+    return { exit: done.exit, out: done.stdout, err: done.stderr };
+  }
+
+  async readYaml(path: string): Promise<unknown> {
+    const text = new TextDecoder().decode(await this.session.readFile(path, inputs.text));
+    try {
+      return parseYaml(text);
+    } catch (error) {
+      throw new CrmError(`${path}: ${messageOf(error)}`);
+    }
+  }
+
+  exists(path: string): boolean {
+    return this.session.exists(path);
+  }
+
+  async replace(path: string, text: string, mode: number): Promise<void> {
+    const before = nodeFs().statSync(path, { throwIfNoEntry: false });
+    if (before === undefined) nodeFs().mkdirSync(nodePath().dirname(path), { recursive: true });
+    const rights = before === undefined ? mode : before.mode & 0o7777;
+    const { writeNamedFile } = await import("../runtime/disk.ts");
+    const failure = writeNamedFile(path, encodeText(text), rights);
+    if (failure !== undefined) throw new CrmError(failure.text);
+  }
+
+  names(folder: string): readonly string[] {
+    return namesIn(folder);
+  }
+
+  remove(path: string): Promise<void> {
+    return this.session.removeFile(path);
+  }
+}

@@ -1,0 +1,186 @@
+/** The CIB that crm_mon shows: from a file, or from the running cluster, with a notification of every change. */
+
+import { Errno } from "../../base/errno.ts";
+import { CrmError } from "../../base/error.ts";
+import { Exit, type ExitCode } from "../../base/exit.ts";
+import { exitOfResult } from "../../base/result-code.ts";
+import { parseXmlBytes } from "../../base/xml/parse.ts";
+import type { Session } from "../../cli/tool.ts";
+import { type CibClient, connectCib, type StatusReply } from "../../client/cib.ts";
+import { resultCodeOf } from "../../client/cib-error.ts";
+import { cibFileFromEnvironment } from "../../client/cib-source.ts";
+import { readInputFile } from "../../client/input-file.ts";
+import { connectLauncher, launcherStates } from "../../client/pacemakerd.ts";
+import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
+import { type Display, displayJson } from "../../pacemaker/view/display.ts";
+import type { FencingView } from "../../pacemaker/view/fencing.ts";
+import { fillTimes } from "../../pacemaker/view/time-marks.ts";
+import { IpcError } from "../../wire/ipc/transport.ts";
+import { FencingWatcher, fencingView } from "../fencing/watcher.ts";
+import { localTime } from "../local-time.ts";
+
+export interface MonitoredCib {
+  /** Returns the current CIB; undefined while there is no connection. */
+  read(): Promise<CibDoc | undefined>;
+  /** Like `read`, but returns the finished text for these settings instead if the manager can make it. */
+  readOrShow(show: Display): Promise<CibDoc | string | undefined>;
+  /** Returns the fencing history as of the last `read`; undefined for a file. */
+  fencing(): Promise<FencingView | undefined>;
+  /** Waits for the next change, or until the time is up. Returns whether there was a change. */
+  changed(timeoutMs: number): Promise<boolean>;
+  /** The state of the daemons as text; "" for a file. */
+  readonly daemonState: string;
+  /** Why there is no connection. */
+  readonly reason: string;
+  /** The exit code for this reason. */
+  readonly exit: ExitCode;
+  close(): void;
+}
+
+function stateText(state: string): string {
+  return launcherStates[state] ?? "Invalid pacemakerd state";
+}
+
+/** Changes within this time are shown together. */
+const SETTLE_MS = 100;
+
+async function fileCib(session: Session, path: string): Promise<MonitoredCib> {
+  const root = parseXmlBytes(await readInputFile(session, path), path);
+  if (root.name !== "cib") {
+    const text = `${path}: the outermost element is <${root.name}>, not <cib>`;
+    throw new CrmError(text, Exit.dataError);
+  }
+  return {
+    read: async () => cibDoc(root),
+    readOrShow: async () => cibDoc(root),
+    fencing: async () => undefined,
+    changed: async (timeoutMs) => {
+      await session.sleep(timeoutMs);
+      return false;
+    },
+    daemonState: "",
+    reason: "",
+    exit: Exit.ok,
+    close: () => {},
+  };
+}
+
+/**
+ * The running cluster's CIB. It reconnects automatically, so that a display survives a restart of the manager. To show the status once,
+ * it asks our manager for everything at the same time, as each further connection takes longer than the answer.
+ */
+class LiveCib implements MonitoredCib {
+  daemonState = "";
+  reason = "";
+  exit: ExitCode = Exit.disconnected;
+  private client: CibClient | undefined;
+  private companion: StatusReply["companion"];
+  private wake: (() => void) | undefined;
+  private hasChanged = false;
+  private readonly fencingWatcher: FencingWatcher;
+
+  constructor(
+    private readonly session: Session,
+    private readonly follow: boolean,
+  ) {
+    this.fencingWatcher = new FencingWatcher(session, follow ? this.onChange : undefined);
+  }
+
+  private readonly onChange = (): void => {
+    this.hasChanged = true;
+    this.wake?.();
+  };
+
+  async fencing(): Promise<FencingView> {
+    return this.companion === undefined
+      ? await this.fencingWatcher.read()
+      : fencingView(this.companion.fencing);
+  }
+
+  async read(): Promise<CibDoc | undefined> {
+    const reading = await this.request(undefined);
+    return typeof reading === "string" ? undefined : reading;
+  }
+
+  async readOrShow(show: Display): Promise<CibDoc | string | undefined> {
+    // During an upgrade, this host's manager may be one that does not know the versions, which are a detail.
+    if (show.detail) return await this.read();
+    const reading = await this.request({ ...show, daemonState: stateText("running") });
+    return typeof reading === "string" ? fillTimes(reading, localTime) : reading;
+  }
+
+  private async request(show: Display | undefined): Promise<CibDoc | string | undefined> {
+    try {
+      this.hasChanged = false;
+      this.client ??= await this.open();
+      const user = this.session.env["CIB_user"];
+      if (this.follow) return await this.client.document(user);
+      const status = await this.client.status(user, show && displayJson(show));
+      if (typeof status === "string") return status;
+      const { doc, companion } = status;
+      this.companion = companion;
+      this.daemonState = stateText(companion?.launcher ?? (await this.askLauncher()));
+      return doc;
+    } catch (error) {
+      if (!(error instanceof IpcError)) throw error;
+      this.reason = error.message;
+      this.exit = exitOfResult(resultCodeOf(error) ?? Errno.ENOTCONN);
+      this.client?.close();
+      this.client = undefined;
+      return undefined;
+    }
+  }
+
+  async changed(timeoutMs: number): Promise<boolean> {
+    if (!this.hasChanged) {
+      const woken = new Promise<void>((resolve) => {
+        this.wake = resolve;
+      });
+      await Promise.race([woken, this.session.sleep(timeoutMs)]);
+      this.wake = undefined;
+    }
+    if (!this.hasChanged) return false;
+    await this.session.sleep(SETTLE_MS);
+    return true;
+  }
+
+  close(): void {
+    this.client?.close();
+    this.fencingWatcher.close();
+  }
+
+  private async open(): Promise<CibClient> {
+    if (this.follow) this.daemonState = stateText(await this.askLauncher());
+    const client = await connectCib(this.session, "cib_ro");
+    client.onChange = this.onChange;
+    client.onReplace = this.onChange;
+    client.connection.onClose = () => {
+      this.client = undefined;
+      this.onChange();
+    };
+    if (this.follow) await client.subscribe();
+    return client;
+  }
+
+  private async askLauncher(): Promise<string> {
+    const launcher = await connectLauncher(this.session);
+    try {
+      return (await launcher.ping()).state;
+    } finally {
+      launcher.close();
+    }
+  }
+}
+
+/**
+ * Opens the CIB in `file`, in the file that the environment names, or of the running cluster.
+ * @param follow whether `changed` should report changes of the running cluster
+ */
+export async function openMonitoredCib(
+  session: Session,
+  file: string | undefined,
+  follow: boolean,
+): Promise<MonitoredCib> {
+  const path = file ?? cibFileFromEnvironment(session);
+  return path === undefined ? new LiveCib(session, follow) : await fileCib(session, path);
+}

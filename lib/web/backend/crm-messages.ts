@@ -1,0 +1,14 @@
+/** Messages of crm, as the page shows them. */
+import type { WebUser } from "../messages.ts";
+
+/** What the manager answers if access rules forbid something. */
+export const DENIED = "Permission denied";
+
+/** Returns messages without the levels that a terminal needs, and with what a denial means. */
+export function plainMessages(text: string, user: WebUser | undefined): string {
+  const denial = `the access rules do not allow ${user?.name ?? "you"} to do that`;
+  return text
+    .replaceAll(/^(ERROR|WARNING|INFO): /gm, "")
+    .replaceAll(DENIED, denial)
+    .trimEnd();
+}

@@ -1,0 +1,58 @@
+/** The details of a resource, a node and the cluster, as far as the user can see them. */
+import { CrmError } from "../../base/error.ts";
+import { Exit } from "../../base/exit.ts";
+import { maskTree } from "../../base/xml/secrets.ts";
+import type { Session } from "../../cli/tool.ts";
+import { showText } from "../../crm/levels/configure-show.ts";
+import { findObject } from "../../crm/objects.ts";
+import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
+import { upgradedIfPossible } from "../../pacemaker/cib/upgrade.ts";
+import type { ClusterStatus } from "../../pacemaker/status/state.ts";
+import { readStatus } from "../../pacemaker/status/status.ts";
+import { withoutInstance } from "../../pacemaker/status/tree.ts";
+import { clusterInstant } from "../../tools/local-time.ts";
+import { clusterDetailsOf } from "../details/cluster.ts";
+import { dependencyGraphOf } from "../details/graph.ts";
+import { nodeDetailsOf } from "../details/node.ts";
+import { resourceDetailsOf } from "../details/resource.ts";
+import { liveDocument } from "./live-document.ts";
+import type { RouteHandler } from "./route-handler.ts";
+
+/** Returns what the user can see of the CIB, without secrets. */
+async function maskedDocument(session: Session): Promise<CibDoc> {
+  return cibDoc(maskTree((await liveDocument(session)).root));
+}
+
+function statusOf(session: Session, doc: CibDoc): ClusterStatus {
+  return readStatus(upgradedIfPossible(doc), clusterInstant(session));
+}
+
+export const answerResourceDetails: RouteHandler = async ({ session, request }) => {
+  const name = withoutInstance(request.names["name"] ?? "");
+  const doc = await maskedDocument(session);
+  const { root } = doc;
+  const textOf = (id: string) => {
+    const found = findObject(root, id);
+    return found === undefined ? "" : showText({ base: doc, root }, [found], false).trim();
+  };
+  const details = resourceDetailsOf(statusOf(session, doc), name, textOf);
+  if (details === undefined) throw new CrmError(`there is no resource ${name}`, Exit.noSuch);
+  return { status: 200, body: JSON.stringify(details) };
+};
+
+export const answerNodeDetails: RouteHandler = async ({ session, request }) => {
+  const { name = "" } = request.names;
+  const details = nodeDetailsOf(statusOf(session, await maskedDocument(session)), name);
+  if (details === undefined) throw new CrmError(`there is no node ${name}`, Exit.noSuch);
+  return { status: 200, body: JSON.stringify(details) };
+};
+
+export const answerCluster: RouteHandler = async ({ session }) => {
+  const details = clusterDetailsOf(statusOf(session, await maskedDocument(session)));
+  return { status: 200, body: JSON.stringify(details) };
+};
+
+export const answerGraph: RouteHandler = async ({ session }) => {
+  const graph = dependencyGraphOf(statusOf(session, await maskedDocument(session)));
+  return { status: 200, body: JSON.stringify(graph) };
+};

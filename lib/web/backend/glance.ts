@@ -1,0 +1,46 @@
+/** The findings for the first screen. Their advice is tried on a copy, once for each configuration and state of the nodes. */
+
+import { triedFindings } from "../../check/command/tried.ts";
+import type { CheckFinding } from "../../check/finding.ts";
+import { bareFacts, cibFindings, glanceFindings } from "../../check/selections.ts";
+import type { Session } from "../../cli/tool.ts";
+import { upgradedIfPossible } from "../../pacemaker/cib/upgrade.ts";
+import type { ClusterStatus } from "../../pacemaker/status/state.ts";
+import { readStatus } from "../../pacemaker/status/status.ts";
+import { HostAgents } from "../../shell/agent-port.ts";
+import { clusterInstant } from "../../tools/local-time.ts";
+
+export class Glance {
+  private readonly session: Session;
+  private state = "";
+  /** By the finding as it was before it was tried. */
+  private readonly tried = new Map<string, CheckFinding | undefined>();
+
+  constructor(session: Session) {
+    this.session = session;
+  }
+
+  async findings(status: ClusterStatus): Promise<readonly CheckFinding[]> {
+    const { session, tried } = this;
+    const { adminEpoch, epoch } = status.cib.doc.version;
+    const nodes = status.nodes.map(({ online }) => online);
+    const state = [adminEpoch, epoch, status.quorate, ...nodes].join();
+    if (state !== this.state) tried.clear();
+    this.state = state;
+    const facts = bareFacts(status);
+    const found = new Map(glanceFindings(facts).map((one) => [JSON.stringify(one), one]));
+    const fresh = [...found].filter(([key]) => !tried.has(key));
+    if (fresh.length > 0) {
+      const results = await triedFindings(
+        {
+          ...{ session, facts, agents: new HostAgents(session), findingsOf: cibFindings },
+          factsOf: async (doc) =>
+            bareFacts(readStatus(upgradedIfPossible(doc), clusterInstant(session))),
+        },
+        fresh.map(([, finding]) => finding),
+      );
+      for (const [at, [key]] of fresh.entries()) tried.set(key, results[at]);
+    }
+    return [...found.keys()].flatMap((key) => tried.get(key) ?? []);
+  }
+}

@@ -1,0 +1,313 @@
+/**
+ * The process of `quorate web` that speaks HTTP. It has no rights on this host: it serves the page's files, passes requests to the API
+ * on to the supervisor, and keeps the event streams of open pages. It refuses what no route allows before anyone else sees it.
+ */
+import { chmodSync } from "node:fs";
+import { messageOf } from "../../base/error.ts";
+import { table } from "../../base/table.ts";
+import type {
+  FromHttp,
+  ToHttp,
+  WebAddress,
+  WebAnswer,
+  WebCall,
+  WebStart,
+  WebStarted,
+} from "../messages.ts";
+import { findRoute, methodsFor } from "../routes.ts";
+import { problemWith } from "../schema.ts";
+import { whenFree } from "./free-address.ts";
+import { secretHash } from "./logins.ts";
+import { originProblem } from "./origin.ts";
+import { pageFiles } from "./page-files.ts";
+import { Streams } from "./streams.ts";
+
+const JSON_TYPE = "application/json; charset=utf-8";
+const EVENTS_TYPE = "text/event-stream";
+const MAX_BODY_BYTES = 4 * 1024 * 1024;
+/** Requests of one client, and of all, that wait for an answer. */
+const MOST_WAITING_PER_CLIENT = 64;
+const MOST_WAITING = 512;
+/** Characters of the list of types that a client understands. */
+const MOST_ACCEPTED = 1000;
+/** Connections that are silent for so long are closed. Bun also closes those that send a request too slowly. */
+const IDLE_SECONDS = 30;
+/** How long an answer can take. */
+const ANSWER_SECONDS = 240;
+/** Proxies and browsers close streams that are silent for long. The page takes the cluster for lost after three missing ones. */
+const HEARTBEAT_MS = 2000;
+const LOGIN_SECONDS = 8 * 60 * 60;
+
+/** The page belongs to nobody else: no foreign scripts, frames or forms. */
+const securityHeaders = {
+  "content-security-policy":
+    "default-src 'self'; font-src 'self' data:; img-src 'self' data:; style-src 'self' 'unsafe-inline'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'",
+  "x-content-type-options": "nosniff",
+  "x-frame-options": "DENY",
+  "referrer-policy": "no-referrer",
+  "cross-origin-opener-policy": "same-origin",
+  "cross-origin-resource-policy": "same-origin",
+} as const;
+
+/** A request that is refused: its status, and why, as a sentence. */
+class Refusal extends Error {
+  readonly status: number;
+  constructor(status: number, text: string) {
+    super(text);
+    this.status = status;
+  }
+}
+
+const refusal = ({ status, message }: Refusal) =>
+  new Response(JSON.stringify({ error: message }), {
+    status,
+    headers: { ...securityHeaders, "content-type": JSON_TYPE, "cache-control": "no-store" },
+  });
+
+/** Returns what a request is about, without percent signs. */
+function addressOf({ url }: Request): Pick<WebCall, "path" | "query"> {
+  try {
+    // Checks of load balancers can lack the header that names the host.
+    const { pathname, searchParams } = new URL(url, "http://localhost");
+    return { path: decodeURIComponent(pathname), query: Object.fromEntries(searchParams) };
+  } catch {
+    throw new Refusal(400, "The address of this request is not valid");
+  }
+}
+
+/** Returns the body; undefined if there is none. */
+async function jsonOf(request: Request): Promise<unknown> {
+  try {
+    const text = await request.text();
+    return text === "" ? undefined : JSON.parse(text);
+  } catch {
+    throw new Refusal(400, "The body of this request is not valid JSON");
+  }
+}
+
+export class HttpProcess {
+  private readonly send: (message: FromHttp) => void;
+  private readonly streams = new Streams();
+  private readonly waiting = new Map<
+    number,
+    { readonly client: string; readonly answer: (answer: WebAnswer) => void }
+  >();
+  /** After a restart, answers to the requests of our predecessor can still arrive. They must not look like answers to ours. */
+  private lastId = Date.now() * 1000;
+  private server: Bun.Server<undefined> | undefined;
+  /** Has only what load balancers and monitoring ask for. */
+  private monitoringServer: Bun.Server<undefined> | undefined;
+  private settings: WebStart | undefined;
+  private listening: Promise<WebStarted> = Promise.resolve({});
+
+  /** @param send passes a message to the supervisor */
+  constructor(send: (message: FromHttp) => void) {
+    this.send = send;
+    setInterval(() => this.streams.beat(), HEARTBEAT_MS);
+  }
+
+  /** Takes a message from the supervisor. */
+  receive(message: ToHttp): void {
+    if ("start" in message) void this.start(message.start);
+    else if ("ended" in message) this.streams.end(message.ended);
+    else if ("event" in message) this.streams.send(message);
+    else this.waiting.get(message.id)?.answer(message);
+  }
+
+  /** Listens with these settings, after those that came before. */
+  private async start(settings: WebStart): Promise<void> {
+    const before = this.listening;
+    this.listening = before.then(() => this.listen(settings));
+    this.send({ started: await this.listening });
+  }
+
+  /** Listens. If it did already, open connections stay as they are, and new ones get the new certificate. */
+  private async listen(settings: WebStart): Promise<WebStarted> {
+    const before = this.settings;
+    const port = this.server?.port;
+    void this.server?.stop(false);
+    try {
+      this.server = await whenFree(settings.listenAt, () => this.serve(settings, port));
+      this.settings = settings;
+      const { monitoring } = settings;
+      if (monitoring !== undefined) {
+        await whenFree(monitoring, () => this.serveMonitoring(monitoring));
+      }
+      return this.server.port === undefined ? {} : { port: this.server.port };
+    } catch (error) {
+      if (before !== undefined) this.server = this.serve(before, port);
+      return { problem: messageOf(error) };
+    }
+  }
+
+  /** @param port the one that is used already, if the system chose it @throws Error if the address cannot be used */
+  private serve({ listenAt, identity, isOpenToAll }: WebStart, port: number | undefined) {
+    const common = {
+      development: false,
+      maxRequestBodySize: MAX_BODY_BYTES,
+      ...(identity === undefined ? {} : { tls: identity }),
+      fetch: (request: Request, server: Bun.Server<undefined>) => this.answer(request, server),
+    };
+    if ("socket" in listenAt) {
+      const server = Bun.serve({ ...common, unix: listenAt.socket });
+      // As with a port, every user of this host can connect. If nobody has to log in, only root can.
+      chmodSync(listenAt.socket, isOpenToAll ? 0o600 : 0o666);
+      return server;
+    }
+    const own = { hostname: listenAt.address, port: port ?? listenAt.port };
+    return Bun.serve({ ...common, ...own, idleTimeout: IDLE_SECONDS });
+  }
+
+  /** @throws Error if the address cannot be used */
+  private serveMonitoring(place: WebAddress): void {
+    const fetch = (request: Request, server: Bun.Server<undefined>) =>
+      this.answer(request, server, true);
+    const common = { development: false, maxRequestBodySize: 0, fetch };
+    this.monitoringServer ??=
+      "socket" in place
+        ? Bun.serve({ ...common, unix: place.socket })
+        : Bun.serve({ ...common, hostname: place.address, port: place.port });
+  }
+
+  private async answer(
+    request: Request,
+    server: Bun.Server<undefined>,
+    isMonitoring = false,
+  ): Promise<Response> {
+    try {
+      return await this.respond(request, server, isMonitoring);
+    } catch (error) {
+      if (error instanceof Refusal) return refusal(error);
+      console.error("web: unexpected error:", error);
+      return refusal(new Refusal(500, "Something went wrong in the web server. Its log says what"));
+    }
+  }
+
+  /** @param isMonitoring whether the request came to the address for monitoring */
+  private async respond(
+    request: Request,
+    server: Bun.Server<undefined>,
+    isMonitoring: boolean,
+  ): Promise<Response> {
+    const { path, query } = addressOf(request);
+    // HAProxy's checks use OPTIONS by default, and expect the same status as for GET.
+    const isCheck =
+      request.method === "OPTIONS" && findRoute("GET", path)?.isForMonitoring === true;
+    const method = request.method === "HEAD" || isCheck ? "GET" : request.method;
+    const methods = method === "OPTIONS" ? methodsFor(path) : [];
+    if (methods.length > 0) {
+      const headers = { ...securityHeaders, allow: methods.join(", ") };
+      return new Response(null, { status: 204, headers });
+    }
+    const route = findRoute(method, path);
+    if (isMonitoring && route?.isForMonitoring !== true) {
+      throw new Refusal(404, `There is no ${path} at this address, which is for monitoring`);
+    }
+    if (route === undefined && (pageFiles[path] !== undefined || !path.startsWith("/api/"))) {
+      if (method === "GET") return await fileResponse(request, path);
+      throw new Refusal(405, `${path} cannot be changed`);
+    }
+    if (route === undefined) throw new Refusal(404, `There is no ${method} ${path}`);
+    const isForLocalOnly = this.settings?.isOpenToAll === true;
+    const problem = originProblem(method, request.headers, isForLocalOnly);
+    // What everybody can know needs no protection, and load balancers send few headers.
+    if (problem !== undefined && !route.isForMonitoring) throw new Refusal(403, problem);
+    const body = method === "POST" ? await jsonOf(request) : undefined;
+    const wrong = route.body && problemWith(route.body.json, body, "The request");
+    if (wrong !== undefined) throw new Refusal(400, wrong);
+    server.timeout(request, ANSWER_SECONDS);
+    const client = this.clientOf(request, server);
+    const secret = this.secretOf(request);
+    const call = {
+      ...{ method, path, query, address: client },
+      accept: (request.headers.get("accept") ?? "").slice(0, MOST_ACCEPTED),
+      ...(body === undefined ? {} : { body }),
+      ...(secret === undefined ? {} : { secret }),
+    };
+    // Made at once, so that an event stream misses no news that follow the answer.
+    return await this.ask(call, (answer) => this.responseOf(answer, client, secret));
+  }
+
+  private responseOf(answer: WebAnswer, client: string, secret: string | undefined): Response {
+    const { body, status, audience, type, cookie, retryAfter, file } = answer;
+    const headers = table<string>({
+      ...securityHeaders,
+      "content-type": audience === undefined ? (type ?? JSON_TYPE) : EVENTS_TYPE,
+      "cache-control": "no-store",
+      ...(retryAfter === undefined ? {} : { "retry-after": String(retryAfter) }),
+      ...(cookie === undefined ? {} : { "set-cookie": this.cookieWith(cookie) }),
+      ...(file === undefined ? {} : { "content-disposition": `attachment; filename="${file}"` }),
+    });
+    if (file !== undefined) return new Response(Buffer.from(body, "base64"), { status, headers });
+    if (audience === undefined) return new Response(body, { status, headers });
+    const login = secret === undefined ? "" : secretHash(secret);
+    const stream = this.streams.open({ client, login, audience }, body);
+    if (stream === undefined) throw new Refusal(503, "Too many pages are open. Close some of them");
+    return new Response(stream, { headers });
+  }
+
+  /** Returns the client's address. Without TLS, it can be behind a proxy on this machine, which adds the address of its client. */
+  private clientOf(request: Request, server: Bun.Server<undefined>): string {
+    const address = (server.requestIP(request)?.address ?? "").replace(/^::ffff:/, "");
+    const isLocal = address === "" || /^127\.|^::1$/.test(address);
+    if (!isLocal || this.settings?.identity !== undefined) return address;
+    const forwarded = request.headers.get("x-forwarded-for")?.split(",").at(-1)?.trim() ?? "";
+    return /^[\da-f.:]{2,45}$/i.test(forwarded) ? forwarded : address;
+  }
+
+  /** With this prefix, browsers refuse cookies that a neighbouring site or an unencrypted page tries to set. */
+  private get cookieName(): string {
+    return this.settings?.identity === undefined ? "quorate" : "__Host-quorate";
+  }
+
+  private cookieWith(secret: string): string {
+    const isSecure = this.settings?.identity !== undefined;
+    const age = secret === "" ? 0 : LOGIN_SECONDS;
+    return `${this.cookieName}=${secret}; Path=/; HttpOnly; SameSite=Strict; Max-Age=${age}${isSecure ? "; Secure" : ""}`;
+  }
+
+  private secretOf({ headers }: Request): string | undefined {
+    const bearer = /^Bearer +([\w-]{1,100})$/i.exec(headers.get("authorization") ?? "")?.[1];
+    if (bearer !== undefined) return bearer;
+    const cookies = (headers.get("cookie") ?? "").split(/; */).map((cookie) => cookie.split("="));
+    return cookies.find(([name]) => name === this.cookieName)?.[1]?.slice(0, 100);
+  }
+
+  private ask(
+    call: Omit<WebCall, "id">,
+    responseOf: (answer: WebAnswer) => Response,
+  ): Promise<Response> {
+    const own = [...this.waiting.values()].filter(({ client }) => client === call.address).length;
+    if (this.waiting.size >= MOST_WAITING || own >= MOST_WAITING_PER_CLIENT) {
+      throw new Refusal(503, "Too many requests at the same time. Try again in a moment");
+    }
+    const id = ++this.lastId;
+    const { promise, resolve, reject } = Promise.withResolvers<Response>();
+    const answer = (result: WebAnswer) => {
+      this.waiting.delete(id);
+      try {
+        resolve(responseOf(result));
+      } catch (error) {
+        reject(error);
+      }
+    };
+    this.waiting.set(id, { client: call.address, answer });
+    this.send({ ...call, id });
+    return promise;
+  }
+}
+
+/** Returns a file of the page. Every path that is not a file is a screen, which the page itself shows. */
+async function fileResponse(request: Request, path: string): Promise<Response> {
+  const file = pageFiles[path] ?? pageFiles["/index.html"];
+  if (file === undefined) throw new Refusal(404, `There is no ${path}`);
+  const isPacked = (request.headers.get("accept-encoding") ?? "").includes("gzip");
+  const headers = table<string>({
+    ...securityHeaders,
+    "content-type": file.type,
+    // Names of scripts and fonts contain a digest of their contents.
+    "cache-control": file.isNamedByContent ? "public, max-age=31536000, immutable" : "no-cache",
+    ...(isPacked ? { "content-encoding": "gzip" } : {}),
+  });
+  return new Response(isPacked ? file.gzip : Bun.gunzipSync(await file.gzip.bytes()), { headers });
+}

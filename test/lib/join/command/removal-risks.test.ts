@@ -1,0 +1,79 @@
+/** When `quorate remove` refuses to take node c out. */
+import { expect, test } from "bun:test";
+import { otherRisks, secondCopyRisk } from "../../../../lib/join/command/removal-risks.ts";
+import { cluster } from "../../pacemaker/scheduler/notation.ts";
+import { NOW } from "../../pacemaker/scheduler/support.ts";
+
+function removal(lines: string, { silent = [] as string[], nodes = ["a", "b", "c"] } = {}) {
+  const text = `nodes ${nodes.join(" ")}; primitive db ocf:pacemaker:Dummy; ${lines}`;
+  const votes = {
+    nodes: new Map(nodes.map((name, at) => [name, { id: at + 1, votes: 1 }])),
+    expected: nodes.length,
+    isTwoNode: nodes.length === 2,
+    tieBreaker: undefined,
+    isLastManStanding: false,
+  };
+  const remaining = nodes.filter((name) => name !== "c");
+  const doc = cluster(text.replaceAll("; ", "\n"));
+  const willBeTwoNode = remaining.length === 2;
+  return { doc, now: NOW, name: "c", remaining, silent, votes, willBeTwoNode };
+}
+
+const FENCING = "set stonith-enabled=true; primitive F stonith:fence_x";
+const WATCHDOG = "set stonith-enabled=true have-watchdog=true stonith-watchdog-timeout=-1";
+
+test.each([
+  "run db c",
+  `${FENCING}; run F c; run db c`,
+  `${FENCING}; state c offline; run db a`,
+  `${FENCING}; set maintenance-mode=true; run F c; run db a`,
+  `${FENCING}; set stonith-watchdog-timeout=-1; run db c`,
+  "clone dbs db; run db a; run db b; run db c",
+])("nothing is at risk with: %s", (lines) => {
+  expect([secondCopyRisk(removal(lines)), otherRisks(removal(lines))]).toEqual([undefined, []]);
+});
+
+test("one of two nodes can go, and one of four with watchdogs", () => {
+  expect(otherRisks(removal("run db c", { nodes: ["a", "c"] }))).toEqual([]);
+  expect(otherRisks(removal(`${WATCHDOG}; run db c`, { nodes: [..."abcd"] }))).toEqual([]);
+});
+
+test.each([
+  ["set maintenance-mode=true; run db c", "db would stay active on c"],
+  ["state c maintenance; run db c", "db would stay active on c"],
+  ["defaults is-managed=false; run db c", "db would stay active on c"],
+  ["run db c; op db_stop_0@c=1", "db would stay active on c"],
+  [
+    "primitive app ocf:pacemaker:Dummy; order o Mandatory: db app; run db c; run app a; op app_stop_0@a=1",
+    "db would stay active on c",
+  ],
+  [`${FENCING}; state c unclean`, "c is offline, but may still run resources"],
+  ["set maintenance-mode=true; state c offline; run db c", "c is offline, but may still run db"],
+])("a second copy is possible with: %s", (lines, words) => {
+  expect(secondCopyRisk(removal(lines))).toContain(words);
+});
+
+test("a minority cannot give itself a quorum by removing nodes that may be alive", () => {
+  const risk = (state: string) =>
+    secondCopyRisk(removal(`no-quorum; state b ${state}; state c ${state}`, { silent: ["b"] }));
+  expect(risk("unclean")).toContain("this side has no quorum");
+  expect(risk("offline")).toBeUndefined();
+});
+
+test("a node that does not answer is named, and so is the loss of quorum", () => {
+  expect(otherRisks(removal("state b offline; run db a", { silent: ["b"] }))).toEqual([
+    expect.stringContaining("b does not answer"),
+    expect.stringContaining("they have 1 of 2 votes"),
+  ]);
+});
+
+test.each([
+  [`${WATCHDOG}; run db a`, "fencing by watchdog does not work with two nodes"],
+  [`${FENCING}; location l F -inf: b; run db a`, "no node could fence a any more"],
+  [
+    "location x db -inf: a; location y db -inf: b; run db c",
+    "no other node can take db over from c",
+  ],
+])("something would suffer with: %s", (lines, words) => {
+  expect(otherRisks(removal(lines))).toEqual([expect.stringContaining(words)]);
+});

@@ -1,12 +1,11 @@
 /** Follows the user's guide in docs/ on one lab, page after page, as a reader would. Commands that cannot run here are reported. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import type { LabHost } from "../../lib/lab/spec.ts";
+import { hostNamed } from "../../lib/lab/spec.ts";
 import { startBoard, stopBoard } from "../e2e/bmc.ts";
-import { type Example, examplesOf, stepOf } from "../e2e/examples.ts";
-import { Lab, ROOT, until, whyNotAsRoot } from "../e2e/hosts.ts";
-import { playBlock, type Step, silent, type World } from "../e2e/story.ts";
+import { type Example, examplesOf } from "../e2e/examples.ts";
+import { Lab, until, whyNotAsRoot } from "../e2e/hosts.ts";
+import type { World } from "../e2e/story.ts";
+import { followExample, pageText, type Setting } from "./pages.ts";
 
 /** They let the hosts turn each other off through IPMI. */
 const missing = ["fence_ipmilan", "ipmitool", "ipmi_sim"].find((name) => Bun.which(name) === null);
@@ -31,14 +30,14 @@ describe.skipIf(skip !== undefined)("the guide", () => {
 
   for (const page of PAGES) {
     test(`docs/${page}.md does what it says`, async () => {
-      const examples = examplesOf(readFileSync(join(ROOT, `docs/${page}.md`), "utf8"));
+      const examples = examplesOf(pageText(page));
       expect(examples.length).toBeGreaterThan(0);
       const world: World = { lab, facts: {} };
       // What the last page did may still have consequences: with its short timers, a busy machine can lose a node for a moment.
       if (page !== PAGES[0]) await until("the web server runs", 30_000, () => settled(lab));
       const onCopy = ({ mark }: Example) => mark?.how === "on a copy";
       const followAll = async (list: readonly Example[]) => {
-        for (const example of list) await follow(page, example, world);
+        for (const example of list) await follow(example, world);
       };
       // What happens to the copy does not matter to the cluster, so neither waits for the other.
       await Promise.all([
@@ -48,16 +47,9 @@ describe.skipIf(skip !== undefined)("the guide", () => {
     });
   }
 
-  async function follow(page: string, example: Example, world: World): Promise<void> {
-    const { host = "", command, mark } = example;
-    if (mark?.how === "not run") {
-      console.log(`docs/${page}.md: skipped \`${command}\`: ${mark.text}`);
-      return;
-    }
-    const step = stepOf(translated(example));
-    const event = mark?.how === "before" ? [eventStep(mark.text)] : [];
-    await playBlock({ title: command, see: "", steps: [...event, step] }, world, silent);
-    if (command.startsWith("quorate init")) await lab.must(host, QUICK_TOKEN);
+  async function follow(example: Example, world: World): Promise<void> {
+    await followExample(example, world, { events: eventsIn(lab), translate });
+    if (example.command.startsWith("quorate init")) await lab.must(example.host ?? "", QUICK_TOKEN);
   }
 });
 
@@ -68,41 +60,24 @@ async function settled(lab: Lab): Promise<true | undefined> {
   return exit === 0 && text.includes("is running on") ? true : undefined;
 }
 
-const COPY = "guide";
-
-/**
- * Returns the example with what only the lab needs: ipmi_sim does not list its ciphers, so that ipmitool cannot choose one, and
- * switches the power at once.
- */
-function translated(example: Example): Example {
-  const command = example.command
+/** ipmi_sim does not list its ciphers, so that ipmitool cannot choose one, and it switches the power at once. */
+function translate(command: string): string {
+  return command
     .replace("lanplus=1", "lanplus=1 cipher=3 power_wait=0")
     .replace("--lanplus", "--lanplus --cipher=3");
-  if (example.mark?.how !== "on a copy") return { ...example, command };
-  const isThere = `crm cib list | grep -qx ${COPY} || crm cib new ${COPY}`;
-  return { ...example, command: `{ ${isThere}; } &> /dev/null; CIB_shadow=${COPY} ${command}` };
 }
 
 /** What happens to a host in the pages, without a command. */
-const events: Readonly<Record<string, (lab: Lab, host: LabHost) => Promise<void>>> = {
-  "loses its power, and its board has another password": async (lab, host) => {
-    await stopBoard(lab, host);
-    await startBoard(lab, host, "changed");
-    await lab.power("off", host.name);
-  },
-  "has power again": (lab, host) => lab.power("on", host.name),
-};
-
-/** Returns the step for an event, which begins with the name of a host. */
-function eventStep(text: string): Step {
-  const [name = ""] = text.split(" ");
-  const event = events[text.slice(name.length + 1)];
-  const act = async ({ lab }: World) => {
-    const host = lab.spec.hosts.find((h) => h.name === name);
-    if (event === undefined || host === undefined) throw new Error(`unknown event: ${text}`);
-    await event(lab, host);
+function eventsIn(lab: Lab): NonNullable<Setting["events"]> {
+  const host = hostNamed(lab.spec, "server7");
+  return {
+    "server7 loses its power, and its board has another password": async () => {
+      await stopBoard(lab, host);
+      await startBoard(lab, host, "changed");
+      await lab.power("off", host.name);
+    },
+    "server7 has power again": () => lab.power("on", host.name),
   };
-  return { kind: "act", what: text, act };
 }
 
 /** With the default timers, the test would wait eight seconds for each host that is turned off. */

@@ -1,4 +1,4 @@
-/** Formats a patchset for users and logs (TEXTS.md "Differences of configurations"). */
+/** Formats a patchset for users and logs (TEXTS.md "Diffs of configurations"). */
 import { attr, child, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
 

@@ -311,7 +311,7 @@ export const applets = table<Applet>({
   "pacemaker-fenced": partOfPacemakerd("pacemaker-fenced"),
   "pacemaker-schedulerd": partOfPacemakerd("pacemaker-schedulerd"),
   check: {
-    summary: "find faults and risks in the whole cluster, with the commands that mend them",
+    summary: "find faults and risks in the whole cluster, with the commands that fix them",
     group: "quorate",
     load: () => import("./quorate/check.ts"),
   },

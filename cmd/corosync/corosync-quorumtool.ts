@@ -284,7 +284,10 @@ export default defineTool({
   usage: "[-s|-m|-l] [-i] [-p] [-H] [-o a|n|i] | -e EXPECTED | -v VOTES [-n NODEID]",
   examples: [
     ["corosync-quorumtool -s", "Show whether there is quorum, and who votes"],
-    ["corosync-quorumtool -e 2", "Go on with two votes after the other nodes were lost for good"],
+    [
+      "corosync-quorumtool -e 2",
+      "Continue with two votes after the other nodes were lost for good",
+    ],
   ],
   options: [
     { key: "status", short: ["s"], kind: "flag", help: "Show the quorum status (default)" },

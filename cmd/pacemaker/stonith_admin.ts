@@ -75,7 +75,7 @@ export default defineTool({
     ["stonith_admin --reboot=node1", "Fence a node"],
     [
       "stonith_admin --confirm=node1",
-      "Let the cluster go on after you have made sure that a node is off",
+      "Let the cluster continue after you have made sure that a node is off",
     ],
     ["stonith_admin --history='*'", "Show when nodes were fenced"],
   ],

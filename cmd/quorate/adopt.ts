@@ -160,7 +160,7 @@ export default defineTool({
   description:
     "Run it on every node of the cluster. When all take part, it checks the cluster, says what will happen and asks on the\n" +
     "nodes with a terminal; one answer is enough. The packages of the originals must stay installed: --back starts them again.\n\n" +
-    "If its terminal is lost, it is killed or nodes are rebooted, it goes on in the background as soon as all nodes are up. Until then,\n" +
+    "If its terminal is lost, it is killed or nodes are rebooted, it continues in the background as soon as all nodes are up. Until then,\n" +
     "the cluster stays in maintenance mode. A new command, with or without --back, takes over from the one in the background.",
   examples: [
     ["quorate adopt", "Take part in taking this cluster over"],
@@ -179,10 +179,13 @@ export default defineTool({
     flag(
       "recover",
       "r",
-      "End the maintenance even if services have stopped or moved on nodes that were not rebooted; the cluster then starts what is missing",
+      "End the maintenance even if services have stopped or moved on nodes that were not rebooted; the cluster then starts what is stopped",
     ),
-    flag("force", "f", "Go on although the cluster would then stop, restart or move services"),
-    { ...value("stand-in", undefined, "TIME", "Go on for the command of that time"), hidden: true },
+    flag("force", "f", "Continue although the cluster would then stop, restart or move services"),
+    {
+      ...value("stand-in", undefined, "TIME", "Continue for the command of that time"),
+      hidden: true,
+    },
   ],
   run: async (options, session) => {
     if (session.user.uid !== 0) {

@@ -98,7 +98,7 @@ async function run(given: ParsedOptions, session: Session): Promise<ToolResult> 
 export default defineTool({
   name: "check",
   command: "quorate check",
-  summary: "Find faults and risks in the whole cluster, with the commands that mend them",
+  summary: "Find faults and risks in the whole cluster, with the commands that fix them",
   usage: "[OPTION ...] [TOPIC ...]",
   description: `Topics: ${TOPICS.join(", ")} (default: all).
 

@@ -258,7 +258,7 @@ their attributes and whatever else agents write, and secrets. revert leaves the 
     ),
     { ...value("spans", undefined, "SPANS", "What other hosts ask for"), hidden: true },
     flag("xml", undefined, "Show the configuration as XML", "Configurations"),
-    flag("words", "w", "Tell differences in words instead of crm syntax", "Configurations"),
+    flag("words", "w", "Describe the changes in words instead of crm syntax", "Configurations"),
     flag(
       "show-secrets",
       undefined,

@@ -13,7 +13,7 @@ export default defineTool({
   examples: [
     [
       "quorate install --prefix=/usr --root=/tmp/package",
-      "Put all files into a folder, to build a package",
+      "Put all files into a directory, to build a package",
     ],
   ],
   options: INSTALL_OPTIONS,

@@ -297,7 +297,7 @@ const tool = defineTool({
     "The hosts are server6, server7 and server8 (172.25.12.6 to .8). Each has its own network, host name, /dev, /etc,\n" +
     `/run and /var. "${OUTSIDE}" (172.25.12.250) is a client on the same network. \`down\` removes everything.\n\n` +
     "kill cuts a host's power and start turns it on again; cut and mend unplug and replug its network cable; partition\n" +
-    "splits the network and heal repairs it. web opens the page of the cluster on this machine.\n\n" +
+    "splits the network and heal repairs it. web opens the cluster's web UI on this machine.\n\n" +
     "For fencing, configure a device that uses the agent fence_lab. It switches a host off and on, even while the\n" +
     "network is down. Its parameter `mode` makes it fail, lie or hang; `log` shows who was fenced and when.\n" +
     "/dev/watchdog and /dev/sysrq-trigger (and /proc/sysrq-trigger, if the machine has it) reset only the host that\n" +

@@ -14,7 +14,7 @@ export default defineTool({
   command: "quorate qdevice",
   summary: "Let a host outside the cluster vote",
   usage: "HOST | --remove",
-  description: `HOST runs corosync-qnetd and no services of the cluster. Its vote decides which of two nodes goes on when they lose each
+  description: `HOST runs corosync-qnetd and no services of the cluster. Its vote decides which of two nodes continues when they lose each
 other. All nodes must be online; services go on. Nothing is changed if quorum or fencing would suffer, and a device that does not vote
 is removed again.`,
   examples: [
@@ -23,7 +23,7 @@ is removed again.`,
   ],
   options: [
     flag("remove", undefined, "Remove the quorum device"),
-    flag("force", "f", "Go on although quorum or fencing would suffer"),
+    flag("force", "f", "Continue although quorum or fencing would suffer"),
     { ...flag("this-host", undefined, "Follow corosync.conf on this host"), hidden: true },
   ],
   run: async (given, session) => {

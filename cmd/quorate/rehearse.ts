@@ -180,7 +180,7 @@ export default defineTool({
   summary: "Let your own cluster fail in a simulation, and see what happens",
   usage: "[OPTION ...]",
   description: `Starts the cluster's configuration in a simulator that runs the same daemons, lets nodes, networks and services fail, and measures
-how long each service is missing. The real cluster is only read. Rules see its present time, in the time zone of this host.
+how long each service is down. The real cluster is only read. Rules see its present time, in the time zone of this host.
 
 Failures: ${NAMES.join(", ")} (default: all)`,
   examples: [
@@ -188,7 +188,7 @@ Failures: ${NAMES.join(", ")} (default: all)`,
     ["quorate rehearse --xml-file cib.xml --corosync-conf corosync.conf", "Rehearse one in files"],
     [
       "quorate rehearse --max-outage web=30s",
-      "Fail if web can be missing for longer, for cron and CI",
+      "Fail if web can be down for longer, for cron and CI",
     ],
     ["quorate rehearse --replay 1:power:node1 --at 5s", "See what happens when node1 loses power"],
   ],
@@ -217,7 +217,7 @@ Failures: ${NAMES.join(", ")} (default: all)`,
       "max-outage",
       undefined,
       "[SERVICE=]TIME",
-      "Exit with 1 if a service can be missing for longer, or gets no verdict",
+      "Exit with 1 if a service can be down for longer, or gets no verdict",
     ),
     value(
       "minutes",

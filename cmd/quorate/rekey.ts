@@ -11,9 +11,9 @@ export default defineTool({
   command: "quorate rekey",
   summary: "Give the ring a new key",
   usage: "[--force]",
-  description: `All nodes must be online. Each gets the new key in a TLS session of its own, and they change to it together; services go on. A node
+  description: `All nodes must be online. Each gets the new key in a TLS session of its own, and they change to it together; services keep running. A node
 accepts the old key for at most ${OLD_KEY_SECONDS} s after it has changed. A node that is lost meanwhile changes when it returns.`,
-  options: [flag("force", "f", "Go on although corosync.conf has changes that are not in use")],
+  options: [flag("force", "f", "Continue although corosync.conf has changes that are not in use")],
   run: async (given, session) => {
     if (given.positionals.length > 0) throw new CrmError("no arguments are needed", Exit.usage);
     if (session.user.uid !== 0) {

@@ -1,4 +1,4 @@
-/** `quorate web`: a page with the state of the cluster, and the HTTP API behind it. lib/web/system does the work. */
+/** `quorate web`: a web UI with the state of the cluster, and the HTTP API behind it. lib/web/system does the work. */
 import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
 import { flag, value } from "../../lib/cli/option-makers.ts";
@@ -97,7 +97,7 @@ export default defineTool({
   summary: "Serve a page with the live state of the cluster",
   usage: `[OPTION ...] | ${TOKEN_USAGE}`,
   description:
-    "The page is at https://HOST:7630/. Members of the group haclient log in with their account of this host, and can see and do there what\n" +
+    "The web UI is at https://HOST:7630/. Members of the group haclient log in with their account of this host, and can see and do there what\n" +
     "the cluster's access rules allow. A certificate is made at the first start. SIGHUP makes the service read its certificate again.\n" +
     "`token` manages secrets for scripts that use the API (docs/api.md).",
   options: [

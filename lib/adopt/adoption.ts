@@ -201,7 +201,7 @@ export class Adoption implements Core<AdoptionEvent, AdoptionEffect> {
   private onReport(from: number, report: NodeReport): void {
     if (mustFollow(this.own, report)) {
       this.effects.push({ kind: "follow", intent: followedIntent(this.own, report) });
-      this.end(false, `Going on with \`${commandFor(report.goal)}\`, as on ${report.name}.`);
+      this.end(false, `Continuing with \`${commandFor(report.goal)}\`, as on ${report.name}.`);
     } else if (!mustFollow(report, this.own)) {
       // A stand-in that must follow counts as missing until it returns with this direction.
       this.reports.set(from, report);

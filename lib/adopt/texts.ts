@@ -49,7 +49,7 @@ export const UNFINISHED = {
   what: "quorate adopt has not finished",
   why:
     "It has put the services into maintenance, at first with fencing off, and only its end turns both back. " +
-    `It goes on by itself when all nodes are up, and ${ADOPT_LOG_FILE} says what it waits for. ` +
+    `It continues by itself when all nodes are up, and ${ADOPT_LOG_FILE} says what it waits for. ` +
     `If it does not, run \`${commandFor("quorate")}\` on every node, or \`${commandFor("original")}\` for the originals.`,
 } as const;
 
@@ -79,7 +79,7 @@ export function finishedText(goal: Stack, changes: readonly string[]): string {
 
 /** Returns what to do if services have changed during the maintenance. */
 export function recoveryHint(goal: Stack): string {
-  return `to accept this, and have the cluster start what is missing, run \`${commandFor(goal)} --recover\` on every node`;
+  return `to accept this, and have the cluster start what is stopped, run \`${commandFor(goal)} --recover\` on every node`;
 }
 
 /** Returns what to do if the cluster would stop or move services. */

@@ -51,7 +51,7 @@ function heldLevel(state: ProtocolState): readonly CheckFinding[] {
   const down = awaited.filter((name) => !programs.has(name));
   // While members run an earlier version, the finding about that says what to do.
   if (down.length === 0 || down.length < awaited.length) return [];
-  const why = `Upgrade and start ${listText(down)}, or go on without.`;
+  const why = `Upgrade and start ${listText(down)}, or continue without them.`;
   const remedies = [{ words: ["quorate", "protocol", "waive", ...down] }];
   return [{ id: "protocol-awaits-nodes", subjects: down, ...finding, what, why, remedies }];
 }

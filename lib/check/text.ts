@@ -66,7 +66,7 @@ function countText(found: readonly CheckFinding[]): string {
   return counts.length === 0 ? "Nothing needs attention." : `${listText(counts)}.`;
 }
 
-/** Returns the report as text: each finding with its reason and the commands that mend it, then a summary. */
+/** Returns the report as text: each finding with its reason and the commands that fix it, then a summary. */
 export function reportText({
   findings,
   acknowledged = [],

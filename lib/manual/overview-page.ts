@@ -103,7 +103,7 @@ export function overviewPage(
         blocks: [
           text("Show the state of the cluster:"),
           example("crm status"),
-          text("Look for faults and risks, with the commands that mend them:"),
+          text("Look for faults and risks, with the commands that fix them:"),
           example("quorate check"),
           text("Find out why a resource runs where it does:"),
           example("quorate explain webip"),

@@ -121,7 +121,7 @@ function raceAdvice(context: AdviceFacts, trials: readonly Trial[]): readonly Tr
     {
       ...{ id: "fence-race", subjects: [], topic: "fencing", level: "notice", lines: [], evidence },
       what: `if ${target} loses the network, it can switch ${other} off, and nobody reaches the services`,
-      why: "With two nodes, the one that is cut off also believes that it is the one to go on. A third vote decides for the other one.",
+      why: "With two nodes, the one that is cut off also believes that it is the one to continue. A third vote decides for the other one.",
       remedies: [template({ words: ["quorate", "qdevice", "HOST"] })],
     },
   ];
@@ -143,7 +143,7 @@ function levelAdvice({ facts }: AdviceFacts, trials: readonly Trial[]): readonly
       ...{ id: "single-fencing-level", subjects: devices, isList: true, topic: "fencing" },
       ...{ level: "notice", lines: linesOf(facts.root, devices.slice(0, MOST_NAMED)), evidence },
       what: `if ${listText(devices, MOST_NAMED)} ${devices.length === 1 ? "fails together with its" : "fail together with their"} node, nothing takes over`,
-      why: "A host's own board loses its power with it, and the cluster cannot make sure that the node is off. Give each node a second fencing level, such as a switched power strip or sbd.",
+      why: "A host's own BMC loses its power with it, and the cluster cannot make sure that the node is off. Give each node a second fencing level, such as a switched power strip or sbd.",
       remedies: [
         template(
           crm("configure", "primitive", "fence-second", "stonith:AGENT", "params", "NAME=VALUE"),

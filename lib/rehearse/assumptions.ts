@@ -77,7 +77,7 @@ const DEVICES: Readonly<Record<DeviceKind, (list: string) => string>> = {
   switch: (list) =>
     `Fencing with ${list} works within 2 s and any configured delay, also for a host that has lost its power and from one that has lost its network.`,
   board: (list) =>
-    `A host's own board (BMC) loses its power with the host, so fencing with ${list} fails after a power cut. Otherwise it works within 2 s and any configured delay, also from a host that has lost its network.`,
+    `A host's own BMC loses its power with the host, so fencing with ${list} fails after a power cut. Otherwise it works within 2 s and any configured delay, also from a host that has lost its network.`,
   login: (list) => `Fencing with ${list} works only for a host that runs and can be reached.`,
   witness: (list) =>
     `Fencing with ${list} never succeeds: no failure here leaves a crash dump, and nobody confirms by hand.`,

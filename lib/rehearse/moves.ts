@@ -98,7 +98,7 @@ export function chainAdvice(
           root,
           orders.at(-1) ?? "",
           { kind: "Optional", score: undefined },
-          `only if ${service} works without ${names.at(-1)}`,
+          `only if ${service} can run without ${names.at(-1)}`,
         ),
         evidence: waits.map(({ trial }) => trial),
       },

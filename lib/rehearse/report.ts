@@ -1,4 +1,4 @@
-/** Sums up trials: how long each service is missing after each kind of failure, and what does not come back. */
+/** Sums up trials: how long each service is down after each kind of failure, and what does not come back. */
 import type { Millis } from "../base/core.ts";
 import type { Assumption } from "./assumptions.ts";
 import type { RehearsedCluster } from "./cluster.ts";

@@ -53,7 +53,7 @@ function tableText(report: RehearsalReport): string {
   const columns = rehearsedFaults.filter(({ name }) => outages.some(({ fault }) => fault === name));
   const isComplete = services.length === report.services.length;
   if (!isComplete && services.length === 0) return "No outage could be measured.\n";
-  if (columns.length === 0) return `No service ${isComplete ? "" : "that ran "}was missing.\n`;
+  if (columns.length === 0) return `No service ${isComplete ? "" : "that ran "}was down.\n`;
   const missing = new Set(outages.map(({ service }) => service));
   const shown = services.length > MOST_ROWS ? services.filter((one) => missing.has(one)) : services;
   const rows = [
@@ -75,8 +75,8 @@ function tableText(report: RehearsalReport): string {
       .join("  ");
   const table = rows.map((row) => `${lineOf(row).trimEnd()}\n`).join("");
   const others = services.length - shown.length;
-  const rest = others === 0 ? "" : `\n${others} other services were never missing.\n`;
-  return `The longest that each service was missing when …\n\n${table}${rest}`;
+  const rest = others === 0 ? "" : `\n${others} other services were never down.\n`;
+  return `The longest that each service was down when …\n\n${table}${rest}`;
 }
 
 /** The worst example of each service that did not come back. */
@@ -268,7 +268,7 @@ export function limitText(
             : `too long: ${service} ${state}, even without a failure`;
         return `${what}: ${visibleText(reason)}\n`;
       }
-      const time = lost > 0 ? "does not come back" : `is missing for ${durationText(worstMs)}`;
+      const time = lost > 0 ? "does not come back" : `is down for ${durationText(worstMs)}`;
       return `too long: ${service} ${time} after ${eventText(worst)}\n    ${command} ${replayWords(worst)}\n`;
     })
     .join("");

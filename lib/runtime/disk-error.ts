@@ -25,7 +25,7 @@ const wordings = table<Wording>({
   ENOTDIR: {
     text: "Not a directory",
     exit: Exit.ioError,
-    advice: "part of the path is a file, not a folder: use another path",
+    advice: "part of the path is a file, not a directory: use another path",
   },
   EISDIR: { text: "Is a directory", exit: Exit.ioError, advice: "use the name of a file" },
   EEXIST: {

@@ -113,7 +113,7 @@ export const routeDocumentation: Readonly<Record<RouteName, RouteDocumentation>>
   },
   historyEvent: {
     summary:
-      "One event: what changed, what the cluster did, and which services were away meanwhile",
+      "One event: what changed, what the cluster did, and which services were down meanwhile",
     answer: eventDetail,
     query: { id: "From /api/history" },
   },
@@ -126,7 +126,7 @@ export const routeDocumentation: Readonly<Record<RouteName, RouteDocumentation>>
     answer: versionText,
   },
   historyDifference: {
-    summary: "The difference of two versions of the configuration",
+    summary: "The diff of two versions of the configuration",
     answer: versionChange,
     query: {
       from: "The older version, such as 0.47",
@@ -134,7 +134,7 @@ export const routeDocumentation: Readonly<Record<RouteName, RouteDocumentation>>
     },
   },
   log: {
-    summary: "The newest log lines of all nodes in one sequence",
+    summary: "The newest log lines of all nodes, merged by time",
     answer: logAnswer,
     query: {
       after: "Only lines that arrived after the one with this id",

@@ -56,7 +56,7 @@ export interface ResourceRow {
   readonly section: "services" | "everywhere" | "fencing";
   /** What it is about: its address, its directory, or its agent. */
   readonly about: string;
-  /** One for each node, in the sequence of the nodes; none for the head of a group. */
+  /** One for each node, in the order of the nodes; none for the head of a group. */
   readonly cells: readonly CellCondition[];
   readonly since?: number;
   /** The node that it moved away from a short time ago. */

@@ -22,7 +22,7 @@ export interface TimetableRow {
   /** "moves" */
   readonly verb: string;
   readonly bars: readonly TimetableBar[];
-  /** How long the service is away: "3.1 s", "new", "stays off". */
+  /** How long the service is down: "3.1 s", "new", "stays off". */
   readonly away: string;
 }
 

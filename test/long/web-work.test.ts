@@ -136,7 +136,7 @@ describe.skipIf(skip !== undefined)("a day's work in the web UI", () => {
     await act("Start", "Start db", "db starts, and nothing is interrupted.");
     await runsOn("db", 1);
     await lab.must("server8", `echo old > ${fileOf("db")}`);
-    await act("Restart", "Restart db", /^db will be away/);
+    await act("Restart", "Restart db", /^db will be down/);
     await runsOn("db", 1);
     expect(await lab.must("server8", `cat ${fileOf("db")}`)).not.toContain("old");
   });
@@ -280,9 +280,9 @@ describe.skipIf(skip !== undefined)("a day's work in the web UI", () => {
     await page.getByText("group site site-disk site-address site-service").first().waitFor();
     await press("Discard");
     await press(/Set up fencing through IPMI$/);
-    await page.getByLabel("Address of the board of server7").fill("198.51.100.7");
-    await page.getByLabel("User on the boards").fill("admin");
-    await page.getByLabel("Password on the boards").fill("open sesame");
+    await page.getByLabel("Address of the BMC of server7").fill("198.51.100.7");
+    await page.getByLabel("BMC user").fill("admin");
+    await page.getByLabel("BMC password").fill("open sesame");
     await planForm();
     await page.getByText("primitive ipmi-server7 stonith:fence_ipmilan").first().waitFor();
     await press("Discard");

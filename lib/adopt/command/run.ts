@@ -33,7 +33,7 @@ export interface AdoptionResult {
 }
 
 const INTERRUPTED = 130;
-const STAY = `The cluster is paused, so this goes on, even without a terminal. It ends by itself within minutes.
+const STAY = `The cluster is paused, so this continues, even without a terminal. It ends by itself within minutes.
 Press Ctrl-C again to leave it to the background; a new command, in either direction, takes over from there.`;
 
 /** Takes part in the change until it is done, or cannot go on. */
@@ -69,7 +69,7 @@ export async function runAdoption(options: AdoptionOptions): Promise<AdoptionRes
     follow: ({ intent }) => {
       followed = intent;
     },
-    ask: () => void askYes("Go on?").then((isYes) => post({ kind: "answered", isYes })),
+    ask: () => void askYes("Continue?").then((isYes) => post({ kind: "answered", isYes })),
   });
   const interrupted = Promise.withResolvers<number>();
   let isWarned = false;

@@ -63,7 +63,7 @@ async function provideStandIn(
   try {
     await node.atBoot.install(words);
   } catch (error) {
-    const text = `this node could not go on after a reboot: ${messageOf(error)}`;
+    const text = `this node could not continue after a reboot: ${messageOf(error)}`;
     if (!(await storedCib(node.session)).hasBegun) {
       if (isFirst) await node.atBoot.remove();
       throw new CrmError(`${text}. Nothing was changed`, Exit.cannotCreate);

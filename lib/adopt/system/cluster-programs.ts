@@ -137,7 +137,7 @@ async function startCompanions(hasDevice: boolean): Promise<void> {
 }
 
 /**
- * Does a job for the change to a stack.
+ * Carries out one task of the switch to a stack.
  * @param hasDevice corosync.conf has a quorum device
  * @throws CrmError with the reason if it fails
  */

@@ -100,7 +100,7 @@ export async function changedCopy(
 /** An attempt reads the whole configuration, so a large one gets fewer: about so many objects are read for one kind of finding. */
 const OBJECTS_READ = 4000;
 const LEAST_OBJECTS = 50;
-export const TOO_MANY = "there was too much to try; mend the others first";
+export const TOO_MANY = "there was too much to try; fix the others first";
 
 class Trier {
   private readonly bench: Bench;

@@ -67,7 +67,7 @@ export const applicationParameterMistakes: readonly Mistake[] = [
   {
     id: "galera-two-nodes-unfenced",
     level: "error",
-    why: "The agent then lets one node go on alone. Without fencing, both do so when the network splits, and their data diverges.",
+    why: "The agent then lets one node continue alone. Without fencing, both do so when the network splits, and their data diverges.",
     find: inEach(
       runs("galera"),
       (one, { status }) =>

@@ -302,7 +302,7 @@ export const constraintMistakes: readonly Mistake[] = [
   {
     id: "constraint-on-itself",
     level: "warning",
-    why: "A group already keeps its members together and in sequence. Such a constraint is ignored, or keeps the group from starting.",
+    why: "A group already keeps its members together and in order. Such a constraint is ignored, or keeps the group from starting.",
     find: inConstraints((constraint, { ties }) => {
       const [one, other, third] = sidesOf(constraint).map(([id]) => id);
       if (constraint.sets.length > 0 || !one || !other || third) return false;

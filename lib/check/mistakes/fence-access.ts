@@ -80,7 +80,7 @@ export const fenceAccessMistakes: readonly Mistake[] = [
   {
     id: "ipmi-without-lanplus",
     level: "notice",
-    why: "The agent then speaks IPMI 1.5, which most boards no longer accept.",
+    why: "The agent then speaks IPMI 1.5, which most BMCs no longer accept.",
     find: inEach(
       runs("fence_ipmilan"),
       (one) =>

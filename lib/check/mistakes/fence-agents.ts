@@ -54,7 +54,7 @@ export const fenceAgentMistakes: readonly Mistake[] = [
   {
     id: "fence-monitor-frequent",
     level: "notice",
-    why: "Many boards and power switches take one session at a time, and few in a minute. Monitors can make them fail, or keep them busy when a node must be fenced.",
+    why: "Many BMCs and power switches take one session at a time, and few in a minute. Monitors can make them fail, or keep them busy when a node must be fenced.",
     find: inEach(
       (one) => isBmc(one) || isPowerSwitch(one),
       (one) => {
@@ -80,7 +80,7 @@ export const fenceAgentMistakes: readonly Mistake[] = [
   {
     id: "kdump-wait-cut-short",
     level: "warning",
-    why: "The cluster gives up first and goes on to the next level, which can turn off a node that is about to write its dump.",
+    why: "The cluster gives up first and tries the next level, which can turn off a node that is about to write its dump.",
     find: inEach(runs("fence_kdump"), (one, survey) => {
       const waitMs = Number(one.value("timeout")) * 1000;
       // The agent knows only the action off, which then stands in for a reboot.

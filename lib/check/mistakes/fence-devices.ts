@@ -93,7 +93,7 @@ export const fenceDeviceMistakes: readonly Mistake[] = [
   {
     id: "fence-same-machine",
     level: "warning",
-    why: "Fencing one of these nodes turns off another machine and reports success, so that services can run twice. A management board belongs to one host, and each node needs a plug of its own.",
+    why: "Fencing one of these nodes turns off another machine and reports success, so that services can run twice. A BMC belongs to one host, and each node needs a plug of its own.",
     find: (survey) => {
       const uses = survey.devices
         .filter((device) => !/kdump|sbd|watchdog|scsi|heuristics/.test(device.agent))
@@ -117,7 +117,7 @@ export const fenceDeviceMistakes: readonly Mistake[] = [
   {
     id: "fence-board-at-node-address",
     level: "warning",
-    why: "A management board has an address of its own. The host does not answer when it has to be fenced, so nothing is taken over.",
+    why: "A BMC has an address of its own. The host does not answer when it has to be fenced, so nothing is taken over.",
     find: (survey) => {
       const taken = addressesOfNodes(survey).union(new Set(survey.hosts.map(({ name }) => name)));
       // Intel's AMT can share the address of its host, and a port of its own means a virtual board for a guest.
@@ -127,7 +127,7 @@ export const fenceDeviceMistakes: readonly Mistake[] = [
         .map((one) =>
           about(
             one,
-            `${one.id} looks for a management board at ${addressOf(one)}, which is the address of a node`,
+            `${one.id} looks for a BMC at ${addressOf(one)}, which is the address of a node`,
             editing(one.id),
           ),
         );
@@ -136,7 +136,7 @@ export const fenceDeviceMistakes: readonly Mistake[] = [
   {
     id: "fence-board-without-host",
     level: "warning",
-    why: "The agent cannot tell whose board it is, so the cluster uses it for any node, and turns off the wrong host.",
+    why: "The agent cannot tell whose BMC it is, so the cluster uses it for any node, and turns off the wrong host.",
     find: (survey) =>
       survey.devices
         .filter((one) => isBmc(one) && addressOf(one) !== undefined && survey.hosts.length > 1)

@@ -54,7 +54,7 @@ export const reservationMistakes: readonly Mistake[] = [
   {
     id: "reservations-miss-replicas",
     level: "warning",
-    why: "Reservations only take shared disks from a node. It keeps running, and goes on writing to its own copy of the data.",
+    why: "Reservations only take shared disks from a node. It keeps running, and keeps writing to its own copy of the data.",
     find: inEach(takesDisksAway, (one, survey) => {
       const [replica] = survey.all(isDrbd);
       return (

@@ -73,7 +73,7 @@ export const ringOptionMistakes: readonly Mistake[] = [
   {
     id: "two-node-without-waiting",
     level: "notice",
-    why: "A node that boots while the network is split has quorum at once, and fences the one that runs the services. The two can go on like that in turns.",
+    why: "A node that boots while the network is split has quorum at once, and fences the one that runs the services. The two can keep fencing each other in turns.",
     find: inRing(({ quorum }) =>
       quorum?.two_node && quorum.wait_for_all === false
         ? "quorum.two_node is set, and wait_for_all is turned off"

@@ -155,7 +155,7 @@ export const storageMistakes: readonly Mistake[] = [
   {
     id: "unstable-device-name",
     level: "notice",
-    why: "Such names depend on the sequence in which a host finds its disks. On another node, or after a reboot, they can mean another disk.",
+    why: "Such names depend on the order in which a host finds its disks. On another node, or after a reboot, they can mean another disk.",
     find: (survey) =>
       [...survey.services, ...survey.devices].flatMap((one) => {
         const name = ["device", "devices", "sbd_device", "path"].find((each) =>

@@ -46,14 +46,14 @@ const subsystem: SectionDescription = {
 
 const quorum: SectionDescription = {
   about:
-    "How votes decide which part of a divided cluster can go on. A part has quorum if it has more than half of the expected votes. Without this section and without a nodelist, each node has one vote, and the largest number of nodes ever seen is expected.",
+    "How votes decide which part of a divided cluster can continue. A part has quorum if it has more than half of the expected votes. Without this section and without a nodelist, each node has one vote, and the largest number of nodes ever seen is expected.",
   entries: {
     provider: "The way in which votes are counted; there is only this one.",
     expected_votes:
       "The number of votes when all nodes are present. By default, it is the sum of all `quorum_votes` in the nodelist, so set it only without a nodelist.",
     votes: "The number of votes of this node, if there is no nodelist. By default, it is 1.",
     two_node:
-      "Whether this is a cluster of two nodes, in which a single node keeps quorum when the other one is lost. Use it only together with fencing: otherwise both nodes go on when the network between them fails. It also turns on `wait_for_all`.",
+      "Whether this is a cluster of two nodes, in which a single node keeps quorum when the other one is lost. Use it only together with fencing: otherwise both nodes continue when the network between them fails. It also turns on `wait_for_all`.",
     wait_for_all:
       "Whether a node that has just started waits until it has seen all other nodes once. This keeps a node that booted alone from fencing the others. By default, it has the value of `two_node`.",
     last_man_standing:
@@ -77,7 +77,7 @@ const device: SectionDescription = {
   entries: {
     model: "How the device is reached; there is only this one. Without it, there is no device.",
     votes:
-      "The number of votes of the device. By default, it is one less than the number of nodes, so that a single node can go on with it; the algorithm `ffsplit` needs `1`.",
+      "The number of votes of the device. By default, it is one less than the number of nodes, so that a single node can continue with it; the algorithm `ffsplit` needs `1`.",
     timeout:
       "How long the vote of the device is valid, in milliseconds. corosync-qdevice renews it several times in between, and all of its other timers follow from it.",
     sync_timeout:
@@ -151,7 +151,7 @@ const system: SectionDescription = {
     move_to_root_cgroup:
       "Whether corosync leaves the control group of its service: always, never, or only if that group does not allow the realtime class (`auto`).",
     state_dir:
-      "Folder for the state that must survive a restart, such as the number of the last ring.",
+      "Directory for the state that must survive a restart, such as the number of the last ring.",
   },
 };
 

@@ -61,7 +61,7 @@ const totem = {
     send_join:
       "Nodes spread their first messages for a new ring over this many milliseconds. It spares the network with more than 32 nodes; keep it far below `consensus`.",
     cancel_token_hold_on_retransmit:
-      "Whether the token goes on at once, even on an idle ring, while a node asks for lost messages.",
+      "Whether the token is passed on at once, even on an idle ring, while a node asks for lost messages.",
     consensus:
       "How long the nodes can take to agree on a new ring, in milliseconds. By default, it is 1.2 times the whole token timeout; never set it lower than that.",
     merge: "How often a ring looks for other rings, in milliseconds.",

@@ -132,7 +132,7 @@ async function mayDelete(
   const all = objects.length === 1 ? objects[0]?.id : `all ${objects.length} objects`;
   const problem = `${what} is empty or has only comments, which deletes ${all}`;
   if (shell.switches.force) shell.warn(problem);
-  if (await shell.confirm(`${problem}. Go on? `, false)) return true;
+  if (await shell.confirm(`${problem}. Continue? `, false)) return true;
   shell.error(`${problem}; nothing was changed. If you want that, use "erase", "delete" or crm -F`);
   return false;
 }

@@ -19,7 +19,7 @@ const OPTIONS = [
     "transport",
   ].map((name) => `knet_${name}`),
 ];
-const LIVE = "All nodes must be online, and the ring encrypted. Services go on.";
+const LIVE = "All nodes must be online, and the ring encrypted. Services keep running.";
 
 /** Reads `NODE=ADDRESS... [options NAME=VALUE...]`. @throws CrmError */
 function settingsIn(words: readonly string[]): Pick<LinkSetupRequest, "addresses" | "options"> {

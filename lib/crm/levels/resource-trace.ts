@@ -115,7 +115,7 @@ function traceCommand(name: "trace" | "untrace", summary: string): Command {
   return {
     name,
     summary,
-    usage: `<rsc> [<op> [<interval>]${isTrace ? " [<folder>]" : ""}]`,
+    usage: `<rsc> [<op> [<interval>]${isTrace ? " [<directory>]" : ""}]`,
     min: 1,
     max: isTrace ? 4 : 3,
     help:

@@ -33,7 +33,10 @@ export class StateFiles {
     this.waiting.delete(effect.path);
     this.write(effect);
     if (this.thread.finish(TOKEN_SHARE * tokenMs)) return;
-    this.log("warning", `The disk is slow: the ring goes on while ${effect.path} is being written`);
+    this.log(
+      "warning",
+      `The disk is slow: the ring keeps running while ${effect.path} is being written`,
+    );
   }
 
   private write({ path, data, mode }: PersistEffect): void {

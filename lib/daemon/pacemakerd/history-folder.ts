@@ -112,7 +112,7 @@ export class HistoryFolder {
     const why = whyNewerFile("history", formatOfLines(beginningOf(path)), path);
     if (why === undefined) return false;
     if (!this.reported.has(number))
-      this.warnings.push(`${why}. The history goes on in other files`);
+      this.warnings.push(`${why}. The history continues in other files`);
     this.reported.add(number);
     return true;
   }

@@ -52,7 +52,7 @@ function foldersFile(steps: readonly InstallStep[]): string {
       " ",
     ),
   );
-  return `# The folders of the cluster's daemons\n${lines.join("\n")}\n`;
+  return `# The directories of the cluster's daemons\n${lines.join("\n")}\n`;
 }
 
 /** Returns the target of a link relative to its folder, so that it also leads to the program in an image that is not running. */

@@ -153,7 +153,7 @@ ${folders}    # The packages of the originals mask their units when they are rem
     if [ -n "$2" ] && corosync --pid > /dev/null 2>&1; then
         echo "${UPGRADE_HINT}"
     fi
-    # The originals delete the folders that are now ours.
+    # The originals delete the directories that are now ours.
     if [ -z "$2" ] && dpkg-query --control-path pacemaker-common postrm > /dev/null 2>&1; then
         echo "Do not purge the packages of corosync and Pacemaker: that would delete this cluster's configuration."
     fi

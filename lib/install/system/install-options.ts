@@ -18,7 +18,7 @@ export const INSTALL_OPTIONS: readonly OptionSpec[] = [
     long: ["root"],
     kind: "value",
     value: "DIR",
-    help: "Use DIR as the root folder, for building a package; nothing outside it is changed",
+    help: "Use DIR as the root directory, for building a package; nothing outside it is changed",
   },
   { key: "systemd", long: ["systemd"], kind: "flag", help: "Use systemd units" },
   { key: "sysv", long: ["sysv"], kind: "flag", help: "Use scripts in /etc/init.d" },

@@ -110,7 +110,7 @@ export async function surveyNodes(
   const answers = await askAll(session, { ask: "configuration" }, names);
   const other = answers.find(({ text }) => !isSameConf(text, file.text));
   if (other !== undefined) {
-    const text = `${other.node} has another corosync.conf than this host. "crm corosync diff" shows the difference, "crm corosync push" copies this host's file`;
+    const text = `${other.node} has another corosync.conf than this host. "crm corosync diff" shows the diff, "crm corosync push" copies this host's file`;
     throw new CrmError(text, Exit.configError);
   }
   const isMixed = answers.some(({ knowsChanges }) => knowsChanges !== true);

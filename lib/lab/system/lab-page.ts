@@ -26,7 +26,7 @@ function chooseHost(lab: Lab, wanted: string | undefined): string {
 }
 
 const notStarted = ({ spec }: Lab) =>
-  "The cluster is not started yet. The page shows it as soon as it is:\n" +
+  "The cluster is not started yet. The web UI shows it as soon as it is:\n" +
   spec.hosts
     .map(({ name }) => `  quorate lab --name ${spec.name} exec ${name} service corosync start`)
     .join("\n");

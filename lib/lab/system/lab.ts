@@ -50,7 +50,7 @@ export function labFolder(name: string, uid: number): string {
   }
   const home = uid === 0 ? `/run/quorate-lab/${name}` : join(homedir(), ".quorate/lab", name);
   if (!/^[\w@%+=:,./-]+$/.test(home)) {
-    throw new CrmError(`the folder of the lab, "${home}", must not contain spaces or quotes`);
+    throw new CrmError(`the directory of the lab, "${home}", must not contain spaces or quotes`);
   }
   return home;
 }
@@ -88,7 +88,7 @@ export function binaryFolder(needed: boolean): string | undefined {
     if (!needed) return undefined;
     if ((error as { code?: string }).code !== "EACCES") throw error;
     const text =
-      "this user cannot read the folder of the quorate binary; move the binary to a folder that everyone can read";
+      "this user cannot read the directory of the quorate binary; move the binary to a directory that everyone can read";
     throw new CrmError(text, Exit.insufficientPrivileges);
   }
 }

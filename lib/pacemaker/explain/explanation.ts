@@ -121,7 +121,7 @@ export interface NodeExplanation extends NodeDecision {
   /** Score when the choice was made; undefined if the node was not allowed. */
   readonly score: Score | undefined;
   readonly reasons: readonly Reason[];
-  /** What makes the resource able to run there. All of them are necessary, in this sequence. */
+  /** What makes the resource able to run there. All of them are necessary, in this order. */
   readonly remedies: readonly Remedy[];
 }
 

@@ -62,7 +62,7 @@ export function nodeRemedies(
 function endStandby({ cib }: ClusterStatus, node: NodeState): Remedy {
   const { name, standbyOnFail } = node;
   if (standbyOnFail) {
-    return command(["crm", "resource", "cleanup", name], "on-fail=standby; mend it first");
+    return command(["crm", "resource", "cleanup", name], "on-fail=standby; fix it first");
   }
   const state = cib.status?.children.find((s) => attr(s, "uname") === name);
   const transient = state === undefined ? undefined : child(state, "transient_attributes");
@@ -101,7 +101,7 @@ function nodeRemedy(
 export function cleanup(resource: ResourceState, node: string): Remedy {
   return command(
     ["crm", "resource", "cleanup", resource.name, node],
-    "once the cause of the failure is mended",
+    "once the cause of the failure is fixed",
   );
 }
 
@@ -169,7 +169,7 @@ export function remediesFor(
       return [
         command(
           ["crm", "resource", "meta", wholeOf(resource), "set", "allow-unhealthy-nodes", "true"],
-          `or mend what the health attributes of ${node.name} report`,
+          `or fix what the health attributes of ${node.name} report`,
         ),
       ];
     case "discovery":

@@ -201,7 +201,7 @@ export class Silence {
     if (without.length === 0 || !others.every((nodeId) => this.negotiates(nodeId) === true)) return;
     if (this.hurried > 0) for (const [member] of late) this.hurriedOut.add(keyOf(member));
     const names = listText(without.map((nodeId) => membership.nameOf(nodeId)));
-    this.context.log("error", `pacemakerd on ${names} does not respond: going on without it`);
+    this.context.log("error", `pacemakerd on ${names} does not respond: continuing without it`);
     this.context.multicast({ kind: "anew", label: membership.label, without, isSilent: true });
   }
 }

@@ -1,4 +1,4 @@
-/** The report as one HTML page that works on its own: how long each service is missing, the worst cases in time, advice, and films. */
+/** The report as one HTML page that works on its own: how long each service is down, the worst cases in time, advice, and films. */
 
 import { countText } from "../../base/count-text.ts";
 import { listText } from "../../base/list-text.ts";
@@ -113,12 +113,12 @@ function factsHtml(report: RehearsalReport): string {
 
 function cellHtml(outage: OutageSummary | undefined, story: number, isTried: boolean): string {
   if (outage === undefined) {
-    return `<td><span class="none">${isTried ? "not missing" : "not tried"}</span></td>`;
+    return `<td><span class="none">${isTried ? "not down" : "not tried"}</span></td>`;
   }
   const { worstMs, usualMs, lost, times } = outage;
   const share = Math.log(worstMs / SHORTEST_MS) / Math.log(LONGEST_MS / SHORTEST_MS);
   const width = Math.round(100 * Math.min(1, Math.max(0.04, share)));
-  const title = `Usually ${durationText(usualMs)}; missing after ${countText(times, "failure")}`;
+  const title = `Usually ${durationText(usualMs)}; down after ${countText(times, "failure")}`;
   return lost > 0
     ? `<td><button class="lost" data-story="${story}"><span>${FAILED} stays down</span></button></td>`
     : `<td><button data-story="${story}" title="${title}"><i style="width:${width}%"></i><span>${durationText(worstMs)}</span></button></td>`;
@@ -157,7 +157,7 @@ function caseHtml(one: WorstCase, at: number, spanMs: number): string {
   const names = listText([...new Set(outages.map(({ service }) => service))], 3);
   const bar =
     outages.length === 0
-      ? "<em>nothing is missing</em>"
+      ? "<em>nothing is down</em>"
       : `<i${isLost ? ' class="open"' : ""} style="left:${share(from)}%;width:${share(until - from)}%"></i>` +
         `<em style="left:${share(until)}%">${isLost ? "stays down" : durationText(until - from)}</em>`;
   return `<li><button data-story="${at}" aria-pressed="false"><span><b>${escapeHtml(eventText(one.name))}</b><small>${escapeHtml(
@@ -264,7 +264,7 @@ export function rehearsalPage(facts: PageFacts): string {
   const films =
     cases.length === 0
       ? ""
-      : `<section><h2>How long each service is missing</h2><p>The longest time after each kind of failure. Choose one to see its worst case.</p>${tableHtml(report, cases)}</section>
+      : `<section><h2>How long each service is down</h2><p>The longest time after each kind of failure. Choose one to see its worst case.</p>${tableHtml(report, cases)}</section>
 <section><h2>The worst case of each kind</h2><p>The time without a service, from the moment of the failure.</p>${casesHtml(cases)}</section>
 <section id="film"><h2 id="title"></h2>${filmHtml(report, filmed)}</section>`;
   const advice =

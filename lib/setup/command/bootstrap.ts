@@ -183,7 +183,7 @@ async function wholeInit(setup: Setup, request: ClusterSetupRequest): Promise<vo
   const attempt = async (work: Promise<void>, again: string): Promise<void> => {
     const done = await orError(work);
     if (done instanceof CrmError)
-      failures.push(`${done.message}\nWhen that is mended, run ${again}`);
+      failures.push(`${done.message}\nWhen that is fixed, run ${again}`);
   };
   for (const login of others.values()) {
     const again = `"crm cluster join -c ${session.hostName}" on ${login.host}`;

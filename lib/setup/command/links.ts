@@ -144,7 +144,7 @@ function checkHosts(
   const why = others.map(
     (link) => `link ${link} is down on ${listText(cutOff(names, health, link))}`,
   );
-  const text = `without link ${plan.link} the ring would split: ${why.join(", ")}. Mend that first; "crm corosync status" shows the links`;
+  const text = `without link ${plan.link} the ring would split: ${why.join(", ")}. Fix that first; "crm corosync status" shows the links`;
   throw new CrmError(text, Exit.unsafe);
 }
 

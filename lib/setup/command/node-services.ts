@@ -137,7 +137,7 @@ async function awaitManagers(
   if (await waitUntil(session, PATIENCE_MS, haveEnded)) return;
   setup.info(`waiting for the services on ${names} to stop; "crm status" there shows them`);
   if (await waitUntil(session, STOP_MS, haveEnded)) return;
-  const text = `${names} has not stopped; "crm status" there shows why. Run this command again when that is mended`;
+  const text = `${names} has not stopped; "crm status" there shows why. Run this command again when that is fixed`;
   throw new CrmError(text, Exit.timeout);
 }
 

@@ -160,7 +160,7 @@ export async function askOverRing(
   return new Map(answers.flatMap((one) => (one.isUnknown === true ? [] : [[one.node, one]])));
 }
 
-/** Returns what each node answers, or why it does not, in the sequence of the nodes. */
+/** Returns what each node answers, or why it does not, in the order of the nodes. */
 export async function askEach(
   setup: Setup,
   nodes: readonly NamedNode[],

@@ -211,7 +211,7 @@ function needsMaintenance({ force }: Setup, { status }: Running): boolean {
   }
   const managed = [...new Set(active.filter((one) => one.managed).map(({ name }) => name))];
   if (managed.length === 0 || force) return managed.length > 0;
-  const text = `nothing was changed: the cluster must restart, which would stop ${listText(managed, 3)}. With "crm -F", the services go on in maintenance mode, unprotected for a moment`;
+  const text = `nothing was changed: the cluster must restart, which would stop ${listText(managed, 3)}. With "crm -F", the services keep running in maintenance mode, unprotected for a moment`;
   throw new CrmError(text, Exit.unsafe);
 }
 
@@ -225,7 +225,7 @@ async function aroundRestart(
   const maintain = (isOn: boolean) =>
     crm(setup.session, "-F", "configure", "property", `maintenance-mode=${isOn}`);
   if (isMaintained) {
-    setup.info("services go on in maintenance mode");
+    setup.info("services keep running in maintenance mode");
     await maintain(true);
   }
   try {

@@ -18,7 +18,7 @@ import type { RouteHandler } from "./route-handler.ts";
 function actionOf(command: string): ClusterAction {
   const action = findAction(command);
   if (action !== undefined) return action;
-  const text = `the page cannot run "${command}"; run it on a node, or use Change if it changes the configuration`;
+  const text = `the web UI cannot run "${command}"; run it on a node, or use Change if it changes the configuration`;
   throw new CrmError(text, Exit.usage);
 }
 

@@ -33,7 +33,7 @@ const idsOf = (changes: readonly Consequence[]) => [
   ...new Set(changes.flatMap(({ resource }) => resource ?? [])),
 ];
 
-/** Returns such as "web will be away for 3 seconds, mail for 2 seconds", the longest first. */
+/** Returns such as "web will be down for 3 seconds, mail for 2 seconds", the longest first. */
 function absences(changes: readonly Consequence[]): string {
   const sorted = changes
     .filter((change) => change.outage !== undefined)
@@ -41,7 +41,7 @@ function absences(changes: readonly Consequence[]): string {
   const times = Map.groupBy(sorted, ({ outage }) => (outage ? spokenTime(outage) : ""));
   const parts = [...times].map(([time, some], at) => {
     const names = spokenNames(idsOf(some));
-    return at === 0 ? `${names} will be away for ${time}` : `${names} for ${time}`;
+    return at === 0 ? `${names} will be down for ${time}` : `${names} for ${time}`;
   });
   const spoken = parts.slice(0, SPOKEN_NAMES).join(", ");
   const rest = parts.length - SPOKEN_NAMES;

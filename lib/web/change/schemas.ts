@@ -52,7 +52,7 @@ export const timetableSchema: Schema<TimetableView> = record<TimetableView>({
           endMs: number(),
         }),
       ),
-      away: text("How long the service is away"),
+      away: text("How long the service is down"),
     }),
   ),
   isComplete: flag("All steps have run before, so that their times are known"),

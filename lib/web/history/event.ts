@@ -23,7 +23,7 @@ export interface EventDetail {
   readonly steps: readonly StoryStep[];
   /** Undefined if nobody changed anything. */
   readonly change?: VersionChange;
-  /** Why the difference cannot be shown. */
+  /** Why the diff cannot be shown. */
   readonly trouble?: string;
   /** How often the configuration was changed since then. */
   readonly changesSince: number;

@@ -1,4 +1,4 @@
-/** What the cluster did after an event, step by step, and which services were away meanwhile. */
+/** What the cluster did after an event, step by step, and which services were down meanwhile. */
 import { listText } from "../../base/list-text.ts";
 import { isEndOf } from "../../pacemaker/history/plans.ts";
 import type { HistoryEntry, PlanEntry } from "../../pacemaker/history/record.ts";
@@ -56,7 +56,7 @@ function outageTexts(found: readonly ServiceOutage[], now: number): readonly str
         some.map(({ resource }) => resource),
         4,
       );
-      return `${names} ${some.length === 1 ? one : several} away for ${secondsText((to ?? now) - from)}`;
+      return `${names} ${some.length === 1 ? one : several} down for ${secondsText((to ?? now) - from)}`;
     }),
   );
 }
@@ -77,7 +77,7 @@ export function storyOf(
   const end = reaction.at(-1)?.at ?? at;
   const hidden = steps.length - shown.length;
   const away = outageTexts(outages(services, { from: at - REST_MS, to: end }, now), now);
-  const summary = away.length === 0 ? "no service was away" : listText(away, 4);
+  const summary = away.length === 0 ? "no service was down" : listText(away, 4);
   const isDone = reaction.reduce(plansAfter, []).length === 0;
   return [
     // That a lost node was fenced is one of the next steps.

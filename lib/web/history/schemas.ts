@@ -87,7 +87,7 @@ export const eventDetail: Schema<EventDetail> = record<EventDetail>({
     "What the cluster did",
   ),
   change: optional(versionChange),
-  trouble: optional(text("Why the difference cannot be shown")),
+  trouble: optional(text("Why the diff cannot be shown")),
   changesSince: number("How often the configuration was changed since then"),
   current: text("The version now"),
   commands: list(text(), "Commands that show the same"),

@@ -132,7 +132,7 @@ export function historyMetrics(
     {
       name: "quorate_transition_duration_seconds",
       type: "histogram",
-      help: "How long transitions took until they were complete, or another one went on",
+      help: "How long transitions took until they were complete, or another one took over",
       samples: transitionSamples(tally),
     },
     metric(

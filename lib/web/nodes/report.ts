@@ -75,7 +75,7 @@ interface Sentences {
 function spareText({ votes, needed }: NonNullable<RingFacts["quorum"]>): string {
   const spare = votes - needed;
   if (spare <= 0) return "If one more node fails, the cluster stops.";
-  return `${capital(numberWord(spare))} of them may fail, and the others go on.`;
+  return `${capital(numberWord(spare))} of them may fail, and the others keep running.`;
 }
 
 function brokenLinks({ nodes }: RingFacts): Sentences | undefined {

@@ -49,7 +49,7 @@ function quorumStatement({
   const voters = nodes.filter(({ isVoter }) => isVoter);
   const isAbsent = ({ condition }: NodeRow) => ["stopped", "off", "silent"].includes(condition);
   const absent = voters.filter(isAbsent).map(({ id }) => id);
-  const missing = absent.length === 0 ? "" : ` ${opening(subject(absent, "nodes"))} missing.`;
+  const missing = absent.length === 0 ? "" : ` ${opening(subject(absent, "nodes"))} unreachable.`;
   const present = voters.length - absent.length;
   const needed = votesNeeded === undefined ? "" : `, and ${numberWord(votesNeeded)} are needed`;
   return [
@@ -174,7 +174,7 @@ function settingStatements({ isMaintenance, isStopAll }: Situation): Statement[]
     found.push({ lead, also: lead, brief: "everything is stopped" });
   }
   if (isMaintenance) {
-    const lead = "The cluster is in maintenance: it neither watches nor mends anything.";
+    const lead = "The cluster is in maintenance: nothing is monitored or recovered.";
     found.push({ lead, also: lead, brief: "in maintenance" });
   }
   return found;

@@ -104,7 +104,7 @@ function setAside(
   state: "standby" | "maintenance",
 ): Concern {
   const effect =
-    state === "standby" ? "It runs no services." : "Its services are neither watched nor mended.";
+    state === "standby" ? "It runs no services." : "Its services are not monitored or recovered.";
   const who =
     past.set === undefined || past.setBy === undefined || past.setBy === ""
       ? ""

@@ -87,7 +87,7 @@ function failureConcern(
     advice: [
       {
         command: commandText({ words: ["crm", "resource", "cleanup", row.id, ...where] }),
-        note: "Mend the cause, then clear the failure:",
+        note: "Fix the cause, then clear the failure:",
       },
     ],
   };

@@ -81,7 +81,7 @@ const resource = record<ResourceRow>({
   parent: optional(text("The group that it is a part of")),
   section: oneOf<ResourceRow["section"]>({ services: "", everywhere: "", fencing: "" }),
   about: text("Its address, its directory, or its agent"),
-  cells: list(cell, "What it does on each node, in the sequence of the nodes"),
+  cells: list(cell, "What it does on each node, in the order of the nodes"),
   since: optional(time()),
   cameFrom: optional(text("The node that it moved away from a short time ago")),
 });
@@ -136,7 +136,7 @@ const outlook = record<Outlook>({
 export const snapshotSchema: Schema<Snapshot> = record<Snapshot>({
   cluster,
   nodes: list(record<NodeRow>(nodeFields)),
-  resources: list(resource, "In the sequence of the configuration"),
+  resources: list(resource, "In the order of the configuration"),
   concerns: list(concernSchema, "What needs a person"),
   moments: list(moment, "What happened in the last hour"),
   outlooks: list(outlook, "What would happen next, if all is well now"),

@@ -122,7 +122,7 @@ export class Gate {
     }
     const user = await accounts.member(name);
     if (user === undefined) {
-      log(`${name} cannot use the page, because this account is not in the group ${MEMBERS}`);
+      log(`${name} cannot use the web UI, because this account is not in the group ${MEMBERS}`);
       const text = `${name} is not in the group ${MEMBERS} on ${host}. \`usermod -aG ${MEMBERS} ${name}\` changes that`;
       return refused(403, text);
     }

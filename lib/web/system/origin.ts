@@ -23,7 +23,7 @@ export function originProblem(
   const host = headers.get("host") ?? "";
   if (!HOST.test(host)) return "The request does not say which host it is for";
   if (isForLocalOnly && !LOOPBACK_NAME.test(host)) {
-    return `This page is only for people on this machine, under the name localhost, not ${host}`;
+    return `This web UI is only for people on this machine, under the name localhost, not ${host}`;
   }
   // Browsers compute this one, so it is right behind a proxy too. They only send it over TLS and on localhost.
   const site = headers.get("sec-fetch-site");

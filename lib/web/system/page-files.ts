@@ -25,7 +25,7 @@ async function bundle(): Promise<Readonly<Record<string, PageFile>>> {
     splitting: true,
     publicPath: "/",
   });
-  if (!success) throw new AggregateError(logs, "the page cannot be bundled");
+  if (!success) throw new AggregateError(logs, "the web UI cannot be bundled");
   const files = await Promise.all(
     outputs.map(async (output) => {
       const name = `/${output.path.replace(/^\.?\//, "")}`;

@@ -129,7 +129,7 @@ export async function runSupervisor(session: Session, options: WebOptions): Prom
   };
   try {
     const port = await supervisor.start(first);
-    session.print(`The page is at ${addressOf(session, options, port)}\n`);
+    session.print(`The web UI is at ${addressOf(session, options, port)}\n`);
     reportReady();
     await new Promise<void>((resolve) => {
       onSignals({ SIGINT: resolve, SIGTERM: resolve, SIGHUP: () => void reload() });

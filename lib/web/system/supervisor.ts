@@ -174,7 +174,7 @@ export class WebSupervisor {
     const { problem } = message.started;
     if (problem === undefined) this.options.onListening?.();
     if (this.onStarted !== undefined) this.onStarted(message.started);
-    else if (problem !== undefined) this.options.warn(`The page cannot be reached: ${problem}`);
+    else if (problem !== undefined) this.options.warn(`The web UI cannot be reached: ${problem}`);
   }
 
   private async call(call: WebCall): Promise<void> {

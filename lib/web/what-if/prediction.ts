@@ -14,7 +14,7 @@ export type PredictedCell = "started" | "promoted" | "unpromoted" | "none";
 /** Where a service is afterwards. */
 export interface PredictedRow {
   readonly id: string;
-  /** In the sequence of the nodes. */
+  /** In the order of the nodes. */
   readonly cells: readonly PredictedCell[];
   /** Where it is now. */
   readonly before: readonly PredictedCell[];

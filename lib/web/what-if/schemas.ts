@@ -13,7 +13,7 @@ import type {
 const cells = () =>
   list(
     oneOf<PredictedCell>({ started: "", promoted: "", unpromoted: "", none: "" }),
-    "In the sequence of the nodes",
+    "In the order of the nodes",
   );
 
 export const predictionSchema: Schema<Prediction> = record<Prediction>({

@@ -59,7 +59,7 @@ function absenceText(absences: readonly PredictedOutage[]): readonly string[] {
   return [...byTime].slice(0, SPOKEN_TIMES).map(([time, some]) => {
     const names = some.map(({ service }) => service);
     const about = /^\d/.test(time) ? `about ${time}` : time;
-    return `${verb(names, "is", "are")} away for ${about}`;
+    return `${verb(names, "is", "are")} down for ${about}`;
   });
 }
 
@@ -114,7 +114,7 @@ export function whatIfDetail(
 const policyTexts: Readonly<Record<NoQuorumPolicy, string>> = {
   stop: "it stops its services",
   freeze: "it keeps what it runs, and starts nothing else",
-  ignore: "it goes on all the same",
+  ignore: "it continues anyway",
   demote: "it demotes promoted services, and keeps the rest",
   fence: "its nodes are fenced",
 };
@@ -134,6 +134,6 @@ export function sideText(
   const counted = `${votes} of ${countText(expected, "vote")}`;
   if (!isQuorate && 2 * votes > expected) return `Without quorum, ${policyTexts[policy]}`;
   if (isFenced) return `${counted}: the other side fences it`;
-  if (isQuorate) return `${counted}: it has quorum and goes on`;
+  if (isQuorate) return `${counted}: it has quorum and continues`;
   return `${counted}, no quorum: ${policyTexts[policy]}`;
 }

@@ -45,7 +45,7 @@ function resultOf(e: Explanation, node: NodeExplanation): string {
   }
 }
 
-/** Returns the columns, in the sequence of the nodes. */
+/** Returns the columns, in the order of the nodes. */
 export function columnsOf(e: Explanation): readonly WhyNode[] {
   return e.nodes.map((node) => ({
     name: node.node,

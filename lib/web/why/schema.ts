@@ -34,7 +34,7 @@ const node = record<WhyNode>({
 const factor = record<WhyFactor>({
   title: text(),
   detail: text(),
-  changes: list(number(), "What it adds to the score of each node, in the sequence of the nodes"),
+  changes: list(number(), "What it adds to the score of each node, in the order of the nodes"),
 });
 
 const companion = record<WhyCompanion>({
@@ -61,11 +61,11 @@ export const whyViewSchema: Schema<WhyView> = record<WhyView>({
     record<WhyOption>({
       title: text(),
       text: text("What it costs"),
-      advice: list(adviceSchema, "All of it is necessary, in this sequence"),
+      advice: list(adviceSchema, "All of it is necessary, in this order"),
     }),
     "What would change that",
   ),
-  companions: list(companion, "Resources that go along, in the sequence in which they start"),
+  companions: list(companion, "Resources that go along, in the order in which they start"),
   companionText: text(),
   moves: list(record<WhyMove>({ at: time(), text: text() }), "The newest first"),
   command: text("The same in a shell"),

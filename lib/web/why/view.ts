@@ -22,7 +22,7 @@ export interface WhyNode {
 export interface WhyFactor {
   readonly title: string;
   readonly detail: string;
-  /** In the sequence of the nodes. */
+  /** In the order of the nodes. */
   readonly changes: readonly number[];
 }
 
@@ -31,7 +31,7 @@ export interface WhyOption {
   readonly title: string;
   /** What it costs, and what it leaves behind. */
   readonly text: string;
-  /** All of it is necessary, in this sequence. */
+  /** All of it is necessary, in this order. */
   readonly advice: readonly Advice[];
 }
 

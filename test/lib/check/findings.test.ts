@@ -1,4 +1,4 @@
-/** Each rule of `quorate check`: one fault in a cluster that has none, what is reported, and the commands that mend it. */
+/** Each rule of `quorate check`: one fault in a cluster that has none, what is reported, and the commands that fix it. */
 import { expect, test } from "bun:test";
 import { pause } from "../../../lib/adopt/pause.ts";
 import { findings } from "../../../lib/check/findings.ts";

@@ -25,7 +25,7 @@ test.each([GUARD, STOPPED])(
     const { exit, out, err } = await rehearse(WEB, words, change);
     expect(exit).toBe(1);
     expect(out).toContain("worse: web, without any failure: runs → does not run");
-    expect(out).not.toMatch(/better|No service was missing/);
+    expect(out).not.toMatch(/better|No service was down/);
     expect(err).toContain("too long: web does not run");
   },
 );

@@ -166,7 +166,7 @@ test("in a huge cluster, all failures share two starts, and the report says what
   expect(text).toContain(
     "Left out, because it takes too long in a cluster of this size: all power cut.",
   );
-  expect(text).toMatch(/service7 +9\.0 s\n\n1999 other services were never missing\./);
+  expect(text).toMatch(/service7 +9\.0 s\n\n1999 other services were never down\./);
 });
 
 test("reports contain no passwords", () => {

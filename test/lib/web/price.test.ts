@@ -24,7 +24,7 @@ test("the headline says what will be away and for how long, the longest first", 
     change("start", "check", undefined, "b"),
   ];
   expect(priceOf(changes, 10)).toEqual({
-    headline: "web will be away for 3 seconds, mail for 2 seconds.",
+    headline: "web will be down for 3 seconds, mail for 2 seconds.",
     detail:
       "web restarts, mail moves to a and check starts. The other 10 resources stay as they are.",
     isInterrupting: true,
@@ -33,24 +33,24 @@ test("the headline says what will be away and for how long, the longest first", 
 
 test("what does not return is named before what does", () => {
   expect(headline(change("restart", "web", "a", "a", 900), change("stop", "db", "a"))).toBe(
-    "db stops on a. web will be away for less than a second.",
+    "db stops on a. web will be down for less than a second.",
   );
   expect(headline(change("fence", undefined, "a"), change("move", "db", "a", "b", 61_000))).toBe(
-    "a is fenced. db will be away for 61 seconds.",
+    "a is fenced. db will be down for 61 seconds.",
   );
 });
 
 test("an instance that stops is no loss if another one takes over", () => {
   const changes = [change("stop", "db", "a"), change("promote", "db", "b", "b", 2000)];
-  expect(headline(...changes)).toBe("db will be away for 2 seconds.");
+  expect(headline(...changes)).toBe("db will be down for 2 seconds.");
 });
 
 test("times that were never measured are not promised", () => {
   expect(headline(change("move", "db", "a", "b", 5900, false))).toBe(
-    "db will be away for at least 5 seconds.",
+    "db will be down for at least 5 seconds.",
   );
   expect(headline(change("move", "db", "a", "b", 0, false))).toBe(
-    "db will be away for a moment or longer.",
+    "db will be down for a moment or longer.",
   );
 });
 
@@ -76,7 +76,7 @@ test("long names and many nodes are counted, so that the sentences stay short", 
     ...{ outage: { ms: 3000, isComplete: true }, steps: [] },
   }));
   expect(priceOf(moves)).toMatchObject({
-    headline: `${moves[0]?.resource} and 4 others will be away for 3 seconds.`,
+    headline: `${moves[0]?.resource} and 4 others will be down for 3 seconds.`,
     detail: `${moves[0]?.resource} and 4 others move.`,
   });
 });

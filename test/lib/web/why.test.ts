@@ -135,7 +135,7 @@ describe("a resource away from home", () => {
     ]);
   });
 
-  test("its group and what follows it go along, in the sequence in which they start", () => {
+  test("its group and what follows it go along, in the order in which they start", () => {
     expect(view.companions.map(({ id, text }) => `${id}: ${text}`)).toEqual([
       "ip: starts first, stops last",
       "web: starts last, stops first",

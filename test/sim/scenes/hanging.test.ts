@@ -41,7 +41,7 @@ test("a manager that beats, but does not publish its state, is left out", () => 
   stage.view("server8").publish = () => {};
   stage.event(() => stage.world.killManager(stage.node("server7")));
   expect(stage.untilLogged("pacemakerd on server8 does not respond")).toBeLessThan(60);
-  // After the second time it stays away, and the others go on.
+  // After the second time it stays away, and the others keep running.
   stage.configure("primitive late ocf:pacemaker:Dummy");
   stage.until("it starts", () => stage.hostsOf("late") !== "", 100);
 });

@@ -174,7 +174,7 @@ export class Forecast {
       const lost = lostServices(side.after, after).filter((name) => !devices.has(name));
       const spoken = [...new Set(spokenNames(this.status, lost).values())];
       const what =
-        spoken.length === 0 ? "everything goes on" : `${listText(spoken, 3)} would be lost`;
+        spoken.length === 0 ? "everything keeps running" : `${listText(spoken, 3)} would be lost`;
       return [{ node, text: isQuorate ? what : `no quorum: ${what}`, isBad: lost.length > 0 }];
     });
   }

@@ -63,19 +63,19 @@ export function SetUpIpmi() {
       {choices.value?.nodes.map((node) => (
         <TextField
           key={node}
-          label={`Address of the board of ${node}`}
+          label={`Address of the BMC of ${node}`}
           value={addresses[node] ?? ""}
           onChange={(ip) => change({ addresses: { ...addresses, [node]: ip.trim() } })}
         />
       ))}
       <TextField
-        label="User on the boards"
+        label="BMC user"
         value={username}
         isNeeded
         onChange={(next) => change({ username: next })}
       />
       <label class="field">
-        <span>Password on the boards</span>
+        <span>BMC password</span>
         <input
           type="password"
           autocomplete="new-password"
@@ -85,7 +85,7 @@ export function SetUpIpmi() {
         />
       </label>
       <p class="quiet">
-        A board loses its power with its host. For that case, add a second fencing level.
+        A BMC loses its power with its host. For that case, add a second fencing level.
       </p>
     </EditForm>
   );

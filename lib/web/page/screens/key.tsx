@@ -31,13 +31,13 @@ const nodes: readonly Entry[] = [
   [nodeMarks.standby, "Standby", "set aside by somebody; also a resource stopped by hand"],
   [momentMarks.changed, "Changed", "a new version of the configuration"],
   [momentMarks.moved, "Moved", "services that went to another node"],
-  [momentMarks.mended, "Mended itself", "a node came back, a service started again"],
+  [momentMarks.mended, "Recovered", "a node came back, a service started again"],
   [concernMarks.attention, "Worth knowing", "all works, but something could be better"],
 ];
 
 const colors = [
   ["--run", "Works", "marks and lines of what is in service"],
-  ["--bad", "Needs somebody", "never for anything that mends itself"],
+  ["--bad", "Needs somebody", "never for anything that recovers by itself"],
   ["--hand", "A person did this", "changes, standby, maintenance, focus"],
   ["--ink", "Ink", "text, and the one button that acts"],
 ] as const;

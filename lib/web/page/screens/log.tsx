@@ -53,7 +53,7 @@ function headline({ missing, nodes }: LogAnswer): string {
   if (gone.length === 0)
     return nodes.length === 1 ? "The log." : `The log of all ${numberWord(nodes.length)} nodes.`;
   const logs = `The log of ${numberWord(known)} ${known === 1 ? "node" : "nodes"}`;
-  return `${logs}; ${subject(gone, "nodes")} missing.`;
+  return `${logs}; ${subject(gone, "nodes")} unreachable.`;
 }
 
 /** Nodes have the same sequence on every screen. */

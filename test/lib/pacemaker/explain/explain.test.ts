@@ -221,7 +221,7 @@ test("the text says where a resource runs, why not elsewhere, and what would cha
   ).toBe(`webserver is running on server6, and will restart: resource definition change.
   server8: not possible because of its failures there
     last failure: start: error occurred, 2017-05-26T22:42; fail count INFINITY, migration-threshold INFINITY
-    to change this: crm resource cleanup webserver server8  # once the cause of the failure is mended
+    to change this: crm resource cleanup webserver server8  # once the cause of the failure is fixed
 `);
   expect(text("a")).toStartWith("a is not running: target-role of a is Stopped.\n");
   expect(explain(own, "nothing")).toEqual([]);
@@ -273,7 +273,7 @@ const QUESTIONS: readonly (readonly [string, ClusterWords, string, LiveFacts, st
     "web",
     {},
     `web has failed on n1 and n2, and will be stopped: no node can run it (n1 and n2: start failed, syntax error in httpd.conf).
-  to change this: crm resource cleanup web n1  # once the cause of the failure is mended`,
+  to change this: crm resource cleanup web n1  # once the cause of the failure is fixed`,
   ],
   [
     "Why does it not move back?",
@@ -298,7 +298,7 @@ const QUESTIONS: readonly (readonly [string, ClusterWords, string, LiveFacts, st
     "fs",
     {},
     `fs is blocked on n1: its stop failed on n1, so it may still be running there (/srv is busy).
-  to change this: crm resource cleanup fs n1  # once the cause of the failure is mended`,
+  to change this: crm resource cleanup fs n1  # once the cause of the failure is fixed`,
   ],
   [
     "What is an orphan?",

@@ -71,7 +71,7 @@ test("an unchanged text changes nothing, and has no plan", async () => {
 
 test("a plan names the price and the difference, and its commit writes exactly that", async () => {
   const planned = await plan((text) => `${text}location away web -inf: one\n`);
-  expect(planned.plan?.headline).toBe("web will be away for a moment or longer.");
+  expect(planned.plan?.headline).toBe("web will be down for a moment or longer.");
   expect(planned.plan?.staying).toEqual(["mail"]);
   expect(planned.difference).toEqual([{ mark: "+", text: "location away web -inf: one" }]);
   expect(cib()).not.toContain('id="away"');
@@ -177,7 +177,7 @@ test("a button knows what its command costs, and runs nothing else", async () =>
     isInterrupting: true,
   });
   expect((await preview("crm resource restart web")).answer.headline).toStartWith(
-    "web will be away",
+    "web will be down",
   );
   expect((await preview("crm resource cleanup web")).answer.isInterrupting).toBe(false);
   expect(cib()).not.toContain("target-role");

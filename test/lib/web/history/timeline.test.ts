@@ -131,7 +131,7 @@ test("the story of an event tells what the cluster did, and how long services we
     "+0 server6 was lost",
     "+2 server6 was fenced (reboot) by server7 for pacemaker-controld",
     "+3 web started on server8",
-    "+4 all is done; web was away for 3.0 s",
+    "+4 all is done; web was down for 3.0 s",
   ]);
 });
 

@@ -71,7 +71,7 @@ const cases: readonly Case[] = [
     when: "there is no quorum, this is worse than what it stops",
     lines: ["no-quorum", "state b unclean", "state c unclean"],
     headline: "This part of the cluster has no quorum, so it stops everything.",
-    detail: /^One of three votes is here, and two are needed. b and c are missing./,
+    detail: /^One of three votes is here, and two are needed. b and c are unreachable./,
     brief: "no quorum",
   },
   {
@@ -131,7 +131,7 @@ const cases: readonly Case[] = [
   {
     when: "the cluster is in maintenance",
     lines: ["set maintenance-mode=true"],
-    headline: "The cluster is in maintenance: it neither watches nor mends anything.",
+    headline: "The cluster is in maintenance: nothing is monitored or recovered.",
     brief: "in maintenance",
   },
   {

@@ -89,7 +89,7 @@ function Versions() {
       </div>
       {trouble.value !== "" && <p class="soft">{trouble.value}</p>}
       {change.value !== undefined && lines.length === 0 && <p class="soft">They are the same.</p>}
-      {lines.length > 0 && <Difference lines={lines} label="Difference of the two versions" />}
+      {lines.length > 0 && <Difference lines={lines} label="Diff of the two versions" />}
       {from.value !== "" && (
         <Command text={`quorate history diff ${from.value} ${to.value}`.trim()} />
       )}

@@ -70,7 +70,7 @@ describe("a node dies", () => {
   test("without fencing, the others wait until it must have stopped, and a group is named as a whole", () => {
     const found = predicted(WEB, { dead: ["a"] });
     // 2.2 s to notice it, 1 s to let it stop, and two starts of 2 s.
-    expect(found.headline).toBe("If a dies now, G is away for about 7 seconds.");
+    expect(found.headline).toBe("If a dies now, G is down for about 7 seconds.");
     expect(found.detail).toBe("G comes back on b.");
     expect(places(found)).toEqual(["ip: b", "web: b", "mail: b"]);
     expect(found.command).toBe("crm_simulate -S -L --node-fail a");
@@ -78,7 +78,7 @@ describe("a node dies", () => {
 
   test("with fencing, it is fenced first, and nobody knows how long that takes", () => {
     const found = predicted(FENCED, { dead: ["a"] });
-    expect(found.headline).toBe("If a dies now, G is away for at least 6 seconds.");
+    expect(found.headline).toBe("If a dies now, G is down for at least 6 seconds.");
     expect(found.detail).toStartWith("a is fenced first.");
     expect(found.timetable.rows[0]?.verb).toBe("is fenced");
     expect(found.timetable.isComplete).toBe(false);
@@ -157,7 +157,7 @@ describe("a service fails", () => {
 
   test("the time until the monitor notices it counts", () => {
     const found = predicted(WEB, { failures: [{ resource: "mail", times: 1 }] });
-    expect(found.headline).toBe("If mail fails now, mail is away for about 13 seconds.");
+    expect(found.headline).toBe("If mail fails now, mail is down for about 13 seconds.");
     expect(found.detail).toContain("10 seconds until a monitor notices");
   });
 

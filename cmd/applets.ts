@@ -1,7 +1,7 @@
 /** The table of tools. build.ts creates a link for each traditional name, `quorate help` lists them, dispatch.ts loads one. */
 import { table } from "../lib/base/table.ts";
 import type { Tool, Toolbox } from "../lib/cli/tool.ts";
-import type { DaemonName } from "../lib/tools/daemon-metadata.ts";
+import type { DaemonName } from "../lib/tools/manager/daemon-metadata.ts";
 
 export interface Applet {
   readonly summary: string;

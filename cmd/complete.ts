@@ -7,7 +7,7 @@ import { Exit } from "../lib/base/exit.ts";
 import { type Candidate, completeOptions } from "../lib/cli/complete.ts";
 import { passThrough } from "../lib/cli/options.ts";
 import type { Session, ToolResult } from "../lib/cli/tool.ts";
-import { findCandidates } from "../lib/tools/completion.ts";
+import { findCandidates } from "../lib/shell/completion.ts";
 import { applets } from "./applets.ts";
 
 function found(candidates: readonly Candidate[]): ToolResult {

@@ -52,12 +52,14 @@ const FEATURES: readonly Module[] = [
   {
     folder: "check",
     mayImport: [
-      ...["base", "wire", "corosync", "crm", "adopt", ...PACEMAKER],
+      ...["base", "wire", "corosync", "crm", ...PACEMAKER],
       // Devices and levels must mean here what they mean to the fencer.
       "pacemaker/manager/fencer",
     ],
   },
-  command("check/command", "shell"),
+  command("check/command", "history/command", "shell"),
+
+  command("history/command"),
 
   { folder: "install", mayImport: ["corosync/conf", "agents"] },
   { folder: "install/package", mayImport: ["base", "install"] },
@@ -65,7 +67,7 @@ const FEATURES: readonly Module[] = [
 
   { folder: "join", mayImport: ["base"] },
   system("join/system"),
-  command("join/command", "join/system", "qdevice/server", "sbd/system", "web/backend"),
+  command("join/command", "join/system", "qdevice/server", "sbd/system"),
 
   { folder: "lab", mayImport: ["base", "install"] },
   system("lab/system", "install/system"),
@@ -76,17 +78,19 @@ const FEATURES: readonly Module[] = [
   system("qdevice/system"),
   system("qdevice/server/system", "qdevice/system"),
   system("qdevice/client/system", "qdevice/system", "qdevice/server", "client", "corosync/conf"),
-  command("qdevice/command", "qdevice/system"),
+  system("qdevice/command", "qdevice/system", "qdevice/server/system", "qdevice/client/system"),
 
   {
     folder: "rehearse",
     mayImport: ["base", "corosync", "simulator", "check", "crm", "pacemaker"],
   },
-  command("rehearse/command", "check", "check/command", "shell"),
+  command("rehearse/command", "check", "check/command", "history/command"),
+
+  command("report/command", "history/command"),
 
   { folder: "sbd", mayImport: ["base", "wire"] },
   system("sbd/system", "client"),
-  command("sbd/command", "sbd/system", "shell"),
+  command("sbd/command", "sbd/system"),
 
   command(
     "setup/command",
@@ -103,8 +107,15 @@ const FEATURES: readonly Module[] = [
   },
   { folder: "web/page", mayImport: ["web"] },
   system("web/system", "web/backend"),
-  // What if the network splits: the arithmetic of votes is corosync's.
-  command("web/backend", "check", "check/command", "shell", "corosync/quorum", "qdevice"),
+  command(
+    "web/backend",
+    "check",
+    "check/command",
+    "history/command",
+    "report/command",
+    "shell",
+    "corosync/quorum",
+  ),
 ];
 
 export const modules: readonly Module[] = [
@@ -145,7 +156,7 @@ export const modules: readonly Module[] = [
     folder: "daemon/pacemakerd",
     mayImport: [
       ...["base", "wire", "cli", "client", "runtime", "pacemaker", "agents"],
-      ...["corosync/conf", "adopt"],
+      "corosync/conf",
     ],
   },
   {
@@ -153,10 +164,13 @@ export const modules: readonly Module[] = [
     mayImport: ["base", "wire", "runtime", "pacemaker", "daemon/pacemakerd"],
   },
   { folder: "simulator", mayImport: ["base", "wire", "corosync", "pacemaker", "qdevice"] },
-  { folder: "tools", mayImport: [...FOR_COMMANDS, "shell"] },
+  { folder: "tools", mayImport: FOR_COMMANDS },
+  { folder: "tools/agents", mayImport: [...FOR_COMMANDS, "agents"] },
+  // What if the network splits: the arithmetic of votes is that of corosync and the quorum device.
+  { folder: "tools/corosync", mayImport: [...FOR_COMMANDS, "corosync/quorum", "qdevice"] },
   {
     folder: "shell",
-    mayImport: [...FOR_COMMANDS, "tools", "agents", "check/command", "setup/command"],
+    mayImport: [...FOR_COMMANDS, "tools", "history/command", "report/command"],
   },
   ...FEATURES,
 ];
@@ -194,7 +208,7 @@ export const bannedExceptions: readonly { readonly file: RegExp; readonly word: 
   { file: /^lib\/pacemaker\/manager\/message-codec\.ts$/, word: /from "node:zlib"/ },
   // The interactive shell works directly with the person's terminal.
   {
-    file: /^lib\/shell\/(terminal|line-editor|history-search|history-file|pager)\.ts$/,
+    file: /^lib\/shell\/(terminal|history-file|pager)\.ts$/,
     word: /./,
   },
 ];

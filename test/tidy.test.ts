@@ -136,9 +136,6 @@ test("agents import only base and runtime; only tests import tests", () => {
   expect(wrong).toEqual([]);
 });
 
-/** Import cycles in lib that exist only because of types; this list may only shrink. */
-const TYPE_CYCLES = ["lib/crm/levels/command-word.ts lib/crm/levels/shell.ts"];
-
 /** Returns the files of each import cycle. */
 function importCycles(from: readonly Source[], textOf: (source: Source) => string): string[] {
   const state = new Map<string, "open" | "done">();
@@ -170,7 +167,7 @@ test("there are no import cycles", () => {
 
 test("in lib, not even types make import cycles", () => {
   const lib = sources.filter(({ path }) => path.startsWith("lib/"));
-  expect(importCycles(lib, ({ text }) => text)).toEqual(TYPE_CYCLES);
+  expect(importCycles(lib, ({ text }) => text)).toEqual([]);
 });
 
 test("only modules with access to the machine use clock, randomness, input and output", () => {

@@ -13,7 +13,7 @@ import {
   lastAction,
   listedNodes,
   wholeNumber,
-} from "../../lib/tools/corosync.ts";
+} from "../../lib/tools/corosync/services.ts";
 import { CsError } from "../../lib/wire/ipc/cs-error.ts";
 import type { LinkStatus } from "../../lib/wire/ipc/services-cfg.ts";
 import type { IpcTransport } from "../../lib/wire/ipc/transport.ts";

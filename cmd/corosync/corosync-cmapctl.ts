@@ -16,7 +16,7 @@ import {
   failed,
   isResult,
   lastAction,
-} from "../../lib/tools/corosync.ts";
+} from "../../lib/tools/corosync/services.ts";
 import type { CmapType, CmapValue } from "../../lib/wire/cmap.ts";
 import { CsError } from "../../lib/wire/ipc/cs-error.ts";
 import { CmapTrack } from "../../lib/wire/ipc/services-cmap.ts";

@@ -2,7 +2,7 @@
 import { defineTool, type ToolResult } from "../../lib/cli/tool.ts";
 import { type CfgClient, connectCfg } from "../../lib/client/cfg.ts";
 import { type CpgClient, connectCpg } from "../../lib/client/cpg.ts";
-import { connectOrFail, isResult } from "../../lib/tools/corosync.ts";
+import { connectOrFail, isResult } from "../../lib/tools/corosync/services.ts";
 
 /** The name of a group, with unprintable bytes as \xNN or, if `raw`, decoded as UTF-8. */
 function groupText(group: string, raw: boolean): string {

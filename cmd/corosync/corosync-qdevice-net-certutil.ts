@@ -22,7 +22,7 @@ import {
   NODE_CERTIFICATES,
   REQUEST_FILE,
 } from "../../lib/qdevice/server/certificate-paths.ts";
-import { lastAction } from "../../lib/tools/corosync.ts";
+import { lastAction } from "../../lib/tools/corosync/services.ts";
 
 const NAME = "corosync-qdevice-net-certutil";
 const { database: folder } = NODE_CERTIFICATES;

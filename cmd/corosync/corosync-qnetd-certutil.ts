@@ -12,7 +12,7 @@ import {
 } from "../../lib/qdevice/command/arguments.ts";
 import { SERVER_CERTIFICATES } from "../../lib/qdevice/server/certificate-paths.ts";
 import { makeAuthority, signRequest } from "../../lib/qdevice/server/system/authority.ts";
-import { lastAction } from "../../lib/tools/corosync.ts";
+import { lastAction } from "../../lib/tools/corosync/services.ts";
 
 const { file: pemFile, database: folder } = SERVER_CERTIFICATES;
 

@@ -2,7 +2,7 @@
 import { helpText } from "../../lib/cli/help.ts";
 import { defineTool, type Tool } from "../../lib/cli/tool.ts";
 import { askDaemon, questionOptions } from "../../lib/qdevice/command/daemon-question.ts";
-import { lastAction } from "../../lib/tools/corosync.ts";
+import { lastAction } from "../../lib/tools/corosync/services.ts";
 
 const tool: Tool = defineTool({
   name: "corosync-qnetd-tool",

@@ -23,7 +23,7 @@ import {
   lastAction,
   listedNodes,
   wholeNumber,
-} from "../../lib/tools/corosync.ts";
+} from "../../lib/tools/corosync/services.ts";
 import type { QuorumNotification } from "../../lib/wire/ipc/services-quorum.ts";
 import { VotequorumFlag, type VotequorumInfo } from "../../lib/wire/ipc/services-votequorum.ts";
 import type { RingId } from "../../lib/wire/totem.ts";

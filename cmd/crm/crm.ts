@@ -1,33 +1,10 @@
-/**
- * crm: the cluster shell of lib/crm, for a single command (`crm configure show`), a script (`-f FILE`, stdin) or interactive
- * use (lib/crm/SHELL.md "Command line, scripts and exit codes").
- */
+/** crm: the cluster shell. */
 
-import { CrmError } from "../../lib/base/error.ts";
-import { Exit } from "../../lib/base/exit.ts";
-import { formatOfLines, whyNewerFile } from "../../lib/base/formats.ts";
-import { pastedOptionText } from "../../lib/base/look-alikes.ts";
-import { originalVersions } from "../../lib/base/original-versions.ts";
-import { versionLine } from "../../lib/base/version.ts";
-import { helpText } from "../../lib/cli/help.ts";
 import { flag, value } from "../../lib/cli/option-makers.ts";
-import { defineTool, type OptionSpec, type Session, type ToolResult } from "../../lib/cli/tool.ts";
-import {
-  commandLines,
-  physicalLines,
-  unfinishedCommand,
-  unquoted,
-} from "../../lib/crm/language/lexer.ts";
-import { pastedInArguments } from "../../lib/crm/language/pasted.ts";
-import { levelEntered } from "../../lib/crm/levels/command-word.ts";
-import { type Level, Shell, type ShellOptions, type Terminal } from "../../lib/crm/levels/shell.ts";
-import { top } from "../../lib/crm/levels/top.ts";
-import { hasErrors } from "../../lib/crm/message.ts";
-import { optionsPath } from "../../lib/crm/options.ts";
-import { isTerminal } from "../../lib/runtime/terminal.ts";
+import { defineTool, type OptionSpec, type Session, type Tool } from "../../lib/cli/tool.ts";
+import type { Ports } from "../../lib/crm/ports.ts";
+import { DISPLAYS, runCrm } from "../../lib/shell/command-line.ts";
 import { openPorts } from "../../lib/shell/ports.ts";
-
-const DISPLAYS = ["plain", "color", "uppercase"] as const;
 
 /** For help, manual and completion. readCommandLine parses them in its own way, as crmsh does. */
 const OPTIONS: readonly OptionSpec[] = [
@@ -42,211 +19,18 @@ const OPTIONS: readonly OptionSpec[] = [
   flag("version", undefined, "Show the version and exit"),
 ];
 
-interface CommandLine {
-  readonly file?: string;
-  readonly cib?: string;
-  /** A report, or the name of a session of the level `history`. */
-  readonly history?: string;
-  readonly switches: ShellOptions;
-  readonly words: readonly string[];
-  /** Messages about wrong switches and words that can be ignored. */
-  readonly warnings: string;
-}
-
-/** Parses the switches; the command begins with the first word without a dash. A ToolResult means that crm is already done. */
-function readCommandLine(args: readonly string[]): CommandLine | ToolResult {
-  let [file, cib, history]: (string | undefined)[] = [];
-  let display: ShellOptions["display"] = "color";
-  let [force, wait] = [false, false];
-  let warnings = "";
-  let at = 0;
-  for (; at < args.length && (args[at] ?? "").startsWith("-"); at++) {
-    const [name = "", attached] = splitSwitch(args[at] ?? "");
-    const argument = () => attached ?? args[++at] ?? "";
-    if (name === "-h" || name === "--help") return { exit: Exit.ok, out: helpText(tool) };
-    if (name === "--version") {
-      // Scripts search the first line for a number and may take the last one that they find there.
-      return { exit: Exit.ok, out: `crm ${originalVersions.crmsh}\n${versionLine("crm")}` };
-    }
-    if (name === "-F" || name === "--force") force = true;
-    else if (name === "-w" || name === "--wait") wait = true;
-    else if (name === "-f" || name === "--file") file = argument();
-    else if (name === "-c" || name === "--cib") cib = argument();
-    else if (name === "-D" || name === "--display") {
-      const word = argument();
-      const known = DISPLAYS.find((d) => d === word);
-      if (known !== undefined) display = known;
-      else warnings += `ERROR: ${word} not valid (choose one from ${DISPLAYS.join(",")})\n`;
-    } else if (name === "-H" || name === "--history") history = argument();
-    else if (name === "-X" || name === "--profile") argument();
-    else if (!["-d", "--debug", "-R", "--regression-tests"].includes(name)) {
-      const text = pastedOptionText(name) ?? `option ${name} not recognized`;
-      return { exit: Exit.error, err: `${text}\n${helpText(tool)}` };
-    }
-  }
-  const messages = pastedInArguments(args.slice(at));
-  for (const { level, word, text } of messages) {
-    warnings += `${level.toUpperCase()}: ${pastedOptionText(word) ?? text}\n`;
-  }
-  if (hasErrors({ messages })) {
-    const isPlan = planning.test(args.slice(at).join(" "));
-    return { exit: isPlan ? Exit.invalidParameter : Exit.error, err: warnings };
-  }
+/** The shell's ports, with the features that are built on the shell and therefore unknown to it. */
+function portsOf(session: Session): Ports {
   return {
-    ...(file === undefined ? {} : { file }),
-    ...(cib === undefined ? {} : { cib }),
-    ...(history === undefined ? {} : { history }),
-    switches: { force, wait, display },
-    words: args.slice(at).map(unquoted),
-    warnings,
+    ...openPorts(session),
+    setup: async (conduct) =>
+      (await import("../../lib/setup/command/port.ts")).setupPort(session, conduct),
+    risks: async (doc) =>
+      (await import("../../lib/check/command/risks.ts")).riskLines(session, doc),
   };
 }
 
-/** Splits a switch from its attached value: `--file=x` and `-fx`. */
-function splitSwitch(word: string): readonly [string, string | undefined] {
-  const long = /^(--[\w-]+)=(.*)$/s.exec(word);
-  if (long) return [long[1] ?? "", long[2]];
-  const short = /^(-[fcDHX])(.+)$/s.exec(word);
-  return short && !word.startsWith("--") ? [short[1] ?? "", short[2]] : [word, undefined];
-}
-
-/** Reads the preferences from the rc file. Lines with errors are reported and skipped, and so is a file of a newer version. */
-async function readPreferences(shell: Shell, session: Session): Promise<void> {
-  const path = optionsPath(session.env);
-  if (!session.exists(path)) return;
-  const stored = await shell.ports.host.readText(path);
-  const newer = whyNewerFile("preferences", formatOfLines(stored), path);
-  if (newer !== undefined) {
-    shell.warn(`${newer}. The default preferences apply`);
-    return;
-  }
-  shell.readingPreferences = true;
-  for (const { text } of commandLines(stored)) await shell.runLine(text);
-  await shell.leaveAll();
-  shell.readingPreferences = false;
-}
-
-async function runScript(shell: Shell, text: string): Promise<boolean> {
-  let ok = true;
-  const lines = physicalLines(text);
-  shell.report(unfinishedCommand(text));
-  for (const { text: command, line } of commandLines(text)) {
-    shell.line = line;
-    ok = (await shell.runLine(command, lines)) && ok;
-    if (shell.hasQuit) return ok;
-  }
-  return (await shell.leaveAll()) && ok;
-}
-
-/** Returns the levels that the command line can enter. `crm status` needs none of them, a change of the configuration one. */
-async function levelsFor(
-  line: CommandLine,
-  session: Session,
-): Promise<Readonly<Record<string, Level>>> {
-  const [first = "", second = ""] = line.words;
-  const isOne =
-    line.file === undefined && !line.history && !session.exists(optionsPath(session.env));
-  if (isOne && first === "status") return { top };
-  if (isOne && first === "configure" && second !== "") {
-    const { configure } = await import("../../lib/crm/levels/configure.ts");
-    if (configure.commands.some(({ name }) => name === second)) return { top, configure };
-  }
-  return (await import("../../lib/crm/levels/levels.ts")).levels;
-}
-
-/** Completion for bash: `--compgen POINT LINE`, with the cursor at POINT. Prints no candidates if anything goes wrong. */
-async function completions(session: Session, [point, text]: readonly string[]) {
-  const silent: Terminal = { out: () => {}, err: () => {}, columns: 80 };
-  const { levels } = await import("../../lib/crm/levels/levels.ts");
-  const { completeForBash } = await import("../../lib/crm/levels/complete.ts");
-  const switches = { force: false, wait: false, display: "plain" } as const;
-  const shell = new Shell(levels, openPorts(session), silent, switches);
-  const typed = (text ?? "").slice(0, Number(point));
-  const found = await completeForBash(shell, typed).catch(() => []);
-  return { exit: Exit.ok, out: found.map((candidate) => `${candidate}\n`).join("") };
-}
-
-/** Runs the interactive shell, starting in the level that the command line names. */
-async function runInteractive(line: CommandLine, session: Session): Promise<ToolResult> {
-  const { InteractiveTerminal } = await import("../../lib/shell/terminal.ts");
-  const terminal = new InteractiveTerminal();
-  const shell = await openShell(line, terminal.interruption.session(session), terminal);
-  if (line.words.length > 0 && !(await shell.run(line.words))) return { exit: Exit.error };
-  await terminal.interact(shell);
-  return { exit: Exit.ok };
-}
-
-/** The terminal for a single command or a script. Only a command typed by a person can ask questions and use a pager. */
-function commandTerminal(line: CommandLine, session: Session): Terminal {
-  const terminal: Terminal = {
-    out: (text) => session.print(text),
-    err: (text) => session.warn(text),
-    columns: session.columns ?? 80,
-  };
-  const isScript = line.file !== undefined || line.words.length === 0;
-  if (isScript || !isTerminal("stdin") || !isTerminal("stdout")) return terminal;
-  // Loaded on demand: most commands ask nothing and print little.
-  return {
-    ...terminal,
-    confirm: async (question) => {
-      const { InteractiveTerminal } = await import("../../lib/shell/terminal.ts");
-      return await new InteractiveTerminal().confirm(question);
-    },
-    page: async (text, pager) => (await import("../../lib/shell/pager.ts")).showPaged(text, pager),
-  };
-}
-
-async function openShell(line: CommandLine, session: Session, terminal: Terminal): Promise<Shell> {
-  const ports = openPorts(session);
-  if (levelEntered(line.words[0] ?? "", top) === "configure") ports.cib.prepare?.();
-  const levels = await levelsFor(line, session);
-  const shell = new Shell(levels, ports, terminal, line.switches);
-  await readPreferences(shell, session);
-  if (line.cib !== undefined) await ports.shadow.use(line.cib === "live" ? undefined : line.cib);
-  if (line.history !== undefined) {
-    const isReport = /^live$|\//.test(line.history) || session.exists(line.history);
-    const choose = isReport ? ["source"] : ["session", "load"];
-    await shell.run(["history", ...choose, line.history]);
-  }
-  return shell;
-}
-
-async function runCommandLine(line: CommandLine, session: Session): Promise<ToolResult> {
-  // If the command is only the name of a level, the shell or the script on stdin starts in that level.
-  const [word = ""] = line.words;
-  const entersLevel = line.words.length === 1 && levelEntered(word, top) !== undefined;
-  const takesLines = line.file === undefined && (line.words.length === 0 || entersLevel);
-  if (takesLines && isTerminal("stdin")) return await runInteractive(line, session);
-  const shell = await openShell(line, session, commandTerminal(line, session));
-  if (line.file !== undefined) {
-    let text: string;
-    try {
-      text = await shell.ports.host.readText(line.file);
-    } catch (error) {
-      if (!(error instanceof CrmError)) throw error;
-      return { exit: Exit.invalidParameter, err: `ERROR: ${error.message}\n` };
-    }
-    return exitOf(shell, await runScript(shell, text), text);
-  }
-  const ok = line.words.length === 0 || (await shell.run(line.words));
-  if (!takesLines) return exitOf(shell, (await shell.leaveAll()) && ok, line.words.join(" "));
-  const script = await shell.ports.host.readText("-");
-  return exitOf(shell, ok && (await runScript(shell, script)), script);
-}
-
-/** Commands with which exit code 1 can mean that there are changes, so that errors need another one. */
-const planning = /^\s*(conf\w*\s+)?(pla?n?|commit\s(.*\s)?--check)(\s|$)/m;
-
-/**
- * Returns the exit code: an error unless every command succeeded and every commit was written.
- * @param commands the text of the script, or the words of the command
- */
-function exitOf(shell: Shell, ok: boolean, commands: string): ToolResult {
-  if (ok && !shell.writeFailed) return { exit: shell.exit };
-  return { exit: planning.test(commands) ? Exit.invalidParameter : Exit.error };
-}
-
-const tool = defineTool({
+const tool: Tool = defineTool({
   name: "crm",
   summary: "The cluster shell",
   usage: "[OPTION ...] [COMMAND ...]",
@@ -263,14 +47,7 @@ const tool = defineTool({
     ["crm resource stop webip", "Stop a resource"],
   ],
   parsing: "pass",
-  run: async (options, session) => {
-    const [first, ...rest] = options.positionals;
-    if (first === "--compgen") return await completions(session, rest);
-    const line = readCommandLine(options.positionals);
-    if ("exit" in line) return line;
-    if (line.warnings !== "") session.warn(line.warnings);
-    return await runCommandLine(line, session);
-  },
+  run: ({ positionals }, session) => runCrm(tool, positionals, session, portsOf),
 });
 
 export default tool;

@@ -16,9 +16,9 @@ import {
 import { type AttributeRequest, connectAttributes } from "../../lib/client/attributes.ts";
 import { selectedNode } from "../../lib/tools/attributes/selected-node.ts";
 import { syncPoint, waitOption } from "../../lib/tools/attributes/wait-option.ts";
-import { daemonResult } from "../../lib/tools/daemon-connection.ts";
-import { localName } from "../../lib/tools/local-name.ts";
-import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
+import { localName } from "../../lib/tools/host/local-name.ts";
+import { daemonResult } from "../../lib/tools/manager/daemon-connection.ts";
+import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/output/tool-output.ts";
 
 const options: readonly OptionSpec[] = [
   value("name", "n", "NAME", "Name of the attribute", "Attribute"),

@@ -26,10 +26,10 @@ import { sectionPaths } from "../../lib/pacemaker/cib/elements.ts";
 import { CallOption, type CibOperation, emptyCib } from "../../lib/pacemaker/cib/operations.ts";
 import { schemaOf } from "../../lib/pacemaker/cib/schema.ts";
 import { problemText, validateCib } from "../../lib/pacemaker/cib/validate.ts";
-import { applyWithOneName } from "../../lib/tools/option-names.ts";
-import { type AccessForm, renderAccess } from "../../lib/tools/show-access.ts";
-import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
-import { xmlInput } from "../../lib/tools/xml-input.ts";
+import { applyWithOneName } from "../../lib/tools/cib/option-names.ts";
+import { type AccessForm, renderAccess } from "../../lib/tools/cib/show-access.ts";
+import { xmlInput } from "../../lib/tools/cib/xml-input.ts";
+import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/output/tool-output.ts";
 
 const DANGEROUS =
   "The supplied command is considered dangerous. To prevent accidental destruction of the " +

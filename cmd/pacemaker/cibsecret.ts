@@ -5,7 +5,7 @@ import { Exit } from "../../lib/base/exit.ts";
 import { inputs } from "../../lib/base/input-kinds.ts";
 import { hasName } from "../../lib/base/table.ts";
 import { defineTool } from "../../lib/cli/tool.ts";
-import { manageSecret, secretCommands, shareSecrets } from "../../lib/tools/cib-secret.ts";
+import { manageSecret, secretCommands, shareSecrets } from "../../lib/tools/resource/cib-secret.ts";
 
 const USAGE = `${Object.keys(secretCommands).join("|")} RESOURCE PARAMETER [VALUE]`;
 

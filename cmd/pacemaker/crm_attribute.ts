@@ -20,8 +20,8 @@ import {
 import { AttributeAccess } from "../../lib/tools/attributes/attribute-access.ts";
 import { attributeOptions } from "../../lib/tools/attributes/crm-attribute-options.ts";
 import { syncPoint } from "../../lib/tools/attributes/wait-option.ts";
-import { listOptions } from "../../lib/tools/list-options.ts";
-import { type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
+import { listOptions } from "../../lib/tools/output/list-options.ts";
+import { type ToolOutput, withOutput } from "../../lib/tools/output/tool-output.ts";
 
 function usage(text: string): CrmError {
   return new CrmError(text, Exit.usage);

@@ -22,7 +22,7 @@ import {
   outputOptions,
   type ToolOutput,
   withOutput,
-} from "../../lib/tools/tool-output.ts";
+} from "../../lib/tools/output/tool-output.ts";
 
 type Role = "original" | "new" | "patch";
 

@@ -18,7 +18,7 @@ import {
   type Session,
   type ToolResult,
 } from "../../lib/cli/tool.ts";
-import { outputOptions, withOutput } from "../../lib/tools/tool-output.ts";
+import { outputOptions, withOutput } from "../../lib/tools/output/tool-output.ts";
 
 interface Namespace {
   readonly describe: (code: number) => CodeText;

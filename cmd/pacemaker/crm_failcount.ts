@@ -14,7 +14,7 @@ import {
 } from "../../lib/cli/tool.ts";
 import type { AttributeSelector } from "../../lib/pacemaker/cib/attributes.ts";
 import { AttributeAccess } from "../../lib/tools/attributes/attribute-access.ts";
-import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
+import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/output/tool-output.ts";
 import resourceTool from "./crm_resource.ts";
 
 /** Returns the part of a fail count's name that names the operation; "" if all operations count. */

@@ -26,7 +26,7 @@ import {
   type StatusRequest,
   wantsMessages,
 } from "../../lib/tools/monitor/status-request.ts";
-import { htmlOptions } from "../../lib/tools/tool-output.ts";
+import { htmlOptions } from "../../lib/tools/output/tool-output.ts";
 
 const FORMATS = ["console", "text", "xml", "json", "html", "none"];
 const FORMATS_TEXT = FORMATS.join(", ");

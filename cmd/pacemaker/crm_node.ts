@@ -20,13 +20,13 @@ import { connectCib } from "../../lib/client/cib.ts";
 import { type ControllerNode, connectController } from "../../lib/client/controller.ts";
 import { connectFencer } from "../../lib/client/fencer.ts";
 import { connectLauncher } from "../../lib/client/pacemakerd.ts";
-import { daemonResult, reach } from "../../lib/tools/daemon-connection.ts";
+import { daemonResult, reach } from "../../lib/tools/manager/daemon-connection.ts";
 import {
   outputOptions,
   PlainError,
   type ToolOutput,
   withOutput,
-} from "../../lib/tools/tool-output.ts";
+} from "../../lib/tools/output/tool-output.ts";
 
 const DANGEROUS =
   "The supplied command is considered dangerous.  To prevent accidental destruction of the " +

@@ -18,14 +18,14 @@ import {
 } from "../../lib/cli/tool.ts";
 import { askHostsIfPossible } from "../../lib/client/host-exchange.ts";
 import { nodeNames } from "../../lib/crm/objects.ts";
+import { REPORTED_HISTORY } from "../../lib/history/command/sources.ts";
+import { collectHost, suspiciousLines } from "../../lib/report/command/collect.ts";
+import { reportedHistory } from "../../lib/report/command/history.ts";
+import type { Span } from "../../lib/report/command/log-slice.ts";
+import { masker } from "../../lib/report/command/mask.ts";
+import { parseReportTime } from "../../lib/report/command/report-time.ts";
+import { writeReport } from "../../lib/report/command/write.ts";
 import { zoneOffset } from "../../lib/runtime/zone.ts";
-import { REPORTED_HISTORY } from "../../lib/tools/history/sources.ts";
-import { collectHost, suspiciousLines } from "../../lib/tools/report/collect.ts";
-import { reportedHistory } from "../../lib/tools/report/history.ts";
-import type { Span } from "../../lib/tools/report/log-slice.ts";
-import { masker } from "../../lib/tools/report/mask.ts";
-import { parseReportTime } from "../../lib/tools/report/report-time.ts";
-import { writeReport } from "../../lib/tools/report/write.ts";
 import type { HostAnswer } from "../../lib/wire/host-exchange.ts";
 
 /** The period without -f: most problems are noticed within half a day. */

@@ -18,9 +18,10 @@ import { type CibSource, openCib } from "../../lib/client/cib-source.ts";
 import { ManagerError } from "../../lib/client/pacemaker.ts";
 import type { CibDoc } from "../../lib/pacemaker/cib/document.ts";
 import { readStatus } from "../../lib/pacemaker/status/status.ts";
-import { listOptions } from "../../lib/tools/list-options.ts";
-import { clusterInstant } from "../../lib/tools/local-time.ts";
+import { clusterInstant } from "../../lib/tools/host/local-time.ts";
 import { logStatus } from "../../lib/tools/monitor/status-log.ts";
+import { listOptions } from "../../lib/tools/output/list-options.ts";
+import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/output/tool-output.ts";
 import {
   agentActions,
   agentOptionProblem,
@@ -49,7 +50,6 @@ import {
 } from "../../lib/tools/resource/queries.ts";
 import { ban, clear, move } from "../../lib/tools/resource/relocate.ts";
 import { restart } from "../../lib/tools/resource/restart.ts";
-import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
 
 const QUERIES = "Queries";
 const COMMANDS = "Commands";

@@ -23,8 +23,8 @@ import {
   type DateOutcome,
   evaluateDateExpression,
 } from "../../lib/pacemaker/rules/date-expression.ts";
-import { localInstant, parseInstant } from "../../lib/tools/local-time.ts";
-import { outputOptions, withOutput } from "../../lib/tools/tool-output.ts";
+import { localInstant, parseInstant } from "../../lib/tools/host/local-time.ts";
+import { outputOptions, withOutput } from "../../lib/tools/output/tool-output.ts";
 
 interface Verdict {
   readonly exit: ExitCode;

@@ -28,7 +28,7 @@ import {
   outputOptions,
   type ToolOutput,
   withOutput,
-} from "../../lib/tools/tool-output.ts";
+} from "../../lib/tools/output/tool-output.ts";
 
 /** What every command gets. */
 interface Job {

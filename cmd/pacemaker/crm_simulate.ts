@@ -35,8 +35,9 @@ import {
 } from "../../lib/pacemaker/simulate/inject.ts";
 import { type Simulation, simulate } from "../../lib/pacemaker/simulate/run.ts";
 import { readStatus } from "../../lib/pacemaker/status/status.ts";
-import { localTime } from "../../lib/tools/local-time.ts";
+import { localTime } from "../../lib/tools/host/local-time.ts";
 import { logStatus } from "../../lib/tools/monitor/status-log.ts";
+import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/output/tool-output.ts";
 import {
   type Clock,
   clockOf,
@@ -45,7 +46,6 @@ import {
   upgraded,
   withSchemaOf,
 } from "../../lib/tools/simulate/input.ts";
-import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
 
 const NOT_VALIDATED =
   'Schema validation of configuration is disabled (support for validate-with set to "none" is deprecated and will be removed in a future release)';

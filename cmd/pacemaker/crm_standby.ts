@@ -11,7 +11,7 @@ import {
 } from "../../lib/cli/tool.ts";
 import type { AttributeSelector } from "../../lib/pacemaker/cib/attributes.ts";
 import { AttributeAccess, type NodeSelector } from "../../lib/tools/attributes/attribute-access.ts";
-import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
+import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/output/tool-output.ts";
 
 type Lifetime = "forever" | "reboot";
 

@@ -25,14 +25,14 @@ import { failureText, resultCodeOf } from "../../lib/client/cib-error.ts";
 import { type CibSource, openCib } from "../../lib/client/cib-source.ts";
 import { sectionOf } from "../../lib/pacemaker/cib/document.ts";
 import { CallOption, type CibRequest } from "../../lib/pacemaker/cib/operations.ts";
-import { localTime } from "../../lib/tools/local-time.ts";
+import { localTime } from "../../lib/tools/host/local-time.ts";
 import {
   cdataElement,
   outputOptions,
   PlainError,
   type ToolOutput,
   withOutput,
-} from "../../lib/tools/tool-output.ts";
+} from "../../lib/tools/output/tool-output.ts";
 
 interface Job {
   readonly given: ParsedOptions;

@@ -24,14 +24,14 @@ import {
   worstLevel,
 } from "../../lib/pacemaker/view/verification.ts";
 import { prepareForInput } from "../../lib/runtime/engine/large-input.ts";
-import { clusterInstant } from "../../lib/tools/local-time.ts";
+import { xmlInput } from "../../lib/tools/cib/xml-input.ts";
+import { clusterInstant } from "../../lib/tools/host/local-time.ts";
 import {
   outputOptions,
   PlainError,
   type ToolOutput,
   withOutput,
-} from "../../lib/tools/tool-output.ts";
-import { xmlInput } from "../../lib/tools/xml-input.ts";
+} from "../../lib/tools/output/tool-output.ts";
 
 /** Exit codes of Pacemaker 1.1.10, on which older scripts rely. */
 const CLASSIC_EXITS = { error: 2, warning: 1 } as const;

@@ -17,19 +17,19 @@ import {
 import { openCib } from "../../lib/client/cib-source.ts";
 import { connectController } from "../../lib/client/controller.ts";
 import { connectLauncher, launcherStates } from "../../lib/client/pacemakerd.ts";
-import { daemonResult, reach } from "../../lib/tools/daemon-connection.ts";
+import { daemonResult, reach } from "../../lib/tools/manager/daemon-connection.ts";
 import {
   type ListedNode,
   type ListedNodeKind,
   listedNodes,
   NODE_KINDS,
-} from "../../lib/tools/listed-nodes.ts";
+} from "../../lib/tools/manager/listed-nodes.ts";
 import {
   outputOptions,
   PlainError,
   type ToolOutput,
   withOutput,
-} from "../../lib/tools/tool-output.ts";
+} from "../../lib/tools/output/tool-output.ts";
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 

@@ -3,7 +3,7 @@
 import { Exit } from "../../lib/base/exit.ts";
 import { originalVersions } from "../../lib/base/original-versions.ts";
 import { defineTool, type Tool } from "../../lib/cli/tool.ts";
-import { type DaemonName, daemonMetadata } from "../../lib/tools/daemon-metadata.ts";
+import { type DaemonName, daemonMetadata } from "../../lib/tools/manager/daemon-metadata.ts";
 
 /** Returns the tool that replaces one daemon. */
 export function daemonTool(name: DaemonName): Tool {

@@ -26,7 +26,7 @@ import {
   type ToolResult,
 } from "../../lib/cli/tool.ts";
 import { zoneOffset } from "../../lib/runtime/zone.ts";
-import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
+import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/output/tool-output.ts";
 
 /** How times are printed. */
 interface Form {

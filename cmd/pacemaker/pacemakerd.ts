@@ -39,7 +39,7 @@ import {
 } from "../../lib/runtime/pidfile.ts";
 import { debugSignals, onSignals } from "../../lib/runtime/signals.ts";
 import { reportAlive } from "../../lib/runtime/systemd.ts";
-import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/tool-output.ts";
+import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/output/tool-output.ts";
 import { IpcError, type IpcTransport } from "../../lib/wire/ipc/transport.ts";
 
 const EXIT_RUNNING = 100;

@@ -30,7 +30,7 @@ import {
   reboot,
   unfence,
 } from "../../lib/tools/fencing/operations.ts";
-import { htmlOptions, outputOptions, withOutput } from "../../lib/tools/tool-output.ts";
+import { htmlOptions, outputOptions, withOutput } from "../../lib/tools/output/tool-output.ts";
 
 const commands = table<FencingCommand>({
   register,

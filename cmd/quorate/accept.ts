@@ -1,7 +1,7 @@
 /** `quorate accept`: this node gives up a configuration that keeps it, or the whole cluster, from working. */
 import { Exit } from "../../lib/base/exit.ts";
 import { defineTool } from "../../lib/cli/tool.ts";
-import { acceptConfiguration } from "../../lib/tools/accept.ts";
+import { acceptConfiguration } from "../../lib/tools/manager/accept.ts";
 
 export default defineTool({
   name: "accept",

@@ -28,7 +28,6 @@ import {
   originalObstacles,
   runningPrograms,
 } from "../../lib/adopt/system/cluster-programs.ts";
-import { ADOPT_LOG_FILE } from "../../lib/adopt/texts.ts";
 import { CrmError, messageOf } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
 import { flag, value } from "../../lib/cli/option-makers.ts";
@@ -37,6 +36,7 @@ import { unlessOtherCluster } from "../../lib/client/other-cluster.ts";
 import { confPath } from "../../lib/corosync/conf/path.ts";
 import type { InstallOptions } from "../../lib/install/layout.ts";
 import { readInstallOptions } from "../../lib/install/system/install-options.ts";
+import { ADOPT_LOG_FILE } from "../../lib/pacemaker/cib/adoption-mark.ts";
 import { bootIdentity } from "../../lib/runtime/boot-identity.ts";
 import { localTransport } from "../../lib/runtime/ipc/transport.ts";
 import { isTerminal } from "../../lib/runtime/terminal.ts";

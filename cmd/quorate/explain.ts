@@ -17,7 +17,7 @@ import { constraintScore, explain } from "../../lib/pacemaker/explain/explain.ts
 import { explanationsJson } from "../../lib/pacemaker/explain/json.ts";
 import { explanationText } from "../../lib/pacemaker/render/explanation.ts";
 import { schedule } from "../../lib/pacemaker/scheduler/schedule.ts";
-import { clusterInstant, localTime } from "../../lib/tools/local-time.ts";
+import { clusterInstant, localTime } from "../../lib/tools/host/local-time.ts";
 
 async function run(given: ParsedOptions, session: Session): Promise<ToolResult> {
   const [name, node, ...rest] = given.positionals;
@@ -52,7 +52,7 @@ async function run(given: ParsedOptions, session: Session): Promise<ToolResult> 
       found.map(async (explanation) => {
         const text = explanationText(explanation, display);
         if (!isLive) return text;
-        const { lastPlan } = await import("../../lib/tools/history/latest.ts");
+        const { lastPlan } = await import("../../lib/history/command/latest.ts");
         const last = await lastPlan(session, explanation.resource);
         return last === undefined ? text : `${text}  last change: ${last}\n`;
       }),

@@ -10,16 +10,16 @@ import {
   type Session,
   type ToolResult,
 } from "../../lib/cli/tool.ts";
+import { History } from "../../lib/history/command/history.ts";
+import { stashedPairs } from "../../lib/history/command/search.ts";
+import type { UndoOptions } from "../../lib/history/command/undo.ts";
 import type { CibDoc } from "../../lib/pacemaker/cib/document.ts";
 import { maskedLines, withMaskedReason } from "../../lib/pacemaker/history/masking.ts";
 import { ENTRY_KINDS, type HistoryEntry } from "../../lib/pacemaker/history/record.ts";
 import { historyLines, sentenceOf } from "../../lib/pacemaker/history/sentences.ts";
 import type { HistoryQuestion } from "../../lib/pacemaker/history/timeline.ts";
+import { parseReportTime } from "../../lib/report/command/report-time.ts";
 import { zoneOffset } from "../../lib/runtime/zone.ts";
-import { History } from "../../lib/tools/history/history.ts";
-import { stashedPairs } from "../../lib/tools/history/search.ts";
-import type { UndoOptions } from "../../lib/tools/history/undo.ts";
-import { parseReportTime } from "../../lib/tools/report/report-time.ts";
 import type { TimeSpan } from "../../lib/wire/host-exchange.ts";
 
 /** How many entries are shown if no time is given. */
@@ -90,8 +90,8 @@ function spansIn(text: string): readonly TimeSpan[] {
 
 /** Prints this host's entries of the period as they are recorded. They can be read with --source, and other hosts ask for them. */
 async function recordedLines(given: ParsedOptions, session: Session): Promise<ToolResult> {
-  const { excerpt } = await import("../../lib/tools/history/excerpt.ts");
-  const { openOwnHistory } = await import("../../lib/tools/history/sources.ts");
+  const { excerpt } = await import("../../lib/history/command/excerpt.ts");
+  const { openOwnHistory } = await import("../../lib/history/command/sources.ts");
   const { from = 0, to = session.now() } = questionOf(given, session);
   const asked = given.value("spans");
   const spans = asked === undefined ? [{ from, to }] : spansIn(asked);
@@ -136,7 +136,7 @@ const show: Subcommand = async (given, session, [name, ...rest]) => {
   const isPlain = showsSecrets(given, session);
   const history = await openHistory(given, session);
   const doc = await shown(history, (await history.version(name)).doc, isPlain);
-  const { configurationText } = await import("../../lib/tools/history/configurations.ts");
+  const { configurationText } = await import("../../lib/history/command/configurations.ts");
   return { exit: Exit.ok, out: configurationText(doc, given.flag("xml"), isPlain) };
 };
 
@@ -147,7 +147,7 @@ const diff: Subcommand = async (given, session, [from, to, ...rest]) => {
   const isPlain = showsSecrets(given, session);
   const history = await openHistory(given, session);
   const { currentConfiguration, differenceText } = await import(
-    "../../lib/tools/history/configurations.ts"
+    "../../lib/history/command/configurations.ts"
   );
   const before = await shown(history, (await history.version(from)).doc, isPlain);
   const later =
@@ -160,7 +160,7 @@ const diff: Subcommand = async (given, session, [from, to, ...rest]) => {
 };
 
 async function undoOptions(given: ParsedOptions): Promise<UndoOptions> {
-  const { FACT_KINDS } = await import("../../lib/tools/history/facts.ts");
+  const { FACT_KINDS } = await import("../../lib/history/command/facts.ts");
   return { force: given.flag("force"), asked: chosen(given, "with", FACT_KINDS) };
 }
 
@@ -171,7 +171,7 @@ const restore: Subcommand = async (given, session, [name, ...rest]) => {
   }
   const options = await undoOptions(given);
   const version = await (await openHistory(given, session)).version(name);
-  const { restoreVersion } = await import("../../lib/tools/history/undo.ts");
+  const { restoreVersion } = await import("../../lib/history/command/undo.ts");
   const out = await restoreVersion(session, version, options, given.flag("exact"));
   return { exit: Exit.ok, out };
 };
@@ -181,7 +181,7 @@ const revert: Subcommand = async (given, session, [name, ...rest]) => {
     throw new CrmError("usage: quorate history revert VERSION [--with KIND] [--force]", Exit.usage);
   }
   const options = await undoOptions(given);
-  const { revertChange } = await import("../../lib/tools/history/undo.ts");
+  const { revertChange } = await import("../../lib/history/command/undo.ts");
   const out = await revertChange(session, await openHistory(given, session), name, options);
   return { exit: Exit.ok, out };
 };

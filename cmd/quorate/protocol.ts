@@ -6,7 +6,7 @@ import { defineTool } from "../../lib/cli/tool.ts";
 import { openCib } from "../../lib/client/cib-source.ts";
 import { protocolJson, protocolText } from "../../lib/pacemaker/render/versions.ts";
 import type { ProtocolState } from "../../lib/pacemaker/status/programs.ts";
-import { ProtocolLevel } from "../../lib/tools/protocol-level.ts";
+import { ProtocolLevel } from "../../lib/tools/manager/protocol-level.ts";
 
 const USAGE = "[show | lower LEVEL | raise | waive NODE ...]";
 

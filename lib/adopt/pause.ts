@@ -7,6 +7,7 @@ import { CrmError } from "../base/error.ts";
 import { Exit } from "../base/exit.ts";
 import { formatOfJson, whyNewer } from "../base/formats.ts";
 import { attr, element, idOf, withChild, type XmlElement } from "../base/xml/node.ts";
+import { hasRecord, PAUSE_ID } from "../pacemaker/cib/adoption-mark.ts";
 import { sectionOf, withSection } from "../pacemaker/cib/document.ts";
 import { withNvpair } from "../pacemaker/cib/properties.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
@@ -30,7 +31,6 @@ export interface PauseRecord {
 }
 
 const OPTIONS_ID = "cib-bootstrap-options";
-const PAUSE_ID = "quorate-adopt";
 const RECORD = `${PAUSE_ID}-record`;
 const HELD = `${PAUSE_ID}-held`;
 const MAINTENANCE = "maintenance-mode";
@@ -67,11 +67,6 @@ function editSet(
   return withSection(root, "crm_config", (config = element("crm_config")) =>
     withChild(config, withId(id), (set = element("cluster_property_set", { id })) => edit(set)),
   );
-}
-
-/** Returns whether a CIB has the record of a change, even if somebody has ended the pause since. */
-export function hasRecord(root: XmlElement): boolean {
-  return findSet(root, PAUSE_ID) !== undefined;
 }
 
 /** Returns whether the cluster with this CIB leaves all services alone because of a change. */

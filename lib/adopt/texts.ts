@@ -1,8 +1,8 @@
 /** What `quorate adopt` says while it works. */
-import { listText } from "../base/list-text.ts";
-import { type NodeJob, otherStack, type Stack } from "./model.ts";
 
-export const ADOPT_LOG_FILE = "/var/log/quorate-adopt.log";
+import { listText } from "../base/list-text.ts";
+import { ADOPT_LOG_FILE } from "../pacemaker/cib/adoption-mark.ts";
+import { type NodeJob, otherStack, type Stack } from "./model.ts";
 
 /** Returns the command that leads to this stack. */
 export function commandFor(goal: Stack): string {
@@ -43,15 +43,6 @@ export function pausedAdvice(goal: Stack, state = PAUSED): string {
     `To go back, run on every node:  ${commandFor(otherStack(goal))}`
   );
 }
-
-/** For whoever finds the record of a change. Its direction is not in the record, and only all nodes together can end it. */
-export const UNFINISHED = {
-  what: "quorate adopt has not finished",
-  why:
-    "It has put the services into maintenance, at first with fencing off, and only its end turns both back. " +
-    `It continues by itself when all nodes are up, and ${ADOPT_LOG_FILE} says what it waits for. ` +
-    `If it does not, run \`${commandFor("quorate")}\` on every node, or \`${commandFor("original")}\` for the originals.`,
-} as const;
 
 /** Returns what is about to happen, for the people who must agree. */
 export function descriptionOf(

@@ -1,8 +1,9 @@
 /** Checks the state of services: those that do not run, have no primary, or that the cluster does not look after. */
-import { hasRecord } from "../adopt/pause.ts";
+
 import { listText } from "../base/list-text.ts";
 import { isTrue } from "../base/truth.ts";
 import { attr, child } from "../base/xml/node.ts";
+import { hasRecord } from "../pacemaker/cib/adoption-mark.ts";
 import { nvpairValue } from "../pacemaker/cib/attributes.ts";
 import { type Schedule, scheduleStatus } from "../pacemaker/scheduler/schedule.ts";
 import { parseRole, Role } from "../pacemaker/status/roles.ts";

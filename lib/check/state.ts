@@ -1,11 +1,10 @@
 /** Checks the current state: quorum, nodes, resources that do not run, failures. */
 
-import { hasRecord } from "../adopt/pause.ts";
-import { UNFINISHED } from "../adopt/texts.ts";
 import { listText } from "../base/list-text.ts";
 import { exitCode } from "../base/result-code.ts";
 import { isTrue } from "../base/truth.ts";
 import { attr } from "../base/xml/node.ts";
+import { hasRecord, UNFINISHED } from "../pacemaker/cib/adoption-mark.ts";
 import { nvpairValue } from "../pacemaker/cib/attributes.ts";
 import { leafFailCount } from "../pacemaker/status/failcounts.ts";
 import { protocolState } from "../pacemaker/status/programs.ts";

@@ -109,8 +109,6 @@ export interface ClusterPort {
   /** Begins to load the code that a commit needs, because one will follow soon. */
   prepare?(): void;
   verify(doc: CibDoc): Promise<VerifyResult>;
-  /** Returns the risks that `quorate check` finds in a configuration, and that no check of the shell names: one line for each. */
-  risks(doc: CibDoc): Promise<readonly string[]>;
   /** Returns the output of crm_mon -1 for a document. */
   status(doc: CibDoc): Promise<string>;
   /** Returns the output of crm_resource -L. */
@@ -241,6 +239,8 @@ export interface Ports {
   readonly host: HostPort;
   readonly system: SystemPort;
   readonly history: HistoryPort;
-  /** Loads what changes hosts. @throws CrmError if the user may not */
-  setup(conduct: Conduct): Promise<SetupPort>;
+  /** Loads what changes hosts; a shell that only tries commands has none. @throws CrmError if the user may not */
+  setup?(conduct: Conduct): Promise<SetupPort>;
+  /** Returns the risks that `quorate check` finds in a configuration, and that no check of the shell names: one line for each. */
+  risks?(doc: CibDoc): Promise<readonly string[]>;
 }

@@ -13,7 +13,7 @@ import type { CibPort, ClusterPort, PlanReport, VerifyResult } from "../crm/port
 import { type CibDoc, cibDoc, sectionOf } from "../pacemaker/cib/document.ts";
 import { spelledFor, withNodeTypes } from "../pacemaker/cib/spelling.ts";
 import type { ResourceLocation } from "../pacemaker/status/locations.ts";
-import { clusterInstant } from "../tools/local-time.ts";
+import { clusterInstant } from "../tools/host/local-time.ts";
 
 /** How long `--wait` waits for the cluster to settle. */
 const SETTLE_TIMEOUT_MS = 120_000;
@@ -62,11 +62,6 @@ export class ShellCluster implements ClusterPort {
     return { lines: [...fatal, ...messages.map(line)], problems, errors: [...fatal, ...errors] };
   }
 
-  async risks(doc: CibDoc): Promise<readonly string[]> {
-    const { riskLines } = await import("../check/command/risks.ts");
-    return riskLines(doc, this.now());
-  }
-
   async status(doc: CibDoc): Promise<string> {
     return (await loadState()).statusText(doc, this.now());
   }
@@ -95,8 +90,8 @@ export class ShellCluster implements ClusterPort {
   }
 
   async plan(live: CibDoc, edited: CibDoc): Promise<PlanReport> {
-    const { planReport } = await import("./plan-report.ts");
-    const { recordedDurations } = await import("../tools/history/latest.ts");
+    const { planReport } = await import("../tools/cib/plan-report.ts");
+    const { recordedDurations } = await import("../history/command/latest.ts");
     const recorded = this.cib.live ? await recordedDurations(this.session) : undefined;
     return planReport(live, edited, this.now(), recorded);
   }
@@ -159,7 +154,7 @@ export class ShellCluster implements ClusterPort {
 
   async settle(stopping?: readonly string[]): Promise<void> {
     if (!this.cib.live) return;
-    const { hasStopped, untilSettled } = await import("../tools/settling.ts");
+    const { hasStopped, untilSettled } = await import("../tools/manager/settling.ts");
     const isDone = async (): Promise<boolean> => {
       if (stopping === undefined) return false;
       const [{ resourcesNamed }, doc] = [await loadState(), await this.cib.query()];

@@ -10,7 +10,7 @@ import type { ResourceState } from "../pacemaker/status/state.ts";
 import { readStatus } from "../pacemaker/status/status.ts";
 import { clusterView } from "../pacemaker/view/cluster-builder.ts";
 import { type Display, defaultDisplay } from "../pacemaker/view/display.ts";
-import { localTime } from "../tools/local-time.ts";
+import { localTime } from "../tools/host/local-time.ts";
 
 function text(doc: CibDoc, now: Instant, show: Display): string {
   return clusterText(clusterView(readStatus(doc, now)), show, localTime);

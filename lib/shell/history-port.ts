@@ -6,10 +6,10 @@ import { zoneOffset } from "../runtime/zone.ts";
 export function historyPort(session: Session): HistoryPort {
   return {
     open: async (source) =>
-      await (await import("../tools/history/history.ts")).History.open(session, source),
+      await (await import("../history/command/history.ts")).History.open(session, source),
     now: () => session.now(),
     async timeOf(text) {
-      const { parseReportTime } = await import("../tools/report/report-time.ts");
+      const { parseReportTime } = await import("../report/command/report-time.ts");
       const now = Math.floor(session.now() / 1000);
       return parseReportTime(text, now, zoneOffset(now)) * 1000;
     },

@@ -1,8 +1,8 @@
 /** Implements lib/crm/ports.ts for this host: one CIB, its cluster, and the host's agents and files. */
 import type { Session } from "../cli/tool.ts";
 import type { Ports } from "../crm/ports.ts";
-import { HostAgents } from "./agent-port.ts";
-import { ShellCib } from "./cib-port.ts";
+import { HostAgents } from "../tools/agents/agent-port.ts";
+import { ShellCib } from "../tools/cib/cib-port.ts";
 import { ShellCluster } from "./cluster-port.ts";
 import { historyPort } from "./history-port.ts";
 import { ShellHost } from "./host-port.ts";
@@ -19,7 +19,5 @@ export function openPorts(session: Session): Ports {
     host: new ShellHost(session),
     system: new ShellSystem(session, cib),
     history: historyPort(session),
-    setup: async (conduct) =>
-      (await import("../setup/command/port.ts")).setupPort(session, conduct),
   };
 }

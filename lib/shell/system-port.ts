@@ -11,8 +11,8 @@ import type { CibPort, HostAnswer, ProgramResult, SystemPort } from "../crm/port
 import { type CibDoc, cibDoc } from "../pacemaker/cib/document.ts";
 import { nodeFs, nodePath } from "../runtime/engine/builtin.ts";
 import { parseYaml } from "../runtime/yaml.ts";
+import { namesIn } from "../tools/agents/programs.ts";
 import { runTool } from "../tools/run-tool.ts";
-import { namesIn } from "./programs.ts";
 
 /** Long, because an init script or unit can wait until a whole cluster has stopped. */
 const PROGRAM_TIMEOUT_MS = 600_000;

@@ -10,11 +10,12 @@ import type { Session } from "../../cli/tool.ts";
 import { type CorosyncConfig, problemText, readConfig } from "../../corosync/conf/config.ts";
 import { DEFAULT_CONF_PATH } from "../../corosync/conf/path.ts";
 import { CIB_FOLDER } from "../../daemon/pacemakerd/manager.ts";
+import { hasRecord } from "../../pacemaker/cib/adoption-mark.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { REMOTES_FILE } from "../../pacemaker/manager/remote/store.ts";
 import { removeFile } from "../../runtime/disk.ts";
 import type { ConfiguredNode } from "../model.ts";
-import { hasRecord, isPaused, refuseNewerRecord } from "../pause.ts";
+import { isPaused, refuseNewerRecord } from "../pause.ts";
 
 const CIB_FILE = `${CIB_FOLDER}/cib.xml`;
 

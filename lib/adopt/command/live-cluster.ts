@@ -9,7 +9,7 @@ import { connectController } from "../../client/controller.ts";
 import { connectCpg } from "../../client/cpg.ts";
 import { connectVotequorum } from "../../client/votequorum.ts";
 import type { FailedOperation } from "../../pacemaker/status/state.ts";
-import { localInstant } from "../../tools/local-time.ts";
+import { localInstant } from "../../tools/host/local-time.ts";
 import { targetOf } from "../../tools/resource/history.ts";
 import { VotequorumFlag } from "../../wire/ipc/services-votequorum.ts";
 

@@ -6,11 +6,11 @@
 import { CrmError, messageOf } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import type { Session } from "../../cli/tool.ts";
+import { ADOPT_LOG_FILE } from "../../pacemaker/cib/adoption-mark.ts";
 import { lockPidFile, type PidFile, pidOfDaemon, signalDaemon } from "../../runtime/pidfile.ts";
 import { startBackground } from "../../runtime/spawn.ts";
 import { standInWords } from "../intent.ts";
 import type { AdoptionIntent } from "../model.ts";
-import { ADOPT_LOG_FILE } from "../texts.ts";
 import { isChangeOver } from "./cluster-tasks.ts";
 import { storedCib } from "./host-files.ts";
 import type { AdoptionResult } from "./run.ts";

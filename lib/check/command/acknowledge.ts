@@ -4,7 +4,7 @@ import { Exit } from "../../base/exit.ts";
 import { didYouMean } from "../../base/nearest.ts";
 import type { Session } from "../../cli/tool.ts";
 import { cibDoc } from "../../pacemaker/cib/document.ts";
-import { ShellCib } from "../../shell/cib-port.ts";
+import { ShellCib } from "../../tools/cib/cib-port.ts";
 import { acknowledgements, namesOf, withAcknowledgements } from "../acknowledged.ts";
 import { type CheckFinding, TRIAL_IDS } from "../finding.ts";
 

@@ -10,7 +10,7 @@ import { loadText } from "../../crm/load.ts";
 import { deleteObjects } from "../../crm/references.ts";
 import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
 import { emptyCib } from "../../pacemaker/cib/empty.ts";
-import { HostAgents } from "../../shell/agent-port.ts";
+import { HostAgents } from "../../tools/agents/agent-port.ts";
 
 /** Enough to find the first character that is no space. */
 const HEAD_BYTES = 4096;

@@ -1,6 +1,11 @@
 /** Finds the command for a typed word: by name, by an unambiguous abbreviation, or as a suggestion for a typo. */
 import { didYouMean } from "../../base/nearest.ts";
-import type { Level } from "./shell.ts";
+
+/** The names in a level. */
+interface LevelNames {
+  readonly sublevels: readonly { readonly name: string }[];
+  readonly commands: readonly { readonly name: string; readonly aliases?: readonly string[] }[];
+}
 
 /** Commands of every level. */
 export const COMMON_WORDS = ["help", "?", "end", "cd", "up", "quit", "bye", "exit"] as const;
@@ -16,11 +21,11 @@ interface KnownWord {
 }
 
 /** Returns the names of the levels that can be entered from a level. */
-export function levelsBelow(level: Level): readonly string[] {
+export function levelsBelow(level: LevelNames): readonly string[] {
   return [...new Set([...level.sublevels.map((b) => b.name), ...LEVELS_EVERYWHERE])];
 }
 
-function knownWords(level: Level): readonly KnownWord[] {
+function knownWords(level: LevelNames): readonly KnownWord[] {
   const commands = level.commands.filter((c) => !c.name.startsWith("_"));
   const named = commands.flatMap(({ name, aliases = [] }) =>
     [name, ...aliases].map((word) => ({ word, command: name })),
@@ -54,7 +59,7 @@ export interface Abbreviation {
 }
 
 /** Returns the only command that matches an abbreviation: its start (`conf`) or, failing that, some of its letters (`cfg`). */
-export function findAbbreviated(typed: string, level: Level): Abbreviation | undefined {
+export function findAbbreviated(typed: string, level: LevelNames): Abbreviation | undefined {
   if (typed.length < MIN_LETTERS) return undefined;
   const known = knownWords(level);
   const prefixed = known.filter(({ word }) => word.startsWith(typed));
@@ -65,7 +70,7 @@ export function findAbbreviated(typed: string, level: Level): Abbreviation | und
 }
 
 /** Returns a hint for an unknown word, to be appended to the error; "" if no command is similar. */
-export function commandHint(typed: string, level: Level, top: Level): string {
+export function commandHint(typed: string, level: LevelNames, top: LevelNames): string {
   if (knownWords(top).some(({ word }) => word === typed)) {
     return `; ${typed} works at the top level, "up" takes you there`;
   }
@@ -78,7 +83,7 @@ export function commandHint(typed: string, level: Level, top: Level): string {
 }
 
 /** Returns the name of the level that a word enters. */
-export function levelEntered(typed: string, level: Level): string | undefined {
+export function levelEntered(typed: string, level: LevelNames): string | undefined {
   const word = findAbbreviated(typed, level)?.word ?? typed;
   return levelsBelow(level).find((name) => name === word);
 }

@@ -97,7 +97,8 @@ export const verify: Command = {
     const copy = await shell.workingCopy();
     const isGood = await verifyCopy(shell, copy, true);
     if (!isCheckWanted(shell, true)) return isGood;
-    for (const risk of await shell.ports.cluster.risks(withoutStatus(copy.root))) shell.warn(risk);
+    for (const risk of (await shell.ports.risks?.(withoutStatus(copy.root))) ?? [])
+      shell.warn(risk);
     return isGood;
   },
 };

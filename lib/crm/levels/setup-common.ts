@@ -15,7 +15,7 @@ export interface SetupSwitches {
 
 /** @throws CrmError if the shell works on a copy, since these commands cannot be tried there */
 export async function setupOf(shell: Shell, switches: SetupSwitches = {}): Promise<SetupPort> {
-  if (!shell.ports.cib.live) {
+  if (!shell.ports.cib.live || shell.ports.setup === undefined) {
     throw new CrmError(
       "this command changes real hosts, but the shell works on a shadow or a file",
     );

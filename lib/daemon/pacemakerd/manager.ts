@@ -4,11 +4,10 @@
  */
 
 import { cpus, loadavg } from "node:os";
-import { hasRecord } from "../../adopt/pause.ts";
-import { UNFINISHED } from "../../adopt/texts.ts";
 import type { LogLevel } from "../../base/core.ts";
 import { limits } from "../../base/limits.ts";
 import { COMMIT, VERSION } from "../../base/version.ts";
+import { hasRecord, UNFINISHED } from "../../pacemaker/cib/adoption-mark.ts";
 import type {
   AlertEffect,
   PacemakerdConfig,

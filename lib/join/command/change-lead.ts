@@ -9,7 +9,7 @@ import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import { confPath } from "../../corosync/conf/path.ts";
 import { pendingChange } from "../../daemon/pacemakerd/ring-files.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
-import { clusterInstant } from "../../tools/local-time.ts";
+import { clusterInstant } from "../../tools/host/local-time.ts";
 import { runTool } from "../../tools/run-tool.ts";
 import type { HostQuestion } from "../../wire/host-exchange.ts";
 import { type ChangeState, type RingChange, readChangeState } from "../../wire/ring-change.ts";

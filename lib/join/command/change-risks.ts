@@ -10,7 +10,7 @@ import { fenceDevices } from "../../crm/agent-name.ts";
 import { fencingGaps, hasSelfFencing } from "../../crm/levels/checks-fencing.ts";
 import { withSection } from "../../pacemaker/cib/document.ts";
 import { WATCHDOG_AGENT } from "../../pacemaker/cib/watchdog-device.ts";
-import { votesOf } from "../../web/backend/what-if/votes.ts";
+import { votesOf } from "../../tools/corosync/votes.ts";
 import type { ChangeState } from "../../wire/ring-change.ts";
 import type { CibAndVotes } from "./cluster-facts.ts";
 

@@ -8,9 +8,9 @@ import { connectVotequorum } from "../../client/votequorum.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
-import { clusterInstant } from "../../tools/local-time.ts";
-import { ringKnowledge } from "../../web/backend/what-if/ring-knowledge.ts";
-import type { VoteFacts } from "../../web/backend/what-if/votes.ts";
+import { ringKnowledge } from "../../tools/corosync/ring-knowledge.ts";
+import type { VoteFacts } from "../../tools/corosync/votes.ts";
+import { clusterInstant } from "../../tools/host/local-time.ts";
 import { VotequorumFlag } from "../../wire/ipc/services-votequorum.ts";
 
 export async function currentCib(session: Session): Promise<CibDoc> {

@@ -14,8 +14,8 @@ import { StatusEdit } from "../../pacemaker/simulate/status-edit.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
-import { layoutOf, lostServices } from "../../web/backend/what-if/layout.ts";
-import { type VoteFacts, votesOf } from "../../web/backend/what-if/votes.ts";
+import { layoutOf, lostServices } from "../../pacemaker/view/layout.ts";
+import { type VoteFacts, votesOf } from "../../tools/corosync/votes.ts";
 import { twoNodeRisks } from "./change-risks.ts";
 
 export interface Removal {

@@ -8,7 +8,7 @@ import { setEarlierStateAside } from "../../daemon/pacemakerd/earlier-state.ts";
 import { forgetSecrets } from "../../daemon/pacemakerd/forget-secrets.ts";
 import { nodeFs } from "../../runtime/engine/builtin.ts";
 import { lockPidFile } from "../../runtime/pidfile.ts";
-import { localName } from "../../tools/local-name.ts";
+import { localName } from "../../tools/host/local-name.ts";
 import { runTool } from "../../tools/run-tool.ts";
 import { pendingChangePath, stagedKeyPath } from "../../wire/ring-change.ts";
 import type { SetupTask } from "../../wire/setup-task.ts";

@@ -49,8 +49,8 @@ export async function testWatchdog(
   session.print(
     `If ${path} works, it resets this machine in ${seconds} s. No service is stopped.\n`,
   );
-  const { InteractiveTerminal } = await import("../../shell/terminal.ts");
-  if (!(await new InteractiveTerminal().confirm("Reset this machine? "))) {
+  const { TypedInput } = await import("../../runtime/typing/typed-input.ts");
+  if (!(await new TypedInput().confirm("Reset this machine? "))) {
     return { exit: Exit.error, out: "Nothing was done.\n" };
   }
   const device = armWatchdog(path, seconds);

@@ -13,7 +13,7 @@ import { readConf } from "../../join/command/ring-configuration.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
-import { clusterInstant } from "../../tools/local-time.ts";
+import { clusterInstant } from "../../tools/host/local-time.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import type { SetupTask } from "../../wire/setup-task.ts";
 import { type Login, LoginDenied, loginOf, NOT_FOUND, NoLogin, type Ssh } from "./ssh.ts";

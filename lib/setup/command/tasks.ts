@@ -10,7 +10,7 @@ import { joinCluster, ownRequest, requireNoCluster } from "../../join/command/ne
 import { distrustNodes, ownKey, trustNode } from "../../join/command/ssh-keys.ts";
 import { readToken } from "../../join/invitation.ts";
 import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
-import { localName } from "../../tools/local-name.ts";
+import { localName } from "../../tools/host/local-name.ts";
 import type { SetupTask } from "../../wire/setup-task.ts";
 import { followHere, followInBackground, serviceHere } from "./follow.ts";
 import { chosenAddresses } from "./interfaces.ts";

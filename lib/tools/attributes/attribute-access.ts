@@ -22,7 +22,7 @@ import {
 } from "../../pacemaker/cib/attributes.ts";
 import type { CibRequest } from "../../pacemaker/cib/operations.ts";
 import { withShownOptions, withStoredOptions } from "../../pacemaker/cib/plugin-stack.ts";
-import { applyWithOneName } from "../option-names.ts";
+import { applyWithOneName } from "../cib/option-names.ts";
 import { selectedNode } from "./selected-node.ts";
 
 /** The part of a selector that names a node. */
@@ -90,7 +90,7 @@ export class AttributeAccess {
   /** Returns this host's node, which can have another name than the host, above all if it is a remote node. */
   private async ownNode(): Promise<KnownNode | undefined> {
     if (this.source.kind !== "live") return undefined;
-    const { localName } = await import("../local-name.ts");
+    const { localName } = await import("../host/local-name.ts");
     return findNode(this.root, await localName(this.session));
   }
 

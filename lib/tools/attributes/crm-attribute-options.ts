@@ -1,6 +1,6 @@
 /** The options of crm_attribute, some of which crm_master shares. */
 import type { OptionSpec } from "../../cli/tool.ts";
-import { outputOptions } from "../tool-output.ts";
+import { outputOptions } from "../output/tool-output.ts";
 import { waitOption } from "./wait-option.ts";
 
 function flag(

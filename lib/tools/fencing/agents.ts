@@ -8,8 +8,8 @@ import { readAbilities } from "../../pacemaker/manager/fencer/agent.ts";
 import { Device } from "../../pacemaker/manager/fencer/device.ts";
 import { FENCE_AGENT_FOLDER, SET_BY_FENCER } from "../../pacemaker/ocf/fence-agent.ts";
 import { metadataRoot } from "../../pacemaker/ocf/metadata.ts";
-import { HostAgents, isFenceAgent } from "../../shell/agent-port.ts";
-import { cdataElement, PlainError } from "../tool-output.ts";
+import { HostAgents, isFenceAgent } from "../agents/agent-port.ts";
+import { cdataElement, PlainError } from "../output/tool-output.ts";
 import { type FencingCommand, timeoutOf } from "./job.ts";
 
 /** The node name that agents get when no node is involved. */

@@ -4,8 +4,8 @@ import { Exit } from "../../base/exit.ts";
 import { exitOfResult, resultText } from "../../base/result-code.ts";
 import type { ParsedOptions, Session } from "../../cli/tool.ts";
 import { connectFencer, type FencerClient } from "../../client/fencer.ts";
-import { daemonResult } from "../daemon-connection.ts";
-import { PlainError, type ToolOutput } from "../tool-output.ts";
+import { daemonResult } from "../manager/daemon-connection.ts";
+import { PlainError, type ToolOutput } from "../output/tool-output.ts";
 
 const DEFAULT_TIMEOUT_SECONDS = 120;
 

@@ -7,7 +7,7 @@ import { type ClientHost, ManagerError } from "../../client/pacemaker.ts";
 import type { FailedFencing } from "../../pacemaker/explain/explanation.ts";
 import type { FencingView } from "../../pacemaker/view/fencing.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
-import { daemonResult } from "../daemon-connection.ts";
+import { daemonResult } from "../manager/daemon-connection.ts";
 import { fencingEvents } from "./events.ts";
 
 /** The fencer's events that can change its history. */

@@ -17,7 +17,7 @@ import type { FencingView } from "../../pacemaker/view/fencing.ts";
 import { fillTimes } from "../../pacemaker/view/time-marks.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import { FencingWatcher, fencingView } from "../fencing/watcher.ts";
-import { localTime } from "../local-time.ts";
+import { localTime } from "../host/local-time.ts";
 
 export interface MonitoredCib {
   /** Returns the current CIB; undefined while there is no connection. */

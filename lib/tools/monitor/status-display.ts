@@ -25,8 +25,8 @@ import {
   onlyResources,
   resourcesNamed,
 } from "../../pacemaker/view/filter.ts";
-import { localInstant, localTime } from "../local-time.ts";
-import { apiVersionOf, pageSettings, requestText } from "../tool-output.ts";
+import { localInstant, localTime } from "../host/local-time.ts";
+import { apiVersionOf, pageSettings, requestText } from "../output/tool-output.ts";
 import type { MonitoredCib } from "./monitored-cib.ts";
 import { logStatus } from "./status-log.ts";
 import { displayOf, type StatusFormat, type StatusRequest } from "./status-request.ts";

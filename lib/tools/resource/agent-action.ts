@@ -24,7 +24,7 @@ import { parametersOf } from "../../pacemaker/status/parameters.ts";
 import type { ResourceState } from "../../pacemaker/status/state.ts";
 import { currentNode } from "../../pacemaker/status/tree.ts";
 import { RESOURCE_MARK } from "../../runtime/resource-processes.ts";
-import type { ToolOutput } from "../tool-output.ts";
+import type { ToolOutput } from "../output/tool-output.ts";
 import { type AgentCall, type AgentOutcome, reportOutcome } from "./agent-outcome.ts";
 import { overridesOf, type ResourceContext, wantedResource } from "./context.ts";
 

@@ -5,7 +5,7 @@ import { exitCode } from "../../base/result-code.ts";
 import { element, type XmlElement } from "../../base/xml/node.ts";
 import type { AgentResult } from "../../pacemaker/manager/agent-result.ts";
 import { OpStatus } from "../../pacemaker/manager/controller/history.ts";
-import type { ToolOutput } from "../tool-output.ts";
+import type { ToolOutput } from "../output/tool-output.ts";
 
 export interface AgentCall {
   readonly standard: string;

@@ -9,8 +9,8 @@ import type { CibRequest } from "../../pacemaker/cib/operations.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { topOf, withoutInstance } from "../../pacemaker/status/tree.ts";
-import { clusterInstant } from "../local-time.ts";
-import type { ToolOutput } from "../tool-output.ts";
+import { clusterInstant } from "../host/local-time.ts";
+import type { ToolOutput } from "../output/tool-output.ts";
 
 export interface ResourceContext {
   readonly given: ParsedOptions;

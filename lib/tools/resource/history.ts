@@ -6,7 +6,7 @@ import { connectAttributes } from "../../client/attributes.ts";
 import { connectController, RequestRefused, type ResourceTarget } from "../../client/controller.ts";
 import type { NodeState, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
-import { untilSettled } from "../settling.ts";
+import { untilSettled } from "../manager/settling.ts";
 import {
   failure,
   outermostUnlessForced,

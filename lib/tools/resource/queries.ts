@@ -25,8 +25,8 @@ import {
   resourceView,
   viewContextOf,
 } from "../../pacemaker/view/resource-builder.ts";
-import { localTime } from "../local-time.ts";
-import { cdataElement } from "../tool-output.ts";
+import { localTime } from "../host/local-time.ts";
+import { cdataElement } from "../output/tool-output.ts";
 import {
   allResources,
   findResource,

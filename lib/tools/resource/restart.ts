@@ -10,8 +10,8 @@ import { CallOption } from "../../pacemaker/cib/operations.ts";
 import { locationsOf } from "../../pacemaker/status/locations.ts";
 import type { ResourceState } from "../../pacemaker/status/state.ts";
 import { rootOf } from "../../pacemaker/status/tree.ts";
-import { Interruption } from "../interruption.ts";
-import { hasStopped } from "../settling.ts";
+import { Interruption } from "../../runtime/typing/interruption.ts";
+import { hasStopped } from "../manager/settling.ts";
 import {
   change,
   configId,

@@ -11,7 +11,7 @@ import { locationsOf } from "../../pacemaker/status/locations.ts";
 import type { NodeState, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf, topOf, withoutInstance } from "../../pacemaker/status/tree.ts";
 import { clusterView } from "../../pacemaker/view/cluster-builder.ts";
-import { localTime } from "../local-time.ts";
+import { localTime } from "../host/local-time.ts";
 import { type ResourceContext, wantedNode, wantedResource } from "./context.ts";
 
 interface Check {

@@ -23,8 +23,8 @@ import { upgradeRoot } from "../../pacemaker/cib/upgrade.ts";
 import { problemLine, validateCib } from "../../pacemaker/cib/validate.ts";
 import { executionDateLine } from "../../pacemaker/render/simulation.ts";
 import { prepareForInput } from "../../runtime/engine/large-input.ts";
-import { localInstant, parseInstant } from "../local-time.ts";
-import { PlainError } from "../tool-output.ts";
+import { localInstant, parseInstant } from "../host/local-time.ts";
+import { PlainError } from "../output/tool-output.ts";
 
 /** The oldest schema that is not upgraded when a CIB is saved (3.0). */
 const OLDEST_STORED = 300;

@@ -6,7 +6,7 @@ import { element, type XmlElement } from "../../base/xml/node.ts";
 import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
 import { readInputFile } from "../../client/input-file.ts";
 import { simulate } from "../../pacemaker/simulate/run.ts";
-import { PlainError, type ToolOutput } from "../tool-output.ts";
+import { PlainError, type ToolOutput } from "../output/tool-output.ts";
 import { clockOf, parseInput } from "./input.ts";
 
 /** Returns how often to schedule each file: the value of --repeat, or once. */

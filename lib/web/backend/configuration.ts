@@ -9,12 +9,12 @@ import { advisedAction } from "../../crm/levels/checks.ts";
 import { type ConfigObject, hostNames, listObjects, nodeNames } from "../../crm/objects.ts";
 import type { AgentPort } from "../../crm/ports.ts";
 import { hideSecrets } from "../../crm/secrets.ts";
+import { withPresentFacts } from "../../history/command/facts.ts";
+import { withoutChange } from "../../history/command/revert.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { versionName } from "../../pacemaker/history/versions.ts";
 import type { AgentAction, AgentParameter } from "../../pacemaker/ocf/metadata.ts";
-import { HostAgents } from "../../shell/agent-port.ts";
-import { withPresentFacts } from "../../tools/history/facts.ts";
-import { withoutChange } from "../../tools/history/revert.ts";
+import { HostAgents } from "../../tools/agents/agent-port.ts";
 import type {
   AgentAnswer,
   AgentField,

@@ -10,7 +10,7 @@ import { upgradedIfPossible } from "../../pacemaker/cib/upgrade.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { withoutInstance } from "../../pacemaker/status/tree.ts";
-import { clusterInstant } from "../../tools/local-time.ts";
+import { clusterInstant } from "../../tools/host/local-time.ts";
 import { clusterDetailsOf } from "../details/cluster.ts";
 import { dependencyGraphOf } from "../details/graph.ts";
 import { nodeDetailsOf } from "../details/node.ts";

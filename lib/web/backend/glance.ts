@@ -7,8 +7,8 @@ import type { Session } from "../../cli/tool.ts";
 import { upgradedIfPossible } from "../../pacemaker/cib/upgrade.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
-import { HostAgents } from "../../shell/agent-port.ts";
-import { clusterInstant } from "../../tools/local-time.ts";
+import { HostAgents } from "../../tools/agents/agent-port.ts";
+import { clusterInstant } from "../../tools/host/local-time.ts";
 
 export class Glance {
   private readonly session: Session;

@@ -3,6 +3,7 @@
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import type { Session } from "../../cli/tool.ts";
+import { History } from "../../history/command/history.ts";
 import { isExempt, readsEverything } from "../../pacemaker/cib/acl.ts";
 import { type CibDoc, compareVersions } from "../../pacemaker/cib/document.ts";
 import { type NodeNaming, nodeNamesIn } from "../../pacemaker/history/changes.ts";
@@ -10,8 +11,7 @@ import type { HistoryEntry } from "../../pacemaker/history/record.ts";
 import { mergeEntries, withoutRepeats } from "../../pacemaker/history/timeline.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { clusterView } from "../../pacemaker/view/cluster-builder.ts";
-import { History } from "../../tools/history/history.ts";
-import { localInstant } from "../../tools/local-time.ts";
+import { localInstant } from "../../tools/host/local-time.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import { type Chronology, chronologyOf } from "../history/chronology.ts";
 import { presentCluster } from "../history/present.ts";

@@ -14,7 +14,7 @@ import { upgradedIfPossible } from "../../pacemaker/cib/upgrade.ts";
 import { userKey } from "../../pacemaker/manager/services/access.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
-import { clusterInstant } from "../../tools/local-time.ts";
+import { clusterInstant } from "../../tools/host/local-time.ts";
 import { type MonitoredCib, openMonitoredCib } from "../../tools/monitor/monitored-cib.ts";
 import type { WebNews } from "../messages.ts";
 import { clusterSnapshot, silentSnapshot } from "../now/cluster-snapshot.ts";

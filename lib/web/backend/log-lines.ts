@@ -1,7 +1,7 @@
 /** Reads the lines of a host's logs, in each of the formats that the daemons and the journal write. */
 
 import { table } from "../../base/table.ts";
-import { timeOfLine } from "../../tools/report/log-slice.ts";
+import { timeOfLine } from "../../report/command/log-slice.ts";
 import type { HostLog, LogPart } from "../../wire/host-log.ts";
 import type { LogLine, LogSeverity } from "../log/lines.ts";
 

@@ -7,8 +7,8 @@ import { askHostsIfPossible } from "../../client/host-exchange.ts";
 import { DEFAULT_CONF_PATH } from "../../corosync/conf/path.ts";
 import { nodeNames } from "../../crm/objects.ts";
 import { hostLog } from "../../daemon/pacemakerd/host-log.ts";
+import { masker } from "../../report/command/mask.ts";
 import { zoneOffset } from "../../runtime/zone.ts";
-import { masker } from "../../tools/report/mask.ts";
 import type { LogPositions } from "../../wire/host-exchange.ts";
 import { type HostLog, readHostLog } from "../../wire/host-log.ts";
 import {

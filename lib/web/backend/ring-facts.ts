@@ -9,7 +9,7 @@ import { CorosyncError } from "../../client/corosync.ts";
 import { connectQuorum, type QuorumClient } from "../../client/quorum.ts";
 import { connectVotequorum, type VotequorumClient } from "../../client/votequorum.ts";
 import { hostNameOf } from "../../runtime/host-name.ts";
-import { listedNodes } from "../../tools/corosync.ts";
+import { listedNodes } from "../../tools/corosync/services.ts";
 import type { QuorumNotification } from "../../wire/ipc/services-quorum.ts";
 import { VotequorumFlag } from "../../wire/ipc/services-votequorum.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";

@@ -1,12 +1,13 @@
 /** What would happen if something broke: for the screen "What if", and for scripts. The cluster is only read. */
 import { CrmError, isRejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
+import { recordedDurations } from "../../history/command/latest.ts";
 import { cibDoc } from "../../pacemaker/cib/document.ts";
 import { upgradeRoot } from "../../pacemaker/cib/upgrade.ts";
 import { pastDurations } from "../../pacemaker/simulate/timetable.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
-import { recordedDurations } from "../../tools/history/latest.ts";
-import { clusterInstant, localTime } from "../../tools/local-time.ts";
+import { ringKnowledge } from "../../tools/corosync/ring-knowledge.ts";
+import { clusterInstant, localTime } from "../../tools/host/local-time.ts";
 import { scenarioRequest } from "../what-if/request.ts";
 import { isNothing, NOTHING } from "../what-if/scenario.ts";
 import { bodyAs } from "./body.ts";
@@ -14,7 +15,6 @@ import { liveDocument } from "./live-document.ts";
 import { seesOnlyPart } from "./rights.ts";
 import type { RouteHandler } from "./route-handler.ts";
 import { predict } from "./what-if/predict.ts";
-import { ringKnowledge } from "./what-if/ring-knowledge.ts";
 
 export const answerWhatIf: RouteHandler = async (context) => {
   const { request, session, own } = context;

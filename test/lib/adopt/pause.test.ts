@@ -5,7 +5,6 @@ import { decodeAdoption, encodeAdoption } from "../../../lib/adopt/messages.ts";
 import type { NodeReport } from "../../../lib/adopt/model.ts";
 import { nextStep } from "../../../lib/adopt/next-step.ts";
 import {
-  hasRecord,
   isPaused,
   pause,
   pauseRecord,
@@ -15,6 +14,7 @@ import {
 import { compareServices, runningServices } from "../../../lib/adopt/running.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
+import { hasRecord } from "../../../lib/pacemaker/cib/adoption-mark.ts";
 import { rawClusterOption, withClusterOption } from "../../../lib/pacemaker/cib/properties.ts";
 import { cluster } from "../pacemaker/scheduler/notation.ts";
 

@@ -13,7 +13,7 @@ import type { AgentInfo } from "../../../lib/pacemaker/ocf/metadata.ts";
 import type { ResourceLocation } from "../../../lib/pacemaker/status/locations.ts";
 import { parseYaml } from "../../../lib/runtime/yaml.ts";
 import { historyPort } from "../../../lib/shell/history-port.ts";
-import { planReport } from "../../../lib/shell/plan-report.ts";
+import { planReport } from "../../../lib/tools/cib/plan-report.ts";
 import { MemoryHost } from "../support/memory-session.ts";
 
 export const EMPTY = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0">
@@ -144,7 +144,6 @@ export class MemoryCluster {
       },
       cluster: {
         verify: async () => ({ lines: [], problems: [], errors: [] }),
-        risks: async () => [],
         status: async () => "status\n",
         resourceList: async () => "list\n",
         explain: async (resource) => `why ${resource}\n`,

@@ -13,8 +13,8 @@ import { listObjects } from "../../../lib/crm/objects.ts";
 import { restoreSecrets } from "../../../lib/crm/secrets.ts";
 import { type CibDoc, cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { maskedLines } from "../../../lib/pacemaker/history/masking.ts";
-import { reportedHistory } from "../../../lib/tools/report/history.ts";
-import { masker } from "../../../lib/tools/report/mask.ts";
+import { reportedHistory } from "../../../lib/report/command/history.ts";
+import { masker } from "../../../lib/report/command/mask.ts";
 import { presentText } from "../../../lib/web/backend/edited-configuration.ts";
 import {
   change,

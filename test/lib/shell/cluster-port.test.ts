@@ -4,8 +4,8 @@ import { toolbox } from "../../../cmd/applets.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
 import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { realSession } from "../../../lib/runtime/session.ts";
-import { ShellCib } from "../../../lib/shell/cib-port.ts";
 import { ShellCluster } from "../../../lib/shell/cluster-port.ts";
+import { ShellCib } from "../../../lib/tools/cib/cib-port.ts";
 
 test("the state of the cluster is verified, too, if there is one", async () => {
   const session = realSession("crm", toolbox);

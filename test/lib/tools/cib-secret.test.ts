@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { toolbox } from "../../../cmd/applets.ts";
 import { withSecrets } from "../../../lib/daemon/pacemakerd/secrets.ts";
 import { realSession } from "../../../lib/runtime/session.ts";
-import { manageSecret, type SecretCommand } from "../../../lib/tools/cib-secret.ts";
+import { manageSecret, type SecretCommand } from "../../../lib/tools/resource/cib-secret.ts";
 
 const home = mkdtempSync(join(tmpdir(), "secrets-"));
 afterAll(() => rmSync(home, { recursive: true }));

@@ -3,7 +3,7 @@ import { expect, test } from "bun:test";
 import { attr, child, childrenOf } from "../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
 import { clusterOptions } from "../../../lib/pacemaker/cib/options.ts";
-import { daemonMetadata } from "../../../lib/tools/daemon-metadata.ts";
+import { daemonMetadata } from "../../../lib/tools/manager/daemon-metadata.ts";
 
 function parameters(name: Parameters<typeof daemonMetadata>[0]) {
   const root = parseXml(daemonMetadata(name, "2.1.5"));

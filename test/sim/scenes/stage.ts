@@ -22,7 +22,7 @@ import type { WorldOptions } from "../../../lib/simulator/configuration.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import { World } from "../../../lib/simulator/world.ts";
 import { fencingEvents } from "../../../lib/tools/fencing/events.ts";
-import { localTime } from "../../../lib/tools/local-time.ts";
+import { localTime } from "../../../lib/tools/host/local-time.ts";
 import {
   decodePacemakerFrame,
   encodePacemakerFrame,

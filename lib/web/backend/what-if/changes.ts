@@ -1,6 +1,6 @@
 /** Tells what the cluster does as users see it: from the moment at which something breaks, not from the first plan. */
 import type { ChangeStep, Consequence } from "../../../pacemaker/simulate/consequences.ts";
-import type { Layout } from "./layout.ts";
+import type { Layout } from "../../../pacemaker/view/layout.ts";
 
 export interface Viewpoint {
   readonly before: Layout;

@@ -13,15 +13,26 @@ import type { Consequence } from "../../../pacemaker/simulate/consequences.ts";
 import type { DurationOf } from "../../../pacemaker/simulate/timetable.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { readStatus } from "../../../pacemaker/status/status.ts";
+import {
+  fenceDevicesOf,
+  type Layout,
+  layoutOf,
+  lostServices,
+  spokenNames,
+} from "../../../pacemaker/view/layout.ts";
+import {
+  type SideVotes,
+  type VoteFacts,
+  votesLater,
+  votesOf,
+} from "../../../tools/corosync/votes.ts";
 import type { PredictedLoss, PredictedNext } from "../../what-if/prediction.ts";
 import type { Scenario } from "../../what-if/scenario.ts";
 import { obstacleSentence } from "../../why/headline.ts";
 import { mainExplanation } from "../../why/why-view.ts";
 import { seenChange } from "./changes.ts";
-import { fenceDevicesOf, type Layout, layoutOf, lostServices, spokenNames } from "./layout.ts";
 import { injectedFailure } from "./operations.ts";
 import { outcomeOf, type SideOutcome } from "./side.ts";
-import { type SideVotes, type VoteFacts, votesLater, votesOf } from "./votes.ts";
 
 export interface WhatIfFacts {
   /** With the current schema. */

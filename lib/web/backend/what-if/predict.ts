@@ -2,6 +2,13 @@
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import type { Consequence } from "../../../pacemaker/simulate/consequences.ts";
+import {
+  fenceDevicesOf,
+  type Layout,
+  lostServices,
+  mergedLayout,
+  spokenNames,
+} from "../../../pacemaker/view/layout.ts";
 import { timetableOf } from "../../timetable-rows.ts";
 import type {
   PredictedCell,
@@ -18,7 +25,6 @@ import {
   whatIfHeadline,
 } from "../../what-if/sentences.ts";
 import { Forecast, type Side, type WhatIfFacts } from "./forecast.ts";
-import { fenceDevicesOf, type Layout, lostServices, mergedLayout, spokenNames } from "./layout.ts";
 
 type CallOf = (service: string) => string;
 

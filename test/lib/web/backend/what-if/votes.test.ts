@@ -1,10 +1,6 @@
 /** Which part of a split cluster keeps its quorum. */
 import { expect, test } from "bun:test";
-import {
-  type VoteFacts,
-  votesLater,
-  votesOf,
-} from "../../../../../lib/web/backend/what-if/votes.ts";
+import { type VoteFacts, votesLater, votesOf } from "../../../../../lib/tools/corosync/votes.ts";
 
 const ALL = ["a", "b", "c", "d"];
 

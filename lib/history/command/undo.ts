@@ -1,0 +1,143 @@
+/** `quorate history restore` and `revert`. Each is a new change: the version number rises. */
+
+import { CrmError } from "../../base/error.ts";
+import { Exit } from "../../base/exit.ts";
+import { sameXml } from "../../base/xml/diff.ts";
+import type { XmlElement } from "../../base/xml/node.ts";
+import { hasMasks } from "../../base/xml/secrets.ts";
+import { writeXml } from "../../base/xml/write.ts";
+import type { Session } from "../../cli/tool.ts";
+import { checkCoverage } from "../../crm/levels/checks-fencing.ts";
+import { configurationOf } from "../../crm/objects.ts";
+import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
+import { maskStashed, stashedIn } from "../../pacemaker/history/masking.ts";
+import {
+  parseRecorded,
+  sourceName,
+  type Version,
+  versionName,
+} from "../../pacemaker/history/versions.ts";
+import { isTerminal } from "../../runtime/terminal.ts";
+import { ShellCib } from "../../tools/cib/cib-port.ts";
+import { planReport } from "../../tools/cib/plan-report.ts";
+import { clusterInstant } from "../../tools/host/local-time.ts";
+import { differenceText } from "./configurations.ts";
+import { FACT_KINDS, type FactKind, withPresentFacts } from "./facts.ts";
+import type { History } from "./history.ts";
+import { withoutChange } from "./revert.ts";
+
+export interface UndoOptions {
+  /** Do not ask. */
+  readonly force: boolean;
+  /** The kinds of facts to change back too. */
+  readonly asked: readonly FactKind[];
+}
+
+interface Undo {
+  readonly root: XmlElement;
+  readonly question: string;
+  readonly done: string;
+  /** Why there is nothing to do, if that is so. */
+  readonly idle: string;
+  /** Lines about what stays as it is. */
+  readonly notes: string;
+}
+
+const isSame = (a: XmlElement, b: XmlElement) => sameXml(configurationOf(a), configurationOf(b));
+
+const FACT_NAMES: Readonly<Record<(typeof FACT_KINDS)[number], string>> = {
+  nodes: "the list of nodes",
+  attributes: "node attributes, and what agents wrote",
+  secrets: "passwords and other secrets",
+};
+
+/** Returns a line for each kind of fact that would make a difference. */
+function keptText(root: XmlElement, including: (kind: FactKind) => XmlElement): string {
+  return FACT_KINDS.filter((kind) => !isSame(root, including(kind)))
+    .map((kind) => `Left as it is: ${FACT_NAMES[kind]} (--with ${kind} changes that back too)\n`)
+    .join("");
+}
+
+/** Returns what the cluster would do, and which nodes it could no longer fence. */
+function planText(session: Session, now: CibDoc, wanted: CibDoc): string {
+  const known = new Set(checkCoverage(now.root).map(({ text }) => text));
+  const warnings = checkCoverage(wanted.root).filter(({ text }) => !known.has(text));
+  const plan = planReport(now, wanted, clusterInstant(session)).print("text", "");
+  return `${warnings.map(({ text }) => `WARNING: ${text}\n`).join("")}${plan}`;
+}
+
+/** Shows an undo and commits it, unless somebody else changes the configuration meanwhile. @returns what to print @throws CrmError */
+async function carryOut(
+  session: Session,
+  force: boolean,
+  undoOf: (now: XmlElement) => Undo,
+): Promise<string> {
+  const cib = new ShellCib(session);
+  const now = await cib.query();
+  const { root, question, done, idle, notes } = undoOf(now.root);
+  if (isSame(root, now.root)) return `${notes}Nothing to do: ${idle}.\n`;
+  const wanted = cibDoc(root);
+  const shown = cibDoc(maskStashed(root, stashedIn(writeXml(configurationOf(now.root)))));
+  const preview = `${differenceText(now, shown)}${notes}${planText(session, now, wanted)}`;
+  const isAsked = !force && isTerminal("stdin") && isTerminal("stdout");
+  if (isAsked) {
+    session.print(preview);
+    const { TypedInput } = await import("../../runtime/typing/typed-input.ts");
+    if (!(await new TypedInput().confirm(question))) return "Nothing was changed.\n";
+  }
+  const outcome = await cib.commit(now, wanted);
+  if (outcome.kind === "refused") throw new CrmError(outcome.text);
+  if (outcome.kind === "stale") {
+    const text = `somebody has changed the configuration meanwhile: it was ${versionName(now)} and is now ${versionName(outcome.current)}. Nothing was restored; look at the changes and try again`;
+    throw new CrmError(text, Exit.old);
+  }
+  return `${isAsked ? "" : preview}${done}.\n`;
+}
+
+/** Changes the configuration back to an earlier version. @param isExact with all facts, byte for byte */
+export function restoreVersion(
+  session: Session,
+  { entry: { version }, doc }: Version,
+  { force, asked }: UndoOptions,
+  isExact: boolean,
+): Promise<string> {
+  return carryOut(session, force, (now) => {
+    const including = (...more: readonly FactKind[]) =>
+      isExact ? doc.root : withPresentFacts(doc.root, now, [...asked, ...more]);
+    const root = including();
+    const notes = keptText(root, including);
+    const state = `that of version ${version}`;
+    const rest = notes === "" ? "" : ", apart from what was left";
+    const done = `The configuration is ${state} again${rest}`;
+    const idle = `the configuration is ${state}${rest}`;
+    return { root, notes, done, idle, question: `Restore version ${version}? ` };
+  });
+}
+
+/** Takes back the change that made a version, and keeps the later ones. */
+export async function revertChange(
+  session: Session,
+  history: History,
+  name: string,
+  { force, asked }: UndoOptions,
+): Promise<string> {
+  const { entry, doc } = await history.version(name);
+  const patch = parseRecorded(entry.patch);
+  if (patch !== undefined && hasMasks(patch)) {
+    const text = `change ${name} has secrets that are masked here; root can revert it with the cluster's own history`;
+    throw new CrmError(text, Exit.insufficientPrivileges);
+  }
+  const { adminEpoch, epoch } = doc.version;
+  const before = await history.version(
+    (patch && sourceName(patch)) ?? `${adminEpoch}.${epoch - 1}`,
+  );
+  return await carryOut(session, force, (now) => {
+    const including = (...more: readonly FactKind[]) =>
+      withoutChange(before.doc.root, doc.root, now, [...asked, ...more]);
+    const root = including();
+    const notes = keptText(root, including);
+    const idle = `nothing${notes === "" ? "" : " else"} of change ${name} is in the configuration`;
+    const done = `Change ${name} is reverted`;
+    return { root, notes, done, idle, question: `Revert change ${name}? ` };
+  });
+}

@@ -1,0 +1,28 @@
+/** Tells this node's manager to give up a foreign or unusable configuration. */
+import { CrmError } from "../../base/error.ts";
+import { Exit } from "../../base/exit.ts";
+import { exitOfResult, resultText } from "../../base/result-code.ts";
+import { attr } from "../../base/xml/node.ts";
+import type { Session } from "../../cli/tool.ts";
+import { connectCib } from "../../client/cib.ts";
+import { CIB_ACCEPT } from "../../pacemaker/cib/request.ts";
+
+/** Returns the text for the user. Throws CrmError if the manager refuses. */
+export async function acceptConfiguration(
+  session: Session,
+  words: readonly string[],
+): Promise<string> {
+  if (words.length > 0) {
+    const text = "it takes no arguments: run it on the node that is to give up its configuration";
+    throw new CrmError(text, Exit.usage);
+  }
+  const client = await connectCib(session, "cib_rw");
+  try {
+    const { rc, data } = await client.call({ op: CIB_ACCEPT });
+    if (rc !== 0) throw new CrmError(resultText(rc), exitOfResult(rc));
+    const kept = (data?.children ?? []).map((file) => `A copy is kept in ${attr(file, "path")}\n`);
+    return `This node has given up its configuration, and joins the cluster.\n${kept.join("")}`;
+  } finally {
+    client.close();
+  }
+}

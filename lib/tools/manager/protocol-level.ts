@@ -1,0 +1,130 @@
+/** Shows and changes the managers' protocol level, through settings in the CIB that the controller follows. */
+
+import { CrmError } from "../../base/error.ts";
+import { Exit } from "../../base/exit.ts";
+import { listText } from "../../base/list-text.ts";
+import { exitOfResult, resultText } from "../../base/result-code.ts";
+import { element } from "../../base/xml/node.ts";
+import type { Session } from "../../cli/tool.ts";
+import type { CibSource } from "../../client/cib-source.ts";
+import { rawClusterOption } from "../../pacemaker/cib/properties.ts";
+import {
+  LEVEL_LIMIT,
+  LEVEL_WAIVED,
+  managerNodes,
+  type ProtocolSetting,
+  settingSet,
+} from "../../pacemaker/cib/protocol-settings.ts";
+import { CallOption, type CibRequest } from "../../pacemaker/cib/request.ts";
+import { rangeText } from "../../pacemaker/status/program-texts.ts";
+import { type ProtocolState, protocolState } from "../../pacemaker/status/programs.ts";
+import { readStatus } from "../../pacemaker/status/status.ts";
+import { clusterInstant } from "../host/local-time.ts";
+
+/** A round takes milliseconds, unless a member hangs. */
+const CHANGE_MS = 30_000;
+const POLL_MS = 100;
+
+export class ProtocolLevel {
+  private readonly session: Session;
+  private readonly source: CibSource;
+
+  constructor(session: Session, source: CibSource) {
+    this.session = session;
+    this.source = source;
+  }
+
+  private async reported(): Promise<ProtocolState | undefined> {
+    return protocolState(readStatus(await this.source.document(), clusterInstant(this.session)));
+  }
+
+  /** Returns the state. Throws CrmError if no manager reports one. */
+  async state(): Promise<ProtocolState> {
+    const state = await this.reported();
+    if (state !== undefined) return state;
+    throw new CrmError(
+      "no manager reports a protocol level: they have just started, or all are older than 0.2.0 (the guide to upgrades says which can be upgraded node by node)",
+      Exit.unsatisfied,
+    );
+  }
+
+  /** Keeps the cluster at this level or below, and returns when it is there. */
+  async lower(level: number): Promise<ProtocolState> {
+    const { programs, highest } = await this.state();
+    for (const [name, program] of programs) {
+      if (level >= program.lowest && level <= highest) continue;
+      const text = `level ${level} is not possible: ${name} speaks ${rangeText(program)}`;
+      throw new CrmError(text, Exit.usage);
+    }
+    await this.write(LEVEL_LIMIT, String(level));
+    return await this.until((state) => state.level <= level);
+  }
+
+  /** Removes the limit, and returns when the level has risen as far as it can. */
+  async raise(): Promise<ProtocolState> {
+    await this.state();
+    await this.write(LEVEL_LIMIT, undefined);
+    return await this.until(hasRisen);
+  }
+
+  /** Lets the level rise without these nodes, which must be down. */
+  async waive(names: readonly string[]): Promise<ProtocolState> {
+    const state = await this.state();
+    const known = managerNodes((await this.source.configuration()).root);
+    for (const name of names) {
+      if (!known.includes(name)) {
+        const text = `there is no node ${name}; the nodes are ${listText(known)}`;
+        throw new CrmError(text, Exit.noSuch);
+      }
+      if (state.programs.has(name)) {
+        const text = `${name} is online, and only a node that is down can be waived: upgrade it, or stop it`;
+        throw new CrmError(text, Exit.unsatisfied);
+      }
+    }
+    if (state.level >= state.highest) return state;
+    await this.write(LEVEL_WAIVED, [...new Set([...state.waived, ...names])].join(" "));
+    return await this.until(hasRisen);
+  }
+
+  private async write(name: ProtocolSetting, value: string | undefined): Promise<void> {
+    const { root } = await this.source.configuration();
+    // It may also have been set by hand, in any property set.
+    if (rawClusterOption(root, name) !== undefined && value === undefined) {
+      await this.apply({ op: "cib_delete", section: "crm_config", data: settingSet(name) });
+      const section = `/cib/configuration/crm_config//nvpair[@name='${name}']`;
+      const options = CallOption.xpath | CallOption.multiple;
+      await this.apply({ op: "cib_delete", section, options });
+    }
+    if (value === undefined) return;
+    const data = element("crm_config", {}, [settingSet(name, value)]);
+    await this.apply({
+      op: "cib_modify",
+      section: "crm_config",
+      data,
+      options: CallOption.canCreate,
+    });
+  }
+
+  private async apply(request: CibRequest): Promise<void> {
+    const { rc, why } = await this.source.apply(request);
+    if (rc !== 0) throw new CrmError(why ?? resultText(rc), exitOfResult(rc));
+  }
+
+  private async until(isDone: (state: ProtocolState) => boolean): Promise<ProtocolState> {
+    for (let left = CHANGE_MS; left > 0; left -= POLL_MS) {
+      const state = await this.reported();
+      if (state !== undefined && isDone(state)) return state;
+      await this.session.sleep(POLL_MS);
+    }
+    throw new CrmError(
+      `the setting is stored, but the level has not changed within ${CHANGE_MS / 1000} s: see crm_mon and the log`,
+      Exit.timeout,
+    );
+  }
+}
+
+/** Returns whether the level is as high as the members and the settings allow. */
+function hasRisen({ level, limit, awaited, programs }: ProtocolState): boolean {
+  const common = Math.min(...[...programs.values()].map(({ highest }) => highest));
+  return awaited.length > 0 || level >= Math.min(common, limit ?? common);
+}

@@ -1,0 +1,44 @@
+/** Waits for the cluster to carry out a change. */
+import { CrmError } from "../../base/error.ts";
+import { Exit } from "../../base/exit.ts";
+import type { Session } from "../../cli/tool.ts";
+import { connectController } from "../../client/controller.ts";
+import type { ResourceState } from "../../pacemaker/status/state.ts";
+import { leavesOf } from "../../pacemaker/status/tree.ts";
+
+const SETTLE_POLL_MS = 500;
+const IDLE_POLLS = 3;
+
+/** Returns whether no part of a resource runs, or has an operation in progress, on a node or anywhere. */
+export function hasStopped(resource: ResourceState, node?: string): boolean {
+  return leavesOf(resource).every(({ active, pendingNode }) =>
+    [...active, ...(pendingNode ? [pendingNode] : [])].every(
+      ({ name }) => node !== undefined && name !== node,
+    ),
+  );
+}
+
+/**
+ * Waits until the controller has been idle for several polls in a row.
+ * @param isDone ends the wait early, because unrelated operations can keep the controller busy for long
+ */
+export async function untilSettled(
+  session: Session,
+  limitMs: number,
+  isDone?: () => Promise<boolean>,
+): Promise<void> {
+  const until = session.now() + limitMs;
+  const controller = await connectController(session);
+  try {
+    for (let idle = 0; idle < IDLE_POLLS; ) {
+      idle = (await controller.ping()).state === "S_IDLE" ? idle + 1 : 0;
+      if (await isDone?.()) return;
+      if (session.now() > until) {
+        throw new CrmError("The cluster did not settle in time", Exit.timeout);
+      }
+      await session.sleep(SETTLE_POLL_MS);
+    }
+  } finally {
+    controller.close();
+  }
+}

@@ -1,0 +1,159 @@
+/**
+ * Implements cibsecret: moves values between the configuration, which many users can read, and files that only root can read.
+ */
+import { CrmError } from "../../base/error.ts";
+import { Exit } from "../../base/exit.ts";
+import { isMasked, SECRET_PLACEHOLDER } from "../../base/secrets.ts";
+import { parseXml } from "../../base/xml/parse.ts";
+import type { Session } from "../../cli/tool.ts";
+import { askHostsIfPossible } from "../../client/host-exchange.ts";
+import { nodeNames } from "../../crm/objects.ts";
+import {
+  deleteSecret,
+  listSecrets,
+  readSecret,
+  writeSecret,
+} from "../../daemon/pacemakerd/secrets.ts";
+import { runTool } from "../run-tool.ts";
+
+/** The maximum number of arguments after each command: resource, parameter and value. */
+export const secretCommands = {
+  set: 3,
+  get: 2,
+  check: 2,
+  stash: 2,
+  unstash: 2,
+  delete: 2,
+} as const;
+export type SecretCommand = keyof typeof secretCommands;
+
+export interface SecretJob {
+  readonly session: Session;
+  readonly resource: string;
+  readonly parameter: string;
+  /** -C: use only this host's files, and neither read nor change the configuration. */
+  readonly localOnly: boolean;
+  /** Directory of the secret files, if not the usual one. */
+  readonly folder?: string;
+}
+
+async function resourceTool(job: SecretJob, ...args: readonly string[]): Promise<string> {
+  const done = await runTool(job.session, "crm_resource", [`--resource=${job.resource}`, ...args]);
+  if (done.exit === 0) return done.out.replace(/\n$/, "");
+  throw new CrmError(done.err.trimEnd(), Exit.noSuch);
+}
+
+/** Returns the value in the configuration; undefined if it is not set. @throws CrmError if the resource does not exist */
+async function configured(job: SecretJob): Promise<string | undefined> {
+  await resourceTool(job, "--query-xml");
+  const get = [`--resource=${job.resource}`, `--get-parameter=${job.parameter}`];
+  const { exit, out } = await runTool(job.session, "crm_resource", get);
+  return exit === 0 ? out.replace(/\n$/, "") : undefined;
+}
+
+function configure(job: SecretJob, value: string): Promise<string> {
+  return resourceTool(job, `--set-parameter=${job.parameter}`, `--parameter-value=${value}`);
+}
+
+/** Returns the names of the cluster's other hosts. */
+async function otherHosts({ session }: SecretJob): Promise<readonly string[]> {
+  const { exit, out } = await runTool(session, "cibadmin", ["--query"]);
+  return exit === 0 ? nodeNames(parseXml(out)).filter((name) => name !== session.hostName) : [];
+}
+
+/**
+ * Sends the value to all other hosts or, without a value, deletes it there. @returns a warning about hosts that did not confirm
+ */
+async function share(job: SecretJob, value: string | undefined): Promise<string> {
+  const { resource, parameter, session } = job;
+  const others = job.localOnly ? [] : await otherHosts(job);
+  if (others.length === 0) return "";
+  const given = value === undefined ? {} : { value };
+  const question = { ask: "secret", resource, parameter, ...given } as const;
+  const { answers, reason } = await askHostsIfPossible(session, question);
+  const missing = others.filter((name) => !answers.some((a) => a.ok && a.node === name));
+  if (missing.length === 0) return "";
+  const why = reason ?? "no answer";
+  const names = missing.join(", ");
+  return value === undefined
+    ? `WARNING: the value may still be stored on ${names}: ${why}\n`
+    : `WARNING: ${resource} cannot run on ${names} until the value is stored there too: ` +
+        `run "cibsecret -C set ${resource} ${parameter}" there (${why})\n`;
+}
+
+/** Stores a value as a secret, first in the files of all hosts and then in the configuration. @returns warnings */
+async function storeSecret(job: SecretJob, value: string): Promise<string> {
+  const { resource, parameter, folder } = job;
+  if (isMasked(parameter, value)) {
+    const text = `the value for ${parameter} of ${resource} has asterisks in place of a secret; enter the real value`;
+    throw new CrmError(text, Exit.invalidParameter);
+  }
+  const refusal = writeSecret(resource, parameter, value, folder);
+  if (refusal !== undefined) throw new CrmError(refusal, Exit.usage);
+  const warning = await share(job, value);
+  if (!job.localOnly && (await configured(job)) !== SECRET_PLACEHOLDER)
+    await configure(job, SECRET_PLACEHOLDER);
+  return warning;
+}
+
+/** Returns the secret value stored on this host. @throws CrmError if there is none, or the parameter is not a secret */
+async function secretValue(job: SecretJob): Promise<string> {
+  const { resource, parameter, folder } = job;
+  if (!job.localOnly && (await configured(job)) !== SECRET_PLACEHOLDER) {
+    throw new CrmError(
+      `the configuration does not have ${parameter} of ${resource} as a secret`,
+      Exit.configError,
+    );
+  }
+  const value = readSecret(resource, parameter, folder);
+  if (value !== undefined) return value;
+  const text = `the secret ${parameter} of ${resource} is missing or damaged on this host; store it again with "set"`;
+  throw new CrmError(text, Exit.noSuch);
+}
+
+/** Carries out one command. @returns the text for stdout and stderr @throws CrmError */
+export async function manageSecret(
+  job: SecretJob,
+  command: SecretCommand,
+  value: string,
+): Promise<{ readonly out: string; readonly err: string }> {
+  const { resource, parameter, folder } = job;
+  if (!job.localOnly) await configured(job);
+  switch (command) {
+    case "set":
+      return { out: "", err: await storeSecret(job, value) };
+    case "get":
+      return { out: `${await secretValue(job)}\n`, err: "" };
+    case "check":
+      await secretValue(job);
+      break;
+    case "stash": {
+      const plain = await configured(job);
+      if (plain === undefined || plain === SECRET_PLACEHOLDER) {
+        const text = `the configuration has no value for ${parameter} of ${resource} to stash`;
+        throw new CrmError(text, Exit.noSuch);
+      }
+      return { out: "", err: await storeSecret(job, plain) };
+    }
+    case "unstash":
+      await configure(job, await secretValue(job));
+      break;
+    case "delete":
+      if (!job.localOnly) await resourceTool(job, `--delete-parameter=${parameter}`);
+      break;
+  }
+  if (command === "check") return { out: "", err: "" };
+  deleteSecret(resource, parameter, folder);
+  return { out: "", err: await share(job, undefined) };
+}
+
+/** Sends all secrets of this host to the others. @returns warnings */
+export async function shareSecrets(session: Session): Promise<string> {
+  let warnings = "";
+  for (const { resource, parameter } of listSecrets()) {
+    const value = readSecret(resource, parameter);
+    const job = { session, resource, parameter, localOnly: false };
+    if (value !== undefined) warnings += await share(job, value);
+  }
+  return warnings;
+}

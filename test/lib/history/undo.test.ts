@@ -1,0 +1,96 @@
+/** An undo takes decisions back and leaves facts; a revert takes one change back and leaves the others. */
+import { describe, expect, test } from "bun:test";
+import { writeXml } from "../../../lib/base/xml/write.ts";
+import { configurationOf } from "../../../lib/crm/objects.ts";
+import { withPresentFacts } from "../../../lib/history/command/facts.ts";
+import { withoutChange } from "../../../lib/history/command/revert.ts";
+import { cluster } from "../pacemaker/scheduler/notation.ts";
+
+const rootOf = (lines: string) => cluster(lines.replaceAll("; ", "\n")).root;
+const textOf = (root: ReturnType<typeof rootOf>) => writeXml(configurationOf(root));
+const db = (parameters: string) => `primitive db ocf:pacemaker:Dummy params ${parameters}`;
+const plain = (...ids: string[]) =>
+  ids.map((id) => `primitive ${id} ocf:pacemaker:Dummy`).join("; ");
+
+describe("restore", () => {
+  const BAN = "location drbd-fence-by-handler-r0-db db -inf: a";
+  test.each([
+    ["a node that joined", "nodes", "nodes a", "nodes a b", "x=1", "x=1"],
+    ["a node that was removed", "nodes", "nodes a b", "nodes a", "x=1", "x=1"],
+    [
+      "a score",
+      "attributes",
+      "nodes a; attr a master-db=9",
+      "nodes a; attr a master-db=-9",
+      "x=1",
+      "x=1",
+    ],
+    [
+      "an agent's property",
+      "attributes",
+      "nodes a",
+      "nodes a; property $id=repl db_REPL_INFO=b",
+      "x=1",
+      "x=1",
+    ],
+    [
+      "a property that an agent removed",
+      "attributes",
+      "nodes a; property $id=repl db_REPL_INFO=b",
+      "nodes a",
+      "x=1",
+      "x=1",
+    ],
+    ["DRBD's ban", "attributes", "nodes a", `nodes a; ${BAN}`, "x=1", "x=1"],
+    ["a password", "secrets", "nodes a", "nodes a", "passwd=old", "passwd=new"],
+    ["a stashed value", "secrets", "nodes a", "nodes a", "pin=1234", "pin=lrm://"],
+    [
+      "a value that is no longer stashed",
+      "secrets",
+      "nodes a",
+      "nodes a",
+      "pin=lrm://",
+      "pin=1234",
+    ],
+  ] as const)("leaves %s, unless asked for %s", (_, kind, then, now, old, present) => {
+    const root = (rest: string, parameters: string) => rootOf(`${db(parameters)}; ${rest}`);
+    const [wanted, live] = [root(then, `${old} port=1`), root(now, `${present} port=2`)];
+    expect(textOf(withPresentFacts(wanted, live))).toBe(textOf(root(now, `${present} port=1`)));
+    expect(textOf(withPresentFacts(wanted, live, [kind]))).toBe(textOf(wanted));
+  });
+
+  test("takes cluster options back, but never those of the manager", () => {
+    const root = (options: string) => rootOf(`nodes a; set ${options}`);
+    const [old, now] = [root("batch-limit=1 dc-version=1"), root("batch-limit=2 dc-version=2")];
+    expect(textOf(withPresentFacts(old, now, ["attributes"]))).toBe(
+      textOf(root("batch-limit=1 dc-version=2")),
+    );
+  });
+});
+
+describe("revert", () => {
+  const revert = (before: string, after: string, now: string) =>
+    textOf(withoutChange(rootOf(before), rootOf(after), rootOf(now)));
+
+  test.each([
+    ["a value", db("a=1 b=1"), db("a=2 b=1"), db("a=2 b=2"), db("a=1 b=2")],
+    ["a new resource", plain("A"), plain("A", "B"), plain("B", "C"), plain("C")],
+    ["a deletion", plain("A", "B"), plain("A"), plain("A", "C"), plain("A", "B", "C")],
+    ["the first of a set", plain("db"), db("a=1"), db("a=1 b=2"), db("b=2")],
+    ["an order", plain("A", "B"), plain("B", "A"), plain("B", "A", "C"), plain("A", "B", "C")],
+    ["standby", "nodes a", "nodes a; state a standby", "nodes a b; state a standby", "nodes a b"],
+    ["a password", db("passwd=1"), db("passwd=2"), db("passwd=2"), db("passwd=1")],
+    ["no stash", db("passwd=1"), db("passwd=lrm://"), db("passwd=lrm://"), db("passwd=lrm://")],
+    ["no join", "nodes a", "nodes a b", "nodes a b", "nodes a b"],
+  ])("takes back %s", (_, before, after, now, expected) => {
+    expect(revert(before, after, now)).toBe(textOf(rootOf(expected)));
+  });
+
+  test.each([
+    [db("a=1"), db("a=2"), db("a=3")],
+    [db("a=1"), db("a=2"), plain("A")],
+    [plain("A"), `${plain("A")}; ${db("a=1")}`, `${plain("A")}; ${db("a=2")}`],
+  ])("refuses if the same thing was changed again: %s, %s, %s", (before, after, now) => {
+    expect(() => revert(before, after, now)).toThrow("was changed again since");
+  });
+});

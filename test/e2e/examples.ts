@@ -84,6 +84,9 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/(?<=\bPlan )\d+\.\d+-\w+/g, "{version}"],
   [/(?<=\bplan )\d+/g, "{number}"],
   [/(?<=-controld\.)\d+/g, "{number}"],
+  // The figures of a rehearsal.
+  [/(?<= {2})\d+(?:\.\d)? s(?= {2}|$)/gm, "{any}"],
+  [/\b\d+(?= (?:failures in a cluster|minutes of))/g, "{number}"],
 ];
 
 /** Returns the expected text with placeholders for what is different each time, such as dates. */

@@ -1,5 +1,5 @@
 /**
- * The morning after a bad night (README "The morning after"): a service has died, a host is gone, a disk is full, a colleague has
+ * The morning after a bad night (docs/history.md "The morning after"): a service has died, a host is gone, a disk is full, a colleague has
  * changed a timeout. One command from one other node answers each question.
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
@@ -45,8 +45,8 @@ const ANSWERS: Readonly<Record<string, readonly RegExp[]>> = {
 };
 
 function questions(): readonly (readonly [question: string, command: string])[] {
-  const readme = readFileSync(join(ROOT, "README.md"), "utf8");
-  return [...readme.matchAll(/^\| (.*\?) \| `(.*)` \|$/gm)].map((row) => [row[1]!, row[2]!]);
+  const page = readFileSync(join(ROOT, "docs/history.md"), "utf8");
+  return [...page.matchAll(/^\| (.*\?) \| `(.*)` \|$/gm)].map((row) => [row[1]!, row[2]!]);
 }
 
 /** The init script only knows the main process. If that went first, the restart could find the port still held by a dying worker. */

@@ -1,7 +1,7 @@
-/** Runs the examples in README.md and CONTRIBUTING.md in order, as a reader would type them (test/e2e/examples.ts). */
+/** Runs the examples that a reader of the README types next in a checkout, in order (test/e2e/examples.ts). */
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { allOnline } from "../e2e/cluster.ts";
 import { type Example, examplesOf, withPlaceholders } from "../e2e/examples.ts";
 import { Lab, ROOT, whyNot } from "../e2e/hosts.ts";
@@ -16,10 +16,10 @@ setDefaultTimeout(60_000);
 const ENDLESS = /lab exec \w+ crm_mon\b(?!.*-1)/;
 const SHELL = /lab shell \w+$/;
 
-describe.skipIf(skip !== undefined).each(["README.md", "CONTRIBUTING.md"])(
+describe.skipIf(skip !== undefined).each(["docs/lab.md", "docs/rehearse.md", "CONTRIBUTING.md"])(
   "examples of %s",
   (page) => {
-    const name = `${page.slice(0, 3).toLowerCase()}${process.pid}`;
+    const name = `${basename(page).slice(0, 3).toLowerCase()}${process.pid}`;
     const examples = examplesOf(readFileSync(join(ROOT, page), "utf8"));
     let lab: Lab | undefined;
 
@@ -49,7 +49,7 @@ describe.skipIf(skip !== undefined).each(["README.md", "CONTRIBUTING.md"])(
     }
 
     test("there are examples", () => {
-      expect(examples.length).toBeGreaterThan(8);
+      expect(examples.length).toBeGreaterThan(0);
     });
 
     /** Returns how the output differs from the page; undefined if it does not. */

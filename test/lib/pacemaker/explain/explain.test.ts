@@ -370,12 +370,12 @@ describe("the first line answers the question, and the second says what to do:",
   });
 });
 
-test("the README's example is up to date", () => {
+test("the manual's example is up to date", () => {
   const root = `${import.meta.dir}/../../../..`;
   const made = plan(`${root}/test/golden/explain/night.xml`, NOW);
   const formatTime = (epoch: number) => ctimeText({ epoch, offset: 0 });
   const text = textOf(made, "web", { node: "server6", formatTime });
-  expect(readFileSync(`${root}/README.md`, "utf8")).toContain(`night.xml\n${text}`);
+  expect(readFileSync(`${root}/docs/explain.md`, "utf8")).toContain(`night.xml\n${text}`);
 });
 
 test("another manager on the ring is the first reason", () => {

@@ -7,6 +7,7 @@ import { Task } from "../actions/task.ts";
 import type { Action, Relation } from "../model.ts";
 import { Rel } from "../ordering/relation.ts";
 import type { Plan } from "../plan.ts";
+import type { GraphAction } from "./model.ts";
 
 /** Returns whether an action appears in the graph. */
 export function appearsInGraph(action: Action): boolean {
@@ -72,6 +73,11 @@ export function isInput(rel: Relation): boolean {
   if (first.optional && !first.alwaysInGraph && !first.inGraph && !appearsInGraph(first))
     return false;
   return true;
+}
+
+/** Returns the inputs that an action has in the graph. */
+export function printedInputs(action: Action): readonly GraphAction[] {
+  return action.before.filter((rel) => rel.printed).map((rel) => rel.first.graphAction!);
 }
 
 /** Sorts inputs by id and merges relations from the same action. */

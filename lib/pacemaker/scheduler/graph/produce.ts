@@ -8,6 +8,7 @@ import type { Plan } from "../plan.ts";
 import { FormedAction } from "./formed-action.ts";
 import { appearsInGraph, isInput, mergeInputs } from "./inputs.ts";
 import { GraphAttributes } from "./meta.ts";
+import { withMissedInputs } from "./missed-inputs.ts";
 import type {
   ActionForm,
   ActionKind,
@@ -268,5 +269,6 @@ export function produceGraph(plan: Plan): TransitionGraph {
     action.alwaysInGraph = true;
   }
   for (let i = plan.actions.length - 1; i >= 0; i--) emit(plan.actions[i]!);
-  return { attributes: rootAttributes(plan), synapses: withoutStandstill(plan, synapses) };
+  const complete = withoutStandstill(plan, withMissedInputs(plan, synapses));
+  return { attributes: rootAttributes(plan), synapses: complete };
 }

@@ -14,6 +14,7 @@ import { type Action, Flag, type Relation } from "../model.ts";
 import { clearBecause } from "../ordering/primitive-rules.ts";
 import { Rel } from "../ordering/relation.ts";
 import type { Plan } from "../plan.ts";
+import { printedInputs } from "./inputs.ts";
 import type { Synapse } from "./model.ts";
 
 /** Returns the ids of the actions that would never be reached. Nearly every plan has none, so this has to be fast. */
@@ -256,9 +257,7 @@ export function withoutStandstill(plan: Plan, synapses: readonly Synapse[]): rea
     const { id } = synapse.actions[0]!;
     const action = plan.actions[id - 1]!;
     if (!action.inGraph) continue;
-    const inputs = changed.has(id)
-      ? action.before.filter((rel) => rel.printed).map((rel) => rel.first.graphAction!)
-      : synapse.inputs;
+    const inputs = changed.has(id) ? printedInputs(action) : synapse.inputs;
     kept.push({ ...synapse, id: kept.length, inputs });
   }
   return kept;

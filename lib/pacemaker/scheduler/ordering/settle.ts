@@ -148,12 +148,14 @@ function applyBack(
 }
 
 /**
- * Returns whether an action is the "running" of a clone that starts nothing, because all instances that should start are held
- * up on their nodes. Whatever follows the clone need not restart then, which it would do in every new plan. (A running
- * instance that has lost its partner to interleave with does count, in the one plan that stops it: case clone-interleave-2.)
+ * Returns whether an action is the "running" of a clone that starts nothing, or the end of its notifications, because all instances
+ * that should start are held up on their nodes. Whatever follows the clone need not restart then, which it would do in every new plan. (A
+ * running instance that has lost its partner to interleave with does count, in the one plan that stops it: case clone-interleave-2.)
  */
 function startsNothing(first: Action): boolean {
-  if (first.task !== Task.running || first.rsc?.variant !== "clone") return false;
+  if (first.rsc?.variant !== "clone") return false;
+  if (first.task !== Task.running && first !== first.rsc.notifications.start?.postDone)
+    return false;
   const starts = leavesOf(first.rsc).flatMap((leaf) =>
     actionsOfTask(leaf, Task.start).filter((start) => !start.optional),
   );

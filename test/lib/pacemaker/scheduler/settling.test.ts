@@ -46,19 +46,22 @@ colocation apart -inf: Bs W`;
   expect(atRest(text)).toBe("W-podman-0@a W-podman-1@b");
 });
 
-test("what is ordered after an interleaved clone does not restart for an instance without a partner", () => {
-  const text = `nodes a b
+test.each([false, true])(
+  "what is ordered after an interleaved clone does not restart for an instance without a partner (notify=%p)",
+  (notify) => {
+    const text = `nodes a b
 primitive A Dummy
 primitive B Dummy
 primitive C Dummy
-clone As A meta interleave=true
-clone Bs B meta interleave=true
+clone As A meta interleave=true notify=${notify}
+clone Bs B meta interleave=true notify=${notify}
 location l As -inf: b
 location m C 100: b
 order o1 Mandatory: As Bs
 order o2 Mandatory: Bs C`;
-  expect(atRest(text)).toBe("A@a B@a C@b");
-});
+    expect(atRest(text)).toBe("A@a B@a C@b");
+  },
+);
 
 test("two clones that must not be unpromoted on one node start one after the other", () => {
   const text = `nodes a

@@ -57,6 +57,10 @@ export class Isolation {
   /** Number of the echo that we are waiting for. */
   private awaited: number | undefined;
   private echoes = 0;
+  /** What corosync has last reported. */
+  private hasQuorum = false;
+  /** The echo was sent with quorum, so each report decides anew how long it may take. */
+  private isPatient = false;
   /** Reads what the ring delivers while we are isolated. */
   private listener: GroupPort;
 
@@ -84,6 +88,8 @@ export class Isolation {
   onQuorum(report: QuorumEvent): void {
     if (!this.isWatching) this.armQuestion();
     this.isWatching = true;
+    this.hasQuorum = report.quorate;
+    if (this.awaited !== undefined && this.isPatient) this.awaitEcho();
     if (!this.isActive && this.hasNoRing(report)) this.begin("No ring can be formed");
     else this.check();
   }
@@ -130,13 +136,20 @@ export class Isolation {
   check(): void {
     if (this.isActive || this.awaited !== undefined || !this.port.needsRing()) return;
     this.awaited = ++this.echoes;
-    if (this.last === undefined) {
-      // We have not joined the group yet, which requires a ring as well.
-      this.echo.set(this.lossMs + this.context.ringTimers.consensusMs);
-      return;
-    }
-    this.context.multicastOnRing({ kind: "echo", number: this.awaited });
-    this.echo.set(this.context.ringTimers.tokenMs / 2);
+    if (this.last !== undefined)
+      this.context.multicastOnRing({ kind: "echo", number: this.awaited });
+    this.awaitEcho();
+  }
+
+  /**
+   * Without quorum, the others take over soon. With it, the ring may only be forming anew because another node has died: giving up on
+   * it would cost the rest their quorum, and get this node fenced. Joining the group for the first time requires a ring as well.
+   */
+  private awaitEcho(): void {
+    const { tokenMs, consensusMs } = this.context.ringTimers;
+    this.isPatient = this.hasQuorum && this.last !== undefined;
+    const hasTime = this.isPatient || this.last === undefined;
+    this.echo.set(hasTime ? this.lossMs + consensusMs : tokenMs / 2);
   }
 
   /** Our own test message was delivered back to us. */

@@ -20,6 +20,14 @@ export const resources: readonly Deliberate[] = [
     why: "One impossible action must not keep other services down.",
   },
   {
+    what: "An order also holds if a clone with notifications restarts for another reason, and Serialize also if a group starts only in part. What is ordered after a clone does not restart for an instance that cannot start.",
+    why: "Pacemaker may stop a resource under a clone that needs it, run serialized starts together, or restart a service in every plan.",
+  },
+  {
+    what: "A resource that is deleted after a clean-up, a restart of the manager or a new remote connection, but before its probe, is still probed and stopped.",
+    why: "In Pacemaker it runs on, and the status does not show it.",
+  },
+  {
     what: "While operations are running, the controller plans again and starts whatever is not related to them. Pacemaker waits until all have ended, and so does Quorate with `concurrent-transitions=false`.",
     why: "A failed service must not stay down because an unrelated one takes long to start.",
   },

@@ -60,6 +60,7 @@ export class InstructionHandler {
     const { operation } = instruction;
     this.parts.controller.onInstruction(to, operation);
     const target = node === undefined ? member : remoteName(node);
+    this.parts.controller.orphans.instructed(this.state.doc, operation, target);
     const mine = to === this.context.config.nodeId;
     if (this.isRefused(operation, target, member)) {
       if (mine) this.context.multicast({ kind: "ack", key, rc: 1, status: OpStatus.invalid });
@@ -154,6 +155,11 @@ export class InstructionHandler {
   /** Carries out a tool's request. */
   request(message: ExecutorRequest): void {
     const { node, key, resource } = message;
+    if (message.task === "delete" || message.task === "forget-all") {
+      const uname = node ?? this.parts.membership.nameOf(message.to);
+      const id = message.task === "delete" ? resource : "";
+      this.parts.controller.orphans.cleanedUp(this.state.doc, id, uname);
+    }
     if (!this.parts.membership.members.includes(message.to)) this.requestToAbsent(message);
     if (message.to !== this.context.config.nodeId) return;
     const executor = this.executorOf(node);

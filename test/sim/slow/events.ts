@@ -184,7 +184,6 @@ const events: readonly SlowEvent[] = [
   onMember(1, (cluster, victim) => {
     if (cluster.layout.hasUnfencing) return;
     cluster.report(`the manager of ${victim.name} is killed`);
-    cluster.restarted.add(victim.name);
     cluster.lostHosts.suspect(victim.name);
     cluster.world.killManager(victim);
   }),

@@ -61,11 +61,7 @@ export class SlowRun {
     const { rules } = cluster.interference;
     for (const [resource, nodes] of world.agents.running) {
       const isKnown = rules.some((rule) => rule.kind === "limit" && rule.resource === resource);
-      // A node's history ends with its manager or its connection, and nothing probes a deleted resource.
-      const isRunning = world.nodes.some(
-        (sim) => nodes.has(sim.id) && !cluster.restarted.has(sim.name),
-      );
-      if (isRunning && !isKnown) throw new Violation(`${resource} is deleted, and still runs`);
+      if (nodes.size > 0 && !isKnown) throw new Violation(`${resource} is deleted, and still runs`);
     }
   }
 }

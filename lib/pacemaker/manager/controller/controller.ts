@@ -27,6 +27,7 @@ import { HeldBack } from "./held-back.ts";
 import { type AgentOperation, foundActive } from "./history.ts";
 import type { InFlight } from "./in-flight.ts";
 import { fencingEnabled, noQuorumPolicy, schedulingInput } from "./input.ts";
+import { OrphanProbes } from "./orphan-probes.ts";
 import { joined, Overlap } from "./overlap.ts";
 import { OwnLoad } from "./own-load.ts";
 import { Pacing, recheckDelay } from "./pacing.ts";
@@ -82,6 +83,7 @@ export class Controller {
   private readonly firstProbes = new FirstProbes();
   private readonly firstFencing: FirstFencing;
   private readonly slowProbes: SlowProbes;
+  readonly orphans: OrphanProbes;
   private readonly recheck: Timer;
 
   constructor(context: Context, membership: Membership, fencer: Fencer, port: ControllerPort) {
@@ -102,6 +104,7 @@ export class Controller {
     this.heldBack = new HeldBack(context);
     this.firstFencing = new FirstFencing(membership);
     this.slowProbes = new SlowProbes(context, trigger);
+    this.orphans = new OrphanProbes(context, membership);
     this.load = new OwnLoad(context, membership, (name) => this.option(name));
     this.planLog = new PlanLog((level, text) => context.log(level, text));
     this.plans = new PlanHistory(context, membership, (name) => this.option(name));
@@ -157,6 +160,7 @@ export class Controller {
     this.quorate = undefined;
     this.fencing.suspend();
     this.firstProbes.reset();
+    this.orphans.reset();
     this.recheck.cancel();
   }
 
@@ -239,7 +243,8 @@ export class Controller {
       this.current === "S_POLICY_ENGINE" || (this.running.all.length > 0 && this.mayOverlap);
     if (!isWanted || this.computation.isRunning) return;
     const isUrgent = this.mustStop || this.firstFencing.isDue(this.port.votes());
-    if (this.maySchedule(isUrgent) && this.pacing.begin(isUrgent)) this.computation.begin();
+    if (!this.maySchedule(isUrgent) || this.orphans.send(this.port.doc())) return;
+    if (this.pacing.begin(isUrgent)) this.computation.begin();
   }
 
   private get mayOverlap(): boolean {
@@ -406,6 +411,7 @@ export class Controller {
     if (!isRemote(this.port.doc(), uname)) this.waits.absent.confirmedOff(nodeId);
     if (nodeId !== undefined) this.takeover.confirmedOff(nodeId);
     this.fencing.onNodeOff(uname);
+    this.orphans.nodeIsOff(uname);
   }
 
   /** An instruction was delivered: its operation is now in progress. */

@@ -5,8 +5,10 @@
 
 import { element, type XmlElement } from "../../../base/xml/node.ts";
 import { parametersElement } from "../../../base/xml/parameters.ts";
+import { writeXml } from "../../../base/xml/write.ts";
 import type { GraphAction } from "../../scheduler/graph/model.ts";
 import { readAction } from "../../transition/read.ts";
+import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import { LOCK } from "../shutdown-locks.ts";
 import { type AgentOperation, targetRcOf } from "./history.ts";
@@ -67,6 +69,25 @@ export function instructionXml(action: GraphAction, key: string): XmlElement {
     },
     children,
   );
+}
+
+/** Multicasts an action as an instruction to the member with this id. */
+export function sendInstruction(
+  context: Context,
+  { label }: Membership,
+  action: GraphAction,
+  to: number,
+  key: string,
+): void {
+  context.multicast({
+    kind: "order",
+    label,
+    to,
+    ...(action.router !== undefined && action.node && { node: action.node.name }),
+    key,
+    now: context.epoch(),
+    body: writeXml(instructionXml(action, key), { indent: false }),
+  });
 }
 
 function numberOf(

@@ -2,7 +2,6 @@
  * Carries out one plan: sends its actions as instructions when their turn has come, and ends when nothing can start any more. Why a plan
  * is made or given up is up to the controller. The rules are in BEHAVIOUR.md "Carrying out a plan".
  */
-import { writeXml } from "../../../base/xml/write.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { GraphAction, TransitionGraph } from "../../scheduler/graph/model.ts";
 import { withoutInstance } from "../../status/tree.ts";
@@ -19,7 +18,7 @@ import type { Membership } from "../membership.ts";
 import { unlocking } from "../shutdown-locks.ts";
 import type { Fencing } from "./fencing.ts";
 import { type InFlight, resultWithin } from "./in-flight.ts";
-import { executorFor, instructionXml, parseKey, transitionKey } from "./instructions.ts";
+import { executorFor, parseKey, sendInstruction, transitionKey } from "./instructions.ts";
 import type { Rest } from "./overlap.ts";
 import { type PlanLimits, roomOf, type StartLimits } from "./start-limits.ts";
 import { batchLimit } from "./throttle.ts";
@@ -221,15 +220,7 @@ export class Transition {
       `Initiating ${action.operation} operation ${action.operationKey} on ${action.node?.name} ` +
         `| action ${action.id}`,
     );
-    this.context.multicast({
-      kind: "order",
-      label: this.membership.label,
-      to: nodeId,
-      ...(action.router !== undefined && action.node && { node: action.node.name }),
-      key,
-      now: this.context.epoch(),
-      body: writeXml(instructionXml(action, key), { indent: false }),
-    });
+    sendInstruction(this.context, this.membership, action, nodeId, key);
   }
 
   private keyOf(action: GraphAction): string {

@@ -1,0 +1,200 @@
+/**
+ * Probes deleted resources that may still run on a node whose history no longer says so (BEHAVIOUR.md "Deleted resources"). The
+ * scheduler cannot: their parameters are gone with their configuration. So every member remembers them from the instructions.
+ *
+ * Differs: the originals forget such a resource, and it runs on.
+ */
+
+import { Exit } from "../../../base/exit.ts";
+import { childById } from "../../../base/xml/by-id.ts";
+import { findById } from "../../../base/xml/index.ts";
+import { attr, child, idOf, type XmlElement } from "../../../base/xml/node.ts";
+import { type CibDoc, sectionOf } from "../../cib/document.ts";
+import type { GraphAction } from "../../scheduler/graph/model.ts";
+import { isKnownDown } from "../../status/activity.ts";
+import { bundleOf } from "../../status/bundles.ts";
+import { isConnection } from "../../status/nodes.ts";
+import { withoutInstance } from "../../status/tree.ts";
+import { historiesOf } from "../../status/unreached.ts";
+import type { NodeName } from "../cib/status.ts";
+import type { Context } from "../context.ts";
+import type { Membership } from "../membership.ts";
+import { hostOf } from "../remote/state.ts";
+import type { AgentOperation } from "./history.ts";
+import { sendInstruction } from "./instructions.ts";
+
+interface Memory {
+  /** The last start or probe on any node. */
+  last: AgentOperation;
+  /** The last start by node name, as parameters can depend on the node. */
+  starts?: Map<string, AgentOperation>;
+  /** Names of the nodes where it may have been running when it was cleaned up, and has had no operation since. */
+  cleanedUp?: Set<string>;
+}
+
+const statesOf = (doc: CibDoc): readonly XmlElement[] =>
+  sectionOf(doc.root, "status")?.children.filter(({ name }) => name === "node_state") ?? [];
+
+function historyIn(state: XmlElement | undefined, resource: string): XmlElement | undefined {
+  const lrm = state && child(state, "lrm");
+  const list = lrm && child(lrm, "lrm_resources");
+  return list && childById(list, resource);
+}
+
+function isDeleted(doc: CibDoc, resource: string): boolean {
+  const resources = sectionOf(doc.root, "resources");
+  const primitive = resources && findById(resources, withoutInstance(resource), "primitive");
+  return primitive === undefined && bundleOf(doc, resource) === undefined;
+}
+
+type Agent = Pick<AgentOperation, "standard" | "provider" | "agent">;
+
+const agentOf = (history: XmlElement): Agent => ({
+  standard: attr(history, "class") ?? "",
+  provider: attr(history, "provider"),
+  agent: attr(history, "type") ?? "",
+});
+
+const doubtText = (resource: string, node: string): string =>
+  `${resource} was deleted, but may still be running on ${node}`;
+
+/** Fence devices and connections end with the manager that runs them. */
+const canBeLeft = (agent: Agent): boolean => agent.standard !== "stonith" && !isConnection(agent);
+
+/** Returns a probe with the agent, the parameters and the timeout of an earlier operation. */
+function probeLike(earlier: AgentOperation, node: NodeName, router: string): GraphAction {
+  const { resource: id, standard, provider, agent } = earlier;
+  const isOfStart = (name: string): boolean => /^CRM_meta_(name|on_fail|start_delay)$/.test(name);
+  return {
+    ...{ id: 0, kind: "rsc_op", operation: "monitor", operationKey: `${id}_monitor_0` },
+    node: { id: node.id, name: node.uname },
+    router: router === node.uname ? undefined : router,
+    primitive: { id, longId: id, standard, agent, ...(provider !== undefined && { provider }) },
+    attributes: new Map([
+      ...[...earlier.attributes].filter(([name]) => !isOfStart(name)),
+      ["CRM_meta_on_node", node.uname],
+      ["CRM_meta_on_node_uuid", node.id],
+      ["CRM_meta_op_target_rc", String(Exit.notRunning)],
+    ]),
+    downed: [],
+  };
+}
+
+export class OrphanProbes {
+  private readonly memories = new Map<string, Memory>();
+  /** Transition keys of the probes that have been sent, but not delivered. */
+  private readonly sent = new Set<string>();
+  private hasWarned = false;
+  /** The remembered resources that this `resources` section lacks. */
+  private deleted: { section: XmlElement | undefined; ids: readonly string[] } | undefined;
+
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+  ) {}
+
+  /** An instruction was delivered. */
+  instructed(doc: CibDoc, operation: AgentOperation, node: NodeName): void {
+    const { resource, operation: task, intervalMs } = operation;
+    this.sent.delete(operation.key);
+    if (!canBeLeft(operation)) return;
+    if (task === "delete") this.historyEnds(doc, resource, node);
+    const isProbe = task === "monitor" && intervalMs === 0;
+    if (!isProbe && task !== "start") return;
+    const memory = this.memories.get(resource) ?? { last: operation };
+    if (!this.memories.has(resource)) this.deleted = undefined;
+    this.memories.set(resource, memory);
+    memory.last = operation;
+    memory.cleanedUp?.delete(node.uname);
+    if (!isProbe) memory.starts = (memory.starts ?? new Map()).set(node.uname, operation);
+  }
+
+  /** A plan deletes a history. */
+  private historyEnds(doc: CibDoc, resource: string, node: NodeName): void {
+    const memory = this.memories.get(resource);
+    if (memory === undefined || !isDeleted(doc, resource)) return;
+    memory.starts?.delete(node.uname);
+    const isNeeded = statesOf(doc).some((state) => this.isOwed(resource, state));
+    const mayRun = statesOf(doc).some((state) => {
+      const history = historyIn(state, resource);
+      return history !== undefined && !isKnownDown(history);
+    });
+    if (!isNeeded && !mayRun) this.memories.delete(resource);
+  }
+
+  /** A tool has a node forget a resource, or all if the id is "". One that is deleted by then is meant to be forgotten. */
+  cleanedUp(doc: CibDoc, resource: string, uname: string): void {
+    const state = statesOf(doc).find((one) => attr(one, "uname") === uname);
+    for (const id of resource === "" ? this.memories.keys() : [resource]) {
+      const [memory, history] = [this.memories.get(id), historyIn(state, id)];
+      if (memory === undefined) continue;
+      if (isDeleted(doc, id)) memory.cleanedUp?.delete(uname);
+      else if (history !== undefined && !isKnownDown(history)) {
+        memory.cleanedUp = (memory.cleanedUp ?? new Set()).add(uname);
+      }
+    }
+  }
+
+  /** All members know that a node is off. */
+  nodeIsOff(uname: string): void {
+    for (const memory of this.memories.values()) memory.cleanedUp?.delete(uname);
+  }
+
+  /** A new membership is being formed. The instructions of the former one are not delivered. */
+  reset(): void {
+    this.sent.clear();
+    this.hasWarned = false;
+  }
+
+  /** Names the deleted resources that cannot be probed, because this member has joined too late to see their parameters. */
+  private warn(doc: CibDoc): void {
+    this.hasWarned = true;
+    for (const state of statesOf(doc)) {
+      const unknown = historiesOf(state).filter(
+        (one) => one.children.length === 0 && canBeLeft(agentOf(one)),
+      );
+      for (const id of unknown.map(idOf)) {
+        if (this.memories.has(id) || !isDeleted(doc, id)) continue;
+        const doubt = doubtText(id, attr(state, "uname") ?? "");
+        this.context.log("warning", `${doubt}: check there, and stop it by hand`);
+      }
+    }
+  }
+
+  /** Returns whether a resource may run on a node, and the node's history has no entry for it. */
+  private isOwed(resource: string, state: XmlElement): boolean {
+    const history = historyIn(state, resource);
+    if (history !== undefined) return history.children.length === 0;
+    return this.memories.get(resource)?.cleanedUp?.has(attr(state, "uname") ?? "") === true;
+  }
+
+  /** As controller: sends the probes that are owed. Returns whether the next plan has to wait for their delivery. */
+  send(doc: CibDoc): boolean {
+    if (this.sent.size > 0) return true;
+    if (!this.hasWarned) this.warn(doc);
+    const section = sectionOf(doc.root, "resources");
+    if (this.deleted === undefined || this.deleted.section !== section) {
+      const ids = [...this.memories.keys()].filter((id) => isDeleted(doc, id));
+      this.deleted = { section, ids };
+    }
+    for (const resource of this.deleted.ids) {
+      for (const state of statesOf(doc).filter((one) => this.isOwed(resource, one))) {
+        this.probe(doc, resource, { id: idOf(state), uname: attr(state, "uname") ?? "" });
+      }
+    }
+    return this.sent.size > 0;
+  }
+
+  private probe(doc: CibDoc, resource: string, node: NodeName): void {
+    const { context, membership } = this;
+    const memory = this.memories.get(resource);
+    const router = hostOf(doc, node.uname) ?? node.uname;
+    const to = membership.nodeIdOf(router);
+    if (memory === undefined || to === undefined || !membership.members.includes(to)) return;
+    const key = `0:-1:${Exit.notRunning}:${context.uuid()}`;
+    const probe = probeLike(memory.starts?.get(node.uname) ?? memory.last, node, router);
+    context.log("notice", `${doubtText(resource, node.uname)}: probing it`);
+    this.sent.add(key);
+    sendInstruction(context, membership, probe, to, key);
+  }
+}

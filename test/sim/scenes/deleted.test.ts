@@ -1,0 +1,89 @@
+/** A deleted resource is stopped, also where its history was lost just before (BEHAVIOUR.md "Deleted resources"). */
+import { expect, test } from "bun:test";
+import { NO_FENCING, takes } from "./holding.ts";
+import { Stage } from "./stage.ts";
+
+const FAR = "primitive far ocf:pacemaker:remote op monitor interval=5s";
+const SLOW = `primitive slow ocf:pacemaker:Dummy op start interval=0 timeout=60s
+location there slow inf: server8`;
+const old = (host) => `primitive old ocf:pacemaker:Dummy params state=/run/old
+location home old 100: ${host}`;
+
+/** Begins a start of 30 s, for which all other plans wait. */
+function busy(configuration, options = {}) {
+  const stage = Stage.open(`${NO_FENCING} concurrent-transitions=false\n${configuration}`, options);
+  takes(stage, { "slow start": 30_000 });
+  stage.configure(SLOW);
+  stage.untilLogged("Initiating start operation slow_start_0");
+  stage.event(() => {});
+  return stage;
+}
+
+function cleanUp(stage, name) {
+  stage.workload.cleanUp(stage.node("server6"), { name }, "old");
+  stage.pass(1);
+}
+
+function expectStop(stage, host) {
+  stage.until("old is stopped", () => stage.world.agents.nodesOf("old").length === 0);
+  stage.pass(5);
+  expect(stage.count(`old was deleted, but may still be running on ${host}: probing it`)).toBe(1);
+  expect(stage.status("server6", { inactive: true })).not.toContain("old");
+  expect(stage.view("server6").controller.state).toBe("S_IDLE");
+}
+
+test("after a clean-up, with the parameters that it was started with", () => {
+  const stage = busy(old("server7"));
+  const calls = [];
+  stage.world.agents.failureRateOf = ({ resource, action, environment }) => {
+    if (resource === "old") calls.push(`${action} ${environment.OCF_RESKEY_state}`);
+  };
+  cleanUp(stage, "server7");
+  stage.replace(SLOW);
+  expectStop(stage, "server7");
+  expect(calls).toEqual(["monitor /run/old", "stop /run/old"]);
+});
+
+test("after its manager was killed", () => {
+  const stage = busy(old("server7"));
+  stage.replace(SLOW);
+  stage.pass(1);
+  stage.world.killManager(stage.node("server7"));
+  expectStop(stage, "server7");
+});
+
+test("on a remote node whose connection was lost with its member", () => {
+  const line = `${FAR}\nlocation line far 100: server7`;
+  const stage = busy(`${line}\n${old("far")}`, { remoteHosts: ["far"] });
+  expect(stage.world.agents.nodesOf("old")).toEqual([stage.world.remotes.find("far").id]);
+  stage.replace(`${line}\n${SLOW}`);
+  stage.pass(1);
+  stage.world.crash(stage.node("server7"));
+  expectStop(stage, "far");
+});
+
+test("a clean-up after the deletion takes a running service out of the cluster", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${old("server7")}`);
+  stage.configure("property maintenance-mode=true");
+  stage.pass(2);
+  cleanUp(stage, "server7");
+  stage.replace(SLOW);
+  stage.pass(2);
+  cleanUp(stage, "server7");
+  stage.configure("property maintenance-mode=false");
+  stage.pass(10);
+  expect([stage.hostsOf("old"), stage.hostsOf("slow")]).toEqual(["server7", "server8"]);
+});
+
+test("a controller that has never seen its parameters says where to look", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${old("server7")}`);
+  stage.configure("property maintenance-mode=true");
+  stage.pass(2);
+  stage.replace(SLOW);
+  for (const name of ["server6", "server8", "server7"]) {
+    stage.pass(10);
+    stage.world.killManager(stage.node(name));
+  }
+  stage.untilLogged("old was deleted, but may still be running on server7: check there");
+  expect(stage.hostsOf("old")).toBe("server7");
+});

@@ -44,7 +44,13 @@ export interface AgentWatch {
   /** Everything on a node has ended at once. */
   crashed?(nodeId: number): void;
   /** An agent has ended an action. */
-  acted?(nodeId: number, resource: string, action: string, isDone: boolean): void;
+  acted?(
+    nodeId: number,
+    resource: string,
+    action: string,
+    isDone: boolean,
+    isAborted: boolean,
+  ): void;
 }
 
 export interface PendingAction {
@@ -201,13 +207,15 @@ export class Agents {
       const name = `${nodeId}/${effect.resource}`;
       this.failures.set(name, [...(this.failures.get(name) ?? []), now]);
     }
-    this.watch.acted?.(nodeId, effect.resource, effect.action, exit === OCF_OK && !job.killed);
+    const timedOut = job.killed && job.execMs === effect.timeoutMs;
+    const isDone = exit === OCF_OK && !job.killed;
+    this.watch.acted?.(nodeId, effect.resource, effect.action, isDone, job.killed && !timedOut);
     exit = this.exitOf?.(effect, exit, this.isRunning(nodeId, effect.resource)) ?? exit;
     const event: JobDoneEvent = {
       kind: "job-done",
       job: effect.job,
       exit: job.killed ? undefined : exitFor(effect, exit),
-      timedOut: job.killed && job.execMs === effect.timeoutMs,
+      timedOut,
       stdout: effect.action === "meta-data" && !fails ? META_DATA : "",
       stderr: "",
       execMs: Math.round(job.execMs ?? 10),

@@ -6,7 +6,7 @@
  * nodes fence themselves; in both cases nothing may ever run twice. `--device` adds a quorum device, `--remote` a remote host.
  * With `--mixed`, nodes are upgraded and downgraded between the latest release and this tree. With `--record FILE`, an interrupted run continues where
  * it was when it is started again with the same arguments. With `--ring`, only rings are simulated, without managers:
- * ring/main.ts.
+ * ring/main.ts. With `--jobs` or `--record`, the output comes part by part, and each violation also goes to stderr as soon as it is found.
  *
  * With `--wide`, each seed draws its own cluster and has more kinds of faults (wide/run.ts); `--release` plays it on the latest release.
  *
@@ -156,6 +156,8 @@ async function runSlow(): Promise<number> {
 /** @param words the arguments that replay the run */
 function failed(title: string, error: unknown, words: string): void {
   console.log(`${title}: ${error}`);
+  // The output of a part appears only when the part has ended.
+  if (process.argv.includes("--part")) console.error(`found: ${title}: ${error}`);
   console.log(`replay: npm run sim -- ${words} --log`);
   if (exitOf(error) === 127 && error instanceof Error) console.error(error.stack);
   worst = Math.max(worst, exitOf(error));
@@ -170,7 +172,7 @@ function printLog(world: World): void {
 async function runOnJobs(jobs: number): Promise<number> {
   const parts = partsOf(first, option("count", 1), partSeeds(option("count", 1)));
   const given = ["--nodes", `${option("nodes", 3)}`, "--minutes", `${option("minutes", 1)}`];
-  given.push(...KINDS.filter((word) => process.argv.includes(word)));
+  given.push("--part", ...KINDS.filter((word) => process.argv.includes(word)));
   let highest = 0;
   await runParts(
     parts,

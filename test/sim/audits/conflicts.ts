@@ -12,6 +12,8 @@ export interface Deed {
   readonly resource: string;
   readonly action: string;
   readonly node: string;
+  /** A stop on a node that the resource has migrated away from, while it runs on another. */
+  readonly isLeftBehind?: boolean;
 }
 
 /** What the agents have done so far. */
@@ -35,8 +37,9 @@ function orderForbids(rule: OrderRule, a: Deed, b: Deed): boolean {
   if (rule.isInterleaved && a.node !== b.node) return false;
   if (is(a, first, firstAction)) return is(b, next, "start");
   if (!is(a, first, inverse(firstAction)) || !isSymmetrical) return false;
-  // The other instances of a clone are enough for a start.
-  return is(b, next, "stop") || (!rule.isFirstCloned && is(b, next, "start"));
+  // The other instances of a clone are enough for a start, and so is the target of a live migration.
+  const runsOn = rule.isFirstCloned || a.isLeftBehind === true;
+  return is(b, next, "stop") || (!runsOn && is(b, next, "start"));
 }
 
 function colocationForbids(rule: ColocationRule, a: Deed, b: Deed): boolean {

@@ -30,6 +30,8 @@ interface Instance {
   readonly achieved: Set<string>;
   /** When the cluster was told that it has failed. */
   failedAt: number;
+  /** Its last change was a successful `migrate_to`. */
+  hasMigrated?: boolean;
   /** When its last action began and ended. The next one may have waited for it. */
   began: number;
   ended: number;
@@ -92,7 +94,9 @@ export class Interference {
     const sentAt = (instance.ended === now ? instance.began : now) - TRAVEL_MS;
     instance.began = now;
     if (!CHANGES.test(action)) return;
-    const deed = { resource, action, node: this.nameOf(nodeId) };
+    const runsElsewhere = agents.nodesOf(resource).some((id) => id !== nodeId);
+    const isLeftBehind = action === "stop" && instance.hasMigrated === true && runsElsewhere;
+    const deed = { resource, action, node: this.nameOf(nodeId), isLeftBehind };
     const plans = this.wanted.get(keyOf(deed)) ?? [];
     this.wanted.delete(keyOf(deed));
     const operation = { ...deed, plans, rules: this.rulesSince(sentAt) };
@@ -108,12 +112,21 @@ export class Interference {
     }
   }
 
-  acted(nodeId: number, resource: string, action: string, isDone: boolean): void {
+  acted(
+    nodeId: number,
+    resource: string,
+    action: string,
+    isDone: boolean,
+    isAborted: boolean,
+  ): void {
     if (action === "meta-data") return;
     const { now, agents } = this.world;
     const instance = this.instanceOf(nodeId, resource);
     const { achieved } = instance;
     instance.ended = now;
+    if (CHANGES.test(action)) instance.hasMigrated = isDone && action === "migrate_to";
+    // A monitor that is cancelled while it runs has no result.
+    if (action === "monitor" && isAborted) return;
     const isRunning = agents.isRunning(nodeId, resource);
     const isPromoted = agents.promotedOn(resource).includes(nodeId);
     const isWell = isDone || (action === "monitor" && isPromoted);

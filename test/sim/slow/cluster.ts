@@ -34,8 +34,6 @@ export class SlowCluster {
   readonly interference: Interference;
   readonly lostHosts: LostHosts;
   readonly hosts: Hosts;
-  /** Nodes whose manager has been killed. */
-  readonly restarted = new Set<string>();
   /** The node that is shutting down. */
   leaving: SimNode | undefined;
 
@@ -55,7 +53,7 @@ export class SlowCluster {
         started: () => {},
         stopped: (nodeId, resource) => this.hosts.stopped(nodeId, resource),
         acting: (nodeId, resource, action) => this.acting(nodeId, resource, action),
-        acted: (nodeId, resource, action, isDone) => this.acted(nodeId, resource, action, isDone),
+        acted: (...end) => this.acted(...end),
         crashed: (nodeId) => {
           this.report(`  ${this.nameOf(nodeId)} is off`);
           if (nodeId === this.leaving?.id) this.leaving = undefined;
@@ -98,12 +96,18 @@ export class SlowCluster {
     this.lostHosts.acting(this.nameOf(nodeId), resource, action);
   }
 
-  private acted(nodeId: number, resource: string, action: string, isDone: boolean): void {
+  private acted(
+    nodeId: number,
+    resource: string,
+    action: string,
+    isDone: boolean,
+    isAborted: boolean,
+  ): void {
     const isShown = !/^(monitor|meta-data)$/.test(action);
     const how = isDone ? "ends" : "fails";
     if (isShown) this.report(`  ${action} of ${resource} on ${this.nameOf(nodeId)} ${how}`);
     if (!isDone && action === "stop") this.lostHosts.suspect(this.nameOf(nodeId));
-    this.interference.acted(nodeId, resource, action, isDone);
+    this.interference.acted(nodeId, resource, action, isDone, isAborted);
     this.hosts.acted(nodeId, resource, action, isDone);
     const unit = this.layout.units.find(({ primitives }) => primitives.includes(resource));
     if (unit?.kind !== "promotable" || !/^(start|stop)$/.test(action)) return;
@@ -127,8 +131,7 @@ export class SlowCluster {
     );
     const resource =
       [...running].find(([, nodes]) => nodes.has(id))?.[0] ?? busy[0]?.effect.resource;
-    // A manager that was killed has forgotten the resources that are deleted by now.
-    if (resource === undefined || this.restarted.has(name)) return;
+    if (resource === undefined) return;
     throw new Violation(`shutdown: ${name} has left with ${resource}`);
   }
 

@@ -82,8 +82,7 @@ export class Cluster {
           this.auditAction(nodeId, resource, action);
           interference.acting(nodeId, resource, action);
         },
-        acted: (nodeId, resource, action, isDone) =>
-          interference.acted(nodeId, resource, action, isDone),
+        acted: (...end) => interference.acted(...end),
         crashed: (nodeId) => interference.crashed(nodeId),
         planned: (_sim, result) => interference.planned(result),
         clientMessage: (sim, client, message) => this.workload.answer(sim, client, message),

@@ -1,4 +1,4 @@
-/** A deleted resource is stopped, also where its history was lost just before (BEHAVIOUR.md "Deleted resources"). */
+/** A deleted resource is stopped, also where its history was lost just before. */
 import { expect, test } from "bun:test";
 import { NO_FENCING, takes } from "./holding.ts";
 import { Stage } from "./stage.ts";

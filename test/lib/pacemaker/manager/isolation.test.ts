@@ -83,11 +83,13 @@ describe("the ring delivers nothing", () => {
     expect(quorumInPlan(lone)).toBe("0");
   });
 
-  test("after SIGTERM, the node requests its shutdown from itself", () => {
+  test("after SIGTERM, the node requests its shutdown from itself once a new ring is overdue", () => {
     const lone = new Lone().join();
     lone.swallows = () => true;
     lone.post({ kind: "terminate" });
     lone.wait(3000);
+    expect(lone.core.replica.membership.label).toBe("1.8/1:7");
+    lone.wait(1000);
     const shutdown = lone.ask("attrd", '<x t="attrd" task="query" attr_name="shutdown"/>');
     expect(shutdown[0]!.xml.children).toHaveLength(1);
   });

@@ -1,6 +1,6 @@
 /**
- * All timeouts and limits of the project in one table, with the unit in the name and the reason in a comment. Whatever
- * comes from a network, a client or a file is bounded by a row here.
+ * The main timeouts and limits, with the unit in the name and the reason in a comment. The sizes of files are in input-kinds.ts,
+ * and many limits that only one module uses are constants there.
  */
 export const limits = {
   /** The CIB of a running cluster, or any other XML document from a client or peer. The largest real CIBs are below 20 MB. */

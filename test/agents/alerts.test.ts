@@ -8,6 +8,7 @@ import snmp from "../../agents/alerts/snmp.ts";
 import { webhookAgent } from "../../agents/alerts/webhook.ts";
 import { programsFor } from "../../agents/call.ts";
 import type { AgentProgram } from "../../agents/program.ts";
+import { whyNoPackages } from "../packages.ts";
 
 type Variables = Record<string, string>;
 
@@ -167,4 +168,21 @@ test("the webhook posts JSON, follows no redirection, gives up, and keeps its UR
     timestamp: "12:00",
   };
   expect(got).toEqual([[`Basic ${btoa("u:p@")}`, body]]);
+});
+
+const noOpenssl = whyNoPackages(["openssl"]);
+if (noOpenssl !== undefined) console.log(`the webhook over https is skipped: ${noOpenssl}`);
+
+test.skipIf(noOpenssl !== undefined)("the webhook trusts the authority in its file", async () => {
+  const [key, cert] = [`${folder}/key`, `${folder}/cert`];
+  await Bun.$`openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=hook -addext subjectAltName=IP:127.0.0.1 -keyout ${key} -out ${cert}`.quiet();
+  await using server = Bun.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    tls: { key: Bun.file(key), cert: Bun.file(cert) },
+    fetch: () => new Response(),
+  });
+  const post = (settings: Variables) => send(webhookAgent(20_000), server.url.href, NODE, settings);
+  expect((await post({})).exit).not.toBe(0);
+  expect((await post({ webhook_ca_file: cert })).exit).toBe(0);
 });

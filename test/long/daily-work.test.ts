@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { allOnline, startNodes } from "../e2e/cluster.ts";
 import { examplesOf } from "../e2e/examples.ts";
-import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
+import { Lab, until, whyNotAsRoot } from "../e2e/hosts.ts";
 import { whyNoPackages } from "../packages.ts";
 import { followExample, pageText, type Setting } from "./pages.ts";
 
@@ -60,4 +60,27 @@ describe.skipIf(skip !== undefined)("daily work", () => {
       for (const example of onHosts) await followExample(example, world, setting);
     },
   );
+
+  test("crm_mon --external-agent runs the program for each operation", async () => {
+    await lab.must(
+      "server7",
+      `echo '#!/bin/sh' > /root/note; chmod +x /root/note
+      echo 'echo $CRM_notify_recipient $CRM_notify_task $CRM_notify_rsc >> /root/notes' >> /root/note
+      crm_mon --daemonize --output-to=/root/status --external-agent=/root/note --external-recipient=anna`,
+    );
+    await until("the restart is noted", 60_000, async () => {
+      const { stdout } = await lab.sh("server7", "crm resource restart web; cat /root/notes");
+      return /^anna stop web\n(.*\n)*anna start web$/m.test(stdout) ? true : undefined;
+    });
+  });
+
+  test("a tool refuses code that BUN_OPTIONS preloads, as docs/limits.md says", async () => {
+    await lab.must("server6", `echo 'console.log("foreign " + "code")' > /root/foreign.js`);
+    const { exit, text } = await lab.sh(
+      "server6",
+      "BUN_OPTIONS=--preload=/root/foreign.js crm_mon -1",
+    );
+    expect(text).not.toContain("foreign code");
+    expect(exit).toBe(1);
+  });
 });

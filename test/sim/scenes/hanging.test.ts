@@ -15,6 +15,7 @@ test("an idle manager hangs and the active node is lost: the service moves, and 
   expect(stale.explain).toContain("web is running on server7, as far as this node knows");
   expect(stale.check).toContain("error: the nodes have not agreed on the state");
   expect(stale.metrics).toContain('quorate_status_stale{reason="round",nodes="server8"} 1');
+  expect(stale.metrics).toContain('quorate_wait_deadline_timestamp_seconds{reason="round",');
   const left = stage.untilLogged("pacemakerd on server8 does not respond");
   expect(Math.abs(stage.world.epochMs(stage.node("server6")) / 1000 - stale.until)).toBeLessThan(2);
   expect(stage.untilRuns("web", "server6")).toBeLessThan(left + 5);

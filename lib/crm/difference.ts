@@ -1,4 +1,5 @@
 /** The difference between two configurations in crm syntax: each object that has changed, with its lines marked by + and -. */
+import { diffArrays } from "diff";
 import type { XmlElement } from "../base/xml/node.ts";
 import { printContext } from "./edit.ts";
 import { showObject } from "./language/show.ts";
@@ -16,7 +17,7 @@ function textsOf(root: XmlElement): ReadonlyMap<string, string> {
 }
 
 /** The backslash only says whether another line follows. */
-const isSameLine = (a: string, b: string) => a.replace(/ \\$/, "") === b.replace(/ \\$/, "");
+const withoutBackslash = (line: string) => line.replace(/ \\$/, "");
 
 /** A part of two texts: only in the first ("-"), only in the second ("+"), or in both. */
 interface Part {
@@ -24,32 +25,27 @@ interface Part {
   readonly text: string;
 }
 
-/** Compares two sequences, so that as much as possible is the same. */
+/** The work grows with the square of the number of parts that differ. Beyond this, the whole text counts as replaced. */
+const MOST_EDITS = 5000;
+
+/** Compares two sequences, so that as much as possible is the same. @param keyOf returns what counts of a part */
 function compareParts(
   old: readonly string[],
   now: readonly string[],
-  isSame: (a: string, b: string) => boolean,
+  keyOf = (text: string): string => text,
 ): readonly Part[] {
-  // common[i][j]: how much `old` from i on and `now` from j on have in common.
-  const common = [...old, ""].map(() => new Array<number>(now.length + 1).fill(0));
-  for (let i = old.length - 1; i >= 0; i--) {
-    for (let j = now.length - 1; j >= 0; j--) {
-      common[i]![j] = isSame(old[i]!, now[j]!)
-        ? common[i + 1]![j + 1]! + 1
-        : Math.max(common[i + 1]![j]!, common[i]![j + 1]!);
-    }
-  }
-  const parts: Part[] = [];
+  const runs = diffArrays(old.map(keyOf), now.map(keyOf), { maxEditLength: MOST_EDITS }) ?? [
+    { removed: true, added: false, count: old.length },
+    { removed: false, added: true, count: now.length },
+  ];
   let [i, j] = [0, 0];
-  while (i < old.length || j < now.length) {
-    if (i < old.length && j < now.length && isSame(old[i]!, now[j]!)) {
-      parts.push({ mark: " ", text: now[j++]! });
-      i++;
-    } else if (j >= now.length || (i < old.length && common[i + 1]![j]! >= common[i]![j + 1]!)) {
-      parts.push({ mark: "-", text: old[i++]! });
-    } else parts.push({ mark: "+", text: now[j++]! });
-  }
-  return parts;
+  return runs.flatMap(({ added, removed, count }) => {
+    if (!added) i += count;
+    if (!removed) j += count;
+    const mark = removed ? "-" : added ? "+" : " ";
+    const texts = removed ? old.slice(i - count, i) : now.slice(j - count, j);
+    return texts.map((text): Part => ({ mark, text }));
+  });
 }
 
 const linesOf = (text: string | undefined) => text?.trimEnd().split("\n") ?? [];
@@ -59,7 +55,7 @@ export function lineDifference(
   before: string | undefined,
   after: string | undefined,
 ): readonly string[] {
-  const parts = compareParts(linesOf(before), linesOf(after), isSameLine);
+  const parts = compareParts(linesOf(before), linesOf(after), withoutBackslash);
   return parts.map(({ mark, text }) => mark + text);
 }
 
@@ -68,7 +64,7 @@ const brackets = { " ": ["", ""], "-": ["[-", "-]"], "+": ["{+", "+}"] } as cons
 /** Returns both texts as one, with the words that differ in brackets. */
 function markedWords(before: string, after: string): string {
   const wordsOf = (text: string) => text.split(/(\s+|=)/).filter((word) => word !== "");
-  const parts = compareParts(wordsOf(before), wordsOf(after), (a, b) => a === b);
+  const parts = compareParts(wordsOf(before), wordsOf(after));
   const marked = parts.map(({ mark, text }, i) => {
     const [opening, closing] = brackets[mark];
     const isFirst = parts[i - 1]?.mark !== mark;

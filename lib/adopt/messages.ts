@@ -1,6 +1,8 @@
 /** The messages between instances of `quorate adopt`, as JSON. Whatever is neither one of them nor from a newer version is ignored. */
-import { whyNewer } from "../base/formats.ts";
-import type { AdoptionMessage, HostFacts, NodeJob, NodeReport, Stack } from "./model.ts";
+import * as v from "valibot";
+import { formatOfJson, whyNewer } from "../base/formats.ts";
+import { integer, parseJson } from "../base/json.ts";
+import type { AdoptionMessage } from "./model.ts";
 
 /** The process group of the instances. */
 export const ADOPTION_GROUP = "quorate:adopt";
@@ -9,84 +11,59 @@ export const ADOPTION_GROUP = "quorate:adopt";
 const MAX_TEXT = 4000;
 const MAX_OBSTACLES = 20;
 
-const jobs: readonly NodeJob[] = [
-  "start-ring",
-  "await-pause",
-  "stop-manager",
-  "swap-ring",
-  "start-manager",
-];
+const text = v.string();
+const job = v.picklist(["start-ring", "await-pause", "stop-manager", "swap-ring", "start-manager"]);
+const stack = v.picklist(["original", "quorate"]);
 
-type Fields = Readonly<Record<string, unknown>>;
+// A part that is missing, or that this version does not understand, does not spoil the message.
+const flag = v.fallback(v.boolean(), false);
+const maybe = <T>(schema: v.GenericSchema<T>) =>
+  v.fallback(v.undefinedable(schema), () => undefined);
+const listOf = <T>(item: v.GenericSchema<T>) =>
+  v.pipe(
+    v.fallback(v.array(v.unknown()), []),
+    v.transform((items) => items.filter((one) => v.is(item, one))),
+  );
 
-function fieldsOf(value: unknown): Fields {
-  return typeof value === "object" && value !== null ? (value as Fields) : {};
-}
+const report = v.object({
+  name: text,
+  goal: stack,
+  ring: maybe(stack),
+  manager: maybe(stack),
+  hasBegun: flag,
+  isPaused: flag,
+  obstacles: listOf(text),
+  bootId: maybe(text),
+  isRecovery: flag,
+  isForced: maybe(v.literal(true)),
+  givenAt: maybe(v.number()),
+  isStandIn: maybe(v.literal(true)),
+  answer: maybe(v.picklist(["yes", "no"])),
+  canAnswer: flag,
+  job: maybe(job),
+  error: maybe(text),
+});
 
-const isText = (value: unknown): value is string => typeof value === "string";
-const isStack = (value: unknown): value is Stack => value === "original" || value === "quorate";
-const jobOf = (value: unknown) => jobs.find((job) => job === value);
-const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
-
-function factsOf(value: Fields): HostFacts {
-  const { ring, manager, hasBegun, isPaused, obstacles, bootId } = value;
-  return {
-    ring: isStack(ring) ? ring : undefined,
-    manager: isStack(manager) ? manager : undefined,
-    hasBegun: hasBegun === true,
-    isPaused: isPaused === true,
-    obstacles: listOf(obstacles).filter(isText),
-    ...(isText(bootId) && { bootId }),
-  };
-}
-
-function reportOf(value: Fields): NodeReport | undefined {
-  const { name, goal, answer, error, givenAt } = value;
-  if (!isText(name) || !isStack(goal)) return undefined;
-  return {
-    ...factsOf(value),
-    name,
-    goal,
-    answer: answer === "yes" || answer === "no" ? answer : undefined,
-    isRecovery: value["isRecovery"] === true,
-    ...(value["isForced"] === true && { isForced: true }),
-    ...(typeof givenAt === "number" && { givenAt }),
-    ...(value["isStandIn"] === true && { isStandIn: true }),
-    canAnswer: value["canAnswer"] === true,
-    job: jobOf(value["job"]),
-    error: isText(error) ? error : undefined,
-  };
-}
+const adoptionMessage = v.variant("kind", [
+  v.object({ kind: v.literal("report"), report }),
+  v.object({ kind: v.literal("instruct"), job, to: listOf(integer) }),
+  v.object({ kind: v.picklist(["propose", "print"]), text }),
+  v.object({ kind: v.literal("end"), text, isDone: flag }),
+]);
 
 export function encodeAdoption(message: AdoptionMessage): Uint8Array {
   const shortened = (key: string, value: unknown) => {
-    if (key === "obstacles") return listOf(value).slice(0, MAX_OBSTACLES);
-    return isText(value) ? value.slice(0, MAX_TEXT) : value;
+    if (key === "obstacles" && Array.isArray(value)) return value.slice(0, MAX_OBSTACLES);
+    return typeof value === "string" ? value.slice(0, MAX_TEXT) : value;
   };
   return new TextEncoder().encode(JSON.stringify(message, shortened));
 }
 
 /** Returns undefined for anything that is not such a message. */
 export function decodeAdoption(data: Uint8Array): AdoptionMessage | undefined {
-  let value: Fields;
-  try {
-    value = fieldsOf(JSON.parse(new TextDecoder().decode(data)));
-  } catch {
-    return undefined;
-  }
-  const newer = whyNewer("adoptionMessage", value["format"], "its message");
+  const value = parseJson(data);
+  const newer = whyNewer("adoptionMessage", formatOfJson(value), "its message");
   if (newer !== undefined) return { kind: "newer", text: newer };
-  const { kind, text } = value;
-  if (kind === "report") {
-    const report = reportOf(fieldsOf(value["report"]));
-    return report && { kind, report };
-  }
-  if (kind === "instruct") {
-    const job = jobOf(value["job"]);
-    const to = listOf(value["to"]).filter((id): id is number => Number.isSafeInteger(id));
-    return job && { kind, job, to };
-  }
-  if (!isText(text)) return undefined;
-  if (kind === "propose" || kind === "print") return { kind, text };
-  return kind === "end" ? { kind, text, isDone: value["isDone"] === true } : undefined;
+  const { success, output } = v.safeParse(adoptionMessage, value);
+  return success ? output : undefined;
 }

@@ -34,7 +34,7 @@ export interface HostFacts {
   /** Why this node cannot run the new stack, with what to do about it. */
   readonly obstacles: readonly string[];
   /** Changes with every boot. Release 0.1.0 does not report it. */
-  readonly bootId?: string;
+  readonly bootId?: string | undefined;
 }
 
 export interface NodeBoot {
@@ -49,15 +49,15 @@ export interface AdoptionIntent {
   /** The change can end even if services have stopped meanwhile; the cluster then starts them again. */
   readonly isRecovery: boolean;
   /** The change can be made even if the cluster would then stop or move services. */
-  readonly isForced?: boolean;
+  readonly isForced?: boolean | undefined;
   /** When the command was given, in milliseconds since the epoch. Release 0.1.0 does not report it. */
-  readonly givenAt?: number;
+  readonly givenAt?: number | undefined;
 }
 
 /** What an instance reports to the others. */
 export interface NodeReport extends HostFacts, AdoptionIntent {
   readonly name: string;
-  readonly isStandIn?: boolean;
+  readonly isStandIn?: boolean | undefined;
   /** What somebody has answered here to the question whether to go on. */
   readonly answer: "yes" | "no" | undefined;
   /** Somebody can be asked here. */

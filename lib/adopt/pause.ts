@@ -3,9 +3,11 @@
  * before in a set of its own, so that every node has them on disk, and each of the two stacks can read them.
  */
 
+import * as v from "valibot";
 import { CrmError } from "../base/error.ts";
 import { Exit } from "../base/exit.ts";
 import { formatOfJson, whyNewer } from "../base/formats.ts";
+import { parseJson } from "../base/json.ts";
 import { attr, element, idOf, withChild, type XmlElement } from "../base/xml/node.ts";
 import { hasRecord, PAUSE_ID } from "../pacemaker/cib/adoption-mark.ts";
 import { sectionOf, withSection } from "../pacemaker/cib/document.ts";
@@ -155,18 +157,10 @@ export function resume(given: XmlElement): XmlElement {
   return editSet(restored, PAUSE_ID, () => undefined);
 }
 
-function isRecord(value: unknown): value is PauseRecord {
-  if (typeof value !== "object" || value === null) return false;
-  const lists = value as Partial<Record<keyof PauseRecord, unknown>>;
-  return Array.isArray(lists.services) && Array.isArray(lists.attributes);
-}
+const recordLists = v.object({ services: v.array(v.unknown()), attributes: v.array(v.unknown()) });
 
 function storedRecord(root: XmlElement): unknown {
-  try {
-    return JSON.parse(settingOf(findSet(root, PAUSE_ID), RECORD) ?? "");
-  } catch {
-    return undefined;
-  }
+  return parseJson(settingOf(findSet(root, PAUSE_ID), RECORD) ?? "");
 }
 
 /** @throws CrmError if a newer version has begun the change */
@@ -185,7 +179,7 @@ export function refuseNewerRecord(root: XmlElement): void {
 export function pauseRecord(root: XmlElement): PauseRecord | undefined {
   refuseNewerRecord(root);
   const value = storedRecord(root);
-  return isRecord(value) ? value : undefined;
+  return v.is(recordLists, value) ? (value as PauseRecord) : undefined;
 }
 
 /** Attributes that belong to one run of a manager, or would act on the node. Those of health and of unfencing also begin with "#". */

@@ -2,7 +2,9 @@
  * What a new host and a member of the cluster say to each other before the host has the key of the ring: the invitation's token, and
  * messages, as JSON over a connection that the token protects (lib/runtime/tls-channel.ts).
  */
+import * as v from "valibot";
 import { formatOfJson, whyNewer } from "../base/formats.ts";
+import { type Checked, parseJson, tableOf, texts } from "../base/json.ts";
 
 /** Crockford's alphabet: letters and digits that people do not confuse. */
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
@@ -26,137 +28,83 @@ export function readToken(text: string): Uint8Array | undefined {
   return Uint8Array.from(bits.match(/.{8}/g) ?? [], (byte) => Number.parseInt(byte, 2));
 }
 
+const text = v.string();
+const maybeFlag = v.exactOptional(v.boolean());
+
 /** An address of a host, with the mask of its network. */
-export interface HostNetwork {
-  readonly address: string;
-  readonly netmask: string;
-}
+const hostNetwork = v.object({ address: text, netmask: text });
 
 /** The new host introduces itself. */
-export interface JoinRequest {
-  readonly name: string;
+const joinRequest = v.object({
+  name: text,
   /** The addresses that it can use for the ring. */
-  readonly networks: readonly HostNetwork[];
+  networks: v.array(hostNetwork),
   /** If the administrator has chosen the addresses, one for each link. */
-  readonly chosen?: readonly string[];
+  chosen: v.exactOptional(texts),
   /** It takes `HostSettings` over, which 0.1.0 does not. */
-  readonly takesSettings?: boolean;
+  takesSettings: maybeFlag,
   /** The administrator accepts all risks but a second copy of a service. */
-  readonly force?: boolean;
+  force: maybeFlag,
   /** Two nodes with only watchdogs get a warning, as in crmsh, instead of a refusal. */
-  readonly expectsMore?: boolean;
-}
+  expectsMore: maybeFlag,
+});
 
 /** Variables by name, as in /etc/default. */
-export type ServiceSettings = Readonly<Record<string, string>>;
+const serviceSettings = tableOf(text, v.pipe(text, v.regex(/^SBD_\w+$/)));
 
 /** What a node needs outside corosync.conf and the CIB. A part is missing if the member has none. */
-export interface HostSettings {
+const hostSettings = v.object({
   /** The settings of sbd, and for each of its disks the line of the header that identifies it. */
-  readonly sbd?: { readonly variables: ServiceSettings; readonly disks: readonly string[] };
+  sbd: v.exactOptional(v.object({ variables: serviceSettings, disks: texts })),
   /** The settings with which the manager feeds a watchdog. */
-  readonly watchdog?: ServiceSettings;
+  watchdog: v.exactOptional(serviceSettings),
   /** The key of remote nodes, in base64. */
-  readonly remoteKey?: string;
+  remoteKey: v.exactOptional(text),
   /** The certificate for the quorum device, in base64. */
-  readonly deviceCertificate?: string;
-}
+  deviceCertificate: v.exactOptional(text),
+});
 
 /** A parameter that is kept out of the configuration. */
-export interface SharedSecret {
-  readonly resource: string;
-  readonly parameter: string;
-  readonly value: string;
-}
+const sharedSecret = v.object({ resource: text, parameter: text, value: text });
 
 /** What the new host needs. */
-export interface JoinGrant {
-  readonly configuration: string;
+const joinGrant = v.object({
+  configuration: text,
   /** The key of the ring, in base64. */
-  readonly key: string;
-  readonly secrets: readonly SharedSecret[];
-  readonly settings?: HostSettings;
+  key: text,
+  secrets: v.array(sharedSecret),
+  settings: v.exactOptional(hostSettings),
   /** Risks that were accepted, as text for the terminal. */
-  readonly warnings?: string;
-}
+  warnings: v.exactOptional(text),
+});
 
+const invitationMessage = v.variant("kind", [
+  v.object({ kind: v.literal("request"), request: joinRequest }),
+  v.object({ kind: v.literal("grant"), grant: joinGrant }),
+  // The new host can use the grant.
+  v.object({ kind: v.literal("ready") }),
+  // All members know the new host, which can start now.
+  v.object({ kind: v.literal("admitted") }),
+  v.object({ kind: v.literal("refused"), reason: text }),
+]);
+
+export type HostNetwork = Checked<typeof hostNetwork>;
+export type JoinRequest = Checked<typeof joinRequest>;
+export type ServiceSettings = Checked<typeof serviceSettings>;
+export type HostSettings = Checked<typeof hostSettings>;
+export type SharedSecret = Checked<typeof sharedSecret>;
+export type JoinGrant = Checked<typeof joinGrant>;
 export type InvitationMessage =
-  | { readonly kind: "request"; readonly request: JoinRequest }
-  | { readonly kind: "grant"; readonly grant: JoinGrant }
-  /** The new host can use the grant. */
-  | { readonly kind: "ready" }
-  /** All members know the new host, which can start now. */
-  | { readonly kind: "admitted" }
-  | { readonly kind: "refused"; readonly reason: string }
+  | Checked<typeof invitationMessage>
   /** Never sent: stands for a message of a newer version, and says why it cannot be read. */
   | { readonly kind: "newer"; readonly reason: string };
 
-type Fields = Readonly<Record<string, unknown>>;
-const fieldsOf = (value: unknown): Fields =>
-  typeof value === "object" && value !== null ? (value as Fields) : {};
-const isText = (value: unknown): value is string => typeof value === "string";
-const listOf = (value: unknown, isRight: (item: unknown) => boolean): boolean =>
-  Array.isArray(value) && value.every(isRight);
-const isOptional = (value: unknown, isRight: (item: unknown) => boolean): boolean =>
-  value === undefined || isRight(value);
-
-const isNetwork = (value: unknown) => {
-  const { address, netmask } = fieldsOf(value);
-  return isText(address) && isText(netmask);
-};
-const isSecret = (value: unknown) => {
-  const { resource, parameter, value: text } = fieldsOf(value);
-  return isText(resource) && isText(parameter) && isText(text);
-};
-
-const areTexts = (value: unknown): boolean => listOf(value, isText);
-const areVariables = (value: unknown): boolean =>
-  value === fieldsOf(value) &&
-  Object.entries(fieldsOf(value)).every(([name, text]) => /^SBD_\w+$/.test(name) && isText(text));
-
-function areSettings(value: unknown): boolean {
-  const { sbd, watchdog, remoteKey, deviceCertificate } = fieldsOf(value);
-  const { variables, disks } = fieldsOf(sbd);
-  return (
-    value === fieldsOf(value) &&
-    (sbd === undefined || (areVariables(variables) && areTexts(disks))) &&
-    isOptional(watchdog, areVariables) &&
-    [remoteKey, deviceCertificate].every((file) => isOptional(file, isText))
-  );
-}
-
-function isRequest({ name, networks, chosen }: Fields): boolean {
-  return isText(name) && listOf(networks, isNetwork) && isOptional(chosen, areTexts);
-}
-
-function isGrant({ configuration, key, secrets, settings, warnings }: Fields): boolean {
-  return (
-    isText(configuration) &&
-    isText(key) &&
-    listOf(secrets, isSecret) &&
-    isOptional(settings, areSettings) &&
-    isOptional(warnings, isText)
-  );
-}
-
 /** Returns undefined for anything that is not such a message. */
 export function decodeInvitationMessage(data: Uint8Array): InvitationMessage | undefined {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(new TextDecoder().decode(data));
-  } catch {
-    return undefined;
-  }
+  const parsed = parseJson(data);
   const newer = whyNewer("invitation", formatOfJson(parsed), "a message about the invitation");
   if (newer !== undefined) return { kind: "newer", reason: newer };
-  const { kind, request, grant, reason } = fieldsOf(parsed);
-  const isValid =
-    kind === "ready" ||
-    kind === "admitted" ||
-    (kind === "refused" && isText(reason)) ||
-    (kind === "request" && isRequest(fieldsOf(request))) ||
-    (kind === "grant" && isGrant(fieldsOf(grant)));
-  return isValid ? (parsed as InvitationMessage) : undefined;
+  return v.is(invitationMessage, parsed) ? parsed : undefined;
 }
 
 export function encodeInvitationMessage(message: InvitationMessage): Uint8Array {

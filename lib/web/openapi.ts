@@ -1,8 +1,9 @@
 /** Makes the OpenAPI document from the tables of routes, so that it is never out of date. */
+import { type JsonSchema, toJsonSchema } from "@valibot/to-json-schema";
 import { hasName } from "../base/table.ts";
 import { type RouteDocumentation, routeDocumentation } from "./route-documentation.ts";
 import { type Route, routes } from "./routes.ts";
-import type { JsonSchema } from "./schema.ts";
+import type { Schema } from "./schema.ts";
 
 interface Parameter {
   readonly name: string;
@@ -19,6 +20,17 @@ const errorSchema: JsonSchema = {
 };
 
 const json = (schema: JsonSchema) => ({ "application/json": { schema } });
+
+function described(schema: Schema<unknown>): JsonSchema {
+  const { $schema: _, ...converted } = toJsonSchema(schema, {
+    target: "draft-2020-12",
+    typeMode: "output",
+    // Clients must accept the members that later versions add.
+    overrideSchema: ({ jsonSchema: { additionalProperties, ...open } }) =>
+      additionalProperties === false ? open : undefined,
+  });
+  return converted;
+}
 
 interface DocumentedRoute extends Route, RouteDocumentation {
   readonly name: string;
@@ -59,11 +71,13 @@ function operationOf(route: DocumentedRoute) {
     description: ACCESS_TEXT[access],
     parameters: parametersOf(route),
     ...(access === "open" ? { security: [] } : {}),
-    ...(body === undefined ? {} : { requestBody: { required: true, content: json(body.json) } }),
+    ...(body === undefined
+      ? {}
+      : { requestBody: { required: true, content: json(described(body)) } }),
     responses: {
       "200": {
         description: "Done",
-        content: answer === undefined ? { [type]: {} } : json(answer.json),
+        content: answer === undefined ? { [type]: {} } : json(described(answer)),
       },
       default: refusal,
     },

@@ -2,49 +2,58 @@
  * A change of corosync.conf or of the ring's key that all nodes make together (lib/join/CHANGES.md): what each node notes on its
  * disk until it is done, and what it answers when it is asked how far it is.
  */
+import * as v from "valibot";
 import { formatOfJson, whyNewerFile } from "../base/formats.ts";
+import { type Checked, parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 
-export interface RingChange {
-  readonly id: string;
+/** Such texts are shown on terminals. */
+const line = v.pipe(v.string(), v.regex(/^\P{Cc}{1,1024}$/u));
+
+export const ringChange = v.object({
+  id: line,
   /** The command that began it, for people. */
-  readonly what: string;
+  what: line,
   /** The names of the nodes that take part. */
-  readonly nodes: readonly string[];
+  nodes: v.pipe(v.array(line), v.nonEmpty()),
   /** corosync.conf; both are the same if only the key changes. */
-  readonly before: string;
-  readonly after: string;
+  before: v.string(),
+  after: v.string(),
   /** The fingerprint of the new key. */
-  readonly key?: string;
+  key: v.exactOptional(line),
   /** The node that must have stopped first. */
-  readonly removes?: string;
+  removes: v.exactOptional(line),
   /** The node that must come online afterwards, or else the change is taken back. */
-  readonly adds?: string;
+  adds: v.exactOptional(line),
   /** The quorum device must vote afterwards, or else the change is taken back. */
-  readonly awaitsVote?: boolean;
-}
+  awaitsVote: v.exactOptional(v.boolean()),
+});
 
 /** Fingerprints of the keys of a node; undefined for one that it does not have. */
-export interface KeyFacts {
-  readonly onDisk?: string | undefined;
+export const keyFacts = v.object({
+  onDisk: v.optional(line),
   /** The next key, on disk. */
-  readonly staged?: string | undefined;
+  staged: v.optional(line),
   /** Undefined also if corosync does not tell, as the original and 0.1.0. */
-  readonly inUse?: string | undefined;
+  inUse: v.optional(line),
   /** The next key, as corosync has loaded it. */
-  readonly held?: string | undefined;
-}
+  held: v.optional(line),
+});
 
-export interface ChangeState {
-  readonly pending?: RingChange | undefined;
+const changeState = v.object({
+  pending: v.optional(ringChange),
   /** corosync.conf on disk. */
-  readonly text: string;
+  text: v.string(),
   /** Since when that file is unchanged. */
-  readonly ageMs: number;
+  ageMs: v.pipe(v.number(), v.finite()),
   /** corosync uses the nodes and the rules for quorum in that file. */
-  readonly isInUse: boolean;
-  readonly keys: KeyFacts;
-}
+  isInUse: v.boolean(),
+  keys: keyFacts,
+});
+
+export type RingChange = Checked<typeof ringChange>;
+export type KeyFacts = Checked<typeof keyFacts>;
+export type ChangeState = Checked<typeof changeState>;
 
 /** Names below `stats.` in corosync's map. */
 export const KEY_IN_USE = "quorate.key_in_use";
@@ -75,56 +84,15 @@ export function hasBegun({ key, after }: RingChange, { text, keys }: ChangeState
   return key === undefined ? isSameConf(text, after) : [keys.onDisk, keys.inUse].includes(key);
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-const fieldsOf = (value: unknown): Fields =>
-  typeof value === "object" && value !== null ? (value as Fields) : {};
-const isText = (value: unknown): value is string => typeof value === "string";
-/** Such texts are shown on terminals. */
-const isLine = (value: unknown): boolean => isText(value) && /^\P{Cc}{1,1024}$/u.test(value);
-const areLinesOrAbsent = (...values: readonly unknown[]): boolean =>
-  values.every((value) => value === undefined || isLine(value));
-
-export function isRingChange(value: unknown): value is RingChange {
-  const { id, what, nodes, before, after, key, removes, adds } = fieldsOf(value);
-  return (
-    Array.isArray(nodes) &&
-    nodes.length > 0 &&
-    [id, what, ...nodes].every(isLine) &&
-    isText(before) &&
-    isText(after) &&
-    areLinesOrAbsent(key, removes, adds)
-  );
-}
-
-export function areKeyFacts(value: unknown): value is KeyFacts {
-  const { onDisk, staged, inUse, held } = fieldsOf(value);
-  return value === fieldsOf(value) && areLinesOrAbsent(onDisk, staged, inUse, held);
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
 /** Returns the change in a note, or why it cannot be read. */
 export function readRingChange(text: string, path: string): RingChange | string {
-  const value = parsed(text);
+  const value = parseJson(text);
   const newer = whyNewerFile("ringChange", formatOfJson(value), path);
-  return newer ?? (isRingChange(value) ? value : `${path} is damaged; move it away`);
+  return newer ?? (v.is(ringChange, value) ? value : `${path} is damaged; move it away`);
 }
 
 /** Returns undefined for anything that is not such an answer. */
 export function readChangeState(answer: string): ChangeState | undefined {
-  const value = parsed(answer);
-  const { pending, text, ageMs, isInUse, keys } = fieldsOf(value);
-  const isWhole =
-    (pending === undefined || isRingChange(pending)) &&
-    isText(text) &&
-    Number.isFinite(ageMs) &&
-    typeof isInUse === "boolean" &&
-    areKeyFacts(keys);
-  return isWhole ? (value as ChangeState) : undefined;
+  const value = parseJson(answer);
+  return v.is(changeState, value) ? value : undefined;
 }

@@ -1,7 +1,8 @@
 /** The parts of an output on which programs rely: members and their types, elements and attributes, metrics and labels. */
+
+import type { JsonSchema } from "@valibot/to-json-schema";
 import type { XmlElement } from "../../lib/base/xml/node.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
-import type { JsonSchema } from "../../lib/web/schema.ts";
 import type { Note } from "./facts.ts";
 
 function typeOf(value: unknown): string {

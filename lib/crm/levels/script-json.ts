@@ -1,5 +1,7 @@
 /** `script json`: wizards for web pages and other programs. A request is a JSON array, and each line of the answer is an object. */
+
 import { CrmError } from "../../base/error.ts";
+import { parseJson } from "../../base/json.ts";
 import { stepText } from "../wizard-plan.ts";
 import { wizardEntry, wizardSteps } from "../wizard-view.ts";
 import { carryOut, DONE, installedWizards, wizardNamed, wizardPlan } from "./script-wizards.ts";
@@ -89,12 +91,8 @@ function valuesOf(given: unknown, prefix = ""): ReadonlyMap<string, string> {
 
 /** Parses a request. crmsh needs a second pair of quotes on a command line (`"'[…]'"`), so they are accepted. */
 function parseRequest(text: string): readonly unknown[] {
-  try {
-    const request: unknown = JSON.parse(text.trim().replace(/^'(.*)'$/s, "$1"));
-    if (Array.isArray(request) && request.length > 0) return request;
-  } catch {
-    // Not JSON: the same error as for a request that is no array.
-  }
+  const request = parseJson(text.trim().replace(/^'(.*)'$/s, "$1"));
+  if (Array.isArray(request) && request.length > 0) return request;
   throw new CrmError("Failed to decode valid JSON command");
 }
 

@@ -6,241 +6,233 @@
  * its own whenever the membership changes.
  */
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
+import * as v from "valibot";
 import { isRejection, type Rejection, reject } from "../../base/error.ts";
+import { anyObject, integer, parseJson, texts } from "../../base/json.ts";
 import { limits } from "../../base/limits.ts";
-import { hasName, table } from "../../base/table.ts";
+import { table } from "../../base/table.ts";
 import type { Message } from "./messages.ts";
 
-type FieldType =
-  | "text"
-  | "integer"
-  | "boolean"
-  | "pairs"
-  | "names"
-  | "texts"
-  | "integers"
-  | "optional-text"
-  | "optional-integer"
-  | "optional-boolean"
-  | "optional-texts"
-  | "optional-integers";
+const [text, flag, integers] = [v.string(), v.boolean(), v.array(integer)];
+const pairs = v.array(v.strictTuple([integer, v.number()]));
+const names = v.array(v.strictTuple([integer, text]));
+const maybe = v.exactOptional;
 
 /** Header fields of each kind of message; `body` follows the header. */
-const headerFields: Readonly<Record<Message["kind"], Readonly<Record<string, FieldType>>>> = {
+const headerFields: Readonly<Record<Message["kind"], v.ObjectEntries>> = {
   statement: {
-    label: "text",
-    uname: "text",
-    fresh: "boolean",
-    established: "boolean",
-    hasHistory: "boolean",
-    quorateSeq: "integer",
-    quoratePosition: "integer",
-    promised: "integer",
-    adminEpoch: "integer",
-    epoch: "integer",
-    numUpdates: "integer",
-    digest: "text",
-    joined: "pairs",
-    names: "names",
-    missed: "integers",
-    clock: "optional-integer",
-    ownClock: "optional-integer",
-    clockZero: "optional-integer",
-    knowsGroups: "optional-boolean",
-    protocol: "optional-integer",
-    highestLevel: "optional-integer",
-    version: "optional-text",
-    commit: "optional-text",
-    level: "optional-integer",
-    levelLimit: "optional-integer",
-    needed: "optional-texts",
-    identity: "optional-text",
-    clusterName: "optional-text",
-    nodes: "optional-texts",
-    hasRingName: "optional-boolean",
-    isServing: "optional-boolean",
-    ageMs: "optional-integer",
-    problem: "optional-text",
-    diverged: "optional-boolean",
-    life: "optional-text",
-    watchdogMs: "optional-integer",
-    watchdogLateMs: "optional-integer",
-    hasSbdDisks: "optional-boolean",
-    absent: "pairs",
-    remotes: "optional-text",
-    privateAttributes: "optional-text",
-    dampened: "optional-text",
+    label: text,
+    uname: text,
+    fresh: flag,
+    established: flag,
+    hasHistory: flag,
+    quorateSeq: integer,
+    quoratePosition: integer,
+    promised: integer,
+    adminEpoch: integer,
+    epoch: integer,
+    numUpdates: integer,
+    digest: text,
+    joined: pairs,
+    // Older versions do not send these lists: a ring can contain several versions during an upgrade.
+    names: maybe(names, []),
+    missed: maybe(integers, []),
+    absent: maybe(pairs, []),
+    clock: maybe(integer),
+    ownClock: maybe(integer),
+    clockZero: maybe(integer),
+    knowsGroups: maybe(flag),
+    protocol: maybe(integer),
+    highestLevel: maybe(integer),
+    version: maybe(text),
+    commit: maybe(text),
+    level: maybe(integer),
+    levelLimit: maybe(integer),
+    needed: maybe(texts),
+    identity: maybe(text),
+    clusterName: maybe(text),
+    nodes: maybe(texts),
+    hasRingName: maybe(flag),
+    isServing: maybe(flag),
+    ageMs: maybe(integer),
+    problem: maybe(text),
+    diverged: maybe(flag),
+    life: maybe(text),
+    watchdogMs: maybe(integer),
+    watchdogLateMs: maybe(integer),
+    hasSbdDisks: maybe(flag),
+    remotes: maybe(text),
+    privateAttributes: maybe(text),
+    dampened: maybe(text),
   },
   state: {
-    label: "text",
-    quorateSeq: "integer",
-    quoratePosition: "integer",
-    joined: "pairs",
+    label: text,
+    quorateSeq: integer,
+    quoratePosition: integer,
+    joined: pairs,
   },
   publish: {
-    label: "text",
-    inFlight: "texts",
-    load: "integer",
-    cores: "integer",
-    actionLimit: "optional-integer",
-    featureSet: "optional-text",
+    label: text,
+    inFlight: texts,
+    load: integer,
+    cores: integer,
+    actionLimit: maybe(integer),
+    featureSet: maybe(text),
   },
-  "remote-state": { label: "text", node: "text", container: "optional-text", isUp: "boolean" },
-  "remote-maintenance": { label: "text", entering: "texts", leaving: "texts" },
-  load: { label: "text", load: "integer", cores: "integer", actionLimit: "optional-integer" },
+  "remote-state": { label: text, node: text, container: maybe(text), isUp: flag },
+  "remote-maintenance": { label: text, entering: texts, leaving: texts },
+  load: { label: text, load: integer, cores: integer, actionLimit: maybe(integer) },
   request: {
-    id: "integer",
-    op: "text",
-    section: "text",
-    callOptions: "integer",
-    user: "text",
-    groups: "optional-texts",
-    client: "text",
-    now: "integer",
-    offset: "integer",
+    id: integer,
+    op: text,
+    section: text,
+    callOptions: integer,
+    user: text,
+    groups: maybe(texts),
+    client: text,
+    now: integer,
+    offset: integer,
   },
-  seen: { label: "text", upTo: "integer" },
-  persisted: { label: "text", upTo: "integer", fingerprint: "optional-integer" },
-  audit: { label: "text", fingerprint: "optional-integer" },
-  "disk-trouble": { label: "text", reason: "text" },
+  seen: { label: text, upTo: integer },
+  persisted: { label: text, upTo: integer, fingerprint: maybe(integer) },
+  audit: { label: text, fingerprint: maybe(integer) },
+  "disk-trouble": { label: text, reason: text },
   "quorum-mark": {
-    label: "text",
-    quorate: "boolean",
-    backed: "boolean",
-    needed: "integer",
-    votes: "pairs",
-    viaDevice: "optional-boolean",
+    label: text,
+    quorate: flag,
+    backed: flag,
+    needed: integer,
+    votes: pairs,
+    viaDevice: maybe(flag),
   },
-  clock: { label: "text", epochMs: "integer", shift: "integer" },
-  order: { label: "text", to: "integer", node: "optional-text", key: "text", now: "integer" },
+  clock: { label: text, epochMs: integer, shift: integer },
+  order: { label: text, to: integer, node: maybe(text), key: text, now: integer },
   result: {
-    node: "optional-text",
-    key: "text",
-    resource: "text",
-    operation: "text",
-    intervalMs: "integer",
-    rc: "integer",
-    status: "integer",
-    targetRc: "integer",
-    onFail: "text",
-    now: "integer",
-    era: "optional-text",
-    clockZero: "optional-integer",
+    node: maybe(text),
+    key: text,
+    resource: text,
+    operation: text,
+    intervalMs: integer,
+    rc: integer,
+    status: integer,
+    targetRc: integer,
+    onFail: text,
+    now: integer,
+    era: maybe(text),
+    clockZero: maybe(integer),
   },
   ack: {
-    key: "text",
-    rc: "integer",
-    status: "integer",
-    node: "optional-text",
-    resource: "optional-text",
-    intervalMs: "optional-integer",
-    count: "optional-integer",
-    threshold: "optional-integer",
-    reason: "optional-text",
+    key: text,
+    rc: integer,
+    status: integer,
+    node: maybe(text),
+    resource: maybe(text),
+    intervalMs: maybe(integer),
+    count: maybe(integer),
+    threshold: maybe(integer),
+    reason: maybe(text),
   },
   attribute: {
-    node: "text",
-    name: "text",
-    value: "optional-text",
-    pattern: "boolean",
-    isPrivate: "optional-boolean",
+    node: text,
+    name: text,
+    value: maybe(text),
+    pattern: flag,
+    isPrivate: maybe(flag),
   },
-  "attribute-delay": { name: "text", delayMs: "integer", creates: "boolean" },
-  "attributes-due": { name: "optional-text" },
+  "attribute-delay": { name: text, delayMs: integer, creates: flag },
+  "attributes-due": { name: maybe(text) },
   "clear-failure": {
-    node: "text",
-    resource: "text",
-    operation: "text",
-    intervalMs: "integer",
-    dropEntry: "boolean",
+    node: text,
+    resource: text,
+    operation: text,
+    intervalMs: integer,
+    dropEntry: flag,
   },
   "executor-request": {
-    to: "integer",
-    node: "optional-text",
-    task: "text",
-    resource: "text",
-    key: "text",
-    client: "text",
-    now: "integer",
+    to: integer,
+    node: maybe(text),
+    task: text,
+    resource: text,
+    key: text,
+    client: text,
+    now: integer,
   },
-  "state-question": { to: "integer", key: "text" },
-  "state-answer": { key: "text", state: "text" },
+  "state-question": { to: integer, key: text },
+  "state-answer": { key: text, state: text },
   "history-deleted": {
-    node: "optional-text",
-    resource: "text",
-    entry: "text",
-    key: "text",
+    node: maybe(text),
+    resource: text,
+    entry: text,
+    key: text,
   },
-  plan: { label: "text", number: "integer", cause: "text", steps: "texts", input: "text" },
+  plan: { label: text, number: integer, cause: text, steps: texts, input: text },
   "plan-end": {
-    label: "text",
-    number: "integer",
-    isComplete: "boolean",
-    reason: "text",
-    durationMs: "integer",
+    label: text,
+    number: integer,
+    isComplete: flag,
+    reason: text,
+    durationMs: integer,
   },
-  "leave-granted": { label: "text", to: "integer" },
+  "leave-granted": { label: text, to: integer },
   "fence-ask": {
-    id: "text",
-    target: "text",
-    action: "text",
-    owner: "integer",
-    client: "text",
-    timeoutMs: "integer",
-    delayMs: "integer",
-    isConfirmed: "boolean",
-    mayUseTarget: "boolean",
-    needsQuorum: "boolean",
-    isRevocable: "boolean",
-    targetProcess: "optional-integer",
-    usedAgainst: "optional-texts",
+    id: text,
+    target: text,
+    action: text,
+    owner: integer,
+    client: text,
+    timeoutMs: integer,
+    delayMs: integer,
+    isConfirmed: flag,
+    mayUseTarget: flag,
+    needsQuorum: flag,
+    isRevocable: flag,
+    targetProcess: maybe(integer),
+    usedAgainst: maybe(texts),
   },
-  "fence-offer": { id: "text" },
+  "fence-offer": { id: text },
   "fence-run": {
-    id: "text",
-    step: "integer",
-    to: "integer",
-    device: "text",
-    action: "text",
-    timeoutMs: "integer",
-    delayMs: "integer",
+    id: text,
+    step: integer,
+    to: integer,
+    device: text,
+    action: text,
+    timeoutMs: integer,
+    delayMs: integer,
   },
-  "fence-begin": { label: "text", id: "text", step: "integer" },
+  "fence-begin": { label: text, id: text, step: integer },
   "fence-ran": {
-    id: "text",
-    step: "integer",
-    isDone: "boolean",
-    status: "integer",
-    reason: "text",
+    id: text,
+    step: integer,
+    isDone: flag,
+    status: integer,
+    reason: text,
   },
   "fence-done": {
-    id: "text",
-    isDone: "boolean",
-    status: "integer",
-    reason: "text",
-    delegate: "text",
-    completedMs: "integer",
-    isFabric: "optional-boolean",
+    id: text,
+    isDone: flag,
+    status: integer,
+    reason: text,
+    delegate: text,
+    completedMs: integer,
+    isFabric: maybe(flag),
   },
-  "fence-recall": { label: "text", id: "text" },
-  "node-off": { label: "text", node: "text", now: "integer" },
+  "fence-recall": { label: text, id: text },
+  "node-off": { label: text, node: text, now: maybe(integer, 0) },
   "fence-history": {},
-  "fence-forget": { target: "text" },
-  echo: { number: "integer" },
+  "fence-forget": { target: text },
+  echo: { number: integer },
   anew: {
-    label: "text",
-    without: "optional-integers",
-    isSilent: "optional-boolean",
-    diverged: "optional-boolean",
+    label: text,
+    without: maybe(integers),
+    isSilent: maybe(flag),
+    diverged: maybe(flag),
   },
   goodbye: {},
 };
 
-/** Defaults for fields that older versions do not send: a ring can contain several versions during an upgrade. */
-const oldVersionDefaults = table<Readonly<Record<string, unknown>>>({
-  statement: { missed: [], absent: [], names: [] },
-  "node-off": { now: 0 },
-});
+const headers = table(
+  Object.fromEntries(Object.entries(headerFields).map(([kind, all]) => [kind, v.object(all)])),
+);
 
 const KINDS_WITH_BODY: ReadonlySet<string> = new Set([
   "statement",
@@ -254,30 +246,6 @@ const KINDS_WITH_BODY: ReadonlySet<string> = new Set([
   "fence-offer",
   "fence-history",
 ]);
-
-function isPair(value: unknown, second: "number" | "string"): boolean {
-  return (
-    Array.isArray(value) &&
-    value.length === 2 &&
-    Number.isSafeInteger(value[0]) &&
-    typeof value[1] === second
-  );
-}
-
-const fieldChecks: Readonly<Record<FieldType, (value: unknown) => boolean>> = {
-  text: (v) => typeof v === "string",
-  integer: (v) => Number.isSafeInteger(v),
-  boolean: (v) => typeof v === "boolean",
-  "optional-text": (v) => v === undefined || typeof v === "string",
-  "optional-integer": (v) => v === undefined || Number.isSafeInteger(v),
-  "optional-boolean": (v) => v === undefined || typeof v === "boolean",
-  "optional-texts": (v) => v === undefined || fieldChecks.texts(v),
-  "optional-integers": (v) => v === undefined || fieldChecks.integers(v),
-  pairs: (v) => Array.isArray(v) && v.every((p) => isPair(p, "number")),
-  names: (v) => Array.isArray(v) && v.every((p) => isPair(p, "string")),
-  integers: (v) => Array.isArray(v) && v.every((n) => Number.isSafeInteger(n)),
-  texts: (v) => Array.isArray(v) && v.every((t) => typeof t === "string"),
-};
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: false });
@@ -304,35 +272,25 @@ function plainBytes(bytes: Uint8Array): Uint8Array | undefined {
   }
 }
 
-function parseHeader(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
-    return value as Readonly<Record<string, unknown>>;
-  } catch {
-    return undefined;
-  }
-}
-
 /** Returns the decoded message, or why it is invalid. */
 export function decodeMessage(received: Uint8Array): Message | Rejection {
   const bytes = plainBytes(received);
   if (bytes === undefined) return reject("message", "the compressed data is damaged or too long");
   const end = bytes.indexOf(NEWLINE);
   if (end < 0) return reject("message", "no header line");
-  const header = parseHeader(decoder.decode(bytes.subarray(0, end)));
-  if (header === undefined) return reject("message", "the header is not a JSON object");
-  const kind = header["kind"];
-  if (typeof kind !== "string" || !hasName(headerFields, kind))
-    return reject("message", `unknown kind ${JSON.stringify(kind)}`);
-  const message: Record<string, unknown> = { kind };
-  for (const [name, type] of Object.entries(headerFields[kind])) {
-    const value = header[name] ?? oldVersionDefaults[kind]?.[name];
-    if (!fieldChecks[type](value))
-      return reject("message", `${kind}: ${name} is not of type ${type}`);
-    if (value !== undefined) message[name] = value;
+  const header = parseJson(decoder.decode(bytes.subarray(0, end)));
+  if (!v.is(anyObject, header)) return reject("message", "the header is not a JSON object");
+  const { kind } = header;
+  const schema = typeof kind === "string" ? headers[kind] : undefined;
+  if (schema === undefined) return reject("message", `unknown kind ${JSON.stringify(kind)}`);
+  // JSON has null for a number that is not finite.
+  for (const name in header) if (header[name] === null) delete header[name];
+  const { issues, output } = v.safeParse(schema, header, { abortEarly: true });
+  if (issues !== undefined) {
+    return reject("message", `${kind}: ${v.getDotPath(issues[0])} is missing or of the wrong type`);
   }
-  if (KINDS_WITH_BODY.has(kind)) message["body"] = decoder.decode(bytes.subarray(end + 1));
+  const message: Record<string, unknown> = { kind, ...(output as object) };
+  if (KINDS_WITH_BODY.has(String(kind))) message["body"] = decoder.decode(bytes.subarray(end + 1));
   return message as unknown as Message;
 }
 

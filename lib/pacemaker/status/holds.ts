@@ -3,6 +3,8 @@
  * attribute of their node, as a JSON array.
  */
 
+import * as v from "valibot";
+import { type Checked, parseJson, texts } from "../../base/json.ts";
 import { listText } from "../../base/list-text.ts";
 import { dangers } from "../../base/suggested-command.ts";
 import { attr, child, type XmlElement } from "../../base/xml/node.ts";
@@ -11,16 +13,18 @@ import type { ClusterStatus } from "./state.ts";
 
 export const HOLDS_ATTRIBUTE = "#quorate-held";
 
-export interface Hold {
+const storedHold = v.object({
   /** A key of `holdKinds`, or a word of a later release. */
-  readonly reason: string;
+  reason: v.string(),
   /** The nodes that are waited for. */
-  readonly nodes: readonly string[];
+  nodes: texts,
   /** The primitives and bundles that it concerns; all if undefined. */
-  readonly resources?: readonly string[];
+  resources: v.exactOptional(texts),
   /** Epoch seconds at which the cluster stops waiting; undefined if it does not. */
-  readonly until?: number;
-}
+  until: v.exactOptional(v.pipe(v.number(), v.minValue(0), v.ltValue(2 ** 37))),
+});
+
+export type Hold = Checked<typeof storedHold>;
 
 interface HoldKind {
   /** "stale": this node does not know the present state. "plans": all plans wait. "some": the rest goes on. "changes": no resource waits. */
@@ -148,26 +152,11 @@ export function holdAdvice(hold: Hold): string | undefined {
   return hold.until === undefined ? kindOf(hold).advice : undefined;
 }
 
-function isNames(value: unknown): boolean {
-  return Array.isArray(value) && value.every((one) => typeof one === "string");
-}
-
-function isHold(value: unknown): value is Hold {
-  const { reason, nodes, resources = [], until = 0 } = (value ?? {}) as Record<string, unknown>;
-  const isTime = typeof until === "number" && until >= 0 && until < 2 ** 37;
-  return typeof reason === "string" && isNames(nodes) && isNames(resources) && isTime;
-}
-
 /** Returns the holds in a value of the attribute. What cannot be read is not taken for "none". */
 export function parseHolds(value: string | undefined): readonly Hold[] {
   if (value === undefined) return [];
-  try {
-    const parsed: unknown = JSON.parse(value);
-    if (Array.isArray(parsed) && parsed.every(isHold)) return parsed;
-  } catch {
-    // Reported like any other value that is not a list of holds.
-  }
-  return [{ reason: "unreadable", nodes: [] }];
+  const parsed = parseJson(value);
+  return v.is(v.array(storedHold), parsed) ? parsed : [{ reason: "unreadable", nodes: [] }];
 }
 
 /** Returns the values of the attribute in a CIB, by the id of their node. A stale status has the same version as before. */

@@ -2,7 +2,9 @@
  * The metrics of ha_cluster_exporter about the disks of sbd and DRBD. What they say comes as raw output from the supervisor, because only
  * root can read it.
  */
+import * as v from "valibot";
 import { isRejection } from "../../base/error.ts";
+import { anyObject, parseJson } from "../../base/json.ts";
 import { decodeHeader } from "../../sbd/disk.ts";
 import type { StorageReading, StorageReadings } from "../messages.ts";
 import { exporterGauge, type Gathering } from "./exporter-metrics.ts";
@@ -16,8 +18,7 @@ const SHOWN_TIMEOUTS = ["watchdog", "msgwait"] as const;
 type Fields = Readonly<Record<string, unknown>>;
 
 const bytesOf = ({ output = "" }: StorageReading) => Uint8Array.fromBase64(output);
-const textOf = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
-const isFields = (value: unknown): value is Fields => typeof value === "object" && value !== null;
+const isFields = (value: unknown): value is Fields => v.is(anyObject, value);
 const listIn = (fields: Fields, name: string) => {
   const list = fields[name];
   return Array.isArray(list) ? list.filter(isFields) : [];
@@ -130,12 +131,8 @@ function peerVolumes(resource: Fields): readonly Volume[] {
 
 /** Returns the resources in the output of `drbdsetup status --json`; undefined if it is not valid. */
 function drbdResources(status: StorageReading): readonly Fields[] | undefined {
-  try {
-    const resources: unknown = JSON.parse(textOf(bytesOf(status)));
-    return Array.isArray(resources) ? resources.filter(isFields) : undefined;
-  } catch {
-    return undefined;
-  }
+  const resources = parseJson(bytesOf(status));
+  return Array.isArray(resources) ? resources.filter(isFields) : undefined;
 }
 
 function drbdMetrics(

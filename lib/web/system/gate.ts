@@ -1,8 +1,8 @@
 /** Decides who makes a request: by login, by token, or because everyone on this host is the same user. */
+import * as v from "valibot";
 import { loginSchema, type WebSession } from "../access/session.ts";
 import type { WebAnswer, WebCall, WebUser } from "../messages.ts";
 import type { OwnRouteName } from "../routes.ts";
-import { problemWith } from "../schema.ts";
 import { type Accounts, MEMBERS } from "./accounts.ts";
 import { Logins, secretHash } from "./logins.ts";
 import { Slowdown } from "./slowdown.ts";
@@ -106,7 +106,7 @@ export class Gate {
     const { everyone, accounts, now, log, host } = this.options;
     if (everyone !== undefined) return this.sessionOf(everyone);
     // The HTTP process has checked this too, but it is not trusted.
-    if (!isLogin(body)) return refused(400, "The request needs a user and a password");
+    if (!v.is(loginSchema, body)) return refused(400, "The request needs a user and a password");
     const { user: name, password } = body;
     const wait = Math.ceil(this.slowdown.wait(now(), address, name) / 1000);
     if (wait > 0) {
@@ -133,8 +133,4 @@ export class Gate {
     log(`${user.name} logged in from ${address || "this host"}`);
     return { ...this.sessionOf({ ...user, canChange: true }), cookie };
   }
-}
-
-function isLogin(body: unknown): body is { readonly user: string; readonly password: string } {
-  return problemWith(loginSchema.json, body, "") === undefined;
 }

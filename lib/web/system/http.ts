@@ -213,7 +213,7 @@ export class HttpProcess {
     // What everybody can know needs no protection, and load balancers send few headers.
     if (problem !== undefined && !route.isForMonitoring) throw new Refusal(403, problem);
     const body = method === "POST" ? await jsonOf(request) : undefined;
-    const wrong = route.body && problemWith(route.body.json, body, "The request");
+    const wrong = route.body && problemWith(route.body, body, "The request");
     if (wrong !== undefined) throw new Refusal(400, wrong);
     server.timeout(request, ANSWER_SECONDS);
     const client = this.clientOf(request, server);

@@ -3,21 +3,25 @@
  * unless it was made for changes. The file contains hashes, never the tokens themselves.
  */
 
+import * as v from "valibot";
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { formatOfJson, refuseNewerFile } from "../../base/formats.ts";
+import { type Checked, parseJson } from "../../base/json.ts";
 import { entropyBytes } from "../../runtime/entropy.ts";
 import { secretHash } from "./logins.ts";
 import { readSettings, settingsPath, writeSettings } from "./settings-folder.ts";
 
-export interface Token {
-  readonly name: string;
-  readonly user: string;
-  readonly canChange: boolean;
+const storedToken = v.object({
+  name: v.string(),
+  user: v.string(),
+  canChange: v.boolean(),
   /** ISO date. */
-  readonly since: string;
-  readonly hash: string;
-}
+  since: v.string(),
+  hash: v.string(),
+});
+
+export type Token = Checked<typeof storedToken>;
 
 /** Tells tokens from other secrets, also for programs that look for secrets in published code. */
 const PREFIX = "quorate_";
@@ -33,19 +37,6 @@ export function isToken(secret: string): boolean {
   return secret.startsWith(PREFIX);
 }
 
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
-function isStoredToken(value: Partial<Token> | null): value is Token {
-  const texts = [value?.name, value?.user, value?.since, value?.hash];
-  return texts.every((text) => typeof text === "string") && typeof value?.canChange === "boolean";
-}
-
 export class TokenFile {
   private readonly path: string;
 
@@ -57,9 +48,9 @@ export class TokenFile {
   list(): readonly Token[] {
     const text = readSettings(this.path);
     if (text === undefined) return [];
-    const stored = parsed(text);
+    const stored = parseJson(text);
     for (const part of [stored].flat()) refuseNewerFile("tokens", formatOfJson(part), this.path);
-    if (Array.isArray(stored) && stored.every(isStoredToken)) return stored;
+    if (v.is(v.array(storedToken), stored)) return stored;
     throw new CrmError(
       `${this.path} is damaged; remove it, and create the tokens again`,
       Exit.configError,

@@ -64,7 +64,7 @@ const move = record<Move>({
   node: text("Where to", 8),
   role: oneOf<Move["role"]>({ promoted: "", started: "" }),
   delays: optional(list(number())),
-}).json;
+});
 
 test("what does not fit is named in a sentence", () => {
   const problems = [

@@ -22,7 +22,7 @@ test("an address contains the whole scenario", () => {
 });
 
 test("a request can leave parts out, but everything in it must make sense", () => {
-  const problem = (body: unknown) => problemWith(scenarioRequest.json, body, "It");
+  const problem = (body: unknown) => problemWith(scenarioRequest, body, "It");
   expect([ALL, NOTHING, { dead: ["a"] }].map(problem)).toEqual([undefined, undefined, undefined]);
   expect(
     [

@@ -7,6 +7,6 @@ import { problemWith } from "../../../../lib/web/schema.ts";
 /** Requires that an answer of this route is what the documentation says. */
 export function expectDescribed(name: RouteName, answer: unknown): void {
   const { answer: schema } = routeDocumentation[name];
-  const problem = schema && problemWith(schema.json, answer, "the answer");
+  const problem = schema && problemWith(schema, answer, "the answer");
   expect({ name, problem }).toEqual({ name, problem: undefined });
 }

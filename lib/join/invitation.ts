@@ -92,7 +92,6 @@ export type HostNetwork = Checked<typeof hostNetwork>;
 export type JoinRequest = Checked<typeof joinRequest>;
 export type ServiceSettings = Checked<typeof serviceSettings>;
 export type HostSettings = Checked<typeof hostSettings>;
-export type SharedSecret = Checked<typeof sharedSecret>;
 export type JoinGrant = Checked<typeof joinGrant>;
 export type InvitationMessage =
   | Checked<typeof invitationMessage>

@@ -39,3 +39,11 @@ test("only objects that differ are shown, each with all its lines", () => {
   ]);
   expect(configurationDifference(before, before)).toEqual([]);
 });
+
+test("long texts are compared, but texts that have little in common count as replaced", () => {
+  const lines = Array.from({ length: 100_000 }, (_, i) => `line ${i}`);
+  const changed = (other: readonly string[]) =>
+    lineDifference(lines.join("\n"), other.join("\n")).filter((line) => line[0] !== " ");
+  expect(changed(lines.with(70_000, "new"))).toEqual(["-line 70000", "+new"]);
+  expect(changed([...lines.slice(0, 50_000), "new"])).toHaveLength(200_000 - 49_999);
+});

@@ -26,3 +26,12 @@ test("the files are sorted, so that each build gives the same program", () => {
   const names = Object.keys(pageFiles);
   expect(names).toEqual([...names].sort());
 });
+
+test("browsers do not load the schemas", async () => {
+  const scripts = Object.keys(pageFiles).filter((path) => path.endsWith(".js"));
+  expect(scripts.length).toBeGreaterThan(1);
+  for (const path of scripts) {
+    const code = new TextDecoder().decode(Bun.gunzipSync(await bytesOf(path)));
+    expect({ path, hasValibot: code.includes("valibot") }).toEqual({ path, hasValibot: false });
+  }
+});

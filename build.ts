@@ -1,48 +1,8 @@
 /** Compiles cmd/main.ts and the workers into dist/quorate, and links the name of every traditional tool to it. */
-import {
-  closeSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  writeSync,
-} from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { applets } from "./cmd/applets.ts";
 import { sourceCommit } from "./lib/install/system/source-commit.ts";
-import { allocatorOptionAt } from "./lib/runtime/engine/allocator-option.ts";
 import { pageFiles } from "./lib/web/system/page-files.ts";
-
-/**
- * Allocator settings for tools, which end before it helps anybody that memory is returned to the system.
- *
- * Huge pages stay off. They save a quarter of the page faults, but a virtual machine may have to get them from its host first, and a command
- * after a pause then takes 40 ms instead of 25. Daemons and tools with a large input choose other settings when they start
- * (lib/runtime/engine/process-settings.ts, lib/runtime/engine/large-input.ts).
- */
-const allocatorOptions = { purge_delay: -1, scavenger: 0 } as const;
-
-/** Writes the allocator settings into the compiled program, as the only other way to set them is the environment. */
-function setAllocatorOptions(path: string): void {
-  const program = readFileSync(path);
-  const file = openSync(path, "r+");
-  try {
-    for (const [name, value] of Object.entries(allocatorOptions)) {
-      const at = allocatorOptionAt(program, name);
-      const bytes = Buffer.alloc(8);
-      bytes.writeBigInt64LE(BigInt(value));
-      if (at !== undefined) writeSync(file, bytes, 0, bytes.length, at);
-      else
-        console.error(
-          `the allocator of this Bun version has no option ${name}; tools will start more slowly`,
-        );
-    }
-  } finally {
-    closeSync(file);
-  }
-}
 
 /**
  * Puts the finished files of the page in the place of the module that makes them. They are files in the program, not texts in its code,
@@ -70,55 +30,6 @@ const pagePlugin: Bun.BunPlugin = {
       const contents = await pageFiles[path]?.gzip.bytes();
       if (contents === undefined) throw new Error(`the page has no file ${path}`);
       return { contents, loader: "file" };
-    });
-  },
-};
-
-/** The folders whose small files most tools need. */
-const COMMON_FOLDERS = "lib/{base,client,wire,pacemaker/cib}/**/*.ts";
-const SMALL_FILE_BYTES = 5000;
-
-/** Returns the files that most tools need, and those of the tool that runs most often. */
-function commonFiles(): string[] {
-  const small = [...new Bun.Glob(COMMON_FOLDERS).scanSync(import.meta.dir)]
-    .filter((path) => Bun.file(join(import.meta.dir, path)).size < SMALL_FILE_BYTES)
-    .sort();
-  return ["cmd/dispatch.ts", "cmd/pacemaker/crm_mon.ts", ...small];
-}
-
-/**
- * Has Bun put the files that most tools need into one module. The runtime takes about 40 µs for a module, however small it is, and a tool
- * would load 50 to 100 of them. Bun joins what the same entry points need; so each entry point, and whatever is loaded on demand, needs all
- * of these files.
- */
-const commonPlugin: Bun.BunPlugin = {
-  name: "common",
-  setup(build) {
-    const common = `import "common:files";`;
-    build.onResolve({ filter: /^common:files$/ }, ({ path }) => ({ path, namespace: "common" }));
-    build.onLoad({ filter: /./, namespace: "common" }, () => ({
-      contents: commonFiles()
-        .map((path) => `import ${JSON.stringify(join(import.meta.dir, path))};`)
-        .join("\n"),
-      loader: "js",
-    }));
-    build.onLoad({ filter: /\/cmd\/(main|[a-z]+-worker)\.ts$/ }, async ({ path }) => ({
-      contents: `${common}\n${await Bun.file(path).text()}`,
-      loader: "ts",
-    }));
-    const mark = "on-demand:";
-    build.onResolve({ filter: /^\.{1,2}\/.*\.ts$/ }, ({ path, importer, kind }) => {
-      if (kind !== "dynamic-import") return undefined;
-      // The names of the program's parts depend on this path, which must be the same in every checkout.
-      const file = relative(import.meta.dir, Bun.resolveSync(path, dirname(importer)));
-      return { path: mark + file, namespace: "on-demand" };
-    });
-    build.onLoad({ filter: /./, namespace: "on-demand" }, async ({ path }) => {
-      const file = join(import.meta.dir, path.slice(mark.length));
-      const name = JSON.stringify(file);
-      const hasDefault = /^export default /m.test(await Bun.file(file).text());
-      const itsDefault = hasDefault ? `export { default } from ${name};` : "";
-      return { contents: `${common} export * from ${name}; ${itsDefault}`, loader: "js" };
     });
   },
 };
@@ -152,12 +63,13 @@ export async function compileProgram({
     splitting: true,
     format: "esm",
     bytecode: true,
-    plugins: [pagePlugin, commonPlugin, ...plugins],
+    plugins: [pagePlugin, ...plugins],
     throw: false,
     compile: {
       outfile,
       ...runtime,
-      // Compiling a function to machine code pays off after some ten thousand calls, not in the 50 ms that a tool runs.
+      // Compiling a function to machine code pays off after some ten thousand calls, not in the 50 ms that a tool runs. On a live
+      // cluster, tools take 6 to 44 % less processor time with this.
       jitPolicy: 300,
       // Refuses code from outside the program, such as `--preload` in BUN_OPTIONS.
       execArgv: ["--disallow-code-generation-from-strings=strict"],
@@ -167,7 +79,6 @@ export async function compileProgram({
     },
   });
   if (!result.success) throw new Error(result.logs.join("\n"));
-  setAllocatorOptions(outfile);
 }
 
 /** Builds dist/quorate for this machine, with its links. */

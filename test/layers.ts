@@ -27,6 +27,9 @@ const PACEMAKER = [
 ].map((name) => `pacemaker/${name}`);
 const before = (folder: string) => PACEMAKER.slice(0, PACEMAKER.indexOf(folder));
 
+/** A process that fences or runs agents has no code for displays: neither view, render nor explain. */
+const IN_DAEMONS = [...PACEMAKER, "pacemaker/manager", "pacemaker/remote", "pacemaker/systemd"];
+
 /** What any command can use. */
 const FOR_COMMANDS = [
   ...["base", "wire", "cli", "client", "runtime"],
@@ -155,13 +158,13 @@ export const modules: readonly Module[] = [
   {
     folder: "daemon/pacemakerd",
     mayImport: [
-      ...["base", "wire", "cli", "client", "runtime", "pacemaker", "agents"],
+      ...["base", "wire", "cli", "client", "runtime", ...IN_DAEMONS, "agents"],
       "corosync/conf",
     ],
   },
   {
     folder: "daemon/remoted",
-    mayImport: ["base", "wire", "runtime", "pacemaker", "daemon/pacemakerd"],
+    mayImport: ["base", "wire", "runtime", ...IN_DAEMONS, "daemon/pacemakerd"],
   },
   { folder: "simulator", mayImport: ["base", "wire", "corosync", "pacemaker", "qdevice"] },
   { folder: "tools", mayImport: FOR_COMMANDS },

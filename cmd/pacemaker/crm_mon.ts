@@ -14,18 +14,17 @@ import {
   type Session,
   type ToolResult,
 } from "../../lib/cli/tool.ts";
-import type { CibDoc } from "../../lib/pacemaker/cib/document.ts";
 import { FencingLevel } from "../../lib/pacemaker/view/fencing.ts";
 import { selfCommand } from "../../lib/runtime/command-line.ts";
 import { isStartedAsDaemon, reportReady, startDaemon } from "../../lib/runtime/daemonize.ts";
 import { type MonitoredCib, openMonitoredCib } from "../../lib/tools/monitor/monitored-cib.ts";
-import type { ClusterReading } from "../../lib/tools/monitor/status-display.ts";
 import {
-  displayOf,
-  type StatusFormat,
-  type StatusRequest,
-  wantsMessages,
-} from "../../lib/tools/monitor/status-request.ts";
+  type ClusterReading,
+  noStatus,
+  notConnected,
+  renderStatus,
+} from "../../lib/tools/monitor/status-display.ts";
+import type { StatusFormat, StatusRequest } from "../../lib/tools/monitor/status-request.ts";
 import { htmlOptions } from "../../lib/tools/output/tool-output.ts";
 
 const FORMATS = ["console", "text", "xml", "json", "html", "none"];
@@ -142,52 +141,24 @@ function fencingLevelOf(given: ParsedOptions): number {
   return Number(text);
 }
 
-/** Loads the code that prints a status, most of what this tool can need. */
-const loadDisplay = () => import("../../lib/tools/monitor/status-display.ts");
-
 /** Reads the current state of the cluster; undefined while it cannot be reached. */
 async function takeSnapshot(
   cluster: MonitoredCib,
-  request: StatusRequest,
+  { given, fencingLevel }: StatusRequest,
 ): Promise<ClusterReading | undefined> {
   const doc = await cluster.read();
-  return doc && (await completed(doc, cluster, request));
-}
-
-/** Adds to a CIB what else the options ask for. */
-async function completed(
-  doc: CibDoc,
-  cluster: MonitoredCib,
-  { given, fencingLevel }: StatusRequest,
-): Promise<ClusterReading> {
+  if (doc === undefined) return undefined;
   const isAsked = fencingLevel > FencingLevel.none && !given.flag("simple-status");
   return { doc, fencing: isAsked ? await cluster.fencing() : undefined };
 }
 
-/** Returns whether the output is a text that depends only on the display settings. */
-function isPlainText({ given, format }: StatusRequest, session: Session): boolean {
-  const hasFilter = given.value("node") !== undefined || given.value("resource") !== undefined;
-  return (
-    format === "text" &&
-    !given.flag("simple-status") &&
-    !hasFilter &&
-    !wantsMessages(given, session)
-  );
-}
-
-/** Shows the status once. The manager makes a plain text itself if it can, which is quicker. */
 async function showOnce(
   cluster: MonitoredCib,
   request: StatusRequest,
   session: Session,
 ): Promise<ToolResult> {
-  const reading = isPlainText(request, session)
-    ? await cluster.readOrShow(displayOf(request, session.hostName, ""))
-    : await cluster.read();
-  if (typeof reading === "string") return { exit: Exit.ok, out: reading };
-  const { notConnected, renderStatus } = await loadDisplay();
-  if (reading === undefined) return notConnected(cluster, request, session);
-  const snapshot = await completed(reading, cluster, request);
+  const snapshot = await takeSnapshot(cluster, request);
+  if (snapshot === undefined) return notConnected(cluster, request, session);
   return renderStatus(snapshot, request, session, cluster.daemonState);
 }
 
@@ -204,7 +175,6 @@ async function follow(
   if (interval === undefined || interval === 0) {
     throw new CrmError(`Invalid interval '${text}'; use for example 5s or 1min`, Exit.usage);
   }
-  const { noStatus, renderStatus } = await loadDisplay();
   const file = outputFile(request.given);
   for (;;) {
     const snapshot = await takeSnapshot(cluster, request);

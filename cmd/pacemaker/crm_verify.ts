@@ -23,7 +23,6 @@ import {
   type Verification,
   worstLevel,
 } from "../../lib/pacemaker/view/verification.ts";
-import { prepareForInput } from "../../lib/runtime/engine/large-input.ts";
 import { xmlInput } from "../../lib/tools/cib/xml-input.ts";
 import { clusterInstant } from "../../lib/tools/host/local-time.ts";
 import {
@@ -42,7 +41,6 @@ async function readConfiguration(given: ParsedOptions, session: Session): Promis
   if (file !== undefined && !session.exists(file)) {
     throw failed(Rc.unpackError, `${file}: no such file`);
   }
-  if (file !== undefined) prepareForInput(file);
   const input = await xmlInput(given, session).catch(unreadable);
   if (input === undefined) {
     if (given.flag("live-check")) return await liveConfiguration(session);

@@ -10,7 +10,6 @@ import {
   CallOption,
   type CIB_ACCEPT,
   CIB_COMPANION,
-  CIB_DISPLAY,
   type CIB_HISTORY,
   CIB_NO_STATUS,
   CIB_NOTE,
@@ -44,8 +43,6 @@ export interface CibCall {
   readonly user?: string;
   /** Of a query: also ask for the companion. */
   readonly withCompanion?: boolean;
-  /** With the companion: CIB_DISPLAY. */
-  readonly display?: string | undefined;
   /** Of a query: leave out the status, if the manager is ours. */
   readonly withoutStatus?: boolean;
 }
@@ -136,7 +133,6 @@ export class CibClient {
         cib_user: call.user,
         cib_callopt: String(options),
         [CIB_COMPANION]: call.withCompanion === true ? "1" : undefined,
-        [CIB_DISPLAY]: call.display,
         [CIB_NO_STATUS]: call.withoutStatus === true ? "1" : undefined,
       },
       call.data === undefined ? [] : [element("cib_calldata", {}, [call.data])],
@@ -203,16 +199,10 @@ export class CibClient {
     return documentIn(await this.run({ ...wholeCib(user), withoutStatus: true }));
   }
 
-  /**
-   * Returns the whole CIB and everything else that a display of the status shows; or only its text, if `display` asks for one and the manager
-   * can make it (CIB_DISPLAY).
-   */
-  async status(user?: string, display?: string): Promise<StatusReply | string> {
-    const call = { ...wholeCib(user), withCompanion: true, display };
-    const { rc, data, companion } = await this.call(call);
+  /** Returns the whole CIB and everything else that a display of the status shows. */
+  async status(user?: string): Promise<StatusReply> {
+    const { rc, data, companion } = await this.call({ ...wholeCib(user), withCompanion: true });
     if (rc !== 0) throw new ManagerError(rc);
-    const text = companion && attr(companion, "text");
-    if (text !== undefined) return Buffer.from(text, "base64").toString();
     const doc = documentIn(data);
     if (companion === undefined) return { doc, companion };
     const history = child(companion, "st_history");

@@ -6,7 +6,7 @@ import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { Lab } from "../e2e/hosts.ts";
 import { LAB, ORIGINALS, offerPackages } from "../packages.ts";
 import { holder, online } from "./address.ts";
-import { type Measure, median, printTable } from "./table.ts";
+import { CRM_GOAL, type Measure, median, printTable, TOOL_GOAL } from "./table.ts";
 
 const ROUNDS = 12;
 /** Runs of a tool that only reads, in one round. */
@@ -49,13 +49,13 @@ interface Command {
 }
 
 const COMMANDS: readonly Command[] = [
-  { what: "crm status", text: () => "crm status", runs: 2, goal: 1 / 15 },
-  { what: "crm_mon -1", text: () => "crm_mon -1", runs: READS, goal: 0.8 },
+  { what: "crm status", text: () => "crm status", runs: 2, goal: CRM_GOAL },
+  { what: "crm_mon -1", text: () => "crm_mon -1", runs: READS, goal: TOOL_GOAL },
   {
     what: "crm configure primitive, acknowledged",
     text: (round) => `crm configure primitive d${round} ocf:pacemaker:Dummy`,
     runs: 1,
-    goal: 1 / 15,
+    goal: CRM_GOAL,
   },
 ];
 

@@ -15,6 +15,10 @@ export interface Measure {
   readonly floor?: number;
 }
 
+/** The largest acceptable ratios for a tool whose original is a C program, and for `crm` beside crmsh. */
+export const TOOL_GOAL = 1.5;
+export const CRM_GOAL = 0.1;
+
 const figure = (value: number | undefined, unit: string) =>
   value === undefined ? "–" : `${value < 10 ? value.toFixed(2) : value.toFixed(0)} ${unit}`;
 

@@ -8,14 +8,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { offerPackages } from "../packages.ts";
 import { generateCib } from "./generate-cib.ts";
-import { type Measure, median, printTable } from "./table.ts";
+import { CRM_GOAL, type Measure, median, printTable, TOOL_GOAL } from "./table.ts";
 
 const root = join(import.meta.dir, "../..");
 const DIST = join(root, "dist");
 const ORIGINALS = "/usr/sbin";
 const SHARED = join(root, "../shared/data/scheduler/xml");
-/** The largest acceptable share of the original's time. */
-const GOAL = 0.6;
 const TURNS = 9;
 
 /** Returns the processor time of one process in seconds; undefined if it cannot be started. */
@@ -81,7 +79,6 @@ const VERIFIED = [
   { nodes: 8, resources: 250 },
   { nodes: 32, resources: 630 },
 ] as const;
-const VERIFY_GOAL = 0.8;
 
 async function verified(folder: string): Promise<readonly Measure[]> {
   const rows: Measure[] = [];
@@ -94,7 +91,7 @@ async function verified(folder: string): Promise<readonly Measure[]> {
       unit: "s",
       ours: medianTime(join(DIST, "crm_verify"), ["-x", file], {}),
       original: medianTime(join(ORIGINALS, "crm_verify"), ["-x", file], {}),
-      goal: VERIFY_GOAL,
+      goal: TOOL_GOAL,
     });
   }
   return rows;
@@ -126,6 +123,7 @@ export async function run(): Promise<void> {
       unit: "s" as const,
       ours: medianTime(join(DIST, tool), args, { CIB_file: cib }),
       original: medianTime(join(ORIGINALS, tool), args, { CIB_file: cib }),
+      goal: tool === "crm" ? CRM_GOAL : TOOL_GOAL,
     }));
     const sum = existsSync(join(ORIGINALS, "crm_simulate")) ? suite(files, folder) : undefined;
     printTable([
@@ -137,7 +135,7 @@ export async function run(): Promise<void> {
         unit: "s",
         original: sum?.original,
         ours: sum?.ours,
-        goal: GOAL,
+        goal: TOOL_GOAL,
       },
     ]);
   } finally {

@@ -20,7 +20,6 @@ import { Pacemakerd } from "../../pacemaker/manager/pacemakerd.ts";
 import { LEVELS } from "../../pacemaker/manager/protocol/gates.ts";
 import { ENDPOINTS } from "../../pacemaker/manager/services/endpoints.ts";
 import type { StartState } from "../../pacemaker/manager/start-state.ts";
-import { textForReader } from "../../pacemaker/render/status-text.ts";
 import { bootIdentity } from "../../runtime/boot-identity.ts";
 import { epochMs, sleepMs } from "../../runtime/clock.ts";
 import { type DurableOptions, makeFolder, readWhole } from "../../runtime/disk.ts";
@@ -136,7 +135,6 @@ function configOf(
     actionLimit: numberIn(options, "PCMK_node_action_limit"),
     remotePort: numberIn(options, "PCMK_remote_port") || undefined,
     utcOffsetSeconds: zoneOffset(epochMs() / 1000),
-    statusText: textForReader,
   };
 }
 

@@ -38,13 +38,6 @@ export const CIB_TIME = "quorate-time";
  */
 export const CIB_COMPANION = "quorate-status";
 
-/**
- * Attribute of a query with CIB_COMPANION: which parts of the status to show (`Display` in lib/pacemaker/view as JSON). If the manager can
- * make the text itself, it answers with that instead of the CIB: in the attribute `text` of the companion, with marks for times
- * (lib/pacemaker/view/time-marks.ts). It is in base64, as Debian's pacemaker-remoted, through which it can pass, damages quotes.
- */
-export const CIB_DISPLAY = "quorate-display";
-
 /** Attribute of a query of the whole CIB, "1": leave the section status empty. In a large cluster, it is most of the CIB. */
 export const CIB_NO_STATUS = "quorate-no-status";
 

@@ -448,8 +448,6 @@ export interface PacemakerdConfig {
   readonly groupsOf: (uid: number) => readonly string[];
   /** Offset of local time in seconds east of UTC, for times that tools show. */
   readonly utcOffsetSeconds: number;
-  /** Makes the text of a display of the status (`textForReader` in lib/pacemaker/render). Without it, tools do so themselves. */
-  readonly statusText?: (root: XmlElement, now: Instant, settings: string) => string | undefined;
   /** For several managers in one process, which is only so in a simulation. */
   readonly sharedWork?: SharedWork;
 }

@@ -73,34 +73,3 @@ export const defaultDisplay: Display = {
   host: "",
   daemonState: "",
 };
-
-/** Returns whether every entry of `model` is in `value` with the same type, and nothing else is. */
-function hasShapeOf(value: unknown, model: object): boolean {
-  if (typeof value !== "object" || value === null) return false;
-  const entries = Object.entries(model);
-  const given = new Map<string, unknown>(Object.entries(value));
-  return (
-    given.size === entries.length &&
-    entries.every(([name, sample]) => {
-      const one = given.get(name);
-      return typeof sample === "object" ? hasShapeOf(one, sample) : typeof one === typeof sample;
-    })
-  );
-}
-
-/** Writes display settings for another process. */
-export function displayJson({ bans, ...others }: Display): string {
-  return JSON.stringify(bans === undefined ? others : { ...others, bans });
-}
-
-/** Reads display settings from another process; undefined if it has other settings than this version, or the text is invalid. */
-export function parseDisplay(text: string): Display | undefined {
-  const { bans: _, ...model } = defaultDisplay;
-  try {
-    const value: Display = JSON.parse(text);
-    const isKnown = hasShapeOf(value, "bans" in value ? { ...model, bans: "" } : model);
-    return isKnown ? { ...value, bans: value.bans } : undefined;
-  } catch {
-    return undefined;
-  }
-}

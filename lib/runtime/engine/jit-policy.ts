@@ -13,8 +13,6 @@ const FACTORS = {
   worker: 10,
   /** Much more code, which runs less often: with 10, a manager makes a quarter fewer changes a second in its first minute. */
   manager: 2,
-  /** With 10, crm_verify takes a fifth more time for 1.5 MB. */
-  largeInput: 1,
 } as const;
 
 /** Makes the engine compile code early. Only affects the calling thread. */

@@ -1,27 +1,23 @@
-/**
- * Settings of the engine and its allocator for daemons. build.ts sets both for tools, where the time to start matters
- * most. A daemon calls one of these functions before it opens anything, because they restart the program.
- */
+/** Settings of the engine for processes that run longer than a tool. */
 
 import { noteOpenFiles } from "../open-files.ts";
 import { compileEarly } from "./jit-policy.ts";
 import { restartWith } from "./restart.ts";
 
-/** Undoes the settings for tools: freed memory is returned to the system, after the allocator's usual delay. */
-const lowMemorySettings = { MIMALLOC_PURGE_DELAY: "100", MIMALLOC_SCAVENGER: "1" } as const;
-
-/**
- * Never returns freed pages to the system. By default the allocator does so after 100 ms, and a busy process then has
- * to get and clear them again, which takes two thirds of the CPU time of an encrypted ring under load. Any other
- * delay causes ten wake-ups a second.
- */
-export const noPurgeSettings = { MIMALLOC_PURGE_DELAY: "-1" } as const;
-
 /** Applies the settings for a daemon that is mostly idle. */
 export function useIdleDaemonSettings(): void {
-  restartWith(lowMemorySettings);
   noteOpenFiles();
   compileEarly("manager");
+}
+
+/**
+ * Applies the settings for corosync; call it before anything is opened, as it restarts the program. Memory that is locked cannot return
+ * to the system, and the allocator's attempts take a sixth of an idle ring's processor time.
+ */
+export function useBusyDaemonSettings(): void {
+  restartWith({ MIMALLOC_PURGE_DELAY: "-1" });
+  noteOpenFiles();
+  compileEarly("ring");
 }
 
 /**
@@ -32,12 +28,5 @@ export function useIdleDaemonSettings(): void {
 export function useMemoryBudget(bytes: number, paths: readonly (string | undefined)[]): void {
   const isInherited = (path = ""): boolean => /^\/(dev|proc\/[^/]+)\/fd\//.test(path);
   if (!import.meta.url.includes("/$bunfs/") || paths.some(isInherited)) return;
-  restartWith({ ...lowMemorySettings, BUN_JSC_forceRAMSize: String(bytes) });
-}
-
-/** Applies the settings for a daemon that allocates and frees buffers all the time. */
-export function useBusyDaemonSettings(): void {
-  restartWith({ ...lowMemorySettings, ...noPurgeSettings });
-  noteOpenFiles();
-  compileEarly("ring");
+  restartWith({ BUN_JSC_forceRAMSize: String(bytes) });
 }

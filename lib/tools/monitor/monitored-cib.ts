@@ -12,18 +12,13 @@ import { cibFileFromEnvironment } from "../../client/cib-source.ts";
 import { readInputFile } from "../../client/input-file.ts";
 import { connectLauncher, launcherStates } from "../../client/pacemakerd.ts";
 import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
-import { type Display, displayJson } from "../../pacemaker/view/display.ts";
 import type { FencingView } from "../../pacemaker/view/fencing.ts";
-import { fillTimes } from "../../pacemaker/view/time-marks.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import { FencingWatcher, fencingView } from "../fencing/watcher.ts";
-import { localTime } from "../host/local-time.ts";
 
 export interface MonitoredCib {
   /** Returns the current CIB; undefined while there is no connection. */
   read(): Promise<CibDoc | undefined>;
-  /** Like `read`, but returns the finished text for these settings instead if the manager can make it. */
-  readOrShow(show: Display): Promise<CibDoc | string | undefined>;
   /** Returns the fencing history as of the last `read`; undefined for a file. */
   fencing(): Promise<FencingView | undefined>;
   /** Waits for the next change, or until the time is up. Returns whether there was a change. */
@@ -52,7 +47,6 @@ async function fileCib(session: Session, path: string): Promise<MonitoredCib> {
   }
   return {
     read: async () => cibDoc(root),
-    readOrShow: async () => cibDoc(root),
     fencing: async () => undefined,
     changed: async (timeoutMs) => {
       await session.sleep(timeoutMs);
@@ -98,26 +92,12 @@ class LiveCib implements MonitoredCib {
   }
 
   async read(): Promise<CibDoc | undefined> {
-    const reading = await this.request(undefined);
-    return typeof reading === "string" ? undefined : reading;
-  }
-
-  async readOrShow(show: Display): Promise<CibDoc | string | undefined> {
-    // During an upgrade, this host's manager may be one that does not know the versions, which are a detail.
-    if (show.detail) return await this.read();
-    const reading = await this.request({ ...show, daemonState: stateText("running") });
-    return typeof reading === "string" ? fillTimes(reading, localTime) : reading;
-  }
-
-  private async request(show: Display | undefined): Promise<CibDoc | string | undefined> {
     try {
       this.hasChanged = false;
       this.client ??= await this.open();
       const user = this.session.env["CIB_user"];
       if (this.follow) return await this.client.document(user);
-      const status = await this.client.status(user, show && displayJson(show));
-      if (typeof status === "string") return status;
-      const { doc, companion } = status;
+      const { doc, companion } = await this.client.status(user);
       this.companion = companion;
       this.daemonState = stateText(companion?.launcher ?? (await this.askLauncher()));
       return doc;

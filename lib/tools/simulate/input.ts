@@ -22,7 +22,6 @@ import {
 import { upgradeRoot } from "../../pacemaker/cib/upgrade.ts";
 import { problemLine, validateCib } from "../../pacemaker/cib/validate.ts";
 import { executionDateLine } from "../../pacemaker/render/simulation.ts";
-import { prepareForInput } from "../../runtime/engine/large-input.ts";
 import { localInstant, parseInstant } from "../host/local-time.ts";
 import { PlainError } from "../output/tool-output.ts";
 
@@ -49,7 +48,6 @@ export async function readInput(given: ParsedOptions, session: Session): Promise
     throw new CrmError("No input specified: use -L, -x FILE or -p", Exit.usage);
   }
   const fromStdin = file === undefined || file === "-";
-  if (!fromStdin) prepareForInput(file);
   const data = await readInputFile(session, file ?? "-");
   const store = (result: XmlElement) => session.writeFile(file ?? "-", writeXml(result));
   const input = parseInput(data, fromStdin ? "standard input" : file);

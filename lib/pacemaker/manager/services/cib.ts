@@ -16,7 +16,6 @@ import { withStoredOptions } from "../../cib/plugin-stack.ts";
 import {
   CIB_ACCEPT,
   CIB_COMPANION,
-  CIB_DISPLAY,
   CIB_HISTORY,
   CIB_NO_STATUS,
   CIB_NOTE,
@@ -51,14 +50,8 @@ export interface CibServicePort {
   giveUp(): readonly string[] | undefined;
 }
 
-/** A display of the status: the CIB as its user may see it, and CIB_DISPLAY. */
-export interface Shown {
-  readonly root: XmlElement | undefined;
-  readonly settings: string | undefined;
-}
-
-/** Returns what a display of the status shows besides the CIB, as far as the user may see it, or its whole text (CIB_COMPANION). */
-export type CompanionSource = (user: User, shown: Shown) => XmlElement;
+/** Returns what a display of the status shows besides the CIB, as far as the user may see it (CIB_COMPANION). */
+export type CompanionSource = (user: User) => XmlElement;
 
 interface Waiting {
   readonly message: ClientMessage;
@@ -145,9 +138,7 @@ export class CibService implements Service {
         this.answer(op, waiting, rc, isBare ? withEmptyStatus(output) : output, reason);
         return;
       }
-      const companion = this.companion(user, { root: output, settings: attr(xml, CIB_DISPLAY) });
-      const isText = attr(companion, "text") !== undefined;
-      this.answer(op, waiting, rc, isText ? undefined : output, undefined, [companion]);
+      this.answer(op, waiting, rc, output, undefined, [this.companion(user)]);
     } else if (op === CIB_HISTORY) {
       this.readHistory(waiting, user);
     } else if (!isApplied(op) && op !== CIB_ACCEPT) {

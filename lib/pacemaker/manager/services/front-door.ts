@@ -19,7 +19,7 @@ import { hostOf, remoteName, remoteStates } from "../remote/state.ts";
 import type { ReplicatedState } from "../replicated-state.ts";
 import { Access, requestName } from "./access.ts";
 import { AttributesService } from "./attributes.ts";
-import { CibService, type CibServicePort, type Shown } from "./cib.ts";
+import { CibService, type CibServicePort } from "./cib.ts";
 import { ControllerService } from "./controller.ts";
 import type { ENDPOINTS } from "./endpoints.ts";
 import { FencerService } from "./fencer.ts";
@@ -71,8 +71,8 @@ export class FrontDoor {
       self: context.self,
     });
     const { access, clients } = this;
-    this.cib = new CibService(context, clients, durable, access, port, (user, shown) =>
-      this.companion(user, shown, fencer.operations),
+    this.cib = new CibService(context, clients, durable, access, port, (user) =>
+      this.companion(user, fencer.operations),
     );
     const connectionHost = (node: string) => hostOf(port.doc(), node);
     this.controller = new ControllerService(context, clients, {
@@ -92,16 +92,9 @@ export class FrontDoor {
     };
   }
 
-  /** A fencing history is more than the text of a display contains here, so its reader gets the data. */
-  private companion(user: User, { root, settings }: Shown, operations: Operations): XmlElement {
-    const { context } = this;
+  private companion(user: User, operations: Operations): XmlElement {
     const history = this.access.sees(user, "status") ? operations.toXml() : undefined;
-    const canHaveText = history?.children.length === 0 && root !== undefined;
-    const text =
-      canHaveText && settings !== undefined
-        ? context.config.statusText?.(root, context.instant(), settings)
-        : undefined;
-    const attrs = { launcher: LAUNCHER_STATE, text: text && Buffer.from(text).toString("base64") };
+    const attrs = { launcher: LAUNCHER_STATE };
     return element(CIB_COMPANION, attrs, history === undefined ? [] : [history]);
   }
 

@@ -1,16 +1,16 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
 
-const library = join(import.meta.dir, "../../../../lib/runtime/engine/process-settings.ts");
+const library = join(import.meta.dir, "../../../../lib/runtime/engine/restart.ts");
 
 test("the program restarts itself once, as the same process with the same arguments; children do not inherit the setting", async () => {
   const script = `
-    const { useBusyDaemonSettings } = await import(${JSON.stringify(library)});
-    const asked = process.env.MIMALLOC_PURGE_DELAY;
+    const { restartWith } = await import(${JSON.stringify(library)});
+    const asked = process.env.SETTING;
     console.log(process.pid, asked, process.argv.slice(-2).join());
-    useBusyDaemonSettings();
+    restartWith({ SETTING: "-1" });
     const name = await Bun.file("/proc/self/comm").text();
-    console.log(process.env.MIMALLOC_PURGE_DELAY, process.env.KEPT, name.trim());
+    console.log(process.env.SETTING, process.env.KEPT, name.trim());
     Bun.gc(true);
     console.log(Object.keys(process.env).sort().join());`;
   const child = Bun.spawn([process.execPath, "-e", script, "one", "two ü"], {
@@ -26,7 +26,7 @@ test("the program restarts itself once, as the same process with the same argume
     first,
     first.replace("undefined", "-1"),
     `undefined kept ü ${name}`,
-    "KEPT,PATH,QUORATE_OPEN_FILES",
+    "KEPT,PATH",
   ]);
   expect(await new Response(child.stderr).text()).toBe("");
 });
@@ -34,7 +34,7 @@ test("the program restarts itself once, as the same process with the same argume
 /** Runs a script that has `restartWith`, and `signals()` for those that its main thread blocks, ignores and handles. */
 function runWithRestart(body: string) {
   const script = `
-    const { restartWith } = await import(${JSON.stringify(join(library, "../restart.ts"))});
+    const { restartWith } = await import(${JSON.stringify(library)});
     const status = () => require("node:fs").readFileSync("/proc/self/status", "utf8");
     const signals = () => status().match(/^Sig(Blk|Ign|Cgt):.*/gm).join();
     ${body}`;

@@ -1,5 +1,6 @@
 /** Evaluates the facts about a cluster. Each topic has its own file with its rules. */
 
+import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import { configurationFindings } from "./configuration.ts";
 import { dlmFindings } from "./dlm.ts";
 import type { Facts } from "./facts.ts";
@@ -26,7 +27,10 @@ export function findings(facts: Facts): readonly CheckFinding[] {
   const ring = ringFindings(facts);
   const { config } = ring;
   const hasRun = cluster?.status.cib.status?.children.some(({ name }) => name === "node_state");
-  const stateOf = facts.isSaved === true && hasRun !== true ? setAsideFindings : stateFindings;
+  const stateOf = (status: ClusterStatus): readonly CheckFinding[] =>
+    facts.isSaved === true && hasRun !== true
+      ? setAsideFindings(status)
+      : stateFindings(status, config);
   const found = [
     ...(cluster === undefined ? [NOT_RUNNING] : stateOf(cluster.status)),
     ...diskFindings(fullDisks),

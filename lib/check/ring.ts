@@ -5,6 +5,7 @@ import { table } from "../base/table.ts";
 import { type CorosyncConfig, problemText, readConfig } from "../corosync/conf/config.ts";
 import { configKeys } from "../corosync/conf/keys.ts";
 import { DEFAULT_CONF_PATH } from "../corosync/conf/path.ts";
+import { ringPortsText } from "../corosync/conf/ports.ts";
 import type { Facts } from "./facts.ts";
 import {
   type CheckFinding,
@@ -141,21 +142,26 @@ function brokenLinks(
   hosts: Facts["hosts"],
   configs: ReadonlyMap<string, CorosyncConfig>,
 ): readonly CheckFinding[] {
-  const found = new Map<string, readonly string[]>();
+  const found = new Map<string, { readonly ends: readonly string[]; readonly hint: string }>();
   for (const [host, { ring }] of hosts) {
     for (const { nodeId, link } of ring?.brokenLinks ?? []) {
-      const node = configs.get(host)?.nodes.find((n) => n.nodeId === nodeId);
+      const config = configs.get(host);
+      const node = config?.nodes.find((n) => n.nodeId === nodeId);
       const ends = [host, node?.name ?? `node ${nodeId}`].sort();
-      found.set(`link ${link} between ${listText(ends)} is down`, ends);
+      const hint =
+        config === undefined
+          ? ""
+          : ` Check the network, and that firewalls allow ${ringPortsText(config, link)}.`;
+      found.set(`link ${link} between ${listText(ends)} is down`, { ends, hint });
     }
   }
-  return [...found].map(([what, ends]) => ({
+  return [...found].map(([what, { ends, hint }]) => ({
     topic,
     level: "warning",
     id: "link-down",
     subjects: ends,
     what,
-    why: "If the remaining link fails too, the cluster splits.",
+    why: `If the remaining link fails too, the cluster splits.${hint}`,
     remedies: [inquiry("corosync-cfgtool", "-s")],
   }));
 }

@@ -165,8 +165,14 @@ export function missingFindings(status: ClusterStatus): readonly CheckFinding[] 
     why: "That is right at a standby site. If no site has the ticket, the service is not available.",
     remedies: [inquiry("crm_ticket", "--info")],
   };
+  const [absence, effect] = status.quorate
+    ? ["is not running anywhere", "Its service is not available."]
+    : [
+        "is not running in this part of the cluster",
+        "Its service is not available, unless nodes that this part cannot reach run it.",
+      ];
   return [
-    ...errors(idle, "not-running", "is not running anywhere", "Its service is not available."),
+    ...errors(idle, "not-running", absence, effect),
     ...errors(
       leaderless,
       "no-primary",

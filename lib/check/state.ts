@@ -4,6 +4,8 @@ import { listText } from "../base/list-text.ts";
 import { exitCode } from "../base/result-code.ts";
 import { isTrue } from "../base/truth.ts";
 import { attr } from "../base/xml/node.ts";
+import type { CorosyncConfig } from "../corosync/conf/config.ts";
+import { ringPortsText } from "../corosync/conf/ports.ts";
 import { hasRecord, UNFINISHED } from "../pacemaker/cib/adoption-mark.ts";
 import { nvpairValue } from "../pacemaker/cib/attributes.ts";
 import { leafFailCount } from "../pacemaker/status/failcounts.ts";
@@ -65,11 +67,16 @@ const withoutQuorum: Readonly<Record<ClusterStatus["noQuorumPolicy"], string>> =
   fence: "Its nodes are turned off.",
 };
 
-function quorumFindings({
-  quorate,
-  noQuorumPolicy,
-  nodes,
-}: ClusterStatus): readonly CheckFinding[] {
+/** A node behind a firewall looks like one that is down. */
+function unreachableHint(where: string, ring: CorosyncConfig | undefined): string {
+  if (ring === undefined) return "";
+  return ` If the cluster already runs ${where}, check the network, and that firewalls allow ${ringPortsText(ring)}.`;
+}
+
+function quorumFindings(
+  { quorate, noQuorumPolicy, nodes }: ClusterStatus,
+  ring: CorosyncConfig | undefined,
+): readonly CheckFinding[] {
   if (quorate) return [];
   const absent = nodes.filter((node) => !node.online && node.kind === "member");
   return [
@@ -79,17 +86,25 @@ function quorumFindings({
       id: "no-quorum",
       subjects: [],
       what: "this part of the cluster has no quorum",
-      why: withoutQuorum[noQuorumPolicy],
+      why: withoutQuorum[noQuorumPolicy] + unreachableHint("on the other nodes", ring),
       remedies: absent.map(({ name }) => ({ on: name, ...crm("cluster", "start") })),
     },
   ];
 }
 
-function nodeFinding(node: NodeState, fences: boolean): CheckFinding | undefined {
+function nodeFinding(
+  node: NodeState,
+  { options, fencingPossible, quorate }: ClusterStatus,
+  ring: CorosyncConfig | undefined,
+): CheckFinding | undefined {
   const { name } = node;
+  const fences = options.fencingEnabled && fencingPossible;
   const start = { on: name, ...crm("cluster", "start") };
   if (node.unclean) {
-    const danger = `${name} is cut off at once, and what it has not written to a disk is lost`;
+    const loss = `${name} is cut off at once, and what it has not written to a disk is lost`;
+    const danger = quorate
+      ? loss
+      : `this part has no quorum, so ${name} may be healthy and run the services: look there first. With this command, ${loss}`;
     const back = node.isRemote
       ? { on: name, words: ["systemctl", "start", "pacemaker_remote"] }
       : start;
@@ -104,7 +119,7 @@ function nodeFinding(node: NodeState, fences: boolean): CheckFinding | undefined
     };
   }
   if (!node.online && node.kind === "member") {
-    const why = "The cluster can survive fewer failures than planned.";
+    const why = `The cluster can survive fewer failures than planned.${unreachableHint("there", ring)}`;
     return {
       topic,
       level: "warning",
@@ -221,8 +236,10 @@ export function setAsideFindings(status: ClusterStatus): readonly CheckFinding[]
 }
 
 /** Returns what needs attention now. */
-export function stateFindings(status: ClusterStatus): readonly CheckFinding[] {
-  const fences = status.options.fencingEnabled && status.fencingPossible;
+export function stateFindings(
+  status: ClusterStatus,
+  ring?: CorosyncConfig,
+): readonly CheckFinding[] {
   const protocol = protocolState(status);
   // Such a node does not know the state of the cluster.
   if (protocol?.condition === "outside") return outsiderFindings(status);
@@ -230,9 +247,9 @@ export function stateFindings(status: ClusterStatus): readonly CheckFinding[] {
   return [
     ...outsiderFindings(status),
     ...holdFindings(status),
-    ...quorumFindings(status),
+    ...quorumFindings(status, ring),
     ...optionFindings(status),
-    ...others.flatMap((node) => nodeFinding(node, fences) ?? []),
+    ...others.flatMap((node) => nodeFinding(node, status, ring) ?? []),
     ...missingFindings(status),
     ...blockedFindings(status),
     ...unmanagedFindings(status),

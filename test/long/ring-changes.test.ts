@@ -121,7 +121,7 @@ describe.skipIf(skip !== undefined)("a change of the ring", () => {
     const before = await settled(lab, THREE);
     await lab.must("server9", CLOSE_RING_PORT);
     const failed = await lab.sh("server9", await joinLine(lab, "server6"), undefined, SLOW_MS);
-    expect(failed.stderr).toContain("This host has left again");
+    expect(failed.stderr).toMatch(/This host has left again.*UDP port 5405/);
     expect(await settled(lab, THREE, SLOW_MS)).toBe(before);
     expect(await lab.must("server7", "crm_node -l")).not.toContain("server9");
     await lab.must("server9", `nft flush ruleset; ${await joinLine(lab, "server6")}`);

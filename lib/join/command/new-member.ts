@@ -5,6 +5,7 @@ import { isLoopback } from "../../base/ip-address.ts";
 import type { Session } from "../../cli/tool.ts";
 import { readConfig } from "../../corosync/conf/config.ts";
 import { confPath } from "../../corosync/conf/path.ts";
+import { ringPortsText } from "../../corosync/conf/ports.ts";
 import { setEarlierStateAside } from "../../daemon/pacemakerd/earlier-state.ts";
 import { deleteSecret, writeSecret } from "../../daemon/pacemakerd/secrets.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
@@ -185,6 +186,7 @@ async function beAdmitted(
 /** Starts the cluster here. If no other node appears, this host leaves again and the members remove it. @throws CrmError */
 async function arrive(session: Session): Promise<void> {
   const forgetAttempt = (): void => nodeFs().rmSync(joiningMarker(session), { force: true });
+  const ports = ringPortsText(configOf(await readConf(session)));
   try {
     await startCluster(session, LEAST_ONLINE);
   } catch (error) {
@@ -193,7 +195,7 @@ async function arrive(session: Session): Promise<void> {
     if (!isMember) await leaveCluster(session);
     forgetAttempt();
     if (isMember) throw error;
-    const text = `${error.message}. This host has left again, and can join with a new token. Does a firewall close the ring's UDP port?`;
+    const text = `${error.message}. This host has left again, and can join with a new token. Does a firewall close ${ports}, here or on the other nodes?`;
     throw new CrmError(text, error.exit);
   }
   await followQuorumDevice(session).finally(forgetAttempt);

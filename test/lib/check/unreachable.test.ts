@@ -1,0 +1,36 @@
+/** What `quorate check` says about nodes that it cannot reach: they may be running behind a firewall. */
+import { expect, test } from "bun:test";
+import { findings } from "../../../lib/check/findings.ts";
+import { CONF, factsWith, type Hosts, MONITOR } from "./sound-cluster.ts";
+
+const find = (id: string, lines: readonly string[], hosts: Hosts = {}) =>
+  findings(factsWith(lines, hosts)).find((finding) => finding.id === id);
+const withConf = (configuration: string): Hosts => ({
+  a: { configuration },
+  b: { configuration },
+  c: { configuration },
+});
+
+test("a node that is offline and a lost quorum name the port of each link", () => {
+  expect(find("node-offline", ["state c offline"])?.why).toEndWith("UDP ports 5405 and 5406.");
+  expect(find("no-quorum", ["no-quorum"])?.why).toEndWith("UDP ports 5405 and 5406.");
+});
+
+test("the port is the one in corosync.conf", () => {
+  const single = CONF.replaceAll(/ *ring1_addr.*\n/g, "");
+  const conf = single.replace("totem {", "totem {\ninterface {\nmcastport: 6000\n}");
+  expect(find("node-offline", ["state c offline"], withConf(conf))?.why).toEndWith(
+    "UDP port 6000.",
+  );
+});
+
+test("a link that is down names its own port", () => {
+  const ring = { notInUse: [], brokenLinks: [{ nodeId: 2, link: 1 }] };
+  expect(find("link-down", [], { a: { ring } })?.why).toEndWith("UDP port 5406.");
+});
+
+test("a part without quorum does not claim to know what the others run", () => {
+  const lines = ["no-quorum", `primitive S ocf:pacemaker:Dummy ${MONITOR}`, "state c unclean"];
+  expect(find("not-running", lines)?.what).toBe("S is not running in this part of the cluster");
+  expect(find("node-unclean", lines)?.remedies[0]?.danger).toContain("c may be healthy");
+});

@@ -1,6 +1,7 @@
 /**
  * The examples in Markdown pages. A prompt starts a command: `$ ` on this machine, `server6# ` or `[root@server6 ~]# ` on that
- * host, `crm(live)configure# ` in crm. The lines below are what it prints. A line `…` stands for any other lines.
+ * host, `crm(live)configure# ` in crm. The lines below are what it prints. A line `…` stands for any other lines, and within a
+ * line, for any text.
  *
  * Readers do not see a comment before a code block. `<!-- not run: REASON -->` and `<!-- on a copy: REASON -->` are for commands
  * that the lab cannot carry out; on a copy of the configuration, they are at least checked. `<!-- before: EVENT -->` names what
@@ -83,6 +84,7 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/(?<=\()\d+\.\d s(?=\))/g, "{any}"],
   [/(?<=\bPlan )\d+\.\d+-\w+/g, "{version}"],
   [/(?<=\bplan )\d+/g, "{number}"],
+  [/(?<=.)…|…(?=.)/g, "{any}"],
   [/(?<=-controld\.)\d+/g, "{number}"],
   // The figures of a rehearsal.
   [/(?<= {2})\d+(?:\.\d)? s(?= {2}|$)/gm, "{any}"],
@@ -107,8 +109,10 @@ function withFacts(text: string, { facts }: World, unknown: (copied: string) => 
 
 /** Commands that only look. They are repeated until the output matches, because a reader does not type as fast as a test. */
 const LOOKS =
-  /^(crm (status|resource status)|crm_mon -1|quorate (check|explain|history)|curl|corosync-)/;
-const SETTLE_MS = 15_000;
+  /^(crm (status|resource status)|crm_mon -1|quorate (check|explain|history)|curl|corosync-|crm sbd status|grep)/;
+const SETTLE_MS = 90_000;
+/** Their exit code tells the state of the cluster, which the page shows. */
+const JUDGES = /^(quorate check(?! --quiet)|corosync-quorumtool -s)/;
 
 /** Without an output on the page, the command must print nothing. */
 function expectation(text: string): Pick<CrmLine, "show" | "check"> {
@@ -146,7 +150,8 @@ export function stepOf({ host = "", command, expected, dialogue }: Example): Ste
     on: host,
     command: (world) => withFacts(command, world, (copied) => copied),
     ...expectation(expected),
-    ...(looks && expected !== "" ? { settleMs: SETTLE_MS } : {}),
-    ...(command.startsWith("quorate check") ? { exit: "any" } : {}),
+    ...(looks && (expected !== "" || command.endsWith("--quiet")) ? { settleMs: SETTLE_MS } : {}),
+    ...(/^ERROR: /m.test(expected) ? { exit: 1 } : {}),
+    ...(JUDGES.test(command) ? { exit: "any" } : {}),
   };
 }

@@ -1,11 +1,10 @@
 /** Follows the user's guide in docs/ on one lab, page after page, as a reader would. Commands that cannot run here are reported. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { hostNamed } from "../../lib/lab/spec.ts";
-import { startBoard, stopBoard } from "../e2e/bmc.ts";
+import { startBoard } from "../e2e/bmc.ts";
 import { type Example, examplesOf } from "../e2e/examples.ts";
 import { Lab, until, whyNotAsRoot } from "../e2e/hosts.ts";
 import type { World } from "../e2e/story.ts";
-import { followExample, pageText, type Setting } from "./pages.ts";
+import { followExample, pageText } from "./pages.ts";
 
 /** They let the hosts turn each other off through IPMI. */
 const missing = ["fence_ipmilan", "ipmitool", "ipmi_sim"].find((name) => Bun.which(name) === null);
@@ -48,7 +47,7 @@ describe.skipIf(skip !== undefined)("the guide", () => {
   }
 
   async function follow(example: Example, world: World): Promise<void> {
-    await followExample(example, world, { events: eventsIn(lab), translate });
+    await followExample(example, world, { translate });
     if (example.command.startsWith("quorate init")) await lab.must(example.host ?? "", QUICK_TOKEN);
   }
 });
@@ -65,19 +64,6 @@ function translate(command: string): string {
   return command
     .replace("lanplus=1", "lanplus=1 cipher=3 power_wait=0")
     .replace("--lanplus", "--lanplus --cipher=3");
-}
-
-/** What happens to a host in the pages, without a command. */
-function eventsIn(lab: Lab): NonNullable<Setting["events"]> {
-  const host = hostNamed(lab.spec, "server7");
-  return {
-    "server7 loses its power, and its board has another password": async () => {
-      await stopBoard(lab, host);
-      await startBoard(lab, host, "changed");
-      await lab.power("off", host.name);
-    },
-    "server7 has power again": () => lab.power("on", host.name),
-  };
 }
 
 /** With the default timers, the test would wait eight seconds for each host that is turned off. */

@@ -14,7 +14,7 @@ export async function sshLab(name, trusted, ...words) {
       lab.must(host, `mkdir -pm700 .ssh; ${newKey(".ssh/id_ed25519")}; cat .ssh/*.pub`),
     ),
   );
-  const settings = `HostKey /etc/ssh/lab_key\nPermitRootLogin yes\nSetEnv PATH=${hostPath(lab.spec)}`;
+  const settings = `HostKey /etc/ssh/lab_key\nPermitRootLogin yes\nSubsystem sftp internal-sftp\nSetEnv PATH=${hostPath(lab.spec)}`;
   const start = `mkdir -pm700 .ssh; mkdir -p /run/sshd /etc/ssh; echo '${keys.join("")}' > .ssh/authorized_keys
     grep -q ^sshd: /etc/passwd || echo sshd:x:990:65534::/run/sshd:/bin/false >> /etc/passwd
     ${newKey("/etc/ssh/lab_key")}; echo '${settings}' > /etc/ssh/lab_config

@@ -1,0 +1,41 @@
+/** Breaks a cluster as docs/troubleshooting.md and docs/recovery.md describe, runs their commands, and checks that it has recovered. */
+import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { Watch } from "../e2e/cluster.ts";
+import type { Lab } from "../e2e/hosts.ts";
+import { whyNoPackages } from "../packages.ts";
+import { breakages, expectHealthy, openCluster, reset } from "./broken-cluster.ts";
+import { followText, sectionsOf } from "./pages.ts";
+import { whyNoSsh } from "./ssh-hosts.ts";
+
+const skip =
+  whyNoSsh() ?? whyNoPackages(["apache2-bin", "fence-agents", "ipmitool", "openipmi", "nftables"]);
+if (skip !== undefined) console.log(`troubleshooting and recovery are skipped: ${skip}`);
+setDefaultTimeout(300_000);
+
+/** sbd-page.test.ts has the cluster for it. */
+const WITH_SBD = "An sbd disk is lost";
+
+describe.skipIf(skip !== undefined).each(["troubleshooting", "recovery"])("docs/%s.md", (page) => {
+  /** A cluster that has recovered serves the next section too. */
+  let healthy: Lab | undefined;
+  afterAll(() => healthy?.down());
+
+  const sections = sectionsOf(page);
+  const ending = sections.get("Back to normal") ?? "";
+  const procedures = [...sections].filter(([title, text]) => title !== WITH_SBD && text !== ending);
+  test.each(procedures)("%s", async (_title, text) => {
+    const lab = healthy ?? (await openCluster("broken"));
+    healthy = undefined;
+    const watch = new Watch(lab);
+    try {
+      await reset(lab);
+      await followText(`${text}\n${ending}`, { lab, facts: {} }, { events: breakages(lab) });
+      await expectHealthy(lab);
+      healthy = lab;
+    } finally {
+      await watch.stop();
+      if (healthy === undefined) lab.down();
+    }
+    expect(watch.doubles).toEqual([]);
+  });
+});

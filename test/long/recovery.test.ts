@@ -1,6 +1,6 @@
 /** Breaks a cluster as docs/troubleshooting.md and docs/recovery.md describe, runs their commands, and checks that it has recovered. */
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { Watch } from "../e2e/cluster.ts";
+import { clusterOf, Watch } from "../e2e/cluster.ts";
 import type { Lab } from "../e2e/hosts.ts";
 import { whyNoPackages } from "../packages.ts";
 import { breakages, expectHealthy, openCluster, reset } from "./broken-cluster.ts";
@@ -32,6 +32,9 @@ describe.skipIf(skip !== undefined).each(["troubleshooting", "recovery"])("docs/
       await followText(`${text}\n${ending}`, { lab, facts: {} }, { events: breakages(lab) });
       await expectHealthy(lab);
       healthy = lab;
+    } catch (cause) {
+      console.log(await clusterOf(lab));
+      throw cause;
     } finally {
       await watch.stop();
       if (healthy === undefined) lab.down();

@@ -171,15 +171,35 @@ function stage(
   const steps = written.map((step) => compressed(step, folder));
   // The records for `quorate uninstall`: here, the package manager keeps them.
   rmSync(join(folder, "var/lib/quorate"), { recursive: true });
-  const added = Object.entries(pages).map(([name, data]): InstallStep => {
+  const all = { ...manualFiles(), ...pages };
+  const added = Object.entries(all).map(([name, data]): InstallStep => {
     write(join(folder, DOCUMENTS, name), data);
     return { kind: "file", path: `${DOCUMENTS}/${name}`, mode: 0o644, text: "" };
   });
-  const home = { path: DOCUMENTS, mode: 0o755, removal: "empty" } as const;
-  return [...steps, { kind: "directory", ...home }, ...added];
+  const directories = ["", ...manualEntries("directory")].map(
+    (name): InstallStep => ({
+      kind: "directory",
+      path: join(DOCUMENTS, name),
+      mode: 0o755,
+      removal: "empty",
+    }),
+  );
+  return [...steps, ...directories, ...added];
 }
 
-const installPage = () => readFileSync(join(root, "docs/install.md"), "utf8");
+/** Returns the paths below docs/, sorted so that each build has the same bytes. */
+function manualEntries(kind: "file" | "directory"): readonly string[] {
+  const docs = join(root, "docs");
+  return readdirSync(docs, { recursive: true, encoding: "utf8" })
+    .filter((path) => statSync(join(docs, path)).isDirectory() === (kind === "directory"))
+    .sort();
+}
+
+/** Returns the pages of the manual with their pictures and examples, by their paths below docs/. */
+function manualFiles(): Readonly<Record<string, Uint8Array>> {
+  const paths = manualEntries("file");
+  return Object.fromEntries(paths.map((path) => [path, readFileSync(join(root, "docs", path))]));
+}
 
 function writeDebian(build: Build): string {
   const { facts } = build;
@@ -187,7 +207,6 @@ function writeDebian(build: Build): string {
   const folder = join(build.work, "debian");
   const steps = stage(build, folder, "debian", {
     copyright: build.copyright,
-    "install.md": installPage(),
     "changelog.gz": Bun.gzipSync(debianChangelog(facts), { level: 9 }),
   });
   write(join(folder, "usr/share/lintian/overrides/quorate"), debianOverrides());
@@ -226,7 +245,6 @@ function writeRpm(build: Build): string {
   const folder = join(build.work, "rpm-files");
   const steps = stage(build, folder, "rpm", {
     copyright: build.copyright,
-    "install.md": installPage(),
   });
   const spec = join(build.work, "quorate.spec");
   writeFileSync(spec, rpmSpec(build.facts, steps, folder));
@@ -259,7 +277,7 @@ function writeArchive(build: Build): string {
   write(join(folder, "install"), archiveInstaller(build.facts), 0o755);
   copyFileSync(join(root, "LICENSE"), join(folder, "LICENSE"));
   write(join(folder, "copyright"), build.copyright);
-  write(join(folder, "install.md"), installPage());
+  for (const [path, data] of Object.entries(manualFiles())) write(join(folder, "docs", path), data);
   const fixed = ["--sort=name", "--owner=0", "--group=0", "--numeric-owner", "--mode=u=rwX,go=rX"];
   const time = `--mtime=@${build.environment["SOURCE_DATE_EPOCH"]}`;
   const archive = join(out, `${name}.tar.gz`);

@@ -44,7 +44,7 @@ export const resources: readonly Deliberate[] = [
     },
   },
   {
-    what: "A monitor also runs as soon as a unit, a process, an address or a carrier [goes away](timers.md#failures-that-are-noticed-at-once). So a short stop by hand counts as a failure, where Pacemaker sees it only by chance.",
+    what: "A monitor also runs as soon as a unit, a process, an address or a carrier [disappears](timers.md#failures-that-are-noticed-at-once). So a short stop by hand counts as a failure, where Pacemaker sees it only by chance.",
     why: "The outage does not include the wait for the next monitor.",
   },
   {
@@ -72,8 +72,8 @@ export const resources: readonly Deliberate[] = [
     why: "A healthy instance is not interrupted.",
   },
   {
-    what: "The instances of a clone with `ordered=true` may take their turns in another sequence, and so get other notifications.",
-    why: "In Pacemaker, the sequence depends on which node has joined first.",
+    what: "The instances of a clone with `ordered=true` may be handled in another order, and so get other notifications.",
+    why: "In Pacemaker, the order depends on which node has joined first.",
     shows: {
       as: onlyIn(/(pre|post)-\w+=0/g, /^environment .* OCF_RESKEY_CRM_meta_notify_/),
       after: /notify=true.* ordered=true/,
@@ -113,7 +113,7 @@ export const resources: readonly Deliberate[] = [
     why: "For the original, 1.5G is no more than 1G. A parameter is text, not a program.",
   },
   {
-    what: "`external/sbd` raises a `stonith-timeout` that is too short and goes on; the original raises it and fails once. If the option is not set, it counts as 60 s, not 20 s. `controld` fails its start if the daemon exits with an error.",
+    what: "`external/sbd` raises a `stonith-timeout` that is too short and continues; the original raises it and fails once. If the option is not set, it counts as 60 s, not 20 s. `controld` fails its start if the daemon exits with an error.",
     why: "A failed start would keep the fence device off the node, and the cluster's default is 60 s.",
   },
   {
@@ -221,7 +221,7 @@ export const resources: readonly Deliberate[] = [
   },
   {
     what: "After a change of its parameters, the promoted instance of an ordered clone may restart where Pacemaker only demotes and promotes it.",
-    why: "In both, a plan that is given up between the demotion and the stop forgets the restart. Whether that happens depends on the sequence of the instances.",
+    why: "In both, a plan that is given up between the demotion and the stop forgets the restart. Whether that happens depends on the order of the instances.",
   },
   {
     what: "The class `service` uses the systemd unit if the init script of that name only passes its actions on to systemctl. Pacemaker uses the script.",
@@ -240,7 +240,7 @@ export const resources: readonly Deliberate[] = [
   },
   {
     what: "A probe that meets a unit while it is starting waits for the outcome. In Pacemaker 2.1, the probe stays pending.",
-    why: "The cluster goes on as soon as it knows whether the unit runs.",
+    why: "The cluster continues as soon as it knows whether the unit runs.",
     shows: {
       as: /^(settles: no → yes|runs unit: .* → server7 Started$|(calls|status) )/,
       after: /start --no-block trace@unit/,

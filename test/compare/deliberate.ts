@@ -90,7 +90,7 @@ const fencing: readonly Deliberate[] = [
   },
   {
     what: "A watchdog or sbd counts only for a node that has said that it is guarded. Pacemaker counts on those of all nodes, even of one that it has never seen, or that has left in maintenance and switched its watchdog off.",
-    why: "Such a node would go on running its services.",
+    why: "Such a node would keep running its services.",
   },
   {
     what: "A node that hears of its own fencing ends its resources and leaves the ring. Pacemaker exits without stopping anything, and leaves corosync running.",
@@ -139,7 +139,7 @@ const remote: readonly Deliberate[] = [
     why: "Otherwise somebody would have to clean up its failures.",
   },
   {
-    what: "If `pacemaker-remoted` dies while a service starts or stops, the next one kills the agent and reports the service as failed. Pacemaker's daemon lets the agent go on.",
+    what: "If `pacemaker-remoted` dies while a service starts or stops, the next one kills the agent and reports the service as failed. Pacemaker's daemon lets the agent continue.",
     why: "Nobody would hear its result.",
   },
   {

@@ -4,7 +4,8 @@ import type { Tool, Toolbox } from "../lib/cli/tool.ts";
 import type { DaemonName } from "../lib/tools/manager/daemon-metadata.ts";
 
 export interface Applet {
-  readonly summary: string;
+  /** Quorate's own commands have it in their definition. */
+  readonly summary?: string;
   /** "traditional" tools are linked by name; "quorate" ones are subcommands only. */
   readonly group: "corosync" | "pacemaker" | "crm" | "sbd" | "quorate";
   /** It serves this host, whichever cluster the shell that starts it talks to. */
@@ -29,6 +30,8 @@ function partOfPacemakerd(name: DaemonName): Applet {
     load: async () => ({ default: (await import("./pacemaker/daemons.ts")).daemonTool(name) }),
   };
 }
+
+const own = (load: Applet["load"]): Applet => ({ group: "quorate", load });
 
 export const applets = table<Applet>({
   corosync: {
@@ -92,87 +95,22 @@ export const applets = table<Applet>({
     group: "corosync",
     load: () => import("./corosync/corosync-qnetd-tool.ts"),
   },
-  agent: {
-    summary: "run a built-in resource agent",
-    group: "quorate",
-    load: () => import("./quorate/agent.ts"),
-  },
-  init: {
-    summary: "create a cluster on this host",
-    group: "quorate",
-    load: () => import("./quorate/init.ts"),
-  },
-  invite: {
-    summary: "let one more host join the cluster",
-    group: "quorate",
-    load: () => import("./quorate/invite.ts"),
-  },
-  join: {
-    summary: "make this host a node of a cluster",
-    group: "quorate",
-    load: () => import("./quorate/join.ts"),
-  },
-  protocol: {
-    summary: "show the nodes' versions; change the protocol level",
-    group: "quorate",
-    load: () => import("./quorate/protocol.ts"),
-  },
-  qdevice: {
-    summary: "let a host outside the cluster vote",
-    group: "quorate",
-    load: () => import("./quorate/qdevice.ts"),
-  },
-  rekey: {
-    summary: "give the ring a new key",
-    group: "quorate",
-    load: () => import("./quorate/rekey.ts"),
-  },
-  remove: {
-    summary: "take a node out of the cluster",
-    group: "quorate",
-    load: () => import("./quorate/remove.ts"),
-  },
-  rehearse: {
-    summary: "let your own cluster fail in a simulation, and see what happens",
-    group: "quorate",
-    load: () => import("./quorate/rehearse.ts"),
-  },
-  lab: {
-    summary: "run a test cluster on this machine",
-    group: "quorate",
-    load: () => import("./quorate/lab.ts"),
-  },
-  web: {
-    summary: "serve a page with the live state of the cluster",
-    group: "quorate",
-    isService: true,
-    load: () => import("./quorate/web.ts"),
-  },
-  accept: {
-    summary: "give up a foreign or unusable configuration",
-    group: "quorate",
-    load: () => import("./quorate/accept.ts"),
-  },
-  adopt: {
-    summary: "take a running cluster over from corosync and Pacemaker",
-    group: "quorate",
-    load: () => import("./quorate/adopt.ts"),
-  },
-  settings: {
-    summary: "show what the services read from files such as /etc/default/pacemaker",
-    group: "quorate",
-    load: () => import("./quorate/settings.ts"),
-  },
-  install: {
-    summary: "install Quorate's commands and services on this host",
-    group: "quorate",
-    load: () => import("./quorate/install.ts"),
-  },
-  uninstall: {
-    summary: "remove what `quorate install` installed",
-    group: "quorate",
-    load: () => import("./quorate/uninstall.ts"),
-  },
+  agent: own(() => import("./quorate/agent.ts")),
+  init: own(() => import("./quorate/init.ts")),
+  invite: own(() => import("./quorate/invite.ts")),
+  join: own(() => import("./quorate/join.ts")),
+  protocol: own(() => import("./quorate/protocol.ts")),
+  qdevice: own(() => import("./quorate/qdevice.ts")),
+  rekey: own(() => import("./quorate/rekey.ts")),
+  remove: own(() => import("./quorate/remove.ts")),
+  rehearse: own(() => import("./quorate/rehearse.ts")),
+  lab: own(() => import("./quorate/lab.ts")),
+  web: { ...own(() => import("./quorate/web.ts")), isService: true },
+  accept: own(() => import("./quorate/accept.ts")),
+  adopt: own(() => import("./quorate/adopt.ts")),
+  settings: own(() => import("./quorate/settings.ts")),
+  install: own(() => import("./quorate/install.ts")),
+  uninstall: own(() => import("./quorate/uninstall.ts")),
   pacemakerd: {
     summary: "the cluster resource manager daemon",
     group: "pacemaker",
@@ -310,22 +248,24 @@ export const applets = table<Applet>({
   "pacemaker-controld": partOfPacemakerd("pacemaker-controld"),
   "pacemaker-fenced": partOfPacemakerd("pacemaker-fenced"),
   "pacemaker-schedulerd": partOfPacemakerd("pacemaker-schedulerd"),
-  check: {
-    summary: "find faults and risks in the whole cluster, with the commands that fix them",
-    group: "quorate",
-    load: () => import("./quorate/check.ts"),
-  },
-  explain: {
-    summary: "explain why a resource runs where it does, and how to change that",
-    group: "quorate",
-    load: () => import("./quorate/explain.ts"),
-  },
-  history: {
-    summary: "show what happened in the cluster, and restore earlier configurations",
-    group: "quorate",
-    load: () => import("./quorate/history.ts"),
-  },
+  check: own(() => import("./quorate/check.ts")),
+  explain: own(() => import("./quorate/explain.ts")),
+  history: own(() => import("./quorate/history.ts")),
 });
+
+/** Returns all tools, each with its line in lists of tools. */
+export function listedTools(): Promise<readonly (Applet & { name: string; summary: string })[]> {
+  const listed = Object.entries(applets).map(async ([name, applet]) => {
+    if (applet.summary !== undefined) return { ...applet, name, summary: applet.summary };
+    const { brief, summary } = (await applet.load()).default;
+    return {
+      ...applet,
+      name,
+      summary: brief ?? summary.replace(/^./, (first) => first.toLowerCase()),
+    };
+  });
+  return Promise.all(listed);
+}
 
 /** The table, as the tools see it. */
 export const toolbox: Toolbox = {
@@ -333,4 +273,5 @@ export const toolbox: Toolbox = {
     .filter(([, applet]) => applet.group !== "quorate")
     .map(([name]) => name),
   load: async (name) => (await applets[name]!.load()).default,
+  documents: async () => (await import("./documents.ts")).documents(),
 };

@@ -8,7 +8,7 @@ import { type Candidate, completeOptions } from "../lib/cli/complete.ts";
 import { passThrough } from "../lib/cli/options.ts";
 import type { Session, ToolResult } from "../lib/cli/tool.ts";
 import { findCandidates } from "../lib/shell/completion.ts";
-import { applets } from "./applets.ts";
+import { applets, listedTools } from "./applets.ts";
 
 function found(candidates: readonly Candidate[]): ToolResult {
   const lines = candidates.map(({ word, about = "" }) => `${word}\t${about}\n`);
@@ -34,7 +34,10 @@ export async function complete(session: Session, typed: readonly string[]): Prom
   const last = words.at(-1) ?? "";
   if (name === "quorate") {
     if (words.length > 1) return await complete(session, words);
-    const tools = Object.entries(applets).map(([word, { summary }]) => ({ word, about: summary }));
+    const tools = (await listedTools()).map(({ name, summary }) => ({
+      word: name,
+      about: summary,
+    }));
     return found(tools.filter(({ word }) => word.startsWith(last)));
   }
   const applet = applets[name];

@@ -14,16 +14,18 @@ import type { ParsedOptions, Session, Tool, ToolResult } from "../lib/cli/tool.t
 import { OTHER_CLUSTER_VARIABLES, unlessOtherCluster } from "../lib/client/other-cluster.ts";
 import { explainError } from "../lib/runtime/disk-error.ts";
 import { realSession } from "../lib/runtime/session.ts";
+import { isTerminal } from "../lib/runtime/terminal.ts";
 import { IpcError } from "../lib/wire/ipc/transport.ts";
-import { applets, groupTitles, toolbox } from "./applets.ts";
+import { applets, groupTitles, listedTools, toolbox } from "./applets.ts";
 
-function overview(): string {
+async function overview(): Promise<string> {
+  const tools = await listedTools();
   const lines = ["Usage: quorate TOOL [ARGUMENT ...]", ""];
   for (const [group, title] of Object.entries(groupTitles)) {
-    const rows = Object.entries(applets).filter(([, a]) => a.group === group);
+    const rows = tools.filter((tool) => tool.group === group);
     if (rows.length === 0) continue;
     lines.push(`${title}:`);
-    for (const [name, applet] of rows) lines.push(`  ${name.padEnd(24)}${applet.summary}`);
+    for (const { name, summary } of rows) lines.push(`  ${name.padEnd(24)}${summary}`);
     lines.push("");
   }
   lines.push("Run `quorate TOOL --help` for details. A link named after a tool runs that tool.");
@@ -52,7 +54,7 @@ export function unexpected(name: string, error: unknown): ToolResult {
 function parsed(tool: Tool, args: readonly string[]): ParsedOptions | ToolResult {
   const style = tool.parsing === "getopt" ? "getopt" : "goption";
   try {
-    return parseOptions(withCommonOptions(tool.options), args, style);
+    return parseOptions(withCommonOptions(tool.options), args, style, tool.endsOptions);
   } catch (error) {
     const { misuseOutput } = tool;
     const out = misuseOutput === "help" ? helpText(tool) : misuseOutput;
@@ -80,6 +82,10 @@ function sessionOf({ name }: Tool): Session {
 /** Runs one tool with its arguments. */
 async function runTool(tool: Tool, args: readonly string[]): Promise<ToolResult> {
   const session = sessionOf(tool);
+  if (tool.showsProgress && isTerminal("stdout") && isTerminal("stderr")) {
+    const { terminalProgress } = await import("../lib/runtime/progress.ts");
+    Object.assign(session, { progress: terminalProgress() });
+  }
   try {
     if (tool.parsing === "pass") return await tool.run(passThrough(args), session);
     const options = parsed(tool, args);
@@ -88,25 +94,11 @@ async function runTool(tool: Tool, args: readonly string[]): Promise<ToolResult>
     if (options.flag("version")) return { exit: Exit.ok, out: versionText(tool.name) };
     return await tool.run(options, session);
   } catch (error) {
-    return failureOf(tool, error);
+    const failure = failureOf(tool, error);
+    if (session.progress === undefined || !failure.err) return failure;
+    session.progress("fail", failure.err);
+    return { exit: failure.exit };
   }
-}
-
-/**
- * Runs one of Quorate's own commands through citty. The traditional tools and the agents, which the manager calls all day, do
- * without it: loading it takes longer than some of them run.
- */
-async function runCommand(tool: Tool, args: readonly string[]) {
-  const citty = await import("citty");
-  let result: ToolResult = { exit: Exit.software };
-  const command = citty.defineCommand({
-    meta: { name: tool.name, description: tool.summary },
-    run: async ({ rawArgs }) => {
-      result = await runTool(tool, rawArgs);
-    },
-  });
-  await citty.runCommand(command, { rawArgs: [...args] });
-  return result;
 }
 
 /** Runs the tool that was called and returns its output and exit code. */
@@ -115,7 +107,7 @@ export async function dispatch(called: string, args: readonly string[]): Promise
   const name = named ?? args[0] ?? "help";
   const words = named === undefined ? args.slice(1) : args;
   if (name === "help" || name === "--help" || name === "-h") {
-    return { exit: Exit.ok, out: overview() };
+    return { exit: Exit.ok, out: await overview() };
   }
   if (name === "--version" || name === "-v")
     return { exit: Exit.ok, out: `Quorate ${VERSION} (commit ${COMMIT})\n` };
@@ -127,7 +119,5 @@ export async function dispatch(called: string, args: readonly string[]): Promise
     const text = `there is no tool "${name}"; run \`quorate help\` for a list`;
     return { exit: Exit.usage, err: `quorate: ${pastedOptionText(name) ?? text}\n` };
   }
-  const tool = (await applet.load()).default;
-  if (applet.group !== "quorate" || tool.parsing === "pass") return await runTool(tool, words);
-  return await runCommand(tool, words);
+  return await runTool((await applet.load()).default, words);
 }

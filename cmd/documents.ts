@@ -4,12 +4,12 @@ import { VERSION, VERSION_DATE } from "../lib/base/version.ts";
 import { levels } from "../lib/crm/levels/levels.ts";
 import { completionFiles } from "../lib/manual/completion.ts";
 import { manualFiles } from "../lib/manual/files.ts";
-import { applets, groupTitles, toolbox } from "./applets.ts";
+import { groupTitles, listedTools, toolbox } from "./applets.ts";
 
 /** Returns the text of each file by its path below PREFIX/share. */
 export async function documents(): Promise<Readonly<Record<string, string>>> {
   const tools = await Promise.all(
-    Object.entries(applets).map(async ([name, { group, summary, load }]) => {
+    (await listedTools()).map(async ({ name, group, summary, load }) => {
       return { name, group, summary, tool: (await load()).default };
     }),
   );

@@ -49,8 +49,16 @@ const FEATURES: readonly Module[] = [
     folder: "adopt",
     mayImport: ["base", ...["cib", "status", "scheduler", "simulate"].map((n) => `pacemaker/${n}`)],
   },
-  system("adopt/system", "install", "install/system"),
-  command("adopt/command", "qdevice/server", "qdevice/system", "sbd/system"),
+  system("adopt/system", "pacemaker/cib", "install", "install/system"),
+  command(
+    "adopt/command",
+    "adopt/system",
+    "install",
+    "install/system",
+    "qdevice/server",
+    "qdevice/system",
+    "sbd/system",
+  ),
 
   {
     folder: "check",
@@ -73,7 +81,7 @@ const FEATURES: readonly Module[] = [
   command("join/command", "join/system", "qdevice/server", "sbd/system"),
 
   { folder: "lab", mayImport: ["base", "install"] },
-  system("lab/system", "install/system"),
+  system("lab/system", "install/system", "agents"),
 
   // The quorum device's server serves clusters of the originals as well, and so do its clients on the nodes.
   { folder: "qdevice/server", mayImport: ["base", "wire"] },
@@ -87,7 +95,7 @@ const FEATURES: readonly Module[] = [
     folder: "rehearse",
     mayImport: ["base", "corosync", "simulator", "check", "crm", "pacemaker"],
   },
-  command("rehearse/command", "check", "check/command", "history/command"),
+  command("rehearse/command", "web/system", "check", "check/command", "history/command"),
 
   command("report/command", "history/command"),
 
@@ -184,7 +192,7 @@ export const machineModules = /^lib\/(runtime|daemon|web\/page|.*\/system)\//;
 /** Files that can wait for answers. */
 export const asyncAllowed = [
   /^lib\/client\//,
-  /^lib\/cli\/tool\.ts$/,
+  /^lib\/cli\/(tool|command)\.ts$/,
   /^lib\/crm\//,
   /^lib\/(tools|shell)\//,
   /^lib\/\w+\/(command|backend)\//,

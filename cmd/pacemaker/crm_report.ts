@@ -7,6 +7,7 @@ import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
 import { FEATURES, originalVersions } from "../../lib/base/original-versions.ts";
 import { dateTimeText } from "../../lib/base/time/iso8601.ts";
+import { parseReportTime } from "../../lib/base/time/report-time.ts";
 import { VERSION } from "../../lib/base/version.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
 import { flag, list, value } from "../../lib/cli/option-makers.ts";
@@ -23,7 +24,6 @@ import { collectHost, suspiciousLines } from "../../lib/report/command/collect.t
 import { reportedHistory } from "../../lib/report/command/history.ts";
 import type { Span } from "../../lib/report/command/log-slice.ts";
 import { masker } from "../../lib/report/command/mask.ts";
-import { parseReportTime } from "../../lib/report/command/report-time.ts";
 import { writeReport } from "../../lib/report/command/write.ts";
 import { zoneOffset } from "../../lib/runtime/zone.ts";
 import type { HostAnswer } from "../../lib/wire/host-exchange.ts";

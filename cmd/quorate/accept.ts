@@ -1,20 +1,17 @@
 /** `quorate accept`: this node gives up a configuration that keeps it, or the whole cluster, from working. */
-import { Exit } from "../../lib/base/exit.ts";
-import { defineTool } from "../../lib/cli/tool.ts";
-import { acceptConfiguration } from "../../lib/tools/manager/accept.ts";
+import { defineCommand } from "../../lib/cli/command.ts";
 
-export default defineTool({
-  name: "accept",
-  command: "quorate accept",
-  summary: "Give up this node's configuration, and take that of the other nodes",
-  usage: "",
-  description: `A node stays out of the cluster if its configuration belongs to another cluster, and a cluster does nothing if no node has a usable one. crm_mon shows both.
+export default defineCommand({
+  meta: {
+    name: "accept",
+    description: "Give up this node's configuration, and take that of the other nodes",
+    usage: "",
+    details: `A node stays out of the cluster if its configuration belongs to another cluster, and a cluster does nothing if no node has a usable one. crm_mon shows both.
 Run this command on the node whose configuration is to be given up. A copy is kept, and the command names it.
 If no other node has a configuration, the cluster begins with an empty one. In any other state, nothing is changed.`,
-  examples: [["quorate accept", "Let a host that was in another cluster join this one"]],
-  options: [],
-  run: async (given, session) => ({
-    exit: Exit.ok,
-    out: await acceptConfiguration(session, given.positionals),
-  }),
+    examples: [["quorate accept", "Let a host that was in another cluster join this one"]],
+    brief: "give up a foreign or unusable configuration",
+  },
+  run: async (args, session) =>
+    (await import("../../lib/tools/manager/accept.ts")).acceptConfiguration(args, session),
 });

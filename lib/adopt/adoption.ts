@@ -49,6 +49,9 @@ export type AdoptionEvent =
       readonly text: string;
     };
 
+/** Whether a line tells of a step that begins, or of the result. */
+type Tone = "start" | "info" | "success" | "fail";
+
 export type AdoptionEffect =
   | SetTimer
   | CancelTimer
@@ -61,7 +64,7 @@ export type AdoptionEffect =
   /** This stand-in ends, and the next one on this node goes in the other direction. */
   | { readonly kind: "follow"; readonly intent: AdoptionIntent }
   | { readonly kind: "ask" }
-  | { readonly kind: "print"; readonly text: string };
+  | { readonly kind: "print"; readonly text: string; readonly tone: Tone };
 
 export interface AdoptionConfig extends AdoptionIntent {
   readonly members: readonly ConfiguredNode[];
@@ -209,7 +212,7 @@ export class Adoption implements Core<AdoptionEvent, AdoptionEffect> {
   }
 
   private onInstruction(job: NodeJob, to: readonly number[]): void {
-    this.print(jobText(job, this.config.goal));
+    this.print(jobText(job, this.config.goal), "start");
     for (const id of to) {
       const node = this.reports.get(id);
       if (node !== undefined) this.reports.set(id, { ...node, job });
@@ -372,13 +375,13 @@ export class Adoption implements Core<AdoptionEvent, AdoptionEffect> {
     this.send({ kind: "end", isDone: false, text });
   }
 
-  private print(text: string): void {
-    this.effects.push({ kind: "print", text });
+  private print(text: string, tone: Tone = "info"): void {
+    this.effects.push({ kind: "print", text, tone });
   }
 
   private end(isDone: boolean, text: string): void {
     this.hasEnded = true;
-    this.print(text);
+    this.print(text, isDone ? "success" : "fail");
     this.effects.push({ kind: "exit", code: isDone ? 0 : 1 });
   }
 

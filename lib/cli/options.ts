@@ -1,13 +1,12 @@
 /**
  * Parses options the way GLib's GOption does: counted (-VV), repeated (-i a -i b) and combined options (-sSQ), attached
- * (-xFILE) and optional values (--x=V, -xV), and `--` to end them. citty is not used for this, because it drops repeated
- * options and accepts unknown ones.
+ * (-xFILE) and optional values (--x=V, -xV), and `--` to end them.
  */
 
 import { CrmError } from "../base/error.ts";
 import { Exit, type ExitCode } from "../base/exit.ts";
 import { pastedOptionText } from "../base/look-alikes.ts";
-import type { OptionSpec, ParsedOptions } from "./tool.ts";
+import type { OptionSpec, ParsedOptions, Tool } from "./tool.ts";
 
 interface Given {
   readonly key: string;
@@ -85,9 +84,9 @@ class Parser {
     this.errors = style === "getopt" ? getoptErrors : goptionErrors;
   }
 
-  run(): void {
+  run(endsOptions: Tool["endsOptions"]): void {
     while (this.index < this.args.length) {
-      const word = this.args[this.index++] ?? "";
+      const word = endsOptions?.(this.positionals) ? "--" : (this.args[this.index++] ?? "");
       if (word === "--") {
         this.positionals.push(...this.args.slice(this.index));
         return;
@@ -164,9 +163,10 @@ export function parseOptions(
   table: readonly OptionSpec[],
   args: readonly string[],
   style: "goption" | "getopt" = "goption",
+  endsOptions?: Tool["endsOptions"],
 ): ParsedOptions {
   const parser = new Parser(table, args, style);
-  parser.run();
+  parser.run(endsOptions);
   const { given, positionals } = parser;
   const of = (key: string) => given.filter((g) => g.key === key).map((g) => g.value);
   return {

@@ -11,7 +11,11 @@ export interface Toolbox {
   /** Names of the tools that are installed as links. */
   readonly linked: readonly string[];
   load(name: string): Promise<Tool>;
+  /** Returns the man pages and completions of all tools, by their paths below PREFIX/share. */
+  documents(): Promise<Readonly<Record<string, string>>>;
 }
+
+export type ProgressKind = "start" | "info" | "success" | "warn" | "fail";
 
 /** The environment in which a tool runs. cmd/dispatch.ts creates the real one, tests and the simulator have their own. */
 export interface Session {
@@ -50,6 +54,8 @@ export interface Session {
   print(text: string): void;
   /** Writes to stderr immediately. */
   warn(text: string): void;
+  /** Shows a line to the person who watches. Undefined unless the tool `showsProgress` and all output goes to a terminal. */
+  readonly progress?: (kind: ProgressKind, text: string) => void;
   readonly ipc: IpcTransport;
   readonly tools: Toolbox;
   /** Runs a program and waits until it ends. */
@@ -112,6 +118,8 @@ export interface Tool {
   /** What to type, if that is more than the name: `quorate lab`. */
   readonly command?: string;
   readonly summary: string;
+  /** Its line in lists of tools, if that differs from the summary. */
+  readonly brief?: string;
   /** What follows the name in the "Usage:" line. */
   readonly usage: string;
   readonly description?: string;
@@ -129,10 +137,13 @@ export interface Tool {
   readonly parsing?: "strict" | "getopt" | "pass";
   /** What to print on stdout when the options cannot be parsed; "help" stands for the help text. */
   readonly misuseOutput?: string;
+  /** Returns whether all words after these arguments are arguments too, as if `--` followed. */
+  readonly endsOptions?: (positionals: readonly string[]) => boolean;
+  readonly showsProgress?: boolean;
   run(options: ParsedOptions, session: Session): Promise<ToolResult>;
 }
 
-/** Returns `tool` unchanged; it only checks the type. Each tool in cmd/ is defined with it. */
+/** Returns `tool` unchanged; it only checks the type. Quorate's own commands use command.ts instead. */
 export function defineTool(tool: Tool): Tool {
   return tool;
 }

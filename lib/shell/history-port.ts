@@ -9,7 +9,7 @@ export function historyPort(session: Session): HistoryPort {
       await (await import("../history/command/history.ts")).History.open(session, source),
     now: () => session.now(),
     async timeOf(text) {
-      const { parseReportTime } = await import("../report/command/report-time.ts");
+      const { parseReportTime } = await import("../base/time/report-time.ts");
       const now = Math.floor(session.now() / 1000);
       return parseReportTime(text, now, zoneOffset(now)) * 1000;
     },

@@ -104,6 +104,31 @@ test.skipIf(skip !== undefined)(
   },
 );
 
+test.skipIf(skip !== undefined)(
+  "on terminals, Ctrl-C and Ctrl-D change nothing, and one yes ends the other questions",
+  async () => {
+    const before = await services();
+    const answer = async (keys: string) => {
+      const talks = lab.hosts.map((host) => lab.talk(host, "quorate", "adopt"));
+      await Promise.all(talks.map((talk) => talk.expect(/Yes \/ ● No\s*/)));
+      talks[1]!.press(keys);
+      const isOver = async () =>
+        talks.every((t) => /^(✖|✔ Quorate)/m.test(t.screen())) || undefined;
+      await until("all commands have a result", 200_000, isOver);
+      return await Promise.all(talks.map(async (talk) => [await talk.ended(), talk.screen()]));
+    };
+    for (const keys of ["\x03", "\x04"]) {
+      const refused = [1, expect.stringContaining("Nothing was changed")];
+      expect(await answer(keys)).toEqual([refused, refused, refused]);
+    }
+    const done = [0, expect.stringMatching(/◐ Stopping Pacemaker[\s\S]*`quorate adopt --back`/)];
+    expect(await answer("y")).toEqual([done, done, done]);
+    const back = await adoptEverywhere(lab, "--yes --back");
+    expect(back.map(({ exit }) => exit)).toEqual([0, 0, 0]);
+    expect(await services()).toBe(before);
+  },
+);
+
 const noBundle = skip ?? whyNoContainers();
 if (noBundle !== undefined) console.log(`e2e of quorate adopt with a bundle skipped: ${noBundle}`);
 

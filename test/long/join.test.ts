@@ -121,3 +121,26 @@ describe.skipIf(skip !== undefined)("hosts without any configuration", () => {
     );
   });
 });
+
+test.skipIf(skip !== undefined)("on a terminal, the commands show their steps", async () => {
+  const lab = Lab.open(`steps${process.pid}`, "2", "--bare");
+  const shown = async (host: string, ...words: readonly string[]) => {
+    const talk = lab.talk(host, "quorate", ...words);
+    await talk.ended();
+    return talk.screen();
+  };
+  try {
+    const first = await shown("server6", "init");
+    expect(first).toMatch(/^✔ Wrote .*\n◐ Starting .*\n◐ Waiting .*\n✔ The cluster cluster runs/);
+    expect(await shown("server7", "join", "server6", tokenIn(first))).toMatch(
+      /^◐ Asking server6 .*\n✔ server6 has accepted [\s\S]*\n✔ Online: server6, server7\n$/,
+    );
+    expect(await shown("server7", "init")).toMatch(/^✖ init: .*already belongs to a cluster/);
+    expect(await shown("server7", "rekey")).toMatch(/^◐ Giving .*\n✔ All nodes use the new key/);
+    expect(await shown("server6", "remove", "server7")).toMatch(
+      /^◐ server7 moves .*\n✔ server7 is/,
+    );
+  } finally {
+    lab.down();
+  }
+});

@@ -3,7 +3,7 @@
 import { messageOf } from "../../base/error.ts";
 import type { Session } from "../../cli/tool.ts";
 import { type Host, runCore } from "../../runtime/host.ts";
-import { askYes } from "../../runtime/question.ts";
+import { askYes } from "../../runtime/progress.ts";
 import { onSignals } from "../../runtime/signals.ts";
 import {
   Adoption,
@@ -12,6 +12,7 @@ import {
   type AdoptionEvent,
 } from "../adoption.ts";
 import type { AdoptionIntent, HostFacts, NodeJob } from "../model.ts";
+import type { AdoptionPrinter } from "../system/log.ts";
 import { ClusterTasks } from "./cluster-tasks.ts";
 import { GroupLink } from "./group-link.ts";
 
@@ -22,7 +23,7 @@ export interface AdoptionOptions {
   readonly inspect: () => Promise<HostFacts>;
   /** Does a job on this host; rejects with the reason if it fails. */
   readonly work: (job: NodeJob) => Promise<void>;
-  readonly print: (text: string) => void;
+  readonly print: AdoptionPrinter;
 }
 
 export interface AdoptionResult {
@@ -36,6 +37,15 @@ const INTERRUPTED = 130;
 const STAY = `The cluster is paused, so this continues, even without a terminal. It ends by itself within minutes.
 Press Ctrl-C again to leave it to the background; a new command, in either direction, takes over from there.`;
 
+/** Asks whether the change should begin. Returns what withdraws the question. */
+function ask(post: (event: AdoptionEvent) => void): AbortController {
+  const question = new AbortController();
+  void askYes("Continue?", question.signal).then((isYes) => {
+    if (!question.signal.aborted) post({ kind: "answered", isYes });
+  });
+  return question;
+}
+
 /** Takes part in the change until it is done, or cannot go on. */
 export async function runAdoption(options: AdoptionOptions): Promise<AdoptionResult> {
   const { session, config, inspect, work, print } = options;
@@ -44,6 +54,7 @@ export async function runAdoption(options: AdoptionOptions): Promise<AdoptionRes
   let host: Host<AdoptionEvent> | undefined;
   const post = (event: AdoptionEvent) => host?.post(event);
   const link = new GroupLink(session, post);
+  let question: AbortController | undefined;
   let followed: AdoptionIntent | undefined;
   let job: Promise<void> | undefined;
   let task: Promise<void> | undefined;
@@ -53,8 +64,12 @@ export async function runAdoption(options: AdoptionOptions): Promise<AdoptionRes
     post({ kind: "worked", facts, error });
   };
   host = runCore<AdoptionEvent, AdoptionEffect>(core, {
-    log: ({ text }) => print(text),
-    print: ({ text }) => print(text),
+    log: ({ text }) => print(text, "warn"),
+    print: ({ text, tone }) => {
+      // An open question is over when another node has answered it.
+      if (core.isUnderWay || tone !== "info") question?.abort();
+      print(text, tone);
+    },
     send: ({ message }) => link.send(message),
     // Jobs take long, and the core must see the others leave meanwhile.
     work: (effect) => {
@@ -69,14 +84,16 @@ export async function runAdoption(options: AdoptionOptions): Promise<AdoptionRes
     follow: ({ intent }) => {
       followed = intent;
     },
-    ask: () => void askYes("Continue?").then((isYes) => post({ kind: "answered", isYes })),
+    ask: () => {
+      question = ask(post);
+    },
   });
   const interrupted = Promise.withResolvers<number>();
   let isWarned = false;
   const interrupt = () => {
     if (!core.isUnderWay || isWarned) return interrupted.resolve(INTERRUPTED);
     isWarned = true;
-    print(STAY);
+    print(STAY, "warn");
   };
   // A stand-in ends at once: at a shutdown, or because a command takes over.
   const dropSignals = onSignals(
@@ -88,6 +105,7 @@ export async function runAdoption(options: AdoptionOptions): Promise<AdoptionRes
     const exit = await Promise.race([host.done, interrupted.promise]);
     return { exit, mayHaveBegun: core.mayHaveBegun, followed };
   } finally {
+    question?.abort();
     dropSignals();
     link.close();
     host.stop();

@@ -11,6 +11,7 @@ import { lockPidFile, type PidFile, pidOfDaemon, signalDaemon } from "../../runt
 import { startBackground } from "../../runtime/spawn.ts";
 import { standInWords } from "../intent.ts";
 import type { AdoptionIntent } from "../model.ts";
+import type { AdoptionPrinter } from "../system/log.ts";
 import { isChangeOver } from "./cluster-tasks.ts";
 import { storedCib } from "./host-files.ts";
 import type { AdoptionResult } from "./run.ts";
@@ -23,13 +24,11 @@ const POLL_MS = 500;
 const AFTERMATH_MS = 5000;
 const RETRY_MS = 15_000;
 
-type Print = (text: string) => void;
-
 /** What the command and its stand-in need of this node. */
 export interface AdoptingNode {
   readonly session: Session;
-  readonly print: Print;
-  readonly takePart: (intent: AdoptionIntent, print: Print) => Promise<AdoptionResult>;
+  readonly print: AdoptionPrinter;
+  readonly takePart: (intent: AdoptionIntent, print: AdoptionPrinter) => Promise<AdoptionResult>;
   /** The service that starts the stand-in at boot, and its copy of the binary. */
   readonly atBoot: {
     readonly program: string;
@@ -68,7 +67,7 @@ async function provideStandIn(
       if (isFirst) await node.atBoot.remove();
       throw new CrmError(`${text}. Nothing was changed`, Exit.cannotCreate);
     }
-    node.print(`Warning: ${text}`);
+    node.print(`Warning: ${text}`, "warn");
   }
   if (node.atBoot.isInstalled()) await startBackground([node.atBoot.program, ...words]);
 }
@@ -101,8 +100,8 @@ async function goOn(node: AdoptingNode, first: AdoptionIntent): Promise<void> {
     // A node can stay away for weeks, so an attempt only logs what the previous one has not.
     const previous = texts;
     texts = new Set();
-    const print: Print = (text) => {
-      if (!previous.has(text)) node.print(text);
+    const print: AdoptionPrinter = (text, kind) => {
+      if (!previous.has(text)) node.print(text, kind);
       texts.add(text);
     };
     try {
@@ -113,7 +112,7 @@ async function goOn(node: AdoptingNode, first: AdoptionIntent): Promise<void> {
         else if (exit !== Exit.ok) delayMs = RETRY_MS;
       } else if (await isChangeOver(session)) await atBoot.remove();
     } catch (error) {
-      print(messageOf(error));
+      print(messageOf(error), "fail");
     }
   }
 }

@@ -142,3 +142,10 @@ export function addMonths(time: DateTime, months: number): DateTime {
 export function addSeconds(time: DateTime, seconds: number): DateTime {
   return seconds === 0 ? time : { epoch: time.epoch + seconds, offset: time.offset };
 }
+
+const MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
+/** Returns the number of a month by its English abbreviation, as in logs; undefined if it is none. */
+export function monthNumber(name: string): number | undefined {
+  const at = MONTHS.indexOf(name) / 3;
+  return at >= 0 && Number.isInteger(at) ? at + 1 : undefined;
+}

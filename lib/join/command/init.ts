@@ -2,12 +2,14 @@
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { isIpv4, isIpv6 } from "../../base/ip-address.ts";
-import type { Session } from "../../cli/tool.ts";
-import { newClusterConfiguration } from "../../corosync/conf/new-cluster.ts";
+import { type CommandArgs, printLine } from "../../cli/own-commands.ts";
+import type { Session, ToolResult } from "../../cli/tool.ts";
+import { isClusterName, newClusterConfiguration } from "../../corosync/conf/new-cluster.ts";
 import { confPath } from "../../corosync/conf/path.ts";
 import { setEarlierStateAside } from "../../daemon/pacemakerd/earlier-state.ts";
 import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
 import { runTool } from "../../tools/run-tool.ts";
+import { invite } from "./invite.ts";
 import { ringNetworks } from "./networks.ts";
 import { requireFreshHost } from "./new-member.ts";
 import { configOf } from "./node-changes.ts";
@@ -58,4 +60,39 @@ export async function startNewCluster(session: Session, needsFencing: boolean): 
     const { exit, err } = await runTool(session, "crm", ["configure", ...words]);
     if (exit !== 0) throw new CrmError(`crm configure ${words.join(" ")}: ${err.trim()}`);
   }
+}
+
+/** `quorate init`: creates the cluster, and invites the next host. */
+export async function init(
+  args: CommandArgs<"address"> & { readonly name: string },
+  session: Session,
+): Promise<ToolResult> {
+  if (args._.length > 0) {
+    const text = `unexpected argument '${args._[0]}'; the name of the cluster follows --name`;
+    throw new CrmError(text, Exit.usage);
+  }
+  const { name } = args;
+  if (!isClusterName(name)) {
+    throw new CrmError(`'${name}' cannot be the name of a cluster`, Exit.usage);
+  }
+  const used = ringAddresses(args.address?.split(","));
+  await writeNewCluster(session, { name, addresses: used });
+  session.progress?.("success", `Wrote ${confPath(session.env)} and the key of the ring`);
+  await startNewCluster(session, true);
+  printLine(
+    session,
+    "success",
+    `The cluster ${name} runs on ${session.hostName} (${used.join(", ")}).`,
+  );
+  session.print("\n");
+  session.print(await invite(session));
+  return {
+    exit: Exit.ok,
+    out: `
+Services start once the cluster can switch off a host that has failed: "crm ra list stonith" lists the
+devices. If no data can be damaged, it can do without: crm configure property stonith-enabled=false
+
+If there will be only two hosts, let a third one outside the cluster vote: quorate qdevice HOST
+`,
+  };
 }

@@ -2,6 +2,7 @@
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { isLoopback } from "../../base/ip-address.ts";
+import { printLine, printWarnings, requireRoot } from "../../cli/own-commands.ts";
 import type { Session } from "../../cli/tool.ts";
 import { readConfig } from "../../corosync/conf/config.ts";
 import { confPath } from "../../corosync/conf/path.ts";
@@ -41,9 +42,7 @@ export const joiningMarker = (session: Session): string => `${confPath(session.e
  * @throws CrmError if there is a cluster, or if the user is not root
  */
 export async function requireNoCluster(session: Session): Promise<void> {
-  if (session.user.uid !== 0) {
-    throw new CrmError("only root can do this", Exit.insufficientPrivileges);
-  }
+  requireRoot(session);
   const file = confPath(session.env);
   if (!session.exists(file)) return;
   const { config } = readConfig((await readConf(session)).text, file);
@@ -165,7 +164,7 @@ async function beAdmitted(
   }
   if (answer.kind !== "grant") throw new CrmError(`${host} has another version of Quorate`);
   try {
-    session.warn(answer.grant.warnings ?? "");
+    printWarnings(session, answer.grant.warnings ?? "");
     await checkSettings(session, answer.grant.settings ?? {});
     // What an interrupted attempt has left.
     if (session.exists(confPath(session.env))) await leaveCluster(session);
@@ -218,10 +217,12 @@ export async function joinCluster(
   }
   try {
     const attempt: JoinAttempt = { request, ...invitation, token: [...invitation.token] };
+    session.progress?.("start", `Asking ${invitation.host} to admit ${request.name}`);
     await beAdmitted(session, request, invitation, () =>
       startBackground([...selfCommand(), "join", "--this-host"], JSON.stringify(attempt)),
     );
-    session.print(`${invitation.host} has accepted ${request.name}. The cluster starts here.\n`);
+    const text = `${invitation.host} has accepted ${request.name}. The cluster starts here.`;
+    printLine(session, "success", text);
     await arrive(session);
   } finally {
     lock.drop();

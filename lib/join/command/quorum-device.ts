@@ -5,7 +5,8 @@
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { commandOfService, type ServiceVerb } from "../../base/service-command.ts";
-import type { Session } from "../../cli/tool.ts";
+import { type CommandArgs, printWarnings, requireRoot, succeed } from "../../cli/own-commands.ts";
+import type { Session, ToolResult } from "../../cli/tool.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import type { DeviceEntries } from "../../corosync/conf/edit.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
@@ -52,9 +53,10 @@ async function changeDevice(
   const facts = await clusterFacts(session);
   const risks = [...deviceRisks(facts, config), ...survey.risks];
   const refused = `the device was not ${host === undefined ? "removed" : "added"}`;
-  session.warn(acceptRisks(risks, force, { refused, anyway: "does it" }));
+  printWarnings(session, acceptRisks(risks, force, { refused, anyway: "does it" }));
   if (config.quorum?.two_node && !readStatus(facts.doc, facts.now).options.fencingEnabled) {
-    session.warn(
+    printWarnings(
+      session,
       "warning: without fencing, two nodes that lose each other both run the services\n",
     );
   }
@@ -110,4 +112,26 @@ export async function switchClient(session: Session, isWanted: boolean): Promise
     const { exit, stderr } = await session.runProgram(command);
     if (exit !== 0) throw new CrmError(`${command.join(" ")} failed (${exit}): ${stderr.trim()}`);
   }
+}
+
+/** `quorate qdevice`. */
+export async function changeQuorumDevice(
+  args: CommandArgs<never, "remove" | "force" | "thisHost">,
+  session: Session,
+): Promise<ToolResult> {
+  requireRoot(session);
+  if (args.thisHost) {
+    const done = (await followQuorumDevice(session)) ? "started" : "stopped";
+    return { exit: Exit.ok, out: `corosync-qdevice was ${done}\n` };
+  }
+  const [host, ...more] = args._;
+  if (args.remove && host === undefined) {
+    await removeQuorumDevice(session, args.force);
+    return succeed(session, "The cluster has no quorum device any more.");
+  }
+  if (host === undefined || more.length > 0 || args.remove) {
+    throw new CrmError("name the host that runs corosync-qnetd, or use --remove", Exit.usage);
+  }
+  await setQuorumDevice(session, host, args.force);
+  return succeed(session, `${host} votes. The cluster can lose any one host.`);
 }

@@ -2,10 +2,11 @@
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { inputs } from "../../base/input-kinds.ts";
-import type { Session } from "../../cli/tool.ts";
+import { type CommandArgs, printWarnings, requireRoot, succeed } from "../../cli/own-commands.ts";
+import type { Session, ToolResult } from "../../cli/tool.ts";
 import { TlsChannel } from "../../runtime/tls-channel.ts";
 import type { TlsRecords } from "../../wire/host-exchange.ts";
-import { keyFingerprint } from "../../wire/ring-change.ts";
+import { keyFingerprint, OLD_KEY_SECONDS } from "../../wire/ring-change.ts";
 import { acceptRisks } from "./change-risks.ts";
 import { requireTls } from "./invitation.ts";
 import { configOf } from "./node-changes.ts";
@@ -48,7 +49,7 @@ export async function sealForNodes(
 }
 
 /** @throws CrmError if nothing was changed, or the rest is left to the managers */
-export async function changeKey(session: Session, force: boolean): Promise<void> {
+async function changeKey(session: Session, force: boolean): Promise<void> {
   requireTls();
   const file = await settledConf(session);
   const survey = await surveyNodes(session, file);
@@ -58,12 +59,24 @@ export async function changeKey(session: Session, force: boolean): Promise<void>
       "a node runs Quorate 0.1.0 or the original corosync, which cannot change its key safely. Upgrade and restart all nodes first";
     throw new CrmError(text, Exit.unimplemented);
   }
-  session.warn(
-    acceptRisks(risks, force, { refused: "the key was not replaced", anyway: "replaces it" }),
-  );
+  const words = { refused: "the key was not replaced", anyway: "replaces it" };
+  printWarnings(session, acceptRisks(risks, force, words));
+  session.progress?.("start", `Giving the new key to ${names.join(", ")}`);
   const old = await session.readFile(configOf(file).totem.keyfile, inputs.ringKey);
   const next = newKey();
   const records = await sealForNodes(session, names, { old, next });
   const parts = { what: "quorate rekey", after: file.text, key: keyFingerprint(next) };
   await makeChange(session, survey, newChange(survey, parts), { records });
+}
+
+/** `quorate rekey`. */
+export async function rekey(
+  args: CommandArgs<never, "force">,
+  session: Session,
+): Promise<ToolResult> {
+  if (args._.length > 0) throw new CrmError("no arguments are needed", Exit.usage);
+  requireRoot(session);
+  await changeKey(session, args.force);
+  const text = `All nodes use the new key.\nThe old one ends within ${OLD_KEY_SECONDS} s.`;
+  return succeed(session, text);
 }

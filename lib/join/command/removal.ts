@@ -2,7 +2,14 @@
 
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
-import type { Session } from "../../cli/tool.ts";
+import {
+  type CommandArgs,
+  printLine,
+  printWarnings,
+  requireRoot,
+  succeed,
+} from "../../cli/own-commands.ts";
+import type { Session, ToolResult } from "../../cli/tool.ts";
 import { askHosts } from "../../client/host-exchange.ts";
 import { setEarlierStateAside } from "../../daemon/pacemakerd/earlier-state.ts";
 import { forgetSecrets } from "../../daemon/pacemakerd/forget-secrets.ts";
@@ -89,8 +96,8 @@ export async function removeNode(
   const risks = [...otherRisks(removal), ...survey.risks];
   const exit = removal.silent.length > 0 ? Exit.unavailable : Exit.unsafe;
   const words = { refused: `${name} was not removed`, anyway: "removes it" };
-  session.warn(acceptRisks(risks, force, words, exit));
-  if ((await onlineNodes(session)).includes(name)) say(`${name} moves its resources and stops.\n`);
+  printWarnings(session, acceptRisks(risks, force, words, exit));
+  if ((await onlineNodes(session)).includes(name)) say(`${name} moves its resources and stops.`);
   const after = withoutHost(file, name);
   const change = newChange(survey, { what: `quorate remove ${name}`, after, removes: name });
   await makeChange(session, survey, change, { replaces: earlier?.change.id });
@@ -98,7 +105,10 @@ export async function removeNode(
   const task = JSON.stringify({ do: "distrust", node: name } satisfies SetupTask);
   const answers = await askHosts(session, { ask: "setup", task });
   for (const { node, text } of answers.filter(({ ok }) => !ok)) {
-    session.warn(`warning: root of ${name} may still log in to ${node} with ssh: ${text}\n`);
+    printWarnings(
+      session,
+      `warning: root of ${name} may still log in to ${node} with ssh: ${text}\n`,
+    );
   }
 }
 
@@ -127,4 +137,25 @@ export async function leaveCluster(session: Session, isLast = false): Promise<vo
   // The last node has the only copy of the secrets.
   if (!isLast) forgetSecrets(aside);
   lock.drop();
+}
+
+/** `quorate remove`. */
+export async function remove(
+  args: CommandArgs<never, "force" | "thisHost">,
+  session: Session,
+): Promise<ToolResult> {
+  requireRoot(session);
+  if (args.thisHost) {
+    await leaveCluster(session);
+    return { exit: Exit.ok };
+  }
+  const [name, ...more] = args._;
+  if (name === undefined || more.length > 0) {
+    throw new CrmError("name the node to take out", Exit.usage);
+  }
+  const wasOnline = (await onlineNodes(session)).includes(name);
+  await removeNode(session, name, args.force, (text) => printLine(session, "start", text));
+  if (!wasOnline) printWarnings(session, `warning: ${leftoverWarning(name)}\n`);
+  const left = (await onlineNodes(session)).join(", ");
+  return succeed(session, `${name} is no longer in the cluster. Online: ${left}`);
 }

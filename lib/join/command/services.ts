@@ -30,10 +30,12 @@ export async function startCluster(session: Session, least: number): Promise<voi
     const text = `the cluster could not be started (crm cluster ${verb}): ${err.trim()}`;
     return exit === 0 ? undefined : new CrmError(text, Exit.unavailable);
   };
+  session.progress?.("start", "Starting corosync and Pacemaker");
   const notStarted = await run("start");
   if (notStarted !== undefined) throw notStarted;
   // The node runs even if this fails, and the caller must know whether it has seen the others.
   const notEnabled = await run("enable");
+  session.progress?.("start", `Waiting for ${least === 1 ? "this node" : "the other nodes"}`);
   for (let waited = 0; waited < ONLINE_MS; waited += POLL_MS) {
     if ((await onlineCount(session)) >= least) {
       if (notEnabled !== undefined) throw notEnabled;

@@ -20,7 +20,6 @@ import { Exit } from "../../base/exit.ts";
 import { formatOfJson, refuseNewerFile } from "../../base/formats.ts";
 import { table } from "../../base/table.ts";
 import { ownBinary } from "../../install/system/own-binary.ts";
-import { progress } from "../../runtime/progress.ts";
 import { downSteps, readyFile, upSteps } from "../boot.ts";
 import { hostNamed, hostPath, type LabSpec } from "../spec.ts";
 import type { LabStep } from "../steps.ts";
@@ -179,20 +178,19 @@ export function runningPid(lab: Lab, host?: string): number | undefined {
   return containerPid(namespaceSet(lab), host);
 }
 
-/** Carries out steps, and prints a line for each of them on stderr unless `quiet` is set. */
+export type StepPrinter = (step: Pick<LabStep, "title">) => void;
+
+/** Carries out steps, and gives each to `print` when it begins. */
 export async function carryOutSteps(
   lab: Lab,
   steps: readonly LabStep[],
-  quiet: boolean,
+  print?: StepPrinter,
 ): Promise<void> {
-  const output = progress();
-  await carryOut(namespaceSet(lab), steps, (step) => {
-    if (!quiet) output.info(step.title);
-  });
+  await carryOut(namespaceSet(lab), steps, print);
 }
 
 /** Starts a lab with its hosts. If that fails, everything is removed again. @throws CrmError */
-export async function startLab(spec: LabSpec, uid: number, quiet: boolean): Promise<void> {
+export async function startLab(spec: LabSpec, uid: number, print?: StepPrinter): Promise<void> {
   const path = join(spec.home, "lab.json");
   if (existsSync(path)) {
     const old = readLab(spec.name, uid);
@@ -202,15 +200,15 @@ export async function startLab(spec: LabSpec, uid: number, quiet: boolean): Prom
         Exit.exists,
       );
     }
-    await carryOutSteps(old, downSteps(old.spec), true);
+    await carryOutSteps(old, downSteps(old.spec));
   }
   const lab: Lab = { id: randomUUID(), spec };
   mkdirSync(spec.home, { recursive: true, mode: 0o755 });
   writeFileSync(path, JSON.stringify(lab));
   try {
-    await carryOutSteps(lab, upSteps(spec, randomBytes(128).toString("base64")), quiet);
+    await carryOutSteps(lab, upSteps(spec, randomBytes(128).toString("base64")), print);
   } catch (error) {
-    await carryOutSteps(lab, downSteps(spec), true);
+    await carryOutSteps(lab, downSteps(spec));
     throw error;
   }
 }
@@ -218,7 +216,7 @@ export async function startLab(spec: LabSpec, uid: number, quiet: boolean): Prom
 /** Stops a lab and removes all its files. */
 export async function stopLab(name: string, uid: number): Promise<void> {
   const lab = readLab(name, uid);
-  await carryOutSteps(lab, downSteps(lab.spec), true);
+  await carryOutSteps(lab, downSteps(lab.spec));
   // The parent folders are removed too if this was the last lab.
   const parent = dirname(lab.spec.home);
   const parents = uid === 0 ? [parent] : [parent, dirname(parent)];

@@ -45,9 +45,9 @@ class PowerSwitch {
   /** Changes the power of a host. Changes are made one after the other, since two hosts can fence a third one at the same time. */
   private change(host: LabHost, action: PowerAction): Promise<void> {
     const done = this.lastChange.then(async () => {
-      if (action !== "on") await carryOutSteps(this.inner, killSteps(host), true);
+      if (action !== "on") await carryOutSteps(this.inner, killSteps(host));
       if (action === "off" || this.running(host) !== undefined) return;
-      await carryOutSteps(this.inner, startHostSteps(this.lab.spec, host), true);
+      await carryOutSteps(this.inner, startHostSteps(this.lab.spec, host));
     });
     this.lastChange = done.catch(() => undefined);
     return done;

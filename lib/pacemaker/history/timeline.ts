@@ -2,6 +2,9 @@
 import { namesBundlePart } from "./members.ts";
 import type { ConfigurationEntry, HistoryEntry } from "./record.ts";
 
+/** How many entries `quorate history` shows if no time is given. */
+export const DEFAULT_ENTRIES = 50;
+
 /** Selects entries. What is undefined selects all. */
 export interface HistoryQuestion {
   /** Epoch milliseconds, both included. */

@@ -32,6 +32,8 @@ export interface RehearsalOptions {
 /** What a rehearsal should take at most, as its host may have services to run. */
 export const MEMORY_BUDGET_BYTES = 3e9;
 
+const PROGRESS_MS = 5000;
+
 class TrialRunner {
   private readonly links: readonly WorkerLink<SeriesTask, readonly Trial[]>[];
 
@@ -51,23 +53,23 @@ class TrialRunner {
     const results: (readonly Trial[])[] = [];
     const waiting = [...round.entries()];
     const all = round.reduce((sum, { trials }) => sum + trials.length, 0);
-    let done = 0;
+    const { progress, now } = this.session;
+    let [done, shownAt] = [0, now()];
+    if (all > 0) progress?.("start", `${title}: ${countText(all, "failure")}`);
     const work = async (link: WorkerLink<SeriesTask, readonly Trial[]>) => {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
         const [at, series] = next;
-        this.progress(`${title}: ${done} of ${countText(all, "failure")}`);
+        if (now() - shownAt >= PROGRESS_MS) {
+          shownAt = now();
+          progress?.("info", `${done} of ${all}`);
+        }
         // A worker that could not start does not end the rehearsal.
         results[at] = await link.run({ cluster, series }).catch(() => runTrials(cluster, series));
         done += series.trials.length;
       }
     };
     await Promise.all(this.links.map(work));
-    this.progress("");
     return results.flat();
-  }
-
-  private progress(text: string): void {
-    if (this.session.columns !== undefined) this.session.warn(`\r${text}\x1b[K`);
   }
 
   close(): void {
@@ -109,6 +111,7 @@ export async function rehearse(
       ...{ loaded, faults, trials },
       play: (changed, series) => runner.run(changed, series, "Trying advice"),
     });
+    session.progress?.("success", `Rehearsed ${countText(trials.length, "failure")}`);
     return rehearsalReport(cluster, trials, advice);
   } finally {
     runner.close();

@@ -1,12 +1,11 @@
 /** Extracts the part of a log that belongs to a span of time. A line without a time belongs to the line before it. */
-import { fieldsOf, fromOrdinal, ordinalOf, SECONDS_PER_DAY } from "../../base/time/calendar.ts";
-
-const MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
-/** Returns the number of a month by its English abbreviation, as in logs; undefined if it is none. */
-export function monthNumber(name: string): number | undefined {
-  const at = MONTHS.indexOf(name) / 3;
-  return at >= 0 && Number.isInteger(at) ? at + 1 : undefined;
-}
+import {
+  fieldsOf,
+  fromOrdinal,
+  monthNumber,
+  ordinalOf,
+  SECONDS_PER_DAY,
+} from "../../base/time/calendar.ts";
 
 const SYSLOG = /^([A-Z][a-z]{2}) +(\d{1,2}) (\d\d):(\d\d):(\d\d)/;
 const ISO = /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d):(\d\d)/;

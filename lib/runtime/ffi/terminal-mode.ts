@@ -14,6 +14,7 @@ export type TerminalMode = "given" | "typing" | "running";
 const STDIN = 0;
 /** Applies the change after all output has been written; keys that were typed are kept. */
 const TCSADRAIN = 1;
+const TCIFLUSH = 0;
 const TERMIOS_BYTES = 60;
 /** Offsets in struct termios (Linux, x86_64 and arm64). */
 const INPUT_FLAGS = 0;
@@ -32,6 +33,7 @@ const POLLIN = 1;
 const libc = openLibc({
   tcgetattr: { args: ["i32", "ptr"], returns: "i32" },
   tcsetattr: { args: ["i32", "i32", "ptr"], returns: "i32" },
+  tcflush: { args: ["i32", "i32"], returns: "i32" },
   poll: { args: ["ptr", "u64", "i32"], returns: "i32" },
 });
 
@@ -67,6 +69,11 @@ export function setTerminalMode(mode: TerminalMode): TerminalMode {
 /** Sets the current mode again, because whoever stopped us has changed it. */
 export function renewTerminalMode(): void {
   setTerminalMode(current);
+}
+
+/** Forgets what has been typed and not yet read. */
+export function discardKeys(): void {
+  libc.tcflush(STDIN, TCIFLUSH);
 }
 
 /** True if there is input on stdin, or some arrives within `waitMs`. */

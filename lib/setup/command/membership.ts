@@ -133,7 +133,7 @@ async function removeOtherHost(setup: Setup, node: NamedNode): Promise<void> {
   const { session, ssh } = setup;
   const before = await readConf(session);
   const wasOnline = (await onlineNodes(session)).includes(node.name);
-  await removeNode(session, node.name, setup.force, (text) => setup.info(text.trimEnd()));
+  await removeNode(session, node.name, setup.force, (text) => setup.info(text));
   if (wasOnline) return;
   const clear = async (): Promise<void> => {
     const login = await loginTo(setup, node);

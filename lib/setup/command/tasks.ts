@@ -1,7 +1,9 @@
 /** Carries out a task on this host. */
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
-import type { Session } from "../../cli/tool.ts";
+import { inputs } from "../../base/input-kinds.ts";
+import { requireRoot } from "../../cli/own-commands.ts";
+import type { Session, ToolResult } from "../../cli/tool.ts";
 import { askHosts } from "../../client/host-exchange.ts";
 import { onlineNodes } from "../../join/command/cluster-facts.ts";
 import { installSettings } from "../../join/command/host-settings.ts";
@@ -11,7 +13,7 @@ import { distrustNodes, ownKey, trustNode } from "../../join/command/ssh-keys.ts
 import { readToken } from "../../join/invitation.ts";
 import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
 import { localName } from "../../tools/host/local-name.ts";
-import type { SetupTask } from "../../wire/setup-task.ts";
+import { readSetupTask, type SetupTask } from "../../wire/setup-task.ts";
 import { followHere, followInBackground, serviceHere } from "./follow.ts";
 import { chosenAddresses } from "./interfaces.ts";
 import { purgeSbdSettings, sbdFacts, storeSbdSettings, switchSbdUnit } from "./sbd-host.ts";
@@ -91,9 +93,14 @@ async function carryOut(session: Session, task: SetupTask): Promise<unknown> {
 
 /** Returns the text of the answer. @throws CrmError */
 export async function doTask(session: Session, task: SetupTask): Promise<string> {
-  if (session.user.uid !== 0) {
-    throw new CrmError("only root can do this", Exit.insufficientPrivileges);
-  }
+  requireRoot(session);
   const answer = await carryOut(session, task);
   return typeof answer === "string" ? answer : "";
+}
+
+/** `quorate join --task`, which crm on another host runs. */
+export async function doTaskOnStdin(session: Session): Promise<ToolResult> {
+  const task = readSetupTask(new TextDecoder().decode(await session.readStdin(inputs.text)));
+  if (typeof task === "string") throw new CrmError(task, Exit.protocol);
+  return { exit: Exit.ok, out: await doTask(session, task) };
 }

@@ -5,8 +5,9 @@ import { Exit } from "../../base/exit.ts";
 import { listText } from "../../base/list-text.ts";
 import { exitOfResult, resultText } from "../../base/result-code.ts";
 import { element } from "../../base/xml/node.ts";
-import type { Session } from "../../cli/tool.ts";
-import type { CibSource } from "../../client/cib-source.ts";
+import { type CommandArgs, outputFormat } from "../../cli/own-commands.ts";
+import type { Session, ToolResult } from "../../cli/tool.ts";
+import { type CibSource, openCib } from "../../client/cib-source.ts";
 import { rawClusterOption } from "../../pacemaker/cib/properties.ts";
 import {
   LEVEL_LIMIT,
@@ -16,6 +17,7 @@ import {
   settingSet,
 } from "../../pacemaker/cib/protocol-settings.ts";
 import { CallOption, type CibRequest } from "../../pacemaker/cib/request.ts";
+import { protocolJson, protocolText } from "../../pacemaker/render/versions.ts";
 import { rangeText } from "../../pacemaker/status/program-texts.ts";
 import { type ProtocolState, protocolState } from "../../pacemaker/status/programs.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
@@ -127,4 +129,21 @@ export class ProtocolLevel {
 function hasRisen({ level, limit, awaited, programs }: ProtocolState): boolean {
   const common = Math.min(...[...programs.values()].map(({ highest }) => highest));
   return awaited.length > 0 || level >= Math.min(common, limit ?? common);
+}
+
+type LevelAction = (level: ProtocolLevel) => Promise<ProtocolState>;
+
+/** Returns a subcommand of `quorate protocol`, which prints the state after its action. @param actionOf throws for wrong arguments */
+export function levelCommand(actionOf: (words: readonly string[]) => LevelAction) {
+  return async (args: CommandArgs<"outputAs">, session: Session): Promise<ToolResult> => {
+    const format = outputFormat(args.outputAs, "json");
+    const action = actionOf(args._);
+    const source = await openCib(session, { ignoreShadow: true });
+    try {
+      const state = await action(new ProtocolLevel(session, source));
+      return { exit: Exit.ok, out: format === "json" ? protocolJson(state) : protocolText(state) };
+    } finally {
+      source.close();
+    }
+  };
 }

@@ -1,8 +1,8 @@
 /** What a report contains, and what it must never reveal. */
 import { expect, test } from "bun:test";
+import { parseReportTime } from "../../../lib/base/time/report-time.ts";
 import { logSlice } from "../../../lib/report/command/log-slice.ts";
 import { masker } from "../../../lib/report/command/mask.ts";
-import { parseReportTime } from "../../../lib/report/command/report-time.ts";
 
 const mask = masker(["pin"]);
 

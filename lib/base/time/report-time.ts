@@ -1,10 +1,9 @@
 /** Parses the times that users type for a report: `2026-12-22 13:05`, `Dec 22 13:05`, `13:05`, `2pm`, `now`, `3 hours ago`. */
-import { CrmError, isRejection } from "../../base/error.ts";
-import { Exit } from "../../base/exit.ts";
-import { table } from "../../base/table.ts";
-import { type Fields, fieldsOf } from "../../base/time/calendar.ts";
-import { parseDateTime } from "../../base/time/iso8601.ts";
-import { monthNumber } from "./log-slice.ts";
+import { CrmError, isRejection } from "../error.ts";
+import { Exit } from "../exit.ts";
+import { table } from "../table.ts";
+import { type Fields, fieldsOf, monthNumber } from "./calendar.ts";
+import { parseDateTime } from "./iso8601.ts";
 
 const secondsPerUnit = table<number>({ s: 1, m: 60, h: 3600, d: 86_400 });
 const two = (text: string | number) => String(text).padStart(2, "0");

@@ -1,0 +1,58 @@
+/** `quorate explain`: plans for the running cluster or a CIB file, and prints the reasons for one resource. */
+import { CrmError, isRejection } from "../../base/error.ts";
+import { Exit } from "../../base/exit.ts";
+import { type CommandArgs, outputFormat } from "../../cli/own-commands.ts";
+import type { Session, ToolResult } from "../../cli/tool.ts";
+import { openCib } from "../../client/cib-source.ts";
+import { cibDoc } from "../../pacemaker/cib/document.ts";
+import { upgradeRoot } from "../../pacemaker/cib/upgrade.ts";
+import { constraintScore, explain } from "../../pacemaker/explain/explain.ts";
+import { explanationsJson } from "../../pacemaker/explain/json.ts";
+import { explanationText } from "../../pacemaker/render/explanation.ts";
+import { schedule } from "../../pacemaker/scheduler/schedule.ts";
+import { clusterInstant, localTime } from "../../tools/host/local-time.ts";
+import { liveFacts } from "./live-facts.ts";
+import { triedExplanations } from "./tried-explanations.ts";
+
+type ExplainArgs = CommandArgs<"xmlFile" | "outputAs", "scores">;
+
+export async function explainResource(args: ExplainArgs, session: Session): Promise<ToolResult> {
+  const [name, node, ...rest] = args._;
+  if (name === undefined || rest.length > 0) {
+    throw new CrmError("usage: quorate explain RESOURCE [NODE]", Exit.usage);
+  }
+  const format = outputFormat(args.outputAs, "json");
+  const source = await openCib(session, { file: args.xmlFile, readOnly: true });
+  try {
+    const doc = await source.document();
+    const upgraded = upgradeRoot(doc.root);
+    if (isRejection(upgraded)) throw new CrmError(upgraded.text, Exit.configError);
+    const plan = schedule(cibDoc(upgraded.root), clusterInstant(session), { traceCauses: true });
+    const isLive = args.xmlFile === undefined && session.env["CIB_file"] === undefined;
+    const live = isLive ? await liveFacts(session, plan.status) : {};
+    const found = await triedExplanations(session, doc, plan, explain(plan, name, live));
+    if (found.length === 0) throw new CrmError(`Resource '${name}' not found`, Exit.noSuch);
+    if (node !== undefined && !plan.status.nodes.some((n) => n.name === node)) {
+      throw new CrmError(`Node '${node}' not found`, Exit.noSuch);
+    }
+    if (format === "json") return { exit: Exit.ok, out: explanationsJson(plan, found) };
+    const display = {
+      scoreOf: (id: string) => constraintScore(plan.status, id),
+      formatTime: localTime,
+      node,
+      scores: args.scores,
+    };
+    const texts = await Promise.all(
+      found.map(async (explanation) => {
+        const text = explanationText(explanation, display);
+        if (!isLive) return text;
+        const { lastPlan } = await import("../../history/command/latest.ts");
+        const last = await lastPlan(session, explanation.resource);
+        return last === undefined ? text : `${text}  last change: ${last}\n`;
+      }),
+    );
+    return { exit: Exit.ok, out: texts.join("\n") };
+  } finally {
+    source.close();
+  }
+}

@@ -1,0 +1,44 @@
+/** `quorate install` and `quorate uninstall`; lib/install/layout.ts decides which files they concern. */
+import { Exit } from "../../base/exit.ts";
+import type { Session, ToolResult } from "../../cli/tool.ts";
+import { installSteps } from "../layout.ts";
+import { removalSteps } from "../steps.ts";
+import { carryOutInstall, carryOutRemoval } from "./files.ts";
+import { type InstallArgs, readInstallOptions } from "./install-options.ts";
+
+/** Installs, and says what to do next. */
+export async function install(args: InstallArgs, session: Session): Promise<ToolResult> {
+  const layout = await readInstallOptions(args, session.tools);
+  const steps = installSteps(layout);
+  const notes = carryOutInstall(steps, layout.root);
+  const files = steps.flatMap((step) => (step.kind === "file" ? [step.path] : []));
+  const settings = files.filter((path) => path.startsWith(`${layout.root}/etc/`));
+  const start =
+    layout.init === "systemd"
+      ? "systemctl daemon-reload; systemctl start corosync"
+      : "service corosync start";
+  return {
+    exit: Exit.ok,
+    out:
+      `Quorate is installed: ${layout.tools.length} tools in ${layout.root}${layout.prefix}/sbin,\n` +
+      `and ${settings.join(", ")}.\n` +
+      "The manual begins with `man quorate`.\n" +
+      "Next, in /etc/corosync: rename corosync.conf.example to corosync.conf, edit it, and run corosync-keygen.\n" +
+      `Copy corosync.conf and authkey to all nodes. Then run on each: ${start}\n` +
+      (layout.init === "systemd"
+        ? "The cluster's page is off until you run: systemctl enable --now quorate-web\n"
+        : ""),
+    err: notes.map((n) => `note: ${n}\n`).join(""),
+  };
+}
+
+/** Removes what `install` with the same options has installed. */
+export async function uninstall(
+  args: InstallArgs & { readonly purge: boolean },
+  session: Session,
+): Promise<ToolResult> {
+  const layout = await readInstallOptions(args, session.tools);
+  const steps = installSteps({ ...layout, init: "both" });
+  const notes = carryOutRemoval(removalSteps(steps, args.purge), layout.root);
+  return { exit: Exit.ok, err: notes.map((n) => `note: ${n}\n`).join("") };
+}

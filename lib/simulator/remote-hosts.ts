@@ -305,9 +305,10 @@ export class RemoteHosts {
   private run(connection: Connection, request: RemoteExecute): void {
     const { host } = connection;
     const { call, resource, standard, provider, agent, operation, timeoutMs } = request;
+    const variables = [...request.parameters].map(([name, value]) => [`OCF_RESKEY_${name}`, value]);
     const effect: RunEffect = {
       ...{ kind: "run", job: this.nextJob++, standard, provider, agent, resource, timeoutMs },
-      ...{ action: operation, environment: {} },
+      ...{ action: operation, environment: Object.fromEntries(variables) },
     };
     const { life } = host;
     const { agents } = this.world;

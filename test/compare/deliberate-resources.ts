@@ -32,7 +32,7 @@ export const resources: readonly Deliberate[] = [
     why: "A failed service must not stay down because an unrelated one takes long to start.",
   },
   {
-    what: "If the source of a live migration is fenced, the target is probed again. On a former target, a probe that finds no software proves that the resource is not there. One that ran during the migration proves nothing.",
+    what: "If a live migration is interrupted, its target is probed or stopped before the resource starts elsewhere, even with `resource-discovery=never`. A probe that ran during the migration proves nothing. On a former target, one that finds no software proves that the resource is not there.",
     why: "The resource may have arrived, and only the source's history said so. A healthy one must not be restarted for an old migration.",
   },
   {

@@ -10,11 +10,9 @@ import type { Controller } from "./controller/controller.ts";
 import { type AgentOperation, isRecorded, OpStatus, pendingUpdate } from "./controller/history.ts";
 import { type ParsedInstruction, parseInstruction } from "./controller/instructions.ts";
 import type { Executor } from "./executor/executor.ts";
-import { lostMigrations, OpenMigrations, withUnknownTarget } from "./lost-migrations.ts";
 import type { Membership } from "./membership.ts";
 import type { ExecutorRequest, Instruction } from "./messages.ts";
 import { bodyOf, tryParse } from "./parse.ts";
-import { has } from "./protocol/gates.ts";
 import type { Remotes } from "./remote/remotes.ts";
 import { hostsShutDown } from "./remote/scheduling.ts";
 import { hostOf, isStoppedOnAbsent, remoteName } from "./remote/state.ts";
@@ -36,7 +34,6 @@ export class InstructionHandler {
   private readonly parts: InstructionParts;
   private readonly context: Context;
   private readonly state: ReplicatedState;
-  private readonly migrations = new OpenMigrations();
 
   constructor(
     parts: InstructionParts,
@@ -66,7 +63,6 @@ export class InstructionHandler {
       if (mine) this.context.multicast({ kind: "ack", key, rc: 1, status: OpStatus.invalid });
       return;
     }
-    this.migrations.instructed(operation, target);
     if (isRecorded(operation.operation)) {
       this.state.change(message, [target.id, target.uname], (doc) => {
         const update = pendingUpdate(operation, message.now);
@@ -119,27 +115,6 @@ export class InstructionHandler {
     this.context.multicast({ kind: "history-deleted", ...owner, resource, entry: "", key });
     // The status has to go on showing the operations in progress.
     if (isBusy === true) this.publish();
-  }
-
-  /** This node is about to publish its histories: it no longer knows whether what a lost node was migrating has arrived. */
-  forgetArrivals(): void {
-    for (const { resource, target } of this.migrations.takeLost(this.state.doc)) {
-      this.executorOf(target === this.context.self.uname ? undefined : target)?.forget(resource);
-    }
-  }
-
-  /** A node's history is about to be deleted: what it was migrating is probed on the targets before it starts anywhere. */
-  sourceIsOff(source: NodeName): void {
-    const { state, context } = this;
-    for (const lost of lostMigrations(state.doc, source, (name) => state.nodeByUname(name))) {
-      const { resource, target } = lost;
-      if (has("lost migrations are probed", context.level)) {
-        state.set("cib_delete", withUnknownTarget(state.doc, lost));
-      }
-      const owner = target.id === context.self.id ? undefined : target.uname;
-      if (this.executorOf(owner) !== undefined) this.forget(resource, "", owner);
-      this.parts.controller.trigger("Node fenced");
-    }
   }
 
   /** The controller answers for a node without a manager. Unless that has shut down, what it may be running must not be forgotten. */

@@ -258,7 +258,6 @@ export class MessageHandler {
     const hadFailures = node !== undefined && hasFailures(this.state.doc, node.id);
     if (node !== undefined) {
       const { level } = this.context;
-      this.instructions.sourceIsOff(node);
       this.state.change(message, [node.id, level], (doc) =>
         isRemote(doc, node.id) ? applyRemoteOff(doc, uname, now, level) : applyOff(doc, node),
       );
@@ -352,7 +351,6 @@ export class MessageHandler {
 
   /** Multicasts our own history, those of our remote nodes, and what is in progress. */
   publish(): void {
-    this.instructions.forgetArrivals();
     this.remotes.publish();
     this.negotiation.report();
     const { lrm } = this.executor;
@@ -386,6 +384,7 @@ export class MessageHandler {
     if (nodeId === this.context.config.nodeId && history) this.executor.published(history);
     this.membership.published.add(nodeId);
     this.controller.inFlight.replace(nodeId, message.inFlight);
+    if (this.membership.isSettled) this.controller.migrations.learn(this.state.doc);
     this.controller.throttle.report(nodeId, message);
     this.controller.trigger("Node state");
   }

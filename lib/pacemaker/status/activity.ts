@@ -6,6 +6,9 @@ import { OpStatus, parseOperation } from "./history.ts";
 /** With these, an agent says that the resource cannot run on this node at all. The scheduler reads them in the same way. */
 const CANNOT_RUN: readonly number[] = [Exit.notInstalled, Exit.invalidParameter];
 
+/** A node attribute in the scheduler's input: the resources that are probed there even if the configuration wants no probes. */
+export const MUST_PROBE = "#quorate-must-probe";
+
 export interface LastResult {
   readonly operation: string;
   readonly intervalMs: number;

@@ -51,17 +51,6 @@ function unknownOn(reader: StatusReader, e: MigrationEntry, node: string): boole
   return !entriesOn(reader, e, node).some((op) => op.rc !== AgentRc.unknown);
 }
 
-/**
- * Returns whether a monitor on the target may have begun before `migrate_to` ended, as that of a node does which starts alone. Entries have
- * the time at which their operation began, each up to a second off.
- */
-function mayPrecedeArrival(monitor: Operation, migration: Operation): boolean {
-  const isOnTarget = attr(monitor.xml, "on_node") !== attr(migration.xml, "on_node");
-  if (migration.task !== "migrate_to" || !isOnTarget) return false;
-  const seconds = (Number(attr(migration.xml, "exec-time")) || 0) / 1000;
-  return (monitor.lastRcChange ?? 0) < (migration.lastRcChange ?? 0) + seconds + 2;
-}
-
 /** Returns whether the state on a node changed after the migration: by a move, or as a monitor found nothing running, or no software. */
 function newerState(
   reader: StatusReader,
@@ -75,8 +64,7 @@ function newerState(
     (op) =>
       op.task === "monitor" &&
       provesStopped({ ...op, operation: op.task }) &&
-      compareAge(op, than) > 0 &&
-      !(reader.options.isOurCluster && mayPrecedeArrival(op, than)),
+      compareAge(op, than) > 0,
   );
 }
 

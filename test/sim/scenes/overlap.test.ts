@@ -253,33 +253,6 @@ test("migration-limit counts the migrations of all plans", () => {
   expect([stage.hostsOf("web"), stage.hostsOf("slow")]).toEqual(["server6", "server6"]);
 });
 
-test.each([
-  ["is fenced", DEVICE, (stage) => stage.attribute("server6", "server7", "terminate", "true")],
-  ["is lost without fencing", NO_FENCING, (stage) => stage.world.crash(stage.node("server7"))],
-  [
-    "boots again at once",
-    DEVICE,
-    (stage) => {
-      stage.world.crash(stage.node("server7"));
-      stage.world.start(stage.node("server7"));
-    },
-  ],
-  ["loses its manager", NO_FENCING, (stage) => stage.world.killManager(stage.node("server7"))],
-])("the source of a migration %s: what has arrived does not start again", (_, how, fault) => {
-  const stage = Stage.open(
-    `${how}\n${web("meta allow-migrate=true")}\nlocation home web 100: server7`,
-  );
-  takes(stage, { "web migrate_to": SLOW_S * 1000 });
-  stage.configure("location away web inf: server6");
-  stage.pass(2);
-  stage.configure("location away web inf: server8");
-  stage.pass(1);
-  stage.event(() => fault(stage));
-  stage.world.agents.running.set("web", new Set([6]));
-  stage.untilRuns("web", "server8");
-  expect(stage.count("Probe found web active on server6")).toBe(1);
-});
-
 test("after a clean-up during a start, the status still shows the start", () => {
   const stage = busy(`${NO_FENCING}\n${BOTH}`);
   stage.workload.cleanUp(stage.node("server6"), stage.node("server8"), "slow");

@@ -27,6 +27,7 @@ import { HeldBack } from "./held-back.ts";
 import { type AgentOperation, foundActive } from "./history.ts";
 import type { InFlight } from "./in-flight.ts";
 import { fencingEnabled, noQuorumPolicy, schedulingInput } from "./input.ts";
+import { OpenMigrations } from "./open-migrations.ts";
 import { OrphanProbes } from "./orphan-probes.ts";
 import { joined, Overlap } from "./overlap.ts";
 import { OwnLoad } from "./own-load.ts";
@@ -69,6 +70,7 @@ export class Controller {
   readonly load: OwnLoad;
   private readonly waits: Waits;
   readonly takeover: Takeover;
+  readonly migrations = new OpenMigrations(() => this.takeover.holding.size > 0);
   private readonly planLog: PlanLog;
   private readonly plans: PlanHistory;
   /** The input of the last plan. */
@@ -260,7 +262,8 @@ export class Controller {
     const mayTakeOver = this.takeover.isAllowed(this.quorate === true, this.port.votes());
     if (mayTakeOver && this.quorate === true && !this.isWaiting) this.waits.absent.tookOver();
     const abandoned = this.waits.absent.abandoned(this.port.doc());
-    const doc = this.isProbingUrgent ? this.slowProbes.assumed(this.port.doc()) : this.port.doc();
+    const known = this.migrations.doubted(this.port.doc(), this.mustStop);
+    const doc = this.isProbingUrgent ? this.slowProbes.assumed(known) : known;
     this.input = schedulingInput(doc, {
       controllerId: context.self.id,
       members: this.port.members(),
@@ -410,20 +413,23 @@ export class Controller {
     // Remote nodes are never on the ring, so nobody waits for their manager.
     if (!isRemote(this.port.doc(), uname)) this.waits.absent.confirmedOff(nodeId);
     if (nodeId !== undefined) this.takeover.confirmedOff(nodeId);
+    if (this.migrations.isAnyUnasked) this.trigger("Node fenced");
     this.fencing.onNodeOff(uname);
     this.orphans.nodeIsOff(uname);
   }
 
   /** An instruction was delivered: its operation is now in progress. */
   onInstruction(nodeId: number, operation: AgentOperation): void {
+    this.migrations.began(this.port.doc(), operation);
     this.running.operationBegan(nodeId, operation);
   }
 
   /** Takes a result with history. */
   onResult(nodeId: number, result: Result): void {
     const wasAwaited = this.running.operationEnded(nodeId, result.key);
-    if (!this.membership.isController) return;
     const where = result.node ?? this.membership.nameOf(nodeId);
+    if (this.migrations.ended(this.port.doc(), where, result)) this.trigger("Migration abandoned");
+    if (!this.membership.isController) return;
     if (foundActive(result)) {
       this.mayRunTwice = true;
       this.context.log("notice", `Probe found ${result.resource} active on ${where}`);

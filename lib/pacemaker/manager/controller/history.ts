@@ -4,7 +4,7 @@
  */
 import { Exit } from "../../../base/exit.ts";
 import { parametersDigest } from "../../../base/xml/digest.ts";
-import { element, type XmlElement } from "../../../base/xml/node.ts";
+import { attr, element, type XmlElement } from "../../../base/xml/node.ts";
 import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import type { AgentTraits } from "../../ocf/traits.ts";
 import { isDigested } from "../../status/digests.ts";
@@ -200,6 +200,11 @@ export function entryIds(operation: AgentOperation, status: number, rc: number):
   if (isFailure(status, rc, operation.targetRc))
     return intervalMs === 0 ? [failure, usual] : [failure];
   return isDegraded(rc) ? [failure, usual] : [usual];
+}
+
+/** Returns whether an entry is that of either half of a live migration. */
+export function isMigration(entry: XmlElement): boolean {
+  return attr(entry, "operation")?.startsWith("migrate_") === true;
 }
 
 /** Returns whether an operation leaves a history entry. */

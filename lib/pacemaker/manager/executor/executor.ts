@@ -9,7 +9,7 @@ import { childById } from "../../../base/xml/by-id.ts";
 import { sameXml } from "../../../base/xml/diff.ts";
 import { attr, child, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { isConnection } from "../../status/nodes.ts";
-import { provesStopped } from "../activity.ts";
+import { isKnownDown, provesStopped } from "../activity.ts";
 import type { JobDoneEvent } from "../api.ts";
 import { emptyLrm, withHistory, withoutHistory } from "../cib/status.ts";
 import { shiftedTimes } from "../cib/times.ts";
@@ -17,6 +17,7 @@ import type { KeyedTimers } from "../context.ts";
 import {
   type AgentOperation,
   historyUpdate,
+  isMigration,
   isRecorded,
   OpStatus,
   type Outcome,
@@ -123,8 +124,17 @@ export class Executor {
   /** Takes an instruction. The CIB already has the pending entry; this adds it to our own history. */
   accept(now: Millis, operation: AgentOperation, timeoutMs: Millis, onFail: string): void {
     const resource = this.resource(operation);
+    if (operation.operation === "monitor" && operation.intervalMs === 0)
+      this.forgetPast(resource.id);
     if (isRecorded(operation.operation)) this.record(pendingUpdate(operation, this.port.epoch()));
-    const giveWay = (key: string): void => this.port.ack(key, 0, OpStatus.cancelled);
+    const giveWay = (key: string): void => {
+      this.port.ack(key, 0, OpStatus.cancelled);
+      // No later operation replaces the entry of a migration, so it would be pending for ever.
+      this.forgetEntries(
+        resource.id,
+        (entry) => isMigration(entry) && attr(entry, "transition-key") === key,
+      );
+    };
     if (this.port.mustStop() && overtake(resource, operation, giveWay, (c) => this.abort(c)))
       return;
     const command: ExecutorCommand = {
@@ -160,6 +170,18 @@ export class Executor {
     const entry = this.historyOf(resource.id)?.children.find((one) => idOf(one) === id);
     const isPending = entry !== undefined && attr(entry, "op-status") === String(OpStatus.pending);
     if (isPending) this.forgetEntry(resource.id, id, key);
+  }
+
+  /** A probe replaces the entry of the last stop, without which earlier migrations and monitors would seem to go on. */
+  private forgetPast(id: string): void {
+    const history = this.historyOf(id);
+    if (history === undefined || !isKnownDown(history)) return;
+    this.forgetEntries(id, (entry) => !idOf(entry).startsWith(`${id}_last_`));
+  }
+
+  private forgetEntries(id: string, isChosen: (entry: XmlElement) => boolean): void {
+    const entries = this.historyOf(id)?.children.filter(isChosen) ?? [];
+    for (const entry of entries) this.forgetEntry(id, idOf(entry), "");
   }
 
   private historyOf(id: string): XmlElement | undefined {

@@ -33,8 +33,6 @@ const ruleLevels = {
   "dampening is shared": 5,
   /** What a member has sent for a membership before its next statement is void, even if the label is the same again (inbox.ts). */
   "a statement ends a membership": 5,
-  /** A node that is off takes with it what the targets of its migrations know of these resources (lost-migrations.ts). */
-  "lost migrations are probed": 5,
   /** Which requests the CIB accepts (lib/pacemaker/cib/RULES.md "Beside release 0.1.0"). Depends on `spokenByAll`, not on the level in use. */
   "requests follow Pacemaker 3": 5,
 } as const;

@@ -1,9 +1,10 @@
 /** Probes check nodes where the state of a resource is unknown, before anything starts (RULES.md "Probes"). */
 import { mergeSort } from "../../../base/sorting.ts";
+import { MUST_PROBE } from "../../status/activity.ts";
 import { AgentRc } from "../../status/history.ts";
 import { Discovery } from "../../status/node-table.ts";
 import { Role } from "../../status/roles.ts";
-import { isActive, topOf } from "../../status/tree.ts";
+import { isActive, topOf, withoutInstance } from "../../status/tree.ts";
 import { order, orderProbe } from "../constraints/ordering.ts";
 import type { Action, Node, Rsc } from "../model.ts";
 import { Rel } from "../ordering/relation.ts";
@@ -14,16 +15,26 @@ import { requestAction } from "./table.ts";
 import { Task } from "./task.ts";
 import { orderAfterUnfencing } from "./unfencing.ts";
 
+function wantsProbes(plan: Plan, node: Node): boolean {
+  return plan.options.startupProbes && node.probesAllowed;
+}
+
+/** Returns whether the controller demands a probe, because a live migration may have brought the resource to this node. */
+function isDemanded(rsc: Rsc, node: Node): boolean {
+  const ids = node.attributes.get(MUST_PROBE)?.split(" ");
+  return ids?.includes(rsc.unique ? rsc.id : withoutInstance(rsc.id)) === true;
+}
+
 export function scheduleProbes(plan: Plan): void {
-  if (!plan.options.startupProbes) return;
+  const { startupProbes } = plan.options;
   for (const node of plan.nodes) {
     if (!node.online) {
-      if (node.kind === "remote" && connectionState(node) === "failed") {
+      if (startupProbes && node.kind === "remote" && connectionState(node) === "failed") {
         fenceNode(plan, node, "the connection is unrecoverable", false);
       }
       continue;
     }
-    if (node.unclean || !node.probesAllowed) continue;
+    if (node.unclean || !(wantsProbes(plan, node) || node.attributes.has(MUST_PROBE))) continue;
     for (const rsc of plan.resources) plan.kind(rsc).createProbe(plan, rsc, node);
   }
 }
@@ -100,7 +111,8 @@ export function probePrimitive(plan: Plan, rsc: Rsc, node: Node): boolean {
   if (!canExistOn(rsc, node)) return false;
   if (rsc.launcher !== undefined && !rsc.remoteConnection) return false;
   if (rsc.removed || rsc.known.has(node.index)) return false;
-  if (discoveryForbids(rsc, node) || guestForbids(plan, rsc, node)) return false;
+  const isWanted = wantsProbes(plan, node) && !discoveryForbids(rsc, node);
+  if (!(isWanted || isDemanded(rsc, node)) || guestForbids(plan, rsc, node)) return false;
   const key = rsc.keyOf(Task.monitor);
   const probe = requestAction(plan, rsc, key, Task.monitor, node, false);
   // Unmanaged resources are probed too.

@@ -21,7 +21,10 @@ function scenesOf(source: string, target: string) {
     `location blind vm resource-discovery=never 0: ${target}`,
   ];
   const faults = [...new Set([source, target, CONTROLLER])].flatMap((victim) =>
-    Object.keys(victim.startsWith("server") ? FAULTS : ANY_NODE).map((fault) => ({ victim, fault })),
+    Object.keys(victim.startsWith("server") ? FAULTS : ANY_NODE).map((fault) => ({
+      victim,
+      fault,
+    })),
   );
   return faults.flatMap((fault, row) =>
     Object.entries(STEPS).map(([step, [action]], column) => ({
@@ -29,8 +32,9 @@ function scenesOf(source: string, target: string) {
       wanted: action === "migrate_to" ? [undefined, source, third][(row + column) % 3] : undefined,
       more: options[(row + 2 * column) % 3],
       isRepeated: (row + column) % 2 === 0,
-      // Without fencing, a node that is out of sight may run anything (docs/limits.md "Live migration").
-      isFencing: /cut off|alone|corosync/.test(fault.fault) || Math.floor((row + column) / 2) % 2 === 0,
+      // Without fencing, a node that is out of sight may run anything (docs/limits.md "Known limits").
+      isFencing:
+        /cut off|alone|corosync/.test(fault.fault) || Math.floor((row + column) / 2) % 2 === 0,
     })),
   );
 }

@@ -21,7 +21,11 @@ function interrupted(differences, prepare?) {
 }
 
 function expectOnce(scene: Migrating, host: string): void {
-  expect({ ...scene.finish(), twice: scene.twice }).toEqual({ hosts: [host], shown: [host], twice: [] });
+  expect({ ...scene.finish(), twice: scene.twice }).toEqual({
+    hosts: [host],
+    shown: [host],
+    twice: [],
+  });
 }
 
 test.each([
@@ -32,11 +36,17 @@ test.each([
   ["the source is cut off without fencing", { fault: "is cut off", isFencing: false }],
   ["the source is a remote node", { source: "far", victim: "far" }],
   ["the source is a guest", { source: "guest", victim: "guest", wanted: "server7" }],
-  ["the target is a remote node, and loses its member", { target: "far", victim: "server6", wanted: "server7" }],
+  [
+    "the target is a remote node, and loses its member",
+    { target: "far", victim: "server6", wanted: "server7" },
+  ],
   ["the target is never probed", { more: BLIND, fault: "boots again at once" }],
   ["no node is probed", { more: "property enable-startup-probes=false", ...UNHURT }],
   ["the target probes while it is alone", { ...TARGET, fault: "boots again alone" }],
-  ["the target is cut off without fencing", { victim: "server8", fault: "is cut off", isFencing: false }],
+  [
+    "the target is cut off without fencing",
+    { victim: "server8", fault: "is cut off", isFencing: false },
+  ],
   ["the target has the entries of an earlier migration", { ...UNHURT, isRepeated: true }],
 ])("one copy: %s", (_, differences) => {
   expectOnce(interrupted(differences), { ...USUAL, ...differences }.wanted);
@@ -52,7 +62,9 @@ test("a migration goes on after its plan was aborted, without a probe", () => {
   const scene = interrupted({ ...UNHURT, wanted: undefined, isRepeated: true });
   scene.stage.configure("property cluster-recheck-interval=10min");
   expectOnce(scene, "server8");
-  const counts = ["migrate_from operation vm", "vm_monitor_0 on"].map((text) => scene.stage.count(text));
+  const counts = ["migrate_from operation vm", "vm_monitor_0 on"].map((text) =>
+    scene.stage.count(text),
+  );
   expect(counts).toEqual([1, 0]);
 });
 
@@ -80,9 +92,14 @@ test("a migration that was ended for lack of quorum is not shown as going on", (
   expectOnce(interrupted(fault), "server6");
 });
 
-describe.skipIf(isReleaseMissing("migrations beside the latest release"))("beside the latest release", () => {
-  test.each(["server7", "server8"])("on %s, the controller probes the target", (name) => {
-    const scene = interrupted({ fault: "boots again at once" }, (stage) => install(stage.node(name), "release"));
-    expectOnce(scene, "server6");
-  });
-});
+describe.skipIf(isReleaseMissing("migrations beside the latest release"))(
+  "beside the latest release",
+  () => {
+    test.each(["server7", "server8"])("on %s, the controller probes the target", (name) => {
+      const scene = interrupted({ fault: "boots again at once" }, (stage) =>
+        install(stage.node(name), "release"),
+      );
+      expectOnce(scene, "server6");
+    });
+  },
+);

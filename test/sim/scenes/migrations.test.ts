@@ -2,6 +2,7 @@
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { isReleaseMissing } from "../../releases/build.ts";
 import { install } from "../releases.ts";
+import { shown } from "./holding.ts";
 import { Migrating } from "./migrating.ts";
 
 setDefaultTimeout(60_000);
@@ -79,6 +80,19 @@ test("a migration that outlasts its agent's timeout is stopped on the source bef
   scene.stage.expectLog(`server7: Result of stop operation for vm on server7: ok {any}
     server8: Result of probe operation for vm on server8: not running {any}
     server6: Initiating start operation vm_start_0 on server6 {any}`);
+});
+
+test("without fencing, a resource waits for a remote target that is out of reach, and the status says so", () => {
+  const scene = interrupted({
+    target: "far",
+    victim: "far",
+    fault: "is cut off",
+    isFencing: false,
+  });
+  scene.stage.pass(40);
+  expect(scene.hosts).toEqual(["far"]);
+  expect(shown(scene.stage, "server6", "vm").monitor).toContain("vm may be running on far");
+  expectOnce(scene, "server6");
 });
 
 test("a resource that is deleted while it migrates stops on its target", () => {

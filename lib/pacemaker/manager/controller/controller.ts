@@ -279,7 +279,7 @@ export class Controller {
       mustStop: this.mustStop,
       stopsAll: this.stopsAll,
     });
-    this.waits.planned(this.port.doc(), this.input, abandoned);
+    this.waits.planned(known, this.input, abandoned);
     context.effect({
       kind: "compute",
       id,

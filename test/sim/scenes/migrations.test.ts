@@ -3,7 +3,8 @@ import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { isReleaseMissing } from "../../releases/build.ts";
 import { install } from "../releases.ts";
 import { shown } from "./holding.ts";
-import { Migrating } from "./migrating.ts";
+import { FAULTS, Migrating } from "./migrating.ts";
+import { DEVICE } from "./stage.ts";
 
 setDefaultTimeout(60_000);
 
@@ -95,11 +96,16 @@ test("without fencing, a resource waits for a remote target that is out of reach
   expectOnce(scene, "server6");
 });
 
-test("a resource that is deleted while it migrates stops on its target", () => {
-  const scene = interrupted({ ...UNHURT, isRepeated: true });
-  scene.stage.replace("primitive F stonith:fence_sim");
-  expect(scene.finish().hosts).toEqual([]);
-});
+test.each(["is left alone", "boots again at once"])(
+  "deleted while it migrates, it stops on its target if the source %s",
+  (fault) => {
+    const scene = interrupted({ fault: "is left alone", isRepeated: true });
+    scene.stage.replace(DEVICE);
+    scene.stage.pass(0.3);
+    FAULTS[fault](scene.stage, "server7");
+    expect(scene.finish().hosts).toEqual([]);
+  },
+);
 
 test("a migration that was ended for lack of quorum is not shown as going on", () => {
   const fault = { fault: "is cut off for 8 s", step: "early in migrate_to", isFencing: false };

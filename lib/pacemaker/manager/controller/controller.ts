@@ -245,7 +245,8 @@ export class Controller {
       this.current === "S_POLICY_ENGINE" || (this.running.all.length > 0 && this.mayOverlap);
     if (!isWanted || this.computation.isRunning) return;
     const isUrgent = this.mustStop || this.firstFencing.isDue(this.port.votes());
-    if (!this.maySchedule(isUrgent) || this.orphans.send(this.port.doc())) return;
+    if (!this.maySchedule(isUrgent)) return;
+    if (this.orphans.send(this.migrations.doubted(this.port.doc(), false))) return;
     if (this.pacing.begin(isUrgent)) this.computation.begin();
   }
 

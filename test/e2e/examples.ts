@@ -86,7 +86,8 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/(?<=\bplan )\d+/g, "{number}"],
   [/(?<=.)…|…(?=.)/g, "{any}"],
   [/(?<=-controld\.)\d+/g, "{number}"],
-  // The figures of a rehearsal.
+  // The figures of a plan and of a rehearsal.
+  [/(?<=outage |for )less than 1 s/g, "{any}"],
   [/(?<= {2})\d+(?:\.\d)? s(?= {2}|$)/gm, "{any}"],
   [/\b\d+(?= (?:failures in a cluster|minutes of))/g, "{number}"],
 ];

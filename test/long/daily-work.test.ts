@@ -35,8 +35,9 @@ describe.skipIf(skip !== undefined)("daily work", () => {
           `cibadmin --delete --xpath "//primitive[@id='web']//op[@name='monitor']"`,
         ),
     },
-    // Whether another user is refused shows in the output, which is compared.
-    translate: (command) => (command.startsWith("runuser") ? `${command} || true` : command),
+    // These refusals have exit codes of their own. Their text is compared.
+    translate: (command) =>
+      /^runuser .* (stonith_admin|corosync-cmapctl)/.test(command) ? `! ${command}` : command,
   };
 
   beforeAll(async () => {
@@ -44,6 +45,8 @@ describe.skipIf(skip !== undefined)("daily work", () => {
     await startNodes(lab);
     await allOnline(lab, "server6");
     await lab.must("server6", CLUSTER);
+    // A plan knows an outage only for services that have been stopped before.
+    await lab.must("server6", "crm_resource --wait && crm resource restart site");
   });
 
   afterAll(() => {

@@ -75,6 +75,7 @@ const FEATURES: readonly Module[] = [
   { folder: "install", mayImport: ["corosync/conf", "agents"] },
   { folder: "install/package", mayImport: ["base", "install"] },
   system("install/system"),
+  system("install/package/system", "install", "install/system"),
 
   { folder: "join", mayImport: ["base"] },
   system("join/system"),
@@ -101,7 +102,7 @@ const FEATURES: readonly Module[] = [
 
   { folder: "sbd", mayImport: ["base", "wire"] },
   system("sbd/system", "client"),
-  command("sbd/command", "sbd/system"),
+  command("sbd/command", "sbd/system", "daemon/remoted"),
 
   command(
     "setup/command",
@@ -162,7 +163,7 @@ export const modules: readonly Module[] = [
   { folder: "manual", mayImport: ["base", "cli", "corosync/conf", "pacemaker/cib", "crm"] },
   { folder: "client", mayImport: ["base", "wire", "cli", "pacemaker/cib"] },
   { folder: "runtime", mayImport: ["base", "wire", "cli"] },
-  { folder: "daemon/corosync", mayImport: ["base", "wire", "runtime", "corosync"] },
+  { folder: "daemon/corosync", mayImport: ["base", "wire", "cli", "runtime", "corosync"] },
   {
     folder: "daemon/pacemakerd",
     mayImport: [
@@ -172,13 +173,13 @@ export const modules: readonly Module[] = [
   },
   {
     folder: "daemon/remoted",
-    mayImport: ["base", "wire", "runtime", ...IN_DAEMONS, "daemon/pacemakerd"],
+    mayImport: ["base", "wire", "cli", "runtime", ...IN_DAEMONS, "daemon/pacemakerd"],
   },
   { folder: "simulator", mayImport: ["base", "wire", "corosync", "pacemaker", "qdevice"] },
   { folder: "tools", mayImport: FOR_COMMANDS },
   { folder: "tools/agents", mayImport: [...FOR_COMMANDS, "agents"] },
   // What if the network splits: the arithmetic of votes is that of corosync and the quorum device.
-  { folder: "tools/corosync", mayImport: [...FOR_COMMANDS, "corosync/quorum", "qdevice"] },
+  { folder: "tools/corosync", mayImport: [...FOR_COMMANDS, "tools", "corosync", "qdevice"] },
   {
     folder: "shell",
     mayImport: [...FOR_COMMANDS, "tools", "history/command", "report/command"],

@@ -1,6 +1,7 @@
-/** Tests that lib's directories form no cycle. */
+/** Tests that the directories of lib form no cycle, and that the entries of tools hold no logic. */
 import { expect, test } from "bun:test";
-import { modules } from "./layers.ts";
+import { readFileSync } from "node:fs";
+import { banned, modules } from "./layers.ts";
 
 const topOf = (folder: string): string => folder.split("/")[0] ?? "";
 
@@ -17,4 +18,39 @@ test("the top-level directories of lib form no cycle", () => {
     left = left.filter(([from, to]) => imported.has(from) && importing.has(to));
   }
   expect([...new Set(left.map((pair) => pair.join(" imports ")))]).toEqual([]);
+});
+
+const MOST_CHOICES = 3;
+
+/** Returns why a text is more than an entry, which has options and help, and makes one call or picks among a few. */
+function logicIn(text: string): readonly string[] {
+  const code = text.replace(
+    /\/\*[\s\S]*?\*\/|\/\/.*|(?<!from )"(?:[^"\\\n]|\\.)*"|'.*'|`(?:[^`\\]|\\.)*`/g,
+    "",
+  );
+  const choices = code.match(/\b(if|case)\b/g)?.length ?? 0;
+  return [
+    ...(code.match(/\b(for|while|try|catch|let|class)\b/g) ?? []),
+    ...banned.flatMap(({ word }) => word.exec(code)?.[0] ?? []),
+    ...(choices > MOST_CHOICES ? [`${choices} choices`] : []),
+  ];
+}
+
+test("an entry has no loop, variable, error handling or access to the machine, and few choices", () => {
+  const cmd = new URL("../cmd/", import.meta.url).pathname;
+  const entries = [...new Bun.Glob("*/*.ts").scanSync(cmd)];
+  expect(entries.length).toBeGreaterThan(0);
+  const found = entries.flatMap((path) =>
+    logicIn(readFileSync(cmd + path, "utf8")).map((what) => `cmd/${path}: ${what}; move it to lib`),
+  );
+  expect(found).toEqual([]);
+});
+
+test.each([
+  ['flag("all", "a", "Wait for all, if there are any"); // let it be', []],
+  ["for (const one of all) await use(one).catch(fail);", ["for", "catch"]],
+  ['import { rmSync } from "node:fs";', ['from "node:']],
+  ["if (a) b(); if (c) d(); if (e) f(); if (g) h();", ["4 choices"]],
+])("that check finds in %j: %j", (text, expected) => {
+  expect(logicIn(text)).toEqual(expected);
 });

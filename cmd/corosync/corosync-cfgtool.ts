@@ -1,194 +1,7 @@
-/** corosync-cfgtool: links, nodes, reload, shutdown; with the original's output and exit codes. */
-import { helpText } from "../../lib/cli/help.ts";
-import { defineTool, type Tool, type ToolResult } from "../../lib/cli/tool.ts";
-import { type CfgClient, CfgShutdown, connectCfg } from "../../lib/client/cfg.ts";
-import { type CmapClient, connectCmap } from "../../lib/client/cmap.ts";
-import { CorosyncError } from "../../lib/client/corosync.ts";
-import {
-  connectOrFail,
-  errorCode,
-  errorName,
-  failed,
-  isResult,
-  lastAction,
-  listedNodes,
-  wholeNumber,
-} from "../../lib/tools/corosync/services.ts";
-import { CsError } from "../../lib/wire/ipc/cs-error.ts";
-import type { LinkStatus } from "../../lib/wire/ipc/services-cfg.ts";
-import type { IpcTransport } from "../../lib/wire/ipc/transport.ts";
-
-const INIT = "Could not initialize corosync configuration API error";
-const KILL_REASON = "killed by administrator";
-/** Most links that a node can have. */
-const MAX_LINKS = 8;
-/** How often a shutdown is retried while corosync is busy, as in the original. */
-const MAX_RETRIES = 10;
-
-async function heading(cfg: CfgClient, cmap: CmapClient): Promise<string> {
-  const transport = (await cmap.getString("totem.transport")) ?? "knet";
-  return `Local node ID ${await cfg.localNodeId()}, transport ${transport}\n`;
-}
-
-/** Returns the nodes to show: those in the nodelist or, without one, all that have ever been members. */
-async function nodeIds(cmap: CmapClient): Promise<readonly number[]> {
-  const listed = [...(await listedNodes(cmap)).keys()];
-  if (listed.length > 0) return listed.toSorted((a, b) => a - b);
-  const members = await cmap.keys("runtime.members.");
-  const ids = members.flatMap((key) => {
-    const id = /^runtime\.members\.(\d+)\.status$/.exec(key)?.[1];
-    return id === undefined ? [] : [Number(id)];
-  });
-  return ids.toSorted((a, b) => a - b);
-}
-
-/** Returns the protocol that is shown after the number of a link: "udp" with knet, otherwise none. The original's map names only a transport that its file names. */
-async function linkProtocol(cmap: CmapClient): Promise<string> {
-  return ((await cmap.getString("totem.transport")) ?? "knet") === "knet" ? "udp" : "";
-}
-
-/** Returns the link that -i selects, or all links if it matches none, as in the original. */
-function chosenLinks(
-  links: readonly (LinkStatus | undefined)[],
-  wanted: string | undefined,
-): readonly number[] {
-  const numbers = links.flatMap((link, number) => (link === undefined ? [] : [number]));
-  const chosen = numbers.filter((n) => wanted === String(n) || wanted === links[n]?.source);
-  return chosen.length === 0 ? numbers : chosen;
-}
-
-async function showLinks(
-  cfg: CfgClient,
-  cmap: CmapClient,
-  brief: boolean,
-  wanted: string | undefined,
-): Promise<string> {
-  const local = await cfg.localNodeId();
-  const ids = await nodeIds(cmap);
-  const nodes = await Promise.all(
-    ids.map(async (id) => ({ id, status: await cfg.nodeStatus(id) })),
-  );
-  // The original's status of the local node has only link 0, so look at the other nodes first.
-  const others = nodes.toSorted((a, b) => Number(a.id === local) - Number(b.id === local));
-  const links = Array.from({ length: MAX_LINKS }, (_, number) =>
-    others.map(({ status }) => status?.links[number]).find((link) => link?.enabled === true),
-  );
-  const name = await linkProtocol(cmap);
-  let text = await heading(cfg, cmap);
-  for (const number of chosenLinks(links, wanted)) {
-    let codes = "";
-    let lines = "";
-    for (const { id, status } of nodes) {
-      const up = status?.links[number]?.connected === true;
-      const word = id === local ? "localhost" : up ? "connected" : "disconnected";
-      codes += id === local ? "n" : up ? "3" : "1";
-      lines += `\t\tnodeid: ${String(id).padStart(10)}:\t${word}\n`;
-    }
-    const status = brief ? `\tstatus\t= ${codes}\n` : `\tstatus:\n${lines}`;
-    text += `LINK ID ${number} ${name}\n\taddr\t= ${links[number]?.source ?? ""}\n${status}`;
-  }
-  return text;
-}
-
-async function showNodes(cfg: CfgClient, cmap: CmapClient): Promise<string> {
-  const local = await cfg.localNodeId();
-  const name = await linkProtocol(cmap);
-  const arrow = name === "" ? "" : "->";
-  let text = await heading(cfg, cmap);
-  for (const id of await nodeIds(cmap)) {
-    if (id === local) continue;
-    const status = await cfg.nodeStatus(id);
-    if (status === undefined) continue;
-    text += `nodeid: ${id} ${status.reachable ? "reachable" : "unreachable"}\n`;
-    for (const [number, link] of status.links.entries()) {
-      if (!link.enabled) continue;
-      const words = link.connected ? "enabled connected" : "enabled";
-      const ends = `${link.source}${arrow}${link.destination}`;
-      text += `   LINK: ${number} ${name} (${ends}) ${words} mtu: ${link.mtu}\n`;
-    }
-    text += "\n";
-  }
-  return text;
-}
-
-async function killNode(ipc: IpcTransport, id: number): Promise<ToolResult> {
-  const out = `Killing node ${id}\n`;
-  const result = await withCfg(ipc, String, async (cfg) => {
-    try {
-      await cfg.killNode(id, KILL_REASON);
-      return { exit: 0 };
-    } catch (error) {
-      return failed(`Could not kill node (error = ${errorName(error)})`);
-    }
-  });
-  return { ...result, out };
-}
-
-async function shutDown(
-  cfg: CfgClient,
-  force: boolean,
-  pause: (ms: number) => Promise<void>,
-): Promise<ToolResult> {
-  const out = "Shutting down corosync\n";
-  for (let left = MAX_RETRIES; ; left--) {
-    try {
-      await cfg.tryShutdown(force ? CfgShutdown.regardless : CfgShutdown.ask);
-      return { exit: 0, out };
-    } catch (error) {
-      const again = error instanceof CorosyncError && error.code === CsError.tryAgain;
-      if (!again || left === 0) {
-        return { exit: 1, out, err: `Could not shutdown (error = ${errorName(error)})\n` };
-      }
-      await pause(500);
-    }
-  }
-}
-
-async function showAddresses(cfg: CfgClient, id: number): Promise<ToolResult> {
-  const addresses = await cfg.nodeAddresses(id);
-  if (addresses.length === 0) return failed(`Could not get node address for nodeid ${id}`);
-  return { exit: 0, out: `${addresses.join(" ")}\n` };
-}
-
-async function withBoth(
-  ipc: IpcTransport,
-  show: (cfg: CfgClient, cmap: CmapClient) => Promise<string>,
-): Promise<ToolResult> {
-  return withCfg(ipc, String, async (cfg) => {
-    const cmap = await connectCmap(ipc);
-    return { exit: 0, out: await show(cfg, cmap) };
-  });
-}
-
-/** @param codeText shows the error code of a failed connection, by name or by number depending on the action */
-async function withCfg(
-  ipc: IpcTransport,
-  codeText: (code: number, name: string) => string,
-  act: (cfg: CfgClient) => Promise<ToolResult>,
-): Promise<ToolResult> {
-  const cfg = await connectOrFail(
-    () => connectCfg(ipc),
-    (name, code) => `${INIT} ${codeText(code, name)}`,
-  );
-  return isResult(cfg) ? cfg : act(cfg);
-}
-
-const byName = (_code: number, name: string) => name;
-
-async function reload(ipc: IpcTransport): Promise<ToolResult> {
-  const result = await withCfg(ipc, byName, async (cfg) => {
-    try {
-      await cfg.reload();
-      return { exit: 0, out: "Done\n" };
-    } catch (error) {
-      const err = `Could not reload configuration. Error ${errorName(error)}\n`;
-      return { exit: errorCode(error), err };
-    }
-  });
-  return { ...result, out: `Reloading corosync.conf...\n${result.out ?? ""}` };
-}
-
-const ACTIONS = ["status", "nodes", "reload", "reopen", "kill", "address", "shutdown"];
+/** The options and help of corosync-cfgtool. */
+import { letter } from "../../lib/cli/option-makers.ts";
+import { defineTool, type Tool } from "../../lib/cli/tool.ts";
+import { runCfgtool } from "../../lib/tools/corosync/cfg.ts";
 
 const cfgtool: Tool = defineTool({
   name: "corosync-cfgtool",
@@ -200,27 +13,15 @@ const cfgtool: Tool = defineTool({
     ["corosync-cfgtool -R", "Make all nodes read corosync.conf again"],
   ],
   options: [
-    { key: "status", short: ["s"], kind: "flag", help: "Show the status of this node's links" },
-    { key: "nodes", short: ["n"], kind: "flag", help: "Show the other nodes and their links" },
-    { key: "brief", short: ["b"], kind: "flag", help: "With -s: show one character per node" },
-    {
-      key: "link",
-      short: ["i"],
-      kind: "value",
-      value: "ADDRESS",
-      help: "With -s: show only the link with this address or number",
-    },
-    { key: "reload", short: ["R"], kind: "flag", help: "Reload corosync.conf on all nodes" },
-    { key: "reopen", short: ["L"], kind: "flag", help: "Reopen the log files" },
-    { key: "kill", short: ["k"], kind: "value", value: "NODEID", help: "Kill corosync on a node" },
-    {
-      key: "address",
-      short: ["a"],
-      kind: "value",
-      value: "NODEID",
-      help: "Show the addresses of a node",
-    },
-    { key: "shutdown", short: ["H"], kind: "flag", help: "Shut down corosync on this node" },
+    letter("status", "s", "Show the status of this node's links"),
+    letter("nodes", "n", "Show the other nodes and their links"),
+    letter("brief", "b", "With -s: show one character per node"),
+    letter("link", "i", "With -s: show only the link with this address or number", "ADDRESS"),
+    letter("reload", "R", "Reload corosync.conf on all nodes"),
+    letter("reopen", "L", "Reopen the log files"),
+    letter("kill", "k", "Kill corosync on a node", "NODEID"),
+    letter("address", "a", "Show the addresses of a node", "NODEID"),
+    letter("shutdown", "H", "Shut down corosync on this node"),
     {
       key: "force",
       long: ["force"],
@@ -228,7 +29,7 @@ const cfgtool: Tool = defineTool({
       help: "With -H: shut down even if a program that uses corosync objects",
     },
     // Only the last action counts, and -h is an action too.
-    { key: "usage", short: ["h"], kind: "flag", help: "Show this help and exit" },
+    letter("usage", "h", "Show this help and exit"),
     {
       key: "nothing",
       short: ["r"],
@@ -237,38 +38,7 @@ const cfgtool: Tool = defineTool({
       hidden: true,
     },
   ],
-  run: async (options, session): Promise<ToolResult> => {
-    const { ipc } = session;
-    const nodeIds = options.order.filter(({ key }) => key === "kill" || key === "address");
-    if (nodeIds.some(({ value }) => wholeNumber(value, 1) === undefined)) {
-      return failed("The nodeid was not valid, try a positive number");
-    }
-    const action = lastAction(options, [...ACTIONS, "usage"]);
-    const id = Number(action?.value);
-    switch (action?.key) {
-      case "status": {
-        const wanted = options.value("link");
-        return withBoth(ipc, (cfg, cmap) => showLinks(cfg, cmap, options.flag("brief"), wanted));
-      }
-      case "nodes":
-        return withBoth(ipc, showNodes);
-      case "reload":
-        return reload(ipc);
-      case "reopen":
-        return withCfg(ipc, byName, async (cfg) => {
-          await cfg.reopenLogs();
-          return { exit: 0 };
-        });
-      case "kill":
-        return killNode(ipc, id);
-      case "address":
-        return withCfg(ipc, String, (cfg) => showAddresses(cfg, id));
-      case "shutdown":
-        return withCfg(ipc, String, (cfg) => shutDown(cfg, options.flag("force"), session.sleep));
-      default:
-        return { exit: 0, out: helpText(cfgtool) };
-    }
-  },
+  run: (options, session) => runCfgtool(options, session, cfgtool),
 });
 
 export default cfgtool;

@@ -1,8 +1,10 @@
 /** corosync-qdevice-tool: shows what the quorum device of this node is doing. */
+
 import { helpText } from "../../lib/cli/help.ts";
+import { letter } from "../../lib/cli/option-makers.ts";
+import { lastAction } from "../../lib/cli/options.ts";
 import { defineTool, type Tool } from "../../lib/cli/tool.ts";
 import { askDaemon, questionOptions } from "../../lib/qdevice/command/daemon-question.ts";
-import { lastAction } from "../../lib/tools/corosync/services.ts";
 
 const tool: Tool = defineTool({
   name: "corosync-qdevice-tool",
@@ -11,10 +13,7 @@ const tool: Tool = defineTool({
   misuseOutput: "help",
   usage: "-s|-H [-v] [-p FILE]",
   examples: [["corosync-qdevice-tool -sv", "Show everything about the quorum device"]],
-  options: [
-    { key: "status", short: ["s"], kind: "flag", help: "Show the state of the quorum device" },
-    ...questionOptions,
-  ],
+  options: [letter("status", "s", "Show the state of the quorum device"), ...questionOptions],
   run: async (options) => {
     const command = lastAction(options, ["status", "shutdown"])?.key;
     if (command === undefined) return { exit: 1, out: helpText(tool) };

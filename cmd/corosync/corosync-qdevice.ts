@@ -1,69 +1,10 @@
-/** corosync-qdevice: asks the quorum device for its vote and passes it on to corosync. It runs on every node. */
-import { table } from "../../lib/base/table.ts";
-import { defineTool, type ParsedOptions, type Session } from "../../lib/cli/tool.ts";
+import { defineTool } from "../../lib/cli/tool.ts";
+import { clientDefaults, runClient } from "../../lib/qdevice/command/client.ts";
 import {
   daemonOptions,
-  numberSetting,
-  readSettingsOption,
-  runPlainDaemon,
   settingsOption,
   settingsText,
 } from "../../lib/qdevice/command/plain-daemon.ts";
-import { NODE_CERTIFICATES, SERVER_NAME } from "../../lib/qdevice/server/certificate-paths.ts";
-
-/** Names and defaults of `-S`. All but the first are the original's. */
-const defaults = {
-  certificate_file: NODE_CERTIFICATES.file,
-  net_nss_db_dir: NODE_CERTIFICATES.database,
-  net_nss_client_cert_nickname: NODE_CERTIFICATES.nickname,
-  net_nss_qnetd_cn: SERVER_NAME,
-  lock_file: "/run/corosync-qdevice/corosync-qdevice.pid",
-  local_socket_file: "/run/corosync-qdevice/corosync-qdevice.sock",
-  max_cs_try_again: "10",
-  votequorum_device_name: "Qdevice",
-  master_wins: "model",
-};
-
-/** Limits of the original that have no effect here. */
-const withoutEffect = [
-  ...["net_heartbeat_interval_min", "net_heartbeat_interval_max", "net_test_algorithm_enabled"],
-  ...["local_socket_backlog", "ipc_max_clients", "ipc_max_receive_size", "ipc_max_send_size"],
-];
-
-const masterWords = table<boolean>({ on: true });
-
-async function run(options: ParsedOptions, session: Session) {
-  const settings = readSettingsOption(options, defaults, withoutEffect);
-  const name = "corosync-qdevice";
-  const daemon = {
-    name,
-    pidFile: settings.lock_file,
-    run: async (terminal: ((text: string) => void) | undefined, onReady: () => void) => {
-      const { runQdevice } = await import("../../lib/qdevice/client/system/daemon.ts");
-      const { openPlainLog } = await import("../../lib/qdevice/system/plain-log.ts");
-      const { readIdentity } = await import("../../lib/qdevice/system/pem-file.ts");
-      const paths = {
-        file: settings.certificate_file,
-        database: settings.net_nss_db_dir,
-        nickname: settings.net_nss_client_cert_nickname,
-      };
-      const log = openPlainLog(name, terminal, options.count("debug") > 0);
-      const warn = (text: string) =>
-        log({ kind: "log", level: "warning", subsystem: "QDEVICE", text });
-      return runQdevice({
-        deviceName: settings.votequorum_device_name,
-        masterWins: masterWords[settings.master_wins] === true,
-        patienceSeconds: numberSetting("max_cs_try_again", settings.max_cs_try_again),
-        identity: await readIdentity(session, paths, false, warn),
-        serverName: settings.net_nss_qnetd_cn,
-        toolSocket: settings.local_socket_file,
-        log,
-        onReady,
-      });
-    },
-  };
-  return runPlainDaemon(daemon, options, session);
-}
 
 export default defineTool({
   name: "corosync-qdevice",
@@ -73,17 +14,17 @@ export default defineTool({
   usage: "[-f] [-d] [-S NAME=VALUE,...]",
   description: `Runs on every node of a cluster with a section quorum.device in corosync.conf, which has all of its settings. It needs a running corosync, and a host outside the cluster with corosync-qnetd. corosync-qdevice-tool shows whether this node has the vote.
 
-${settingsText(defaults)}`,
+${settingsText(clientDefaults)}`,
   files: [
     [
-      defaults.certificate_file,
+      clientDefaults.certificate_file,
       "The cluster's certificate (common name: the name of the cluster), its key, and the certificate of the authority. The same on all nodes.",
     ],
     [
-      defaults.net_nss_db_dir,
+      clientDefaults.net_nss_db_dir,
       "Without that file: the same in an NSS database, as corosync-qdevice-net-certutil(8) and the original make it.",
     ],
   ],
   options: [...daemonOptions, settingsOption],
-  run,
+  run: runClient,
 });

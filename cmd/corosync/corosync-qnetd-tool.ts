@@ -1,8 +1,10 @@
 /** corosync-qnetd-tool: shows which clusters use the server of quorum devices on this host. */
+
 import { helpText } from "../../lib/cli/help.ts";
+import { letter } from "../../lib/cli/option-makers.ts";
+import { lastAction } from "../../lib/cli/options.ts";
 import { defineTool, type Tool } from "../../lib/cli/tool.ts";
 import { askDaemon, questionOptions } from "../../lib/qdevice/command/daemon-question.ts";
-import { lastAction } from "../../lib/tools/corosync/services.ts";
 
 const tool: Tool = defineTool({
   name: "corosync-qnetd-tool",
@@ -13,15 +15,9 @@ const tool: Tool = defineTool({
   usage: "-s|-l|-H [-v] [-c CLUSTER] [-p FILE]",
   examples: [["corosync-qnetd-tool -lv", "Show all connected nodes, and how the server decided"]],
   options: [
-    { key: "status", short: ["s"], kind: "flag", help: "Show the state of the server" },
-    { key: "list", short: ["l"], kind: "flag", help: "List the connected nodes" },
-    {
-      key: "cluster",
-      short: ["c"],
-      kind: "value",
-      value: "CLUSTER",
-      help: "With -l: only this cluster",
-    },
+    letter("status", "s", "Show the state of the server"),
+    letter("list", "l", "List the connected nodes"),
+    letter("cluster", "c", "With -l: only this cluster", "CLUSTER"),
     ...questionOptions,
   ],
   run: async (options) => {

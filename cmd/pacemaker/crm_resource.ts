@@ -2,54 +2,10 @@
 
 import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
-import { exitCode, exitOfResult } from "../../lib/base/result-code.ts";
-import { table } from "../../lib/base/table.ts";
-import { element } from "../../lib/base/xml/node.ts";
 import { flag, list, optional, value } from "../../lib/cli/option-makers.ts";
-import {
-  defineTool,
-  type OptionSpec,
-  type ParsedOptions,
-  type Session,
-  type ToolResult,
-} from "../../lib/cli/tool.ts";
-import { CibSourceError, resultCodeOf } from "../../lib/client/cib-error.ts";
-import { type CibSource, openCib } from "../../lib/client/cib-source.ts";
-import { ManagerError } from "../../lib/client/pacemaker.ts";
-import type { CibDoc } from "../../lib/pacemaker/cib/document.ts";
-import { readStatus } from "../../lib/pacemaker/status/status.ts";
-import { clusterInstant } from "../../lib/tools/host/local-time.ts";
-import { logStatus } from "../../lib/tools/monitor/status-log.ts";
-import { listOptions } from "../../lib/tools/output/list-options.ts";
-import { outputOptions, type ToolOutput, withOutput } from "../../lib/tools/output/tool-output.ts";
-import {
-  agentActions,
-  agentOptionProblem,
-  runNamedAgent,
-  runResourceAgent,
-} from "../../lib/tools/resource/agent-action.ts";
-import { agentQueries, queryAgents } from "../../lib/tools/resource/agent-lists.ts";
-import { listConstraints } from "../../lib/tools/resource/constraints.ts";
-import {
-  change,
-  configId,
-  type ResourceContext,
-  wantedResource,
-} from "../../lib/tools/resource/context.ts";
-import { digests } from "../../lib/tools/resource/digests.ts";
-import { cleanUp, fail, waitSettled } from "../../lib/tools/resource/history.ts";
-import { deleteParameter, setParameter, setProperty } from "../../lib/tools/resource/parameters.ts";
-import {
-  getParameter,
-  getProperty,
-  listOperations,
-  listRaw,
-  list as listResources,
-  locate,
-  queryXml,
-} from "../../lib/tools/resource/queries.ts";
-import { ban, clear, move } from "../../lib/tools/resource/relocate.ts";
-import { restart } from "../../lib/tools/resource/restart.ts";
+import { defineTool, type OptionSpec } from "../../lib/cli/tool.ts";
+import { outputOptions, withOutput } from "../../lib/tools/output/tool-output.ts";
+import { runResource } from "../../lib/tools/resource/commands.ts";
 
 const QUERIES = "Queries";
 const COMMANDS = "Commands";
@@ -171,139 +127,6 @@ const options: readonly OptionSpec[] = [
   ...outputOptions,
 ];
 
-async function remove(context: ResourceContext): Promise<number> {
-  const type = context.given.value("resource-type");
-  if (context.given.value("resource") === undefined) {
-    throw new CrmError("Must supply a resource ID with -r/--resource", Exit.usage);
-  }
-  if (type === undefined)
-    throw new CrmError("You need to specify a resource type with -t", Exit.usage);
-  const data = element(type, { id: configId(wantedResource(context)) });
-  await change(context, { op: "cib_delete", section: "resources", data });
-  return Exit.ok;
-}
-
-type Command = (context: ResourceContext, value: string) => number | Promise<number>;
-
-/** The commands and their implementations. If several are given, the last one counts. */
-const commands = table<Command>({
-  list: listResources,
-  "list-raw": listRaw,
-  "list-cts": listRaw,
-  "list-operations": (c) => listOperations(c, false),
-  "list-all-operations": (c) => listOperations(c, true),
-  "query-xml": (c) => queryXml(c, false),
-  "query-xml-raw": (c) => queryXml(c, true),
-  "get-parameter": getParameter,
-  "get-property": getProperty,
-  locate,
-  constraints: (c) => listConstraints(c, false),
-  stack: (c) => listConstraints(c, true),
-  why: async (c) => (await import("../../lib/tools/resource/why.ts")).why(c),
-  cleanup: (c) => cleanUp(c, true),
-  refresh: (c) => cleanUp(c, false),
-  "set-parameter": setParameter,
-  "set-property": setProperty,
-  "delete-parameter": deleteParameter,
-  move,
-  ban,
-  clear,
-  delete: remove,
-  digests,
-  fail,
-  restart,
-  wait: (context) => waitSettled(context),
-  ...Object.fromEntries(
-    Object.keys(agentActions).map((name): [string, Command] => [
-      name,
-      (c, level) => runResourceAgent(c, name, level),
-    ]),
-  ),
-});
-
-interface Chosen {
-  readonly name: string;
-  readonly command: Command;
-  readonly value: string;
-}
-
-function commandOf(given: ParsedOptions): Chosen {
-  const last = given.order.findLast((o) => commands[o.key] !== undefined);
-  const name = last?.key ?? "list";
-  return { name, command: commands[name] ?? listResources, value: last?.value ?? "" };
-}
-
-async function opened(given: ParsedOptions, session: Session): Promise<CibSource> {
-  try {
-    return await openCib(session, { file: given.value("xml-file") });
-  } catch (error) {
-    const rc = resultCodeOf(error);
-    if (rc === undefined) throw error;
-    const exit = exitOfResult(rc);
-    const head = `Could not connect to the CIB: ${(error as Error).message}`;
-    throw new CrmError(`${head}\nError performing operation: ${exitCode(exit).text}`, exit);
-  }
-}
-
-async function currentCib(source: CibSource, output: ToolOutput): Promise<CibDoc> {
-  try {
-    return await source.document();
-  } catch (error) {
-    if (!(error instanceof CibSourceError)) throw error;
-    output.error(`Could not obtain the current CIB: ${error.message}`);
-    const text = `Error performing operation: ${exitCode(error.exit).text}`;
-    throw new CrmError(text, error.exit);
-  }
-}
-
-async function run(given: ParsedOptions, session: Session): Promise<ToolResult> {
-  const list = given.value("list-options");
-  // Like an error of the option parser, this is reported as text in every output format.
-  if (list !== undefined && list !== "primitive" && list !== "fencing") {
-    throw new CrmError("Error parsing option --list-options", Exit.usage);
-  }
-  return withOutput(given, session, async (output) => {
-    const takesOverrides = ["digests", ...Object.keys(agentActions)].includes(
-      commandOf(given).name,
-    );
-    if (given.positionals.length > 0 && !takesOverrides) {
-      const words = given.positionals.map(
-        (w, i) => `[${i + 1} of ${given.positionals.length}] ${w}`,
-      );
-      throw new CrmError(`non-option ARGV-elements:\n${words.join("\n")}`, Exit.usage);
-    }
-    if (given.flag("expired") && !given.flag("clear")) {
-      throw new CrmError("--expired requires --clear or -U", Exit.usage);
-    }
-    if (list !== undefined) {
-      return output.finish(listOptions(output, list, given.flag("all")));
-    }
-    const agentQuery = given.order.findLast((o) => agentQueries[o.key] !== undefined);
-    if (agentQuery !== undefined) {
-      const { key, value: subject } = agentQuery;
-      return output.finish(await queryAgents(session, output, key, subject));
-    }
-    const { name, command, value: word } = commandOf(given);
-    const problem = agentOptionProblem(given, name);
-    if (problem !== undefined) throw new CrmError(problem, Exit.usage);
-    if (given.value("agent") !== undefined) {
-      return output.finish(await runNamedAgent(given, session, output, name, word));
-    }
-    const source = await opened(given, session);
-    try {
-      const doc = await currentCib(source, output);
-      const status = readStatus(doc, clusterInstant(session));
-      logStatus(given, session, status);
-      return output.finish(await command({ given, session, source, output, status }, word));
-    } catch (error) {
-      if (!(error instanceof ManagerError)) throw error;
-      throw new CrmError(`Error performing operation: ${error.message}`, error.exit);
-    } finally {
-      source.close();
-    }
-  });
-}
-
 export default defineTool({
   name: "crm_resource",
   summary: "Query and manage resources",
@@ -320,5 +143,11 @@ export default defineTool({
     ],
   ],
   options,
-  run,
+  run: async (given, session) => {
+    // Like an error of the option parser, this is reported as text in every output format.
+    if (!["primitive", "fencing"].includes(given.value("list-options") ?? "primitive")) {
+      throw new CrmError("Error parsing option --list-options", Exit.usage);
+    }
+    return await withOutput(runResource)(given, session);
+  },
 });

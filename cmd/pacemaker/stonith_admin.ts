@@ -1,67 +1,9 @@
-/** stonith_admin: fences nodes, and shows devices and history. It works with this node's fencer, ours or Pacemaker's. */
-import { CrmError } from "../../lib/base/error.ts";
-import { Exit } from "../../lib/base/exit.ts";
-import { table } from "../../lib/base/table.ts";
+/** The options and help of stonith_admin. */
+
 import { flag, list, value } from "../../lib/cli/option-makers.ts";
-import {
-  defineTool,
-  type ParsedOptions,
-  type Session,
-  type ToolResult,
-} from "../../lib/cli/tool.ts";
-import { metadata, validate } from "../../lib/tools/fencing/agents.ts";
-import {
-  deregister,
-  deregisterLevel,
-  listFor,
-  listInstalled,
-  listRegistered,
-  listTargets,
-  query,
-  register,
-  registerLevel,
-} from "../../lib/tools/fencing/devices.ts";
-import type { FencingCommand } from "../../lib/tools/fencing/job.ts";
-import {
-  confirm,
-  fence,
-  history,
-  last,
-  reboot,
-  unfence,
-} from "../../lib/tools/fencing/operations.ts";
+import { defineTool } from "../../lib/cli/tool.ts";
+import { runFencingCommand } from "../../lib/tools/fencing/commands.ts";
 import { htmlOptions, outputOptions, withOutput } from "../../lib/tools/output/tool-output.ts";
-
-const commands = table<FencingCommand>({
-  register,
-  deregister,
-  "register-level": registerLevel,
-  "deregister-level": deregisterLevel,
-  "list-installed": listInstalled,
-  "list-registered": listRegistered,
-  list: listFor,
-  "list-targets": listTargets,
-  metadata,
-  query,
-  history,
-  last,
-  validate,
-  fence,
-  unfence,
-  reboot,
-  confirm,
-});
-
-async function run(given: ParsedOptions, session: Session): Promise<ToolResult> {
-  return withOutput(given, session, async (output) => {
-    const chosen = given.order.findLast(({ key }) => commands[key] !== undefined);
-    const command = commands[chosen?.key ?? ""];
-    if (chosen === undefined || command === undefined) {
-      throw new CrmError("No command given; see --help", Exit.usage);
-    }
-    return output.finish(await command({ given, session, output }, chosen.value));
-  });
-}
 
 const QUERIES = "Queries";
 const FENCING = "Fencing";
@@ -125,5 +67,5 @@ export default defineTool({
     ...outputOptions,
     ...htmlOptions,
   ],
-  run,
+  run: withOutput(runFencingCommand),
 });

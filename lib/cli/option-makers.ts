@@ -1,6 +1,6 @@
 /**
- * Shorthands for rows of an option table: options with one long name, which is also their key, and at most one letter. Other
- * options are written out as an OptionSpec.
+ * Shorthands for rows of an option table: options with one long name, which is also their key, and at most one letter, or with only
+ * a letter. Other options are written out as an OptionSpec.
  */
 import type { OptionSpec } from "./tool.ts";
 
@@ -65,4 +65,10 @@ export function optional(
   group?: string,
 ): OptionSpec {
   return { ...named(key, short, help, group), kind: "optional", value: word };
+}
+
+/** An option of corosync's tools, which has no long name. With `word`, it takes a value. */
+export function letter(key: string, short: string, help: string, word?: string): OptionSpec {
+  const named = { key, short: [short], help };
+  return word === undefined ? { ...named, kind: "flag" } : { ...named, kind: "value", value: word };
 }

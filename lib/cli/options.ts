@@ -192,3 +192,11 @@ export function passThrough(args: readonly string[]): ParsedOptions {
     words: args,
   };
 }
+
+/** Returns the last of these options on the command line, which is the one that counts, as in the originals. */
+export function lastAction(
+  options: ParsedOptions,
+  keys: readonly string[],
+): { readonly key: string; readonly value: string } | undefined {
+  return options.order.findLast(({ key }) => keys.includes(key));
+}

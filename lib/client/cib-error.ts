@@ -37,3 +37,10 @@ export function resultCodeOf(error: unknown): number | undefined {
 export function failureText(rc: number, error: unknown): string {
   return rc === Rc.unpackError ? `${resultText(rc)} (${messageOf(error)})` : resultText(rc);
 }
+
+/** Throws an error from opening or reading a CIB again, as `what: reason`, and any other error as it is. */
+export function failWith(what: string, error: unknown): never {
+  const rc = resultCodeOf(error);
+  if (rc === undefined) throw error;
+  throw new CrmError(`${what}: ${failureText(rc, error)}`, exitOfResult(rc));
+}

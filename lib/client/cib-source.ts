@@ -243,3 +243,13 @@ function documentOf(answer: CibAnswer): CibDoc {
   }
   return cibDoc(answer.result);
 }
+
+/** Reads the whole CIB once, as far as the session's user can read it, and leaves no connection open. */
+export async function currentCib(session: Session): Promise<CibDoc> {
+  const source = await openCib(session, { readOnly: true });
+  try {
+    return await source.document();
+  } finally {
+    source.close();
+  }
+}

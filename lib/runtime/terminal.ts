@@ -14,3 +14,8 @@ export function isTerminal(stream: keyof typeof descriptors): boolean {
 export function terminalColumns(): number | undefined {
   return isTerminal("stdout") ? process.stdout.columns : undefined;
 }
+
+/** Waits until this letter arrives on stdin, or stdin ends. */
+export async function untilTyped(letter: string): Promise<void> {
+  for await (const chunk of process.stdin) if (String(chunk).includes(letter)) return;
+}

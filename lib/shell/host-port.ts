@@ -10,7 +10,8 @@ import { parseXmlBytes } from "../base/xml/parse.ts";
 import type { Session } from "../cli/tool.ts";
 import { readInputFile } from "../client/input-file.ts";
 import type { HostPort } from "../crm/ports.ts";
-import { nodeFs, nodeOs, nodePath } from "../runtime/engine/builtin.ts";
+import { nodeFs, nodePath } from "../runtime/engine/builtin.ts";
+import { editText } from "../tools/host/editor.ts";
 
 const FILTER_TIMEOUT_MS = 60_000;
 
@@ -86,20 +87,7 @@ export class ShellHost implements HostPort {
     throw new CrmError(`${command}: exit status ${done.exit} ${done.stderr.trim()}`.trimEnd());
   }
 
-  async edit(text: string, suffix: string, editor: string): Promise<string | undefined> {
-    const { join } = nodePath();
-    const folder = nodeFs().mkdtempSync(join(nodeOs().tmpdir(), "crm-"));
-    const file = join(folder, `edit${suffix}`);
-    try {
-      await this.session.writeFile(file, text, 0o600);
-      const { runInForeground } = await import("../runtime/foreground.ts");
-      const exit = await runInForeground(["/bin/sh", "-c", `${editor} "$1"`, "sh", file]);
-      if (exit !== 0) return undefined;
-      // To refuse the encoding of the editor would lose the user's work.
-      const edited = decodeText(await this.session.readFile(file, inputs.text));
-      return text.isWellFormed() ? withoutKeptBytes(edited) : edited;
-    } finally {
-      nodeFs().rmSync(folder, { recursive: true, force: true });
-    }
+  edit(text: string, suffix: string, editor: string): Promise<string | undefined> {
+    return editText(this.session, text, suffix, editor);
   }
 }

@@ -11,7 +11,7 @@ import { selfCommand } from "../../runtime/command-line.ts";
 import { machineMs } from "../../runtime/ffi/machine-clock.ts";
 import { pidOfSbd } from "../../runtime/pidfile.ts";
 import { serviceVariables, type Variables } from "../../runtime/service-settings.ts";
-import { canResetMachine, resetMachine, type WatchdogDevice } from "../../runtime/watchdog.ts";
+import { canResetMachine, resetMachine, WatchdogDevice } from "../../runtime/watchdog.ts";
 import { NO_LEASE, type RemoteGuard } from "../../wire/remote/lease.ts";
 import { sbdMode } from "../pacemakerd/sbd-watch.ts";
 import { sbdTimeoutMs, spareSettings, watchdogSettings } from "../pacemakerd/watchdog-settings.ts";
@@ -153,4 +153,13 @@ export class LeaseKeeper {
       this.complain(`The watchdog cannot be used: ${Buffer.from(data).toString().trim()}`);
     }
   }
+}
+
+/** The helper process: keeps the lease that stdin renews, with the watchdog at `path` if there is one. */
+export function serveLease(path: string | undefined, seconds: number): Promise<void> {
+  return keepLease(
+    console,
+    undefined,
+    path === undefined ? undefined : new WatchdogDevice(path, seconds),
+  );
 }

@@ -4,6 +4,7 @@ import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { listText } from "../../base/list-text.ts";
 import type { Session } from "../../cli/tool.ts";
+import { currentCib } from "../../client/cib-source.ts";
 import { askHosts } from "../../client/host-exchange.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import { confPath } from "../../corosync/conf/path.ts";
@@ -14,7 +15,7 @@ import { runTool } from "../../tools/run-tool.ts";
 import type { HostQuestion } from "../../wire/host-exchange.ts";
 import { type ChangeState, type RingChange, readChangeState } from "../../wire/ring-change.ts";
 import { isReversal, nextChangeStep, reversed } from "./change-steps.ts";
-import { currentCib, nodesWithoutVote, onlineNodes } from "./cluster-facts.ts";
+import { nodesWithoutVote, onlineNodes } from "./cluster-facts.ts";
 import { configOf } from "./node-changes.ts";
 import { hasNeverArrived, secondCopyRisk } from "./removal-risks.ts";
 

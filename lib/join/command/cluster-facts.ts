@@ -2,7 +2,7 @@
 
 import type { Instant } from "../../base/time/instant.ts";
 import type { Session } from "../../cli/tool.ts";
-import { openCib } from "../../client/cib-source.ts";
+import { currentCib } from "../../client/cib-source.ts";
 import { connectController } from "../../client/controller.ts";
 import { connectVotequorum } from "../../client/votequorum.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
@@ -12,15 +12,6 @@ import { ringKnowledge } from "../../tools/corosync/ring-knowledge.ts";
 import type { VoteFacts } from "../../tools/corosync/votes.ts";
 import { clusterInstant } from "../../tools/host/local-time.ts";
 import { VotequorumFlag } from "../../wire/ipc/services-votequorum.ts";
-
-export async function currentCib(session: Session): Promise<CibDoc> {
-  const source = await openCib(session, { readOnly: true });
-  try {
-    return await source.document();
-  } finally {
-    source.close();
-  }
-}
 
 export interface CibAndVotes {
   readonly doc: CibDoc;

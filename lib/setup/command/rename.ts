@@ -2,8 +2,8 @@
 import { CrmError } from "../../base/error.ts";
 import { attr, type XmlElement } from "../../base/xml/node.ts";
 import { findCursor, rootCursor } from "../../base/xml/path.ts";
+import { currentCib } from "../../client/cib-source.ts";
 import { withValue } from "../../corosync/conf/edit.ts";
-import { currentCib } from "../../join/command/cluster-facts.ts";
 import { changedConf } from "../../join/command/node-changes.ts";
 import {
   makeChange,

@@ -156,3 +156,13 @@ export class AttributeAccess {
     return true;
   }
 }
+
+/** Opens the CIB for `act`, and closes it afterwards. */
+export async function withAttributes<T>(
+  session: Session,
+  act: (access: AttributeAccess) => Promise<T>,
+  sync?: AttributeRequest["sync"],
+): Promise<T> {
+  const access = await AttributeAccess.open(session, sync);
+  return await act(access).finally(() => access.close());
+}

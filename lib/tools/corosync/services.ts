@@ -1,5 +1,5 @@
 /** Shared by corosync's tools: errors of its services, and names of nodes. */
-import type { ParsedOptions, ToolResult } from "../../cli/tool.ts";
+import type { ToolResult } from "../../cli/tool.ts";
 import type { CmapClient } from "../../client/cmap.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import { CsError } from "../../wire/ipc/cs-error.ts";
@@ -58,14 +58,6 @@ export async function connectOrFail<T>(
 export function wholeNumber(word: string, minimum: 0 | 1): number | undefined {
   const value = Number(word);
   return /^\d+$/.test(word) && value >= minimum && value <= 0x7fffffff ? value : undefined;
-}
-
-/** Returns the last of these options on the command line, which is the one that counts, as in the originals. */
-export function lastAction(
-  options: ParsedOptions,
-  keys: readonly string[],
-): { readonly key: string; readonly value: string } | undefined {
-  return options.order.findLast(({ key }) => keys.includes(key));
 }
 
 export function isResult(value: object): value is ToolResult {

@@ -2,14 +2,20 @@
  * The options of each Pacemaker daemon. crmsh and pcs query them with `pacemaker-based metadata`, and the same for `-controld`,
  * `-fenced` and `-schedulerd`. Here all these daemons are one process, so only this query remains.
  */
+
+import { FEATURES, originalVersions } from "../../base/original-versions.ts";
+import { VERSION } from "../../base/version.ts";
 import { element, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
+import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
 import { fencingParameters } from "../../pacemaker/cib/fencing-parameters.ts";
 import {
   type ClusterOption,
   clusterOptions,
   type OptionType,
 } from "../../pacemaker/cib/options.ts";
+import { OUR_FEATURE_SET } from "../../pacemaker/cib/schema.ts";
+import type { ToolOutput } from "../output/tool-output.ts";
 
 const basedOptions: ReadonlySet<string> = new Set(["enable-acl", "cluster-ipc-limit"]);
 
@@ -102,4 +108,20 @@ export function daemonMetadata(name: DaemonName, version: string): string {
     element("parameters", {}, options.map(parameter)),
   ]);
   return `<?xml version="1.0"?>\n${writeXml(root)}`;
+}
+
+export async function showFeatures(
+  _given: ParsedOptions,
+  _session: Session,
+  output: ToolOutput,
+): Promise<ToolResult> {
+  const { pacemaker } = originalVersions;
+  const build = `Quorate ${VERSION}`;
+  output.line(
+    `Pacemaker ${pacemaker} (${build})\n Supporting v${OUR_FEATURE_SET}: ${FEATURES.join(" ")}`,
+  );
+  const rows = FEATURES.map((name) => element("feature", {}, [], name));
+  const attrs = { version: pacemaker, build, feature_set: OUR_FEATURE_SET };
+  output.xml(element("pacemakerd", attrs, [element("features", {}, rows)]));
+  return output.finish(0);
 }

@@ -74,7 +74,7 @@ export function renderStatus(
   const now = session.clusterTime();
   const status = readStatus(snapshot.doc, localInstant(now));
   // Messages on stderr would disturb a display that keeps running.
-  if (isOnce) logStatus(given, session, status);
+  if (isOnce) logStatus(given.count("verbose"), session, status);
   const view = filtered(status, snapshot.fencing, given);
   if (given.flag("simple-status")) {
     const simple = view.form === "classic" ? classicSimpleStatus : currentSimpleStatus;

@@ -1,8 +1,7 @@
 /** What the command line of crm_mon asks for, and the display settings that follow from it. */
 import { CrmError, isRejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
-import { isTrue } from "../../base/truth.ts";
-import type { ParsedOptions, Session } from "../../cli/tool.ts";
+import type { ParsedOptions } from "../../cli/tool.ts";
 import { type Display, defaultDisplay } from "../../pacemaker/view/display.ts";
 import { FencingLevel } from "../../pacemaker/view/fencing.ts";
 import {
@@ -22,11 +21,6 @@ export interface StatusRequest {
   readonly fencingLevel: number;
   /** The status is shown once and not followed. */
   readonly isOnce: boolean;
-}
-
-/** Returns whether the user asked for the messages that come up while a status is read, with -V or PCMK_stderr. */
-export function wantsMessages(given: ParsedOptions, session: Session): boolean {
-  return given.count("verbose") > 0 || isTrue(session.env["PCMK_stderr"]);
 }
 
 /** Returns the sections to which --include and --exclude are applied. */

@@ -2,12 +2,13 @@
  * The output of Pacemaker's tools: text, XML, JSON or HTML on stdout, as --output-as asks. Errors go to stderr as `TOOL: text`
  * or, in XML and JSON, become part of the result.
  */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit, type ExitCode } from "../../base/exit.ts";
 import { exitOfResult } from "../../base/result-code.ts";
 import { CDATA, element, type XmlElement } from "../../base/xml/node.ts";
 import { count, flag, value } from "../../cli/option-makers.ts";
-import type { OptionSpec, ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
+import type { OptionSpec, ParsedOptions, Session, Tool, ToolResult } from "../../cli/tool.ts";
 import { resultCodeOf } from "../../client/cib-error.ts";
 import { escapeHtml, htmlPage, type PageSettings } from "../../pacemaker/render/html-page.ts";
 import { ApiVersion, resultXml } from "../../pacemaker/render/result.ts";
@@ -194,30 +195,30 @@ export class ToolOutput {
   }
 }
 
-/** Runs the body of a tool and turns expected errors into a result in the requested format. */
-export async function withOutput(
-  options: ParsedOptions,
-  session: Session,
-  body: (output: ToolOutput) => Promise<ToolResult>,
-): Promise<ToolResult> {
-  const output = new ToolOutput(options, session);
-  let result: ToolResult;
-  try {
-    result = await body(output);
-  } catch (error) {
-    if (error instanceof PlainError) {
-      output.error(error.message);
-      result = output.finish(error.exit);
-    } else if (error instanceof CrmError) {
-      result = output.finish(error.exit, error.message);
-    } else {
-      const rc = resultCodeOf(error);
-      if (rc === undefined) throw error;
-      result = output.finish(exitOfResult(rc), (error as Error).message);
+/** Returns the `run` of a tool, which turns the expected errors of `body` into a result in the requested format. */
+export function withOutput(
+  body: (options: ParsedOptions, session: Session, output: ToolOutput) => Promise<ToolResult>,
+): Tool["run"] {
+  return async (options, session) => {
+    const output = new ToolOutput(options, session);
+    let result: ToolResult;
+    try {
+      result = await body(options, session, output);
+    } catch (error) {
+      if (error instanceof PlainError) {
+        output.error(error.message);
+        result = output.finish(error.exit);
+      } else if (error instanceof CrmError) {
+        result = output.finish(error.exit, error.message);
+      } else {
+        const rc = resultCodeOf(error);
+        if (rc === undefined) throw error;
+        result = output.finish(exitOfResult(rc), (error as Error).message);
+      }
     }
-  }
-  const path = options.value("output-to");
-  if (path === undefined || path === "-") return result;
-  await session.writeFile(path, result.out ?? "");
-  return { ...result, out: "" };
+    const path = options.value("output-to");
+    if (path === undefined || path === "-") return result;
+    await session.writeFile(path, result.out ?? "");
+    return { ...result, out: "" };
+  };
 }

@@ -8,7 +8,7 @@ import { Exit } from "../../base/exit.ts";
 import { maskValues } from "../../base/secrets.ts";
 import { table } from "../../base/table.ts";
 import { parseTimeoutMs } from "../../base/time/interval.ts";
-import type { ParsedOptions, Session } from "../../cli/tool.ts";
+import type { Session } from "../../cli/tool.ts";
 import { agentCommand, agentUnit } from "../../daemon/pacemakerd/agent-runner.ts";
 import { secretValues, withSecrets } from "../../daemon/pacemakerd/secrets.ts";
 import { toolsEnvironment } from "../../daemon/pacemakerd/tools-environment.ts";
@@ -27,6 +27,7 @@ import { RESOURCE_MARK } from "../../runtime/resource-processes.ts";
 import type { ToolOutput } from "../output/tool-output.ts";
 import { type AgentCall, type AgentOutcome, reportOutcome } from "./agent-outcome.ts";
 import { overridesOf, type ResourceContext, wantedResource } from "./context.ts";
+import type { ResourceRequest } from "./request.ts";
 
 /** Commands of crm_resource, and the agent's action for each. */
 export const agentActions = table<string>({
@@ -50,16 +51,16 @@ interface Call extends AgentCall {
 }
 
 /** Returns an error message if the options that name an agent are misused; otherwise undefined. */
-export function agentOptionProblem(given: ParsedOptions, command: string): string | undefined {
-  const named = ["class", "agent", "provider"].some((key) => given.value(key) !== undefined);
+export function agentOptionProblem(request: ResourceRequest, command: string): string | undefined {
+  const named = (request.class ?? request.agent ?? request.provider) !== undefined;
   if (!named) return undefined;
-  if (given.value("resource") !== undefined) {
+  if (request.resource !== undefined) {
     return "--class, --agent, and --provider cannot be used with -r/--resource";
   }
   if (agentActions[command] === undefined) {
     return "--class, --agent, and --provider can only be used with --validate and --force-*";
   }
-  if (given.value("class") === undefined || given.value("agent") === undefined) {
+  if (request.class === undefined || request.agent === undefined) {
     return "--class and --agent must be used together";
   }
   return undefined;
@@ -67,19 +68,19 @@ export function agentOptionProblem(given: ParsedOptions, command: string): strin
 
 /** Runs the agent that --class, --provider and --agent name. */
 export async function runNamedAgent(
-  given: ParsedOptions,
+  request: ResourceRequest,
   session: Session,
   output: ToolOutput,
   command: string,
   level: string,
 ): Promise<number> {
-  return perform(given, session, output, {
-    standard: given.value("class") ?? "",
-    provider: given.value("provider"),
-    type: given.value("agent") ?? "",
+  return perform(request, session, output, {
+    standard: request.class ?? "",
+    provider: request.provider,
+    type: request.agent ?? "",
     resource: undefined,
-    attributes: overridesOf(given.list("option")),
-    overrides: overridesOf(given.positionals),
+    attributes: overridesOf(request.parameters),
+    overrides: overridesOf(request.overrides),
     configuredTimeoutMs: DEFAULT_TIMEOUT_MS,
     command,
     level,
@@ -103,7 +104,7 @@ export async function runResourceAgent(
   command: string,
   level: string,
 ): Promise<number> {
-  const { given, status } = context;
+  const { request, status } = context;
   const named = wantedResource(context);
   const resource = named.config.kind === "clone" ? (named.children[0] ?? named) : named;
   const { config } = resource;
@@ -111,18 +112,18 @@ export async function runResourceAgent(
     const text = `'${config.id}' is a ${config.kind}, not a primitive, and so has no agent`;
     throw new CrmError(text, Exit.usage);
   }
-  if (!given.flag("force")) refuseSecondStart(named, command);
+  if (!request.force) refuseSecondStart(named, command);
   const surroundings = contextOf(status);
   const node = currentNode(resource);
   const operation = defineOperation(surroundings, resource, node, actionOf(command), 0);
   const meta = [...resource.meta].map(([name, value]) => [metaName(name), value] as const);
-  return perform(given, context.session, context.output, {
+  return perform(request, context.session, context.output, {
     standard: config.standard,
     provider: config.provider,
     type: config.agent,
     resource: resource.name,
     attributes: new Map([...parametersOf(surroundings, resource, node), ...meta]),
-    overrides: overridesOf([...given.list("option"), ...given.positionals]),
+    overrides: overridesOf([...(request.parameters ?? []), ...(request.overrides ?? [])]),
     configuredTimeoutMs: Number(operation.meta.get("timeout") ?? DEFAULT_TIMEOUT_MS),
     command,
     level,
@@ -134,7 +135,7 @@ export async function runResourceAgent(
  * With -V, agents log more; with -VV, they trace every command.
  */
 function environmentOf(
-  given: ParsedOptions,
+  request: ResourceRequest,
   session: Session,
   call: Call,
   timeoutMs: number,
@@ -146,13 +147,13 @@ function environmentOf(
     ["crm_feature_set", OUR_FEATURE_SET],
   ]);
   const { standard, provider, type: agent, resource = "test" } = call;
-  const verbosity = given.count("verbose");
+  const { verbosity = 0 } = request;
   const own = Object.entries(session.env).filter((e): e is [string, string] => e[1] !== undefined);
   return {
     ...Object.fromEntries(own),
     ...agentEnvironment({ standard, provider, agent, resource, attributes }),
     ...toolsEnvironment(session.env, session.tools.linked),
-    OCF_OUTPUT_FORMAT: given.value("output-as") === "xml" ? "xml" : "text",
+    OCF_OUTPUT_FORMAT: request.isXml ? "xml" : "text",
     OCF_TRACE_FILE: "/dev/stderr",
     HA_logfacility: "none",
     HA_debug: verbosity > 0 ? "1" : "0",
@@ -164,8 +165,8 @@ function environmentOf(
 
 /** Acts on a systemd unit as the manager does. A check changes nothing. */
 async function runUnit(unit: string, action: string, timeoutMs: number): Promise<AgentOutcome> {
-  const request = { unit, action, timeoutMs, isUnmanaged: true, liftsLater: false };
-  const end = await new UnitRunner().run(request).done;
+  const order = { unit, action, timeoutMs, isUnmanaged: true, liftsLater: false };
+  const end = await new UnitRunner().run(order).done;
   const result = end?.result ?? { rc: Exit.error, status: OpStatus.error, exitReason: "" };
   return { result, stdout: "", stderr: end?.complaint ?? "" };
 }
@@ -181,15 +182,19 @@ const NOT_BY_HAND: AgentOutcome = {
   stderr: "",
 };
 
-async function runAgent(given: ParsedOptions, session: Session, call: Call): Promise<AgentOutcome> {
+async function runAgent(
+  request: ResourceRequest,
+  session: Session,
+  call: Call,
+): Promise<AgentOutcome> {
   const { standard, provider, type: agent } = call;
   if (standard === "stonith") return NOT_BY_HAND;
   const operation = actionOf(call.command);
   const action = actionWord({ standard, operation }, undefined);
-  const timeoutMs = parseTimeoutMs(given.value("timeout") ?? "") ?? call.configuredTimeoutMs;
+  const timeoutMs = parseTimeoutMs(request.timeout ?? "") ?? call.configuredTimeoutMs;
   const unit = agentUnit({ standard, agent });
   if (unit !== undefined) return runUnit(unit, action, timeoutMs);
-  const plain = { environment: environmentOf(given, session, call, timeoutMs) };
+  const plain = { environment: environmentOf(request, session, call, timeoutMs) };
   const { call: known, missing } = withSecrets(plain, call.resource ?? "");
   if (missing.length > 0 && operation !== "stop") {
     throw new CrmError(
@@ -207,10 +212,15 @@ async function runAgent(given: ParsedOptions, session: Session, call: Call): Pro
 }
 
 async function perform(
-  given: ParsedOptions,
+  request: ResourceRequest,
   session: Session,
   output: ToolOutput,
   call: Call,
 ): Promise<number> {
-  return reportOutcome(output, call, await runAgent(given, session, call), given.flag("quiet"));
+  return reportOutcome(
+    output,
+    call,
+    await runAgent(request, session, call),
+    request.quiet === true,
+  );
 }

@@ -1,11 +1,14 @@
 /**
  * Implements cibsecret: moves values between the configuration, which many users can read, and files that only root can read.
  */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
+import { inputs } from "../../base/input-kinds.ts";
 import { isMasked, SECRET_PLACEHOLDER } from "../../base/secrets.ts";
+import { hasName } from "../../base/table.ts";
 import { parseXml } from "../../base/xml/parse.ts";
-import type { Session } from "../../cli/tool.ts";
+import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
 import { askHostsIfPossible } from "../../client/host-exchange.ts";
 import { nodeNames } from "../../crm/objects.ts";
 import {
@@ -156,4 +159,27 @@ export async function shareSecrets(session: Session): Promise<string> {
     if (value !== undefined) warnings += await share(job, value);
   }
   return warnings;
+}
+
+export const SECRET_USAGE = `${Object.keys(secretCommands).join("|")} RESOURCE PARAMETER [VALUE]`;
+
+export async function runCibsecret(given: ParsedOptions, session: Session): Promise<ToolResult> {
+  const [word = "", resource, parameter, value] = given.positionals;
+  if (session.user.uid !== 0) {
+    throw new CrmError("only root can read and write secrets", Exit.insufficientPrivileges);
+  }
+  if (word === "sync") {
+    const err = await shareSecrets(session);
+    return { exit: err === "" ? Exit.ok : Exit.error, err };
+  }
+  const isComplete =
+    hasName(secretCommands, word) && resource !== undefined && parameter !== undefined;
+  if (!isComplete || given.positionals.length > secretCommands[word] + 1) {
+    throw new CrmError(`usage: cibsecret [-C] {${SECRET_USAGE}}`, Exit.usage);
+  }
+  const job = { session, resource, parameter, localOnly: given.flag("local") };
+  const typed = async () =>
+    new TextDecoder().decode(await session.readStdin(inputs.value)).replace(/\n$/, "");
+  const text = word === "set" ? (value ?? (await typed())) : "";
+  return { exit: Exit.ok, ...(await manageSecret(job, word, text)) };
 }

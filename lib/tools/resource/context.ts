@@ -2,18 +2,24 @@
 
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
-import { exitOfResult, resultText } from "../../base/result-code.ts";
-import type { ParsedOptions, Session } from "../../cli/tool.ts";
+import { exitCode, exitOfResult, resultText } from "../../base/result-code.ts";
+import type { Session } from "../../cli/tool.ts";
+import { CibSourceError, resultCodeOf } from "../../client/cib-error.ts";
 import type { CibSource } from "../../client/cib-source.ts";
+import { openCib } from "../../client/cib-source.ts";
+import { ManagerError } from "../../client/pacemaker.ts";
+import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import type { CibRequest } from "../../pacemaker/cib/operations.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { topOf, withoutInstance } from "../../pacemaker/status/tree.ts";
 import { clusterInstant } from "../host/local-time.ts";
+import { logStatus } from "../monitor/status-log.ts";
 import type { ToolOutput } from "../output/tool-output.ts";
+import type { ResourceRequest } from "./request.ts";
 
 export interface ResourceContext {
-  readonly given: ParsedOptions;
+  readonly request: ResourceRequest;
   readonly session: Session;
   readonly source: CibSource;
   readonly output: ToolOutput;
@@ -47,7 +53,7 @@ export function findResource(status: ClusterStatus, name: string): ResourceState
 
 /** Returns the resource that -r names. Throws CrmError: 64 without -r, 105 if there is no such resource. */
 export function wantedResource(context: ResourceContext): ResourceState {
-  const name = context.given.value("resource");
+  const name = context.request.resource;
   if (name === undefined) {
     throw new CrmError("Must supply a resource ID with -r/--resource", Exit.usage);
   }
@@ -58,7 +64,7 @@ export function wantedResource(context: ResourceContext): ResourceState {
 
 /** Returns the node that -N names, or undefined without -N. Throws CrmError (105) if there is no such node. */
 export function wantedNode(context: ResourceContext): NodeState | undefined {
-  const name = context.given.value("node");
+  const name = context.request.node;
   if (name === undefined) return undefined;
   const found = context.status.nodes.find((n) => n.name === name || n.id === name);
   if (found === undefined) throw failure(Exit.noSuch, `Node '${name}' not found`);
@@ -66,7 +72,7 @@ export function wantedNode(context: ResourceContext): NodeState | undefined {
 }
 
 /** Parses NAME=VALUE arguments, which replace parameters. */
-export function overridesOf(words: readonly string[]): ReadonlyMap<string, string> {
+export function overridesOf(words: readonly string[] = []): ReadonlyMap<string, string> {
   return new Map(
     words.map((word) => {
       const at = word.indexOf("=");
@@ -94,7 +100,7 @@ export function failure(exit: number, specific?: string): CrmError {
 
 /** For commands that work on a whole clone: throws CrmError if -r names a single instance. */
 export function refuseInstance(context: ResourceContext, resource: ResourceState): void {
-  const name = context.given.value("resource") ?? "";
+  const name = context.request.resource ?? "";
   if (name !== withoutInstance(name) && resource.id === name && resource.instance !== undefined) {
     const text = `Cannot operate on clone resource instance '${name}'`;
     throw failure(Exit.invalidParameter, text);
@@ -106,7 +112,7 @@ export function outermostUnlessForced(
   context: ResourceContext,
   resource: ResourceState,
 ): ResourceState {
-  return context.given.flag("force") ? resource : topOf(resource);
+  return context.request.force ? resource : topOf(resource);
 }
 
 /** Returns a resource's id in the configuration. */
@@ -128,4 +134,47 @@ export async function change(context: ResourceContext, request: CibRequest): Pro
 /** Reads the status again, after a change. */
 export async function freshStatus(context: ResourceContext): Promise<ClusterStatus> {
   return readStatus(await context.source.document(), clusterInstant(context.session));
+}
+
+async function opened(session: Session, file: string | undefined): Promise<CibSource> {
+  try {
+    return await openCib(session, { file });
+  } catch (error) {
+    const rc = resultCodeOf(error);
+    if (rc === undefined) throw error;
+    const exit = exitOfResult(rc);
+    const head = `Could not connect to the CIB: ${(error as Error).message}`;
+    throw new CrmError(`${head}\nError performing operation: ${exitCode(exit).text}`, exit);
+  }
+}
+
+async function readCib(source: CibSource, output: ToolOutput): Promise<CibDoc> {
+  try {
+    return await source.document();
+  } catch (error) {
+    if (!(error instanceof CibSourceError)) throw error;
+    output.error(`Could not obtain the current CIB: ${error.message}`);
+    const text = `Error performing operation: ${exitCode(error.exit).text}`;
+    throw new CrmError(text, error.exit);
+  }
+}
+
+/** Reads the status from the CIB in use, or from `file`, and runs a command with it. @throws CrmError */
+export async function withResources<T>(
+  call: Omit<ResourceContext, "source" | "status">,
+  act: (context: ResourceContext) => T | Promise<T>,
+  file?: string,
+): Promise<T> {
+  const { request, session, output } = call;
+  const source = await opened(session, file);
+  try {
+    const status = readStatus(await readCib(source, output), clusterInstant(session));
+    logStatus(request.verbosity ?? 0, session, status);
+    return await act({ ...call, source, status });
+  } catch (error) {
+    if (!(error instanceof ManagerError)) throw error;
+    throw new CrmError(`Error performing operation: ${error.message}`, error.exit);
+  } finally {
+    source.close();
+  }
 }

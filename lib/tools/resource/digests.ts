@@ -19,13 +19,13 @@ interface Shown {
 }
 
 export function digests(context: ResourceContext): number {
-  const { given, status, output } = context;
+  const { request, status, output } = context;
   const node = wantedNode(context);
   if (node === undefined) throw new CrmError("Must supply a node name with -N/--node", Exit.usage);
   const resource = wantedResource(context);
-  const task = given.value("operation") ?? "start";
-  const overrides = overridesOf(given.positionals);
-  const recordedMs = parseIntervalMs(given.value("interval") ?? "0") ?? 0;
+  const task = request.operation ?? "start";
+  const overrides = overridesOf(request.overrides);
+  const recordedMs = parseIntervalMs(request.interval ?? "0") ?? 0;
   // CRM_meta_interval is in milliseconds, without a unit, as in an operation's environment.
   const intervalMs = Number(overrides.get("CRM_meta_interval") ?? recordedMs);
   const history = status.histories.find(
@@ -50,7 +50,7 @@ export function digests(context: ResourceContext): number {
     rows.push({ type: "nonreloadable", hash: found.restart, parameters });
   }
   for (const row of rows) output.line(`${row.hash} (${parameterTexts[row.type]} parameters)`);
-  const name = given.value("resource") ?? resource.id;
+  const name = request.resource ?? resource.id;
   const head = { resource: name, node: node.name, task, interval: `${intervalMs}ms` };
   const inner = rows.map(({ type, hash, parameters }) =>
     element("digest", { type, hash }, [element("parameters", parameters)]),

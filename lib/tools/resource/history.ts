@@ -110,9 +110,9 @@ async function clearFailCounts(
   node: NodeState | undefined,
 ): Promise<void> {
   const attributes = await connectAttributes(context.session);
-  const { given } = context;
-  const operation = given.value("operation");
-  const interval = given.value("interval");
+  const { request } = context;
+  const operation = request.operation;
+  const interval = request.interval;
   const which = {
     ...(node === undefined ? {} : { host: node.name }),
     ...(operation === undefined ? {} : { operation }),
@@ -152,7 +152,7 @@ function dryRun(
 /** -C (`onlyFailed`) and -R. */
 export async function cleanUp(context: ResourceContext, onlyFailed: boolean): Promise<number> {
   const node = wantedNode(context);
-  const named = context.given.value("resource");
+  const named = context.request.resource;
   const resource =
     named === undefined ? undefined : outermostUnlessForced(context, wantedResource(context));
   if (context.source.kind !== "live") return dryRun(context, resource, node);
@@ -188,7 +188,7 @@ export async function waitSettled(
   context: ResourceContext,
   isDone?: () => Promise<boolean>,
 ): Promise<number> {
-  const limit = parseTimeoutMs(context.given.value("timeout") ?? "") ?? Number.POSITIVE_INFINITY;
+  const limit = parseTimeoutMs(context.request.timeout ?? "") ?? Number.POSITIVE_INFINITY;
   await untilSettled(context.session, limit, isDone);
   return Exit.ok;
 }

@@ -22,8 +22,8 @@ import { requireValue } from "./queries.ts";
 type Action = "update" | "delete";
 
 function setName(context: ResourceContext): string {
-  if (context.given.flag("meta")) return "meta_attributes";
-  return context.given.flag("utilization") ? "utilization" : "instance_attributes";
+  if (context.request.meta) return "meta_attributes";
+  return context.request.utilization ? "utilization" : "instance_attributes";
 }
 
 interface Found {
@@ -46,8 +46,8 @@ function pairsBelow(xml: XmlElement, kind: string, name: string): Found[] {
 }
 
 function ownPair(context: ResourceContext, r: ResourceState, name: string): Found | undefined {
-  const setId = context.given.value("set-name");
-  const pairId = context.given.value("nvpair");
+  const setId = context.request.setName;
+  const pairId = context.request.nvpair;
   return pairsIn(r.config.xml, setName(context), name).find(
     ({ set, pair }) =>
       (setId === undefined || idOf(set) === setId) &&
@@ -63,7 +63,7 @@ function children(resource: ResourceState): ResourceState[] {
 }
 
 function printUnlessQuiet(context: ResourceContext, text: string): void {
-  if (!context.given.flag("quiet")) context.output.line(text);
+  if (!context.request.quiet) context.output.line(text);
 }
 
 /** Returns the resources on which a value is set or deleted. */
@@ -73,7 +73,7 @@ function targets(
   name: string,
   action: Action,
 ): ResourceState[] {
-  if (context.given.flag("force") || setName(context) === "instance_attributes") return [resource];
+  if (context.request.force || setName(context) === "instance_attributes") return [resource];
   const has = (r: ResourceState) => ownPair(context, r, name) !== undefined;
   const { parent } = resource;
   if (parent?.variant === "clone" && resource.variant === "primitive" && !has(resource)) {
@@ -128,7 +128,7 @@ function withDependents(context: ResourceContext, from: readonly ResourceState[]
 }
 
 function warnMultiple(context: ResourceContext, resource: ResourceState, name: string): void {
-  if (context.given.value("nvpair") !== undefined || context.given.flag("force")) return;
+  if (context.request.nvpair !== undefined || context.request.force) return;
   const all = pairsBelow(topOf(resource).config.xml, setName(context), name);
   if (all.length < 2) return;
   printUnlessQuiet(context, `Multiple attributes match name=${name}`);
@@ -139,7 +139,7 @@ function warnMultiple(context: ResourceContext, resource: ResourceState, name: s
 
 /** Refuses an instance attribute with the name of a meta-attribute that is set, since that is almost always a mistake. */
 function refuseShadowing(context: ResourceContext, resource: ResourceState, name: string): void {
-  if (setName(context) !== "instance_attributes" || context.given.flag("force")) return;
+  if (setName(context) !== "instance_attributes" || context.request.force) return;
   const top = topOf(resource);
   const [found] = pairsBelow(top.config.xml, "meta_attributes", name);
   if (found === undefined) return;
@@ -169,7 +169,7 @@ async function setElementAttribute(
 
 /** -S NAME -v VALUE: the older way to set an attribute of the resource's element. It prints nothing. */
 export async function setProperty(context: ResourceContext, name: string): Promise<number> {
-  const value = requireValue(context.given.value("parameter-value"), "-v");
+  const value = requireValue(context.request.parameterValue, "-v");
   await replaceElement(context, wantedResource(context), (attrs) => attrs.set(name, value));
   return Exit.ok;
 }
@@ -189,14 +189,14 @@ async function replaceElement(
 
 /** -p NAME -v VALUE */
 export async function setParameter(context: ResourceContext, name: string): Promise<number> {
-  const value = requireValue(context.given.value("parameter-value"), "-v");
+  const value = requireValue(context.request.parameterValue, "-v");
   const resource = wantedResource(context);
   refuseInstance(context, resource);
-  if (context.given.flag("element")) return setElementAttribute(context, resource, name, value);
+  if (context.request.element) return setElementAttribute(context, resource, name, value);
   refuseShadowing(context, resource, name);
   warnMultiple(context, resource, name);
   let chosen = targets(context, resource, name, "update");
-  if (context.given.flag("recursive") && context.given.flag("meta")) {
+  if (context.request.recursive && context.request.meta) {
     chosen = withDependents(context, chosen);
   }
   const rows: XmlElement[] = [];
@@ -215,9 +215,9 @@ async function setPair(
   const id = configId(target);
   const found = ownPair(context, target, name);
   const setId =
-    found === undefined ? (context.given.value("set-name") ?? `${id}-${kind}`) : idOf(found.set);
+    found === undefined ? (context.request.setName ?? `${id}-${kind}`) : idOf(found.set);
   const pairId =
-    found === undefined ? (context.given.value("nvpair") ?? `${setId}-${name}`) : idOf(found.pair);
+    found === undefined ? (context.request.nvpair ?? `${setId}-${name}`) : idOf(found.pair);
   const pair = element("nvpair", { id: pairId, name, value });
   const data = elementFor(target, [element(kind, { id: setId }, [pair])]);
   const options = CallOption.canCreate;
@@ -232,14 +232,14 @@ async function setPair(
 export async function deleteParameter(context: ResourceContext, name: string): Promise<number> {
   const resource = wantedResource(context);
   refuseInstance(context, resource);
-  if (context.given.flag("element")) return deleteElementAttribute(context, resource, name);
+  if (context.request.element) return deleteElementAttribute(context, resource, name);
   warnMultiple(context, resource, name);
   for (const target of targets(context, resource, name, "delete")) {
     const found = ownPair(context, target, name);
     if (found === undefined) continue;
     const data = element("nvpair", { id: idOf(found.pair), name });
     await change(context, { op: "cib_delete", section: "resources", data });
-    const set = context.given.value("set-name");
+    const set = context.request.setName;
     const where = set === undefined ? "" : ` set=${set}`;
     printUnlessQuiet(
       context,

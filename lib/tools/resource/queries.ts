@@ -63,7 +63,7 @@ export function listRaw(context: ResourceContext): number {
 
 /** Returns the resource that -r names, or all instances if it names a clone's child without an instance number. */
 function wantedInstances(context: ResourceContext): ResourceState[] {
-  const name = context.given.value("resource") ?? "";
+  const name = context.request.resource ?? "";
   const found = wantedResource(context);
   if (found.id === name && found.name !== name) return [found];
   const shared = allResources(context.status).filter((r) => r.name === found.name);
@@ -72,8 +72,8 @@ function wantedInstances(context: ResourceContext): ResourceState[] {
 
 /** -W */
 export function locate(context: ResourceContext): number {
-  const { output, given } = context;
-  const name = given.value("resource") ?? "";
+  const { output, request } = context;
+  const name = request.resource ?? "";
   const places = wantedInstances(context)
     .flatMap(locationsOf)
     .sort((a, b) => compareNames(a.node, b.node));
@@ -86,7 +86,7 @@ export function locate(context: ResourceContext): number {
     return Exit.ok;
   }
   for (const p of places) {
-    if (given.flag("quiet")) output.line(p.node);
+    if (request.quiet) output.line(p.node);
     else output.line(`resource ${name} is running on: ${p.node}${p.promoted ? " Promoted" : ""}`);
   }
   return Exit.ok;
@@ -109,10 +109,10 @@ export function queryXml(context: ResourceContext, raw: boolean): number {
 }
 
 function parameterValue(context: ResourceContext, resource: ResourceState, name: string) {
-  const { given, status } = context;
-  if (given.flag("element")) return resource.config.xml.attrs.get(name);
-  if (given.flag("meta")) return resource.meta.get(name);
-  if (given.flag("utilization")) return resource.utilization.get(name)?.toString();
+  const { request, status } = context;
+  if (request.element) return resource.config.xml.attrs.get(name);
+  if (request.meta) return resource.meta.get(name);
+  if (request.utilization) return resource.utilization.get(name)?.toString();
   const several = resource.active.length > 1;
   if (several) {
     const what = `returning the default value for ${name}`;
@@ -130,10 +130,10 @@ export function getParameter(context: ResourceContext, name: string): number {
   const resource = wantedResource(context);
   const value = parameterValue(context, resource, name);
   if (value === undefined) {
-    const shown = context.given.value("resource") ?? resource.id;
+    const shown = context.request.resource ?? resource.id;
     output.error(`Attribute '${name}' not found for '${shown}'`);
     // If an attribute of the element itself is missing, that is not an error.
-    return context.given.flag("element") ? Exit.ok : Exit.noSuch;
+    return context.request.element ? Exit.ok : Exit.noSuch;
   }
   output.line(value);
   output.xml(element("item", {}, [], value));
@@ -183,7 +183,7 @@ function operationXml(
 /** -O (operations since the last stop) and -o (all operations). */
 export function listOperations(context: ResourceContext, all: boolean): number {
   const node = wantedNode(context);
-  const name = context.given.value("resource");
+  const name = context.request.resource;
   const showing = viewContextOf(context.status);
   const rows: XmlElement[] = [];
   for (const history of context.status.histories) {

@@ -31,7 +31,7 @@ import {
 
 /** Returns when the duration given with -u ends, as text; undefined without -u. */
 function lifetimeEnd(context: ResourceContext): string | undefined {
-  const given = context.given.value("lifetime");
+  const given = context.request.lifetime;
   if (given === undefined) return undefined;
   const duration = parseDuration(given);
   if (isRejection(duration)) {
@@ -47,7 +47,7 @@ function lifetimeEnd(context: ResourceContext): string | undefined {
 }
 
 function wantsPromoted(context: ResourceContext, resource: ResourceState): boolean {
-  const asked = context.given.flag("promoted");
+  const asked = context.request.promoted === true;
   if (asked && !topOf(resource).promotable) {
     context.output.line(`Ignoring --promoted option: ${resource.id} is not promotable`);
     return false;
@@ -88,7 +88,7 @@ async function banFrom(
 ): Promise<void> {
   const id = configId(resource);
   const ban = banFromNode({ resource: id, node, promoted, until: end });
-  if (!context.given.flag("quiet")) {
+  if (!context.request.quiet) {
     context.output.line(banWarning({ resource: id, node, promoted }));
   }
   // Another ban from this node can have a rule or none, so the new one must not be merged into it.
@@ -102,7 +102,7 @@ function onlyLocation(context: ResourceContext, resource: ResourceState): string
   const node = impliedNode(places);
   if (node !== undefined) return node;
   const count = places.length;
-  const id = context.given.value("resource") ?? resource.id;
+  const id = context.request.resource ?? resource.id;
   if (topOf(resource).promotable) {
     const promoted = places.filter((p) => p.promoted).length;
     throw new CrmError(
@@ -142,7 +142,7 @@ export async function move(context: ResourceContext): Promise<number> {
   // A clone with a promoted instance counts as being there, even without --promoted.
   const leading = places.filter((p) => p.promoted);
   const counted = promoted || leading.length > 0 ? leading : places;
-  const force = context.given.flag("force");
+  const force = context.request.force;
   if (counted.length === 1 && counted[0]?.node === node.name && !force) throw failure(Exit.exists);
   if (counted.length > 1 && resource.variant !== "clone" && !force) throw failure(Exit.multiple);
   await removeConstraints(
@@ -165,7 +165,7 @@ export async function move(context: ResourceContext): Promise<number> {
 /** With --promoted, returns the promotable clone instead of its member, because they move together. */
 function parentForMove(context: ResourceContext, resource: ResourceState): ResourceState {
   const { parent } = resource;
-  if (!context.given.flag("promoted") || parent?.promotable !== true) return resource;
+  if (!context.request.promoted || parent?.promotable !== true) return resource;
   context.output.line(`Using parent '${parent.id}' for move instead of '${resource.id}'`);
   return parent;
 }
@@ -218,20 +218,17 @@ function isExpired(context: ResourceContext, c: Constraint): boolean {
 
 /** -U, also with --expired. */
 export async function clear(context: ResourceContext): Promise<number> {
-  const expired = context.given.flag("expired");
+  const expired = context.request.expired;
   const node = wantedNode(context);
-  const named = context.given.value("resource") !== undefined;
+  const named = context.request.resource !== undefined;
   const resource = expired && !named ? undefined : wantedResource(context);
   if (resource !== undefined) refuseInstance(context, resource);
   const before = ownConstraints(context, undefined).map((c) => c.id);
-  await removeConstraints(
-    context,
-    resource,
-    context.given.flag("force") ? undefined : node?.name,
-    (c) => (expired ? isExpired(context, c) : true),
+  await removeConstraints(context, resource, context.request.force ? undefined : node?.name, (c) =>
+    expired ? isExpired(context, c) : true,
   );
   const after = new Set((await freshStatus(context)).cib.constraints.map((c) => c.id));
-  if (context.given.flag("quiet")) return Exit.ok;
+  if (context.request.quiet) return Exit.ok;
   for (const id of before.filter((b) => !after.has(b))) {
     context.output.line(`Removing constraint: ${id}`);
   }

@@ -95,7 +95,7 @@ export async function restart(context: ResourceContext): Promise<number> {
   if (context.source.kind !== "live") {
     throw new CrmError("--restart needs a running cluster, not a CIB file", Exit.unimplemented);
   }
-  const resource = context.given.flag("force") ? asked : rootOf(asked);
+  const resource = context.request.force ? asked : rootOf(asked);
   const id = configId(resource);
   if (!runsOn(resource, node)) {
     const where = node === undefined ? "anywhere" : `on ${node}`;

@@ -121,7 +121,7 @@ function isInTrouble(resource: ResourceState): boolean {
 export function why(context: ResourceContext): number {
   const { output, status } = context;
   const node = wantedNode(context);
-  const named = context.given.value("resource") === undefined ? undefined : wantedResource(context);
+  const named = context.request.resource === undefined ? undefined : wantedResource(context);
   const isUnhealthy =
     node !== undefined &&
     status.options.healthStrategy !== "none" &&

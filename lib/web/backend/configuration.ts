@@ -1,7 +1,9 @@
 /** What the page needs to edit the configuration: its text, its resources, and the agents of this host. */
+
 import { CrmError } from "../../base/error.ts";
 import { isSecretName } from "../../base/secrets.ts";
 import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
+import { currentCib } from "../../client/cib-source.ts";
 import { agentNamed, agentOf, agentText } from "../../crm/agent-name.ts";
 import { offeredParameters } from "../../crm/agent-page.ts";
 import { targetWord } from "../../crm/language/fencing.ts";
@@ -24,7 +26,6 @@ import type {
 import type { Monitoring, ServiceForm, TargetLevels } from "../change/forms.ts";
 import { EarlierVersions } from "./earlier-versions.ts";
 import { configurationText, presentText } from "./edited-configuration.ts";
-import { liveDocument } from "./live-document.ts";
 import type { RouteHandler } from "./route-handler.ts";
 
 function monitoring(attributeOf: (name: string) => string | undefined): Monitoring | undefined {
@@ -101,7 +102,7 @@ async function undone(
 
 export const answerConfiguration: RouteHandler = async (context) => {
   const { session, request } = context;
-  const live = await liveDocument(session);
+  const live = await currentCib(session);
   const shown = hideSecrets(live.root, live.root);
   const { restore, until } = request.query;
   const earlier = new EarlierVersions(context);

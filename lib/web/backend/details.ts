@@ -1,8 +1,10 @@
 /** The details of a resource, a node and the cluster, as far as the user can see them. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { maskTree } from "../../base/xml/secrets.ts";
 import type { Session } from "../../cli/tool.ts";
+import { currentCib } from "../../client/cib-source.ts";
 import { showText } from "../../crm/levels/configure-show.ts";
 import { findObject } from "../../crm/objects.ts";
 import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
@@ -15,12 +17,11 @@ import { clusterDetailsOf } from "../details/cluster.ts";
 import { dependencyGraphOf } from "../details/graph.ts";
 import { nodeDetailsOf } from "../details/node.ts";
 import { resourceDetailsOf } from "../details/resource.ts";
-import { liveDocument } from "./live-document.ts";
 import type { RouteHandler } from "./route-handler.ts";
 
 /** Returns what the user can see of the CIB, without secrets. */
 async function maskedDocument(session: Session): Promise<CibDoc> {
-  return cibDoc(maskTree((await liveDocument(session)).root));
+  return cibDoc(maskTree((await currentCib(session)).root));
 }
 
 function statusOf(session: Session, doc: CibDoc): ClusterStatus {

@@ -3,6 +3,7 @@
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import type { Session } from "../../cli/tool.ts";
+import { currentCib } from "../../client/cib-source.ts";
 import { History } from "../../history/command/history.ts";
 import { isExempt, readsEverything } from "../../pacemaker/cib/acl.ts";
 import { type CibDoc, compareVersions } from "../../pacemaker/cib/document.ts";
@@ -16,7 +17,6 @@ import { IpcError } from "../../wire/ipc/transport.ts";
 import { type Chronology, chronologyOf } from "../history/chronology.ts";
 import { presentCluster } from "../history/present.ts";
 import { HistoryTail } from "./history-tail.ts";
-import { liveDocument } from "./live-document.ts";
 import type { LiveState } from "./live-state.ts";
 import type { RouteContext } from "./route-handler.ts";
 
@@ -70,7 +70,7 @@ export class HistoryStore {
     if (now - this.queriedAt < FRESH_MS) return this.doc;
     this.queriedAt = now;
     try {
-      const doc = await liveDocument(this.session);
+      const doc = await currentCib(this.session);
       const isSame = this.doc !== undefined && compareVersions(this.doc.version, doc.version) === 0;
       if (!isSame) this.doc = doc;
     } catch (error) {

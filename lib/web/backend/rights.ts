@@ -1,5 +1,7 @@
 /** What the user of a request can see and change. */
+
 import type { Session } from "../../cli/tool.ts";
+import { currentCib } from "../../client/cib-source.ts";
 import {
   evaluateAccess,
   isExempt,
@@ -9,7 +11,6 @@ import {
 } from "../../pacemaker/cib/acl.ts";
 import { sessionSchema } from "../access/session.ts";
 import { bodyAs } from "./body.ts";
-import { liveDocument } from "./live-document.ts";
 import type { RouteContext, RouteHandler } from "./route-handler.ts";
 
 type Asked = Pick<RouteContext, "own" | "request" | "session">;
@@ -21,7 +22,7 @@ export const PARTIAL_PLAN =
 /** Returns whether access rules show this user only a part of the configuration. */
 export async function seesOnlyPart({ own, request: { user } }: Asked): Promise<boolean> {
   if (user === undefined || isExempt(user.name)) return false;
-  return !readsEverything((await liveDocument(own)).root, user);
+  return !readsEverything((await currentCib(own)).root, user);
 }
 
 /**
@@ -38,7 +39,7 @@ export async function writeAccess({
   request: { user },
 }: Asked): Promise<"all" | "part" | "nothing"> {
   if (user === undefined || isExempt(user.name)) return "all";
-  const { root } = await liveDocument(own);
+  const { root } = await currentCib(own);
   if (!isRestricted(root, user)) return "all";
   const permissions = permissionsOf(root, user.name, user.groups);
   if (!permissions.some(({ kind }) => kind === "write")) return "nothing";

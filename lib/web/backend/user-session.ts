@@ -2,13 +2,14 @@
  * The session of a user who is logged in. The backend runs as hacluster, who can do everything; with this session, the daemons and our own
  * code see the user instead, so that the page shows and does exactly what the tools would on this host.
  */
+
 import { CrmError } from "../../base/error.ts";
 import type { Session } from "../../cli/tool.ts";
+import { currentCib } from "../../client/cib-source.ts";
 import { aclsEnabled, isExempt } from "../../pacemaker/cib/acl.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import { serviceNames } from "../../wire/service.ts";
 import type { WebUser } from "../messages.ts";
-import { liveDocument } from "./live-document.ts";
 
 /** Not a user of this machine. */
 const NO_UID = 65_534;
@@ -53,7 +54,7 @@ export class UserSessions {
 
   private async hasRules(): Promise<boolean> {
     try {
-      this.hadRules = aclsEnabled((await liveDocument(this.session)).root);
+      this.hadRules = aclsEnabled((await currentCib(this.session)).root);
     } catch (error) {
       if (!(error instanceof IpcError || error instanceof CrmError)) throw error;
     }

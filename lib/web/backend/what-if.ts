@@ -1,6 +1,8 @@
 /** What would happen if something broke: for the screen "What if", and for scripts. The cluster is only read. */
+
 import { CrmError, isRejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
+import { currentCib } from "../../client/cib-source.ts";
 import { recordedDurations } from "../../history/command/latest.ts";
 import { cibDoc } from "../../pacemaker/cib/document.ts";
 import { upgradeRoot } from "../../pacemaker/cib/upgrade.ts";
@@ -11,7 +13,6 @@ import { clusterInstant, localTime } from "../../tools/host/local-time.ts";
 import { scenarioRequest } from "../what-if/request.ts";
 import { isNothing, NOTHING } from "../what-if/scenario.ts";
 import { bodyAs } from "./body.ts";
-import { liveDocument } from "./live-document.ts";
 import { seesOnlyPart } from "./rights.ts";
 import type { RouteHandler } from "./route-handler.ts";
 import { predict } from "./what-if/predict.ts";
@@ -29,7 +30,7 @@ export const answerWhatIf: RouteHandler = async (context) => {
       "only users who can read the whole configuration get predictions, which would be wrong without its hidden parts";
     throw new CrmError(text, Exit.insufficientPrivileges);
   }
-  const upgraded = upgradeRoot((await liveDocument(session)).root);
+  const upgraded = upgradeRoot((await currentCib(session)).root);
   if (isRejection(upgraded)) throw new CrmError(upgraded.text);
   const doc = cibDoc(upgraded.root);
   const now = clusterInstant(session);

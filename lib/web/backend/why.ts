@@ -1,8 +1,10 @@
 /** Why a resource runs where it does: everything that the screen "Why" shows, for one resource. */
+
 import { CrmError, isRejection } from "../../base/error.ts";
 import { liveFacts } from "../../check/command/live-facts.ts";
 import { triedExplanations } from "../../check/command/tried-explanations.ts";
 import type { Session } from "../../cli/tool.ts";
+import { currentCib } from "../../client/cib-source.ts";
 import { splitWords } from "../../crm/language/lexer.ts";
 import type { Ports } from "../../crm/ports.ts";
 import { recordedDurations, resourceHistory } from "../../history/command/latest.ts";
@@ -20,7 +22,6 @@ import { withScoresOfReturned } from "../why/returned.ts";
 import type { WhyOption } from "../why/view.ts";
 import { mainExplanation, whyView } from "../why/why-view.ts";
 import { tryCommands } from "./draft.ts";
-import { liveDocument } from "./live-document.ts";
 import { readingSession } from "./rights.ts";
 import type { RouteHandler } from "./route-handler.ts";
 
@@ -56,7 +57,7 @@ async function priced(option: WhyOption, pricing: Pricing): Promise<WhyOption> {
 export const answerWhy: RouteHandler = async (context) => {
   const { request, session } = context;
   const name = request.names["resource"] ?? "";
-  const doc = await liveDocument(session);
+  const doc = await currentCib(session);
   const upgraded = upgradeRoot(doc.root);
   if (isRejection(upgraded)) throw new CrmError(upgraded.text);
   const current = cibDoc(upgraded.root);

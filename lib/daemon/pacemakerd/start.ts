@@ -1,0 +1,184 @@
+/**
+ * pacemakerd: the cluster resource manager daemon. Waits for corosync, then runs lib/pacemaker/manager until it is stopped or
+ * loses the ring (ARCHITECTURE.md "Safety rules" 10). In that case it stops all resources and exits with 102, so that its
+ * supervisor restarts it.
+ */
+
+import { CrmError, messageOf } from "../../base/error.ts";
+import { Exit } from "../../base/exit.ts";
+import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
+import { connectCfg } from "../../client/cfg.ts";
+import { CorosyncError } from "../../client/corosync.ts";
+import { connectLauncher } from "../../client/pacemakerd.ts";
+import { type StartState, startStateOf } from "../../pacemaker/manager/start-state.ts";
+import { selfCommand } from "../../runtime/command-line.ts";
+import {
+  isStartedAsDaemon,
+  reportFailure,
+  reportReady,
+  reportRunning,
+  startDaemon,
+} from "../../runtime/daemonize.ts";
+import { useIdleDaemonSettings } from "../../runtime/engine/process-settings.ts";
+import { localTransport } from "../../runtime/ipc/transport.ts";
+import {
+  lockPidFile,
+  PACEMAKERD_PID_FILE,
+  pidOfDaemon,
+  signalDaemon,
+} from "../../runtime/pidfile.ts";
+import { debugSignals, onSignals } from "../../runtime/signals.ts";
+import { reportAlive } from "../../runtime/systemd.ts";
+import { IpcError, type IpcTransport } from "../../wire/ipc/transport.ts";
+import { forgetDestroyedCluster } from "./earlier-state.ts";
+import { stopLeftovers } from "./leftovers.ts";
+import { runManager } from "./manager.ts";
+import { openManagerLog } from "./manager-log.ts";
+import { type NodeIdentity, readNodeIdentity } from "./ring-link.ts";
+
+const EXIT_RUNNING = 100;
+const EXIT_DISCONNECTED = 102;
+const START_MS = 60_000;
+const RETRY_MS = 200;
+/** After these tries (ten seconds), corosync is regarded as stopped, not as restarting. */
+const QUICK_TRIES = 50;
+
+/** Waits until corosync can report this node's id, name and address. */
+async function waitForRing(
+  session: Session,
+  ipc: IpcTransport,
+  note: (text: string) => void,
+  onAbsent: () => Promise<void>,
+): Promise<NodeIdentity> {
+  for (let tries = 0; ; tries++) {
+    try {
+      return await readNodeIdentity(ipc, session.hostName);
+    } catch (error) {
+      if (!(error instanceof IpcError) && !(error instanceof CorosyncError)) throw error;
+      if (tries === 0) note(`Waiting for corosync: ${error.message}`);
+      if (tries === QUICK_TRIES) await onAbsent();
+      await session.sleep(tries < QUICK_TRIES ? RETRY_MS : 1000);
+    }
+  }
+}
+
+/** Has corosync reopen its log too, because both daemons can write to the same file. */
+async function reopenCorosyncLog(ipc: IpcTransport): Promise<void> {
+  try {
+    const cfg = await connectCfg(ipc);
+    await cfg.reopenLogs().finally(() => cfg.connection.close());
+  } catch {
+    // Corosync is not running, and will open its log when it starts.
+  }
+}
+
+async function runInForeground(session: Session, startState: StartState): Promise<ToolResult> {
+  useIdleDaemonSettings();
+  const pidFile = lockPidFile(PACEMAKERD_PID_FILE);
+  if (typeof pidFile === "number") {
+    const text = `already running as process ${pidFile}`;
+    reportFailure(text);
+    return { exit: EXIT_RUNNING, err: `pacemakerd: ${text}\n` };
+  }
+  const terminal = isStartedAsDaemon() ? () => {} : (text: string) => session.warn(text);
+  const log = openManagerLog(session.env, session.hostName, terminal);
+  const note = (level: "notice" | "error", text: string) =>
+    log.write({ kind: "log", level, subsystem: "pacemakerd", text });
+  const stopReports = reportAlive();
+  const dropSignals = onSignals({
+    SIGHUP: () => {
+      log.reopen();
+      void reopenCorosyncLog(session.ipc);
+    },
+    ...debugSignals(log),
+  });
+  try {
+    // Polling keeps the event loop free, so that resources are monitored even while corosync is slow to answer.
+    const ipc = localTransport("polling");
+    const place = await waitForRing(
+      session,
+      ipc,
+      (text) => note("notice", text),
+      () => {
+        reportRunning("waiting for corosync");
+        return stopLeftovers(session, log);
+      },
+    );
+    const forgotten = forgetDestroyedCluster(session.now());
+    if (forgotten !== undefined) note("notice", forgotten);
+    const exit = await runManager({
+      ipc,
+      place,
+      log,
+      env: session.env,
+      tools: session.tools.linked,
+      startState,
+      onReady: reportReady,
+    });
+    return { exit };
+  } catch (error) {
+    const text = messageOf(error);
+    note("error", text);
+    reportFailure(text);
+    const isRefusal = error instanceof CrmError && error.exit === Exit.configError;
+    return { exit: isRefusal ? error.exit : EXIT_DISCONNECTED, err: `pacemakerd: ${text}\n` };
+  } finally {
+    dropSignals();
+    stopReports();
+    pidFile.drop();
+    log.close();
+  }
+}
+
+/** Stops the manager on this node, ours or Pacemaker's, and returns when it has stopped its resources and exited. */
+export async function stopManager(session: Session): Promise<ToolResult> {
+  try {
+    const launcher = await connectLauncher(session);
+    await launcher.quit().finally(() => launcher.close());
+  } catch (error) {
+    if (!(error instanceof IpcError)) throw error;
+    // A manager that is still waiting for corosync accepts no clients yet, only signals.
+    if (pidOfDaemon(PACEMAKERD_PID_FILE) === undefined) {
+      return { exit: 0, err: "pacemakerd: the manager is not running\n" };
+    }
+    signalDaemon(PACEMAKERD_PID_FILE, "SIGTERM");
+  }
+  while (await isRunning(session)) await session.sleep(RETRY_MS);
+  return { exit: 0 };
+}
+
+async function isRunning(session: Session): Promise<boolean> {
+  if (pidOfDaemon(PACEMAKERD_PID_FILE) !== undefined) return true;
+  try {
+    (await connectLauncher(session)).close();
+    return true;
+  } catch (error) {
+    if (error instanceof IpcError) return false;
+    throw error;
+  }
+}
+
+export async function startManager(options: ParsedOptions, session: Session): Promise<ToolResult> {
+  if (session.user.uid !== 0) {
+    return { exit: 4, err: "pacemakerd: only root may run pacemakerd\n" };
+  }
+  const isStandby = options.flag("standby");
+  const wanted = isStandby ? "standby" : session.env["PCMK_node_start_state"];
+  if (wanted && wanted !== startStateOf(wanted)) {
+    const text = `PCMK_node_start_state must be standby, online or default, not ${JSON.stringify(wanted)}`;
+    session.warn(`pacemakerd: warning: ${text}; the node keeps the state that it had\n`);
+  }
+  if (options.flag("foreground")) return runInForeground(session, startStateOf(wanted));
+  const running = pidOfDaemon(PACEMAKERD_PID_FILE);
+  if (running !== undefined) {
+    return { exit: EXIT_RUNNING, err: `pacemakerd: already running as process ${running}\n` };
+  }
+  const started = await startDaemon(
+    [...selfCommand(), "pacemakerd", isStandby ? "-fs" : "-f"],
+    START_MS,
+  );
+  return {
+    exit: started.exit,
+    ...(started.message === "" ? {} : { err: `pacemakerd: ${started.message}\n` }),
+  };
+}

@@ -1,0 +1,362 @@
+/**
+ * Builds packages for Debian (.deb), for RPM systems (.rpm) and for all others (.tar.gz), with an SBOM for each processor,
+ * and SHA256SUMS. They go to dist/packages. The same commit always gives the same bytes.
+ *
+ * dpkg-deb and rpmbuild write the packages: they define the formats, and Debian has both (the package `rpm`). nfpm, which writes both
+ * formats, is only a downloader on the npm registry and fails where GitHub cannot be reached.
+ */
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
+import { VERSION } from "../../../base/version.ts";
+import type { InstallStep } from "../../steps.ts";
+import { carryOutInstall } from "../../system/files.ts";
+import { archiveInstaller } from "../archive.ts";
+import {
+  billOfMaterials,
+  type Component,
+  componentsOf,
+  copyrightText,
+  type LockFile,
+} from "../components.ts";
+import { packageSteps, stagedSteps } from "../contents.ts";
+import {
+  debianChangelog,
+  debianConffiles,
+  debianControl,
+  debianOverrides,
+  debianScripts,
+} from "../debian.ts";
+import type { PackageFacts } from "../facts.ts";
+import { rpmSpec } from "../rpm.ts";
+
+const root = join(import.meta.dir, "../../../..");
+const out = join(root, "dist/packages");
+const DOCUMENTS = "/usr/share/doc/quorate";
+const MANUAL = "/usr/share/man/";
+
+/** The names of a processor in each format. */
+const processors = {
+  x86_64: { debian: "amd64", rpm: "x86_64", runtime: "bun-linux-x64", target: "bun-linux-x64" },
+  arm64: {
+    debian: "arm64",
+    rpm: "aarch64",
+    runtime: "bun-linux-aarch64",
+    target: "bun-linux-arm64",
+  },
+} as const;
+type Processor = keyof typeof processors;
+
+/** Runs a program. Returns its output. Throws an error with its messages if it fails. */
+function run(argv: readonly string[], environment: Readonly<Record<string, string>> = {}): string {
+  const done = Bun.spawnSync([...argv], {
+    cwd: root,
+    env: { ...process.env, ...environment },
+    stdin: "ignore",
+    stderr: "pipe",
+  });
+  if (done.exitCode !== 0) throw new Error(`${argv.join(" ")}:\n${done.stderr}${done.stdout}`);
+  return done.stdout.toString().trim();
+}
+
+function needPrograms(): void {
+  for (const [program, name] of [
+    ["dpkg-deb", "dpkg"],
+    ["rpmbuild", "rpm"],
+  ] as const) {
+    if (Bun.which(program) === null) {
+      throw new Error(`${program} is missing; \`apt-get install ${name}\` installs it`);
+    }
+  }
+}
+
+/** Returns the facts about this commit. SOURCE_DATE_EPOCH replaces its time. */
+function readFacts(): PackageFacts {
+  const seconds = process.env["SOURCE_DATE_EPOCH"] ?? run(["git", "log", "-1", "--format=%ct"]);
+  return {
+    version: VERSION,
+    maintainer: run(["git", "log", "-1", "--format=%an <%ae>"]),
+    time: new Date(Number(seconds) * 1000),
+    hostCheck: readFileSync(join(root, "lib/install/package/check-host.sh"), "utf8"),
+  };
+}
+
+/**
+ * Returns the path of Bun for a processor. It is fetched and checked here: npm installs only that of this machine, and Bun's installation
+ * then moves the program out of its package.
+ */
+function runtimePath({ name, version, integrity }: Component): string {
+  const folder = join(root, "dist/runtimes", `${name.replace("/", "-")}-${version}`);
+  const program = join(folder, "package/bin/bun");
+  if (existsSync(program)) return program;
+  mkdirSync(folder, { recursive: true });
+  const packed = run([
+    "npm",
+    "pack",
+    "--silent",
+    `--pack-destination=${folder}`,
+    `${name}@${version}`,
+  ]);
+  const archive = join(folder, packed);
+  const sum = new Bun.CryptoHasher("sha512").update(readFileSync(archive)).digest("base64");
+  if (`sha512-${sum}` !== integrity) {
+    throw new Error(
+      `${archive} is not the file that package-lock.json names; delete it and try again`,
+    );
+  }
+  run(["tar", "-xzf", archive, "-C", folder]);
+  rmSync(archive);
+  return program;
+}
+
+function write(path: string, data: string | Uint8Array, mode = 0o644): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, data);
+  chmodSync(path, mode);
+}
+
+interface Build {
+  readonly facts: PackageFacts;
+  readonly processor: Processor;
+  /** The compiled program. */
+  readonly binary: string;
+  /** A folder for everything that is not a result. */
+  readonly work: string;
+  readonly copyright: string;
+  readonly program: PackagedProgram;
+  /** For the programs that write the archives. */
+  readonly environment: Readonly<Record<string, string>>;
+}
+
+/** Compresses a man page, as package managers expect it. Returns its step with the new name, and any other step as it is. */
+function compressed(step: InstallStep, folder: string): InstallStep {
+  if (step.kind !== "file" || !step.path.startsWith(MANUAL)) return step;
+  rmSync(join(folder, step.path));
+  write(join(folder, `${step.path}.gz`), Bun.gzipSync(Buffer.from(step.text), { level: 9 }));
+  return { ...step, path: `${step.path}.gz` };
+}
+
+/** Where the zsh of each format's systems does not look for completions. */
+const unread = { debian: "zsh/site-functions/", rpm: "zsh/vendor-completions/" } as const;
+
+/** Fills a folder with the installed files. Returns the steps, without the folder. @param pages additional files in DOCUMENTS */
+function stage(
+  build: Build,
+  folder: string,
+  format: keyof typeof unread,
+  pages: Readonly<Record<string, string | Uint8Array>>,
+): readonly InstallStep[] {
+  const { binary, program } = build;
+  const documents = Object.fromEntries(
+    Object.entries(program.manual).filter(([path]) => !path.startsWith(unread[format])),
+  );
+  const written = packageSteps({ tools: program.tools, binary, format, documents });
+  carryOutInstall(stagedSteps(written, folder), folder);
+  const steps = written.map((step) => compressed(step, folder));
+  // The records for `quorate uninstall`: here, the package manager keeps them.
+  rmSync(join(folder, "var/lib/quorate"), { recursive: true });
+  const all = { ...manualFiles(), ...pages };
+  const added = Object.entries(all).map(([name, data]): InstallStep => {
+    write(join(folder, DOCUMENTS, name), data);
+    return { kind: "file", path: `${DOCUMENTS}/${name}`, mode: 0o644, text: "" };
+  });
+  const directories = ["", ...manualEntries("directory")].map(
+    (name): InstallStep => ({
+      kind: "directory",
+      path: join(DOCUMENTS, name),
+      mode: 0o755,
+      removal: "empty",
+    }),
+  );
+  return [...steps, ...directories, ...added];
+}
+
+/** Returns the paths below docs/, sorted so that each build has the same bytes. */
+function manualEntries(kind: "file" | "directory"): readonly string[] {
+  const docs = join(root, "docs");
+  return readdirSync(docs, { recursive: true, encoding: "utf8" })
+    .filter((path) => statSync(join(docs, path)).isDirectory() === (kind === "directory"))
+    .sort();
+}
+
+/** Returns the pages of the manual with their pictures and examples, by their paths below docs/. */
+function manualFiles(): Readonly<Record<string, Uint8Array>> {
+  const paths = manualEntries("file");
+  return Object.fromEntries(paths.map((path) => [path, readFileSync(join(root, "docs", path))]));
+}
+
+function writeDebian(build: Build): string {
+  const { facts } = build;
+  const { debian } = processors[build.processor];
+  const folder = join(build.work, "debian");
+  const steps = stage(build, folder, "debian", {
+    copyright: build.copyright,
+    "changelog.gz": Bun.gzipSync(debianChangelog(facts), { level: 9 }),
+  });
+  write(join(folder, "usr/share/lintian/overrides/quorate"), debianOverrides());
+  const files = readdirSync(folder, { recursive: true, encoding: "utf8", withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1))
+    .sort();
+  // Not from `du`, whose result depends on the file system.
+  const sizes = files.map((path) => Math.ceil(statSync(join(folder, path)).size / 1024));
+  const kilobytes = sizes.reduce((sum, size) => sum + size, 0);
+  const sums = files
+    .filter((path) => !path.startsWith("etc/"))
+    .map((path) => {
+      const sum = new Bun.CryptoHasher("md5").update(readFileSync(join(folder, path)));
+      return `${sum.digest("hex")}  ${path}\n`;
+    });
+  write(join(folder, "DEBIAN/md5sums"), sums.join(""));
+  write(join(folder, "DEBIAN/control"), debianControl(facts, debian, kilobytes));
+  // No questions; but without this file, apt does not run the script `config`.
+  write(join(folder, "DEBIAN/templates"), "");
+  write(join(folder, "DEBIAN/conffiles"), debianConffiles(steps));
+  for (const [name, text] of Object.entries(debianScripts(facts, steps))) {
+    write(join(folder, "DEBIAN", name), text, 0o755);
+  }
+  const name = `quorate_${facts.version}_${debian}.deb`;
+  // gzip: every dpkg reads it, and xz takes six times as long for a file that is hardly smaller.
+  run(
+    ["dpkg-deb", "--root-owner-group", "-Zgzip", "-z6", "--build", folder, join(out, name)],
+    build.environment,
+  );
+  return name;
+}
+
+function writeRpm(build: Build): string {
+  const { rpm } = processors[build.processor];
+  const folder = join(build.work, "rpm-files");
+  const steps = stage(build, folder, "rpm", {
+    copyright: build.copyright,
+  });
+  const spec = join(build.work, "quorate.spec");
+  writeFileSync(spec, rpmSpec(build.facts, steps, folder));
+  const defines = [
+    `_topdir ${join(build.work, "rpm")}`,
+    `_rpmdir ${out}`,
+    "_build_name_fmt %{NAME}-%{VERSION}-%{RELEASE}.%{ARCH}.rpm",
+  ];
+  run(
+    [
+      "rpmbuild",
+      "-bb",
+      "--target",
+      `${rpm}-linux`,
+      ...defines.flatMap((d) => ["--define", d]),
+      spec,
+    ],
+    build.environment,
+  );
+  return `quorate-${build.facts.version}-1.${rpm}.rpm`;
+}
+
+/** Writes an archive with the program and a script that checks the host; the command `install` does the rest. */
+function writeArchive(build: Build): string {
+  const name = `quorate-${build.facts.version}-linux-${build.processor}`;
+  const folder = join(build.work, name);
+  mkdirSync(folder);
+  copyFileSync(build.binary, join(folder, "quorate"));
+  chmodSync(join(folder, "quorate"), 0o755);
+  write(join(folder, "install"), archiveInstaller(build.facts), 0o755);
+  copyFileSync(join(root, "LICENSE"), join(folder, "LICENSE"));
+  write(join(folder, "copyright"), build.copyright);
+  for (const [path, data] of Object.entries(manualFiles())) write(join(folder, "docs", path), data);
+  const fixed = ["--sort=name", "--owner=0", "--group=0", "--numeric-owner", "--mode=u=rwX,go=rX"];
+  const time = `--mtime=@${build.environment["SOURCE_DATE_EPOCH"]}`;
+  const archive = join(out, `${name}.tar.gz`);
+  run([
+    "tar",
+    "--format=gnu",
+    ...fixed,
+    time,
+    "--use-compress-program=gzip -n6",
+    "-cf",
+    archive,
+    "-C",
+    build.work,
+    name,
+  ]);
+  return `${name}.tar.gz`;
+}
+
+/** Builds all packages for one processor. Returns their names. */
+async function packageFor(
+  processor: Processor,
+  facts: PackageFacts,
+  program: PackagedProgram,
+): Promise<readonly string[]> {
+  const { runtime, target } = processors[processor];
+  const lock: LockFile = await Bun.file(join(root, "package-lock.json")).json();
+  const components = componentsOf(lock, `@oven/${runtime}`);
+  const bun = components.find(({ name }) => name === `@oven/${runtime}`)!;
+  const work = join(root, "dist/package-work", processor);
+  rmSync(work, { recursive: true, force: true });
+  mkdirSync(work, { recursive: true });
+  const binary = join(work, "quorate");
+  await program.compile({ outfile: binary, runtime: { target, executablePath: runtimePath(bun) } });
+  const build: Build = {
+    facts,
+    processor,
+    binary,
+    work,
+    copyright: copyrightText(facts, components),
+    program,
+    environment: { SOURCE_DATE_EPOCH: String(facts.time.getTime() / 1000), LC_ALL: "C.UTF-8" },
+  };
+  const sbom = `quorate-${facts.version}-${processor}.cdx.json`;
+  writeFileSync(join(out, sbom), billOfMaterials(facts, components));
+  const names = [writeDebian(build), writeRpm(build), writeArchive(build), sbom];
+  rmSync(work, { recursive: true });
+  return names;
+}
+
+/** What goes into the packages. */
+interface PackagedProgram {
+  /** The names of its links. */
+  readonly tools: readonly string[];
+  /** Man pages and completions by their path below /usr/share. */
+  readonly manual: Readonly<Record<string, string>>;
+  compile(options: {
+    outfile: string;
+    runtime: { target: Bun.Build.CompileTarget; executablePath: string };
+  }): Promise<void>;
+}
+
+/** @param arch one processor; undefined = all */
+export async function buildPackages(
+  program: PackagedProgram,
+  arch: string | undefined,
+): Promise<void> {
+  const chosen = (Object.keys(processors) as Processor[]).filter(
+    (name) => arch === undefined || arch === name,
+  );
+  if (chosen.length === 0) {
+    throw new Error(`--arch ${arch} is unknown; use ${Object.keys(processors).join(" or ")}`);
+  }
+  // The permissions of folders that are created on the way must not depend on the user.
+  process.umask(0o022);
+  needPrograms();
+  rmSync(out, { recursive: true, force: true });
+  mkdirSync(out, { recursive: true });
+  const facts = readFacts();
+  const names: string[] = [];
+  for (const processor of chosen) names.push(...(await packageFor(processor, facts, program)));
+  const sums = names.sort().map((name) => {
+    const sum = new Bun.CryptoHasher("sha256").update(readFileSync(join(out, name))).digest("hex");
+    return `${sum}  ${name}\n`;
+  });
+  writeFileSync(join(out, "SHA256SUMS"), sums.join(""));
+  for (const name of names) {
+    console.log(`dist/packages/${name}  ${(statSync(join(out, name)).size / 1e6).toFixed(1)} MB`);
+  }
+}

@@ -2,6 +2,7 @@
 import { mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { applets } from "./cmd/applets.ts";
 import { sourceCommit } from "./lib/install/system/source-commit.ts";
+import { replayScript } from "./lib/rehearse/system/replay-script.ts";
 import { pageFiles } from "./lib/web/system/page-files.ts";
 
 /**
@@ -34,6 +35,17 @@ const pagePlugin: Bun.BunPlugin = {
   },
 };
 
+/** Does the same for the script of a rehearsal's report. */
+const replayPlugin: Bun.BunPlugin = {
+  name: "replay",
+  setup(build) {
+    build.onLoad({ filter: /\/lib\/rehearse\/system\/replay-script\.ts$/ }, () => ({
+      contents: `export const replayScript = ${JSON.stringify(replayScript)};`,
+      loader: "js",
+    }));
+  },
+};
+
 const WORKERS = ["schedule", "account", "rehearse", "disk", "log", "history", "host"];
 
 export interface CompileOptions {
@@ -63,7 +75,7 @@ export async function compileProgram({
     splitting: true,
     format: "esm",
     bytecode: true,
-    plugins: [pagePlugin, ...plugins],
+    plugins: [pagePlugin, replayPlugin, ...plugins],
     throw: false,
     compile: {
       outfile,

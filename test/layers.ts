@@ -96,7 +96,15 @@ const FEATURES: readonly Module[] = [
     folder: "rehearse",
     mayImport: ["base", "corosync", "simulator", "check", "crm", "pacemaker"],
   },
-  command("rehearse/command", "web/system", "check", "check/command", "history/command"),
+  system("rehearse/system"),
+  command(
+    "rehearse/command",
+    "rehearse/system",
+    "web/system",
+    "check",
+    "check/command",
+    "history/command",
+  ),
 
   command("report/command", "history/command"),
 
@@ -188,7 +196,8 @@ export const modules: readonly Module[] = [
 ];
 
 /** Modules that use clock, files and processes directly. All other code uses effects, or calls one of these modules. */
-export const machineModules = /^lib\/(runtime|daemon|web\/page|.*\/system)\//;
+export const machineModules =
+  /^lib\/(runtime|daemon|web\/page|rehearse\/page\/browser|.*\/system)\//;
 
 /** Files that can wait for answers. */
 export const asyncAllowed = [

@@ -48,14 +48,14 @@ export const STAGES: readonly Stage[] = [
   BUILD,
   { name: "types", command: ["tsc", "--noEmit"], isQuick: true },
   {
-    name: "types of the web UI",
+    name: "types for browsers",
     command: ["tsc", "--noEmit", "-p", "lib/web/page"],
     isQuick: true,
   },
   { name: "lint", command: ["biome", "check", "--error-on-warnings", "."], isQuick: true },
 
   endToEnd("rings", /^e2e\/ring-/, "iproute2", "nftables", "corosync", ...CLIENT_LIBRARIES),
-  endToEnd("browser", /^e2e\/page\./, ...LAB, "chromium"),
+  endToEnd("browser", /^e2e\/(page|replay)\./, ...LAB, "chromium"),
   endToEnd("originals", /^e2e\/remote-nodes\./, ...LAB, ...ORIGINALS, "apache2-bin"),
   endToEnd(
     "devices",

@@ -109,23 +109,25 @@ function rehearsalOptions(args: RehearseArgs): RehearsalOptions {
   return { faults, seed, minutes, rounds: ROUNDS_WITH_CHANGE };
 }
 
-/** Returns the report as a page, with a film of the worst case of each kind of failure. */
+/** Returns the report as a page, with a replay of the worst case of each kind of failure. */
 async function pageFor(
   report: RehearsalReport,
   cluster: RehearsedCluster,
   { faults }: RehearsalOptions,
   changes: readonly string[],
 ): Promise<string> {
-  const [{ rehearsalPage, worstTrials }, { pageTheme }] = await Promise.all([
+  const [{ rehearsalPage, worstTrials }, { pageTheme }, { replayScript }] = await Promise.all([
     import("../page/page.ts"),
     import("../../web/system/theme.ts"),
+    import("../system/replay-script.ts"),
   ]);
   const cases = worstTrials(report).flatMap((name) => {
     const fault = rehearsedFaults.find((one) => one.name === name.fault);
     return fault === undefined ? [] : [{ name, story: replay(cluster, fault, name, { faults }) }];
   });
   const { promotable } = cluster;
-  return rehearsalPage({ report, cases, changes, promotable, theme: await pageTheme() });
+  const theme = await pageTheme();
+  return rehearsalPage({ report, cases, changes, promotable, theme, script: replayScript });
 }
 
 const reportJson = (report: RehearsalReport) => ({

@@ -1,4 +1,4 @@
-/** The report as one HTML page that works on its own: how long each service is down, the worst cases in time, advice, and films. */
+/** The report as one HTML page that works on its own: how long each service is down, the worst cases in time, advice, and replays. */
 
 import { countText } from "../../base/count-text.ts";
 import { listText } from "../../base/list-text.ts";
@@ -16,7 +16,7 @@ import {
   type TrialName,
 } from "../report.ts";
 import { eventText, findingSentence, idLine, idleLists, isAllClear, omittedText } from "../text.ts";
-import { FILM } from "./film.ts";
+import type { ReplayData } from "./replay-data.ts";
 import { PAGE_STYLE } from "./style.ts";
 
 /** The worst trial of a kind of failure, with its story. */
@@ -33,6 +33,8 @@ export interface PageFacts {
   readonly changes: readonly string[];
   /** The style sheet of Quorate's page. */
   readonly theme: string;
+  /** browser/replay.ts, as JavaScript. */
+  readonly script: string;
 }
 
 const SHAPES = `<svg class="marks" aria-hidden="true">
@@ -47,7 +49,7 @@ const FAILED = '<svg class="m" aria-hidden="true"><use href="#failed"/></svg>';
 /** Bars grow with the logarithm of the outage: up to these many milliseconds, there is none, or a full one. */
 const SHORTEST_MS = 500;
 const LONGEST_MS = 300_000;
-/** What happens after a film is over is of no interest. */
+/** What happens after a replay is over is of no interest. */
 const EPILOGUE_MS = 5000;
 
 /** Returns the trial of each kind of failure after which services were missing for longest, or did not come back. */
@@ -174,32 +176,30 @@ function casesHtml(cases: readonly WorstCase[]): string {
   return `<ol class="cases">${items.join("")}</ol><div class="scale" aria-hidden="true">${steps.join("")}</div>`;
 }
 
-/** A film with more services than this cannot be followed. */
-const MOST_FILMED = 40;
+/** A replay with more services than this cannot be followed. */
+const MOST_REPLAYED = 40;
 
-/** Returns the numbers of the services that are down at some time: the others would only fill the film. */
-function filmedServices(report: RehearsalReport, cases: readonly WorstCase[]) {
+/** Returns the numbers of the services that are down at some time: the others would only fill the replay. */
+function replayedServices(report: RehearsalReport, cases: readonly WorstCase[]) {
   const measured = new Set(measuredServices(report));
   const down = new Set(cases.flatMap(({ story }) => story.frames.flatMap((frame) => frame.down)));
   return report.services
     .flatMap((name, at) => (down.has(at) && measured.has(name) ? at : []))
-    .slice(0, MOST_FILMED);
+    .slice(0, MOST_REPLAYED);
 }
 
-const filmedNodes = ({ nodes, remoteNodes }: RehearsalReport) => [...nodes, ...remoteNodes];
-
-function filmHtml(report: RehearsalReport, filmed: readonly number[]): string {
-  const [nodes, { services }] = [filmedNodes(report), report];
+function replayHtml(report: RehearsalReport, replayed: readonly number[]): string {
+  const [nodes, { services }] = [[...report.nodes, ...report.remoteNodes], report];
   const heads = nodes.map(
     (node, n) =>
       `<th scope="col"><b id="node${n}">${escapeHtml(node)}</b><small id="state${n}"></small></th>`,
   );
-  const rows = filmed.map((number, s) => {
+  const rows = replayed.map((number, s) => {
     const service = services[number] ?? "";
     const cells = nodes.map((_, n) => `<td class="c" id="cell${s}-${n}"></td>`);
     return `<tr id="row${s}"><th scope="row">${escapeHtml(service)}</th>${cells.join("")}</tr>`;
   });
-  return `<div class="film"><div><div class="scroll"><table class="board"><thead><tr><th class="name"></th>${heads.join("")}</tr></thead><tbody>${rows.join("")}</tbody></table></div>
+  return `<div class="replay"><div><div class="scroll"><table class="board"><thead><tr><th class="name"></th>${heads.join("")}</tr></thead><tbody>${rows.join("")}</tbody></table></div>
 <div class="player"><button id="play">Play</button><input id="time" type="range" min="0" step="50" aria-label="Time since the failure"><output id="clock"></output></div></div>
 <ol class="story" id="told"></ol></div>`;
 }
@@ -224,8 +224,8 @@ function adviceHtml(advice: readonly RehearsalAdvice[]): string {
   return `<ol class="advice">${items.join("")}</ol>`;
 }
 
-/** Returns what the film needs, as JSON inside HTML. */
-function filmData({ report, cases, promotable }: PageFacts, filmed: readonly number[]): string {
+/** Returns what the replay needs, as JSON inside HTML. */
+function replayData({ report, cases, promotable }: PageFacts, replayed: readonly number[]): string {
   const stories = cases.map(({ name, story }) => {
     const { events, frames, trial } = story;
     const last = Math.max(...events.filter(({ tone }) => tone !== "cluster").map(({ at }) => at));
@@ -233,21 +233,18 @@ function filmData({ report, cases, promotable }: PageFacts, filmed: readonly num
     const down = trial.outages[0]?.from ?? 0;
     const shown = frames.map((frame) => ({
       ...frame,
-      services: filmed.map((number) => frame.services[number]),
-      down: filmed.flatMap((number, at) => (frame.down.includes(number) ? at : [])),
+      services: replayed.map((number) => frame.services[number] ?? []),
+      down: replayed.flatMap((number, at) => (frame.down.includes(number) ? at : [])),
     }));
     return {
       ...{ title: eventText(name), events, frames: shown, lengthMs: last + EPILOGUE_MS },
       interestingMs: firstBack === undefined ? down + 1000 : (down + firstBack) / 2,
     };
   });
-  const services = filmed.map((number) => ({
+  const services = replayed.map((number) => ({
     isPromotable: promotable.includes(report.services[number] ?? ""),
   }));
-  return JSON.stringify({ nodes: filmedNodes(report), services, stories }).replaceAll(
-    "<",
-    "\\u003c",
-  );
+  return JSON.stringify({ services, stories } satisfies ReplayData).replaceAll("<", "\\u003c");
 }
 
 function listHtml(heading: string, lines: readonly string[]): string {
@@ -260,13 +257,13 @@ function listHtml(heading: string, lines: readonly string[]): string {
 /** Returns the whole page. */
 export function rehearsalPage(facts: PageFacts): string {
   const { report, cases, theme } = facts;
-  const filmed = filmedServices(report, cases);
-  const films =
+  const replayed = replayedServices(report, cases);
+  const replays =
     cases.length === 0
       ? ""
       : `<section><h2>How long each service is down</h2><p>The longest time after each kind of failure. Choose one to see its worst case.</p>${tableHtml(report, cases)}</section>
 <section><h2>The worst case of each kind</h2><p>The time without a service, from the moment of the failure.</p>${casesHtml(cases)}</section>
-<section id="film"><h2 id="title"></h2>${filmHtml(report, filmed)}</section>`;
+<section id="replay"><h2 id="title"></h2>${replayHtml(report, replayed)}</section>`;
   const advice =
     report.advice.length === 0
       ? ""
@@ -285,13 +282,13 @@ export function rehearsalPage(facts: PageFacts): string {
   const script =
     cases.length === 0
       ? ""
-      : `<script type="application/json" id="stories">${filmData(facts, filmed)}</script><script>${FILM}</script>`;
+      : `<script type="application/json" id="stories">${replayData(facts, replayed)}</script><script>${facts.script}</script>`;
   return `<!DOCTYPE html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>Rehearsal</title>
 <style>${theme}${PAGE_STYLE}</style></head><body>${SHAPES}<main>
 <header class="say"><p class="crumb">Quorate rehearsal of ${escapeHtml(listText(report.nodes, 4))}</p><h1>${escapeHtml(headline(report))}</h1>
 <p>The same daemons as in production ran this configuration in a simulator, while one thing after the other failed.</p></header>
-${factsHtml(report)}${change}${idle.join("")}${advice}${films}${assumed}
+${factsHtml(report)}${change}${idle.join("")}${advice}${replays}${assumed}
 <footer>Nothing was done to the real cluster. ${escapeHtml(omittedText(report))}</footer></main>${script}</body></html>
 `;
 }

@@ -38,11 +38,11 @@ section>p{color:var(--ink-2);margin:4px 0 var(--s-4);max-width:70ch}
 .r-lane em{position:absolute;top:1px;font-style:normal;font-size:var(--t-2);white-space:nowrap;padding:0 7px;background:var(--paper);color:var(--ink)}
 .scale{position:relative;height:22px;margin:2px 90px 0 min(270px,50%);font-size:var(--t-1);color:var(--ink-3)}
 .scale span{position:absolute;translate:-50%;white-space:nowrap}
-.film{display:grid;grid-template-columns:minmax(0,1.5fr) minmax(260px,1fr);gap:var(--s-5);margin-top:var(--s-4)}
-.film .board td{height:30px;text-align:center}
-.film .board thead small{min-height:18px}
-.film tr.down th{color:var(--bad)}
-.film tr.down th::after{content:" down";font-size:var(--t-2);font-weight:600}
+.replay{display:grid;grid-template-columns:minmax(0,1.5fr) minmax(260px,1fr);gap:var(--s-5);margin-top:var(--s-4)}
+.replay .board td{height:30px;text-align:center}
+.replay .board thead small{min-height:18px}
+.replay tr.down th{color:var(--bad)}
+.replay tr.down th::after{content:" down";font-size:var(--t-2);font-weight:600}
 .player{display:flex;align-items:center;gap:14px;margin-top:var(--s-4)}
 .player button{background:var(--ink);color:var(--paper);border-radius:5px;padding:8px 16px;font-weight:650;min-width:82px}
 .player input{flex:1;accent-color:var(--hand);height:30px;min-width:0}
@@ -64,6 +64,6 @@ section>p{color:var(--ink-2);margin:4px 0 var(--s-4);max-width:70ch}
 .advice .command{background:var(--sheet);border:1px solid var(--line);border-radius:4px}
 .effects{list-style:none;padding:0;line-height:1.8}
 footer{margin-top:var(--s-6);color:var(--ink-3);font-size:var(--t-2)}
-@media(max-width:760px){.film,.advice li,.cases button{grid-template-columns:minmax(0,1fr)}.scale{margin-left:0}}
-@media print{.player,.film{display:none}}
+@media(max-width:760px){.replay,.advice li,.cases button{grid-template-columns:minmax(0,1fr)}.scale{margin-left:0}}
+@media print{.player,.replay{display:none}}
 `;

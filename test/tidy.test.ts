@@ -1,6 +1,6 @@
 /**
- * Tests the architecture: forbidden imports, import cycles, banned calls, unused exports, large files and functions, and
- * tests whose verdict depends on the machine or the moment.
+ * Tests the architecture: forbidden imports, banned calls, large files and functions, and tests whose verdict depends on the machine or
+ * the moment. Knip finds unused code and import cycles (package.json), and Biome the cycles that types make in lib (biome.json).
  */
 import { expect, test } from "bun:test";
 import { readdirSync, readFileSync } from "node:fs";
@@ -61,7 +61,6 @@ const codeLines = (source: Source) => {
   lineCache.set(source.path, known);
   return known;
 };
-const byPath = new Map(sources.map((s) => [s.path, s]));
 
 interface Export {
   readonly path: string;
@@ -136,40 +135,6 @@ test("agents import only base and runtime; only tests import tests", () => {
   expect(wrong).toEqual([]);
 });
 
-/** Returns the files of each import cycle. */
-function importCycles(from: readonly Source[], textOf: (source: Source) => string): string[] {
-  const state = new Map<string, "open" | "done">();
-  const cycles: string[] = [];
-  const visit = (path: string, trail: readonly string[]): void => {
-    if (state.get(path) === "done") return;
-    if (state.get(path) === "open") {
-      cycles.push(trail.slice(trail.indexOf(path)).sort().join(" "));
-      return;
-    }
-    state.set(path, "open");
-    const source = byPath.get(path);
-    const text = source === undefined ? "" : textOf(source);
-    for (const m of text.matchAll(/^(?:import|export)[^;]*?from\s+"(\.[^"]+)";/gm)) {
-      const to = normalize(join(dirname(path), m[1] ?? ""));
-      if (byPath.has(to)) visit(to, [...trail, path]);
-    }
-    state.set(path, "done");
-  };
-  for (const source of from) visit(source.path, []);
-  return cycles.sort();
-}
-
-test("there are no import cycles", () => {
-  // Type-only imports are removed when the code is compiled, so they cannot cause a cycle at run time.
-  const compiled = ({ text }: Source) => text.replace(/^import type [\s\S]*?;$/gm, "");
-  expect(importCycles(sources, compiled)).toEqual([]);
-});
-
-test("in lib, not even types make import cycles", () => {
-  const lib = sources.filter(({ path }) => path.startsWith("lib/"));
-  expect(importCycles(lib, ({ text }) => text)).toEqual([]);
-});
-
 test("only modules with access to the machine use clock, randomness, input and output", () => {
   const wrong: string[] = [];
   for (const source of sources) {
@@ -211,19 +176,6 @@ test("names from outside are looked up only in tables (lib/base/table.ts)", () =
       ),
     );
   expect(wrong).toEqual([]);
-});
-
-test("every export is used somewhere", () => {
-  const all = sources.map((s) => s.text).join("\n");
-  const counts = new Map<string, number>();
-  for (const m of all.matchAll(/\b[A-Za-z_$][\w$]*\b/g)) {
-    counts.set(m[0], (counts.get(m[0]) ?? 0) + 1);
-  }
-  const unused = sources
-    .filter(({ path }) => !path.startsWith("test/"))
-    .flatMap(exportsOf)
-    .filter(({ name }) => (counts.get(name) ?? 0) < 2);
-  expect(unused).toEqual([]);
 });
 
 /** Types that two files can both export because they are the same thing. */

@@ -53,6 +53,7 @@ export const STAGES: readonly Stage[] = [
     isQuick: true,
   },
   { name: "lint", command: ["biome", "check", "--error-on-warnings", "."], isQuick: true },
+  { name: "unused code and import cycles", command: ["knip-bun"], isQuick: true },
 
   endToEnd("rings", /^e2e\/ring-/, "iproute2", "nftables", "corosync", ...CLIENT_LIBRARIES),
   endToEnd("browser", /^e2e\/(page|replay)\./, ...LAB, "chromium"),

@@ -97,8 +97,19 @@ MERCHANTABILITY, FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVE
 CLAIM, DAMAGES OR OTHER LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM, OUT OF OR IN CONNECTION WITH THE
 SOFTWARE OR THE USE OR OTHER DEALINGS IN THE SOFTWARE.`;
 
-/** Returns the file with all licences. */
-export function copyrightText({ time }: PackageFacts, components: readonly Component[]): string {
+/**
+ * Returns the file with all licences.
+ * @param noticeOf returns the licence file of a package, if it has one. The MIT and BSD licences require it to go with each copy.
+ */
+export function copyrightText(
+  { time }: PackageFacts,
+  components: readonly Component[],
+  noticeOf: (name: string) => string | undefined,
+): string {
+  const notices = components.flatMap(({ name }) => {
+    const notice = noticeOf(name);
+    return notice === undefined ? [] : [`\nThe license of ${name}:\n\n${notice.trim()}\n`];
+  });
   const rows = components.map(({ name, version, license }) => `  ${name} ${version}: ${license}`);
   return `Copyright ${time.getUTCFullYear()} the authors of Quorate
 
@@ -114,5 +125,5 @@ systems, its text is in /usr/share/common-licenses/LGPL-2. The source code is at
 The MIT license:
 
 ${MIT}
-`;
+${notices.join("")}`;
 }

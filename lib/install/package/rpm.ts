@@ -129,7 +129,7 @@ Name: quorate
 Version: ${facts.version}
 Release: 1
 Summary: ${SUMMARY[0]?.toUpperCase()}${SUMMARY.slice(1)}
-License: Apache-2.0 AND MIT AND LGPL-2.0-or-later
+License: Apache-2.0 AND MIT AND BSD-3-Clause AND LGPL-2.0-or-later
 Packager: ${facts.maintainer}
 Requires: logrotate
 Requires(pre): libc.so.6(GLIBC_${OLDEST_GLIBC})(64bit)

@@ -289,6 +289,12 @@ function writeArchive(build: Build): string {
   return `${name}.tar.gz`;
 }
 
+function licenseFile(name: string): string | undefined {
+  const paths = ["LICENSE", "LICENSE.md"].map((file) => join(root, "node_modules", name, file));
+  const found = paths.find((path) => existsSync(path));
+  return found && readFileSync(found, "utf8");
+}
+
 /** Builds all packages for one processor. Returns their names. */
 async function packageFor(
   processor: Processor,
@@ -309,7 +315,7 @@ async function packageFor(
     processor,
     binary,
     work,
-    copyright: copyrightText(facts, components),
+    copyright: copyrightText(facts, components, licenseFile),
     program,
     environment: { SOURCE_DATE_EPOCH: String(facts.time.getTime() / 1000), LC_ALL: "C.UTF-8" },
   };

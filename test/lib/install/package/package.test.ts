@@ -1,6 +1,10 @@
 /** The texts of the packages (lib/install/package). `npm run debian` installs real packages. */
 import { expect, test } from "bun:test";
-import { type Component, componentsOf } from "../../../../lib/install/package/components.ts";
+import {
+  type Component,
+  componentsOf,
+  copyrightText,
+} from "../../../../lib/install/package/components.ts";
 import { packageSteps } from "../../../../lib/install/package/contents.ts";
 import {
   debianConffiles,
@@ -86,4 +90,14 @@ test("the SBOM lists dependencies of dependencies, the page's packages and the r
   );
   expect(names).not.toContain("typescript");
   expect(names).not.toContain("@oven/bun-linux-x64");
+});
+
+test("the packages name the licence of each component, and carry its notice", () => {
+  const components = componentsOf(lock, "@oven/bun-linux-x64");
+  const named = /^License: (.*)$/m.exec(rpmSpec(facts, steps, "/staged"))?.[1]?.split(" AND ");
+  const text = copyrightText(facts, components, (name) => `Notice for ${name}.`);
+  for (const { name, license } of components) {
+    expect(named).toContain(license);
+    expect(text).toContain(`Notice for ${name}.`);
+  }
 });

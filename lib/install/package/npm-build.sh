@@ -18,7 +18,8 @@ umask 022
 # See npm-prepare.sh.
 if [ -e .dependencies-lost ]; then
     rm -rf node_modules
-    npm install --global=false --location=project --prefix . --omit=dev --ignore-scripts --no-save --no-audit --no-fund --prefer-offline
+    # Without --legacy-peer-deps, npm would also install TypeScript, an optional peer of valibot.
+    npm install --global=false --location=project --prefix . --omit=dev --legacy-peer-deps --ignore-scripts --no-save --no-audit --no-fund --prefer-offline
     rm .dependencies-lost
 fi
 

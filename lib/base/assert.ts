@@ -14,8 +14,3 @@ export class AssertionError extends Error {
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new AssertionError(message);
 }
-
-/** Marks a branch that the types rule out. Throws if it is reached anyway. */
-export function unreachable(value: never, where: string): never {
-  throw new AssertionError(`${where}: unexpected ${JSON.stringify(value)}`);
-}

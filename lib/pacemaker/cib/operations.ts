@@ -48,7 +48,6 @@ export {
   type CibOutcome,
   type CibRejection,
   type CibRequest,
-  refuse,
 } from "./request.ts";
 
 const operations: Readonly<Record<CibOperation, CibEdit>> = {

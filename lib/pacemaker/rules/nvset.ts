@@ -1,7 +1,7 @@
 /** Name/value sets: which value of which block applies (RULES.md "Which value counts"). */
 import { parseScore } from "../../base/score.ts";
 import { resolveRef } from "../../base/xml/index.ts";
-import { attr, child, childrenOf, idOf, type XmlElement } from "../../base/xml/node.ts";
+import { attr, child, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { earliest, evaluateRule, type RuleContext } from "./rule.ts";
 
 /** The block of cluster properties that always comes first. */
@@ -41,19 +41,9 @@ function compareRanks(a: number, b: number): number {
 }
 
 /**
- * Adds the values of the blocks named `name` below `parent` to `into`, without overwriting what is already there.
+ * Adds the values of the blocks to `into`, without overwriting what is already there.
  * @returns epoch seconds at which the result may change, or undefined
  */
-export function unpackNvsets(
-  parent: XmlElement,
-  name: string,
-  context: RuleContext,
-  into: Map<string, string>,
-): number | undefined {
-  return unpackBlocks(childrenOf(parent, name), context, into);
-}
-
-/** Like `unpackNvsets`, for blocks that are already collected. */
 export function unpackBlocks(
   blocks: readonly XmlElement[],
   context: RuleContext,

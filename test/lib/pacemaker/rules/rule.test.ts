@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
+import { childrenOf } from "../../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
-import { unpackNvsets } from "../../../../lib/pacemaker/rules/nvset.ts";
+import { unpackBlocks } from "../../../../lib/pacemaker/rules/nvset.ts";
 import { evaluateRule, type RuleContext } from "../../../../lib/pacemaker/rules/rule.ts";
 
 const attributes: Readonly<Record<string, string>> = { a: "10", b: "2.5", v: "1.10.2", s: "Red" };
@@ -109,7 +110,7 @@ test("the value that applies: by score, then from the last set, then the first p
     <m id-ref="other"/>
     <o><m id="other"><nvpair id="7" name="z" value="ref"/><nvpair id-ref="2" name="w"/></m></o></r>`);
   const into = new Map([["kept", "1"]]);
-  const next = unpackNvsets(document, "m", { now: 0, document }, into);
+  const next = unpackBlocks(childrenOf(document, "m"), { now: 0, document }, into);
   expect(Object.fromEntries(into)).toEqual({ kept: "1", x: "tie2", y: "low", z: "ref", w: "low" });
   expect(next).toBe(86_401);
 });

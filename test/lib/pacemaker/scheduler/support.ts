@@ -5,7 +5,6 @@ import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { type CibDoc, cibDoc } from "../../../../lib/pacemaker/cib/document.ts";
 import { type Schedule, schedule } from "../../../../lib/pacemaker/scheduler/schedule.ts";
 import { summaryLines } from "../../../../lib/pacemaker/scheduler/summary-text.ts";
-import { executeGraph } from "../../../../lib/pacemaker/simulate/fake-executor.ts";
 
 /** The time for which every test cluster is scheduled, in epoch seconds. */
 export const NOW = 1_700_000_000;
@@ -188,11 +187,4 @@ export function actions(words: ClusterWords): string[] {
     .graph.synapses.flatMap((s) => s.actions)
     .map((a) => (a.node === undefined ? a.operationKey : `${a.operationKey} on ${a.node.name}`))
     .sort();
-}
-
-/** Executes the plan, and returns what is planned after that. */
-export function planAfterwards(doc: CibDoc): string[] {
-  const first = schedule(doc, NOW);
-  const done = executeGraph(doc, first.graph, { now: NOW, exists: () => true });
-  return planOf(schedule(done.doc, NOW));
 }

@@ -124,7 +124,7 @@ export class CibWriter {
     this.start = context.timer("cib-write", () => this.write());
     this.retry = context.timer("cib-retry", () => this.write());
     this.written = context.timer("cib-written", () => this.on("write ends"));
-    this.copyStart = context.timer("cib-copy", () => this.copyNow());
+    this.copyStart = context.timer("cib-copy", () => this.copyUnlessBusy());
     this.actions = {
       write: () => this.writePromise(),
       report: () => this.report(),
@@ -206,6 +206,11 @@ export class CibWriter {
     const { now } = this.context;
     this.copyDueBy ??= now + COPY_EVERY_MS;
     this.copyStart.set(Math.max(0, Math.min(COPY_DELAY_MS, this.copyDueBy - now)));
+  }
+
+  /** The end of a write asks for the copy again. On a disk whose writes take longer than the delay, each change would wait for one. */
+  private copyUnlessBusy(): void {
+    if (this.state === "idle" || this.context.now >= (this.copyDueBy ?? 0)) this.copyNow();
   }
 
   private get isCopied(): boolean {

@@ -51,6 +51,8 @@ export class Lone {
   readonly files = new Map<string, Uint8Array>();
   /** Paths whose writes fail. */
   diskFails = (_path: string): boolean => false;
+  /** How long a timer waits for earlier writes. */
+  diskMs = 0;
   private readonly queue: PacemakerdEvent[] = [];
   private nextClient = 1;
   /** Number of failed writes of which the core has not been notified yet. */
@@ -162,7 +164,10 @@ export class Lone {
         this.postFromRing({ kind: "ring-answer", timers: RING_TIMERS });
         break;
       case "set-timer":
-        this.timers.set(effect.name, this.now + effect.delayMs);
+        this.timers.set(
+          effect.name,
+          this.now + effect.delayMs + (effect.afterWrites ? this.diskMs : 0),
+        );
         break;
       case "cancel-timer":
         this.timers.delete(effect.name);

@@ -117,6 +117,24 @@ describe("a disk on which some writes fail", () => {
   });
 });
 
+test("on a slow disk, changes that follow each other wait for a copy in cib.xml once a second, and the last one is copied", () => {
+  const lone = new Lone().join();
+  lone.wait(5000);
+  lone.diskMs = 50;
+  const before = lone.effects.length;
+  for (let round = 1; round <= 40; round++) {
+    lone.ask("cib_rw", change(round));
+    lone.wait(55);
+  }
+  const copies = lone.effects
+    .slice(before)
+    .filter((effect) => effect.kind === "persist" && effect.path === "/cib/cib.xml");
+  expect(copies).toHaveLength(2);
+  lone.wait(100);
+  const text = (name: string) => Buffer.from(lone.files.get(`/cib/${name}`)!).toString();
+  expect(text("quorate.seq")).toEndWith(text("cib.xml"));
+});
+
 describe("the rank of a CIB", () => {
   test("counts a change only once our message that we have seen it is delivered in the same membership", () => {
     const lone = new Lone().join();

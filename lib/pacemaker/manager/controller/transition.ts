@@ -153,6 +153,7 @@ export class Transition {
   abort(priority: number, reason: string): void {
     const { stopsAll } = this.plan;
     this.isPassDue = true;
+    this.rest = undefined;
     if (!this.engine.isAborted && !stopsAll && priority > 0) {
       this.context.log("info", `Transition ${this.number} aborted: ${reason}`);
     }
@@ -167,8 +168,12 @@ export class Transition {
     for (;;) {
       this.port.limits.passBegins();
       const pass = this.engine.pass((action) => this.fire(action));
-      if (pass.state === "active") continue;
-      this.rest = pass.pending === 0 ? this.withoutRoom : undefined;
+      if (pass.state === "active") {
+        this.rest = undefined;
+        continue;
+      }
+      // It stays the same while the results of other plans come in, and finding it takes a look at the whole graph.
+      this.rest = pass.pending === 0 ? (this.rest ?? this.withoutRoom) : undefined;
       if (pass.state === "pending") return undefined;
       this.context.log(
         pass.state === "terminated" ? "warning" : "notice",

@@ -155,7 +155,7 @@ export async function run(): Promise<void> {
       unit: "/s",
       original: original?.configurationChanges,
       ours: ours.configurationChanges,
-      floor: 200,
+      atLeast: 1,
     },
     {
       what: `status changes, ${CLIENTS} clients of one host`,

@@ -26,8 +26,19 @@ async function steadyLoad(cluster: MarkerCluster): Promise<number> {
   return (100 * (used() - before)) / STEADY_S;
 }
 
+/** Returns the seconds that no cluster can beat: the agent runs as often as for all probes, starts and first monitors, and nothing else does. */
+async function agentsAlone(cluster: MarkerCluster, count: number): Promise<number> {
+  const from = performance.now();
+  const probe =
+    "OCF_RESOURCE_INSTANCE=none xargs -P 16 -n 1 /usr/lib/ocf/resource.d/bench/Marker monitor";
+  // xargs exits with 123 if the agent finds nothing running.
+  await cluster.run(`seq ${(HOSTS + 2) * count} | ${probe}; test $? = 123`);
+  return (performance.now() - from) / 1000;
+}
+
 async function loadFigures(cluster: MarkerCluster, count: number) {
   const last = cluster.lab.hosts.at(-1)!;
+  const agents = await agentsAlone(cluster, count);
   const start = await cluster.startAll(
     Array.from({ length: count }, (_, at) => markerXml(`r${at}`, at === 0 ? 1 : MONITOR_S)),
   );
@@ -55,7 +66,7 @@ async function loadFigures(cluster: MarkerCluster, count: number) {
     (running) => running.some(({ id }) => id === "r0"),
   );
   const [resident, unshared] = [largest(cluster, "residentMb"), largest(cluster, "privateMb")];
-  return { start, steady, standby, stop, blocked, resident, unshared };
+  return { agents, start, steady, standby, stop, blocked, resident, unshared };
 }
 
 type Figures = Awaited<ReturnType<typeof loadFigures>>;
@@ -74,6 +85,7 @@ export async function load({ stacks, resources }: Options): Promise<readonly Mea
   });
   return [
     row("start", `${HOSTS} nodes, ${resources} resources: all started`, "s", 0.025),
+    row("agents", "as many runs of the agent without a cluster", "s"),
     row("steady", `a node's daemons with monitors every ${MONITOR_S} s, share of a core`, "%"),
     row("standby", "standby of one node", "s", 0.04),
     row("stop", "stop of one resource", "s"),

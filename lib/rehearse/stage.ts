@@ -126,7 +126,10 @@ export class Stage {
     this.useKnownAgents();
     this.startAsInRealCluster();
     this.world.power.bootMs = BOOT_MS;
-    for (const sim of this.world.nodes) this.world.start(sim);
+    for (const sim of this.world.nodes) {
+      if (isLarge(cluster)) sim.node.firstMembers = cluster.nodes.length;
+      this.world.start(sim);
+    }
     // Whatever has not started when the cluster is at rest will not start.
     this.rest(() => false, 2 * CALM_MS);
     this.lateAtStart = [...this.late];

@@ -62,6 +62,11 @@ export class SimulatedHost {
   installed = (config: PacemakerdConfig): Pacemakerd => new Pacemakerd(config);
   /** The manager waits in the kernel, where not even SIGKILL ends it. */
   isManagerStuck = false;
+  /**
+   * The first membership that the manager hears of has this many members, as if all had joined at once. Otherwise each join begins a round,
+   * in which all send to all.
+   */
+  firstMembers = 0;
   private wire: RingWire | undefined;
   private nextClient = 1;
   private managerPid = 0;
@@ -91,7 +96,7 @@ export class SimulatedHost {
     this.manager = this.installed(config);
     this.managerPid = config.processId;
     this.wire = new RingWire(this.nextClient, config.processId, config.ringTimers, {
-      toManager: (event) => this.inbox.push({ to: "pacemakerd", event }),
+      toManager: (event) => this.fromRing(event),
       toCorosync: (event) => this.inbox.push({ to: "corosync", event }),
     });
     this.nextClient += CLIENTS_PER_START;
@@ -104,6 +109,14 @@ export class SimulatedHost {
     );
     this.wire.connect(now);
     return this.drain(now);
+  }
+
+  private fromRing(event: PacemakerdEvent): void {
+    if (event.kind === "cpg-configuration") {
+      if (event.members.length < this.firstMembers) return;
+      this.firstMembers = 0;
+    }
+    this.inbox.push({ to: "pacemakerd", event });
   }
 
   /** Kills the first process with SIGKILL: the second one sees its connections close. */

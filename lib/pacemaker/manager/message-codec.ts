@@ -258,7 +258,10 @@ const COMPRESSED = 0x28;
 /** Returns header line and body as bytes. */
 export function encodeMessage(message: Message): Uint8Array {
   const { body, ...header } = "body" in message ? message : { ...message, body: "" };
-  const bytes = encoder.encode(`${JSON.stringify(header)}\n${body}`);
+  // The body can be the whole CIB, which is not copied into a longer text first.
+  const line = `${JSON.stringify(header)}\n`;
+  const bytes = new Uint8Array(Buffer.byteLength(line) + Buffer.byteLength(body));
+  encoder.encodeInto(body, bytes.subarray(encoder.encodeInto(line, bytes).written));
   return bytes.length < LONG_BYTES ? bytes : zstdCompressSync(bytes);
 }
 

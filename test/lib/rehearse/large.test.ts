@@ -26,8 +26,9 @@ const clusterOf = (nodes: number, services: number) =>
 
 const cluster = clusterOf(NODES, SERVICES);
 
-test("its start does not take a step of every node for each probe", () => {
-  const { running, world } = new Stage(cluster, 1);
+test("its start does not take a step of every node for each probe, or a round for each node", () => {
+  const { running, world, controller } = new Stage(cluster, 1);
+  expect(controller?.membership.roundSeq).toBe(1);
   expect(running).toHaveLength(SERVICES);
   // An instruction and a result for each probe would travel to all nodes.
   expect(world.steps).toBeLessThan(2 * NODES * SERVICES * NODES);

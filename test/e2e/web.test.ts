@@ -55,7 +55,7 @@ describe.skipIf(skip !== undefined)("quorate web", () => {
       printf '#!/bin/sh\\necho "[]"' > /var/programs/drbdsetup; chmod +x /var/programs/drbdsetup
       (PATH=/var/programs:$PATH setsid sh -c 'echo $$ > ${PID}; exec quorate web' > ${LOG} 2>&1 < /dev/null &)`,
     );
-    await succeeds(`grep 'page is at' ${LOG}`);
+    await succeeds(`grep 'web UI is at' ${LOG}`);
   });
   afterAll(() => lab?.down());
 

@@ -42,7 +42,9 @@ ufw logging off; ufw --force enable`,
   {
     name: "firewalld",
     packages: ["dbus-daemon", "firewalld"],
-    close: `mkdir -p /run/dbus /etc/firewalld; echo IPv6_rpfilter=no > /etc/firewalld/firewalld.conf; dbus-daemon --system
+    close: `mkdir -p /run/dbus /run/actions /etc/firewalld; echo IPv6_rpfilter=no > /etc/firewalld/firewalld.conf
+cd /usr/share/polkit-1/actions; cp *.FirewallD1.server.policy* /run/actions/org.fedoraproject.FirewallD1.policy
+mount --bind /run/actions .; dbus-daemon --system
 ${background("firewalld --nofork")}; for try in {1..60}; do firewall-cmd --state && exit; sleep 1; done; false`,
   },
 ];

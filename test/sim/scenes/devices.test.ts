@@ -142,6 +142,22 @@ test("scene 11: if the agent always fails, resources wait until an administrator
   stage.shows("server6", settled("server7", "server8"));
 });
 
+test("a confirmation does not wait for an agent that still tries", () => {
+  const stage = Stage.open(`${DEVICE}\n${WEB}\nproperty stonith-timeout=10s`);
+  stage.world.power.mode = "hangs";
+  stage.event(() => stage.world.crash(stage.node("server7")));
+  stage.untilLogged("perform 'reboot'");
+  stage.pass(2);
+  stage.event(() => stage.fence("server6", "confirm", "server7"));
+  expect(stage.untilRuns("web", "server8")).toBeLessThan(1);
+  // The attempt fails later, and is not repeated.
+  stage.pass(30);
+  expect(stage.count("Requesting fencing")).toBe(0);
+  expect(stage.status("server6")).not.toMatch(/UNCLEAN|pending/);
+  stage.start("server7");
+  stage.untilRuns("web", "server7");
+});
+
 test("scene 18: with unfencing, every node is switched on before it runs anything", () => {
   const guard = `primitive F stonith:fence_sim_guard meta provides=unfencing\n${WEB}`;
   const stage = Stage.open("property cluster-name=guarded");

@@ -236,8 +236,11 @@ export class Fencing {
     this.announced.nodes.delete(target);
     this.failures.delete(target);
     this.proofs.cancel(target);
-    const waiting = this.awaited.get(`off ${target}`) ?? [];
-    this.awaited.delete(`off ${target}`);
+    // Also those whose own operation continues: after a confirmation by hand, an agent may try a dead device for minutes.
+    const isServed = (one: Awaited): boolean => one.target === target && !one.isOn;
+    const served = [...this.awaited].filter(([, actions]) => actions.every(isServed));
+    for (const [key] of served) this.awaited.delete(key);
+    const waiting = served.flatMap(([, actions]) => actions);
     for (const { action } of waiting) this.port.confirm(action, false, "restart");
     if (waiting.length === 0) this.port.trigger("Node fenced");
   }

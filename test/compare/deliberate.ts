@@ -73,6 +73,10 @@ const nodes: readonly Deliberate[] = [
 
 const fencing: readonly Deliberate[] = [
   {
+    what: "A node that has booted and joined again before its fence device reports success stays in the cluster. Pacemaker stops there, unless `SBD_DELAY_START` has delayed its start.",
+    why: "The fencing was meant for the earlier boot, and a virtual machine boots faster than sbd's `msgwait`.",
+  },
+  {
     what: 'If two nodes lose each other, the one with the higher id waits for ten seconds before it fences the other (`fencing.md` "Two nodes").',
     why: "Otherwise both can be turned off.",
   },

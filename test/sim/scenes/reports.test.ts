@@ -96,3 +96,27 @@ test.each([
   },
   60_000,
 );
+
+test("a node that is back before its device reports the reset stays in the cluster", () => {
+  const stage = Stage.open(`${DEVICE}\n${WEB}`);
+  const { world } = stage;
+  // Like sbd, the device resets the node at once, and answers only after msgwait.
+  const answers: (() => void)[] = [];
+  world.power.mode = "lies";
+  world.power.relay = (call, _from, pass) => {
+    if (call.input?.includes("action=reboot")) answers.push(() => pass(call));
+    else pass(call);
+  };
+  const result = stage.fence("server6", "reboot", "server7");
+  stage.until("the agent runs", () => answers.length > 0);
+  world.crash(stage.node("server7"));
+  stage.pass(2);
+  stage.start("server7");
+  stage.pass(8);
+  stage.event(answers[0]!);
+  stage.pass(5);
+  stage.configure("location only web inf: server7");
+  stage.untilRuns("web", "server7", 5);
+  expect([result(), answers.length, stage.count("allegedly")]).toEqual(["done", 1, 0]);
+  expect(stage.status("server6")).toContain("Online: [ server6 server7 server8 ]");
+});

@@ -45,7 +45,7 @@ export class OwnFencing {
     const isFenced = state === OperationState.done && action !== "on";
     const isByDevice = delegate !== BY_HAND && !isSelfFencing;
     if (target !== context.config.nodeName || !isFenced || !isByDevice) return;
-    if (this.heard !== undefined) return;
+    if (this.heard !== undefined || this.hasBootedSince(operation)) return;
     this.heard = operation;
     this.others = this.membership.processesInGroup.filter(
       ({ nodeId }) => nodeId !== context.config.nodeId,
@@ -54,6 +54,15 @@ export class OwnFencing {
     if (clusterOption(port.doc(), "fencing-reaction")?.toLowerCase() === "panic") this.reset();
     port.survived();
     this.deadline.set(STOP_MS);
+  }
+
+  /**
+   * A host can be back before its device answers, as sbd does only after msgwait. The others then take the answer for no proof
+   * (deaths.ts), and would fence the node again for leaving. Fabric fencing may have locked out this boot too.
+   */
+  private hasBootedSince({ targetBootIds, isFabric }: FencingOperation): boolean {
+    const isKnown = targetBootIds.size > 0 && !targetBootIds.has("");
+    return !isFabric && isKnown && !targetBootIds.has(this.context.config.bootId);
   }
 
   /** Takes an operation from the history of other members. This manager may have been fenced while it was cut off from them. */

@@ -138,7 +138,8 @@ crm_resource --wait`);
   return {
     "reports does not stop on server8": () => failStop("block"),
     "a failed stop gets server8 fenced": () => failStop("fence"),
-    "the service is fixed": () => eventually(lab, "server8", "crm_mon -1 | grep 'server8: standby$'"),
+    "the service is fixed": () =>
+      eventually(lab, "server8", "crm_mon -1 | grep 'server8: standby$'"),
     "all nodes are in standby": () =>
       run("crm node standby server6 server7 server8; crm_resource --wait"),
     "site was moved to server7": () => run("crm resource move site server7"),

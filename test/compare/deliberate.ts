@@ -73,6 +73,10 @@ const nodes: readonly Deliberate[] = [
 
 const fencing: readonly Deliberate[] = [
   {
+    what: "After `stonith_admin --confirm`, services start at once. Pacemaker first waits for the end of a fencing attempt that is in progress.",
+    why: "An agent can try a dead device for minutes.",
+  },
+  {
     what: "A node that has booted and joined again before its fence device reports success stays in the cluster. Pacemaker stops there, unless `SBD_DELAY_START` has delayed its start.",
     why: "The fencing was meant for the earlier boot, and a virtual machine boots faster than sbd's `msgwait`.",
   },

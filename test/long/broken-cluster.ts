@@ -156,8 +156,12 @@ crm_resource --wait`);
 }
 
 export function breakages(lab: Lab): Events {
-  const restartWith = (line: string) =>
-    lab.must("server8", `crm cluster stop && { ${line}\n} && crm cluster start`);
+  const restartAllWith = async (damage: string) => {
+    await lab.must("server6", "crm cluster stop --all");
+    for (const host of lab.hosts) {
+      await lab.must(host, `cd /var/lib/pacemaker/cib && { ${damage}; } && crm cluster start`);
+    }
+  };
   return {
     ...powerEvents(lab),
     ...resourceEvents(lab),
@@ -170,18 +174,16 @@ export function breakages(lab: Lab): Events {
       await lab.must("server8", "nft insert rule inet filter input tcp dport 80 accept");
       await lab.must("server8", "crm cluster start");
     },
-    "server8 starts with another key": () => restartWith("corosync-keygen"),
+    "server8 starts with another key": () =>
+      lab.must("server8", "crm cluster stop && corosync-keygen && crm cluster start"),
     "a log fills the disk of server8": async () => {
       const room =
         "mount -o remount,size=20m / && fallocate -l $(df -B1 --output=avail / | tail -n 1) /var/log/debug.log";
       await lab.must("server8", room);
       await lab.must("server6", "crm resource meta web set priority 2");
     },
-    "all nodes lose their configuration": async () => {
-      await lab.must("server6", "crm cluster stop --all");
-      for (const host of lab.hosts) {
-        await lab.must(host, "rm -r /var/lib/pacemaker/cib/*; crm cluster start");
-      }
-    },
+    "all nodes lose their configuration": () => restartAllWith("rm -r *"),
+    "the configuration is damaged on all nodes": () =>
+      restartAllWith("rm -f *.raw* quorate.seq; echo junk > cib.xml"),
   };
 }

@@ -93,6 +93,12 @@ function failAndStop(resource: MutableResource): void {
   resource.migratable = false;
 }
 
+/** A guest whose connection has failed is stopped with its machine. A stop in it could not be delivered, and would abort every plan. */
+function addDanglingSource(reader: StatusReader, { resource, node }: MigrationEntry): void {
+  const isLostGuest = node.isGuest && node.connection?.failed === true;
+  if (!(reader.options.isOurCluster && isLostGuest)) resource.danglingSources.push(node);
+}
+
 /** Reads a successful migrate_to: the migration can be complete, in progress, or have failed on the target. */
 export function readMigrateTo(reader: StatusReader, e: MigrationEntry): void {
   const ends = endsOf(e);
@@ -105,7 +111,7 @@ export function readMigrateTo(reader: StatusReader, e: MigrationEntry): void {
   if (sourceMoved && targetChanged) return;
   if (from !== undefined && from.rc === AgentRc.ok && from.status === OpStatus.done) {
     resource.role = Role.stopped;
-    resource.danglingSources.push(e.node);
+    addDanglingSource(reader, e);
     return;
   }
   resource.role = Role.started;
@@ -138,7 +144,7 @@ export function readFailedMigrateTo(reader: StatusReader, e: MigrationEntry): vo
     const target = reader.nodeByName(ends.target);
     if (target?.online === true) addActive(reader, resource, target, false);
   } else if (!newerMove(reader, e, ends.source, e.op)) {
-    resource.danglingSources.push(e.node);
+    addDanglingSource(reader, e);
   }
 }
 

@@ -42,6 +42,16 @@ test.each([
     "the target is a remote node, and loses its member",
     { target: "far", victim: "server6", wanted: "server7" },
   ],
+  [
+    "the source is a guest that is lost in migrate_from",
+    {
+      source: "guest",
+      victim: "guest",
+      step: "in migrate_from",
+      wanted: "server8",
+      isFencing: false,
+    },
+  ],
   ["the target is never probed", { more: BLIND, fault: "boots again at once" }],
   ["no node is probed", { more: "property enable-startup-probes=false", ...UNHURT }],
   ["the target probes while it is alone", { ...TARGET, fault: "boots again alone" }],

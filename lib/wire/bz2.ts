@@ -1,6 +1,9 @@
 /**
  * Decompresses bzip2, which Pacemaker's daemons use for messages above a certain size. We never compress. Written from
  * the description of the format: blocks of Huffman-coded move-to-front ranks of a Burrows-Wheeler transform.
+ *
+ * The package seek-bzip is as fast, but can only tell the size of the result by producing it. So it takes over ten times as long to
+ * refuse a small file that stands for gigabytes.
  */
 import { type Rejection, reject } from "../base/error.ts";
 import { lazy } from "../base/lazy.ts";

@@ -3,9 +3,10 @@
  * for. The lab keeps running, and the demo ends with suggestions for what to try next. Progress goes to stderr, everything else
  * to stdout.
  */
+
 import { existsSync } from "node:fs";
+import { createConsola } from "consola";
 import { messageOf } from "../../lib/base/error.ts";
-import { progress } from "../../lib/runtime/progress.ts";
 import {
   absentPackages,
   type DebianPackage,
@@ -18,7 +19,7 @@ import { type Block, playBlock, type Reporter } from "./story.ts";
 import { walkthrough } from "./walkthrough.ts";
 
 const NAME = "demo";
-const say = progress();
+const say = createConsola({ stdout: process.stderr, stderr: process.stderr });
 const colour = process.stdout.isTTY === true;
 const paint = (code: number, text: string) => (colour ? `\x1b[${code}m${text}\x1b[0m` : text);
 const bold = (text: string) => paint(1, text);

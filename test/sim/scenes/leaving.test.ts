@@ -1,4 +1,4 @@
-/** A node that shuts down needs the ring: it waits while one is being formed, but not once it has lost quorum. */
+/** A node that shuts down waits for its probes, and for a ring that is being formed, but not once it has lost quorum. */
 import { expect, test } from "bun:test";
 import { NO_FENCING, takes } from "./holding.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
@@ -30,4 +30,19 @@ test("if it is cut off meanwhile, it leaves by itself", () => {
   stage.until("it has left", () => hasLeft(stage), 15);
   stage.until("web runs elsewhere", () => /^server[68]$/.test(stage.hostsOf("web")));
   expect(stage.count("server7: Result of stop operation for web")).toBe(1);
+});
+
+test("it does not leave before a probe that waits for a related operation", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${WEB}`);
+  takes(stage, { "slow start": 15_000 });
+  stage.configure(`primitive slow ocf:pacemaker:Dummy
+location there slow inf: server8
+order related Optional: web slow`);
+  stage.untilLogged("Initiating start operation slow_start_0");
+  stage.workload.cleanUp(stage.node("server6"), stage.node("server7"), "web");
+  stage.pass(1);
+  stage.event(() => stage.world.terminate(stage.node("server7")));
+  stage.until("it has left", () => hasLeft(stage));
+  expect(stage.world.agents.isRunning(7, "web")).toBe(false);
+  stage.until("web runs elsewhere", () => /^server[68]$/.test(stage.hostsOf("web")));
 });

@@ -27,6 +27,7 @@ import { HeldBack } from "./held-back.ts";
 import { type AgentOperation, foundActive } from "./history.ts";
 import type { InFlight } from "./in-flight.ts";
 import { fencingEnabled, noQuorumPolicy, schedulingInput } from "./input.ts";
+import { withProbesBeforeShutdowns } from "./last-probes.ts";
 import { OpenMigrations } from "./open-migrations.ts";
 import { OrphanProbes } from "./orphan-probes.ts";
 import { joined, Overlap } from "./overlap.ts";
@@ -117,7 +118,7 @@ export class Controller {
     this.pacing = new Pacing(context);
     this.computation = new Computation(context, this.pacing, {
       request: (id) => this.compute(id),
-      take: (result) => this.computed(result),
+      take: (result) => this.computed(withProbesBeforeShutdowns(result)),
       undo: () => this.running.discard(this.running.last, "Internal error"),
     });
     this.overlap = new Overlap(context, membership);

@@ -7,7 +7,7 @@ import { limits } from "../../base/limits.ts";
 import type { GroupMember } from "./api.ts";
 
 /** Leaves room for headers below the ring's limit. */
-const PART_BYTES = 512 * 1024;
+export const PART_BYTES = 512 * 1024;
 const HEADER_BYTES = 13;
 const MAGIC = 0x51;
 

@@ -3,7 +3,7 @@
 import { isRejection } from "../../base/error.ts";
 import type { GroupMember } from "./api.ts";
 import type { Context } from "./context.ts";
-import type { GroupPort } from "./group-port.ts";
+import { type GroupPort, PART_BYTES } from "./group-port.ts";
 import type { Isolation } from "./isolation.ts";
 import type { Membership } from "./membership.ts";
 import { decodeMessage } from "./message-codec.ts";
@@ -49,7 +49,9 @@ export class Inbox {
   /** Takes a message, or a part of one. */
   received(from: GroupMember, part: Uint8Array): void {
     this.parts.silence.heard(from);
-    const body = this.parts.port.deliver(from, part);
+    // It waits for the other parts, and managers in one process need not each keep a copy.
+    const kept = part.length > PART_BYTES ? this.context.shared.message(part, (own) => own) : part;
+    const body = this.parts.port.deliver(from, kept);
     if (body === undefined) return;
     const message = this.context.shared.message(body, decodeMessage);
     if (!isRejection(message)) this.deliver(from, message);

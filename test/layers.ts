@@ -79,7 +79,7 @@ const FEATURES: readonly Module[] = [
 
   { folder: "join", mayImport: ["base"] },
   system("join/system"),
-  command("join/command", "join/system", "qdevice/server", "sbd/system"),
+  command("join/command", "join/system", "qdevice/server", "sbd/command", "sbd/system", "shell"),
 
   { folder: "lab", mayImport: ["base", "install"] },
   system("lab/system", "install/system", "agents"),
@@ -114,7 +114,15 @@ const FEATURES: readonly Module[] = [
 
   command(
     "setup/command",
-    ...["join", "join/command", "join/system", "qdevice/server", "sbd", "sbd/system"],
+    ...[
+      "join",
+      "join/command",
+      "join/system",
+      "qdevice/server",
+      "sbd",
+      "sbd/command",
+      "sbd/system",
+    ],
   ),
 
   // What `quorate web` shows, as data. The web UI runs in browsers, which only need the types of this data and functions for it.
@@ -164,7 +172,7 @@ export const modules: readonly Module[] = [
     folder: "crm",
     mayImport: [
       ...["base", "cli", "corosync/conf"],
-      ...["cib", "ocf", "status", "history"].map((name) => `pacemaker/${name}`),
+      ...["cib", "ocf", "status", "history", "simulate"].map((name) => `pacemaker/${name}`),
     ],
   },
   { folder: "cli", mayImport: ["base", "wire"] },
@@ -190,7 +198,7 @@ export const modules: readonly Module[] = [
   { folder: "tools/corosync", mayImport: [...FOR_COMMANDS, "tools", "corosync", "qdevice"] },
   {
     folder: "shell",
-    mayImport: [...FOR_COMMANDS, "tools", "history/command", "report/command"],
+    mayImport: [...FOR_COMMANDS, "tools", "history/command", "report/command", "qdevice/command"],
   },
   ...FEATURES,
 ];

@@ -1,4 +1,4 @@
-/** Tests that the directories of lib form no cycle, and that the entries of tools hold no logic. */
+/** Tests that the directories of lib form no cycle, that entries hold no logic, and that code calls functions, not command lines. */
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { banned, modules } from "./layers.ts";
@@ -53,4 +53,21 @@ test.each([
   ["if (a) b(); if (c) d(); if (e) f(); if (g) h();", ["4 choices"]],
 ])("that check finds in %j: %j", (text, expected) => {
   expect(logicIn(text)).toEqual(expected);
+});
+
+/** The layers cannot see a call through a command line, so each needs a reason. */
+const COMMAND_LINES = {
+  "check/command/copy.ts": "tries advice as it is shown to the user",
+  "join/command/services.ts": "statements of crm's configuration language",
+  "report/command/collect.ts": "a report holds what the tools print for these commands",
+  "shell/tools-port.ts": "`crm status` and `crm report` pass the user's words on",
+  "web/backend/run.ts": "runs the command that the web UI has shown",
+};
+
+test("only these files run another tool's command line in their own process", () => {
+  const lib = new URL("../lib/", import.meta.url).pathname;
+  const callers = [...new Bun.Glob("**/*.ts").scanSync(lib)].filter((path) =>
+    /(?<!function )\brunTool\(|tools\.load\(/.test(readFileSync(lib + path, "utf8")),
+  );
+  expect(callers.sort()).toEqual([...Object.keys(COMMAND_LINES), "tools/output/capture.ts"].sort());
 });

@@ -14,5 +14,6 @@ export default defineTool({
     letter("names", "n", "Show only the names of the groups"),
     flag("help", "h", "Show this help and exit"),
   ],
-  run: showGroups,
+  run: (options, session) =>
+    showGroups(session, options.flag("raw"), options.flag("names"), options.value("delimiter")),
 });

@@ -1,3 +1,5 @@
+/** The options and help of corosync-keygen. */
+
 import { flag } from "../../lib/cli/option-makers.ts";
 import { defineTool } from "../../lib/cli/tool.ts";
 import {

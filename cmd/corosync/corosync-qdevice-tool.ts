@@ -17,8 +17,12 @@ const tool: Tool = defineTool({
   run: async (options) => {
     const command = lastAction(options, ["status", "shutdown"])?.key;
     if (command === undefined) return { exit: 1, out: helpText(tool) };
-    const socket = "/run/corosync-qdevice/corosync-qdevice.sock";
-    return askDaemon(tool.name, ["QDevice", "QDevice"], socket, command, options);
+    const question = {
+      command,
+      isVerbose: options.flag("verbose"),
+      cluster: options.value("cluster"),
+    };
+    return askDaemon("corosync-qdevice-tool", question, options.value("socket"));
   },
 });
 

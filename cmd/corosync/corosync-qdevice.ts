@@ -1,3 +1,5 @@
+/** The options and help of corosync-qdevice. */
+
 import { defineTool } from "../../lib/cli/tool.ts";
 import { clientDefaults, runClient } from "../../lib/qdevice/command/client.ts";
 import {

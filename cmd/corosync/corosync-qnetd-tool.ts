@@ -23,8 +23,12 @@ const tool: Tool = defineTool({
   run: async (options) => {
     const command = lastAction(options, ["status", "list", "shutdown"])?.key;
     if (command === undefined) return { exit: 1, out: helpText(tool) };
-    const socket = "/run/corosync-qnetd/corosync-qnetd.sock";
-    return askDaemon(tool.name, ["qnetd", "QNetd"], socket, command, options);
+    const question = {
+      command,
+      isVerbose: options.flag("verbose"),
+      cluster: options.value("cluster"),
+    };
+    return askDaemon("corosync-qnetd-tool", question, options.value("socket"));
   },
 });
 

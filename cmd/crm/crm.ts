@@ -3,6 +3,7 @@
 import { flag, value } from "../../lib/cli/option-makers.ts";
 import { defineTool, type OptionSpec, type Session, type Tool } from "../../lib/cli/tool.ts";
 import type { Ports } from "../../lib/crm/ports.ts";
+import { onSameCib } from "../../lib/shell/cluster-port.ts";
 import { DISPLAYS, runCrm } from "../../lib/shell/command-line.ts";
 import { openPorts } from "../../lib/shell/ports.ts";
 
@@ -21,8 +22,16 @@ const OPTIONS: readonly OptionSpec[] = [
 
 /** The shell's ports, with the features that are built on the shell and therefore unknown to it. */
 function portsOf(session: Session): Ports {
+  const ports = openPorts(session);
   return {
-    ...openPorts(session),
+    ...ports,
+    async explain(resource, node) {
+      const { explainResource } = await import("../../lib/check/command/explain.ts");
+      const names = node === undefined ? [resource] : [resource, node];
+      const args = { _: names, scores: false, xmlFile: undefined, outputAs: undefined };
+      const { out = "" } = await explainResource(args, onSameCib(session, ports.cib));
+      return out.trimEnd();
+    },
     setup: async (conduct) =>
       (await import("../../lib/setup/command/port.ts")).setupPort(session, conduct),
     risks: async (doc) =>

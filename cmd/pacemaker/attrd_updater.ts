@@ -1,4 +1,6 @@
-import { flag, value } from "../../lib/cli/option-makers.ts";
+/** The options and help of attrd_updater. */
+
+import { flag, MORE, value } from "../../lib/cli/option-makers.ts";
 import { defineTool, type OptionSpec } from "../../lib/cli/tool.ts";
 import { runAttrdUpdater } from "../../lib/tools/attributes/attrd-updater.ts";
 import { waitOption } from "../../lib/tools/attributes/wait-option.ts";
@@ -19,19 +21,13 @@ const options: readonly OptionSpec[] = [
   flag("query", "Q", "Show the value (default)", "Commands"),
   flag("delete", "D", "Delete the attribute", "Commands"),
   flag("refresh", "R", "Write all attributes to the CIB again", "Commands"),
-  value(
-    "delay",
-    "d",
-    "TIME",
-    "Wait this long for further changes before writing to the CIB",
-    "Additional options",
-  ),
-  value("set", "s", "SET", "Id of the attribute set", "Additional options"),
-  value("node", "N", "NODE", "Node to use (default: this one)", "Additional options"),
-  flag("all", "A", "With --query: show the values on all nodes", "Additional options"),
-  value("lifetime", "l", "LIFETIME", "Accepted for compatibility", "Additional options"),
-  flag("private", "p", "Keep a new attribute out of the CIB", "Additional options"),
-  flag("utilization", "z", "Use a utilization attribute", "Additional options"),
+  value("delay", "d", "TIME", "Wait this long for further changes before writing to the CIB", MORE),
+  value("set", "s", "SET", "Id of the attribute set", MORE),
+  value("node", "N", "NODE", "Node to use (default: this one)", MORE),
+  flag("all", "A", "With --query: show the values on all nodes", MORE),
+  value("lifetime", "l", "LIFETIME", "Accepted for compatibility", MORE),
+  flag("private", "p", "Keep a new attribute out of the CIB", MORE),
+  flag("utilization", "z", "Use a utilization attribute", MORE),
   waitOption,
   { key: "quiet", long: ["quiet"], short: ["q"], kind: "flag", help: "", hidden: true },
   { key: "old-update", short: ["v"], kind: "value", value: "VALUE", help: "", hidden: true },

@@ -1,6 +1,6 @@
 /** The options and help of cibadmin. */
 
-import { flag, optional, value } from "../../lib/cli/option-makers.ts";
+import { flag, MORE, optional, value } from "../../lib/cli/option-makers.ts";
 import { defineTool, type OptionSpec, type Tool } from "../../lib/cli/tool.ts";
 import { sectionPaths } from "../../lib/pacemaker/cib/elements.ts";
 import { DEFAULT_SECONDS, runCibadmin } from "../../lib/tools/cib/cibadmin.ts";
@@ -32,15 +32,15 @@ const options: readonly OptionSpec[] = [
   value("xml-text", "X", "XML", "The element to use, as text", "Input"),
   value("xml-file", "x", "FILE", "Read the element from FILE", "Input"),
   flag("xml-pipe", "p", "Read the element from standard input", "Input"),
-  flag("force", "f", "Proceed even if it is dangerous", "Additional options"),
+  flag("force", "f", "Proceed even if it is dangerous", MORE),
   value(
     "timeout",
     "t",
     "SECONDS",
     `How long to wait for the cluster (default: ${DEFAULT_SECONDS})`,
-    "Additional options",
+    MORE,
   ),
-  value("user", "U", "USER", "Use the permissions of this user (root only)", "Additional options"),
+  value("user", "U", "USER", "Use the permissions of this user (root only)", MORE),
   {
     key: "scope",
     long: ["scope"],
@@ -49,30 +49,20 @@ const options: readonly OptionSpec[] = [
     value: "SECTION",
     choices: [...sectionPaths().keys()],
     help: `Use only this section: ${[...sectionPaths().keys()].filter((s) => s !== "cib").join(", ")}`,
-    group: "Additional options",
+    group: MORE,
   },
-  value("xpath", "A", "XPATH", "Use only what matches this XPath expression", "Additional options"),
+  value("xpath", "A", "XPATH", "Use only what matches this XPath expression", MORE),
   flag(
     "score",
     undefined,
     "Accepted for compatibility: --modify always expands name++ and name+=N",
-    "Additional options",
+    MORE,
   ),
-  flag(
-    "allow-create",
-    "c",
-    "With --modify: create elements that do not exist",
-    "Additional options",
-  ),
-  flag("no-children", "n", "With --query: leave out child elements", "Additional options"),
-  flag("node-path", "e", "With --xpath: print the paths of all matches", "Additional options"),
-  flag(
-    "sync-call",
-    "s",
-    "Accepted for compatibility: calls are always synchronous",
-    "Additional options",
-  ),
-  flag("local", "l", "With --query: ask only this node", "Additional options"),
+  flag("allow-create", "c", "With --modify: create elements that do not exist", MORE),
+  flag("no-children", "n", "With --query: leave out child elements", MORE),
+  flag("node-path", "e", "With --xpath: print the paths of all matches", MORE),
+  flag("sync-call", "s", "Accepted for compatibility: calls are always synchronous", MORE),
+  flag("local", "l", "With --query: ask only this node", MORE),
   {
     key: "node",
     long: ["node"],
@@ -80,7 +70,7 @@ const options: readonly OptionSpec[] = [
     kind: "value",
     value: "NODE",
     help: "Accepted for compatibility: changes always apply to all nodes",
-    group: "Additional options",
+    group: MORE,
     hidden: true,
   },
   ...outputOptions,

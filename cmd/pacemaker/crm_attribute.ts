@@ -1,3 +1,5 @@
+/** The options and help of crm_attribute. */
+
 import { defineTool } from "../../lib/cli/tool.ts";
 import { runAttribute } from "../../lib/tools/attributes/crm-attribute.ts";
 import { attributeOptions } from "../../lib/tools/attributes/crm-attribute-options.ts";

@@ -2,7 +2,7 @@
 
 import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
-import { flag, list, optional, value } from "../../lib/cli/option-makers.ts";
+import { flag, list, MORE, optional, value } from "../../lib/cli/option-makers.ts";
 import { defineTool, type OptionSpec } from "../../lib/cli/tool.ts";
 import { outputOptions, withOutput } from "../../lib/tools/output/tool-output.ts";
 import { runResource } from "../../lib/tools/resource/commands.ts";
@@ -11,8 +11,6 @@ const QUERIES = "Queries";
 const COMMANDS = "Commands";
 const LOCATIONS = "Locations";
 const ADVANCED = "Advanced commands";
-const ADDITIONAL = "Additional options";
-
 const options: readonly OptionSpec[] = [
   flag("list", "L", "List all resources and their state (default)", QUERIES),
   flag("list-raw", "l", "List the ids of all primitives and clone instances", QUERIES),
@@ -88,42 +86,36 @@ const options: readonly OptionSpec[] = [
     "Demote a resource on this host, bypassing the cluster",
     ADVANCED,
   ),
-  value("class", undefined, "STANDARD", "Standard of the agent to run (without -r)", ADDITIONAL),
-  value("agent", undefined, "TYPE", "The agent to run (without -r)", ADDITIONAL),
-  value("provider", undefined, "NAME", "Provider of the agent to run (without -r)", ADDITIONAL),
-  list("option", undefined, "NAME=VALUE", "Override a parameter of the agent to run", ADDITIONAL),
+  value("class", undefined, "STANDARD", "Standard of the agent to run (without -r)", MORE),
+  value("agent", undefined, "TYPE", "The agent to run (without -r)", MORE),
+  value("provider", undefined, "NAME", "Provider of the agent to run (without -r)", MORE),
+  list("option", undefined, "NAME=VALUE", "Override a parameter of the agent to run", MORE),
   flag("digests", undefined, "Show the parameter digests of an operation on --node", ADVANCED),
   flag("fail", "F", "Treat a resource as failed on --node", ADVANCED),
   flag("restart", undefined, "Stop a resource and start it again", ADVANCED),
   flag("wait", undefined, "Wait until the cluster has settled", ADVANCED),
-  value("node", "N", "NODE", "Node to use", ADDITIONAL),
+  value("node", "N", "NODE", "Node to use", MORE),
   {
-    ...value("host-uname", "H", "NODE", "Same as --node", ADDITIONAL),
+    ...value("host-uname", "H", "NODE", "Same as --node", MORE),
     key: "node",
     hidden: true,
   },
-  flag("recursive", undefined, "With --meta: also change colocated resources", ADDITIONAL),
-  value("resource-type", "t", "TYPE", "With --delete: primitive, group, clone, ...", ADDITIONAL),
-  value("parameter-value", "v", "VALUE", "Value to set", ADDITIONAL),
-  flag("meta", "m", "Use a meta-attribute instead of a parameter", ADDITIONAL),
-  flag("utilization", "z", "Use a utilization attribute instead of a parameter", ADDITIONAL),
-  flag("element", undefined, "Use an attribute of the resource's XML element", ADDITIONAL),
-  value("operation", "n", "NAME", "With --cleanup or --digests: the operation", ADDITIONAL),
-  value("interval", "I", "TIME", "Interval of that operation", ADDITIONAL),
-  value("set-name", "s", "ID", "Id of the attribute set to use", ADDITIONAL),
-  value("nvpair", "i", "ID", "Id of the nvpair to use", ADDITIONAL),
-  value("timeout", "T", "TIME", "How long to wait, or to let an agent run", ADDITIONAL),
-  flag("all", undefined, "With --list-options: include advanced options", ADDITIONAL),
-  flag("force", "f", "Proceed even if it is unsafe", ADDITIONAL),
-  flag("quiet", "Q", "Print only the values", ADDITIONAL),
-  value("resource", "r", "RESOURCE", "Id of the resource", ADDITIONAL),
-  value(
-    "xml-file",
-    "x",
-    "FILE",
-    "Use the CIB in FILE instead of the running cluster's",
-    ADDITIONAL,
-  ),
+  flag("recursive", undefined, "With --meta: also change colocated resources", MORE),
+  value("resource-type", "t", "TYPE", "With --delete: primitive, group, clone, ...", MORE),
+  value("parameter-value", "v", "VALUE", "Value to set", MORE),
+  flag("meta", "m", "Use a meta-attribute instead of a parameter", MORE),
+  flag("utilization", "z", "Use a utilization attribute instead of a parameter", MORE),
+  flag("element", undefined, "Use an attribute of the resource's XML element", MORE),
+  value("operation", "n", "NAME", "With --cleanup or --digests: the operation", MORE),
+  value("interval", "I", "TIME", "Interval of that operation", MORE),
+  value("set-name", "s", "ID", "Id of the attribute set to use", MORE),
+  value("nvpair", "i", "ID", "Id of the nvpair to use", MORE),
+  value("timeout", "T", "TIME", "How long to wait, or to let an agent run", MORE),
+  flag("all", undefined, "With --list-options: include advanced options", MORE),
+  flag("force", "f", "Proceed even if it is unsafe", MORE),
+  flag("quiet", "Q", "Print only the values", MORE),
+  value("resource", "r", "RESOURCE", "Id of the resource", MORE),
+  value("xml-file", "x", "FILE", "Use the CIB in FILE instead of the running cluster's", MORE),
   ...outputOptions,
 ];
 

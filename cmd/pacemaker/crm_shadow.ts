@@ -1,4 +1,6 @@
-import { flag, value } from "../../lib/cli/option-makers.ts";
+/** The options and help of crm_shadow. */
+
+import { flag, MORE, value } from "../../lib/cli/option-makers.ts";
 import { defineTool, type OptionSpec } from "../../lib/cli/tool.ts";
 import { runShadow, shadowCommands } from "../../lib/tools/cib/shadow.ts";
 import { outputOptions, withOutput } from "../../lib/tools/output/tool-output.ts";
@@ -26,31 +28,10 @@ export default defineTool({
   ],
   options: [
     ...commandOptions,
-    flag(
-      "force",
-      "f",
-      "Proceed even if something will be overwritten or deleted",
-      "Additional options",
-    ),
-    flag(
-      "batch",
-      "b",
-      "Accepted for compatibility: no shell is ever started",
-      "Additional options",
-    ),
-    flag(
-      "all",
-      "a",
-      "With --commit: replace the whole CIB, including status",
-      "Additional options",
-    ),
-    value(
-      "validate-with",
-      "v",
-      "SCHEMA",
-      "With --create-empty: the schema to use",
-      "Additional options",
-    ),
+    flag("force", "f", "Proceed even if something will be overwritten or deleted", MORE),
+    flag("batch", "b", "Accepted for compatibility: no shell is ever started", MORE),
+    flag("all", "a", "With --commit: replace the whole CIB, including status", MORE),
+    value("validate-with", "v", "SCHEMA", "With --create-empty: the schema to use", MORE),
     ...outputOptions,
   ],
   run: withOutput(runShadow),

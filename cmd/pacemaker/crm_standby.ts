@@ -1,6 +1,6 @@
 /** The options and help of crm_standby. */
 
-import { flag, value } from "../../lib/cli/option-makers.ts";
+import { flag, MORE, value } from "../../lib/cli/option-makers.ts";
 import { defineTool } from "../../lib/cli/tool.ts";
 import { runStandby } from "../../lib/tools/attributes/standby.ts";
 import { outputOptions, withOutput } from "../../lib/tools/output/tool-output.ts";
@@ -15,40 +15,25 @@ export default defineTool({
   ],
   options: [
     {
-      key: "query",
+      ...flag("query", "G", "Print whether the node is in standby (default)", "Commands"),
       long: ["query", "get-value"],
-      short: ["G"],
-      kind: "flag",
-      help: "Print whether the node is in standby (default)",
-      group: "Commands",
     },
     value("update", "v", "on|off", "Put the node in standby, or bring it back", "Commands"),
     flag("delete", "D", "Bring the node back by deleting the attribute", "Commands"),
     {
-      key: "node",
+      ...value("node", "N", "NODE", "Node to use (default: this one)", MORE),
       long: ["node", "node-uname"],
       short: ["N", "U"],
-      kind: "value",
-      value: "NODE",
-      help: "Node to use (default: this one)",
-      group: "Additional options",
     },
     value(
       "lifetime",
       "l",
       "reboot|forever",
       "How long it lasts: until the node restarts, or forever (default)",
-      "Additional options",
+      MORE,
     ),
-    value("id", "i", "ID", "Accepted for compatibility", "Additional options"),
-    {
-      key: "quiet",
-      long: ["quiet"],
-      short: ["q", "Q"],
-      kind: "flag",
-      help: "Print only the value",
-      group: "Additional options",
-    },
+    value("id", "i", "ID", "Accepted for compatibility", MORE),
+    { ...flag("quiet", "q", "Print only the value", MORE), short: ["q", "Q"] },
     ...outputOptions,
   ],
   run: withOutput(runStandby),

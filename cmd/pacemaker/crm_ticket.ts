@@ -1,6 +1,6 @@
 /** The options and help of crm_ticket. */
 
-import { flag, list as several, value } from "../../lib/cli/option-makers.ts";
+import { flag, MORE, list as several, value } from "../../lib/cli/option-makers.ts";
 import { defineTool } from "../../lib/cli/tool.ts";
 import { runTicket } from "../../lib/tools/cib/ticket.ts";
 import { outputOptions, withOutput } from "../../lib/tools/output/tool-output.ts";
@@ -24,28 +24,17 @@ export default defineTool({
     several("attr-value", "v", "VALUE", "Value for --set-attr", "Commands"),
     several("delete-attr", "D", "NAME", "Delete an attribute of the ticket", "Commands"),
     flag("cleanup", "C", "Delete all state of the ticket at this site", "Commands"),
-    value("ticket", "t", "TICKET", "Id of the ticket", "Additional options"),
-    value(
-      "default",
-      "d",
-      "VALUE",
-      "With --get-attr: print this if there is no value",
-      "Additional options",
-    ),
-    flag(
-      "force",
-      "f",
-      "Proceed even if resources could stop or run at two sites",
-      "Additional options",
-    ),
+    value("ticket", "t", "TICKET", "Id of the ticket", MORE),
+    value("default", "d", "VALUE", "With --get-attr: print this if there is no value", MORE),
+    flag("force", "f", "Proceed even if resources could stop or run at two sites", MORE),
     // There is no longer anything that these could change.
-    { ...flag("quiet", "Q", "Accepted for compatibility", "Additional options"), hidden: true },
+    { ...flag("quiet", "Q", "Accepted for compatibility", MORE), hidden: true },
     {
-      ...value("set-name", "n", "ID", "Accepted for compatibility", "Additional options"),
+      ...value("set-name", "n", "ID", "Accepted for compatibility", MORE),
       hidden: true,
     },
     {
-      ...value("nvpair", "i", "ID", "Accepted for compatibility", "Additional options"),
+      ...value("nvpair", "i", "ID", "Accepted for compatibility", MORE),
       hidden: true,
     },
     ...outputOptions,

@@ -17,12 +17,8 @@ export default defineTool({
     flag("xml-pipe", "p", "Check the configuration on standard input", "Input"),
     value("save-xml", "S", "FILE", "Save the checked configuration to FILE", "Additional options"),
     {
-      key: "quiet",
-      long: ["quiet"],
+      ...flag("quiet", "q", "Print no result, only set the exit code", "Additional options"),
       short: ["q", "Q"],
-      kind: "flag",
-      help: "Print no result, only set the exit code",
-      group: "Additional options",
     },
     ...outputOptions,
   ],

@@ -1,4 +1,6 @@
-import { flag, optional, value } from "../../lib/cli/option-makers.ts";
+/** The options and help of crmadmin. */
+
+import { flag, MORE, optional, value } from "../../lib/cli/option-makers.ts";
 import { defineTool, type OptionSpec, type Tool } from "../../lib/cli/tool.ts";
 import { runCrmadmin } from "../../lib/tools/manager/admin.ts";
 import { outputOptions, withOutput } from "../../lib/tools/output/tool-output.ts";
@@ -15,27 +17,10 @@ const options: readonly OptionSpec[] = [
     "Commands",
   ),
   { key: "health", long: ["health"], short: ["H"], kind: "flag", help: "", hidden: true },
-  value(
-    "timeout",
-    "t",
-    "TIME",
-    "How long to wait for an answer (default: 30s)",
-    "Additional options",
-  ),
-  flag(
-    "bash-export",
-    "B",
-    "With --nodes: print lines such as `export NAME=ID`",
-    "Additional options",
-  ),
-  value(
-    "ipc-name",
-    "i",
-    "NAME",
-    "With --pacemakerd: connect under this client name",
-    "Additional options",
-  ),
-  flag("quiet", "q", "Print only the value itself", "Additional options"),
+  value("timeout", "t", "TIME", "How long to wait for an answer (default: 30s)", MORE),
+  flag("bash-export", "B", "With --nodes: print lines such as `export NAME=ID`", MORE),
+  value("ipc-name", "i", "NAME", "With --pacemakerd: connect under this client name", MORE),
+  flag("quiet", "q", "Print only the value itself", MORE),
   ...outputOptions,
 ];
 

@@ -2,7 +2,11 @@
  * Shorthands for rows of an option table: options with one long name, which is also their key, and at most one letter, or with only
  * a letter. Other options are written out as an OptionSpec.
  */
+
 import type { OptionSpec } from "./tool.ts";
+
+/** The group for options that are no commands. */
+export const MORE = "Additional options";
 
 function named(key: string, short: string | undefined, help: string, group: string | undefined) {
   return {

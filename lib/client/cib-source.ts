@@ -2,6 +2,7 @@
  * Opens the CIB that a tool works on: a file (-x, CIB_file), a shadow copy (CIB_shadow) or the running cluster's. All have the
  * same interface, so every tool works with all of them. Modules that only one of them needs are loaded on demand.
  */
+
 import { Errno } from "../base/errno.ts";
 import { CrmError, isRejection } from "../base/error.ts";
 import { Exit } from "../base/exit.ts";
@@ -14,7 +15,7 @@ import type { Session } from "../cli/tool.ts";
 import { type CibDoc, cibDoc } from "../pacemaker/cib/document.ts";
 import type { AclNote, CibRequest } from "../pacemaker/cib/request.ts";
 import type { CibClient } from "./cib.ts";
-import { CibSourceError } from "./cib-error.ts";
+import { CibSourceError, resultCodeOf } from "./cib-error.ts";
 import { readInputFile } from "./input-file.ts";
 
 /** The outcome of a request. */
@@ -252,4 +253,12 @@ export async function currentCib(session: Session): Promise<CibDoc> {
   } finally {
     source.close();
   }
+}
+
+/** Like `currentCib`, but undefined if the CIB cannot be reached or read. */
+export function cibIfAny(session: Session): Promise<CibDoc | undefined> {
+  return currentCib(session).catch((error) => {
+    if (error instanceof CrmError || resultCodeOf(error) !== undefined) return undefined;
+    throw error;
+  });
 }

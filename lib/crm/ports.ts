@@ -11,6 +11,7 @@ import type { HistoryEntry } from "../pacemaker/history/record.ts";
 import type { HistoryQuestion } from "../pacemaker/history/timeline.ts";
 import type { Version } from "../pacemaker/history/versions.ts";
 import type { AgentInfo } from "../pacemaker/ocf/metadata.ts";
+import type { Injections } from "../pacemaker/simulate/inject.ts";
 import type { ResourceLocation } from "../pacemaker/status/locations.ts";
 import type { Conduct, SetupPort } from "./setup-port.ts";
 
@@ -104,6 +105,21 @@ export interface PlanReport {
 
 export type PlanFormat = "text" | "xml" | "json";
 
+export type ResourceReport = "operations" | "constraints" | "cleanup" | "refresh";
+
+export interface ReportTarget {
+  readonly resource?: string | undefined;
+  readonly node?: string | undefined;
+  readonly force?: boolean;
+}
+
+export interface SimulationView {
+  readonly scores?: boolean;
+  readonly utilization?: boolean;
+  /** Write the graph to this file, and print nothing. */
+  readonly dotfile?: string;
+}
+
 /** Queries and commands for the running cluster, and for a state given as a document. */
 export interface ClusterPort {
   /** Begins to load the code that a commit needs, because one will follow soon. */
@@ -111,21 +127,20 @@ export interface ClusterPort {
   verify(doc: CibDoc): Promise<VerifyResult>;
   /** Returns the output of crm_mon -1 for a document. */
   status(doc: CibDoc): Promise<string>;
+  /** Returns the line of crm_mon --simple-status, and whether all is well. */
+  simpleStatus(doc: CibDoc): Promise<{ readonly ok: boolean; readonly text: string }>;
   /** Returns the output of crm_resource -L. */
   resourceList(doc: CibDoc): Promise<string>;
-  /** Explains why a resource runs where it does, and why not on `node`. @throws CrmError */
-  explain(resource: string, node: string | undefined): Promise<string>;
-  /** Returns the output of crm_resource with these options. @throws CrmError with its error message */
-  resourceReport(options: readonly string[]): Promise<string>;
+  /** Returns the output of this command of crm_resource. @throws CrmError with its error message */
+  resourceReport(command: ResourceReport, target: ReportTarget): Promise<string>;
   /** Returns the nodes on which the resource or one of its members is active. */
   places(doc: CibDoc, id: string): Promise<readonly ResourceLocation[]>;
   /** Returns the names of the nodes that are online. */
   online(doc: CibDoc): Promise<readonly string[]>;
   /** Returns the output of crm_simulate for a configuration. */
-  simulate(
-    doc: CibDoc,
-    options: { readonly scores: boolean; readonly utilization: boolean },
-  ): Promise<string>;
+  simulate(doc: CibDoc, view: SimulationView): Promise<string>;
+  /** Returns the document after changes of nodes, operations, tickets or quorum. @throws CrmError */
+  simulateEvents(doc: CibDoc, events: Partial<Injections>): Promise<CibDoc>;
   /** Returns what the edited configuration would cause, with the status of `live`. @throws CrmError */
   plan(live: CibDoc, edited: CibDoc): Promise<PlanReport>;
   /** Sets a transient node attribute; undefined deletes it. @throws CrmError */
@@ -179,10 +194,6 @@ export interface HostAnswer {
 
 /** Cluster tools, programs and files on this host, for commands that manage more than the configuration. */
 export interface SystemPort {
-  /** Runs one of our own tools on the current CIB. */
-  tool(name: string, args: readonly string[], stdin?: string): Promise<ProgramResult>;
-  /** Returns the document after events (nodes, operations, tickets), given as options of crm_simulate. @throws CrmError */
-  simulateEvents(doc: CibDoc, events: readonly string[]): Promise<CibDoc>;
   /**
    * Gets the corosync.conf of other hosts over the ring, or sends them `text` as the new one.
    * @param nodes the hosts to ask; if empty, all others
@@ -231,6 +242,45 @@ export interface HistoryPort {
   offsetAt(epoch: number): number;
 }
 
+/** The exit code and the output of one of our tools. */
+export interface ToolAnswer extends ProgramResult {
+  readonly tool: string;
+}
+
+export type TicketVerb = "grant" | "revoke" | "standby" | "activate" | "show" | "time" | "delete";
+export type RingPart = "ring" | "quorum" | "qdevice" | "cpg";
+
+/** A cluster option or, with `node`, a transient attribute. Without a value, it is deleted. */
+export interface AttributeChange {
+  readonly name: string;
+  readonly value: string | undefined;
+  readonly node?: string;
+}
+
+/** What the traditional tools do, on the current CIB. */
+export interface ToolPort {
+  /** `status` and `report` are other names of these tools: the user's words are their options. */
+  run(tool: "crm_mon" | "crm_report", args: readonly string[]): Promise<ToolAnswer>;
+  ringStatus(part: RingPart): Promise<ToolAnswer>;
+  /** Returns a line for each link to a node that is down; undefined if corosync does not respond. */
+  faultyLinks(): Promise<readonly string[] | undefined>;
+  reloadRing(): Promise<ToolAnswer>;
+  /** Returns whether pacemakerd on this node, or the controller of the DC, answers in time. */
+  answers(daemon: "launcher" | "controller", timeoutMs: number): Promise<boolean>;
+  ticket(verb: TicketVerb, ticket: string, force: boolean): Promise<ToolAnswer>;
+  secret(
+    command: SecretCommand,
+    resource: string,
+    parameter: string,
+    value: string,
+  ): Promise<ToolAnswer>;
+  /** Runs an action of a resource's agent on this host, bypassing the cluster. */
+  runAgent(resource: string, action: string): Promise<ToolAnswer>;
+  changeAttribute(change: AttributeChange): Promise<ToolAnswer>;
+}
+
+export type SecretCommand = "set" | "get" | "check" | "stash" | "unstash" | "delete";
+
 export interface Ports {
   readonly cib: CibPort;
   readonly shadow: ShadowPort;
@@ -238,9 +288,12 @@ export interface Ports {
   readonly cluster: ClusterPort;
   readonly host: HostPort;
   readonly system: SystemPort;
+  readonly tools: ToolPort;
   readonly history: HistoryPort;
   /** Loads what changes hosts; a shell that only tries commands has none. @throws CrmError if the user may not */
   setup?(conduct: Conduct): Promise<SetupPort>;
+  /** Explains why a resource runs where it does, and why not on `node`. @throws CrmError */
+  explain?(resource: string, node: string | undefined): Promise<string>;
   /** Returns the risks that `quorate check` finds in a configuration, and that no check of the shell names: one line for each. */
   risks?(doc: CibDoc): Promise<readonly string[]>;
 }

@@ -6,14 +6,23 @@
 import { CrmError } from "../base/error.ts";
 import { resultText } from "../base/result-code.ts";
 import type { Instant } from "../base/time/instant.ts";
-import { writeXml } from "../base/xml/write.ts";
-import { parseOptions, withCommonOptions } from "../cli/options.ts";
 import type { Session } from "../cli/tool.ts";
-import type { CibPort, ClusterPort, PlanReport, VerifyResult } from "../crm/ports.ts";
+import type {
+  CibPort,
+  ClusterPort,
+  PlanReport,
+  ReportTarget,
+  ResourceReport,
+  SimulationView,
+  ToolAnswer,
+  VerifyResult,
+} from "../crm/ports.ts";
 import { type CibDoc, cibDoc, sectionOf } from "../pacemaker/cib/document.ts";
 import { spelledFor, withNodeTypes } from "../pacemaker/cib/spelling.ts";
+import type { Injections } from "../pacemaker/simulate/inject.ts";
 import type { ResourceLocation } from "../pacemaker/status/locations.ts";
 import { clusterInstant } from "../tools/host/local-time.ts";
+import { callTool } from "../tools/output/capture.ts";
 
 /** How long `--wait` waits for the cluster to settle. */
 const SETTLE_TIMEOUT_MS = 120_000;
@@ -23,7 +32,19 @@ const FENCING_TIMEOUT_SECONDS = 120;
 const loadVerification = () => import("../pacemaker/view/verification.ts");
 /** Also loads the scheduler, which commits do without. */
 const loadClusterVerification = () => import("../pacemaker/view/cluster-verification.ts");
+const loadSimulate = () => import("../tools/simulate/simulate.ts");
 const loadState = () => import("./cluster-state.ts");
+
+/** Returns a session in which tools use the same shadow CIB as the shell. */
+export function onSameCib(session: Session, { name }: CibPort): Session {
+  return { ...session, env: { ...session.env, CIB_shadow: name === "live" ? undefined : name } };
+}
+
+/** @throws CrmError with the tool's message and exit code if it has failed */
+function textOf({ exit, out, err }: ToolAnswer): string {
+  if (exit !== 0) throw new CrmError(err.trimEnd(), exit);
+  return out.trimEnd();
+}
 
 export class ShellCluster implements ClusterPort {
   constructor(
@@ -66,6 +87,10 @@ export class ShellCluster implements ClusterPort {
     return (await loadState()).statusText(doc, this.now());
   }
 
+  async simpleStatus(doc: CibDoc): Promise<{ readonly ok: boolean; readonly text: string }> {
+    return (await loadState()).simpleStatus(doc, this.now());
+  }
+
   async resourceList(doc: CibDoc): Promise<string> {
     return (await loadState()).resourceListText(doc, this.now());
   }
@@ -78,15 +103,17 @@ export class ShellCluster implements ClusterPort {
     return (await loadState()).onlineNodes(doc, this.now());
   }
 
-  async simulate(
-    doc: CibDoc,
-    options: { readonly scores: boolean; readonly utilization: boolean },
-  ): Promise<string> {
-    const args = ["--xml-pipe", "--simulate"];
-    if (options.scores) args.push("--show-scores");
-    if (options.utilization) args.push("--show-utilization");
-    const data = new TextEncoder().encode(writeXml(doc.root));
-    return await this.tool("crm_simulate", args, { ...this.session, readStdin: async () => data });
+  async simulate(doc: CibDoc, view: SimulationView): Promise<string> {
+    const { showSimulation } = await loadSimulate();
+    return textOf(
+      await callTool(this.session, this.session.program, (own, output) =>
+        showSimulation(doc, view, own, output),
+      ),
+    );
+  }
+
+  async simulateEvents(doc: CibDoc, events: Partial<Injections>): Promise<CibDoc> {
+    return (await loadSimulate()).afterEvents(doc, events, this.session);
   }
 
   async plan(live: CibDoc, edited: CibDoc): Promise<PlanReport> {
@@ -164,32 +191,9 @@ export class ShellCluster implements ClusterPort {
     await untilSettled(this.session, SETTLE_TIMEOUT_MS, isDone);
   }
 
-  resourceReport(options: readonly string[]): Promise<string> {
-    return this.crmResource(options);
-  }
-
-  async explain(resource: string, node: string | undefined): Promise<string> {
-    const words = [resource, ...(node === undefined ? [] : [node])];
-    return await this.tool("explain", words, this.sameCib());
-  }
-
-  /** Runs crm_resource on the same CIB. */
-  private async crmResource(args: readonly string[]): Promise<string> {
-    return await this.tool("crm_resource", args, this.sameCib());
-  }
-
-  /** Returns a session in which other tools use the same shadow CIB as the shell. */
-  private sameCib(): Session {
-    const shadow = this.cib.name === "live" ? undefined : this.cib.name;
-    return { ...this.session, env: { ...this.session.env, CIB_shadow: shadow } };
-  }
-
-  /** Runs another tool in this process and returns its output. @throws CrmError with its message and exit code if it fails */
-  private async tool(name: string, args: readonly string[], session: Session): Promise<string> {
-    const tool = await this.session.tools.load(name);
-    const done = await tool.run(parseOptions(withCommonOptions(tool.options), args), session);
-    if (done.exit !== 0) throw new CrmError((done.err ?? "").trimEnd(), done.exit);
-    return (done.out ?? "").trimEnd();
+  async resourceReport(command: ResourceReport, target: ReportTarget): Promise<string> {
+    const { reportOn } = await import("../tools/resource/commands.ts");
+    return textOf(await reportOn(onSameCib(this.session, this.cib), command, target));
   }
 
   private needLive(what: string): void {

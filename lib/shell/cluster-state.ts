@@ -1,6 +1,9 @@
 /** What the shell derives from a CIB with its status: the output of `crm_mon -1` and `resource status`, and locations. */
+
 import type { Instant } from "../base/time/instant.ts";
 import type { CibDoc } from "../pacemaker/cib/document.ts";
+import { classicSimpleStatus } from "../pacemaker/render/classic.ts";
+import { currentSimpleStatus } from "../pacemaker/render/current.ts";
 import { clusterText } from "../pacemaker/render/status-text.ts";
 import {
   locationsOf as placesOfState,
@@ -71,4 +74,9 @@ export function onlineNodes(doc: CibDoc, now: Instant): readonly string[] {
   return readStatus(doc, now)
     .nodes.filter((n) => n.online)
     .map((n) => n.name);
+}
+
+export function simpleStatus(doc: CibDoc, now: Instant): ReturnType<typeof currentSimpleStatus> {
+  const view = clusterView(readStatus(doc, now));
+  return view.form === "classic" ? classicSimpleStatus(view) : currentSimpleStatus(view);
 }

@@ -1,3 +1,8 @@
+/**
+ * crm: the cluster shell of lib/crm, for a single command (`crm configure show`), a script (`-f FILE`, stdin) or interactive
+ * use (lib/crm/SHELL.md "Command line, scripts and exit codes").
+ */
+
 import { CrmError } from "../base/error.ts";
 import { Exit } from "../base/exit.ts";
 import { formatOfLines, whyNewerFile } from "../base/formats.ts";

@@ -1,12 +1,14 @@
 /** Implements lib/crm/ports.ts for this host: one CIB, its cluster, and the host's agents and files. */
+
 import type { Session } from "../cli/tool.ts";
 import type { Ports } from "../crm/ports.ts";
 import { HostAgents } from "../tools/agents/agent-port.ts";
 import { ShellCib } from "../tools/cib/cib-port.ts";
-import { ShellCluster } from "./cluster-port.ts";
+import { onSameCib, ShellCluster } from "./cluster-port.ts";
 import { historyPort } from "./history-port.ts";
 import { ShellHost } from "./host-port.ts";
 import { ShellSystem } from "./system-port.ts";
+import { toolsPort } from "./tools-port.ts";
 
 /** Creates the ports. Their connections stay open until the process exits. */
 export function openPorts(session: Session): Ports {
@@ -17,7 +19,8 @@ export function openPorts(session: Session): Ports {
     agents: new HostAgents(session),
     cluster: new ShellCluster(session, cib),
     host: new ShellHost(session),
-    system: new ShellSystem(session, cib),
+    system: new ShellSystem(session),
+    tools: toolsPort(() => onSameCib(session, cib)),
     history: historyPort(session),
   };
 }

@@ -1,57 +1,20 @@
-/** Runs our own tools in this process, runs programs of the host, and replaces files, for the shell's commands. */
+/** Runs programs of the host, and replaces files, for the shell's commands. */
 
 import { CrmError, messageOf } from "../base/error.ts";
 import { inputs } from "../base/input-kinds.ts";
 import { encodeText } from "../base/text-bytes.ts";
-import { parseXml } from "../base/xml/parse.ts";
-import { writeXml } from "../base/xml/write.ts";
 import type { Session } from "../cli/tool.ts";
 import { askHosts } from "../client/host-exchange.ts";
-import type { CibPort, HostAnswer, ProgramResult, SystemPort } from "../crm/ports.ts";
-import { type CibDoc, cibDoc } from "../pacemaker/cib/document.ts";
+import type { HostAnswer, ProgramResult, SystemPort } from "../crm/ports.ts";
 import { nodeFs, nodePath } from "../runtime/engine/builtin.ts";
 import { parseYaml } from "../runtime/yaml.ts";
 import { namesIn } from "../tools/agents/programs.ts";
-import { runTool } from "../tools/run-tool.ts";
 
 /** Long, because an init script or unit can wait until a whole cluster has stopped. */
 const PROGRAM_TIMEOUT_MS = 600_000;
 
 export class ShellSystem implements SystemPort {
-  private readonly session: Session;
-  private readonly cib: CibPort;
-
-  constructor(session: Session, cib: CibPort) {
-    this.session = session;
-    this.cib = cib;
-  }
-
-  async tool(name: string, args: readonly string[], stdin?: string): Promise<ProgramResult> {
-    const shadow = this.cib.name === "live" ? undefined : this.cib.name;
-    const readStdin = async () => new TextEncoder().encode(stdin);
-    const session: Session = {
-      ...this.session,
-      env: { ...this.session.env, CIB_shadow: shadow },
-      ...(stdin === undefined ? {} : { readStdin }),
-    };
-    return await runTool(session, name, args);
-  }
-
-  async simulateEvents(doc: CibDoc, events: readonly string[]): Promise<CibDoc> {
-    let changed = "";
-    const session: Session = {
-      ...this.session,
-      readStdin: async () => new TextEncoder().encode(writeXml(doc.root)),
-      // The only file that crm_simulate writes is that of --save-input. It is kept in memory.
-      writeFile: async (_path, text) => {
-        changed = typeof text === "string" ? text : new TextDecoder().decode(text);
-      },
-    };
-    const args = ["--xml-pipe", "--quiet", "--save-input=-", ...events];
-    const { exit, err } = await runTool(session, "crm_simulate", args);
-    if (exit !== 0 || err !== "") throw new CrmError(err.replace("crm_simulate: ", "").trimEnd());
-    return cibDoc(parseXml(changed));
-  }
+  constructor(private readonly session: Session) {}
 
   async exchangeConf(
     text: string | undefined,

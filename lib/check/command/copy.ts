@@ -14,7 +14,7 @@ import type { EditMessage } from "../../crm/message.ts";
 import type { AgentPort } from "../../crm/ports.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import { openPorts } from "../../shell/ports.ts";
-import { runTool } from "../../tools/run-tool.ts";
+import { runTool } from "../../tools/output/capture.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 
 const COPY = "copy of the CIB";

@@ -2,11 +2,13 @@
  * The `cibstatus` level: a simulated cluster state, for testing what the cluster would do with the configuration. It never affects
  * the cluster.
  */
+
 import { table } from "../../base/table.ts";
 import { parseIntervalMs } from "../../base/time/interval.ts";
 import { attr, childrenOf, element, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import { type CibDoc, cibDoc, sectionOf } from "../../pacemaker/cib/document.ts";
+import type { Injections } from "../../pacemaker/simulate/inject.ts";
 import { LanguageError } from "../language/syntax.ts";
 import { nodeNames } from "../objects.ts";
 import { withStateOf } from "../working-copy.ts";
@@ -34,8 +36,8 @@ async function currentDoc(shell: Shell): Promise<CibDoc> {
 }
 
 /** Applies events to the simulated state. */
-async function inject(shell: Shell, typed: string, events: readonly string[]): Promise<boolean> {
-  const source = await shell.ports.system.simulateEvents(await currentDoc(shell), events);
+async function inject(shell: Shell, typed: string, events: Partial<Injections>): Promise<boolean> {
+  const source = await shell.ports.cluster.simulateEvents(await currentDoc(shell), events);
   const { origin, changes } = stateOf(shell);
   states.set(shell, { origin, source, changes: [...changes, typed] });
   return true;
@@ -110,15 +112,14 @@ const quorum: Command = {
   usage: "{true|false}",
   min: 1,
   max: 1,
-  run: (shell, [value = ""]) => inject(shell, `quorum ${value}`, [`--quorum=${value}`]),
+  run: (shell, [value = ""]) => inject(shell, `quorum ${value}`, { quorum: value }),
   complete: async () => ["true", "false"],
 };
 
-/** Options of crm_simulate by node state. */
-const nodeEvents = table<string>({
-  online: "--node-up",
-  offline: "--node-down",
-  unclean: "--node-fail",
+const nodeEvents = table<keyof Injections>({
+  online: "nodesUp",
+  offline: "nodesDown",
+  unclean: "nodesFailed",
 });
 
 const node: Command = {
@@ -129,12 +130,12 @@ const node: Command = {
   max: 2,
   help: "offline: the node left the cluster cleanly. unclean: the node was lost.",
   async run(shell, [name = "", state = ""]) {
-    const option = nodeEvents[state];
-    if (option === undefined) return shell.usage(this);
+    const event = nodeEvents[state];
+    if (event === undefined) return shell.usage(this);
     if (!nodeNames((await currentDoc(shell)).root).includes(name)) {
       throw new LanguageError(`${name}: node name not recognized`);
     }
-    return await inject(shell, `node ${name} ${state}`, [`${option}=${name}`]);
+    return await inject(shell, `node ${name} ${state}`, { [event]: [name] });
   },
   complete: async (shell, words) =>
     words.length === 1 ? nodeNames((await currentDoc(shell)).root) : Object.keys(nodeEvents),
@@ -191,8 +192,8 @@ The default node is the one where the resource runs.`,
     const isProbe = operation === "probe";
     const name = isProbe ? "monitor" : (operation.split(":")[0] ?? "");
     const ms = isProbe ? 0 : intervalOf(resource, operation);
-    const event = `--op-inject=${id}_${name}_${ms}@${where}=${code}`;
-    return await inject(shell, `op ${operation} ${id} ${result} ${where}`, [event]);
+    const event = `${id}_${name}_${ms}@${where}=${code}`;
+    return await inject(shell, `op ${operation} ${id} ${result} ${where}`, { operations: [event] });
   },
   complete: async (shell, words) => {
     if (words.length === 1) return ["probe", "monitor", "start", "stop", "promote", "demote"];
@@ -201,19 +202,25 @@ The default node is the one where the resource runs.`,
   },
 };
 
-const TICKET_EVENTS = ["grant", "revoke", "standby", "activate"];
+const ticketEvents = table<keyof Injections>({
+  grant: "ticketsGranted",
+  revoke: "ticketsRevoked",
+  standby: "ticketsStandby",
+  activate: "ticketsActivated",
+});
 
 const ticket: Command = {
   name: "ticket",
   summary: "change the state of a ticket",
-  usage: `<ticket> {${TICKET_EVENTS.join("|")}}`,
+  usage: `<ticket> {${Object.keys(ticketEvents).join("|")}}`,
   min: 2,
   max: 2,
-  async run(shell, [name = "", event = ""]) {
-    if (!TICKET_EVENTS.includes(event)) return shell.usage(this);
-    return await inject(shell, `ticket ${name} ${event}`, [`--ticket-${event}=${name}`]);
+  async run(shell, [name = "", word = ""]) {
+    const event = ticketEvents[word];
+    if (event === undefined) return shell.usage(this);
+    return await inject(shell, `ticket ${name} ${word}`, { [event]: [name] });
   },
-  complete: async (_shell, words) => (words.length === 2 ? TICKET_EVENTS : []),
+  complete: async (_shell, words) => (words.length === 2 ? Object.keys(ticketEvents) : []),
 };
 
 const run: Command = {

@@ -1,56 +1,14 @@
-/** The `cluster` level: the cluster's nodes, and their services. Those of this host are managed here, through systemd or init scripts. */
+/** The `cluster` level: the cluster's nodes, and their services. */
+
 import { EXIT_NOT_QUORATE } from "../../base/exit.ts";
-import { commandOfService, type ServiceVerb } from "../../base/service-command.ts";
-import { table } from "../../base/table.ts";
-import { readConfig } from "../../corosync/conf/config.ts";
+import type { ServiceVerb } from "../../base/service-command.ts";
 import { parseConf } from "../../corosync/conf/tree.ts";
+import { switchServices } from "../host-services.ts";
 import { setupCommands } from "./cluster-setup.ts";
 import { corosyncFile, hasDevice, RENAME_WITH_DEVICE, setValue } from "./corosync.ts";
 import { remoteCommands } from "./remote-commands.ts";
 import { listedNodeNames, setupIfAny, setupOf } from "./setup-common.ts";
 import type { Command, Level, Shell } from "./shell.ts";
-
-const QDEVICE = "corosync-qdevice";
-
-/** Returns the services in the right order: the others need a running ring, and the manager its quorum. */
-async function servicesFor(shell: Shell, verb: ServiceVerb): Promise<readonly string[]> {
-  const file = corosyncFile(shell);
-  const text = shell.ports.system.exists(file) ? await shell.ports.host.readConf(file) : "";
-  const { config } = readConfig(text, file);
-  // With `service { name: pacemaker ver: 0 }`, corosync starts and stops the manager itself.
-  const manager = config?.pacemaker?.version === 0 ? [] : ["pacemaker"];
-  // The client of the quorum device ends with corosync.
-  if (verb === "stop") return [...manager, "corosync"];
-  return ["corosync", ...manager, ...(config?.quorum?.device === undefined ? [] : [QDEVICE])];
-}
-
-/** What to do if a service is missing. */
-const missingServiceHints = table<string>({
-  corosync: '"quorate install" installs it',
-  [QDEVICE]: '"quorate install" installs it',
-  pacemaker:
-    'add "service { name: pacemaker ver: 0 }" to corosync.conf, so that corosync starts the manager',
-});
-
-async function carryOut(shell: Shell, verb: ServiceVerb): Promise<boolean> {
-  for (const service of await servicesFor(shell, verb)) {
-    const command = commandOfService((path) => shell.ports.system.exists(path), verb, service);
-    if (command === undefined) {
-      // If it is not installed as a service, it was not started as one either.
-      if (service === "pacemaker" && verb !== "start") continue;
-      shell.error(
-        `${service}: there is no such service on this host; ${missingServiceHints[service]}`,
-      );
-      return false;
-    }
-    const { exit, out, err } = await shell.ports.system.program(command);
-    if (out.trim() !== "") shell.print(out);
-    if (exit === 0) continue;
-    shell.error(`${command.join(" ")} failed (${exit}): ${err.trim()}`);
-    return false;
-  }
-  return true;
-}
 
 const doneMessages: Readonly<Record<ServiceVerb, string>> = {
   start: "started the cluster on this host",
@@ -76,7 +34,7 @@ function serviceCommand(name: ServiceVerb | "restart", summary: string, help: st
       }
       if (name === "stop" || name === "restart") await (await setupIfAny(shell))?.checkStop();
       for (const verb of name === "restart" ? (["stop", "start"] as const) : [name]) {
-        if (!(await carryOut(shell, verb))) return false;
+        await switchServices(shell.ports, verb, (text) => shell.print(text));
         shell.info(doneMessages[verb]);
       }
       return true;
@@ -92,14 +50,13 @@ const status: Command = {
   min: 0,
   max: 0,
   async run(shell) {
-    const { system } = shell.ports;
-    const ring = await system.tool("corosync-quorumtool", ["-s"]);
-    const manager = await system.tool("crmadmin", ["--pacemakerd", "--timeout=3s"]);
+    const ring = await shell.ports.tools.ringStatus("quorum");
+    const hasManager = await shell.ports.tools.answers("launcher", 3000);
     const isReachable = [0, EXIT_NOT_QUORATE].includes(ring.exit);
     shell.print(`corosync: ${isReachable ? "running" : "not running"}`);
-    shell.print(`pacemakerd: ${manager.exit === 0 ? "running" : "not running"}`);
+    shell.print(`pacemakerd: ${hasManager ? "running" : "not running"}`);
     if (ring.out !== "") shell.print(`\n${ring.out}`);
-    return isReachable && manager.exit === 0;
+    return isReachable && hasManager;
   },
 };
 
@@ -110,18 +67,17 @@ interface Finding {
 }
 
 async function findings(shell: Shell): Promise<readonly Finding[]> {
-  const { system, cluster, cib } = shell.ports;
+  const { tools, cluster, cib } = shell.ports;
   const doc = await cib.query();
-  const links = await system.tool("corosync-cfgtool", ["-s"]);
-  const faulty = links.out.split("\n").filter((line) => /disconnected|FAULTY/.test(line));
-  const simple = await system.tool("crm_mon", ["-1", "--simple-status"]);
+  const faulty = await tools.faultyLinks();
+  const simple = await cluster.simpleStatus(doc);
   const { lines } = await cluster.verify(doc);
   return [
     {
-      ok: links.exit === 0 && faulty.length === 0,
-      text: links.exit === 0 ? ["links", ...faulty].join("\n  ") : "corosync does not respond",
+      ok: faulty?.length === 0,
+      text: faulty ? ["links", ...faulty].join("\n  ") : "corosync does not respond",
     },
-    { ok: simple.exit === 0, text: simple.out.trim() || simple.err.trim() },
+    { ok: simple.ok, text: simple.text.trim() },
     { ok: lines.length === 0, text: ["configuration", ...lines].join("\n  ") },
   ];
 }
@@ -152,8 +108,7 @@ const waitForStartup: Command = {
   async run(shell, [given = String(STARTUP_SECONDS)]) {
     if (!/^\d+$/.test(given)) return shell.usage(this);
     for (let second = 0; ; second++) {
-      const answer = await shell.ports.system.tool("crmadmin", ["--dc_lookup", "--timeout=1s"]);
-      if (answer.exit === 0) return true;
+      if (await shell.ports.tools.answers("controller", 1000)) return true;
       if (second >= Number(given)) break;
       await shell.ports.host.sleep(1000);
     }

@@ -24,8 +24,10 @@ async function reasonNotToTest(shell: Shell, ids: readonly string[]): Promise<st
 
 /** Runs one action of an agent and prints the result. */
 async function runAction(shell: Shell, id: string, action: string): Promise<boolean> {
-  const args = [`--resource=${id}`, `--force-${action}`];
-  const { exit, out, err } = await shell.ports.system.tool("crm_resource", args);
+  const { exit, out, err } = await shell.ports.tools.runAgent(
+    id,
+    action === "check" ? "monitor" : action,
+  );
   shell.print(`${id} ${action}: ${exit === 0 ? "ok" : `FAILED\n${out}${err}`.trimEnd()}`);
   return exit === 0;
 }

@@ -1,15 +1,15 @@
 /** The `corosync` level: corosync.conf on this host, and the state of the ring. */
-import { table } from "../../base/table.ts";
+
 import { readConfig } from "../../corosync/conf/config.ts";
 import { printLike, valuesAt, withNode, withoutNode, withValue } from "../../corosync/conf/edit.ts";
 import { confPath } from "../../corosync/conf/path.ts";
 import { type ConfNode, parseConf } from "../../corosync/conf/tree.ts";
 import { nodeNames } from "../objects.ts";
-import type { HostAnswer } from "../ports.ts";
+import type { HostAnswer, RingPart } from "../ports.ts";
 import { differingLines } from "./remote-commands.ts";
-import { runTool } from "./run-tool.ts";
 import { setupOf } from "./setup-common.ts";
 import type { Command, Level, Shell } from "./shell.ts";
+import { showAnswer } from "./tool-answer.ts";
 
 const FILE_MODE = 0o644;
 /** What to do after a change to the file, which has no effect by itself. */
@@ -167,13 +167,7 @@ const edit: Command = {
   },
 };
 
-/** The tool for each argument of `status`. */
-const statusTools = table<readonly string[]>({
-  ring: ["corosync-cfgtool", "-s"],
-  quorum: ["corosync-quorumtool", "-s"],
-  qdevice: ["corosync-qdevice-tool", "-sv"],
-  cpg: ["corosync-cpgtool", "-e"],
-});
+const RING_PARTS: readonly RingPart[] = ["ring", "quorum", "qdevice", "cpg"];
 
 const status: Command = {
   name: "status",
@@ -186,9 +180,9 @@ const status: Command = {
       shell.print(await (await setupOf(shell)).deviceStatus());
       return true;
     }
-    const [tool, ...args] = statusTools[word] ?? [];
-    if (tool !== undefined) {
-      const { exit, out } = await shell.ports.system.tool(tool, args);
+    const part = RING_PARTS.find((known) => known === word);
+    if (part !== undefined) {
+      const { exit, out } = await shell.ports.tools.ringStatus(part);
       if (out !== "") shell.print(out);
       else if (word === "qdevice") shell.error("corosync-qdevice does not run on this host");
       else shell.error('corosync does not respond on this host; "crm cluster start" starts it');
@@ -197,7 +191,7 @@ const status: Command = {
     shell.error(`${word}: expected ring or quorum, or qdevice, qnetd or cpg`);
     return false;
   },
-  complete: async () => [...Object.keys(statusTools), "qnetd"],
+  complete: async () => [...RING_PARTS, "qnetd"],
 };
 
 const reload: Command = {
@@ -207,7 +201,7 @@ const reload: Command = {
   min: 0,
   max: 0,
   help: "The log of corosync lists changes that take effect only after a restart.",
-  run: (shell) => runTool(shell, "corosync-cfgtool", ["-R"]),
+  run: async (shell) => showAnswer(shell, await shell.ports.tools.reloadRing()),
 };
 
 const log: Command = {

@@ -21,7 +21,6 @@ import { reportOutcome } from "./attributes.ts";
 import { dotText } from "./configure-files.ts";
 import { showText } from "./configure-show.ts";
 import { findEvents, openSource, showEvents, timeLabel, viewOf } from "./history-source.ts";
-import { runTool } from "./run-tool.ts";
 import type { Command, Shell } from "./shell.ts";
 
 const PLAN = "[<number>|<index>|<file>]";
@@ -164,10 +163,9 @@ const details = table<Detail>({
   },
   save: (shell, { plan }, name) => saveShadow(shell, plan, name),
   async showdot(shell, { plan }) {
-    await inputOf(shell, plan);
+    const doc = await inputOf(shell, plan);
     const file = `${(plan.input ?? "").replace(/\..*$/, "")}.dot`;
-    const args = ["--quiet", "-S", "-x", inputPath(plan) ?? "", `--save-dotfile=${file}`];
-    if (!(await runTool(shell, "crm_simulate", args))) return false;
+    await shell.ports.cluster.simulate(doc, { dotfile: file });
     shell.info(`the graph is in ${file}; "dot -Tsvg ${file}" draws it`);
     return true;
   },

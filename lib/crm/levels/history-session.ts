@@ -3,8 +3,8 @@
 import { commandLines } from "../language/lexer.ts";
 import { changeView, type HistoryView, resetView, viewOf } from "./history-source.ts";
 import { requireOwnFormat } from "./own-files.ts";
-import { runTool } from "./run-tool.ts";
 import type { Command, Shell } from "./shell.ts";
+import { showAnswer } from "./tool-answer.ts";
 
 const folderOf = (shell: Shell) => `${shell.ports.host.env["HOME"] ?? ""}/.config/crm/history`;
 const quoted = (word: string) => `"${word.replace(/["\\]/g, "\\$&")}"`;
@@ -52,7 +52,10 @@ async function pack(shell: Shell, name: string | undefined): Promise<boolean> {
     ...(to === undefined ? [] : ["-t", timeWord(to)]),
   ];
   const called = name ?? session;
-  return await runTool(shell, "crm_report", [...span, ...(called === undefined ? [] : [called])]);
+  return showAnswer(
+    shell,
+    await shell.ports.tools.run("crm_report", [...span, ...(called === undefined ? [] : [called])]),
+  );
 }
 
 const NEED_NAME = ["save", "load", "delete"];

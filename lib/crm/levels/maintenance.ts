@@ -1,5 +1,5 @@
 /** The `maintenance` level: maintenance mode for one or all resources, and actions of their agents in the meantime. */
-import { table } from "../../base/table.ts";
+
 import { isTrue } from "../../base/truth.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import { propertyOf } from "../settings.ts";
@@ -10,8 +10,8 @@ import {
   resourceNamed,
   settleIfWanted,
 } from "./resource-common.ts";
-import { runTool } from "./run-tool.ts";
 import type { Command, Level, Shell } from "./shell.ts";
+import { showAnswer } from "./tool-answer.ts";
 
 function switchCommand(name: "on" | "off", summary: string): Command {
   const value = String(name === "on");
@@ -25,11 +25,10 @@ function switchCommand(name: "on" | "off", summary: string): Command {
     async run(shell, [id]) {
       const done =
         id === undefined
-          ? await runTool(shell, "crm_attribute", [
-              "--type=crm_config",
-              "--name=maintenance-mode",
-              `--update=${value}`,
-            ])
+          ? showAnswer(
+              shell,
+              await shell.ports.tools.changeAttribute({ name: "maintenance-mode", value }),
+            )
           : await setAttribute(shell, metaAttributesOf(id), "maintenance", value);
       if (done) await settleIfWanted(shell);
       return done;
@@ -38,15 +37,8 @@ function switchCommand(name: "on" | "off", summary: string): Command {
   };
 }
 
-/** The options of crm_resource for the actions of an agent. */
-const actionOptions = table<string>({
-  start: "--force-start",
-  stop: "--force-stop",
-  monitor: "--force-check",
-  promote: "--force-promote",
-  demote: "--force-demote",
-  "validate-all": "--validate",
-});
+const ACTIONS = ["start", "stop", "monitor", "promote", "demote", "validate-all"];
+
 /** Actions that can also run on a host where the resource is not active. */
 const ANYWHERE = new Set(["start", "monitor", "validate-all"]);
 
@@ -75,21 +67,18 @@ async function reasonNotToRun(
 const action: Command = {
   name: "action",
   summary: "run an agent action for a resource on this host",
-  usage: `<rsc> {${Object.keys(actionOptions).join("|")}}`,
+  usage: `<rsc> {${ACTIONS.join("|")}}`,
   min: 2,
   max: 2,
   help: "The resource or the cluster must be in maintenance mode, so that the cluster does not interfere.",
   async run(shell, [id = "", word = ""]) {
-    const option = actionOptions[word];
-    if (option === undefined) return shell.usage(this);
+    if (!ACTIONS.includes(word)) return shell.usage(this);
     const why = await reasonNotToRun(shell, id, word);
-    if (why === undefined)
-      return await runTool(shell, "crm_resource", [`--resource=${id}`, option]);
+    if (why === undefined) return showAnswer(shell, await shell.ports.tools.runAgent(id, word));
     shell.error(`${word} of ${id}: ${why}`);
     return false;
   },
-  complete: async (shell, words) =>
-    words.length === 1 ? await completeResources(shell) : Object.keys(actionOptions),
+  complete: async (shell, words) => (words.length === 1 ? await completeResources(shell) : ACTIONS),
 };
 
 export const maintenance: Level = {

@@ -1,6 +1,7 @@
 /** `report` at the top level: crm_report with the options of crmsh. */
-import { runTool } from "./run-tool.ts";
+
 import type { Command } from "./shell.ts";
+import { showAnswer } from "./tool-answer.ts";
 
 /** Options of crmsh that have no effect here or a different meaning in crm_report. */
 const WITHOUT_EFFECT = new Set(["-D", "-A", "-Z", "-V", "-v", "-s", "-Q"]);
@@ -16,10 +17,8 @@ Collects information for analyzing a problem. Passwords are replaced by asterisk
 "crm_report --help" explains all options.
 
     report -f 13:00 -t 13:30 outage`,
-  run: (shell, words) =>
-    runTool(
-      shell,
-      "crm_report",
-      words.filter((w) => !WITHOUT_EFFECT.has(w)),
-    ),
+  async run(shell, words) {
+    const args = words.filter((w) => !WITHOUT_EFFECT.has(w));
+    return showAnswer(shell, await shell.ports.tools.run("crm_report", args));
+  },
 };

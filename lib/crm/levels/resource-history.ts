@@ -1,9 +1,11 @@
 /** failcount, cleanup, refresh, reprobe: the operation history and fail counts of resources. */
+
 import { parseIntervalMs } from "../../base/time/interval.ts";
 import { attr, childrenOf, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { LanguageError } from "../language/syntax.ts";
 import { findObject, hostNames } from "../objects.ts";
+import type { ReportTarget } from "../ports.ts";
 import { completeResources, resourceNamed, settleIfWanted } from "./resource-common.ts";
 import type { Command, Shell } from "./shell.ts";
 
@@ -87,8 +89,8 @@ const failcount: Command = {
 
 const completeNodes = async (shell: Shell) => hostNames((await shell.ports.cib.query()).root);
 
-/** Returns the options of crm_resource for `[<rsc>] [<node>] [force]`. A single name can be either. @throws LanguageError */
-function targetOptions(root: XmlElement, words: readonly string[]): readonly string[] {
+/** Reads `[<rsc>] [<node>] [force]`. A single name can be either. @throws LanguageError */
+function targetOf(root: XmlElement, words: readonly string[]): ReportTarget {
   const forced = words.at(-1) === "force";
   const names = forced ? words.slice(0, -1) : words;
   const isNode = (name: string | undefined) => hostNames(root).includes(name ?? "");
@@ -103,11 +105,7 @@ function targetOptions(root: XmlElement, words: readonly string[]): readonly str
   if (node !== undefined && !isNode(node)) {
     throw new LanguageError(`${node}: node name not recognized`);
   }
-  return [
-    ...(rsc === undefined ? [] : [`--resource=${rsc}`]),
-    ...(node === undefined ? [] : [`--node=${node}`]),
-    ...(forced ? ["--force"] : []),
-  ];
+  return { resource: rsc, node, force: forced };
 }
 
 /** Returns a command that clears the operation history, or only failures. */
@@ -115,7 +113,7 @@ function clearHistoryCommand(
   name: string,
   summary: string,
   help: string,
-  onlyFailures: (options: readonly string[]) => boolean,
+  onlyFailures: (target: ReportTarget) => boolean,
 ): Command {
   return {
     name,
@@ -125,9 +123,9 @@ function clearHistoryCommand(
     max: 3,
     help: `${help}\nWith force, this affects only the given resource, not the whole group or clone it belongs to.`,
     async run(shell, words) {
-      const options = targetOptions((await shell.ports.cib.query()).root, words);
-      const action = onlyFailures(options) ? "--cleanup" : "--refresh";
-      const text = await shell.ports.cluster.resourceReport([action, ...options]);
+      const target = targetOf((await shell.ports.cib.query()).root, words);
+      const action = onlyFailures(target) ? "cleanup" : "refresh";
+      const text = await shell.ports.cluster.resourceReport(action, target);
       if (text !== "") shell.print(text);
       await settleIfWanted(shell);
       return true;
@@ -149,7 +147,7 @@ export const historyCommands: readonly Command[] = [
     "cleanup resource status",
     "Clears the operation history of a resource, including failures; the cluster then checks its state again.\n" +
       "Without a resource, clears all failures.",
-    (options) => !options.some((o) => o.startsWith("--resource=")),
+    ({ resource }) => resource === undefined,
   ),
   clearHistoryCommand("refresh", "refresh CIB from the LRM status", REPROBE_HELP, () => false),
   clearHistoryCommand(

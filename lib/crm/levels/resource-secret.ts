@@ -1,13 +1,15 @@
 /** `resource secret`: parameters that are stored in a file on each host instead of the configuration, managed by cibsecret. */
+
 import { table } from "../../base/table.ts";
 import { attr, child, childrenOf } from "../../base/xml/node.ts";
 import { LanguageError } from "../language/syntax.ts";
+import type { SecretCommand } from "../ports.ts";
 import { completeResources, resourceNamed } from "./resource-common.ts";
-import { runTool } from "./run-tool.ts";
 import type { Command } from "./shell.ts";
+import { showAnswer } from "./tool-answer.ts";
 
 /** The commands of cibsecret by the shell's words. */
-const verbs = table<string>({
+const verbs = table<SecretCommand>({
   set: "set",
   stash: "stash",
   unstash: "unstash",
@@ -33,12 +35,7 @@ value over the ring; a warning lists those where you have to set it yourself.`,
       throw new LanguageError(`bad usage: secret ${[id, word, name].join(" ")}`);
     }
     resourceNamed((await shell.ports.cib.query()).root, id);
-    return await runTool(shell, "cibsecret", [
-      verb,
-      id,
-      name,
-      ...(value === undefined ? [] : [value]),
-    ]);
+    return showAnswer(shell, await shell.ports.tools.secret(verb, id, name, value ?? ""));
   },
   async complete(shell, words) {
     if (words.length === 1) return await completeResources(shell);

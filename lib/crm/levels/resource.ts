@@ -1,7 +1,9 @@
 /** The `resource` level: shows where resources run and controls them. */
+
 import { Interrupted } from "../../base/error.ts";
 import { parseBoolean } from "../../base/truth.ts";
 import { isModernCib, listObjects, nodeNames } from "../objects.ts";
+import type { ResourceReport } from "../ports.ts";
 import { setAttribute } from "./attributes.ts";
 import { attributeCommands } from "./resource-attributes.ts";
 import {
@@ -160,17 +162,15 @@ const maintenance = forModernCib({
 });
 
 /** Returns a command that prints a report of crm_resource. */
-function report(name: string, summary: string, option: string, max: 1 | 2): Command {
+function report(name: ResourceReport, summary: string, max: 1 | 2): Command {
   return forModernCib({
     name,
     summary,
     usage: max === 1 ? "<rsc>" : "[<rsc>] [<node>]",
     min: 2 - max,
     max,
-    async run(shell, [id, node]) {
-      const resource = id === undefined ? [] : [`--resource=${id}`];
-      const where = node === undefined ? [] : [`--node=${node}`];
-      shell.print(await shell.ports.cluster.resourceReport([option, ...resource, ...where]));
+    async run(shell, [resource, node]) {
+      shell.print(await shell.ports.cluster.resourceReport(name, { resource, node }));
       return true;
     },
     complete: completeResources,
@@ -200,7 +200,7 @@ const explain: Command = {
 Lists the reasons for and against each node (or the given one), and what would have to change for the
 resource to run there.`,
   async run(shell, [id = "", node]) {
-    shell.print(await shell.ports.cluster.explain(id, node));
+    shell.print((await shell.ports.explain?.(id, node)) ?? "");
     return true;
   },
   complete: async (shell, words) =>
@@ -234,7 +234,7 @@ export const resource: Level = {
     forModernCib(clear),
     maintenance,
     scores,
-    report("operations", "show the operations of a resource", "--list-operations", 2),
-    report("constraints", "show the constraints of a resource", "--constraints", 1),
+    report("operations", "show the operations of a resource", 2),
+    report("constraints", "show the constraints of a resource", 1),
   ],
 };

@@ -3,19 +3,19 @@
 import { table } from "../../base/table.ts";
 import { attr, child, idOf } from "../../base/xml/node.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
-import { runTool } from "./run-tool.ts";
+import type { TicketVerb } from "../ports.ts";
 import type { Command, Level, Shell } from "./shell.ts";
+import { showAnswer } from "./tool-answer.ts";
 
-/** The options of crm_ticket for each word. */
-const verbs = table<readonly string[]>({
-  grant: ["--grant"],
-  revoke: ["--revoke"],
-  standby: ["--standby"],
-  activate: ["--activate"],
-  show: ["--get-attr=granted"],
-  time: ["--get-attr=last-granted"],
-  delete: ["--cleanup"],
-});
+const VERBS: readonly TicketVerb[] = [
+  "grant",
+  "revoke",
+  "standby",
+  "activate",
+  "show",
+  "time",
+  "delete",
+];
 
 /** Questions to the user before commands that crm_ticket refuses without --force. */
 const questions = table<string>({
@@ -37,7 +37,7 @@ async function tickets(shell: Shell): Promise<readonly string[]> {
 const ticket: Command = {
   name: "ticket",
   summary: "manage tickets",
-  usage: `{${Object.keys(verbs).join("|")}} <ticket>`,
+  usage: `{${VERBS.join("|")}} <ticket>`,
   min: 2,
   max: 2,
   help: `
@@ -48,20 +48,18 @@ Never grant a ticket to two sites, or the resources that depend on it run twice.
     show                show whether this site has the ticket
     time                show when the ticket was last granted
     delete              remove a ticket that is not granted`,
-  async run(shell, [verb = "", name = ""]) {
-    const options = verbs[verb];
-    if (options === undefined) return shell.usage(this);
+  async run(shell, [word, name = ""]) {
+    const verb = VERBS.find((known) => known === word);
+    if (verb === undefined) return shell.usage(this);
     const question = questions[verb];
     const agreed = question !== undefined && (await shell.confirm(question, false));
     if (question !== undefined && shell.interactive && !agreed) return false;
-    const force = agreed ? ["--force"] : [];
-    if (await runTool(shell, "crm_ticket", [`--ticket=${name}`, ...options, ...force])) return true;
+    if (showAnswer(shell, await shell.ports.tools.ticket(verb, name, agreed))) return true;
     if (question !== undefined && !agreed)
       shell.info(`"crm -F site ticket ${verb} ${name}" confirms it`);
     return false;
   },
-  complete: async (shell, words) =>
-    words.length === 1 ? Object.keys(verbs) : await tickets(shell),
+  complete: async (shell, words) => (words.length === 1 ? VERBS : await tickets(shell)),
 };
 
 export const site: Level = {

@@ -1,8 +1,9 @@
 /** The top level: status, verify, report and the other levels. */
+
 import { table } from "../../base/table.ts";
 import { report } from "./report.ts";
-import { runTool } from "./run-tool.ts";
 import type { Command, Level } from "./shell.ts";
+import { showAnswer } from "./tool-answer.ts";
 import { verify } from "./verify.ts";
 
 /** The options of crm_mon for the words of `status`. */
@@ -49,7 +50,10 @@ Shows the nodes, the resources and where they run, like crm_mon -1.
     for (const word of typed.filter((w) => !words.includes(w))) {
       shell.warn(`status: unknown option ${word}; "help status" lists all options`);
     }
-    return await runTool(shell, "crm_mon", ["-1", ...words.map((w) => statusOptions[w] ?? "")]);
+    return showAnswer(
+      shell,
+      await shell.ports.tools.run("crm_mon", ["-1", ...words.map((w) => statusOptions[w] ?? "")]),
+    );
   },
   complete: async () => Object.keys(statusOptions),
 };

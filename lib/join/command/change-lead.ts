@@ -10,8 +10,10 @@ import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import { confPath } from "../../corosync/conf/path.ts";
 import { pendingChange } from "../../daemon/pacemakerd/ring-files.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
+import { reloadRefusal } from "../../tools/corosync/cfg.ts";
 import { clusterInstant } from "../../tools/host/local-time.ts";
-import { runTool } from "../../tools/run-tool.ts";
+import { removeNode } from "../../tools/manager/node.ts";
+import { callTool } from "../../tools/output/capture.ts";
 import type { HostQuestion } from "../../wire/host-exchange.ts";
 import { type ChangeState, type RingChange, readChangeState } from "../../wire/ring-change.ts";
 import { isReversal, nextChangeStep, reversed } from "./change-steps.ts";
@@ -171,10 +173,9 @@ class Lead {
     if (session.now() - this.reloadedAt < RELOAD_MS) {
       return waiting("corosync has not loaded it on all nodes; their logs say why");
     }
-    const { exit, out, err } = await runTool(session, "corosync-cfgtool", ["-R"]);
+    const why = await reloadRefusal(session.ipc);
     this.reloadedAt = session.now();
-    if (exit === 0) return undefined;
-    const why = `corosync refuses the change: ${(err || out).trim()}`;
+    if (why === undefined) return undefined;
     return isDecided ? await this.takeBack(why) : await this.end({ kind: "undone", why });
   }
 
@@ -258,7 +259,9 @@ class Lead {
     const { session } = this;
     const name = this.change.removes;
     if (name === undefined) return undefined;
-    const { exit, err } = await runTool(session, "crm_node", ["--force", "-R", name]);
+    const { exit, err } = await callTool(session, "crm_node", (own, output) =>
+      removeNode(own, output, name),
+    );
     if (exit === 0) return undefined;
     const { nodes } = readStatus(await currentCib(session), clusterInstant(session));
     const isThere = nodes.some((node) => node.name === name);

@@ -19,8 +19,11 @@ import { NssDatabase } from "../../runtime/nss-database.ts";
 import { pidOfSbd } from "../../runtime/pidfile.ts";
 import { remoteKeyPath } from "../../runtime/remote-key.ts";
 import { serviceVariables, type Variables } from "../../runtime/service-settings.ts";
+import { withSlots } from "../../sbd/command/disks.ts";
+import { onDisks } from "../../sbd/command/run.ts";
+import { uuidLine } from "../../sbd/command/slots.ts";
 import { devicesIn } from "../../sbd/system/settings.ts";
-import { runTool } from "../../tools/run-tool.ts";
+import type { SlotDisk } from "../../sbd/system/slot-disk.ts";
 import type { HostSettings, ServiceSettings } from "../invitation.ts";
 
 const DEFAULT_WATCHDOG = "/dev/watchdog";
@@ -57,12 +60,14 @@ function variablesLike(variables: Variables, pattern: RegExp): ServiceSettings {
 async function disksOf(session: Session, sbd: Variables): Promise<readonly string[]> {
   const found: string[] = [];
   for (const device of devicesIn(sbd["SBD_DEVICE"])) {
-    const { exit, out } = await runTool(session, "sbd", ["-d", device, "dump"]);
+    const { exit } = await onDisks(session, [device], async (context) => {
+      const note = async ({ header }: SlotDisk) => void found.push(uuidLine(header) ?? "");
+      return (await withSlots(context, device, note)) === "done";
+    });
     if (exit !== 0) {
       const text = `${session.hostName} cannot read the sbd disk ${device}, so the new node could not be fenced. Attach the disk, or set its path there in SBD_DEVICE in /etc/default/sbd`;
       throw new CrmError(text, Exit.unsafe);
     }
-    found.push(/^UUID.*/m.exec(out)?.[0] ?? "");
   }
   return found.sort();
 }

@@ -1,4 +1,5 @@
 /** Creates a cluster of one node, this host, with settings that keep data safe. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { isIpv4, isIpv6 } from "../../base/ip-address.ts";
@@ -8,13 +9,12 @@ import { isClusterName, newClusterConfiguration } from "../../corosync/conf/new-
 import { confPath } from "../../corosync/conf/path.ts";
 import { setEarlierStateAside } from "../../daemon/pacemakerd/earlier-state.ts";
 import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
-import { runTool } from "../../tools/run-tool.ts";
 import { invite } from "./invite.ts";
 import { ringNetworks } from "./networks.ts";
 import { requireFreshHost } from "./new-member.ts";
 import { configOf } from "./node-changes.ts";
 import { newKey, writeConf, writeKey } from "./ring-configuration.ts";
-import { startCluster } from "./services.ts";
+import { crm, startCluster } from "./services.ts";
 
 export interface NewCluster {
   readonly name: string;
@@ -52,14 +52,8 @@ export async function writeNewCluster(
  */
 export async function startNewCluster(session: Session, needsFencing: boolean): Promise<void> {
   await startCluster(session, 1);
-  const settings = [
-    ["property", `stonith-enabled=${needsFencing}`],
-    ["rsc_defaults", "resource-stickiness=1"],
-  ];
-  for (const words of settings) {
-    const { exit, err } = await runTool(session, "crm", ["configure", ...words]);
-    if (exit !== 0) throw new CrmError(`crm configure ${words.join(" ")}: ${err.trim()}`);
-  }
+  await crm(session, "configure", "property", `stonith-enabled=${needsFencing}`);
+  await crm(session, "configure", "rsc_defaults", "resource-stickiness=1");
 }
 
 /** `quorate init`: creates the cluster, and invites the next host. */

@@ -16,12 +16,12 @@ import { forgetSecrets } from "../../daemon/pacemakerd/forget-secrets.ts";
 import { nodeFs } from "../../runtime/engine/builtin.ts";
 import { lockPidFile } from "../../runtime/pidfile.ts";
 import { localName } from "../../tools/host/local-name.ts";
-import { runTool } from "../../tools/run-tool.ts";
 import { pendingChangePath, stagedKeyPath } from "../../wire/ring-change.ts";
 import type { SetupTask } from "../../wire/setup-task.ts";
 import { finishPending, outcomeText } from "./change-lead.ts";
 import { acceptRisks } from "./change-risks.ts";
 import { clusterFacts, onlineNodes } from "./cluster-facts.ts";
+import { orError } from "./named-nodes.ts";
 import { type ConfFile, configOf, withoutHost } from "./node-changes.ts";
 import { switchClient } from "./quorum-device.ts";
 import { otherRisks, type Removal, secondCopyRisk } from "./removal-risks.ts";
@@ -33,6 +33,7 @@ import {
   readConf,
   surveyNodes,
 } from "./ring-configuration.ts";
+import { serviceHere } from "./services.ts";
 import { distrustNodes } from "./ssh-keys.ts";
 
 const LEAVING_PID_FILE = "/run/quorate-leave.pid";
@@ -123,10 +124,9 @@ export async function leaveCluster(session: Session, isLast = false): Promise<vo
   const file = await readConf(session);
   if (configOf(file).quorum?.device !== undefined) await switchClient(session, false);
   // This fails for a service that was never enabled. Without its files, it cannot start at boot anyway.
-  const disabled = await runTool(session, "crm", ["cluster", "disable"]);
-  if (disabled.exit !== 0) session.warn(disabled.err);
-  const { exit, err } = await runTool(session, "crm", ["cluster", "stop"]);
-  if (exit !== 0) throw new CrmError(`crm cluster stop: ${err.trim()}`);
+  const disabled = await orError(serviceHere(session, "disable"));
+  if (disabled instanceof CrmError) session.warn(`${disabled.message}\n`);
+  await serviceHere(session, "stop");
   nodeFs().renameSync(file.path, `${file.path}.left`);
   const { keyfile } = configOf(file).totem;
   for (const path of [keyfile, stagedKeyPath(keyfile), pendingChangePath(file.path)]) {

@@ -16,7 +16,7 @@ import { CONF_MODE, KEY_MODE } from "../../daemon/pacemakerd/ring-changes.ts";
 import { writeNamedFile } from "../../runtime/disk.ts";
 import { entropyBytes } from "../../runtime/entropy.ts";
 import { onSignals } from "../../runtime/signals.ts";
-import { runTool } from "../../tools/run-tool.ts";
+import { reloadRefusal } from "../../tools/corosync/cfg.ts";
 import type { HostAnswer, HostQuestion, TlsRecords } from "../../wire/host-exchange.ts";
 import { type ChangeState, isSameConf, type RingChange } from "../../wire/ring-change.ts";
 import {
@@ -148,8 +148,8 @@ async function changeDirectly(
 ): Promise<void> {
   const apply = async (text: string): Promise<void> => {
     await askAll(session, { ask: "configure", text }, nodes);
-    const { exit, out, err } = await runTool(session, "corosync-cfgtool", ["-R"]);
-    if (exit !== 0) throw new CrmError(`corosync refuses the change: ${(err || out).trim()}`);
+    const refusal = await reloadRefusal(session.ipc);
+    if (refusal !== undefined) throw new CrmError(refusal);
   };
   const ignore = (): void => {};
   const dropSignals = onSignals({ SIGHUP: ignore, SIGINT: ignore, SIGTERM: ignore });

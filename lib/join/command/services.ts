@@ -1,10 +1,16 @@
 /** Starts the cluster on this host as its services do, and waits until this node is online. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
+import type { ServiceVerb } from "../../base/service-command.ts";
 import type { Session } from "../../cli/tool.ts";
-import { runTool } from "../../tools/run-tool.ts";
+import { switchServices } from "../../crm/host-services.ts";
+import { openPorts } from "../../shell/ports.ts";
+import { runTool } from "../../tools/output/capture.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import { onlineNodes } from "./cluster-facts.ts";
+import { checkStop } from "./dlm.ts";
+import { orError } from "./named-nodes.ts";
 
 const ONLINE_MS = 90_000;
 const POLL_MS = 250;
@@ -25,10 +31,10 @@ export async function onlineCount(session: Session): Promise<number> {
  * @throws CrmError with what to do next
  */
 export async function startCluster(session: Session, least: number): Promise<void> {
-  const run = async (verb: string): Promise<CrmError | undefined> => {
-    const { exit, err } = await runTool(session, "crm", ["cluster", verb]);
-    const text = `the cluster could not be started (crm cluster ${verb}): ${err.trim()}`;
-    return exit === 0 ? undefined : new CrmError(text, Exit.unavailable);
+  const run = async (verb: ServiceVerb): Promise<CrmError | undefined> => {
+    const what = `the cluster could not be started (crm cluster ${verb})`;
+    const done = await orError(serviceHere(session, verb, what));
+    return done instanceof CrmError ? new CrmError(done.message, Exit.unavailable) : undefined;
   };
   session.progress?.("start", "Starting corosync and Pacemaker");
   const notStarted = await run("start");
@@ -45,4 +51,27 @@ export async function startCluster(session: Session, least: number): Promise<voi
   }
   const text = `the cluster was started, but ${least === 1 ? "this node" : "the other nodes"} cannot be seen after ${ONLINE_MS / 1000} s; "crm corosync log" shows why`;
   throw new CrmError(text, Exit.timeout);
+}
+
+/** Runs a statement of crm's configuration language, with the checks and ids that a user's would get. Returns its output. @throws CrmError */
+export async function crm(session: Session, ...words: readonly string[]): Promise<string> {
+  const { exit, out, err } = await runTool(session, "crm", words);
+  if (exit === 0) return out;
+  throw new CrmError(`crm ${words.join(" ")}: ${err.trim().replace(/^ERROR: /gm, "")}`);
+}
+
+/** Does what `crm cluster VERB` does on this host. Returns what the init system prints. @throws CrmError */
+export async function serviceHere(
+  session: Session,
+  verb: ServiceVerb,
+  what = `crm cluster ${verb}`,
+): Promise<string> {
+  const printed: string[] = [];
+  try {
+    if (verb === "stop") await checkStop({ session });
+    await switchServices(openPorts(session), verb, (text) => printed.push(text));
+    return printed.join("");
+  } catch (error) {
+    throw error instanceof CrmError ? new CrmError(`${what}: ${error.message}`) : error;
+  }
 }

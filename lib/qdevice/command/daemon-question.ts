@@ -1,11 +1,17 @@
 /** How corosync-qnetd-tool and corosync-qdevice-tool ask their daemons, with the original's messages and exit codes. */
-import type { OptionSpec, ParsedOptions, ToolResult } from "../../cli/tool.ts";
+import type { OptionSpec, ToolResult } from "../../cli/tool.ts";
 import { diskErrorText } from "../../runtime/disk-error.ts";
 import { readToolAnswer, toolLine } from "../../wire/tool-line.ts";
 import { askLine } from "../system/line-socket.ts";
 
 const EXIT_NO_DAEMON = 3;
 const EXIT_REFUSED = 4;
+
+/** For each tool: what its messages call the socket and the daemon, and the usual socket. */
+const daemons = {
+  "corosync-qdevice-tool": ["QDevice", "QDevice", "/run/corosync-qdevice/corosync-qdevice.sock"],
+  "corosync-qnetd-tool": ["qnetd", "QNetd", "/run/corosync-qnetd/corosync-qnetd.sock"],
+} as const;
 
 export const questionOptions: readonly OptionSpec[] = [
   { key: "verbose", short: ["v"], kind: "flag", help: "Show more details" },
@@ -18,18 +24,14 @@ export const questionOptions: readonly OptionSpec[] = [
  * @param daemon how the messages call the socket and the daemon, such as ["qnetd", "QNetd"]
  */
 export async function askDaemon(
-  tool: string,
-  [socketName, daemonName]: readonly [string, string],
-  defaultSocket: string,
-  command: string,
-  options: ParsedOptions,
+  tool: keyof typeof daemons,
+  question: Parameters<typeof toolLine>[0],
+  socket?: string,
 ): Promise<ToolResult> {
-  const path = options.value("socket") ?? defaultSocket;
-  const isVerbose = options.flag("verbose");
-  const line = toolLine({ command, isVerbose, cluster: options.value("cluster") });
+  const [socketName, daemonName, usualSocket] = daemons[tool];
   let answer: string;
   try {
-    answer = await askLine(path, line);
+    answer = await askLine(socket ?? usualSocket, toolLine(question));
   } catch (error) {
     const what = `${tool}: Can't connect to ${socketName} socket (is ${daemonName} running?)`;
     return { exit: EXIT_NO_DAEMON, err: `${diskErrorText(what, error).text}\n` };

@@ -3,14 +3,16 @@
 import { CrmError } from "../../base/error.ts";
 import { table } from "../../base/table.ts";
 import { secretsOfTree } from "../../base/xml/secrets.ts";
+import { writeXml } from "../../base/xml/write.ts";
 import type { Session } from "../../cli/tool.ts";
+import { cibIfAny } from "../../client/cib-source.ts";
 import { readConfig } from "../../corosync/conf/config.ts";
 import { DEFAULT_CONF_PATH } from "../../corosync/conf/path.ts";
 import { allSecrets } from "../../daemon/pacemakerd/secrets.ts";
 import { REPORTED_HISTORY } from "../../history/command/sources.ts";
 import { recordedSecrets } from "../../pacemaker/history/masking.ts";
 import { parseRecorded } from "../../pacemaker/history/versions.ts";
-import { runTool } from "../../tools/run-tool.ts";
+import { runTool } from "../../tools/output/capture.ts";
 import { recordedHistory, reportedHistory } from "./history.ts";
 import { reportedInputs } from "./inputs.ts";
 import { logSlice, type Span } from "./log-slice.ts";
@@ -97,8 +99,8 @@ async function journal(session: Session, { from, to }: Span): Promise<string | u
 
 /** Returns the CIB of the running cluster or, if it cannot be reached, the one on disk. */
 async function configuration(session: Session): Promise<string | undefined> {
-  const live = await runTool(session, "cibadmin", ["--query"]);
-  return live.exit === 0 ? live.out : await textOf(session, SAVED_CIB);
+  const live = await cibIfAny(session);
+  return live === undefined ? await textOf(session, SAVED_CIB) : writeXml(live.root);
 }
 
 /** Returns the name of a file in the report: the last part of its path, or the whole path if that name is taken. */

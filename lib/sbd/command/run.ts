@@ -1,11 +1,14 @@
 /** sbd: fencing through shared disks, with the original's output and exit codes. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { table } from "../../base/table.ts";
 import { parseOptions } from "../../cli/options.ts";
 import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
+import type { ToolAnswer } from "../../crm/ports.ts";
 import { pidOfSbd } from "../../runtime/pidfile.ts";
 import { serviceVariables, type Variables } from "../../runtime/service-settings.ts";
+import { callTool } from "../../tools/output/capture.ts";
 import { devicesIn, watchdogIn } from "../system/settings.ts";
 import { defaultTimeouts } from "../timing.ts";
 import type { SbdContext } from "./disks.ts";
@@ -150,4 +153,15 @@ export async function runSbd(options: ParsedOptions, session: Session): Promise<
   const isDone = await runOnDisks(command, words, options, context);
   if (isDone !== undefined) return { exit: isDone ? Exit.ok : Exit.error };
   throw new CrmError(`there is no command "${command}"; use ${SBD_COMMANDS.replaceAll("|", ", ")}`);
+}
+
+/** Runs a function of `sbd` for another tool. */
+export function onDisks(
+  session: Session,
+  devices: readonly string[],
+  act: (context: SbdContext) => Promise<boolean>,
+): Promise<ToolAnswer> {
+  return callTool(session, "sbd", async (own) => ({
+    exit: (await act(await contextOf(devices, own.hostName, own))) ? Exit.ok : Exit.error,
+  }));
 }

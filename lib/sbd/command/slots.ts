@@ -45,11 +45,16 @@ export async function createDisks(context: SbdContext, timeouts: DiskTimeouts): 
   return true;
 }
 
+/** Nodes of all versions compare their disks by this line when one joins. */
+export function uuidLine({ uuid }: DiskHeader): string | undefined {
+  return uuid === undefined ? undefined : `UUID               : ${uuid}`;
+}
+
 function headerLines(header: DiskHeader): readonly string[] {
-  const { uuid, slots, sectorBytes, timeouts } = header;
+  const { slots, sectorBytes, timeouts } = header;
   return [
     `Header version     : ${versionOf(header)}`,
-    ...(uuid === undefined ? [] : [`UUID               : ${uuid}`]),
+    ...[uuidLine(header) ?? []].flat(),
     `Number of slots    : ${slots}`,
     `Sector size        : ${sectorBytes}`,
     `Timeout (watchdog) : ${timeouts.watchdog}`,

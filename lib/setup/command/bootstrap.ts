@@ -9,16 +9,17 @@ import type { ClusterSetupRequest, SbdSetupRequest } from "../../crm/setup-port.
 import { onlineNodes } from "../../join/command/cluster-facts.ts";
 import { ringAddresses, startNewCluster, writeNewCluster } from "../../join/command/init.ts";
 import { requireTls } from "../../join/command/invitation.ts";
+import { orError, statusHere } from "../../join/command/named-nodes.ts";
 import { configOf, withQuorumDevice } from "../../join/command/node-changes.ts";
 import { requireOutsider } from "../../join/command/quorum-device.ts";
-import { startCluster } from "../../join/command/services.ts";
+import { crm, startCluster } from "../../join/command/services.ts";
 import { Role } from "../../pacemaker/status/roles.ts";
 import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
 import { addDevice, prepareServer, useDevice } from "./device-server.ts";
-import { crm, waitUntil } from "./follow.ts";
+import { waitUntil } from "./follow.ts";
 import { chosenAddresses } from "./interfaces.ts";
 import { addHost, trustHosts } from "./membership.ts";
-import { askThroughSsh, orError, type Setup, statusHere } from "./nodes.ts";
+import { askThroughSsh, type Setup } from "./nodes.ts";
 import {
   changeSbd,
   confirmDisks,

@@ -3,13 +3,14 @@ import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { shellQuote } from "../../base/shell-quote.ts";
 import type { DeviceSetupRequest } from "../../crm/setup-port.ts";
+import { nodesNamed, orError, statusHere } from "../../join/command/named-nodes.ts";
 import { configOf, withQuorumDevice } from "../../join/command/node-changes.ts";
 import { requireOutsider, setQuorumDevice } from "../../join/command/quorum-device.ts";
 import { readConf } from "../../join/command/ring-configuration.ts";
 import { whyUnreachable } from "../../join/system/reachable.ts";
 import { NODE_CERTIFICATES } from "../../qdevice/server/certificate-paths.ts";
 import { waitUntil } from "./follow.ts";
-import { askEvery, nodesNamed, orError, type Setup, statusHere } from "./nodes.ts";
+import { askEvery, type Setup } from "./nodes.ts";
 import { loginOf } from "./ssh.ts";
 
 const ANSWER_MS = 5000;

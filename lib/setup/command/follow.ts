@@ -1,13 +1,13 @@
 /** Stops the cluster on this host after the managers of several nodes have ended (SETUP.md "Stopping several nodes"). */
+
 import { CrmError } from "../../base/error.ts";
-import type { ServiceVerb } from "../../base/service-command.ts";
 import type { Session } from "../../cli/tool.ts";
 import { connectCpg } from "../../client/cpg.ts";
+import { serviceHere } from "../../join/command/services.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { lockPidFile, type PidFile, signalDaemon } from "../../runtime/pidfile.ts";
 import { startBackground } from "../../runtime/spawn.ts";
 import { openSyslog } from "../../runtime/syslog.ts";
-import { runTool } from "../../tools/run-tool.ts";
 import { MANAGER_GROUP } from "../../wire/cpg.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import type { ManagerProcess, SetupTask } from "../../wire/setup-task.ts";
@@ -34,16 +34,6 @@ export async function waitUntil(
   }
   return true;
 }
-
-/** Runs `crm` and returns its output. @throws CrmError */
-export async function crm(session: Session, ...words: readonly string[]): Promise<string> {
-  const { exit, out, err } = await runTool(session, "crm", words);
-  if (exit === 0) return out;
-  throw new CrmError(`crm ${words.join(" ")}: ${err.trim().replace(/^ERROR: /gm, "")}`);
-}
-
-export const serviceHere = (session: Session, verb: ServiceVerb): Promise<string> =>
-  crm(session, "cluster", verb);
 
 /** Returns the managers on the ring. @throws IpcError if corosync does not run */
 export async function managersOnRing(session: Session): Promise<readonly ManagerProcess[]> {

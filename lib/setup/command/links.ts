@@ -1,4 +1,5 @@
 /** Adds, changes and removes links of a running ring. A link is only taken away while another one connects all nodes. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { canonicalIp, isIpv4, isIpv6 } from "../../base/ip-address.ts";
@@ -24,7 +25,7 @@ import {
   settledConf,
   surveyNodes,
 } from "../../join/command/ring-configuration.ts";
-import { runTool } from "../../tools/run-tool.ts";
+import { reloadRefusal } from "../../tools/corosync/cfg.ts";
 import { type HostHealth, readHealth } from "../../wire/host-health.ts";
 import { waitUntil } from "./follow.ts";
 import type { Setup } from "./nodes.ts";
@@ -163,8 +164,8 @@ async function apply(
   session.warn(acceptRisks(survey.risks, setup.force, words));
   await makeChange(session, survey, newChange(survey, { what, after }));
   // Without `config_version`, a change of options alone looks as if it were in use.
-  const { exit, out, err } = await runTool(session, "corosync-cfgtool", ["-R"]);
-  if (exit !== 0) throw new CrmError(`corosync refuses the change: ${(err || out).trim()}`);
+  const refusal = await reloadRefusal(session.ipc);
+  if (refusal !== undefined) throw new CrmError(refusal);
 }
 
 /** @throws CrmError */

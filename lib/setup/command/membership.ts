@@ -4,20 +4,13 @@ import { Exit } from "../../base/exit.ts";
 import { shellQuote } from "../../base/shell-quote.ts";
 import { onlineNodes } from "../../join/command/cluster-facts.ts";
 import { invite } from "../../join/command/invite.ts";
+import { type NamedNode, nodesNamed, orError, statusHere } from "../../join/command/named-nodes.ts";
 import { joiningMarker } from "../../join/command/new-member.ts";
 import { leaveCluster, leftoverWarning, removeNode } from "../../join/command/removal.ts";
 import { readConf } from "../../join/command/ring-configuration.ts";
 import { isSameConf } from "../../wire/ring-change.ts";
 import type { SetupTask } from "../../wire/setup-task.ts";
-import {
-  askThroughSsh,
-  loginTo,
-  type NamedNode,
-  nodesNamed,
-  orError,
-  type Setup,
-  statusHere,
-} from "./nodes.ts";
+import { askThroughSsh, loginTo, type Setup } from "./nodes.ts";
 import { type Login, loginOf, NoLogin } from "./ssh.ts";
 import { doTask, trustAnswer, trustTask } from "./tasks.ts";
 

@@ -1,38 +1,32 @@
 /** Starts, stops, enables and disables the cluster on several nodes (SETUP.md "Stopping several nodes"). */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { listText } from "../../base/list-text.ts";
+import { resultText } from "../../base/result-code.ts";
 import type { ServiceVerb } from "../../base/service-command.ts";
 import { shellQuote } from "../../base/shell-quote.ts";
 import { child, element } from "../../base/xml/node.ts";
-import { writeXml } from "../../base/xml/write.ts";
 import type { Session } from "../../cli/tool.ts";
-import { currentCib } from "../../client/cib-source.ts";
+import { failWith } from "../../client/cib-error.ts";
+import { currentCib, openCib } from "../../client/cib-source.ts";
 import { connectCmap } from "../../client/cmap.ts";
+import { checkStop } from "../../join/command/dlm.ts";
+import { type NamedNode, namesText, orError, statusHere } from "../../join/command/named-nodes.ts";
+import { serviceHere } from "../../join/command/services.ts";
+import { CallOption } from "../../pacemaker/cib/request.ts";
 import { nodeState, withTransient } from "../../pacemaker/manager/cib/status.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
-import { runTool } from "../../tools/run-tool.ts";
 import type { ManagerProcess } from "../../wire/setup-task.ts";
-import { checkStop } from "./dlm.ts";
 import {
   AFTER_FOLLOWING,
   cancelFollowing,
   managersOnRing,
   remainingManagers,
   STOP_MS,
-  serviceHere,
   waitUntil,
 } from "./follow.ts";
-import {
-  askOverRing,
-  loginTo,
-  type NamedNode,
-  namesText,
-  orError,
-  type Setup,
-  statusHere,
-  withoutErrors,
-} from "./nodes.ts";
+import { askOverRing, loginTo, type Setup, withoutErrors } from "./nodes.ts";
 import type { Login } from "./ssh.ts";
 
 const LEAVE_MS = 60_000;
@@ -116,9 +110,13 @@ async function askToLeave(session: Session, states: readonly NodeState[]): Promi
     });
     return element("node_state", { id }, [element("transient_attributes", { id }, only)]);
   });
-  const xml = writeXml(element("status", {}, entries));
-  const { exit, err } = await runTool(session, "cibadmin", ["-M", "-c", "-o", "status", "-X", xml]);
-  if (exit !== 0) throw new CrmError(`the nodes could not be asked to stop: ${err.trim()}`);
+  const what = "the nodes could not be asked to stop";
+  const source = await openCib(session).catch((error) => failWith(what, error));
+  const data = element("status", {}, entries);
+  const { rc } = await source
+    .apply({ op: "cib_modify", section: "status", data, options: CallOption.canCreate })
+    .finally(() => source.close());
+  if (rc !== 0) throw new CrmError(`${what}: ${resultText(rc)}`);
 }
 
 async function awaitManagers(

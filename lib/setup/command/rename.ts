@@ -4,6 +4,7 @@ import { attr, type XmlElement } from "../../base/xml/node.ts";
 import { findCursor, rootCursor } from "../../base/xml/path.ts";
 import { currentCib } from "../../client/cib-source.ts";
 import { withValue } from "../../corosync/conf/edit.ts";
+import { orError, statusHere } from "../../join/command/named-nodes.ts";
 import { changedConf } from "../../join/command/node-changes.ts";
 import {
   makeChange,
@@ -11,8 +12,8 @@ import {
   settledConf,
   surveyNodes,
 } from "../../join/command/ring-configuration.ts";
-import { crm } from "./follow.ts";
-import { orError, type Setup, statusHere } from "./nodes.ts";
+import { crm } from "../../join/command/services.ts";
+import type { Setup } from "./nodes.ts";
 
 const uses = (root: XmlElement, name: string, ...values: readonly string[]): boolean =>
   findCursor(rootCursor(root), (one) => values.includes(attr(one, name) ?? "")) !== undefined;

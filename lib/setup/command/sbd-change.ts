@@ -1,4 +1,5 @@
 /** Sets sbd up, changes it, or ends its use, on all nodes (SETUP.md "Changing sbd"). */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { listText } from "../../base/list-text.ts";
@@ -6,22 +7,23 @@ import type { XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
 import { currentCib } from "../../client/cib-source.ts";
 import type { SbdSetupRequest } from "../../crm/setup-port.ts";
-import { configOf } from "../../join/command/node-changes.ts";
-import { readConf } from "../../join/command/ring-configuration.ts";
-import type { ClusterStatus } from "../../pacemaker/status/state.ts";
-import { leavesOf } from "../../pacemaker/status/tree.ts";
-import { runTool } from "../../tools/run-tool.ts";
-import { activeDlm } from "./dlm.ts";
-import { crm, waitUntil } from "./follow.ts";
-import { changeServices } from "./node-services.ts";
+import { activeDlm } from "../../join/command/dlm.ts";
 import {
-  askEvery,
   type NamedNode,
   namesText,
   nodesNamed,
-  type Setup,
   statusHere,
-} from "./nodes.ts";
+} from "../../join/command/named-nodes.ts";
+import { configOf } from "../../join/command/node-changes.ts";
+import { readConf } from "../../join/command/ring-configuration.ts";
+import { crm } from "../../join/command/services.ts";
+import type { ClusterStatus } from "../../pacemaker/status/state.ts";
+import { leavesOf } from "../../pacemaker/status/tree.ts";
+import { onDisks } from "../../sbd/command/run.ts";
+import { createDisks as initializeDisks } from "../../sbd/command/slots.ts";
+import { waitUntil } from "./follow.ts";
+import { changeServices } from "./node-services.ts";
+import { askEvery, type Setup } from "./nodes.ts";
 import { changeTimeouts } from "./sbd-host.ts";
 import {
   planSbd,
@@ -77,13 +79,9 @@ export async function createDisks(
 ): Promise<void> {
   const { created, timeouts } = plan;
   if (created.length === 0) return;
-  const { watchdog, allocate, loop, msgwait } = timeouts;
-  const times = [watchdog, allocate, loop, msgwait].flatMap((seconds, at) => [
-    `-${at + 1}`,
-    String(seconds),
-  ]);
-  const disks = created.flatMap((path) => ["-d", path]);
-  const { exit, err } = await runTool(setup.session, "sbd", [...disks, ...times, "create"]);
+  const { exit, err } = await onDisks(setup.session, created, (disks) =>
+    initializeDisks(disks, timeouts),
+  );
   if (exit !== 0) throw new CrmError(err.trim());
   setup.info(`initialized ${listText(created)} for sbd`);
   requireSameDisks(await look(), plan.devices, !plan.keepsDevices);

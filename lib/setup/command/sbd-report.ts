@@ -1,4 +1,5 @@
 /** `crm sbd status` and `crm sbd configure show`. */
+
 import { CrmError } from "../../base/error.ts";
 import { listText } from "../../base/list-text.ts";
 import { parseBoolean } from "../../base/truth.ts";
@@ -7,11 +8,14 @@ import type { Session } from "../../cli/tool.ts";
 import { currentCib } from "../../client/cib-source.ts";
 import { propertyOf } from "../../crm/settings.ts";
 import type { SbdSection } from "../../crm/setup-port.ts";
+import { nodesNamed, statusHere } from "../../join/command/named-nodes.ts";
+import { crm } from "../../join/command/services.ts";
 import { serviceVariables } from "../../runtime/service-settings.ts";
+import { onDisks } from "../../sbd/command/run.ts";
+import { dumpHeaders } from "../../sbd/command/slots.ts";
 import { devicesIn } from "../../sbd/system/settings.ts";
-import { runTool } from "../../tools/run-tool.ts";
-import { crm } from "./follow.ts";
-import { askEach, nodesNamed, type Setup, statusHere } from "./nodes.ts";
+import { devicesFor } from "../../tools/fencing/job.ts";
+import { askEach, type Setup } from "./nodes.ts";
 import type { SbdFacts, SbdUse } from "./sbd-plan.ts";
 import { isGuarded, sbdDevices, sbdUse } from "./sbd-reliance.ts";
 
@@ -30,11 +34,10 @@ const KINDS = {
 /** @throws CrmError */
 export async function sbdSettings(session: Session, section: SbdSection): Promise<string> {
   const variables = serviceVariables("sbd");
-  const hasDisks = devicesIn(variables["SBD_DEVICE"]).length > 0;
+  const disks = devicesIn(variables["SBD_DEVICE"]);
+  const hasDisks = disks.length > 0;
   if (section === "disk_metadata") {
-    const { exit, out, err } = hasDisks
-      ? await runTool(session, "sbd", ["dump"])
-      : { exit: 0, out: "", err: "" };
+    const { exit, out, err } = await onDisks(session, disks, dumpHeaders);
     if (exit === 0) return out;
     throw new CrmError(err.trim());
   }
@@ -72,8 +75,7 @@ export async function unfenceable(
   const ids = sbdDevices(root).map(idOf);
   const found: string[] = [];
   for (const name of names) {
-    const { out } = await runTool(session, "stonith_admin", ["--list", name]);
-    if (!out.split("\n").some((line) => ids.includes(line.trim()))) found.push(name);
+    if (!(await devicesFor(session, name)).some((id) => ids.includes(id))) found.push(name);
   }
   return found;
 }

@@ -9,12 +9,13 @@ import { onlineNodes } from "../../join/command/cluster-facts.ts";
 import { installSettings } from "../../join/command/host-settings.ts";
 import { INVITATION_PORT } from "../../join/command/invitation.ts";
 import { joinCluster, ownRequest, requireNoCluster } from "../../join/command/new-member.ts";
+import { serviceHere } from "../../join/command/services.ts";
 import { distrustNodes, ownKey, trustNode } from "../../join/command/ssh-keys.ts";
 import { readToken } from "../../join/invitation.ts";
 import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
 import { localName } from "../../tools/host/local-name.ts";
 import { readSetupTask, type SetupTask } from "../../wire/setup-task.ts";
-import { followHere, followInBackground, serviceHere } from "./follow.ts";
+import { followHere, followInBackground } from "./follow.ts";
 import { chosenAddresses } from "./interfaces.ts";
 import { purgeSbdSettings, sbdFacts, storeSbdSettings, switchSbdUnit } from "./sbd-host.ts";
 

@@ -1,4 +1,5 @@
 /** attrd_updater: sets and queries node attributes through the attribute manager. */
+
 import { Errno } from "../../base/errno.ts";
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
@@ -9,7 +10,7 @@ import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
 import { type AttributeRequest, connectAttributes } from "../../client/attributes.ts";
 import { localName } from "../host/local-name.ts";
 import { daemonResult } from "../manager/daemon-connection.ts";
-import type { ToolOutput } from "../output/tool-output.ts";
+import type { ToolBody, ToolOutput } from "../output/tool-output.ts";
 import { selectedNode } from "./selected-node.ts";
 import { syncPoint } from "./wait-option.ts";
 
@@ -73,7 +74,7 @@ async function query(
   try {
     const node = given.flag("all")
       ? undefined
-      : (selectedNode(given, session) ?? (await localName(session)));
+      : (selectedNode(given.value("node"), session) ?? (await localName(session)));
     const values = await attributes.query(name, node);
     for (const { host, value } of values) {
       output.line(`name="${name}" host="${host}" value="${value}"`);
@@ -110,7 +111,7 @@ function updateOf(given: ParsedOptions, request: Request, session: Session): Att
     name: given.value("name"),
     pattern: given.value("pattern"),
     value: request.value,
-    host: selectedNode(given, session),
+    host: selectedNode(given.value("node"), session),
     dampening: given.value("delay"),
     set: given.value("set"),
     section: given.flag("utilization") ? "utilization" : undefined,
@@ -120,11 +121,7 @@ function updateOf(given: ParsedOptions, request: Request, session: Session): Att
   });
 }
 
-export async function runAttrdUpdater(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const runAttrdUpdater: ToolBody = async (given, session, output) => {
   const request = readRequest(given);
   if (request.command === "query") return query(given, session, output);
   const name = given.value("name") ?? given.value("pattern") ?? "";
@@ -148,4 +145,4 @@ export async function runAttrdUpdater(
     throw new CrmError(`Could not ${what}: ${resultText(rc)} (${rc})`, exitOfResult(rc));
   }
   return output.finish(Exit.ok);
-}
+};

@@ -7,7 +7,7 @@ import { Errno } from "../../base/errno.ts";
 import { CrmError } from "../../base/error.ts";
 import { exitOfResult, resultText } from "../../base/result-code.ts";
 import { attr, type XmlElement } from "../../base/xml/node.ts";
-import type { ParsedOptions, Session } from "../../cli/tool.ts";
+import type { Session } from "../../cli/tool.ts";
 import { type AttributeRequest, connectAttributes } from "../../client/attributes.ts";
 import { failureText, resultCodeOf } from "../../client/cib-error.ts";
 import { type CibSource, openCib } from "../../client/cib-source.ts";
@@ -76,9 +76,9 @@ export class AttributeAccess {
     return findAttributes(this.cibRoot, selector);
   }
 
-  /** Selects the node that the options name, otherwise this host's. Rejects with CrmError if it is unknown. */
-  async nodeOf(given: ParsedOptions): Promise<NodeSelector> {
-    const wanted = selectedNode(given, this.session);
+  /** Selects the named node, otherwise this host's. Rejects with CrmError if it is unknown. */
+  async nodeOf(named: string | undefined): Promise<NodeSelector> {
+    const wanted = selectedNode(named, this.session);
     const name = wanted ?? this.session.hostName;
     const node = findNode(this.root, name) ?? (wanted ? undefined : await this.ownNode());
     if (node === undefined) {

@@ -8,6 +8,7 @@ import { attr, element } from "../../base/xml/node.ts";
 import { escapeText } from "../../base/xml/write.ts";
 import { lastAction } from "../../cli/options.ts";
 import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
+import type { AttributeChange } from "../../crm/ports.ts";
 import {
   type AttributeSection,
   type AttributeSelector,
@@ -15,7 +16,7 @@ import {
   type FoundAttribute,
 } from "../../pacemaker/cib/attributes.ts";
 import { listOptions } from "../output/list-options.ts";
-import type { ToolOutput } from "../output/tool-output.ts";
+import type { ToolBody, ToolOutput } from "../output/tool-output.ts";
 import type { AttributeAccess } from "./attribute-access.ts";
 import { withAttributes } from "./attribute-access.ts";
 import { syncPoint } from "./wait-option.ts";
@@ -104,7 +105,7 @@ async function selectorOf(
     id: given.value("id"),
   };
   if (section !== "nodes" && section !== "status") return base;
-  return { ...base, ...(await access.nodeOf(given)) };
+  return { ...base, ...(await access.nodeOf(given.value("node"))) };
 }
 
 function notFound(): CrmError {
@@ -199,11 +200,7 @@ async function remove(
   return output.finish(Exit.ok);
 }
 
-export async function runAttribute(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const runAttribute: ToolBody = async (given, session, output) => {
   const list = given.value("list-options");
   if (list !== undefined) {
     if (list === "cluster") {
@@ -232,24 +229,38 @@ export async function runAttribute(
     },
     sync,
   );
-}
+};
 
 /** crm_master: works on the attribute that holds a resource's promotion score. */
-export async function runMaster(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const runMaster: ToolBody = async (given, session, output) => {
   const resource = given.value("resource") ?? session.env["OCF_RESOURCE_INSTANCE"];
   if (!resource) throw usage("-r/--resource is required unless a resource agent runs this tool");
   return await withAttributes(session, async (access) => {
     const section = sectionNamed(given.value("lifetime") ?? "forever");
-    const node = section === "nodes" || section === "status" ? await access.nodeOf(given) : {};
+    const node =
+      section === "nodes" || section === "status" ? await access.nodeOf(given.value("node")) : {};
     const selector = { section, name: `master-${resource}`, ...node };
     const score = given.value("update");
     if (score !== undefined) return await update(output, access, selector, score);
     return given.flag("delete")
       ? await remove(output, access, selector)
       : query(given, output, access, selector);
+  });
+};
+
+/** Sets a cluster option or, with `node`, a transient attribute. Without a value, deletes it. */
+export function changeAttribute(
+  session: Session,
+  output: ToolOutput,
+  { name, value, node }: AttributeChange,
+): Promise<ToolResult> {
+  return withAttributes(session, async (access) => {
+    const selector: AttributeSelector =
+      node === undefined
+        ? { section: "crm_config", name }
+        : { section: "status", name, ...(await access.nodeOf(node)) };
+    return await (value === undefined
+      ? remove(output, access, selector)
+      : update(output, access, selector, value));
   });
 }

@@ -5,9 +5,9 @@ import { Exit } from "../../base/exit.ts";
 import { addScores, parseScore, type Score, scoreText } from "../../base/score.ts";
 import { parseIntervalMs } from "../../base/time/interval.ts";
 import { attr } from "../../base/xml/node.ts";
-import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
+import type { ParsedOptions, ToolResult } from "../../cli/tool.ts";
 import type { AttributeSelector } from "../../pacemaker/cib/attributes.ts";
-import type { ToolOutput } from "../output/tool-output.ts";
+import type { ToolBody, ToolOutput } from "../output/tool-output.ts";
 import { withResources } from "../resource/context.ts";
 import { cleanUp } from "../resource/history.ts";
 import type { AttributeAccess } from "./attribute-access.ts";
@@ -47,11 +47,7 @@ function query(
   return output.finish(Exit.ok);
 }
 
-export async function runFailcount(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const runFailcount: ToolBody = async (given, session, output) => {
   if (given.value("resource") === undefined) {
     throw new CrmError("Must supply a resource ID with -r/--resource", Exit.usage);
   }
@@ -60,7 +56,7 @@ export async function runFailcount(
     throw new CrmError("A fail count can only be set to 0", Exit.usage);
   }
   return await withAttributes(session, async (access) => {
-    const node = await access.nodeOf(given);
+    const node = await access.nodeOf(given.value("node"));
     if (given.flag("delete") || update !== undefined) {
       // The count would reappear if the failed operations stayed in the history.
       const [resource, operation, interval] = ["resource", "operation", "interval"].map((key) =>
@@ -77,4 +73,4 @@ export async function runFailcount(
       pattern: namePattern(given),
     });
   });
-}
+};

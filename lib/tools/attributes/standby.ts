@@ -3,9 +3,9 @@
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { attr } from "../../base/xml/node.ts";
-import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
+import type { ParsedOptions, ToolResult } from "../../cli/tool.ts";
 import type { AttributeSelector } from "../../pacemaker/cib/attributes.ts";
-import type { ToolOutput } from "../output/tool-output.ts";
+import type { ToolBody, ToolOutput } from "../output/tool-output.ts";
 import type { AttributeAccess, NodeSelector } from "./attribute-access.ts";
 import { withAttributes } from "./attribute-access.ts";
 
@@ -61,13 +61,9 @@ async function remove(
   return output.finish(Exit.ok);
 }
 
-export async function runStandby(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const runStandby: ToolBody = async (given, session, output) => {
   return await withAttributes(session, async (access) => {
-    const node = await access.nodeOf(given);
+    const node = await access.nodeOf(given.value("node"));
     const value = given.value("update");
     if (value !== undefined) {
       const selector = selectorFor(node, lifetimeOf(given) ?? "forever");
@@ -78,4 +74,4 @@ export async function runStandby(
     if (given.flag("delete")) return await remove(output, access, node, lifetimeOf(given));
     return query(given, output, access, node);
   });
-}
+};

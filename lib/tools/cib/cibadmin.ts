@@ -1,4 +1,5 @@
 /** cibadmin: queries and edits the cluster configuration (lib/tools/TOOLS.md "cibadmin"). */
+
 import { Errno } from "../../base/errno.ts";
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
@@ -10,6 +11,7 @@ import { attr, childrenOf, element, type XmlElement } from "../../base/xml/node.
 import { parseXmlBytes } from "../../base/xml/parse.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import { helpText } from "../../cli/help.ts";
+import { lastAction } from "../../cli/options.ts";
 import type { ParsedOptions, Session, Tool, ToolResult } from "../../cli/tool.ts";
 import { resultCodeOf } from "../../client/cib-error.ts";
 import { type CibAnswer, openCib } from "../../client/cib-source.ts";
@@ -158,7 +160,7 @@ function scopeOf(
   given: ParsedOptions,
   output: ToolOutput,
 ): { readonly section: string | undefined; readonly isXPath: boolean } {
-  const last = given.order.findLast(({ key }) => key === "scope" || key === "xpath");
+  const last = lastAction(given, ["scope", "xpath"]);
   if (last === undefined) return { section: undefined, isXPath: false };
   if (last.key === "xpath") return { section: last.value, isXPath: true };
   if (sectionPaths().has(last.value)) return { section: last.value, isXPath: false };

@@ -1,4 +1,5 @@
 /** crm_diff: compares two XML documents and prints a patchset, or applies one. */
+
 import { CrmError, isRejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { exitOfResult, resultText } from "../../base/result-code.ts";
@@ -10,7 +11,7 @@ import { applyPatchset, makePatchset, withoutVersions } from "../../base/xml/pat
 import { writeXml } from "../../base/xml/write.ts";
 import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
 import { readInputFile } from "../../client/input-file.ts";
-import { cdataElement, type ToolOutput } from "../output/tool-output.ts";
+import { cdataElement, type ToolBody, type ToolOutput } from "../output/tool-output.ts";
 
 type Role = "original" | "new" | "patch";
 
@@ -88,11 +89,7 @@ function compare(
   return output.finish(Exit.error);
 }
 
-export async function runDiff(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const runDiff: ToolBody = async (given, session, output) => {
   const noVersion = given.flag("no-version");
   if (noVersion && given.flag("cib")) {
     return output.finish(Exit.usage, "-u/--no-version incompatible with -c/--cib");
@@ -117,4 +114,4 @@ export async function runDiff(
   const next = await read(given, session, "new");
   if (next === undefined) throw new CrmError("No new document given", Exit.usage);
   return compare(given, output, original, next);
-}
+};

@@ -8,13 +8,13 @@ import { XmlError } from "../../base/xml/error.ts";
 import { idIndex } from "../../base/xml/index.ts";
 import { attr, child, childrenOf, element, type XmlElement } from "../../base/xml/node.ts";
 import { parseXmlBytes } from "../../base/xml/parse.ts";
-import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
+import type { ParsedOptions, Session } from "../../cli/tool.ts";
 import { failWith } from "../../client/cib-error.ts";
 import { currentCib } from "../../client/cib-source.ts";
 import { readInputFile } from "../../client/input-file.ts";
 import { type DateOutcome, evaluateDateExpression } from "../../pacemaker/rules/date-expression.ts";
 import { localInstant, parseInstant } from "../host/local-time.ts";
-import type { ToolOutput } from "../output/tool-output.ts";
+import type { ToolBody } from "../output/tool-output.ts";
 
 interface Verdict {
   readonly exit: ExitCode;
@@ -85,11 +85,7 @@ async function readRoot(given: ParsedOptions, session: Session): Promise<XmlElem
   }
 }
 
-export async function checkRules(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const checkRules: ToolBody = async (given, session, output) => {
   if (!given.flag("check")) throw new CrmError("No mode operation given", Exit.usage);
   const ids = given.list("rule");
   if (ids.length === 0) throw new CrmError("--check requires use of --rule=", Exit.usage);
@@ -107,4 +103,4 @@ export async function checkRules(
     output.xml(element("rule-check", { "rule-id": id, rc: String(verdict.exit) }));
   }
   return output.finish(exit);
-}
+};

@@ -1,3 +1,5 @@
+/** crm_shadow: prepares changes in a copy of the configuration. */
+
 import { Errno } from "../../base/errno.ts";
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
@@ -16,7 +18,7 @@ import { emptyCib } from "../../pacemaker/cib/operations.ts";
 import { schemaOf } from "../../pacemaker/cib/schema.ts";
 import { patchsetLines } from "../../pacemaker/render/patchset.ts";
 import { editText } from "../host/editor.ts";
-import { cdataElement, type ToolOutput } from "../output/tool-output.ts";
+import { cdataElement, type ToolBody, type ToolOutput } from "../output/tool-output.ts";
 
 /** What every command gets. */
 interface Job {
@@ -289,11 +291,7 @@ export const shadowCommands = table<CommandSpec>({
   },
 });
 
-export async function runShadow(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const runShadow: ToolBody = async (given, session, output) => {
   const chosen = given.order.findLast(({ key }) => shadowCommands[key] !== undefined);
   const command = chosen === undefined ? undefined : shadowCommands[chosen.key];
   if (chosen === undefined || command === undefined) {
@@ -307,4 +305,4 @@ export async function runShadow(
     throw new CrmError("No active shadow configuration defined", exitOfResult(rc));
   }
   return command.run({ given, session, output, name, active });
-}
+};

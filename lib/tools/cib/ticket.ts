@@ -1,21 +1,24 @@
 /** crm_ticket: manages tickets, which decide at which site of a multi-site cluster resources can run. */
+
 import { Errno } from "../../base/errno.ts";
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { exitOfResult, resultText } from "../../base/result-code.ts";
+import { table } from "../../base/table.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, child, childrenOf, element, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
 import { failureText, resultCodeOf } from "../../client/cib-error.ts";
 import { type CibSource, openCib } from "../../client/cib-source.ts";
+import type { TicketVerb } from "../../crm/ports.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { CallOption, type CibRequest } from "../../pacemaker/cib/operations.ts";
 import { localTime } from "../host/local-time.ts";
-import { cdataElement, PlainError, type ToolOutput } from "../output/tool-output.ts";
+import { cdataElement, PlainError, type ToolBody, type ToolOutput } from "../output/tool-output.ts";
 
 interface Job {
-  readonly given: ParsedOptions;
+  readonly force: boolean;
   readonly session: Session;
   readonly output: ToolOutput;
   readonly source: CibSource;
@@ -146,10 +149,10 @@ function nothingFound(what: string): CrmError {
   return new CrmError(`Could not ${what}: ${resultText(Errno.ENXIO)}`, exitOfResult(Errno.ENXIO));
 }
 
-function getAttribute(job: Job, name: string): ToolResult {
+function getAttribute(job: Job, name: string, fallback?: string): ToolResult {
   const ticket = needTicket(job);
   const [state] = statesOf(job);
-  const value = (state === undefined ? undefined : attr(state, name)) ?? job.given.value("default");
+  const value = (state === undefined ? undefined : attr(state, name)) ?? fallback;
   if (value === undefined) throw nothingFound("get ticket info");
   job.output.line(value);
   job.output.xml(
@@ -175,7 +178,7 @@ const revokeWarning = (t: string) =>
 
 /** Without --force, prints the warning and throws CrmError. */
 function requireForce(job: Job, warning: string): void {
-  if (job.given.flag("force")) return;
+  if (job.force) return;
   job.output.error(warning);
   throw new CrmError(
     "Ticket modification not allowed without --force",
@@ -189,15 +192,20 @@ interface TicketChange {
   readonly remove: readonly string[];
 }
 
-function changeOf(job: Job): TicketChange {
+const settings = table<readonly [name: string, value: string]>({
+  grant: ["granted", "true"],
+  revoke: ["granted", "false"],
+  standby: ["standby", "true"],
+  activate: ["standby", "false"],
+});
+
+function changeOf(steps: ParsedOptions["order"]): TicketChange {
   const set = new Map<string, string>();
   const remove: string[] = [];
   let pending: string | undefined;
-  for (const { key, value } of job.given.order) {
-    if (key === "grant") set.set("granted", "true");
-    else if (key === "revoke") set.set("granted", "false");
-    else if (key === "standby") set.set("standby", "true");
-    else if (key === "activate") set.set("standby", "false");
+  for (const { key, value } of steps) {
+    const setting = settings[key];
+    if (setting !== undefined) set.set(...setting);
     else if (key === "delete-attr") remove.push(value);
     else if (key === "set-attr") pending = value;
     else if (key === "attr-value") {
@@ -215,9 +223,9 @@ function changeOf(job: Job): TicketChange {
   return { set, remove };
 }
 
-async function modify(job: Job): Promise<ToolResult> {
+async function modify(job: Job, steps: ParsedOptions["order"]): Promise<ToolResult> {
   const id = needTicket(job);
-  const change = changeOf(job);
+  const change = changeOf(steps);
   const [state] = statesOf(job);
   const wasGranted = isTrue(state === undefined ? undefined : attr(state, "granted"));
   const wanted = change.set.get("granted");
@@ -267,21 +275,18 @@ async function apply(job: Job, request: CibRequest, what: string): Promise<void>
 }
 
 const modifyingOptions: ReadonlySet<string> = new Set([
-  "grant",
-  "revoke",
-  "standby",
-  "activate",
+  ...Object.keys(settings),
   "set-attr",
   "delete-attr",
   "attr-value",
 ]);
 
-async function dispatch(job: Job): Promise<ToolResult> {
-  const keys = job.given.order.map(({ key }) => key);
+async function dispatch(job: Job, given: ParsedOptions): Promise<ToolResult> {
+  const keys = given.order.map(({ key }) => key);
   if (keys.includes("cleanup")) return cleanup(job);
-  if (keys.some((key) => modifyingOptions.has(key))) return modify(job);
-  const get = job.given.value("get-attr");
-  if (get !== undefined) return getAttribute(job, get);
+  if (keys.some((key) => modifyingOptions.has(key))) return modify(job, given.order);
+  const get = given.value("get-attr");
+  if (get !== undefined) return getAttribute(job, get, given.value("default"));
   if (keys.includes("query-xml")) return queryXml(job);
   if (keys.includes("constraints")) return constraints(job);
   if (keys.includes("info")) return list(job, "info");
@@ -290,11 +295,11 @@ async function dispatch(job: Job): Promise<ToolResult> {
   throw new CrmError("Must supply a command", Exit.usage);
 }
 
-export async function runTicket(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
+async function withTickets(
+  call: Omit<Job, "source" | "root">,
+  act: (job: Job) => ToolResult | Promise<ToolResult>,
 ): Promise<ToolResult> {
+  const { session } = call;
   let source: CibSource;
   try {
     source = await openCib(session);
@@ -306,9 +311,25 @@ export async function runTicket(
   }
   try {
     const { root } = await source.document();
-    const ticket = given.value("ticket");
-    return await dispatch({ given, session, output, source, root, ticket });
+    return await act({ ...call, source, root });
   } finally {
     source.close();
   }
+}
+
+export const runTicket: ToolBody = (given, session, output) => {
+  const call = { session, output, ticket: given.value("ticket"), force: given.flag("force") };
+  return withTickets(call, (job) => dispatch(job, given));
+};
+
+/** Carries out a command of `crm site ticket`. */
+export function actOnTicket(
+  call: Omit<Job, "source" | "root">,
+  verb: TicketVerb,
+): Promise<ToolResult> {
+  return withTickets(call, (job) => {
+    if (verb === "show" || verb === "time")
+      return getAttribute(job, verb === "show" ? "granted" : "last-granted");
+    return verb === "delete" ? cleanup(job) : modify(job, [{ key: verb, value: "" }]);
+  });
 }

@@ -18,7 +18,7 @@ import {
   worstLevel,
 } from "../../pacemaker/view/verification.ts";
 import { clusterInstant } from "../host/local-time.ts";
-import { PlainError, type ToolOutput } from "../output/tool-output.ts";
+import { PlainError, type ToolBody, type ToolOutput } from "../output/tool-output.ts";
 import { xmlInput } from "./xml-input.ts";
 
 /** Exit codes of Pacemaker 1.1.10, on which older scripts rely. */
@@ -123,11 +123,7 @@ function currentResult(
   return output.finish(worst === undefined ? Exit.ok : Exit.configError);
 }
 
-export async function runVerify(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const runVerify: ToolBody = async (given, session, output) => {
   const doc = await readConfiguration(given, session);
   const copy = given.value("save-xml");
   if (copy !== undefined) await session.writeFile(copy, writeXml(doc.root), 0o600);
@@ -136,4 +132,4 @@ export async function runVerify(
   const verbosity = quiet ? 0 : given.count("verbose");
   const render = verification.form === "classic" && !output.isData ? classicResult : currentResult;
   return render(verification, output, verbosity, quiet);
-}
+};

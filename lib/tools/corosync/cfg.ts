@@ -9,6 +9,7 @@ import { CorosyncError } from "../../client/corosync.ts";
 import { CsError } from "../../wire/ipc/cs-error.ts";
 import type { LinkStatus } from "../../wire/ipc/services-cfg.ts";
 import type { IpcTransport } from "../../wire/ipc/transport.ts";
+import { IpcError } from "../../wire/ipc/transport.ts";
 import {
   connectOrFail,
   errorCode,
@@ -58,12 +59,13 @@ function chosenLinks(
   return chosen.length === 0 ? numbers : chosen;
 }
 
-async function showLinks(
-  cfg: CfgClient,
-  cmap: CmapClient,
-  brief: boolean,
-  wanted: string | undefined,
-): Promise<string> {
+interface Peer {
+  readonly id: number;
+  readonly state: "localhost" | "connected" | "disconnected";
+}
+
+/** Returns the links that `wanted` selects, each with the nodes at its other ends. */
+async function readLinks(cfg: CfgClient, cmap: CmapClient, wanted: string | undefined) {
   const local = await cfg.localNodeId();
   const ids = await nodeIds(cmap);
   const nodes = await Promise.all(
@@ -74,21 +76,48 @@ async function showLinks(
   const links = Array.from({ length: MAX_LINKS }, (_, number) =>
     others.map(({ status }) => status?.links[number]).find((link) => link?.enabled === true),
   );
-  const name = await linkProtocol(cmap);
-  let text = await heading(cfg, cmap);
-  for (const number of chosenLinks(links, wanted)) {
-    let codes = "";
-    let lines = "";
-    for (const { id, status } of nodes) {
-      const up = status?.links[number]?.connected === true;
-      const word = id === local ? "localhost" : up ? "connected" : "disconnected";
-      codes += id === local ? "n" : up ? "3" : "1";
-      lines += `\t\tnodeid: ${String(id).padStart(10)}:\t${word}\n`;
+  return chosenLinks(links, wanted).map((number) => ({
+    number,
+    source: links[number]?.source ?? "",
+    peers: nodes.map(({ id, status }): Peer => {
+      if (id === local) return { id, state: "localhost" };
+      return {
+        id,
+        state: status?.links[number]?.connected === true ? "connected" : "disconnected",
+      };
+    }),
+  }));
+}
+
+const PEER_CODES = { localhost: "n", connected: "3", disconnected: "1" } as const;
+const peerLine = ({ id, state }: Peer): string =>
+  `\t\tnodeid: ${String(id).padStart(10)}:\t${state}`;
+
+export function showLinks(ipc: IpcTransport, brief = false, wanted?: string): Promise<ToolResult> {
+  return withBoth(ipc, async (cfg, cmap) => {
+    const name = await linkProtocol(cmap);
+    let text = await heading(cfg, cmap);
+    for (const { number, source, peers } of await readLinks(cfg, cmap, wanted)) {
+      const status = brief
+        ? [`\tstatus\t= ${peers.map(({ state }) => PEER_CODES[state]).join("")}`]
+        : ["\tstatus:", ...peers.map(peerLine)];
+      text += `LINK ID ${number} ${name}\n\taddr\t= ${source}\n${status.join("\n")}\n`;
     }
-    const status = brief ? `\tstatus\t= ${codes}\n` : `\tstatus:\n${lines}`;
-    text += `LINK ID ${number} ${name}\n\taddr\t= ${links[number]?.source ?? ""}\n${status}`;
+    return text;
+  });
+}
+
+/** Returns a line for each link to a node that is down; undefined if corosync does not respond. */
+export async function faultyLinks(ipc: IpcTransport): Promise<readonly string[] | undefined> {
+  try {
+    const links = await readLinks(await connectCfg(ipc), await connectCmap(ipc), undefined);
+    return links
+      .flatMap(({ peers }) => peers.filter(({ state }) => state === "disconnected"))
+      .map(peerLine);
+  } catch (error) {
+    if (error instanceof IpcError || error instanceof CorosyncError) return undefined;
+    throw error;
   }
-  return text;
 }
 
 async function showNodes(cfg: CfgClient, cmap: CmapClient): Promise<string> {
@@ -176,7 +205,7 @@ async function withCfg(
 
 const byName = (_code: number, name: string) => name;
 
-async function reload(ipc: IpcTransport): Promise<ToolResult> {
+export async function reloadRing(ipc: IpcTransport): Promise<ToolResult> {
   const result = await withCfg(ipc, byName, async (cfg) => {
     try {
       await cfg.reload();
@@ -187,6 +216,12 @@ async function reload(ipc: IpcTransport): Promise<ToolResult> {
     }
   });
   return { ...result, out: `Reloading corosync.conf...\n${result.out ?? ""}` };
+}
+
+/** Has all nodes load corosync.conf. Returns why that failed; undefined if it worked. */
+export async function reloadRefusal(ipc: IpcTransport): Promise<string | undefined> {
+  const { exit, err = "" } = await reloadRing(ipc);
+  return exit === 0 ? undefined : `corosync refuses the change: ${err.trim()}`;
 }
 
 const ACTIONS = ["status", "nodes", "reload", "reopen", "kill", "address", "shutdown"];
@@ -204,14 +239,12 @@ export async function runCfgtool(
   const action = lastAction(options, [...ACTIONS, "usage"]);
   const id = Number(action?.value);
   switch (action?.key) {
-    case "status": {
-      const wanted = options.value("link");
-      return withBoth(ipc, (cfg, cmap) => showLinks(cfg, cmap, options.flag("brief"), wanted));
-    }
+    case "status":
+      return showLinks(ipc, options.flag("brief"), options.value("link"));
     case "nodes":
       return withBoth(ipc, showNodes);
     case "reload":
-      return reload(ipc);
+      return reloadRing(ipc);
     case "reopen":
       return withCfg(ipc, byName, async (cfg) => {
         await cfg.reopenLogs();

@@ -1,5 +1,5 @@
 /** corosync-cpgtool: process groups and their members; with the original's output and exit codes. */
-import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
+import type { Session, ToolResult } from "../../cli/tool.ts";
 import { type CfgClient, connectCfg } from "../../client/cfg.ts";
 import { type CpgClient, connectCpg } from "../../client/cpg.ts";
 import { connectOrFail, isResult } from "./services.ts";
@@ -48,15 +48,18 @@ async function showTable(cpg: CpgClient, cfg: CfgClient, raw: boolean): Promise<
   return out;
 }
 
-export async function showGroups(options: ParsedOptions, session: Session): Promise<ToolResult> {
+export async function showGroups(
+  session: Session,
+  raw: boolean,
+  onlyNames = false,
+  delimiter?: string,
+): Promise<ToolResult> {
   const cpg = await connectOrFail(
     () => connectCpg(session.ipc),
     (_name, code) => `Could not initialize corosync cpg API error ${code}`,
   );
   if (isResult(cpg)) return cpg;
-  const raw = options.flag("raw");
-  const delimiter = options.value("delimiter");
-  if (options.flag("names")) return { exit: 0, out: await showNames(cpg, raw, delimiter) };
+  if (onlyNames) return { exit: 0, out: await showNames(cpg, raw, delimiter) };
   if (delimiter !== undefined) return { exit: 0, out: await showRows(cpg, raw, delimiter) };
   return { exit: 0, out: await showTable(cpg, await connectCfg(session.ipc), raw) };
 }

@@ -28,6 +28,15 @@ import {
 const ACTIONS = ["status", "monitor", "list", "votes", "expected", "device"];
 const STATE_WAIT_MS = 10_000;
 
+/** How members are shown; the names are those of the options. */
+interface QuorumStyle {
+  readonly all?: boolean;
+  readonly addresses?: boolean;
+  readonly hexadecimal?: boolean;
+  readonly parsable?: boolean;
+  readonly order?: string | undefined;
+}
+
 interface Row {
   readonly nodeId: number;
   readonly votes: number;
@@ -69,7 +78,7 @@ async function readStatus(
   votequorum: VotequorumClient,
   cmap: CmapClient,
   session: Session,
-  options: ParsedOptions,
+  style: QuorumStyle,
 ): Promise<Status> {
   const cfg = await connectCfg(session.ipc);
   const state = await currentState(quorum, session);
@@ -81,9 +90,9 @@ async function readStatus(
     const node = listed.get(nodeId);
     const addresses = await cfg.nodeAddresses(nodeId);
     const address = addresses[0] ?? node?.address ?? "";
-    const shown = options.flag("all") && addresses.length > 0 ? addresses : [address];
+    const shown = style.all && addresses.length > 0 ? addresses : [address];
     let name = shown.join(", ");
-    if (!options.flag("addresses")) {
+    if (!style.addresses) {
       name = node?.name ?? (await Promise.all(shown.map((one) => hostNameOf(one)))).join(", ");
     }
     const [votes, flags] = [info?.votes ?? 0, info?.flags ?? 0];
@@ -109,7 +118,7 @@ const flagNames: readonly (readonly [number, string])[] = [
   [VotequorumFlag.deviceRegistered, "Qdevice"],
 ];
 
-function idText(nodeId: number, hexadecimal: boolean): string {
+function idText(nodeId: number, hexadecimal = false): string {
   return hexadecimal ? `0x${nodeId.toString(16).padStart(8, "0")}` : String(nodeId);
 }
 
@@ -135,7 +144,7 @@ function deviceText(flags: number): string {
 }
 
 /** Returns the line of the quorum device, which has node id 0; "" if none is registered on any node. */
-function deviceLine({ info, rows }: Status, hexadecimal: boolean): string {
+function deviceLine({ info, rows }: Status, hexadecimal = false): string {
   const isRegistered = rows.some(({ flags }) => has(flags, VotequorumFlag.deviceRegistered));
   if (info === undefined || !isRegistered) return "";
   const id = idText(0, hexadecimal).padStart(10);
@@ -144,33 +153,30 @@ function deviceLine({ info, rows }: Status, hexadecimal: boolean): string {
   return `${id}${String(votes).padStart(11)}${"".padStart(11)} ${info.deviceName}${note}\n`;
 }
 
-function memberText(status: Status, options: ParsedOptions): string {
-  const hexadecimal = options.flag("hexadecimal");
+function memberText(status: Status, style: QuorumStyle): string {
+  const hexadecimal = style.hexadecimal;
   const last = deviceLine(status, hexadecimal);
-  const device = options.flag("parsable") || last !== "";
-  const lines = sorted(status.rows, options.value("order")).map(
-    ({ nodeId, votes, name, local, flags }) => {
-      const id = idText(nodeId, hexadecimal).padStart(10);
-      const extra = device ? deviceText(flags).padStart(11) : "";
-      return `${id}${String(votes).padStart(11)}${extra} ${name}${local ? " (local)" : ""}\n`;
-    },
-  );
+  const device = style.parsable || last !== "";
+  const lines = sorted(status.rows, style.order).map(({ nodeId, votes, name, local, flags }) => {
+    const id = idText(nodeId, hexadecimal).padStart(10);
+    const extra = device ? deviceText(flags).padStart(11) : "";
+    return `${id}${String(votes).padStart(11)}${extra} ${name}${local ? " (local)" : ""}\n`;
+  });
   return (
     "Membership information\n----------------------\n" +
     `    Nodeid      Votes${device ? "    Qdevice" : ""} Name\n${lines.join("")}${last}`
   );
 }
 
-function statusText(status: Status, options: ParsedOptions, nowMs: number): string {
+function statusText(status: Status, style: QuorumStyle, nowMs: number): string {
   const { info, ringId, rows, quorate } = status;
-  const rep =
-    options.flag("hexadecimal") || ringId.rep > 0xffff ? ringId.rep.toString(16) : ringId.rep;
+  const rep = style.hexadecimal || ringId.rep > 0xffff ? ringId.rep.toString(16) : ringId.rep;
   const head =
     "Quorum information\n------------------\n" +
     `Date:             ${localTime(Math.floor(nowMs / 1000))}\n` +
     `Quorum provider:  ${status.provider}\n` +
     `Nodes:            ${rows.length}\n` +
-    `Node ID:          ${idText(status.localNodeId, options.flag("hexadecimal"))}\n` +
+    `Node ID:          ${idText(status.localNodeId, style.hexadecimal)}\n` +
     `Ring ID:          ${rep}.${ringId.seq.toString(16)}\n` +
     `Quorate:          ${quorate ? "Yes" : "No"}\n\n`;
   const flags = flagNames
@@ -185,7 +191,7 @@ function statusText(status: Status, options: ParsedOptions, nowMs: number): stri
         `Total votes:      ${info.totalVotes}\n` +
         `Quorum:           ${info.quorum} ${quorate ? " " : "Activity blocked"}\n` +
         `Flags:            ${flags.join("")}\n\n`;
-  return `${head}${votes}${memberText(status, options)}`;
+  return `${head}${votes}${memberText(status, style)}`;
 }
 
 /** Changes the votes of `node`, by default of this one. Errors are reported with the original's messages. */
@@ -230,14 +236,14 @@ async function changeExpected(votequorum: VotequorumClient, votes: number): Prom
 /** Prints the status again whenever it changes. */
 async function monitor(
   read: () => Promise<Status>,
-  options: ParsedOptions,
+  style: QuorumStyle,
   session: Session,
 ): Promise<never> {
   let last = "";
   for (;;) {
     const status = await read();
     const key = JSON.stringify([ringText(status.ringId), status.quorate, status.rows, status.info]);
-    if (key !== last) session.print(`${statusText(status, options, session.now())}\n`);
+    if (key !== last) session.print(`${statusText(status, style, session.now())}\n`);
     last = key;
     await session.sleep(500);
   }
@@ -269,6 +275,26 @@ export async function runQuorumtool(options: ParsedOptions, session: Session): P
   }
   const problem = usageError(options);
   if (problem !== undefined) return failed(problem);
+  const flags = ["all", "addresses", "hexadecimal", "parsable"].map((key) => [
+    key,
+    options.flag(key),
+  ]);
+  const style = { ...Object.fromEntries(flags), order: options.value("order") };
+  return await askQuorum(
+    session,
+    style,
+    lastAction(options, ACTIONS),
+    wholeNumber(options.value("node") ?? "", 1),
+  );
+}
+
+/** Carries out an action; by default, shows the status. @param node whose votes to change, if not this one's */
+export async function askQuorum(
+  session: Session,
+  style: QuorumStyle = {},
+  action?: { readonly key: string; readonly value: string },
+  node?: number,
+): Promise<ToolResult> {
   const open = <T>(connect: () => Promise<T>, service: string) =>
     connectOrFail(connect, () => `Cannot initialize ${service} service`);
   const cmap = await open(() => connectCmap(session.ipc), "CMAP");
@@ -277,29 +303,24 @@ export async function runQuorumtool(options: ParsedOptions, session: Session): P
   if (isResult(quorum)) return quorum;
   const votequorum = await open(() => connectVotequorum(session.ipc), "VOTEQUORUM");
   if (isResult(votequorum)) return votequorum;
-  const action = lastAction(options, ACTIONS);
   if (action?.key === "expected") return changeExpected(votequorum, Number(action.value));
-  if (action?.key === "votes") {
-    const node = options.value("node");
-    const id = node === undefined ? undefined : Number(node);
-    return changeVotes(votequorum, Number(action.value), id, session);
-  }
+  if (action?.key === "votes") return changeVotes(votequorum, Number(action.value), node, session);
   if (action?.key === "device") return unregisterDevice(votequorum, session);
   if (action?.key === "monitor") {
     const readAgain = async () => {
       const fresh = await connectQuorum(session.ipc);
       try {
-        return await readStatus(fresh, votequorum, cmap, session, options);
+        return await readStatus(fresh, votequorum, cmap, session, style);
       } finally {
         fresh.close();
       }
     };
-    return monitor(readAgain, options, session);
+    return monitor(readAgain, style, session);
   }
-  const status = await readStatus(quorum, votequorum, cmap, session, options);
+  const status = await readStatus(quorum, votequorum, cmap, session, style);
   const exit = status.quorate ? 0 : EXIT_NOT_QUORATE;
   if (action?.key === "list") {
-    return { exit: 0, out: `\n${memberText(status, options)}` };
+    return { exit: 0, out: `\n${memberText(status, style)}` };
   }
-  return { exit, out: statusText(status, options, session.now()) };
+  return { exit, out: statusText(status, style, session.now()) };
 }

@@ -3,8 +3,7 @@
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { table } from "../../base/table.ts";
-import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
-import type { ToolOutput } from "../output/tool-output.ts";
+import type { ToolBody } from "../output/tool-output.ts";
 import { metadata, validate } from "./agents.ts";
 import {
   deregister,
@@ -40,15 +39,11 @@ const commands = table<FencingCommand>({
   confirm,
 });
 
-export async function runFencingCommand(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const runFencingCommand: ToolBody = async (given, session, output) => {
   const chosen = given.order.findLast(({ key }) => commands[key] !== undefined);
   const command = commands[chosen?.key ?? ""];
   if (chosen === undefined || command === undefined) {
     throw new CrmError("No command given; see --help", Exit.usage);
   }
   return output.finish(await command({ given, session, output }, chosen.value));
-}
+};

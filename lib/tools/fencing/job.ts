@@ -61,3 +61,14 @@ export function numberOf(given: ParsedOptions, key: string, fallback: number): n
 export function timeoutOf(given: ParsedOptions): number {
   return Math.max(0, numberOf(given, "timeout", DEFAULT_TIMEOUT_SECONDS));
 }
+
+/** Returns the devices that the fencer would use for a node; none if it does not answer. */
+export async function devicesFor(session: Session, target: string): Promise<readonly string[]> {
+  try {
+    const fencer = await connectFencer(session);
+    return await fencer.devices(target, DEFAULT_TIMEOUT_SECONDS).finally(() => fencer.close());
+  } catch (error) {
+    if (error instanceof CrmError || daemonResult(error) !== undefined) return [];
+    throw error;
+  }
+}

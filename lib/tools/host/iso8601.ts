@@ -1,4 +1,5 @@
 /** iso8601: parses and prints dates, durations and periods exactly as rules do. */
+
 import { CrmError, isRejection, type Rejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import type { DateTime } from "../../base/time/calendar.ts";
@@ -18,9 +19,9 @@ import {
   parsePeriod,
 } from "../../base/time/iso8601.ts";
 import { element } from "../../base/xml/node.ts";
-import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
+import type { ParsedOptions } from "../../cli/tool.ts";
 import { zoneOffset } from "../../runtime/zone.ts";
-import type { ToolOutput } from "../output/tool-output.ts";
+import type { ToolBody, ToolOutput } from "../output/tool-output.ts";
 
 /** How times are printed. */
 interface Form {
@@ -80,11 +81,7 @@ function showEnd(output: ToolOutput, start: DateTime, duration: Duration, form: 
   return end;
 }
 
-export async function showTimes(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const showTimes: ToolBody = async (given, session, output) => {
   const form = formOf(given);
   const now = Math.floor(session.now() / 1000);
   const clock = { now, offset: zoneOffset(now) };
@@ -115,4 +112,4 @@ export async function showTimes(
   if (periodWord !== undefined) showPeriod(output, periodWord, clock, form);
   const expected = given.value("expected");
   return output.finish(expected !== undefined && expected !== shown ? Exit.error : Exit.ok);
-}
+};

@@ -1,3 +1,5 @@
+/** crmadmin: shows the state of the cluster's daemons, and lists its nodes. */
+
 import { Errno } from "../../base/errno.ts";
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
@@ -157,4 +159,9 @@ export async function runCrmadmin(
     if (rc === undefined) throw error;
     return failed(resultText(rc), exitOfResult(rc));
   }
+}
+
+/** Succeeds if pacemakerd on this node, or the controller of the DC, answers in time. */
+export function pingDaemon(daemon: "launcher" | "controller", query: Query): Promise<ToolResult> {
+  return daemon === "launcher" ? showLauncher(query, undefined) : showDc(query);
 }

@@ -7,7 +7,6 @@ import { FEATURES, originalVersions } from "../../base/original-versions.ts";
 import { VERSION } from "../../base/version.ts";
 import { element, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
-import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
 import { fencingParameters } from "../../pacemaker/cib/fencing-parameters.ts";
 import {
   type ClusterOption,
@@ -15,7 +14,7 @@ import {
   type OptionType,
 } from "../../pacemaker/cib/options.ts";
 import { OUR_FEATURE_SET } from "../../pacemaker/cib/schema.ts";
-import type { ToolOutput } from "../output/tool-output.ts";
+import type { ToolBody } from "../output/tool-output.ts";
 
 const basedOptions: ReadonlySet<string> = new Set(["enable-acl", "cluster-ipc-limit"]);
 
@@ -110,11 +109,7 @@ export function daemonMetadata(name: DaemonName, version: string): string {
   return `<?xml version="1.0"?>\n${writeXml(root)}`;
 }
 
-export async function showFeatures(
-  _given: ParsedOptions,
-  _session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const showFeatures: ToolBody = async (_given, _session, output) => {
   const { pacemaker } = originalVersions;
   const build = `Quorate ${VERSION}`;
   output.line(
@@ -124,4 +119,4 @@ export async function showFeatures(
   const attrs = { version: pacemaker, build, feature_set: OUR_FEATURE_SET };
   output.xml(element("pacemakerd", attrs, [element("features", {}, rows)]));
   return output.finish(0);
-}
+};

@@ -112,7 +112,11 @@ async function showQuorum(session: Session, output: ToolOutput): Promise<ToolRes
 }
 
 /** Removes a node from the caches of all daemons, and its attributes, configuration and status from the CIB. */
-async function removeNode(session: Session, output: ToolOutput, node: string): Promise<ToolResult> {
+export async function removeNode(
+  session: Session,
+  output: ToolOutput,
+  node: string,
+): Promise<ToolResult> {
   const isId = /^[1-9]\d*$/.test(node);
   const name = isId ? undefined : node;
   const id = isId ? node : undefined;

@@ -12,8 +12,8 @@ import {
   resultNumbers,
 } from "../../base/result-code.ts";
 import { element } from "../../base/xml/node.ts";
-import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
-import type { ToolOutput } from "./tool-output.ts";
+import type { ParsedOptions } from "../../cli/tool.ts";
+import type { ToolBody } from "./tool-output.ts";
 
 interface Namespace {
   readonly describe: (code: number) => CodeText;
@@ -32,11 +32,7 @@ function namespaceOf(given: ParsedOptions): Namespace {
   return { describe: legacyCode, numbers };
 }
 
-export async function explainCodes(
-  given: ParsedOptions,
-  _session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const explainCodes: ToolBody = async (given, _session, output) => {
   const { describe, numbers } = namespaceOf(given);
   const withNames = given.flag("name");
   const isList = given.flag("list") || given.positionals.length === 0;
@@ -52,7 +48,7 @@ export async function explainCodes(
     }
   }
   return output.finish(Exit.ok);
-}
+};
 
 function parseCode(word: string): number {
   if (!/^-?\d+$/.test(word)) throw new CrmError(`'${word}' is not a number`, Exit.usage);

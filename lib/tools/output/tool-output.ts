@@ -195,10 +195,14 @@ export class ToolOutput {
   }
 }
 
+export type ToolBody = (
+  given: ParsedOptions,
+  session: Session,
+  output: ToolOutput,
+) => Promise<ToolResult>;
+
 /** Returns the `run` of a tool, which turns the expected errors of `body` into a result in the requested format. */
-export function withOutput(
-  body: (options: ParsedOptions, session: Session, output: ToolOutput) => Promise<ToolResult>,
-): Tool["run"] {
+export function withOutput(body: ToolBody): Tool["run"] {
   return async (options, session) => {
     const output = new ToolOutput(options, session);
     let result: ToolResult;

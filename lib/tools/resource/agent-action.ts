@@ -9,6 +9,7 @@ import { maskValues } from "../../base/secrets.ts";
 import { table } from "../../base/table.ts";
 import { parseTimeoutMs } from "../../base/time/interval.ts";
 import type { Session } from "../../cli/tool.ts";
+import type { ToolAnswer } from "../../crm/ports.ts";
 import { agentCommand, agentUnit } from "../../daemon/pacemakerd/agent-runner.ts";
 import { secretValues, withSecrets } from "../../daemon/pacemakerd/secrets.ts";
 import { toolsEnvironment } from "../../daemon/pacemakerd/tools-environment.ts";
@@ -26,7 +27,7 @@ import { currentNode } from "../../pacemaker/status/tree.ts";
 import { RESOURCE_MARK } from "../../runtime/resource-processes.ts";
 import type { ToolOutput } from "../output/tool-output.ts";
 import { type AgentCall, type AgentOutcome, reportOutcome } from "./agent-outcome.ts";
-import { overridesOf, type ResourceContext, wantedResource } from "./context.ts";
+import { callResources, overridesOf, type ResourceContext, wantedResource } from "./context.ts";
 import type { ResourceRequest } from "./request.ts";
 
 /** Commands of crm_resource, and the agent's action for each. */
@@ -223,4 +224,14 @@ async function perform(
     await runAgent(request, session, call),
     request.quiet === true,
   );
+}
+
+/** Runs an action of a resource's agent for another tool. */
+export function runAgentOf(
+  session: Session,
+  resource: string,
+  action: string,
+): Promise<ToolAnswer> {
+  const command = Object.keys(agentActions).find((name) => agentActions[name] === action) ?? action;
+  return callResources(session, { resource }, (context) => runResourceAgent(context, command, ""));
 }

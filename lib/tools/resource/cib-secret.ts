@@ -7,17 +7,20 @@ import { Exit } from "../../base/exit.ts";
 import { inputs } from "../../base/input-kinds.ts";
 import { isMasked, SECRET_PLACEHOLDER } from "../../base/secrets.ts";
 import { hasName } from "../../base/table.ts";
-import { parseXml } from "../../base/xml/parse.ts";
 import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
+import { cibIfAny } from "../../client/cib-source.ts";
 import { askHostsIfPossible } from "../../client/host-exchange.ts";
 import { nodeNames } from "../../crm/objects.ts";
+import type { SecretCommand } from "../../crm/ports.ts";
 import {
   deleteSecret,
   listSecrets,
   readSecret,
   writeSecret,
 } from "../../daemon/pacemakerd/secrets.ts";
-import { runTool } from "../run-tool.ts";
+import { callResources, type ResourceContext, wantedResource } from "./context.ts";
+import { deleteParameter, setParameter } from "./parameters.ts";
+import { parameterValue } from "./queries.ts";
 
 /** The maximum number of arguments after each command: resource, parameter and value. */
 export const secretCommands = {
@@ -28,8 +31,6 @@ export const secretCommands = {
   unstash: 2,
   delete: 2,
 } as const;
-export type SecretCommand = keyof typeof secretCommands;
-
 export interface SecretJob {
   readonly session: Session;
   readonly resource: string;
@@ -40,28 +41,38 @@ export interface SecretJob {
   readonly folder?: string;
 }
 
-async function resourceTool(job: SecretJob, ...args: readonly string[]): Promise<string> {
-  const done = await runTool(job.session, "crm_resource", [`--resource=${job.resource}`, ...args]);
-  if (done.exit === 0) return done.out.replace(/\n$/, "");
-  throw new CrmError(done.err.trimEnd(), Exit.noSuch);
+/** @throws CrmError if the command fails */
+async function onResource(
+  job: SecretJob,
+  act: (context: ResourceContext) => number | Promise<number>,
+  parameterValue?: string,
+): Promise<void> {
+  const { exit, err } = await callResources(
+    job.session,
+    { resource: job.resource, parameterValue },
+    act,
+  );
+  if (exit !== 0) throw new CrmError(err.trimEnd(), Exit.noSuch);
 }
 
 /** Returns the value in the configuration; undefined if it is not set. @throws CrmError if the resource does not exist */
 async function configured(job: SecretJob): Promise<string | undefined> {
-  await resourceTool(job, "--query-xml");
-  const get = [`--resource=${job.resource}`, `--get-parameter=${job.parameter}`];
-  const { exit, out } = await runTool(job.session, "crm_resource", get);
-  return exit === 0 ? out.replace(/\n$/, "") : undefined;
+  let value: string | undefined;
+  await onResource(job, (context) => {
+    value = parameterValue(context, wantedResource(context), job.parameter);
+    return Exit.ok;
+  });
+  return value;
 }
 
-function configure(job: SecretJob, value: string): Promise<string> {
-  return resourceTool(job, `--set-parameter=${job.parameter}`, `--parameter-value=${value}`);
+function configure(job: SecretJob, value: string): Promise<void> {
+  return onResource(job, (context) => setParameter(context, job.parameter), value);
 }
 
 /** Returns the names of the cluster's other hosts. */
 async function otherHosts({ session }: SecretJob): Promise<readonly string[]> {
-  const { exit, out } = await runTool(session, "cibadmin", ["--query"]);
-  return exit === 0 ? nodeNames(parseXml(out)).filter((name) => name !== session.hostName) : [];
+  const doc = await cibIfAny(session);
+  return doc === undefined ? [] : nodeNames(doc.root).filter((name) => name !== session.hostName);
 }
 
 /**
@@ -142,7 +153,7 @@ export async function manageSecret(
       await configure(job, await secretValue(job));
       break;
     case "delete":
-      if (!job.localOnly) await resourceTool(job, `--delete-parameter=${parameter}`);
+      if (!job.localOnly) await onResource(job, (context) => deleteParameter(context, parameter));
       break;
   }
   if (command === "check") return { out: "", err: "" };
@@ -165,9 +176,7 @@ export const SECRET_USAGE = `${Object.keys(secretCommands).join("|")} RESOURCE P
 
 export async function runCibsecret(given: ParsedOptions, session: Session): Promise<ToolResult> {
   const [word = "", resource, parameter, value] = given.positionals;
-  if (session.user.uid !== 0) {
-    throw new CrmError("only root can read and write secrets", Exit.insufficientPrivileges);
-  }
+  requireSecretRights(session);
   if (word === "sync") {
     const err = await shareSecrets(session);
     return { exit: err === "" ? Exit.ok : Exit.error, err };
@@ -182,4 +191,10 @@ export async function runCibsecret(given: ParsedOptions, session: Session): Prom
     new TextDecoder().decode(await session.readStdin(inputs.value)).replace(/\n$/, "");
   const text = word === "set" ? (value ?? (await typed())) : "";
   return { exit: Exit.ok, ...(await manageSecret(job, word, text)) };
+}
+
+export function requireSecretRights(session: Session): void {
+  if (session.user.uid !== 0) {
+    throw new CrmError("only root can read and write secrets", Exit.insufficientPrivileges);
+  }
 }

@@ -4,9 +4,10 @@ import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { table } from "../../base/table.ts";
 import { element } from "../../base/xml/node.ts";
-import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
+import type { ParsedOptions, Session } from "../../cli/tool.ts";
+import type { ReportTarget, ResourceReport, ToolAnswer } from "../../crm/ports.ts";
 import { listOptions } from "../output/list-options.ts";
-import type { ToolOutput } from "../output/tool-output.ts";
+import type { ToolBody } from "../output/tool-output.ts";
 import {
   agentActions,
   agentOptionProblem,
@@ -16,6 +17,7 @@ import {
 import { agentQueries, queryAgents } from "./agent-lists.ts";
 import { listConstraints } from "./constraints.ts";
 import {
+  callResources,
   change,
   configId,
   type ResourceContext,
@@ -100,11 +102,7 @@ function commandOf(given: ParsedOptions): Chosen {
   return { name, command: commands[name] ?? listResources, value: last?.value ?? "" };
 }
 
-export async function runResource(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const runResource: ToolBody = async (given, session, output) => {
   const list = given.value("list-options");
   const takesOverrides = ["digests", ...Object.keys(agentActions)].includes(commandOf(given).name);
   if (given.positionals.length > 0 && !takesOverrides) {
@@ -133,4 +131,19 @@ export async function runResource(
   return output.finish(
     await withResources({ request, session, output }, act, given.value("xml-file")),
   );
+};
+
+/** Runs a command for the crm shell. */
+export function reportOn(
+  session: Session,
+  report: ResourceReport,
+  target: ReportTarget,
+): Promise<ToolAnswer> {
+  const act = (context: ResourceContext) => {
+    if (report === "operations") return listOperations(context, false);
+    return report === "constraints"
+      ? listConstraints(context, false)
+      : cleanUp(context, report === "cleanup");
+  };
+  return callResources(session, target, act, session.program);
 }

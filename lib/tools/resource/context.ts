@@ -8,6 +8,7 @@ import { CibSourceError, resultCodeOf } from "../../client/cib-error.ts";
 import type { CibSource } from "../../client/cib-source.ts";
 import { openCib } from "../../client/cib-source.ts";
 import { ManagerError } from "../../client/pacemaker.ts";
+import type { ToolAnswer } from "../../crm/ports.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import type { CibRequest } from "../../pacemaker/cib/operations.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../../pacemaker/status/state.ts";
@@ -15,6 +16,7 @@ import { readStatus } from "../../pacemaker/status/status.ts";
 import { topOf, withoutInstance } from "../../pacemaker/status/tree.ts";
 import { clusterInstant } from "../host/local-time.ts";
 import { logStatus } from "../monitor/status-log.ts";
+import { callTool } from "../output/capture.ts";
 import type { ToolOutput } from "../output/tool-output.ts";
 import type { ResourceRequest } from "./request.ts";
 
@@ -177,4 +179,16 @@ export async function withResources<T>(
   } finally {
     source.close();
   }
+}
+
+/** Runs a command of crm_resource for another tool. `program` is the name in its messages, and for the manager. */
+export function callResources(
+  session: Session,
+  request: ResourceRequest,
+  act: (context: ResourceContext) => number | Promise<number>,
+  program = "crm_resource",
+): Promise<ToolAnswer> {
+  return callTool(session, program, async (own, output) =>
+    output.finish(await withResources({ request, session: own, output }, act)),
+  );
 }

@@ -108,7 +108,7 @@ export function queryXml(context: ResourceContext, raw: boolean): number {
   return Exit.ok;
 }
 
-function parameterValue(context: ResourceContext, resource: ResourceState, name: string) {
+export function parameterValue(context: ResourceContext, resource: ResourceState, name: string) {
   const { request, status } = context;
   if (request.element) return resource.config.xml.attrs.get(name);
   if (request.meta) return resource.meta.get(name);

@@ -86,7 +86,7 @@ export function parseInput(data: Uint8Array, name: string): Omit<Input, "store">
 }
 
 /** Throws CrmError for an invalid CIB; otherwise returns it with a status section and upgraded to the current schema. */
-function validated(given: XmlElement): Omit<Input, "store"> {
+export function validated(given: XmlElement): Omit<Input, "store"> {
   if (given.name !== "cib") {
     throw new CrmError(`the outermost element is <${given.name}>, not <cib>`, Exit.dataError);
   }
@@ -129,9 +129,8 @@ export interface Clock {
 }
 
 /** Returns the time of --set-datetime, otherwise the CIB's execution-date, otherwise the real time. */
-export function clockOf(given: ParsedOptions, doc: CibDoc, session: Session): Clock {
+export function clockOf(text: string | undefined, doc: CibDoc, session: Session): Clock {
   const real = Math.floor(session.now() / 1000);
-  const text = given.value("set-datetime");
   if (text !== undefined) {
     const parsed = parseInstant(text, real);
     if (isRejection(parsed)) throw new CrmError(parsed.text, Exit.usage);

@@ -29,7 +29,7 @@ async function secondsFor(
 ): Promise<number | undefined> {
   try {
     const { doc } = parseInput(await readInputFile(session, path), path);
-    const { time: now } = clockOf(given, doc, session);
+    const { time: now } = clockOf(given.value("set-datetime"), doc, session);
     const started = session.now();
     for (let i = 0; i < repeats; i++) simulate(doc, { now, schedule: true, execute: false });
     return (session.now() - started) / 1000;

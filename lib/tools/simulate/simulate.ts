@@ -1,9 +1,12 @@
 /** crm_simulate: shows what the cluster would do, and with what result (lib/tools/TOOLS.md "crm_simulate"). */
+
 import { CrmError, isRejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
+import { passThrough } from "../../cli/options.ts";
 import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
+import type { SimulationView } from "../../crm/ports.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import {
   executionLines,
@@ -31,8 +34,16 @@ import { type Simulation, simulate } from "../../pacemaker/simulate/run.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { localTime } from "../host/local-time.ts";
 import { logStatus } from "../monitor/status-log.ts";
-import type { ToolOutput } from "../output/tool-output.ts";
-import { type Clock, clockOf, type Input, readInput, upgraded, withSchemaOf } from "./input.ts";
+import type { ToolBody, ToolOutput } from "../output/tool-output.ts";
+import {
+  type Clock,
+  clockOf,
+  type Input,
+  readInput,
+  upgraded,
+  validated,
+  withSchemaOf,
+} from "./input.ts";
 
 const NOT_VALIDATED =
   'Schema validation of configuration is disabled (support for validate-with set to "none" is deprecated and will be removed in a future release)';
@@ -75,13 +86,12 @@ class Printer {
 
 /** Applies and prints the changes that -u, -d, -i and similar options ask for. */
 function withInjections(
-  given: ParsedOptions,
+  injections: Injections,
   doc: CibDoc,
   clock: Clock,
   print: Printer,
   output: ToolOutput,
 ): CibDoc {
-  const injections = injectionsOf(given);
   const injected = inject(doc, injections, clock.time.now);
   if (!hasInjections(injections)) return injected.doc;
   print.section(() => modificationLines(injections, injected.items));
@@ -92,21 +102,19 @@ function withInjections(
 }
 
 async function saveGraphs(
-  given: ParsedOptions,
+  { files: { graph, dotfile: dot }, allActions, verbosity }: Steps,
   simulation: Simulation,
   session: Session,
 ): Promise<void> {
   const schedule = simulation.schedule;
   if (schedule === undefined) return;
-  const graph = given.value("save-graph");
   if (graph !== undefined) {
     const { graphPieces } = await import("../../pacemaker/render/graph-xml.ts");
     await session.writePieces(graph, graphPieces(schedule.graph));
   }
-  const dot = given.value("save-dotfile");
   if (dot === undefined) return;
   const { dotText } = await import("../../pacemaker/render/dot.ts");
-  const text = dotText(schedule.actions, given.flag("all-actions"), given.count("verbose") > 0);
+  const text = dotText(schedule.actions, allActions, verbosity > 0);
   await session.writeFile(dot, text);
 }
 
@@ -132,6 +140,14 @@ interface Steps {
   readonly failures: readonly OperationSpec[];
   /** Write the result back to the input. */
   readonly inPlace: boolean;
+  readonly injections: Injections;
+  readonly time: string | undefined;
+  readonly quiet: boolean;
+  readonly verbosity: number;
+  readonly allActions: boolean;
+  readonly files: Readonly<
+    Partial<Record<"input" | "output" | "graph" | "dotfile", string | undefined>>
+  >;
 }
 
 /** Returns the steps that the options ask for, including those that others need. */
@@ -145,51 +161,96 @@ function stepsOf(given: ParsedOptions): Steps {
   const inPlace = given.flag("in-place");
   const failures = failuresOf(given);
   const execute = given.flag("simulate") || inPlace || failures.length > 0;
+  const files = Object.fromEntries(
+    ["input", "output", "graph", "dotfile"].map((name) => [name, given.value(`save-${name}`)]),
+  );
   const schedule =
     execute ||
     given.flag("run") ||
     shown.scores ||
     shown.utilization ||
-    given.value("save-graph") !== undefined ||
-    given.value("save-dotfile") !== undefined;
-  return { shown, schedule, execute, failures, inPlace };
+    (files["graph"] ?? files["dotfile"]) !== undefined;
+  return {
+    shown,
+    schedule,
+    execute,
+    failures,
+    inPlace,
+    files,
+    injections: injectionsOf(given),
+    time: given.value("set-datetime"),
+    quiet: given.flag("quiet"),
+    verbosity: given.count("verbose"),
+    allActions: given.flag("all-actions"),
+  };
 }
 
-export async function runSimulate(
-  given: ParsedOptions,
-  session: Session,
-  output: ToolOutput,
-): Promise<ToolResult> {
+export const runSimulate: ToolBody = async (given, session, output) => {
   const folder = given.value("profile");
   if (folder !== undefined) {
     const { profileFolder } = await import("./profile.ts");
     return profileFolder(folder, given, session, output);
   }
-  const input = await readInput(given, session);
-  const { shown, inPlace, failures, execute, schedule } = stepsOf(given);
-  const quiet = given.flag("quiet");
+  return await carryOut(await readInput(given, session), stepsOf(given), session, output);
+};
+
+/** Simulates the transition of a document, as --simulate does. */
+export function showSimulation(
+  doc: CibDoc,
+  { scores = false, utilization = false, dotfile }: SimulationView,
+  session: Session,
+  output: ToolOutput,
+): Promise<ToolResult> {
+  const plain = stepsOf(passThrough([]));
+  const shown = { ...plain.shown, scores, utilization };
+  const steps = {
+    ...plain,
+    shown,
+    schedule: true,
+    execute: true,
+    files: { dotfile },
+    quiet: dotfile !== undefined,
+  };
+  return carryOut({ ...validated(doc.root), store: undefined }, steps, session, output);
+}
+
+/** Returns a document after changes of nodes, operations, tickets or quorum. @throws CrmError */
+export function afterEvents(start: CibDoc, events: Partial<Injections>, session: Session): CibDoc {
+  const { stored } = validated(start.root);
+  const all = { ...injectionsOf(passThrough([])), ...events };
+  const { doc, errors } = inject(stored, all, clockOf(undefined, stored, session).time.now);
+  if (errors.length > 0) throw new CrmError(errors.join("\n"));
+  return doc;
+}
+
+async function carryOut(
+  input: Input,
+  steps: Steps,
+  session: Session,
+  output: ToolOutput,
+): Promise<ToolResult> {
+  const { shown, inPlace, failures, execute, schedule, quiet, verbosity, files } = steps;
   const print = new Printer(output, quiet);
   if (!input.validated) {
     if (quiet) output.error(NOT_VALIDATED);
     else print.lines([NOT_VALIDATED]);
   }
-  const clock = clockOf(given, input.doc, session);
+  const clock = clockOf(steps.time, input.doc, session);
   if (clock.line !== "") print.lines([clock.line]);
   const status = quiet ? undefined : readStatus(input.doc, clock.time);
   if (status !== undefined) {
-    logStatus(given.count("verbose"), session, status);
+    logStatus(verbosity, session, status);
     print.lines([
       ...preambleLines(status),
       ...statusLines(status, "Current cluster status", shown, localTime),
     ]);
     print.xml(() => statusXml("cluster_status", status, shown, localTime));
   }
-  const stored = withInjections(given, input.stored, clock, print, output);
+  const stored = withInjections(steps.injections, input.stored, clock, print, output);
   const doc = stored === input.stored ? input.doc : upgraded(stored.root);
-  const saveInput = given.value("save-input");
-  if (saveInput !== undefined) await session.writeFile(saveInput, writeXml(stored.root));
+  if (files.input !== undefined) await session.writeFile(files.input, writeXml(stored.root));
   // Without a simulated transition, the output is the same as the input.
-  const saveOutput = execute ? undefined : given.value("save-output");
+  const saveOutput = execute ? undefined : files.output;
   if (saveOutput !== undefined) await session.writeFile(saveOutput, writeXml(stored.root));
   if (!schedule) return output.finish(Exit.ok);
   const simulation = simulate(doc, {
@@ -203,11 +264,10 @@ export async function runSimulate(
     status: doc === input.doc ? status : undefined,
   });
   // If nothing was changed, these messages have already been printed.
-  if (quiet || doc !== input.doc) logStatus(given.count("verbose"), session, simulation.status);
-  if (simulation.revised !== undefined)
-    logStatus(given.count("verbose"), session, simulation.revised);
-  await saveGraphs(given, simulation, session);
-  return report(given, session, output, print, {
+  if (quiet || doc !== input.doc) logStatus(verbosity, session, simulation.status);
+  if (simulation.revised !== undefined) logStatus(verbosity, session, simulation.revised);
+  await saveGraphs(steps, simulation, session);
+  return report(files.output, session, output, print, {
     simulation,
     stored,
     clock,
@@ -226,7 +286,7 @@ interface Report {
 }
 
 async function report(
-  given: ParsedOptions,
+  saveOutput: string | undefined,
   session: Session,
   output: ToolOutput,
   print: Printer,
@@ -255,7 +315,6 @@ async function report(
   print.section(() => statusLines(revised, "Revised Cluster Status", shown, localTime));
   print.xml(() => statusXml("revised_cluster_status", revised, shown, localTime));
   const result = withSchemaOf(r.stored.root, execution.doc.root);
-  const saveOutput = given.value("save-output");
   if (saveOutput !== undefined) await session.writeFile(saveOutput, writeXml(result));
   await r.store?.(result);
   return output.finish(isOver ? Exit.ok : Exit.error);

@@ -2,17 +2,17 @@
  * A copy of the cluster's configuration on which commands of crm can be tried: they change the copy, and nothing reaches the cluster.
  * So a form or a button plans exactly the command that it shows.
  */
+
 import { CrmError } from "../../base/error.ts";
 import { parseXml } from "../../base/xml/parse.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import type { Session } from "../../cli/tool.ts";
 import { levels } from "../../crm/levels/levels.ts";
 import { Shell } from "../../crm/levels/shell.ts";
-import type { CibPort, CommitOutcome, Ports, ProgramResult } from "../../crm/ports.ts";
+import type { CibPort, CommitOutcome, Ports, ToolPort } from "../../crm/ports.ts";
 import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
 import { ShellCluster } from "../../shell/cluster-port.ts";
-import { ShellSystem } from "../../shell/system-port.ts";
-import { runTool } from "../../tools/run-tool.ts";
+import { toolsPort } from "../../shell/tools-port.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import { plainMessages } from "./crm-messages.ts";
 
@@ -49,40 +49,31 @@ class DraftCib implements CibPort {
 /** Tools get the copy as this file, which exists only in memory. */
 const DRAFT_FILE = "/draft.xml";
 
-/** Runs the tools that commands of crm call. They can reach neither the cluster nor a file of this host. */
-class DraftSystem extends ShellSystem {
-  private readonly inMemory: Session;
-
-  constructor(session: Session, draft: DraftCib) {
-    super(session, draft);
-    this.inMemory = {
-      ...session,
-      // The copy has only what the user can see. Whether it may be changed is decided when the command runs.
-      env: { CIB_file: DRAFT_FILE },
-      ipc: { connect: () => Promise.reject(new IpcError("refused", "this is only a plan")) },
-      exists: (path) => path === DRAFT_FILE,
-      readFile: async () => new TextEncoder().encode(writeXml(draft.doc.root)),
-      writeFile: async (_path, data) => {
-        draft.doc = cibDoc(
-          parseXml(typeof data === "string" ? data : new TextDecoder().decode(data)),
-        );
-      },
-    };
-  }
-
-  override tool(name: string, args: readonly string[]): Promise<ProgramResult> {
-    return runTool(this.inMemory, name, args);
-  }
+/** Returns the session for the tools that commands of crm call. They can reach neither the cluster nor a file of this host. */
+function inMemory(session: Session, draft: DraftCib): Session {
+  return {
+    ...session,
+    // The copy has only what the user can see. Whether it may be changed is decided when the command runs.
+    env: { CIB_file: DRAFT_FILE },
+    ipc: { connect: () => Promise.reject(new IpcError("refused", "this is only a plan")) },
+    exists: (path) => path === DRAFT_FILE,
+    readFile: async () => new TextEncoder().encode(writeXml(draft.doc.root)),
+    writeFile: async (_path, data) => {
+      draft.doc = cibDoc(
+        parseXml(typeof data === "string" ? data : new TextDecoder().decode(data)),
+      );
+    },
+  };
 }
 
 class DraftCluster extends ShellCluster {
   /** Nodes for which the fencer would be asked directly, so that no plan of the scheduler has their fencing. */
   readonly fenced: string[] = [];
-  private readonly system: DraftSystem;
+  private readonly tools: ToolPort;
 
-  constructor(session: Session, draft: DraftCib, system: DraftSystem) {
+  constructor(session: Session, draft: DraftCib, tools: ToolPort) {
     super(session, draft);
-    this.system = system;
+    this.tools = tools;
   }
 
   override async setTransient(
@@ -90,9 +81,7 @@ class DraftCluster extends ShellCluster {
     name: string,
     value: string | undefined,
   ): Promise<void> {
-    const change = value === undefined ? "--delete" : `--update=${value}`;
-    const args = ["--lifetime=reboot", `--node=${node}`, `--name=${name}`, change];
-    const { exit, err } = await this.system.tool("crm_attribute", args);
+    const { exit, err } = await this.tools.changeAttribute({ node, name, value });
     if (exit !== 0) throw new CrmError(err.trimEnd(), exit);
   }
 
@@ -129,9 +118,9 @@ export async function tryCommands(
   commands: readonly (readonly string[])[],
 ): Promise<Tried> {
   const cib = new DraftCib(doc);
-  const system = new DraftSystem(session, cib);
-  const cluster = new DraftCluster(session, cib, system);
-  const { shell, messages } = quietShell({ ...ports, cib, cluster, system }, true);
+  const tools = toolsPort(() => inMemory(session, cib));
+  const cluster = new DraftCluster(session, cib, tools);
+  const { shell, messages } = quietShell({ ...ports, cib, cluster, tools }, true);
   for (const words of commands) {
     // Within the level, an edit is not checked yet: the plan does that once, for all of them.
     const isEdit = words[0] === "configure";

@@ -2,7 +2,7 @@
 
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
-import { runTool } from "../../tools/run-tool.ts";
+import { runTool } from "../../tools/output/capture.ts";
 import { type ClusterAction, findAction } from "../change/actions.ts";
 import type { CommandResult } from "../change/answers.ts";
 import { commandRequest, runRequest } from "../change/requests.ts";

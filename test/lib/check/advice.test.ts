@@ -6,7 +6,7 @@ import { commandText } from "../../../lib/base/suggested-command.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
 import { storedProblems } from "../../../lib/pacemaker/cib/validate.ts";
-import { runTool } from "../../../lib/tools/run-tool.ts";
+import { runTool } from "../../../lib/tools/output/capture.ts";
 import { cluster } from "../pacemaker/scheduler/notation.ts";
 import { MemoryHost } from "../support/memory-session.ts";
 
@@ -323,7 +323,7 @@ test("acknowledgements survive as text, and other options keep to their own set"
   expect((await crm("show", "quorate-check")).out.replace(/\s+/g, " ")).toMatch(
     /^property \S*quorate-check\S* \\ acknowledged-findings="plain-password\/db single-link" $/,
   );
-  expect(await crm("verify")).toEqual({ exit: 0, out: "", err: "" });
+  expect(await crm("verify")).toMatchObject({ exit: 0, out: "", err: "" });
 });
 
 test("a finding about several resources is reported until each is acknowledged", async () => {

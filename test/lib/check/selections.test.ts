@@ -5,7 +5,7 @@ import { withAcknowledgements } from "../../../lib/check/acknowledged.ts";
 import { alertFindings, bareFacts } from "../../../lib/check/selections.ts";
 import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
-import { runTool } from "../../../lib/tools/run-tool.ts";
+import { runTool } from "../../../lib/tools/output/capture.ts";
 import { Glance } from "../../../lib/web/backend/glance.ts";
 import { metricsText } from "../../../lib/web/metrics/exposition.ts";
 import { findingMetrics } from "../../../lib/web/metrics/quorate-metrics.ts";

@@ -36,7 +36,7 @@ test("rsctest stops what it has started in reverse order, even after a failure",
   expect(cluster.out).toBe(all.map((step) => `${step}: ok\n`).join(""));
   cluster.out = "";
   cluster.answer = (argv) => ({
-    exit: argv.join(" ").includes("b --force-start") ? 1 : 0,
+    exit: argv.join(" ").includes("b start") ? 1 : 0,
     out: "",
     err: "",
   });
@@ -64,7 +64,7 @@ test("validate-all passes the edited parameters to the agent, including those of
   expect(given).toEqual(["ip=10.0.0.1", "nic=eth1"]);
 });
 
-test("a simulated state does not change the cluster; each event is an option of crm_simulate", async () => {
+test("a simulated state does not change the cluster", async () => {
   const cluster = await withResources();
   await cluster.run("configure monitor a 10s");
   cluster.writes = 0;
@@ -75,9 +75,9 @@ test("a simulated state does not change the cluster; each event is an option of 
     expect(await shell.runLine(line)).toBe(true);
   }
   expect(cluster.commands).toEqual([
-    "--node-fail=server7",
-    "--op-inject=a_monitor_10000@server6=7",
-    "--quorum=false",
+    '{"nodesFailed":["server7"]}',
+    '{"operations":["a_monitor_10000@server6=7"]}',
+    '{"quorum":"false"}',
   ]);
   await shell.runLine("show changed");
   expect(cluster.out).toContain("node server7 unclean\nop monitor a not_running server6\n");

@@ -132,7 +132,7 @@ test("an agent can be run manually only in maintenance mode, and only where the 
   expect(cluster.err).toContain("it is running on server7; run the action there");
   cluster.running = { webip: [{ node: "server6", promoted: false }] };
   expect(await cluster.run("maintenance action webip stop")).toBe(true);
-  expect(cluster.out).toBe("crm_resource --resource=webip --force-stop\n");
+  expect(cluster.out).toBe("runAgent webip stop\n");
   await cluster.run("maintenance off webip");
   expect(cluster.xml()).toContain('name="maintenance" value="false"');
 });
@@ -140,12 +140,12 @@ test("an agent can be run manually only in maintenance mode, and only where the 
 test("tickets are managed with crm_ticket, and the command fails if it does", async () => {
   // crm_ticket grants a ticket only with --force, which needs a person's consent or crm -F.
   await cluster.run("site ticket grant t1");
-  expect(cluster.out).toBe("crm_ticket --ticket=t1 --grant\n");
+  expect(cluster.out).toBe("ticket grant t1 false\n");
   cluster.out = "";
   cluster.answers = [true, false];
   expect(await cluster.run("site ticket grant t1")).toBe(true);
   expect(await cluster.run("site ticket grant t1")).toBe(false);
-  expect(cluster.out).toBe("crm_ticket --ticket=t1 --grant --force\n");
+  expect(cluster.out).toBe("ticket grant t1 true\n");
   cluster.answer = () => ({ exit: 105, out: "", err: "No such ticket\n" });
   expect(await cluster.run("site ticket show t2")).toBe(false);
   expect(cluster.err).toContain("ERROR: No such ticket\n");

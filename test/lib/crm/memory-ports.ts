@@ -1,11 +1,12 @@
 /** In-memory ports for tests of the shell, and a terminal with prepared answers. */
+
 import { CrmError } from "../../../lib/base/error.ts";
 import { child, withAttr } from "../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
 import { levels } from "../../../lib/crm/levels/levels.ts";
 import { Shell, type ShellOptions } from "../../../lib/crm/levels/shell.ts";
-import type { CommitOutcome, Ports, ProgramResult } from "../../../lib/crm/ports.ts";
+import type { CommitOutcome, Ports, ProgramResult, ToolPort } from "../../../lib/crm/ports.ts";
 import type { SetupPort } from "../../../lib/crm/setup-port.ts";
 import { withStateOf } from "../../../lib/crm/working-copy.ts";
 import { type CibDoc, cibDoc, withEmptyStatus } from "../../../lib/pacemaker/cib/document.ts";
@@ -146,8 +147,12 @@ export class MemoryCluster {
         verify: async () => ({ lines: [], problems: [], errors: [] }),
         status: async () => "status\n",
         resourceList: async () => "list\n",
-        explain: async (resource) => `why ${resource}\n`,
-        resourceReport: async (options) => `crm_resource ${options.join(" ")}\n`,
+        resourceReport: async (command, target) => `${command} ${JSON.stringify(target)}\n`,
+        simpleStatus: async () => ({ ok: true, text: "CLUSTER OK" }),
+        simulateEvents: async (doc, events) => {
+          this.commands.push(JSON.stringify(events));
+          return doc;
+        },
         places: async (_doc, id) => this.running[id] ?? [],
         online: async () => ["server6"],
         simulate: async () => "simulated\n",
@@ -179,12 +184,15 @@ export class MemoryCluster {
         pipe: async (_command, input) => input,
         edit: async (text) => text,
       },
+      tools: new Proxy({} as ToolPort, {
+        get:
+          (_port, name: string) =>
+          async (...args) => {
+            const words = name === "run" ? args.flat() : [name, ...args];
+            return { tool: words[0], ...this.answer(words) };
+          },
+      }),
       system: {
-        tool: async (name, args) => this.answer([name, ...args]),
-        simulateEvents: async (doc, events) => {
-          this.commands.push(events.join(" "));
-          return doc;
-        },
         exchangeConf: async (text, nodes) => {
           const asked = nodes.length > 0 ? nodes : ["server7"];
           if (text !== undefined) for (const node of asked) this.files.set(`${node}:conf`, text);
@@ -208,6 +216,7 @@ export class MemoryCluster {
           this.files.delete(path);
         },
       },
+      explain: async (resource) => `why ${resource}\n`,
       history: historyPort(this.historian.session("crm")),
       setup: async ({ force }) =>
         new Proxy({} as SetupPort, {

@@ -280,9 +280,9 @@ test("cleanup without a name clears all failures, with a resource its whole hist
   expect(await cluster.run("resource cleanup webip server6")).toBe(true);
   expect(await cluster.run("resource cleanup server7 force")).toBe(true);
   expect(cluster.out.split("\n")).toEqual([
-    "crm_resource --cleanup",
-    "crm_resource --refresh --resource=webip --node=server6",
-    "crm_resource --cleanup --node=server7 --force",
+    'cleanup {"force":false}',
+    'refresh {"resource":"webip","node":"server6","force":false}',
+    'cleanup {"node":"server7","force":true}',
     "",
   ]);
   expect(await cluster.run("resource cleanup nobody")).toBe(false);

@@ -1,10 +1,12 @@
 /** DLM does not survive the end of corosync: its lockspaces stay in the kernel, and the node is fenced. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { listText } from "../../base/list-text.ts";
+import type { Session } from "../../cli/tool.ts";
 import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
-import { nodesNamed, orError, type Setup, statusHere } from "./nodes.ts";
+import { nodesNamed, orError, statusHere } from "./named-nodes.ts";
 
 export const activeDlm = ({ resources }: ClusterStatus): readonly ResourceState[] =>
   resources
@@ -20,7 +22,10 @@ function nodesWithUnmanagedDlm(status: ClusterStatus): readonly string[] {
 }
 
 /** @param names the nodes to stop; this one by default @throws CrmError if DLM would stay behind on one */
-export async function checkStop(setup: Setup, names?: readonly string[]): Promise<void> {
+export async function checkStop(
+  setup: { readonly session: Session; readonly force?: boolean; warn?(text: string): void },
+  names?: readonly string[],
+): Promise<void> {
   const { session } = setup;
   // A cluster that does not answer must still be stoppable.
   const status = await orError(statusHere(session));
@@ -32,7 +37,7 @@ export async function checkStop(setup: Setup, names?: readonly string[]): Promis
   const hit = stopping.filter((name) => held.includes(name));
   if (hit.length === 0) return;
   const risk = `DLM is unmanaged or in maintenance on ${listText(hit)}, so it would lose corosync while it runs, which gets a node fenced`;
-  if (setup.force) return setup.warn(risk);
+  if (setup.force) return setup.warn?.(risk);
   const text = `nothing was stopped: ${risk}. Let the cluster manage it and its file systems again first. "crm -F" stops anyway`;
   throw new CrmError(text, Exit.unsafe);
 }

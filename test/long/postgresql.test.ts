@@ -49,12 +49,14 @@ test.skipIf(skip !== undefined)(
       await followText(pageText("postgresql"), { lab, facts: {} }, { events, places });
       await writes(written.length + 10);
       const acknowledged = [...written];
-      for (const host of PAIR) {
+      const missingOn = async (host: string) => {
         const kept = await lab.must(host, `su - postgres -c "psql -Atc 'select id from entries'"`);
-        // The standby may not have replayed the newest rows yet.
-        const due = host === "server7" ? acknowledged : acknowledged.slice(0, -10);
-        expect(due.filter((id) => !kept.includes(id))).toEqual([]);
-      }
+        return acknowledged.filter((id) => !kept.includes(id));
+      };
+      expect(await missingOn("server7")).toEqual([]);
+      await until("the new standby has all rows", 60_000, async () =>
+        (await missingOn("server6")).length === 0 ? true : undefined,
+      );
     } finally {
       if (process.env["KEEP_LAB"] === undefined) lab.down();
     }

@@ -112,7 +112,9 @@ export async function dispatch(called: string, args: readonly string[]): Promise
   if (name === "--version" || name === "-v")
     return { exit: Exit.ok, out: `Quorate ${VERSION} (commit ${COMMIT})\n` };
   if (name === "--complete") {
-    return await (await import("./complete.ts")).complete(realSession("quorate", toolbox), words);
+    const { complete } = await import("../lib/shell/completion.ts");
+    const tools = { list: listedTools, find: (name: string) => applets[name]?.load() };
+    return await complete(realSession("quorate", toolbox), words, tools);
   }
   const applet = applets[name];
   if (applet === undefined) {

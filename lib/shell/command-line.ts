@@ -137,16 +137,14 @@ async function levelsFor(
   return (await import("../crm/levels/levels.ts")).levels;
 }
 
-/** Completion for bash: `--compgen POINT LINE`, with the cursor at POINT. Prints no candidates if anything goes wrong. */
-async function completions(ports: Ports, [point, text]: readonly string[]) {
+/** Returns what can follow the start of a line; no candidates if anything goes wrong. */
+export async function shellCandidates(ports: Ports, typed: string): Promise<readonly string[]> {
   const silent: Terminal = { out: () => {}, err: () => {}, columns: 80 };
   const { levels } = await import("../crm/levels/levels.ts");
   const { completeForBash } = await import("../crm/levels/complete.ts");
   const switches = { force: false, wait: false, display: "plain" } as const;
   const shell = new Shell(levels, ports, silent, switches);
-  const typed = (text ?? "").slice(0, Number(point));
-  const found = await completeForBash(shell, typed).catch(() => []);
-  return { exit: Exit.ok, out: found.map((candidate) => `${candidate}\n`).join("") };
+  return await completeForBash(shell, typed).catch(() => []);
 }
 
 /** Runs the interactive shell, starting in the level that the command line names. */
@@ -248,8 +246,12 @@ export async function runCrm(
   session: Session,
   portsOf: PortsOf,
 ): Promise<ToolResult> {
-  const [first, ...rest] = args;
-  if (first === "--compgen") return await completions(portsOf(session), rest);
+  const [first, point, text = ""] = args;
+  // Completion for bash: `--compgen POINT LINE`, with the cursor at POINT.
+  if (first === "--compgen") {
+    const found = await shellCandidates(portsOf(session), text.slice(0, Number(point)));
+    return { exit: Exit.ok, out: found.map((candidate) => `${candidate}\n`).join("") };
+  }
   const line = readCommandLine(tool, args);
   if ("exit" in line) return line;
   if (line.warnings !== "") session.warn(line.warnings);

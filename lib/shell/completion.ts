@@ -1,7 +1,12 @@
-/** Fills in the names that completion needs from the cluster. */
+/**
+ * `quorate --complete COMMAND WORD ...`: what the last word can be, for the completion of shells. Prints a line for each candidate,
+ * with its explanation after a tab. Exit code 1 means that the shell should offer files.
+ */
 
+import { Exit } from "../base/exit.ts";
 import type { Candidate, Expected } from "../cli/complete.ts";
-import type { Session } from "../cli/tool.ts";
+import { completeOptions } from "../cli/complete.ts";
+import type { Session, Tool, ToolResult } from "../cli/tool.ts";
 import { openCib } from "../client/cib-source.ts";
 import { listObjects, nodeNames } from "../crm/objects.ts";
 
@@ -34,4 +39,46 @@ export async function findCandidates(
   return [...candidates, ...known.map((name) => ({ word: `${prefix}${name}` }))].filter(
     ({ word }) => word.startsWith(typed),
   );
+}
+
+function printed(candidates: readonly Candidate[]): ToolResult {
+  const lines = candidates.map(({ word, about = "" }) => `${word}\t${about}\n`);
+  return { exit: Exit.ok, out: lines.join("") };
+}
+
+/** Completes a command of the crm shell, which has its own completion. */
+async function completeShell(session: Session, words: readonly string[]): Promise<ToolResult> {
+  const { shellCandidates } = await import("./command-line.ts");
+  const { openPorts } = await import("./ports.ts");
+  const rests = await shellCandidates(openPorts(session), ["crm", ...words].join(" "));
+  // It returns only what comes after the last of these characters, where words end in bash.
+  const prefix = /^.*[:=]/.exec(words.at(-1) ?? "")?.[0] ?? "";
+  return printed(rests.filter((rest) => rest !== "").map((rest) => ({ word: `${prefix}${rest}` })));
+}
+
+/** The table of tools in cmd/. */
+interface KnownTools {
+  list(): Promise<readonly { readonly name: string; readonly summary: string }[]>;
+  find(name: string): Promise<{ readonly default: Tool }> | undefined;
+}
+
+/** @param typed the command and its words, as typed so far; the last one can be "" */
+export async function complete(
+  session: Session,
+  typed: readonly string[],
+  tools: KnownTools,
+): Promise<ToolResult> {
+  const [called = "", ...words] = typed;
+  const name = called.split("/").at(-1) ?? "";
+  const last = words.at(-1) ?? "";
+  if (name === "quorate") {
+    if (words.length > 1) return await complete(session, words, tools);
+    const matching = (await tools.list()).filter((tool) => tool.name.startsWith(last));
+    return printed(matching.map(({ name: word, summary: about }) => ({ word, about })));
+  }
+  if (name === "crm" && !last.startsWith("-")) return await completeShell(session, words);
+  const loaded = await tools.find(name);
+  if (loaded === undefined) return { exit: Exit.error };
+  const candidates = await findCandidates(session, completeOptions(loaded.default, words), last);
+  return candidates === "files" ? { exit: Exit.error } : printed(candidates);
 }

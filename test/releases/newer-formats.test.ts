@@ -159,6 +159,7 @@ describe("adopt", () => {
     expect(deliver(2, encodeAdoption(effects[0].message))).toEqual([
       {
         kind: "print",
+        tone: "fail",
         text: `- a: its message ${REFUSAL}. Run the same version on all nodes\nNothing was changed.`,
       },
       { kind: "exit", code: 1 },

@@ -1,5 +1,5 @@
 /** Which lines the board shows: those that a filter selects, with some groups folded into one line. */
-import type { CellCondition, NodeRow, ResourceRow } from "./snapshot.ts";
+import type { CellCondition, NodeRow, ResourceRow } from "./now/snapshot-schema.ts";
 import { mainCell, shownCells } from "./tracks.ts";
 
 const RUNNING: ReadonlySet<CellCondition> = new Set<CellCondition>([

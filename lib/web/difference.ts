@@ -1,10 +1,5 @@
 /** The difference of two texts, as the page shows it. */
-
-export interface DifferenceLine {
-  /** "-": only in the old text; "+": only in the new one; " ": in both. */
-  readonly mark: "-" | "+" | " ";
-  readonly text: string;
-}
+import type { DifferenceLine } from "./change/schemas.ts";
 
 /** Reads lines that begin with their mark, as `configurationDifference` and `quorate history diff` write them. */
 export function differenceLines(lines: readonly string[]): readonly DifferenceLine[] {

@@ -1,5 +1,5 @@
 /** Words for the line of facts. */
-import type { ClusterRow } from "./snapshot.ts";
+import type { ClusterRow } from "./now/snapshot-schema.ts";
 
 /** Returns how many votes can be lost before the quorum is: "none to spare". */
 export function spareText({

@@ -1,5 +1,5 @@
 /** Finds resources and nodes by a part of their name, or of what they are about. */
-import type { Snapshot } from "./snapshot.ts";
+import type { Snapshot } from "./now/snapshot-schema.ts";
 
 export interface FoundThing {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** The heading above what needs a person. */
 
+import type { Snapshot } from "./now/snapshot-schema.ts";
 import { capital, numberWord } from "./now/words.ts";
-import type { Snapshot } from "./snapshot.ts";
 
 /** Returns "Two things need you" or, if nothing does, whether a node may fail. */
 export function needsText({ concerns, outlooks }: Pick<Snapshot, "concerns" | "outlooks">): string {

@@ -1,6 +1,7 @@
 /** What the head of a column says about its node. */
+
 import { ageText } from "./ages.ts";
-import type { NodeRow } from "./snapshot.ts";
+import type { NodeRow } from "./now/snapshot-schema.ts";
 
 /** Returns how a node is, and for how long if that is not usual: "controller", "fenced, off for 42 s". */
 export function nodeText({ condition, isController, since }: NodeRow, now: number): string {

@@ -1,46 +1,5 @@
 /** The ring as one node sees it: who is in it, how well each link works, and whether the votes suffice. */
-
-/** The way to another node through one of the networks. */
-export interface PeerLink {
-  /** The number of the network, from 0. */
-  readonly number: number;
-  readonly isConnected: boolean;
-  /** Our own address on it. */
-  readonly address: string;
-  /** How long an answer takes; undefined unless the transport measures it, which only knet does. */
-  readonly latencyMs?: number;
-  /** The same over the last minutes, the newest last. */
-  readonly recentMs: readonly number[];
-}
-
-export interface RingNode {
-  readonly id: number;
-  readonly name: string;
-  readonly isMember: boolean;
-  readonly isLocal: boolean;
-  readonly votes: number;
-  /** Empty for the local node. */
-  readonly links: readonly PeerLink[];
-}
-
-/** Since corosync has started on this node. */
-export interface RingCounters {
-  /** Messages that had to be sent again because a member missed them. */
-  readonly retransmits: number;
-  readonly tokensLost: number;
-  /** How long the token takes for one round at present. */
-  readonly tokenMs: number;
-}
-
-export interface RingQuorum {
-  readonly isQuorate: boolean;
-  /** The representative's node id and the sequence number, as the original tools write it. */
-  readonly ringId: string;
-  readonly votes: number;
-  readonly needed: number;
-  readonly expected: number;
-  readonly highestExpected: number;
-}
+import type { RingCounters, RingNode, RingQuorum } from "./nodes/schemas.ts";
 
 export interface RingFacts {
   /** When this was found out, in epoch milliseconds. */

@@ -1,6 +1,6 @@
 /**
  * The Valibot schemas that the HTTP API is made of, each with a description for the OpenAPI document and a message for clients. The
- * compiler compares each `record` with the type that it belongs to, so that the documentation cannot become wrong.
+ * types of requests and answers are derived from them, so that the documentation cannot become wrong. The web UI imports only the types.
  */
 import * as v from "valibot";
 import { anyObject } from "../base/json.ts";
@@ -9,11 +9,8 @@ export { exactOptional as optional } from "valibot";
 
 export type Schema<T> = v.GenericSchema<T>;
 
-type Fields<T> = {
-  readonly [Name in keyof T]-?: Record<never, never> extends Pick<T, Name>
-    ? v.ExactOptionalSchema<Schema<Exclude<T[Name], undefined>>, undefined>
-    : Schema<T[Name]>;
-};
+/** The type of what a schema allows. */
+export type Output<S extends Schema<unknown>> = v.InferOutput<S>;
 
 const DEFAULT_TEXT = 4096;
 
@@ -67,12 +64,22 @@ export function byName<T>(value: Schema<T>, description?: string): Schema<Record
   return about(description, v.record(v.string(), value, "must be an object"));
 }
 
-/** An object with these members and no others. The compiler requires a schema for each. */
-export function record<T extends object>(fields: Fields<T>, description?: string): Schema<T> {
+type Members<Fields extends v.ObjectEntries> = Readonly<
+  v.InferOutput<v.StrictObjectSchema<Fields, undefined>>
+>;
+
+/** An object with these members and no others. */
+export function record<Fields extends v.ObjectEntries>(
+  fields: Fields,
+  description?: string,
+): Schema<Members<Fields>> {
   const members = v.strictObject(fields as v.ObjectEntries, ({ expected, received }) =>
     expected === "never" ? `must not have ${received}` : `needs ${expected}`,
   );
-  return about(description, v.pipe(anyObject, members) as Schema<object> as Schema<T>);
+  return about(
+    description,
+    v.pipe(anyObject, members) as Schema<object> as Schema<Members<Fields>>,
+  );
 }
 
 /**

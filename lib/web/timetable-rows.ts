@@ -1,7 +1,8 @@
 /** Makes the rows of a timetable from what the cluster is going to do. */
+
 import { secondsText } from "../pacemaker/history/sentences.ts";
 import type { ChangeStep, Consequence } from "../pacemaker/simulate/consequences.ts";
-import type { TimetableBar, TimetableRow, TimetableView } from "./timetable.ts";
+import type { TimetableBar, TimetableRow, TimetableView } from "./change/schemas.ts";
 
 /** How each kind of change is shown. */
 const kinds: Readonly<

@@ -1,36 +1,5 @@
-/**
- * A timetable as the page draws it: a row for each change, with a bar for each of its steps. The screens "Change" and "What if" share
- * it. lib/web/timetable-rows.ts makes it from what the scheduler plans.
- */
-
-export interface TimetableBar {
-  /** "wait": the cluster notices something, or makes sure that a node is off. */
-  readonly kind: "wait" | "stop" | "start";
-  readonly label: string;
-  /** Milliseconds since the beginning. */
-  readonly beginMs: number;
-  readonly endMs: number;
-}
-
-export interface TimetableRow {
-  readonly id: string;
-  /** The resource, or the node that is fenced. */
-  readonly name: string;
-  /** "server8 → server7" */
-  readonly where: string;
-  readonly mark: "started" | "stopped" | "moved" | "restarted" | "off";
-  /** "moves" */
-  readonly verb: string;
-  readonly bars: readonly TimetableBar[];
-  /** How long the service is down: "3.1 s", "new", "stays off". */
-  readonly away: string;
-}
-
-export interface TimetableView {
-  readonly rows: readonly TimetableRow[];
-  /** False if some steps have never run before, so that they can take longer. */
-  readonly isComplete: boolean;
-}
+/** The time axis of a timetable. */
+import type { TimetableView } from "./change/schemas.ts";
 
 /** Steps between two marks on the axis, in milliseconds. */
 const AXIS_STEPS = [

@@ -1,5 +1,5 @@
 /** The lines of the board: between which nodes a resource can run, and the way that it came. */
-import type { CellCondition, NodeRow, ResourceRow } from "./snapshot.ts";
+import type { CellCondition, NodeRow, ResourceRow } from "./now/snapshot-schema.ts";
 
 /** Where a cell is on its line: at one of the ends, between them, outside, or the only one. */
 export type TrackPart = "first" | "middle" | "last" | "alone" | "none";

@@ -2,6 +2,7 @@
  * The web UI for a cluster that is larger than a lab: 16 nodes and 300 resources, all with names of 40 characters. The real backend reads it
  * from a file. What only daemons know (votes, the history, the log) is made up here and passed to the code that presents it.
  */
+
 import { writeXml } from "../../lib/base/xml/write.ts";
 import { readStatus } from "../../lib/pacemaker/status/status.ts";
 import { clusterView } from "../../lib/pacemaker/view/cluster-builder.ts";
@@ -10,7 +11,7 @@ import { predict } from "../../lib/web/backend/what-if/predict.ts";
 import { chronologyOf } from "../../lib/web/history/chronology.ts";
 import { presentCluster } from "../../lib/web/history/present.ts";
 import { timelineOf } from "../../lib/web/history/timeline.ts";
-import type { LogAnswer } from "../../lib/web/log/lines.ts";
+import type { LogAnswer } from "../../lib/web/log/schema.ts";
 import type { WebResult } from "../../lib/web/messages.ts";
 import { type BackendRouteName, findRoute, isOwnRoute } from "../../lib/web/routes.ts";
 import { pageFiles } from "../../lib/web/system/page-files.ts";

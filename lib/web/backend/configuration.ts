@@ -22,8 +22,10 @@ import type {
   AgentField,
   ConfigurationAnswer,
   FormChoices,
-} from "../change/answers.ts";
-import type { Monitoring, ServiceForm, TargetLevels } from "../change/forms.ts";
+  Monitoring,
+  ServiceForm,
+  TargetLevels,
+} from "../change/schemas.ts";
 import { EarlierVersions } from "./earlier-versions.ts";
 import { configurationText, presentText } from "./edited-configuration.ts";
 import type { RouteHandler } from "./route-handler.ts";

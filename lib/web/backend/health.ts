@@ -1,4 +1,5 @@
 /** Answers load balancers and monitoring: whether this node is well, and what runs on it. */
+
 import {
   HEALTH_ROLES,
   type HealthAnswer,

@@ -1,4 +1,5 @@
 /** The history for the page: the line of time, and single events. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import type { ConfigurationEntry, HistoryEntry } from "../../pacemaker/history/record.ts";
@@ -6,9 +7,9 @@ import { timeText } from "../../pacemaker/history/sentences.ts";
 import { parseRecorded, sourceName, versionName } from "../../pacemaker/history/versions.ts";
 import { zoneOffset } from "../../runtime/zone.ts";
 import { isByHand } from "../history/by-hand.ts";
-import type { EventDetail } from "../history/event.ts";
 import { incidentText } from "../history/marks.ts";
 import { reactionTo, storyOf } from "../history/reaction.ts";
+import type { EventDetail } from "../history/schemas.ts";
 import type { TimeRange } from "../history/stretches.ts";
 import { timelineOf } from "../history/timeline.ts";
 import { historyFor, type KnownHistory } from "./history-access.ts";

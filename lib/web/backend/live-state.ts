@@ -19,8 +19,9 @@ import { type MonitoredCib, openMonitoredCib } from "../../tools/monitor/monitor
 import type { WebNews } from "../messages.ts";
 import { clusterSnapshot, silentSnapshot } from "../now/cluster-snapshot.ts";
 import { outlooksOf } from "../now/outlooks.ts";
+import type { Outlook, Snapshot } from "../now/snapshot-schema.ts";
 import { linkSummary } from "../ring.ts";
-import { type Outlook, type Snapshot, snapshotChange } from "../snapshot.ts";
+import { snapshotChange } from "../snapshot.ts";
 import { Glance } from "./glance.ts";
 import { RecentHistory } from "./recent-history.ts";
 import type { RingWatcher } from "./ring-facts.ts";

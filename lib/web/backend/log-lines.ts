@@ -3,7 +3,8 @@
 import { table } from "../../base/table.ts";
 import { timeOfLine } from "../../report/command/log-slice.ts";
 import type { HostLog, LogPart } from "../../wire/host-log.ts";
-import type { LogLine, LogSeverity } from "../log/lines.ts";
+import type { LogSeverity } from "../log/lines.ts";
+import type { LogLine } from "../log/schema.ts";
 
 /** A line without what depends on the moment when it arrived. */
 export type ReadLine = Omit<LogLine, "id" | "node">;

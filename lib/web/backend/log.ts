@@ -2,6 +2,7 @@
  * The log for the page. This host's part is read from its files, the others send theirs over an encrypted ring. All open pages share one
  * question every few seconds, and each answer has only what is new.
  */
+
 import type { Session } from "../../cli/tool.ts";
 import { askHostsIfPossible } from "../../client/host-exchange.ts";
 import { DEFAULT_CONF_PATH } from "../../corosync/conf/path.ts";
@@ -11,14 +12,8 @@ import { masker } from "../../report/command/mask.ts";
 import { zoneOffset } from "../../runtime/zone.ts";
 import type { LogPositions } from "../../wire/host-exchange.ts";
 import { type HostLog, readHostLog } from "../../wire/host-log.ts";
-import {
-  type LogAnswer,
-  type LogLine,
-  type MissingLog,
-  mergedLines,
-  SEVERITIES,
-  selectedLines,
-} from "../log/lines.ts";
+import { mergedLines, SEVERITIES, selectedLines } from "../log/lines.ts";
+import type { LogAnswer, LogLine, MissingLog } from "../log/schema.ts";
 import { historyFor } from "./history-access.ts";
 import type { LiveState } from "./live-state.ts";
 import { readHostLines } from "./log-lines.ts";

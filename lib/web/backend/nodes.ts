@@ -1,11 +1,13 @@
 /** Answers the screen Nodes: links and votes at once, and the checks of the whole cluster, which take longer. */
+
 import { listText } from "../../base/list-text.ts";
 import { VERSION } from "../../base/version.ts";
 import { byAcknowledgement } from "../../check/acknowledged.ts";
 import { collectFacts, withTriedAdvice } from "../../check/command/check.ts";
 import { versionsOf } from "../../check/facts.ts";
 import { findings } from "../../check/findings.ts";
-import { type CheckAnswer, nodesReport } from "../nodes/report.ts";
+import { nodesReport } from "../nodes/report.ts";
+import type { CheckAnswer } from "../nodes/schemas.ts";
 import { findingConcern } from "../now/finding-concerns.ts";
 import { capital, numberWord } from "../now/words.ts";
 import { readingSession, seesOnlyPart } from "./rights.ts";

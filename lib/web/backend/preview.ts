@@ -1,4 +1,5 @@
 /** Says what a command of crm would do, by trying it on a copy of the CIB. */
+
 import { CrmError, isRejection } from "../../base/error.ts";
 import { table } from "../../base/table.ts";
 import { isTrue } from "../../base/truth.ts";
@@ -13,9 +14,9 @@ import { planChange } from "../../pacemaker/view/edit-plan.ts";
 import { openPorts } from "../../shell/ports.ts";
 import { clusterInstant } from "../../tools/host/local-time.ts";
 import type { ClusterAction } from "../change/actions.ts";
-import type { CommandPreview } from "../change/answers.ts";
 import { fencingWarnings } from "../change/fencing.ts";
 import { priceOf } from "../change/price.ts";
+import type { CommandPreview } from "../change/schemas.ts";
 import { timetableOf } from "../timetable-rows.ts";
 import { tryCommands } from "./draft.ts";
 import { PARTIAL_PLAN, readingSession, seesOnlyPart } from "./rights.ts";

@@ -2,6 +2,7 @@
  * Asks corosync about the ring: members, links, votes and counters. It is asked only when somebody wants to know, and only for what can
  * have changed, because every question delays the token a little.
  */
+
 import type { Session } from "../../cli/tool.ts";
 import { type CfgClient, connectCfg } from "../../client/cfg.ts";
 import { type CmapClient, connectCmap } from "../../client/cmap.ts";
@@ -13,7 +14,8 @@ import { listedNodes } from "../../tools/corosync/services.ts";
 import type { QuorumNotification } from "../../wire/ipc/services-quorum.ts";
 import { VotequorumFlag } from "../../wire/ipc/services-votequorum.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
-import type { PeerLink, RingCounters, RingFacts, RingNode, RingQuorum } from "../ring.ts";
+import type { PeerLink, RingCounters, RingNode, RingQuorum } from "../nodes/schemas.ts";
+import type { RingFacts } from "../ring.ts";
 
 /** How old an answer can be, however many people ask. */
 const MAX_AGE_MS = 3000;

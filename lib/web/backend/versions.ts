@@ -1,4 +1,5 @@
 /** Versions of the configuration for the page, and their differences. Secrets are masked. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { configurationText, differenceText } from "../../history/command/configurations.ts";
@@ -8,7 +9,7 @@ import { differenceInWords } from "../../pacemaker/history/changes.ts";
 import { versionName } from "../../pacemaker/history/versions.ts";
 import { differenceLines } from "../difference.ts";
 import { deedText, isByHand } from "../history/by-hand.ts";
-import type { EventDetail, VersionChange, VersionRow, VersionText } from "../history/event.ts";
+import type { EventDetail, VersionChange, VersionRow, VersionText } from "../history/schemas.ts";
 import { historyFor } from "./history-access.ts";
 import { textIn } from "./query.ts";
 import type { RouteContext, RouteHandler } from "./route-handler.ts";

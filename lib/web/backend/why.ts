@@ -19,7 +19,7 @@ import { openPorts } from "../../shell/ports.ts";
 import { clusterInstant, localTime } from "../../tools/host/local-time.ts";
 import { priceOf } from "../change/price.ts";
 import { withScoresOfReturned } from "../why/returned.ts";
-import type { WhyOption } from "../why/view.ts";
+import type { WhyOption } from "../why/schema.ts";
 import { mainExplanation, whyView } from "../why/why-view.ts";
 import { tryCommands } from "./draft.ts";
 import { readingSession } from "./rights.ts";

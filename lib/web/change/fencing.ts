@@ -1,7 +1,7 @@
 /** What the fencing of healthy nodes means beyond the scheduler's plan, which knows neither votes nor this page. */
 import { listText } from "../../base/list-text.ts";
 import type { RingFacts } from "../ring.ts";
-import type { Price } from "./answers.ts";
+import type { Price } from "./schemas.ts";
 
 export interface FencingWarnings {
   /** Replaces the price of the plan, which is not carried out without quorum. */

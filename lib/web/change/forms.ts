@@ -2,30 +2,7 @@
  * The forms for the usual edits of the configuration. Each produces a command of crm, which the page shows and the server tries on a
  * copy of the configuration. So a form can do nothing that people could not type.
  */
-
-/** A resource, as its form shows it. */
-export interface ServiceForm {
-  readonly id: string;
-  /** CLASS:PROVIDER:TYPE */
-  readonly agent: string;
-  readonly parameters: Readonly<Record<string, string>>;
-  /** Undefined if it is not monitored. */
-  readonly monitor?: Monitoring;
-}
-
-/** How often a resource is checked. */
-export interface Monitoring {
-  readonly interval: string;
-  readonly timeout?: string;
-}
-
-/** How some nodes are fenced. */
-export interface TargetLevels {
-  /** As in crm syntax: `NODE:`, `pattern:REGEX` or `attr:NAME=VALUE`. */
-  readonly target: string;
-  /** In the order in which they are tried, each with the devices that are used together. */
-  readonly levels: readonly (readonly string[])[];
-}
+import type { ServiceForm, TargetLevels } from "./schemas.ts";
 
 /** A resource that runs on several nodes. */
 export interface CloneForm {

@@ -2,7 +2,7 @@
 import type { Consequence } from "../../pacemaker/simulate/consequences.ts";
 import type { Outage } from "../../pacemaker/simulate/timetable.ts";
 import { spokenCount } from "../now/words.ts";
-import type { Price } from "./answers.ts";
+import type { Price } from "./schemas.ts";
 
 const MINUTE_MS = 60_000;
 /** So many names are read aloud; the rest is a number. */

@@ -1,6 +1,5 @@
-/** Describes what the routes for changes accept (lib/web/change/answers.ts). */
-import { list, optional, record, type Schema, text } from "../schema.ts";
-import type { CommandRequest, CommitRequest, PlanRequest, RunRequest } from "./answers.ts";
+/** What the routes for changes accept. */
+import { list, type Output, optional, record, text } from "../schema.ts";
 
 /** Larger configurations are edited on a node. */
 const MOST_CHARACTERS = 1_000_000;
@@ -10,21 +9,30 @@ export const names = (description: string) => list(text(), description);
 
 const command = text("As people type it: `crm resource stop db`");
 
-export const commandRequest: Schema<CommandRequest> = record<CommandRequest>({ command });
+/** POST /api/preview */
+export const commandRequest = record({ command });
 
-export const runRequest: Schema<RunRequest> = record<RunRequest>({
+/** POST /api/run */
+export const runRequest = record({
   command,
   plan: optional(text("The id of its preview: refuse it if it would do something else now")),
 });
 
-export const planRequest: Schema<PlanRequest> = record<PlanRequest>({
+/** POST /api/plan. What is missing is that of the present configuration. */
+export const planRequest = record({
   text: optional(configuration("The whole configuration, edited. Default: the present one")),
-  baseVersion: optional(text("The version that was edited. Default: the present one")),
+  baseVersion: optional(
+    text(
+      "The version that was edited; the edit is applied to the present one, which is the default",
+    ),
+  ),
   baseText: optional(configuration("The text that was edited, if its version is not the present")),
   commands: optional(names("Commands of crm that edit the text further")),
 });
+export type PlanRequest = Output<typeof planRequest>;
 
-export const commitRequest: Schema<CommitRequest> = record<CommitRequest>({
+/** POST /api/commit */
+export const commitRequest = record({
   text: configuration("The text of the plan"),
   id: text("The id of the plan"),
 });

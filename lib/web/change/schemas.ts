@@ -1,161 +1,187 @@
-/** Describes what the routes for changes return (lib/web/change/answers.ts). */
-import type { DifferenceLine } from "../difference.ts";
+/** What the routes for changes return. The screens "Change" and "What if" share the timetable. */
 import {
   byName,
   flag,
   list,
   number,
+  type Output,
   oneOf,
   optional,
   record,
   type Schema,
   text,
 } from "../schema.ts";
-import type { TimetableBar, TimetableRow, TimetableView } from "../timetable.ts";
-import type {
-  AgentAnswer,
-  AgentField,
-  ChangePlan,
-  CommandPreview,
-  CommandResult,
-  CommitAnswer,
-  ConfigurationAnswer,
-  EditProblem,
-  FormChoices,
-  NodeChange,
-  PlanAnswer,
-} from "./answers.ts";
-import type { Monitoring, ServiceForm, TargetLevels } from "./forms.ts";
 import { configuration, names } from "./requests.ts";
 
 const version = text("admin_epoch.epoch, such as 0.47");
 
+/** What a change costs, as sentences. */
 const price = {
   headline: text("What it costs, in one sentence"),
   detail: text("What else happens"),
   isInterrupting: flag("A running service is interrupted"),
 };
+export type Price = Pick<CommandPreview, keyof typeof price>;
 
-export const timetableSchema: Schema<TimetableView> = record<TimetableView>({
-  rows: list(
-    record<TimetableRow>({
-      id: text(),
-      name: text("The resource, or the node that is fenced"),
-      where: text(),
-      mark: oneOf({ started: "", stopped: "", moved: "", restarted: "", off: "" }),
-      verb: text(),
-      bars: list(
-        record<TimetableBar>({
-          kind: oneOf({ wait: "", stop: "", start: "" }),
-          label: text(),
-          beginMs: number("Milliseconds since the beginning"),
-          endMs: number(),
-        }),
-      ),
-      away: text("How long the service is down"),
-    }),
-  ),
+const timetableBar = record({
+  kind: oneOf({ wait: "for a failure to be noticed, or for fencing", stop: "", start: "" }),
+  label: text(),
+  beginMs: number("Milliseconds since the beginning"),
+  endMs: number(),
+});
+export type TimetableBar = Output<typeof timetableBar>;
+
+const timetableRow = record({
+  id: text(),
+  name: text("The resource, or the node that is fenced"),
+  where: text("Such as `server8 → server7`"),
+  mark: oneOf({ started: "", stopped: "", moved: "", restarted: "", off: "" }),
+  verb: text("Such as `moves`"),
+  bars: list(timetableBar),
+  away: text("How long the service is down"),
+});
+export type TimetableRow = Output<typeof timetableRow>;
+
+export const timetableSchema = record({
+  rows: list(timetableRow),
   isComplete: flag("All steps have run before, so that their times are known"),
 });
+export type TimetableView = Output<typeof timetableSchema>;
 
-export const commandPreview: Schema<CommandPreview> = record<CommandPreview>({
+/** What a command would do, before it runs. */
+export const commandPreview = record({
   ...price,
-  command: text(),
+  command: text("As people type it"),
   label: text("What a button for it says"),
   id: text("For /api/run, which then refuses the command if it would do something else"),
   timetable: timetableSchema,
   notes: names("What else to know"),
   dangers: names("What can be lost by it"),
 });
+export type CommandPreview = Output<typeof commandPreview>;
 
-export const commandResult: Schema<CommandResult> = record<CommandResult>({
+/** What a command did. */
+export const commandResult = record({
   command: text(),
   exit: number("0 if it succeeded"),
   output: text(),
 });
+export type CommandResult = Output<typeof commandResult>;
 
-const monitoring = record<Monitoring>({ interval: text(), timeout: optional(text()) });
+/** How often a resource is checked. */
+const monitoring = record({ interval: text(), timeout: optional(text()) });
+export type Monitoring = Output<typeof monitoring>;
+
+/** A resource, as its form shows it. */
+const serviceForm = record({
+  id: text(),
+  agent: text("CLASS:PROVIDER:TYPE"),
+  parameters: byName(text()),
+  monitor: optional(monitoring),
+});
+export type ServiceForm = Output<typeof serviceForm>;
+
+/** How some nodes are fenced. */
+const targetLevels = record({
+  target: text("As in crm syntax: `NODE:`, `pattern:REGEX` or `attr:NAME=VALUE`"),
+  levels: list(names("Devices that are used together"), "In the order in which they are tried"),
+});
+export type TargetLevels = Output<typeof targetLevels>;
 
 const choices = {
-  services: list(
-    record<ServiceForm>({
-      id: text(),
-      agent: text("CLASS:PROVIDER:TYPE"),
-      parameters: byName(text()),
-      monitor: optional(monitoring),
-    }),
-  ),
+  services: list(serviceForm),
   resources: names("All services, groups and clones"),
   nodes: names("The nodes of the cluster"),
   groupable: names("Services that are in no group, clone or bundle"),
   clonable: names("The same, and groups that are in no clone"),
   fenceDevices: names("All fence devices"),
   fenceTargets: names("Nodes of the cluster and remote ones"),
-  fencingLevels: list(
-    record<TargetLevels>({
-      target: text("As in crm syntax: `NODE:`, `pattern:REGEX` or `attr:NAME=VALUE`"),
-      levels: list(names("Devices that are used together"), "In the order in which they are tried"),
-    }),
-  ),
+  fencingLevels: list(targetLevels),
 };
 
-export const configurationAnswer: Schema<ConfigurationAnswer> = record<ConfigurationAnswer>({
+/** GET /api/configuration */
+export const configurationAnswer = record({
   version,
   text: configuration("In crm syntax. Asterisks stand for passwords"),
   restored: optional(configuration("The earlier version, if one was asked for")),
   ...choices,
 });
+export type ConfigurationAnswer = Output<typeof configurationAnswer>;
 
-const plan = record<ChangePlan>({
+/** A resource that starts, stops or moves. */
+const nodeChange = record({
+  resource: text(),
+  from: optional(text("Missing if it is not running")),
+  to: optional(text("Missing if it will not be running")),
+});
+export type NodeChange = Output<typeof nodeChange>;
+
+/** What a configuration would cause. */
+const plan = record({
   ...price,
   id: text("For the commit, which is refused if anything is different then"),
   timetable: timetableSchema,
-  nodeChanges: list(
-    record<NodeChange>({ resource: text(), from: optional(text()), to: optional(text()) }),
-  ),
+  nodeChanges: list(nodeChange),
   staying: names("Resources that stay as they are"),
   notes: names("What else to know"),
 });
+export type ChangePlan = Output<typeof plan>;
 
-export const differenceLine: Schema<DifferenceLine> = record<DifferenceLine>({
+export const differenceLine = record({
   mark: oneOf({ "-": "removed", "+": "new", " ": "" }),
   text: text(),
 });
+export type DifferenceLine = Output<typeof differenceLine>;
 
-export const planAnswer: Schema<PlanAnswer> = record<PlanAnswer>({
-  base: record<PlanAnswer["base"]>({ version, text: configuration("What was edited") }),
+/** What the checks have to say about an edit. */
+const editProblem = record({
+  level: oneOf({ error: "prevents the commit", warning: "", info: "" }),
+  text: text("The edited text as crm writes it"),
+  line: optional(number("The line of the edited text")),
+});
+export type EditProblem = Output<typeof editProblem>;
+
+/** What the forms offer. */
+const formChoices = record(choices, "What the edited text has");
+export type FormChoices = Output<typeof formChoices>;
+
+/** The answer to POST /api/plan */
+export const planAnswer = record({
+  base: record({ version, text: configuration("What was edited") }),
   text: configuration("The edited text as crm writes it"),
   draft: configuration("The same without any password"),
   difference: list(differenceLine),
-  problems: list(
-    record<EditProblem>({
-      level: oneOf({ error: "prevents the commit", warning: "", info: "" }),
-      text: text(),
-      line: optional(number("The line of the edited text")),
-    }),
-  ),
-  choices: optional(record<FormChoices>(choices, "What the edited text has")),
+  problems: list(editProblem),
+  choices: optional(formChoices),
+  // Missing if errors prevent a commit.
   plan: optional(plan),
 });
+export type PlanAnswer = Output<typeof planAnswer>;
 
-export const commitAnswer: Schema<CommitAnswer> = record<CommitAnswer>({ version });
+/** The answer to POST /api/commit */
+export const commitAnswer = record({ version });
+export type CommitAnswer = Output<typeof commitAnswer>;
 
 export const agentList: Schema<readonly string[]> = names("CLASS:PROVIDER:TYPE");
 
-export const agentAnswer: Schema<AgentAnswer> = record<AgentAnswer>({
+/** A parameter of an agent, as a form shows it. */
+const agentField = record({
   name: text(),
   about: text(),
   description: text(),
-  parameters: list(
-    record<AgentField>({
-      name: text(),
-      about: text(),
-      description: text(),
-      isNeeded: flag(),
-      isSecret: flag("Its value is never shown"),
-      initial: text("The value if none is given"),
-      choices: optional(names("The only values that it can have")),
-    }),
-  ),
+  isNeeded: flag(),
+  isSecret: flag("Its value is never shown"),
+  initial: text("The value if none is given"),
+  choices: optional(names("The only values that it can have")),
+});
+export type AgentField = Output<typeof agentField>;
+
+/** GET /api/agents/NAME */
+export const agentAnswer = record({
+  name: text(),
+  about: text(),
+  description: text(),
+  parameters: list(agentField),
   monitor: optional(monitoring),
 });
+export type AgentAnswer = Output<typeof agentAnswer>;

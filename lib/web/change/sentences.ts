@@ -1,5 +1,5 @@
 /** The first lines of the screen "Change": where the change stands, in sentences that a tired person can read aloud. */
-import type { PlanAnswer } from "./answers.ts";
+import type { PlanAnswer } from "./schemas.ts";
 
 export interface ChangeHeadline {
   /** What this is about, in small letters above the headline. */

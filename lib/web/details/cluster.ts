@@ -1,8 +1,9 @@
 /** Collects what applies to the cluster as a whole: its maintenance, and its tickets. */
+
 import { attr } from "../../base/xml/node.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
-import type { ClusterDetails, TicketDetails } from "./answers.ts";
 import { namedBy } from "./resource.ts";
+import type { ClusterDetails, TicketDetails } from "./schemas.ts";
 
 /** booth writes these with each ticket that it manages. */
 const BOOTH_ATTRIBUTES = ["booth-cfg-name", "owner", "term"];

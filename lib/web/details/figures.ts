@@ -1,5 +1,5 @@
 /** Sorts dependencies into figures that can be drawn one by one, and says them in words. */
-import type { Dependency } from "./answers.ts";
+import type { Dependency } from "./schemas.ts";
 
 /** All that one resource has to do with another. */
 export interface Arrow {

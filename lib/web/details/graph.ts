@@ -1,4 +1,5 @@
 /** How resources depend on each other: orders and colocations as arrows between groups, clones, bundles and single services. */
+
 import { INFINITY } from "../../base/score.ts";
 import { type ConfiguredService, configuredServices } from "../../check/mistakes/service.ts";
 import { type ColocationTie, Firmness, type StartTie, Ties } from "../../check/mistakes/ties.ts";
@@ -7,7 +8,7 @@ import { openPlan } from "../../pacemaker/scheduler/open-plan.ts";
 import { variants } from "../../pacemaker/scheduler/variant/variants.ts";
 import { Role } from "../../pacemaker/status/roles.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
-import type { Dependency, DependencyGraph } from "./answers.ts";
+import type { Dependency, DependencyGraph } from "./schemas.ts";
 
 const topOf = (services: readonly ConfiguredService[]): string => services[0]?.top ?? "";
 

@@ -1,7 +1,8 @@
 /** Collects the attributes of a node. */
+
 import { attr, childrenOf, idOf } from "../../base/xml/node.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
-import type { NodeDetails, ShownSetting } from "./answers.ts";
+import type { NodeDetails, ShownSetting } from "./schemas.ts";
 import { descriptionOf, settingsIn } from "./settings.ts";
 
 function transientAttributes({ cib }: ClusterStatus, node: NodeState): readonly ShownSetting[] {

@@ -1,11 +1,12 @@
 /** Collects how a resource is configured. */
+
 import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import type { Cib, Constraint, Resource } from "../../pacemaker/cib/model.ts";
 import { posixPattern } from "../../pacemaker/scheduler/constraints/location.ts";
 import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
-import type { OperationDetails, ResourceDetails } from "./answers.ts";
 import { type ResourceFamily, resourceCommands } from "./resource-commands.ts";
+import type { OperationDetails, ResourceDetails } from "./schemas.ts";
 import { descriptionOf, settingsIn } from "./settings.ts";
 
 function membersOf(resource: Resource): readonly Resource[] {

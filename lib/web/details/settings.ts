@@ -1,8 +1,9 @@
 /** Reads sets of parameters and attributes for people, from a CIB whose secrets are masked. */
+
 import { maskParameter } from "../../base/secrets.ts";
 import { attr, child, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import type { Cib } from "../../pacemaker/cib/model.ts";
-import type { ShownSetting } from "./answers.ts";
+import type { ShownSetting } from "./schemas.ts";
 
 /** Returns the element that this one refers to, or itself. */
 function resolved(cib: Cib, el: XmlElement): XmlElement {

@@ -1,7 +1,7 @@
 /** Everything that follows from the recorded entries, whatever part of it a page shows. */
 import type { NodeNaming } from "../../pacemaker/history/changes.ts";
 import type { HistoryEntry } from "../../pacemaker/history/record.ts";
-import type { NodeCondition } from "../snapshot.ts";
+import type { NodeCondition } from "../now/snapshot-schema.ts";
 import { type Incident, incidentsOf } from "./marks.ts";
 import { nodeTimes, withoutMinorities } from "./nodes.ts";
 import type { PresentCluster } from "./present.ts";

@@ -1,11 +1,13 @@
 /** The events above the line of time: what a person did, and what went wrong. What belongs together is one event. */
+
 import { listText } from "../../base/list-text.ts";
 import type { NodeNaming } from "../../pacemaker/history/changes.ts";
 import type { HistoryEntry } from "../../pacemaker/history/record.ts";
 import { isExpected, sentenceOf } from "../../pacemaker/history/sentences.ts";
 import { START_MS } from "../now/moments.ts";
 import { deedText, isByHand, nodeSettings } from "./by-hand.ts";
-import { type HistoryMark, type TimeMark, withRoom } from "./time-marks.ts";
+import type { TimeMark } from "./schemas.ts";
+import { type HistoryMark, withRoom } from "./time-marks.ts";
 
 /** An event, with the entries that belong to it. The first of them names it. */
 export interface Incident {

@@ -1,7 +1,7 @@
 /** What each node was able to do, and when, from what the managers have recorded. */
 import type { NodeNaming } from "../../pacemaker/history/changes.ts";
 import type { HistoryEntry, MembersEntry } from "../../pacemaker/history/record.ts";
-import type { NodeCondition } from "../snapshot.ts";
+import type { NodeCondition } from "../now/snapshot-schema.ts";
 import { isByHand, nodeSettings } from "./by-hand.ts";
 import { type Clue, combined, type Stretch, stretchesFrom } from "./stretches.ts";
 

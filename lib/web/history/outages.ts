@@ -1,5 +1,5 @@
 /** How long services were away. */
-import type { ServiceState } from "./lanes.ts";
+import type { ServiceState } from "./schemas.ts";
 import type { ServiceTimes } from "./services.ts";
 import { combined, type Stretch, type TimeRange } from "./stretches.ts";
 

@@ -6,8 +6,8 @@ import type {
   PrimitiveView,
   ResourceView,
 } from "../../pacemaker/view/cluster.ts";
-import type { NodeCondition } from "../snapshot.ts";
-import type { ServiceState } from "./lanes.ts";
+import type { NodeCondition } from "../now/snapshot-schema.ts";
+import type { ServiceState } from "./schemas.ts";
 import type { PresentServices } from "./services.ts";
 
 export interface PresentResource {

@@ -1,13 +1,14 @@
 /** What the cluster did after an event, step by step, and which services were down meanwhile. */
+
 import { listText } from "../../base/list-text.ts";
 import { isEndOf } from "../../pacemaker/history/plans.ts";
 import type { HistoryEntry, PlanEntry } from "../../pacemaker/history/record.ts";
 import { secondsText, sentenceOf } from "../../pacemaker/history/sentences.ts";
 import { isByHand } from "./by-hand.ts";
 import type { Chronology } from "./chronology.ts";
-import type { StoryStep } from "./event.ts";
 import { type Incident, incidentText } from "./marks.ts";
 import { outages, type ServiceOutage } from "./outages.ts";
+import type { StoryStep } from "./schemas.ts";
 
 /** How long the cluster can take before it makes a plan: it may wait for a fence device. */
 const START_MS = 15_000;

@@ -1,20 +1,29 @@
-/** Describes the answers of the routes for the history, for the documentation of the API. */
+/** The answers of the routes for the history: the timeline, one event, and the versions of the configuration. */
 import { differenceLine } from "../change/schemas.ts";
+import type { NodeCondition } from "../now/snapshot-schema.ts";
 import { nodeConditions, time } from "../now/snapshot-schema.ts";
-import { list, number, oneOf, optional, record, type Schema, text } from "../schema.ts";
-import type { NodeCondition } from "../snapshot.ts";
-import type { EventDetail, StoryStep, VersionChange, VersionRow, VersionText } from "./event.ts";
-import type { Lane, LaneLine, ServiceState, Timeline } from "./lanes.ts";
-import type { Stretch } from "./stretches.ts";
-import type { HistoryMark, TimeMark } from "./time-marks.ts";
+import {
+  list,
+  number,
+  type Output,
+  oneOf,
+  optional,
+  record,
+  type Schema,
+  text,
+} from "../schema.ts";
 
 const configurationVersion = () => text("admin_epoch.epoch, such as 0.47");
 const LONGEST_TEXT = 4_000_000;
 
-const laneLine = record<LaneLine>({
+/** What a service did on a node. */
+export type ServiceState = "off" | "started" | "replica" | "promoted" | "failed" | "lost";
+
+/** What a lane shows for one node. */
+const laneLine = record({
   node: text(),
   stretches: list(
-    record<Stretch<ServiceState | NodeCondition>>({
+    record({
       from: time(),
       to: time(),
       state: oneOf<ServiceState | NodeCondition>({
@@ -30,11 +39,13 @@ const laneLine = record<LaneLine>({
     "Each begins where the one before it ends, or later",
   ),
 });
+export type LaneLine = Output<typeof laneLine>;
 
-const timeMark = record<TimeMark>({
+/** A mark above the line of time. */
+const timeMark = record({
   id: text("For /api/history/event"),
   at: time(),
-  mark: oneOf<HistoryMark>({
+  mark: oneOf({
     off: "fenced",
     silent: "lost",
     failed: "",
@@ -50,8 +61,17 @@ const timeMark = record<TimeMark>({
   count: number("How many events it stands for"),
   until: time(),
 });
+export type TimeMark = Output<typeof timeMark>;
 
-export const timelineSchema: Schema<Timeline> = record<Timeline>({
+const lane = record({
+  id: text("The resource; empty for the nodes"),
+  about: text(),
+  lines: list(laneLine),
+  text: text("The same in words", LONGEST_TEXT),
+});
+export type Lane = Output<typeof lane>;
+
+export const timelineSchema = record({
   from: time(),
   to: time(),
   now: time(),
@@ -60,44 +80,43 @@ export const timelineSchema: Schema<Timeline> = record<Timeline>({
   headline: text("What happened, in one sentence"),
   notes: list(text(), "What can be missing or wrong"),
   nodes: list(text()),
-  lanes: list(
-    record<Lane>({
-      id: text("The resource; empty for the nodes"),
-      about: text(),
-      lines: list(laneLine),
-      text: text("The same in words", LONGEST_TEXT),
-    }),
-  ),
+  lanes: list(lane),
   marks: list(timeMark),
 });
+export type Timeline = Output<typeof timelineSchema>;
 
-export const versionChange: Schema<VersionChange> = record<VersionChange>({
+/** A change of the configuration: its versions, and what is different. */
+export const versionChange = record({
   before: configurationVersion(),
   after: configurationVersion(),
   lines: list(differenceLine),
   words: list(text(), "The same in words"),
 });
+export type VersionChange = Output<typeof versionChange>;
 
-export const eventDetail: Schema<EventDetail> = record<EventDetail>({
+const storyStep = record({ after: number("Milliseconds since the event"), text: text() });
+export type StoryStep = Output<typeof storyStep>;
+
+export const eventDetail = record({
   id: text(),
   at: time(),
   title: text(),
-  steps: list(
-    record<StoryStep>({ after: number("Milliseconds since the event"), text: text() }),
-    "What the cluster did",
-  ),
+  steps: list(storyStep, "What the cluster did"),
   change: optional(versionChange),
   trouble: optional(text("Why the diff cannot be shown")),
   changesSince: number("How often the configuration was changed since then"),
   current: text("The version now"),
   commands: list(text(), "Commands that show the same"),
 });
+export type EventDetail = Output<typeof eventDetail>;
 
-export const versionList: Schema<readonly VersionRow[]> = list(
-  record<VersionRow>({ version: configurationVersion(), at: time(), text: text() }),
-);
+const versionRow = record({ version: configurationVersion(), at: time(), text: text() });
+export type VersionRow = Output<typeof versionRow>;
 
-export const versionText: Schema<VersionText> = record<VersionText>({
+export const versionList: Schema<readonly VersionRow[]> = list(versionRow);
+
+/** A whole version, in crm syntax. */
+export const versionText = record({
   version: configurationVersion(),
   at: time(),
   user: text("Who made it"),
@@ -105,3 +124,4 @@ export const versionText: Schema<VersionText> = record<VersionText>({
   node: text("On which node"),
   text: text("In crm syntax. Asterisks stand for passwords", LONGEST_TEXT),
 });
+export type VersionText = Output<typeof versionText>;

@@ -2,7 +2,7 @@
 import type { HistoryEntry, OperationEntry } from "../../pacemaker/history/record.ts";
 import { isExpected } from "../../pacemaker/history/sentences.ts";
 import { withoutInstance } from "../../pacemaker/status/tree.ts";
-import type { ServiceState } from "./lanes.ts";
+import type { ServiceState } from "./schemas.ts";
 import { type Clue, joined, type Stretch, stretchesFrom } from "./stretches.ts";
 
 /** What runs now: for each primitive, the nodes on which it does something. */

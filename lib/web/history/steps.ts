@@ -1,5 +1,5 @@
 /** Where a service went from one node to another: the upright parts of its line. */
-import type { LaneLine } from "./lanes.ts";
+import type { LaneLine } from "./schemas.ts";
 
 export interface LaneStep {
   readonly at: number;

@@ -1,23 +1,12 @@
 /** The marks above the line of time, without what it takes to find them: the page uses this too. */
+import type { TimeMark } from "./schemas.ts";
 
 /** What a mark stands for, the most important first; lib/web/page has a shape for each. */
-export const MARKS = [
+const MARKS: readonly HistoryMark[] = [
   ...(["off", "silent", "failed", "no-quorum"] as const),
   ...(["standby", "back", "changed", "left", "joined", "quorum"] as const),
 ];
-export type HistoryMark = (typeof MARKS)[number];
-
-/** A mark above the line of time. */
-export interface TimeMark {
-  readonly id: string;
-  readonly at: number;
-  readonly mark: HistoryMark;
-  readonly text: string;
-  /** How many events it stands for, where there is no room for each. */
-  readonly count: number;
-  /** When the last of them was. */
-  readonly until: number;
-}
+export type HistoryMark = TimeMark["mark"];
 
 /** Returns the marks that have room if each needs this much time. The most important event stands for its neighbours. */
 export function withRoom(marks: readonly TimeMark[], room: number): readonly TimeMark[] {

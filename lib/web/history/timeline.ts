@@ -1,11 +1,12 @@
 /** Puts the line of time together from the history of the cluster. */
+
 import { listText } from "../../base/list-text.ts";
 import { type HistoryQuestion, isAnswer } from "../../pacemaker/history/timeline.ts";
-import type { NodeCondition } from "../snapshot.ts";
+import type { NodeCondition } from "../now/snapshot-schema.ts";
 import type { Chronology } from "./chronology.ts";
 import { historyHeadline } from "./headline.ts";
-import type { Lane, LaneLine, ServiceState, Timeline } from "./lanes.ts";
 import { type Incident, marksOf } from "./marks.ts";
+import type { Lane, LaneLine, ServiceState, Timeline } from "./schemas.ts";
 import { clipped, coarser, combined, type Stretch, type TimeRange, untilNow } from "./stretches.ts";
 
 /** How fine the lines are: parts of the whole width. */

@@ -1,38 +1,9 @@
 /** The cluster's log as the page gets it: the lines of all nodes in one sequence. */
+import type { LogLine } from "./schema.ts";
 
 /** The most important first. */
-export const SEVERITIES = ["error", "warning", "notice", "info", "debug"] as const;
-export type LogSeverity = (typeof SEVERITIES)[number];
-
-export interface LogLine {
-  /** Counts the lines as they arrived. */
-  readonly id: number;
-  /** By the cluster's clock, in epoch milliseconds. */
-  readonly at: number;
-  readonly node: string;
-  readonly severity: LogSeverity;
-  /** What wrote it: "TOTEM", "pacemakerd", … */
-  readonly source: string;
-  readonly text: string;
-}
-
-/** A node whose log is missing, and how to see it. */
-export interface MissingLog {
-  readonly node: string;
-  readonly reason: string;
-  readonly command: string;
-}
-
-export interface LogAnswer {
-  /** The newest last. */
-  readonly lines: readonly LogLine[];
-  readonly nodes: readonly string[];
-  readonly missing: readonly MissingLog[];
-  /** Seconds east of UTC. */
-  readonly offset: number;
-  /** The highest id; the next question names it. */
-  readonly last: number;
-}
+export const SEVERITIES: readonly LogSeverity[] = ["error", "warning", "notice", "info", "debug"];
+export type LogSeverity = LogLine["severity"];
 
 /** Selects lines. What is undefined selects all. */
 export interface LogFilter {

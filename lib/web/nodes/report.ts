@@ -3,33 +3,10 @@
 import { countText } from "../../base/count-text.ts";
 import { listText } from "../../base/list-text.ts";
 import { commandText } from "../../base/suggested-command.ts";
+import type { Advice, NodeRow } from "../now/snapshot-schema.ts";
 import { capital, numberWord, subject } from "../now/words.ts";
-import { type RingFacts, type RingNode, ringNetworks } from "../ring.ts";
-import type { Advice, Concern, NodeRow } from "../snapshot.ts";
-
-export interface NodeLine extends NodeRow {
-  /** Undefined for nodes outside the ring, such as remote ones. */
-  readonly ring?: RingNode;
-  readonly choices: readonly Advice[];
-}
-
-export interface NodesReport {
-  readonly headline: string;
-  readonly detail: string;
-  readonly nodes: readonly NodeLine[];
-  /** Undefined if corosync has never answered, or not to this user. */
-  readonly ring?: Pick<RingFacts, "quorum" | "counters">;
-}
-
-/** What `quorate check` says. */
-export interface CheckAnswer {
-  readonly headline: string;
-  readonly concerns: readonly Concern[];
-  /** Which hosts could not be asked, and why. */
-  readonly unchecked?: string;
-  /** The version of Quorate, by node. */
-  readonly versions: Readonly<Record<string, string>>;
-}
+import { type RingFacts, ringNetworks } from "../ring.ts";
+import type { NodesReport } from "./schemas.ts";
 
 function choicesFor({ id, condition }: NodeRow): readonly Advice[] {
   switch (condition) {

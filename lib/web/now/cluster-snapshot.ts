@@ -6,7 +6,6 @@ import { possibleNodes } from "../../pacemaker/explain/possible-nodes.ts";
 import type { HistoryEntry } from "../../pacemaker/history/record.ts";
 import { protocolState } from "../../pacemaker/status/programs.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
-import type { ClusterRow, Concern, NodeRow, ResourceRow, Snapshot } from "../snapshot.ts";
 import { findingConcern } from "./finding-concerns.ts";
 import { headlineOf, silentHeadline } from "./headline.ts";
 import { momentsOf } from "./moments.ts";
@@ -16,6 +15,7 @@ import { nodeRow, pastOf, shownNodes } from "./node-rows.ts";
 import { failureConcerns, resourceConcerns } from "./resource-concerns.ts";
 import { resourceRows } from "./resource-rows.ts";
 import type { Situation } from "./situation.ts";
+import type { ClusterRow, Concern, NodeRow, ResourceRow, Snapshot } from "./snapshot-schema.ts";
 
 const MINUTE_MS = 60_000;
 /** How long the page shows where a resource came from. */

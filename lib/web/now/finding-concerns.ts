@@ -1,4 +1,5 @@
 /** Findings of `quorate check` in the form in which the page shows what needs a person. */
+
 import {
   type CheckFinding,
   commandText,
@@ -6,7 +7,7 @@ import {
   titleOf,
   withheldText,
 } from "../../check/finding.ts";
-import type { Advice, Concern } from "../snapshot.ts";
+import type { Advice, Concern } from "./snapshot-schema.ts";
 
 /** The note has all that a person must know, also for programs that show nothing else. */
 function adviceFor(remedy: RemedyCommand): Advice {

@@ -2,10 +2,10 @@
  * The first line of the page: one sentence that a tired person can read aloud. If there is more to say, the worst comes first, and the
  * rest follows in the detail.
  */
+
 import { listText } from "../../base/list-text.ts";
 import type { NoQuorumPolicy } from "../../pacemaker/status/options.ts";
 import { ageText, ago } from "../ages.ts";
-import type { ClusterRow, Concern, NodeRow, ResourceRow } from "../snapshot.ts";
 import {
   isRunning,
   namesOf,
@@ -14,6 +14,7 @@ import {
   type Situation,
   serviceStates,
 } from "./situation.ts";
+import type { ClusterRow, Concern, NodeRow, ResourceRow } from "./snapshot-schema.ts";
 import { capital, numberWord, opening, subject } from "./words.ts";
 
 export type Headline = Pick<ClusterRow, "headline" | "detail" | "brief">;

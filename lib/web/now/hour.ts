@@ -1,5 +1,5 @@
 /** Where the events of the last hour are on their line, and where there is room for their texts. */
-import type { Moment } from "../snapshot.ts";
+import type { Moment } from "./snapshot-schema.ts";
 
 export interface PlacedMoment {
   readonly moment: Moment;

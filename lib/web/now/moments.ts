@@ -1,4 +1,5 @@
 /** What happened lately, a few words for each event. What belongs together is one event: a lost node, its fencing, and the takeover. */
+
 import { listText } from "../../base/list-text.ts";
 import { changesInWords, type NodeNaming } from "../../pacemaker/history/changes.ts";
 import type {
@@ -14,8 +15,8 @@ import { isExpected } from "../../pacemaker/history/sentences.ts";
 import { parseRecorded } from "../../pacemaker/history/versions.ts";
 import { withoutInstance } from "../../pacemaker/status/tree.ts";
 import { deedText } from "../history/by-hand.ts";
-import type { Moment } from "../snapshot.ts";
 import { movesOf } from "./moves.ts";
+import type { Moment } from "./snapshot-schema.ts";
 import { numberWord, opening } from "./words.ts";
 
 /** Changes by the same person within this time are one event, and so is a fencing with the takeover that follows. */

@@ -1,11 +1,12 @@
 /** Nodes that need a person: those that are lost or off, and those that somebody has set aside. */
+
 import { commandText } from "../../base/suggested-command.ts";
 import { confirmOff, nodeRemedies } from "../../pacemaker/explain/remedies.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
 import { ageText, ago, clockAt } from "../ages.ts";
-import type { Advice, Concern, NodeRow } from "../snapshot.ts";
 import { adviceOf } from "../why/options.ts";
 import type { NodePast } from "./node-rows.ts";
+import type { Advice, Concern, NodeRow } from "./snapshot-schema.ts";
 
 /** A node with its column and what happened to it. */
 export interface NodeFacts {

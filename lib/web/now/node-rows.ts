@@ -1,8 +1,9 @@
 /** The columns of the board: what each node can do, and since when. */
+
 import type { HistoryEntry } from "../../pacemaker/history/record.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
 import { isBundled } from "../../pacemaker/status/tree.ts";
-import type { NodeCondition, NodeRow } from "../snapshot.ts";
+import type { NodeCondition, NodeRow } from "./snapshot-schema.ts";
 
 /** What the history knows about a node: when something last happened to it. Undefined if it never did. */
 export interface NodePast {

@@ -1,11 +1,12 @@
 /** What would happen if a node died now. On a quiet night, this is what there is to know. */
+
 import { listText } from "../../base/list-text.ts";
 import { type Consequence, consequences } from "../../pacemaker/simulate/consequences.ts";
 import { inject } from "../../pacemaker/simulate/inject.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf, rootOf, withoutInstance } from "../../pacemaker/status/tree.ts";
 import { ageText } from "../ages.ts";
-import type { Outlook } from "../snapshot.ts";
+import type { Outlook } from "./snapshot-schema.ts";
 
 /** Each prediction is a schedule of its own. */
 const MOST_NODES = 8;

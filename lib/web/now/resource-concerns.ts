@@ -1,4 +1,5 @@
 /** Resources that need a person: those that have failed, and those that do not run for another reason. */
+
 import { listText } from "../../base/list-text.ts";
 import { commandText } from "../../base/suggested-command.ts";
 import { constraintScore, explainResources } from "../../pacemaker/explain/explain.ts";
@@ -9,10 +10,10 @@ import { scheduleStatus } from "../../pacemaker/scheduler/schedule.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
 import { clockAt } from "../ages.ts";
-import type { CellCondition, Concern, ResourceRow } from "../snapshot.ts";
 import { adviceOf } from "../why/options.ts";
 import { hasFailed } from "./resource-rows.ts";
 import { idleDevices, isRunning, type Situation, serviceStates } from "./situation.ts";
+import type { CellCondition, Concern, ResourceRow } from "./snapshot-schema.ts";
 import { capitalised } from "./words.ts";
 
 interface Failure {

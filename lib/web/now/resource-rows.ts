@@ -1,4 +1,5 @@
 /** The lines of the board: what each resource does on each node. They have the sequence of the configuration, so that they never jump. */
+
 import { attr, childrenOf } from "../../base/xml/node.ts";
 import type { Clone, Group, Primitive, Resource } from "../../pacemaker/cib/model.ts";
 import type { PossibleNodes } from "../../pacemaker/explain/possible-nodes.ts";
@@ -12,7 +13,7 @@ import type {
 } from "../../pacemaker/status/state.ts";
 import { isActive, leavesOf, topOf } from "../../pacemaker/status/tree.ts";
 import { roleLimit } from "../../pacemaker/view/resource-builder.ts";
-import type { CellCondition, ResourceRow } from "../snapshot.ts";
+import type { CellCondition, ResourceRow } from "./snapshot-schema.ts";
 
 export interface RowFacts {
   readonly status: ClusterStatus;

@@ -1,8 +1,9 @@
 /** What the headline and the concerns look at: the board, and what the cluster is allowed to do. */
+
 import type { TicketWait } from "../../check/services.ts";
 import type { NoQuorumPolicy } from "../../pacemaker/status/options.ts";
-import type { CellCondition, NodeRow, ResourceRow } from "../snapshot.ts";
 import type { NodePast } from "./node-rows.ts";
+import type { CellCondition, NodeRow, ResourceRow } from "./snapshot-schema.ts";
 
 export interface Situation {
   readonly nodes: readonly NodeRow[];

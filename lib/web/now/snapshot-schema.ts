@@ -1,27 +1,15 @@
-/** Describes the state at a glance (lib/web/snapshot.ts) for the documentation of the API. */
-import { flag, list, number, oneOf, optional, record, type Schema, text } from "../schema.ts";
-import type {
-  Advice,
-  CellCondition,
-  ClusterRow,
-  Concern,
-  Moment,
-  NodeCondition,
-  NodeRow,
-  Outlook,
-  ResourceRow,
-  Snapshot,
-} from "../snapshot.ts";
+/** What the web UI shows at a glance, in the order in which it shows it. Texts can contain times too: lib/web/ages.ts. */
+import { flag, list, number, type Output, oneOf, optional, record, text } from "../schema.ts";
 
 export const time = () => number("Milliseconds since 1970, by the cluster's clock");
 
-const links = record<NonNullable<ClusterRow["links"]>>({
+const links = record({
   good: number(),
   total: number(),
   latencyMs: list(number()),
 });
 
-const cluster = record<ClusterRow>({
+const cluster = record({
   name: text(),
   headline: text("The state in one sentence"),
   detail: text("What to add to it"),
@@ -33,14 +21,15 @@ const cluster = record<ClusterRow>({
   changedAt: optional(time()),
   isQuorate: flag(),
   votes: list(flag(), "For each node whether its vote is present"),
-  votesNeeded: optional(number("How many votes have the quorum")),
+  votesNeeded: optional(number("How many votes have the quorum; missing if that is not known")),
   controller: optional(text("The node that decides")),
   links: optional(links),
-  fencing: record<ClusterRow["fencing"]>({ isEnabled: flag(), good: number(), total: number() }),
+  fencing: record({ isEnabled: flag(), good: number(), total: number() }),
 });
+export type ClusterRow = Output<typeof cluster>;
 
 /** All conditions of a node, with what is not obvious about them. */
-export const nodeConditions: Readonly<Record<NodeCondition, string>> = {
+export const nodeConditions = {
   online: "",
   standby: "",
   maintenance: "",
@@ -50,17 +39,19 @@ export const nodeConditions: Readonly<Record<NodeCondition, string>> = {
   off: "fenced, so it is certain to be off",
   silent: "disappeared, and is not fenced yet",
 };
+export type NodeCondition = keyof typeof nodeConditions;
 
 export const nodeFields = {
   id: text("Its name"),
   condition: oneOf(nodeConditions),
   isController: flag(),
-  isVoter: flag("It has a vote"),
+  isVoter: flag("It has a vote; remote and guest nodes have none"),
   running: number("How many resources run there"),
   since: optional(time()),
 };
 
-const cell = oneOf<CellCondition>({
+/** What a resource does on one node. */
+const cell = oneOf({
   started: "",
   promoted: "",
   unpromoted: "",
@@ -72,32 +63,37 @@ const cell = oneOf<CellCondition>({
   "stopped-by-hand": "",
   "can-run": "",
   "cannot-run": "",
-  closed: "the node is off or stopped",
+  closed: "the node is off, stopped or in standby",
 });
+export type CellCondition = Output<typeof cell>;
 
-const resource = record<ResourceRow>({
-  id: text(),
-  kind: oneOf<ResourceRow["kind"]>({ primitive: "", group: "", clone: "", bundle: "" }),
+const resource = record({
+  id: text("Unique among the rows, and the name that commands understand"),
+  kind: oneOf({ primitive: "", group: "", clone: "", bundle: "" }),
   parent: optional(text("The group that it is a part of")),
-  section: oneOf<ResourceRow["section"]>({ services: "", everywhere: "", fencing: "" }),
+  section: oneOf({ services: "", everywhere: "", fencing: "" }),
   about: text("Its address, its directory, or its agent"),
-  cells: list(cell, "What it does on each node, in the order of the nodes"),
+  cells: list(cell, "What it does on each node, in the order of the nodes; empty for a group"),
   since: optional(time()),
   cameFrom: optional(text("The node that it moved away from a short time ago")),
 });
+export type ResourceRow = Output<typeof resource>;
 
-export const adviceSchema: Schema<Advice> = record<Advice>({
+/** A command that helps, and what to know before. */
+export const adviceSchema = record({
   command: optional(text()),
   note: optional(text()),
   isTemplate: optional(flag("The command needs data of the site")),
   danger: optional(text("When the command may be used, and what it can destroy")),
 });
+export type Advice = Output<typeof adviceSchema>;
 
-export const concernSchema: Schema<Concern> = record<Concern>({
+/** Something that needs a person. */
+export const concernSchema = record({
   id: text(),
   finding: optional(text("The id of this kind of finding in `quorate check`")),
   subjects: optional(list(text())),
-  mark: oneOf<Concern["mark"]>({
+  mark: oneOf({
     failed: "",
     blocked: "",
     off: "",
@@ -111,11 +107,13 @@ export const concernSchema: Schema<Concern> = record<Concern>({
   source: optional(text("Which operation said that, where and when")),
   advice: list(adviceSchema),
 });
+export type Concern = Output<typeof concernSchema>;
 
-const moment = record<Moment>({
+/** Something that happened in the last hour. */
+const moment = record({
   id: text(),
   at: time(),
-  mark: oneOf<Moment["mark"]>({
+  mark: oneOf({
     failed: "",
     off: "",
     silent: "",
@@ -126,18 +124,25 @@ const moment = record<Moment>({
   }),
   text: text(),
 });
+export type Moment = Output<typeof moment>;
 
-const outlook = record<Outlook>({
+/** What happens if a node dies, as the scheduler predicts it. */
+const outlook = record({
   id: text("A node"),
   text: text("What would happen if it died now"),
   isSafe: flag("All services would run elsewhere"),
 });
+export type Outlook = Output<typeof outlook>;
 
-export const snapshotSchema: Schema<Snapshot> = record<Snapshot>({
+const nodeRow = record(nodeFields);
+export type NodeRow = Output<typeof nodeRow>;
+
+export const snapshotSchema = record({
   cluster,
-  nodes: list(record<NodeRow>(nodeFields)),
+  nodes: list(nodeRow),
   resources: list(resource, "In the order of the configuration"),
   concerns: list(concernSchema, "What needs a person"),
   moments: list(moment, "What happened in the last hour"),
   outlooks: list(outlook, "What would happen next, if all is well now"),
 });
+export type Snapshot = Output<typeof snapshotSchema>;

@@ -2,9 +2,11 @@
  * The connection to the server: keeps the state of the cluster, and knows how old it is. A connection that is lost or silent is opened
  * again, and that of a hidden tab is closed after a while.
  */
+
 import { computed, signal } from "@preact/signals";
 import { withTimes } from "../ages.ts";
-import { type Snapshot, type SnapshotChange, withChange } from "../snapshot.ts";
+import type { Snapshot } from "../now/snapshot-schema.ts";
+import { type SnapshotChange, withChange } from "../snapshot.ts";
 import { needsLogin, refreshSession } from "./login.ts";
 
 /** Without news for this long, what the page shows counts as old. The server sends the time every two seconds. */

@@ -1,4 +1,5 @@
 /** Who uses the page: asks the server, logs in and out, and keeps the login alive while a person is there. */
+
 import { signal } from "@preact/signals";
 import type { LoginRequest, WebSession } from "../access/session.ts";
 

@@ -1,6 +1,8 @@
 /** Decides who makes a request: by login, by token, or because everyone on this host is the same user. */
+
 import * as v from "valibot";
-import { loginSchema, type WebSession } from "../access/session.ts";
+import type { WebSession } from "../access/session.ts";
+import { loginSchema } from "../access/session.ts";
 import type { WebAnswer, WebCall, WebUser } from "../messages.ts";
 import type { OwnRouteName } from "../routes.ts";
 import { type Accounts, MEMBERS } from "./accounts.ts";

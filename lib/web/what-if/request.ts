@@ -1,16 +1,16 @@
 /** Describes what the route for predictions accepts. */
 import { count, flag, list, optional, record, type Schema, text } from "../schema.ts";
-import { MOST_FAILURES, MOST_NAMES, type Scenario, type ServiceFailure } from "./scenario.ts";
+import { MOST_FAILURES, MOST_NAMES, type Scenario } from "./scenario.ts";
 
 const nodes = (description: string) => optional(list(text(), description, MOST_NAMES));
 
-export const scenarioRequest: Schema<Partial<Scenario>> = record<Partial<Scenario>>({
+export const scenarioRequest: Schema<Partial<Scenario>> = record({
   dead: nodes("Nodes that lose power, all at once"),
   standby: nodes("Nodes that are put into standby"),
   apart: nodes("Nodes on the other side of a split network"),
   failures: optional(
     list(
-      record<ServiceFailure>({ resource: text(), times: count(1, MOST_FAILURES) }),
+      record({ resource: text(), times: count(1, MOST_FAILURES) }),
       "Services that fail, and how often in a row",
       MOST_NAMES,
     ),

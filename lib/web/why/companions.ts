@@ -1,9 +1,10 @@
 /** What goes along with a resource: the members of its group, and what constraints bind to it. */
+
 import { listText } from "../../base/list-text.ts";
 import type { ColocationConstraint, OrderConstraint } from "../../pacemaker/cib/model.ts";
 import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf, rootOf, withoutInstance } from "../../pacemaker/status/tree.ts";
-import type { WhyCompanion } from "./view.ts";
+import type { WhyCompanion } from "./schema.ts";
 
 interface Companions {
   readonly companions: readonly WhyCompanion[];

@@ -1,9 +1,10 @@
 /** The rules that decide where a resource runs, as rows with one column for each node. */
+
 import { listText } from "../../base/list-text.ts";
 import { INFINITY, scoreText } from "../../base/score.ts";
 import type { Explanation, NodeExplanation, Reason } from "../../pacemaker/explain/explanation.ts";
 import { causeText, type Wording } from "../../pacemaker/render/causes.ts";
-import type { WhyFactor } from "./view.ts";
+import type { WhyFactor } from "./schema.ts";
 
 type CauseOf<Kind extends Reason["cause"]["kind"]> = Extract<Reason["cause"], { kind: Kind }>;
 

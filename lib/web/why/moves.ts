@@ -3,7 +3,7 @@
 import type { HistoryEntry, OperationEntry } from "../../pacemaker/history/record.ts";
 import { isExpected } from "../../pacemaker/history/sentences.ts";
 import { triggerText } from "../../pacemaker/history/triggers.ts";
-import type { WhyMove } from "./view.ts";
+import type { WhyMove } from "./schema.ts";
 
 const MOST_MOVES = 5;
 const ARRIVALS: ReadonlySet<string> = new Set(["start", "migrate_from"]);

@@ -5,9 +5,9 @@ import { commandText } from "../../base/suggested-command.ts";
 import type { Explanation, NodeExplanation, Remedy } from "../../pacemaker/explain/explanation.ts";
 import type { ResourceState } from "../../pacemaker/status/state.ts";
 import { rootOf } from "../../pacemaker/status/tree.ts";
+import type { Advice } from "../now/snapshot-schema.ts";
 import { capital } from "../now/words.ts";
-import type { Advice } from "../snapshot.ts";
-import type { WhyOption } from "./view.ts";
+import type { WhyOption } from "./schema.ts";
 
 /** In a large cluster, the best nodes are enough. */
 const MOST_OPTIONS = 4;

@@ -1,7 +1,8 @@
 /** What the scores of a resource mean for each node, in a few words. */
+
 import { INFINITY } from "../../base/score.ts";
 import type { Explanation, NodeExplanation } from "../../pacemaker/explain/explanation.ts";
-import type { WhyNode } from "./view.ts";
+import type { WhyNode } from "./schema.ts";
 
 const whileTexts = {
   unclean: "lost, not fenced yet",

@@ -1,4 +1,5 @@
 /** Makes what the screen "Why" shows from the explanations of everything that a name stands for. */
+
 import { commandText } from "../../base/suggested-command.ts";
 import { constraintScore } from "../../pacemaker/explain/explain.ts";
 import type { Explanation } from "../../pacemaker/explain/explanation.ts";
@@ -12,7 +13,7 @@ import { obstacleSentence, promotionSentence, whyDetail, whyHeadline } from "./h
 import { movesIn } from "./moves.ts";
 import { adviceOf, optionsOf } from "./options.ts";
 import { columnsOf } from "./results.ts";
-import type { WhyPart, WhyView } from "./view.ts";
+import type { WhyPart, WhyView } from "./schema.ts";
 
 export interface WhyFacts {
   readonly status: ClusterStatus;

@@ -1,4 +1,5 @@
 /** The forms of the page and crm's language: what a form produces, crm reads as what was entered. */
+
 import { expect, test } from "bun:test";
 import { writeXml } from "../../../lib/base/xml/write.ts";
 import { splitWords } from "../../../lib/crm/language/lexer.ts";
@@ -8,12 +9,8 @@ import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { formChoices, serviceOf } from "../../../lib/web/backend/configuration.ts";
 import { configurationText } from "../../../lib/web/backend/edited-configuration.ts";
 import { isEdit } from "../../../lib/web/change/actions.ts";
-import {
-  type ConfigurationForm,
-  commandOf,
-  levelForms,
-  type ServiceForm,
-} from "../../../lib/web/change/forms.ts";
+import { type ConfigurationForm, commandOf, levelForms } from "../../../lib/web/change/forms.ts";
+import type { ServiceForm } from "../../../lib/web/change/schemas.ts";
 import { MemoryCluster } from "../crm/memory-ports.ts";
 
 /** Runs the commands of forms as if somebody had typed them. */

@@ -1,9 +1,10 @@
 /** Tests the sentences and commands of the screen Nodes. */
+
 import { expect, test } from "bun:test";
 import { curvePath } from "../../../lib/web/nodes/curve.ts";
 import { nodesReport } from "../../../lib/web/nodes/report.ts";
+import type { NodeCondition, NodeRow } from "../../../lib/web/now/snapshot-schema.ts";
 import type { RingFacts } from "../../../lib/web/ring.ts";
-import type { NodeCondition, NodeRow } from "../../../lib/web/snapshot.ts";
 
 const rows = (...conditions: readonly NodeCondition[]): readonly NodeRow[] =>
   conditions.map((condition, i) => {

@@ -1,6 +1,8 @@
 /** Tests what the page says about the networks of the ring. */
+
 import { expect, test } from "bun:test";
-import { type PeerLink, type RingNode, ringNetworks } from "../../../lib/web/ring.ts";
+import type { PeerLink, RingNode } from "../../../lib/web/nodes/schemas.ts";
+import { ringNetworks } from "../../../lib/web/ring.ts";
 
 const link = (number: number, latencyMs?: number): PeerLink => ({
   ...{ number, isConnected: latencyMs !== undefined, address: `10.0.${number}.1`, recentMs: [] },

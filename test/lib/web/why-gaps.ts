@@ -1,6 +1,7 @@
 /** Checks what the page shows about a resource: columns add up, sentences are complete, and nothing is empty. */
+
 import { addScores } from "../../../lib/base/score.ts";
-import type { WhyView } from "../../../lib/web/why/view.ts";
+import type { WhyView } from "../../../lib/web/why/schema.ts";
 
 /** Parts of texts that only appear if something is missing. */
 const GAP = /undefined|NaN|\[object|\(\)| {2}|\.\.| ,|because of \)|^$/;

@@ -1,4 +1,5 @@
 /** What the screen "Why" says: each rule in words, what goes along, what would change it, and where it has been. */
+
 import { describe, expect, test } from "bun:test";
 import { INFINITY } from "../../../lib/base/score.ts";
 import { explain } from "../../../lib/pacemaker/explain/explain.ts";
@@ -8,7 +9,8 @@ import { schedule } from "../../../lib/pacemaker/scheduler/schedule.ts";
 import { factorsOf } from "../../../lib/web/why/factors.ts";
 import { movesIn } from "../../../lib/web/why/moves.ts";
 import { withScoresOfReturned } from "../../../lib/web/why/returned.ts";
-import { changeText, type WhyView } from "../../../lib/web/why/view.ts";
+import type { WhyView } from "../../../lib/web/why/schema.ts";
+import { changeText } from "../../../lib/web/why/view.ts";
 import { mainExplanation, whyView } from "../../../lib/web/why/why-view.ts";
 import { MemoryCluster } from "../crm/memory-ports.ts";
 import { cluster } from "../pacemaker/scheduler/notation.ts";

@@ -26,8 +26,8 @@ import {
   votesLater,
   votesOf,
 } from "../../../tools/corosync/votes.ts";
-import type { PredictedLoss, PredictedNext } from "../../what-if/prediction.ts";
 import type { Scenario } from "../../what-if/scenario.ts";
+import type { PredictedLoss, PredictedNext } from "../../what-if/schemas.ts";
 import { obstacleSentence } from "../../why/headline.ts";
 import { mainExplanation } from "../../why/why-view.ts";
 import { seenChange } from "./changes.ts";

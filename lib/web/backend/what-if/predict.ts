@@ -1,4 +1,5 @@
 /** Predicts what a cluster does if something breaks. Nothing reaches the cluster. */
+
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import type { Consequence } from "../../../pacemaker/simulate/consequences.ts";
@@ -10,13 +11,13 @@ import {
   spokenNames,
 } from "../../../pacemaker/view/layout.ts";
 import { timetableOf } from "../../timetable-rows.ts";
+import type { Scenario } from "../../what-if/scenario.ts";
 import type {
   PredictedCell,
   PredictedLoss,
   PredictedSide,
   Prediction,
-} from "../../what-if/prediction.ts";
-import type { Scenario } from "../../what-if/scenario.ts";
+} from "../../what-if/schemas.ts";
 import {
   commandFor,
   type PredictedOutage,

@@ -1,6 +1,7 @@
 /** Advice with its command: copy it, or let the server run it after its plan. */
+
 import { findAction, isEdit } from "../../change/actions.ts";
-import type { Advice } from "../../snapshot.ts";
+import type { Advice } from "../../now/snapshot-schema.ts";
 import { timed } from "../live.ts";
 import { canChange } from "../login.ts";
 import { AttemptView, useAttempt } from "./attempt.tsx";

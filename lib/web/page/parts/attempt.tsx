@@ -1,7 +1,8 @@
 /** The way of a command: the server says what it would do, a person agrees, and the server runs it. */
+
 import { useEffect, useRef, useState } from "preact/hooks";
 import { findAction } from "../../change/actions.ts";
-import type { CommandPreview, CommandResult } from "../../change/answers.ts";
+import type { CommandPreview, CommandResult } from "../../change/schemas.ts";
 import { Refusal, reasonOf, send } from "../api.ts";
 import { canChange } from "../login.ts";
 import { Command } from "./command.tsx";

@@ -1,11 +1,12 @@
 /** The board: nodes are columns, resources are lines. Their sequence never changes with their state. */
+
 import { signal } from "@preact/signals";
 import { ageText } from "../../ages.ts";
 import { foldedRows } from "../../board-lines.ts";
 import { columnLayout } from "../../column-layout.ts";
 import { nodeText } from "../../node-text.ts";
+import type { CellCondition, NodeRow, ResourceRow } from "../../now/snapshot-schema.ts";
 import { commonLength } from "../../short-names.ts";
-import type { CellCondition, NodeRow, ResourceRow } from "../../snapshot.ts";
 import { isNew, shownCells, type TrackPart, trackParts, type Way, wayOf } from "../../tracks.ts";
 import { now } from "../live.ts";
 import { useWidth } from "../width.ts";

@@ -1,5 +1,5 @@
 /** The difference of two texts: lines with their marks, so that colour is not needed to tell them apart. */
-import type { DifferenceLine } from "../../difference.ts";
+import type { DifferenceLine } from "../../change/schemas.ts";
 import "./difference.css";
 
 const classes = { "+": "add", "-": "cut", " ": "ctx" } as const;

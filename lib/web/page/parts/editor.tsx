@@ -1,5 +1,5 @@
 /** A text to edit, with line numbers and marks of errors, and the list of these errors. */
-import type { EditProblem } from "../../change/answers.ts";
+import type { EditProblem } from "../../change/schemas.ts";
 import { Notice } from "./notice.tsx";
 import "./editor.css";
 

@@ -1,5 +1,5 @@
 /** The fields of forms. */
-import type { AgentField } from "../../change/answers.ts";
+import type { AgentField } from "../../change/schemas.ts";
 import "./fields.css";
 
 interface ChoiceProps {

@@ -1,6 +1,7 @@
 /** Where a resource is, in words. */
+
 import { locationsInRow } from "../../board-lines.ts";
-import type { NodeRow, ResourceRow } from "../../snapshot.ts";
+import type { NodeRow, ResourceRow } from "../../now/snapshot-schema.ts";
 import { cellMarks, Mark } from "./marks.tsx";
 
 /** More nodes than this are counted. */

@@ -1,5 +1,5 @@
 /** The marks: one shape for each state, drawn once, used everywhere. Colour never stands alone. */
-import type { CellCondition, Concern, Moment, NodeCondition } from "../../snapshot.ts";
+import type { CellCondition, Concern, Moment, NodeCondition } from "../../now/snapshot-schema.ts";
 
 export type MarkName =
   | "started"

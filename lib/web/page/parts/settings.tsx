@@ -1,5 +1,5 @@
 /** Parameters and attributes with their values. */
-import type { ShownSetting } from "../../details/answers.ts";
+import type { ShownSetting } from "../../details/schemas.ts";
 import "./settings.css";
 
 const limits = { rule: "only where its rule applies", reboot: "until the node leaves" } as const;

@@ -1,7 +1,7 @@
 /** The quorum as a sign, beside the cluster's name and in the window's tab. */
 
+import type { Snapshot } from "../../now/snapshot-schema.ts";
 import { quorumSign, signPicture, votesText } from "../../quorum-sign.ts";
-import type { Snapshot } from "../../snapshot.ts";
 
 const WIDTH = 46;
 

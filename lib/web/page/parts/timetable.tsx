@@ -1,13 +1,8 @@
 /** What a plan does over time: a row for each change, with a bar for each step. */
 
+import type { TimetableBar, TimetableRow, TimetableView } from "../../change/schemas.ts";
 import { nameWidthFor } from "../../column-layout.ts";
-import {
-  axisFor,
-  axisText,
-  type TimetableBar,
-  type TimetableRow,
-  type TimetableView,
-} from "../../timetable.ts";
+import { axisFor, axisText } from "../../timetable.ts";
 import { useWidth } from "../width.ts";
 import { useFew } from "./few.tsx";
 import { Mark, type MarkName } from "./marks.tsx";

@@ -1,7 +1,8 @@
 /** Forms for the usual edits. Each shows the command that it stands for, and plans it. */
+
 import { useEffect, useState } from "preact/hooks";
-import type { AgentAnswer, AgentField } from "../../change/answers.ts";
-import type { ConfigurationForm, ServiceForm } from "../../change/forms.ts";
+import type { ConfigurationForm } from "../../change/forms.ts";
+import type { AgentAnswer, AgentField, ServiceForm } from "../../change/schemas.ts";
 import { read } from "../api.ts";
 import { Choice, NameField, ParameterField, TextField } from "../parts/fields.tsx";
 import { EditForm } from "./change-form.tsx";

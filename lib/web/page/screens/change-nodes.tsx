@@ -1,6 +1,6 @@
 /** Where the changed resources will be: the same columns as on the screen "Now". */
-import type { NodeChange } from "../../change/answers.ts";
-import type { NodeRow } from "../../snapshot.ts";
+import type { NodeChange } from "../../change/schemas.ts";
+import type { NodeRow } from "../../now/snapshot-schema.ts";
 import { snapshot } from "../live.ts";
 import { AfterTable } from "../parts/after-table.tsx";
 import { Mark, nodeMarks } from "../parts/marks.tsx";

@@ -1,12 +1,13 @@
 /** The change that is being prepared. It stays while the reader looks at other screens. */
+
 import { computed, signal } from "@preact/signals";
+import type { PlanRequest } from "../../change/requests.ts";
 import type {
   CommitAnswer,
   ConfigurationAnswer,
   FormChoices,
   PlanAnswer,
-  PlanRequest,
-} from "../../change/answers.ts";
+} from "../../change/schemas.ts";
 import { read, reasonOf, send } from "../api.ts";
 
 /** What the forms offer: of the last plan, or of the configuration as it was read. Undefined until then. */

@@ -1,6 +1,7 @@
 /** Change the configuration: edit it, see what that costs, and commit it if nothing is different then. */
+
 import { useEffect } from "preact/hooks";
-import type { ChangePlan, EditProblem, PlanAnswer } from "../../change/answers.ts";
+import type { ChangePlan, EditProblem, PlanAnswer } from "../../change/schemas.ts";
 import {
   differenceSize,
   editingHeadline,

@@ -1,8 +1,9 @@
 /** Draws how resources depend on each other. An arrow reads as a sentence: from a resource to what it needs. */
+
 import { Graph, layout } from "@dagrejs/dagre";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import type { DependencyGraph } from "../../details/answers.ts";
 import { type Figure, figuresOf } from "../../details/figures.ts";
+import type { DependencyGraph } from "../../details/schemas.ts";
 import { read, reasonOf } from "../api.ts";
 import { snapshot } from "../live.ts";
 import { Notice } from "../parts/notice.tsx";

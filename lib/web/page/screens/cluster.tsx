@@ -1,8 +1,9 @@
 /** What concerns the cluster as a whole: its maintenance, its tickets, and a report for those who help. */
+
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { findAction } from "../../change/actions.ts";
-import type { ClusterDetails, TicketDetails } from "../../details/answers.ts";
+import type { ClusterDetails, TicketDetails } from "../../details/schemas.ts";
 import { useAnswer } from "../answer.ts";
 import { download, reasonOf } from "../api.ts";
 import { canChange } from "../login.ts";

@@ -1,9 +1,10 @@
 /** What happened in the cluster: one line of time, with a lane for each resource, and the events above it. */
+
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { nameWidthFor } from "../../column-layout.ts";
 import { clockText } from "../../history/clock.ts";
-import type { Timeline } from "../../history/lanes.ts";
+import type { Timeline } from "../../history/schemas.ts";
 import { capital } from "../../now/words.ts";
 import { Headline } from "../parts/headline.tsx";
 import { NameFilter } from "../parts/name-filter.tsx";

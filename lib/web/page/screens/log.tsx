@@ -1,8 +1,10 @@
 /** The log of all nodes in one sequence, the newest line at the end. */
+
 import { signal, useSignal, useSignalEffect } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { clockText, dayText } from "../../history/clock.ts";
-import { type LogAnswer, type LogLine, type LogSeverity, mergedLines } from "../../log/lines.ts";
+import { type LogSeverity, mergedLines } from "../../log/lines.ts";
+import type { LogAnswer, LogLine } from "../../log/schema.ts";
 import { numberWord, subject } from "../../now/words.ts";
 import { Refusal, read } from "../api.ts";
 import { snapshot } from "../live.ts";

@@ -1,6 +1,6 @@
 /** What can be done with one node, and its attributes. */
-import type { NodeDetails } from "../../details/answers.ts";
-import type { NodeLine } from "../../nodes/report.ts";
+import type { NodeDetails } from "../../details/schemas.ts";
+import type { NodeLine } from "../../nodes/schemas.ts";
 import { useAnswer } from "../answer.ts";
 import { AdviceLines } from "../parts/action.tsx";
 import { Controls } from "../parts/controls.tsx";

@@ -1,4 +1,5 @@
 /** How the nodes are connected, what to do with each, and what the checks have found. */
+import type { CheckAnswer, NodeLine, NodesReport, PeerLink } from "../../nodes/schemas.ts";
 import "./nodes.css";
 import { signal, useSignalEffect } from "@preact/signals";
 import { useEffect } from "preact/hooks";
@@ -6,8 +7,6 @@ import { ageText } from "../../ages.ts";
 import { nameWidthFor } from "../../column-layout.ts";
 import { nodeText } from "../../node-text.ts";
 import { curvePath } from "../../nodes/curve.ts";
-import type { CheckAnswer, NodeLine, NodesReport } from "../../nodes/report.ts";
-import type { PeerLink } from "../../ring.ts";
 import { read, reasonOf } from "../api.ts";
 import { now } from "../live.ts";
 import { useFew } from "../parts/few.tsx";

@@ -1,8 +1,8 @@
 /** What runs where, what needs a person, and what happened in the last hour. */
+import type { ResourceRow, Snapshot } from "../../now/snapshot-schema.ts";
 import "./now.css";
 import { computed, signal } from "@preact/signals";
 import { isFound, selectedRows } from "../../board-lines.ts";
-import type { ResourceRow, Snapshot } from "../../snapshot.ts";
 import { isUnusual } from "../../tracks.ts";
 import { now, snapshot, timed } from "../live.ts";
 import { ClusterTable, folded, Legend } from "../parts/board.tsx";

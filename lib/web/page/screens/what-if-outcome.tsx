@@ -1,7 +1,8 @@
 /** What the cluster would do: when, where everything would be, what would be lost, and how much more it could take. */
+
 import { Fragment } from "preact";
 import { nameWidthFor } from "../../column-layout.ts";
-import type { PredictedCell, PredictedRow, Prediction } from "../../what-if/prediction.ts";
+import type { PredictedCell, PredictedRow, Prediction } from "../../what-if/schemas.ts";
 import { AfterTable } from "../parts/after-table.tsx";
 import { Command } from "../parts/command.tsx";
 import { Staying } from "../parts/few.tsx";

@@ -1,5 +1,5 @@
 /** How a resource is configured. */
-import type { ResourceDetails, ShownSetting } from "../../details/answers.ts";
+import type { ResourceDetails, ShownSetting } from "../../details/schemas.ts";
 import { Settings } from "../parts/settings.tsx";
 
 const pairsText = (settings: readonly ShownSetting[]) =>

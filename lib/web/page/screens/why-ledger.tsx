@@ -1,5 +1,6 @@
 /** What speaks for and against each node. */
-import { changeText, type WhyNode, type WhyView } from "../../why/view.ts";
+import type { WhyNode, WhyView } from "../../why/schema.ts";
+import { changeText } from "../../why/view.ts";
 import { useFew } from "../parts/few.tsx";
 import { cellMarks, Mark, type MarkSpec, nodeMarks } from "../parts/marks.tsx";
 import { useWidth } from "../width.ts";

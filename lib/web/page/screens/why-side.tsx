@@ -1,6 +1,7 @@
 /** What goes along with a resource, where it has been, and how to ask in a shell. */
+
 import { NOTHING, queryOf } from "../../what-if/scenario.ts";
-import type { WhyView } from "../../why/view.ts";
+import type { WhyView } from "../../why/schema.ts";
 import { Mark } from "../parts/marks.tsx";
 
 const DAY_MS = 86_400_000;

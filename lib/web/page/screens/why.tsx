@@ -1,8 +1,9 @@
 /** Why a resource runs where it does, and what would change that. Without a name in the address: a list to choose from. */
+
 import { computed, signal, untracked, useSignalEffect } from "@preact/signals";
 import { isFound, selectedRows } from "../../board-lines.ts";
-import type { ResourceDetails } from "../../details/answers.ts";
-import type { WhyView } from "../../why/view.ts";
+import type { ResourceDetails } from "../../details/schemas.ts";
+import type { WhyView } from "../../why/schema.ts";
 import { useAnswer } from "../answer.ts";
 import { read, reasonOf } from "../api.ts";
 import { snapshot } from "../live.ts";

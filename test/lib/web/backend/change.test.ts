@@ -1,4 +1,5 @@
 /** The way from an edit on the page to the cluster: plan, refuse, merge and commit, with passwords that stay hidden. */
+
 import { beforeEach, expect, test } from "bun:test";
 import { writeXml } from "../../../../lib/base/xml/write.ts";
 import { WebBackend } from "../../../../lib/web/backend/backend.ts";
@@ -6,7 +7,7 @@ import type {
   CommandPreview,
   ConfigurationAnswer,
   PlanAnswer,
-} from "../../../../lib/web/change/answers.ts";
+} from "../../../../lib/web/change/schemas.ts";
 import type { FromBackend, WebAnswer } from "../../../../lib/web/messages.ts";
 import type { BackendRouteName } from "../../../../lib/web/routes.ts";
 import { MemorySession } from "../../../reference/crm-runner.ts";

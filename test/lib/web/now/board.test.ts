@@ -1,7 +1,8 @@
 /** The board: what each resource does on each node, in the sequence of the configuration. */
+
 import { expect, test } from "bun:test";
 import type { HistoryEntry } from "../../../../lib/pacemaker/history/record.ts";
-import type { CellCondition, Snapshot } from "../../../../lib/web/snapshot.ts";
+import type { CellCondition, Snapshot } from "../../../../lib/web/now/snapshot-schema.ts";
 import { isUnusual, trackParts, wayOf } from "../../../../lib/web/tracks.ts";
 import { AT, snapshotWith } from "./clusters.ts";
 

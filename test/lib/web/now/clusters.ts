@@ -1,9 +1,10 @@
 /** Small clusters for the tests of the page's state. */
+
 import { bareFacts, glanceFindings } from "../../../../lib/check/selections.ts";
 import type { HistoryEntry } from "../../../../lib/pacemaker/history/record.ts";
 import { readStatus } from "../../../../lib/pacemaker/status/status.ts";
 import { clusterSnapshot } from "../../../../lib/web/now/cluster-snapshot.ts";
-import type { Snapshot } from "../../../../lib/web/snapshot.ts";
+import type { Snapshot } from "../../../../lib/web/now/snapshot-schema.ts";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
 import { NOW } from "../../pacemaker/scheduler/support.ts";
 

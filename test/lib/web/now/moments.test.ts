@@ -1,9 +1,10 @@
 /** What belongs together is one event of the last hour. */
+
 import { expect, test } from "bun:test";
 import type { HistoryEntry } from "../../../../lib/pacemaker/history/record.ts";
 import { LABEL_WIDTH, layOutMoments, NOW_AT } from "../../../../lib/web/now/hour.ts";
 import { momentsOf } from "../../../../lib/web/now/moments.ts";
-import type { Moment } from "../../../../lib/web/snapshot.ts";
+import type { Moment } from "../../../../lib/web/now/snapshot-schema.ts";
 
 let count = 0;
 const base = (seconds: number) => ({ id: `e${++count}`, at: seconds * 1000 });

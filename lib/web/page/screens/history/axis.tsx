@@ -1,8 +1,9 @@
 /** What stands above and below the lanes: the events, the times, and the buttons that move and zoom. */
+
 import { useSignal } from "@preact/signals";
 import { clockText } from "../../../history/clock.ts";
-import type { Timeline } from "../../../history/lanes.ts";
-import { type HistoryMark, type TimeMark, withRoom } from "../../../history/time-marks.ts";
+import type { Timeline, TimeMark } from "../../../history/schemas.ts";
+import { type HistoryMark, withRoom } from "../../../history/time-marks.ts";
 import { isLatest, type Tick, ticks, zoomed } from "../../../history/zoom.ts";
 import { now } from "../../live.ts";
 import { Mark, type MarkSpec } from "../../parts/marks.tsx";

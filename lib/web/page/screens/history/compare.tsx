@@ -1,8 +1,9 @@
 /** The difference of any two versions of the configuration. */
+
 import { useSignal, useSignalEffect } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { clockText, dayText } from "../../../history/clock.ts";
-import type { VersionChange, VersionRow } from "../../../history/event.ts";
+import type { VersionChange, VersionRow } from "../../../history/schemas.ts";
 import { read } from "../../api.ts";
 import { Command } from "../../parts/command.tsx";
 import { Difference } from "../../parts/difference.tsx";

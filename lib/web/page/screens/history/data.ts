@@ -1,7 +1,7 @@
 /** What the history shows at the moment: the period, the selection, and the answers of the server. The address keeps them. */
+
 import { effect, signal, untracked } from "@preact/signals";
-import type { EventDetail } from "../../../history/event.ts";
-import type { Timeline } from "../../../history/lanes.ts";
+import type { EventDetail, Timeline } from "../../../history/schemas.ts";
 import type { TimeRange } from "../../../history/stretches.ts";
 import { isLatest, latest } from "../../../history/zoom.ts";
 import { Refusal, read } from "../../api.ts";

@@ -1,6 +1,7 @@
 /** The selected event: what happened, what changed, what the cluster did, and how to take it back. */
+
 import { clockText, dayText } from "../../../history/clock.ts";
-import type { EventDetail, StoryStep } from "../../../history/event.ts";
+import type { EventDetail, StoryStep } from "../../../history/schemas.ts";
 import { Command } from "../../parts/command.tsx";
 import { Difference } from "../../parts/difference.tsx";
 import { compared, detail, timeline } from "./data.ts";

@@ -2,13 +2,14 @@
  * The lanes: one line for each node on which something ran. They are drawn once for each answer of the server; when the period is moved or
  * zoomed, only two numbers of the style change.
  */
+
 import { signal } from "@preact/signals";
 import type { CSSProperties } from "preact";
 import { hasWords } from "../../../board-lines.ts";
-import type { Lane, LaneLine, ServiceState, Timeline } from "../../../history/lanes.ts";
+import type { Lane, LaneLine, ServiceState, Timeline } from "../../../history/schemas.ts";
 import { laneSteps } from "../../../history/steps.ts";
+import type { NodeCondition } from "../../../now/snapshot-schema.ts";
 import { shortNames } from "../../../short-names.ts";
-import type { NodeCondition } from "../../../snapshot.ts";
 import { Mark, type MarkSpec, nodeMarks } from "../../parts/marks.tsx";
 import { selection } from "./data.ts";
 

@@ -1,7 +1,8 @@
 /** The line of facts: quorum, controller, links, fencing, configuration. What is not known is not there. */
+
 import { clockAt } from "../../../ages.ts";
 import { latencyText, spareText } from "../../../facts.ts";
-import type { ClusterRow } from "../../../snapshot.ts";
+import type { ClusterRow } from "../../../now/snapshot-schema.ts";
 import { timed } from "../../live.ts";
 
 interface FactProps {

@@ -1,7 +1,8 @@
 /** The last hour as a line of time. */
+
 import { clockAt } from "../../../ages.ts";
 import { LABEL_WIDTH, layOutMoments, NOW_AT, type PlacedMoment } from "../../../now/hour.ts";
-import type { Moment } from "../../../snapshot.ts";
+import type { Moment } from "../../../now/snapshot-schema.ts";
 import { now, timed } from "../../live.ts";
 import { Mark, momentMarks } from "../../parts/marks.tsx";
 

@@ -1,7 +1,7 @@
 /** What needs a person, each with its reason and the command that mends it. */
 
 import { needsText } from "../../../needs.ts";
-import type { Concern, Outlook, Snapshot } from "../../../snapshot.ts";
+import type { Concern, Outlook, Snapshot } from "../../../now/snapshot-schema.ts";
 import { NOTHING, queryOf } from "../../../what-if/scenario.ts";
 import { timed } from "../../live.ts";
 import { AdviceLines } from "../../parts/action.tsx";

@@ -1,4 +1,5 @@
 /** Predictions for small clusters. Real ones were compared with hosts that really died. */
+
 import { describe, expect, test } from "bun:test";
 import { inject } from "../../../../../lib/pacemaker/simulate/inject.ts";
 import { simulate } from "../../../../../lib/pacemaker/simulate/run.ts";
@@ -6,8 +7,8 @@ import type { DurationOf } from "../../../../../lib/pacemaker/simulate/timetable
 import { layoutOf } from "../../../../../lib/pacemaker/view/layout.ts";
 import type { VoteFacts } from "../../../../../lib/tools/corosync/votes.ts";
 import { predict } from "../../../../../lib/web/backend/what-if/predict.ts";
-import type { Prediction } from "../../../../../lib/web/what-if/prediction.ts";
 import { NOTHING, type Scenario } from "../../../../../lib/web/what-if/scenario.ts";
+import type { Prediction } from "../../../../../lib/web/what-if/schemas.ts";
 import { cluster } from "../../../pacemaker/scheduler/notation.ts";
 import { expectDescribed } from "../described.ts";
 

@@ -120,6 +120,14 @@ describe.skipIf(skip !== undefined)("a monitor runs early", () => {
 
   test("when somebody stops a unit", () => recovers("db", "systemctl stop db"));
 
+  test("not when somebody stops a unit that would then move", async () => {
+    await sh("crm resource meta db set migration-threshold 100; crm_resource --wait");
+    await passesUnnoticed(["db"], "systemctl stop db; sleep 2; systemctl start db");
+    await sh(`grep 'Leaving db to its regular monitor: db.service is inactive' ${LOG}`);
+    await recovers("db");
+    await sh("crm resource meta db delete migration-threshold; crm_resource --wait");
+  });
+
   test("not when a unit is restarted or reloaded", () =>
     passesUnnoticed(
       ["db"],

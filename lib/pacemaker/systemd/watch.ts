@@ -11,10 +11,12 @@ export const AFTER_JOB_MS = 500;
 export type UnitDecision =
   | { readonly kind: "nothing" }
   | { readonly kind: "look-again"; readonly delayMs: Millis }
-  | { readonly kind: "down"; readonly what: string };
+  /** `isOnRequest`: a job has left it down, so somebody may start it again. */
+  | { readonly kind: "down"; readonly what: string; readonly isOnRequest: boolean };
 
 export class UnitWatch {
-  private jobEndedAt = Number.NEGATIVE_INFINITY;
+  /** Undefined if the unit has been up since its last job. */
+  private jobEndedAt: Millis | undefined;
   private isReported = false;
 
   jobEnded(now: Millis): void {
@@ -24,10 +26,11 @@ export class UnitWatch {
   /** Each time that the unit goes down is reported once. */
   see(now: Millis, { id, active, phase, hasJob }: UnitState): UnitDecision {
     if (phase !== "down") this.isReported = false;
+    if (phase === "up") this.jobEndedAt = undefined;
     if (phase !== "down" || hasJob || this.isReported) return { kind: "nothing" };
-    const delayMs = this.jobEndedAt + AFTER_JOB_MS - now;
+    const delayMs = this.jobEndedAt === undefined ? 0 : this.jobEndedAt + AFTER_JOB_MS - now;
     if (delayMs > 0) return { kind: "look-again", delayMs };
     this.isReported = true;
-    return { kind: "down", what: `${id} is ${active}` };
+    return { kind: "down", what: `${id} is ${active}`, isOnRequest: this.jobEndedAt !== undefined };
   }
 }

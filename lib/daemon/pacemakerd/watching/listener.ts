@@ -2,7 +2,7 @@
 
 export interface Listener {
   /** The subject has changed. */
-  noticed(what: string): void;
+  noticed(what: string, isOnRequest?: boolean): void;
   /** It cannot be watched, for now or for good. */
   failed(error: unknown): void;
 }

@@ -104,6 +104,6 @@ export class UnitWatcher {
     const decision = unit.watch.see(monotonicMs(), unit.state);
     if (isStale || isAlias) this.lookIn(unit, 0);
     else if (decision.kind === "look-again") this.lookIn(unit, decision.delayMs);
-    if (decision.kind === "down") unit.listener.noticed(decision.what);
+    if (decision.kind === "down") unit.listener.noticed(decision.what, decision.isOnRequest);
   }
 }

@@ -38,7 +38,8 @@ export class Watchers {
     this.byResource.delete(resource);
     const watches = subjects.map((subject) =>
       this.watch(subject, {
-        noticed: (what) => this.post({ kind: "noticed", resource, what }),
+        noticed: (what, isOnRequest = false) =>
+          this.post({ kind: "noticed", resource, what, isOnRequest }),
         failed: (error) => this.failed(NAMES[subject.kind], error),
       }),
     );

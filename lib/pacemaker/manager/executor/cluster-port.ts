@@ -9,6 +9,7 @@ import { deviceOfOperation } from "../fencer/devices.ts";
 import type { Fencer } from "../fencer/fencer.ts";
 import type { Remotes } from "../remote/remotes.ts";
 import type { Timekeeper } from "../timekeeper.ts";
+import { hasMigrationThreshold } from "./migration-thresholds.ts";
 import { thresholdOf } from "./miss-thresholds.ts";
 import type { ExecutorPort } from "./port.ts";
 import { resultLine } from "./result-log.ts";
@@ -32,6 +33,7 @@ export function executorPort(parts: ClusterParts, remote?: string): ExecutorPort
     isLocal: remote === undefined,
     isUnmanaged: (resource) =>
       isUnmanaged(resource, parts.doc, remote ?? context.config.nodeName, context.epoch()),
+    movesAfterFailures: (resource) => hasMigrationThreshold(resource, parts.doc, context.epoch()),
     effect: (effect) => context.effect(effect),
     timers: (kind, expired) => context.timers(kind, expired),
     log: (level, text) => context.log(level, text),

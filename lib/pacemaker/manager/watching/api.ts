@@ -23,4 +23,6 @@ export interface NoticedEvent {
   readonly resource: string;
   /** For the log, such as "process 412 has ended". */
   readonly what: string;
+  /** Somebody has stopped it, and may start it again. */
+  readonly isOnRequest: boolean;
 }

@@ -90,11 +90,21 @@ export class EarlyMonitors {
     this.port.effect({ kind: "watch", resource: id, subjects: [] });
   }
 
-  noticed({ resource, what }: NoticedEvent): void {
+  noticed({ resource, what, isOnRequest }: NoticedEvent): void {
     const watched = this.watched.get(resource);
     if (watched === undefined) return;
+    // If the cluster moved or stopped it now, the `systemctl start` that follows would make a copy that nobody monitors.
+    if (isOnRequest && !this.restartsHere(watched.resource)) {
+      this.port.log("notice", `Leaving ${resource} to its regular monitor: ${what} on request`);
+      return;
+    }
     watched.pending = { what, at: this.port.now() };
     this.consider(watched);
+  }
+
+  private restartsHere(resource: LocalResource): boolean {
+    const onFail = mostFrequentMonitor(resource)?.command.onFail || "restart";
+    return onFail === "restart" && !this.port.movesAfterFailures(resource.id);
   }
 
   private consider(watched: Watched | undefined): void {

@@ -28,3 +28,12 @@ test("after a job, a start may still follow", () => {
   expect(watch.see(1100, unit("inactive"))).toEqual({ kind: "look-again", delayMs });
   expect(watch.see(1100 + delayMs, unit("inactive")).kind).toBe("down");
 });
+
+test("only a job that leaves the unit down counts as a request", () => {
+  const [stopped, reloaded] = [new UnitWatch(), new UnitWatch()];
+  stopped.jobEnded(0);
+  expect(stopped.see(9000, unit("inactive"))).toMatchObject({ kind: "down", isOnRequest: true });
+  reloaded.jobEnded(0);
+  reloaded.see(1, unit("active"));
+  expect(reloaded.see(2, unit("failed"))).toMatchObject({ kind: "down", isOnRequest: false });
+});

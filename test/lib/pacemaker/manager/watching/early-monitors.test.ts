@@ -57,8 +57,8 @@ class Scene {
     }
   }
 
-  notice(): void {
-    this.node.post({ kind: "noticed", resource: "r", what: "something has happened" });
+  notice(isOnRequest = false): void {
+    this.node.post({ kind: "noticed", resource: "r", what: "something has happened", isOnRequest });
   }
 
   get watches() {
@@ -173,5 +173,37 @@ describe("what is watched", () => {
     scene.stdout = `${processLine(41)}\n${processLine(0)}\n`;
     scene.pass(10_000);
     expect(scene.watches).toEqual([40, 41].map((pid) => [{ kind: "process", pid }]));
+  });
+});
+
+describe("a unit that somebody has stopped", () => {
+  const withThreshold = (value: string) => {
+    const scene = new Scene();
+    const meta = pairs("meta_attributes", "d", { "migration-threshold": value });
+    scene.change("configuration", `<rsc_defaults>${meta}</rsc_defaults>`);
+    scene.pass(1000);
+    return scene;
+  };
+  const runsAfter = (scene: Scene, isOnRequest: boolean) => {
+    scene.notice(isOnRequest);
+    return scene.node.runs.map(({ action }) => action);
+  };
+
+  test.each([
+    ["by default", () => new Scene()],
+    ["with on-fail=restart", () => new Scene(UNIT, monitor(60, 'on-fail="restart"'))],
+    ["with migration-threshold=0", () => withThreshold("0")],
+  ])("is monitored at once if it would be restarted here: %s", (_, scene) => {
+    expect(runsAfter(scene(), true)).toEqual(["status"]);
+  });
+
+  test.each([
+    ["migration-threshold", () => withThreshold("1")],
+    ["on-fail=standby", () => new Scene(UNIT, monitor(60, 'on-fail="standby"'))],
+    ["on-fail=stop", () => new Scene(UNIT, monitor(60, 'on-fail="stop"'))],
+  ])("is left to its regular monitor with %s, unlike one that has died", (_, make) => {
+    const scene = make();
+    expect(runsAfter(scene, true)).toEqual([]);
+    expect(runsAfter(scene, false)).toEqual(["status"]);
   });
 });

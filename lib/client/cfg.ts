@@ -52,10 +52,6 @@ export class CfgClient {
     return decodeCfgAddresses(await this.exchange({ op: "node-addresses", nodeId }));
   }
 
-  async reenableRings(): Promise<void> {
-    await this.exchangeOk({ op: "ring-reenable" });
-  }
-
   async killNode(nodeId: number, reason: string): Promise<void> {
     await this.exchangeOk({ op: "kill-node", nodeId, reason });
   }

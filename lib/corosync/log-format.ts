@@ -2,8 +2,10 @@
  * Formats log records as lines: in corosync 1.4's form for legacy configurations, otherwise in 3.x's. The time is
  * passed in as parts, since code in this module has no clock.
  */
+
 import type { LogEffect } from "../base/core.ts";
 import { severityByName, severityOf } from "../base/severity.ts";
+import { twoDigits } from "../base/time/calendar.ts";
 import { type CorosyncConfig, type LogPriority, loggingOf } from "./conf/config.ts";
 
 /** Local time, split into its parts. */
@@ -24,15 +26,11 @@ export interface LogOrigin {
 
 const MONTHS = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
 
-function two(value: number): string {
-  return String(value).padStart(2, "0");
-}
-
 /** Returns `May 26 19:00:00 `, optionally with milliseconds, or nothing; the trailing space is included. */
 function stamp(time: LogTime, kind: CorosyncConfig["logging"]["timestamp"]): string {
   if (kind === "off") return "";
-  const date = `${MONTHS[time.month] ?? "???"} ${two(time.day)}`;
-  const clock = `${two(time.hours)}:${two(time.minutes)}:${two(time.seconds)}`;
+  const date = `${MONTHS[time.month] ?? "???"} ${twoDigits(time.day)}`;
+  const clock = `${twoDigits(time.hours)}:${twoDigits(time.minutes)}:${twoDigits(time.seconds)}`;
   const fraction = kind === "hires" ? `.${String(time.milliseconds).padStart(3, "0")}` : "";
   return `${date} ${clock}${fraction} `;
 }

@@ -2,9 +2,11 @@
  * Sends lines to syslog, as datagrams to /dev/log in the traditional format. If nobody is
  * listening, they are silently discarded.
  */
+
 import type { LogLevel } from "../base/core.ts";
 import { severityOf } from "../base/severity.ts";
 import { table } from "../base/table.ts";
+import { twoDigits } from "../base/time/calendar.ts";
 import { epochMs } from "./clock.ts";
 import { closeFd, datagramClient, sendMessage } from "./ffi/socket.ts";
 
@@ -34,8 +36,7 @@ export interface Syslog {
 /** Returns the local time as `Mmm dd hh:mm:ss`, with the day padded with a space. */
 export function traditionalStamp(atMs: number): string {
   const date = new Date(atMs);
-  const two = (n: number) => String(n).padStart(2, "0");
-  const clock = `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}`;
+  const clock = `${twoDigits(date.getHours())}:${twoDigits(date.getMinutes())}:${twoDigits(date.getSeconds())}`;
   return `${MONTHS[date.getMonth()]} ${String(date.getDate()).padStart(2)} ${clock}`;
 }
 

@@ -149,3 +149,5 @@ export function monthNumber(name: string): number | undefined {
   const at = MONTHS.indexOf(name) / 3;
   return at >= 0 && Number.isInteger(at) ? at + 1 : undefined;
 }
+
+export const twoDigits = (value: number | string): string => String(value).padStart(2, "0");

@@ -1,6 +1,7 @@
 /**
  * Parses and prints ISO 8601 dates and periods. Pure functions: the current time and the local offset are parameters.
  */
+
 import { isRejection, type Rejection, reject } from "../error.ts";
 import {
   type DateTime,
@@ -11,6 +12,7 @@ import {
   fromOrdinal,
   ordinalOf,
   SECONDS_PER_DAY,
+  twoDigits,
   weeksInYear,
 } from "./calendar.ts";
 import { addDuration, type Duration, parseDuration, subtractDuration } from "./duration.ts";
@@ -210,10 +212,6 @@ export function parsePeriod(text: string, clock: LocalClock = {}): Period | Reje
   return { start, end };
 }
 
-function two(value: number): string {
-  return String(value).padStart(2, "0");
-}
-
 function four(value: number): string {
   return String(value).padStart(4, "0");
 }
@@ -223,7 +221,7 @@ function offsetText(offset: number): string {
   if (offset === 0) return "Z";
   const size = Math.abs(offset);
   const minutes = Math.floor((size % 3600) / 60);
-  return ` ${offset < 0 ? "-" : "+"}${two(Math.floor(size / 3600))}:${two(minutes)}`;
+  return ` ${offset < 0 ? "-" : "+"}${twoDigits(Math.floor(size / 3600))}:${twoDigits(minutes)}`;
 }
 
 /** How to print the day: 2009-02-28, 2009-059 or 2009-W09-6. */
@@ -234,9 +232,9 @@ export function dateTimeText(time: DateTime, form: DayForm = "date"): string {
   const f = fieldsOf(time);
   let day: string;
   if (form === "ordinal") day = `${four(f.year)}-${String(f.ordinal).padStart(3, "0")}`;
-  else if (form === "week") day = `${four(f.weekYear)}-W${two(f.week)}-${f.weekday}`;
-  else day = `${four(f.year)}-${two(f.month)}-${two(f.day)}`;
-  return `${day} ${two(f.hour)}:${two(f.minute)}:${two(f.second)}${offsetText(time.offset)}`;
+  else if (form === "week") day = `${four(f.weekYear)}-W${twoDigits(f.week)}-${f.weekday}`;
+  else day = `${four(f.year)}-${twoDigits(f.month)}-${twoDigits(f.day)}`;
+  return `${day} ${twoDigits(f.hour)}:${twoDigits(f.minute)}:${twoDigits(f.second)}${offsetText(time.offset)}`;
 }
 
 /** Returns the same point in time with offset 0. */
@@ -264,6 +262,6 @@ const MONTHS = [
 export function ctimeText(time: DateTime): string {
   const f = fieldsOf(time);
   const day = String(f.day).padStart(2);
-  const clock = `${two(f.hour)}:${two(f.minute)}:${two(f.second)}`;
+  const clock = `${twoDigits(f.hour)}:${twoDigits(f.minute)}:${twoDigits(f.second)}`;
   return `${WEEKDAYS[f.weekday - 1]} ${MONTHS[f.month - 1]} ${day} ${clock} ${f.year}`;
 }

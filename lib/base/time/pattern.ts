@@ -2,8 +2,9 @@
  * Formats a time with a pattern like strftime(3), for the `timestamp-format` of alerts: names are English, the zone is named by its
  * offset, and %N with a width gives fractions of a second. Anything unknown is left as it is.
  */
+
 import { table } from "../table.ts";
-import { fieldsOf } from "./calendar.ts";
+import { fieldsOf, twoDigits } from "./calendar.ts";
 
 const MICROSECONDS = 6;
 
@@ -25,10 +26,6 @@ const MONTHS =
     " ",
   );
 
-function two(value: number): string {
-  return String(value).padStart(2, "0");
-}
-
 /** Formats a time. `epochMs` may have a fraction; `offset` is in seconds east of UTC. */
 export function formatTime(pattern: string, epochMs: number, offset: number): string {
   const epoch = Math.floor(epochMs / 1000);
@@ -37,17 +34,20 @@ export function formatTime(pattern: string, epochMs: number, offset: number): st
   const [weekday = "", month = ""] = [WEEKDAYS[fields.weekday - 1], MONTHS[fields.month - 1]];
   const hour12 = fields.hour % 12 || 12;
   const minutes = Math.floor(Math.abs(offset) / 60);
-  const zone = [`${offset < 0 ? "-" : "+"}${two(Math.floor(minutes / 60))}`, two(minutes % 60)];
+  const zone = [
+    `${offset < 0 ? "-" : "+"}${twoDigits(Math.floor(minutes / 60))}`,
+    twoDigits(minutes % 60),
+  ];
   const values = table<string>({
     Y: String(fields.year),
-    y: two(fields.year % 100),
-    m: two(fields.month),
-    d: two(fields.day),
+    y: twoDigits(fields.year % 100),
+    m: twoDigits(fields.month),
+    d: twoDigits(fields.day),
     e: String(fields.day).padStart(2),
     j: String(fields.ordinal).padStart(3, "0"),
-    H: two(fields.hour),
-    M: two(fields.minute),
-    S: two(fields.second),
+    H: twoDigits(fields.hour),
+    M: twoDigits(fields.minute),
+    S: twoDigits(fields.second),
     s: String(epoch),
     a: weekday.slice(0, 3),
     A: weekday,
@@ -56,9 +56,9 @@ export function formatTime(pattern: string, epochMs: number, offset: number): st
     u: String(fields.weekday),
     w: String(fields.weekday % 7),
     G: String(fields.weekYear),
-    V: two(fields.week),
+    V: twoDigits(fields.week),
     k: String(fields.hour).padStart(2),
-    I: two(hour12),
+    I: twoDigits(hour12),
     l: String(hour12).padStart(2),
     p: fields.hour < 12 ? "AM" : "PM",
     z: zone.join(""),

@@ -1,12 +1,12 @@
 /** Parses the times that users type for a report: `2026-12-22 13:05`, `Dec 22 13:05`, `13:05`, `2pm`, `now`, `3 hours ago`. */
+
 import { CrmError, isRejection } from "../error.ts";
 import { Exit } from "../exit.ts";
 import { table } from "../table.ts";
-import { type Fields, fieldsOf, monthNumber } from "./calendar.ts";
+import { type Fields, fieldsOf, monthNumber, twoDigits } from "./calendar.ts";
 import { parseDateTime } from "./iso8601.ts";
 
 const secondsPerUnit = table<number>({ s: 1, m: 60, h: 3600, d: 86_400 });
-const two = (text: string | number) => String(text).padStart(2, "0");
 
 /** Replaces a day as logs have it, such as "Dec 22", with a date: the last one before or on this day. */
 function withYear(text: string, today: Fields): string {
@@ -34,14 +34,14 @@ export function parseReportTime(text: string, now: number, offset: number): numb
   const half = clock?.[4]?.toLowerCase();
   const typed = Number(clock?.[1] ?? 0);
   const hour = half === undefined ? typed : typed % 12;
-  const time = `${two(hour + (half === "pm" ? 12 : 0))}:${two(clock?.[2] ?? 0)}:${two(clock?.[3] ?? 0)}`;
+  const time = `${twoDigits(hour + (half === "pm" ? 12 : 0))}:${twoDigits(clock?.[2] ?? 0)}:${twoDigits(clock?.[3] ?? 0)}`;
   const rest = word
     .replace(date?.[0] ?? "", "")
     .replace(clock?.[0] ?? "", "")
     .trim();
   const isIncomplete =
     date === null && (clock === null || (clock[2] === undefined && half === undefined));
-  const parsed = parseDateTime(`${year}-${two(month ?? 1)}-${two(day ?? 1)} ${time}`, {
+  const parsed = parseDateTime(`${year}-${twoDigits(month ?? 1)}-${twoDigits(day ?? 1)} ${time}`, {
     now,
     offset,
   });

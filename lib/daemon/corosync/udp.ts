@@ -2,6 +2,7 @@
  * UDP sockets for the ring. Measured for a round trip of 1400 bytes on loopback: 29.5 µs with Bun.udpSocket, 31 µs with
  * node:dgram. Both support multicast, but only the former provides its file descriptor.
  */
+
 import { takeDatagram } from "../../runtime/ffi/datagram.ts";
 import { addDatagram, flushDatagrams } from "../../runtime/ffi/datagram-batch.ts";
 import {
@@ -10,6 +11,7 @@ import {
   raiseBuffers,
   withoutSplitting,
 } from "../../runtime/ffi/socket.ts";
+import { descriptorOf } from "../../runtime/ipc/listener.ts";
 
 export interface UdpOptions {
   /** Address to bind to: that of an interface or a multicast group, or "0.0.0.0" or "::". */
@@ -66,11 +68,6 @@ export interface UdpSocket {
 
 /** Largest number of datagrams in one `drain`: more than a ring of the largest size can send per token. */
 const MAX_DRAIN_DATAGRAMS = 1024;
-
-/** Returns the file descriptor of a socket, which Bun 1.4 provides but its types do not. */
-function descriptorOf(socket: object): number {
-  return (socket as { readonly fd: number }).fd;
-}
 
 /**
  * Finds the error among the arguments: Bun 1.4 only passes the error, but according to its

@@ -5,6 +5,7 @@
 
 import type { LogEffect, LogLevel } from "../../base/core.ts";
 import { severityByName, severityOf } from "../../base/severity.ts";
+import { twoDigits } from "../../base/time/calendar.ts";
 import { isTrue } from "../../base/truth.ts";
 import { visibleText } from "../../base/visible-text.ts";
 import { noEffectTexts } from "../../base/without-effect.ts";
@@ -57,13 +58,9 @@ export function syslogThreshold(env: Environment): number {
   return named.get(env["PCMK_logpriority"]?.toLowerCase() ?? "") ?? severityByName.notice;
 }
 
-function two(value: number): string {
-  return String(value).padStart(2, "0");
-}
-
 function clock(date: Date): string {
-  const time = [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(":");
-  return `${MONTHS[date.getMonth()]} ${two(date.getDate())} ${time}`;
+  const time = [date.getHours(), date.getMinutes(), date.getSeconds()].map(twoDigits).join(":");
+  return `${MONTHS[date.getMonth()]} ${twoDigits(date.getDate())} ${time}`;
 }
 
 /** Returns `May 26 19:00:00 corosync [pcmk  ] notice: TEXT`. */

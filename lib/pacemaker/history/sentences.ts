@@ -2,7 +2,7 @@
 
 import { listText } from "../../base/list-text.ts";
 import { table } from "../../base/table.ts";
-import { fieldsOf } from "../../base/time/calendar.ts";
+import { fieldsOf, twoDigits } from "../../base/time/calendar.ts";
 import { visibleText } from "../../base/visible-text.ts";
 import { resultName } from "../ocf/result-names.ts";
 import { changesInWords, type NodeNaming } from "./changes.ts";
@@ -190,13 +190,11 @@ function plainSentence(entry: HistoryEntry, nodeName: NodeNaming): string {
   }
 }
 
-const two = (number: number) => String(number).padStart(2, "0");
-
 /** Returns "2026-12-22 16:20:11" for epoch milliseconds. @param offset seconds east of UTC */
 export function timeText(at: number, offset: number): string {
   const f = fieldsOf({ epoch: Math.floor(at / 1000), offset });
-  const clock = [f.hour, f.minute, f.second].map(two).join(":");
-  return `${f.year}-${two(f.month)}-${two(f.day)} ${clock}`;
+  const clock = [f.hour, f.minute, f.second].map(twoDigits).join(":");
+  return `${f.year}-${twoDigits(f.month)}-${twoDigits(f.day)} ${clock}`;
 }
 
 /**

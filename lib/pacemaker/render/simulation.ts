@@ -1,6 +1,6 @@
 /** The text of crm_simulate (TEXTS.md "Simulation"). */
 
-import { fieldsOf } from "../../base/time/calendar.ts";
+import { fieldsOf, twoDigits } from "../../base/time/calendar.ts";
 import { summaryLines } from "../scheduler/summary-text.ts";
 import type { ExecutionStep } from "../simulate/fake-executor.ts";
 import type { Injection } from "../simulate/inject.ts";
@@ -15,13 +15,11 @@ import type { ListWriter } from "./list-writer.ts";
 import { ListWriter as Writer } from "./list-writer.ts";
 import { writeNodes, writeResources } from "./status-lists.ts";
 
-const two = (n: number): string => String(n).padStart(2, "0");
-
 /** Returns "Using the original execution date of: 2020-06-02 17:01:21Z". */
 export function executionDateLine(epoch: number): string {
   const f = fieldsOf({ epoch, offset: 0 });
-  const date = `${String(f.year).padStart(4, "0")}-${two(f.month)}-${two(f.day)}`;
-  return `Using the original execution date of: ${date} ${two(f.hour)}:${two(f.minute)}:${two(f.second)}Z`;
+  const date = `${String(f.year).padStart(4, "0")}-${twoDigits(f.month)}-${twoDigits(f.day)}`;
+  return `Using the original execution date of: ${date} ${twoDigits(f.hour)}:${twoDigits(f.minute)}:${twoDigits(f.second)}Z`;
 }
 
 const statusDisplay: Display = { ...defaultDisplay, inactive: true };

@@ -223,22 +223,6 @@ export class TransitionEngine {
     return this.stepOf.get(actionId)?.synapse.actions.find((action) => action.id === actionId);
   }
 
-  /** Fails every unfinished action on or through a lost node, and returns those that had started. */
-  nodeLost(nodeId: string): readonly GraphAction[] {
-    const lost: GraphAction[] = [];
-    for (const step of this.steps) {
-      if (step.confirmed || step.failed) continue;
-      for (const action of step.synapse.actions) {
-        if (action.kind === "pseudo_event" || action.operation === "stonith") continue;
-        if (action.node?.id !== nodeId && action.router !== nodeId) continue;
-        if (step.executed) lost.push(action);
-        step.failed = true;
-        this.drop(step);
-      }
-    }
-    return lost;
-  }
-
   /** Returns whether a started action of this graph takes the node down (do_shutdown, stonith). */
   isDownExpected(nodeId: string): boolean {
     return this.steps.some(

@@ -1,14 +1,9 @@
-/** Parses a `<transition_graph>` document. */
+/** Parses the XML of an action of a transition graph. */
 
 import { type Rejection, reject } from "../../base/error.ts";
-import { attr, child, childrenOf, type XmlElement } from "../../base/xml/node.ts";
+import { attr, child, type XmlElement } from "../../base/xml/node.ts";
 import { readParameters } from "../../base/xml/parameters.ts";
-import type {
-  GraphAction,
-  GraphPrimitive,
-  Synapse,
-  TransitionGraph,
-} from "../scheduler/graph/model.ts";
+import type { GraphAction, GraphPrimitive } from "../scheduler/graph/model.ts";
 
 function integer(node: XmlElement, name: string): number {
   const value = Number.parseInt(attr(node, name) ?? "", 10);
@@ -57,36 +52,4 @@ export function readAction(node: XmlElement): GraphAction | Rejection {
       ? {}
       : { maintenance: maintenance.children.map((c) => attr(c, "id") ?? "") }),
   };
-}
-
-function readSynapse(node: XmlElement): Synapse | Rejection {
-  const actions: GraphAction[] = [];
-  const inputs: GraphAction[] = [];
-  for (const element of child(node, "action_set")?.children ?? []) {
-    const action = readAction(element);
-    if ("rejected" in action) return action;
-    actions.push(action);
-  }
-  for (const trigger of child(node, "inputs")?.children ?? []) {
-    for (const element of trigger.children) {
-      const action = readAction(element);
-      if ("rejected" in action) return action;
-      inputs.push(action);
-    }
-  }
-  return { id: integer(node, "id"), priority: integer(node, "priority"), actions, inputs };
-}
-
-/** Reads a whole graph; returns a rejection if it is not one. */
-export function readGraph(root: XmlElement): TransitionGraph | Rejection {
-  if (root.name !== "transition_graph") {
-    return reject("graph", `<${root.name}> is not a transition graph: expected <transition_graph>`);
-  }
-  const synapses: Synapse[] = [];
-  for (const element of childrenOf(root, "synapse")) {
-    const synapse = readSynapse(element);
-    if ("rejected" in synapse) return synapse;
-    synapses.push(synapse);
-  }
-  return { attributes: new Map(root.attrs), synapses };
 }

@@ -1,12 +1,11 @@
 /** Times of the cluster in words, in the time zone of its hosts, as in the shell. */
-import { type Fields, fieldsOf } from "../../base/time/calendar.ts";
+import { type Fields, fieldsOf, twoDigits } from "../../base/time/calendar.ts";
 
 const MONTHS = [
   ...["January", "February", "March", "April", "May", "June", "July"],
   ...["August", "September", "October", "November", "December"],
 ];
 
-const two = (value: number) => String(value).padStart(2, "0");
 /** Returns year, month, day and time of day. @param offset seconds east of UTC */
 export const fieldsAt = (at: number, offset: number): Fields =>
   fieldsOf({ epoch: Math.floor(at / 1000), offset });
@@ -14,7 +13,7 @@ export const fieldsAt = (at: number, offset: number): Fields =>
 /** Returns a time of day: "03:12", or with seconds "03:12:09". @param offset seconds east of UTC */
 export function clockText(at: number, offset: number, withSeconds = false): string {
   const { hour, minute, second } = fieldsAt(at, offset);
-  return [hour, minute, ...(withSeconds ? [second] : [])].map(two).join(":");
+  return [hour, minute, ...(withSeconds ? [second] : [])].map(twoDigits).join(":");
 }
 
 /** Returns a day: "23 December". */

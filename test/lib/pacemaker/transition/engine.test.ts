@@ -103,18 +103,6 @@ describe("transition engine", () => {
     });
     expect(busy.pass(() => "pending").fired).toBe(1);
   });
-
-  test("if a node is lost, the actions sent to it fail, and those that wait for them are not started", () => {
-    const engine = new TransitionEngine(
-      graph([action(1, "rsc_op", "1"), action(2, "rsc_op", "2")], [[], [1]]),
-    );
-    engine.pass(() => "pending");
-    expect(engine.nodeLost("1").map((a) => a.id)).toEqual([1]);
-    engine.abort(1_000_000, "restart", "Node failure");
-    const result = engine.pass(() => "pending");
-    expect(result.fired).toBe(0);
-    expect(engine.isOver).toBe(true);
-  });
 });
 
 describe("steps that wait for room", () => {

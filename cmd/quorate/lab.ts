@@ -63,7 +63,7 @@ export default defineCommand({
     originals: flag("up: keep this machine's own cluster programs visible in /usr/sbin"),
     bare: flag("up: create neither corosync.conf nor a key"),
     root: value(
-      "FOLDER",
+      "DIRECTORY",
       "up: start the hosts from this system, such as debootstrap makes, without Quorate",
     ),
     usr: value(

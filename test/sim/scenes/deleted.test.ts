@@ -1,13 +1,15 @@
 /** A deleted resource is stopped, also where its history was lost just before. */
 import { expect, test } from "bun:test";
+import { idOf } from "../../../lib/base/xml/node.ts";
+import { historiesOf } from "../../../lib/pacemaker/status/unreached.ts";
 import { NO_FENCING, takes } from "./holding.ts";
-import { Stage } from "./stage.ts";
+import { DEVICE, Stage, WEB } from "./stage.ts";
 
 const FAR = "primitive far ocf:pacemaker:remote op monitor interval=5s";
 const SLOW = `primitive slow ocf:pacemaker:Dummy op start interval=0 timeout=60s
 location there slow inf: server8`;
 const old = (host) => `primitive old ocf:pacemaker:Dummy params state=/run/old
-location home old 100: ${host}`;
+location old-home old 100: ${host}`;
 
 /** Begins a start of 30 s, for which all other plans wait. */
 function busy(configuration, options = {}) {
@@ -50,6 +52,20 @@ test("after its manager was killed", () => {
   stage.pass(1);
   stage.world.killManager(stage.node("server7"));
   expectStop(stage, "server7");
+});
+
+test("after its manager was killed during the stop, and no history is left", () => {
+  // With parameters, the failure would be cleared as outdated, which causes another plan anyway.
+  const plain = old("server7").replace(/ params \S+/, "");
+  const stage = Stage.open(`${DEVICE}\n${WEB}\n${plain}`);
+  takes(stage, { "old stop": 10_000 });
+  stage.replace(`${DEVICE}\n${WEB}`);
+  stage.untilLogged("Initiating stop operation old_stop_0");
+  stage.pass(1);
+  takes(stage, { "old stop": 50 });
+  stage.world.killManager(stage.node("server7"));
+  expectStop(stage, "server7");
+  expect(historiesOf(stage.state("server7")).map(idOf)).not.toContain("old");
 });
 
 test("on a remote node whose connection was lost with its member", () => {

@@ -29,7 +29,7 @@ import type { InFlight } from "./in-flight.ts";
 import { fencingEnabled, noQuorumPolicy, schedulingInput } from "./input.ts";
 import { withProbesBeforeShutdowns } from "./last-probes.ts";
 import { OpenMigrations } from "./open-migrations.ts";
-import { OrphanProbes } from "./orphan-probes.ts";
+import { leavesOrphanHistory, OrphanProbes } from "./orphan-probes.ts";
 import { joined, Overlap } from "./overlap.ts";
 import { OwnLoad } from "./own-load.ts";
 import { Pacing, recheckDelay } from "./pacing.ts";
@@ -401,7 +401,8 @@ export class Controller {
       return;
     }
     const { stopsAll, mustStop: isUrgent, mayOverlap } = this;
-    this.running.begin({ graph, stopsAll, isUrgent, mayOverlap }, graph !== whole);
+    const isFirstPart = graph !== whole || leavesOrphanHistory(graph, this.port.doc());
+    this.running.begin({ graph, stopsAll, isUrgent, mayOverlap }, isFirstPart);
   }
 
   private firstPart(whole: TransitionGraph, isPart: boolean): TransitionGraph {

@@ -358,6 +358,20 @@ describe("fencing", () => {
     expect(counts).toEqual([1, 0]);
   });
 
+  test("devices that hang take no service's place under a node's limit of jobs", () => {
+    const stage = Stage.open(FENCED);
+    stage.world.power.relay = (call, _, pass) => {
+      if (!call.resource.startsWith("hangs") || call.action !== "monitor") pass(call);
+    };
+    stage.configure("property node-action-limit=1");
+    const device = (id) =>
+      `primitive ${id} stonith:fence_sim params pcmk_host_list=none op start interval=0 timeout=120s`;
+    stage.configure(`${device("hangs1")}\n${device("hangs2")}\nprimitive late ${DUMMY}
+      location together { hangs1 hangs2 late } inf: server7`);
+    expect(stage.untilRuns("late", "server7")).toBeLessThan(5);
+    expect(stage.status("server6")).toMatch(/hangs1.*Starting/);
+  });
+
   test("a device that hangs at its start holds up nothing else", () => {
     const stage = Stage.open(`${FENCED}\nlocation reads web rule -inf: link eq bad`);
     stage.world.power.relay = (call, _, pass) => {

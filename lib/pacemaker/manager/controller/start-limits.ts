@@ -17,9 +17,11 @@ export interface PlanLimits {
   readonly migrations: string | undefined;
 }
 
+const isOfDevice = ({ primitive }: GraphAction): boolean => primitive?.standard === "stonith";
+
 /** Names the limits that apply to an action. */
 export function roomOf(action: GraphAction): string {
-  return [action.node?.name, ...migrationEnds(action)].join(" ");
+  return [action.node?.name, isOfDevice(action), ...migrationEnds(action)].join(" ");
 }
 
 export class StartLimits {
@@ -27,7 +29,7 @@ export class StartLimits {
   private readonly inFlight: InFlight;
   /** The instructions to each member that are sent but not delivered yet, by transition key. */
   private readonly sent = new Map<number, Map<string, GraphAction>>();
-  /** Nodes that cannot start anything more in this pass. */
+  /** The limits (`roomOf`) that allow nothing more in this pass. */
   private readonly full = new Set<string>();
 
   constructor(membership: Membership, inFlight: InFlight) {
@@ -48,8 +50,8 @@ export class StartLimits {
   /** Returns whether there is room for an action on its node. */
   mayStart(action: GraphAction, { jobs, batch, migrations }: PlanLimits): boolean {
     if (action.kind !== "rsc_op" || action.node === undefined) return true;
-    const { name } = action.node;
-    if (this.full.has(name)) return false;
+    const room = roomOf(action);
+    if (this.full.has(room)) return false;
     if (migrationEnds(action).length > 0) {
       const begun = this.inFlight.operations.flatMap(({ began }) => began?.operation ?? []);
       const sent = [...this.sent.values()].flatMap((actions) => [...actions.values()]);
@@ -57,9 +59,18 @@ export class StartLimits {
     }
     const nodeId = executorFor(action, this.membership);
     if (nodeId === undefined) return true;
-    const hasRoom = this.startedOn(nodeId) < jobs(nodeId) && (batch === 0 || this.started < batch);
-    if (!hasRoom) this.full.add(name);
+    // Devices that do not answer would take all places, just when their hosts are lost and the services have to start.
+    const taken = this.startedOn(nodeId) - (isOfDevice(action) ? 0 : this.devicesOn(nodeId));
+    const hasRoom = taken < jobs(nodeId) && (batch === 0 || this.started < batch);
+    if (!hasRoom) this.full.add(room);
     return hasRoom;
+  }
+
+  private devicesOn(nodeId: number): number {
+    const begun = this.inFlight.operations.filter(
+      (one) => one.nodeId === nodeId && one.began?.operation.standard === "stonith",
+    );
+    return begun.length + [...(this.sent.get(nodeId)?.values() ?? [])].filter(isOfDevice).length;
   }
 
   private startedOn(nodeId: number): number {

@@ -1,5 +1,5 @@
 /**
- * Hosts with a system of their own (`quorate lab up --root FOLDER`), such as debootstrap makes. They start its /sbin/init, and packages can
+ * Hosts with a system of their own (`quorate lab up --root DIRECTORY`), such as debootstrap makes. They start its /sbin/init, and packages can
  * be installed on them. FOLDER is only read: all changes go to the disk of the host, and end with the lab.
  *
  * systemd needs a control group. Each host has its own, quorate-lab/NAME/HOST, in the hierarchy without controllers, so that it cannot

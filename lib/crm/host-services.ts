@@ -3,17 +3,14 @@
 import { CrmError } from "../base/error.ts";
 import { commandOfService, type ServiceVerb } from "../base/service-command.ts";
 import { table } from "../base/table.ts";
-import { readConfig } from "../corosync/conf/config.ts";
+import { type CorosyncConfig, readConfig } from "../corosync/conf/config.ts";
 import { confPath } from "../corosync/conf/path.ts";
 import type { Ports } from "./ports.ts";
 
 const QDEVICE = "corosync-qdevice";
 
 /** Returns the services in the right order: the others need a running ring, and the manager its quorum. */
-async function servicesFor({ system, host }: Ports, verb: ServiceVerb): Promise<readonly string[]> {
-  const file = confPath(host.env);
-  const text = system.exists(file) ? await host.readConf(file) : "";
-  const { config } = readConfig(text, file);
+function servicesFor(config: CorosyncConfig | undefined, verb: ServiceVerb): readonly string[] {
   // With `service { name: pacemaker ver: 0 }`, corosync starts and stops the manager itself.
   const manager = config?.pacemaker?.version === 0 ? [] : ["pacemaker"];
   // The client of the quorum device ends with corosync.
@@ -29,13 +26,37 @@ const missingServiceHints = table<string>({
     'add "service { name: pacemaker ver: 0 }" to corosync.conf, so that corosync starts the manager',
 });
 
+/** Returns the file without which corosync cannot start, and how to get it; undefined if none is missing. */
+function missingFile({ system }: Ports, conf: string, key: string | undefined): string | undefined {
+  if (!system.exists(conf))
+    return `${conf} does not exist; "quorate join" adds this host to a cluster, and "quorate init" creates one`;
+  if (key === undefined || system.exists(key)) return undefined;
+  return `${key} does not exist; copy it from another node`;
+}
+
+/** `systemctl start` also succeeds if it skips a unit for an unmet condition, or if the program ends at once. */
+async function notRunning(
+  { system }: Ports,
+  units: readonly string[],
+): Promise<string | undefined> {
+  for (const unit of units) {
+    const { exit } = await system.program(["systemctl", "is-active", unit]);
+    if (exit !== 0) return `${unit} is not running; see "systemctl status ${unit}"`;
+  }
+  return undefined;
+}
+
 /** @param print gets what the init system prints @throws CrmError */
 export async function switchServices(
   ports: Ports,
   verb: ServiceVerb,
   print: (text: string) => void,
 ): Promise<void> {
-  for (const service of await servicesFor(ports, verb)) {
+  const file = confPath(ports.host.env);
+  const text = ports.system.exists(file) ? await ports.host.readConf(file) : "";
+  const { config } = readConfig(text, file);
+  const services = servicesFor(config, verb);
+  for (const [at, service] of services.entries()) {
     const command = commandOfService((path) => ports.system.exists(path), verb, service);
     if (command === undefined) {
       // If it is not installed as a service, it was not started as one either.
@@ -46,6 +67,14 @@ export async function switchServices(
     }
     const { exit, out, err } = await ports.system.program(command);
     if (out.trim() !== "") print(out);
-    if (exit !== 0) throw new CrmError(`${command.join(" ")} failed (${exit}): ${err.trim()}`);
+    const isStart = verb === "start";
+    const units = isStart && command[0] === "systemctl" ? services.slice(0, at + 1) : [];
+    const failure =
+      exit === 0
+        ? await notRunning(ports, units)
+        : `${command.join(" ")} failed (${exit}): ${err.trim()}`;
+    if (failure === undefined) continue;
+    const cause = isStart ? missingFile(ports, file, config?.totem.encryption.keyFile) : undefined;
+    throw new CrmError(cause === undefined ? failure : `${failure}\n${cause}`);
   }
 }

@@ -123,6 +123,50 @@ test("the ring can be stopped even if the manager has no service of its own", as
   expect(cluster.err).toContain("corosync starts the manager");
 });
 
+test.each(["start", "restart"])(
+  "%s fails with the cause if systemd skips corosync",
+  async (verb) => {
+    const calls: string[] = [];
+    cluster.files.set("/run/systemd/system", "");
+    cluster.files.delete(FILE);
+    cluster.answer = (argv) => {
+      calls.push(argv.join(" "));
+      return { exit: argv[1] === "is-active" ? 3 : 0, out: "", err: "" };
+    };
+    expect(await cluster.run(`cluster ${verb}`)).toBe(false);
+    expect(cluster.err).toMatch(/corosync.conf does not exist; "quorate join" .* "quorate init"/);
+    expect(cluster.out + cluster.err).not.toContain("started the cluster");
+    expect(calls).not.toContain("systemctl start pacemaker");
+  },
+);
+
+test("a start succeeds only if all services run afterwards", async () => {
+  cluster.files.set("/run/systemd/system", "");
+  expect(await cluster.run("cluster start")).toBe(true);
+  let hasEnded = false;
+  cluster.answer = ([, verb, unit]) => {
+    hasEnded ||= unit === "pacemaker";
+    return {
+      exit: hasEnded && verb === "is-active" && unit === "corosync" ? 3 : 0,
+      out: "",
+      err: "",
+    };
+  };
+  expect(await cluster.run("cluster start")).toBe(false);
+  expect(cluster.err).toEndWith('corosync is not running; see "systemctl status corosync"\n');
+});
+
+test("a start that fails names a missing key", async () => {
+  cluster.files.set("/etc/init.d/corosync", "");
+  cluster.files.set(
+    FILE,
+    CONF.replace("totem {", "totem {\ncrypto_cipher: aes256\ncrypto_hash: sha256"),
+  );
+  cluster.answer = () => ({ exit: 1, out: "", err: "" });
+  expect(await cluster.run("cluster start")).toBe(false);
+  expect(cluster.err).toContain("/etc/corosync/authkey does not exist; copy it from another node");
+});
+
 test("an agent can be run manually only in maintenance mode, and only where the resource is running", async () => {
   await cluster.run("configure primitive webip IPaddr params ip=10.0.0.1");
   expect(await cluster.run("maintenance action webip stop")).toBe(false);

@@ -50,5 +50,5 @@ export const dangers = {
   handBack:
     "only when the work is finished, and after crm resource refresh if a service was moved by hand: otherwise it can run twice",
   noQuorum:
-    "only if you are sure that all other nodes are off: otherwise services can run twice and destroy data",
+    "only if you are sure that all other nodes are off, and stay off: otherwise services can run twice and destroy data",
 } as const;

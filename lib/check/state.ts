@@ -8,11 +8,20 @@ import type { CorosyncConfig } from "../corosync/conf/config.ts";
 import { ringPortsText } from "../corosync/conf/ports.ts";
 import { hasRecord, UNFINISHED } from "../pacemaker/cib/adoption-mark.ts";
 import { nvpairValue } from "../pacemaker/cib/attributes.ts";
+import type { Remedy } from "../pacemaker/explain/explanation.ts";
+import { absentVoters, confirmOff, goOnAlone } from "../pacemaker/explain/remedies.ts";
 import { leafFailCount } from "../pacemaker/status/failcounts.ts";
 import { protocolState } from "../pacemaker/status/programs.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../pacemaker/status/state.ts";
 import { leavesOf } from "../pacemaker/status/tree.ts";
-import { type CheckFinding, crm, grouped, handingBack, inquiry } from "./finding.ts";
+import {
+  type CheckFinding,
+  crm,
+  grouped,
+  handingBack,
+  inquiry,
+  type RemedyCommand,
+} from "./finding.ts";
 import { holdFindings } from "./holds.ts";
 import { outsiderFindings } from "./protocol.ts";
 import { blockedFindings, missingFindings, unmanagedFindings } from "./services.ts";
@@ -67,18 +76,27 @@ const withoutQuorum: Readonly<Record<ClusterStatus["noQuorumPolicy"], string>> =
   fence: "Its nodes are turned off.",
 };
 
-/** A node behind a firewall looks like one that is down. */
+/** A node behind a firewall, or with another key, looks like one that is down. */
 function unreachableHint(where: string, ring: CorosyncConfig | undefined): string {
   if (ring === undefined) return "";
-  return ` If the cluster already runs ${where}, check the network, and that firewalls allow ${ringPortsText(ring)}.`;
+  const { keyFile } = ring.totem.encryption;
+  const key =
+    keyFile === undefined
+      ? ""
+      : `look for "did not match our key" in crm corosync log, which means that ${keyFile} differs between the nodes. Otherwise `;
+  return ` If the cluster already runs ${where}, ${key}check the network, and that firewalls allow ${ringPortsText(ring)}.`;
+}
+
+/** Returns a command that overrides a safeguard, for when the commands before it cannot work. */
+function lastResort(when: string, { words = [], danger }: Remedy): RemedyCommand {
+  return { words, danger: `only if ${when}, and ${danger}` };
 }
 
 function quorumFindings(
-  { quorate, noQuorumPolicy, nodes }: ClusterStatus,
+  status: ClusterStatus,
   ring: CorosyncConfig | undefined,
 ): readonly CheckFinding[] {
-  if (quorate) return [];
-  const absent = nodes.filter((node) => !node.online && node.kind === "member");
+  if (status.quorate) return [];
   return [
     {
       topic,
@@ -86,15 +104,18 @@ function quorumFindings(
       id: "no-quorum",
       subjects: [],
       what: "this part of the cluster has no quorum",
-      why: withoutQuorum[noQuorumPolicy] + unreachableHint("on the other nodes", ring),
-      remedies: absent.map(({ name }) => ({ on: name, ...crm("cluster", "start") })),
+      why: withoutQuorum[status.noQuorumPolicy] + unreachableHint("on the other nodes", ring),
+      remedies: [
+        ...absentVoters(status).map(({ name }) => ({ on: name, ...crm("cluster", "start") })),
+        ...goOnAlone(status).map((one) => lastResort("the others cannot be started", one)),
+      ],
     },
   ];
 }
 
 function nodeFinding(
   node: NodeState,
-  { options, fencingPossible, quorate }: ClusterStatus,
+  { options, fencingPossible, quorate, resources }: ClusterStatus,
   ring: CorosyncConfig | undefined,
 ): CheckFinding | undefined {
   const { name } = node;
@@ -108,14 +129,24 @@ function nodeFinding(
     const back = node.isRemote
       ? { on: name, words: ["systemctl", "start", "pacemaker_remote"] }
       : start;
+    // The cluster refuses a confirmation for a node that it can still see.
+    const confirm = node.online || node.isGuest ? [] : [confirmOff(name)];
+    const there = resources
+      .flatMap((one) => leavesOf(one))
+      .filter(({ active, fenceDevice }) => active.includes(node) && !fenceDevice);
+    const services = listText([...new Set(there.map((leaf) => leaf.name))]);
+    const affected = services === "" ? "" : ` Last seen there, and possibly down: ${services}.`;
     return {
       topic,
       level: "error",
       id: "node-unclean",
       subjects: [name],
       what: `${name} is UNCLEAN: nobody knows what is still running there`,
-      why: "Its resources cannot start elsewhere until it is certain that the node is off.",
-      remedies: [fences ? { ...crm("node", "fence", name), danger } : back],
+      why: `Its resources cannot start elsewhere until it is certain that the node is off.${affected}`,
+      remedies: [
+        fences ? { ...crm("node", "fence", name), danger } : back,
+        ...confirm.map((one) => lastResort(`${name} cannot be fenced`, one)),
+      ],
     };
   }
   if (!node.online && node.kind === "member") {

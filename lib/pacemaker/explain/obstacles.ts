@@ -1,5 +1,6 @@
 /** What keeps a resource from starting, stopping or moving, whatever its scores are; the one that explains most comes first. */
 
+import { listText } from "../../base/list-text.ts";
 import { dangers } from "../../base/suggested-command.ts";
 import { parseBoolean } from "../../base/truth.ts";
 import { countedNodes } from "../status/active.ts";
@@ -16,12 +17,14 @@ import { missingPartner, missingProbes, needOf } from "./needs.ts";
 import { explainNodes, stateOf } from "./nodes.ts";
 import { promotionOf } from "./promotion.ts";
 import {
+  absentVoters,
   cleanup,
   command,
   confirmOff,
   dangerous,
   endingWork,
   endOutside,
+  goOnAlone,
   nodeRemedies,
   outsideNodes,
   takeTicket,
@@ -77,19 +80,19 @@ function notFenced({ status, live }: Inquiry, leaf: ResourceState): Obstacle[] {
 }
 
 function withoutQuorum({ status }: Inquiry, leaf: ResourceState): Obstacle[] {
-  const found: Obstacle[] = [];
   const policy = status.options.noQuorumPolicy;
-  if (!status.quorate && policy !== "ignore" && leaf.requires !== "nothing") {
-    const risk = `${dangers.noQuorum}; better: start them`;
-    const remedies = [dangerous(["crm", "configure", "property", "no-quorum-policy=ignore"], risk)];
-    found.push({ kind: "no-quorum", policy, remedies });
-  }
-  if (status.options.fencingEnabled && !status.fencingPossible) {
-    const risk = `${dangers.noFencing}; better: configure a fence device`;
-    const remedies = [dangerous(["crm", "configure", "property", "stonith-enabled=false"], risk)];
-    found.push({ kind: "no-fencing", remedies });
-  }
-  return found;
+  if (status.quorate || policy === "ignore" || leaf.requires === "nothing") return [];
+  const absent = listText(absentVoters(status).map(({ name }) => name)) || "the other nodes";
+  const note = `on ${absent}; the next steps are only for nodes that are off for good`;
+  const remedies = [command(["crm", "cluster", "start"], note), ...goOnAlone(status)];
+  return [{ kind: "no-quorum", policy, remedies }];
+}
+
+function withoutFencing({ status }: Inquiry): Obstacle[] {
+  if (!status.options.fencingEnabled || status.fencingPossible) return [];
+  const risk = `${dangers.noFencing}; better: configure a fence device`;
+  const remedies = [dangerous(["crm", "configure", "property", "stonith-enabled=false"], risk)];
+  return [{ kind: "no-fencing", remedies }];
 }
 
 /** Returns the target-role that keeps the resource from running or from being promoted; members inherit that of their group. */
@@ -295,8 +298,9 @@ export function obstaclesOf(
   const held = heldBack(inquiry, leaf);
   const found = [
     ...clusterWide(inquiry),
-    ...notFenced(inquiry, leaf),
     ...withoutQuorum(inquiry, leaf),
+    ...notFenced(inquiry, leaf),
+    ...withoutFencing(inquiry),
   ];
   const own = blocked(inquiry, leaf);
   found.push(...own, ...targetRole(leaf), ...removed(leaf), ...leaving(inquiry, leaf));

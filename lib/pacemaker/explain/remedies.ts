@@ -31,6 +31,19 @@ export function confirmOff(node: string): Remedy {
   return dangerous(["stonith_admin", "--confirm", node], dangers.confirm(node));
 }
 
+/** Returns the nodes whose votes a part without quorum lacks. */
+export const absentVoters = ({ nodes }: ClusterStatus): readonly NodeState[] =>
+  nodes.filter(({ online, kind }) => !online && kind === "member");
+
+/** Returns what gives quorum to the last surviving nodes. It assumes one vote each; corosync refuses a number below the votes present. */
+export function goOnAlone(status: ClusterStatus): readonly Remedy[] {
+  const votes = status.nodes.filter(({ online, kind }) => online && kind === "member").length;
+  return [
+    ...absentVoters(status).flatMap(({ name, unclean }) => (unclean ? confirmOff(name) : [])),
+    dangerous(["corosync-quorumtool", "-e", String(Math.max(1, votes))], dangers.noQuorum),
+  ];
+}
+
 /** Returns what gives this site a ticket. */
 export function takeTicket(verb: "grant" | "activate", ticket: string): Remedy {
   return dangerous(["crm", "site", "ticket", verb, ticket], dangers.ticket);

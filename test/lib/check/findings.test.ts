@@ -23,7 +23,11 @@ test.each<[title: string, lines: readonly string[], expected: readonly string[]]
   [
     "a node that may still run resources",
     ["state c unclean"],
-    ["error: c is UNCLEAN: nobody knows what is still running there", "# crm node fence c"],
+    [
+      "error: c is UNCLEAN: nobody knows what is still running there",
+      "# crm node fence c",
+      "# stonith_admin --confirm c",
+    ],
   ],
   [
     "two names of an option that contradict each other",

@@ -1,6 +1,7 @@
 /** What `quorate check` says about nodes that it cannot reach: they may be running behind a firewall. */
 import { expect, test } from "bun:test";
 import { findings } from "../../../lib/check/findings.ts";
+import { remedyLines } from "../../../lib/check/text.ts";
 import { CONF, factsWith, type Hosts, MONITOR } from "./sound-cluster.ts";
 
 const find = (id: string, lines: readonly string[], hosts: Hosts = {}) =>
@@ -33,4 +34,41 @@ test("a part without quorum does not claim to know what the others run", () => {
   const lines = ["no-quorum", `primitive S ocf:pacemaker:Dummy ${MONITOR}`, "state c unclean"];
   expect(find("not-running", lines)?.what).toBe("S is not running in this part of the cluster");
   expect(find("node-unclean", lines)?.remedies[0]?.danger).toContain("c may be healthy");
+});
+
+test("another key is named as a cause, if the ring has one", () => {
+  const hint = /"did not match our key" in crm corosync log.*authkey differs/;
+  expect(find("node-offline", ["state c offline"])?.why).toMatch(hint);
+  expect(find("no-quorum", ["no-quorum"])?.why).toMatch(hint);
+  const plain = withConf(CONF.replaceAll(/.*(crypto_|secauth).*\n/g, ""));
+  expect(find("node-offline", ["state c offline"], plain)?.why).toContain(
+    "there, check the network",
+  );
+});
+
+test("without quorum, the others are started first, and the votes are lowered last", () => {
+  const found = find("no-quorum", ["no-quorum", "state c unclean"]);
+  expect(remedyLines(found!)).toEqual([
+    "[c]# crm cluster start",
+    expect.stringMatching(/^Danger: .* sure that c is off: .* run twice/),
+    "# stonith_admin --confirm c",
+    expect.stringMatching(/^Danger: .* all other nodes are off, and stay off: .* run twice/),
+    "# corosync-quorumtool -e 2",
+  ]);
+});
+
+test("a lost node is shown with its services, and can be confirmed as off", () => {
+  const found = find("node-unclean", ["run R b", "state b unclean"]);
+  expect(found?.why).toEndWith("Last seen there, and possibly down: R.");
+  expect(remedyLines(found!).slice(-2)).toEqual([
+    expect.stringMatching(
+      /^Danger: only if b cannot be fenced, and only if you are sure that b is off/,
+    ),
+    "# stonith_admin --confirm b",
+  ]);
+});
+
+test("a node that is still online cannot be confirmed as off", () => {
+  const found = find("node-unclean", ["op R_stop_0@a=1"]);
+  expect(found?.remedies.map(({ words }) => words.join(" "))).toEqual(["crm node fence a"]);
 });

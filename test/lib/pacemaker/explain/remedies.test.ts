@@ -31,6 +31,8 @@ class Console extends MemoryCluster {
     const words = command.split(" ");
     if (command === "crm cluster start") this.setState(note?.replace("on ", ""), true);
     else if (command.startsWith("stonith_admin --confirm ")) this.setState(words[2], false);
+    else if (words[0] === "corosync-quorumtool")
+      this.doc = cibDoc(withAttr(this.doc.root, "have-quorum", "1"));
     else if (command.startsWith("crm resource cleanup ") || words[2] === "refresh") {
       const isNode = this.plan().status.nodes.some(({ name }) => name === words[3]);
       this.forget(isNode ? undefined : words[3], isNode ? words[3] : words[4]);
@@ -41,11 +43,8 @@ class Console extends MemoryCluster {
 
   override ports(): Ports {
     const ports = super.ports();
-    // "crm site ticket" runs crm_ticket.
-    const tool: Ports["system"]["tool"] = async (name, args) => {
-      if (name !== "crm_ticket") return { exit: 1, out: "", err: name };
-      const id = args[0]?.split("=")[1];
-      const set = args.includes("--grant") ? ["granted", "true"] : ["standby", "false"];
+    const ticket: Ports["tools"]["ticket"] = async (verb, id) => {
+      const set = verb === "grant" ? ["granted", "true"] : ["standby", "false"];
       this.edit((at) =>
         at.name === "ticket_state" && attr(at, "id") === id ? withAttr(at, set[0]!, set[1]) : at,
       );
@@ -64,7 +63,7 @@ class Console extends MemoryCluster {
     return {
       ...ports,
       cluster: { ...ports.cluster, places, setTransient },
-      system: { ...ports.system, tool },
+      tools: { ...ports.tools, ticket },
     };
   }
 
@@ -331,10 +330,10 @@ const OBSTACLE_CASES: readonly Case[] = [
   ],
   [
     "no quorum",
-    "nodes a\nno-quorum\nprimitive A Dummy",
+    "nodes a b c\nno-quorum\nset stonith-enabled=true\nprimitive F stonith:fence_x\nprimitive A Dummy\nstate b unclean\nstate c offline",
     "A",
     "no-quorum",
-    ["crm configure property no-quorum-policy=ignore"],
+    ["crm cluster start", "stonith_admin --confirm b", "corosync-quorumtool -e 1"],
   ],
   [
     "no fence device",

@@ -45,6 +45,19 @@ const untilIdle = (stage, host) => stage.until("idle", () => stateOf(stage, host
 const untilStarted = (stage, resource) =>
   stage.untilLogged(`Initiating start operation ${resource}_start_0`);
 
+test("a monitor that an earlier controller has begun is named as the cause of a plan", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${web()}\nlocation web-home web 100: server8`);
+  const former = stage.world.nodes.find(({ name }) => stateOf(stage, name) === "S_IDLE");
+  expect(former.name).not.toBe("server8");
+  stage.event(() => stage.world.crash(former));
+  stage.pass(30);
+  const entries = [];
+  stage.world.watch.recorded = ({ name }, entry) => name === "server8" && entries.push(entry);
+  outage(stage);
+  stage.pass(1);
+  expect(plansIn(entries).map(({ cause }) => cause)).toEqual(["monitor of web on server8"]);
+});
+
 describe("a service fails while another one starts", () => {
   test("it is back at once, and the controller is idle only when both are done", () => {
     const stage = busy(`${NO_FENCING}\n${BOTH}`);

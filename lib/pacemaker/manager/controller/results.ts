@@ -32,11 +32,11 @@ export function takeResult(
     (effectiveRc(result.rc) !== result.targetRc || result.status === OpStatus.timeout);
   const transition = port.running.senderOf(result.key);
   if (transition === undefined && isForeseen && !failed) return;
+  const cause = `${result.operation} of ${result.resource} on ${where}`;
   if (key.uuid !== port.running.uuid) {
-    port.trigger("Foreign event");
+    port.trigger("Foreign event", INFINITE_PRIORITY, cause);
     return;
   }
-  const cause = `${result.operation} of ${result.resource} on ${where}`;
   if (transition === undefined) {
     const reason = result.intervalMs > 0 ? "Change in recurring result" : "Old event";
     port.trigger(reason, INFINITE_PRIORITY, cause);

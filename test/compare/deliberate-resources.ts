@@ -24,6 +24,10 @@ export const resources: readonly Deliberate[] = [
     why: "Pacemaker may stop a resource under a clone that needs it, run serialized starts together, or restart a service in every plan.",
   },
   {
+    what: "After a new remote connection, a restart of the manager or a clean-up, a resource is probed where it may have been active, even with `resource-discovery=never` or `enable-startup-probes=false`.",
+    why: "Pacemaker takes it for stopped, and can start a second copy.",
+  },
+  {
     what: "A resource that is deleted after a clean-up, a restart of the manager or a new remote connection, but before its probe, is still probed and stopped.",
     why: "In Pacemaker it runs on, and the status does not show it.",
   },

@@ -138,6 +138,10 @@ const remote: readonly Deliberate[] = [
     shows: { as: /^calls .*: nothing → probe=\d$/, after: /ocf:pacemaker:remote/ },
   },
   {
+    what: "Until that probe has answered, a service that may have been active on the remote node is shown there as `Started (Monitoring)`. Pacemaker shows it as stopped.",
+    why: "The probe waits for a start, stop or migration that is still in progress.",
+  },
+  {
     what: "The transient attributes and fail counts of a remote node are removed when it is connected again, not when its connection ends.",
     why: "Until then, its services may still be running, and `shutdown` says that nobody should connect.",
     shows: { as: /^(attribute|failures) far .*: nothing → /, after: /ocf:pacemaker:remote/ },

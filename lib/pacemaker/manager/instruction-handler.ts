@@ -64,6 +64,7 @@ export class InstructionHandler {
       return;
     }
     if (isRecorded(operation.operation)) {
+      this.parts.controller.owedProbes.recorded(operation, target.id);
       this.state.change(message, [target.id, target.uname], (doc) => {
         const update = pendingUpdate(operation, message.now);
         return withLrm(doc, target, (lrm) => withHistory(lrm, update));
@@ -134,6 +135,8 @@ export class InstructionHandler {
       const uname = node ?? this.parts.membership.nameOf(message.to);
       const id = message.task === "delete" ? resource : "";
       this.parts.controller.orphans.cleanedUp(this.state.doc, id, uname);
+      const owner = this.state.nodeByUname(uname);
+      if (owner) this.parts.controller.owedProbes.cleanedUp(this.state.doc, id, owner.id);
     }
     if (!this.parts.membership.members.includes(message.to)) this.requestToAbsent(message);
     if (message.to !== this.context.config.nodeId) return;

@@ -21,6 +21,8 @@ import { topOf } from "./tree.ts";
 export const HOST = "connection_host";
 /** Counts how often the node was connected, disconnected or found to be off. */
 export const SERIAL = "connection_serial";
+/** In an `lrm_resource`: it may have been active when the former connection ended. That holds until the history has a result. */
+export const WAS_ACTIVE = "was_active";
 
 /** Returns the `lrm_resource` elements of an `lrm`. */
 export function historiesIn(lrm: XmlElement | undefined): readonly XmlElement[] {
@@ -39,9 +41,15 @@ export function allHistories(doc: CibDoc): readonly XmlElement[] {
 
 /** Returns whether a history has no result at all. */
 export function isUnprobed(history: XmlElement): boolean {
-  return history.children
-    .map(parseOperation)
-    .every((op) => isProbe(op) && op.status === OpStatus.pending);
+  return history.children.every((entry) => {
+    const op = parseOperation(entry);
+    return isProbe(op) && op.status === OpStatus.pending;
+  });
+}
+
+/** Returns whether a resource may have been active before its node was connected again, and its probe has no result yet. */
+export function awaitsProbe(history: XmlElement): boolean {
+  return attr(history, WAS_ACTIVE) !== undefined && isUnprobed(history);
 }
 
 function lastRole(resource: MutableResource, history: XmlElement): Role {
@@ -61,17 +69,35 @@ function readState(reader: StatusReader, node: MutableNode, state: XmlElement): 
   readActive(reader, node, state);
 }
 
+/** Returns the resource of a history if it counts as active on the node only from now on. */
+function addPossible(
+  reader: StatusReader,
+  node: MutableNode,
+  history: XmlElement,
+): MutableResource | undefined {
+  const isRead = node.running.some((one) => (one.historyId ?? one.id) === idOf(history));
+  if (isRead || isKnownDown(history)) return undefined;
+  const resource = findOwner(reader, node, idOf(history));
+  if (resource === undefined || resource.active.includes(node)) return undefined;
+  const role = lastRole(resource, history);
+  if (role > resource.role) resource.role = role;
+  addActive(reader, resource, node, false);
+  return resource;
+}
+
+/** A probe through a new connection waits for the operation that the former one has begun, however long that takes. */
+function readReconnected(reader: StatusReader, node: MutableNode, state: XmlElement): void {
+  for (const history of historiesOf(state).filter(awaitsProbe)) {
+    const resource = addPossible(reader, node, history);
+    if (resource === undefined || resource.pendingAction !== undefined) continue;
+    resource.pendingAction = "monitor";
+    resource.pendingNode = node;
+  }
+}
+
 function readActive(reader: StatusReader, node: MutableNode, state: XmlElement): void {
   node.historyRead = true;
-  for (const history of historiesOf(state)) {
-    const isRead = node.running.some((one) => (one.historyId ?? one.id) === idOf(history));
-    if (isRead || isKnownDown(history)) continue;
-    const resource = findOwner(reader, node, idOf(history));
-    if (resource === undefined || resource.active.includes(node)) continue;
-    const role = lastRole(resource, history);
-    if (role > resource.role) resource.role = role;
-    addActive(reader, resource, node, false);
-  }
+  for (const history of historiesOf(state)) addPossible(reader, node, history);
   if (node.running.length > 0 && !node.online && !node.maintenance && !node.isGuest)
     node.unclean = true;
 }
@@ -83,8 +109,9 @@ export function readUnreached(reader: StatusReader): void {
     const node = reader.findNode(attr(state, "id"), attr(state, "uname"));
     if (node === undefined) continue;
     if (node.isRemote) {
-      const isUnreached = attr(state, SERIAL) !== undefined && attr(state, HOST) === undefined;
-      if (isUnreached) readState(reader, node, state);
+      if (attr(state, SERIAL) === undefined) continue;
+      if (attr(state, HOST) === undefined) readState(reader, node, state);
+      else if (node.online) readReconnected(reader, node, state);
     } else if (!node.historyRead && blocked.some(({ nodes }) => nodes.includes(node.name))) {
       readActive(reader, node, state);
     }

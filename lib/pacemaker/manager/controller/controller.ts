@@ -31,6 +31,7 @@ import { withProbesBeforeShutdowns } from "./last-probes.ts";
 import { OpenMigrations } from "./open-migrations.ts";
 import { leavesOrphanHistory, OrphanProbes } from "./orphan-probes.ts";
 import { joined, Overlap } from "./overlap.ts";
+import { OwedProbes } from "./owed-probes.ts";
 import { OwnLoad } from "./own-load.ts";
 import { Pacing, recheckDelay } from "./pacing.ts";
 import { PlanHistory } from "./plan-history.ts";
@@ -87,6 +88,7 @@ export class Controller {
   private readonly firstFencing: FirstFencing;
   private readonly slowProbes: SlowProbes;
   readonly orphans: OrphanProbes;
+  readonly owedProbes = new OwedProbes();
   private readonly recheck: Timer;
 
   constructor(context: Context, membership: Membership, fencer: Fencer, port: ControllerPort) {
@@ -264,7 +266,7 @@ export class Controller {
     const mayTakeOver = this.takeover.isAllowed(this.quorate === true, this.port.votes());
     if (mayTakeOver && this.quorate === true && !this.isWaiting) this.waits.absent.tookOver();
     const abandoned = this.waits.absent.abandoned(this.port.doc());
-    const known = this.migrations.doubted(this.port.doc(), this.mustStop);
+    const known = this.migrations.doubted(this.owedProbes.demanded(this.port.doc()), this.mustStop);
     const doc = this.isProbingUrgent ? this.slowProbes.assumed(known) : known;
     this.input = schedulingInput(doc, {
       controllerId: context.self.id,

@@ -172,7 +172,7 @@ const CLEAR_ANSWERS: ReadonlySet<number> = new Set([
 ]);
 
 /** Returns whether a failed probe is all that a node knows about a resource. */
-function isDoubtful(resource: XmlElement): boolean {
+export function isDoubtful(resource: XmlElement): boolean {
   const last = resource.children.find((entry) => idOf(entry) === `${idOf(resource)}_last_0`);
   if (last === undefined || attr(last, "operation") !== "monitor") return false;
   return !CLEAR_ANSWERS.has(Number(attr(last, "rc-code")));

@@ -14,16 +14,17 @@ import {
   type XmlElement,
 } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
-import { isKnownDown, MUST_PROBE, provesStopped } from "../../status/activity.ts";
+import { isKnownDown, provesStopped } from "../../status/activity.ts";
 import { OpStatus, parseOperation } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
 import type { Operation } from "../../status/state.ts";
 import { historiesOf } from "../../status/unreached.ts";
-import { type NodeName, transientAttributes, withLrm, withTransient } from "../cib/status.ts";
+import { type NodeName, transientAttributes, withLrm } from "../cib/status.ts";
 import type { Result } from "../messages.ts";
 import { CONTAINER, hostOf, isRemote } from "../remote/state.ts";
 import { type AgentOperation, isMigration } from "./history.ts";
 import { fencingEnabled } from "./input.ts";
+import { withProbesDemanded } from "./owed-probes.ts";
 
 interface Migration {
   readonly resource: string;
@@ -105,8 +106,7 @@ function withEdited(
 /** Returns the document in which a resource is unknown on a node, and has to be probed there whatever the configuration says. */
 function withProbe(doc: CibDoc, node: NodeName, resource: string): CibDoc {
   const unknown = withEdited(doc, node, resource, (history) => withChildren(history, []));
-  const others = transientAttributes(doc, node.id).get(MUST_PROBE);
-  return withTransient(unknown, node, MUST_PROBE, others ? `${others} ${resource}` : resource);
+  return withProbesDemanded(unknown, node, [resource]);
 }
 
 /** Returns how the CIB identifies a node, unless that is off or has shut down: it then runs nothing, and returns without a history. */

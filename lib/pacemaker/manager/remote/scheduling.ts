@@ -247,7 +247,7 @@ export function unreached(doc: CibDoc, isFencing: boolean): Unreached {
   const ids = unknown.map((one) => withoutInstance(idOf(one))).filter((id) => !free?.has(id));
   const held = [...ids, ...restingConnections(doc)];
   const edit = (state: XmlElement): XmlElement => {
-    if (!all.includes(state) || hostOf(doc, idOf(state)) !== undefined) return state;
+    if (!all.includes(state)) return state;
     const plain = withAttrs(state, { [SERIAL]: undefined });
     // With a history, the guest would be restarted instead of connected.
     return guests.includes(state) ? withChild(plain, "lrm", () => undefined) : plain;

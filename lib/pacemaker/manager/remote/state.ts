@@ -3,9 +3,24 @@
  * that hosts the connection publishes it, because a remote host is not on the ring.
  */
 
-import { attr, element, idOf, withChild, type XmlElement } from "../../../base/xml/node.ts";
+import {
+  attr,
+  element,
+  idOf,
+  withChild,
+  withChildren,
+  type XmlElement,
+} from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
-import { HOST, historiesOf, SERIAL } from "../../status/unreached.ts";
+import {
+  awaitsProbe,
+  HOST,
+  historiesIn,
+  historiesOf,
+  isUnprobed,
+  SERIAL,
+  WAS_ACTIVE,
+} from "../../status/unreached.ts";
 import { isKnownDown, withUnknownOf } from "../activity.ts";
 import {
   type NodeName,
@@ -16,6 +31,7 @@ import {
 } from "../cib/status.ts";
 import type { RemoteMaintenance, RemoteState } from "../messages.ts";
 import { has } from "../protocol/gates.ts";
+import { locksIn } from "../shutdown-locks.ts";
 
 /** The resource whose container or virtual machine is this node; missing if it is not a guest. */
 export const CONTAINER = "container";
@@ -61,6 +77,24 @@ function withNextSerial(state: XmlElement, level: number): XmlElement {
   return withAttrs(state, { [SERIAL]: String(serialOf(state) + 1) });
 }
 
+/** Returns the new history of a remote node, in which what may have been active can be told from what has never been probed there. */
+function withActiveOf(before: XmlElement | undefined, lrm: XmlElement, level: number): XmlElement {
+  const whole = withUnknownOf(before, lrm, level);
+  if (!has("remote nodes are remembered", level)) return whole;
+  const locked = new Set(locksIn(before, level).map(idOf));
+  const marked = new Set(historiesIn(before).filter(awaitsProbe).map(idOf));
+  const mark = (history: XmlElement): XmlElement => {
+    const isLost = history.children.length === 0 && !locked.has(idOf(history));
+    const wasActive = isLost || (marked.has(idOf(history)) && isUnprobed(history));
+    return withAttrs(history, { [WAS_ACTIVE]: wasActive ? "true" : undefined });
+  };
+  return withChild(
+    whole,
+    "lrm_resources",
+    (list) => list && withChildren(list, list.children.map(mark)),
+  );
+}
+
 /** Connects a remote node through a member. What may have been running there has to be probed, because its monitors have ended. */
 export function applyConnected(
   doc: CibDoc,
@@ -82,7 +116,7 @@ export function applyConnected(
     });
     // It may have been started anew, and then nothing of what its attributes say is true any more.
     const bare = isBack ? withChild(marked, "transient_attributes", () => undefined) : marked;
-    return withChild(bare, "lrm", (old) => withUnknownOf(old, lrm, level));
+    return withChild(bare, "lrm", (old) => withActiveOf(old, lrm, level));
   });
 }
 

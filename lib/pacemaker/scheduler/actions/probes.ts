@@ -19,7 +19,7 @@ function wantsProbes(plan: Plan, node: Node): boolean {
   return plan.options.startupProbes && node.probesAllowed;
 }
 
-/** Returns whether the controller demands a probe, because a live migration may have brought the resource to this node. */
+/** Returns whether the controller demands a probe, because the resource may be active on this node. */
 function isDemanded(rsc: Rsc, node: Node): boolean {
   const ids = node.attributes.get(MUST_PROBE)?.split(" ");
   return ids?.includes(rsc.unique ? rsc.id : withoutInstance(rsc.id)) === true;

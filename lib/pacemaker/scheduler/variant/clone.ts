@@ -1,4 +1,5 @@
 /** Clones (assign/RULES.md "Clones"). Promotion is in promotable.ts. */
+import { MUST_PROBE } from "../../status/activity.ts";
 import { Discovery } from "../../status/node-table.ts";
 import { Role } from "../../status/roles.ts";
 import { leavesOf } from "../../status/tree.ts";
@@ -132,7 +133,7 @@ function createProbe(plan: Plan, clone: Rsc, node: Node): boolean {
     const { allowed } = clone;
     if (!allowed.has(node.index) || allowed.mode(node.index) !== Discovery.exclusive) {
       allowed.remove(node.index);
-      return false;
+      if (!node.attributes.has(MUST_PROBE)) return false;
     }
   }
   clone.children = byNumber(clone);

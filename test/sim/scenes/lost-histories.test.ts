@@ -1,7 +1,11 @@
 /** What may be active on a node is not forgotten with its history, even where the configuration wants no probes. */
-import { describe, expect, test } from "bun:test";
+import { describe, expect, setDefaultTimeout, test } from "bun:test";
+import { isReleaseMissing } from "../../releases/build.ts";
+import { install } from "../releases.ts";
 import { NO_FENCING, takes } from "./holding.ts";
 import { DEVICE, Stage } from "./stage.ts";
+
+setDefaultTimeout(60_000);
 
 const FAR = `primitive far ocf:pacemaker:remote op monitor interval=5s
 location line far 100: server8`;
@@ -125,5 +129,24 @@ test.each(["start", "stop"])(
     stage.pass(30);
     expect(hostsOf(stage, "slow")).toBe("server7");
     expect(shown()).toMatch(/slow\s.*Started server7\n/);
+  },
+);
+
+test.skipIf(isReleaseMissing("lost histories beside the latest release"))(
+  "the probe is made through a member with the latest release, too",
+  () => {
+    const stage = new Stage({ remoteHosts: ["far"] }, 1);
+    install(stage.node("server7"), "release");
+    stage.start("server6", "server7", "server8");
+    stage.pass(6);
+    const home = BLIND["resource-discovery=never"]("up", "far");
+    stage.configure(`${DEVICE}\n${FAR}\nlocation next far 50: server7\n${service("up")}\n${home}`);
+    stage.pass(12);
+    expect(hostsOf(stage, "up")).toBe("far");
+    stage.event(() => stage.world.crash(stage.node("server8")));
+    stage.untilLogged("server7: Connected to remote node far");
+    stage.configure(away("up"));
+    stage.pass(10);
+    expect(hostsOf(stage, "up")).toBe("server7");
   },
 );

@@ -8,9 +8,9 @@ import { attr, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../cib/document.ts";
 import type { ScheduleResult } from "../scheduler/api.ts";
 import { shutdownBlockerText } from "../scheduler/finding-text.ts";
+import { OpStatus } from "../status/history.ts";
 import type { Context, Timer } from "./context.ts";
 import type { Controller } from "./controller/controller.ts";
-import { OpStatus } from "./controller/history.ts";
 import { schedulingInput } from "./controller/input.ts";
 import type { Membership } from "./membership.ts";
 

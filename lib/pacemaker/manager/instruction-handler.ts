@@ -3,11 +3,12 @@
  * connected through it (ARCHITECTURE.md "Safety rules" 6).
  */
 import { element } from "../../base/xml/node.ts";
+import { OpStatus } from "../status/history.ts";
 import { isConnection } from "../status/nodes.ts";
 import { type NodeName, transientAttributes, withHistory, withLrm } from "./cib/status.ts";
 import type { Context } from "./context.ts";
 import type { Controller } from "./controller/controller.ts";
-import { type AgentOperation, isRecorded, OpStatus, pendingUpdate } from "./controller/history.ts";
+import { type AgentOperation, isRecorded, pendingUpdate } from "./controller/history.ts";
 import { type ParsedInstruction, parseInstruction } from "./controller/instructions.ts";
 import type { Executor } from "./executor/executor.ts";
 import type { Membership } from "./membership.ts";

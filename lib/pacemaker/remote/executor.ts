@@ -9,12 +9,13 @@ import { Errno } from "../../base/errno.ts";
 import type { ExecuteRequest, ResourceAgent } from "../../wire/remote/cluster-message.ts";
 import type { ExecuteResult } from "../../wire/remote/remote-message.ts";
 import type { JobDoneEvent } from "../manager/api.ts";
-import { type AgentOperation, OpStatus } from "../manager/controller/history.ts";
+import type { AgentOperation } from "../manager/controller/history.ts";
 import { AgentLog } from "../manager/executor/agent-log.ts";
 import { agentRun } from "../manager/executor/environment.ts";
 import { agentResult } from "../manager/executor/exit-status.ts";
 import { knownResult } from "../manager/executor/known-results.ts";
 import { provesStopped } from "../status/activity.ts";
+import { OpStatus } from "../status/history.ts";
 import type { RemotedContext } from "./api.ts";
 
 interface Command {

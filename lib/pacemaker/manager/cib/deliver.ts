@@ -18,8 +18,9 @@ import {
 import { type CibDoc, cibDoc, raiseVersion } from "../../cib/document.ts";
 import { namesOfOption } from "../../cib/option-names.ts";
 import { rawClusterOption } from "../../cib/properties.ts";
+import { OpStatus } from "../../status/history.ts";
 import { withUnknownOf } from "../activity.ts";
-import { failCountChange, isFailure, OpStatus } from "../controller/history.ts";
+import { failCountChange, isFailure } from "../controller/history.ts";
 import type { AttributeUpdate, ClearFailure, Result } from "../messages.ts";
 import {
   type NodeName,

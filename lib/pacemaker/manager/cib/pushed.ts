@@ -17,6 +17,7 @@ import type { Request } from "../messages.ts";
 import { has } from "../protocol/gates.ts";
 import { withRemotesRestored } from "../remote/memory.ts";
 import { connectionNames } from "../remote/scheduling.ts";
+import { nodeStates } from "./status.ts";
 
 /** Returns whether a request may bring outdated states of nodes. */
 export function isReplacing(op: string): boolean {
@@ -48,8 +49,8 @@ function withCurrentNodes(
 ): CibDoc {
   const isWhole = op === "cib_replace" && /^<cib[\s>]/.test(body);
   if (!isWhole || after === before || !has("a push keeps the attributes", level)) return after;
-  const current = statesIn(before);
-  const pushed = new Map(statesIn(after).map((state) => [idOf(state), state]));
+  const current = nodeStates(before);
+  const pushed = new Map(nodeStates(after).map((state) => [idOf(state), state]));
   const kept = current.map((state) => {
     const theirs = pushed.get(idOf(state));
     const isAway = attr(state, "remote_node") === undefined && attr(state, "crmd") !== "online";
@@ -66,8 +67,4 @@ function withCurrentNodes(
         status && withChildren(status, [...kept, ...status.children.filter((one) => !isKept(one))]),
     ),
   );
-}
-
-function statesIn({ root }: CibDoc): readonly XmlElement[] {
-  return sectionOf(root, "status")?.children.filter(({ name }) => name === "node_state") ?? [];
 }

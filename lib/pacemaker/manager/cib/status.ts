@@ -30,11 +30,13 @@ export function withStatus(doc: CibDoc, edit: (status: XmlElement) => XmlElement
   return root === doc.root ? doc : cibDoc(raiseVersion(root, false));
 }
 
+export function nodeStates(doc: CibDoc): readonly XmlElement[] {
+  return sectionOf(doc.root, "status")?.children.filter(({ name }) => name === "node_state") ?? [];
+}
+
 /** Returns the `node_state` of the node with this id. */
 export function nodeState(doc: CibDoc, id: string): XmlElement | undefined {
-  return sectionOf(doc.root, "status")?.children.find(
-    (c) => c.name === "node_state" && idOf(c) === id,
-  );
+  return nodeStates(doc).find((state) => idOf(state) === id);
 }
 
 /** Returns the document with a node's `node_state` edited; creates it if missing. */

@@ -5,12 +5,12 @@
 import type { Millis } from "../../../base/core.ts";
 import { intervalText, parseIntervalMs } from "../../../base/time/interval.ts";
 import type { GraphAction, TransitionGraph } from "../../scheduler/graph/model.ts";
+import { OpStatus } from "../../status/history.ts";
 import type { FireResult } from "../../transition/engine.ts";
 import type { Context, KeyedTimers } from "../context.ts";
 import type { Fencer } from "../fencer/fencer.ts";
 import { type FencingOperation, OperationState } from "../fencer/operations.ts";
 import type { Membership } from "../membership.ts";
-import { OpStatus } from "./history.ts";
 
 const TIMEOUT_MS = 60_000;
 const MOST_ATTEMPTS = 10;

@@ -2,29 +2,18 @@
  * History entries: what an operation records in the status section, before it runs and afterwards. The rules are in BEHAVIOUR.md
  * "Keys and codes", "History entries", "Digests" and "Fail counts".
  */
+
 import { Exit } from "../../../base/exit.ts";
 import { parametersDigest } from "../../../base/xml/digest.ts";
 import { attr, element, type XmlElement } from "../../../base/xml/node.ts";
 import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import type { AgentTraits } from "../../ocf/traits.ts";
 import { isDigested } from "../../status/digests.ts";
+import { OpStatus } from "../../status/history.ts";
 import type { Result } from "../messages.ts";
 
 /** Return code of an operation that has no result yet. */
 export const RC_PENDING = 193;
-
-/** op-status values. */
-export const OpStatus = {
-  pending: -1,
-  done: 0,
-  cancelled: 1,
-  timeout: 2,
-  notSupported: 3,
-  error: 4,
-  notInstalled: 7,
-  invalid: 9,
-  noFenceDevice: 10,
-} as const;
 
 /** An operation, as recorded in the history. */
 export interface AgentOperation {

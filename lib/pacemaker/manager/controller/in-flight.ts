@@ -7,10 +7,11 @@ import type { Millis } from "../../../base/core.ts";
 import { parseIntervalMs } from "../../../base/time/interval.ts";
 import { attr, mapElements, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
+import { OpStatus } from "../../status/history.ts";
 import { clusterOption } from "../cib/deliver.ts";
 import { withAttrs, withStatus } from "../cib/status.ts";
 import { startDelay } from "../executor/resource.ts";
-import { type AgentOperation, OpStatus } from "./history.ts";
+import type { AgentOperation } from "./history.ts";
 
 const DEFAULT_MS = 60_000;
 

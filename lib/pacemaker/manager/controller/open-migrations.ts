@@ -3,6 +3,7 @@
  * `migrate_to` on, the target's "not running" proves nothing, until it has answered an operation that began after the migration was over
  * (ARCHITECTURE.md "Safety rules" 19). Every member follows this in the order of delivery, without clocks. Only the scheduler's input changes.
  */
+
 import {
   attr,
   child,
@@ -13,13 +14,13 @@ import {
   withChildren,
   type XmlElement,
 } from "../../../base/xml/node.ts";
-import { type CibDoc, sectionOf } from "../../cib/document.ts";
+import type { CibDoc } from "../../cib/document.ts";
 import { isKnownDown, provesStopped } from "../../status/activity.ts";
 import { OpStatus, parseOperation } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
 import type { Operation } from "../../status/state.ts";
 import { historiesOf } from "../../status/unreached.ts";
-import { type NodeName, transientAttributes, withLrm } from "../cib/status.ts";
+import { type NodeName, nodeStates, transientAttributes, withLrm } from "../cib/status.ts";
 import type { Result } from "../messages.ts";
 import { CONTAINER, hostOf, isRemote } from "../remote/state.ts";
 import { type AgentOperation, isMigration } from "./history.ts";
@@ -39,12 +40,8 @@ interface Migration {
 /** The result of each of these says whether the resource may be running. */
 const PROOFS = ["monitor", "start", "stop", "migrate_from"];
 
-function statesIn(doc: CibDoc): readonly XmlElement[] {
-  return sectionOf(doc.root, "status")?.children ?? [];
-}
-
 function stateOf(doc: CibDoc, uname: string): XmlElement | undefined {
-  return statesIn(doc).find((state) => attr(state, "uname") === uname);
+  return nodeStates(doc).find((state) => attr(state, "uname") === uname);
 }
 
 function historyOn(doc: CibDoc, uname: string, resource: string): XmlElement | undefined {
@@ -157,7 +154,7 @@ export class OpenMigrations {
 
   /** Takes over the migrations in the status whose instructions this member has missed. */
   learn(doc: CibDoc): void {
-    for (const state of statesIn(doc)) {
+    for (const state of nodeStates(doc)) {
       for (const history of historiesOf(state)) {
         const entry = lastDeparture(history)?.xml;
         if (entry === undefined || this.all.some((one) => hasKey(entry, one))) continue;
@@ -219,7 +216,7 @@ export class OpenMigrations {
       attr(state, "in_ccm") === "false" && !fencingEnabled(doc) && !this.isTakeoverDelayed();
     const machine = machineOf(doc, source);
     if (machine === undefined) return !isRemote(doc, source) && isWrittenOff(stateOf(doc, source)!);
-    const hosts = statesIn(doc).filter((state) =>
+    const hosts = nodeStates(doc).filter((state) =>
       historiesOf(state).some((one) => idOf(one) === machine && !isKnownDown(one)),
     );
     return hosts.every(isWrittenOff);

@@ -17,6 +17,7 @@ import { isConnection } from "../../status/nodes.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import type { NodeName } from "../cib/status.ts";
+import { nodeStates } from "../cib/status.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import { hostOf } from "../remote/state.ts";
@@ -31,9 +32,6 @@ interface Memory {
   /** Names of the nodes where it may have been running when it was cleaned up, and has had no operation since. */
   cleanedUp?: Set<string>;
 }
-
-const statesOf = (doc: CibDoc): readonly XmlElement[] =>
-  sectionOf(doc.root, "status")?.children.filter(({ name }) => name === "node_state") ?? [];
 
 function historyIn(state: XmlElement | undefined, resource: string): XmlElement | undefined {
   const lrm = state && child(state, "lrm");
@@ -124,8 +122,8 @@ export class OrphanProbes {
     const memory = this.memories.get(resource);
     if (memory === undefined || !isDeleted(doc, resource)) return;
     memory.starts?.delete(node.uname);
-    const isNeeded = statesOf(doc).some((state) => this.isOwed(resource, state));
-    const mayRun = statesOf(doc).some((state) => {
+    const isNeeded = nodeStates(doc).some((state) => this.isOwed(resource, state));
+    const mayRun = nodeStates(doc).some((state) => {
       const history = historyIn(state, resource);
       return history !== undefined && !isKnownDown(history);
     });
@@ -134,7 +132,7 @@ export class OrphanProbes {
 
   /** A tool has a node forget a resource, or all if the id is "". One that is deleted by then is meant to be forgotten. */
   cleanedUp(doc: CibDoc, resource: string, uname: string): void {
-    const state = statesOf(doc).find((one) => attr(one, "uname") === uname);
+    const state = nodeStates(doc).find((one) => attr(one, "uname") === uname);
     for (const id of resource === "" ? this.memories.keys() : [resource]) {
       const [memory, history] = [this.memories.get(id), historyIn(state, id)];
       if (memory === undefined) continue;
@@ -159,7 +157,7 @@ export class OrphanProbes {
   /** Names the deleted resources that cannot be probed, because this member has joined too late to see their parameters. */
   private warn(doc: CibDoc): void {
     this.hasWarned = true;
-    for (const state of statesOf(doc)) {
+    for (const state of nodeStates(doc)) {
       const unknown = historiesOf(state).filter(
         (one) => one.children.length === 0 && canBeLeft(agentOf(one)),
       );
@@ -188,7 +186,7 @@ export class OrphanProbes {
       this.deleted = { section, ids };
     }
     for (const resource of this.deleted.ids) {
-      for (const state of statesOf(doc).filter((one) => this.isOwed(resource, one))) {
+      for (const state of nodeStates(doc).filter((one) => this.isOwed(resource, one))) {
         this.probe(doc, resource, { id: idOf(state), uname: attr(state, "uname") ?? "" });
       }
     }

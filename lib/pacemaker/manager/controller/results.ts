@@ -1,7 +1,9 @@
 /** What the answers of executors mean for the plans: they confirm actions, or call for another (BEHAVIOUR.md "Triggers"). */
+
+import { OpStatus } from "../../status/history.ts";
 import { INFINITE_PRIORITY } from "../../transition/engine.ts";
 import type { Result } from "../messages.ts";
-import { effectiveRc, foundActive, OpStatus, targetRcOf } from "./history.ts";
+import { effectiveRc, foundActive, targetRcOf } from "./history.ts";
 import { parseKey } from "./instructions.ts";
 import type { RunningPlans } from "./running-plans.ts";
 

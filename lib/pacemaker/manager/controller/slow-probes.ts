@@ -6,10 +6,10 @@
 import { attr, mapElements, type XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { TransitionGraph } from "../../scheduler/graph/model.ts";
+import { OpStatus } from "../../status/history.ts";
 import { withAttrs, withStatus } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
 import { isProbe } from "./first-probes.ts";
-import { OpStatus } from "./history.ts";
 
 function asFound(entry: XmlElement): XmlElement {
   const isPendingProbe =

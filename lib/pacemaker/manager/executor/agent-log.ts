@@ -5,7 +5,8 @@
 
 import type { LogLevel } from "../../../base/core.ts";
 import { limits } from "../../../base/limits.ts";
-import { type AgentOperation, OpStatus, type Outcome } from "../controller/history.ts";
+import { OpStatus } from "../../status/history.ts";
+import type { AgentOperation, Outcome } from "../controller/history.ts";
 import { shortened } from "./environment.ts";
 
 /** Only this many lines of one action are logged, the last ones. */

@@ -8,6 +8,7 @@ import type { Millis } from "../../../base/core.ts";
 import { childById } from "../../../base/xml/by-id.ts";
 import { sameXml } from "../../../base/xml/diff.ts";
 import { attr, child, idOf, type XmlElement } from "../../../base/xml/node.ts";
+import { OpStatus } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
 import { isKnownDown, provesStopped } from "../activity.ts";
 import type { JobDoneEvent } from "../api.ts";
@@ -19,7 +20,6 @@ import {
   historyUpdate,
   isMigration,
   isRecorded,
-  OpStatus,
   type Outcome,
   pendingUpdate,
 } from "../controller/history.ts";

@@ -1,7 +1,8 @@
 /** Translates exit codes of agents to OCF return codes (BEHAVIOUR.md "Agents"). */
+
+import { OpStatus } from "../../status/history.ts";
 import type { AgentResult } from "../agent-result.ts";
 import type { JobDoneEvent } from "../api.ts";
-import { OpStatus } from "../controller/history.ts";
 import { exitReason } from "./environment.ts";
 
 function lsbStatus(exit: number): number {

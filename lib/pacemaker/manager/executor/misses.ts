@@ -1,8 +1,9 @@
 /** Decides which results of a recurring monitor are forgiven (BEHAVIOUR.md "Misses"). */
 import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
+import { OpStatus } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
-import { type AgentOperation, OpStatus, type Outcome } from "../controller/history.ts";
+import type { AgentOperation, Outcome } from "../controller/history.ts";
 import type { ExecutorPort } from "./port.ts";
 import type { ExecutorCommand, Recurring } from "./resource.ts";
 

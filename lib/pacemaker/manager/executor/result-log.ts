@@ -4,7 +4,8 @@
  */
 import type { LogLevel } from "../../../base/core.ts";
 import { resultName } from "../../ocf/result-names.ts";
-import { type AgentOperation, isFailure, OpStatus, type Outcome } from "../controller/history.ts";
+import { OpStatus } from "../../status/history.ts";
+import { type AgentOperation, isFailure, type Outcome } from "../controller/history.ts";
 
 const statusNames: Readonly<Record<number, string>> = {
   [OpStatus.notSupported]: "unsupported",

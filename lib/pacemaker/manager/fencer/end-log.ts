@@ -1,6 +1,7 @@
 /** The log messages for the end of a fencing operation. */
+
+import { OpStatus } from "../../status/history.ts";
 import type { Context } from "../context.ts";
-import { OpStatus } from "../controller/history.ts";
 import { type FencingOperation, OperationState } from "./operations.ts";
 
 export function logEnd(context: Context, operation: FencingOperation): void {

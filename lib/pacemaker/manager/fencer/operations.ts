@@ -4,7 +4,7 @@
  */
 import { exitCode } from "../../../base/result-code.ts";
 import { attr, element, type XmlElement } from "../../../base/xml/node.ts";
-import { OpStatus } from "../controller/history.ts";
+import { OpStatus } from "../../status/history.ts";
 import type { FenceAsk, FenceDone } from "../messages.ts";
 import type { FencingAction } from "./strategy.ts";
 

@@ -2,8 +2,9 @@
  * The operations that this member is in charge of. It collects the offers of all members, has them use one device after the
  * other, and announces the result (FENCING.md "An operation"). strategy.ts decides which device is next.
  */
+
+import { OpStatus } from "../../status/history.ts";
 import type { Context, KeyedTimers } from "../context.ts";
-import { OpStatus } from "../controller/history.ts";
 import type { Membership } from "../membership.ts";
 import { readOffers } from "./offers.ts";
 import { type FencingOperation, OperationState, type StepEnd } from "./operations.ts";

@@ -5,8 +5,8 @@
  */
 import type { Millis } from "../../../base/core.ts";
 import { isSbdAgent } from "../../cib/guards.ts";
+import { OpStatus } from "../../status/history.ts";
 import type { Context } from "../context.ts";
-import { OpStatus } from "../controller/history.ts";
 import { actionFor } from "./agent.ts";
 import type { FenceCalls } from "./calls.ts";
 import type { Device, HostCheck } from "./device.ts";

@@ -3,8 +3,9 @@
  * runs the agent when that message is delivered in its own membership (FENCING.md "An operation"). From then on it cannot be
  * cancelled.
  */
+
+import { OpStatus } from "../../status/history.ts";
 import type { Context, KeyedTimers } from "../context.ts";
-import { OpStatus } from "../controller/history.ts";
 import type { Membership } from "../membership.ts";
 import type { FenceRan, FenceRun } from "../messages.ts";
 import { actionFor } from "./agent.ts";

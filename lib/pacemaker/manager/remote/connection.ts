@@ -4,9 +4,9 @@
  */
 import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
+import { OpStatus } from "../../status/history.ts";
 import type { AgentResult } from "../agent-result.ts";
 import type { KeyedTimers } from "../context.ts";
-import { OpStatus } from "../controller/history.ts";
 import type { Address } from "./address.ts";
 import type { RemoteEffect, RemoteFailure, RemoteNotice, RemoteRequest } from "./api.ts";
 

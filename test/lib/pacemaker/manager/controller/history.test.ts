@@ -7,10 +7,10 @@ import {
   failCountChange,
   historyUpdate,
   isFailure,
-  OpStatus,
   operationDigest,
   pendingUpdate,
 } from "../../../../../lib/pacemaker/manager/controller/history.ts";
+import { OpStatus } from "../../../../../lib/pacemaker/status/history.ts";
 
 const digestOf = (parameters: Record<string, string>, intervalMs = 0) =>
   operationDigest(new Map(Object.entries(parameters)), intervalMs);

@@ -4,7 +4,7 @@ import { CrmError } from "../base/error.ts";
 import { commandOfService, type ServiceVerb } from "../base/service-command.ts";
 import { table } from "../base/table.ts";
 import { type CorosyncConfig, readConfig } from "../corosync/conf/config.ts";
-import { confPath } from "../corosync/conf/path.ts";
+import { confPath, missingConfText } from "../corosync/conf/path.ts";
 import type { Ports } from "./ports.ts";
 
 const QDEVICE = "corosync-qdevice";
@@ -28,8 +28,7 @@ const missingServiceHints = table<string>({
 
 /** Returns the file without which corosync cannot start, and how to get it; undefined if none is missing. */
 function missingFile({ system }: Ports, conf: string, key: string | undefined): string | undefined {
-  if (!system.exists(conf))
-    return `${conf} does not exist; "quorate join" adds this host to a cluster, and "quorate init" creates one`;
+  if (!system.exists(conf)) return missingConfText(conf);
   if (key === undefined || system.exists(key)) return undefined;
   return `${key} does not exist; copy it from another node`;
 }

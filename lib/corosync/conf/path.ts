@@ -6,3 +6,6 @@ export const DEFAULT_CONF_PATH = "/etc/corosync/corosync.conf";
 export function confPath(env: Readonly<Record<string, string | undefined>>): string {
   return env["COROSYNC_MAIN_CONFIG_FILE"] ?? DEFAULT_CONF_PATH;
 }
+
+export const missingConfText = (path: string): string =>
+  `${path} does not exist; "quorate join" adds this host to a cluster, and "quorate init" creates one`;

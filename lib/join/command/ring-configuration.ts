@@ -11,7 +11,7 @@ import type { Session } from "../../cli/tool.ts";
 import { connectController } from "../../client/controller.ts";
 import { askHosts } from "../../client/host-exchange.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
-import { confPath } from "../../corosync/conf/path.ts";
+import { confPath, missingConfText } from "../../corosync/conf/path.ts";
 import { CONF_MODE, KEY_MODE } from "../../daemon/pacemakerd/ring-changes.ts";
 import { writeNamedFile } from "../../runtime/disk.ts";
 import { entropyBytes } from "../../runtime/entropy.ts";
@@ -37,6 +37,7 @@ export const EARLIER_MS = 3000;
 
 export async function readConf(session: Session): Promise<ConfFile> {
   const path = confPath(session.env);
+  if (!session.exists(path)) throw new CrmError(missingConfText(path), Exit.noInput);
   return { path, text: decodeText(await session.readFile(path, inputs.corosyncConf)) };
 }
 

@@ -8,9 +8,13 @@ import type { CorosyncConfig } from "../corosync/conf/config.ts";
 import { ringPortsText } from "../corosync/conf/ports.ts";
 import { hasRecord, UNFINISHED } from "../pacemaker/cib/adoption-mark.ts";
 import { nvpairValue } from "../pacemaker/cib/attributes.ts";
-import type { Remedy } from "../pacemaker/explain/explanation.ts";
-import { absentVoters, confirmOff, goOnAlone } from "../pacemaker/explain/remedies.ts";
 import { leafFailCount } from "../pacemaker/status/failcounts.ts";
+import {
+  absentVoters,
+  confirmation,
+  goOnAlone,
+  type RiskyCommand,
+} from "../pacemaker/status/last-resorts.ts";
 import { protocolState } from "../pacemaker/status/programs.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../pacemaker/status/state.ts";
 import { leavesOf } from "../pacemaker/status/tree.ts";
@@ -88,7 +92,7 @@ function unreachableHint(where: string, ring: CorosyncConfig | undefined): strin
 }
 
 /** Returns a command that overrides a safeguard, for when the commands before it cannot work. */
-function lastResort(when: string, { words = [], danger }: Remedy): RemedyCommand {
+function lastResort(when: string, { words, danger }: RiskyCommand): RemedyCommand {
   return { words, danger: `only if ${when}, and ${danger}` };
 }
 
@@ -130,7 +134,7 @@ function nodeFinding(
       ? { on: name, words: ["systemctl", "start", "pacemaker_remote"] }
       : start;
     // The cluster refuses a confirmation for a node that it can still see.
-    const confirm = node.online || node.isGuest ? [] : [confirmOff(name)];
+    const confirm = node.online || node.isGuest ? [] : [confirmation(name)];
     const there = resources
       .flatMap((one) => leavesOf(one))
       .filter(({ active, fenceDevice }) => active.includes(node) && !fenceDevice);

@@ -4,6 +4,7 @@ import { listText } from "../../base/list-text.ts";
 import { dangers } from "../../base/suggested-command.ts";
 import { parseBoolean } from "../../base/truth.ts";
 import { countedNodes } from "../status/active.ts";
+import { absentVoters, goOnAlone } from "../status/last-resorts.ts";
 import { protocolState } from "../status/programs.ts";
 import { parseRole, Role } from "../status/roles.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
@@ -17,14 +18,12 @@ import { missingPartner, missingProbes, needOf } from "./needs.ts";
 import { explainNodes, stateOf } from "./nodes.ts";
 import { promotionOf } from "./promotion.ts";
 import {
-  absentVoters,
   cleanup,
   command,
   confirmOff,
   dangerous,
   endingWork,
   endOutside,
-  goOnAlone,
   nodeRemedies,
   outsideNodes,
   takeTicket,
@@ -84,7 +83,8 @@ function withoutQuorum({ status }: Inquiry, leaf: ResourceState): Obstacle[] {
   if (status.quorate || policy === "ignore" || leaf.requires === "nothing") return [];
   const absent = listText(absentVoters(status).map(({ name }) => name)) || "the other nodes";
   const note = `on ${absent}; the next steps are only for nodes that are off for good`;
-  const remedies = [command(["crm", "cluster", "start"], note), ...goOnAlone(status)];
+  const alone = goOnAlone(status).map(({ words, danger }) => dangerous(words, danger));
+  const remedies = [command(["crm", "cluster", "start"], note), ...alone];
   return [{ kind: "no-quorum", policy, remedies }];
 }
 

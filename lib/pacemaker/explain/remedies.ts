@@ -7,6 +7,7 @@ import { commandText, dangers } from "../../base/suggested-command.ts";
 import { attr, child } from "../../base/xml/node.ts";
 import { nvpairValue } from "../cib/attributes.ts";
 import type { Cause } from "../scheduler/api.ts";
+import { confirmation } from "../status/last-resorts.ts";
 import { outsiderRemedy } from "../status/program-texts.ts";
 import { protocolState } from "../status/programs.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../status/state.ts";
@@ -28,20 +29,8 @@ export const endingWork = (words: readonly string[]): Remedy => dangerous(words,
 
 /** Returns the confirmation that a node is off, with its warning. */
 export function confirmOff(node: string): Remedy {
-  return dangerous(["stonith_admin", "--confirm", node], dangers.confirm(node));
-}
-
-/** Returns the nodes whose votes a part without quorum lacks. */
-export const absentVoters = ({ nodes }: ClusterStatus): readonly NodeState[] =>
-  nodes.filter(({ online, kind }) => !online && kind === "member");
-
-/** Returns what gives quorum to the last surviving nodes. It assumes one vote each; corosync refuses a number below the votes present. */
-export function goOnAlone(status: ClusterStatus): readonly Remedy[] {
-  const votes = status.nodes.filter(({ online, kind }) => online && kind === "member").length;
-  return [
-    ...absentVoters(status).flatMap(({ name, unclean }) => (unclean ? confirmOff(name) : [])),
-    dangerous(["corosync-quorumtool", "-e", String(Math.max(1, votes))], dangers.noQuorum),
-  ];
+  const { words, danger } = confirmation(node);
+  return dangerous(words, danger);
 }
 
 /** Returns what gives this site a ticket. */

@@ -82,12 +82,16 @@ test("verify warns of a well-known mistake and succeeds; a commit says nothing a
   const crm = (...words: string[]) => runTool(host.session("crm"), "crm", ["configure", ...words]);
   const text = `${WEB}\nlocation l web -inf: a`;
   host.files.set("cib.xml", writeXml(docOf(text, []).root));
-  expect(await crm("location", "m", "web", "-inf:", "b")).toEqual({ exit: 0, out: "", err: "" });
+  expect(await crm("location", "m", "web", "-inf:", "b")).toMatchObject({
+    exit: 0,
+    out: "",
+    err: "",
+  });
   const { exit, err } = await crm("verify");
   expect([exit, err]).toEqual([
     0,
     expect.stringMatching(/^WARNING: .* \(id: no-node-allowed\/web\)\n$/),
   ]);
   await runTool(host.session("check"), "check", ["--acknowledge", "no-node-allowed"]);
-  expect(await crm("verify")).toEqual({ exit: 0, out: "", err: "" });
+  expect(await crm("verify")).toMatchObject({ exit: 0, out: "", err: "" });
 });

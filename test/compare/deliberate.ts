@@ -19,6 +19,10 @@ const nodes: readonly Deliberate[] = [
     shows: { as: /^overlap .* → nothing$/, after: /^cut /m },
   },
   {
+    what: "`crm node fence` of a node that is not online asks the fencer and waits for the result. The attribute `terminate` does not end the state `UNCLEAN` of a lost node.",
+    why: "Pacemaker's scheduler takes a lost node with this attribute for fenced, although it may still be running.",
+  },
+  {
     what: "A node that is cut off acts at once, so it may start what has `requires=nothing` before it is fenced. In Pacemaker, it first elects a controller.",
     why: "What needs quorum has to stop there without delay.",
     shows: { as: /^overlap .*: nothing → /, after: /requires=nothing[\s\S]*\ncut \S+\n$/ },

@@ -310,10 +310,11 @@ Fences a node as if it had failed. Its resources start on other nodes as soon as
   reasonAgainst: async (_shell, { root }) => reasonFencingImpossible(root),
   question: (node) =>
     `Fencing ${node} will shut it down and stop everything on it. Do you want to proceed? `,
-  async act(shell, { root }, node) {
-    // The scheduler fences cluster nodes with this attribute. Remote nodes need a direct request to the fencer.
-    const isRemote = attr(nodeElement(root, node), "type") === "remote";
-    if (isRemote) await shell.ports.cluster.fence(node);
+  async act(shell, doc, node) {
+    // The scheduler fences members with this attribute, even without quorum. Other nodes need a direct request to the fencer.
+    const isRemote = attr(nodeElement(doc.root, node), "type") === "remote";
+    const isOnline = (await shell.ports.cluster.online(doc)).includes(node);
+    if (isRemote || !isOnline) await shell.ports.cluster.fence(node);
     else await shell.ports.cluster.setTransient(node, "terminate", "true");
   },
 });

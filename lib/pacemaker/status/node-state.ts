@@ -75,7 +75,8 @@ function onlineWithFencing(reader: StatusReader, node: MutableNode, o: Observed)
     return o.member > 0;
   }
   if (terminationRequested(node)) {
-    if (o.member <= 0 && o.peer <= 0 && o.join === "down") return false;
+    // Differs: the original does not ask whether it is expected down, and so takes a node that was only lost for fenced.
+    if (o.member <= 0 && o.peer <= 0 && o.join === "down" && o.expected !== "member") return false;
     requestFencing(reader, node, "fencing was requested");
     return o.member > 0;
   }

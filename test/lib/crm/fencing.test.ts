@@ -206,7 +206,10 @@ test("node fence asks, then lets the cluster do it; without a device it is refus
   cluster.answers = [false, true];
   expect(await cluster.run("node fence server7")).toBe(false);
   expect(await cluster.run("node fence server7")).toBe(true);
-  expect(cluster.commands).toEqual(["server7 terminate=true"]);
+  cluster.answers = [true];
+  expect(await cluster.run("node fence server6")).toBe(true);
+  // Only server6 is online.
+  expect(cluster.commands).toEqual(["fence server7", "server6 terminate=true"]);
 });
 
 test("node clearstate asks, and refuses a node that is online", async () => {

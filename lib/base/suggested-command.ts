@@ -48,7 +48,7 @@ export const dangers = {
     "only if no other site has the ticket: otherwise both sites run the service, and data diverges",
   noFencing: "only without shared data: a node that hangs can then damage it",
   handBack:
-    "only when the work is finished, and after crm resource refresh if a service was moved by hand: otherwise it can run twice",
+    "only when the work is finished, and after crm resource refresh: otherwise a service that was moved by hand can run twice",
   noQuorum:
     "only if you are sure that all other nodes are off, and stay off: otherwise services can run twice and destroy data",
 } as const;

@@ -55,7 +55,10 @@ function readAll(hosts: Facts["hosts"]) {
       configuration === ""
         ? `${host} has no ${DEFAULT_CONF_PATH}`
         : `${DEFAULT_CONF_PATH} on ${host} is invalid: line ${first?.line}: ${first?.text}`;
-    const why = "Corosync will not start there the next time.";
+    const why =
+      configuration === ""
+        ? 'Corosync cannot start there. If the host was reinstalled, "quorate remove" it on another node, and let it join again with "quorate invite".'
+        : "Corosync cannot start there until the file is fixed.";
     findings.push({
       topic,
       level: "error",
@@ -208,7 +211,7 @@ function linkFinding({ nodes }: CorosyncConfig): CheckFinding | undefined {
     id: "single-link",
     subjects: [],
     what: "the ring has only one link",
-    why: "If its network fails, the cluster splits. A second link (ring1_addr, transport knet) or bonded interfaces prevent this.",
+    why: "If its network fails, the cluster splits. A second link (crm corosync link add, with the transport knet) or bonded interfaces prevent this.",
     remedies: [EDIT],
   };
 }

@@ -38,7 +38,10 @@ export function findServer(call: AgentCall): Server | number {
   const asked = call.parameter("httpd");
   const program = (asked === "" ? PROGRAMS : [asked]).find(isInstalled);
   if (program === undefined) {
-    return call.fail(Exit.notInstalled, `web server not found: ${asked || PROGRAMS.join(" or ")}`);
+    return call.fail(
+      Exit.notInstalled,
+      `web server not found or not executable: ${asked || PROGRAMS.join(" or ")}`,
+    );
   }
   const configuration = configurationOf(call);
   if (configuration === undefined || !isFile(configuration)) {

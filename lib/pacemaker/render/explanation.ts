@@ -84,7 +84,12 @@ function stateText(e: Explanation): string {
   const waits = first?.kind === "not-fenced";
   const blocked = e.next?.blocked === true || first?.kind === "held-back";
   if (e.next !== undefined) return now + nextText({ ...e.next, blocked }, e.chosen, waits);
-  return e.condition === "running" ? `${now}, and stays there` : now;
+  if (e.condition !== "running") return now;
+  // Monitors are cancelled in maintenance.
+  const isUnwatched = e.obstacles.some(({ kind }) => kind === "maintenance");
+  return isUnwatched
+    ? `was last seen running${where}, and is not monitored`
+    : `${now}, and stays there`;
 }
 
 /** Returns what has failed on the nodes where the resource is now. */

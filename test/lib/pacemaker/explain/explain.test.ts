@@ -290,6 +290,17 @@ const QUESTIONS: readonly (readonly [string, ClusterWords, string, LiveFacts, st
   to change this: crm configure delete cli-ban-web-on-n1`,
   ],
   [
+    "Does it still run, in maintenance?",
+    {
+      nodes: { n1: { history: [started("web")] } },
+      resources: [prim("web", { meta: { maintenance: "true" } })],
+    },
+    "web",
+    {},
+    `web was last seen running on n1, and is not monitored: web is in maintenance.
+  to change this: crm resource meta web delete maintenance  # only when the work is finished, and after crm resource refresh: otherwise a service that was moved by hand can run twice`,
+  ],
+  [
     "What does blocked mean?",
     {
       nodes: { n1: failedNode("fs", "stop", "/srv is busy"), n2: {} },

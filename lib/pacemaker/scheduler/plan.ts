@@ -16,6 +16,7 @@ import {
   type Ordering,
   type OrderSource,
   type ProbeFan,
+  type Relation,
   Rsc,
 } from "./model.ts";
 
@@ -104,6 +105,10 @@ export class Plan {
   recheckBy: number | undefined;
   /** Depth of nested ordering updates; limited by ordering/settle.ts. */
   updateDepth = 0;
+  /** Whether settling has found all instances that have no partner to interleave with. */
+  partnersKnown = false;
+  /** The relations that restart nothing so far, because they follow a clone that may start nothing. */
+  readonly withheldRestarts = new Set<Relation>();
   /** Updates an action according to its relations; set while orderings settle. */
   update: (action: Action) => void = () => {};
   /** Requests the fencing of a node (actions/fence.ts); set when the plan is created. */

@@ -5,7 +5,7 @@
 import { assert } from "../../../base/assert.ts";
 import { table } from "../../../base/table.ts";
 import { Role } from "../../status/roles.ts";
-import { isWithin, leavesOf } from "../../status/tree.ts";
+import { isWithin } from "../../status/tree.ts";
 import { actionsOfTask, findActions } from "../actions/table.ts";
 import { notifyKey, Task } from "../actions/task.ts";
 import { singleLocation } from "../assign/tables.ts";
@@ -14,6 +14,7 @@ import type { Plan, RelationChange } from "../plan.ts";
 import { hasRequiredPart } from "../variant/interleave.ts";
 import { blockDependents } from "./blocked.ts";
 import { Rel, relate } from "./relation.ts";
+import { releaseRestarts, withholdsRestart } from "./restarts.ts";
 
 /** The maximum depth of nested updates. No schedule needs this many, so exceeding it means a bug. */
 const MAX_DEPTH = 5_000;
@@ -147,23 +148,6 @@ function applyBack(
   }
 }
 
-/**
- * Returns whether an action is the "running" of a clone that starts nothing, or the end of its notifications, because all instances
- * that should start are held up on their nodes. Whatever follows the clone need not restart then, which it would do in every new plan. (A
- * running instance that has lost its partner to interleave with does count, in the one plan that stops it: case clone-interleave-2.)
- */
-function startsNothing(first: Action): boolean {
-  if (first.rsc?.variant !== "clone") return false;
-  if (first.task !== Task.running && first !== first.rsc.notifications.start?.postDone)
-    return false;
-  const starts = leavesOf(first.rsc).flatMap((leaf) =>
-    actionsOfTask(leaf, Task.start).filter((start) => !start.optional),
-  );
-  const isHeldUp = ({ runnable, rsc }: Action): boolean =>
-    !runnable && (rsc!.assigned !== undefined || rsc!.active.length === 0);
-  return starts.length > 0 && starts.every(isHeldUp);
-}
-
 function evaluate(plan: Plan, rel: Relation, firstFlags: number): RelationChange {
   const change: RelationChange = { first: false, then: false };
   const { first, then } = rel;
@@ -175,7 +159,7 @@ function evaluate(plan: Plan, rel: Relation, firstFlags: number): RelationChange
   for (const { property, filter } of thenProperties) {
     if ((rel.flags & property) === 0) continue;
     const isUp = (firstFlags & Flag.runnable) !== 0;
-    if (property === Rel.firstImpliesThen && isUp && startsNothing(first)) continue;
+    if (property === Rel.firstImpliesThen && isUp && withholdsRestart(plan, rel)) continue;
     if (property === Rel.thenImpliesFirst) {
       applyBack(plan, rel, node, firstFlags, change);
       continue;
@@ -350,5 +334,5 @@ export function settleFlags(plan: Plan, afterBlocking: () => void): void {
     const action = plan.actions[i]!;
     if (action.before.length > 0 || action.requiredRunnable > 0) updateAction(plan, action);
   }
-  while (requirePromotions(plan));
+  while (releaseRestarts(plan, updateAction) || requirePromotions(plan));
 }

@@ -1,8 +1,10 @@
 /** Configurations in which every plan could undo the one before: each comes to rest, and in the right state. */
 import { expect, test } from "bun:test";
+import { schedule } from "../../../../lib/pacemaker/scheduler/schedule.ts";
 import { leavesOf } from "../../../../lib/pacemaker/status/tree.ts";
 import { tryOut } from "../../../fuzz/plans/carry-out.ts";
 import { cluster } from "./notation.ts";
+import { NOW } from "./support.ts";
 
 /** Carries out plans until nothing is left to do. Returns what runs where then. */
 function atRest(text: string): string {
@@ -62,6 +64,35 @@ order o2 Mandatory: Bs C`;
     expect(atRest(text)).toBe("A@a B@a C@b");
   },
 );
+
+/** Returns interleaved clones that start in alphabetical order, and the plain clone Zs after them, defined in the given sequence. */
+function chain(sequence: string): string {
+  const names = [...sequence];
+  const define = (name: string): string =>
+    `primitive ${name} Dummy\nclone ${name}s ${name} meta interleave=${name !== "Z"}`;
+  const sorted = names.toSorted();
+  const orders = sorted.slice(1).map((name, i) => `order o${i} Mandatory: ${sorted[i]}s ${name}s`);
+  return ["nodes a b", ...names.map(define), ...orders].join("\n");
+}
+
+test.each(["ABZ", "ZBA", "BZA", "ABCZ", "ZCBA", "BACZ", "CABZ", "ACBZ", "ABCDZ"])(
+  "a clone does not restart for an instance without a partner, whatever is defined first (%s)",
+  (sequence) => {
+    const onFirstNode = [...sequence].sort().map((name) => `${name}@a`);
+    expect(atRest(`${chain(sequence)}\nlocation l As -inf: b`)).toBe(
+      `${onFirstNode.join(" ")} Z@b`,
+    );
+  },
+);
+
+test.each([
+  ["starts an instance", "run A a\nrun A b"],
+  ["restarts one instance and has no partner for the other", "location l As -inf: b"],
+])("a clone restarts after an interleaved clone that %s", (_, rest) => {
+  const text = `${chain("ABZ")}\n${rest}\nrun B a\nrun Z a\nrun Z b`;
+  const { synapses } = schedule(cluster(text), NOW).graph;
+  expect(synapses.map(({ actions }) => actions[0].operationKey)).toContain("Zs_stop_0");
+});
 
 test("two clones that must not be unpromoted on one node start one after the other", () => {
   const text = `nodes a

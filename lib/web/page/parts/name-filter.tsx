@@ -1,26 +1,26 @@
-/** Chooses one of several names, or all. */
-interface NameFilterProps {
-  /** What the names belong to, for screen readers: "Node". */
-  readonly label: string;
-  /** What stands for all of them: "All nodes". */
-  readonly all: string;
-  readonly names: readonly string[];
+/** Chooses one resource or all, and one node or all. */
+interface NameFiltersProps {
+  readonly names: { readonly resource: readonly string[]; readonly node: readonly string[] };
   /** "" for all. */
-  readonly value: string;
-  readonly onChoose: (name: string) => void;
+  readonly chosen: { readonly resource: string; readonly node: string };
+  readonly onChoose: (change: Partial<NameFiltersProps["chosen"]>) => void;
 }
 
-export function NameFilter({ label, all, names, value, onChoose }: NameFilterProps) {
-  return (
+const LABELS = { resource: "Resource", node: "Node" } as const;
+
+export function NameFilters({ names, chosen, onChoose }: NameFiltersProps) {
+  const filters = (["resource", "node"] as const).map((kind) => (
     <select
-      aria-label={label}
-      value={value}
-      onChange={({ currentTarget }) => onChoose(currentTarget.value)}
+      key={kind}
+      aria-label={LABELS[kind]}
+      value={chosen[kind]}
+      onChange={({ currentTarget }) => onChoose({ [kind]: currentTarget.value })}
     >
-      <option value="">{all}</option>
-      {names.map((id) => (
+      <option value="">{`All ${kind}s`}</option>
+      {names[kind].map((id) => (
         <option key={id}>{id}</option>
       ))}
     </select>
-  );
+  ));
+  return <>{filters}</>;
 }

@@ -7,7 +7,7 @@ import { clockText } from "../../history/clock.ts";
 import type { Timeline } from "../../history/schemas.ts";
 import { capital } from "../../now/words.ts";
 import { Headline } from "../parts/headline.tsx";
-import { NameFilter } from "../parts/name-filter.tsx";
+import { NameFilters } from "../parts/name-filter.tsx";
 import { TextFilter } from "../parts/text-filter.tsx";
 import { Events, Hours, TimeButtons, ticksFor } from "./history/axis.tsx";
 import { Compare } from "./history/compare.tsx";
@@ -61,19 +61,10 @@ function Filters({ data }: { readonly data: Timeline }) {
           ))}
         </select>
       </label>
-      <NameFilter
-        label="Resource"
-        all="All resources"
-        names={resources}
-        value={resource}
-        onChoose={(name) => choose({ resource: name })}
-      />
-      <NameFilter
-        label="Node"
-        all="All nodes"
-        names={data.nodes}
-        value={node}
-        onChoose={(name) => choose({ node: name })}
+      <NameFilters
+        names={{ resource: resources, node: data.nodes }}
+        chosen={{ resource, node }}
+        onChoose={choose}
       />
     </div>
   );

@@ -10,7 +10,7 @@ import { Refusal, read } from "../api.ts";
 import { snapshot } from "../live.ts";
 import { Command } from "../parts/command.tsx";
 import { Mark, type MarkSpec } from "../parts/marks.tsx";
-import { NameFilter } from "../parts/name-filter.tsx";
+import { NameFilters } from "../parts/name-filter.tsx";
 import "./log.css";
 
 const POLL_MS = 3000;
@@ -90,19 +90,10 @@ function Filters({ nodes }: { readonly nodes: readonly string[] }) {
         <option value="info">All but details</option>
         <option value="">Everything</option>
       </select>
-      <NameFilter
-        label="Resource"
-        all="All resources"
-        names={resources}
-        value={resource}
-        onChoose={(name) => choose({ resource: name })}
-      />
-      <NameFilter
-        label="Node"
-        all="All nodes"
-        names={nodes}
-        value={node}
-        onChoose={(name) => choose({ node: name })}
+      <NameFilters
+        names={{ resource: resources, node: nodes }}
+        chosen={{ resource, node }}
+        onChoose={choose}
       />
     </div>
   );

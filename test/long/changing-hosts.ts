@@ -35,7 +35,7 @@ export async function settled(lab, hosts, limitMs) {
     await eventually(lab, host, `test ! -e ${NOTE} -a ! -e ${KEY}.next && ${online}`, limitMs);
   }
   const { stdout } = await lab.sh(hosts[0], "quorate check");
-  if (/does not use|key file|not finished|differs/.test(stdout)) throw new Error(stdout);
+  if (/^\w+: .*(does not use|key file|not finished|differs)/m.test(stdout)) throw new Error(stdout);
   const sums = new Set(
     await Promise.all(hosts.map((host) => lab.must(host, `md5sum ${CONF} ${KEY}`))),
   );

@@ -403,7 +403,7 @@ test.each([
   ["resource-in-maintenance", "defaults maintenance=true"],
 ])("the end of %s comes with the danger of a second copy", (wanted, line) => {
   const finding = findings(factsWith([line], {})).find(({ id }) => id === wanted);
-  expect(finding?.remedies[0]?.danger).toContain("it can run twice");
+  expect(finding?.remedies[0]?.danger).toContain("moved by hand can run twice");
 });
 
 function twoNodeFinding(lines: readonly string[], configuration: string) {

@@ -380,7 +380,8 @@ export class Executor {
       this.unreported.push({ operation, outcome, onFail });
       return;
     }
-    const entries = historyUpdate(operation, outcome, this.metadata.of(operation));
+    const recorded = this.resources.get(operation.resource)?.recorded(operation, outcome);
+    const entries = historyUpdate(recorded ?? operation, outcome, this.metadata.of(operation));
     const isStopped = provesStopped({ ...operation, ...outcome });
     const before = this.historyOf(operation.resource);
     const update = withLock(entries, before, isStopped, operation.shutdownLock);

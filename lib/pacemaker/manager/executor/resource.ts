@@ -4,6 +4,8 @@
  */
 
 import type { Millis } from "../../../base/core.ts";
+import { Exit } from "../../../base/exit.ts";
+import { OpStatus } from "../../status/history.ts";
 import { provesStopped } from "../activity.ts";
 import type { AgentOperation, Outcome } from "../controller/history.ts";
 
@@ -70,6 +72,7 @@ export class LocalResource {
   /** The last start, reload or probe. */
   private begun: AgentOperation | undefined;
   private running = false;
+  private isPromoted = false;
 
   constructor(operation: AgentOperation) {
     this.id = operation.resource;
@@ -111,6 +114,20 @@ export class LocalResource {
       agent,
       attributes: new Map([...remembered, ...own]),
     };
+  }
+
+  /**
+   * Takes a result, and returns the operation as the history has to record it. Differs: the original records the reload of a primary as a
+   * start. Until the next monitor it then looks demoted, and a new plan promotes a second one.
+   */
+  recorded(operation: AgentOperation, { status, rc }: Outcome): AgentOperation {
+    const task = operation.operation;
+    if (status !== OpStatus.done) return operation;
+    if (task === "promote") this.isPromoted = rc === Exit.ok;
+    else if (task === "monitor" && rc === Exit.promoted) this.isPromoted = true;
+    else if (["start", "demote", "stop"].includes(task)) this.isPromoted = false;
+    const keepsRole = this.isPromoted && task.startsWith("reload") && rc === Exit.ok;
+    return keepsRole ? { ...operation, operation: "promote" } : operation;
   }
 
   /** Returns whether this recurring operation is in progress. */

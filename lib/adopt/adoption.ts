@@ -49,7 +49,7 @@ export type AdoptionEvent =
       readonly text: string;
     };
 
-/** Whether a line tells of a step that begins, or of the result. */
+/** Whether a line announces a step or reports its result. */
 type Tone = "start" | "info" | "success" | "fail";
 
 export type AdoptionEffect =

@@ -129,7 +129,7 @@ export class Executor {
     if (isRecorded(operation.operation)) this.record(pendingUpdate(operation, this.port.epoch()));
     const giveWay = (key: string): void => {
       this.port.ack(key, 0, OpStatus.cancelled);
-      // No later operation replaces the entry of a migration, so it would be pending for ever.
+      // No later operation replaces the entry of a migration, so it would stay pending forever.
       this.forgetEntries(
         resource.id,
         (entry) => isMigration(entry) && attr(entry, "transition-key") === key,

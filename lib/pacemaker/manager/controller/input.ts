@@ -85,6 +85,12 @@ function resourcesWhere(doc: CibDoc, isChosen: (node: XmlElement) => boolean): r
   return found;
 }
 
+/** Returns the document with all primitives and bundles edited. */
+function withResources(doc: CibDoc, change: (node: XmlElement) => XmlElement): CibDoc {
+  const edit = (node: XmlElement): XmlElement => (isPrimitiveOrBundle(node) ? change(node) : node);
+  return cibDoc(withSection(doc.root, "resources", (all) => all && mapElements(all, edit)));
+}
+
 /** Returns the ids of all primitives of class stonith. */
 export function fenceDevices(doc: CibDoc): readonly string[] {
   return resourcesWhere(doc, (node) => attr(node, "class") === "stonith");
@@ -99,6 +105,15 @@ export function heldResources(input: CibDoc): readonly string[] {
   return resourcesWhere(input, (node) =>
     node.children.some((set) => idOf(set) === heldSetId(node, "is-managed")),
   );
+}
+
+/** Returns the input in which these of its held resources are managed as configured. */
+export function withoutHolds(input: CibDoc, ids: ReadonlySet<string>): CibDoc {
+  return withResources(input, (node) => {
+    if (!ids.has(idOf(node))) return node;
+    const sets = node.children.filter((set) => idOf(set) !== heldSetId(node, "is-managed"));
+    return withChildren(node, sets);
+  });
 }
 
 /** Returns whether a node's history proves of every resource that it does not run there. Fence devices have nothing to stop. */
@@ -144,16 +159,14 @@ function withMeta(
   name: string,
   value: string,
 ): CibDoc {
-  const edit = (node: XmlElement): XmlElement => {
-    if (!isPrimitiveOrBundle(node) || !isChosen(idOf(node))) return node;
+  return withResources(doc, (node) => {
+    if (!isChosen(idOf(node))) return node;
     const id = heldSetId(node, name);
     const pair = element("nvpair", { id: `${id}-value`, name, value });
     // Of sets with equal scores, the last one wins.
     const set = element("meta_attributes", { id, score: "INFINITY" }, [pair]);
     return withChildren(node, [...node.children, set]);
-  };
-  const root = withSection(doc.root, "resources", (all) => all && mapElements(all, edit));
-  return cibDoc(root);
+  });
 }
 
 /** Returns the document with some primitives and bundles, chosen by id, unmanaged. */

@@ -4,6 +4,7 @@
  * (ARCHITECTURE.md "Safety rules" 19). Every member follows this in the order of delivery, without clocks. Only the scheduler's input changes.
  */
 
+import { memoized } from "../../../base/memoized.ts";
 import {
   attr,
   child,
@@ -69,6 +70,11 @@ function lastDeparture(history: XmlElement | undefined): Operation | undefined {
     intervalMs === 0 && (status === OpStatus.pending || callId > departure.callId);
   return history.children.map(parseOperation).some(isLater) ? undefined : departure;
 }
+
+/** Returns the histories of a node that end with a departure. Each member asks for all nodes whenever one publishes. */
+const departedFrom = memoized((state: XmlElement): readonly XmlElement[] =>
+  historiesOf(state).filter((history) => lastDeparture(history) !== undefined),
+);
 
 function hasKey(entry: XmlElement | undefined, { key }: Migration): boolean {
   return entry !== undefined && attr(entry, "transition-key") === key;
@@ -155,7 +161,7 @@ export class OpenMigrations {
   /** Takes over the migrations in the status whose instructions this member has missed. */
   learn(doc: CibDoc): void {
     for (const state of nodeStates(doc)) {
-      for (const history of historiesOf(state)) {
+      for (const history of departedFrom(state)) {
         const entry = lastDeparture(history)?.xml;
         if (entry === undefined || this.all.some((one) => hasKey(entry, one))) continue;
         const [standard = "", provider, agent = ""] = ["class", "provider", "type"].map((name) =>

@@ -12,6 +12,7 @@ import { attr, child, childrenOf, type XmlElement } from "../../base/xml/node.ts
 import type { CibDoc } from "../cib/document.ts";
 import { readCib } from "../cib/read.ts";
 import { NO_FENCE_DEVICE } from "./fencing-setup.ts";
+import { holdInstances } from "./held-instances.ts";
 import { readMemberState, readRemoteFenced, readRemoteState } from "./node-state.ts";
 import { readImpliedNodes, readNodes, setKind } from "./nodes.ts";
 import { type ResolveContext, resolveSets } from "./nvsets.ts";
@@ -204,6 +205,7 @@ export function readStatus(
   readHistories(reader);
   readUnreached(reader);
   finishRemoteNodes(reader);
+  holdInstances(reader);
   if (options.pending === false) for (const resource of reader.resources) forgetPending(resource);
   return reader;
 }

@@ -17,12 +17,15 @@ const BASE = `primitive base ocf:pacemaker:Dummy
 clone bases base
 order first Mandatory: bases dbs`;
 
-/** Returns the operations on db from now on, other than monitors and notifications. */
+const VIP = "primitive vip ocf:pacemaker:Dummy\ncolocation with inf: vip dbs:Promoted";
+const AFTER = "order after Mandatory: dbs:promote vip:start";
+
+/** Returns the operations on db and vip from now on, other than monitors and notifications. */
 function watched({ world }) {
   const seen = [];
   world.agents.watch.acting = (id, resource, action) => {
-    const isChange = resource.startsWith("db") && !/monitor|notify|meta-data/.test(action);
-    if (isChange) seen.push(`${action} ${id}`);
+    const isChange = /^(db|vip)/.test(resource) && !/monitor|notify|meta-data/.test(action);
+    if (isChange) seen.push(`${action} ${resource === "vip" ? "vip " : ""}${id}`);
   };
   return seen;
 }
@@ -135,4 +138,29 @@ location near dbb rule 100: #uname eq server7 or #uname eq server8 or #uname eq 
   const seen = watched(stage);
   shutDown(stage, "server7");
   expect(seen).toEqual([`stop ${500 + at}`, "stop 7"]);
+});
+
+test("what is colocated with the primary does not start beside a secondary", () => {
+  const stage = withLostManager(`${DB}\n${VIP}`);
+  const seen = watched(stage);
+  shutDown(stage, "server7");
+  expect(seen.toSorted()).toEqual(["demote 7", "stop 7", "stop vip 7"]);
+});
+
+test("a primary that is due to move is not disturbed when a secondary leaves", () => {
+  const stage = withLostManager(`${DB}\n${VIP}\n${AFTER}`);
+  stage.configure("location better dbs rule $role=Promoted 1000: #uname eq server6");
+  stage.pass(5);
+  const seen = watched(stage);
+  shutDown(stage, "server8");
+  expect([seen, stage.count("notify_demote")]).toEqual([["stop 8"], 0]);
+});
+
+test("an instance that could migrate stops with its node", () => {
+  const stage = withLostManager(`primitive db ocf:pacemaker:Dummy meta allow-migrate=true
+clone dbs db meta clone-max=2
+location near dbs rule 100: #uname eq server7 or #uname eq server9`);
+  const seen = watched(stage);
+  shutDown(stage, "server7");
+  expect(seen).toEqual(["stop 7"]);
 });

@@ -6,6 +6,7 @@
 
 import { listText } from "../../../base/list-text.ts";
 import { isTrue } from "../../../base/truth.ts";
+import type { CibDoc } from "../../cib/document.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
 import type { TransitionGraph } from "../../scheduler/graph/model.ts";
 import type { Hold } from "../../status/holds.ts";
@@ -23,7 +24,7 @@ import { Fencing } from "./fencing.ts";
 import { FirstFencing } from "./first-fencing.ts";
 import { FirstProbes } from "./first-probes.ts";
 import { HeldBack } from "./held-back.ts";
-import { HeldStops } from "./held-stops.ts";
+import { withHeldStops } from "./held-stops.ts";
 import { type AgentOperation, foundActive } from "./history.ts";
 import type { InFlight } from "./in-flight.ts";
 import { fencingEnabled, noQuorumPolicy, schedulingInput } from "./input.ts";
@@ -75,8 +76,8 @@ export class Controller {
   readonly migrations = new OpenMigrations(() => this.takeover.holding.size > 0);
   private readonly planLog: PlanLog;
   private readonly plans: PlanHistory;
-  /** Has the input of the last plan. */
-  private heldStops: HeldStops | undefined;
+  /** The input of the last plan. */
+  private input: CibDoc | undefined;
   /** Operations were in progress when that input was made, so its plan may only fence. */
   private onlyFences = false;
   readonly computation: Computation;
@@ -284,11 +285,11 @@ export class Controller {
       stopsAll: this.stopsAll,
     });
     this.waits.planned(known, input, abandoned);
-    this.heldStops = new HeldStops(input, this.port.members(), this.mustStop);
+    this.input = withHeldStops(input, this.port.members(), this.mustStop);
     context.effect({
       kind: "compute",
       id,
-      cib: this.heldStops.input,
+      cib: this.input,
       now: context.instant(),
       options: { transitionId: this.running.lastNumber },
     });
@@ -384,9 +385,8 @@ export class Controller {
     const whole = this.waits.starts.allowed(result.graph, this.port.doc(), this.othersStop);
     const isDown = this.stopsAll && ++this.plansDown > PLANS_DOWN;
     if (isDown || (whole.synapses.length === 0 && !isPart)) this.mayRunTwice = false;
-    const allowed = this.heldStops!.allowed(whole);
     // A slow probe must not hold up the stops of other resources.
-    const graph = this.mustStop ? allowed : this.firstPart(allowed, isPart);
+    const graph = this.mustStop ? whole : this.firstPart(whole, isPart);
     this.firstFencing.planned();
     this.slowProbes.planned(whole, this.isProbingUrgent);
     if (this.onlyFences && graph.synapses.length === 0) return;
@@ -394,8 +394,8 @@ export class Controller {
     if (graph === result.graph) this.planLog.logPlan(result);
     const isEmpty = isDown || graph.synapses.length === 0;
     // A plan that only probes is followed by the real one.
-    const isReal = !isEmpty && graph === result.graph;
-    const path = isReal ? this.plans.made(number, result, this.heldStops!.input) : undefined;
+    const isReal = !isEmpty && graph === result.graph && this.input !== undefined;
+    const path = isReal ? this.plans.made(number, result, this.input!) : undefined;
     const kept = path === undefined ? "" : `, saving inputs in ${path}`;
     this.context.log("notice", `Calculated transition ${number}${kept}`);
     if (!isEmpty || !isPart) this.enter(isEmpty ? "plan is empty" : "plan is made");

@@ -4,11 +4,29 @@
  */
 import type { Millis } from "../../../base/core.ts";
 import type { CibDoc } from "../../cib/document.ts";
-import type { TransitionGraph } from "../../scheduler/graph/model.ts";
+import type { GraphAction, Synapse, TransitionGraph } from "../../scheduler/graph/model.ts";
 import type { Context, Timer } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import { deadtime, unseenNodes } from "./unseen-nodes.ts";
-import { bringsUp, withoutStarts } from "./without-starts.ts";
+
+function bringsUp({ kind, operation, attributes }: GraphAction): boolean {
+  const meant = operation === "notify" ? attributes.get("CRM_meta_notify_operation") : operation;
+  return kind === "rsc_op" && (meant === "start" || meant === "promote");
+}
+
+/** Returns the steps that start nothing, and wait for no start. */
+function withoutStarts(synapses: readonly Synapse[]): readonly Synapse[] {
+  const dropped = new Set<number>();
+  const isDropped = ({ actions, inputs }: Synapse): boolean =>
+    actions.some(bringsUp) || inputs.some(({ id }) => dropped.has(id));
+  let kept = synapses;
+  for (let next = kept.filter(isDropped); next.length > 0; next = kept.filter(isDropped)) {
+    for (const { id } of next.flatMap(({ actions }) => actions)) dropped.add(id);
+    kept = kept.filter(({ actions }) => !actions.some(({ id }) => dropped.has(id)));
+  }
+  const acts = kept.some(({ actions }) => actions.some(({ kind }) => kind !== "pseudo_event"));
+  return acts ? kept : [];
+}
 
 export class FirstStarts {
   /** The nodes for which the last plan has waited, and until when. */

@@ -48,6 +48,10 @@ export const resources: readonly Deliberate[] = [
     },
   },
   {
+    what: "The history records a successful reload of a primary as `promote`. Pacemaker records it as `start`.",
+    why: "If Pacemaker's plan is aborted before the next monitor, it takes the primary for demoted, and can promote a second one.",
+  },
+  {
     what: "A monitor also runs as soon as a unit, a process, an address or a carrier [disappears](timers.md#failures-that-are-noticed-at-once). So a short stop by hand counts as a failure, where Pacemaker sees it only by chance.",
     why: "The outage does not include the wait for the next monitor.",
   },

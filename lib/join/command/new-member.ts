@@ -118,7 +118,7 @@ function install(session: Session, grant: JoinGrant): () => void {
 function explain({ reason, message }: ConnectionLost, host: string, port: number): CrmError {
   switch (reason) {
     case "no-listener": {
-      const text = `no invitation is open on ${host}; "quorate invite" opens one there. If one is open, TCP port ${port} is closed by a firewall`;
+      const text = `no invitation is open on ${host}; "quorate invite" opens one there. If one is open, TCP port ${port} is closed by a firewall, or the host cannot be reached`;
       return new CrmError(text, Exit.unavailable);
     }
     case "no-answer": {

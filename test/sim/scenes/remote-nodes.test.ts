@@ -204,6 +204,19 @@ describe.each([NO_FENCING, FENCING])(
   },
 );
 
+test("a refused connection is not shown as proof that the daemon is down", () => {
+  const scene = new Scene(NO_FENCING);
+  scene.world.remotes.crash(scene.far);
+  scene.world.remotes.open = (member, { link }) =>
+    scene.world.after(1, () =>
+      member.post({ kind: "remote-closed", link, failure: "refused", detail: "" }),
+    );
+  scene.stage.pass(30);
+  expect(scene.stage.status("server6")).toContain(
+    "far cannot be reached, or pacemaker-remoted does not run there",
+  );
+});
+
 test("a connection that cannot move stays where it is, is monitored, and moves after a clean-up", () => {
   const scene = new Scene(FENCING);
   const { stage } = scene;

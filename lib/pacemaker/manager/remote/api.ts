@@ -58,7 +58,7 @@ export type RemoteFailure =
   | "unable"
   /** The keys of this node and the host differ. */
   | "wrong-key"
-  /** Nothing listens there. */
+  /** Nothing listens there, or there is no route to the host: Bun reports both as ECONNREFUSED. */
   | "refused"
   | "unreachable"
   /** The host has sent something that makes no sense. */

@@ -50,7 +50,7 @@ const adviceFor: Readonly<Record<RemoteFailure, (node: string) => string>> = {
   unable: () => "this node cannot connect to remote nodes",
   "wrong-key": (node) =>
     `the key in /etc/pacemaker/authkey differs from that on ${node}: copy the file from this node to ${node}`,
-  refused: (node) => `pacemaker-remoted does not run on ${node}`,
+  refused: (node) => `${node} cannot be reached, or pacemaker-remoted does not run there`,
   unreachable: (node) => `${node} cannot be reached`,
   invalid: (node) => `what listens on ${node} is not pacemaker-remoted`,
   closed: (node) => `${node} has closed the connection`,

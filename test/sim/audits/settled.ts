@@ -5,9 +5,12 @@
 
 import { findById } from "../../../lib/base/xml/index.ts";
 import { attr } from "../../../lib/base/xml/node.ts";
+import type { ComputeEffect } from "../../../lib/pacemaker/manager/api.ts";
 import { wholeDigest } from "../../../lib/pacemaker/manager/cib/join.ts";
 import { schedulingInput } from "../../../lib/pacemaker/manager/controller/input.ts";
+import type { ScheduleResult } from "../../../lib/pacemaker/scheduler/api.ts";
 import { schedule } from "../../../lib/pacemaker/scheduler/schedule.ts";
+import { simulate } from "../../../lib/pacemaker/simulate/run.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
 import type { Acknowledged } from "../workload.ts";
@@ -50,10 +53,29 @@ export function unrestOfRing(world: World): string | undefined {
   return labels.size === 1 ? undefined : "several memberships";
 }
 
+/** A failure can expire at any time, and some plans have pseudo actions although there is nothing to do. */
+function stepsOf({ graph }: ScheduleResult): readonly string[] {
+  return graph.synapses
+    .flatMap((s) => s.actions.filter((a) => a.kind !== "pseudo_event"))
+    .map((a) => a.operationKey ?? "")
+    .filter((key) => !key.endsWith("_clear_failcount_0"));
+}
+
+/**
+ * Returns what the scheduler wants once its own plan is complete. That can have made room, or started something whose stickiness tips
+ * a score. As with the original, such steps wait for the next event.
+ */
+function secondThoughts({ cib, now }: ComputeEffect): readonly string[] {
+  const { execution } = simulate(cib, { now, schedule: true, execute: true });
+  return stepsOf(schedule(execution!.doc, now, {}));
+}
+
+/** @param lastPlan what the scheduler got for the last plan, in configurations about which it can change its mind */
 export function auditSettled(
   world: World,
   acknowledged: readonly Acknowledged[],
   resources: readonly string[],
+  lastPlan?: ComputeEffect,
 ): void {
   const digests = new Set<string>();
   for (const sim of world.nodes) {
@@ -76,15 +98,14 @@ export function auditSettled(
     hasWatchdog: world.view(controllerNode!)!.controller.hasWatchdog,
     abandoned: [],
   });
-  const { graph } = schedule(input, Math.floor(world.epochMs(controllerNode!) / 1000), {});
+  const plan = schedule(input, Math.floor(world.epochMs(controllerNode!) / 1000), {});
   // After a failed promotion another node is promoted, until the next plan gives the preferred one a second chance.
   const canDiffer = world.agents.failureRate > 0 ? /^(led|p1)_/ : /^$/;
-  // A failure can expire at any time, and some plans have pseudo actions although there is nothing to do.
-  const left = graph.synapses
-    .flatMap((s) => s.actions.filter((a) => a.kind !== "pseudo_event"))
-    .map((a) => a.operationKey ?? "")
-    .filter((key) => !canDiffer.test(key) && !key.endsWith("_clear_failcount_0"));
-  if (left.length > 0) throw new Violation(`at rest, but still to do: ${left.join(" ")}`);
+  const left = stepsOf(plan).filter((key) => !canDiffer.test(key));
+  const isExplained = () =>
+    lastPlan !== undefined && Bun.deepEquals(left.toSorted(), secondThoughts(lastPlan).toSorted());
+  if (left.length > 0 && !isExplained())
+    throw new Violation(`at rest, but still to do: ${left.join(" ")}`);
   const isStandby = ({ id, name }: SimNode) =>
     [id, name].some((one) => {
       const pair = findById(doc.root, `standby-${one}`);

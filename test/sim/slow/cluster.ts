@@ -2,7 +2,7 @@
 import { Prng } from "../../../lib/base/prng.ts";
 import { child, element, type XmlElement } from "../../../lib/base/xml/node.ts";
 import { loadText } from "../../../lib/crm/load.ts";
-import type { RunEffect } from "../../../lib/pacemaker/manager/api.ts";
+import type { ComputeEffect, RunEffect } from "../../../lib/pacemaker/manager/api.ts";
 import { Hosts } from "../../../lib/rehearse/hosts.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import { World } from "../../../lib/simulator/world.ts";
@@ -36,6 +36,7 @@ export class SlowCluster {
   readonly hosts: Hosts;
   /** The node that is shutting down. */
   leaving: SimNode | undefined;
+  lastPlan: ComputeEffect | undefined;
 
   constructor(
     seed: number,
@@ -60,7 +61,9 @@ export class SlowCluster {
           for (const one of [this.interference, this.hosts]) one.crashed(nodeId);
         },
         clientMessage: () => {},
-        scheduled: () => {},
+        scheduled: (_sim, effect) => {
+          if (effect.options.transitionId !== undefined) this.lastPlan = effect;
+        },
         planned: (_sim, result) => this.interference.planned(result),
         stepped: (sim) => {
           if (world.steps > MOST_STEPS) throw new NotLive("the cluster never stops working");

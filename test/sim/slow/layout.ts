@@ -27,7 +27,6 @@ export interface Layout {
   readonly nodes: number;
   readonly remoteHosts: readonly string[];
   readonly hasUnfencing: boolean;
-  readonly hasLoads: boolean;
   /** Without it, any agent may be the one that sets the attribute. */
   readonly hasSensor: boolean;
   /** Constraints lead only from earlier to later ones, so there is no cycle. */
@@ -147,5 +146,5 @@ export function drawLayout(prng: Prng): Layout {
     ]),
     ...families.flatMap((family) => drawFamily(prng, family)),
   ];
-  return { nodes, remoteHosts, hasUnfencing, hasLoads, hasSensor, units, lines };
+  return { nodes, remoteHosts, hasUnfencing, hasSensor, units, lines };
 }

@@ -56,8 +56,7 @@ export class SlowRun {
     };
     until(world, "rest", complaint, MONITOR_MS + 1000, REST_LIMIT_MS);
     cluster.lostHosts.auditCauses();
-    // Where room is short, a plan that was carried out in full can make room for a better one.
-    if (!cluster.layout.hasLoads) auditSettled(world, [], LONERS);
+    auditSettled(world, [], LONERS, cluster.lastPlan);
     const { rules } = cluster.interference;
     for (const [resource, nodes] of world.agents.running) {
       const isKnown = rules.some((rule) => rule.kind === "limit" && rule.resource === resource);

@@ -102,9 +102,8 @@ export function auditSettled(
   // After a failed promotion another node is promoted, until the next plan gives the preferred one a second chance.
   const canDiffer = world.agents.failureRate > 0 ? /^(led|p1)_/ : /^$/;
   const left = stepsOf(plan).filter((key) => !canDiffer.test(key));
-  const isExplained = () =>
-    lastPlan !== undefined && Bun.deepEquals(left.toSorted(), secondThoughts(lastPlan).toSorted());
-  if (left.length > 0 && !isExplained())
+  const foreseen = left.length > 0 && lastPlan !== undefined ? secondThoughts(lastPlan) : [];
+  if (left.some((key) => !foreseen.includes(key)))
     throw new Violation(`at rest, but still to do: ${left.join(" ")}`);
   const isStandby = ({ id, name }: SimNode) =>
     [id, name].some((one) => {

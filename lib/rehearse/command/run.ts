@@ -2,7 +2,7 @@
 import { countText } from "../../base/count-text.ts";
 import type { Session } from "../../cli/tool.ts";
 import { openWorker, type WorkerLink, workersAtOnce } from "../../runtime/worker.ts";
-import { isHuge, memoryFor, type RehearsedCluster } from "../cluster.ts";
+import { memoryFor, type RehearsedCluster } from "../cluster.ts";
 import type { RehearsedFault } from "../faults.ts";
 import { needsRound, roundOf, Surprises, untriedSeries } from "../rehearsal.ts";
 import { type RehearsalReport, rehearsalReport } from "../report.ts";
@@ -66,12 +66,8 @@ class TrialRunner {
         // A worker that could not start does not end the rehearsal.
         results[at] = await link.run({ cluster, series }).catch(() => runTrials(cluster, series));
         done += series.trials.length;
-        // Otherwise its gigabytes stay until the next series has built up its own.
-        if (isHuge(cluster)) link.close();
       }
     };
-    // This thread is idle during the trials, and would keep what it needed for reading the cluster.
-    if (isHuge(cluster)) Bun.gc(true);
     await Promise.all(this.links.map(work));
     return results.flat();
   }

@@ -5,7 +5,7 @@
 import { element } from "../../base/xml/node.ts";
 import { OpStatus } from "../status/history.ts";
 import { isConnection } from "../status/nodes.ts";
-import { type NodeName, transientAttributes, withHistory, withLrm } from "./cib/status.ts";
+import { asksToShutDown, type NodeName, withHistory, withLrm } from "./cib/status.ts";
 import type { Context } from "./context.ts";
 import type { Controller } from "./controller/controller.ts";
 import { type AgentOperation, isRecorded, pendingUpdate } from "./controller/history.ts";
@@ -87,7 +87,7 @@ export class InstructionHandler {
     if (target !== member && hostOf(doc, target.uname) !== member.uname) return true;
     if (operation !== "start") return false;
     if (isConnection(agent) && hostsShutDown(doc).includes(resource)) return true;
-    return (transientAttributes(doc, target.id).get("shutdown") ?? "0") !== "0";
+    return asksToShutDown(doc, target.id);
   }
 
   private carryOut(

@@ -94,6 +94,11 @@ export function transientAttributes(doc: CibDoc, id: string): ReadonlyMap<string
   return found;
 }
 
+/** Returns whether a node has asked to shut down. */
+export function asksToShutDown(doc: CibDoc, id: string): boolean {
+  return (transientAttributes(doc, id).get("shutdown") ?? "0") !== "0";
+}
+
 /** Returns the document with a transient attribute set, or removed if `value` is undefined. */
 export function withTransient(
   doc: CibDoc,

@@ -1,6 +1,6 @@
 /**
  * A resource that may run out of reach is unmanaged in the scheduler's input (input.ts). Its copy on a node that leaves or has no quorum
- * must stop all the same, because the others will take it for stopped. So there, and only there, it is managed.
+ * must still stop, because the other nodes will assume that it has. So it is managed on such nodes only.
  */
 import { idOf } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
@@ -9,7 +9,7 @@ import { bundleOf } from "../../status/bundles.ts";
 import { MAY_STOP } from "../../status/held-instances.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
-import { type NodeName, nodeState, transientAttributes, withTransient } from "../cib/status.ts";
+import { asksToShutDown, type NodeName, nodeState, withTransient } from "../cib/status.ts";
 import { hostOf, remoteName, remoteStates } from "../remote/state.ts";
 import { heldResources, withoutHolds } from "./input.ts";
 
@@ -23,7 +23,7 @@ function nodesToClear(
     .map(idOf)
     .filter((name) => hostOf(doc, name) !== undefined);
   return [...members, ...connected.map(remoteName)].filter(
-    ({ id }) => mustStop || (transientAttributes(doc, id).get("shutdown") ?? "0") !== "0",
+    ({ id }) => mustStop || asksToShutDown(doc, id),
   );
 }
 

@@ -13,7 +13,7 @@ import { leavesOf } from "../../status/tree.ts";
 import { historiesIn } from "../../status/unreached.ts";
 import { isKnownDown } from "../activity.ts";
 import type { Durable } from "../cib/durable.ts";
-import { type NodeName, nodeState, transientAttributes } from "../cib/status.ts";
+import { asksToShutDown, type NodeName, nodeState } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
 import type { Controller } from "../controller/controller.ts";
 import { fencingEnabled } from "../controller/input.ts";
@@ -211,7 +211,7 @@ export class Withdrawal {
     const [{ doc }, node] = [this.parts, this.nameOf(id)];
     const state = nodeState(doc, node.id);
     if (state !== undefined && attr(state, "expected") === "down") return true;
-    return (transientAttributes(doc, node.id).get("shutdown") ?? "0") !== "0";
+    return asksToShutDown(doc, node.id);
   }
 
   private hasStated(id: number): boolean {

@@ -22,7 +22,7 @@ import { withoutInstance } from "../../status/tree.ts";
 import { allHistories, historiesOf, isUnprobed, SERIAL } from "../../status/unreached.ts";
 import { isKnownDown, mayRun } from "../activity.ts";
 import { clusterOption } from "../cib/deliver.ts";
-import { nodeState, transientAttributes, withAttrs } from "../cib/status.ts";
+import { asksToShutDown, nodeState, transientAttributes, withAttrs } from "../cib/status.ts";
 import { withoutFailedMoves } from "./failed-moves.ts";
 import { CONTAINER, hostOf, remoteStates } from "./state.ts";
 
@@ -66,7 +66,7 @@ function unreachedStates(doc: CibDoc): readonly XmlElement[] {
 export function hostsShutDown(doc: CibDoc): readonly string[] {
   return unreachedStates(doc)
     .map(idOf)
-    .filter((name) => (transientAttributes(doc, name).get("shutdown") ?? "0") !== "0");
+    .filter((name) => asksToShutDown(doc, name));
 }
 
 /**

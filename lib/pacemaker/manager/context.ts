@@ -63,7 +63,8 @@ export class Context {
     this.utcOffsetSeconds = config.utcOffsetSeconds;
     this.ringTimers = config.ringTimers;
     this.watchdog = config.watchdog;
-    this.level = config.stored.level ?? config.program.lowest;
+    // A cluster that was stopped at an earlier level has kept nothing that depends on it.
+    this.level = Math.max(config.stored.level ?? 0, config.program.lowest);
     this.spokenByAll = this.level;
   }
 

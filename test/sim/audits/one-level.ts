@@ -3,9 +3,6 @@ import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
 import { Violation } from "./violation.ts";
 
-/** Release 0.1.0 has no other. */
-const RELEASE_LEVEL = 4;
-
 export class OneLevel {
   private readonly levels = new Map<string, number>();
 
@@ -14,7 +11,7 @@ export class OneLevel {
     if (view?.membership.isSynchronised !== true) return;
     if (view.divergence?.isNoticed) throw new Violation(`${sim.name} has noticed another CIB`);
     const round = `${view.membership.label} in round ${view.membership.roundSeq}`;
-    const level = view.context.level ?? RELEASE_LEVEL;
+    const { level } = view.context;
     const known = this.levels.get(round) ?? level;
     this.levels.set(round, known);
     if (known !== level) {

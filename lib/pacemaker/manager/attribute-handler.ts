@@ -39,8 +39,6 @@ export class AttributeHandler {
     message: AttributeUpdate | AttributeDelay | AttributesDue,
   ): readonly AttributeUpdate[] {
     const { dampening } = this.parts.state;
-    // The level may have dropped while the message was under way.
-    if (!dampening.isShared) return message.kind === "attribute" ? [message] : [];
     if (message.kind === "attribute") return dampening.take(message);
     if (message.kind === "attribute-delay") return dampening.setDelay(message);
     return dampening.release(message.name);

@@ -47,8 +47,6 @@ export class Context {
   watchdog: WatchdogConfig | undefined;
   /** The protocol level of this membership (protocol/negotiation.ts). Whatever changes messages or replicated state depends on it. */
   level: number;
-  /** The highest level that all members speak. Unlike `level`, it waits for no absent node, so it suits rules that leave nothing in the state. */
-  spokenByAll: number;
   /** This node is isolated: its messages are delivered only to itself (isolation.ts). */
   isIsolated = false;
   private readonly ownMessages: Uint8Array[] = [];
@@ -65,7 +63,6 @@ export class Context {
     this.watchdog = config.watchdog;
     // A cluster that was stopped at an earlier level has kept nothing that depends on it.
     this.level = Math.max(config.stored.level ?? 0, config.program.lowest);
-    this.spokenByAll = this.level;
   }
 
   /** Begins a step. */

@@ -1,8 +1,8 @@
 /**
  * Holds back changes of transient attributes that have a delay (BEHAVIOUR.md "Transient attributes").
  *
- * From level 5 on, this is replicated state: changes get here when they are delivered, and one message writes the values of all nodes, so
- * that no plan sees only some of them. Below, each member holds back the changes of its own clients.
+ * This is replicated state: changes get here when they are delivered, and one message writes the
+ * values of all nodes, so that no plan sees only some of them.
  */
 import { attr, element, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
@@ -12,7 +12,6 @@ import { type NodeName, transientAttributes } from "./cib/status.ts";
 import type { Context, KeyedTimers } from "./context.ts";
 import type { AttributeDelay, AttributeUpdate, Statement } from "./messages.ts";
 import { tryParse } from "./parse.ts";
-import { has } from "./protocol/gates.ts";
 import { hostOf } from "./remote/state.ts";
 
 export interface DampeningPort {
@@ -37,8 +36,6 @@ export class Dampening {
   >();
   private readonly timers: KeyedTimers;
   private readonly running = new Set<string>();
-  /** As of the last round. */
-  private wasShared = false;
 
   constructor(context: Context, state: DampeningPort) {
     this.context = context;
@@ -49,10 +46,6 @@ export class Dampening {
     });
   }
 
-  get isShared(): boolean {
-    return has("dampening is shared", this.context.level);
-  }
-
   /** Returns the values of an attribute that are not written yet. */
   held(name: string): ReadonlyMap<string, string | undefined> | undefined {
     return this.attributes.get(name)?.held;
@@ -60,9 +53,7 @@ export class Dampening {
 
   /** Has the values of one attribute, or of all, written without further delay. */
   writeNow(name?: string): void {
-    if (this.isShared) {
-      this.context.multicast({ kind: "attributes-due", ...(name !== undefined && { name }) });
-    } else for (const update of this.release(name)) this.context.multicast(update);
+    this.context.multicast({ kind: "attributes-due", ...(name !== undefined && { name }) });
   }
 
   /** Takes a change; returns the updates that must be written immediately. */
@@ -130,20 +121,12 @@ export class Dampening {
 
   /** Ends a round. Timers that are running go on, so that frequent rounds put no write off. */
   adopt(statements: readonly Statement[]): void {
-    const self = this.context.config.nodeName;
-    // Only this member knows what it has taken since its statement.
-    if (this.isShared && !this.wasShared) {
-      for (const update of this.release()) this.context.multicast(update);
-    }
-    // When the level drops, each member keeps its own values.
-    if (this.isShared || this.wasShared) this.attributes.clear();
-    for (const { uname, dampened } of statements) {
-      if (dampened === undefined || !(this.isShared || (this.wasShared && uname === self)))
-        continue;
+    this.attributes.clear();
+    for (const { dampened } of statements) {
+      if (dampened === undefined) continue;
       for (const entry of tryParse(dampened, "dampened attributes")?.children ?? [])
         this.add(entry);
     }
-    this.wasShared = this.isShared;
     for (const [name, { held }] of this.attributes) {
       if (held.size > 0 && !this.running.has(name)) this.startTimer(name);
     }

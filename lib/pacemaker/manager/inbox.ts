@@ -9,7 +9,6 @@ import type { Membership } from "./membership.ts";
 import { decodeMessage } from "./message-codec.ts";
 import type { MessageHandler } from "./message-handler.ts";
 import type { Message } from "./messages.ts";
-import { has } from "./protocol/gates.ts";
 import type { Round } from "./round.ts";
 import { BEAT, type Silence } from "./silence.ts";
 
@@ -96,12 +95,8 @@ export class Inbox {
   drain(): void {
     const { queue } = this;
     this.queue = [];
-    const isStrict = has("a statement ends a membership", this.context.level);
     for (const { from, message, isOutdated } of queue) {
-      // `seen` changes no replicated state, so it needs no gate.
-      const isVoid = isOutdated === true && (isStrict || message.kind === "seen");
-      if (!isVoid) this.parts.handler.apply(from, message);
-      else if (!isStrict) this.parts.handler.passOver(from);
+      if (isOutdated !== true) this.parts.handler.apply(from, message);
     }
   }
 

@@ -137,11 +137,6 @@ export class MessageHandler {
     this.bootstrapper = parts.bootstrapper;
   }
 
-  /** Counts a message that only 0.1.0 applies, so that the entries of the history get the same ids. */
-  passOver(from: GroupMember): void {
-    this.recorder.messageBegins(from);
-  }
-
   /** Applies a message. Members that apply the same messages have the same CIB. */
   apply(from: GroupMember, message: Message): void {
     this.recorder.messageBegins(from);
@@ -157,7 +152,6 @@ export class MessageHandler {
         return;
       case "seen":
         if (own) this.durable.onOwnMessage(message.upTo);
-        else this.divergence.onSeen(from.nodeId, message.upTo);
         return;
       case "audit":
         this.divergence.onAudit(from.nodeId, message);
@@ -218,7 +212,6 @@ export class MessageHandler {
       case "state-answer":
         this.door.controller.onStateAnswer(message.key, message.state);
         this.door.attributes.onStateAnswer(message.key, from.nodeId);
-        this.divergence.onAnswer(message.key);
         return;
       case "history-deleted":
         this.applyDeleted(from.nodeId, ownerOf(node, message), message);
@@ -257,9 +250,8 @@ export class MessageHandler {
     const node = this.state.nodeByUname(uname);
     const hadFailures = node !== undefined && hasFailures(this.state.doc, node.id);
     if (node !== undefined) {
-      const { level } = this.context;
-      this.state.change(message, [node.id, level], (doc) =>
-        isRemote(doc, node.id) ? applyRemoteOff(doc, uname, now, level) : applyOff(doc, node),
+      this.state.change(message, [node.id], (doc) =>
+        isRemote(doc, node.id) ? applyRemoteOff(doc, uname, now) : applyOff(doc, node),
       );
       this.context.log("notice", `${uname} is off: its resources may be started elsewhere`);
     }
@@ -275,13 +267,8 @@ export class MessageHandler {
     node: NodeName,
     own: boolean,
   ): void {
-    const applied = this.door.cib.delivered(
-      this.state.doc,
-      this.withCommonGroups(request),
-      node.uname,
-      own,
-    );
-    const doc = withKnownNodes(this.state.doc, applied.doc, request, this.context.level);
+    const applied = this.door.cib.delivered(this.state.doc, request, node.uname, own);
+    const doc = withKnownNodes(this.state.doc, applied.doc, request);
     const changed = this.state.set(request.op, doc);
     if (applied.configurationChanged) {
       if (!this.durable.isCounted) {
@@ -315,13 +302,6 @@ export class MessageHandler {
     if (isPerson) this.lineage.edited();
     this.context.log(own && isPerson ? "notice" : "info", what);
     this.recorder.changed(doc, { user, client, node });
-  }
-
-  /** Drops the user's groups if a member's version ignores them: all members must reach the same decision. */
-  private withCommonGroups(request: Request): Request {
-    const { members } = this.membership;
-    const all = members.every((id) => this.membership.statementOf(id)?.knowsGroups === true);
-    return all ? request : { ...request, groups: [] };
   }
 
   /**
@@ -374,9 +354,8 @@ export class MessageHandler {
     const lrm = bodyOf(this.context, message, "a member's history");
     if (lrm === undefined) return;
     const { featureSet } = message;
-    const { level } = this.context;
-    this.state.change(message, [node.id, node.uname, level], (before) => {
-      const doc = applyPublish(before, node, lrm, level);
+    this.state.change(message, [node.id, node.uname], (before) => {
+      const doc = applyPublish(before, node, lrm);
       return featureSet === undefined ? doc : withTransient(doc, node, "#feature-set", featureSet);
     });
     const state = nodeState(this.state.doc, node.id);
@@ -400,8 +379,8 @@ export class MessageHandler {
     const lrm = isUp ? tryParse(body, "a remote node's history") : undefined;
     const next =
       lrm === undefined
-        ? applyDisconnected(doc, node, host, this.context.level)
-        : applyConnected(doc, message, host, lrm, this.context.level);
+        ? applyDisconnected(doc, node, host)
+        : applyConnected(doc, message, host, lrm);
     if (!this.state.set("cib_modify", next)) return;
     if (!own) this.remotes.hostChanged(node);
     this.controller.trigger("Node state", INFINITE_PRIORITY, `remote node ${node}`);

@@ -89,7 +89,7 @@ export class Round {
     const { version } = state.doc;
     const own = transientElement(state.doc, self);
     const privateAttributes = transientElement(state.privateDoc, self);
-    const remotes = remotesKnown(state.doc, this.context.level);
+    const remotes = remotesKnown(state.doc);
     return {
       kind: "statement",
       label: this.membership.label,
@@ -217,7 +217,7 @@ export class Round {
         return { nodeId, fresh, element: parsed && shiftedTimes(parsed, shift) };
       });
       const timed = withShiftedTimes(base, shift);
-      return adoptedCib(timed, membership, own, (id) => state.nameOf(id), this.context.level);
+      return adoptedCib(timed, membership, own, (id) => state.nameOf(id));
     });
   }
 }

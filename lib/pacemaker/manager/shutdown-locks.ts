@@ -13,7 +13,6 @@ import {
 } from "../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../cib/document.ts";
 import type { Message } from "./messages.ts";
-import { has } from "./protocol/gates.ts";
 
 export const LOCK = "shutdown-lock";
 
@@ -38,15 +37,15 @@ export function withLock(
 }
 
 /** Returns the locks in a node's history without their entries, so that the resources are probed when the node is back. */
-export function locksIn(lrm: XmlElement | undefined, level: number): readonly XmlElement[] {
-  if (lrm === undefined || !has("locks outlast a return", level)) return [];
+export function locksIn(lrm: XmlElement | undefined): readonly XmlElement[] {
+  if (lrm === undefined) return [];
   const locked = child(lrm, "lrm_resources")?.children.filter(isLocked) ?? [];
   return locked.map((resource) => withChildren(resource, []));
 }
 
 /** Returns what is left of the history of a node that has started again: its locks, if it has any. */
-export function onlyLocks(lrm: XmlElement | undefined, level: number): XmlElement | undefined {
-  const locks = locksIn(lrm, level);
+export function onlyLocks(lrm: XmlElement | undefined): XmlElement | undefined {
+  const locks = locksIn(lrm);
   if (lrm === undefined || locks.length === 0) return undefined;
   return withChild(lrm, "lrm_resources", (list) => list && withChildren(list, locks));
 }

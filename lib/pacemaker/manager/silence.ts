@@ -143,14 +143,11 @@ export class Silence {
     this.hurried = Math.max(0, this.hurried - 1);
     const { owing } = this;
     for (const [member, one] of this.others) {
-      // Release 0.1.0 sends no beats, but it has to do its part in a round.
-      const isSilent = this.negotiates(member.nodeId) !== false;
       const isDue = !one.isNewcomer || owing.includes(member.nodeId);
-      const isHurried =
-        isSilent && isDue && this.hurried > 0 && !this.hurriedOut.has(keyOf(member));
-      one.silentMs = isSilent ? one.silentMs + passedMs : 0;
+      const isHurried = isDue && this.hurried > 0 && !this.hurriedOut.has(keyOf(member));
+      one.silentMs += passedMs;
       one.hurriedBeats = isHurried ? one.hurriedBeats + 1 : 0;
-      one.owingMs = isSilent && owing.includes(member.nodeId) ? one.owingMs + passedMs : 0;
+      one.owingMs = owing.includes(member.nodeId) ? one.owingMs + passedMs : 0;
     }
     this.check();
   }
@@ -166,12 +163,6 @@ export class Silence {
     return this.leftOut.pauseMs;
   }
 
-  /** Undefined until that member has made its statement. */
-  private negotiates(nodeId: number): boolean | undefined {
-    const statement = this.membership.statementOf(nodeId);
-    return statement && negotiates(statement);
-  }
-
   /** The members that have missed a beat. */
   get quiet(): readonly number[] {
     const isQuiet = ({ silentMs, heardAt }: Watched): boolean =>
@@ -179,11 +170,10 @@ export class Silence {
     return this.others.flatMap(([{ nodeId }, one]) => (isQuiet(one) ? [nodeId] : []));
   }
 
-  /** Returns when a member is left out at the latest if it stays silent; never if release 0.1.0 takes part. */
+  /** Returns when a member is left out at the latest if it stays silent. */
   deadlineOf(nodeId: number): Millis {
     const [, one] = this.others.find(([member]) => member.nodeId === nodeId) ?? [];
-    const hasOld = this.membership.members.some((id) => this.negotiates(id) === false);
-    if (one === undefined || hasOld) return Number.POSITIVE_INFINITY;
+    if (one === undefined) return Number.POSITIVE_INFINITY;
     const { now } = this.context;
     const since = now - this.deliveredAt <= BEAT_MS ? this.deliveredAt : now;
     return since + Math.max(0, SILENT_MS - Math.max(one.silentMs, one.owingMs));
@@ -198,7 +188,8 @@ export class Silence {
     );
     const without = late.map(([{ nodeId }]) => nodeId);
     const others = membership.members.filter((nodeId) => !without.includes(nodeId));
-    if (without.length === 0 || !others.every((nodeId) => this.negotiates(nodeId) === true)) return;
+    if (without.length === 0 || !others.every((id) => negotiates(membership.statementOf(id))))
+      return;
     if (this.hurried > 0) for (const [member] of late) this.hurriedOut.add(keyOf(member));
     const names = listText(without.map((nodeId) => membership.nameOf(nodeId)));
     this.context.log("error", `pacemakerd on ${names} does not respond: continuing without it`);

@@ -43,7 +43,7 @@ export class Timekeeper {
   /** As controller: multicasts the time. */
   announce(): void {
     const { clock, now } = this.context;
-    if (!this.membership.isController || this.announced !== undefined || !this.isCommon) return;
+    if (!this.membership.isController || this.announced !== undefined) return;
     const epochMs = clock.own(now);
     this.announced = { epochMs, at: now };
     this.context.multicast({
@@ -52,12 +52,6 @@ export class Timekeeper {
       epochMs,
       shift: Math.round((epochMs - clock.agreed(now)) / 1000),
     });
-  }
-
-  /** All members support a common clock; while an older version is present, each keeps the clock it has. */
-  private get isCommon(): boolean {
-    const { membership } = this;
-    return membership.members.every((id) => membership.statementOf(id)?.clock !== undefined);
   }
 
   /** Takes the controller's clock message. */
@@ -104,6 +98,6 @@ export class Timekeeper {
     const { membership } = this;
     const to = membership.statementOf(membership.controller ?? nodeId)?.ownClock;
     const from = membership.statementOf(nodeId)?.clock;
-    return from === undefined || to === undefined || !this.isCommon ? 0 : to - from;
+    return from === undefined || to === undefined ? 0 : to - from;
   }
 }

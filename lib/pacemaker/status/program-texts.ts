@@ -22,10 +22,19 @@ export function outsiderText(name: string, program: Program, level: number): str
   return `${name} stays out of the cluster: ${speaks}, but the cluster works at level ${level}`;
 }
 
+/** What is left for those who need a level that this program has given up. */
+export const THROUGH_RELEASE = "only Quorate 0.2.0 speaks both level 4, that of 0.1.0, and level 5";
+
 /** Says how such a node can take part. */
 export function outsiderRemedy(name: string, program: Program, level: number): string {
   if (program.isForeign === true) {
     return `run "quorate accept" on the nodes that are to give up their configuration, such as ${name}; a copy is kept`;
+  }
+  if (level < program.lowest && level === 4) {
+    return `bring the other nodes to level 5 first (${THROUGH_RELEASE}): upgrade them to 0.2.0, run "quorate protocol raise" and "quorate protocol waive ${name}" there, and restart ${name}`;
+  }
+  if (program.highest === 4 && level > 4) {
+    return `stop the cluster on ${name}, and upgrade Quorate there (${THROUGH_RELEASE})`;
   }
   return program.highest < level
     ? `upgrade Quorate on ${name} and restart it, or stop the cluster there`
@@ -45,7 +54,7 @@ export function conditionText({ condition }: ProtocolState): string | undefined 
   if (condition === "working") return undefined;
   return condition === "outside"
     ? "This node runs no resources, and does not know what the other nodes run"
-    : "No resources are started or moved while that node's manager runs beside Quorate 0.1.0";
+    : "No resources are started or moved until that node is upgraded or stopped, as it may run some and cannot be fenced";
 }
 
 /** Returns the level, and why it is not higher. */

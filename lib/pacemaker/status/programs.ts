@@ -24,8 +24,10 @@ export interface Program extends LevelRange {
   readonly isForeign?: boolean;
 }
 
-/** Release 0.1.0 reports nothing, and it is the only release that works together with managers that do. */
-export const UNREPORTED: Program = { version: "0.1.0", commit: "", lowest: 4, highest: 4 };
+/** Returns whether a program is older than 0.2.0: left out, it keeps what it runs. */
+export function cannotStayOut({ highest }: LevelRange): boolean {
+  return highest < 5;
+}
 
 /** What a manager reports. */
 export interface ManagerReport {
@@ -89,7 +91,7 @@ export interface ProtocolState {
   readonly outsiders: ReadonlyMap<string, Program>;
   /**
    * What follows from that. "working": they stay out, if there are any. "outside": this status is that of such a node, not that of
-   * the cluster. "held": a member cannot leave them out, so no plans are made.
+   * the cluster. "held": one may still run services and cannot be fenced, so no plans are made.
    */
   readonly condition: "working" | "outside" | "held";
   /** Why no member has a usable configuration, if that is so. */
@@ -115,7 +117,7 @@ export function protocolState(status: ClusterStatus): ProtocolState | undefined 
   return states.get(status);
 }
 
-function readState({ nodes, cib }: ClusterStatus): ProtocolState | undefined {
+function readState({ nodes, cib, options }: ClusterStatus): ProtocolState | undefined {
   const reports = new Map(
     nodes.flatMap(({ name, attributes }) => {
       const report = readReport(attributes.get(REPORT_ATTRIBUTE) ?? "");
@@ -130,13 +132,14 @@ function readState({ nodes, cib }: ClusterStatus): ProtocolState | undefined {
     .filter(isMember)
     .map((state) => attr(state, "uname") ?? idOf(state));
   const programs = new Map(
-    members
-      .toSorted()
-      .map((name) => [name, reports.get(name)?.program ?? outsiders.get(name) ?? UNREPORTED]),
+    members.toSorted().flatMap((name) => {
+      const report = reports.get(name);
+      return report === undefined ? [] : [[name, report.program] as const];
+    }),
   );
   const highest = Math.max(first.level, ...[...programs.values()].map((one) => one.highest));
   const isOutside = [...reports.keys()].some((name) => outsiders.has(name));
-  const isHeld = members.some((name) => outsiders.has(name));
+  const isHeld = !options.fencingEnabled && [...outsiders.values()].some(cannotStayOut);
   const isAwaited = (name: string): boolean => (programs.get(name)?.highest ?? 0) <= first.level;
   return {
     level: first.level,

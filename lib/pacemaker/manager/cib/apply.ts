@@ -25,7 +25,6 @@ interface Requester {
   readonly origin?: string;
   readonly client?: string;
   readonly user: User;
-  readonly asFirstRelease?: boolean;
 }
 
 /** Refusals whose code alone does not tell the user what to do. */
@@ -80,12 +79,7 @@ export function queryCib(
 }
 
 /** Applies a delivered request. `origin` is the name of the node that sent it. */
-export function applyRequestMessage(
-  doc: CibDoc,
-  request: Request,
-  origin: string,
-  asFirstRelease: boolean,
-): AppliedRequest {
+export function applyRequestMessage(doc: CibDoc, request: Request, origin: string): AppliedRequest {
   const data = request.body === "" ? undefined : tryParse(request.body, "call data");
   if (request.body !== "" && data === undefined) {
     return { doc, rc: -Errno.EINVAL, output: undefined, configurationChanged: false };
@@ -94,7 +88,6 @@ export function applyRequestMessage(
     now: request.now,
     offset: request.offset,
     origin,
-    asFirstRelease,
     client: request.client,
     user: { name: request.user, groups: request.groups ?? [] },
   });

@@ -50,7 +50,7 @@ export function withRootAttrs(
 }
 
 /** Replaces the history of a node with the one that it has published; from now on it is a full member. */
-export function applyPublish(doc: CibDoc, node: NodeName, lrm: XmlElement, level: number): CibDoc {
+export function applyPublish(doc: CibDoc, node: NodeName, lrm: XmlElement): CibDoc {
   return withNodeState(doc, node, (state) => {
     const full = withAttrs(state, {
       in_ccm: "true",
@@ -60,7 +60,7 @@ export function applyPublish(doc: CibDoc, node: NodeName, lrm: XmlElement, level
       expected: "member",
     });
     const before = child(full, "lrm");
-    const after = withUnknownOf(before, lrm, level);
+    const after = withUnknownOf(before, lrm);
     return before !== undefined && sameXml(before, after)
       ? full
       : withChild(full, "lrm", () => after);

@@ -162,7 +162,6 @@ export class Durable {
   changed(): void {
     this.changes++;
     this.takeFingerprint();
-    this.divergence.changed(this.changes);
     this.confirmSeen();
   }
 

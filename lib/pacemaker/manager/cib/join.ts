@@ -42,7 +42,6 @@ export function adoptedCib(
   membership: Membership,
   own: readonly OwnAttributes[],
   nameOf: (nodeId: number) => NodeName | undefined,
-  level: number,
 ): CibDoc {
   let result = doc;
   const present = new Set<string>();
@@ -63,7 +62,7 @@ export function adoptedCib(
       // A node that was off the ring has nothing running any more. A manager that died while its node stayed on the ring may have
       // left resources running.
       const isAnew = fresh && attr(state, "in_ccm") !== "true";
-      const bare = isAnew ? withChild(marked, "lrm", (lrm) => onlyLocks(lrm, level)) : marked;
+      const bare = isAnew ? withChild(marked, "lrm", onlyLocks) : marked;
       return withChild(bare, "transient_attributes", () => element);
     });
   }
@@ -80,7 +79,6 @@ export function adoptedCib(
   result = withRemotesOf(
     result,
     membership.members.flatMap((id) => membership.statementOf(id) ?? []),
-    level,
   );
   const stayed = new Set(
     own.flatMap(({ nodeId, fresh }) => (fresh ? [] : [nameOf(nodeId)?.uname])),

@@ -14,7 +14,6 @@ import {
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../../cib/document.ts";
 import { withGuardsOf } from "../../cib/guards.ts";
 import type { Request } from "../messages.ts";
-import { has } from "../protocol/gates.ts";
 import { withRemotesRestored } from "../remote/memory.ts";
 import { connectionNames } from "../remote/scheduling.ts";
 import { nodeStates } from "./status.ts";
@@ -25,30 +24,20 @@ export function isReplacing(op: string): boolean {
 }
 
 /** Returns the CIB after a request, with the facts about nodes that it has deleted or outdated, and that nobody might publish again. */
-export function withKnownNodes(
-  before: CibDoc,
-  after: CibDoc,
-  request: Request,
-  level: number,
-): CibDoc {
-  const current = withCurrentNodes(before, after, request, level);
-  const doc = withRemotesRestored(before, current, isReplacing(request.op), level);
+export function withKnownNodes(before: CibDoc, after: CibDoc, request: Request): CibDoc {
+  const current = withCurrentNodes(before, after, request);
+  const doc = withRemotesRestored(before, current, isReplacing(request.op));
   const isSame = sectionOf(before.root, "nodes") === sectionOf(doc.root, "nodes");
   // The managers' own requests have the id 0.
-  if (isSame || request.id === 0 || !has("a push keeps the attributes", level)) return doc;
+  if (isSame || request.id === 0) return doc;
   const root = withGuardsOf(before.root, doc.root, connectionNames(doc));
   return root === doc.root ? doc : cibDoc(root);
 }
 
 /** Returns the CIB after a request, with what was known of the nodes before if the request has replaced all of it. */
-function withCurrentNodes(
-  before: CibDoc,
-  after: CibDoc,
-  { op, body }: Request,
-  level: number,
-): CibDoc {
+function withCurrentNodes(before: CibDoc, after: CibDoc, { op, body }: Request): CibDoc {
   const isWhole = op === "cib_replace" && /^<cib[\s>]/.test(body);
-  if (!isWhole || after === before || !has("a push keeps the attributes", level)) return after;
+  if (!isWhole || after === before) return after;
   const current = nodeStates(before);
   const pushed = new Map(nodeStates(after).map((state) => [idOf(state), state]));
   const kept = current.map((state) => {

@@ -3,7 +3,6 @@
 import { writeXml } from "../../../base/xml/write.ts";
 import { EXPECTED_VOTES } from "../../cib/plugin-stack.ts";
 import { managerNodes } from "../../cib/protocol-settings.ts";
-import { UNREPORTED } from "../../status/programs.ts";
 import { clusterOption } from "../cib/deliver.ts";
 import type { NodeName } from "../cib/status.ts";
 import type { Context } from "../context.ts";
@@ -65,15 +64,14 @@ export class Bootstrapper {
 
   /**
    * Returns the version for `dc-version`. A node that has just been upgraded is alone at first. If it wrote its version then, its epoch
-   * would rise, and its CIB could win against one with real changes. Release 0.1.0 does so after a downgrade, unless it finds its own.
+   * would rise, and its CIB could win against one with real changes.
    */
   private version(): string | undefined {
     const { doc } = this.state;
     const isComplete = managerNodes(doc.root).every((name) => this.membership.isMember(name));
     const isSet = clusterOption(doc, "dc-version") !== undefined;
     if (isSet && !isComplete && !this.port.isCounted()) return undefined;
-    const { level, config } = this.context;
-    return level === UNREPORTED.highest ? UNREPORTED.version : config.program.version;
+    return this.context.config.program.version;
   }
 
   /** Sends what is missing; returns true if there was anything new. */

@@ -9,7 +9,7 @@ export interface ControllerPort {
   bootstrap(): boolean;
   /** Returns how the CIB identifies the members. */
   members(): readonly NodeName[];
-  /** Returns the names of members that do not speak the protocol level. */
+  /** Returns the nodes with a manager that is too old to take part, or to stop what it runs. */
   incompatible(): readonly string[];
   /** Returns the current votes. */
   votes(): VotesKnown & Partial<Pick<QuorumEvent, "quorate">>;

@@ -8,7 +8,6 @@ import { DISKS, guardEntry, NO_GUARD, storedGuard, UNSAID } from "../../cib/guar
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import type { Statement } from "../messages.ts";
-import { has } from "../protocol/gates.ts";
 import { connectionNames } from "../remote/scheduling.ts";
 import { promiseOf } from "../watchdog.ts";
 import type { SbdEvent, SbdMode } from "./api.ts";
@@ -83,7 +82,7 @@ export class Guards {
   /** All statements of a membership have been delivered. */
   resume(): void {
     for (const { uname, hasSbdDisks } of this.membership.statements.values()) {
-      this.said.set(uname, hasSbdDisks === undefined ? UNSAID : hasSbdDisks ? DISKS : NO_GUARD);
+      this.said.set(uname, hasSbdDisks ? DISKS : NO_GUARD);
     }
   }
 
@@ -95,10 +94,9 @@ export class Guards {
     const words = [this.said.get(target), this.membership.isMember(target) ? undefined : stored];
     if (words.includes(NO_GUARD)) return `${target} runs no sbd that reads the disks`;
     if (words.includes(DISKS)) return undefined;
-    // Older programs cannot say it, and must not lose their fencing in an upgrade.
+    // An older daemon on a remote node cannot say it, and must not lose its fencing.
     const isOlderRemote = stored === UNSAID && connectionNames(doc).includes(target);
-    const mayBeOlder = isOlderRemote || !has("guards are stated", this.context.level);
-    return mayBeOlder ? undefined : `${target} has never said that sbd guards it`;
+    return isOlderRemote ? undefined : `${target} has never said that sbd guards it`;
   }
 
   /**

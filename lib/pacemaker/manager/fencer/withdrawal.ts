@@ -1,12 +1,12 @@
 /**
  * A node that leaves switches off its watchdog and stops its sbd. If something may still run there, it first takes back its word that
- * they guard it (FENCING.md "Leaving services behind"). It does so with a statement in a new round, which every release understands.
+ * they guard it (FENCING.md "Leaving services behind"). It does so with a statement in a new round.
  */
 
 import type { Instant } from "../../../base/time/instant.ts";
-import { attr, child, element, type XmlElement } from "../../../base/xml/node.ts";
+import { attr, child, type XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
-import { guardEntry, NO_GUARD, storedGuard } from "../../cib/guards.ts";
+import { NO_GUARD, storedGuard } from "../../cib/guards.ts";
 import { upgradedIfPossible } from "../../cib/upgrade.ts";
 import { readStatus } from "../../status/status.ts";
 import { leavesOf } from "../../status/tree.ts";
@@ -20,7 +20,6 @@ import { fencingEnabled } from "../controller/input.ts";
 import type { Executor } from "../executor/executor.ts";
 import type { Membership } from "../membership.ts";
 import type { Quorum } from "../quorum.ts";
-import type { FrontDoor } from "../services/front-door.ts";
 import { votesOf } from "../votes.ts";
 import type { Watchdog } from "../watchdog.ts";
 import type { Fencer } from "./fencer.ts";
@@ -40,7 +39,6 @@ export interface WithdrawalParts {
   readonly executor: Executor;
   readonly fencer: Fencer;
   readonly quorum: Quorum;
-  readonly door: FrontDoor;
   readonly watchdog: Watchdog;
 }
 
@@ -64,9 +62,8 @@ export class Withdrawal {
   private exit: { then: (() => void) | undefined } | undefined;
   /** A quorum has on disk that nothing guards this node. */
   private isStored = false;
-  /** The memberships in which we have asked for a round, and have written our entry. */
+  /** The membership in which we have asked for a round. */
   private askedIn = "";
-  private writtenIn = "";
   private unmanaged: { readonly doc: CibDoc; readonly hosts: readonly string[] } | undefined;
 
   constructor(parts: WithdrawalParts) {
@@ -137,7 +134,6 @@ export class Withdrawal {
         context.multicast({ kind: "anew", label: membership.label });
       this.askedIn = membership.label;
     } else if (guards.isWithdrawn) {
-      this.write();
       this.isStored ||= !this.isPromised(nodeId) && durable.isConfirmed && durable.isStored;
     }
   }
@@ -147,15 +143,6 @@ export class Withdrawal {
     const { durable, membership } = this.parts;
     const { members } = membership;
     return durable.isConfirmed && members.length > 1 && !members.some((id) => this.isLeaving(id));
-  }
-
-  /** A controller of release 0.1.0 does not store what is said about the disks. */
-  private write(): void {
-    const { context, membership, doc, door } = this.parts;
-    if (this.writtenIn === membership.label) return;
-    this.writtenIn = membership.label;
-    if ((storedGuard(doc.root, context.self.uname, "#sbd") ?? NO_GUARD) === NO_GUARD) return;
-    door.cib.modify("nodes", element("nodes", {}, [guardEntry(context.self, "#sbd", NO_GUARD)]));
   }
 
   /** The members whose word must be taken back before this node goes. */
@@ -176,7 +163,7 @@ export class Withdrawal {
 
   /**
    * While members leave that the quorum needs: the guarded members on which something unmanaged runs. They may be stopped next, and
-   * cannot tell anybody by then. Release 0.1.0 takes nothing back.
+   * cannot tell anybody by then.
    */
   private get lastOnes(): readonly number[] {
     const { context, membership, doc } = this.parts;
@@ -184,8 +171,7 @@ export class Withdrawal {
     const guarded = membership.members.filter((id) => {
       const { uname } = this.nameOf(id);
       const isGuarded = GUARDS.some((name) => storedGuard(doc.root, uname, name) !== undefined);
-      const canWithdraw = membership.statementOf(id)?.hasSbdDisks !== undefined;
-      return isGuarded && canWithdraw && this.mayRunOn(id);
+      return isGuarded && this.mayRunOn(id);
     });
     if (guarded.length === 0) return [];
     if (this.unmanaged?.doc !== doc)

@@ -13,7 +13,6 @@ interface Copy {
 
 type Statements = ReadonlyMap<number, Statement>;
 
-/** Release 0.1.0 states no identity. */
 function copiesIn(statements: Statements): readonly Copy[] {
   return [...statements]
     .sort(([a], [b]) => a - b)
@@ -92,7 +91,7 @@ function deviceRoundOf({ identity, statement }: Copy): number {
 
 /**
  * Returns the members among which rank and version choose the donor: those with the best standing, and then the highest admin_epoch.
- * Release 0.1.0 knows only ranks and versions, and has to reach the same result.
+ * If an identity cannot be read, all are candidates.
  */
 export function candidatesIn(statements: Statements): readonly number[] {
   const copies = copiesIn(statements);

@@ -61,7 +61,7 @@ export class Lineage {
     return this.identity.standing === "unusable";
   }
 
-  /** Our copy must lose against any that an administrator has made, also where release 0.1.0 decides. */
+  /** Our copy must lose against any that an administrator has made. */
   get isEmpty(): boolean {
     return this.identity.standing === "blank" || this.isUnusable;
   }

@@ -3,20 +3,20 @@
  * statements, also those of later releases, so its rules and the fields that it reads must stay as they are.
  */
 
-import { type Program, UNREPORTED } from "../../status/programs.ts";
+import type { Program } from "../../status/programs.ts";
 import { foreignersIn } from "../identity/kinship.ts";
 import { compareStatements } from "../membership.ts";
 import type { Statement } from "../messages.ts";
 
 /** Releases up to 0.1.0 speak a single level. They neither stay out of a cluster nor leave another node out. */
-export function negotiates(statement: Statement): boolean {
-  return statement.highestLevel !== undefined;
+export function negotiates(statement: Statement | undefined): boolean {
+  return statement?.highestLevel !== undefined;
 }
 
 /** Returns the program that has made a statement. */
 export function programOf(statement: Statement): Program {
   const { protocol: lowest = 1, highestLevel: highest = lowest, commit = "" } = statement;
-  const { version = lowest === UNREPORTED.lowest ? UNREPORTED.version : "" } = statement;
+  const { version = lowest === 4 ? "0.1.0" : "" } = statement;
   return { version, commit, lowest, highest };
 }
 

@@ -3,7 +3,6 @@
  * no message of the old level counts any more; so to change it, the controller asks for another round.
  */
 
-import { listText } from "../../../base/list-text.ts";
 import type { XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import {
@@ -14,8 +13,14 @@ import {
   waivedNodes,
 } from "../../cib/protocol-settings.ts";
 import { outsiderText, unusableText } from "../../status/program-texts.ts";
-import { type Program, REPORT_ATTRIBUTE, reportValue } from "../../status/programs.ts";
+import {
+  cannotStayOut,
+  type Program,
+  REPORT_ATTRIBUTE,
+  reportValue,
+} from "../../status/programs.ts";
 import type { Context } from "../context.ts";
+import { fencingEnabled } from "../controller/input.ts";
 import type { Lineage } from "../identity/lineage.ts";
 import type { Membership } from "../membership.ts";
 import type { Statement } from "../messages.ts";
@@ -65,7 +70,7 @@ export class Negotiation {
     return { level, needed: neededNodes(root), ...(limit !== undefined && { levelLimit: limit }) };
   }
 
-  /** The fields of our statement. Release 0.1.0 reads only `protocol`, and must find its own level there. */
+  /** The fields of our statement. */
   get stated(): Partial<Statement> {
     const { version, commit, lowest, highest } = this.context.config.program;
     return { version, commit, protocol: lowest, highestLevel: highest, ...this.claim };
@@ -84,33 +89,27 @@ export class Negotiation {
       if (isBack || !ringMembers.includes(id)) this.outsiders.delete(id);
     }
     const insiders = members.filter((id) => !outsiders.includes(id));
-    const canLeaveOut = insiders.every((id) => negotiates(statements.get(id)!));
     const { nodeId } = context.config;
     if (outsiders.includes(nodeId)) {
       // The next node to arrive may be one of ours, and make us the majority.
       const isForeign = foreigners.includes(nodeId);
       if (isForeign && insiders.length > 0) this.port.lineage.excluded();
+      const canLeaveOut = insiders.every((id) => negotiates(statements.get(id)));
       this.stayOut(level, isForeign, !isForeign || !canLeaveOut);
       return false;
     }
     if (this.isForeign && !context.isIsolated) this.comeBack();
     if (!this.isOutside) this.use(level);
-    context.spokenByAll = Math.min(...insiders.map((id) => programOf(statements.get(id)!).highest));
     for (const id of outsiders) this.noteOutsider(id, level, foreigners.includes(id));
-    if (outsiders.length === 0 || !canLeaveOut) return true;
+    if (outsiders.length === 0) return true;
     context.multicast({ kind: "anew", label, without: outsiders });
     return false;
   }
 
   private use(level: number): void {
-    const { context, membership } = this;
+    const { context } = this;
     if (level === context.level) return;
-    const fixed = [...membership.statements.values()].filter((s) => !negotiates(s));
-    const why =
-      level < context.level && fixed.length > 0
-        ? `, which is all that ${listText(fixed.map(({ uname }) => uname))} can speak`
-        : "";
-    context.log("notice", `Protocol level changed from ${context.level} to ${level}${why}`);
+    context.log("notice", `Protocol level changed from ${context.level} to ${level}`);
     context.level = level;
   }
 
@@ -154,9 +153,12 @@ export class Negotiation {
     this.context.log("notice", "Nothing keeps this node out any more: joining again");
   }
 
-  /** Members that do not speak the level, and that another member cannot leave out. */
+  /** Nodes that are left out, but may run services that nothing here knows of or can stop. */
   get incompatible(): readonly string[] {
-    return this.membership.members.flatMap((id) => this.outsiders.get(id)?.name ?? []);
+    const stuck = [...this.outsiders.values()].filter(({ program }) => cannotStayOut(program));
+    return stuck.length === 0 || fencingEnabled(this.port.doc())
+      ? []
+      : stuck.map((one) => one.name);
   }
 
   /** Reports program and level in the status, with a message that every level has. */
@@ -179,7 +181,6 @@ export class Negotiation {
     if (configuration === this.checked) return;
     this.checked = configuration;
     const members = [...membership.statements.values()];
-    if (!members.every(negotiates)) return;
     const own = membership.statementOf(context.config.nodeId)!;
     if (chooseLevel(own, this.claim, members) !== context.level) {
       context.multicast({ kind: "anew", label: membership.label });

@@ -20,7 +20,6 @@ import { emptyLrm, nodeState, withNodeState, withoutHistory, withStatus } from "
 import { compareStatements } from "../membership.ts";
 import type { Statement } from "../messages.ts";
 import { tryParse } from "../parse.ts";
-import { has } from "../protocol/gates.ts";
 import { locksIn } from "../shutdown-locks.ts";
 import { connectionNames } from "./scheduling.ts";
 import { remoteName, remoteStates, serialOf } from "./state.ts";
@@ -29,18 +28,18 @@ import { remoteName, remoteStates, serialOf } from "./state.ts";
  * Returns the state of a remote node with nothing but the resources that may be running there, and those that are locked to it. These
  * keep the entries which prove that they have stopped: nobody can probe them while the node is down.
  */
-export function essence(state: XmlElement, level: number): XmlElement {
+export function essence(state: XmlElement): XmlElement {
   const before = child(state, "lrm");
-  const locks = new Set(locksIn(before, level).map(idOf));
+  const locks = new Set(locksIn(before).map(idOf));
   const stopped = historiesOf(state).filter((one) => locks.has(idOf(one)) && isKnownDown(one));
   const proven = element("lrm", { id: idOf(state) }, [element("lrm_resources", {}, stopped)]);
-  const lrm = withUnknownOf(before, proven, level);
+  const lrm = withUnknownOf(before, proven);
   return element("node_state", state.attrs, [lrm]);
 }
 
 /** Returns what is known of all remote nodes; undefined if there are none. */
-export function remotesKnown(doc: CibDoc, level: number): string | undefined {
-  const states = remoteStates(doc).map((state) => essence(state, level));
+export function remotesKnown(doc: CibDoc): string | undefined {
+  const states = remoteStates(doc).map((state) => essence(state));
   return states.length === 0
     ? undefined
     : writeXml(element("status", {}, states), { indent: false });
@@ -57,36 +56,32 @@ function compareReports(a: Report, b: Report): number {
 }
 
 /** Returns the state in which everything may be running that may be according to another state. */
-function withUnknownOfState(state: XmlElement, other: XmlElement, level: number): XmlElement {
+function withUnknownOfState(state: XmlElement, other: XmlElement): XmlElement {
   const ours = child(state, "lrm") ?? emptyLrm(idOf(state));
   const added = historiesOf(other).filter((one) => !isKnownDown(one) && !mayRun(ours, idOf(one)));
   if (added.length === 0) return state;
   const rest = added.reduce((lrm, resource) => withoutHistory(lrm, idOf(resource), ""), ours);
   const theirs = element("lrm", {}, [element("lrm_resources", {}, added)]);
-  return withChild(state, "lrm", () => withUnknownOf(theirs, rest, level));
+  return withChild(state, "lrm", () => withUnknownOf(theirs, rest));
 }
 
 /**
  * Returns the document with the newest of what members know of one remote node. The donor need not have that: members that were in the
  * same quorate membership can have left at different times.
  */
-function withNewest(doc: CibDoc, reports: readonly Report[], level: number): CibDoc {
+function withNewest(doc: CibDoc, reports: readonly Report[]): CibDoc {
   const best = reports.reduce((a, b) => (compareReports(a, b) >= 0 ? a : b));
   const equal = reports.filter((report) => compareReports(report, best) === 0);
   return withNodeState(doc, remoteName(idOf(best.state)), (own) => {
     const isCurrent = serialOf(own) === serialOf(best.state);
     const attributes = childrenOf(own, "transient_attributes");
     const base = isCurrent ? own : withAppended(best.state, ...attributes);
-    return equal.reduce((state, other) => withUnknownOfState(state, other.state, level), base);
+    return equal.reduce((state, other) => withUnknownOfState(state, other.state), base);
   });
 }
 
 /** Returns the document with what the members know of remote nodes. */
-export function withRemotesOf(
-  doc: CibDoc,
-  statements: readonly Statement[],
-  level: number,
-): CibDoc {
+export function withRemotesOf(doc: CibDoc, statements: readonly Statement[]): CibDoc {
   let result = doc;
   const reports: Report[] = [];
   for (const { remotes, quorateSeq } of [...statements].sort((a, b) => compareStatements(b, a))) {
@@ -96,21 +91,15 @@ export function withRemotesOf(
     const missing = states.filter((state) => !nodeState(result, idOf(state)));
     if (missing.length > 0) result = withStatus(result, (all) => withAppended(all, ...missing));
   }
-  if (!has("remote nodes are remembered", level)) return result;
   const byNode = Map.groupBy(reports, ({ state }) => idOf(state));
-  return [...byNode.values()].reduce((before, some) => withNewest(before, some, level), result);
+  return [...byNode.values()].reduce((before, some) => withNewest(before, some), result);
 }
 
 /**
  * Returns the document after a client's change, with what the client has deleted of configured remote nodes.
  * @param isReplaced what the client has written may be outdated
  */
-export function withRemotesRestored(
-  before: CibDoc,
-  after: CibDoc,
-  isReplaced: boolean,
-  level: number,
-): CibDoc {
+export function withRemotesRestored(before: CibDoc, after: CibDoc, isReplaced: boolean): CibDoc {
   const known = remoteStates(before);
   if (known.length === 0 || sectionOf(before.root, "status") === sectionOf(after.root, "status")) {
     return after;
@@ -122,7 +111,7 @@ export function withRemotesRestored(
     return names.includes(idOf(state)) && !isWhole;
   });
   return lost.reduce(
-    (doc, state) => withNodeState(doc, remoteName(idOf(state)), () => essence(state, level)),
+    (doc, state) => withNodeState(doc, remoteName(idOf(state)), () => essence(state)),
     after,
   );
 }

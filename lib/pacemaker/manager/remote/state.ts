@@ -30,7 +30,6 @@ import {
   withTransient,
 } from "../cib/status.ts";
 import type { RemoteMaintenance, RemoteState } from "../messages.ts";
-import { has } from "../protocol/gates.ts";
 import { locksIn } from "../shutdown-locks.ts";
 
 /** The resource whose container or virtual machine is this node; missing if it is not a guest. */
@@ -72,16 +71,14 @@ export function serialOf(state: XmlElement): number {
   return Number.isSafeInteger(serial) ? serial : 0;
 }
 
-function withNextSerial(state: XmlElement, level: number): XmlElement {
-  if (!has("remote nodes are remembered", level)) return state;
+function withNextSerial(state: XmlElement): XmlElement {
   return withAttrs(state, { [SERIAL]: String(serialOf(state) + 1) });
 }
 
 /** Returns the new history of a remote node, in which what may have been active can be told from what has never been probed there. */
-function withActiveOf(before: XmlElement | undefined, lrm: XmlElement, level: number): XmlElement {
-  const whole = withUnknownOf(before, lrm, level);
-  if (!has("remote nodes are remembered", level)) return whole;
-  const locked = new Set(locksIn(before, level).map(idOf));
+function withActiveOf(before: XmlElement | undefined, lrm: XmlElement): XmlElement {
+  const whole = withUnknownOf(before, lrm);
+  const locked = new Set(locksIn(before).map(idOf));
   const marked = new Set(historiesIn(before).filter(awaitsProbe).map(idOf));
   const mark = (history: XmlElement): XmlElement => {
     const isLost = history.children.length === 0 && !locked.has(idOf(history));
@@ -101,12 +98,11 @@ export function applyConnected(
   { node: name, container }: Pick<RemoteState, "node" | "container">,
   host: string,
   lrm: XmlElement,
-  level: number,
 ): CibDoc {
   return withNodeState(doc, remoteName(name), (before) => {
     const isBack = attr(before, "in_ccm") !== "true";
     const isSame = !isBack && attr(before, HOST) === host && serialOf(before) > 0;
-    const marked = withAttrs(isSame ? before : withNextSerial(before, level), {
+    const marked = withAttrs(isSame ? before : withNextSerial(before), {
       remote_node: "true",
       in_ccm: "true",
       "crm-debug-origin": "remote_node_up",
@@ -116,15 +112,15 @@ export function applyConnected(
     });
     // It may have been started anew, and then nothing of what its attributes say is true any more.
     const bare = isBack ? withChild(marked, "transient_attributes", () => undefined) : marked;
-    return withChild(bare, "lrm", (old) => withActiveOf(old, lrm, level));
+    return withChild(bare, "lrm", (old) => withActiveOf(old, lrm));
   });
 }
 
 /** Marks a remote node whose connection has ended. What ran there may still be running. */
-export function applyDisconnected(doc: CibDoc, name: string, host: string, level: number): CibDoc {
+export function applyDisconnected(doc: CibDoc, name: string, host: string): CibDoc {
   if (hostOf(doc, name) !== host) return doc;
   return withNodeState(doc, remoteName(name), (state) =>
-    withAttrs(withNextSerial(state, level), {
+    withAttrs(withNextSerial(state), {
       in_ccm: "false",
       "crm-debug-origin": "remote_node_down",
       [HOST]: undefined,
@@ -147,9 +143,9 @@ function offState(state: XmlElement, origin: string, fenced: number): XmlElement
  * Marks a remote node that is proven to be off, and removes its history. Like one that has shut down, it is connected only when it is
  * back: booting can take longer than any attempt to connect. `now`: epoch seconds.
  */
-export function applyRemoteOff(doc: CibDoc, name: string, now: number, level: number): CibDoc {
+export function applyRemoteOff(doc: CibDoc, name: string, now: number): CibDoc {
   const off = withNodeState(doc, remoteName(name), (state) =>
-    offState(withNextSerial(state, level), "update_node_state_after_fencing", now),
+    offState(withNextSerial(state), "update_node_state_after_fencing", now),
   );
   return withTransient(off, remoteName(name), "shutdown", String(Math.max(1, now)));
 }

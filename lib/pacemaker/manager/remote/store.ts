@@ -15,7 +15,6 @@ import { type CibDoc, cibDoc, withSection } from "../../cib/document.ts";
 import { SERIAL } from "../../status/unreached.ts";
 import type { Context, Timer } from "../context.ts";
 import { tryParse } from "../parse.ts";
-import { LEVELS } from "../protocol/gates.ts";
 import { essence } from "./memory.ts";
 import { connectionNames } from "./scheduling.ts";
 import { remoteStates } from "./state.ts";
@@ -66,7 +65,7 @@ export function withStoredRemotes(doc: CibDoc, remotes: XmlElement | undefined):
 function storedState(state: XmlElement): XmlElement {
   const name = idOf(state);
   const attrs = { id: name, uname: name, remote_node: "true", in_ccm: "false" };
-  const { children } = essence(state, LEVELS.highest);
+  const { children } = essence(state);
   return element("node_state", { ...attrs, [SERIAL]: attr(state, SERIAL) }, children);
 }
 

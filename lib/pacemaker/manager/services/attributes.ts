@@ -89,7 +89,7 @@ export class AttributesService implements Service {
   /** Call this after the CIB has changed: sends the values that have waited for their node. */
   cibChanged(): void {
     const isKnown = (node: string) => this.state.nodeByUname(node) !== undefined;
-    for (const update of this.early.release(isKnown)) this.send(update);
+    for (const update of this.early.release(isKnown)) this.context.multicast(update);
   }
 
   /** Returns the nodes that must have a change before its client is answered. */
@@ -148,10 +148,7 @@ export class AttributesService implements Service {
       );
       return;
     }
-    const delay = { kind: "attribute-delay", name, delayMs, creates } as const;
-    const { dampening } = this.state;
-    for (const message of dampening.isShared ? [delay] : dampening.setDelay(delay))
-      this.context.multicast(message);
+    this.context.multicast({ kind: "attribute-delay", name, delayMs, creates });
   }
 
   private update(xml: XmlElement, node: string): void {
@@ -175,17 +172,11 @@ export class AttributesService implements Service {
     };
     // Until the round has ended, the node may be one that only the others know.
     const isKnown = !this.membership.isSynchronised || this.state.nodeByUname(node) !== undefined;
-    if (isKnown) this.send(update);
+    if (isKnown) this.context.multicast(update);
     else if (!update.pattern) {
       this.context.log("info", `Keeping attribute ${name} until there is a node ${node}`);
       this.early.take(update);
     }
-  }
-
-  private send(update: AttributeUpdate): void {
-    const { dampening } = this.state;
-    for (const message of dampening.isShared ? [update] : dampening.take(update))
-      this.context.multicast(message);
   }
 
   private clearFailure(xml: XmlElement): void {

@@ -27,7 +27,6 @@ import type { Durable } from "../cib/durable.ts";
 import { diffNotice, Subscribers } from "../cib/notify.ts";
 import type { Context } from "../context.ts";
 import type { Request } from "../messages.ts";
-import { has } from "../protocol/gates.ts";
 import { type Access, isApplied, userKey } from "./access.ts";
 import type { Client, ClientMessage, Clients, Service } from "./session.ts";
 
@@ -260,9 +259,8 @@ export class CibService implements Service {
 
   /** Applies a delivered request and answers its client. `own`: this node sent it. */
   delivered(doc: CibDoc, request: Request, origin: string, own: boolean): AppliedRequest {
-    const asFirstRelease = !has("requests follow Pacemaker 3", this.context.spokenByAll);
-    const applied = this.context.shared.result([request, doc, origin, asFirstRelease], () =>
-      applyRequestMessage(doc, request, origin, asFirstRelease),
+    const applied = this.context.shared.result([request, doc, origin], () =>
+      applyRequestMessage(doc, request, origin),
     );
     const waiting = own ? this.waiting.get(request.id) : undefined;
     if (own) this.waiting.delete(request.id);

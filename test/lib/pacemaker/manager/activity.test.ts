@@ -38,15 +38,10 @@ test("a migration or a monitor counts if it came after the stop", () => {
   expect([isDown("monitor", 4, 0, 1000), isDown("monitor", 6, 0, 1000)]).toEqual([true, false]);
 });
 
-test("a degraded service is remembered when its manager restarts, but at level 4 as 0.1.0 does it", () => {
+test("a degraded service is remembered when its manager restarts", () => {
   const node = { id: "1", uname: "n1" };
   const lrm = parseXml(`<lrm><lrm_resources>${history("monitor", 190)}</lrm_resources></lrm>`);
-  const isKept = (level) => {
-    const before = applyPublish(emptyCib(), node, lrm, level);
-    return mayRun(
-      nodeState(applyPublish(before, node, emptyLrm("1"), level), "1").children[0],
-      "r",
-    );
-  };
-  expect([isKept(4), isKept(5)]).toEqual([false, true]);
+  const before = applyPublish(emptyCib(), node, lrm);
+  const after = applyPublish(before, node, emptyLrm("1"));
+  expect(mayRun(nodeState(after, "1").children[0], "r")).toBe(true);
 });

@@ -23,7 +23,7 @@ import type { Result } from "../../../../../lib/pacemaker/manager/messages.ts";
 const node = { id: "1", uname: "n1" };
 
 function joined(): CibDoc {
-  return applyPublish(emptyCib(), node, emptyLrm("1"), 5);
+  return applyPublish(emptyCib(), node, emptyLrm("1"));
 }
 
 function set(doc: CibDoc, name: string, value: string | undefined): CibDoc {
@@ -140,13 +140,13 @@ describe("joining and leaving", () => {
     );
 
   test("if a manager returns without its history, a resource that may run there is kept as unknown", () => {
-    const up = applyPublish(joined(), node, history("P1_last_0", "start", "0"), 5);
+    const up = applyPublish(joined(), node, history("P1_last_0", "start", "0"));
     expect(known(up)).toEqual(["P1 1"]);
-    const back = applyPublish(up, node, emptyLrm("1"), 5);
+    const back = applyPublish(up, node, emptyLrm("1"));
     expect(known(back)).toEqual(["P1 0"]);
-    expect(known(applyPublish(back, node, emptyLrm("1"), 5))).toEqual(["P1 0"]);
-    const stopped = applyPublish(joined(), node, history("P1_last_0", "stop", "0"), 5);
-    expect(known(applyPublish(stopped, node, emptyLrm("1"), 5))).toEqual([]);
+    expect(known(applyPublish(back, node, emptyLrm("1")))).toEqual(["P1 0"]);
+    const stopped = applyPublish(joined(), node, history("P1_last_0", "stop", "0"));
+    expect(known(applyPublish(stopped, node, emptyLrm("1")))).toEqual([]);
   });
 
   test("a member is online; a lost node is down, but still expected to be a member", () => {

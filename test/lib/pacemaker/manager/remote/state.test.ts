@@ -18,8 +18,8 @@ const empty = cibDoc(
 );
 
 test("when a container starts, what ran in the one before it is forgotten, and only that", () => {
-  const guest = applyConnected(empty, { node: "g", container: "c" }, "n1", lrm, 5);
-  const both = applyConnected(guest, { node: "far" }, "n1", lrm, 5);
+  const guest = applyConnected(empty, { node: "g", container: "c" }, "n1", lrm);
+  const both = applyConnected(guest, { node: "far" }, "n1", lrm);
   expect(applyGuestStarted(both, "other")).toBe(both);
   const after = applyGuestStarted(both, "c");
   const state = nodeState(after, "g");

@@ -285,6 +285,27 @@ export const cloneMistakes: readonly Mistake[] = [
         ),
   },
   {
+    id: "notify-not-supported",
+    level: "warning",
+    why: "Each start and stop calls every instance with an action that fails. The cluster goes on, but no instance learns anything.",
+    find: (survey) => {
+      const isAble = (one: ConfiguredService) =>
+        one.leaf.standard === "ocf" &&
+        survey.infoOf(one)?.actions.some(({ name }) => name === "notify") !== false;
+      const notified = survey.all((one) => one.clone?.notify === true && !one.isBundled);
+      // In a cloned group, one member may need them for which the others have no use.
+      return firstOfEach(notified, ({ top }) => top)
+        .filter(({ top }) => !survey.ties.servicesIn(top).some(isAble))
+        .map((one) =>
+          about(
+            one,
+            `${one.top} has notify=true, but ${one.agent} has no action notify`,
+            setMeta(one.top, "notify", "false"),
+          ),
+        );
+    },
+  },
+  {
     id: "too-many-primaries",
     level: "error",
     why: "Two nodes can then accept writes that the other one does not expect, and the copies diverge.",

@@ -90,7 +90,10 @@ export class InFlight {
     for (const id of [...this.byNode.keys()]) if (!members.includes(id)) this.byNode.delete(id);
   }
 
-  /** Gives up the operations that are overdue, and returns whether there were any. @param within for those without a deadline */
+  /**
+   * Gives up the operations that are overdue, and returns whether any of them counts as a failure.
+   * @param within for those without a deadline
+   */
   expire(now: Millis, within: () => Millis): boolean {
     let fallback: Millis | undefined;
     let hasLost = false;
@@ -101,7 +104,7 @@ export class InFlight {
           entry.dueAt = now + fallback;
         } else if (entry.dueAt !== LOST && entry.dueAt <= now) {
           entry.dueAt = LOST;
-          hasLost = true;
+          hasLost ||= entry.began?.operation.operation !== "notify";
         }
       }
     }

@@ -1,5 +1,6 @@
 /** What the answers of executors mean for the plans: they confirm actions, or call for another (BEHAVIOUR.md "Triggers"). */
 
+import { resultName } from "../../ocf/result-names.ts";
 import { OpStatus } from "../../status/history.ts";
 import { INFINITE_PRIORITY } from "../../transition/engine.ts";
 import type { Result } from "../messages.ts";
@@ -55,12 +56,20 @@ export function takeResult(
   port.trigger("Event failed", transition.priorityOf(key.action) + 1, what);
 }
 
+function failureText(rc: number, status: number): string {
+  if (status === OpStatus.timeout) return "timed out";
+  return status === OpStatus.invalid ? "refused" : resultName(rc, false);
+}
+
 /** Takes a result without history. */
 export function takeAck(port: ResultsPort, key: string, rc: number, status: number): void {
   const parsed = parseKey(key);
-  const failed = status !== OpStatus.cancelled && rc !== targetRcOf(key);
-  if (parsed === undefined || !port.running.senderOf(key)?.confirm(parsed.action, failed)) return;
-  if (failed || status === OpStatus.cancelled) port.trigger("Event failed");
+  const transition = port.running.senderOf(key);
+  if (parsed === undefined || transition === undefined) return;
+  if (status === OpStatus.cancelled) {
+    if (transition.confirm(parsed.action, false)) port.trigger("Event failed");
+  } else if (rc === targetRcOf(key)) transition.confirm(parsed.action, false);
+  else transition.fail(parsed.action, "Event failed", failureText(rc, status));
 }
 
 /** Takes the deletion of history. */

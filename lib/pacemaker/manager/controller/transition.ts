@@ -26,6 +26,11 @@ import { type Unfinished, unfinishedAction } from "./unfinished.ts";
 
 const endWords = { complete: "Complete", stopped: "Stopped", terminated: "Terminated" };
 
+/** Returns what a notification announces, such as "pre-stop". */
+function announcement({ attributes }: GraphAction): string {
+  return `${attributes.get("CRM_meta_notify_type")}-${attributes.get("CRM_meta_notify_operation")}`;
+}
+
 export interface TransitionPort {
   readonly inFlight: InFlight;
   readonly limits: StartLimits;
@@ -304,9 +309,23 @@ export class Transition {
     if (Number(transition) !== this.number || !this.engine.isPending(actionId)) return;
     const text = `Action ${actionId} of transition ${transition} was lost: no result in time`;
     this.context.log("error", text);
+    this.fail(actionId, "Action lost", "no result in time");
+  }
+
+  /**
+   * An action has failed, and no history says so. A notification counts as done all the same:
+   * the next plan would only repeat it, and never get to the step that it announces.
+   */
+  fail(actionId: number, reason: string, result: string): void {
+    const action = this.engine.action(actionId);
+    const isIgnored = action?.operation === "notify";
+    if (action === undefined || !this.confirm(actionId, !isIgnored)) return;
     this.isPassDue = true;
-    this.engine.confirm(actionId, true);
-    this.port.trigger("Action lost");
+    if (!isIgnored) this.port.trigger(reason);
+    else {
+      const what = `(${announcement(action)}) of ${action.primitive?.id} on ${action.node?.name}`;
+      this.context.log("warning", `Notification ${what} failed, which is ignored: ${result}`);
+    }
   }
 
   /** Returns the priority of an action; its failure aborts everything up to it. */

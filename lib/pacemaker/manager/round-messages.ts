@@ -1,85 +1,103 @@
 /** The messages with which a round begins and ends (round.ts); the others are in messages.ts. */
+import * as v from "valibot";
+import { integer, texts } from "../../base/json.ts";
+import { flag, integers, label, maybe, message, pairs, text } from "./message-fields.ts";
 
-/** Identifies one membership by its ring id and processes (made by `labelOf` in membership.ts). */
-export type Label = string;
-/** Ring node ids and the round in which each joined the history. */
-export type Joined = readonly (readonly [nodeId: number, seq: number])[];
+const names = v.array(v.strictTuple([integer, text]));
 
-/** Rule 2: the state of a member at the start of a round. Body: its own `transient_attributes`, or nothing. */
-export interface Statement {
-  readonly kind: "statement";
-  readonly label: Label;
-  readonly uname: string;
-  /** Just started: has not run anything and does not know the status. */
-  readonly fresh: boolean;
-  /** Comes directly from a quorate membership, so it has every acknowledged change. */
-  readonly established: boolean;
-  /** Its CIB is not empty. Release 0.1.0 counts the controller's own entries as content. */
-  readonly hasHistory: boolean;
-  readonly quorateSeq: number;
-  readonly quoratePosition: number;
-  readonly promised: number;
-  readonly adminEpoch: number;
-  readonly epoch: number;
-  readonly numUpdates: number;
-  readonly digest: string;
-  readonly joined: Joined;
-  /** Ids and names of all nodes that this member has ever seen. */
-  readonly names: readonly (readonly [nodeId: number, uname: string])[];
-  /** Recently lost nodes that may still be running resources. */
-  readonly missed: readonly number[];
-  /** Epoch milliseconds by the clock on which its times in the CIB are based, and by its own; not sent by older versions. */
-  readonly clock?: number;
-  readonly ownClock?: number;
-  /** What the former clock showed at the sender's steady time 0. */
-  readonly clockZero?: number;
-  /** Applies access rules for groups, too; not sent by older versions. */
-  readonly knowsGroups?: boolean;
-  /** The lowest and highest protocol level that it speaks (protocol/gates.ts); missing = 1, and only the lowest. */
-  readonly protocol?: number;
-  readonly highestLevel?: number;
-  readonly version?: string;
-  readonly commit?: string;
-  /** The level at which it has worked last, the limit in its CIB, and the nodes that a higher level has to wait for. */
-  readonly level?: number;
-  readonly levelLimit?: number;
-  readonly needed?: readonly string[];
-  /** Rule 22: the identity of its CIB as a word (identity/identity.ts), and the CIB's name and nodes; not sent by release 0.1.0. */
-  readonly identity?: string;
-  readonly clusterName?: string;
-  readonly nodes?: readonly string[];
-  /** Its CIB has the name in corosync.conf; it runs resources; how long its manager has been running. */
-  readonly hasRingName?: boolean;
-  readonly isServing?: boolean;
-  readonly ageMs?: number;
-  /** Why its own copy cannot be used. */
-  readonly problem?: string;
-  /** This round was asked for because members had different CIBs (rule 18). */
-  readonly diverged?: boolean;
-  /** Boot id of its machine: whatever ran before a reboot has ended. */
-  readonly life?: string;
-  /** Watchdog timings (`WatchdogPromise` in api.ts): when it resets the node, and how late the keep-alive may stop. */
-  readonly watchdogMs?: number;
-  readonly watchdogLateMs?: number;
-  /** sbd reads its mailbox on shared disks; not sent by older versions. */
-  readonly hasSbdDisks?: boolean;
-  /** Nodes that it has not seen, and for how many milliseconds (fencer/absence.ts). */
-  readonly absent: readonly (readonly [nodeId: number, ms: number])[];
-  /** What it knows of remote nodes, as a `status` element (remote/memory.ts). */
-  readonly remotes?: string;
-  /** Its private attributes, as a second `transient_attributes` element. */
-  readonly privateAttributes?: string;
-  /** The delays of attributes, and its values that wait to be written (dampening.ts). */
-  readonly dampened?: string;
-  readonly body: string;
-}
+export const roundSchemas = [
+  /**
+   * Rule 2: the state of a member at the start of a round. Body: its own `transient_attributes`, or
+   * nothing. The statements of all releases must fit, so every later field is optional.
+   */
+  message("statement", {
+    label,
+    uname: text,
+    /** Just started: has not run anything and does not know the status. */
+    fresh: flag,
+    /** Comes directly from a quorate membership, so it has every acknowledged change. */
+    established: flag,
+    /** Its CIB is not empty. */
+    hasHistory: flag,
+    quorateSeq: integer,
+    quoratePosition: integer,
+    promised: integer,
+    adminEpoch: integer,
+    epoch: integer,
+    numUpdates: integer,
+    digest: text,
+    joined: pairs,
+    /** Ids and names of all nodes that this member has ever seen. */
+    names: maybe(names, []),
+    /** Recently lost nodes that may still be running resources. */
+    missed: maybe(integers, []),
+    /** Epoch milliseconds by the clock on which its times in the CIB are based, and by its own. */
+    clock: maybe(integer),
+    ownClock: maybe(integer),
+    /** What the former clock showed at the sender's steady time 0. */
+    clockZero: maybe(integer),
+    /** Unless all members say so, release 0.2.0 applies no access rules for groups. */
+    knowsGroups: maybe(flag),
+    /**
+     * The lowest and highest protocol level that it speaks (protocol/gates.ts); missing = 1, and
+     * only the lowest.
+     */
+    protocol: maybe(integer),
+    highestLevel: maybe(integer),
+    version: maybe(text),
+    commit: maybe(text),
+    /**
+     * The level at which it has worked last, the limit in its CIB, and the nodes that a higher
+     * level has to wait for.
+     */
+    level: maybe(integer),
+    levelLimit: maybe(integer),
+    needed: maybe(texts),
+    /**
+     * Rule 22: the identity of its CIB as a word (identity/identity.ts), and the CIB's name and
+     * nodes.
+     */
+    identity: maybe(text),
+    clusterName: maybe(text),
+    nodes: maybe(texts),
+    /**
+     * Its CIB has the name in corosync.conf; it runs resources; how long its manager has been
+     * running.
+     */
+    hasRingName: maybe(flag),
+    isServing: maybe(flag),
+    ageMs: maybe(integer),
+    /** Why its own copy cannot be used. */
+    problem: maybe(text),
+    /** This round was asked for because members had different CIBs (rule 18). */
+    diverged: maybe(flag),
+    /** Boot id of its machine: whatever ran before a reboot has ended. */
+    life: maybe(text),
+    /**
+     * Watchdog timings (`WatchdogPromise` in api.ts): when it resets the node, and how late the
+     * keep-alive may stop.
+     */
+    watchdogMs: maybe(integer),
+    watchdogLateMs: maybe(integer),
+    /** sbd reads its mailbox on shared disks. */
+    hasSbdDisks: maybe(flag),
+    /** Nodes that it has not seen, and for how many milliseconds (fencer/absence.ts). */
+    absent: maybe(pairs, []),
+    /** What it knows of remote nodes, as a `status` element (remote/memory.ts). */
+    remotes: maybe(text),
+    /** Its private attributes, as a second `transient_attributes` element. */
+    privateAttributes: maybe(text),
+    /** The delays of attributes, and its values that wait to be written (dampening.ts). */
+    dampened: maybe(text),
+    body: text,
+  }),
 
-/** Rule 2: the donor's state. Body: the whole CIB. */
-export interface State {
-  readonly kind: "state";
-  readonly label: Label;
-  readonly quorateSeq: number;
-  readonly quoratePosition: number;
-  readonly joined: Joined;
-  readonly body: string;
-}
+  /** Rule 2: the donor's state. Body: the whole CIB. */
+  message("state", {
+    label,
+    quorateSeq: integer,
+    quoratePosition: integer,
+    joined: pairs,
+    body: text,
+  }),
+] as const;

@@ -21,6 +21,8 @@ export interface CorosyncOptions {
   readonly storedRingSeq: RingSeq;
   /** Expected votes read from `expectedVotesPath(options)`; undefined if there are none. */
   readonly storedExpectedVotes: number | undefined;
+  /** This boot of the host, and when it began on the core's clock. Fencing takes it as proof. */
+  readonly boot?: { readonly id: string; readonly at: Millis } | undefined;
   /** Returns the address of any node, if it is known. */
   readonly addressOf: (nodeId: number) => string | undefined;
   /** Returns the links to a node, if the transport has links. */

@@ -26,17 +26,19 @@ export class ConfigVersionCheck {
   /**
    * Handles an event of cmap's round in a synchronisation.
    * @param members those of the current ring.
+   * @param boot what this node says about its boot in the same message.
    */
   step(
     event: ServiceEvent,
     members: readonly number[],
+    boot?: string,
   ): readonly (ServiceMulticast | LogEffect | ExitEffect)[] {
     switch (event.kind) {
       case "service-init":
         this.received = [];
         return [];
       case "service-process": {
-        const body = encodeCmapSync({ reason: 0, configVersion: this.version });
+        const body = encodeCmapSync({ reason: 0, configVersion: this.version, boot });
         return [{ kind: "multicast", body }];
       }
       case "deliver":

@@ -39,7 +39,7 @@ import { Votequorum, type VotequorumInput } from "./quorum/votequorum.ts";
 import { Reloading } from "./reloading.ts";
 import { LEAVE_TIMER, RingExit } from "./ring-exit.ts";
 import { RING_WATCH_TIMER, RingWatch } from "./ring-watch.ts";
-import { type KeyChange, MemberKeys, voteKeys } from "./runtime-keys.ts";
+import { bootKeys, type KeyChange, MemberKeys, ownBoot, voteKeys } from "./runtime-keys.ts";
 import { timersOf, votesOf } from "./settings.ts";
 import type { ProcessStatistics } from "./statistics.ts";
 import type { Supervisor, SupervisorEvent } from "./supervisor.ts";
@@ -381,11 +381,14 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
       case "client-gone":
         this.cmap.dropClient(event.client);
         break;
-      default:
-        for (const effect of this.versions.step(event, this.ring.members)) {
+      default: {
+        if (event.kind === "deliver") this.putAll(bootKeys(event.from, event.body));
+        const boot = ownBoot(this.options, this.now);
+        for (const effect of this.versions.step(event, this.ring.members, boot)) {
           if (effect.kind === "multicast") this.multicastNow(effect.body);
           else this.out.push(effect);
         }
+      }
     }
   }
 

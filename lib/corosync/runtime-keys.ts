@@ -1,6 +1,8 @@
 /** Keys of the configuration map that reflect the current state, for tools to read: runtime.members.*, runtime.votequorum.*. */
 
-import type { CmapValue } from "../wire/cmap.ts";
+import type { Millis } from "../base/core.ts";
+import { BOOT_KEYS, bootText, type CmapValue, decodeCmapSync, parseBoot } from "../wire/cmap.ts";
+import type { CorosyncOptions } from "./api.ts";
 import type { Votequorum } from "./quorum/votequorum.ts";
 
 /** A key and its new value. */
@@ -44,6 +46,17 @@ export class MemberKeys {
       [`${path}.config_version`, { type: "u64", value: 0n }],
     ];
   }
+}
+
+/** Returns what this node says about its boot when the ring synchronises. */
+export function ownBoot({ boot }: CorosyncOptions, now: Millis): string | undefined {
+  return boot && bootText({ id: boot.id, uptimeMs: now - boot.at });
+}
+
+/** Returns the key for the boot that a node has stated in cmap's message, if it has. */
+export function bootKeys(from: number, message: Uint8Array): readonly KeyChange[] {
+  const boot = decodeCmapSync(message)?.boot ?? "";
+  return parseBoot(boot) === undefined ? [] : [[`${BOOT_KEYS}${from}`, text(boot)]];
 }
 
 /** Returns the keys from which scripts read vote settings. */

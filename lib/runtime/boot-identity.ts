@@ -3,9 +3,12 @@
  * been restarted or was only unreachable.
  */
 import { readFileSync } from "node:fs";
+import type { Millis } from "../base/core.ts";
+import { monotonicMs } from "./clock.ts";
 
 /** Index of the start time in /proc/PID/stat, counted after the name in brackets. */
 const START_TIME = 19;
+const TICK_MS = 10;
 
 function read(path: string): string {
   try {
@@ -15,9 +18,22 @@ function read(path: string): string {
   }
 }
 
+function startTicks(pid: "1" | "self"): string {
+  const stat = read(`/proc/${pid}/stat`);
+  return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[START_TIME] ?? "";
+}
+
 /** Returns a text that stays the same until the next boot. A container's boot is the start of its first process. */
 export function bootIdentity(): string {
-  const stat = read("/proc/1/stat");
-  const started = stat.slice(stat.lastIndexOf(")") + 2).split(" ")[START_TIME] ?? "";
-  return `${read("/proc/sys/kernel/random/boot_id")} ${started}`;
+  return `${read("/proc/sys/kernel/random/boot_id")} ${startTicks("1")}`;
+}
+
+/** Returns this boot and its beginning on the monotonic clock; undefined if /proc does not tell. */
+export function currentBoot(): { readonly id: string; readonly at: Millis } | undefined {
+  const firstMs = TICK_MS * Number.parseInt(startTicks("1"), 10);
+  const byOwnStart = firstMs - TICK_MS * Number.parseInt(startTicks("self"), 10);
+  const byUptime = firstMs + monotonicMs() - 1000 * Number.parseFloat(read("/proc/uptime"));
+  // The first is too late after an exec, the second in a container with an uptime of its own.
+  const at = Math.min(byOwnStart, byUptime);
+  return Number.isNaN(at) ? undefined : { id: bootIdentity(), at };
 }

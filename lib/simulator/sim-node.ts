@@ -46,6 +46,8 @@ export class SimNode implements SimulatedNode {
   managerLife = 0;
   /** How often it has been powered on. */
   boots = 1;
+  /** Undefined while it has no power. */
+  bootedAt: Millis | undefined;
   /** When the manager's current life began. */
   managerSince: Millis = 0;
   /** A manager has run since it booted. */
@@ -102,7 +104,8 @@ export class SimNode implements SimulatedNode {
   }
 
   /** Begins a life of the node. */
-  powerOn(): void {
+  powerOn(now: Millis): void {
+    this.bootedAt ??= now;
     this.life++;
     this.clearTimers();
   }
@@ -114,6 +117,7 @@ export class SimNode implements SimulatedNode {
     this.life++;
     this.managerLife++;
     this.boots++;
+    this.bootedAt = undefined;
     this.clearTimers();
     this.crashAfterWrites = undefined;
     this.node.corosync = undefined;

@@ -45,7 +45,7 @@ export class StartOptions {
   }
 
   /** Returns what corosync starts with. */
-  ofCorosync({ id, name, address, disk }: SimNode): CorosyncOptions {
+  ofCorosync({ id, name, address, disk, boots, bootedAt = 0 }: SimNode): CorosyncOptions {
     const stored = (path: string | undefined) => (path === undefined ? undefined : disk.read(path));
     const ring = stored(ringIdPath(this.config, id));
     const votes = stored(expectedVotesPath(this.config));
@@ -57,6 +57,7 @@ export class StartOptions {
       version: "sim",
       storedRingSeq: ring?.length === 8 ? new FieldReader(ring).u64any(0) : 0,
       storedExpectedVotes: votes?.length === 4 ? new FieldReader(votes).u32(0) : undefined,
+      boot: { id: String(boots), at: bootedAt },
       addressOf: (other) => this.nodes.find((n) => n.id === other)?.address,
       ...(this.shared && { decode: this.shared.decode }),
     };

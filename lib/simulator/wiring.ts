@@ -12,7 +12,7 @@ import {
 } from "../pacemaker/manager/ring-client.ts";
 import type { FrontDoorEffect, FrontDoorEvent } from "../wire/ipc/front-door.ts";
 
-const SERVICES: readonly ConnectedService[] = ["cpg", "quorum", "votequorum"];
+const SERVICES: readonly ConnectedService[] = ["cpg", "quorum", "votequorum", "cmap"];
 /** Client numbers that one life of the manager needs. */
 export const CLIENTS_PER_START = SERVICES.length;
 

@@ -173,7 +173,7 @@ export class World {
   /** Powers a node on: corosync starts, and its supervisor starts the manager. */
   start(sim: SimNode): void {
     if (sim.isUp) return;
-    sim.powerOn();
+    sim.powerOn(this.now);
     this.perform(sim, sim.node.startCorosync(this.now, this.startOptions.ofCorosync(sim)));
   }
 

@@ -151,21 +151,50 @@ export interface CmapSyncMessage {
   readonly reason: number;
   /** totem.config_version; undefined if the configuration has none. */
   readonly configVersion: bigint | undefined;
+  /** Only from Quorate; see `bootText`. */
+  readonly boot?: string | undefined;
+}
+
+/** Prefix of the keys with what each node has said about its boot; its id follows. */
+export const BOOT_KEYS = "runtime.boots.";
+
+/** A host's current boot. */
+export interface Boot {
+  readonly id: string;
+  readonly uptimeMs: number;
+}
+
+export function bootText({ id, uptimeMs }: Boot): string {
+  return `${Math.ceil(uptimeMs)} ${id}`;
+}
+
+export function parseBoot(text: string): Boot | undefined {
+  const [, uptime, id] = /^(\d{1,15}) (.{1,200})$/.exec(text) ?? [];
+  return id === undefined ? undefined : { id, uptimeMs: Number(uptime) };
 }
 
 const KEY = "totem.config_version";
+const BOOT_ITEM = "boot";
 const ITEM_OFFSET = 48;
 const ITEM_HEADER = 280;
 
 /** Returns the complete service message with its request header; service 0, function 0. */
 export function encodeCmapSync(message: CmapSyncMessage): Uint8Array {
-  const size = ITEM_OFFSET + ITEM_HEADER + (message.configVersion === undefined ? 0 : 8);
+  const end = ITEM_OFFSET + ITEM_HEADER + (message.configVersion === undefined ? 0 : 8);
+  const boot = message.boot && encodeCmapValue({ type: "string", value: message.boot });
+  const size = boot ? end + ITEM_HEADER + Math.ceil(boot.length / 8) * 8 : end;
   const w = new FieldWriter(size).i32(0, 0).i32(8, size).u8(16, message.reason).u8(24, 1);
   w.u16(ITEM_OFFSET, KEY.length).text(ITEM_OFFSET + 8, KEY, 256);
   if (message.configVersion !== undefined) {
     w.u8(ITEM_OFFSET + 264, cmapTypeCode("u64"))
       .u64(ITEM_OFFSET + 272, 8)
       .u64(ITEM_OFFSET + ITEM_HEADER, message.configVersion);
+  }
+  // This item is not counted, so that other programs never read it.
+  if (boot) {
+    w.u16(end, BOOT_ITEM.length).text(end + 8, BOOT_ITEM, 256);
+    w.u8(end + 264, cmapTypeCode("string")).u64(end + 272, boot.length);
+    w.raw(end + ITEM_HEADER, boot);
   }
   return w.bytes;
 }
@@ -176,14 +205,16 @@ export function decodeCmapSync(message: Uint8Array): CmapSyncMessage | undefined
   if (r.size < ITEM_OFFSET) return undefined;
   let offset = ITEM_OFFSET;
   let configVersion: bigint | undefined;
-  for (let left = r.u8(24); left > 0; left--) {
+  let boot: string | undefined;
+  for (let left = r.u8(24); left > 0 || r.holds(offset + 8, `${BOOT_ITEM}\0`); left--) {
     if (offset + ITEM_HEADER > r.size) return undefined;
     const length = r.count(offset + 272);
     if (offset + ITEM_HEADER + length > r.size) return undefined;
     const name = r.text(offset + 8, Math.min(r.u16(offset), 256));
     const value = decodeCmapValue(r.u8(offset + 264), r.raw(offset + ITEM_HEADER, length));
     if (name === KEY && value?.type === "u64") configVersion = value.value;
+    if (name === BOOT_ITEM && value?.type === "string") boot = value.value;
     offset += ITEM_HEADER + Math.ceil(length / 8) * 8;
   }
-  return { reason: r.u8(16), configVersion };
+  return { reason: r.u8(16), configVersion, ...(boot !== undefined && { boot }) };
 }

@@ -395,6 +395,10 @@ const libraries: readonly Deliberate[] = [
     why: "Nodes with different timeouts or votes come to different conclusions. A reload changes all of them.",
   },
   {
+    what: "cmap has the keys `runtime.boots.NODEID`, which clients cannot write.",
+    why: "They prove to the fencer that a node without a manager has been off.",
+  },
+  {
     what: "A reload notifies trackers only of keys that change, and sets both `reload_in_progress` keys back to 0 even if it fails.",
     why: "Clients wait for these keys.",
   },

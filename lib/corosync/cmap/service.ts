@@ -37,7 +37,7 @@ const VALID_KEY = /^[A-Za-z0-9._/:-]+$/;
 
 /** Keys that clients must not write, since they show the current state rather than a setting. */
 const READ_ONLY =
-  /^(internal_configuration\.|config\.(totemconfig_)?reload_in_progress$|runtime\.(services|config|totem|members|votequorum|connections)\.|uidgid\.config\.|system\.|nodelist\.|totem\.(version|transport|interface\.|secauth$|crypto_|key|rrp_mode$|ip_version$|netmtu$|threads$|nodeid$|cluster_name$|clear_node_high_bit$))/;
+  /^(internal_configuration\.|config\.(totemconfig_)?reload_in_progress$|runtime\.(services|config|totem|members|boots|votequorum|connections)\.|uidgid\.config\.|system\.|nodelist\.|totem\.(version|transport|interface\.|secauth$|crypto_|key|rrp_mode$|ip_version$|netmtu$|threads$|nodeid$|cluster_name$|clear_node_high_bit$))/;
 
 /** Entries of corosync.conf that take effect only with a reload, though clients can change their keys. */
 const NEEDS_RELOAD = /^(totem\.|quorum\.(?!cancel_wait_for_all$)|logging\.(?!debug$))/;

@@ -19,6 +19,7 @@ import { Corosync } from "../../corosync/corosync.ts";
 import type { LocalNode } from "../../corosync/local-node.ts";
 import { SCHEDULE_MISS_SHARE } from "../../corosync/log-lines.ts";
 import { expectedVotesPath, ringIdPath, timersOf } from "../../corosync/settings.ts";
+import { currentBoot } from "../../runtime/boot-identity.ts";
 import { epochMs, monotonicMs } from "../../runtime/clock.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { diskErrorCode, makeFolder, readWhole } from "../../runtime/disk.ts";
@@ -207,6 +208,7 @@ function createCore(options: DaemonOptions, transport: () => Transport | undefin
     version,
     storedRingSeq: stateFile(ringIdPath(config, localNode.nodeId), 8)?.u64any(0) ?? 0,
     storedExpectedVotes: stateFile(expectedVotesPath(config), 4)?.u32(0),
+    boot: currentBoot(),
     addressOf: (nodeId) => transport()?.addressOf(nodeId),
     linksOf: (nodeId) => transport()?.linksOf(nodeId),
     transportStatistics: () => transport()?.statistics() ?? new Map(),

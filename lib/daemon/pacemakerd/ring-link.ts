@@ -186,6 +186,7 @@ export class RingLink {
     const connections = new Map<ConnectedService, IpcConnection>();
     connections.set("cpg", await ipc.connect("cpg"));
     connections.set("quorum", await ipc.connect("quorum"));
+    connections.set("cmap", await ipc.connect("cmap"));
     const votes = await ipc.connect("votequorum").catch(() => undefined);
     if (votes !== undefined) connections.set("votequorum", votes);
     return new RingLink(connections, await connectCmap(ipc), options);
@@ -228,7 +229,7 @@ export class RingLink {
   }
 
   private onClosed(service: ConnectedService, reason: Error): void {
-    if (service !== "votequorum") this.joined.reject(reason);
+    if (service === "cpg" || service === "quorum") this.joined.reject(reason);
     this.host.post({ kind: "closed", service });
   }
 

@@ -6,6 +6,7 @@
 import type { CommonEffect, Millis, TimerEvent } from "../../base/core.ts";
 import type { Instant } from "../../base/time/instant.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
+import type { Boot } from "../../wire/cmap.ts";
 import type { FrontDoorEffect, FrontDoorEvent } from "../../wire/ipc/front-door.ts";
 import type { RingSeq } from "../../wire/ring-seq.ts";
 import type { CibDoc } from "../cib/document.ts";
@@ -82,6 +83,13 @@ export interface RingAnswerEvent {
   readonly timers: RingTimers;
 }
 
+/** A node has joined the ring anew or, with `boot`, its corosync has stated its boot. */
+export interface RingNodeEvent {
+  readonly kind: "ring-node";
+  readonly nodeId: number;
+  readonly boot?: Boot;
+}
+
 /** Corosync is gone (ARCHITECTURE.md "Safety rules" 10). */
 export interface RingLostEvent {
   readonly kind: "ring-lost";
@@ -99,6 +107,7 @@ export type RingEvent =
   | QuorumEvent
   | ForeignGroupsEvent
   | RingAnswerEvent
+  | RingNodeEvent
   | RingLostEvent;
 
 /** An agent has ended. `exit` is undefined if a signal killed it. */

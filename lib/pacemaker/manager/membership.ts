@@ -331,8 +331,13 @@ export class Membership {
    * member of the ring whose name is not known.
    */
   isInRing(uname: string): boolean {
+    return this.ringIdsOf(uname).length > 0;
+  }
+
+  /** Returns the members of the ring that may be this node. */
+  ringIdsOf(uname: string): readonly number[] {
     const nodeId = this.nodeIdOf(uname);
-    return this.ringMembers.some((id) =>
+    return this.ringMembers.filter((id) =>
       nodeId === undefined ? !this.unames.has(id) : id === nodeId,
     );
   }

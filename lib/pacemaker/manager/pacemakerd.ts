@@ -74,6 +74,9 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
       case "sbd":
         replica.fencer.guards.onSbd(event);
         return;
+      case "ring-node":
+        replica.fencer.deaths.onRingNode(event);
+        return;
       case "compute-failed":
         replica.controller.computation.failed(event.id, event.reason);
         return;

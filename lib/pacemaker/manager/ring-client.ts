@@ -5,9 +5,11 @@
  */
 import type { Core, Millis, SetTimer, TimerEvent } from "../../base/core.ts";
 import { limits } from "../../base/limits.ts";
+import { BOOT_KEYS, parseBoot } from "../../wire/cmap.ts";
 import { MANAGER_GROUP } from "../../wire/cpg.ts";
 import { CsError } from "../../wire/ipc/cs-error.ts";
 import { messageError } from "../../wire/ipc/header.ts";
+import { CmapTrack, decodeCmapEvent, encodeCmapRequest } from "../../wire/ipc/services-cmap.ts";
 import {
   type CpgEvent,
   decodeCpgEvent,
@@ -36,7 +38,7 @@ import type {
 } from "./api.ts";
 
 /** The corosync services to which the manager keeps a connection. */
-export type ConnectedService = "cpg" | "quorum" | "votequorum";
+export type ConnectedService = "cpg" | "quorum" | "votequorum" | "cmap";
 
 export type RingClientEvent =
   /** All connections are open; votequorum may be missing. */
@@ -108,6 +110,7 @@ export class RingClient implements Core<RingClientEvent, RingClientEffect> {
       cpg: [],
       quorum: [],
       votequorum: [],
+      cmap: [],
     };
   private joins = 0;
   private isAsking = false;
@@ -149,6 +152,7 @@ export class RingClient implements Core<RingClientEvent, RingClientEffect> {
       case "start":
         this.hasVotes = event.hasVotes;
         this.followQuorum();
+        this.followNodes();
         this.findForeignGroups(() => this.join());
         break;
       case "answer":
@@ -210,10 +214,13 @@ export class RingClient implements Core<RingClientEvent, RingClientEffect> {
   private onNews(service: ConnectedService, message: Uint8Array): void {
     if (service === "cpg") this.onGroup(message);
     else if (service === "quorum") this.onQuorum(message);
+    else if (service === "cmap") this.onKey(message);
     else if (decodeVotequorumEvent(message)?.event === "expected") this.emitQuorum();
   }
 
   private onClosed(service: ConnectedService): void {
+    // Without news of boots, a node is only fenced more often.
+    if (service === "cmap") return;
     if (service === "votequorum") {
       this.hasVotes = false;
       for (const waiting of this.pendingQuorum) waiting.missing = 0;
@@ -233,6 +240,21 @@ export class RingClient implements Core<RingClientEvent, RingClientEffect> {
       this.isAsking = false;
       this.emit({ kind: "ring-answer", timers: this.timers });
     });
+  }
+
+  private followNodes(): void {
+    const bits = CmapTrack.add | CmapTrack.modify | CmapTrack.prefix;
+    for (const key of ["runtime.members.", BOOT_KEYS]) {
+      this.ask("cmap", encodeCmapRequest({ op: "track", key, bits, cookie: 0n }), () => {});
+    }
+  }
+
+  private onKey(message: Uint8Array): void {
+    const { key = "", newValue } = decodeCmapEvent(message) ?? {};
+    const nodeId = Number(key.split(".")[2]);
+    const boot = key.startsWith(BOOT_KEYS) ? parseBoot(String(newValue?.value)) : undefined;
+    if (boot !== undefined) this.emit({ kind: "ring-node", nodeId, boot });
+    else if (key.endsWith(".join_count")) this.emit({ kind: "ring-node", nodeId });
   }
 
   // --- quorum and votes ---

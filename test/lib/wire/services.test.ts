@@ -43,6 +43,13 @@ describe("captured messages decode and re-encode byte for byte", () => {
     expect(encodeCmapSync(message!)).toEqual(data);
   });
 
+  test.each(of(/^cmap-/))("%s can carry a boot, after the items that it counts", (_name, data) => {
+    const message = { ...decodeCmapSync(data)!, boot: "2500 f00d 17" };
+    const longer = encodeCmapSync(message);
+    expect(decodeCmapSync(longer)).toEqual(message);
+    expect(longer.subarray(16, data.length)).toEqual(data.subarray(16));
+  });
+
   test.each(of(/^cfg-/))("%s", (_name, data) => {
     const message = decodeCfg(data);
     expect(message).toBeDefined();

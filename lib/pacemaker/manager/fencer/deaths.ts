@@ -1,16 +1,25 @@
 /**
  * Determines which nodes are proven to be off (FENCING.md "Proof of death"). The success of a fence device only proves the end of
- * the boot that it was used against, and not even that while the node is still on the ring. Fabric fencing leaves a node running,
- * so there it is enough that its manager is gone.
+ * the boot that it was used against, and not even that while the node is still on the ring in that boot. Fabric fencing leaves a node
+ * running, so there it is enough that its manager is gone.
  */
+import type { Millis } from "../../../base/core.ts";
+import type { RingNodeEvent } from "../api.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
-import { BY_HAND, type FencingOperation } from "./operations.ts";
+import { BY_HAND, type FencingOperation, OperationState } from "./operations.ts";
 
 interface Death {
   readonly bootId: string;
   /** The node may stay on the ring, as long as its manager is no member. */
   readonly mayStay: boolean;
+  readonly operation: FencingOperation;
+}
+
+/** The boot that a node's corosync has stated. Without an id, `since` is when it joined the ring. */
+interface RingBoot {
+  readonly id?: string;
+  readonly since: Millis;
 }
 
 export class Deaths {
@@ -18,6 +27,7 @@ export class Deaths {
   private readonly membership: Membership;
   private readonly isConnected: (node: string) => boolean;
   private readonly reported = new Map<string, Death>();
+  private readonly boots = new Map<number, RingBoot>();
 
   /** @param isConnected returns whether this is a remote node that a member is connected to */
   constructor(context: Context, membership: Membership, isConnected: (node: string) => boolean) {
@@ -26,24 +36,66 @@ export class Deaths {
     this.isConnected = isConnected;
   }
 
-  /** Takes a successful fencing, or an administrator's confirmation that a node is off. */
-  report({ target, delegate, targetBootIds, isFabric }: FencingOperation): void {
+  onRingNode({ nodeId, boot }: RingNodeEvent): void {
+    const { now } = this.context;
+    this.boots.set(nodeId, boot ? { id: boot.id, since: now - boot.uptimeMs } : { since: now });
+  }
+
+  /** Returns whether a node is on the ring, in a boot that passes a test and had no known manager. */
+  private isBack(target: string, passes: (boot: RingBoot) => boolean): boolean {
+    const { membership } = this;
+    const ids = membership.ringIdsOf(target);
+    const isNew = (id: number): boolean => {
+      const boot = this.boots.get(id);
+      return boot !== undefined && boot.id !== membership.bootIdOf(target) && passes(boot);
+    };
+    return ids.length > 0 && ids.every(isNew) && !membership.isMember(target);
+  }
+
+  /** Returns whether the target's corosync says that its host has booted since the agent began. */
+  hasBootedSince({ target, began }: FencingOperation): boolean {
+    return this.isBack(target, ({ id, since }) => !!id && !!began && since > began.at);
+  }
+
+  /** Returns whether a node's corosync says that the boot of its last known manager is over. */
+  isInOtherBoot(target: string): boolean {
+    return this.membership.bootIdOf(target) !== "" && this.isBack(target, ({ id }) => !!id);
+  }
+
+  /** Returns whether the target of a successful operation is on the ring after having been off. */
+  private wasOff(operation: FencingOperation): boolean {
+    const { target, began, isSelfFencing } = operation;
+    if (this.hasBootedSince(operation) || (isSelfFencing && this.isInOtherBoot(target)))
+      return true;
+    // If corosync states no boot, leaving the ring is all the proof there is. A node that had left
+    // before the agent began may only have been cut off.
+    return this.isBack(target, ({ id, since }) => !id && !!began?.wasOnRing && since > began.at);
+  }
+
+  /** Takes a fencing that has ended, or an administrator's confirmation that a node is off. */
+  report(operation: FencingOperation): void {
+    const { target, state, delegate, targetBootIds, isFabric } = operation;
+    const isDone = state === OperationState.done;
+    // A device can reset a node and still fail.
+    if (!isDone && !this.hasBootedSince(operation)) return;
     const isByHand = delegate === BY_HAND;
     // If agents of one operation were used against different boots, none of these has provably ended.
     const present = this.membership.bootIdOf(target);
     const isReborn = this.membership.isMember(target) && !targetBootIds.has(present);
     // The node is already back after a reboot, so there is nothing to announce.
     if (isReborn && !isByHand) return;
-    const bootId = isByHand ? present : [...targetBootIds].join(" ");
-    this.reported.set(target, { bootId, mayStay: isByHand || isFabric });
+    const bootId = isByHand || !isDone ? present : [...targetBootIds].join(" ");
+    this.reported.set(target, { bootId, mayStay: isByHand || isFabric, operation });
   }
 
   /** Nodes that are proven to be off, although the CIB may still show resources there. */
   get proven(): readonly string[] {
     const { membership } = this;
-    return [...this.reported].flatMap(([target, { bootId, mayStay }]) => {
+    return [...this.reported].flatMap(([target, { bootId, mayStay, operation }]) => {
       // What we see on the ring is more reliable than what a power switch reports.
-      const isOnRing = mayStay ? membership.isMember(target) : membership.isInRing(target);
+      const isOnRing = mayStay
+        ? membership.isMember(target)
+        : membership.isInRing(target) && !this.wasOff(operation);
       return isOnRing || this.isConnected(target) || bootId !== membership.bootIdOf(target)
         ? []
         : [target];

@@ -122,13 +122,13 @@ export class Fencer {
     });
     const { devices, calls, operations, delays, reach } = this;
     const quorate = () => port.quorate();
-    this.selfFencing = new SelfFencing(context, membership, this.absence, port);
+    this.deaths = new Deaths(context, membership, (node) => this.isConnected(node));
+    this.selfFencing = new SelfFencing(context, membership, this, port);
     const { selfFencing } = this;
     this.runs = new Runs(context, membership, {
       ...{ devices, calls, operations, delays, reach, selfFencing, quorate },
     });
     this.owner = new Owner(context, membership, (target) => this.levelsOf(target));
-    this.deaths = new Deaths(context, membership, (node) => this.isConnected(node));
   }
 
   /** Returns whether this is a remote node that a member is connected to. */
@@ -391,6 +391,8 @@ export class Fencer {
     operation.answer = undefined;
     operation.state = OperationState.running;
     operation.targetBootIds.add(this.membership.bootIdOf(operation.target));
+    const wasOnRing = this.membership.isInRing(operation.target);
+    operation.began ??= { at: this.context.now, wasOnRing };
     const { nodeId, nodeName } = this.context.config;
     if (operation.isSelfFencing && operation.target === nodeName && operation.action !== "on") {
       this.port.resetSelf(operation.action);
@@ -430,7 +432,7 @@ export class Fencer {
     this.operations.end(operation, end);
     logEnd(this.context, operation);
     this.ownFencing.hear(operation);
-    if (end.isDone && action !== "on") this.deaths.report(operation);
+    if (action !== "on") this.deaths.report(operation);
     this.port.ended(operation);
     this.port.historyChanged();
   }

@@ -2,6 +2,7 @@
  * Fencing operations in progress and past ones. The list is the same on every member, because it depends only on delivered
  * messages. It also records which boot of a node each operation was directed against (FENCING.md "Proof of death").
  */
+import type { Millis } from "../../../base/core.ts";
 import { exitCode } from "../../../base/result-code.ts";
 import { attr, element, type XmlElement } from "../../../base/xml/node.ts";
 import { OpStatus } from "../../status/history.ts";
@@ -44,6 +45,8 @@ export interface FencingOperation {
   answer: StepEnd | undefined;
   /** Boot ids of the target at the times when agents ran, since the last failure. */
   readonly targetBootIds: Set<string>;
+  /** When this member saw the first agent begin, and whether the target was on the ring. */
+  began?: { readonly at: Millis; readonly wasOnRing: boolean };
   /** Ids of other requests for the same operation, which get the same result. */
   readonly alike: Set<string>;
   /** No device is used: the target must fence itself. */

@@ -17,6 +17,7 @@ import type { Membership } from "../membership.ts";
 import { has } from "../protocol/gates.ts";
 import { connectionNames } from "../remote/scheduling.ts";
 import type { Absence } from "./absence.ts";
+import type { Deaths } from "./deaths.ts";
 import { knownLease, knownWatchdog } from "./known-watchdogs.ts";
 import type { FencingOperation } from "./operations.ts";
 import { type Offer, WATCHDOG } from "./strategy.ts";
@@ -48,6 +49,11 @@ export interface SelfFencingPort {
   votes(): VotesKnown;
 }
 
+interface Evidence {
+  readonly absence: Absence;
+  readonly deaths: Deaths;
+}
+
 /** Called with the reason why a node is not off, or undefined if it is. */
 type Then = (failure: string | undefined) => void;
 
@@ -63,17 +69,17 @@ interface Wait {
 export class SelfFencing {
   private readonly context: Context;
   private readonly membership: Membership;
-  private readonly absence: Absence;
+  private readonly evidence: Evidence;
   private readonly port: SelfFencingPort;
   private readonly waits = new Map<string, Wait>();
   private readonly checks: KeyedTimers;
   /** Until when a member that was lost may not have noticed, and may still grant leases. */
   private settledAt: Millis = 0;
 
-  constructor(context: Context, membership: Membership, absence: Absence, port: SelfFencingPort) {
+  constructor(context: Context, membership: Membership, evidence: Evidence, port: SelfFencingPort) {
     this.context = context;
     this.membership = membership;
-    this.absence = absence;
+    this.evidence = evidence;
     this.port = port;
     this.checks = context.timers("fence-watchdog", (id) => this.check(id));
   }
@@ -216,9 +222,13 @@ export class SelfFencing {
     if (refusal !== undefined) return refusal;
     if (!targetBootIds.has(membership.bootIdOf(target))) return "off";
     if (!wasHere && this.membership.isMember(target)) return `${target} is back`;
-    const passedMs = this.isRemote(target)
-      ? context.now - Math.max(since, this.settledAt)
-      : this.absence.of(membership.nodeIdOf(target));
+    const { absence, deaths } = this.evidence;
+    if (deaths.hasBootedSince(operation)) return "off";
+    // A manager that ran unseen in that other boot has left its watchdog running.
+    const passedMs =
+      this.isRemote(target) || deaths.isInOtherBoot(target)
+        ? context.now - Math.max(since, this.settledAt)
+        : absence.of(membership.nodeIdOf(target));
     const leftMs = (neededMs ?? 0) - passedMs;
     if (leftMs <= 0 && this.port.quorate() === true) return "off";
     if (until <= context.now)

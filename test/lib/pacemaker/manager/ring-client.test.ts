@@ -9,6 +9,7 @@ import {
   type RingClientEvent,
 } from "../../../../lib/pacemaker/manager/ring-client.ts";
 import { CsError } from "../../../../lib/wire/ipc/cs-error.ts";
+import { encodeCmapHandle } from "../../../../lib/wire/ipc/services-cmap.ts";
 import {
   type CpgEvent,
   decodeCpgRequest,
@@ -58,6 +59,7 @@ class FakeCorosync {
   }
 
   private answer(service: ConnectedService, message: Uint8Array): Uint8Array {
+    if (service === "cmap") return encodeCmapHandle("track", CsError.ok, 1n);
     if (service === "quorum") {
       const { op } = decodeQuorumRequest(message)!;
       this.asked.push(op);

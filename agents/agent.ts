@@ -90,8 +90,8 @@ export interface AgentCall {
   readonly timeoutMs: number | undefined;
   /** Writes a line to the log. */
   log(text: string): void;
-  /** Names a process that a monitor has found: when it ends, the manager runs the next monitor at once. */
-  watch(pid: number): void;
+  /** Names a process that a monitor has found: when it crashes, the manager runs the next monitor at once. */
+  watch(pid: number, pidFile?: string): void;
   /** Reports why the action fails (ocf-exit-reason) and returns `exit`, for use as `return call.fail(…)`. */
   fail(exit: number, reason: string): number;
   /** Runs a program and waits for it. Only for programs that leave nothing running behind. */

@@ -51,8 +51,8 @@ export function agentCall(
     isProbe: action === "monitor" && !isRecurring,
     timeoutMs: milliseconds(env["OCF_RESKEY_CRM_meta_timeout"]),
     log: (text) => console.error(`${definition.name}(${instance}): ${text}`),
-    watch: (pid) => {
-      if (isRecurring) console.log(processLine(pid));
+    watch: (pid, pidFile) => {
+      if (isRecurring) console.log(processLine(pid, pidFile));
     },
     fail: (exit, reason) => {
       console.error(`${prefix}${reason}`);

@@ -43,6 +43,8 @@ primitive page ocf:pacemaker:ClusterMon params pidfile=/run/page.pid ${HOURLY}
 primitive four IPaddr2 params ip=192.0.2.10 nic=near cidr_netmask=24 iflabel=web ${HOURLY}
 primitive six IPaddr2 params ip=2001:DB8:0::10 nic=near cidr_netmask=64 ${HOURLY}
 primitive speed ocf:pacemaker:ifspeed params iface=near dampen=0 ${HOURLY}`;
+const ADD_INTERFACE =
+  "ip link add near type veth peer name far; ip link set near up; ip link set far up";
 const BREAK = {
   db: "systemctl kill -s KILL db",
   program: "kill -KILL $(cat /run/program.pid)",
@@ -91,7 +93,7 @@ describe.skipIf(skip !== undefined)("a monitor runs early", () => {
     for (const [path, text] of Object.entries(FILES)) {
       await lab.sh(HOST, `mkdir -p ${dirname(path)}; cat > ${path}`, `${text}\n`);
     }
-    await sh("ip link add near type veth peer name far; ip link set near up; ip link set far up");
+    await sh(ADD_INTERFACE);
     await sh(`${BINARY} install --systemd; systemctl enable db; systemctl start pacemaker`);
     await succeeds("crm_mon -1 | grep Online");
     expect((await lab.sh(HOST, "crm -F configure load update -", CONFIGURATION)).exit).toBe(0);
@@ -118,14 +120,37 @@ describe.skipIf(skip !== undefined)("a monitor runs early", () => {
     for (let count = 0; count < 2; count++) await recovers("limited", "systemctl kill limited");
   });
 
-  test("when somebody stops a unit", () => recovers("db", "systemctl stop db"));
-
-  test("not when somebody stops a unit that would then move", async () => {
-    await sh("crm resource meta db set migration-threshold 100; crm_resource --wait");
+  test("not while a package replaces a unit's program", async () => {
     await passesUnnoticed(["db"], "systemctl stop db; sleep 2; systemctl start db");
     await sh(`grep 'Leaving db to its regular monitor: db.service is inactive' ${LOG}`);
     await recovers("db");
-    await sh("crm resource meta db delete migration-threshold; crm_resource --wait");
+  });
+
+  test("not while a script restarts a daemon, but when its successor is killed", async () => {
+    const start = "setsid sleep infinity <&- >&- 2>&- & echo $! > /run/program.pid";
+    await passesUnnoticed(
+      ["program"],
+      `kill $(cat /run/program.pid); rm /run/program.pid; sleep 2; ${start}`,
+    );
+    await recovers("program");
+  });
+
+  test("not before an interface that was removed is back", async () => {
+    const before = await failures("four");
+    await passesUnnoticed(["four", "six", "speed"], "ip link del near");
+    await sh(ADD_INTERFACE);
+    await succeeds("ip address | grep 192.0.2.10 && ip address | grep 2001:db8::10");
+    await settle();
+    expect(await failures("four")).toBe(before + 1);
+  });
+
+  test("when somebody starts a unit that the cluster has taken away", async () => {
+    await sh(`crm resource ban db ${HOST}; crm_resource --wait; crm resource refresh db; sleep 1`);
+    await settle();
+    await sh("systemctl start db");
+    await succeeds(`grep 'Monitoring db early: db.service is active' ${LOG}`);
+    await succeeds("! systemctl is-active db");
+    await sh("crm resource clear db; crm_resource --wait");
   });
 
   test("not when a unit is restarted or reloaded", () =>
@@ -149,7 +174,6 @@ describe.skipIf(skip !== undefined)("a monitor runs early", () => {
     const before = await failures("four");
     await sh("ip link set far down");
     await succeeds("attrd_updater -Q -n ifspeed | grep 'value=.0.$'");
-    await succeeds(`grep 'Monitoring four early: near has lost its carrier' ${LOG}`);
     await sh("ip link set far up");
     await succeeds("attrd_updater -Q -n ifspeed | grep 'value=.[1-9]'");
     expect(await failures("four")).toBe(before);

@@ -71,7 +71,7 @@ async function monitor(call: AgentCall): Promise<number> {
   if (pid === undefined) {
     return sessionProcesses(call).length > 0 ? call.fail(Exit.error, LEFT_OVER) : Exit.notRunning;
   }
-  call.watch(pid);
+  call.watch(pid, pidPath(call));
   const hook = call.parameter("monitor_hook");
   if (hook === "" || call.isProbe) return Exit.ok;
   const done = await call.run(["sh", "-c", hook]);

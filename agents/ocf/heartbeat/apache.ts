@@ -105,7 +105,7 @@ async function monitor(call: AgentCall): Promise<number> {
       );
     return typeof server === "number" && !call.isProbe ? server : Exit.notRunning;
   }
-  call.watch(pid);
+  call.watch(pid, pidFile);
   if (typeof server === "number" || call.isProbe) return Exit.ok;
   const wrong = await pageProblem(call, server);
   return wrong === undefined ? Exit.ok : call.fail(Exit.error, wrong);

@@ -1,36 +1,56 @@
 /**
- * Decides which states of a running unit are worth a monitor (../manager/BEHAVIOUR.md "Early monitors"): only being down without a job.
- * During a restart or a reload, a monitor could only wait, and perhaps time out.
+ * Decides which states of a unit are news, and who is behind them (../manager/BEHAVIOUR.md "Early
+ * monitors"). During a restart or a reload, a monitor could only wait, and perhaps time out.
  */
 import type { Millis } from "../../base/core.ts";
 import type { UnitState } from "./state.ts";
 
-/** A unit that somebody has stopped gets this long for the `systemctl start` that may follow. */
-export const AFTER_JOB_MS = 500;
+/** How the main process has ended. Only signals tell, as systemd forgets an inactive unit. */
+export const EXIT_PROPERTY = "ExecMainCode";
+/** CLD_KILLED and CLD_DUMPED. */
+const BY_SIGNAL: readonly unknown[] = [2, 3];
+/** A service that gives up this soon after a job has not started, whatever the job has said. */
+export const AFTER_JOB_MS = 2000;
 
-export type UnitDecision =
-  | { readonly kind: "nothing" }
-  | { readonly kind: "look-again"; readonly delayMs: Millis }
-  /** `isOnRequest`: a job has left it down, so somebody may start it again. */
-  | { readonly kind: "down"; readonly what: string; readonly isOnRequest: boolean };
+export interface UnitChange {
+  readonly what: string;
+  readonly cause: "accident" | "request";
+}
 
 export class UnitWatch {
-  /** Undefined if the unit has been up since its last job. */
-  private jobEndedAt: Millis | undefined;
+  private jobEndedAt = Number.NEGATIVE_INFINITY;
+  /** When the last look began that found the unit up. */
+  private upAt = Number.NEGATIVE_INFINITY;
+  private isKilled = false;
   private isReported = false;
+
+  constructor(private readonly expected: "up" | "down") {}
 
   jobEnded(now: Millis): void {
     this.jobEndedAt = now;
   }
 
-  /** Each time that the unit goes down is reported once. */
-  see(now: Millis, { id, active, phase, hasJob }: UnitState): UnitDecision {
-    if (phase !== "down") this.isReported = false;
-    if (phase === "up") this.jobEndedAt = undefined;
-    if (phase !== "down" || hasJob || this.isReported) return { kind: "nothing" };
-    const delayMs = this.jobEndedAt === undefined ? 0 : this.jobEndedAt + AFTER_JOB_MS - now;
-    if (delayMs > 0) return { kind: "look-again", delayMs };
-    this.isReported = true;
-    return { kind: "down", what: `${id} is ${active}`, isOnRequest: this.jobEndedAt !== undefined };
+  changed(properties: ReadonlyMap<string, unknown>): void {
+    const code = properties.get(EXIT_PROPERTY);
+    if (code !== undefined) this.isKilled = BY_SIGNAL.includes(code);
+  }
+
+  /** Each time that the unit leaves the expected state is reported once. */
+  see(askedAt: Millis, state: UnitState): UnitChange | undefined {
+    const { id, active, phase, hasJob } = state;
+    if (phase === "up") this.upAt = askedAt;
+    if (phase === this.expected || phase === "changing") this.isReported = false;
+    else if (!hasJob && !this.isReported) {
+      this.isReported = true;
+      const isAccident = phase === "down" && this.hasCrashed(askedAt, state);
+      return { what: `${id} is ${active}`, cause: isAccident ? "accident" : "request" };
+    }
+    return undefined;
+  }
+
+  /** What exits with 0 was told to, as by `nginx -s stop`; a mount that is gone was unmounted. */
+  private hasCrashed(now: Millis, { active }: UnitState): boolean {
+    if (this.jobEndedAt > this.upAt) return false;
+    return this.isKilled || (active === "failed" && now - this.jobEndedAt > AFTER_JOB_MS);
   }
 }

@@ -83,17 +83,20 @@ export function interfaceAddresses(): readonly InterfaceAddress[] {
   });
 }
 
-/** Returns the interfaces that have a carrier, and by address those that have it, even if they are down. */
+/** Returns the interfaces that are up, those with a carrier, and by address those that have it, even if they are down. */
 export function networkState(): {
+  readonly up: ReadonlySet<string>;
   readonly carriers: ReadonlySet<string>;
   readonly holders: ReadonlyMap<string, readonly string[]>;
 } {
+  const up = new Set<string>();
   const carriers = new Set<string>();
   const holders = new Map<string, readonly string[]>();
   for (const { name, flags, address } of entries()) {
     const [nic = name] = name.split(":");
+    if ((flags & IFF_UP) !== 0) up.add(nic);
     if ((flags & IFF_RUNNING) !== 0) carriers.add(nic);
     if (address !== undefined) holders.set(address, [...(holders.get(address) ?? []), nic]);
   }
-  return { carriers, holders };
+  return { up, carriers, holders };
 }

@@ -11,12 +11,17 @@ const libc = lazy(() =>
     socket: { args: ["i32", "i32", "i32"], returns: "i32" },
     bind: { args: ["i32", "ptr", "u32"], returns: "i32" },
     recv: { args: ["i32", "ptr", "u64", "i32"], returns: "i64" },
+    ioctl: { args: ["i32", "u64", "ptr"], returns: "i32" },
     close: { args: ["i32"], returns: "i32" },
   }),
 );
 
 /** The same on all architectures. glibc has a function for it only from 2.36 on. */
 const SYS_PIDFD_OPEN = 434;
+/** PIDFD_GET_INFO, for the first struct pidfd_info: 64 bytes, from a mask to the exit status. */
+const GET_PROCESS_INFO = 0xc040ff0b;
+const INFO_WORDS = 16;
+const INFO_EXIT = 0x8;
 const CLOEXEC = 0o2000000;
 const NONBLOCK = 0o4000;
 const EPOLL_CTL_ADD = 1;
@@ -42,6 +47,14 @@ function keptIf(call: string, result: number, fd: number): number {
 /** Readable once the process has ended. Needs Linux 5.3. @throws SystemError, with ESRCH if there is no such process */
 export function openProcess(pid: number): number {
   return checked("pidfd_open", Number(libc().syscall(SYS_PIDFD_OPEN, pid, 0)));
+}
+
+/** Returns the wait status of a process that its parent has collected. Needs Linux 6.15. */
+export function collectedStatus(processFd: number): number | undefined {
+  const info = new Uint32Array(INFO_WORDS);
+  info[0] = INFO_EXIT;
+  const isKnown = libc().ioctl(processFd, GET_PROCESS_INFO, info) === 0 && info[0] & INFO_EXIT;
+  return isKnown ? info.at(-1) : undefined;
 }
 
 /** Readable while `fd` is, but is no socket, and reading it takes nothing away. @throws SystemError */

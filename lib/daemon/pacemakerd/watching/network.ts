@@ -69,7 +69,10 @@ export class NetworkWatcher {
     }
     const { nextLook } = this.changes;
     if (nextLook !== undefined) this.lookIn(nextLook - now);
-    for (const [subject, what] of found) this.listeners.get(subject)?.noticed(what);
+    for (const [subject, what] of found) {
+      // An address never vanishes by itself, and is reported only once its interface is in order.
+      this.listeners.get(subject)?.noticed(what, "address" in subject ? "leftover" : "accident");
+    }
   }
 
   private fail(error: unknown): void {

@@ -1,14 +1,15 @@
 /**
- * Reports systemd units that go down. Signals only say when to look at a unit, and after a lost connection all are looked at, so
+ * Reports systemd units that go down, or come up. Signals only say when to look at a unit, and after a lost connection all are looked at, so
  * none can be missed. The connection is open only while a unit is watched.
  */
 import { unitObject } from "../../../pacemaker/systemd/names.ts";
 import { UNIT_PROPERTIES, type UnitState, unitState } from "../../../pacemaker/systemd/state.ts";
-import { UnitWatch } from "../../../pacemaker/systemd/watch.ts";
+import { EXIT_PROPERTY, UnitWatch } from "../../../pacemaker/systemd/watch.ts";
 import { monotonicMs } from "../../../runtime/clock.ts";
 import { SystemdLink } from "../../../runtime/systemd-link.ts";
 import type { Listener, Unwatch } from "./listener.ts";
 
+const PROPERTIES = new Set([...UNIT_PROPERTIES, EXIT_PROPERTY]);
 const FIRST_RETRY_MS = 100;
 /** systemd is back much sooner from a `daemon-reexec`, so this is also when a warning is due. */
 const LONGEST_RETRY_MS = 10_000;
@@ -31,17 +32,17 @@ export class UnitWatcher {
   private readonly units = new Set<WatchedUnit>();
   /** By D-Bus object. */
   private readonly objects = new Map<string, WatchedUnit[]>();
-  private readonly systemd = new SystemdLink(UNIT_PROPERTIES, (id) => this.jobEnded(id), {
+  private readonly systemd = new SystemdLink(PROPERTIES, (id) => this.jobEnded(id), {
     objects: this.objects,
-    changed: (object, properties) => this.changed(object, properties.get("ActiveState")),
+    changed: (object, properties) => this.changed(object, properties),
     lost: () => {
       for (const unit of this.units) this.lookIn(unit, unit.retryMs);
     },
   });
 
-  watch(name: string, listener: Listener): Unwatch {
+  watch(name: string, expected: "up" | "down", listener: Listener): Unwatch {
     const unit: WatchedUnit = {
-      ...{ name, listener, watch: new UnitWatch(), state: undefined },
+      ...{ name, listener, watch: new UnitWatch(expected), state: undefined },
       ...{ looking: "no", retryMs: FIRST_RETRY_MS, timer: undefined },
     };
     this.units.add(unit);
@@ -61,9 +62,11 @@ export class UnitWatcher {
       this.objects.set(unitObject(id), units);
   }
 
-  private changed(object: string, active: unknown): void {
-    if (active === undefined) return;
+  private changed(object: string, properties: ReadonlyMap<string, unknown>): void {
+    const active = properties.get("ActiveState");
     for (const unit of this.objects.get(object) ?? []) {
+      unit.watch.changed(properties);
+      if (active === undefined) continue;
       if (active !== unit.state?.active || unit.looking !== "no") this.lookIn(unit, 0);
     }
   }
@@ -86,6 +89,7 @@ export class UnitWatcher {
       return;
     }
     unit.looking = "yes";
+    const askedAt = monotonicMs();
     const answer = await this.systemd.properties(unitObject(unit.name));
     const isStale = unit.looking !== "yes";
     unit.looking = "no";
@@ -101,9 +105,8 @@ export class UnitWatcher {
     unit.state = unitState(new Map(answer.values[0] as [string, unknown][]));
     const isAlias = idOf(unit) !== before;
     if (isAlias) this.index();
-    const decision = unit.watch.see(monotonicMs(), unit.state);
+    const change = unit.watch.see(askedAt, unit.state);
     if (isStale || isAlias) this.lookIn(unit, 0);
-    else if (decision.kind === "look-again") this.lookIn(unit, decision.delayMs);
-    if (decision.kind === "down") unit.listener.noticed(decision.what, decision.isOnRequest);
+    if (change !== undefined) unit.listener.noticed(change.what, change.cause);
   }
 }

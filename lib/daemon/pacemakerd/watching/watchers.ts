@@ -15,6 +15,7 @@ import { UnitWatcher } from "./units.ts";
 
 const NAMES: Readonly<Record<Subject["kind"], string>> = {
   unit: "systemd units",
+  "stopped-unit": "systemd units",
   process: "processes",
   address: "the network",
   carrier: "the network",
@@ -38,8 +39,7 @@ export class Watchers {
     this.byResource.delete(resource);
     const watches = subjects.map((subject) =>
       this.watch(subject, {
-        noticed: (what, isOnRequest = false) =>
-          this.post({ kind: "noticed", resource, what, isOnRequest }),
+        noticed: (what, cause) => this.post({ kind: "noticed", resource, what, cause }),
         failed: (error) => this.failed(NAMES[subject.kind], error),
       }),
     );
@@ -53,12 +53,14 @@ export class Watchers {
 
   private watch(subject: Subject, listener: Listener): Unwatch {
     switch (subject.kind) {
-      case "unit": {
+      case "unit":
+      case "stopped-unit": {
         const unit = agentUnit(subject);
-        return unit === undefined ? () => {} : this.units.watch(unit, listener);
+        const expected = subject.kind === "unit" ? "up" : "down";
+        return unit === undefined ? () => {} : this.units.watch(unit, expected, listener);
       }
       case "process":
-        return watchProcess(subject.pid, listener);
+        return watchProcess(subject, listener);
       case "address": {
         const address = canonicalIp(addressAfter(subject.ip, subject.offset));
         return this.network.watch({ address }, listener);

@@ -13,7 +13,7 @@ import { hasMigrationThreshold } from "./migration-thresholds.ts";
 import { thresholdOf } from "./miss-thresholds.ts";
 import type { ExecutorPort } from "./port.ts";
 import { resultLine } from "./result-log.ts";
-import { isUnmanaged, markedIfUnmanaged } from "./unmanaged.ts";
+import { isDisabled, isUnmanaged, markedIfUnmanaged } from "./unmanaged.ts";
 
 export interface ClusterParts {
   readonly context: Context;
@@ -33,6 +33,7 @@ export function executorPort(parts: ClusterParts, remote?: string): ExecutorPort
     isLocal: remote === undefined,
     isUnmanaged: (resource) =>
       isUnmanaged(resource, parts.doc, remote ?? context.config.nodeName, context.epoch()),
+    isDisabled: (resource) => isDisabled(resource, parts.doc, context.epoch()),
     movesAfterFailures: (resource) => hasMigrationThreshold(resource, parts.doc, context.epoch()),
     effect: (effect) => context.effect(effect),
     timers: (kind, expired) => context.timers(kind, expired),

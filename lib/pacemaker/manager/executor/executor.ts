@@ -17,6 +17,7 @@ import { shiftedTimes } from "../cib/times.ts";
 import type { KeyedTimers } from "../context.ts";
 import {
   type AgentOperation,
+  foundActive,
   historyUpdate,
   isMigration,
   isRecorded,
@@ -75,9 +76,13 @@ export class Executor {
       report: (operation, outcome, onFail) => this.report(operation, outcome, onFail),
       dropped: (resource) => this.early.dropped(resource),
     });
-    this.early = new EarlyMonitors(port, (resource, name) =>
-      this.recurring.repeatNow(resource, name),
-    );
+    this.early = new EarlyMonitors(port, {
+      repeatNow: (resource, name) => this.recurring.repeatNow(resource, name),
+      search: (resource, probe, timeoutMs) => {
+        resource.queue.push({ ...this.command(port.now(), probe, timeoutMs, ""), isSearch: true });
+        this.advance(port.now(), resource);
+      },
+    });
     this.startDelays = port.timers("start-delay", (id) => {
       const resource = this.resources.get(id);
       if (resource !== undefined) this.advance(port.now(), resource);
@@ -137,8 +142,25 @@ export class Executor {
     };
     if (this.port.mustStop() && overtake(resource, operation, giveWay, (c) => this.abort(c)))
       return;
-    const command: ExecutorCommand = {
-      operation: resource.prepared(operation),
+    const command = this.command(now, resource.prepared(operation), timeoutMs, onFail);
+    if (operation.intervalMs > 0) {
+      this.recurring.add(resource, command);
+    } else if (operation.operation !== "monitor" && operation.operation !== "notify") {
+      for (const name of [...resource.recurring.keys()]) this.endRecurring(resource, name);
+    }
+    resource.queue.push(command);
+    this.advance(now, resource);
+    this.metadata.want(now, operation);
+  }
+
+  private command(
+    now: Millis,
+    operation: AgentOperation,
+    timeoutMs: Millis,
+    onFail: string,
+  ): ExecutorCommand {
+    return {
+      operation,
       callId: this.nextCall++,
       timeoutMs,
       onFail,
@@ -149,14 +171,6 @@ export class Executor {
       cancelled: false,
       cancelKeys: [],
     };
-    if (operation.intervalMs > 0) {
-      this.recurring.add(resource, command);
-    } else if (operation.operation !== "monitor" && operation.operation !== "notify") {
-      for (const name of [...resource.recurring.keys()]) this.endRecurring(resource, name);
-    }
-    resource.queue.push(command);
-    this.advance(now, resource);
-    this.metadata.want(now, operation);
   }
 
   /**
@@ -216,6 +230,7 @@ export class Executor {
     for (const [id, resource] of [...this.resources]) {
       if (resourceId !== "" && id !== resourceId) continue;
       this.recurring.dropAll(resource);
+      this.early.end(id);
       pending.push(...resource.commands.map(({ operation }) => operation));
       if (resource.active === undefined && resource.queue.length === 0) {
         this.resources.delete(id);
@@ -318,6 +333,13 @@ export class Executor {
     }
     const outcome = this.outcomeOf(command, event);
     this.agentLog.ended(operation, outcome, event.stderr);
+    if (command.isSearch) {
+      if (!foundActive({ ...operation, rc: outcome.rc })) {
+        this.next(now, resource);
+        return;
+      }
+      this.forgetPast(resource.id);
+    }
     if (operation.intervalMs > 0) this.early.ended(resource, command, outcome, event.stdout);
     // A resource that cannot even demote in time will not stop either.
     const isStuck =
@@ -343,6 +365,7 @@ export class Executor {
   ): void {
     const { operation } = command;
     resource.ended(operation, outcome);
+    if (operation.intervalMs === 0) this.early.changed(resource, command);
     if (operation.intervalMs > 0) this.recurring.done(resource, command, outcome);
     else if (isRecorded(operation.operation)) this.report(operation, outcome, command.onFail);
     else this.port.ack(operation.key, outcome.rc, outcome.status);

@@ -9,6 +9,8 @@ export interface ExecutorPort {
   /** The resources run on this host, which can watch them. */
   readonly isLocal: boolean;
   isUnmanaged(resource: string): boolean;
+  /** Whether it is deleted, or has `target-role=Stopped`. */
+  isDisabled(resource: string): boolean;
   /** Whether it has a `migration-threshold`. */
   movesAfterFailures(resource: string): boolean;
   newJob(): number;

@@ -17,6 +17,8 @@ export interface ExecutorCommand {
   readonly callId: number;
   readonly timeoutMs: Millis;
   readonly onFail: string;
+  /** A probe that no plan has asked for. Only a find is reported. */
+  readonly isSearch?: boolean;
   readonly queuedAt: Millis;
   /** A start delay holds back this command, and all behind it, until then. */
   readonly notBefore: Millis;
@@ -87,7 +89,7 @@ export class LocalResource {
   /** The operations that do not recur and whose result will be reported, in their order. */
   get commands(): readonly ExecutorCommand[] {
     const all = this.active === undefined ? this.queue : [this.active, ...this.queue];
-    return all.filter(({ operation, cancelled }) => operation.intervalMs === 0 && !cancelled);
+    return all.filter((one) => one.operation.intervalMs === 0 && !one.cancelled && !one.isSearch);
   }
 
   /** Transition keys of operations without a result; recurring ones are included until their first result. */

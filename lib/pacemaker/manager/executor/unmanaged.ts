@@ -5,9 +5,11 @@
 import type { XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../../cib/document.ts";
 import { upgradedIfPossible } from "../../cib/upgrade.ts";
+import { targetRoleOf } from "../../status/resources.ts";
+import { Role } from "../../status/roles.ts";
 import type { ClusterStatus } from "../../status/state.ts";
 import { readStatus } from "../../status/status.ts";
-import { leavesOf } from "../../status/tree.ts";
+import { leavesOf, withoutInstance } from "../../status/tree.ts";
 import type { AgentOperation } from "../controller/history.ts";
 
 /** As an attribute of the operation, it also reaches remote nodes. */
@@ -15,6 +17,7 @@ const MARK = "CRM_meta_is_managed";
 
 interface LeftAlone {
   readonly resources: ReadonlySet<string>;
+  readonly enabled: ReadonlySet<string>;
   readonly nodes: ReadonlySet<string>;
 }
 
@@ -32,7 +35,9 @@ function leftAlone(doc: CibDoc, now: number): LeftAlone {
   if (known !== undefined) return known;
   const { resources, nodes } = configuredStatus(doc, now);
   const unmanaged = resources.flatMap(leavesOf).filter(({ managed }) => !managed);
+  const enabled = resources.flatMap(leavesOf).filter((one) => targetRoleOf(one) !== Role.stopped);
   const found = {
+    enabled: new Set(enabled.map(({ config }) => config.id)),
     resources: new Set(unmanaged.map(({ config }) => config.id)),
     nodes: new Set(nodes.filter(({ maintenance }) => maintenance).map(({ name }) => name)),
   };
@@ -44,6 +49,10 @@ function leftAlone(doc: CibDoc, now: number): LeftAlone {
 export function isUnmanaged(resource: string, doc: CibDoc, node: string, now: number): boolean {
   const { resources, nodes } = leftAlone(doc, now);
   return nodes.has(node) || resources.has(resource.replace(/:\d+$/, ""));
+}
+
+export function isDisabled(resource: string, doc: CibDoc, now: number): boolean {
+  return !leftAlone(doc, now).enabled.has(withoutInstance(resource));
 }
 
 /** Returns the operation, marked if it may monitor a unit that is unmanaged on this node. `now`: epoch seconds. */

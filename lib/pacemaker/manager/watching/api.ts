@@ -1,11 +1,14 @@
 /** What the manager has its host watch between two monitors, and what it hears back (BEHAVIOUR.md "Early monitors"). */
+import type { WatchedProcess } from "../../../base/watched-process.ts";
 
 /** Something whose change is a reason to monitor a resource. */
 export type Subject =
   /** The systemd unit behind this agent, if there is one. */
   | { readonly kind: "unit"; readonly standard: string; readonly agent: string }
-  | { readonly kind: "process"; readonly pid: number }
-  /** The address that is `offset` after `ip`, and the carrier of its interface. */
+  /** The same unit, which should be down: it is reported when it is up. */
+  | { readonly kind: "stopped-unit"; readonly standard: string; readonly agent: string }
+  | ({ readonly kind: "process" } & WatchedProcess)
+  /** The address that is `offset` after `ip`. */
   | { readonly kind: "address"; readonly ip: string; readonly offset: number }
   /** Without a name: every interface that has an address. */
   | { readonly kind: "carrier"; readonly nic: string | undefined };
@@ -17,12 +20,17 @@ export interface WatchEffect {
   readonly subjects: readonly Subject[];
 }
 
+/**
+ * Who is behind a change. Nobody has meant an `accident`, so nobody will undo it. A `request` may
+ * be the first half of somebody's work, such as an upgrade. A `leftover` remains after such work.
+ */
+export type Cause = "accident" | "request" | "leftover";
+
 /** A subject has changed. This proves nothing about the resource. */
 export interface NoticedEvent {
   readonly kind: "noticed";
   readonly resource: string;
   /** For the log, such as "process 412 has ended". */
   readonly what: string;
-  /** Somebody has stopped it, and may start it again. */
-  readonly isOnRequest: boolean;
+  readonly cause: Cause;
 }

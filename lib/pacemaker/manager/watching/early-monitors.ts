@@ -1,11 +1,13 @@
 /**
  * Runs the monitor of a resource before its time, when the host has noticed a change (BEHAVIOUR.md "Early monitors"). An event never
  * counts as a failure: the monitor decides, and if an event is lost, its interval still does.
+ * This is the one place that decides which changes are worth it: only those for which the regular
+ * monitor would later come to the same result.
  */
 import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
 import type { KeyedTimers } from "../context.ts";
-import { isFailure, type Outcome } from "../controller/history.ts";
+import { type AgentOperation, isFailure, type Outcome } from "../controller/history.ts";
 import type { ExecutorPort } from "../executor/port.ts";
 import {
   type ExecutorCommand,
@@ -13,15 +15,19 @@ import {
   type Recurring,
   recurringName,
 } from "../executor/resource.ts";
-import type { NoticedEvent } from "./api.ts";
-import { subjectsOf } from "./subjects.ts";
+import type { NoticedEvent, Subject } from "./api.ts";
+import { subjectsAtRest, subjectsOf } from "./subjects.ts";
 
 /** A resource gets at most this many early monitors within the window. */
 const MOST_RUNS = 3;
 const WINDOW_MS = 10_000;
+/** How often to ask whether the cluster is in charge of a resource again. */
+const LEFT_ALONE_MS = 1000;
 
 interface Watched {
   readonly resource: LocalResource;
+  /** If the resource is stopped here: the stop, or the probe, that has shown it. */
+  stoppedBy: ExecutorCommand | undefined;
   /** As JSON, to tell whether they have changed. */
   subjects: string;
   /** The latest event after which no monitor has begun. */
@@ -42,16 +48,31 @@ function mostFrequentMonitor({ recurring }: LocalResource): Recurring | undefine
     .sort((a, b) => a.command.operation.intervalMs - b.command.operation.intervalMs)[0];
 }
 
+/** Returns a probe that belongs to no plan. */
+function probeAfter(stop: AgentOperation): AgentOperation {
+  const key = `0:-1:${Exit.notRunning}:${stop.key.split(":").at(-1)}`;
+  return { ...stop, operation: "monitor", key, targetRc: Exit.notRunning };
+}
+
+/** What early monitors need from their executor. */
+export interface EarlyPort {
+  repeatNow(resource: LocalResource, name: string): void;
+  /** Runs a probe whose result counts only if it finds the resource running. */
+  search(resource: LocalResource, probe: AgentOperation, timeoutMs: Millis): void;
+}
+
 export class EarlyMonitors {
   private readonly port: ExecutorPort;
-  private readonly repeatNow: (resource: LocalResource, name: string) => void;
+  private readonly executor: EarlyPort;
   private readonly watched = new Map<string, Watched>();
+  /** The resources that the cluster has ever stopped here. This outlasts a clean-up. */
+  private readonly formerly = new Set<string>();
   /** When a resource that has used up its early monitors gets the next. */
   private readonly pauses: KeyedTimers;
 
-  constructor(port: ExecutorPort, repeatNow: (resource: LocalResource, name: string) => void) {
+  constructor(port: ExecutorPort, executor: EarlyPort) {
     this.port = port;
-    this.repeatNow = repeatNow;
+    this.executor = executor;
     this.pauses = port.timers("early-monitor", (id) => this.consider(this.watched.get(id)));
   }
 
@@ -66,14 +87,31 @@ export class EarlyMonitors {
       before.pending = undefined;
     }
     if (hasFailed) return;
-    const subjects = subjectsOf(operation, stdout);
+    this.watch(resource, subjectsOf(operation, stdout), undefined);
+  }
+
+  /** Any other operation has ended. A package may start what the cluster has moved away. */
+  changed(resource: LocalResource, command: ExecutorCommand): void {
+    const { operation } = command.operation;
+    if (!this.port.isLocal || operation === "notify" || mostFrequentMonitor(resource)) return;
+    if (operation === "stop") this.formerly.add(resource.id);
+    if (resource.isRunning || !this.formerly.has(resource.id)) this.end(resource.id);
+    else this.watch(resource, subjectsAtRest(command.operation), command);
+  }
+
+  private watch(
+    resource: LocalResource,
+    subjects: readonly Subject[],
+    stoppedBy: ExecutorCommand | undefined,
+  ): void {
+    const before = this.watched.get(resource.id);
     if (before === undefined && subjects.length === 0) return;
-    const watched = before ?? { resource, subjects: "", pending: undefined, runs: [] };
+    const watched = before ?? { resource, stoppedBy, subjects: "", pending: undefined, runs: [] };
     this.watched.set(resource.id, watched);
-    if (watched.subjects !== JSON.stringify(subjects)) {
-      watched.subjects = JSON.stringify(subjects);
-      this.port.effect({ kind: "watch", resource: resource.id, subjects });
-    }
+    watched.stoppedBy = stoppedBy;
+    if (watched.subjects === JSON.stringify(subjects)) return;
+    watched.subjects = JSON.stringify(subjects);
+    this.port.effect({ kind: "watch", resource: resource.id, subjects });
   }
 
   /** The resource's operation has left the executor: an event that came during it gets its monitor now. */
@@ -83,23 +121,28 @@ export class EarlyMonitors {
 
   /** A recurring operation was dropped. The watch ends with the last monitor. */
   dropped(resource: LocalResource): void {
-    const { id } = resource;
-    if (!this.watched.has(id) || mostFrequentMonitor(resource) !== undefined) return;
-    this.watched.delete(id);
+    const isStopped = this.watched.get(resource.id)?.stoppedBy !== undefined;
+    if (!isStopped && mostFrequentMonitor(resource) === undefined) this.end(resource.id);
+  }
+
+  end(id: string): void {
+    if (!this.watched.delete(id)) return;
     this.pauses.cancel(id);
     this.port.effect({ kind: "watch", resource: id, subjects: [] });
   }
 
-  noticed({ resource, what, isOnRequest }: NoticedEvent): void {
+  noticed({ resource, what, cause }: NoticedEvent): void {
     const watched = this.watched.get(resource);
     if (watched === undefined) return;
-    // If the cluster moved or stopped it now, the `systemctl start` that follows would make a copy that nobody monitors.
-    if (isOnRequest && !this.restartsHere(watched.resource)) {
-      this.port.log("notice", `Leaving ${resource} to its regular monitor: ${what} on request`);
-      return;
-    }
-    watched.pending = { what, at: this.port.now() };
-    this.consider(watched);
+    // A recovery would run into the second half of a request: it would fail, or make a second copy.
+    // What has left something broken here may be on its way to the next node, so nothing moves.
+    const isDue =
+      watched.stoppedBy !== undefined ||
+      cause === "accident" ||
+      (cause === "leftover" && this.restartsHere(watched.resource));
+    watched.pending = isDue ? { what, at: this.port.now() } : undefined;
+    if (isDue) this.consider(watched);
+    else this.port.log("notice", `Leaving ${resource} to its regular monitor: ${what} on request`);
   }
 
   private restartsHere(resource: LocalResource): boolean {
@@ -109,21 +152,29 @@ export class EarlyMonitors {
 
   private consider(watched: Watched | undefined): void {
     if (watched?.pending === undefined) return;
-    const { resource, pending } = watched;
-    const monitor = mostFrequentMonitor(resource);
+    const { resource, pending, stoppedBy } = watched;
     // With anything under way, `resume` follows.
-    if (monitor === undefined || resource.active !== undefined || resource.queue.length > 0) return;
+    if (resource.active !== undefined || resource.queue.length > 0) return;
     const now = this.port.now();
     watched.runs = watched.runs.filter((at) => at > now - WINDOW_MS);
     if (watched.runs.length >= MOST_RUNS) {
       this.pauses.set(resource.id, watched.runs[0]! + WINDOW_MS - now);
       return;
     }
+    // Resources are unmanaged or disabled so that somebody can work on them. No regular monitor
+    // would find the copy that this leaves behind.
+    const isUnmanaged = this.port.isUnmanaged(resource.id);
+    if (stoppedBy !== undefined && (isUnmanaged || this.port.isDisabled(resource.id))) {
+      this.pauses.set(resource.id, LEFT_ALONE_MS);
+      return;
+    }
     watched.pending = undefined;
-    // Resources are unmanaged so that somebody can work on them, and the cluster would not recover them anyway.
-    if (this.port.isUnmanaged(resource.id)) return;
+    if (isUnmanaged) return;
     watched.runs = [...watched.runs, now];
     this.port.log("notice", `Monitoring ${resource.id} early: ${pending.what}`);
-    this.repeatNow(resource, recurringName(monitor.command.operation));
+    const monitor = mostFrequentMonitor(resource)?.command;
+    if (stoppedBy !== undefined) {
+      this.executor.search(resource, probeAfter(stoppedBy.operation), stoppedBy.timeoutMs);
+    } else if (monitor) this.executor.repeatNow(resource, recurringName(monitor.operation));
   }
 }

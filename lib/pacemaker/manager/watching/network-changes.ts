@@ -6,6 +6,7 @@ import { isLinkLocal, isLoopback } from "../../../base/ip-address.ts";
 export const CARRIER_MS = 1000;
 
 export interface NetworkState {
+  readonly up: ReadonlySet<string>;
   /** The interfaces that are up and have a carrier. */
   readonly carriers: ReadonlySet<string>;
   /** By address in its shortest spelling, the interfaces that have it. */
@@ -16,21 +17,30 @@ export interface NetworkState {
 export type NetworkSubject = { readonly address: string } | { readonly nic: string | undefined };
 
 /** The interfaces of containers come and go, and have no address here that leads anywhere. */
-function addressed({ holders }: NetworkState): ReadonlySet<string> {
-  const routable = [...holders].filter(([ip]) => !isLinkLocal(ip) && !isLoopback(ip));
-  return new Set(routable.flatMap(([, nics]) => nics));
+const isRoutable = (ip: string): boolean => !isLinkLocal(ip) && !isLoopback(ip);
+
+const familyOn = (nic: string, ip: string): string => `${nic} ${ip.includes(":") ? 6 : 4}`;
+
+interface Address {
+  /** Where it was at the last look; undefined before the first. */
+  holders?: readonly string[];
+  /** It is gone from this interface, which is not reported before the interface is in order. */
+  loss?: { readonly nic: string; reportAt: Millis | undefined } | undefined;
 }
 
 export class NetworkChanges {
-  /** By subject, where its address was at the last look; undefined before the first. */
-  private readonly subjects = new Map<NetworkSubject, readonly string[] | undefined>();
-  private carriers: Set<string> | undefined;
+  private readonly subjects = new Map<NetworkSubject, Address>();
+  /** By interface, whether it counts as having a carrier. One that is down is not in here. */
+  private readonly carriers = new Map<string, boolean>();
   /** Since when a carrier has differed from `carriers`. */
   private doubts = new Map<string, Millis>();
   private addressed: ReadonlySet<string> = new Set();
+  /** By `familyOn`, the last addresses that were no subject: those of the host itself. */
+  private readonly own = new Map<string, readonly string[]>();
+  private hasLooked = false;
 
   add(subject: NetworkSubject): void {
-    this.subjects.set(subject, undefined);
+    this.subjects.set(subject, {});
   }
 
   remove(subject: NetworkSubject): void {
@@ -39,53 +49,85 @@ export class NetworkChanges {
 
   /** When to look again, even if nothing happens. */
   get nextLook(): Millis | undefined {
-    return this.doubts.size === 0 ? undefined : Math.min(...this.doubts.values()) + CARRIER_MS;
+    const losses = [...this.subjects.values()].flatMap(({ loss }) => loss?.reportAt ?? []);
+    const times = [...losses, ...this.doubts.values().map((since) => since + CARRIER_MS)];
+    return times.length === 0 ? undefined : Math.min(...times);
   }
 
   /** Returns what has happened to whom. */
   see(now: Millis, network: NetworkState): ReadonlyMap<NetworkSubject, string> {
-    // An interface that is removed loses its addresses before its carrier counts as lost.
+    const places = [...network.holders]
+      .filter(([ip]) => isRoutable(ip))
+      .flatMap(([ip, nics]) => nics.map((nic) => ({ ip, nic })));
+    // A network manager takes the addresses from an interface that has lost its carrier.
     const doubted = [...this.addressed].filter(
-      (nic) => this.carriers?.has(nic) && !network.carriers.has(nic),
+      (nic) => this.carriers.has(nic) && (!network.carriers.has(nic) || !this.carriers.get(nic)),
     );
-    this.addressed = new Set([...addressed(network), ...doubted]);
-    const changed = this.settle(now, network.carriers);
+    this.addressed = new Set([...places.map(({ nic }) => nic), ...doubted]);
+    const own = places.filter(({ ip }) => !this.isWatched(ip));
+    for (const [key, some] of Map.groupBy(own, ({ nic, ip }) => familyOn(nic, ip))) {
+      const ips = some.map(({ ip }) => ip);
+      this.own.set(key, ips);
+    }
+    const changed = this.settle(now, network);
     const found = new Map<NetworkSubject, string>();
-    const tell = (subject: NetworkSubject, nic: string | undefined): void => {
-      if (nic === undefined) return;
-      const how = network.carriers.has(nic) ? "has a carrier again" : "has lost its carrier";
-      found.set(subject, `${nic} ${how}`);
-    };
-    for (const [subject, before] of this.subjects) {
-      if ("nic" in subject) {
-        const isMeant = (nic: string): boolean =>
-          subject.nic === undefined ? this.addressed.has(nic) : nic === subject.nic;
-        tell(subject, changed.find(isMeant));
+    for (const [subject, known] of this.subjects) {
+      if ("address" in subject) {
+        const isLost = this.isLost(now, network, subject.address, known);
+        if (isLost) found.set(subject, `the address ${subject.address} is gone`);
         continue;
       }
-      const holders = network.holders.get(subject.address) ?? [];
-      this.subjects.set(subject, holders);
-      const isGone = before?.some((nic) => !holders.includes(nic)) ?? holders.length === 0;
-      if (isGone) found.set(subject, `the address ${subject.address} is gone`);
-      else {
-        const isLost = (nic: string): boolean =>
-          holders.includes(nic) && !network.carriers.has(nic);
-        tell(subject, changed.find(isLost));
-      }
+      const nic = changed.find((one) =>
+        subject.nic === undefined ? this.addressed.has(one) : one === subject.nic,
+      );
+      if (nic === undefined) continue;
+      const how = network.carriers.has(nic) ? "has a carrier again" : "has lost its carrier";
+      found.set(subject, `${nic} ${how}`);
     }
     return found;
   }
 
-  /** Returns the interfaces whose carrier has now differed for long enough. */
-  private settle(now: Millis, present: ReadonlySet<string>): readonly string[] {
-    this.carriers ??= new Set(present);
+  private isWatched(ip: string): boolean {
+    return this.subjects.keys().some((one) => "address" in one && one.address === ip);
+  }
+
+  /** While the network is being restarted, a start would fail, and ban the node. */
+  private isLost(now: Millis, network: NetworkState, ip: string, known: Address): boolean {
+    const { holders: before } = known;
+    const holders = network.holders.get(ip) ?? [];
+    known.holders = holders;
+    const left = before?.find((nic) => !holders.includes(nic));
+    if (left !== undefined) known.loss = { nic: left, reportAt: now };
+    else if (holders.length > (before?.length ?? 0)) known.loss = undefined;
+    const { loss } = known;
+    if (loss === undefined) return before === undefined && holders.length === 0;
+    const own = this.own.get(familyOn(loss.nic, ip))?.filter((one) => !this.isWatched(one)) ?? [];
+    const isInOrder =
+      network.carriers.has(loss.nic) &&
+      own.every((one) => network.holders.get(one)?.includes(loss.nic));
+    loss.reportAt = isInOrder ? (loss.reportAt ?? now + CARRIER_MS) : undefined;
+    if (loss.reportAt === undefined || loss.reportAt > now) return false;
+    known.loss = undefined;
+    return true;
+  }
+
+  /**
+   * Returns the interfaces whose carrier has now differed for long enough. One that somebody has
+   * taken down or removed is no news until it has had a carrier again.
+   */
+  private settle(now: Millis, { up, carriers: present }: NetworkState): readonly string[] {
     const { carriers } = this;
-    const differing = [...carriers.symmetricDifference(present)];
+    for (const nic of carriers.keys()) if (!up.has(nic)) carriers.delete(nic);
+    for (const nic of this.hasLooked ? present : up) {
+      if (!carriers.has(nic)) carriers.set(nic, present.has(nic));
+    }
+    this.hasLooked = true;
+    const differing = [...carriers.keys()].filter((nic) => carriers.get(nic) !== present.has(nic));
     this.doubts = new Map(differing.map((nic) => [nic, this.doubts.get(nic) ?? now]));
     const changed = differing.filter((nic) => now - this.doubts.get(nic)! >= CARRIER_MS);
     for (const nic of changed) {
       this.doubts.delete(nic);
-      if (!carriers.delete(nic)) carriers.add(nic);
+      carriers.set(nic, present.has(nic));
     }
     return changed;
   }

@@ -20,7 +20,7 @@ const carrier = (nic?: string): readonly Subject[] => [{ kind: "carrier", nic: n
 
 /** Only the built-in agent names any, not its namesake in a package. */
 const processes = (_: Parameters, stdout: string): readonly Subject[] =>
-  processesIn(stdout).map((pid) => ({ kind: "process", pid }));
+  processesIn(stdout).map((one) => ({ kind: "process", ...one }));
 
 const BY_AGENT = table<(parameters: Parameters, stdout: string) => readonly Subject[]>({
   "ocf:heartbeat:IPaddr": (parameters) => address(parameters, "ip"),
@@ -39,6 +39,11 @@ const mayBeUnit = (name: string): boolean => /^(systemd|service):/.test(name);
 /** Returns whether resources of an agent can have subjects. @param name such as ocf:heartbeat:apache */
 export function mayBeWatched(name: string): boolean {
   return mayBeUnit(name) || BY_AGENT[name] !== undefined;
+}
+
+/** Returns what shows that somebody has started a resource that the cluster has stopped. */
+export function subjectsAtRest({ standard, agent }: AgentOperation): readonly Subject[] {
+  return mayBeUnit(`${standard}:`) ? [{ kind: "stopped-unit", standard, agent }] : [];
 }
 
 /** @param stdout of a monitor that has found the resource running */

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
-import { readdirSync, readlinkSync } from "node:fs";
+import { mkdtempSync, readdirSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { Watchers } from "../../../../lib/daemon/pacemakerd/watching/watchers.ts";
 import { until } from "../../../e2e/hosts.ts";
 
@@ -15,10 +16,10 @@ function descriptors(): number {
     .length;
 }
 
-function watchers() {
+function watchers(withCause = false) {
   const heard: string[] = [];
   const all = new Watchers(
-    ({ resource, what }) => heard.push(`${resource}: ${what}`),
+    ({ resource, what, cause }) => heard.push(`${resource}: ${withCause ? cause : what}`),
     (text) => heard.push(text),
   );
   const watch = (resource, ...subjects) => all.set({ kind: "watch", resource, subjects });
@@ -42,6 +43,45 @@ test("the end of a process is reported, also if it came first, and nothing stays
   expect(await hears(2)).toEqual(["first", "late"].map((id) => `${id}: process ${pid} has ended`));
   all.close();
   await until("all are closed", 20_000, async () => descriptors() <= before || undefined);
+});
+
+test.each([
+  ["SIGKILL", "accident"],
+  ["SIGUSR1", "accident"],
+  ["SIGTERM", "request"],
+])("an end by %s counts as: %s", async (signal, cause) => {
+  const { all, watch, hears } = watchers(true);
+  // This parent never collects its child, so the status can be read on any kernel.
+  const parent = Bun.spawn(["sh", "-c", "sleep 100 & echo $!; exec sleep 100"]);
+  const pid = Number(Buffer.from((await parent.stdout.getReader().read()).value));
+  await until(
+    "the shell is gone",
+    20_000,
+    async () => readlinkSync(`/proc/${parent.pid}/exe`).endsWith("sleep") || undefined,
+  );
+  watch("r", { kind: "process", pid });
+  process.kill(pid, signal);
+  expect(await hears(1).finally(() => parent.kill())).toEqual([`r: ${cause}`]);
+  all.close();
+});
+
+test("without a status the pid file tells, and it names the successor", async () => {
+  const { all, watch, hears } = watchers(true);
+  const folder = mkdtempSync(`${tmpdir()}/watchers`);
+  const { pid } = Bun.spawnSync(["true"]);
+  writeFileSync(`${folder}/left`, `${pid}\n`);
+  watch("crashed", { kind: "process", pid, pidFile: `${folder}/left` });
+  await hears(1);
+  watch("restarted", { kind: "process", pid, pidFile: `${folder}/removed` });
+  await hears(2);
+  writeFileSync(`${folder}/removed`, `${Bun.spawnSync(["true"]).pid}\n`);
+  expect(await hears(3)).toEqual([
+    "crashed: accident",
+    "restarted: request",
+    "restarted: accident",
+  ]);
+  all.close();
+  rmSync(folder, { recursive: true });
 });
 
 test("an address that the host lacks is reported", async () => {

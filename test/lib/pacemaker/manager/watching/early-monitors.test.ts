@@ -57,8 +57,8 @@ class Scene {
     }
   }
 
-  notice(isOnRequest = false): void {
-    this.node.post({ kind: "noticed", resource: "r", what: "something has happened", isOnRequest });
+  notice(cause = "accident"): void {
+    this.node.post({ kind: "noticed", resource: "r", what: "something has happened", cause });
   }
 
   get watches() {
@@ -80,7 +80,7 @@ describe("an event", () => {
     scene.notice();
     scene.pass(1000);
     expect(scene.ran).toEqual(["status", "status", "stop", "start", "status"]);
-    expect(scene.watches.map(({ length }) => length)).toEqual([1, 0, 1]);
+    expect(scene.watches.flat().map(({ kind }) => kind)).toEqual(["unit", "stopped-unit", "unit"]);
   });
 
   test("runs only the most frequent monitor, whose interval then begins anew", () => {
@@ -125,7 +125,7 @@ describe("an event", () => {
     scene.node.wait(500);
     scene.notice();
     scene.pass(1000);
-    expect([scene.ran, scene.watches.at(-1)]).toEqual([["stop"], []]);
+    expect([scene.ran, scene.watches.at(-2)]).toEqual([["stop"], []]);
   });
 
   test.each([
@@ -170,13 +170,16 @@ describe("what is watched", () => {
   test("the process that the last monitor has named", () => {
     const scene = new Scene(ocf("heartbeat", "apache"), monitor(5), {}, `${processLine(40)}\n`);
     scene.pass(10_000);
-    scene.stdout = `${processLine(41)}\n${processLine(0)}\n`;
+    scene.stdout = `${processLine(41, "/run/a b.pid")}\n${processLine(0)}\n`;
     scene.pass(10_000);
-    expect(scene.watches).toEqual([40, 41].map((pid) => [{ kind: "process", pid }]));
+    expect(scene.watches).toEqual([
+      [{ kind: "process", pid: 40 }],
+      [{ kind: "process", pid: 41, pidFile: "/run/a b.pid" }],
+    ]);
   });
 });
 
-describe("a unit that somebody has stopped", () => {
+describe("what somebody has done", () => {
   const withThreshold = (value: string) => {
     const scene = new Scene();
     const meta = pairs("meta_attributes", "d", { "migration-threshold": value });
@@ -184,8 +187,8 @@ describe("a unit that somebody has stopped", () => {
     scene.pass(1000);
     return scene;
   };
-  const runsAfter = (scene: Scene, isOnRequest: boolean) => {
-    scene.notice(isOnRequest);
+  const runsAfter = (scene: Scene, cause: string) => {
+    scene.notice(cause);
     return scene.node.runs.map(({ action }) => action);
   };
 
@@ -193,17 +196,68 @@ describe("a unit that somebody has stopped", () => {
     ["by default", () => new Scene()],
     ["with on-fail=restart", () => new Scene(UNIT, monitor(60, 'on-fail="restart"'))],
     ["with migration-threshold=0", () => withThreshold("0")],
-  ])("is monitored at once if it would be restarted here: %s", (_, scene) => {
-    expect(runsAfter(scene(), true)).toEqual(["status"]);
+  ])("is monitored once it is over, if that restarts the resource here: %s", (_, scene) => {
+    expect(runsAfter(scene(), "request")).toEqual([]);
+    expect(runsAfter(scene(), "leftover")).toEqual(["status"]);
   });
 
   test.each([
     ["migration-threshold", () => withThreshold("1")],
     ["on-fail=standby", () => new Scene(UNIT, monitor(60, 'on-fail="standby"'))],
     ["on-fail=stop", () => new Scene(UNIT, monitor(60, 'on-fail="stop"'))],
-  ])("is left to its regular monitor with %s, unlike one that has died", (_, make) => {
+  ])("is left to its regular monitor with %s, unlike an accident", (_, make) => {
     const scene = make();
-    expect(runsAfter(scene, true)).toEqual([]);
-    expect(runsAfter(scene, false)).toEqual(["status"]);
+    expect(runsAfter(scene, "request")).toEqual([]);
+    expect(runsAfter(scene, "leftover")).toEqual([]);
+    expect(runsAfter(scene, "accident")).toEqual(["status"]);
+  });
+});
+
+describe("a unit that the cluster has taken from this node", () => {
+  const banned = () => {
+    const scene = new Scene();
+    scene.change("constraints", '<rsc_location id="l" rsc="r" node="n1" score="-INFINITY"/>');
+    scene.pass(1000);
+    scene.ran.length = 0;
+    return scene;
+  };
+  const startByHand = (scene: Scene) => {
+    scene.isRunning = true;
+    scene.notice("request");
+    scene.pass(3000);
+  };
+
+  test("is found and stopped each time that somebody starts it", () => {
+    const scene = banned();
+    expect(scene.watches.at(-1)).toEqual([
+      { kind: "stopped-unit", standard: "systemd", agent: "db" },
+    ]);
+    startByHand(scene);
+    startByHand(scene);
+    expect([scene.ran, scene.isRunning]).toEqual([["status", "stop", "status", "stop"], false]);
+  });
+
+  test("leaves no trace if it is down again before the probe", () => {
+    const scene = banned();
+    const results = () => scene.node.logs("notice").filter((line) => !line.includes("early"));
+    const before = results();
+    scene.notice("request");
+    scene.pass(1000);
+    expect([scene.ran, results()]).toEqual([["status"], before]);
+  });
+
+  test.each([
+    ["is-managed", "false", "true"],
+    ["target-role", "Stopped", "Started"],
+  ])("is left alone with %s=%s, and found afterwards", (name, value, usual) => {
+    const scene = banned();
+    const set = (to: string, score: number) =>
+      pairs("meta_attributes", `d${score}`, { [name]: to }).replace(">", ` score="${score}">`);
+    scene.change("configuration", `<rsc_defaults>${set(value, 1)}</rsc_defaults>`);
+    startByHand(scene);
+    expect(scene.ran).toEqual([]);
+    scene.change("rsc_defaults", set(usual, 2));
+    scene.pass(3000);
+    expect(scene.ran).toEqual(["status", "stop"]);
   });
 });

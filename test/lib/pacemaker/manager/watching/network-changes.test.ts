@@ -5,14 +5,21 @@ import {
   type NetworkSubject,
 } from "../../../../../lib/pacemaker/manager/watching/network-changes.ts";
 
-const HOLDERS = { "10.0.0.1": ["eth0"], "10.0.0.9": ["eth0"], "fe80::1": ["veth1"] };
+const OWN = { "10.0.0.1": ["eth0"] };
+const HOLDERS = { ...OWN, "10.0.0.9": ["eth0"], "fe80::1": ["veth1"] };
 
 /** Returns a function that looks at a host with these carriers, after a first look at a sound one. */
 function watching(subject: NetworkSubject) {
   const changes = new NetworkChanges();
   changes.add(subject);
-  const see = (now: number, carriers: string, holders: Record<string, string[]> = HOLDERS) => {
+  const see = (
+    now: number,
+    carriers: string,
+    holders: Record<string, string[]> = HOLDERS,
+    up = "eth0 veth1",
+  ) => {
     const network = {
+      up: new Set(up.split(" ")),
       carriers: new Set(carriers.split(" ")),
       holders: new Map(Object.entries(holders)),
     };
@@ -24,13 +31,14 @@ function watching(subject: NetworkSubject) {
 test("an address is reported once each time that it vanishes, also before the first look", () => {
   const { first, see } = watching({ address: "10.0.0.9" });
   const gone = "the address 10.0.0.9 is gone";
-  const looks = [{}, {}, HOLDERS, { "10.0.0.9": ["lo"] }].map((one) => see(1, "eth0", one));
+  const looks = [OWN, OWN, HOLDERS, { ...OWN, "10.0.0.9": ["lo"] }].map((one) =>
+    see(1, "eth0", one),
+  );
   expect([first, ...looks]).toEqual([undefined, gone, undefined, undefined, gone]);
   expect(watching({ address: "10.0.0.7" }).first).toBe("the address 10.0.0.7 is gone");
 });
 
 test.each([
-  [{ address: "10.0.0.9" }, undefined],
   [{ nic: "eth0" }, "eth0 has a carrier again"],
   [{ nic: undefined }, "eth0 has a carrier again"],
 ])("%j hears of a carrier that stays away, not of a flap", (subject, back) => {
@@ -46,11 +54,44 @@ test.each([
   expect([see(5000, "eth0 veth1"), see(6000, "eth0 veth1")]).toEqual([undefined, back]);
 });
 
-test("any carrier means those with an address, even if that went with the interface", () => {
+test("any carrier means those with an address, even if that went with the carrier", () => {
   const { see } = watching({ nic: undefined });
   expect([see(1000, "eth0"), see(2000, "eth0")]).toEqual([undefined, undefined]);
   expect([see(3000, "lo", {}), see(4000, "lo", {})]).toEqual([
     undefined,
     "eth0 has lost its carrier",
   ]);
+});
+
+test.each([
+  ["is down", "veth1", OWN],
+  ["has no addresses", "eth0 veth1", {}],
+  ["is removed or renamed", "veth1 lan0", { "10.0.0.1": ["lan0"] }],
+])("an address is not reported while its interface %s, only after that", (_, nics, holders) => {
+  const { see, changes } = watching({ address: "10.0.0.9" });
+  const meanwhile = [see(100, nics, holders, nics), see(5000, nics, holders, nics)];
+  expect([...meanwhile, changes.nextLook]).toEqual([undefined, undefined, undefined]);
+  // A tool may take the interface down a second time.
+  const back = [see(6000, "eth0", OWN), see(6500, nics, holders, nics), see(7000, "eth0", OWN)];
+  expect([...back, changes.nextLook]).toEqual([undefined, undefined, undefined, 7000 + CARRIER_MS]);
+  expect(see(7000 + CARRIER_MS, "eth0", OWN)).toBe("the address 10.0.0.9 is gone");
+});
+
+test("an address that comes back with its interface, or only loses the carrier, is no news", () => {
+  const { see } = watching({ address: "10.0.0.9" });
+  const looks = [
+    see(100, "", {}, ""),
+    see(2000, "eth0"),
+    see(4000, "eth0"),
+    see(5000, ""),
+    see(9000, ""),
+  ];
+  expect(looks.filter(Boolean)).toEqual([]);
+});
+
+test("an interface that somebody restarts has lost no carrier, however long it negotiates", () => {
+  const { see } = watching({ nic: "eth0" });
+  const looks = [see(100, "", {}, ""), see(3000, "", {}, ""), see(4000, ""), see(8000, "")];
+  expect([...looks, see(9000, "eth0"), see(11_000, "eth0")].filter(Boolean)).toEqual([]);
+  expect([see(12_000, ""), see(13_000, "")]).toEqual([undefined, "eth0 has lost its carrier"]);
 });

@@ -1,9 +1,9 @@
 /** What the watchers of units, processes and the network have in common. */
-import type { Cause } from "../../../pacemaker/manager/watching/api.ts";
+import type { ChangeCause } from "../../../pacemaker/manager/watching/api.ts";
 
 export interface Listener {
   /** The subject has changed. */
-  noticed(what: string, cause: Cause): void;
+  noticed(what: string, cause: ChangeCause): void;
   /** It cannot be watched, for now or for good. */
   failed(error: unknown): void;
 }

@@ -24,7 +24,7 @@ export interface WatchEffect {
  * Who is behind a change. Nobody has meant an `accident`, so nobody will undo it. A `request` may
  * be the first half of somebody's work, such as an upgrade. A `leftover` remains after such work.
  */
-export type Cause = "accident" | "request" | "leftover";
+export type ChangeCause = "accident" | "request" | "leftover";
 
 /** A subject has changed. This proves nothing about the resource. */
 export interface NoticedEvent {
@@ -32,5 +32,5 @@ export interface NoticedEvent {
   readonly resource: string;
   /** For the log, such as "process 412 has ended". */
   readonly what: string;
-  readonly cause: Cause;
+  readonly cause: ChangeCause;
 }

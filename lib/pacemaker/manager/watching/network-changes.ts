@@ -21,7 +21,7 @@ const isRoutable = (ip: string): boolean => !isLinkLocal(ip) && !isLoopback(ip);
 
 const familyOn = (nic: string, ip: string): string => `${nic} ${ip.includes(":") ? 6 : 4}`;
 
-interface Address {
+interface AddressWatch {
   /** Where it was at the last look; undefined before the first. */
   holders?: readonly string[];
   /** It is gone from this interface, which is not reported before the interface is in order. */
@@ -29,7 +29,7 @@ interface Address {
 }
 
 export class NetworkChanges {
-  private readonly subjects = new Map<NetworkSubject, Address>();
+  private readonly subjects = new Map<NetworkSubject, AddressWatch>();
   /** By interface, whether it counts as having a carrier. One that is down is not in here. */
   private readonly carriers = new Map<string, boolean>();
   /** Since when a carrier has differed from `carriers`. */
@@ -92,7 +92,7 @@ export class NetworkChanges {
   }
 
   /** While the network is being restarted, a start would fail, and ban the node. */
-  private isLost(now: Millis, network: NetworkState, ip: string, known: Address): boolean {
+  private isLost(now: Millis, network: NetworkState, ip: string, known: AddressWatch): boolean {
     const { holders: before } = known;
     const holders = network.holders.get(ip) ?? [];
     known.holders = holders;

@@ -8,7 +8,7 @@ import { attr, type XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
 import { connectAttributes } from "../../client/attributes.ts";
 import { cibDoc } from "../../pacemaker/cib/document.ts";
-import { watchdogTimeout } from "../../pacemaker/manager/fencer/self-fencing.ts";
+import { optionsOf } from "../../pacemaker/manager/settings.ts";
 import { isProbe } from "../../pacemaker/status/results.ts";
 import { MANAGER_GROUP } from "../../wire/cpg.ts";
 import { HOSTS_GROUP } from "../../wire/host-exchange.ts";
@@ -124,7 +124,7 @@ export class ClusterTasks {
   private async obstacles(root: XmlElement): Promise<readonly string[]> {
     const groups = await processGroups(this.session);
     const others = groups.filter((name) => !knownGroups.has(name) && !isDlmGroup(name));
-    const isWatched = watchdogTimeout(cibDoc(root)) !== undefined;
+    const isWatched = optionsOf(cibDoc(root), this.now).watchdogTimeout !== undefined;
     return [
       ...clusterObstacles(root, this.now, { groups, isWatched }, this.isForced),
       ...(others.length === 0

@@ -1,15 +1,14 @@
 /** Whether sbd or the watchdog will guard this node as before when the other stack has started. */
 
 import { messageOf } from "../../base/error.ts";
-import type { XmlElement } from "../../base/xml/node.ts";
 import { sbdMode } from "../../daemon/pacemakerd/sbd-watch.ts";
 import {
   sbdTimeoutMs,
   spareSettings,
   watchdogSettings,
 } from "../../daemon/pacemakerd/watchdog-settings.ts";
-import { cibDoc } from "../../pacemaker/cib/document.ts";
-import { watchdogTimeout } from "../../pacemaker/manager/fencer/self-fencing.ts";
+import { type Options, optionsOf } from "../../pacemaker/manager/settings.ts";
+import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { isEnabled, isOtherProgram } from "../../runtime/installed.ts";
 import { serviceVariables } from "../../runtime/service-settings.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
@@ -47,7 +46,7 @@ function ownGuardProblems(isWatched: boolean): readonly string[] {
 
 /** The original has no watchdog without sbd, and its manager ends if the cluster waits for less than sbd's timeout. */
 async function originalGuardProblems(
-  timeout: ReturnType<typeof watchdogTimeout>,
+  timeout: Options["watchdogTimeout"],
 ): Promise<readonly string[]> {
   if (sbdMode() === "none" && timeout === undefined) return [];
   if (!isOtherProgram(ORIGINAL_SBD)) {
@@ -64,8 +63,11 @@ async function originalGuardProblems(
     : [];
 }
 
-export async function guardProblems(goal: Stack, live: XmlElement): Promise<readonly string[]> {
-  const timeout = watchdogTimeout(cibDoc(live));
+export async function guardProblems(
+  goal: Stack,
+  status: ClusterStatus,
+): Promise<readonly string[]> {
+  const timeout = optionsOf(status.cib.doc, status.time).watchdogTimeout;
   if (!hasSystemd() && (sbdMode() !== "none" || timeout !== undefined)) {
     return ["sbd or a watchdog is in use, which can only be handed over with systemd"];
   }

@@ -176,6 +176,6 @@ export async function trialProblems(
       : await originalCibProblems(session, live)),
     ...agentProblems(goal, status, node),
     ...(device === undefined ? [] : await deviceProblems(session, goal, device)),
-    ...(await guardProblems(goal, live)),
+    ...(await guardProblems(goal, status)),
   ];
 }

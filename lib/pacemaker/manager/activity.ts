@@ -1,6 +1,7 @@
 /** Which resources of a node may be active, according to its history. lib/pacemaker/status/activity.ts decides that for each one. */
 
 import {
+  attr,
   child,
   element,
   idOf,
@@ -10,9 +11,28 @@ import {
   type XmlElement,
 } from "../../base/xml/node.ts";
 import { isKnownDown } from "../status/activity.ts";
+import type { ResourceState } from "../status/state.ts";
+import { withoutInstance } from "../status/tree.ts";
+import type { Settings } from "./settings.ts";
 import { locksIn } from "./shutdown-locks.ts";
 
 export { isKnownDown, provesStopped } from "../status/activity.ts";
+
+/** Returns whether a node's histories prove that no service runs there. One that was never probed may be running. */
+export function runsNothing(histories: readonly XmlElement[], settings: Settings): boolean {
+  // Fence devices have nothing to stop.
+  if (histories.some((one) => attr(one, "class") !== "stonith" && !isKnownDown(one))) return false;
+  const probed = new Set(histories.map((one) => withoutInstance(idOf(one))));
+  const isKnown = (resource: ResourceState): boolean => {
+    if (resource.bundle)
+      return resource.bundle.replicas.every(({ container }) => isKnown(container));
+    if (resource.variant !== "primitive") return resource.children.every(isKnown);
+    // The connection of a guest is never probed, and ends with its machine.
+    const isGuestLink = resource.remoteConnection && resource.launcher !== undefined;
+    return resource.fenceDevice || isGuestLink || probed.has(resource.config.id);
+  };
+  return settings.resources.every(isKnown);
+}
 
 /** Returns whether a resource is running, or may be, according to a node's history. */
 export function mayRun(lrm: XmlElement, resource: string): boolean {

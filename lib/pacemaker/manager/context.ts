@@ -4,6 +4,8 @@ import { assert } from "../../base/assert.ts";
 import type { CancelTimer, LogLevel, Millis, SetTimer } from "../../base/core.ts";
 import type { LocalInstant } from "../../base/time/instant.ts";
 import { uuidOf } from "../../base/uuid.ts";
+import type { CibDoc } from "../cib/document.ts";
+import { emptyCib } from "../cib/empty.ts";
 import type { PacemakerdConfig, PacemakerdEffect, RingTimers, WatchdogConfig } from "./api.ts";
 import type { NodeName } from "./cib/status.ts";
 import { ClusterClock } from "./clock.ts";
@@ -11,6 +13,7 @@ import type { GroupPort } from "./group-port.ts";
 import { encodeMessage } from "./message-codec.ts";
 import type { Message } from "./messages.ts";
 import { isUnderstood } from "./protocol/gates.ts";
+import { type Options, Settings } from "./settings.ts";
 import { ownWork, type SharedWork } from "./shared-work.ts";
 
 /** Setting a timer that is already set replaces it. */
@@ -33,6 +36,9 @@ export type Effect = Exclude<PacemakerdEffect, SetTimer | CancelTimer>;
 export class Context {
   readonly config: PacemakerdConfig;
   readonly clock = new ClusterClock();
+  /** The replicated CIB; only ReplicatedState changes it. */
+  doc: CibDoc = emptyCib({ epoch: 0 });
+  readonly settings = new Settings(this);
   now: Millis = 0;
   /** This host's present offset. Members can have different ones, so replicated state must not depend on it. */
   utcOffsetSeconds: number;
@@ -63,6 +69,10 @@ export class Context {
     this.watchdog = config.watchdog;
     // A cluster that was stopped at an earlier level has kept nothing that depends on it.
     this.level = Math.max(config.stored.level ?? 0, config.program.lowest);
+  }
+
+  get options(): Options {
+    return this.settings.options;
   }
 
   /** Begins a step. */

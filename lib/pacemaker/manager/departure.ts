@@ -65,6 +65,7 @@ export class Departure {
       kind: "compute",
       id: COMPUTE_ID,
       cib: schedulingInput(this.doc(), {
+        options: context.options,
         controllerId: context.cibName(controllerId, membership.nameOf(controllerId)).id,
         quorate: this.controller.quorate === true,
         mayTakeOver: true,

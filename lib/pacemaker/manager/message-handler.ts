@@ -434,9 +434,10 @@ export class MessageHandler {
     const shift = this.timekeeper.resultShift(nodeId, message);
     const before = this.state.doc;
     const isStarted = message.operation === "start" && message.rc === Exit.ok;
-    this.state.change(message, [node.id, node.uname, shift], (doc) => {
+    const { level } = this.context;
+    this.state.change(message, [node.id, node.uname, shift, level], (doc) => {
       const timed = { ...message, now: message.now + shift };
-      const next = applyResult(doc, node, timed, shiftedTimes(update, shift));
+      const next = applyResult(doc, node, timed, shiftedTimes(update, shift), level);
       return isStarted ? applyGuestStarted(next, message.resource) : next;
     });
     this.attributes.report(node, before);

@@ -4,15 +4,11 @@
  */
 import type { Core, Millis } from "../../base/core.ts";
 import { Exit } from "../../base/exit.ts";
-import { parseIntervalMs } from "../../base/time/interval.ts";
 import type { PacemakerdConfig, PacemakerdEffect, PacemakerdEvent } from "./api.ts";
 import { Containment } from "./containment.ts";
 import type { Timer } from "./context.ts";
 import { Replica } from "./replica.ts";
-import { considerSpareWatchdog, withSpareWatchdog } from "./spare-watchdog.ts";
-
-/** How long the cluster may take to stop a leaving node's resources before the node does it itself, unless `shutdown-escalation` is set. */
-const LEAVE_ESCALATION_MS = 20 * 60 * 1000;
+import { considerSpareWatchdog, startSpareWatchdog } from "./spare-watchdog.ts";
 
 export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
   /** The parts of this node, for audits and tools in the same process. */
@@ -24,7 +20,7 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
   private readonly containment: Containment;
 
   constructor(config: PacemakerdConfig) {
-    this.replica = new Replica(withSpareWatchdog(config));
+    this.replica = new Replica(config);
     const { context, membership, door } = this.replica;
     this.containment = new Containment(context, membership, () => door.cib.abandonSent());
     this.escalation = context.timer("leave-escalation", () => {
@@ -56,6 +52,7 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
     switch (event.kind) {
       case "start":
         replica.timekeeper.onWallClock(event.epochMs);
+        startSpareWatchdog(replica);
         replica.start();
         return;
       case "wall-clock":
@@ -122,8 +119,7 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
       this.stopEverything(Exit.ok);
       return;
     }
-    const option = this.replica.controller.option("shutdown-escalation");
-    this.escalation.set(parseIntervalMs(option ?? "") || LEAVE_ESCALATION_MS);
+    this.escalation.set(context.options.shutdownEscalationMs);
     this.replica.askToLeave();
   }
 

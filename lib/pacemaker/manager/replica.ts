@@ -8,7 +8,8 @@ import type { XmlElement } from "../../base/xml/node.ts";
 import { aclsEnabled } from "../cib/acl.ts";
 import { type CibDoc, versionText } from "../cib/document.ts";
 import { emptyCib } from "../cib/empty.ts";
-import { mayRun } from "./activity.ts";
+import { historiesIn } from "../status/unreached.ts";
+import { mayRun, runsNothing } from "./activity.ts";
 import { Alerts } from "./alerts.ts";
 import type {
   GroupConfigurationEvent,
@@ -23,7 +24,6 @@ import { Context } from "./context.ts";
 import { Bootstrapper } from "./controller/bootstrapper.ts";
 import { Controller } from "./controller/controller.ts";
 import { FencingEntries } from "./controller/fencing-entries.ts";
-import { noQuorumPolicy } from "./controller/input.ts";
 import { Departure } from "./departure.ts";
 import { executorPort } from "./executor/cluster-port.ts";
 import { Executor } from "./executor/executor.ts";
@@ -52,7 +52,7 @@ import { Silence } from "./silence.ts";
 import { Staleness } from "./staleness.ts";
 import { startStateChange } from "./start-state.ts";
 import { Timekeeper } from "./timekeeper.ts";
-import { isKnownIdle, Watchdog } from "./watchdog.ts";
+import { Watchdog } from "./watchdog.ts";
 
 export class Replica {
   readonly config: PacemakerdConfig;
@@ -137,7 +137,8 @@ export class Replica {
     });
     this.meeting = new FirstMeeting(this.context, this.membership, this.durable);
     const isIdle = () =>
-      this.executor.inFlight.length === 0 && isKnownIdle(this.state.doc, this.executor.lrm);
+      this.executor.inFlight.length === 0 &&
+      runsNothing(historiesIn(this.executor.lrm), this.context.settings);
     this.fencer = new Fencer(this.context, this.membership, {
       doc: () => this.state.doc,
       configurations: () => this.state.configurations,
@@ -226,7 +227,6 @@ export class Replica {
     this.watchdog = new Watchdog(this.context, {
       hasQuorum: () => this.quorum.current?.quorate === true,
       ringTrustedUntil: () => this.isolation.trustedUntil,
-      policy: () => noQuorumPolicy(this.state.doc),
       isIdle,
     });
     this.state.onChange = (op, before, after) => this.door.cibChanged(op, before, after);

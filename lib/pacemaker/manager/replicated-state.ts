@@ -9,6 +9,7 @@ import { Dampening } from "./dampening.ts";
 import type { Membership } from "./membership.ts";
 import type { Message } from "./messages.ts";
 import { isRemote, remoteName } from "./remote/state.ts";
+import type { Options } from "./settings.ts";
 
 export class ReplicatedState {
   /** Called after each change. */
@@ -21,22 +22,24 @@ export class ReplicatedState {
   readonly dampening: Dampening;
   private readonly context: Context;
   private readonly membership: Membership;
-  private current: CibDoc;
+  private options: Options | undefined;
   private configurationNumber = 0;
 
   constructor(context: Context, membership: Membership, doc: CibDoc) {
     this.context = context;
     this.membership = membership;
-    this.current = doc;
+    this.context.doc = doc;
     this.dampening = new Dampening(context, this);
   }
 
   get doc(): CibDoc {
-    return this.current;
+    return this.context.doc;
   }
 
-  /** How often there was another configuration, or a member's copy of it. */
+  /** How often there were other settings, or a member's copy of them. */
   get configurations(): number {
+    if (this.options !== this.context.options) this.configurationNumber++;
+    this.options = this.context.options;
     return this.configurationNumber;
   }
 
@@ -47,17 +50,14 @@ export class ReplicatedState {
 
   /** Takes over an equal document, which other managers in this process have, too. */
   useEqual(doc: CibDoc): void {
-    this.current = doc;
+    this.context.doc = doc;
   }
 
   /** Replaces the CIB; returns false if it is unchanged. `op` is the operation that subscribers see. */
   set(op: string, doc: CibDoc): boolean {
-    const before = this.current;
+    const before = this.context.doc;
     if (doc === before) return false;
-    this.current = doc;
-    if (sectionOf(before.root, "configuration") !== sectionOf(doc.root, "configuration")) {
-      this.configurationNumber++;
-    }
+    this.context.doc = doc;
     this.onChange?.(op, before, doc);
     return true;
   }
@@ -73,7 +73,7 @@ export class ReplicatedState {
     edit: (doc: CibDoc) => CibDoc,
     op = "cib_modify",
   ): boolean {
-    const before = this.current;
+    const before = this.context.doc;
     return this.set(
       op,
       this.context.shared.result([message, before, ...inputs], () => edit(before)),
@@ -90,13 +90,13 @@ export class ReplicatedState {
   nodeByUname(uname: string): NodeName | undefined {
     const nodeId = this.membership.nodeIdOf(uname);
     if (nodeId !== undefined) return this.context.cibName(nodeId, uname);
-    if (isRemote(this.current, uname)) return remoteName(uname);
+    if (isRemote(this.context.doc, uname)) return remoteName(uname);
     return this.configuredNodes().find((node) => node.uname === uname);
   }
 
   /** Returns the configured nodes, in order. */
   configuredNodes(): readonly NodeName[] {
-    return (sectionOf(this.current.root, "nodes")?.children ?? [])
+    return (sectionOf(this.context.doc.root, "nodes")?.children ?? [])
       .filter((node) => node.name === "node")
       .map((node) => ({ id: idOf(node), uname: attr(node, "uname") ?? idOf(node) }));
   }

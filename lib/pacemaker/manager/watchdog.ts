@@ -9,11 +9,6 @@
  * rejoined the cluster; if that takes too long, the watchdog armed by its predecessor resets the machine.
  */
 import type { Millis } from "../../base/core.ts";
-import { attr, child, idOf, type XmlElement } from "../../base/xml/node.ts";
-import { type CibDoc, sectionOf } from "../cib/document.ts";
-import { containerIds } from "../status/bundles.ts";
-import { withoutInstance } from "../status/tree.ts";
-import { isKnownDown } from "./activity.ts";
 import type { WatchdogConfig, WatchdogPromise } from "./api.ts";
 import type { Context, Timer } from "./context.ts";
 
@@ -41,25 +36,10 @@ export function promiseOf(watchdog: WatchdogConfig): WatchdogPromise {
   return { timeoutMs, lateMs: Math.ceil(keeper === "sbd" ? SBD_LATE_MS : leaseOf(watchdog)) };
 }
 
-/** Returns whether no configured resource runs here according to this history. One that was never probed may be running. */
-export function isKnownIdle(doc: CibDoc, lrm: XmlElement): boolean {
-  const histories = child(lrm, "lrm_resources")?.children ?? [];
-  const active = histories.filter((one) => attr(one, "class") !== "stonith" && !isKnownDown(one));
-  const known = new Set(histories.map((one) => withoutInstance(idOf(one))));
-  const isKnown = (node: XmlElement): boolean => {
-    if (node.name === "bundle") return containerIds(node).every((id) => known.has(id));
-    return node.name === "primitive"
-      ? attr(node, "class") === "stonith" || known.has(idOf(node))
-      : node.children.every(isKnown);
-  };
-  return active.length === 0 && isKnown(sectionOf(doc.root, "resources") ?? lrm);
-}
-
 export interface WatchdogPort {
   hasQuorum(): boolean;
   /** Until when a node whose corosync has fallen silent can still believe its last report (isolation.ts). */
   ringTrustedUntil(): Millis;
-  policy(): string;
   /** Nothing runs here or is about to start. */
   isIdle(): boolean;
 }
@@ -115,7 +95,9 @@ export class Watchdog {
     // A slow manager is also slow to notice that corosync is silent.
     const quorateAt = port.hasQuorum() ? Math.min(known, port.ringTrustedUntil()) : undefined;
     if (quorateAt === known) return known;
-    return CALM_POLICIES.has(port.policy()) && port.isIdle() ? known : quorateAt;
+    return CALM_POLICIES.has(this.context.options.noQuorumPolicy) && port.isIdle()
+      ? known
+      : quorateAt;
   }
 
   private lease({ timeoutMs }: WatchdogConfig, until: Millis): void {

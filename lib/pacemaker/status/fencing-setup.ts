@@ -3,11 +3,9 @@
  * same, but reads everything else, too.
  */
 import { asLocal, type Instant } from "../../base/time/instant.ts";
-import { parseIntervalMs } from "../../base/time/interval.ts";
 import { attr, childrenOf, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { sectionOf } from "../cib/document.ts";
-import { unpackBlocks } from "../rules/nvset.ts";
-import { parseClusterOptions } from "./options.ts";
+import { readOptions } from "./options.ts";
 import type { StatusMessage } from "./state.ts";
 
 export interface FencingSetup {
@@ -28,15 +26,13 @@ export const NO_FENCE_DEVICE: StatusMessage = {
 
 /** Reads it from a `<cib>` in the newest schema. */
 export function readFencingSetup(root: XmlElement, now: Instant): FencingSetup {
-  const texts = new Map<string, string>();
   const config = sectionOf(root, "crm_config");
   const sets = config === undefined ? [] : childrenOf(config, "cluster_property_set");
-  unpackBlocks(sets, { ...asLocal(now), document: root }, texts);
-  const { fencingEnabled, haveWatchdog } = parseClusterOptions(texts, parseIntervalMs);
+  const { fencingEnabled, haveWatchdog } = readOptions(sets, root, asLocal(now)).options;
   return { isEnabled: fencingEnabled, isPossible: haveWatchdog || hasFenceDevice(root) };
 }
 
-function hasFenceDevice(root: XmlElement): boolean {
+export function hasFenceDevice(root: XmlElement): boolean {
   const resources = sectionOf(root, "resources")?.children ?? [];
   const isFenceDevice = (resource: XmlElement): boolean => {
     if (resource.name !== "primitive") return resource.children.some(isFenceDevice);

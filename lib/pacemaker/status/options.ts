@@ -1,6 +1,11 @@
 /** Cluster options with their aliases, types and defaults (RULES.md "Options"). */
+
 import { INFINITY, parseScore, type Score } from "../../base/score.ts";
+import type { LocalInstant } from "../../base/time/instant.ts";
+import { parseIntervalMs } from "../../base/time/interval.ts";
 import { isTrue } from "../../base/truth.ts";
+import type { XmlElement } from "../../base/xml/node.ts";
+import { unpackBlocks } from "../rules/nvset.ts";
 
 export type NoQuorumPolicy = "stop" | "freeze" | "ignore" | "demote" | "fence";
 export type PlacementStrategy = "default" | "utilization" | "minimal" | "balanced";
@@ -68,24 +73,32 @@ function healthScores(strategy: HealthStrategy, score: (name: string, fallback: 
 }
 
 /**
- * Turns options from text into typed values. `interval` parses a duration into milliseconds and returns undefined if it is
- * invalid.
+ * Returns the options that these property sets give at a time, and the epoch second from which a rule may change them.
+ * @param document in which references are looked up
  */
-export function parseClusterOptions(
-  texts: ReadonlyMap<string, string>,
-  interval: (text: string) => number | undefined,
-): ClusterOptions {
+export function readOptions(
+  sets: readonly XmlElement[],
+  document: XmlElement,
+  time: LocalInstant,
+): { readonly options: ClusterOptions; readonly changesAt: number | undefined } {
+  const texts = new Map<string, string>();
+  const changesAt = unpackBlocks(sets, { ...time, document }, texts);
+  return { options: parseClusterOptions(texts), changesAt };
+}
+
+/** Turns options from text into typed values. */
+export function parseClusterOptions(texts: ReadonlyMap<string, string>): ClusterOptions {
   const text = (name: string, alias?: string): string | undefined =>
     texts.get(name) ?? (alias === undefined ? undefined : texts.get(alias));
   const flag = (name: string, fallback: boolean, alias?: string): boolean =>
     isTrue(text(name, alias), fallback);
   const duration = (name: string): number => {
     const value = text(name);
-    return value === undefined ? 0 : (interval(value) ?? 0);
+    return value === undefined ? 0 : (parseIntervalMs(value) ?? 0);
   };
   const durationText = (name: string, fallback: string, alias?: string): string => {
     const value = text(name, alias);
-    return value !== undefined && interval(value) !== undefined ? value : fallback;
+    return value !== undefined && parseIntervalMs(value) !== undefined ? value : fallback;
   };
   const integer = (name: string, fallback: number): number => {
     const value = Number.parseInt(text(name) ?? "", 10);

@@ -6,7 +6,6 @@
  * to the newest schema (lib/pacemaker/cib/upgrade.ts).
  */
 import { asLocal, type Instant } from "../../base/time/instant.ts";
-import { parseIntervalMs } from "../../base/time/interval.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, child, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import type { CibDoc } from "../cib/document.ts";
@@ -15,8 +14,7 @@ import { NO_FENCE_DEVICE } from "./fencing-setup.ts";
 import { holdInstances } from "./held-instances.ts";
 import { readMemberState, readRemoteFenced, readRemoteState } from "./node-state.ts";
 import { readImpliedNodes, readNodes, setKind } from "./nodes.ts";
-import { type ResolveContext, resolveSets } from "./nvsets.ts";
-import { parseClusterOptions } from "./options.ts";
+import { readOptions } from "./options.ts";
 import { StatusReader } from "./reader.ts";
 import { type LauncherStops, readResourceHistory, stopLaunchers } from "./resource-state.ts";
 import { linkConnection, linkLaunchers, sortByPriority, unpackResource } from "./resources.ts";
@@ -27,20 +25,14 @@ import { readUnreached } from "./unreached.ts";
 
 function openReader(doc: CibDoc, now: Instant): StatusReader {
   const cib = readCib(doc);
-  const early: number[] = [];
-  let reader: StatusReader | undefined;
-  const surroundings: ResolveContext = {
+  const time = asLocal(now);
+  const { options, changesAt } = readOptions(cib.propertySets, doc.root, time);
+  const reader: StatusReader = new StatusReader(cib, options, {
     cib,
-    time: asLocal(now),
-    recheckAt(time) {
-      if (reader === undefined) early.push(time);
-      else reader.recheckAt(time);
-    },
-  };
-  const texts = new Map<string, string>();
-  resolveSets(surroundings, cib.propertySets, {}, texts);
-  reader = new StatusReader(cib, parseClusterOptions(texts, parseIntervalMs), surroundings);
-  for (const time of early) reader.recheckAt(time);
+    time,
+    recheckAt: (at) => reader.recheckAt(at),
+  });
+  if (changesAt !== undefined) reader.recheckAt(changesAt);
   return reader;
 }
 

@@ -92,6 +92,7 @@ export function auditSettled(
   }
   const controllerNode = world.nodes.find((n) => world.view(n)?.membership.isController === true);
   const input = schedulingInput(doc, {
+    options: world.view(controllerNode!)!.context.options,
     controllerId: world.view(controllerNode!)!.context.self.id,
     quorate: true,
     mayTakeOver: true,

@@ -16,12 +16,13 @@ import {
   type XmlElement,
 } from "../../../base/xml/node.ts";
 import { type CibDoc, cibDoc, raiseVersion } from "../../cib/document.ts";
-import { namesOfOption } from "../../cib/option-names.ts";
 import { rawClusterOption } from "../../cib/properties.ts";
 import { OpStatus } from "../../status/history.ts";
 import { withUnknownOf } from "../activity.ts";
 import { failCountChange, isFailure } from "../controller/history.ts";
 import type { AttributeUpdate, ClearFailure, Result } from "../messages.ts";
+import { has } from "../protocol/gates.ts";
+import { optionsOf } from "../settings.ts";
 import {
   type NodeName,
   nodeState,
@@ -33,11 +34,6 @@ import {
   withoutHistory,
   withTransient,
 } from "./status.ts";
-
-/** Returns the value of a cluster option in `crm_config` (the first one found), under the name that wins with the scheduler; undefined if it is not set. */
-export function clusterOption(doc: CibDoc, name: string): string | undefined {
-  return namesOfOption(name).flatMap((one) => rawClusterOption(doc.root, one) ?? [])[0];
-}
 
 /** Sets root attributes that are not part of the configuration; raises num_updates if they changed. */
 export function withRootAttrs(
@@ -186,18 +182,25 @@ export function applyClearFailure(doc: CibDoc, node: NodeName, clear: ClearFailu
   });
 }
 
+/** Returns `start-failure-is-fatal`. All members must agree on it, so the time is that of the result, in UTC. */
+function isStartFatal(doc: CibDoc, { now }: Result, level: number): boolean {
+  if (has("options follow their rules", level)) return optionsOf(doc, now).startFailureIsFatal;
+  return isTrue(rawClusterOption(doc.root, "start-failure-is-fatal"), true);
+}
+
 /** Applies the result of an operation: updates the history and, after a failure, the fail count, in one step. */
 export function applyResult(
   doc: CibDoc,
   node: NodeName,
   result: Result,
   update: XmlElement,
+  level: number,
 ): CibDoc {
   let next = withLrm(doc, node, (lrm) => withHistory(lrm, update));
   if (!isFailure(result.status, result.rc, result.targetRc)) return next;
   if (result.status === OpStatus.invalid) return next;
-  const fatal = isTrue(clusterOption(doc, "start-failure-is-fatal"), true);
-  const change = failCountChange(result.operation, result.intervalMs, fatal);
+  const isFatal = isStartFatal(doc, result, level);
+  const change = failCountChange(result.operation, result.intervalMs, isFatal);
   if (change === undefined) return next;
   const suffix = `${result.resource}#${result.operation}_${result.intervalMs}`;
   next = withTransient(next, node, `last-failure-${suffix}`, String(result.now));

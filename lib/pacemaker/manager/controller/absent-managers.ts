@@ -6,13 +6,14 @@
 import type { Millis } from "../../../base/core.ts";
 import { attr, idOf } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
+import { historiesOf } from "../../status/unreached.ts";
+import { runsNothing } from "../activity.ts";
 import type { VotesKnown } from "../api.ts";
 import { type NodeName, nodeState } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import { votesOf } from "../votes.ts";
 import { FormerManagers } from "./former-managers.ts";
-import { fencingEnabled, noQuorumPolicy, runsNothing } from "./input.ts";
 
 /** How long the cluster waits for a manager that died while its node stayed on the ring. */
 export const MANAGER_RETURN_MS = 20_000;
@@ -77,7 +78,7 @@ export class AbsentManagers {
 
   /** Returns the CIB ids of the nodes that this ring member may be, if they may run resources. */
   private suspects(doc: CibDoc, nodeId: number): readonly string[] {
-    if (this.writtenOff.has(nodeId) && !fencingEnabled(doc)) return [];
+    if (this.writtenOff.has(nodeId) && !this.context.options.fencingEnabled) return [];
     const former = this.former.all(doc);
     // With the plugin stack, the CIB has no ring ids.
     const isAnyone =
@@ -129,8 +130,9 @@ export class AbsentManagers {
     const unclean = this.missing.filter((id) => this.suspects(doc, id).length > 0);
     const others = this.membership.ringMembers.filter((id) => !unclean.includes(id));
     const left = votesOf(others, votes);
-    const isNeeded = left < neededVotes && hasDevice !== true && noQuorumPolicy(doc) !== "ignore";
-    const isSpared = isNeeded && fencingEnabled(doc);
+    const isNeeded =
+      left < neededVotes && hasDevice !== true && this.context.options.noQuorumPolicy !== "ignore";
+    const isSpared = isNeeded && this.context.options.fencingEnabled;
     this.spared = isSpared ? unclean.filter((id) => this.idle.includes(id)) : [];
     return this.spared.map((id) => this.cibName(id));
   }
@@ -140,7 +142,7 @@ export class AbsentManagers {
    * count as missing, too, since they may be running resources.
    */
   watch(doc: CibDoc): void {
-    this.isFencing = fencingEnabled(doc);
+    this.isFencing = this.context.options.fencingEnabled;
     const missing = this.membership.withoutManager.filter((id) => {
       const uname = this.membership.uname(id);
       if (uname === undefined) return true;
@@ -150,7 +152,8 @@ export class AbsentManagers {
     this.former.update(doc);
     for (const id of this.membership.members) this.writtenOff.delete(id);
     const isIdle = (id: number): boolean =>
-      this.idle.includes(id) || runsNothing(doc, this.cibName(id).id);
+      this.idle.includes(id) ||
+      runsNothing(historiesOf(nodeState(doc, this.cibName(id).id)), this.context.settings);
     this.idle = missing.filter(isIdle);
     this.voters = missing.filter((id) => this.suspects(doc, id).length === 0);
     this.givenUp = this.givenUp.filter((id) => missing.includes(id));

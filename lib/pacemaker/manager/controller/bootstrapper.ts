@@ -2,8 +2,8 @@
 
 import { writeXml } from "../../../base/xml/write.ts";
 import { EXPECTED_VOTES } from "../../cib/plugin-stack.ts";
+import { rawClusterOption } from "../../cib/properties.ts";
 import { managerNodes } from "../../cib/protocol-settings.ts";
-import { clusterOption } from "../cib/deliver.ts";
 import type { NodeName } from "../cib/status.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
@@ -57,7 +57,10 @@ export class Bootstrapper {
 
   private expectedVotes(): number | undefined {
     if (this.context.config.form !== "legacy") return undefined;
-    const stored = Number.parseInt(clusterOption(this.state.doc, EXPECTED_VOTES) ?? "2", 10);
+    const stored = Number.parseInt(
+      rawClusterOption(this.state.doc.root, EXPECTED_VOTES) ?? "2",
+      10,
+    );
     const seen = Math.max(2, this.membership.ringMembers.length, stored || 2);
     return this.port.expectedVotes() ?? seen;
   }
@@ -69,7 +72,7 @@ export class Bootstrapper {
   private version(): string | undefined {
     const { doc } = this.state;
     const isComplete = managerNodes(doc.root).every((name) => this.membership.isMember(name));
-    const isSet = clusterOption(doc, "dc-version") !== undefined;
+    const isSet = rawClusterOption(doc.root, "dc-version") !== undefined;
     if (isSet && !isComplete && !this.port.isCounted()) return undefined;
     return this.context.config.program.version;
   }

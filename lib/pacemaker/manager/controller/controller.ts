@@ -5,17 +5,14 @@
  */
 
 import { listText } from "../../../base/list-text.ts";
-import { isTrue } from "../../../base/truth.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
 import type { TransitionGraph } from "../../scheduler/graph/model.ts";
 import type { Hold } from "../../status/holds.ts";
 import { INFINITE_PRIORITY } from "../../transition/engine.ts";
-import { clusterOption } from "../cib/deliver.ts";
 import type { NodeName } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
 import type { Fencer } from "../fencer/fencer.ts";
-import { watchdogTimeout } from "../fencer/self-fencing.ts";
 import type { Membership } from "../membership.ts";
 import type { Result } from "../messages.ts";
 import { isRemote } from "../remote/state.ts";
@@ -27,7 +24,7 @@ import { HeldBack } from "./held-back.ts";
 import { withHeldStops } from "./held-stops.ts";
 import { type AgentOperation, foundActive } from "./history.ts";
 import type { InFlight } from "./in-flight.ts";
-import { fencingEnabled, noQuorumPolicy, schedulingInput } from "./input.ts";
+import { schedulingInput } from "./input.ts";
 import { withProbesBeforeShutdowns } from "./last-probes.ts";
 import { OpenMigrations } from "./open-migrations.ts";
 import { leavesOrphanHistory, OrphanProbes } from "./orphan-probes.ts";
@@ -73,7 +70,9 @@ export class Controller {
   readonly load: OwnLoad;
   private readonly waits: Waits;
   readonly takeover: Takeover;
-  readonly migrations = new OpenMigrations(() => this.takeover.holding.size > 0);
+  readonly migrations = new OpenMigrations(
+    () => !this.context.options.fencingEnabled && this.takeover.holding.size === 0,
+  );
   private readonly planLog: PlanLog;
   private readonly plans: PlanHistory;
   /** The input of the last plan. */
@@ -99,7 +98,6 @@ export class Controller {
     const trigger = (reason: string, cause?: string) =>
       this.trigger(reason, INFINITE_PRIORITY, cause);
     this.fencing = new Fencing(context, membership, fencer, {
-      option: (name) => this.option(name),
       quorate: () => this.quorate,
       confirm: (action, failed, follows) => this.running.fenced(action, failed, follows),
       trigger,
@@ -111,9 +109,9 @@ export class Controller {
     this.firstFencing = new FirstFencing(membership);
     this.slowProbes = new SlowProbes(context, trigger);
     this.orphans = new OrphanProbes(context, membership);
-    this.load = new OwnLoad(context, membership, (name) => this.option(name));
+    this.load = new OwnLoad(context, membership);
     this.planLog = new PlanLog((level, text) => context.log(level, text));
-    this.plans = new PlanHistory(context, membership, (name) => this.option(name));
+    this.plans = new PlanHistory(context, membership);
     this.recheck = context.timer("recheck", () => {
       port.announceTime();
       this.trigger("Recheck");
@@ -132,7 +130,7 @@ export class Controller {
       jobs: (nodeId, others) =>
         this.mustStop
           ? Number.POSITIVE_INFINITY
-          : this.throttle.jobs(nodeId, this.option("node-action-limit"), others),
+          : this.throttle.jobs(nodeId, context.options.text("node-action-limit"), others),
       trigger,
       mustStop: () => this.mustStop,
       enter: (input) => this.enter(input),
@@ -205,7 +203,7 @@ export class Controller {
   trigger(reason: string, priority = INFINITE_PRIORITY, cause = reason): void {
     if (!this.membership.isController) return;
     this.plans.needed(cause);
-    this.pacing.triggered(this.option("transition-delay"));
+    this.pacing.triggered();
     for (const transition of this.running.all) transition.abort(priority, reason);
     this.overlap.needed();
     this.enter("something changed");
@@ -255,7 +253,7 @@ export class Controller {
   }
 
   private get mayOverlap(): boolean {
-    return isTrue(this.option("concurrent-transitions"), true) && !this.mustStop;
+    return this.context.options.concurrentTransitions && !this.mustStop;
   }
 
   private compute(id: number): void {
@@ -270,6 +268,7 @@ export class Controller {
     const known = this.migrations.doubted(this.owedProbes.demanded(this.port.doc()), this.mustStop);
     const doc = this.isProbingUrgent ? this.slowProbes.assumed(known) : known;
     const input = schedulingInput(doc, {
+      options: context.options,
       controllerId: context.self.id,
       members: this.port.members(),
       quorate: this.quorate === true,
@@ -297,8 +296,8 @@ export class Controller {
 
   /** With `no-quorum-policy=ignore`, a node whose corosync hangs would fence the healthy ones. It is for them to fence this one. */
   private get mustSpareOthers(): boolean {
-    const doc = this.port.doc();
-    return this.port.isCorosyncSilent() && noQuorumPolicy(doc) === "ignore" && fencingEnabled(doc);
+    const { noQuorumPolicy, fencingEnabled } = this.context.options;
+    return this.port.isCorosyncSilent() && noQuorumPolicy === "ignore" && fencingEnabled;
   }
 
   private beingFenced(): readonly NodeName[] {
@@ -311,7 +310,7 @@ export class Controller {
 
   /** Nodes without a fence device can fence themselves with their watchdog. */
   get hasWatchdog(): boolean {
-    const isWanted = watchdogTimeout(this.port.doc()) !== undefined;
+    const isWanted = this.context.options.watchdogTimeout !== undefined;
     return isWanted && this.context.watchdog !== undefined;
   }
 
@@ -323,7 +322,9 @@ export class Controller {
   /** A host that has just booted without quorum runs nothing, so its probes may take their time. */
   private get isProbingUrgent(): boolean {
     const mayRun = this.hadQuorum || this.mayRunTwice || this.context.config.hasPredecessor;
-    return this.mustStop && mayRun === true && (this.stopsAll || !fencingEnabled(this.port.doc()));
+    return (
+      this.mustStop && mayRun === true && (this.stopsAll || !this.context.options.fencingEnabled)
+    );
   }
 
   private get othersStop(): boolean {
@@ -331,7 +332,7 @@ export class Controller {
   }
 
   get stopsWithoutQuorum(): boolean {
-    return !["ignore", "freeze"].includes(noQuorumPolicy(this.port.doc()));
+    return !["ignore", "freeze"].includes(this.context.options.noQuorumPolicy);
   }
 
   /** Without quorum, the others take over after a fixed time, however long an operation here takes. */
@@ -368,7 +369,7 @@ export class Controller {
    */
   private get isWaiting(): boolean {
     if (this.mustStop) return false;
-    const mayWait = !this.mayRunTwice || fencingEnabled(this.port.doc());
+    const mayWait = !this.mayRunTwice || this.context.options.fencingEnabled;
     return mayWait && (this.waits.absent.deadlines.size > 0 || this.waits.unseen.isWaiting);
   }
 
@@ -380,7 +381,7 @@ export class Controller {
     // The scheduler takes a resource in the middle of an operation for one with a problem.
     if (!isPart) this.planLog.logMessages(result.messages);
     this.plans.planned(this.overlap.rest !== undefined);
-    this.recheck.set(recheckDelay(result.recheckBy, this.context.epochMs(), this.port.doc()));
+    this.recheck.set(recheckDelay(result.recheckBy, this.context));
     this.fencing.spare(scheduled.graph);
     const whole = this.waits.starts.allowed(result.graph, this.port.doc(), this.othersStop);
     const isDown = this.stopsAll && ++this.plansDown > PLANS_DOWN;
@@ -469,10 +470,5 @@ export class Controller {
   /** Returns whether the last plan is taking this node down, so that the loss of its attributes is expected. */
   isDownExpected(nodeId: string): boolean {
     return this.running.last?.isDownExpected(nodeId) === true;
-  }
-
-  /** Returns the value of a cluster option. */
-  option(name: string): string | undefined {
-    return clusterOption(this.port.doc(), name);
   }
 }

@@ -13,8 +13,7 @@ import { type FencingOperation, OperationState } from "../fencer/operations.ts";
 import type { Membership } from "../membership.ts";
 
 const TIMEOUT_MS = 60_000;
-const MOST_ATTEMPTS = 10;
-/** After that many attempts, there is a pause before each further one, which doubles up to a maximum. */
+/** After `fencing-max-attempts`, there is a pause before each further one, which doubles up to a maximum. */
 const PAUSE_MS = 5000;
 const PAUSE_MAX_MS = 120_000;
 /** A fenced node leaves the ring once its timers have expired; one that stays longer than this was not fenced. */
@@ -28,7 +27,6 @@ interface Awaited {
 }
 
 export interface FencingPort {
-  option(name: string): string | undefined;
   quorate(): boolean | undefined;
   /** Confirms an action of the plan. `wait`: make no new plan until something else happens. */
   confirm(action: GraphAction, failed: boolean, follows: "restart" | "wait"): void;
@@ -157,8 +155,7 @@ export class Fencing {
     { target, status, reason }: FencingOperation,
     failures: number,
   ): void {
-    const option = this.port.option("fencing-max-attempts");
-    const most = Number(option) || MOST_ATTEMPTS;
+    const most = this.context.options.fencingMaxAttempts;
     // A partition that should fence itself (no-quorum-policy=fence) but cannot must at least stop its resources.
     const isLeftToStop =
       failures === 1 && this.port.quorate() === false && this.membership.isMember(target);
@@ -177,8 +174,7 @@ export class Fencing {
 
   /** Makes a new plan later: a device that is out of order, or cannot tell its nodes, may work again at any time. */
   private pause(target: string, pausesSoFar: number): void {
-    const recheckMs =
-      parseIntervalMs(this.port.option("cluster-recheck-interval") ?? "") || PAUSE_MAX_MS;
+    const recheckMs = this.context.options.recheckMs || PAUSE_MAX_MS;
     const mostMs = Math.max(PAUSE_MS, Math.min(recheckMs, PAUSE_MAX_MS));
     const pauseMs = Math.min(mostMs, PAUSE_MS * 2 ** pausesSoFar);
     this.context.log("notice", `Fencing of ${target} is tried again in ${intervalText(pauseMs)}`);

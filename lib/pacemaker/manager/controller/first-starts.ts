@@ -57,7 +57,7 @@ export class FirstStarts {
     this.firstPlanAt ??= now;
     const hasWaited = this.awaited.size > 0;
     this.reset();
-    const until = this.firstPlanAt + deadtime(doc, this.context);
+    const until = this.firstPlanAt + deadtime(this.context);
     if (othersStop || until <= now) return graph;
     const missing = unseenNodes(doc, this.membership);
     if (missing.length === 0 || !graph.synapses.some(({ actions }) => actions.some(bringsUp))) {

@@ -1,12 +1,13 @@
 /** Tells what the controller holds back: in the status (lib/pacemaker/status/holds.ts), and in the log once for each reason. */
+
 import type { Millis } from "../../../base/core.ts";
 import type { XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
+import { hasFenceDevice } from "../../status/fencing-setup.ts";
 import { HOLDS_ATTRIBUTE, type Hold, type HoldReason } from "../../status/holds.ts";
 import { transientElement } from "../cib/join.ts";
 import { transientAttributes } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
-import { fenceDevices, fencingEnabled } from "./input.ts";
 
 /** Pacemaker's messages; users search for them. */
 const NO_FENCING = [
@@ -97,7 +98,8 @@ export class HeldBack {
 
   /** With fencing enabled, nothing is started without fence devices, unless nodes fence themselves. */
   byFencing(doc: CibDoc, hasWatchdog: boolean): void {
-    if (!fencingEnabled(doc) || hasWatchdog || fenceDevices(doc).length > 0) this.lastText = "";
+    const { fencingEnabled } = this.context.options;
+    if (!fencingEnabled || hasWatchdog || hasFenceDevice(doc.root)) this.lastText = "";
     else this.logOnce(NO_FENCING);
   }
 

@@ -3,28 +3,24 @@
  * this list, so the deadlines outlast a plan and a controller. An agent that the kernel cannot end, as with a dead NFS server, never
  * has a result.
  */
+
 import type { Millis } from "../../../base/core.ts";
 import { parseIntervalMs } from "../../../base/time/interval.ts";
 import { attr, mapElements, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import { OpStatus } from "../../status/history.ts";
-import { clusterOption } from "../cib/deliver.ts";
 import { withAttrs, withStatus } from "../cib/status.ts";
 import { startDelay } from "../executor/resource.ts";
+import type { Options } from "../settings.ts";
 import type { AgentOperation } from "./history.ts";
 
 const DEFAULT_MS = 60_000;
 
-/** Returns how much longer than its timeout an operation may take until its result arrives. */
-function clusterDelay(doc: CibDoc): Millis {
-  return parseIntervalMs(clusterOption(doc, "cluster-delay") ?? "") || DEFAULT_MS;
-}
-
 /** Returns how long the result of an action with these attributes may take. */
-export function resultWithin(doc: CibDoc, attributes: ReadonlyMap<string, string>): Millis {
+export function resultWithin(options: Options, attributes: ReadonlyMap<string, string>): Millis {
   const timeout = Number.parseInt(attributes.get("CRM_meta_timeout") ?? "", 10);
   const own = Number.isSafeInteger(timeout) && timeout > 0 ? timeout : DEFAULT_MS;
-  return startDelay({ attributes }) + own + clusterDelay(doc);
+  return startDelay({ attributes }) + own + options.clusterDelayMs;
 }
 
 /** Returns the longest time that an option of any operation has, as an attribute of `op` or as a pair. */
@@ -35,10 +31,10 @@ function longest(node: XmlElement, name: string): Millis {
 }
 
 /** Returns how long the result of any operation of this configuration may take. */
-export function anyResultWithin(doc: CibDoc): Millis {
+export function anyResultWithin(doc: CibDoc, options: Options): Millis {
   const all = sectionOf(doc.root, "configuration") ?? doc.root;
   const timeout = Math.max(DEFAULT_MS, longest(all, "timeout"));
-  return longest(all, "start-delay") + timeout + clusterDelay(doc);
+  return longest(all, "start-delay") + timeout + options.clusterDelayMs;
 }
 
 /** The deadline of an operation whose instruction this member has not seen, until `expire` gives it one. */

@@ -5,29 +5,30 @@
 
 import { isRejection } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
-import { isTrue } from "../../../base/truth.ts";
+import { resolveRef } from "../../../base/xml/index.ts";
 import {
   attr,
   child,
   element,
   idOf,
   mapElements,
+  withAppended,
   withAttr,
   withChildren,
   type XmlElement,
 } from "../../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../../cib/document.ts";
 import { namesOfOption } from "../../cib/option-names.ts";
-import { withClusterOption } from "../../cib/properties.ts";
 import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import { upgradeRoot } from "../../cib/upgrade.ts";
 import { bundleOf } from "../../status/bundles.ts";
 import { HOLDS_ATTRIBUTE, reportedHolds } from "../../status/holds.ts";
+import { parseClusterOptions } from "../../status/options.ts";
 import { withoutInstance } from "../../status/tree.ts";
-import { allHistories, historiesOf } from "../../status/unreached.ts";
+import { allHistories } from "../../status/unreached.ts";
 import { isKnownDown } from "../activity.ts";
-import { applyLoss, applyOff, clusterOption } from "../cib/deliver.ts";
-import { type NodeName, nodeState, withTransient } from "../cib/status.ts";
+import { applyLoss, applyOff } from "../cib/deliver.ts";
+import { type NodeName, withTransient } from "../cib/status.ts";
 import {
   hostsShutDown,
   unreached,
@@ -37,10 +38,12 @@ import {
   withoutSilentHosts,
   withoutUnreachedNodes,
 } from "../remote/scheduling.ts";
+import type { Options } from "../settings.ts";
 import { withTimedOut } from "./in-flight.ts";
 import { withLostNodes, withMemberEntries } from "./node-entries.ts";
 
 export interface SchedulingFacts {
+  readonly options: Options;
   readonly controllerId: string;
   /** They are planned for even if the configuration has just lost their entries. */
   readonly members?: readonly NodeName[];
@@ -91,11 +94,6 @@ function withResources(doc: CibDoc, change: (node: XmlElement) => XmlElement): C
   return cibDoc(withSection(doc.root, "resources", (all) => all && mapElements(all, edit)));
 }
 
-/** Returns the ids of all primitives of class stonith. */
-export function fenceDevices(doc: CibDoc): readonly string[] {
-  return resourcesWhere(doc, (node) => attr(node, "class") === "stonith");
-}
-
 function heldSetId(resource: XmlElement, name: string): string {
   return `quorate-held-${idOf(resource)}-${name}`;
 }
@@ -114,25 +112,6 @@ export function withoutHolds(input: CibDoc, ids: ReadonlySet<string>): CibDoc {
     const sets = node.children.filter((set) => idOf(set) !== heldSetId(node, "is-managed"));
     return withChildren(node, sets);
   });
-}
-
-/** Returns whether a node's history proves of every resource that it does not run there. Fence devices have nothing to stop. */
-export function runsNothing(doc: CibDoc, nodeId: string): boolean {
-  const histories = historiesOf(nodeState(doc, nodeId));
-  const isService = (node: XmlElement): boolean => attr(node, "class") !== "stonith";
-  const probed = new Set(histories.map(resourceOf));
-  const unknown = resourcesWhere(doc, (node) => isService(node) && !probed.has(idOf(node)));
-  return unknown.length === 0 && histories.filter(isService).every(isKnownDown);
-}
-
-/** Returns whether fencing is enabled, which is the default. */
-export function fencingEnabled(doc: CibDoc): boolean {
-  return isTrue(clusterOption(doc, "fencing-enabled"), true);
-}
-
-/** Returns `no-quorum-policy`. The scheduler accepts it in any case of letters. */
-export function noQuorumPolicy(doc: CibDoc): string {
-  return clusterOption(doc, "no-quorum-policy")?.toLowerCase() ?? "stop";
 }
 
 /** Returns the ids of resources that run or may run on a node; undefined if it has no history at all. */
@@ -195,9 +174,9 @@ export function isDoubtful(resource: XmlElement): boolean {
  * Without quorum and with `no-quorum-policy=freeze`, running resources continue and are recovered if they fail. But a failed
  * probe does not show that the resource ever ran here; it may be running in the other partition, so it is left alone.
  */
-function withoutDoubtfulRecovery(doc: CibDoc): CibDoc {
+function withoutDoubtfulRecovery(doc: CibDoc, options: Options): CibDoc {
   const hasQuorum = attr(doc.root, "have-quorum") === "1";
-  if (hasQuorum || noQuorumPolicy(doc) !== "freeze") return doc;
+  if (hasQuorum || options.noQuorumPolicy !== "freeze") return doc;
   const doubtful = withBundles(doc, allHistories(doc).filter(isDoubtful).map(resourceOf));
   if (doubtful.size === 0) return doc;
   return withUnmanaged(doc, (id) => doubtful.has(id));
@@ -207,8 +186,8 @@ function withoutDoubtfulRecovery(doc: CibDoc): CibDoc {
  * Without fencing, resources that may still run on nodes without a manager stay where they are, so they are scheduled as
  * unmanaged. If the history of such a node was deleted, this applies to all resources that are not known to run elsewhere.
  */
-function withAbandoned(whole: CibDoc, nodeIds: readonly string[]): CibDoc {
-  if (nodeIds.length === 0 || fencingEnabled(whole)) return whole;
+function withAbandoned(whole: CibDoc, nodeIds: readonly string[], options: Options): CibDoc {
+  if (nodeIds.length === 0 || options.fencingEnabled) return whole;
   const doc = withoutConnectionsOf(whole, nodeIds);
   const states = sectionOf(doc.root, "status")?.children ?? [];
   const histories = nodeIds.map((id) => activeIn(states.find((state) => idOf(state) === id)));
@@ -224,27 +203,51 @@ function withAbandoned(whole: CibDoc, nodeIds: readonly string[]): CibDoc {
 }
 
 /** Resources that may still run on remote nodes without a connection stay where they are, too. */
-function withUnreached(whole: CibDoc): CibDoc {
-  const { doc, held } = unreached(whole, fencingEnabled(whole));
+function withUnreached(whole: CibDoc, options: Options): CibDoc {
+  const { doc, held } = unreached(whole, options.fencingEnabled);
   const there = withBundles(doc, held);
   return there.size === 0 ? doc : withUnmanaged(doc, (id) => there.has(id));
 }
 
 /** Nobody connects to remote hosts that have shut down, until they are back (remote/returning.ts), or that may be connected under a former name. */
-function withoutAbsentHosts(doc: CibDoc): CibDoc {
-  const names = [...hostsShutDown(doc), ...waitingConnections(doc)];
+function withoutAbsentHosts(doc: CibDoc, options: Options): CibDoc {
+  const names = [...hostsShutDown(doc), ...waitingConnections(doc, options)];
   return names.length === 0
     ? doc
     : withMeta(doc, (id) => names.includes(id), "target-role", "Stopped");
 }
 
-function withOption(doc: CibDoc, name: string, value: string): CibDoc {
-  return cibDoc(withClusterOption(doc.root, name, value));
+/** Returns the document in which these options have these values, whatever its sets, scores and rules say. */
+function withOptions(doc: CibDoc, values: Readonly<Record<string, string>>): CibDoc {
+  const names = Object.keys(values).flatMap(namesOfOption);
+  const isKept = (pair: XmlElement): boolean =>
+    !names.includes(attr(pair, "name") ?? attr(resolveRef(doc.root, pair) ?? pair, "name") ?? "");
+  const without = (set: XmlElement): XmlElement => withChildren(set, set.children.filter(isKept));
+  const id = "quorate-options";
+  const pairs = Object.entries(values).flatMap(([option, value]) =>
+    namesOfOption(option).map((name) => element("nvpair", { id: `${id}-${name}`, name, value })),
+  );
+  if (pairs.length === 0) return doc;
+  return cibDoc(
+    withSection(doc.root, "crm_config", (all = element("crm_config")) =>
+      withAppended(mapElements(all, without), element("cluster_property_set", { id }, pairs)),
+    ),
+  );
 }
 
-/** Returns the document as if quorum were lost with `no-quorum-policy=freeze`. */
-function frozen(doc: CibDoc): CibDoc {
-  return withOption(cibDoc(withAttr(doc.root, "have-quorum", "0")), "no-quorum-policy", "freeze");
+/** Returns the options that differ from the configuration's in this plan. */
+function overrides(facts: SchedulingFacts): Readonly<Record<string, string>> {
+  const { options, hasWatchdog, mayTakeOver, stopsAll } = facts;
+  return {
+    ...(options.haveWatchdog !== hasWatchdog && { "have-watchdog": String(hasWatchdog) }),
+    ...(!mayTakeOver && { "no-quorum-policy": "freeze" }),
+    ...(stopsAll === true && {
+      "stop-all-resources": "true",
+      "fencing-enabled": "false",
+      "no-quorum-policy": "ignore",
+      "shutdown-lock": "false",
+    }),
+  };
 }
 
 /** Returns the scheduler's input. */
@@ -254,33 +257,33 @@ export function schedulingInput(doc: CibDoc, facts: SchedulingFacts): CibDoc {
     "dc-uuid",
     facts.controllerId,
   );
-  root = withAttr(root, "have-quorum", facts.quorate ? "1" : "0");
+  root = withAttr(root, "have-quorum", facts.quorate && facts.mayTakeOver ? "1" : "0");
   // With the feature set of an older Pacemaker, a change of `pcmk_host_map` would unfence no node again.
   root = withAttr(root, "crm_feature_set", OUR_FEATURE_SET);
   if (!facts.quorate && facts.mayFenceItself === true) {
     root = withAttr(root, "no-quorum-panic", "1");
   }
-  let copy = withOption(cibDoc(root), "have-watchdog", String(facts.hasWatchdog));
+  const changed = overrides(facts);
+  const texts = new Map([...facts.options.texts, ...Object.entries(changed)]);
+  const options = { ...facts.options, ...parseClusterOptions(texts) };
+  let copy = withOptions(cibDoc(root), changed);
   // What the status shows because of them (status/unreached.ts) is left alone below.
   for (const id of reportedHolds(doc.root).keys()) {
     copy = withTransient(copy, { id, uname: id }, HOLDS_ATTRIBUTE, undefined);
   }
   copy = withTimedOut((facts.spared ?? []).reduce(applyOff, copy), facts.lost ?? []);
   for (const node of facts.passedOver ?? []) copy = applyLoss(copy, node, false);
-  if (!facts.mayTakeOver) copy = frozen(copy);
   if (facts.mustStop === true) copy = withoutUnreachedNodes(copy);
-  if (facts.stopsAll === true) {
-    copy = withOption(copy, "stop-all-resources", "true");
-    for (const name of namesOfOption("fencing-enabled")) copy = withOption(copy, name, "false");
-    copy = withOption(copy, "no-quorum-policy", "ignore");
-    copy = withOption(copy, "shutdown-lock", "false");
-  }
   for (const node of facts.beingFenced ?? []) copy = withTransient(copy, node, "terminate", "true");
   const abandoned = withAbandoned(
-    withoutSilentHosts(withoutFormerConnections(copy)),
+    withoutSilentHosts(withoutFormerConnections(copy), options),
     facts.abandoned,
+    options,
   );
-  const careful = withoutAbsentHosts(withUnreached(withoutDoubtfulRecovery(abandoned)));
+  const careful = withoutAbsentHosts(
+    withUnreached(withoutDoubtfulRecovery(abandoned, options), options),
+    options,
+  );
   const upgraded = upgradeRoot(careful.root);
   return isRejection(upgraded) || upgraded.root === careful.root ? careful : cibDoc(upgraded.root);
 }

@@ -10,7 +10,6 @@ import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import type { NodeName } from "../cib/status.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
-import { noQuorumPolicy } from "./input.ts";
 
 export class ListedNodes {
   private readonly context: Context;
@@ -40,7 +39,7 @@ export class ListedNodes {
   /** Returns the entries to write. A partition that starts nothing needs none, and its change could win against real ones. */
   entries(doc: CibDoc, isQuorate: boolean): readonly XmlElement[] {
     this.consider(doc);
-    if (!isQuorate && noQuorumPolicy(doc) !== "ignore") return [];
+    if (!isQuorate && this.context.options.noQuorumPolicy !== "ignore") return [];
     const listed = this.unknown.map(([id, uname]) => ({ id: String(id), uname }));
     const lost = this.watched
       .filter((id) => !this.membership.ringMembers.includes(id))

@@ -25,7 +25,6 @@ import { type NodeName, nodeStates, transientAttributes, withLrm } from "../cib/
 import type { Result } from "../messages.ts";
 import { CONTAINER, hostOf, isRemote } from "../remote/state.ts";
 import { type AgentOperation, isMigration } from "./history.ts";
-import { fencingEnabled } from "./input.ts";
 import { withProbesDemanded } from "./owed-probes.ts";
 
 interface Migration {
@@ -148,8 +147,8 @@ function withDoubt(doc: CibDoc, migration: Migration, mayProbe: boolean): CibDoc
 export class OpenMigrations {
   private all: readonly Migration[] = [];
 
-  /** @param isTakeoverDelayed nodes that were lost without fencing still have time to stop their resources */
-  constructor(private readonly isTakeoverDelayed: () => boolean) {}
+  /** @param takesOver there is no fencing, and lost nodes have had their time to stop their resources */
+  constructor(private readonly takesOver: () => boolean) {}
 
   private open(migration: Migration): void {
     const { resource, source, target } = migration;
@@ -219,7 +218,7 @@ export class OpenMigrations {
     const rest = history.children.filter((one) => one !== entry);
     if (isKnownDown(withChildren(history, rest))) return true;
     const isWrittenOff = (state: XmlElement): boolean =>
-      attr(state, "in_ccm") === "false" && !fencingEnabled(doc) && !this.isTakeoverDelayed();
+      attr(state, "in_ccm") === "false" && this.takesOver();
     const machine = machineOf(doc, source);
     if (machine === undefined) return !isRemote(doc, source) && isWrittenOff(stateOf(doc, source)!);
     const hosts = nodeStates(doc).filter((state) =>

@@ -7,16 +7,10 @@ export class OwnLoad {
   private level: LoadLevel = 0;
   private readonly context: Context;
   private readonly membership: Membership;
-  private readonly option: (name: string) => string | undefined;
 
-  constructor(
-    context: Context,
-    membership: Membership,
-    option: (name: string) => string | undefined,
-  ) {
+  constructor(context: Context, membership: Membership) {
     this.context = context;
     this.membership = membership;
-    this.option = option;
   }
 
   get report(): NodeLoad {
@@ -28,10 +22,11 @@ export class OwnLoad {
   measured(average: number): void {
     const { cores, form, actionLimit } = this.context.config;
     if (form === "legacy") return;
-    const loadThreshold = this.option("load-threshold");
+    const loadThreshold = this.context.options.text("load-threshold");
     const level = loadLevel(average, cores, loadThreshold);
     if (level === this.level) return;
-    const nodeActionLimit = actionLimit?.toString() ?? this.option("node-action-limit");
+    const nodeActionLimit =
+      actionLimit?.toString() ?? this.context.options.text("node-action-limit");
     const options = { cores, loadThreshold, nodeActionLimit };
     const notice = loadNotice(average, this.level, level, options);
     if (notice !== undefined) this.context.log("notice", notice);

@@ -1,9 +1,7 @@
 /** When the next plan may be made. */
 
 import type { Millis } from "../../../base/core.ts";
-import { LONGEST_MS, parseIntervalMs } from "../../../base/time/interval.ts";
-import type { CibDoc } from "../../cib/document.ts";
-import { clusterOption } from "../cib/deliver.ts";
+import { LONGEST_MS } from "../../../base/time/interval.ts";
 import type { Context, Timer } from "../context.ts";
 import { longerPause } from "../growing-pause.ts";
 
@@ -24,12 +22,10 @@ const LONGEST_PAUSE_MS = 5000;
 /** After no plan could be made. */
 const FIRST_RETRY_MS = 1000;
 const LONGEST_RETRY_MS = 30_000;
-const RECHECK_MS = 15 * 60 * 1000;
 
 /** Returns when to plan again although nothing has changed. @param recheckBy epoch seconds at which a rule or a timeout takes effect */
-export function recheckDelay(recheckBy: number | undefined, epochMs: number, doc: CibDoc): Millis {
-  const intervalMs =
-    parseIntervalMs(clusterOption(doc, "cluster-recheck-interval") ?? "") ?? RECHECK_MS;
+export function recheckDelay(recheckBy: number | undefined, context: Context): Millis {
+  const [epochMs, intervalMs] = [context.epochMs(), context.options.recheckMs];
   const dueMs = recheckBy === undefined ? LONGEST_MS : Math.max(500, recheckBy * 1000 - epochMs);
   // An interval of 0 turns the regular plans off.
   return Math.min(intervalMs || LONGEST_MS, dueMs);
@@ -78,10 +74,10 @@ export class Pacing {
     this.restUntil = Math.min(this.restUntil, this.context.now + LONGEST_REST_MS);
   }
 
-  /** An event needs a plan. @param option the value of `transition-delay` */
-  triggered(option: string | undefined): void {
+  /** An event needs a plan. */
+  triggered(): void {
     const { now } = this.context;
-    const delayMs = parseIntervalMs(option ?? "") ?? 0;
+    const delayMs = this.context.options.transitionDelayMs;
     if (this.delayedUntil === 0) this.triggeredAt = now;
     this.delayedUntil =
       delayMs === 0 ? 0 : Math.min(now + delayMs, this.triggeredAt + MOST_DELAYS * delayMs);

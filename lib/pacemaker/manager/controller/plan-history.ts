@@ -26,7 +26,6 @@ function seriesOf({ findings, summary }: ScheduleResult): InputSeries {
 export class PlanHistory {
   private readonly context: Context;
   private readonly membership: Membership;
-  private readonly option: (name: string) => string | undefined;
   private cause = "";
   private readonly nextInput: Partial<Record<InputSeries, number>> = {};
   /** The cause of steps that wait for a later plan. */
@@ -34,14 +33,9 @@ export class PlanHistory {
   /** When the announced plans that are being carried out began, by number. */
   private readonly began = new Map<number, Millis>();
 
-  constructor(
-    context: Context,
-    membership: Membership,
-    option: (name: string) => string | undefined,
-  ) {
+  constructor(context: Context, membership: Membership) {
     this.context = context;
     this.membership = membership;
-    this.option = option;
   }
 
   /** Something makes a new plan necessary. The first reason since the last plan is its cause. */
@@ -97,7 +91,7 @@ export class PlanHistory {
   /** Keeps an input of the scheduler; returns the name of its file. */
   private keep(cib: CibDoc, series: InputSeries): string | undefined {
     const { inputs } = this.context.config;
-    const wanted = Number(this.option(`${series}-series-max`) ?? MOST_INPUTS[series]);
+    const wanted = Number(this.context.options.text(`${series}-series-max`) ?? MOST_INPUTS[series]);
     const most = wanted < 0 ? Number.POSITIVE_INFINITY : wanted;
     if (inputs === undefined || !(most > 0)) return undefined;
     const number = (this.nextInput[series] ?? inputs.next[series]) % most;

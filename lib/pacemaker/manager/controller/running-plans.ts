@@ -163,7 +163,7 @@ export class RunningPlans {
   operationBegan(nodeId: number, operation: AgentOperation): void {
     const { inFlight, overlap } = this.port;
     const doc = this.port.doc();
-    const dueAt = this.context.now + resultWithin(doc, operation.attributes);
+    const dueAt = this.context.now + resultWithin(this.context.options, operation.attributes);
     if (isAwaited(operation)) inFlight.add(nodeId, operation.key, dueAt, { operation, doc });
     this.shared.limits.delivered(nodeId, operation.key);
     overlap.stirred();

@@ -9,15 +9,12 @@
 
 import type { Millis } from "../../../base/core.ts";
 import { listText } from "../../../base/list-text.ts";
-import { parseIntervalMs } from "../../../base/time/interval.ts";
 import { attr } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { VotesKnown } from "../api.ts";
-import { clusterOption } from "../cib/deliver.ts";
 import { nodeState } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
 import type { Membership } from "../membership.ts";
-import { fencingEnabled } from "./input.ts";
 
 export class Takeover {
   private readonly context: Context;
@@ -72,9 +69,10 @@ export class Takeover {
 
   /** A membership is synchronised: checks which nodes are lost. */
   watch(doc: CibDoc): void {
-    this.delayMs = takeoverDelay(doc, this.context.ringTimers.tokenMs);
+    const { options, ringTimers } = this.context;
+    this.delayMs = options.takeoverDelayMs ?? ringTimers.tokenMs;
     for (const id of this.membership.ringMembers) this.deadlines.delete(id);
-    if (this.delayMs > 0 && !fencingEnabled(doc)) {
+    if (this.delayMs > 0 && !options.fencingEnabled) {
       for (const id of this.membership.lost) {
         if (this.deadlines.has(id) || this.leftCleanly(doc, id)) continue;
         this.deadlines.set(id, this.context.now + this.delayMs);
@@ -112,12 +110,6 @@ export class Takeover {
     this.arm();
     return ids;
   }
-}
-
-/** Returns how long a lost node has time to stop its resources. */
-export function takeoverDelay(doc: CibDoc, tokenMs: Millis): Millis {
-  const text = clusterOption(doc, "takeover-delay");
-  return (text === undefined ? undefined : parseIntervalMs(text)) ?? tokenMs;
 }
 
 /** Returns whether a lost partition stops its resources: only if two partitions cannot both have quorum. */

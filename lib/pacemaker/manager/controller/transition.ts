@@ -209,7 +209,7 @@ export class Transition {
     this.port.limits.instructed(nodeId, this.keyOf(action), action);
     this.port.results.set(
       `${this.number}:${action.id}`,
-      resultWithin(this.port.doc(), action.attributes),
+      resultWithin(this.context.options, action.attributes),
     );
     return "pending";
   }
@@ -279,7 +279,7 @@ export class Transition {
     this.context.multicast(unlocking(action.node?.id ?? "", resource, this.keyOf(action)));
     this.port.results.set(
       `${this.number}:${action.id}`,
-      resultWithin(this.port.doc(), action.attributes),
+      resultWithin(this.context.options, action.attributes),
     );
     return "pending";
   }

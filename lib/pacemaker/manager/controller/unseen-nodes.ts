@@ -4,22 +4,15 @@
  * `dc-deadtime` to join.
  */
 import type { Millis } from "../../../base/core.ts";
-import { parseIntervalMs } from "../../../base/time/interval.ts";
-import { isTrue } from "../../../base/truth.ts";
 import { attr, idOf } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
-import { clusterOption } from "../cib/deliver.ts";
 import { nodeState } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
 import type { Membership } from "../membership.ts";
-import { fencingEnabled } from "./input.ts";
-
-const DEADTIME_MS = 20_000;
 
 /** Returns how long a node may take to join. The ring needs its time for that, however short `dc-deadtime` is. */
-export function deadtime(doc: CibDoc, { ringTimers }: Context): Millis {
-  const wanted = parseIntervalMs(clusterOption(doc, "dc-deadtime") ?? "") ?? DEADTIME_MS;
-  return Math.max(wanted, ringTimers.tokenMs + ringTimers.consensusMs);
+export function deadtime({ ringTimers, options }: Context): Millis {
+  return Math.max(options.deadtimeMs, ringTimers.tokenMs + ringTimers.consensusMs);
 }
 
 /** Returns the names of the configured nodes of which nothing is known. */
@@ -64,9 +57,9 @@ export class UnseenNodes {
   watch(doc: CibDoc): void {
     const before = this.deadlines;
     this.deadlines = new Map();
-    const isFencedAtStart = isTrue(clusterOption(doc, "startup-fencing"), true);
-    if (fencingEnabled(doc) && isFencedAtStart) {
-      const wanted = deadtime(doc, this.context);
+    const { fencingEnabled, startupFencing } = this.context.options;
+    if (fencingEnabled && startupFencing) {
+      const wanted = deadtime(this.context);
       for (const uname of unseenNodes(doc, this.membership)) {
         this.deadlines.set(uname, before.get(uname) ?? this.context.now + wanted);
       }

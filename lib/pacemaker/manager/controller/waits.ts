@@ -83,7 +83,7 @@ export class Waits {
   /** Gives up the results that are overdue, and returns whether there were any. There is another step when the next one is. */
   expireResults(doc: CibDoc): boolean {
     const { now } = this.context;
-    const hasLost = this.inFlight.expire(now, () => anyResultWithin(doc));
+    const hasLost = this.inFlight.expire(now, () => anyResultWithin(doc, this.context.options));
     const next = this.inFlight.operations.reduce((at, one) => Math.min(at, one.dueAt), Infinity);
     if (next !== this.overdueAt && Number.isFinite(next)) this.overdue.set(next - now);
     this.overdueAt = next;

@@ -1,7 +1,10 @@
 /** Connects executors to the cluster: multicasts their results, and has the fencer monitor fence devices. */
+
+import { INFINITY } from "../../../base/score.ts";
 import { writeXml } from "../../../base/xml/write.ts";
-import type { CibDoc } from "../../cib/document.ts";
 import { missText } from "../../history/sentences.ts";
+import { targetRoleOf } from "../../status/resources.ts";
+import { Role } from "../../status/roles.ts";
 import type { Alerts } from "../alerts.ts";
 import type { Context } from "../context.ts";
 import type { Controller } from "../controller/controller.ts";
@@ -9,15 +12,12 @@ import { deviceOfOperation } from "../fencer/devices.ts";
 import type { Fencer } from "../fencer/fencer.ts";
 import type { Remotes } from "../remote/remotes.ts";
 import type { Timekeeper } from "../timekeeper.ts";
-import { hasMigrationThreshold } from "./migration-thresholds.ts";
-import { thresholdOf } from "./miss-thresholds.ts";
+import { IS_MANAGED } from "./environment.ts";
 import type { ExecutorPort } from "./port.ts";
 import { resultLine } from "./result-log.ts";
-import { isDisabled, isUnmanaged, markedIfUnmanaged } from "./unmanaged.ts";
 
 export interface ClusterParts {
   readonly context: Context;
-  readonly doc: CibDoc;
   readonly alerts: Alerts;
   readonly controller: Controller;
   readonly fencer: Fencer;
@@ -28,20 +28,31 @@ export interface ClusterParts {
 /** @param remote the remote node that its results belong to; missing = this node */
 export function executorPort(parts: ClusterParts, remote?: string): ExecutorPort {
   const { context, timekeeper } = parts;
+  const { settings } = context;
+  const node = remote ?? context.config.nodeName;
   const owner = remote === undefined ? {} : { node: remote };
   return {
     isLocal: remote === undefined,
-    isUnmanaged: (resource) =>
-      isUnmanaged(resource, parts.doc, remote ?? context.config.nodeName, context.epoch()),
-    isDisabled: (resource) => isDisabled(resource, parts.doc, context.epoch()),
-    movesAfterFailures: (resource) => hasMigrationThreshold(resource, parts.doc, context.epoch()),
+    isUnmanaged: (resource) => settings.isUnmanaged(resource, node),
+    isDisabled: (resource) => {
+      const primitive = settings.primitive(resource);
+      return primitive === undefined || targetRoleOf(primitive) === Role.stopped;
+    },
+    movesAfterFailures: (resource) => {
+      const threshold = settings.primitive(resource)?.migrationThreshold ?? 0;
+      return threshold > 0 && threshold < INFINITY;
+    },
     effect: (effect) => context.effect(effect),
     timers: (kind, expired) => context.timers(kind, expired),
     log: (level, text) => context.log(level, text),
     newJob: () => context.newJob(),
     run: (effect) => context.effect(effect),
-    marked: (operation) =>
-      markedIfUnmanaged(operation, parts.doc, remote ?? context.config.nodeName, context.epoch()),
+    marked: (operation) => {
+      const { standard, resource, attributes } = operation;
+      const isUnit = operation.operation === "monitor" && ["systemd", "service"].includes(standard);
+      if (!isUnit || !settings.isUnmanaged(resource, node)) return operation;
+      return { ...operation, attributes: new Map([...attributes, [IS_MANAGED, "false"]]) };
+    },
     connect: (operation, timeoutMs, then) => parts.remotes.connect(operation, timeoutMs, then),
     monitorDevice: (operation, timeoutMs, then) =>
       parts.fencer.monitor(deviceOfOperation(operation), timeoutMs, then),
@@ -52,11 +63,10 @@ export function executorPort(parts: ClusterParts, remote?: string): ExecutorPort
     ack: (key, rc, status) => {
       if (key !== "") context.multicast({ kind: "ack", key, rc, status });
     },
-    missThreshold: (operation) => thresholdOf(operation, parts.doc, context.epoch()),
+    missThreshold: ({ resource, intervalMs }) => settings.missThreshold(resource, intervalMs),
     missed: (operation, outcome, count, threshold) => {
       const { resource, intervalMs } = operation;
       const { rc, status, exitReason: reason } = outcome;
-      const node = remote ?? context.config.nodeName;
       const miss = { node, resource, intervalMs, rc, status, count, threshold, reason };
       context.log("warning", missText(miss));
       context.multicast({ kind: "ack", key: "", ...miss });

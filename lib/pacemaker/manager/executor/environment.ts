@@ -8,7 +8,12 @@ import { limits } from "../../../base/limits.ts";
 import type { AgentTraits } from "../../ocf/traits.ts";
 import type { RunEffect } from "../api.ts";
 import type { AgentOperation } from "../controller/history.ts";
-import { isMarkedUnmanaged } from "./unmanaged.ts";
+
+/**
+ * Plans do not say that a resource is unmanaged, but the monitor of a systemd unit needs that (BEHAVIOUR.md "Units"). As an attribute
+ * of the operation, it also reaches remote nodes.
+ */
+export const IS_MANAGED = "CRM_meta_is_managed";
 
 /** Returns the name of the action as this agent expects it. */
 export function actionWord(
@@ -55,7 +60,7 @@ export function agentRun(
     ...{ kind: "run", job, standard, provider, agent, resource, timeoutMs },
     action: actionWord(operation, traits),
     environment: agentEnvironment(operation),
-    ...(isMarkedUnmanaged(operation) ? { isUnmanaged: true } : {}),
+    ...(operation.attributes.get(IS_MANAGED) === "false" ? { isUnmanaged: true } : {}),
   };
 }
 

@@ -3,10 +3,8 @@
  * survive if they lose each other.
  */
 import type { Millis } from "../../../base/core.ts";
-import { parseIntervalMs } from "../../../base/time/interval.ts";
 import { readStatus } from "../../status/status.ts";
 import type { VotesKnown } from "../api.ts";
-import { clusterOption } from "../cib/deliver.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import type { Absence } from "./absence.ts";
@@ -104,7 +102,7 @@ export class Delays {
   }
 
   private get priorityDelayMs(): Millis {
-    return parseIntervalMs(clusterOption(this.devices.doc, "priority-fencing-delay") ?? "") ?? 0;
+    return this.context.options.priorityFencingDelayMs;
   }
 
   /** Returns whether the target is the lost peer in a two-node cluster, which may be trying to fence us. */

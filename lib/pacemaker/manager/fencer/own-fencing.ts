@@ -5,7 +5,6 @@
 
 import type { CibDoc } from "../../cib/document.ts";
 import type { GroupMember } from "../api.ts";
-import { clusterOption } from "../cib/deliver.ts";
 import type { Context, Timer } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import { BY_HAND, type FencingOperation, OperationState } from "./operations.ts";
@@ -51,7 +50,7 @@ export class OwnFencing {
       ({ nodeId }) => nodeId !== context.config.nodeId,
     );
     context.log("crit", `We were allegedly just fenced by ${delegate} for ${client}!`);
-    if (clusterOption(port.doc(), "fencing-reaction")?.toLowerCase() === "panic") this.reset();
+    if (context.options.panicsWhenFenced) this.reset();
     port.survived();
     this.deadline.set(STOP_MS);
   }

@@ -7,7 +7,7 @@
 import type { Millis } from "../../../base/core.ts";
 import { element, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { LEASE_OVER, NO_LEASE, type RemoteGuard } from "../../../wire/remote/lease.ts";
-import { type CibDoc, sectionOf } from "../../cib/document.ts";
+import type { CibDoc } from "../../cib/document.ts";
 import {
   DISKS,
   entryOf,
@@ -22,10 +22,8 @@ import { historiesIn, historiesOf } from "../../status/unreached.ts";
 import { isKnownDown } from "../activity.ts";
 import { nodeState } from "../cib/status.ts";
 import type { Context, KeyedTimers } from "../context.ts";
-import { fencingEnabled } from "../controller/input.ts";
 import type { Executor } from "../executor/executor.ts";
 import type { Connection } from "../remote/connection.ts";
-import { isInMaintenance } from "../remote/maintenance.ts";
 import { knownLease } from "./known-watchdogs.ts";
 import { OperationState, type Operations } from "./operations.ts";
 import type { SelfFencing } from "./self-fencing.ts";
@@ -62,7 +60,6 @@ interface Lease {
   asked: { readonly call: number; readonly leaseMs: Millis | undefined } | undefined;
   isHeld: boolean;
   isIdle: boolean;
-  maintenance?: { readonly configuration: XmlElement | undefined; readonly isOn: boolean };
   written: { readonly text: string; readonly at: Millis } | undefined;
 }
 
@@ -127,14 +124,11 @@ export class RemoteLeases {
   /** Returns how long a lease should be; undefined if nobody is to rely on one. In maintenance, the cluster may be stopped. */
   private wanted(lease: Lease): Millis | undefined {
     const doc = this.port.doc();
-    const leaseMs = fencingEnabled(doc) ? this.fencer.selfFencing.leaseMs : undefined;
+    const leaseMs = this.context.options.fencingEnabled
+      ? this.fencer.selfFencing.leaseMs
+      : undefined;
     if (leaseMs === undefined || !allowsWatchdog(doc.root, lease.host.name)) return undefined;
-    const configuration = sectionOf(doc.root, "configuration");
-    if (lease.maintenance?.configuration !== configuration) {
-      const isOn = isInMaintenance(doc, lease.host.name, this.context.instant());
-      lease.maintenance = { configuration, isOn };
-    }
-    return lease.maintenance?.isOn ? undefined : leaseMs;
+    return this.context.settings.isInMaintenance(lease.host.name) ? undefined : leaseMs;
   }
 
   private ask(lease: Lease, isIdle: boolean): void {

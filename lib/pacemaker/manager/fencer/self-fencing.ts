@@ -5,12 +5,10 @@
  */
 
 import type { Millis } from "../../../base/core.ts";
-import { parseTimeoutMs } from "../../../base/time/interval.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { NO_GUARD, storedGuard } from "../../cib/guards.ts";
 import { allowsWatchdog } from "../../cib/watchdog-device.ts";
 import type { VotesKnown, WatchdogPromise } from "../api.ts";
-import { clusterOption } from "../cib/deliver.ts";
 import type { Context, KeyedTimers } from "../context.ts";
 import { otherSideStops } from "../controller/takeover.ts";
 import type { Membership } from "../membership.ts";
@@ -32,16 +30,6 @@ const HANDOVER_MS = 6000;
 const RESET_MS = 3000;
 /** How long a node that is still on the ring may take to leave it. */
 const LEAVING_MS = 20_000;
-
-/**
- * Returns the value of `stonith-watchdog-timeout`. Undefined: no node fences itself. "twice" (a negative value): twice the
- * timeout of each node's own watchdog.
- */
-export function watchdogTimeout(doc: CibDoc): Millis | "twice" | undefined {
-  const text = clusterOption(doc, "fencing-watchdog-timeout") ?? "0";
-  if (text.trimStart().startsWith("-")) return "twice";
-  return parseTimeoutMs(text) || undefined;
-}
 
 export interface SelfFencingPort {
   doc(): CibDoc;
@@ -110,7 +98,7 @@ export class SelfFencing {
    * loss of the member that holds the connection, which must be off before another one connects.
    */
   get leaseMs(): Millis | undefined {
-    const timeout = watchdogTimeout(this.port.doc());
+    const timeout = this.context.options.watchdogTimeout;
     if (timeout === undefined || !has("guards are stated", this.context.level)) return undefined;
     const waits = this.membership.members.map((id) => this.needed(this.membership.nameOf(id)) ?? 0);
     const longestMs = Math.max(timeout === "twice" ? LEAVING_MS : timeout, ...waits);
@@ -137,7 +125,7 @@ export class SelfFencing {
 
   /** Returns the time that the option specifies for a node. */
   private wanted(promise: WatchdogPromise | undefined): Millis | undefined {
-    const timeout = watchdogTimeout(this.port.doc());
+    const timeout = this.context.options.watchdogTimeout;
     return timeout === "twice" ? promise && 2 * promise.timeoutMs : timeout;
   }
 

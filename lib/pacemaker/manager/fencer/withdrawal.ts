@@ -16,7 +16,6 @@ import type { Durable } from "../cib/durable.ts";
 import { asksToShutDown, type NodeName, nodeState } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
 import type { Controller } from "../controller/controller.ts";
-import { fencingEnabled } from "../controller/input.ts";
 import type { Executor } from "../executor/executor.ts";
 import type { Membership } from "../membership.ts";
 import type { Quorum } from "../quorum.ts";
@@ -24,7 +23,6 @@ import { votesOf } from "../votes.ts";
 import type { Watchdog } from "../watchdog.ts";
 import type { Fencer } from "./fencer.ts";
 import { statesGuard } from "./guards.ts";
-import { watchdogTimeout } from "./self-fencing.ts";
 
 /** How long a shutdown waits for a round and the disks. */
 const WAIT_MS = 15_000;
@@ -97,9 +95,9 @@ export class Withdrawal {
 
   /** Something may run here, and other nodes may still count on a reset. */
   private get isBound(): boolean {
-    const { doc, fencer } = this.parts;
-    const isWatched = watchdogTimeout(doc) !== undefined;
-    const isReliedOn = fencingEnabled(doc) && (isWatched || fencer.hasSbdDevice);
+    const { context, fencer } = this.parts;
+    const isWatched = context.options.watchdogTimeout !== undefined;
+    const isReliedOn = context.options.fencingEnabled && (isWatched || fencer.hasSbdDevice);
     return isReliedOn && fencer.guards.exist && !this.isStored && this.mayRunHere;
   }
 

@@ -15,6 +15,8 @@ export function isUnderstood(kind: Message["kind"], level: number): boolean {
 
 /** The level from which a delivered message has another effect on replicated state. */
 const ruleLevels = {
+  /** `start-failure-is-fatal` has the scheduler's value, and not the first one written (cib/deliver.ts). */
+  "options follow their rules": 6,
   "guards are stated": 5,
 } as const;
 

@@ -20,7 +20,6 @@ import {
   reportValue,
 } from "../../status/programs.ts";
 import type { Context } from "../context.ts";
-import { fencingEnabled } from "../controller/input.ts";
 import type { Lineage } from "../identity/lineage.ts";
 import type { Membership } from "../membership.ts";
 import type { Statement } from "../messages.ts";
@@ -156,7 +155,7 @@ export class Negotiation {
   /** Nodes that are left out, but may run services that nothing here knows of or can stop. */
   get incompatible(): readonly string[] {
     const stuck = [...this.outsiders.values()].filter(({ program }) => cannotStayOut(program));
-    return stuck.length === 0 || fencingEnabled(this.port.doc())
+    return stuck.length === 0 || this.context.options.fencingEnabled
       ? []
       : stuck.map((one) => one.name);
   }

@@ -13,10 +13,8 @@ import { bundleOf } from "../../status/bundles.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { AgentResult } from "../agent-result.ts";
 import type { JobDoneEvent } from "../api.ts";
-import { clusterOption } from "../cib/deliver.ts";
 import type { Context, KeyedTimers } from "../context.ts";
 import type { AgentOperation } from "../controller/history.ts";
-import { fencingEnabled, noQuorumPolicy } from "../controller/input.ts";
 import { Executor } from "../executor/executor.ts";
 import { STOPPING_OPERATIONS } from "../executor/overtaking.ts";
 import type { ExecutorPort } from "../executor/port.ts";
@@ -25,7 +23,6 @@ import type { Membership } from "../membership.ts";
 import { addressOf } from "./address.ts";
 import type { RemoteEvent } from "./api.ts";
 import { Connection, type ConnectionPort } from "./connection.ts";
-import { isInMaintenance } from "./maintenance.ts";
 import { hostOf, remoteStates } from "./state.ts";
 import { RemoteStore } from "./store.ts";
 
@@ -210,7 +207,7 @@ export class Remotes {
   private lost(remote: Remote, reason: string): void {
     const { name } = remote;
     this.context.log("error", `Lost the connection to remote node ${name}: ${reason}`);
-    if (!fencingEnabled(this.port.doc())) {
+    if (!this.context.options.fencingEnabled) {
       this.context.log(
         "warning",
         `Without fencing, nobody knows whether ${name} is off, so its resources stay there until it is back. ` +
@@ -318,7 +315,7 @@ export class Remotes {
   /** No plan would stop anything on a host in maintenance, so its daemon may end at once. Returns whether that is the case. */
   private releaseInMaintenance(remote: Remote): boolean {
     const { name, connection } = remote;
-    if (!isInMaintenance(this.port.doc(), name, this.context.instant())) return false;
+    if (!this.context.settings.isInMaintenance(name)) return false;
     connection.send({ kind: "refuse-shutdown" });
     if (remote.isLeaving) this.setShutdown(name);
     const reason = `pacemaker-remoted on ${name} ends during maintenance: its resources are left as they are`;
@@ -412,7 +409,7 @@ export class Remotes {
   private tellWatchdog(remote: Remote): void {
     // A guest is fenced by stopping it, and needs no watchdog.
     if (remote.container !== undefined) return;
-    const timeout = clusterOption(this.port.doc(), "stonith-watchdog-timeout") ?? "0";
+    const timeout = this.context.options.text("fencing-watchdog-timeout") ?? "0";
     if (timeout === remote.watchdogTimeout) return;
     remote.watchdogTimeout = timeout;
     remote.connection.send({ kind: "check-watchdog", timeout });
@@ -430,7 +427,7 @@ export class Remotes {
   /** Others may soon connect to our remote hosts. */
   private get isCutOff(): boolean {
     if (this.port.mustStop()) return true;
-    return !this.port.hasQuorum() && noQuorumPolicy(this.port.doc()) !== "ignore";
+    return !this.port.hasQuorum() && this.context.options.noQuorumPolicy !== "ignore";
   }
 
   /** Prepares for stopping everything at once, without the help of the cluster. */

@@ -21,8 +21,8 @@ import { isConnection } from "../../status/nodes.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import { allHistories, historiesOf, isUnprobed, SERIAL } from "../../status/unreached.ts";
 import { isKnownDown, mayRun } from "../activity.ts";
-import { clusterOption } from "../cib/deliver.ts";
 import { asksToShutDown, nodeState, transientAttributes, withAttrs } from "../cib/status.ts";
+import type { Options } from "../settings.ts";
 import { withoutFailedMoves } from "./failed-moves.ts";
 import { CONTAINER, hostOf, remoteStates } from "./state.ts";
 
@@ -73,23 +73,22 @@ export function hostsShutDown(doc: CibDoc): readonly string[] {
  * Returns the connections that wait until those that were deleted are closed. One may be the same under another name: the host would drop the
  * old one, which looks like a failure.
  */
-export function waitingConnections(doc: CibDoc): readonly string[] {
+export function waitingConnections(doc: CibDoc, options: Options): readonly string[] {
   const open = remoteStates(doc).filter((state) => hostOf(doc, idOf(state)) !== undefined);
   if (open.length === 0) return [];
   const names = connectionNames(doc);
   const isDeleted = (state: XmlElement): boolean =>
     attr(state, CONTAINER) === undefined && !names.includes(idOf(state));
   const isNew = (name: string): boolean => nodeState(doc, name) === undefined;
-  const closes = isTrue(clusterOption(doc, "stop-orphan-resources"), true);
-  return closes && open.some(isDeleted) ? names.filter(isNew) : [];
+  return options.stopRemovedResources && open.some(isDeleted) ? names.filter(isNew) : [];
 }
 
 /**
  * Returns the document in which nothing is placed or probed on a remote node while attempts to connect fail. With
  * `start-failure-is-fatal=false` they never end, and every start would wait for them.
  */
-export function withoutSilentHosts(doc: CibDoc): CibDoc {
-  if (isTrue(clusterOption(doc, "start-failure-is-fatal"), true)) return doc;
+export function withoutSilentHosts(doc: CibDoc, options: Options): CibDoc {
+  if (options.startFailureIsFatal) return doc;
   const names = connectionNames(doc).filter((name) => hostOf(doc, name) === undefined);
   if (names.length === 0) return doc;
   const hasFailed = (history: XmlElement): boolean => {

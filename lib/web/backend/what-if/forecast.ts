@@ -7,7 +7,8 @@ import type { Instant } from "../../../base/time/instant.ts";
 import type { CibDoc } from "../../../pacemaker/cib/document.ts";
 import { constraintScore, explain } from "../../../pacemaker/explain/explain.ts";
 import type { RingTimers } from "../../../pacemaker/manager/api.ts";
-import { otherSideStops, takeoverDelay } from "../../../pacemaker/manager/controller/takeover.ts";
+import { otherSideStops } from "../../../pacemaker/manager/controller/takeover.ts";
+import { optionsOf } from "../../../pacemaker/manager/settings.ts";
 import { schedule } from "../../../pacemaker/scheduler/schedule.ts";
 import type { Consequence } from "../../../pacemaker/simulate/consequences.ts";
 import type { DurationOf } from "../../../pacemaker/simulate/timetable.ts";
@@ -139,11 +140,11 @@ export class Forecast {
   /** Returns how long it takes until the rest of the cluster begins to act for lost nodes. */
   private lossNoticeMs(lost: readonly string[], votes: SideVotes, isQuorate: boolean): number {
     if (lost.length === 0) return 0;
-    const { timers, doc } = this.facts;
+    const { timers, doc, now } = this.facts;
     const noticed = timers.tokenMs + timers.consensusMs;
     const known = { neededVotes: votes.needed, expectedVotes: this.facts.votes.expected };
     const isCareful = !this.status.options.fencingEnabled && isQuorate && otherSideStops(known);
-    return noticed + (isCareful ? takeoverDelay(doc, timers.tokenMs) : 0);
+    return noticed + (isCareful ? (optionsOf(doc, now).takeoverDelayMs ?? timers.tokenMs) : 0);
   }
 
   /** Returns why services do not come back, as the remaining nodes see it. */

@@ -1,10 +1,11 @@
 /** Lets nodes that stay together do what they would do, on a copy of the CIB: with the controller's own input for the scheduler. */
+
 import { asLocal, type Instant } from "../../../base/time/instant.ts";
 import type { CibDoc } from "../../../pacemaker/cib/document.ts";
-import { rawClusterOption } from "../../../pacemaker/cib/properties.ts";
 import { applyLoss } from "../../../pacemaker/manager/cib/deliver.ts";
 import { withTransient } from "../../../pacemaker/manager/cib/status.ts";
 import { schedulingInput } from "../../../pacemaker/manager/controller/input.ts";
+import { optionsOf } from "../../../pacemaker/manager/settings.ts";
 import { schedule } from "../../../pacemaker/scheduler/schedule.ts";
 import { type Consequence, consequencesOf } from "../../../pacemaker/simulate/consequences.ts";
 import { executeGraph } from "../../../pacemaker/simulate/fake-executor.ts";
@@ -47,13 +48,15 @@ export function outcomeOf(question: SideQuestion): SideOutcome {
   let { doc } = inject(question.doc, { ...nothing, operations }, asLocal(now).now);
   for (const name of lost) doc = applyLoss(doc, nodeNamed(doc, name), false);
   for (const name of standby) doc = withTransient(doc, nodeNamed(doc, name), "standby", "on");
+  const options = optionsOf(doc, now);
   doc = schedulingInput(doc, {
+    options,
     controllerId: nodeNamed(doc, controller).id,
     quorate: isQuorate,
     mayFenceItself: true,
     mayTakeOver: true,
     abandoned: [],
-    hasWatchdog: rawClusterOption(doc.root, "have-watchdog") === "true",
+    hasWatchdog: options.haveWatchdog,
   });
   const agents = new PromotionScores(question.doc);
   const story = new Story();

@@ -1,8 +1,12 @@
 /** When a node keeps its watchdog alive (lib/pacemaker/manager/fencer/FENCING.md "Watchdog"). */
+
 import { describe, expect, test } from "bun:test";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { cibDoc } from "../../../../lib/pacemaker/cib/document.ts";
-import { isKnownIdle, promiseOf } from "../../../../lib/pacemaker/manager/watchdog.ts";
+import { runsNothing } from "../../../../lib/pacemaker/manager/activity.ts";
+import { Settings } from "../../../../lib/pacemaker/manager/settings.ts";
+import { promiseOf } from "../../../../lib/pacemaker/manager/watchdog.ts";
+import { historiesIn } from "../../../../lib/pacemaker/status/unreached.ts";
 import { Lone } from "./lone.ts";
 
 const watchdog = { timeoutMs: 10_000, keeper: "manager" } as const;
@@ -131,17 +135,20 @@ describe("the watchdog", () => {
   });
 });
 
+const isIdle = (doc, lrm) =>
+  runsNothing(historiesIn(lrm), new Settings({ doc, instant: () => ({ now: 0, offset: 0 }) }));
+
 test("a history proves that nothing runs only if it covers all resources", () => {
   const doc = cibDoc(
     parseXml(
-      '<cib><configuration><resources><group id="g"><primitive id="a" class="ocf"/><primitive id="b" class="ocf"/></group>' +
-        '<primitive id="f" class="stonith"/></resources></configuration></cib>',
+      '<cib><configuration><resources><group id="g"><primitive id="a" class="lsb" type="a"/><primitive id="b" class="lsb" type="b"/></group>' +
+        '<primitive id="f" class="stonith" type="f"/></resources></configuration></cib>',
     ),
   );
   const entry = (id: string, operation: string, rc: number, kind = "ocf") =>
     `<lrm_resource id="${id}" class="${kind}"><lrm_rsc_op id="${id}_last_0" operation="${operation}" rc-code="${rc}"/></lrm_resource>`;
   const idle = (...entries: string[]) =>
-    isKnownIdle(doc, parseXml(`<lrm><lrm_resources>${entries.join("")}</lrm_resources></lrm>`));
+    isIdle(doc, parseXml(`<lrm><lrm_resources>${entries.join("")}</lrm_resources></lrm>`));
   expect(idle(entry("a", "stop", 0))).toBe(false);
   expect(idle(entry("a", "stop", 0), entry("b", "monitor", 7))).toBe(true);
   expect(idle(entry("a", "stop", 0), entry("b", "start", 0))).toBe(false);
@@ -156,7 +163,7 @@ test("a history proves that nothing runs only if it covers all resources", () =>
 test("a node with a bundle is idle once it knows of each of the containers that it does not run", () => {
   const doc = cibDoc(
     parseXml(
-      '<cib><configuration><resources><bundle id="b"><podman image="i" replicas="2"/><primitive id="p"/></bundle></resources></configuration></cib>',
+      '<cib><configuration><resources><bundle id="b"><podman image="i" replicas="2"/><network control-port="1"/><primitive id="p" class="lsb" type="p"/></bundle></resources></configuration></cib>',
     ),
   );
   const idle = (...stopped: string[]) => {
@@ -165,7 +172,7 @@ test("a node with a bundle is idle once it knows of each of the containers that 
         `<lrm_resource id="${id}"><lrm_rsc_op id="${id}_last_0" operation="monitor" rc-code="7"/></lrm_resource>`,
     );
     const text = `<lrm><lrm_resources>${entries.join("")}</lrm_resources></lrm>`;
-    return isKnownIdle(doc, parseXml(text));
+    return isIdle(doc, parseXml(text));
   };
   expect(idle("b-podman-0")).toBe(false);
   expect(idle("b-podman-0", "b-podman-1")).toBe(true);

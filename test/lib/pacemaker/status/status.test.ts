@@ -1,6 +1,5 @@
 /** Reading a status: nodes, histories, failures. */
 import { describe, expect, test } from "bun:test";
-import { parseIntervalMs } from "../../../../lib/base/time/interval.ts";
 import { element } from "../../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { cibDoc } from "../../../../lib/pacemaker/cib/document.ts";
@@ -165,7 +164,6 @@ test("options: aliases, defaults, and invalid values", () => {
       ["no-quorum-policy", "suicide"],
       ["symmetric-cluster", "perhaps"],
     ]),
-    parseIntervalMs,
   );
   expect(options.fencingEnabled).toBe(false);
   expect(options.noQuorumPolicy).toBe("fence");

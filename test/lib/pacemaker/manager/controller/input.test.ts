@@ -1,13 +1,12 @@
 /** What the scheduler gets for nodes whose managers have disappeared (ARCHITECTURE.md "Safety rules" 9). */
+
 import { expect, test } from "bun:test";
 import { findById } from "../../../../../lib/base/xml/index.ts";
 import { attr, child } from "../../../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../../../lib/base/xml/parse.ts";
 import { cibDoc } from "../../../../../lib/pacemaker/cib/document.ts";
-import {
-  fencingEnabled,
-  schedulingInput,
-} from "../../../../../lib/pacemaker/manager/controller/input.ts";
+import { schedulingInput } from "../../../../../lib/pacemaker/manager/controller/input.ts";
+import { optionsOf } from "../../../../../lib/pacemaker/manager/settings.ts";
 import { readStatus } from "../../../../../lib/pacemaker/status/status.ts";
 
 const state = (id: string, history: string) =>
@@ -31,6 +30,7 @@ function isUnmanaged(
     ),
   );
   const input = schedulingInput(doc, {
+    options: optionsOf(doc, 0),
     controllerId: "n2",
     quorate: quorum.quorate,
     mayTakeOver: true,
@@ -86,7 +86,11 @@ test("a bundle is left alone as a whole if one of its containers runs or may run
       ),
     );
     const facts = { quorate: true, mayTakeOver: true, hasWatchdog: false, abandoned: ["n1"] };
-    const { root } = schedulingInput(doc, { controllerId: "n2", ...facts });
+    const { root } = schedulingInput(doc, {
+      options: optionsOf(doc, 0),
+      controllerId: "n2",
+      ...facts,
+    });
     return child(findById(root, "b") ?? root, "meta_attributes") !== undefined;
   };
   const elsewhere = state("n2", entry("start", 0, "b-podman-1"));
@@ -103,7 +107,10 @@ test("of the two names of an option, the manager reads the one that the schedule
   const doc = cibDoc(
     parseXml(`<cib><configuration><crm_config>${set}</crm_config></configuration></cib>`),
   );
-  const isEnabled = (one) => [fencingEnabled(one), readStatus(one, 0).options.fencingEnabled];
+  const isEnabled = (one) => [
+    optionsOf(one, 0).fencingEnabled,
+    readStatus(one, 0).options.fencingEnabled,
+  ];
   expect(isEnabled(doc)).toEqual([true, true]);
   const facts = {
     controllerId: "1",
@@ -112,11 +119,21 @@ test("of the two names of an option, the manager reads the one that the schedule
     abandoned: [],
     hasWatchdog: false,
   };
-  expect(isEnabled(schedulingInput(doc, { ...facts, stopsAll: true }))).toEqual([false, false]);
+  expect(
+    isEnabled(
+      schedulingInput(doc, {
+        options: optionsOf(doc, 0),
+        ...facts,
+        stopsAll: true,
+      }),
+    ),
+  ).toEqual([false, false]);
 });
 
 test("plans are made with our feature set, whichever program has written the CIB", () => {
   const doc = cibDoc(parseXml('<cib crm_feature_set="3.0.14"><configuration/></cib>'));
   const facts = { controllerId: "1", quorate: true, mayTakeOver: true, abandoned: [] };
-  expect(attr(schedulingInput(doc, facts).root, "crm_feature_set")).toBe("3.16.1");
+  expect(
+    attr(schedulingInput(doc, { ...facts, options: optionsOf(doc, 0) }).root, "crm_feature_set"),
+  ).toBe("3.16.1");
 });

@@ -1,0 +1,188 @@
+/**
+ * The configuration as the scheduler reads it at this moment: with scores, rules, references,
+ * templates and defaults. No other part of the manager reads a setting from XML, because a
+ * controller that disagrees with its scheduler runs services twice.
+ */
+
+import type { Millis } from "../../base/core.ts";
+import { memoized } from "../../base/memoized.ts";
+import { asLocal, type Instant, type LocalInstant } from "../../base/time/instant.ts";
+import { parseIntervalMs, parseTimeoutMs } from "../../base/time/interval.ts";
+import { isTrue } from "../../base/truth.ts";
+import { attr, withChildren, type XmlElement } from "../../base/xml/node.ts";
+import { type CibDoc, cibDoc, sectionOf, withSection } from "../cib/document.ts";
+import { MISS_THRESHOLD } from "../cib/meta.ts";
+import { namesOfOption } from "../cib/option-names.ts";
+import { upgradedIfPossible } from "../cib/upgrade.ts";
+import { missThreshold } from "../status/miss-threshold.ts";
+import { contextOf } from "../status/nvsets.ts";
+import { intervalOf, operationsOf } from "../status/operations.ts";
+import { type ClusterOptions, readOptions } from "../status/options.ts";
+import type { ClusterStatus, ResourceState } from "../status/state.ts";
+import { readStatus } from "../status/status.ts";
+import { leavesOf, withoutInstance } from "../status/tree.ts";
+import { transientAttributes } from "./cib/status.ts";
+
+export interface Options extends ClusterOptions {
+  /** Undefined: the token timeout. */
+  readonly takeoverDelayMs: Millis | undefined;
+  readonly deadtimeMs: Millis;
+  /** How much longer than its timeout an operation may take until its result arrives. */
+  readonly clusterDelayMs: Millis;
+  readonly transitionDelayMs: Millis;
+  /** 0: no regular plans. */
+  readonly recheckMs: Millis;
+  readonly shutdownEscalationMs: Millis;
+  readonly concurrentTransitions: boolean;
+  readonly fencingMaxAttempts: number;
+  readonly panicsWhenFenced: boolean;
+  /** Undefined: no node fences itself. "twice": twice the timeout of each node's own watchdog. */
+  readonly watchdogTimeout: Millis | "twice" | undefined;
+  /** Returns any option as it is written, under the name that wins. */
+  text(name: string): string | undefined;
+}
+
+/** A value, and the epoch second from which a rule may change it. */
+type Timed<Value> = readonly [value: Value, changesAt: number | undefined];
+
+function timedOptions({ root }: CibDoc, now: Instant): Timed<Options> {
+  // An upgrade renames options. The rest of a large configuration would take long.
+  const only = (all: XmlElement): XmlElement =>
+    withChildren(all, [sectionOf(root, "crm_config") ?? []].flat());
+  const small = withSection(withoutStatus(root), "configuration", (all) => all && only(all));
+  const sets = sectionOf(upgradedIfPossible(cibDoc(small)).root, "crm_config")?.children ?? [];
+  const { options, changesAt } = readOptions(sets, root, asLocal(now));
+  const text = (name: string): string | undefined =>
+    namesOfOption(name).flatMap((one) => options.texts.get(one) ?? [])[0];
+  const duration = (name: string): Millis | undefined => parseIntervalMs(text(name) ?? "");
+  const watchdog = text("fencing-watchdog-timeout") ?? "0";
+  const isRelative = watchdog.trimStart().startsWith("-");
+  const all: Options = {
+    ...options,
+    takeoverDelayMs: duration("takeover-delay"),
+    deadtimeMs: duration("dc-deadtime") ?? 20_000,
+    clusterDelayMs: duration("cluster-delay") || 60_000,
+    transitionDelayMs: duration("transition-delay") ?? 0,
+    recheckMs: duration("cluster-recheck-interval") ?? 15 * 60_000,
+    shutdownEscalationMs: duration("shutdown-escalation") || 20 * 60_000,
+    concurrentTransitions: isTrue(text("concurrent-transitions"), true),
+    fencingMaxAttempts: Number(text("fencing-max-attempts")) || 10,
+    panicsWhenFenced: text("fencing-reaction")?.toLowerCase() === "panic",
+    watchdogTimeout: isRelative ? "twice" : parseTimeoutMs(watchdog) || undefined,
+    text,
+  };
+  return [all, changesAt];
+}
+
+/** Returns the cluster options of a CIB that is not the manager's own. */
+export function optionsOf(doc: CibDoc, now: Instant): Options {
+  return timedOptions(doc, now)[0];
+}
+
+function withoutStatus(root: XmlElement): XmlElement {
+  return withSection(root, "status", () => undefined);
+}
+
+interface Configured {
+  readonly status: ClusterStatus;
+  /** Primitives, also those that bundles and guest nodes imply, by id without an instance. */
+  readonly primitives: ReadonlyMap<string, ResourceState>;
+}
+
+function timedResources({ root }: CibDoc, now: Instant): Timed<Configured> {
+  const status = readStatus(upgradedIfPossible(cibDoc(withoutStatus(root))), now);
+  const leaves = status.resources.flatMap(leavesOf);
+  const primitives = new Map(leaves.map((leaf) => [leaf.config.id, leaf]));
+  return [{ status, primitives }, status.recheckBy];
+}
+
+function dependsOnTime(node: XmlElement): boolean {
+  if (node.name === "constraints") return false;
+  const isReference = node.name === "rule" && attr(node, "id-ref") !== undefined;
+  return isReference || node.name === "date_expression" || node.children.some(dependsOnTime);
+}
+
+/** Returns a reader that keeps its result until the configuration or a date rule changes it. */
+function cached<Value>(
+  read: (doc: CibDoc, now: Instant) => Timed<Value>,
+): (doc: CibDoc, time: LocalInstant) => Value {
+  let last: { value: Value; isValid(doc: CibDoc, time: LocalInstant): boolean } | undefined;
+  return (doc, time) => {
+    if (last?.isValid(doc, time)) return last.value;
+    const configuration = sectionOf(doc.root, "configuration");
+    const schema = attr(doc.root, "validate-with");
+    const [value, changesAt = Infinity] = read(doc, time);
+    const isTimed = configuration !== undefined && dependsOnTime(configuration);
+    // A date_spec does not say when its result changes.
+    const until = Math.min(changesAt, 60 * (Math.floor(time.now / 60) + 1));
+    last = {
+      value,
+      isValid: ({ root }, { now, offset }) =>
+        sectionOf(root, "configuration") === configuration &&
+        attr(root, "validate-with") === schema &&
+        (!isTimed || (now >= time.now && now < until && offset === time.offset)),
+    };
+    return value;
+  };
+}
+
+const mentionsThreshold = (node: XmlElement): boolean =>
+  attr(node, "name") === MISS_THRESHOLD || node.children.some(mentionsThreshold);
+const forgives = memoized(mentionsThreshold);
+
+export interface SettingsSource {
+  readonly doc: CibDoc;
+  instant(): LocalInstant;
+}
+
+export class Settings {
+  private readonly readOptions = cached(timedOptions);
+  private readonly readResources = cached(timedResources);
+
+  constructor(private readonly source: SettingsSource) {}
+
+  /** The same object for as long as no setting can have changed. */
+  get options(): Options {
+    return this.readOptions(this.source.doc, this.source.instant());
+  }
+
+  /** Takes as long as reading the status, so it is read only on demand. */
+  private get configured(): Configured {
+    return this.readResources(this.source.doc, this.source.instant());
+  }
+
+  /** The resources at the top level, without their states. */
+  get resources(): readonly ResourceState[] {
+    return this.configured.status.resources;
+  }
+
+  /** Returns the primitive that a history belongs to; undefined if it is deleted. */
+  primitive(historyId: string): ResourceState | undefined {
+    return this.configured.primitives.get(withoutInstance(historyId));
+  }
+
+  /** Returns whether the cluster leaves a node alone, or the connection of a remote node. */
+  isInMaintenance(name: string): boolean {
+    const node = this.configured.status.nodes.find((one) => one.name === name);
+    if (node === undefined) return false;
+    const isSetForNow = isTrue(transientAttributes(this.source.doc, node.id).get("maintenance"));
+    return node.maintenance || isSetForNow || node.connection?.managed === false;
+  }
+
+  isUnmanaged(historyId: string, node: string): boolean {
+    return this.isInMaintenance(node) || this.primitive(historyId)?.managed === false;
+  }
+
+  /** Returns at which miss in a row a recurring monitor fails. */
+  missThreshold(historyId: string, intervalMs: Millis): number {
+    // A recovery waits for this, so a cluster that forgives nothing is not read.
+    const configuration = sectionOf(this.source.doc.root, "configuration");
+    const primitive = configuration && forgives(configuration) && this.primitive(historyId);
+    if (!primitive) return 1;
+    const monitor = operationsOf(primitive).findLast(
+      (op) => attr(op, "name") === "monitor" && intervalOf(op) === intervalMs,
+    );
+    const context = contextOf({ cib: this.configured.status.cib, time: this.source.instant() });
+    return monitor === undefined ? 1 : missThreshold(context, primitive, monitor);
+  }
+}

@@ -33,7 +33,7 @@ export interface HostFacts {
   readonly isPaused: boolean;
   /** Why this node cannot run the new stack, with what to do about it. */
   readonly obstacles: readonly string[];
-  /** Changes with every boot. Release 0.1.0 does not report it. */
+  /** Changes with every boot. */
   readonly bootId?: string | undefined;
 }
 
@@ -50,7 +50,7 @@ export interface AdoptionIntent {
   readonly isRecovery: boolean;
   /** The change can be made even if the cluster would then stop or move services. */
   readonly isForced?: boolean | undefined;
-  /** When the command was given, in milliseconds since the epoch. Release 0.1.0 does not report it. */
+  /** When the command was given, in milliseconds since the epoch. */
   readonly givenAt?: number | undefined;
 }
 

@@ -27,7 +27,7 @@ export interface KeptAttribute {
 export interface PauseRecord {
   readonly services: readonly RunningService[];
   readonly attributes: readonly KeptAttribute[];
-  /** Without the nodes on which release 0.1.0 took part. */
+  /** Missing in a record of release 0.1.0. */
   readonly boots?: readonly NodeBoot[];
   readonly connected?: readonly ReachedNode[];
 }

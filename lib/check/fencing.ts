@@ -215,7 +215,7 @@ function sbdFinding({ root }: ClusterFacts, node: string, isOnlyWay: boolean): C
       what: isDenied ? `sbd does not guard ${node}` : `${node} has not said whether sbd guards it`,
       why: isDenied
         ? `Nobody reads its messages on the shared disks, so they cannot fence it. Set SBD_DEVICE in /etc/default/sbd there, and restart the cluster on that host. ${LEFT_SERVICES}`
-        : "A node with an older program is trusted to run sbd. One that has never joined cannot be fenced through the shared disks.",
+        : "A node that has never joined cannot be fenced through the shared disks. A remote node with an older program is trusted to run sbd.",
       remedies: [inquiry("sbd", "message", node, "test")],
     },
   ];

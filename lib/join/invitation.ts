@@ -41,7 +41,7 @@ const joinRequest = v.object({
   networks: v.array(hostNetwork),
   /** If the administrator has chosen the addresses, one for each link. */
   chosen: v.exactOptional(texts),
-  /** It takes `HostSettings` over, which 0.1.0 does not. */
+  /** It takes `HostSettings` over. A member with release 0.2.0 insists on that. */
   takesSettings: maybeFlag,
   /** The administrator accepts all risks but a second copy of a service. */
   force: maybeFlag,

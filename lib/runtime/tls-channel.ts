@@ -3,27 +3,18 @@
  * (psk_dhe_ke). A listener learns nothing, even one who has the secret. A channel has no socket: bytes go in and out as arrays.
  */
 import { TlsSession } from "./ffi/gnutls.ts";
-import { type Received, SealedChannel } from "./sealed-channel.ts";
 
 const IDENTITY = "quorate";
 const LENGTH_BYTES = 4;
-/** The first byte that a TLS client sends. */
-const TLS_HANDSHAKE = 22;
 
 type Side = "caller" | "called";
 
-export interface Channel {
-  /** True once messages can be sent. */
-  readonly isOpen: boolean;
-  /** Takes bytes from the other side, in portions of any size. */
-  receive(data: Uint8Array): Received;
-  send(message: Uint8Array): void;
-  /** Returns the bytes for the other side since the last call. */
-  takeOutgoing(): readonly Uint8Array[];
-  close(): void;
-}
+/** What has been received: messages, or an error after which the connection must be closed. */
+export type Received =
+  | { readonly messages: readonly Uint8Array[] }
+  | { readonly broken: "stranger" | "wrong-secret" | "too-long" };
 
-export class TlsChannel implements Channel {
+export class TlsChannel {
   private readonly tls: TlsSession;
   private buffered = Buffer.alloc(0);
 
@@ -38,10 +29,12 @@ export class TlsChannel implements Channel {
     if (side === "caller") this.tls.receive(new Uint8Array(0));
   }
 
+  /** True once messages can be sent. */
   get isOpen(): boolean {
     return this.tls.isOpen;
   }
 
+  /** Takes bytes from the other side, in portions of any size. */
   receive(data: Uint8Array): Received {
     this.buffered = Buffer.concat([this.buffered, ...this.tls.receive(data)]);
     const { failure } = this.tls;
@@ -63,81 +56,12 @@ export class TlsChannel implements Channel {
     this.tls.send(Buffer.concat([length, message]));
   }
 
+  /** Returns the bytes for the other side since the last call. */
   takeOutgoing(): readonly Uint8Array[] {
     return this.tls.takeOutgoing();
   }
 
   close(): void {
     this.tls.close();
-  }
-}
-
-/** The channel for a host with 0.1.0, which has no TLS for this. */
-export class ReleaseChannel implements Channel {
-  private readonly sealed: SealedChannel;
-  private outgoing: Uint8Array[];
-
-  constructor(
-    secret: Uint8Array,
-    private readonly side: Side,
-    mostBytes: number,
-  ) {
-    this.sealed = new SealedChannel(secret, side, mostBytes);
-    this.outgoing = side === "caller" ? [this.sealed.hello] : [];
-  }
-
-  get isOpen(): boolean {
-    return this.sealed.isOpen;
-  }
-
-  receive(data: Uint8Array): Received {
-    const wasOpen = this.isOpen;
-    const received = this.sealed.receive(data);
-    if (this.side === "called" && !wasOpen && this.isOpen) this.outgoing.push(this.sealed.hello);
-    return received;
-  }
-
-  send(message: Uint8Array): void {
-    this.outgoing.push(this.sealed.seal(message));
-  }
-
-  takeOutgoing(): readonly Uint8Array[] {
-    return this.outgoing.splice(0);
-  }
-
-  close(): void {
-    this.outgoing = [];
-  }
-}
-
-/** Answers with the channel that the caller's first byte stands for. */
-export class AnsweringChannel implements Channel {
-  private chosen: Channel | undefined;
-
-  constructor(
-    private readonly secret: Uint8Array,
-    private readonly mostBytes: number,
-  ) {}
-
-  get isOpen(): boolean {
-    return this.chosen?.isOpen === true;
-  }
-
-  receive(data: Uint8Array): Received {
-    const Kind = data[0] === TLS_HANDSHAKE ? TlsChannel : ReleaseChannel;
-    this.chosen ??= new Kind(this.secret, "called", this.mostBytes);
-    return this.chosen.receive(data);
-  }
-
-  send(message: Uint8Array): void {
-    this.chosen?.send(message);
-  }
-
-  takeOutgoing(): readonly Uint8Array[] {
-    return this.chosen?.takeOutgoing() ?? [];
-  }
-
-  close(): void {
-    this.chosen?.close();
   }
 }

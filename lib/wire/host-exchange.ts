@@ -73,7 +73,7 @@ const hostAnswer = v.object({
   ok: v.boolean(),
   /** The requested data, or the reason why there is none. */
   text,
-  /** The host answers each ChangeQuestion, which 0.1.0 does not. */
+  /** The host answers each ChangeQuestion. Without it, tools of release 0.2.0 ask none. */
   knowsChanges: v.exactOptional(v.boolean()),
   /** The host's version does not understand the question. */
   isUnknown: v.exactOptional(v.boolean()),

@@ -50,7 +50,7 @@ const hostHealth = v.object({
       /** Keys of corosync.conf whose value differs from the one in use. */
       notInUse: list(line),
       brokenLinks: list(brokenLink),
-      /** Undefined without knet, and from 0.1.0. */
+      /** Undefined without knet. */
       keys: v.exactOptional(keyFacts),
     }),
   ),
@@ -58,9 +58,9 @@ const hostHealth = v.object({
   unfinished: v.exactOptional(line),
   /** By agent: a digest of its program, or "" if the host does not have it. */
   agents: byName(line),
-  /** Names of the variables in the files of its services that have no effect; undefined from 0.1.0. */
+  /** Names of the variables in the files of its services that have no effect. */
   idleVariables: v.exactOptional(list(line)),
-  /** Undefined without DLM, and from 0.1.0. */
+  /** Undefined without DLM. */
   dlm: v.optional(dlmFencing),
   /** Services that start when the host boots. */
   bootServices: list(line),

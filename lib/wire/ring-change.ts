@@ -34,7 +34,7 @@ export const keyFacts = v.object({
   onDisk: v.optional(line),
   /** The next key, on disk. */
   staged: v.optional(line),
-  /** Undefined also if corosync does not tell, as the original and 0.1.0. */
+  /** Undefined also if corosync does not tell, as the original. */
   inUse: v.optional(line),
   /** The next key, as corosync has loaded it. */
   held: v.optional(line),

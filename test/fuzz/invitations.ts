@@ -1,6 +1,6 @@
 /**
- * Sends altered join requests to a member's side of `quorate join`: altered on the way, where nothing may be accepted that was not sent,
- * and altered by a host that knows the token, which may only get a configuration with one more node.
+ * Sends altered join requests to a member's side of `quorate join`. A host that knows the token may
+ * only get a configuration with one more node.
  */
 import { CrmError } from "../../lib/base/error.ts";
 import { Prng } from "../../lib/base/prng.ts";
@@ -11,13 +11,8 @@ import {
   encodeInvitationMessage,
   type InvitationMessage,
 } from "../../lib/join/invitation.ts";
-import { SealedChannel } from "../../lib/runtime/sealed-channel.ts";
 import { mutate } from "./mutation.ts";
 
-const SECRET = Uint8Array.from({ length: 10 }, (_, at) => at);
-const MOST_BYTES = 64 * 1024;
-/** A new exchange of keys takes most of the time, so a connection is attacked several times. */
-const PER_CONNECTION = 20;
 const file = {
   path: "corosync.conf",
   text: newClusterConfiguration("web", { name: "server6", addresses: ["10.0.0.6"] }),
@@ -30,21 +25,6 @@ const samples = [
   { kind: "refused", reason: "no" },
 ] satisfies readonly InvitationMessage[];
 const encoded = samples.map(encodeInvitationMessage);
-
-/** Alters bytes on their way. Returns whether a message was accepted. @throws Error if it is not the one that was sent */
-function alterOnTheWay(random: Prng, caller: SealedChannel): boolean {
-  const called = new SealedChannel(SECRET, "called", MOST_BYTES);
-  const sent = random.pick(encoded);
-  const stranger = new SealedChannel(SECRET.toReversed(), "caller", MOST_BYTES);
-  const hello = random.chance(0.5) ? caller.hello : mutate(random, caller.hello, stranger.hello);
-  const greeted = called.receive(hello);
-  if ("broken" in greeted || !called.isOpen) return false;
-  caller.receive(called.hello);
-  const result = called.receive(mutate(random, caller.seal(sent), stranger.hello));
-  const messages = "messages" in result ? result.messages : [];
-  if (messages.every((message) => Buffer.compare(message, sent) === 0)) return messages.length > 0;
-  throw new Error("a message was accepted that nobody sent");
-}
 
 /** Alters a message of a host that knows the token. Returns whether it would be admitted. @throws Error if that does harm */
 function alterInside(random: Prng): boolean {
@@ -70,10 +50,6 @@ function alterInside(random: Prng): boolean {
 export function fuzzInvitations(seed: number, count: number): { readonly accepted: number } {
   const random = new Prng(seed);
   let accepted = 0;
-  for (let done = 0; done < count; done += PER_CONNECTION) {
-    const caller = new SealedChannel(SECRET, "caller", MOST_BYTES);
-    if (alterOnTheWay(random, caller)) accepted++;
-    for (let inside = 1; inside < PER_CONNECTION; inside++) if (alterInside(random)) accepted++;
-  }
+  for (let done = 0; done < count; done++) if (alterInside(random)) accepted++;
   return { accepted };
 }

@@ -130,29 +130,19 @@ test.skipIf(skip !== undefined)(
   },
 );
 
-const mixed = "hosts join in both directions, and the key stays";
+const mixed = "hosts join in both directions, and either release changes the key";
 describe.skipIf(skip !== undefined || isReleaseMissing(mixed))("with the latest release", () => {
   test(mixed, async () => {
     const folder = mkdtempSync(join(tmpdir(), "programs-"));
     const lab = Lab.open(`mixed${process.pid}`, "3", "--bare", "--bind", folder);
     try {
       await new Programs(lab, folder).install("server7", LATEST_RELEASE);
-      // 0.1.0 can only enable a service that has links already.
-      await lab.must(
-        "server7",
-        "for s in corosync corosync-qdevice; do update-rc.d $s defaults; done",
-      );
       await lab.must("server6", "quorate init --name web");
       await lab.must("server7", await joinLine(lab, "server6"));
       await lab.must("server8", await joinLine(lab, "server7"));
-      const before = await settled(lab, lab.hosts);
-      expect((await lab.sh("server6", "quorate rekey")).stderr).toContain(
-        "a node runs Quorate 0.1.0",
-      );
-      expect((await lab.sh("server7", "quorate rekey")).stderr).toContain(
-        "Install the same version",
-      );
-      expect(await settled(lab, lab.hosts)).toBe(before);
+      await settled(lab, lab.hosts);
+      for (const host of ["server6", "server7"]) await lab.must(host, "quorate rekey");
+      await settled(lab, lab.hosts);
       await lab.must("server6", "quorate remove server8");
       await eventually(lab, "server8", `test ! -e ${CONF}`);
       await lab.must("server8", await joinLine(lab, "server6"));

@@ -39,13 +39,9 @@ export async function prepareAdmission(session: Session, request: JoinRequest): 
   }
   const key = Buffer.from(await session.readFile(keyfile, inputs.ringKey)).toString("base64");
   const survey = await surveyNodes(session, before);
-  const { name, takesSettings, force } = request;
+  const { name, force } = request;
   const facts = await clusterFacts(session);
   const settings = await settingsOfThisHost(session, hasSelfFencing(facts.doc.root));
-  if (takesSettings !== true && (settings.sbd ?? settings.watchdog) !== undefined) {
-    const text = `${name} could not be fenced, because its version of Quorate does not take the settings of sbd and the watchdog over. Upgrade it first`;
-    throw new CrmError(text);
-  }
   const config = configOf({ ...before, text: configuration });
   const found = [...joinRisks(facts, config, name), ...survey.risks];
   // One node could not be taken over either, and the way to three leads through two.
@@ -65,10 +61,10 @@ export async function prepareAdmission(session: Session, request: JoinRequest): 
     grant: { configuration, key, secrets: secretsOfThisHost(), settings, warnings },
     admit: async () => {
       await surveyNodes(session, before);
-      await makeChange(session, survey, change, { untilInUse: true });
+      await makeChange(session, change, { untilInUse: true });
     },
     confirm: async () => {
-      if (survey.states !== undefined) await leadChange(session, change);
+      await leadChange(session, change);
     },
   };
 }

@@ -88,11 +88,11 @@ class Lead {
   ) {}
 
   /** Takes steps until the change has ended, or has waited too long. */
-  async run(step = (): Promise<ChangeOutcome | undefined> => this.step()): Promise<ChangeOutcome> {
+  async run(): Promise<ChangeOutcome> {
     const { session, options } = this;
     let [reason, since] = ["", 0];
     for (;;) {
-      const outcome = await step();
+      const outcome = await this.step();
       if (outcome === undefined) continue;
       if (outcome.kind !== "waiting") return outcome;
       if (outcome.why !== reason) [reason, since] = [outcome.why, session.now()];
@@ -100,19 +100,6 @@ class Lead {
         return outcome;
       await session.sleep(POLL_MS);
     }
-  }
-
-  /** Does what comes before and after `replace`, for nodes that keep no notes. Nothing is taken back. */
-  async runAround(replace: () => Promise<void>): Promise<ChangeOutcome> {
-    const stopped = await this.run(async () => (await this.stopLeavingNode()) ?? DONE);
-    if (stopped.kind !== "done") return stopped;
-    await replace();
-    return await this.run(async () => {
-      const refusal = await this.followDevice();
-      if (refusal !== undefined) return waiting(refusal, 0);
-      const missing = this.options.untilInUse ? undefined : await this.missing();
-      return missing ? waiting(missing.why, missing.ms) : ((await this.deleteFromCib()) ?? DONE);
-    });
   }
 
   /** Returns undefined if the next step can follow at once. */
@@ -278,16 +265,6 @@ export function leadChange(
   return new Lead(session, change, options).run();
 }
 
-/** Makes a change while a node runs 0.1.0. @param replace replaces corosync.conf on all nodes */
-export function leadWithoutNotes(
-  session: Session,
-  change: RingChange,
-  options: LeadOptions,
-  replace: () => Promise<void>,
-): Promise<ChangeOutcome> {
-  return new Lead(session, change, options).runAround(replace);
-}
-
 /** Goes on with the change that this node has not finished, if there is one. */
 export async function finishPending(
   session: Session,
@@ -298,13 +275,13 @@ export async function finishPending(
 }
 
 /** Returns a sentence about how far a change has come. */
-export function outcomeText({ what }: RingChange, outcome: ChangeOutcome, hasNotes = true): string {
+export function outcomeText({ what }: RingChange, outcome: ChangeOutcome): string {
   switch (outcome.kind) {
     case "done":
       return `"${what}" is finished`;
     case "undone":
       return `"${what}" was taken back: ${outcome.why}`;
     case "waiting":
-      return `"${what}" is not finished: ${outcome.why}. ${hasNotes ? "The nodes finish it or take it back by themselves, as soon as they can" : "Run it again when that has changed"}`;
+      return `"${what}" is not finished: ${outcome.why}. The nodes finish it or take it back by themselves, as soon as they can`;
   }
 }

@@ -61,11 +61,7 @@ async function changeDevice(
     );
   }
   const what = `quorate qdevice ${host ?? "--remove"}`;
-  await makeChange(
-    session,
-    survey,
-    newChange(survey, { what, after, awaitsVote: host !== undefined }),
-  );
+  await makeChange(session, newChange(survey, { what, after, awaitsVote: host !== undefined }));
 }
 
 /** Sets the device and waits until it votes for every node. @throws CrmError */

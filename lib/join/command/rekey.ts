@@ -54,9 +54,8 @@ async function changeKey(session: Session, force: boolean): Promise<void> {
   const file = await settledConf(session);
   const survey = await surveyNodes(session, file);
   const { names, states, risks } = survey;
-  if (states === undefined || [...states.values()].some(({ keys }) => keys.inUse === undefined)) {
-    const text =
-      "a node runs Quorate 0.1.0 or the original corosync, which cannot change its key safely. Upgrade and restart all nodes first";
+  if ([...states.values()].some(({ keys }) => keys.inUse === undefined)) {
+    const text = "a node runs the original corosync, which cannot change its key safely";
     throw new CrmError(text, Exit.unimplemented);
   }
   const words = { refused: "the key was not replaced", anyway: "replaces it" };
@@ -66,7 +65,7 @@ async function changeKey(session: Session, force: boolean): Promise<void> {
   const next = newKey();
   const records = await sealForNodes(session, names, { old, next });
   const parts = { what: "quorate rekey", after: file.text, key: keyFingerprint(next) };
-  await makeChange(session, survey, newChange(survey, parts), { records });
+  await makeChange(session, newChange(survey, parts), { records });
 }
 
 /** `quorate rekey`. */

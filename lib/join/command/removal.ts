@@ -101,7 +101,7 @@ export async function removeNode(
   if ((await onlineNodes(session)).includes(name)) say(`${name} moves its resources and stops.`);
   const after = withoutHost(file, name);
   const change = newChange(survey, { what: `quorate remove ${name}`, after, removes: name });
-  await makeChange(session, survey, change, { replaces: earlier?.change.id });
+  await makeChange(session, change, { replaces: earlier?.change.id });
   if (!distrustNodes(name)) return;
   const task = JSON.stringify({ do: "distrust", node: name } satisfies SetupTask);
   const answers = await askHosts(session, { ask: "setup", task });

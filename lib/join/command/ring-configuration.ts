@@ -15,15 +15,12 @@ import { confPath, missingConfText } from "../../corosync/conf/path.ts";
 import { CONF_MODE, KEY_MODE } from "../../daemon/pacemakerd/ring-changes.ts";
 import { writeNamedFile } from "../../runtime/disk.ts";
 import { entropyBytes } from "../../runtime/entropy.ts";
-import { onSignals } from "../../runtime/signals.ts";
-import { reloadRefusal } from "../../tools/corosync/cfg.ts";
 import type { HostAnswer, HostQuestion, TlsRecords } from "../../wire/host-exchange.ts";
 import { type ChangeState, isSameConf, type RingChange } from "../../wire/ring-change.ts";
 import {
   finishPending,
   type LeadOptions,
   leadChange,
-  leadWithoutNotes,
   outcomeText,
   statesOf,
 } from "./change-lead.ts";
@@ -89,8 +86,8 @@ export async function nodeNames(
 export interface Survey {
   readonly file: ConfFile;
   readonly names: readonly string[];
-  /** By name; undefined if a node runs 0.1.0. */
-  readonly states: ReadonlyMap<string, ChangeState> | undefined;
+  /** By name. */
+  readonly states: ReadonlyMap<string, ChangeState>;
   /** What a reload would do besides the change. */
   readonly risks: readonly string[];
 }
@@ -114,9 +111,8 @@ export async function surveyNodes(
     const text = `${other.node} has another corosync.conf than this host. "crm corosync diff" shows the diff, "crm corosync push" copies this host's file`;
     throw new CrmError(text, Exit.configError);
   }
-  const isMixed = answers.some(({ knowsChanges }) => knowsChanges !== true);
-  const states = isMixed ? undefined : await statesOf(session, names);
-  return { file, names, states, risks: states === undefined ? [] : fileRisks(states) };
+  const states = await statesOf(session, names);
+  return { file, names, states, risks: fileRisks(states) };
 }
 
 /** Returns corosync.conf, after an earlier change has been finished. @throws CrmError if that is not possible now */
@@ -142,49 +138,19 @@ export interface ChangeOptions extends LeadOptions {
   readonly records?: TlsRecords;
 }
 
-/** Lets the nodes store a new file and load it, or else the old one again. Only this process can finish that, so it ignores signals. */
-async function changeDirectly(
-  session: Session,
-  { nodes, before, after }: RingChange,
-): Promise<void> {
-  const apply = async (text: string): Promise<void> => {
-    await askAll(session, { ask: "configure", text }, nodes);
-    const refusal = await reloadRefusal(session.ipc);
-    if (refusal !== undefined) throw new CrmError(refusal);
-  };
-  const ignore = (): void => {};
-  const dropSignals = onSignals({ SIGHUP: ignore, SIGINT: ignore, SIGTERM: ignore });
-  try {
-    await apply(after);
-  } catch (error) {
-    // Whoever did not answer will not answer now, but the others must agree again.
-    await apply(before).catch(ignore);
-    throw error;
-  } finally {
-    dropSignals();
-  }
-}
-
-/** Makes a change on all nodes of a survey. @throws CrmError if it was taken back, or is left to the managers */
+/** Makes a change on all its nodes. @throws CrmError if it was taken back, or is left to the managers */
 export async function makeChange(
   session: Session,
-  { states }: Survey,
   change: RingChange,
   { replaces, records, ...options }: ChangeOptions = {},
 ): Promise<void> {
-  let refusal: HostAnswer | undefined;
-  if (states !== undefined) {
-    const question = { ask: "stage", change, replaces, records } as const;
-    refusal = (await askHosts(session, question, change.nodes)).find(({ ok }) => !ok);
-  }
-  const outcome =
-    states === undefined
-      ? await leadWithoutNotes(session, change, options, () => changeDirectly(session, change))
-      : await leadChange(session, change, { ...options, isFirst: true });
+  const question = { ask: "stage", change, replaces, records } as const;
+  const refusal = (await askHosts(session, question, change.nodes)).find(({ ok }) => !ok);
+  const outcome = await leadChange(session, change, { ...options, isFirst: true });
   if (outcome.kind === "done") return;
   if (outcome.kind === "undone" && refusal !== undefined) {
     throw new CrmError(`nothing was changed, because of ${refusal.node}: ${refusal.text}`);
   }
   const exit = outcome.kind === "waiting" ? outcome.exit : Exit.error;
-  throw new CrmError(outcomeText(change, outcome, states !== undefined), exit);
+  throw new CrmError(outcomeText(change, outcome), exit);
 }

@@ -1,11 +1,6 @@
 /** TCP connections between two hosts that share a short secret (runtime/tls-channel.ts), with limits on time, size and number. */
 import { connect, createServer, type Socket } from "node:net";
-import {
-  AnsweringChannel,
-  type Channel,
-  ReleaseChannel,
-  TlsChannel,
-} from "../../runtime/tls-channel.ts";
+import { TlsChannel } from "../../runtime/tls-channel.ts";
 
 /** How long the other side can take for its greeting and its first message. */
 const PROOF_MS = 10_000;
@@ -42,7 +37,7 @@ export class SealedConnection {
 
   constructor(
     private readonly socket: Socket,
-    private readonly channel: Channel,
+    private readonly channel: TlsChannel,
     private readonly opened: (error?: ConnectionLost) => void,
   ) {
     this.remoteAddress = socket.remoteAddress ?? "";
@@ -125,16 +120,7 @@ export async function callSealed(
   port: number,
   secret: Uint8Array,
 ): Promise<SealedConnection> {
-  try {
-    return await call(host, port, new TlsChannel(secret, "caller", MOST_BYTES));
-  } catch (error) {
-    // 0.1.0 hangs up on TLS.
-    if (!(error instanceof ConnectionLost) || error.reason !== "closed") throw error;
-    return await call(host, port, new ReleaseChannel(secret, "caller", MOST_BYTES));
-  }
-}
-
-async function call(host: string, port: number, channel: Channel): Promise<SealedConnection> {
+  const channel = new TlsChannel(secret, "caller", MOST_BYTES);
   const socket = connect({ host, port, timeout: PROOF_MS });
   await new Promise<void>((resolve, reject) => {
     const fail = (reason: ConnectionLost["reason"], text: string) => {
@@ -188,7 +174,7 @@ export async function serveSealed(
       if (isStranger) strangers--;
       isStranger = false;
     };
-    const channel = new AnsweringChannel(secret, MOST_FIRST_BYTES);
+    const channel = new TlsChannel(secret, "called", MOST_FIRST_BYTES);
     const timer = setTimeout(() => socket.destroy(), PROOF_MS);
     socket.once("close", known);
     const connection: SealedConnection = new SealedConnection(socket, channel, (error) => {

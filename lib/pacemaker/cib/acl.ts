@@ -69,12 +69,11 @@ export function permissionsOf(
   root: XmlElement,
   user: string,
   groups: readonly string[] = [],
-  asFirstRelease = false,
 ): readonly AclPermission[] {
   const stored = sectionOf(root, "acls");
   if (stored === undefined) return [];
   // Schemas before 2.0 have other elements for the same.
-  const acls = asFirstRelease ? stored : stepFrom1(stored);
+  const acls = stepFrom1(stored);
   const roles = new Map<string, XmlElement>();
   for (const role of acls.children) {
     const id = attr(role, "id");
@@ -127,11 +126,10 @@ export function permissionPath(node: XmlElement): string | undefined {
 function flagsOn(
   root: XmlElement,
   permissions: readonly AclPermission[],
-  asFirstRelease: boolean,
 ): ReadonlyMap<XmlElement, Flags> {
   const flags = new Map<XmlElement, Flags>();
   for (const { kind, xpath } of permissions) {
-    const matches = selectElements(root, xpath, asFirstRelease);
+    const matches = selectElements(root, xpath);
     // An XPath that we cannot evaluate grants nothing; in a deny rule it denies everything.
     const unknown = kind === "deny" ? [root] : [];
     const nodes = isRejection(matches) ? unknown : matches.map((m) => m.node);
@@ -160,9 +158,8 @@ function accessOf(own: Flags | undefined, inherited: ElementAccess): ElementAcce
 export function evaluateAccess(
   root: XmlElement,
   permissions: readonly AclPermission[],
-  asFirstRelease = false,
 ): (node: XmlElement, inherited: ElementAccess) => ElementAccess {
-  const flags = flagsOn(root, permissions, asFirstRelease);
+  const flags = flagsOn(root, permissions);
   return (node, inherited) => accessOf(flags.get(node), inherited);
 }
 
@@ -210,17 +207,16 @@ export function checkWrite(
   after: XmlElement,
   user: string | undefined,
   groups: readonly string[] | undefined,
-  asFirstRelease = false,
 ): WriteDecision {
   if (isExempt(user) || user === undefined || !aclsEnabled(before)) {
     return { allowed: true, notes: [] };
   }
-  const permissions = permissionsOf(before, user, groups, asFirstRelease);
+  const permissions = permissionsOf(before, user, groups);
   const check = new WriteCheck(
     user,
     permissions.length === 0,
-    evaluateAccess(before, permissions, asFirstRelease),
-    evaluateAccess(after, permissions, asFirstRelease),
+    evaluateAccess(before, permissions),
+    evaluateAccess(after, permissions),
   );
   check.compare({ node: before }, { node: after }, false);
   return { allowed: check.allowed, notes: check.notes };

@@ -24,14 +24,13 @@ import { emptyCib } from "./empty.ts";
 import { sectionCursor, selectElements } from "./query.ts";
 import {
   CallOption,
-  type CibContext,
   type CibRejection,
   type CibRequest,
   type EditResult,
   hasOption,
   refuse,
 } from "./request.ts";
-import { NEWEST_SCHEMA, OUR_SCHEMA_NUMBER, schemaOf, unknownSchemaText } from "./schema.ts";
+import { NEWEST_SCHEMA, schemaOf, unknownSchemaText } from "./schema.ts";
 import { upgradeRoot } from "./upgrade.ts";
 
 type Result = EditResult | CibRejection;
@@ -80,29 +79,25 @@ function isSameObject(a: XmlElement, b: XmlElement): boolean {
 }
 
 /** Returns the first match of a request's XPath, or all matches with the option `multiple`. */
-function findMatches(
-  root: XmlElement,
-  request: CibRequest,
-  context: CibContext,
-): readonly Cursor[] | CibRejection {
-  const found = selectElements(root, request.section ?? "/cib", context.asFirstRelease);
+function findMatches(root: XmlElement, request: CibRequest): readonly Cursor[] | CibRejection {
+  const found = selectElements(root, request.section ?? "/cib");
   if (isRejection(found)) return found;
   return hasOption(request, CallOption.multiple) ? found : found.slice(0, 1);
 }
 
 /** cib_create. */
-export function create(root: XmlElement, request: CibRequest, context: CibContext): Result {
+export function create(root: XmlElement, request: CibRequest): Result {
   const data = dataOf(request);
   if (isRejection(data)) return data;
   if (hasOption(request, CallOption.xpath)) {
-    const found = findMatches(root, request, context);
+    const found = findMatches(root, request);
     if (isRejection(found)) return found;
     const [first] = found;
     if (first === undefined) return refuse(Errno.ENXIO, request.section);
     return edited(replaceAt(first, withAppended(first.node, data)));
   }
   // Without a section it is unclear where a new element belongs, so the data is merged.
-  if (isWhole(request)) return modify(root, { ...request, options: 0 }, context);
+  if (isWhole(request)) return modify(root, { ...request, options: 0 });
   const section = openSection(root, request.section);
   if (isRejection(section)) return section;
   const additions = data.name === section.node.name ? data.children : [data];
@@ -133,11 +128,11 @@ function failedUpdate(data: XmlElement, operation: string, rc: number): XmlEleme
 }
 
 /** cib_modify. */
-export function modify(root: XmlElement, request: CibRequest, context: CibContext): Result {
+export function modify(root: XmlElement, request: CibRequest): Result {
   const data = dataOf(request);
   if (isRejection(data)) return data;
   if (hasOption(request, CallOption.xpath)) {
-    const found = findMatches(root, request, context);
+    const found = findMatches(root, request);
     if (isRejection(found)) return found;
     if (found.length === 0) return refuse(Errno.ENXIO, request.section);
     const edits = new Map<XmlElement, XmlElement>();
@@ -194,16 +189,16 @@ function scoreOrZero(text: string): number {
 }
 
 /** cib_replace. */
-export function replace(root: XmlElement, request: CibRequest, context: CibContext): Result {
+export function replace(root: XmlElement, request: CibRequest): Result {
   const data = dataOf(request);
   if (isRejection(data)) return data;
   if (hasOption(request, CallOption.xpath)) {
-    const found = findMatches(root, request, context);
+    const found = findMatches(root, request);
     if (isRejection(found)) return found;
     if (found.length === 0) return refuse(Errno.ENXIO, request.section);
     return edited(replaceAll(root, new Map(found.map((c) => [c.node, data] as const))));
   }
-  if (isWhole(request) && data.name === "cib") return replaceWhole(root, data, context);
+  if (isWhole(request) && data.name === "cib") return replaceWhole(root, data);
   const section = data.name === request.section ? openSection(root, request.section) : undefined;
   if (isRejection(section)) return section;
   const scope = section ?? sectionCursor(root, request.section);
@@ -217,26 +212,24 @@ export function replace(root: XmlElement, request: CibRequest, context: CibConte
  * Replaces the whole CIB; operations.ts checks the version of the new one. Differs: an input without status or feature set
  * keeps the current one, as nobody who replaces a configuration wants to lose the history of all nodes.
  */
-function replaceWhole(root: XmlElement, data: XmlElement, context: CibContext): Result {
+function replaceWhole(root: XmlElement, data: XmlElement): Result {
   const digest = attr(data, "digest");
   let input = data;
   if (digest !== undefined) {
     input = withAttr(data, "digest", undefined);
     if (!isVersionedDigest(input, digest)) return refuse(Rc.digestMismatch);
   }
-  for (const name of context.asFirstRelease
-    ? ["validate-with", "crm_feature_set"]
-    : ["crm_feature_set"]) {
-    if (attr(input, name) === undefined) input = withAttr(input, name, attr(root, name));
+  if (attr(input, "crm_feature_set") === undefined) {
+    input = withAttr(input, "crm_feature_set", attr(root, "crm_feature_set"));
   }
   const status = sectionOf(root, "status") ?? element("status");
   return edited(withSection(input, "status", (given = status) => given));
 }
 
 /** cib_delete. */
-export function remove(root: XmlElement, request: CibRequest, context: CibContext): Result {
+export function remove(root: XmlElement, request: CibRequest): Result {
   if (hasOption(request, CallOption.xpath)) {
-    const found = findMatches(root, request, context);
+    const found = findMatches(root, request);
     if (isRejection(found)) return found;
     const rest = replaceAll(root, new Map(found.map((c) => [c.node, undefined] as const)));
     return rest === undefined ? refuse(Errno.EINVAL, "/cib") : { root: withStatusSection(rest) };
@@ -290,13 +283,12 @@ export function patch(root: XmlElement, request: CibRequest): Result {
 }
 
 /** cib_upgrade. */
-export function upgrade(root: XmlElement, _request: CibRequest, context: CibContext): Result {
-  const target = context.asFirstRelease ? OUR_SCHEMA_NUMBER : NEWEST_SCHEMA;
-  const current = schemaOf(attr(root, "validate-with"), context.asFirstRelease);
+export function upgrade(root: XmlElement): Result {
+  const current = schemaOf(attr(root, "validate-with"));
   if (current === undefined)
     return refuse(Rc.transformFailed, unknownSchemaText(attr(root, "validate-with")));
-  if (typeof current === "number" && current >= target) return refuse(Rc.schemaUnchanged);
-  const upgraded = upgradeRoot(root, target);
+  if (typeof current === "number" && current >= NEWEST_SCHEMA) return refuse(Rc.schemaUnchanged);
+  const upgraded = upgradeRoot(root, NEWEST_SCHEMA);
   if (isRejection(upgraded)) return refuse(Rc.transformFailed, upgraded.text);
   // Newer than every version of the old schema, so that none of them can replace it.
   const adminEpoch = Number.parseInt(attr(root, "admin_epoch") ?? "0", 10) || 0;

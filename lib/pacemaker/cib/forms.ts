@@ -181,17 +181,6 @@ function referenceProblem(node: XmlElement): string | undefined {
     : undefined;
 }
 
-/** Returns what release 0.1.0 refuses in an element, although Pacemaker may accept it. */
-export function firstReleaseProblem(
-  node: XmlElement,
-  parent: XmlElement | undefined,
-): string | undefined {
-  const isOption = node.name === "nvpair" && parent?.name === "cluster_property_set";
-  if (isOption && !has(node, "value") && !has(node, "id-ref"))
-    return "a cluster option needs a value";
-  return referenceProblem(node);
-}
-
 /** Attributes that must refer to an existing id, by element; `id-ref` must do so everywhere. */
 const references = table<readonly string[]>({
   rsc_location: ["rsc"],

@@ -35,10 +35,10 @@ import {
   type CibRequest,
   refuse,
 } from "./request.ts";
-import { compareFeatureSets, OUR_FEATURE_SET, schemaOf, unknownFeatureSetText } from "./schema.ts";
+import { schemaOf, unknownFeatureSetText } from "./schema.ts";
 import { withNodeTypes } from "./spelling.ts";
 import { insteadOf } from "./upgrade-2.ts";
-import { addedProblems, problemText, type ValidationProblem, validateCib } from "./validate.ts";
+import { addedProblems, problemText, type ValidationProblem } from "./validate.ts";
 
 export { emptyCib } from "./empty.ts";
 export {
@@ -93,7 +93,7 @@ export function applyRequest(
   }
   const isLimitedPatch = !mayRewrite && request.op === "cib_apply_diff";
   const checked = isLimitedPatch ? withoutNextVersion(doc.root, edited.root) : edited.root;
-  const verdict = checkWrite(doc.root, checked, aclUser, aclGroups, context.asFirstRelease);
+  const verdict = checkWrite(doc.root, checked, aclUser, aclGroups);
   const notes = verdict.notes.length === 0 ? {} : { aclNotes: verdict.notes };
   if (!verdict.allowed) return { ...refuse(Errno.EACCES), ...notes };
   const finished = finish(doc, edited.root, request, context);
@@ -163,16 +163,11 @@ function finish(
   if (isTooDeep(doc.root, edited, 1)) {
     return refuse(Errno.EINVAL, `elements are nested deeper than ${limits.xmlDepth} levels`);
   }
-  let root = configurationChanged && !context.asFirstRelease ? withNodeTypes(edited) : edited;
+  let root = configurationChanged ? withNodeTypes(edited) : edited;
   if (!carriesVersion(doc, given, request)) root = raiseVersion(root, configurationChanged);
   if (configurationChanged && context.origin !== undefined) root = recordWriter(root, context);
   if (configurationChanged || rootAttrsChanged(doc.root, edited)) {
-    const problems = [
-      ...(context.asFirstRelease
-        ? validateCib(root, "first-release")
-        : addedProblems(doc.root, root)),
-      ...outdatedOptions(doc.root, root, context),
-    ];
+    const problems = [...addedProblems(doc.root, root), ...outdatedOptions(doc.root, root)];
     if (problems.length > 0) {
       return refuse(Rc.schemaValidation, problems.map(problemText).join("\n"), root);
     }
@@ -188,9 +183,6 @@ function featureSetProblem(
 ): string | undefined {
   const feature = attr(after, "crm_feature_set");
   if (context.origin === undefined || feature === undefined) return undefined;
-  if (context.asFirstRelease && compareFeatureSets(feature, OUR_FEATURE_SET) > 0) {
-    return `crm_feature_set ${feature} is too new for the nodes that run Quorate 0.1.0; upgrade or stop them`;
-  }
   return feature === attr(before, "crm_feature_set") ? undefined : unknownFeatureSetText(feature);
 }
 
@@ -241,16 +233,12 @@ function rootAttrsChanged(before: XmlElement, after: XmlElement): boolean {
  * Returns a problem for each new cluster option that the schema no longer has. Options that the CIB had before are accepted:
  * otherwise nothing else in it could be changed.
  */
-function outdatedOptions(
-  before: XmlElement,
-  after: XmlElement,
-  context: CibContext,
-): readonly ValidationProblem[] {
+function outdatedOptions(before: XmlElement, after: XmlElement): readonly ValidationProblem[] {
   const schema = schemaOf(attr(after, "validate-with"));
   const [old, now] = [sectionOf(before, "crm_config"), sectionOf(after, "crm_config")];
   if (typeof schema !== "number" || schema < 300 || now === undefined || now === old) return [];
   // Schema 4.0 takes them again, like any other unknown name.
-  if (schema >= 400 && !context.asFirstRelease) return [];
+  if (schema >= 400) return [];
   const namesIn = (section: XmlElement | undefined) =>
     (section?.children ?? []).flatMap((set) =>
       childrenOf(set, "nvpair").map((pair) => attr(pair, "name") ?? ""),

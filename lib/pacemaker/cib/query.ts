@@ -3,7 +3,6 @@ import { Errno } from "../../base/errno.ts";
 import { isRejection } from "../../base/error.ts";
 import { element, type XmlElement } from "../../base/xml/node.ts";
 import { type Cursor, childCursors, pathText, rootCursor } from "../../base/xml/path.ts";
-import { isKnownToFirstRelease } from "../../base/xml/xpath/first-release.ts";
 import { compileXPath } from "../../base/xml/xpath/parser.ts";
 import { select } from "../../base/xml/xpath/select.ts";
 import { sectionPaths } from "./elements.ts";
@@ -45,21 +44,14 @@ export function sectionCursor(root: XmlElement, section: string | undefined): Cu
 }
 
 /** Returns the elements that an XPath selects; for an attribute or a text, the element that has it; for the document, its root. */
-export function selectElements(
-  root: XmlElement,
-  xpath: string,
-  asFirstRelease = false,
-): readonly Cursor[] | CibRejection {
+export function selectElements(root: XmlElement, xpath: string): readonly Cursor[] | CibRejection {
   const compiled = compileXPath(xpath);
   if (isRejection(compiled)) return refuse(Errno.EINVAL, compiled.text);
-  if (asFirstRelease && !isKnownToFirstRelease(compiled)) {
-    return refuse(Errno.EINVAL, `the nodes that run Quorate 0.1.0 cannot evaluate '${xpath}'`);
-  }
   const matches = select(root, compiled);
   if (isRejection(matches)) return refuse(Errno.EINVAL, matches.text);
   const cursors: Cursor[] = [];
   for (const { kind, cursor } of matches) {
-    if (kind === "namespace" || (asFirstRelease && kind === "document")) continue;
+    if (kind === "namespace") continue;
     if (cursors.at(-1)?.node !== cursor.node) cursors.push(cursor);
   }
   return cursors;

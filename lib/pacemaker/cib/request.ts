@@ -88,8 +88,6 @@ export interface CibContext {
   readonly aclUser?: string | undefined;
   /** Groups of that user, for acl_group. */
   readonly aclGroups?: readonly string[] | undefined;
-  /** Release 0.1.0 applies this request too, so the result must be the one that it gets (RULES.md "Beside release 0.1.0"). */
-  readonly asFirstRelease?: boolean;
 }
 
 /** The outcome of a successful request. `result` is the element to answer with, if any. */

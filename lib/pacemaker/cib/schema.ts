@@ -49,12 +49,9 @@ export function unknownSchemaText(validateWith: string | undefined): string {
 }
 
 /** Returns the schema number of a validate-with value, "none" if validation is turned off, undefined for unknown values. */
-export function schemaOf(
-  validateWith: string | undefined,
-  asFirstRelease = false,
-): number | "none" | undefined {
+export function schemaOf(validateWith: string | undefined): number | "none" | undefined {
   if (validateWith === "none") return "none";
-  const alias = asFirstRelease ? undefined : aliases[validateWith ?? ""];
+  const alias = aliases[validateWith ?? ""];
   if (alias !== undefined) return alias;
   if (validateWith === "pacemaker-0.6" || validateWith === "transitional-0.6") return 6;
   const [, text = ""] = /^pacemaker-(.+)$/.exec(validateWith ?? "") ?? [];

@@ -1,7 +1,4 @@
-/**
- * Makes the result of all steps of an upgrade valid. This is not part of the steps, as those up to 3.9 must have the same result as in
- * release 0.1.0 (RULES.md "Beside release 0.1.0").
- */
+/** Makes the result of all steps of an upgrade valid. */
 import { idIndex } from "../../base/xml/index.ts";
 import { attr, element, mapElements, withAttr, type XmlElement } from "../../base/xml/node.ts";
 import { permissionPath } from "./acl.ts";

@@ -7,7 +7,7 @@ import { parseScore } from "../../base/score.ts";
 import { COMMENT, type XmlElement } from "../../base/xml/node.ts";
 import { type Cursor, childCursors, pathText, rootCursor, stepText } from "../../base/xml/path.ts";
 import { type ElementRule, ruleOf, type ValueType } from "./elements.ts";
-import { firstReleaseProblem, formProblem, referencesOf } from "./forms.ts";
+import { formProblem, referencesOf } from "./forms.ts";
 import {
   hasOwnRules,
   LAST_OF_PACEMAKER_2,
@@ -33,9 +33,9 @@ export interface ValidationProblem {
 const MAXIMUM_PROBLEMS = 50;
 
 /**
- * usable: we can work with it. exact: Pacemaker accepts it with the schema that it names. first-release: as release 0.1.0 judges it.
+ * usable: we can work with it. exact: Pacemaker accepts it with the schema that it names.
  */
-export type Strictness = "usable" | "exact" | "first-release";
+export type Strictness = "usable" | "exact";
 
 /** Elements known to be valid, by schema and strictness. Trees are immutable, so this never goes stale. */
 const validElements = new Map<string, WeakSet<XmlElement>>();
@@ -98,14 +98,13 @@ function problemsOf(
     return [{ path: `/${root.name}`, element: root.name, text: "the root element must be <cib>" }];
   }
   const claimed = root.attrs.get("validate-with");
-  const schema = schemaOf(claimed, strictness === "first-release");
+  const schema = schemaOf(claimed);
   if (schema === "none") return [];
   // Of a schema that we do not know, we can only check what we know.
   const isExact = strictness === "exact" && schema !== undefined && hasOwnRules(claimed);
   const check = new Check(
     schema ?? (claimed === undefined ? LAST_OF_PACEMAKER_2 : NEWEST_SCHEMA),
     isExact,
-    strictness,
     most,
   );
   // Otherwise the check of the attributes reports a missing one again.
@@ -149,15 +148,13 @@ class Check {
   private readonly path: XmlElement[] = [];
 
   private readonly restrictions: ReadonlyMap<string, readonly Restriction[]> | undefined;
-  private readonly asFirstRelease: boolean;
   private readonly most: number;
 
-  constructor(schema: number, isExact: boolean, strictness: Strictness, most: number) {
+  constructor(schema: number, isExact: boolean, most: number) {
     this.schema = schema;
     this.restrictions = isExact ? restrictionsOf(schema) : undefined;
-    this.asFirstRelease = strictness === "first-release";
     this.most = most;
-    const key = `${schema} ${isExact} ${this.asFirstRelease}`;
+    const key = `${schema} ${isExact}`;
     this.valid = validElements.get(key) ?? new WeakSet();
     validElements.set(key, this.valid);
   }
@@ -185,8 +182,7 @@ class Check {
   }
 
   private checkForm(node: XmlElement): void {
-    const old = this.asFirstRelease ? firstReleaseProblem(node, this.path.at(-2)) : undefined;
-    const problem = old ?? formProblem(node);
+    const problem = formProblem(node);
     if (problem !== undefined) this.add(problem);
     for (const restriction of this.restrictions?.get(node.name) ?? []) {
       if (!restriction.applies(node, this.path)) continue;

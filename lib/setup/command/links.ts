@@ -162,7 +162,7 @@ async function apply(
   const survey = await surveyNodes(session, file);
   const words = { refused: `link ${link} was not changed`, anyway: "changes it" };
   session.warn(acceptRisks(survey.risks, setup.force, words));
-  await makeChange(session, survey, newChange(survey, { what, after }));
+  await makeChange(session, newChange(survey, { what, after }));
   // Without `config_version`, a change of options alone looks as if it were in use.
   const refusal = await reloadRefusal(session.ipc);
   if (refusal !== undefined) throw new CrmError(refusal);

@@ -28,7 +28,7 @@ export async function renameCluster(setup: Setup, name: string): Promise<boolean
     return false;
   }
   const after = changedConf(survey.file, (all) => withValue(all, ["totem", "cluster_name"], name));
-  await makeChange(session, survey, newChange(survey, { what: "crm cluster rename", after }));
+  await makeChange(session, newChange(survey, { what: "crm cluster rename", after }));
   const { root } = await currentCib(session);
   // Without an attribute `site-name`, #site-name is the cluster's name too.
   if (uses(root, "attribute", "#cluster-name", "#site-name")) {

@@ -1,6 +1,6 @@
-/** The channel between a new host and a member, with this release and with 0.1.0. */
+/** The channel between a new host and a member. */
 import { expect } from "bun:test";
-import { AnsweringChannel, ReleaseChannel, TlsChannel } from "../../../lib/runtime/tls-channel.ts";
+import { TlsChannel } from "../../../lib/runtime/tls-channel.ts";
 import { tlsTest } from "../support/tls-test.ts";
 
 const token = new Uint8Array(10).fill(7);
@@ -20,22 +20,23 @@ function talk(caller, called) {
   return received;
 }
 
-for (const Kind of [TlsChannel, ReleaseChannel]) {
-  tlsTest(`a member answers a ${Kind.name}, and limits its messages`, () => {
-    const [caller, called] = [new Kind(token, "caller", 0), new AnsweringChannel(token, 20_000)];
-    expect(talk(caller, called)).toEqual([]);
-    for (const length of [3, 20_000]) caller.send(new Uint8Array(length));
-    expect(talk(caller, called)).toEqual([3, 20_000]);
-    caller.send(new Uint8Array(20_001));
-    expect(talk(caller, called)).toBe("too-long");
-    for (const side of [caller, called]) side.close();
-  });
-}
+tlsTest("a member answers, and limits its messages", () => {
+  const [caller, called] = [
+    new TlsChannel(token, "caller", 0),
+    new TlsChannel(token, "called", 20_000),
+  ];
+  expect(talk(caller, called)).toEqual([]);
+  for (const length of [3, 20_000]) caller.send(new Uint8Array(length));
+  expect(talk(caller, called)).toEqual([3, 20_000]);
+  caller.send(new Uint8Array(20_001));
+  expect(talk(caller, called)).toBe("too-long");
+  for (const side of [caller, called]) side.close();
+});
 
 tlsTest("a wrong token ends the handshake", () => {
   const [caller, called] = [
     new TlsChannel(token.with(0, 8), "caller", 0),
-    new AnsweringChannel(token, 0),
+    new TlsChannel(token, "called", 0),
   ];
   expect(talk(caller, called)).toBe("wrong-secret");
   for (const side of [caller, called]) side.close();

@@ -3,7 +3,6 @@ import { isRejection } from "../../../../lib/base/error.ts";
 import { element } from "../../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { pathText } from "../../../../lib/base/xml/path.ts";
-import { isKnownToFirstRelease } from "../../../../lib/base/xml/xpath/first-release.ts";
 import { compileXPath } from "../../../../lib/base/xml/xpath/parser.ts";
 import { select } from "../../../../lib/base/xml/xpath/select.ts";
 import fc from "../../../property.ts";
@@ -88,17 +87,6 @@ test("evaluation stops if an expression takes too long", () => {
   if (isRejection(compiled)) throw new Error(compiled.text);
   const result = select(table, compiled, 50_000);
   expect(isRejection(result) ? result.text : "found").toContain("takes too long");
-});
-
-test("which expressions release 0.1.0 understands", () => {
-  const isKnown = (text: string): boolean => {
-    const compiled = compileXPath(text);
-    return !isRejection(compiled) && isKnownToFirstRelease(compiled);
-  };
-  const known = ["//a[@b='c' and (d or not(e))][2]|/f/..", "//a[(1<2)=true()]/ancestor::*/@*"];
-  const unknown =
-    "(//a)[1] (//a) //a[-1] //a[b|c] //a[1<2=1] //a[.5] //a[1+1] //a/following::* //a[number()]";
-  expect([...known, ...unknown.split(" ")].filter(isKnown)).toEqual(known);
 });
 
 test("no text causes an exception", () => {

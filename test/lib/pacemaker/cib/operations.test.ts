@@ -188,14 +188,12 @@ describe("delete and replace", () => {
     const create: CibRequest = { op: "cib_create", section: "resources", data: update };
     expect(refused(withA(), create).code).toBe("EEXIST");
   });
-  test("replacing the CIB with one that names no schema is refused, except beside release 0.1.0", () => {
+  test("replacing the CIB with one that names no schema is refused", () => {
     const doc = withA();
     const bare = withAttr(withAttr(doc.root, "validate-with", undefined), "epoch", "7");
     expect(refused(doc, { op: "cib_replace", data: bare }).text).toContain(
       '"validate-with" is missing',
     );
-    const replaced = done(doc, { op: "cib_replace", data: bare }, { asFirstRelease: true }).doc;
-    expect(attr(replaced.root, "validate-with")).toBe("pacemaker-3.9");
     const diff = makePatchset(doc.root, bare)!;
     expect(refused(doc, { op: "cib_apply_diff", data: diff }).code).toBe(
       "pcmk_rc_schema_validation",
@@ -304,13 +302,9 @@ test.each(["3.0.7", "3.19.7", "3.20.0", "3.20.5", "4.2.0"])(
   },
 );
 
-test("a CIB of Pacemaker 3.0 can be pushed, but not beside release 0.1.0, which also ends upgrades at 3.9", () => {
+test("a CIB of Pacemaker 3.0 can be pushed", () => {
   const data = emptyCib({ featureSet: "3.20.5", schema: "pacemaker-4.0" }).root;
-  const beside = { origin: "n", asFirstRelease: true };
   expect(done(emptyCib(), { op: "cib_replace", data }, { origin: "n" }).changed).toBe(true);
-  expect(refused(emptyCib(), { op: "cib_replace", data }, beside).text).toContain("Quorate 0.1.0");
-  const { doc } = done(emptyCib({ schema: "pacemaker-3.0" }), { op: "cib_upgrade" }, beside);
-  expect(attr(doc.root, "validate-with")).toBe("pacemaker-3.9");
 });
 
 test("no request modifies its input document, and the version never decreases", () => {

@@ -210,12 +210,9 @@ describe("a flaw", () => {
     expect(schemaFindings(cib("4.1"))[0]?.what).toContain("newer than any that Quorate knows");
   });
 
-  test("counts as in release 0.1.0 while that is a member", () => {
-    const beside = { asFirstRelease: true };
-    expect(changed(cib("3.0"), another, beside)).not.toBeString();
+  test("does not keep a CIB from changes that an early release refused", () => {
     for (const root of [cib("next"), cib("3.9", options('name="a"'))]) {
       expect(changed(root, another)).not.toBeString();
-      expect(changed(root, another, beside)).toBeString();
     }
     const removal: CibRequest = {
       op: "cib_delete",
@@ -223,7 +220,6 @@ describe("a flaw", () => {
       options: CallOption.xpath,
     };
     expect(changed(cib("3.9"), removal)).not.toBeString();
-    expect(changed(cib("3.9"), removal, beside)).toContain("Quorate 0.1.0 cannot evaluate");
   });
 });
 
@@ -262,15 +258,12 @@ test("access rules apply in the form of schema 1.2, and with any XPath", () => {
     resources: primitive("z"),
     acls,
   });
-  const edit = (id: string, more = {}): XmlElement | string =>
+  const edit = (id: string): XmlElement | string =>
     changed(
       root,
       { op: "cib_modify", data: element("primitive", { id, type: "u" }) },
-      { aclUser: "u", ...more },
+      { aclUser: "u" },
     );
   expect(edit("z")).not.toBeString();
-  expect([edit("a"), edit("z", { asFirstRelease: true })]).toEqual([
-    "Permission denied",
-    "Permission denied",
-  ]);
+  expect(edit("a")).toBe("Permission denied");
 });

@@ -1,6 +1,7 @@
 /** The system disk of the guests. The one without our package is made once; each run installs the package on a copy of it. */
 import { existsSync, mkdirSync, renameSync } from "node:fs";
 import { basename, join } from "node:path";
+import { IN_OTHER_SYSTEM } from "../package/debian.ts";
 import { need } from "../package/run.ts";
 import { guestSystem } from "./system.ts";
 
@@ -40,7 +41,7 @@ cp "$3" "$1/mounted/tmp/quorate.deb"
 cp /etc/resolv.conf "$1/mounted/etc"
 cp "$1/mounted/boot/kernel" "$1/mounted/boot/initrd" "$1"
 mount -t proc proc "$1/mounted/proc"
-chroot "$1/mounted" env DEBIAN_FRONTEND=noninteractive sh -ec "$4"
+chroot "$1/mounted" sh -ec "$4"
 umount -R "$1/mounted"
 `;
 
@@ -69,5 +70,5 @@ export function writeImage(folder: string, debianPackage: string): void {
   need(["cp", "--sparse=always", bareDisk(), join(folder, "system.img")]);
   mkdirSync(join(folder, "mounted"));
   const words = [folder, join(import.meta.dir, "files"), debianPackage, INSTALL];
-  need(["unshare", "--mount", "sh", "-ec", ON_THE_DISK, "sh", ...words]);
+  need([...IN_OTHER_SYSTEM, "unshare", "--mount", "sh", "-ec", ON_THE_DISK, "sh", ...words]);
 }

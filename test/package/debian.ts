@@ -2,9 +2,17 @@
  * Debian as hosts of a lab, with systemd. debootstrap makes each system once, in /var/cache/quorate-debian. In a bare one, the packages
  * that the scenes install are in its cache, but not installed, so that the hosts need no other network than their own.
  */
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
-import { need } from "./run.ts";
+import { check, need } from "./run.ts";
 
 export const SUITES = { 12: "bookworm", 13: "trixie" } as const;
 export type DebianRelease = keyof typeof SUITES;
@@ -23,28 +31,58 @@ APT::Install-Recommends "false";
 Dpkg::Use-Pty "false";
 `;
 
+/**
+ * Goes before a command that runs programs in another system. Our variables, such as TMPDIR
+ * and LANG, name files that do not exist there. Only the way to the mirror stays.
+ */
+export const IN_OTHER_SYSTEM: readonly string[] = [
+  "env",
+  "-i",
+  "PATH=/usr/sbin:/usr/bin:/sbin:/bin",
+  "HOME=/root",
+  "DEBIAN_FRONTEND=noninteractive",
+  ...Object.entries(process.env)
+    .filter(([name]) => /^(https?|no)_proxy$/i.test(name))
+    .map(([name, value]) => `${name}=${value}`),
+];
+
+/** Jobs run side by side, and two of them may miss the same system. */
+function oneAtATime(lockFile: string, work: () => void): void {
+  const lock = openSync(lockFile, "w");
+  try {
+    check(Bun.spawnSync(["flock", "0"], { stdin: lock }).success, `cannot lock ${lockFile}`);
+    work();
+  } finally {
+    closeSync(lock);
+  }
+}
+
 /** Returns the folder of a system, and has `make` fill it the first time. Another recipe gives another name, so none is ever outdated. */
 function cachedSystem(name: string, recipe: string, make: (folder: string) => void): string {
   const folder = join(home, `${name}-${Bun.hash.crc32(recipe)}`);
   if (existsSync(folder)) return folder;
-  console.log(`${folder} is made now; the next run finds it there`);
-  const fresh = `${folder}.new`;
-  rmSync(fresh, { recursive: true, force: true });
   mkdirSync(home, { recursive: true });
-  make(fresh);
-  renameSync(fresh, folder);
+  oneAtATime(`${folder}.lock`, () => {
+    if (existsSync(folder)) return;
+    console.log(`${folder} is made now; the next run finds it there`);
+    const fresh = `${folder}.new`;
+    rmSync(fresh, { recursive: true, force: true });
+    make(fresh);
+    renameSync(fresh, folder);
+  });
   return folder;
 }
 
 function runInside(folder: string, script: string): void {
   need(["cp", "/etc/resolv.conf", join(folder, "etc/resolv.conf")]);
-  need(["chroot", folder, "env", "DEBIAN_FRONTEND=noninteractive", "sh", "-ec", script]);
+  need([...IN_OTHER_SYSTEM, "chroot", folder, "sh", "-ec", script]);
 }
 
 /** Returns the folder with a bare system: without a cluster. */
 export function debianSystem(release: DebianRelease = 12): string {
   return cachedSystem(SUITES[release], `${SYSTEM} ${ORIGINALS}`, (folder) => {
-    need(["debootstrap", "--variant=minbase", `--include=${SYSTEM}`, SUITES[release], folder]);
+    const options = ["--variant=minbase", `--include=${SYSTEM}`];
+    need([...IN_OTHER_SYSTEM, "debootstrap", ...options, SUITES[release], folder]);
     writeFileSync(join(folder, "etc/apt/apt.conf.d/99lab"), APT_SETTINGS);
     runInside(folder, `apt-get update; apt-get install --download-only ${ORIGINALS} rpm apache2`);
   });

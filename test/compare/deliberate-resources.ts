@@ -36,6 +36,14 @@ export const resources: readonly Deliberate[] = [
     why: "A failed service must not stay down because an unrelated one takes long to start.",
   },
   {
+    what: "A complete plan is followed by another, unless that would only move something back and forth, or interrupt a service to repeat a failed action. Pacemaker waits for the next event.",
+    why: "What a plan has done can call for more, such as a move to the node of a service that has just started.",
+  },
+  {
+    what: "Plans that only repeat themselves, as for a start that keeps failing, slow down to one in 5 s, and the status names the cause. Pacemaker makes them as fast as it can.",
+    why: "They would fill the logs and push the stored inputs out.",
+  },
+  {
     what: "If a live migration is interrupted, its target is probed or stopped before the resource starts elsewhere, even with `resource-discovery=never`. A probe that ran during the migration proves nothing. On a former target, one that finds no software proves that the resource is not there.",
     why: "The resource may have arrived, and only the source's history said so. A healthy one must not be restarted for an old migration.",
   },

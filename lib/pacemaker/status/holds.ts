@@ -7,11 +7,14 @@ import * as v from "valibot";
 import { type Checked, parseJson, texts } from "../../base/json.ts";
 import { listText } from "../../base/list-text.ts";
 import { dangers } from "../../base/suggested-command.ts";
+import { visibleText } from "../../base/visible-text.ts";
 import { attr, child, type XmlElement } from "../../base/xml/node.ts";
 import { nvpairValue } from "../cib/attributes.ts";
 import type { ClusterStatus } from "./state.ts";
 
 export const HOLDS_ATTRIBUTE = "#quorate-held";
+
+const epochSeconds = v.pipe(v.number(), v.minValue(0), v.ltValue(2 ** 37));
 
 const storedHold = v.object({
   /** A key of `holdKinds`, or a word of a later release. */
@@ -21,7 +24,11 @@ const storedHold = v.object({
   /** The primitives and bundles that it concerns; all if undefined. */
   resources: v.exactOptional(texts),
   /** Epoch seconds at which the cluster stops waiting; undefined if it does not. */
-  until: v.exactOptional(v.pipe(v.number(), v.minValue(0), v.ltValue(2 ** 37))),
+  until: v.exactOptional(epochSeconds),
+  /** What has gone wrong, possibly in the words of an agent. */
+  cause: v.exactOptional(v.string()),
+  /** Epoch seconds at which that is tried again. */
+  retryAt: v.exactOptional(epochSeconds),
 });
 
 export type Hold = Checked<typeof storedHold>;
@@ -83,8 +90,18 @@ const holdKinds = {
   },
   aborts: {
     affects: "plans",
-    text: () => "plans are aborted before they have done anything",
-    advice: "look for their reason in the log of the controller",
+    text: () => "plans make no progress, and are slowed down",
+    advice: "repair that, or stop managing the resource",
+  },
+  unsettled: {
+    affects: "some",
+    text: (_, resources) => `a further plan for ${resources} is put off, as it repeats an action`,
+    advice: "repair that action, or give the resources more stickiness",
+  },
+  fencing: {
+    affects: "plans",
+    text: (nodes) => `fencing of ${nodes} fails`,
+    advice: `repair the device, or use stonith_admin --confirm, ${dangers.confirm("the node")}`,
   },
   "few-managers": {
     affects: "plans",
@@ -142,9 +159,14 @@ const MOST_NAMES = 5;
 
 /** Returns the reason and the deadline as a sentence without a full stop. */
 export function holdText(hold: Hold, formatTime: (epoch: number) => string): string {
-  const { nodes, resources = [], until } = hold;
+  const { nodes, resources = [], until, cause, retryAt } = hold;
   const text = kindOf(hold).text(listText(nodes, MOST_NAMES), listText(resources, MOST_NAMES));
-  return until === undefined ? text : `${text}; the wait ends by ${formatTime(until)}`;
+  const parts = [
+    cause === undefined ? text : `${text}: ${visibleText(cause)}`,
+    retryAt !== undefined && `it is tried again at ${formatTime(retryAt)}`,
+    until !== undefined && `the wait ends by ${formatTime(until)}`,
+  ];
+  return parts.filter(Boolean).join("; ");
 }
 
 /** Returns what an administrator can do; undefined if waiting is enough. */

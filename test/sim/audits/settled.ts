@@ -5,12 +5,10 @@
 
 import { findById } from "../../../lib/base/xml/index.ts";
 import { attr } from "../../../lib/base/xml/node.ts";
-import type { ComputeEffect } from "../../../lib/pacemaker/manager/api.ts";
 import { wholeDigest } from "../../../lib/pacemaker/manager/cib/join.ts";
 import { schedulingInput } from "../../../lib/pacemaker/manager/controller/input.ts";
 import type { ScheduleResult } from "../../../lib/pacemaker/scheduler/api.ts";
 import { schedule } from "../../../lib/pacemaker/scheduler/schedule.ts";
-import { simulate } from "../../../lib/pacemaker/simulate/run.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
 import type { Acknowledged } from "../workload.ts";
@@ -61,21 +59,10 @@ function stepsOf({ graph }: ScheduleResult): readonly string[] {
     .filter((key) => !key.endsWith("_clear_failcount_0"));
 }
 
-/**
- * Returns what the scheduler wants once its own plan is complete. That can have made room, or started something whose stickiness tips
- * a score. As with the original, such steps wait for the next event.
- */
-function secondThoughts({ cib, now }: ComputeEffect): readonly string[] {
-  const { execution } = simulate(cib, { now, schedule: true, execute: true });
-  return stepsOf(schedule(execution!.doc, now, {}));
-}
-
-/** @param lastPlan what the scheduler got for the last plan, in configurations about which it can change its mind */
 export function auditSettled(
   world: World,
   acknowledged: readonly Acknowledged[],
   resources: readonly string[],
-  lastPlan?: ComputeEffect,
 ): void {
   const digests = new Set<string>();
   for (const sim of world.nodes) {
@@ -103,9 +90,7 @@ export function auditSettled(
   // After a failed promotion another node is promoted, until the next plan gives the preferred one a second chance.
   const canDiffer = world.agents.failureRate > 0 ? /^(led|p1)_/ : /^$/;
   const left = stepsOf(plan).filter((key) => !canDiffer.test(key));
-  const foreseen = left.length > 0 && lastPlan !== undefined ? secondThoughts(lastPlan) : [];
-  if (left.some((key) => !foreseen.includes(key)))
-    throw new Violation(`at rest, but still to do: ${left.join(" ")}`);
+  if (left.length > 0) throw new Violation(`at rest, but still to do: ${left.join(" ")}`);
   const isStandby = ({ id, name }: SimNode) =>
     [id, name].some((one) => {
       const pair = findById(doc.root, `standby-${one}`);

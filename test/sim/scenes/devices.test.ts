@@ -131,7 +131,10 @@ test("scene 11: if the agent always fails, resources wait until an administrator
     Active Resources:
       * F (stonith:fence_sim): Started server6
       * web (ocf:pacemaker:Dummy): Started server7 (UNCLEAN)
-    ${failures}`,
+    ${failures}
+    Held Back:
+      * fencing of server7 fails: device F on {node} could not fence it (Unable to connect to the power switch); it is tried again at {any}
+      * to change this, repair the device, or use stonith_admin --confirm, {any}`,
   );
   stage.event(() => stage.fence("server6", "confirm", "server7"));
   expect(stage.untilRuns("web", "server8")).toBeLessThan(1);

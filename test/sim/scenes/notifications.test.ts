@@ -34,7 +34,7 @@ for (const isConcurrent of [true, false]) {
     stage.until("promoted", () => stage.world.agents.promotedOn("p1").join() === "7");
     stage.until("idle", () => stage.view("server6").controller.isIdle);
     stage.expectLog(
-      `server6 warning: Notification (pre-promote) of p1 on server8 failed, which is ignored: ${result}`,
+      `server6 warning: Ignoring failed notification (pre-promote) of p1 on server8: ${result}`,
     );
     expect(stage.count("aborted")).toBe(0);
     expect(stage.status("server6")).not.toContain("Failed");

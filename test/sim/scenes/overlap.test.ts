@@ -64,7 +64,8 @@ describe("a service fails while another one starts", () => {
     expect(outage(stage)).toBeLessThan(1.5);
     stage.pass(15);
     expect(shown(stage, "server7", "web").monitor).not.toContain("Held Back");
-    expect(stage.count("Calculated transition")).toBe(1);
+    // The recovery, and the plan that finds nothing more to do.
+    expect(stage.count("Calculated transition")).toBe(2);
     expect(untilIdle(stage)).toBeGreaterThan(SLOW_S - 3);
     // The start is not repeated, and its monitor is not forgotten.
     expect([stage.count("slow_start_0 on"), stage.count("slow_monitor_10000 on")]).toEqual([0, 1]);

@@ -25,7 +25,10 @@ const STUCK = `Node List:
   Failed Fencing Actions:
     ${NO_DEVICE}
     ${NO_DEVICE}
-    ${NO_DEVICE}`;
+    ${NO_DEVICE}
+Held Back:
+  * fencing of server8 fails: no device can fence it; it is tried again at {any}
+  * to change this, {any}`;
 
 test("scene 13a: the majority fences the minority, which stops its resources meanwhile", () => {
   const stage = open("stop");

@@ -27,7 +27,7 @@ import type { InFlight } from "./in-flight.ts";
 import { schedulingInput } from "./input.ts";
 import { withProbesBeforeShutdowns } from "./last-probes.ts";
 import { OpenMigrations } from "./open-migrations.ts";
-import { leavesOrphanHistory, OrphanProbes } from "./orphan-probes.ts";
+import { OrphanProbes } from "./orphan-probes.ts";
 import { joined, Overlap } from "./overlap.ts";
 import { OwedProbes } from "./owed-probes.ts";
 import { OwnLoad } from "./own-load.ts";
@@ -203,7 +203,7 @@ export class Controller {
   trigger(reason: string, priority = INFINITE_PRIORITY, cause = reason): void {
     if (!this.membership.isController) return;
     this.plans.needed(cause);
-    this.pacing.triggered();
+    this.pacing.triggered(reason, cause);
     for (const transition of this.running.all) transition.abort(priority, reason);
     this.overlap.needed();
     this.enter("something changed");
@@ -219,7 +219,7 @@ export class Controller {
   }
 
   private holds(): readonly Hold[] {
-    return this.waits.holds({
+    const waits = this.waits.holds({
       mustStop: this.mustStop,
       isNeeded:
         this.current === "S_POLICY_ENGINE" ||
@@ -229,12 +229,12 @@ export class Controller {
         : "all",
       isComputing: this.computation.isRunning,
       hasFailed: this.computation.hasFailed,
-      isAbortedOften: this.pacing.isAbortedOften,
       failedDisks: this.port.failedDisks(),
       delayedUntil: this.pacing.delayedUntil,
       hasOtherManager: this.foreign.length > 0,
       hasFewManagers: this.quorate === false && this.port.votes().quorate === true,
     });
+    return [...waits, ...this.fencing.holds, ...this.pacing.holds];
   }
 
   private plan(): void {
@@ -381,9 +381,11 @@ export class Controller {
     // The scheduler takes a resource in the middle of an operation for one with a problem.
     if (!isPart) this.planLog.logMessages(result.messages);
     this.plans.planned(this.overlap.rest !== undefined);
-    this.recheck.set(recheckDelay(result.recheckBy, this.context));
+    const recheckMs = recheckDelay(result.recheckBy, this.context);
+    this.recheck.set(recheckMs);
     this.fencing.spare(scheduled.graph);
-    const whole = this.waits.starts.allowed(result.graph, this.port.doc(), this.othersStop);
+    const allowed = this.waits.starts.allowed(result.graph, this.port.doc(), this.othersStop);
+    const whole = this.pacing.worthwhile(allowed, this.overlap.isFollowUp, recheckMs);
     const isDown = this.stopsAll && ++this.plansDown > PLANS_DOWN;
     if (isDown || (whole.synapses.length === 0 && !isPart)) this.mayRunTwice = false;
     // A slow probe must not hold up the stops of other resources.
@@ -402,12 +404,11 @@ export class Controller {
     if (!isEmpty || !isPart) this.enter(isEmpty ? "plan is empty" : "plan is made");
     if (isEmpty) {
       this.plans.nothingToDo();
-      this.pacing.nothingToDo(isPart);
+      this.pacing.nothingToDo(isPart, this.overlap.isFollowUp);
       return;
     }
     const { stopsAll, mustStop: isUrgent, mayOverlap } = this;
-    const isFirstPart = graph !== whole || leavesOrphanHistory(graph, this.port.doc());
-    this.running.begin({ graph, stopsAll, isUrgent, mayOverlap }, isFirstPart);
+    this.running.begin({ graph, stopsAll, isUrgent, mayOverlap }, graph !== whole);
   }
 
   private firstPart(whole: TransitionGraph, isPart: boolean): TransitionGraph {

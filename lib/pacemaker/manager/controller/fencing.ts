@@ -3,11 +3,14 @@
  * plan"). Actions that depend on a node being off wait until the whole cluster knows that it is.
  */
 import type { Millis } from "../../../base/core.ts";
+import { limits } from "../../../base/limits.ts";
 import { intervalText, parseIntervalMs } from "../../../base/time/interval.ts";
 import type { GraphAction, TransitionGraph } from "../../scheduler/graph/model.ts";
 import { OpStatus } from "../../status/history.ts";
+import type { Hold } from "../../status/holds.ts";
 import type { FireResult } from "../../transition/engine.ts";
 import type { Context, KeyedTimers } from "../context.ts";
+import { shortened } from "../executor/environment.ts";
 import type { Fencer } from "../fencer/fencer.ts";
 import { type FencingOperation, OperationState } from "../fencer/operations.ts";
 import type { Membership } from "../membership.ts";
@@ -24,6 +27,13 @@ interface Awaited {
   readonly action: GraphAction;
   readonly target: string;
   readonly isOn: boolean;
+}
+
+function failureText({ action, status, reason, device, delegate }: FencingOperation): string {
+  const task = action === "on" ? "unfence" : "fence";
+  if (status === OpStatus.noFenceDevice) return `no device can ${task} it`;
+  const why = shortened(reason, limits.exitReasonCharacters) || "error";
+  return device === "" ? why : `device ${device} on ${delegate} could not ${task} it (${why})`;
 }
 
 export interface FencingPort {
@@ -46,6 +56,8 @@ export class Fencing {
     string,
     { readonly count: number; readonly bootId: string }
   >();
+  /** The nodes that the last plan has failed to fence or unfence: why, and when the pause ends. */
+  private readonly failing = new Map<string, { readonly cause: string; retryAt?: number }>();
   /** Nodes for which `node-off` was sent in this membership and is not delivered yet. */
   private announced = { label: "", nodes: new Set<string>() };
   private readonly proofs: KeyedTimers;
@@ -75,6 +87,7 @@ export class Fencing {
     const target = action.node?.name ?? "";
     const word = action.attributes.get("CRM_meta_stonith_action") ?? "reboot";
     const isOn = word === "on";
+    delete this.failing.get(target)?.retryAt;
     // Unfencing can wait until the node's manager has joined: until then, it runs nothing that needs it.
     if (isOn && !this.fencer.isOnline(target)) return "done";
     // Its fencing has made its connection fail, for which the next plan would fence it once more.
@@ -112,6 +125,7 @@ export class Fencing {
   ended(operation: FencingOperation): void {
     const { target, state, id, alike } = operation;
     const isDone = state === OperationState.done;
+    if (isDone) this.failing.delete(target);
     const failures = isDone ? 0 : this.failuresOf(target) + 1;
     this.failures.set(target, { count: failures, bootId: this.membership.bootIdOf(target) });
     const waiting = [id, ...alike].flatMap((one) => this.awaited.get(one) ?? []);
@@ -150,11 +164,9 @@ export class Fencing {
     this.proofs.set(one.target, PROOF_MS);
   }
 
-  private failed(
-    { action }: Awaited,
-    { target, status, reason }: FencingOperation,
-    failures: number,
-  ): void {
+  private failed({ action }: Awaited, operation: FencingOperation, failures: number): void {
+    const { target, status, reason } = operation;
+    this.failing.set(target, { cause: failureText(operation) });
     const most = this.context.options.fencingMaxAttempts;
     // A partition that should fence itself (no-quorum-policy=fence) but cannot must at least stop its resources.
     const isLeftToStop =
@@ -179,6 +191,7 @@ export class Fencing {
     const pauseMs = Math.min(mostMs, PAUSE_MS * 2 ** pausesSoFar);
     this.context.log("notice", `Fencing of ${target} is tried again in ${intervalText(pauseMs)}`);
     this.pauses.set(target, pauseMs);
+    this.failing.get(target)!.retryAt = this.context.epoch() + Math.ceil(pauseMs / 1000);
   }
 
   /** Records that a node was unfenced, so it may use what the devices protect. */
@@ -203,12 +216,22 @@ export class Fencing {
   /** Cancels the fencing of nodes that were only unreachable, unless the new plan requires it for another reason. */
   spare(graph: TransitionGraph): void {
     const actions = graph.synapses.flatMap((synapse) => synapse.actions);
-    for (const operation of this.fencer.operations.pending) {
-      const isWanted = actions.some(
-        ({ operation: word, node }) => word === "stonith" && node?.name === operation.target,
-      );
-      if (!isWanted && this.fencer.isSparable(operation)) this.fencer.callOff(operation);
+    const isWanted = (target: string): boolean =>
+      actions.some(({ operation, node }) => operation === "stonith" && node?.name === target);
+    for (const one of this.fencer.operations.pending) {
+      if (!isWanted(one.target) && this.fencer.isSparable(one)) this.fencer.callOff(one);
     }
+    for (const target of this.failing.keys()) if (!isWanted(target)) this.failing.delete(target);
+  }
+
+  get holds(): readonly Hold[] {
+    return [...this.failing].map(([target, { cause, retryAt }]) => ({
+      reason: "fencing",
+      nodes: [target],
+      ...(retryAt === undefined
+        ? { cause: `${cause}; it is being tried again` }
+        : { cause, retryAt }),
+    }));
   }
 
   /** Announces nodes that are proven to be off to the cluster. */
@@ -231,6 +254,7 @@ export class Fencing {
   onNodeOff(target: string): void {
     this.announced.nodes.delete(target);
     this.failures.delete(target);
+    this.failing.delete(target);
     this.proofs.cancel(target);
     // Also those whose own operation continues: after a confirmation by hand, an agent may try a dead device for minutes.
     const isServed = (one: Awaited): boolean => one.target === target && !one.isOn;
@@ -251,6 +275,7 @@ export class Fencing {
       ? "is still on the ring"
       : "could be a node on the ring without pacemakerd";
     this.context.log("error", `${target} was reported as fenced, but ${where}`);
+    this.failing.set(target, { cause: `its device reports success, but it ${where}` });
     for (const { action } of waiting) this.port.confirm(action, true, "restart");
   }
 }

@@ -10,7 +10,7 @@ import { childById } from "../../../base/xml/by-id.ts";
 import { findById } from "../../../base/xml/index.ts";
 import { attr, child, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
-import type { GraphAction, TransitionGraph } from "../../scheduler/graph/model.ts";
+import type { GraphAction } from "../../scheduler/graph/model.ts";
 import { isKnownDown } from "../../status/activity.ts";
 import { bundleOf } from "../../status/bundles.ts";
 import { isConnection } from "../../status/nodes.ts";
@@ -76,16 +76,6 @@ function probeLike(earlier: AgentOperation, node: NodeName, router: string): Gra
     ]),
     downed: [],
   };
-}
-
-/** Returns whether a plan stops a deleted resource but keeps its history, as it does after a failure. Only the next plan deletes that. */
-export function leavesOrphanHistory({ synapses }: TransitionGraph, doc: CibDoc): boolean {
-  const resourcesOf = (task: string): readonly string[] =>
-    synapses.flatMap(({ actions: [one] }) =>
-      one?.operation === task ? (one.primitive?.id ?? []) : [],
-    );
-  const orphans = resourcesOf("stop").filter((id) => isDeleted(doc, id));
-  return orphans.length > 0 && !new Set(orphans).isSubsetOf(new Set(resourcesOf("delete")));
 }
 
 export class OrphanProbes {

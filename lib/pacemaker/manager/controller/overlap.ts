@@ -28,6 +28,8 @@ export function joined(rests: readonly (Rest | undefined)[]): Rest | undefined {
 export class Overlap {
   /** The controller is not idle before it has made a plan while nothing was unfinished. */
   isPlanOwed = false;
+  /** Nothing has asked for the next plan: it only follows a complete one. */
+  isFollowUp = false;
   /** What the last plan has left waiting. */
   rest: Rest | undefined;
   /** Since when there is a reason for a plan. */
@@ -49,8 +51,9 @@ export class Overlap {
     this.pause = context.timer("overlap", () => {});
   }
 
-  /** A new plan may be able to do more than the last one. */
-  needed(): void {
+  /** A new plan may be able to do more than the last one. @param isFollowUp that was complete */
+  needed(isFollowUp = false): void {
+    this.isFollowUp = isFollowUp && this.dueSince === undefined;
     this.dueSince ??= this.context.now;
     this.newsSince ??= this.context.now;
   }

@@ -78,7 +78,10 @@ export class RunningPlans {
   begin(plan: Omit<TransitionPlan, "uuid" | "number">, isFirstPart: boolean): void {
     const { context, membership, shared, uuid, lastNumber: number } = this;
     if (this.all.length === 0) shared.limits.reset();
-    const transition = new Transition(context, membership, shared, { ...plan, uuid, number });
+    // A notification that writes an attribute would abort every plan before the stop.
+    const skipsNotifications = this.port.mustStop() && this.port.pacing.isRepeating;
+    const whole = { ...plan, uuid, number, skipsNotifications };
+    const transition = new Transition(context, membership, shared, whole);
     this.transitions = [...this.all, transition];
     if (!isFirstPart) return;
     transition.abort(0, "");
@@ -109,8 +112,9 @@ export class RunningPlans {
         if (result.completed > 0) this.port.log.reset();
         this.finish(transition);
       } else if (transition.isAborted && this.port.mustStop()) {
+        this.port.pacing.ended(transition);
         // The next plan may abort itself in the same way.
-        if (!wasAborted) this.port.pacing.again(false);
+        if (!wasAborted) this.port.pacing.pause();
         this.discard(transition, transition.abortReason);
       }
     }
@@ -129,10 +133,15 @@ export class RunningPlans {
     const { overlap, pacing } = this.port;
     this.remove(transition, transition.abortReason);
     this.progressed(transition);
-    if (transition.completion === "restart") {
-      pacing.again(transition.hasActed);
+    const { completion, outcomes, hasGrantedLeave } = transition;
+    // What it has done can change the scheduler's mind: there may be room now, or stickiness.
+    const isFollowed = completion === "done" && outcomes.size > 0 && !hasGrantedLeave;
+    if (completion === "restart" || isFollowed) {
+      pacing.ended(transition);
+      pacing.pause();
       overlap.isPlanOwed = true;
-    }
+      overlap.needed(isFollowed);
+    } else if (completion === "done" && !overlap.isPlanOwed) pacing.settled();
     if (this.all.length > 0) return;
     this.port.enter(overlap.isPlanOwed ? "plan is done, make another" : "plan is done");
     if (overlap.isPlanOwed || !this.leavesAfterwards) return;
@@ -165,6 +174,8 @@ export class RunningPlans {
     const doc = this.port.doc();
     const dueAt = this.context.now + resultWithin(this.context.options, operation.attributes);
     if (isAwaited(operation)) inFlight.add(nodeId, operation.key, dueAt, { operation, doc });
+    // Only now would the next plan find it in the history.
+    else this.senderOf(operation.key)?.confirm(parseKey(operation.key)!.action, false);
     this.shared.limits.delivered(nodeId, operation.key);
     overlap.stirred();
   }

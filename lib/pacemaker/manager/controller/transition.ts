@@ -17,6 +17,7 @@ import { isAwaited } from "../executor/resource.ts";
 import type { Membership } from "../membership.ts";
 import { unlocking } from "../shutdown-locks.ts";
 import type { Fencing } from "./fencing.ts";
+import { isProbe } from "./first-probes.ts";
 import { type InFlight, resultWithin } from "./in-flight.ts";
 import { executorFor, parseKey, sendInstruction, transitionKey } from "./instructions.ts";
 import type { Rest } from "./overlap.ts";
@@ -24,11 +25,20 @@ import { type PlanLimits, roomOf, type StartLimits } from "./start-limits.ts";
 import { batchLimit } from "./throttle.ts";
 import { type Unfinished, unfinishedAction } from "./unfinished.ts";
 
+export const FENCING_FAILED = "Stonith failed";
+
 const endWords = { complete: "Complete", stopped: "Stopped", terminated: "Terminated" };
 
-/** Returns what a notification announces, such as "pre-stop". */
-function announcement({ attributes }: GraphAction): string {
-  return `${attributes.get("CRM_meta_notify_type")}-${attributes.get("CRM_meta_notify_operation")}`;
+function taskText(action: GraphAction): string {
+  const meta = (name: string) => action.attributes.get(`CRM_meta_notify_${name}`);
+  if (action.operation === "notify") return `notification (${meta("type")}-${meta("operation")})`;
+  return isProbe(action) ? "probe" : action.operation;
+}
+
+/** Returns words for an action that are the same in every plan. */
+export function actionText(action: GraphAction): string {
+  const { primitive, node } = action;
+  return `${taskText(action)} of ${primitive ? `${primitive.id} on ` : ""}${node?.name}`;
 }
 
 export interface TransitionPort {
@@ -41,7 +51,7 @@ export interface TransitionPort {
   /** Returns how many operations a member may carry out at once. @param others how many of them belong to other plans */
   jobs(nodeId: number, others: number): number;
   /** Requests a new plan. */
-  trigger(reason: string): void;
+  trigger(reason: string, cause?: string): void;
   /** The plan ends with the shutdown of this node, which leaves when everything else is done. */
   leaveAfterwards(): void;
 }
@@ -56,6 +66,8 @@ export interface TransitionPlan {
   readonly stopsAll: boolean;
   /** Other nodes may soon take over what it stops, so no limit applies. */
   readonly isUrgent?: boolean;
+  /** There is no one to notify, or no time for that. */
+  readonly skipsNotifications?: boolean;
   /** Other plans may be carried out beside it. */
   readonly mayOverlap?: boolean;
 }
@@ -71,8 +83,12 @@ export class Transition {
   private readonly engine: TransitionEngine;
   /** An action may be able to start now. Passing over a large graph for every message would be too expensive. */
   private isPassDue = true;
-  /** It has sent an instruction to a node. */
-  hasActed = false;
+  /** The actions that nodes have carried out, by `actionText`, and whether they have failed. */
+  readonly outcomes = new Map<string, boolean>();
+  /** The last action that it has sent to a node. */
+  lastSent: string | undefined;
+  /** It has allowed a node to leave, whose departure will cause the next plan. */
+  hasGrantedLeave = false;
   /** What waits for room while only other plans take it up. */
   rest: Rest | undefined;
 
@@ -196,17 +212,15 @@ export class Transition {
       return "done";
     }
     if (action.kind === "crm_event") return this.fireEvent(action);
-    // When this node stops everything by itself, there is no one to notify, and every second counts.
-    if (this.plan.stopsAll && action.operation === "notify") return "done";
+    const { stopsAll, skipsNotifications = false } = this.plan;
+    if ((stopsAll || skipsNotifications) && action.operation === "notify") return "done";
     const nodeId = executorFor(action, this.membership);
     if (nodeId === undefined || !this.membership.members.includes(nodeId)) {
-      this.port.trigger("Unknown node");
+      this.port.trigger("Unknown node", `${actionText(action)}, which no member can carry out`);
       return "failed";
     }
     this.instruct(action, nodeId);
-    if (action.attributes.get("CRM_meta_op_no_wait") === "true" || !isAwaited(action))
-      return "done";
-    this.port.limits.instructed(nodeId, this.keyOf(action), action);
+    if (isAwaited(action)) this.port.limits.instructed(nodeId, this.keyOf(action), action);
     this.port.results.set(
       `${this.number}:${action.id}`,
       resultWithin(this.context.options, action.attributes),
@@ -223,7 +237,7 @@ export class Transition {
   }
 
   private instruct(action: GraphAction, nodeId: number): void {
-    this.hasActed = true;
+    this.lastSent = actionText(action);
     const key = this.keyOf(action);
     this.context.log(
       "notice",
@@ -242,6 +256,7 @@ export class Transition {
     const nodeId = this.membership.nodeIdOf(name);
     switch (action.operation) {
       case "do_shutdown":
+        this.hasGrantedLeave = true;
         if (nodeId === this.context.config.nodeId) this.port.leaveAfterwards();
         else if (nodeId !== undefined) {
           const { label } = this.membership;
@@ -270,11 +285,9 @@ export class Transition {
   /** Deletes a history with a shutdown lock that has ended. If its node is back, the resource is probed there again. */
   private unlock(action: GraphAction): FireResult {
     const nodeId = executorFor(action, this.membership);
-    this.abort(0, "");
     if (nodeId !== undefined && this.membership.members.includes(nodeId)) {
       return this.fire({ ...action, kind: "rsc_op", operation: "delete" });
     }
-    this.hasActed = true;
     const resource = action.primitive?.id ?? "";
     this.context.multicast(unlocking(action.node?.id ?? "", resource, this.keyOf(action)));
     this.port.results.set(
@@ -288,6 +301,8 @@ export class Transition {
   confirm(actionId: number, failed: boolean): boolean {
     if (this.engine.confirm(actionId, failed) !== "confirmed") return false;
     this.port.results.cancel(`${this.number}:${actionId}`);
+    this.outcomes.set(actionText(this.engine.action(actionId)!), failed);
+    this.isPassDue = true;
     return true;
   }
 
@@ -299,7 +314,11 @@ export class Transition {
   fenced(action: GraphAction, failed: boolean, follows: "restart" | "wait"): void {
     this.isPassDue = true;
     this.engine.confirm(action.id, failed);
-    if (failed) this.engine.abort(INFINITE_PRIORITY, follows, "Stonith failed");
+    if (failed) this.engine.abort(INFINITE_PRIORITY, follows, FENCING_FAILED);
+    // Unfencing ends with new attributes, which cause the next plan.
+    else if (action.attributes.get("CRM_meta_stonith_action") !== "on") {
+      this.outcomes.set(actionText(action), false);
+    }
   }
 
   /** The time for the result of an action is over. @param key as in `TransitionPort.results` */
@@ -320,12 +339,9 @@ export class Transition {
     const action = this.engine.action(actionId);
     const isIgnored = action?.operation === "notify";
     if (action === undefined || !this.confirm(actionId, !isIgnored)) return;
-    this.isPassDue = true;
-    if (!isIgnored) this.port.trigger(reason);
-    else {
-      const what = `(${announcement(action)}) of ${action.primitive?.id} on ${action.node?.name}`;
-      this.context.log("warning", `Notification ${what} failed, which is ignored: ${result}`);
-    }
+    const what = `failed ${actionText(action)}: ${result}`;
+    if (isIgnored) this.context.log("warning", `Ignoring ${what}`);
+    else this.port.trigger(reason, what);
   }
 
   /** Returns the priority of an action; its failure aborts everything up to it. */

@@ -29,7 +29,6 @@ export interface PlanFacts {
   readonly rest: Rest | "all" | undefined;
   readonly isComputing: boolean;
   readonly hasFailed: boolean;
-  readonly isAbortedOften: boolean;
   readonly failedDisks: readonly number[];
   /** When `transition-delay` ends. */
   readonly delayedUntil: Millis;
@@ -147,7 +146,6 @@ export class Waits {
       ...waitFor(context, "unseen", new Map(unseen)),
       ...state("planning", facts.isComputing, [membership.self.nodeId]),
       ...state("no-plan", facts.hasFailed, [membership.self.nodeId]),
-      ...state("aborts", facts.isAbortedOften, []),
       ...this.leftAlone,
       ...state("spared", spared.length > 0, spared),
       ...state("lost", lost.length > 0, lost),

@@ -251,8 +251,10 @@ export class Fencer {
       case "fence-run": {
         const operation = this.operations.find(message.id);
         const isOurs = message.to === this.context.config.nodeId;
-        if (operation !== undefined) operation.isSelfFencing = message.device === WATCHDOG;
-        if (isOurs && operation !== undefined) this.runs.onInstruction(message, operation);
+        if (operation === undefined) return;
+        operation.device = message.device;
+        operation.isSelfFencing = message.device === WATCHDOG;
+        if (isOurs) this.runs.onInstruction(message, operation);
         return;
       }
       case "fence-begin":

@@ -49,6 +49,8 @@ export interface FencingOperation {
   began?: { readonly at: Millis; readonly wasOnRing: boolean };
   /** Ids of other requests for the same operation, which get the same result. */
   readonly alike: Set<string>;
+  /** The last device that was tried; "" if none is known. */
+  device: string;
   /** No device is used: the target must fence itself. */
   isSelfFencing: boolean;
   /** It has succeeded with devices that only take something away from the target, and leave it running. */
@@ -154,6 +156,7 @@ function newOperation(ask: FenceAsk, action: FencingAction, origin: string): Fen
     answer: undefined,
     targetBootIds: new Set(),
     alike: new Set(),
+    device: "",
     isSelfFencing: false,
     isFabric: false,
     delegate: "",

@@ -77,13 +77,13 @@ export class Agents {
   /** Probability that an action fails, for runs that include failures. */
   failureRate = 0;
   /** Probability that an action fails, if that is known. */
-  failureRateOf: ((effect: RunEffect) => number | undefined) | undefined;
+  failureRateOf: ((effect: RunEffect, nodeId: number) => number | undefined) | undefined;
   /** The exit code of an action, given the usual one and whether its resource is running afterwards. */
   exitOf: ((effect: RunEffect, usual: number, isRunning: boolean) => number) | undefined;
   /** A start that fails leaves its service running. */
   failedStartsRun = false;
   /** How long an action takes, if that is known. */
-  durationOf: ((effect: RunEffect) => Millis | undefined) | undefined;
+  durationOf: ((effect: RunEffect, nodeId: number) => Millis | undefined) | undefined;
   /** Services run only from the end of their start on, so that a probe before that finds nothing. */
   startsLate = false;
   /** Actions that always fail, as `NODE-ID RESOURCE ACTION`. */
@@ -142,14 +142,14 @@ export class Agents {
     const effect = asked.action === "status" ? { ...asked, action: "monitor" } : asked;
     const key = `${nodeId}/${life}/${effect.job}`;
     const hangs = effect.action === "monitor" && this.hanging.has(`${nodeId} ${effect.resource}`);
-    const known = hangs ? Number.POSITIVE_INFINITY : this.durationOf?.(effect);
+    const known = hangs ? Number.POSITIVE_INFINITY : this.durationOf?.(effect, nodeId);
     const isLate = known !== undefined && known > effect.timeoutMs;
     const execMs = isLate ? effect.timeoutMs : known;
     const job: Job = { nodeId, life, effect, killed: isLate, execMs };
     this.jobs.set(key, job);
     const isBroken = this.broken.has(`${nodeId} ${effect.resource} ${effect.action}`);
     const usualRate = effect.action === "stop" ? undefined : this.failureRate;
-    const rate = this.failureRateOf?.(effect) ?? usualRate;
+    const rate = this.failureRateOf?.(effect, nodeId) ?? usualRate;
     const fails = (rate !== undefined && this.prng.chance(rate)) || isBroken;
     this.watch.acting?.(nodeId, effect.resource, effect.action);
     const isUp = effect.action === "start" && (!fails || this.failedStartsRun) && !this.startsLate;
@@ -239,6 +239,22 @@ export class Agents {
     const found = this.jobs.get(key);
     if (found !== undefined) found.killed = true;
     return { delayMs: 1, done: (now) => this.finish(now, key, true) };
+  }
+
+  /** Ends an agent whose tool has failed, or has not returned within the timeout. */
+  giveUp(
+    nodeId: number,
+    life: number,
+    { job, timeoutMs }: RunEffect,
+    isLate: boolean,
+  ): PendingAction {
+    const key = `${nodeId}/${life}/${job}`;
+    const done = (now: Millis): ReturnType<PendingAction["done"]> => {
+      const found = this.jobs.get(key);
+      if (found !== undefined && isLate) Object.assign(found, { killed: true, execMs: timeoutMs });
+      return this.finish(now, key, true);
+    };
+    return { delayMs: isLate ? timeoutMs : 0, done };
   }
 
   /** Starts a resource without the cluster, as an administrator could. */

@@ -21,6 +21,7 @@ import type {
 } from "../pacemaker/manager/api.ts";
 import { Pacemakerd } from "../pacemaker/manager/pacemakerd.ts";
 import type { RemoteEffect } from "../pacemaker/manager/remote/api.ts";
+import type { WatchEffect } from "../pacemaker/manager/watching/api.ts";
 import { type ClientEffect, FIRST_DEVICE_CLIENT } from "./quorum-device.ts";
 import { CLIENTS_PER_START, RingWire } from "./wiring.ts";
 
@@ -47,6 +48,7 @@ export type NodeEffect =
   | ReleaseWatchdogEffect
   | ResetMachineEffect
   | RecordEffect
+  | WatchEffect
   /** A message of corosync for the program of a quorum device. */
   | { readonly kind: "device-message"; readonly effect: ClientEffect }
   /** A message for a client of pacemakerd. */
@@ -313,6 +315,7 @@ export class SimulatedHost {
       case "release-watchdog":
       case "reset-machine":
       case "record":
+      case "watch":
         this.out.push(effect);
         break;
       case "respond":
@@ -331,7 +334,6 @@ export class SimulatedHost {
       case "read-history":
       case "ring-access":
       case "release-sbd":
-      case "watch":
         break;
       default:
         this.onCommonEffect("pacemakerd", effect);

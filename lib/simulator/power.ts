@@ -16,7 +16,18 @@ export const FABRIC_AGENT = "fence_sim_fabric";
 const SBD_AGENT = "fence_sbd";
 
 /** How the switch reacts to a request. */
-export type SwitchMode = "works" | "fails" | "hangs" | "is slow" | "answers early" | "lies";
+export type SwitchMode = (typeof MODES)[number];
+const MODES = [
+  "works",
+  "fails",
+  "hangs",
+  "is slow",
+  "answers early",
+  "answers late",
+  "lies",
+] as const;
+/** From the reset to a late answer, as with `msgwait` of sbd. A host can boot in this time. */
+const LATE_MS = [5000, 20_000] as const;
 
 /** Agents and what they support in addition to fencing. */
 const ABILITIES = table<readonly string[]>({
@@ -56,7 +67,7 @@ export interface PowerPort {
 }
 
 function isMode(text: string): text is SwitchMode {
-  return ["works", "fails", "hangs", "is slow", "answers early", "lies"].includes(text);
+  return MODES.some((mode) => mode === text);
 }
 
 export class PowerSwitch {
@@ -112,7 +123,9 @@ export class PowerSwitch {
     const end = (exit: number, stdout = "") => {
       const stderr = exit === 0 ? "" : "Unable to connect to the power switch";
       const common = { timedOut: false, stdout, stderr, execMs: 10, pid: 1 };
-      then({ kind: "job-done", job: effect.job, exit, ...common });
+      const event = { kind: "job-done", job: effect.job, exit, ...common } as const;
+      if (mode !== "answers late") then(event);
+      else this.port.after(this.prng.between(...LATE_MS), () => then(event));
     };
     if (mode === "hangs") {
       const common = { exit: undefined, stdout: "", stderr: "", execMs: effect.timeoutMs };

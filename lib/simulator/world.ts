@@ -13,6 +13,7 @@ import type { HistoryEntry } from "../pacemaker/history/record.ts";
 import type { ComputeEffect, PacemakerdEvent, RunEffect } from "../pacemaker/manager/api.ts";
 import type { RemoteEffect, RemoteEvent } from "../pacemaker/manager/remote/api.ts";
 import type { Replica } from "../pacemaker/manager/replica.ts";
+import type { WatchEffect } from "../pacemaker/manager/watching/api.ts";
 import type { ScheduleResult } from "../pacemaker/scheduler/api.ts";
 import { Agents, type AgentWatch, type PendingAction } from "./agents.ts";
 import { nodesOf, type WorldOptions } from "./configuration.ts";
@@ -42,9 +43,14 @@ export interface Watch extends AgentWatch {
   planned?(node: SimNode, result: ScheduleResult): void;
   /** Called when a manager records something in its history. */
   recorded?(node: SimNode, entry: HistoryEntry): void;
+  /** Called when a manager wants to hear of changes between two monitors. */
+  watching?(node: SimNode, effect: WatchEffect): void;
   /** Called after every step of a node. */
   stepped(node: SimNode): void;
 }
+
+/** A command that an agent runs at the end of an action. The action fails with it. */
+export type AgentTool = (then: (isOk: boolean) => void) => void;
 
 const encoder = new TextEncoder();
 
@@ -60,6 +66,7 @@ export class World {
   now: Millis = 0;
   hash = 0x811c9dc5;
   steps = 0;
+  toolOf: ((sim: SimNode, effect: RunEffect) => AgentTool | undefined) | undefined;
   private readonly heap = new Heap<() => void>();
   readonly startOptions: StartOptions;
   private readonly watch: Watch;
@@ -177,7 +184,8 @@ export class World {
     this.perform(sim, sim.node.startCorosync(this.now, this.startOptions.ofCorosync(sim)));
   }
 
-  private startManager(sim: SimNode): void {
+  /** Starts the manager, if it can run there now. */
+  startManager(sim: SimNode): void {
     if (sim.node.corosync === undefined || sim.node.manager !== undefined) return;
     if (sim.hasForeignManager) return;
     if (sim.node.isCorosyncHeld) {
@@ -334,6 +342,9 @@ export class World {
       case "record":
         this.watch.recorded?.(sim, effect.entry);
         break;
+      case "watch":
+        this.watch.watching?.(sim, effect);
+        break;
       case "client-message":
         this.watch.clientMessage(sim, effect.client, effect.message);
         break;
@@ -433,7 +444,19 @@ export class World {
       );
       return;
     }
-    this.awaitAgent(sim, this.agents.run(sim.id, sim.managerLife, effect));
+    const { id, managerLife } = sim;
+    const pending = this.agents.run(id, managerLife, effect);
+    const tool = pending.delayMs < effect.timeoutMs ? this.toolOf?.(sim, effect) : undefined;
+    if (tool === undefined) {
+      this.awaitAgent(sim, pending);
+      return;
+    }
+    const failed = (isLate: boolean): PendingAction =>
+      this.agents.giveUp(id, managerLife, effect, isLate);
+    this.awaitAgent(sim, failed(true));
+    this.afterInManager(sim, pending.delayMs, () =>
+      tool((isOk) => this.awaitAgent(sim, isOk ? { ...pending, delayMs: 0 } : failed(false))),
+    );
   }
 
   private awaitAgent(sim: SimNode, pending: PendingAction): void {

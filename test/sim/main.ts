@@ -8,9 +8,10 @@
  * it was when it is started again with the same arguments. With `--ring`, only rings are simulated, without managers:
  * ring/main.ts. With `--jobs` or `--record`, the output comes part by part, and each violation also goes to stderr as soon as it is found.
  *
- * With `--wide`, each seed draws its own cluster and has more kinds of faults (wide/run.ts); `--release` plays it on the latest release.
+ * With `--wide`, each seed draws its own cluster and has more kinds of faults (wide/run.ts); `--episode TEXT` chooses the first by its name.
  *
  * With `--slow`, operations take up to minutes, and are audited against the constraints (slow/run.ts); `--serial` allows one plan at a time.
+ * In both, `--release` plays the latest release, and `--plain` leaves out the second spelling of the configuration (spelling/twins.ts).
  *
  * The exit code is 127 for a crash, 128 if the cluster does not settle, and 129 for a broken invariant.
  */
@@ -26,7 +27,7 @@ const partSeeds = (all: number) =>
 
 const KINDS = [
   ...["--foreign", "--fencing", "--watchdog", "--device", "--remote", "--mixed"],
-  ...["--wide", "--release", "--slow", "--serial"],
+  ...["--wide", "--release", "--slow", "--serial", "--plain"],
 ];
 
 function option(name: string, byDefault: number): number {
@@ -35,10 +36,13 @@ function option(name: string, byDefault: number): number {
   return Number.isFinite(value) ? value : byDefault;
 }
 
-function recordFile(): string | undefined {
-  const at = process.argv.indexOf("--record");
+function textOption(name: string): string | undefined {
+  const at = process.argv.indexOf(`--${name}`);
   return at < 0 ? undefined : process.argv[at + 1];
 }
+
+const recordFile = () => textOption("record");
+const episode = textOption("episode");
 
 if (recordFile() !== undefined && !process.argv.includes("--seed")) {
   console.error("--record needs --seed, so that the run can continue with the same seeds");
@@ -74,6 +78,8 @@ const watchdog = process.argv.includes("--watchdog");
 const device = process.argv.includes("--device");
 const remote = process.argv.includes("--remote");
 const mixed = process.argv.includes("--mixed");
+const release = process.argv.includes("--release");
+const plain = process.argv.includes("--plain");
 const showLog = process.argv.includes("--log");
 
 const kind = `${mixed ? " --mixed" : ""}${remote ? " --remote" : ""}${device ? " --device" : ""}${foreign ? " --foreign" : ""}${fencing ? " --fencing" : ""}${watchdog ? " --watchdog" : ""}`;
@@ -116,18 +122,19 @@ process.exit(worst);
 /** Runs wide seeds. Returns the highest exit code. */
 async function runWide(): Promise<number> {
   const { WideRun } = await import("./wide/run.ts");
-  const release = process.argv.includes("--release");
   for (let seed = first; seed < first + count; seed++) {
-    const run = new WideRun(seed, { release, keepLogs: showLog, report });
-    const { world, features } = run.cluster;
+    const run = new WideRun(seed, { release, plain, episode, keepLogs: showLog, report });
+    const { world, features, twins } = run.cluster;
     try {
       run.run();
-      console.log(`seed ${seed} steps ${world.steps}: ${run.played.join("; ")}`);
+      console.log(
+        `seed ${seed} steps ${world.steps} twins ${twins.steps}: ${run.played.join("; ")}`,
+      );
     } catch (error) {
       failed(
         `seed ${seed} (${run.played.at(-1)}; fencing ${features.fencing})`,
         error,
-        `--wide${release ? " --release" : ""} --seed ${seed}`,
+        `--wide${release ? " --release" : ""}${episode ? ` --episode "${episode}"` : ""} --seed ${seed}`,
       );
     }
     if (showLog && count === 1) printLog(world);
@@ -140,13 +147,16 @@ async function runSlow(): Promise<number> {
   const { SlowRun } = await import("./slow/run.ts");
   const serial = process.argv.includes("--serial");
   for (let seed = first; seed < first + count; seed++) {
-    const run = new SlowRun(seed, { serial, keepLogs: showLog, report });
-    const { world, interference } = run.cluster;
+    const run = new SlowRun(seed, { serial, release, plain, keepLogs: showLog, report });
+    const { world, interference, twins } = run.cluster;
     try {
       run.run();
-      console.log(`seed ${seed} steps ${world.steps} overlaps ${interference.overlaps}`);
+      console.log(
+        `seed ${seed} steps ${world.steps} twins ${twins.steps} overlaps ${interference.overlaps}`,
+      );
     } catch (error) {
-      failed(`seed ${seed}`, error, `--slow${serial ? " --serial" : ""} --seed ${seed}`);
+      const words = `--slow${serial ? " --serial" : ""}${release ? " --release" : ""}`;
+      failed(`seed ${seed}`, error, `${words} --seed ${seed}`);
     }
     if (showLog && count === 1) printLog(world);
   }
@@ -173,6 +183,7 @@ async function runOnJobs(jobs: number): Promise<number> {
   const parts = partsOf(first, option("count", 1), partSeeds(option("count", 1)));
   const given = ["--nodes", `${option("nodes", 3)}`, "--minutes", `${option("minutes", 1)}`];
   given.push("--part", ...KINDS.filter((word) => process.argv.includes(word)));
+  if (episode !== undefined) given.push("--episode", episode);
   let highest = 0;
   await runParts(
     parts,

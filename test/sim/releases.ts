@@ -6,6 +6,8 @@ import {
   LEVEL_WAIVED,
   settingSet,
 } from "../../lib/pacemaker/cib/protocol-settings.ts";
+import type { PacemakerdConfig } from "../../lib/pacemaker/manager/api.ts";
+import { loadStored } from "../../lib/pacemaker/manager/cib/load.ts";
 import { Pacemakerd } from "../../lib/pacemaker/manager/pacemakerd.ts";
 import { LEVELS } from "../../lib/pacemaker/manager/protocol/gates.ts";
 import { CIB_FOLDER } from "../../lib/simulator/disk.ts";
@@ -13,20 +15,32 @@ import type { SimNode } from "../../lib/simulator/sim-node.ts";
 import { LATEST_RELEASE, releaseDirectory } from "../releases/build.ts";
 import type { Fault } from "./faults.ts";
 
-const ofRelease = (path: string) =>
+/** Loads a file of the release's manager. */
+export const ofRelease = (path: string) =>
   require(join(releaseDirectory(LATEST_RELEASE), "lib/pacemaker/manager", path));
 
-/** Installs a program on a node. As on a real host, the next manager that starts there is the first to run it. */
-export function install(sim: SimNode, which: "release" | "main"): void {
-  sim.node.installed = (config) => {
-    if (which === "main") return new Pacemakerd(config);
-    const read = (path: string) => sim.disk.read(path);
-    const stored = ofRelease("cib/load.ts").loadStored(CIB_FOLDER, read);
-    return new (ofRelease("pacemakerd.ts").Pacemakerd)({ ...config, stored });
-  };
+export type Installed = "release" | "main";
+
+/** Returns a manager that has found these files on its disk. */
+export function managerOf(
+  which: Installed,
+  config: PacemakerdConfig,
+  read: (path: string) => Uint8Array | undefined,
+): Pacemakerd {
+  if (which === "main") return new Pacemakerd({ ...config, stored: loadStored(CIB_FOLDER, read) });
+  const stored = ofRelease("cib/load.ts").loadStored(CIB_FOLDER, read);
+  return new (ofRelease("pacemakerd.ts").Pacemakerd)({ ...config, stored });
 }
 
-function change(name: string, which: "release" | "main"): Fault {
+/** Installs a program on a node. As on a real host, the next manager that starts there is the first to run it. */
+export function install(sim: SimNode, which: Installed): void {
+  sim.node.installed = (config) =>
+    which === "main"
+      ? new Pacemakerd(config)
+      : managerOf(which, config, (path) => sim.disk.read(path));
+}
+
+function change(name: string, which: Installed): Fault {
   return {
     name,
     inject: (world) => {

@@ -3,7 +3,7 @@ import { expect, test } from "bun:test";
 import { SlowRun } from "./slow/run.ts";
 
 function play(seed: number, serial: boolean): number {
-  const run = new SlowRun(seed, { serial });
+  const run = new SlowRun(seed, { serial, plain: true });
   const command = `npm run sim -- --slow${serial ? " --serial" : ""} --seed ${seed} --log`;
   expect(() => run.run(), command).not.toThrow();
   return run.cluster.interference.overlaps;

@@ -12,7 +12,7 @@ const SEEDS = [201, 202, 205];
 test.each(SEEDS)(
   "wide seed %d",
   (seed) => {
-    const run = new WideRun(seed);
+    const run = new WideRun(seed, { plain: true });
     expect(() => run.run(), `npm run sim -- --wide --seed ${seed} --log`).not.toThrow();
   },
   60_000,

@@ -6,13 +6,14 @@
 import { isRejection } from "../../lib/base/error.ts";
 import { attr, element, type XmlElement } from "../../lib/base/xml/node.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
+import { writeXml } from "../../lib/base/xml/write.ts";
 import { CIB_NOTE } from "../../lib/pacemaker/cib/request.ts";
 import { MEETING_MS } from "../../lib/pacemaker/manager/cib/first-meeting.ts";
 import { FENCE_AGENT } from "../../lib/simulator/power.ts";
 import type { SimNode } from "../../lib/simulator/sim-node.ts";
 import { sendRequests } from "../../lib/simulator/tool-client.ts";
 import type { World } from "../../lib/simulator/world.ts";
-import { decodePacemakerFrame } from "../../lib/wire/ipc/pacemaker.ts";
+import { decodePacemakerFrame, encodePacemakerFrame } from "../../lib/wire/ipc/pacemaker.ts";
 
 const CAN_CREATE = 8;
 
@@ -109,6 +110,13 @@ export function plan(world: World, hasFencing: boolean): Plan {
   return { resources: [...singles, ...members], xml: element("resources", {}, children) };
 }
 
+function commandOf(op: string, section: string, data: XmlElement): XmlElement {
+  const words = { t: "cib", cib_op: op, cib_section: section, cib_callid: "2" };
+  return element("cib_command", { ...words, cib_callopt: String(CAN_CREATE) }, [
+    element("cib_calldata", {}, [data]),
+  ]);
+}
+
 /** A marked change that has not been answered yet. */
 export interface Pending {
   readonly mark: string;
@@ -122,6 +130,8 @@ export class Workload {
   refused = 0;
   private readonly world: World;
   private readonly pending = new Map<string, Pending>();
+  /** Who waits for the answer to a client. */
+  private readonly callers = new Map<string, (reply: XmlElement) => void>();
   private nextMark = 1;
   /** Mark of the request that is being sent right now. */
   private expected = "";
@@ -132,25 +142,29 @@ export class Workload {
 
   /** Sends one request to a node's cib_rw. If `mark` is "", the answer is ignored. */
   request(sim: SimNode, op: string, section: string, data: XmlElement, mark: string): void {
-    const command = element(
-      "cib_command",
-      {
-        t: "cib",
-        cib_op: op,
-        cib_section: section,
-        cib_callid: "2",
-        cib_callopt: String(CAN_CREATE),
-      },
-      [element("cib_calldata", {}, [data])],
-    );
     // The reply comes later, when the request has been delivered, but a refusal can come immediately.
     this.expected = mark;
-    const client = this.send(sim, "cib_rw", command);
+    const client = this.send(sim, "cib_rw", commandOf(op, section, data));
     if (this.expected === "" || mark === "") return;
     this.expected = "";
     const { id: nodeId, managerLife: life } = sim;
     const sentAt = this.world.now;
     this.pending.set(`${nodeId}/${life}/${client}`, { mark, nodeId, life, sentAt });
+  }
+
+  /** Sends one request to a node's cib_rw, for somebody who waits for the reply. */
+  call(
+    sim: SimNode,
+    op: string,
+    section: string,
+    data: XmlElement,
+    then: (reply: XmlElement) => void,
+  ): void {
+    const client = this.send(sim, "cib_rw");
+    this.callers.set(`${sim.id}/${sim.managerLife}/${client}`, then);
+    const text = writeXml(commandOf(op, section, data), { indent: false });
+    const message = encodePacemakerFrame({ id: 1, flags: 0, text });
+    this.world.toManager(sim, { kind: "client-request", client, message });
   }
 
   /** Makes a change that nothing else ever touches, and returns its id. */
@@ -248,6 +262,11 @@ export class Workload {
   answer(sim: SimNode, client: number, message: Uint8Array): void {
     const frame = decodePacemakerFrame(message);
     const key = `${sim.id}/${sim.managerLife}/${client}`;
+    const caller = this.callers.get(key);
+    if (caller !== undefined && !isRejection(frame)) {
+      caller(parseXml(frame.text));
+      return;
+    }
     const mark = this.pending.get(key)?.mark ?? (this.expected === "" ? undefined : this.expected);
     if (mark === undefined || isRejection(frame)) return;
     this.pending.delete(key);

@@ -13,7 +13,7 @@ import type { World } from "../../../lib/simulator/world.ts";
 import { Violation } from "./violation.ts";
 
 /** Resources that can run more than once. */
-const MANY: ReadonlySet<string> = new Set(["c1", "p1"]);
+export const MANY: ReadonlySet<string> = new Set(["c1", "p1", "l1"]);
 
 /**
  * Whether a node's manager has been away for long, and no living member knows what runs there: either they never received it,
@@ -52,6 +52,7 @@ export function auditFencedStart(world: World, nodeId: number, resource: string)
 }
 
 export function auditStart(world: World, nodeId: number, resource: string): void {
+  if (MANY.has(resource)) return;
   const self = world.nodes.find((n) => n.id === nodeId);
   const view = self === undefined ? undefined : world.view(self);
   if (self === undefined || view === undefined) return;

@@ -10,6 +10,7 @@
 import type { TotemTimers } from "../../../lib/corosync/totem/api.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
+import { MANY } from "./one-copy.ts";
 import { Violation } from "./violation.ts";
 
 /** Time to make a plan and carry it out, on a ring that loses many messages. */
@@ -38,7 +39,7 @@ export class Overlap {
     const seen = new Set<string>();
     for (const resource of world.agents.running.keys()) {
       const nodes = world.agents.nodesOf(resource);
-      if (nodes.length < 2) continue;
+      if (nodes.length < 2 || MANY.has(resource)) continue;
       const key = `${resource} ${nodes.join(" ")}`;
       seen.add(key);
       this.measure(world, key, { resource, nodes, since: world.now });

@@ -1,4 +1,6 @@
 /** Once nothing changes any more, what `crm_mon` shows on a node is true, or says that it is not known. */
+import { isTrue } from "../../../lib/base/truth.ts";
+import { attr } from "../../../lib/base/xml/node.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
 import { partsOf } from "../../../lib/pacemaker/view/activity.ts";
 import type { ClusterView } from "../../../lib/pacemaker/view/cluster.ts";
@@ -48,6 +50,17 @@ function lieAboutResource(world: World, view: ClusterView, ring: readonly number
   return undefined;
 }
 
+/** Monitoring reads these from the CIB, whatever the managers know. */
+function lieAboutCluster(world: World, sim: SimNode): string | undefined {
+  const { doc, membership, controller, context } = world.view(sim)!;
+  const quorum = attr(doc.root, "have-quorum");
+  if (isTrue(quorum) !== (controller.quorate === true)) return `have-quorum=${quorum}`;
+  const { id, name } = world.nodes.find((one) => one.id === membership.controller)!;
+  const shown = attr(doc.root, "dc-uuid");
+  if (shown === context.cibName(id, name).id) return undefined;
+  return `dc-uuid=${shown}, although ${name} is the controller`;
+}
+
 /** @param healthy nodes that work together; the status of each is audited */
 export function auditStatus(
   world: World,
@@ -58,6 +71,7 @@ export function auditStatus(
     const { doc, membership } = world.view(sim)!;
     const view = clusterView(readStatus(doc, Math.floor(world.epochMs(sim) / 1000)));
     const lie =
+      lieAboutCluster(world, sim) ??
       lieAboutNodes(world, view, healthy) ??
       [...resources, "c1", "p1"]
         .map((id) => lieAboutResource(world, view, membership.ringMembers, id))

@@ -8,13 +8,20 @@ import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import { World } from "../../../lib/simulator/world.ts";
 import { Interference, isProbing } from "../audits/interference.ts";
 import { LostHosts } from "../audits/lost-hosts.ts";
+import { PlanLoop } from "../audits/plan-loop.ts";
 import { NotLive, Violation } from "../audits/violation.ts";
+import { install } from "../releases.ts";
+import { Twins } from "../spelling/twins.ts";
 import { Workload } from "../workload.ts";
 import { drawLayout, GUEST, type Layout, LONERS, MACHINE, TICKET } from "./layout.ts";
 
 export interface SlowOptions {
   /** The controller carries out one plan at a time. */
   readonly serial?: boolean;
+  /** All nodes run the manager of the latest release. */
+  readonly release?: boolean;
+  /** No twins compare another spelling of the configuration. */
+  readonly plain?: boolean;
   readonly keepLogs?: boolean;
   /** Receives the configuration, each event and each operation. */
   readonly report?: (line: string) => void;
@@ -34,6 +41,9 @@ export class SlowCluster {
   readonly interference: Interference;
   readonly lostHosts: LostHosts;
   readonly hosts: Hosts;
+  readonly twins: Twins;
+  /** The agents have no action `notify`, as many real ones. */
+  private readonly failsNotifications: boolean;
   /** The node that is shutting down. */
   leaving: SimNode | undefined;
   lastPlan: ComputeEffect | undefined;
@@ -46,6 +56,8 @@ export class SlowCluster {
     this.prng = new Prng(seed ^ 0x2545f491);
     this.layout = drawLayout(this.prng);
     const { nodes, remoteHosts, hasUnfencing } = this.layout;
+    this.failsNotifications = new Prng(seed ^ 0x68e31da4).chance(0.4);
+    const planLoop = new PlanLoop();
     const keepLogs = options.keepLogs === true;
     const world: World = new World(
       seed,
@@ -64,7 +76,10 @@ export class SlowCluster {
         scheduled: (_sim, effect) => {
           if (effect.options.transitionId !== undefined) this.lastPlan = effect;
         },
-        planned: (_sim, result) => this.interference.planned(result),
+        planned: (sim, result) => {
+          this.interference.planned(result);
+          planLoop.planned(world, sim, result);
+        },
         stepped: (sim) => {
           if (world.steps > MOST_STEPS) throw new NotLive("the cluster never stops working");
           this.interference.stepped(sim);
@@ -85,7 +100,11 @@ export class SlowCluster {
     for (const sim of world.nodes) {
       sim.clockMs = 0;
       if (hasUnfencing) world.power.revoked.add(sim.name);
+      if (options.release === true) install(sim, "release");
     }
+    const paired = options.plain === true ? [] : world.nodes;
+    const installed = options.release === true ? "release" : "main";
+    this.twins = new Twins(seed, paired, installed, (line) => this.report(line));
   }
 
   private nameOf(nodeId: number): string {
@@ -158,6 +177,7 @@ export class SlowCluster {
     // A stop that fails ends in fencing, which only a power switch completes.
     const stopRate = this.layout.hasUnfencing ? 0 : failureRate / 10;
     agents.failureRateOf = (run) => {
+      if (run.action === "notify" && this.failsNotifications) return 1;
       if (isWatching(run) || isProbing(run) || LONERS.includes(run.resource)) return 0;
       return run.action === "stop" ? stopRate : failureRate;
     };

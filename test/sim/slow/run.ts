@@ -43,6 +43,7 @@ export class SlowRun {
     this.rest();
     auditProgress(cluster);
     this.rest();
+    cluster.twins.audit();
   }
 
   private rest(): void {

@@ -1,5 +1,6 @@
 /** Agents that fail with every exit code, take long or never end. No code is a lie about whether the resource runs. */
 import type { RunEffect } from "../../../lib/pacemaker/manager/api.ts";
+import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
 import type { Features } from "./features.ts";
 
@@ -60,6 +61,21 @@ export class AgentFaults {
     const { agents, prng } = this.world;
     agents.durationOf = ({ action }) =>
       actions.includes(action) && prng.chance(0.5) ? prng.between(...SLOW_MS) : undefined;
+  }
+
+  /** From now on an action of every resource fails or hangs on these nodes. */
+  breakAction(action: string, nodes: readonly SimNode[], hangs: boolean): void {
+    const { agents } = this.world;
+    this.haveFailed ||= action !== "notify";
+    const isHit = (run: RunEffect, nodeId: number) =>
+      run.action === action && nodes.some(({ id }) => id === nodeId);
+    if (hangs) agents.durationOf = (...call) => (isHit(...call) ? Infinity : undefined);
+    else agents.failureRateOf = (...call) => (isHit(...call) ? 1 : undefined);
+  }
+
+  /** Says that agents may fail for a reason that is not made here. */
+  expectFailures(): void {
+    this.haveFailed = true;
   }
 
   /** From now on no stop succeeds on a node. */

@@ -11,22 +11,30 @@ import { CommonHistory } from "../audits/common-history.ts";
 import { auditAction } from "../audits/copies.ts";
 import { Durability } from "../audits/durability.ts";
 import { Interference } from "../audits/interference.ts";
-import { auditFencedStart, auditRemoteStart, auditStart } from "../audits/one-copy.ts";
+import { auditFencedStart, auditRemoteStart, auditStart, MANY } from "../audits/one-copy.ts";
 import { OneLevel } from "../audits/one-level.ts";
 import { Overlap } from "../audits/overlap.ts";
+import { PlanLoop } from "../audits/plan-loop.ts";
 import { SameState } from "../audits/same-state.ts";
 import { auditSettled, unrest, unrestOfMembers, unrestOfRing } from "../audits/settled.ts";
 import { auditStatus } from "../audits/status.ts";
 import { NotLive, Violation } from "../audits/violation.ts";
 import { install } from "../releases.ts";
+import { Twins } from "../spelling/twins.ts";
 import { LOOK_MS, until } from "../until.ts";
 import { Workload } from "../workload.ts";
 import { AgentFaults } from "./agent-faults.ts";
-import { configurationOf, drawFeatures, type Features } from "./features.ts";
+import { AgentTools } from "./agent-tools.ts";
+import { configurationOf, drawFeatures, type Features, NEEDS_GATEWAY } from "./features.ts";
+import { Watchers } from "./watchers.ts";
 
 export interface WideOptions {
   /** All nodes run the manager of the latest release, to see which of its faults the audits find. */
   readonly release?: boolean;
+  /** No twins compare another spelling of the configuration. */
+  readonly plain?: boolean;
+  /** The first episode is one with this text in its name, if the seed's cluster allows one. */
+  readonly episode?: string | undefined;
   readonly keepLogs?: boolean;
   /** Receives one line for each fault and each phase. */
   readonly report?: (line: string) => void;
@@ -49,10 +57,17 @@ export class Cluster {
   readonly prng: Prng;
   readonly workload: Workload;
   readonly agentFaults: AgentFaults;
+  readonly agentTools: AgentTools;
+  readonly watchers: Watchers;
+  readonly twins: Twins;
   /** Resources that run once. */
   readonly resources: readonly string[];
   /** While it is set, no resource may be started or stopped; it says why. */
   untouchable: string | undefined;
+  /** While it is set, even a cluster without fencing has no excuse for a second copy. */
+  isEverythingKnown = false;
+  /** How long after a loss of power the next manager can start, at least and at most. */
+  managerDelayMs: readonly [number, number] | undefined;
   /** Hosts that only a power cycle repairs. */
   readonly wrecked = new Set<SimNode>();
   /** What else the next repair takes. */
@@ -66,25 +81,40 @@ export class Cluster {
   ) {
     this.features = drawFeatures(new Prng(seed ^ 0x5bd1e995));
     const { features } = this;
-    this.resources = [...features.singles, ...features.grouped];
+    this.resources = [
+      ...features.singles,
+      ...features.grouped,
+      ...(features.hasGateway ? [NEEDS_GATEWAY] : []),
+    ];
     const sameState = new SameState();
     const oneLevel = new OneLevel();
     const durability = new Durability();
     const history = new CommonHistory();
+    const planLoop = new PlanLoop();
     const keepLogs = options.keepLogs === true;
     const world: World = new World(
       seed,
       { ...features.world, keepLogs },
       {
-        started: (nodeId, resource) => this.auditStart(nodeId, resource),
-        stopped: () => {},
+        started: (nodeId, resource) => {
+          this.auditStart(nodeId, resource);
+          this.watchers.changed(nodeId, resource);
+        },
+        stopped: (nodeId, resource) => this.watchers.changed(nodeId, resource),
+        watching: (sim, effect) => this.watchers.set(sim, effect),
         acting: (nodeId, resource, action) => {
           this.auditAction(nodeId, resource, action);
           interference.acting(nodeId, resource, action);
         },
         acted: (...end) => interference.acted(...end),
-        crashed: (nodeId) => interference.crashed(nodeId),
-        planned: (_sim, result) => interference.planned(result),
+        crashed: (nodeId) => {
+          interference.crashed(nodeId);
+          this.delayManager(nodeId);
+        },
+        planned: (sim, result) => {
+          interference.planned(result);
+          planLoop.planned(world, sim, result);
+        },
         clientMessage: (sim, client, message) => this.workload.answer(sim, client, message),
         scheduled: () => {},
         recorded: (sim, entry) => history.check(sim.name, entry),
@@ -104,14 +134,18 @@ export class Cluster {
     this.prng = world.prng;
     this.workload = new Workload(world);
     this.agentFaults = new AgentFaults(world, features);
+    this.agentTools = new AgentTools(world, this.workload);
     this.bootsAfterFencing(true);
     const isRelease = options.release === true;
+    this.watchers = new Watchers(world, isRelease);
     for (const sim of world.nodes) {
       if (isRelease) install(sim, "release");
       sim.endsLeftovers = !isRelease;
       sim.waitsForDisk = isRelease;
       this.setGuard(sim, true);
     }
+    const paired = options.plain === true ? [] : world.nodes;
+    this.twins = new Twins(seed, paired, isRelease ? "release" : "main", (it) => this.report(it));
     for (const { name, lease } of features.fencing === "sbd" ? world.remotes.hosts : []) {
       lease.guard = { hasDisks: true, canReset: true };
       world.power.withSbd.add(name);
@@ -131,16 +165,37 @@ export class Cluster {
 
   private auditStart(nodeId: number, resource: string): void {
     const { world } = this;
-    if (!/^[rgcp]\d$/.test(resource)) throw new Violation(`the foreign ${resource} is started`);
-    if (this.hasFencing) auditFencedStart(world, nodeId, resource);
+    if (!/^[rgcplnau]\d$/.test(resource)) throw new Violation(`the foreign ${resource} is started`);
+    if (this.hasFencing || this.isEverythingKnown) auditFencedStart(world, nodeId, resource);
     else auditStart(world, nodeId, resource);
     auditRemoteStart(world, nodeId, resource);
   }
 
   private auditAction(nodeId: number, resource: string, action: string): void {
     if (this.hasFencing) auditAction(this.world, nodeId, resource, action);
+    const sim = this.world.nodes.find(({ id }) => id === nodeId);
+    if (action === "start" && this.features.fencing === "watchdog" && sim?.hasWatchdog === false) {
+      throw new Violation(`${resource} starts on ${sim.name}, which nothing can fence`);
+    }
     if (this.untouchable === undefined || !/^(start|stop|promote|demote)$/.test(action)) return;
     throw new Violation(`${action} of ${resource} on node ${nodeId}, although ${this.untouchable}`);
+  }
+
+  private delayManager(nodeId: number): void {
+    const sim = this.world.nodes.find(({ id }) => id === nodeId);
+    if (sim === undefined || this.managerDelayMs === undefined) return;
+    sim.managerBlockedUntil = this.world.now + this.prng.between(...this.managerDelayMs);
+  }
+
+  /** Does something that is no reason to touch a resource or to reset a host. */
+  harmless(why: string, act: () => void): void {
+    const { world } = this;
+    const boots = () => world.nodes.map((sim) => sim.boots).join() + world.power.calls.length;
+    const before = boots();
+    this.untouchable = why;
+    act();
+    this.untouchable = undefined;
+    if (boots() !== before) throw new Violation(`a host is reset or fenced, although ${why}`);
   }
 
   report(line: string): void {
@@ -163,17 +218,16 @@ export class Cluster {
     return view.doc.root;
   }
 
-  /** Returns a CIB with this seed's configuration added. */
-  configured(cib: XmlElement): XmlElement {
-    const text = configurationOf(this.features);
+  /** Returns a CIB with this seed's configuration added, or with other lines. */
+  configured(cib: XmlElement, text = configurationOf(this.features)): XmlElement {
     const { root, messages } = loadText(cib, text, () => ["pacemaker"], true);
     const error = messages.find(({ level }) => level === "error");
     if (error !== undefined) throw new Error(`${error.text} in\n${text}`);
     return root;
   }
 
-  configure(sim: SimNode): void {
-    const configuration = child(this.configured(this.cibOf(sim)), "configuration")!;
+  configure(sim: SimNode, text?: string): void {
+    const configuration = child(this.configured(this.cibOf(sim), text), "configuration")!;
     this.workload.request(sim, "cib_replace", "configuration", configuration, "");
   }
 
@@ -188,6 +242,18 @@ export class Cluster {
     sim.hasWatchdog = isGuarded;
     if (isGuarded && this.features.fencing === "sbd") withSbd.add(sim.name);
     else withSbd.delete(sim.name);
+  }
+
+  /** `service pacemaker start` on a host whose manager was stopped. */
+  startManager(sim: SimNode): void {
+    sim.hasForeignManager = false;
+    this.world.startManager(sim);
+  }
+
+  awaitDevice(): void {
+    this.until("the quorum device works", () =>
+      this.world.device?.hasAllNodes === false ? "it lacks a node" : undefined,
+    );
   }
 
   /** Stops nodes in good order, one after the other. */
@@ -210,6 +276,8 @@ export class Cluster {
     world.power.mode = "works";
     world.power.failures = 0;
     this.bootsAfterFencing(true);
+    this.managerDelayMs = undefined;
+    this.agentTools.writers.clear();
     const haveFailed = this.agentFaults.heal();
     for (const sim of this.wrecked) {
       sim.hasForeignManager = false;
@@ -218,7 +286,8 @@ export class Cluster {
     this.wrecked.clear();
     this.awaitMembers();
     this.tidy(haveFailed);
-    this.until("rest after healing", () => this.repair() ?? unrest(world), REST_MS);
+    const complaint = () => this.repair() ?? unrest(world) ?? this.agentTools.unrest();
+    this.until("rest after healing", complaint, REST_MS);
     auditSettled(world, workload.acknowledged, this.resources);
     auditStatus(world, world.nodes, this.resources);
   }
@@ -264,7 +333,7 @@ export class Cluster {
       const standby = findById(view.doc.root, `standby-${id}`);
       if (standby && attr(standby, "value") === "on") workload.standby(sim, node, false);
     }
-    const services = [...this.resources, ...(this.features.hasClones ? ["c1", "p1"] : [])];
+    const services = [...this.resources, ...MANY].filter((id) => findById(view.doc.root, id));
     const names = [...world.nodes, ...world.remotes.hosts].map(({ id, name }) => ({
       name,
       id: world.remotes.find(name) ? name : view.context.cibName(id, name).id,

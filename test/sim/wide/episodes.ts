@@ -6,7 +6,9 @@ import { auditRecovery } from "../audits/recovery.ts";
 import { Violation } from "../audits/violation.ts";
 import type { Cluster } from "./cluster.ts";
 import { editByHand, foreignDisk, restore, type Snapshot } from "./disks.ts";
-import { lastingFault, lastingRemoteFault } from "./lasting.ts";
+import { disturbances } from "./disturbances.ts";
+import { hostEvents } from "./host-events.ts";
+import { drawVictim, lastingFault, lastingRemoteFault } from "./lasting.ts";
 import { cutOff, replaceNodes, storm } from "./storm.ts";
 
 /** What was saved after the cluster had been set up. */
@@ -61,6 +63,9 @@ function foreignNode(cluster: Cluster): void {
 function unguardedNode(cluster: Cluster): void {
   const sim = whileDown(cluster, (one) => cluster.setGuard(one, false));
   cluster.awaitMembers();
+  const busy = drawVictim(cluster);
+  if (busy !== sim && cluster.prng.chance(0.5)) cluster.workload.standby(busy, busy, true);
+  cluster.pass(3000);
   cutOff(cluster, sim.id);
   cluster.pass(45_000);
   cluster.world.crash(sim);
@@ -115,20 +120,9 @@ function replaceAll(cluster: Cluster): void {
   cluster.heal();
 }
 
-/** Does something that is no reason to touch a resource or to reset a host. */
-function harmless(cluster: Cluster, why: string, act: () => void): void {
-  const { world } = cluster;
-  const boots = () => world.nodes.map((sim) => sim.boots).join() + world.power.calls.length;
-  const before = boots();
-  cluster.untouchable = why;
-  act();
-  cluster.untouchable = undefined;
-  if (boots() !== before) throw new Violation(`a host is reset or fenced, although ${why}`);
-}
-
 function sickDisks(cluster: Cluster): void {
   const { world, prng, workload } = cluster;
-  harmless(cluster, "only disks are slow or full", () => {
+  cluster.harmless("only disks are slow or full", () => {
     for (const { disk } of world.nodes) {
       if (prng.chance(0.7)) disk.slowMs = prng.pick([3000, 15_000]);
       else disk.fullness = 1;
@@ -187,13 +181,13 @@ const hasRemote = ({ world }: Cluster) => world.remotes.hosts.length > 0;
 export const episodes: readonly Episode[] = [
   {
     name: "a storm",
-    weight: 12,
+    weight: 18,
     play: (cluster) => {
       storm(cluster);
       cluster.heal();
     },
   },
-  { name: "a fault that lasts", weight: 10, play: lastingFault },
+  { name: "a fault that lasts", weight: 13, play: lastingFault },
   { name: "a remote host is lost", weight: 4, applies: hasRemote, play: lastingRemoteFault },
   otherDisk("a new disk", () => []),
   otherDisk("a disk from a backup", (_cluster, backup) => backup),
@@ -219,4 +213,6 @@ export const episodes: readonly Episode[] = [
   { name: "restarts in maintenance mode", weight: 1, play: maintenance },
   { name: "a node is stopped", weight: 2, play: cleanStop },
   { name: "all nodes are stopped", weight: 1, play: stopAll },
+  ...hostEvents,
+  ...disturbances,
 ];

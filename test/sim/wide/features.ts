@@ -5,6 +5,8 @@ import { FABRIC_AGENT, FENCE_AGENT } from "../../../lib/simulator/power.ts";
 
 const REMOTE_HOST = "remote1";
 const WATCHDOG_MS = 10_000;
+/** A clone sets this attribute with a delay (agent-tools.ts), and a service has a rule on it. */
+export const [PINGER, GATEWAY, NEEDS_GATEWAY] = ["l1", "pingd", "n1"];
 
 export type FencingKind = "none" | "power" | "fabric" | "sbd" | "watchdog" | "power and watchdog";
 
@@ -22,6 +24,9 @@ export interface Features {
   readonly singles: readonly string[];
   readonly grouped: readonly string[];
   readonly hasClones: boolean;
+  /** The instances of the clones are told of each other's actions. */
+  readonly notifies: boolean;
+  readonly hasGateway: boolean;
   /** Monitors report every running service as degraded. */
   readonly isDegraded: boolean;
   /** Services run only from the end of their start on. */
@@ -81,7 +86,7 @@ export function drawFeatures(prng: Prng): Features {
   ]);
   const numbered = (letter: string, count: number) =>
     Array.from({ length: count }, (_, at) => `${letter}${at + 1}`);
-  return {
+  const drawn = {
     world: drawWorld(prng, fencing),
     fencing,
     levels: fencing === "power" ? prng.pick(["none", "none", "second", "both"]) : "none",
@@ -94,10 +99,11 @@ export function drawFeatures(prng: Prng): Features {
     }),
     singles: numbered("r", prng.between(1, 3)),
     grouped: numbered("g", prng.pick([0, 0, 2, 3])),
-    hasClones: fencing !== "none" && prng.chance(0.2),
+    hasClones: fencing !== "none" && prng.chance(0.3),
     isDegraded: prng.chance(0.15),
     startsLate: prng.chance(0.5),
-  };
+  } as const;
+  return { ...drawn, notifies: drawn.hasClones && prng.chance(0.6), hasGateway: prng.chance(0.2) };
 }
 
 const MONITOR = "op monitor interval=5s";
@@ -120,11 +126,18 @@ function deviceLines({ fencing, levels, delay }: Features): readonly string[] {
 export function configurationOf(features: Features): string {
   const { singles, grouped, hasClones, properties, defaults, world } = features;
   const service = (id: string) => `primitive ${id} ocf:pacemaker:Dummy ${MONITOR}`;
+  const notify = features.notifies ? "notify=true" : "";
+  const gateway = [
+    service(PINGER),
+    `clone links ${PINGER}`,
+    service(NEEDS_GATEWAY),
+    `location online ${NEEDS_GATEWAY} rule -inf: not_defined ${GATEWAY} or ${GATEWAY} lte 0`,
+  ];
   const clones = [
     service("c1"),
-    "clone twice c1 meta clone-max=2",
+    `clone twice c1 meta clone-max=2 ${notify}`,
     `${service("p1")} op monitor interval=4s role=Promoted`,
-    "clone led p1 meta promotable=true",
+    `clone led p1 meta promotable=true ${notify}`,
     "location lead led rule $role=Promoted 10: defined #uname",
   ];
   return [
@@ -134,6 +147,7 @@ export function configurationOf(features: Features): string {
     ...[...singles, ...grouped].map(service),
     ...(grouped.length > 0 ? [`group group ${grouped.join(" ")}`] : []),
     ...(hasClones ? clones : []),
+    ...(features.hasGateway ? gateway : []),
     ...(world.remoteHosts ?? []).flatMap((name) => [
       `primitive ${name} ocf:pacemaker:remote ${MONITOR} timeout=5s op start interval=0 timeout=10s`,
       `location far r1 50: ${name}`,
@@ -145,8 +159,7 @@ export function configurationOf(features: Features): string {
 export function describe(features: Features): string {
   const { nodes, form, tokenMs, isTwoNode, hasDevice, remoteHosts = [] } = features.world;
   const { fencing, levels, delay, properties, defaults, singles, grouped } = features;
-  const { hasClones, isDegraded, startsLate } = features;
-  const flags = Object.entries({ isTwoNode, hasDevice, hasClones, isDegraded, startsLate });
+  const flags = Object.entries({ isTwoNode, hasDevice, ...features });
   return [
     `${nodes} nodes, ${form}, token ${tokenMs}, fencing ${fencing}, levels ${levels}`,
     ...flags.flatMap(([name, isSet]) => (isSet === true ? [name] : [])),

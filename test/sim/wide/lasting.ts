@@ -79,7 +79,7 @@ function reprobe(cluster: Cluster, sim: SimNode): void {
 }
 
 /** Returns a node, more often one that runs a resource. */
-function drawVictim({ world, prng, resources }: Cluster): SimNode {
+export function drawVictim({ world, prng, resources }: Cluster): SimNode {
   const resource = prng.pick(resources);
   const busy = world.nodes.find(({ id }) => world.agents.isRunning(id, resource));
   return busy !== undefined && prng.chance(0.6) ? busy : prng.pick(world.nodes);
@@ -87,9 +87,7 @@ function drawVictim({ world, prng, resources }: Cluster): SimNode {
 
 export function lastingFault(cluster: Cluster): void {
   const { world, prng, features } = cluster;
-  cluster.until("the quorum device works", () =>
-    world.device?.hasAllNodes === false ? "it lacks a node" : undefined,
-  );
+  cluster.awaitDevice();
   const victims = [drawVictim(cluster)];
   if (world.nodes.length === 5 && prng.chance(0.7)) {
     victims.push(prng.pick(world.nodes.filter((sim) => sim !== victims[0])));

@@ -32,12 +32,16 @@ export class WideRun {
       cluster.pass(500);
       this.playOne(episodes, backups);
     }
+    cluster.twins.audit();
   }
 
   private playOne(all: readonly Episode[], backups: Backups): void {
     const { cluster } = this;
     const possible = all.filter(({ applies }) => applies?.(cluster) !== false);
-    const episode = cluster.prng.pick(possible.flatMap((one) => Array(one.weight).fill(one)));
+    const text = this.played.length === 1 ? cluster.options.episode : undefined;
+    const wanted = possible.filter(({ name }) => text !== undefined && name.includes(text));
+    const choices = wanted.length > 0 ? wanted : possible;
+    const episode = cluster.prng.pick(choices.flatMap((one) => Array(one.weight).fill(one)));
     this.played.push(episode.name);
     cluster.report(`--- ${episode.name}`);
     episode.play(cluster, backups);

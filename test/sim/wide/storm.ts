@@ -63,6 +63,22 @@ function wideFaults(cluster: Cluster): readonly Fault[] {
     { name: "an agent is slow", inject: slowDown(actions, false) },
     { name: "all agents are slow", inject: () => agentFaults.slowDownAll(changes) },
     { name: "an agent hangs", inject: slowDown(actions, true) },
+    onAny("one action always fails or hangs", (_cluster, sim) => {
+      const action = prng.pick([...changes, "monitor", "notify", "meta-data", "reload-agent"]);
+      cluster.report(`it is ${action} on ${sim.name}`);
+      agentFaults.breakAction(action, [sim], prng.chance(0.4));
+    }),
+    onAny("agents write permanent attributes", (_cluster, sim) => {
+      agentFaults.expectFailures();
+      cluster.agentTools.writers.add(sim);
+    }),
+    {
+      name: "hosts boot quickly, and their managers come late",
+      inject: () => {
+        cluster.managerDelayMs = [1000, 60_000];
+        world.power.mode = "answers late";
+      },
+    },
     onAny("a manager dies during a slow start", (_cluster, sim) => {
       beginSlowStart(cluster, sim);
       world.killManager(sim);

@@ -55,6 +55,8 @@ start() {
 }
 
 stop() {
+    # After a crash of corosync, it waits to come back with it.
+    rm -f /run/corosync-qdevice.follows
     running || return 0
     kill -TERM "$pid"
     while kill -0 "$pid" 2> /dev/null; do sleep 0.1; done

@@ -94,11 +94,20 @@ stop() {
     stop_sbd
 }
 
-# The client of the quorum device ends with corosync, and the cluster must not be left without its vote.
+has_separate_manager() {
+    crmadmin --pacemakerd > /dev/null 2>&1 || return
+    keys=$(corosync-cmapctl service. 2>/dev/null)
+    case $keys in *'.ver '*'= 1'*) return 0 ;; *'.name '*) return 1 ;; esac
+}
+
+# The manager and the client of the quorum device end with corosync, so they are restarted with it.
 restart() {
     corosync-qdevice --pid > /dev/null 2>&1 && device=/etc/init.d/corosync-qdevice || device=
+    has_separate_manager && manager=/etc/init.d/pacemaker || manager=
+    [ ! -x "$manager" ] || "$manager" stop || return
     stop && start || return
-    [ ! -x "$device" ] || "$device" restart
+    [ ! -x "$device" ] || "$device" restart || return
+    [ ! -x "$manager" ] || "$manager" start
 }
 
 case "$1" in

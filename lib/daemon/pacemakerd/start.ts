@@ -1,7 +1,7 @@
 /**
  * pacemakerd: the cluster resource manager daemon. Waits for corosync, then runs lib/pacemaker/manager until it is stopped or
  * loses the ring (ARCHITECTURE.md "Safety rules" 10). In that case it stops all resources and exits with 102, so that its
- * supervisor restarts it.
+ * supervisor restarts it. In the background it has none, and comes back when corosync does.
  */
 
 import { CrmError, messageOf } from "../../base/error.ts";
@@ -19,9 +19,12 @@ import {
   reportRunning,
   startDaemon,
 } from "../../runtime/daemonize.ts";
+import { removeFile } from "../../runtime/disk.ts";
 import { useIdleDaemonSettings } from "../../runtime/engine/process-settings.ts";
+import { followCorosync, followerNote } from "../../runtime/follow-corosync.ts";
 import { localTransport } from "../../runtime/ipc/transport.ts";
 import {
+  COROSYNC_PID_FILE,
   lockPidFile,
   PACEMAKERD_PID_FILE,
   pidOfDaemon,
@@ -38,6 +41,7 @@ import { type NodeIdentity, readNodeIdentity } from "./ring-link.ts";
 
 const EXIT_RUNNING = 100;
 const EXIT_DISCONNECTED = 102;
+const FOLLOWER_NOTE = followerNote("pacemakerd");
 const START_MS = 60_000;
 const RETRY_MS = 200;
 /** After these tries (ten seconds), corosync is regarded as stopped, not as restarting. */
@@ -80,7 +84,9 @@ async function runInForeground(session: Session, startState: StartState): Promis
     reportFailure(text);
     return { exit: EXIT_RUNNING, err: `pacemakerd: ${text}\n` };
   }
-  const terminal = isStartedAsDaemon() ? () => {} : (text: string) => session.warn(text);
+  const isInBackground = isStartedAsDaemon();
+  removeFile(FOLLOWER_NOTE);
+  const terminal = isInBackground ? () => {} : (text: string) => session.warn(text);
   const log = openManagerLog(session.env, session.hostName, terminal);
   const note = (level: "notice" | "error", text: string) =>
     log.write({ kind: "log", level, subsystem: "pacemakerd", text });
@@ -106,6 +112,7 @@ async function runInForeground(session: Session, startState: StartState): Promis
     );
     const forgotten = forgetDestroyedCluster(session.now());
     if (forgotten !== undefined) note("notice", forgotten);
+    const ringPid = pidOfDaemon(COROSYNC_PID_FILE);
     const exit = await runManager({
       ipc,
       place,
@@ -115,6 +122,9 @@ async function runInForeground(session: Session, startState: StartState): Promis
       startState,
       onReady: reportReady,
     });
+    if (exit === EXIT_DISCONNECTED && isInBackground && ringPid !== undefined) {
+      await followCorosync(FOLLOWER_NOTE, ringPid, [...selfCommand(), "pacemakerd"]);
+    }
     return { exit };
   } catch (error) {
     const text = messageOf(error);
@@ -139,11 +149,13 @@ export async function stopManager(session: Session): Promise<ToolResult> {
     if (!(error instanceof IpcError)) throw error;
     // A manager that is still waiting for corosync accepts no clients yet, only signals.
     if (pidOfDaemon(PACEMAKERD_PID_FILE) === undefined) {
+      removeFile(FOLLOWER_NOTE);
       return { exit: 0, err: "pacemakerd: the manager is not running\n" };
     }
     signalDaemon(PACEMAKERD_PID_FILE, "SIGTERM");
   }
   while (await isRunning(session)) await session.sleep(RETRY_MS);
+  removeFile(FOLLOWER_NOTE);
   return { exit: 0 };
 }
 

@@ -1,6 +1,9 @@
 /** corosync-qdevice: asks the quorum device for its vote and passes it on to corosync. It runs on every node. */
 import { table } from "../../base/table.ts";
 import type { ParsedOptions, Session } from "../../cli/tool.ts";
+import { selfCommand } from "../../runtime/command-line.ts";
+import { followCorosync, followerNote } from "../../runtime/follow-corosync.ts";
+import { COROSYNC_PID_FILE, pidOfDaemon } from "../../runtime/pidfile.ts";
 import { NODE_CERTIFICATES, SERVER_NAME } from "../server/certificate-paths.ts";
 import { numberSetting, readSettingsOption, runPlainDaemon } from "./plain-daemon.ts";
 
@@ -43,7 +46,8 @@ export async function runClient(options: ParsedOptions, session: Session) {
       const log = openPlainLog(name, terminal, options.count("debug") > 0);
       const warn = (text: string) =>
         log({ kind: "log", level: "warning", subsystem: "QDEVICE", text });
-      return runQdevice({
+      let ringPid: number | undefined;
+      const exit = await runQdevice({
         deviceName: settings.votequorum_device_name,
         masterWins: masterWords[settings.master_wins] === true,
         patienceSeconds: numberSetting("max_cs_try_again", settings.max_cs_try_again),
@@ -51,8 +55,17 @@ export async function runClient(options: ParsedOptions, session: Session) {
         serverName: settings.net_nss_qnetd_cn,
         toolSocket: settings.local_socket_file,
         log,
-        onReady,
+        onReady: () => {
+          ringPid = pidOfDaemon(COROSYNC_PID_FILE);
+          onReady();
+        },
       });
+      // Without its client, a node that is back lacks the vote of the device.
+      if (exit !== 0 && terminal === undefined && ringPid !== undefined) {
+        const argv = [...selfCommand(), name, ...options.words];
+        await followCorosync(followerNote(name), ringPid, argv);
+      }
+      return exit;
     },
   };
   return runPlainDaemon(daemon, options, session);

@@ -8,6 +8,7 @@ import { sameXml } from "../base/xml/diff.ts";
 import { attr, idOf, withChildren, type XmlElement } from "../base/xml/node.ts";
 import { applyPatchset, makePatchset } from "../base/xml/patch.ts";
 import { appendToSection, sectionOf, withSection } from "../pacemaker/cib/document.ts";
+import { withGuardsOf, withoutGuards } from "../pacemaker/cib/guards.ts";
 import { EXPECTED_VOTES } from "../pacemaker/cib/plugin-stack.ts";
 import { likeBefore } from "./language/ids.ts";
 import { configurationOf, findObject, withObject } from "./objects.ts";
@@ -55,9 +56,12 @@ const MANAGER_OPTIONS: ReadonlySet<string> = new Set([
   EXPECTED_VOTES,
 ]);
 
+/** Why a commit has written nothing, although it may well succeed on the new version. */
+export const CHANGED_MEANWHILE = "someone else has changed the configuration";
+
 export const isManagerOption = (name: string): boolean => MANAGER_OPTIONS.has(name);
 
-/** Returns `root` with the changes that the manager itself made from `base` to `theirs`: entries for new nodes, and its options. */
+/** Returns `root` with the changes that the manager itself made from `base` to `theirs`: entries for new nodes, guards, and its options. */
 function withManagerChanges(root: XmlElement, base: XmlElement, theirs: XmlElement): XmlElement {
   const known = byId(base, "nodes");
   const nodes = sectionOf(theirs, "nodes")?.children ?? [];
@@ -71,7 +75,7 @@ function withManagerChanges(root: XmlElement, base: XmlElement, theirs: XmlEleme
     const added = own.filter((el) => before.children.every((other) => idOf(other) !== idOf(el)));
     next = putObject(next, "crm_config", withChildren(before, [...kept, ...added]));
   }
-  return next;
+  return withGuardsOf(theirs, next, []);
 }
 
 /** Returns the options that the manager writes, as comparable text. */
@@ -91,8 +95,8 @@ export function rebaseOnManagerChanges(
   mine: XmlElement,
   theirs: XmlElement,
 ): XmlElement | undefined {
-  const expected = configurationOf(withManagerChanges(base, base, theirs));
-  if (!sameXml(expected, configurationOf(theirs))) return undefined;
+  const expected = configurationOf(withoutGuards(withManagerChanges(base, base, theirs)));
+  if (!sameXml(expected, configurationOf(withoutGuards(theirs)))) return undefined;
   if (managerOptionsText(base) !== managerOptionsText(mine)) return undefined;
   return withManagerChanges(mine, base, theirs);
 }

@@ -6,7 +6,7 @@ import { isRejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { versionText } from "../../pacemaker/cib/document.ts";
 import { editedDoc } from "../edit.ts";
-import { carryOver, rebaseOnManagerChanges } from "../merge.ts";
+import { CHANGED_MEANWHILE, carryOver, rebaseOnManagerChanges } from "../merge.ts";
 import { listObjects } from "../objects.ts";
 import { maskAsPreferred } from "../secrets.ts";
 import { isChanged, openCopy, type WorkingCopy, withStateOf } from "../working-copy.ts";
@@ -95,7 +95,7 @@ async function write(shell: Shell, copy: WorkingCopy, options: CommitOptions): P
   }
   const now = versionText(outcome.current.version);
   shell.error(
-    `could not commit: someone else has changed the configuration ` +
+    `could not commit: ${CHANGED_MEANWHILE} ` +
       `(read version ${versionText(outcome.read)}, now ${now}); nothing was written`,
   );
   if (!shell.interactive) {

@@ -104,3 +104,14 @@ export function withGuardsOf(
   }
   return root;
 }
+
+/** Returns a CIB to compare with another, whatever the nodes have said in between. */
+export function withoutGuards(root: XmlElement): XmlElement {
+  const isGuard = (one: XmlElement): boolean =>
+    GUARD_NAMES.some((name) => name === attr(one, "name"));
+  const isEmpty = (one: XmlElement): boolean =>
+    one.name === "instance_attributes" && one.children.length === 0 && !attr(one, "id-ref");
+  const without = (all: XmlElement, isGone: (one: XmlElement) => boolean): XmlElement =>
+    mapElements(all, (one) => (isGone(one) ? [] : one));
+  return withSection(root, "nodes", (all) => all && without(without(all, isGuard), isEmpty));
+}

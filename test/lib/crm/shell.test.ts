@@ -92,6 +92,25 @@ test("what the manager itself writes in the meantime is kept and does not preven
   expect(cluster.xml().split('id="cib-bootstrap-options"').length).toBe(2);
 });
 
+test.each([
+  ["#watchdog", true],
+  ["site", false],
+])("a commit after the node attribute %s has changed succeeds: %p", async (name, isMerged) => {
+  const cluster = new MemoryCluster();
+  await cluster.run("configure node 9: server9");
+  for (const value of ["10", "20"]) {
+    const shell = cluster.shell();
+    await shell.runLine("configure");
+    await shell.runLine(`property cluster-delay=${value}`);
+    expect(await cluster.shell().runLine(`node attribute server9 set '${name}' ${value}`)).toBe(
+      true,
+    );
+    expect(await shell.runLine("commit")).toBe(isMerged);
+    expect(cluster.xml()).toContain(`name="${name}" value="${value}"`);
+    expect(cluster.xml().includes(`name="cluster-delay" value="${value}"`)).toBe(isMerged);
+  }
+});
+
 test("an option of the manager that both sides have changed is not overwritten", async () => {
   const cluster = new MemoryCluster();
   const shell = cluster.shell();

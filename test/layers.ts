@@ -115,6 +115,8 @@ const FEATURES: readonly Module[] = [
   command(
     "setup/command",
     ...[
+      "adopt",
+      "adopt/command",
       "join",
       "join/command",
       "join/system",

@@ -6,7 +6,6 @@ import type { Instant } from "../../base/time/instant.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, type XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
-import { connectAttributes } from "../../client/attributes.ts";
 import { cibDoc } from "../../pacemaker/cib/document.ts";
 import { optionsOf } from "../../pacemaker/manager/settings.ts";
 import { isProbe } from "../../pacemaker/status/results.ts";
@@ -45,6 +44,7 @@ import {
   liveCib,
   processGroups,
   repeatProbes,
+  setAttributes,
 } from "./live-cluster.ts";
 
 /** What a task returns: why it could not be done, and a text for all nodes. */
@@ -74,7 +74,6 @@ const knownGroups: ReadonlySet<string> = new Set([
 const SETTLE_MS = 120_000;
 /** How long an action that is pending can take before the change is refused. */
 const CHECK_MS = 10_000;
-const ATTRIBUTE_MS = 10_000;
 const DEVICE_MS = 30_000;
 const POLL_MS = 250;
 /** An idle controller may be about to begin. */
@@ -211,26 +210,7 @@ export class ClusterTasks {
     const status = statusOf(await liveCib(this.session), this.now);
     const attributes = survivingAttributes(record, boots, status);
     const remote = new Set((record.connected ?? []).map(({ node }) => node));
-    const until = this.session.now() + ATTRIBUTE_MS;
-    const client = await connectAttributes(this.session);
-    try {
-      for (let isFirst = true; ; isFirst = false) {
-        const present = transientAttributes(await liveCib(this.session));
-        const known = new Set(present.map(({ node, name }) => `${node} ${name}`));
-        const missing = attributes.filter(({ node, name }) => !known.has(`${node} ${name}`));
-        if (missing.length === 0) return;
-        if (this.session.now() > until) {
-          const names = missing.map(({ node, name }) => `${name} of ${node}`);
-          throw new Error(`these attributes could not be restored: ${listText(names, 5)}`);
-        }
-        for (const { node, name, value } of isFirst ? missing : []) {
-          await client.update({ name, value, host: node, isRemote: remote.has(node) });
-        }
-        await this.session.sleep(POLL_MS);
-      }
-    } finally {
-      client.close();
-    }
+    await setAttributes(this.session, attributes, remote);
   }
 
   /** Takes the cluster from the pause to the hold, or from either to its normal operation. Returns why it cannot. */

@@ -1,4 +1,5 @@
 /** What `quorate adopt` asks of the running cluster, whichever stack that is. Each call has a connection of its own, as daemons come and go. */
+import { listText } from "../../base/list-text.ts";
 import type { Instant } from "../../base/time/instant.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import { makePatchset } from "../../base/xml/patch.ts";
@@ -12,6 +13,10 @@ import type { FailedOperation } from "../../pacemaker/status/state.ts";
 import { localInstant } from "../../tools/host/local-time.ts";
 import { targetOf } from "../../tools/resource/history.ts";
 import { VotequorumFlag } from "../../wire/ipc/services-votequorum.ts";
+import { type KeptAttribute, transientAttributes } from "../pause.ts";
+
+const ATTRIBUTE_MS = 10_000;
+const POLL_MS = 250;
 
 async function ask<Client extends { close(): void }, Answer>(
   opening: Promise<Client>,
@@ -73,6 +78,31 @@ export function hasDeviceVote(session: Session, nodeId: number): Promise<boolean
   return ask(connectVotequorum(session.ipc), async (client) => {
     const flags = (await client.info(nodeId))?.flags ?? 0;
     return (flags & VotequorumFlag.deviceCastsVote) !== 0;
+  });
+}
+
+/** Sets those of these attributes that have no value, and waits until the CIB has them. */
+export function setAttributes(
+  session: Session,
+  attributes: readonly KeptAttribute[],
+  remote: ReadonlySet<string>,
+): Promise<void> {
+  const until = session.now() + ATTRIBUTE_MS;
+  return ask(connectAttributes(session), async (client) => {
+    for (let isFirst = true; ; isFirst = false) {
+      const present = transientAttributes(await liveCib(session));
+      const known = new Set(present.map(({ node, name }) => `${node} ${name}`));
+      const missing = attributes.filter(({ node, name }) => !known.has(`${node} ${name}`));
+      if (missing.length === 0) return;
+      if (session.now() > until) {
+        const names = missing.map(({ node, name }) => `${name} of ${node}`);
+        throw new Error(`these attributes could not be restored: ${listText(names, 5)}`);
+      }
+      for (const { node, name, value } of isFirst ? missing : []) {
+        await client.update({ name, value, host: node, isRemote: remote.has(node) });
+      }
+      await session.sleep(POLL_MS);
+    }
   });
 }
 

@@ -18,6 +18,7 @@ import { CallOption } from "../../pacemaker/cib/request.ts";
 import { nodeState, withTransient } from "../../pacemaker/manager/cib/status.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
 import type { ManagerProcess } from "../../wire/setup-task.ts";
+import { noteCarried, restoreCarried } from "./carry-over.ts";
 import {
   AFTER_FOLLOWING,
   cancelFollowing,
@@ -237,11 +238,10 @@ export async function changeServices(
   nodes: readonly NamedNode[],
 ): Promise<readonly NamedNode[]> {
   const targets = await reach(setup, verb, nodes);
+  const names = targets.map(({ name }) => name);
+  const carried = verb === "restart" ? await noteCarried(setup.session, names) : undefined;
   if (verb === "stop" || verb === "restart") {
-    await checkStop(
-      setup,
-      targets.map(({ name }) => name),
-    );
+    await checkStop(setup, names);
     const status = await statusHere(setup.session);
     if (status === undefined) await stopFromOutside(setup, targets);
     else await stopTogether(setup, status, targets, verb === "restart");
@@ -249,6 +249,7 @@ export async function changeServices(
   if (verb === "start" || verb === "restart") {
     await onEach(setup, "start", targets);
     await awaitOnline(setup, targets);
+    if (carried !== undefined) await restoreCarried(setup, carried);
   } else if (verb !== "stop") await onEach(setup, verb, targets);
   return targets;
 }

@@ -1,5 +1,6 @@
 /** Sets sbd up, changes it, or ends its use, on all nodes (SETUP.md "Changing sbd"). */
 
+import { connectedNodes } from "../../adopt/hold.ts";
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { listText } from "../../base/list-text.ts";
@@ -21,6 +22,7 @@ import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
 import { onDisks } from "../../sbd/command/run.ts";
 import { createDisks as initializeDisks } from "../../sbd/command/slots.ts";
+import { endMaintenance, noteCarried } from "./carry-over.ts";
 import { waitUntil } from "./follow.ts";
 import { changeServices } from "./node-services.ts";
 import { askEvery, type Setup } from "./nodes.ts";
@@ -226,6 +228,9 @@ async function aroundRestart(
     setup.info("services keep running in maintenance mode");
     await maintain(true);
   }
+  const status = isMaintained ? await statusHere(setup.session) : undefined;
+  const names = (status ? connectedNodes(status) : []).map(({ node }) => node);
+  const remote = await noteCarried(setup.session, names);
   try {
     await work();
   } catch (error) {
@@ -234,7 +239,7 @@ async function aroundRestart(
     const text = `${error.message}\nThe change is not finished, and sbd fences no node. When all nodes are online, run ${again}${last}`;
     throw new CrmError(text, error.exit);
   }
-  if (isMaintained) await maintain(false);
+  if (isMaintained) await endMaintenance(setup, remote, () => maintain(false));
 }
 
 /** @throws CrmError if a daemon has not taken the new settings */

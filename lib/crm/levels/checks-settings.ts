@@ -8,7 +8,9 @@ import { idleSetting, noEffectTexts, type SettingKind } from "../../base/without
 import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import { MISS_THRESHOLD, operationMeta, resourceMeta } from "../../pacemaker/cib/meta.ts";
 import { clusterOption } from "../../pacemaker/cib/options.ts";
+import { LEVEL_LIMIT } from "../../pacemaker/cib/protocol-settings.ts";
 import { isValidSetting, type Setting } from "../../pacemaker/cib/setting-value.ts";
+import { limitProblem } from "../../pacemaker/status/program-texts.ts";
 import { agentOf } from "../agent-name.ts";
 import type { EditMessage, MessageKind } from "../message.ts";
 import { type ConfigObject, isModernCib, listObjects } from "../objects.ts";
@@ -101,7 +103,12 @@ function checkEffects(
   { id, element: el, kind }: ConfigObject,
 ): readonly EditMessage[] {
   const setKind = setKinds[kind.word];
-  if (setKind !== undefined) return withoutEffect(id, setKind, ownPairs(el));
+  if (setKind !== undefined) {
+    const limit = ownPairs(el).find(([name]) => name === LEVEL_LIMIT)?.[1];
+    const problem = limitProblem(limit ? Number(limit) : undefined);
+    const impossible = problem === undefined ? [] : [warning(id, `${LEVEL_LIMIT}: ${problem}`)];
+    return [...impossible, ...withoutEffect(id, setKind, ownPairs(el))];
+  }
   const isDevice = agentOf(root, el)?.standard === "stonith";
   const ofOperations = operationsOf(el).flatMap((op) => [
     ...op.attrs,

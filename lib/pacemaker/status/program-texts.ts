@@ -22,19 +22,26 @@ export function outsiderText(name: string, program: Program, level: number): str
   return `${name} stays out of the cluster: ${speaks}, but the cluster works at level ${level}`;
 }
 
-/** What is left for those who need a level that this program has given up. */
-export const THROUGH_RELEASE = "only Quorate 0.2.0 speaks both level 4, that of 0.1.0, and level 5";
+/** The level of release 0.1.0, which this program has given up. */
+const FORMER_LEVEL = 4;
+const THROUGH = "the way to and from level 4 and Quorate 0.1.0 leads through 0.2.0";
+
+/** Says why a cluster cannot be limited to a level; undefined if it can. */
+export function limitProblem(limit: number | undefined): string | undefined {
+  if (limit === undefined || !(limit <= FORMER_LEVEL)) return undefined;
+  return `level ${limit} is not possible: ${THROUGH}. Downgrade all nodes to that release at level 5 first`;
+}
 
 /** Says how such a node can take part. */
 export function outsiderRemedy(name: string, program: Program, level: number): string {
   if (program.isForeign === true) {
     return `run "quorate accept" on the nodes that are to give up their configuration, such as ${name}; a copy is kept`;
   }
-  if (level < program.lowest && level === 4) {
-    return `bring the other nodes to level 5 first (${THROUGH_RELEASE}): upgrade them to 0.2.0, run "quorate protocol raise" and "quorate protocol waive ${name}" there, and restart ${name}`;
+  if (level === FORMER_LEVEL && program.lowest > level) {
+    return `bring the other nodes to level 5 (${THROUGH}): upgrade them to 0.2.0, run "quorate protocol raise" and "quorate protocol waive ${name}" there, and restart the cluster on ${name}`;
   }
-  if (program.highest === 4 && level > 4) {
-    return `stop the cluster on ${name}, and upgrade Quorate there (${THROUGH_RELEASE})`;
+  if (program.highest === FORMER_LEVEL) {
+    return `stop the cluster on ${name}, and upgrade Quorate there (${THROUGH})`;
   }
   return program.highest < level
     ? `upgrade Quorate on ${name} and restart it, or stop the cluster there`
@@ -54,12 +61,15 @@ export function conditionText({ condition }: ProtocolState): string | undefined 
   if (condition === "working") return undefined;
   return condition === "outside"
     ? "This node runs no resources, and does not know what the other nodes run"
-    : "No resources are started or moved until that node is upgraded or stopped, as it may run some and cannot be fenced";
+    : "No resources are started or moved until that node is upgraded or stopped, as it may still run some";
 }
 
 /** Returns the level, and why it is not higher. */
 export function levelText({ level, highest, limit, awaited }: ProtocolState): string {
   if (level >= highest) return String(level);
+  if (limit !== undefined && limit < level && limit <= FORMER_LEVEL) {
+    return `${level} (limited to ${limit} by an administrator, but ${THROUGH})`;
+  }
   if (limit !== undefined && limit <= level) return `${level} (limited by an administrator)`;
   return awaited.length === 0
     ? String(level)

@@ -22,11 +22,8 @@ export interface Program extends LevelRange {
   readonly commit: string;
   /** Of a node that stays out: the reason is not its program, but that its configuration is that of another cluster. */
   readonly isForeign?: boolean;
-}
-
-/** Returns whether a program is older than 0.2.0: left out, it keeps what it runs. */
-export function cannotStayOut({ highest }: LevelRange): boolean {
-  return highest < 5;
+  /** Of a node that stays out: it may run services, and is too old to stop them by itself. */
+  readonly mayServe?: boolean;
 }
 
 /** What a manager reports. */
@@ -42,17 +39,20 @@ export interface ManagerReport {
 
 const OUTSIDER = "out:";
 const FOREIGN = "/foreign";
+const SERVING = "/serving";
 
-function programWord({ version, commit, lowest, highest, isForeign }: Program): string {
+function programWord({ version, commit, lowest, highest, isForeign, mayServe }: Program): string {
   // The texts of other nodes must not add words.
   const plain = (text: string): string => text.replace(/[^\w.-]/g, "_");
-  return `${plain(version)}/${plain(commit)}/${lowest}-${highest}${isForeign ? FOREIGN : ""}`;
+  const mark = isForeign ? FOREIGN : mayServe ? SERVING : "";
+  return `${plain(version)}/${plain(commit)}/${lowest}-${highest}${mark}`;
 }
 
 function readProgram(word: string): Program | undefined {
   const [, version, commit, lowest, highest] = /^([^/]*)\/([^/]*)\/(\d+)-(\d+)/.exec(word) ?? [];
   if (version === undefined || commit === undefined) return undefined;
   const program = { version, commit, lowest: Number(lowest), highest: Number(highest) };
+  if (word.endsWith(SERVING)) return { ...program, mayServe: true };
   return word.endsWith(FOREIGN) ? { ...program, isForeign: true } : program;
 }
 
@@ -91,7 +91,7 @@ export interface ProtocolState {
   readonly outsiders: ReadonlyMap<string, Program>;
   /**
    * What follows from that. "working": they stay out, if there are any. "outside": this status is that of such a node, not that of
-   * the cluster. "held": one may still run services and cannot be fenced, so no plans are made.
+   * the cluster. "held": one may still run services, so no plans are made.
    */
   readonly condition: "working" | "outside" | "held";
   /** Why no member has a usable configuration, if that is so. */
@@ -117,7 +117,7 @@ export function protocolState(status: ClusterStatus): ProtocolState | undefined 
   return states.get(status);
 }
 
-function readState({ nodes, cib, options }: ClusterStatus): ProtocolState | undefined {
+function readState({ nodes, cib }: ClusterStatus): ProtocolState | undefined {
   const reports = new Map(
     nodes.flatMap(({ name, attributes }) => {
       const report = readReport(attributes.get(REPORT_ATTRIBUTE) ?? "");
@@ -139,7 +139,7 @@ function readState({ nodes, cib, options }: ClusterStatus): ProtocolState | unde
   );
   const highest = Math.max(first.level, ...[...programs.values()].map((one) => one.highest));
   const isOutside = [...reports.keys()].some((name) => outsiders.has(name));
-  const isHeld = !options.fencingEnabled && [...outsiders.values()].some(cannotStayOut);
+  const isHeld = [...outsiders.values()].some((one) => one.mayServe);
   const isAwaited = (name: string): boolean => (programs.get(name)?.highest ?? 0) <= first.level;
   return {
     level: first.level,

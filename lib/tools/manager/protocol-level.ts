@@ -18,7 +18,7 @@ import {
 } from "../../pacemaker/cib/protocol-settings.ts";
 import { CallOption, type CibRequest } from "../../pacemaker/cib/request.ts";
 import { protocolJson, protocolText } from "../../pacemaker/render/versions.ts";
-import { rangeText } from "../../pacemaker/status/program-texts.ts";
+import { limitProblem, rangeText } from "../../pacemaker/status/program-texts.ts";
 import { type ProtocolState, protocolState } from "../../pacemaker/status/programs.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { clusterInstant } from "../host/local-time.ts";
@@ -53,6 +53,10 @@ export class ProtocolLevel {
   /** Keeps the cluster at this level or below, and returns when it is there. */
   async lower(level: number): Promise<ProtocolState> {
     const { programs, highest } = await this.state();
+    // While all nodes still run 0.2.0, they can go lower than this program.
+    const problem =
+      [...programs.values()].some(({ lowest }) => lowest > level) && limitProblem(level);
+    if (problem) throw new CrmError(problem, Exit.usage);
     for (const [name, program] of programs) {
       if (level >= program.lowest && level <= highest) continue;
       const text = `level ${level} is not possible: ${name} speaks ${rangeText(program)}`;

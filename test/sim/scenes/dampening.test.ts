@@ -2,8 +2,6 @@
 import { expect, test } from "bun:test";
 import { element, idOf } from "../../../lib/base/xml/node.ts";
 import { transientAttributes } from "../../../lib/pacemaker/manager/cib/status.ts";
-import { isReleaseMissing } from "../../releases/build.ts";
-import { install } from "../releases.ts";
 import { Stage, WEB } from "./stage.ts";
 
 const ALL = ["server6", "server7", "server8"];
@@ -98,27 +96,6 @@ test("waiting values outlast a round, except those of a lost node, and a newcome
   stage.pass(3);
   expect(written(stage)).toBe("2 1 1");
 });
-
-test.skipIf(isReleaseMissing("dampening beside the latest release"))(
-  "beside the latest release, each node writes its own values",
-  () => {
-    const stage = Stage.open(BEST);
-    stage.world.terminate(stage.node("server8"));
-    stage.pass(6);
-    measure(stage, "server6", "1", "20s");
-    stage.pass(1);
-    install(stage.node("server8"), "release");
-    stage.start("server8");
-    stage.pass(8);
-    expect([stage.view("server6").context.level, written(stage)]).toEqual([4, "- - -"]);
-    stage.pass(12);
-    expect(written(stage)).toBe("1 - -");
-    repeat(stage, 8, "server7", "2");
-    expect(written(stage)).toBe("1 - -");
-    repeat(stage, 4, "server7", "2");
-    expect(written(stage)).toBe("1 2 -");
-  },
-);
 
 test("nodes are found as localhost and in any case, and a value waits for a node that does not exist yet", () => {
   const stage = Stage.open("property stonith-enabled=false");

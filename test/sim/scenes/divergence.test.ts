@@ -100,27 +100,15 @@ test("a cause that persists leads to few rounds, and the others go on", () => {
   expect(expectHealed(stage).length).toBeGreaterThan(55);
 });
 
-describe.skipIf(isReleaseMissing("divergence from the latest release"))("beside 0.1.0", () => {
+describe.skipIf(isReleaseMissing("divergence from the latest release"))("beside 0.2.0", () => {
   test.each([
-    ["0.1.0 misses a change", ["server8"], ["server8"], "server6"],
+    ["0.2.0 misses a change", ["server8"], ["server8"], "server6"],
     ["we miss a change", ["server6", "server7"], ["server8"], "server6"],
-    ["only we apply a change", ["server6", "server7"], ["server6", "server7"], "server8"],
   ])("%s", (_title, released, missing, origin) => {
     const stage = open(released);
     for (const name of missing) overlook(stage, name, "mark-2");
     stage.workload.mark(stage.node(origin));
     stage.pass(4);
     expect(expectHealed(stage)).toContain("mark-2");
-  });
-
-  test("a member that is merely slow has not diverged", () => {
-    const stage = open(["server8"]);
-    stage.world.stall(stage.node("server8"), 3500);
-    for (let change = 0; change < 3; change++) {
-      stage.workload.mark(stage.node("server6"));
-      stage.pass(0.5);
-    }
-    stage.pass(10);
-    expect(stage.count("differs from ours")).toBe(0);
   });
 });

@@ -12,7 +12,6 @@ import type { VotesKnown, WatchdogPromise } from "../api.ts";
 import type { Context, KeyedTimers } from "../context.ts";
 import { otherSideStops } from "../controller/takeover.ts";
 import type { Membership } from "../membership.ts";
-import { has } from "../protocol/gates.ts";
 import { connectionNames } from "../remote/scheduling.ts";
 import type { Absence } from "./absence.ts";
 import type { Deaths } from "./deaths.ts";
@@ -94,12 +93,12 @@ export class SelfFencing {
   }
 
   /**
-   * How long the lease of a remote node has to be; undefined if there are none, also while a member may not know them. It outlasts the
+   * How long the lease of a remote node has to be; undefined if there are none. It outlasts the
    * loss of the member that holds the connection, which must be off before another one connects.
    */
   get leaseMs(): Millis | undefined {
     const timeout = this.context.options.watchdogTimeout;
-    if (timeout === undefined || !has("guards are stated", this.context.level)) return undefined;
+    if (timeout === undefined) return undefined;
     const waits = this.membership.members.map((id) => this.needed(this.membership.nameOf(id)) ?? 0);
     const longestMs = Math.max(timeout === "twice" ? LEAVING_MS : timeout, ...waits);
     return 1000 * Math.ceil((longestMs + this.lossMs + HANDOVER_MS) / 1000);

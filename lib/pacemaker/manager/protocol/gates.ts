@@ -17,7 +17,6 @@ export function isUnderstood(kind: Message["kind"], level: number): boolean {
 const ruleLevels = {
   /** `start-failure-is-fatal` has the scheduler's value, and not the first one written (cib/deliver.ts). */
   "options follow their rules": 6,
-  "guards are stated": 5,
 } as const;
 
 /** Returns whether a rule applies at this level. */

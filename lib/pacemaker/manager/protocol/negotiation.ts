@@ -13,12 +13,7 @@ import {
   waivedNodes,
 } from "../../cib/protocol-settings.ts";
 import { outsiderText, unusableText } from "../../status/program-texts.ts";
-import {
-  cannotStayOut,
-  type Program,
-  REPORT_ATTRIBUTE,
-  reportValue,
-} from "../../status/programs.ts";
+import { type Program, REPORT_ATTRIBUTE, reportValue } from "../../status/programs.ts";
 import type { Context } from "../context.ts";
 import type { Lineage } from "../identity/lineage.ts";
 import type { Membership } from "../membership.ts";
@@ -44,6 +39,8 @@ export class Negotiation {
   private levelOfOthers: number | undefined;
   /** It stays out because of its configuration. */
   isForeign = false;
+  /** It has once left the cluster to managers of another level. */
+  private hasYielded = false;
   /** Nodes on the ring that have stated other levels, or the configuration of another cluster, by id. */
   private readonly outsiders = new Map<number, Outsider>();
   /** The configuration for which the controller has last checked the level in this round. */
@@ -115,7 +112,12 @@ export class Negotiation {
   private noteOutsider(nodeId: number, level: number, isForeign: boolean): void {
     const statement = this.membership.statementOf(nodeId)!;
     const name = statement.uname;
-    const program = { ...programOf(statement), ...(isForeign && { isForeign }) };
+    // Left out, such a manager keeps what it runs. It may run something if it needs no quorum, or
+    // has had it through our vote. The status knows nothing of that, so it would not be fenced.
+    const stops = ["stop", "fence"].includes(this.context.options.noQuorumPolicy);
+    const mayServe = !negotiates(statement) && (this.hasYielded || !stops);
+    const marks = isForeign ? { isForeign } : mayServe && { mayServe };
+    const program = { ...programOf(statement), ...marks };
     if (!this.outsiders.has(nodeId)) this.context.log("error", outsiderText(name, program, level));
     this.outsiders.set(nodeId, { name, program });
   }
@@ -129,6 +131,7 @@ export class Negotiation {
     const { context } = this;
     this.levelOfOthers = level;
     this.isForeign = isForeign;
+    this.hasYielded ||= !isForeign;
     const text = outsiderText(context.config.nodeName, this.ownProgram, level);
     context.log("error", `${text}; it runs no resources`);
     this.port.stayOut(leavesGroup);
@@ -154,10 +157,9 @@ export class Negotiation {
 
   /** Nodes that are left out, but may run services that nothing here knows of or can stop. */
   get incompatible(): readonly string[] {
-    const stuck = [...this.outsiders.values()].filter(({ program }) => cannotStayOut(program));
-    return stuck.length === 0 || this.context.options.fencingEnabled
-      ? []
-      : stuck.map((one) => one.name);
+    return [...this.outsiders.values()].flatMap(({ name, program }) =>
+      program.mayServe ? name : [],
+    );
   }
 
   /** Reports program and level in the status, with a message that every level has. */

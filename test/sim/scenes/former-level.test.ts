@@ -1,0 +1,156 @@
+/** Release 0.1.0 and its protocol level 4: what was stored opens, and meeting it is safe. */
+import { describe, expect, setDefaultTimeout, test } from "bun:test";
+import { join } from "node:path";
+import { element } from "../../../lib/base/xml/node.ts";
+import { levelFindings } from "../../../lib/check/protocol.ts";
+import { LEVEL_LIMIT, settingSet } from "../../../lib/pacemaker/cib/protocol-settings.ts";
+import { readStatus } from "../../../lib/pacemaker/status/status.ts";
+import { CIB_FOLDER } from "../../../lib/simulator/disk.ts";
+import { isReleaseMissing, RELEASES, releaseDirectory } from "../../releases/build.ts";
+import { install } from "../releases.ts";
+import { DEVICE, Stage, WEB } from "./stage.ts";
+
+// The first test may have to build a release.
+setDefaultTimeout(240_000);
+
+const ALL = ["server6", "server7", "server8"];
+const COMMITS = { "0.1.0": RELEASES[1], "0.2.0": RELEASES[2] };
+const THROUGH = "leads through 0.2.0";
+const NO_FENCING = "property stonith-enabled=false";
+
+/** Starts hosts with a version, "main" for this one. */
+function start(stage, version, ...names) {
+  for (const name of names) {
+    const sim = stage.node(name);
+    const load = (path) =>
+      require(join(releaseDirectory(COMMITS[version]), "lib/pacemaker/manager", path));
+    if (version === "main") install(sim, "main");
+    else {
+      sim.node.installed = (config) => {
+        const stored = load("cib/load.ts").loadStored(CIB_FOLDER, (path) => sim.disk.read(path));
+        const program = { version, commit: "", lowest: 4, highest: 5 };
+        return new (load("pacemakerd.ts").Pacemakerd)({ ...config, program, stored });
+      };
+    }
+    stage.start(name);
+  }
+  stage.pass(8);
+}
+
+function stop(stage, ...names) {
+  for (const name of names) {
+    stage.world.terminate(stage.node(name));
+    stage.until(`${name} has stopped`, () => !stage.node(name).isUp, 60);
+    stage.pass(3);
+  }
+}
+
+function open(version, configuration, names = ALL) {
+  const stage = new Stage({ nodes: names.length }, 1);
+  start(stage, version, ...names);
+  stage.configure(`${configuration}\n${WEB}`);
+  stage.untilRuns("web", "server7");
+  stage.pass(6);
+  return stage;
+}
+
+function limitTo4(stage) {
+  const data = element("crm_config", {}, [settingSet(LEVEL_LIMIT, "4")]);
+  stage.workload.request(stage.node("server6"), "cib_modify", "crm_config", data, "");
+  stage.pass(3);
+}
+
+/** Lets time pass, in which the service must never have two hosts. */
+function expectOneCopy(stage, seconds) {
+  for (let tenth = 0; tenth < 10 * seconds; tenth++) {
+    stage.pass(0.1);
+    expect(stage.hostsOf("web")).not.toContain(" ");
+  }
+}
+
+const levels = (stage) => ALL.map((name) => stage.view(name).context.level);
+const skip = isReleaseMissing("scenes with release 0.1.0", COMMITS["0.1.0"]);
+
+describe.skipIf(skip)("a cluster that was stopped at level 4", () => {
+  test.each([
+    ["0.1.0", false, 6],
+    ["0.1.0", true, 5],
+    ["0.2.0", true, 5],
+  ])("by %s, with a limit: %p, opens at level %d", (version, isLimited, level) => {
+    const stage = open(version, DEVICE);
+    if (isLimited) limitTo4(stage);
+    expect(stage.view("server6").context.level ?? 4).toBe(4);
+    stop(stage, ...ALL);
+    stage.event(() => start(stage, "main", ...ALL));
+    stage.untilRuns("web", "server7");
+    stage.pass(40);
+    expect(levels(stage)).toEqual([level, level, level]);
+    expect(stage.history("server6")).toEqual([]);
+    expect(stage.status("server6", { detail: true }).includes(THROUGH)).toBe(isLimited);
+    const found = levelFindings(readStatus(stage.view("server6").doc, 0));
+    expect(found.some(({ what }) => what.includes(THROUGH))).toBe(isLimited);
+  });
+});
+
+describe.skipIf(skip)("a cluster that runs at level 4", () => {
+  test.each(["0.1.0", "0.2.0"])("with %s keeps an upgraded node out", (version) => {
+    const stage = open(version, DEVICE);
+    limitTo4(stage);
+    stop(stage, "server8");
+    start(stage, "main", "server8");
+    expectOneCopy(stage, 60);
+    expect(stage.hostsOf("web")).toBe("server7");
+    expect(stage.status("server8")).toMatch(/server8 stays out .*\n.*leads through 0\.2\.0/);
+    expect(stage.history("server6")).toEqual([]);
+  });
+});
+
+describe.skipIf(skip)("a node with 0.1.0", () => {
+  test.each([DEVICE, NO_FENCING])("is left out of a cluster that goes on: %s", (fencing) => {
+    const stage = open("0.1.0", fencing);
+    stop(stage, "server8", "server7", "server6");
+    start(stage, "main", "server6", "server7");
+    stage.untilRuns("web", "server7");
+    start(stage, "0.1.0", "server8");
+    expect(stage.status("server6")).toMatch(/server8 stays out .*\n.*leads through 0\.2\.0/);
+    expectOneCopy(stage, 60);
+    stage.world.agents.die(stage.world.now, 7, "web");
+    stage.untilRuns("web", "server7", 15);
+  });
+
+  test("that serves without quorum holds up a node with a newer configuration", () => {
+    const stage = open("0.1.0", `${NO_FENCING} no-quorum-policy=ignore`, ALL.slice(0, 2));
+    stop(stage, "server7");
+    for (let change = 0; change < 3; change++) stage.workload.mark(stage.node("server6"));
+    stage.pass(3);
+    stop(stage, "server6");
+    start(stage, "0.1.0", "server7");
+    stage.untilRuns("web", "server7");
+    start(stage, "main", "server6");
+    expectOneCopy(stage, 120);
+    expect(stage.status("server6")).toContain("until that node is upgraded or stopped");
+    stage.world.crash(stage.node("server7"));
+    stage.untilRuns("web", "server6");
+  });
+
+  test("that has had our votes holds us up if it returns in the middle of its stops", () => {
+    const top = "primitive top ocf:pacemaker:Dummy\norder later Mandatory: web top";
+    const stage = open("0.1.0", `${DEVICE}\n${top}\ncolocation together inf: top web`);
+    stage.world.agents.durationOf = ({ resource, action }) =>
+      resource === "top" && action === "stop" ? 15_000 : undefined;
+    for (const name of ["server6", "server8"]) {
+      stop(stage, name);
+      start(stage, "main", name);
+    }
+    expect(stage.hostsOf("web")).toBe("server7");
+    stage.world.network.partition(new Set([7]), new Set([6, 8]));
+    stage.until("the others have quorum", () => stage.view("server6").membership.isEstablished);
+    stage.pass(0.2);
+    stage.world.network.heal();
+    expectOneCopy(stage, 120);
+    expect(stage.status("server6")).toContain("until that node is upgraded or stopped");
+    stage.world.crash(stage.node("server7"));
+    start(stage, "main", "server7");
+    stage.untilRuns("web", "server7");
+  });
+});

@@ -1,6 +1,13 @@
 /** Reports what the controller holds back, and a status that is stale. */
 import { formatTime } from "../base/time/pattern.ts";
-import { type Hold, holdAdvice, holdsOf, holdText, kindOf } from "../pacemaker/status/holds.ts";
+import {
+  type Hold,
+  holdAdvice,
+  holdsOf,
+  holdText,
+  isSetAside,
+  kindOf,
+} from "../pacemaker/status/holds.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import type { CheckFinding } from "./finding.ts";
 
@@ -8,6 +15,7 @@ const effects = {
   stale: "This node does not know the present state, so the status may be wrong.",
   plans: "Meanwhile, no resource is started, moved or recovered.",
   some: "The other resources are managed as usual.",
+  nothing: "Nodes were changed while they were apart, and only one side's changes are in effect.",
 } as const;
 
 /** Findings have no time zone of their own. */
@@ -18,9 +26,10 @@ function findingOf(hold: Hold): CheckFinding | undefined {
   // state.ts reports such a disk, together with its error.
   if (affects === "changes") return undefined;
   const advice = holdAdvice(hold);
+  const isError = affects === "stale" || (hold.until === undefined && !isSetAside(hold));
   return {
     topic: "state",
-    level: affects === "stale" || hold.until === undefined ? "error" : "warning",
+    level: isError ? "error" : "warning",
     id: `hold-${hold.reason}`,
     subjects: [...hold.nodes, ...(hold.resources ?? [])],
     what: holdText(hold, utcTime),

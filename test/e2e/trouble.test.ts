@@ -281,16 +281,15 @@ describe.skipIf(skip !== undefined)("trouble", () => {
     await isOnDisk("server7");
   });
 
-  test("with two of three disks full, a change fails with an explanation instead of a timeout, and succeeds when there is space", async () => {
+  test("with two of three disks full, a change succeeds with a warning, and reaches them when there is space", async () => {
     await lab.must("server8", SMALL_DISK);
     await allOnline(lab, "server8");
     for (const host of ["server7", "server8"]) await lab.sh(host, FILL);
     for (const seconds of [71, 72]) {
       const line = `timeout 20 crm configure property cluster-delay=${seconds}s`;
-      const refused = await lab.sh("server6", line);
-      expect(refused.exit).toBe(1);
-      expect(refused.text).toContain("No space left on device");
-      expect(refused.stderr).toMatch(/in effect but not saved: server7 and server8 cannot write/);
+      const warned = await lab.sh("server6", line);
+      expect(warned.exit).toBe(0);
+      expect(warned.stderr).toMatch(/not saved on server7 and server8, .*ENOSPC/);
     }
     for (const host of ["server7", "server8"]) await lab.must(host, `rm ${FOLDER}/fill`);
     await until("the change goes through", 20_000, async () => {

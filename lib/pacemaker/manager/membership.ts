@@ -6,15 +6,19 @@
 import { limits } from "../../base/limits.ts";
 import type { RingSeq } from "../../wire/ring-seq.ts";
 import type { GroupConfigurationEvent, GroupMember, VotesKnown, WatchdogPromise } from "./api.ts";
-import { candidatesIn } from "./identity/kinship.ts";
+import { candidatesIn, descendantsIn } from "./identity/kinship.ts";
 import type { Joined, Label, Statement } from "./messages.ts";
+import { has } from "./protocol/gates.ts";
 import { votesOf } from "./votes.ts";
 
 export type Phase = "none" | "gathering" | "transferring" | "synchronised";
 
 /** What follows from the statements of all members. */
 export interface DonorChoice {
+  /** Its status, rank and guards are adopted. */
   readonly donor: number;
+  /** Its configuration is adopted: the donor's, or one that has all its edits and further ones. */
+  readonly heir: number;
   /** All members have the same state: nothing needs to be sent. */
   readonly identical: boolean;
   /** The members come from one membership, in which their CIBs have diverged. */
@@ -97,7 +101,13 @@ export function chooseDonor(statements: ReadonlyMap<number, Statement>): DonorCh
   const [donor = -1] = candidatesIn(statements).toSorted(
     (a, b) => compare(statements.get(b)!, statements.get(a)!) || a - b,
   );
-  return { donor, identical: new Set(all.map(statementText)).size === 1 && !diverged, diverged };
+  const identical = new Set(all.map(statementText)).size === 1 && !diverged;
+  // Nodes that were upgraded apart meet at the old level, so this goes by what they can speak.
+  const mayInherit = all.every((s) => has("ancestors never win", s.highestLevel ?? 0));
+  const later =
+    mayInherit && !identical && !diverged ? descendantsIn(statements, donor) : undefined;
+  const heir = later === undefined || later.size === 0 ? donor : chooseDonor(later).heir;
+  return { donor, heir, identical, diverged };
 }
 
 export class Membership {
@@ -134,6 +144,8 @@ export class Membership {
   /** The ring in which the last quorate mark was set. */
   private markedRing = "";
   verdict: DonorChoice | undefined;
+  /** The members whose CIB the round still waits for. */
+  senders = new Set<number>();
 
   constructor(self: GroupMember, uname: string) {
     this.self = self;
@@ -186,6 +198,7 @@ export class Membership {
   /** All members have made their statements, and take part: chooses the donor. */
   beginTransfer(): DonorChoice {
     this.verdict = chooseDonor(this.statements);
+    this.senders = new Set([this.verdict.donor, this.verdict.heir]);
     this.phase = "transferring";
     return this.verdict;
   }

@@ -268,7 +268,7 @@ export class MessageHandler {
     own: boolean,
   ): void {
     const applied = this.door.cib.delivered(this.state.doc, request, node.uname, own);
-    const doc = withKnownNodes(this.state.doc, applied.doc, request);
+    const doc = withKnownNodes(this.state.doc, applied.doc, request, this.context.level);
     const changed = this.state.set(request.op, doc);
     if (applied.configurationChanged) {
       if (!this.durable.isCounted) {

@@ -417,16 +417,16 @@ export class Replica {
   }
 
   /** The new membership has a common CIB, and starts to work with it. */
-  private roundEnded({ doc, kept, rank, isFirst }: RoundResult): void {
+  private roundEnded({ doc, kept, hasOurEdits, rank, isFirst }: RoundResult): void {
     const { membership, timekeeper } = this;
     this.executor.shiftTimes(timekeeper.shiftOf(this.config.nodeId));
     this.remotes.shiftTimes(timekeeper.shiftOf(this.config.nodeId));
     this.state.set("cib_replace", doc);
     this.divergence.roundEnded();
-    this.durable.adopted(kept, rank);
+    this.durable.adopted(kept, hasOurEdits, rank);
     this.recorder.membersKnown();
     if (isFirst || !kept)
-      this.recorder.adopted(doc, membership.nameOf(membership.verdict?.donor ?? 0));
+      this.recorder.adopted(doc, membership.nameOf(membership.verdict?.heir ?? 0));
     this.alerts.nodes(membership.ringMembers, (id) => membership.nameOf(id));
     timekeeper.roundEnded();
     this.controller.resume();

@@ -10,6 +10,7 @@ import { type CibDoc, cibDoc } from "../cib/document.ts";
 import type { GroupMember } from "./api.ts";
 import type { Durable, Rank } from "./cib/durable.ts";
 import { adoptedCib, adoptedPrivate, transientElement, wholeDigest } from "./cib/join.ts";
+import { withConfigurationOf } from "./cib/pushed.ts";
 import { shiftedTimes, withShiftedTimes } from "./cib/times.ts";
 import type { Context, Timer } from "./context.ts";
 import type { Lineage } from "./identity/lineage.ts";
@@ -29,6 +30,8 @@ export interface RoundResult {
   readonly doc: CibDoc;
   /** This node had the same CIB before, apart from the state of the members. */
   readonly kept: boolean;
+  /** It has every edit that this node had. */
+  readonly hasOurEdits: boolean;
   readonly rank: Rank;
   /** It was the first round of this manager. */
   readonly isFirst: boolean;
@@ -56,6 +59,8 @@ export class Round {
   private readonly warning: Timer;
   /** This manager has just started: it has not run anything, and does not know the status. */
   private isFirst = true;
+  /** What the donor and the heir have sent in this round, by node id. */
+  private readonly received = new Map<number, { readonly doc: CibDoc; readonly message: State }>();
 
   constructor(context: Context, membership: Membership, port: RoundPort) {
     this.context = context;
@@ -130,15 +135,16 @@ export class Round {
     if (!this.membership.statement(from, statement) || !this.port.negotiation.admit()) return;
     const { state, durable } = this.port;
     const { nodeId } = this.context.config;
-    const { identical, donor } = this.membership.beginTransfer();
+    const { identical, donor, heir } = this.membership.beginTransfer();
     const { digest = "" } = this.membership.statementOf(nodeId) ?? {};
     if (identical) {
       state.useEqual(this.context.shared.document(digest, () => state.doc));
       this.complete(state.doc, true, durable, this.membership.joined);
       return;
     }
-    this.logMerge(donor);
-    if (donor !== nodeId) return;
+    this.received.clear();
+    this.logMerge(heir);
+    if (donor !== nodeId && heir !== nodeId) return;
     // Other managers in this process need not parse it.
     if (this.membership.verdict?.diverged !== true)
       this.context.shared.document(digest, () => state.doc);
@@ -152,41 +158,50 @@ export class Round {
     });
   }
 
-  private logMerge(donor: number): void {
+  private logMerge(heir: number): void {
     const texts = this.membership.members.map((id) => {
       const s = this.membership.statementOf(id);
       if (s === undefined) return `${id} unknown`;
       return `${s.uname} ${s.adminEpoch}.${s.epoch}.${s.numUpdates} (round ${s.quorateSeq}/${s.quoratePosition})`;
     });
-    const chosen = this.membership.nameOf(donor);
+    const chosen = this.membership.nameOf(heir);
     this.context.log("info", `Merging ${texts.join(", ")}: using the configuration of ${chosen}`);
   }
 
-  /** Takes the donor's CIB. */
-  onState(from: GroupMember, message: State): void {
+  /** Takes the CIB of the donor or of the heir. */
+  onState({ nodeId: sender }: GroupMember, message: State): void {
     const { membership } = this;
-    const { state } = this.port;
-    const { nodeId } = this.context.config;
-    const { donor, diverged } = membership.verdict ?? { donor: -1, diverged: false };
     if (membership.phase !== "transferring" || message.label !== membership.label) return;
-    if (from.nodeId !== donor) return;
-    const isDonor = donor === nodeId;
-    const theirs = membership.statementOf(donor);
-    const doc = this.context.shared.document(theirs?.digest ?? "", () => {
+    if (!membership.senders.has(sender)) return;
+    const doc = this.context.shared.document(membership.statementOf(sender)!.digest, () => {
       // The difference may be one that does not survive the transfer.
-      if (isDonor && !diverged) return state.doc;
+      const isOurs = sender === this.context.config.nodeId && !membership.verdict!.diverged;
+      if (isOurs) return this.port.state.doc;
       const root = tryParse(message.body, "the donor's CIB", limits.memberMessageBytes);
       return root && cibDoc(root);
     });
     if (doc === undefined) {
-      const name = membership.nameOf(from.nodeId);
-      this.context.log("error", `Cannot read the CIB that ${name} sent`);
+      this.context.log("error", `Cannot read the CIB that ${membership.nameOf(sender)} sent`);
       return;
     }
-    const mine = membership.statementOf(nodeId);
-    if (isDonor) state.useEqual(doc);
+    this.received.set(sender, { doc, message });
+    membership.senders.delete(sender);
+    if (membership.senders.size === 0) this.transferred();
+  }
+
+  private transferred(): void {
+    const { membership, received } = this;
+    const { state } = this.port;
+    const { nodeId } = this.context.config;
+    const { donor, heir } = membership.verdict!;
+    const { doc, message } = received.get(donor)!;
+    const base = heir === donor ? doc : withConfigurationOf(received.get(heir)!.doc, doc);
+    received.clear();
+    if (donor === nodeId && base === doc) state.useEqual(doc);
     else state.expectConfiguration();
-    this.complete(doc, isDonor || mine?.digest === theirs?.digest, message, message.joined);
+    const isEqual =
+      membership.statementOf(nodeId)!.digest === membership.statementOf(donor)!.digest;
+    this.complete(base, isEqual && base === doc, message, message.joined);
   }
 
   private complete(base: CibDoc, kept: boolean, rank: Rank, joined: Joined): void {
@@ -195,10 +210,10 @@ export class Round {
     this.isFirst = false;
     membership.complete(joined);
     const doc = this.adopted(base);
-    this.port.lineage.adopts(doc);
+    const hasOurEdits = this.port.lineage.adopts(doc) || kept;
     state.privateDoc = adoptedPrivate(membership, (id) => state.nameOf(id));
     state.dampening.adopt(membership.members.flatMap((id) => membership.statementOf(id) ?? []));
-    this.port.ended({ doc, kept, rank, isFirst });
+    this.port.ended({ doc, kept, hasOurEdits, rank, isFirst });
   }
 
   /** Returns the CIB with which the new membership begins. */

@@ -123,8 +123,8 @@ export class Silence {
 
   /** The members for which the round waits: for their statements, the donor's CIB, or their own state. */
   get owing(): readonly number[] {
-    const { members, phase, statements, published, verdict } = this.membership;
-    if (phase === "transferring") return members.filter((id) => id === verdict?.donor);
+    const { members, phase, statements, published, senders } = this.membership;
+    if (phase === "transferring") return [...senders];
     return members.filter((id) => !(phase === "gathering" ? statements : published).has(id));
   }
 

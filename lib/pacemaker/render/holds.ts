@@ -1,6 +1,6 @@
 /** What the controller holds back, and why the status is stale, as crm_mon shows it. Nothing is printed if there is neither. */
 import { element, type XmlElement } from "../../base/xml/node.ts";
-import { type Hold, holdAdvice, holdText, isStale } from "../status/holds.ts";
+import { type Hold, holdAdvice, holdText, isSetAside, isStale } from "../status/holds.ts";
 import type { FencingSection } from "./fencing.ts";
 
 type FormatTime = Parameters<typeof holdText>[1];
@@ -10,9 +10,11 @@ export function holdSections(holds: readonly Hold[], time: FormatTime): readonly
     const advice = holdAdvice(hold);
     return [holdText(hold, time), ...(advice === undefined ? [] : [`to change this, ${advice}`])];
   };
+  const waits = holds.filter((hold) => !isStale(hold) && !isSetAside(hold));
   return [
     { title: "Stale Status", lines: holds.filter(isStale).flatMap(linesOf) },
-    { title: "Held Back", lines: holds.filter((hold) => !isStale(hold)).flatMap(linesOf) },
+    { title: "Held Back", lines: waits.flatMap(linesOf) },
+    { title: "Set Aside", lines: holds.filter(isSetAside).flatMap(linesOf) },
   ].filter(({ lines }) => lines.length > 0);
 }
 

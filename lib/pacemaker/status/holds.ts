@@ -13,6 +13,8 @@ import { nvpairValue } from "../cib/attributes.ts";
 import type { ClusterStatus } from "./state.ts";
 
 export const HOLDS_ATTRIBUTE = "#quorate-held";
+/** The file in which a node has kept edits that lost a merge. An administrator removes it. */
+export const SET_ASIDE_ATTRIBUTE = "#quorate-set-aside";
 
 const epochSeconds = v.pipe(v.number(), v.minValue(0), v.ltValue(2 ** 37));
 
@@ -35,7 +37,7 @@ export type Hold = Checked<typeof storedHold>;
 
 interface HoldKind {
   /** "stale": this node does not know the present state. "plans": all plans wait. "some": the rest goes on. "changes": no resource waits. */
-  readonly affects: "stale" | "plans" | "some" | "changes";
+  readonly affects: "stale" | "plans" | "some" | "changes" | "nothing";
   text(nodes: string, resources: string): string;
   /** What an administrator can do if the cluster does not end it. */
   readonly advice?: string;
@@ -140,6 +142,13 @@ const holdKinds = {
       `changes of the configuration are not saved on ${nodes}, where writes fail or hang`,
     advice: "free some space in /var/lib/pacemaker there, or repair its disk",
   },
+  "set-aside": {
+    affects: "nothing",
+    text: (nodes) => `changes of the configuration on ${nodes} lost a merge, and were set aside`,
+    advice:
+      "take what you need from the newest /var/lib/pacemaker/cib/lost-*.xml there, " +
+      `then run there: attrd_updater -D -n '${SET_ASIDE_ATTRIBUTE}'`,
+  },
 } satisfies Readonly<Record<string, HoldKind>>;
 
 export type HoldReason = keyof typeof holdKinds;
@@ -153,6 +162,10 @@ export function kindOf({ reason, resources }: Hold): HoldKind {
 
 export function isStale(hold: Hold): boolean {
   return kindOf(hold).affects === "stale";
+}
+
+export function isSetAside({ reason }: Hold): boolean {
+  return reason === "set-aside";
 }
 
 const MOST_NAMES = 5;
@@ -194,5 +207,9 @@ export function reportedHolds(root: XmlElement): ReadonlyMap<string, string> {
 /** Returns all that the managers report, the reasons for a stale status first. */
 export function holdsOf({ nodes }: Pick<ClusterStatus, "nodes">): readonly Hold[] {
   const all = nodes.flatMap(({ attributes }) => parseHolds(attributes.get(HOLDS_ATTRIBUTE)));
+  const losers = nodes.flatMap((node) =>
+    node.attributes.has(SET_ASIDE_ATTRIBUTE) ? [node.name] : [],
+  );
+  if (losers.length > 0) all.push({ reason: "set-aside", nodes: losers });
   return all.toSorted((a, b) => Number(isStale(b)) - Number(isStale(a)));
 }

@@ -1,8 +1,9 @@
 /** Facts about nodes outlast a whole CIB that is pushed, and new ids. */
 
 import { expect, test } from "bun:test";
-import { child, element, withAttr, withChild } from "../../../lib/base/xml/node.ts";
+import { attr, child, element, withAttr, withChild } from "../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
+import { makePatchset } from "../../../lib/base/xml/patch.ts";
 import { nvpairValue } from "../../../lib/pacemaker/cib/attributes.ts";
 import { sectionOf } from "../../../lib/pacemaker/cib/document.ts";
 import { storedGuard } from "../../../lib/pacemaker/cib/guards.ts";
@@ -107,4 +108,28 @@ test("a saved CIB does not bring back the watchdog that a node has lost since", 
   push(stage, saved);
   expect(storedGuard(saved, "server7", "#watchdog")).toMatch(/^10000/);
   expect(storedGuard(stage.view("server8").doc.root, "server7", "#watchdog")).toBe("none");
+});
+
+const OLD_STATE = { "have-quorum": "0", "dc-uuid": "8", "no-quorum-panic": "1" };
+const withOldState = (root) =>
+  Object.entries({ ...OLD_STATE, epoch: "900" }).reduce(
+    (changed, [name, value]) => withAttr(changed, name, value),
+    root,
+  );
+
+test.each([
+  ["cib_replace", withOldState],
+  ["cib_apply_diff", (root) => makePatchset(root, withOldState(root))],
+  ["cib_modify", () => element("cib", OLD_STATE)],
+  ["cib_erase", () => element("cib")],
+])("%s does not change what the CIB says about quorum and controller", (op, dataOf) => {
+  const stage = Stage.open(`${DEVICE}\n${WEB}`);
+  const before = stage.view("server7").doc;
+  stage.workload.request(stage.node("server7"), op, "", dataOf(before.root), "request");
+  stage.pass(2);
+  expect(stage.workload.acknowledged).toHaveLength(1);
+  for (const { name } of stage.world.nodes) {
+    const values = Object.keys(OLD_STATE).map((key) => attr(stage.view(name).doc.root, key));
+    expect(values).toEqual(["1", "6", undefined]);
+  }
 });

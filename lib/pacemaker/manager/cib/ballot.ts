@@ -20,6 +20,11 @@ export class Ballot {
   private readonly reports = new Map<number, number>();
   /** Members that cannot write to their disks, and why. */
   private readonly troubles = new Map<number, string>();
+  /**
+   * The changes up to this one should be on every disk by now; a write that hangs reports nothing.
+   * This follows our own clock, so `has` does not depend on it.
+   */
+  due = 0;
 
   /** Starts over for a new membership. */
   restart(members: readonly number[]): void {
@@ -27,6 +32,7 @@ export class Ballot {
     this.rule = undefined;
     this.reports.clear();
     this.troubles.clear();
+    this.due = 0;
   }
 
   mark(rule: VoteRule): void {
@@ -61,27 +67,38 @@ export class Ballot {
 
   /** Returns whether enough members have all changes up to this one on disk. */
   has(upTo: number): boolean {
-    return this.haveEnoughVotes((id) => this.hasReported(id, upTo));
-  }
-
-  /** Returns whether enough members would have them if every working disk stored them. */
-  canHave(upTo: number): boolean {
-    return this.haveEnoughVotes((id) => this.hasReported(id, upTo) || !this.troubles.has(id));
-  }
-
-  hasReported(nodeId: number, upTo: number): boolean {
-    return (this.reports.get(nodeId) ?? 0) >= upTo;
-  }
-
-  private haveEnoughVotes(counts: (nodeId: number) => boolean): boolean {
+    const holders = this.holders(upTo);
     const needed = this.isQuorate ? (this.rule?.needed ?? 0) : 0;
-    if (needed === 0) return this.members.every(counts);
-    return votesOf(this.members.filter(counts), this.rule?.votes) >= needed;
+    if (needed === 0) return holders.length === this.members.length;
+    return votesOf(holders, this.rule?.votes) >= needed;
+  }
+
+  /** Returns the members that have all changes up to this one on disk. */
+  holders(upTo: number): readonly number[] {
+    return this.members.filter((id) => this.hasReported(id, upTo));
+  }
+
+  /** Returns whether a disk that works has yet to store the changes up to this one. */
+  isAwaited(upTo: number): boolean {
+    return this.members.some((id) => !this.hasReported(id, upTo) && !this.isFailing(id));
+  }
+
+  /** Every member has said that it cannot write. */
+  get isHopeless(): boolean {
+    return this.members.every((id) => this.troubles.has(id));
+  }
+
+  private isFailing(nodeId: number): boolean {
+    return this.troubles.has(nodeId) || !this.hasReported(nodeId, this.due);
+  }
+
+  private hasReported(nodeId: number, upTo: number): boolean {
+    return (this.reports.get(nodeId) ?? 0) >= upTo;
   }
 
   /** The members that cannot write to their disks. */
   get troubled(): readonly number[] {
-    return [...this.troubles.keys()].sort((a, b) => a - b);
+    return this.members.filter((id) => this.isFailing(id));
   }
 
   /** Returns the names of the members that cannot write to their disks, and the reason of one of them. */
@@ -90,6 +107,6 @@ export class Ballot {
     readonly reason: string;
   } {
     const names = this.troubled.map(nameOf).join(" and ");
-    return { names, reason: [...this.troubles.values()].find((r) => r !== "") ?? "" };
+    return { names, reason: [...this.troubles.values()].find((r) => r !== "") ?? "no answer" };
   }
 }

@@ -1,7 +1,8 @@
 /**
  * Durability (ARCHITECTURE.md "Safety rules" 4, 5 and 8). With quorum, a configuration change is acknowledged once members that
  * hold a quorum of votes report it on disk; without quorum, once every member present does. A member that cannot write to its
- * disk reports that, does not count any more, and keeps retrying with its newest version (writer.ts).
+ * disk keeps retrying with its newest version (writer.ts). Agents change the configuration, too, so
+ * nobody waits for that: the answer comes with a warning once the disks that work have the change.
  *
  * An acknowledged change wins every merge because of the *rank* of its CIB: the number of the quorate round, and how many changes
  * of that round the CIB is known to contain. "Known" is the point: a member that is being cut off may deliver its own last
@@ -57,7 +58,9 @@ interface Round {
   readonly since: number;
 }
 
-/** A disk or a manager that hangs reports nothing. Clients hear of that before their own 30 s are over. */
+/** A disk counts as failing after one to two times this. Agents have about 20 s for all they do. */
+const SLOW_MS = 2000;
+/** If no disk reports a change, clients hear of that before their own 30 s are over. */
 const ANSWER_MS = 25_000;
 const UNMARKED: Round = { phase: "unmarked", seq: 0, since: 0 };
 /** How many lost changes are logged one by one. */
@@ -97,6 +100,9 @@ export class Durable {
   private isConfirming = false;
   private waiters: Waiter[] = [];
   private readonly overdue: Timer;
+  /** The change that is due on all disks when `slow` expires; 0 while that is not set. */
+  private watched = 0;
+  private readonly slow: Timer;
   /** Changes that were accepted without quorum and could lose a merge. */
   private withoutQuorum: string[] = [];
   private lastWithoutQuorum: string;
@@ -117,6 +123,7 @@ export class Durable {
     });
     this.ballot = new Ballot();
     this.overdue = context.timer("durable", () => this.answerOverdue());
+    this.slow = context.timer("slow-disks", () => this.noticeSlowDisks());
     const { stored } = context.config;
     this.rank = stored;
     this.promised = stored.promised;
@@ -156,6 +163,11 @@ export class Durable {
     return this.ballot.has(this.changes);
   }
 
+  /** Every member had all changes on disk when the latest one came. */
+  get wasStoredByAll(): boolean {
+    return this.ballot.holders(this.changes - 1).length === this.membership.members.length;
+  }
+
   // --- changes, and the confirmation that they were seen ---
 
   /** Counts a delivered configuration change. */
@@ -163,6 +175,28 @@ export class Durable {
     this.changes++;
     this.takeFingerprint();
     this.confirmSeen();
+    if (this.watched === 0) this.watchDisks();
+  }
+
+  private watchDisks(): void {
+    this.watched = this.changes;
+    this.slow.set(SLOW_MS);
+  }
+
+  private noticeSlowDisks(): void {
+    const { ballot, membership } = this;
+    if (!membership.isSynchronised) return;
+    const known = ballot.troubled;
+    ballot.due = this.watched;
+    this.watched = 0;
+    if (this.changes > ballot.due) this.watchDisks();
+    for (const id of ballot.troubled.filter((one) => !known.includes(one))) {
+      this.context.log(
+        "warning",
+        `${membership.nameOf(id)} is late in writing the CIB to its disk`,
+      );
+    }
+    this.settle();
   }
 
   private takeFingerprint(): void {
@@ -207,7 +241,8 @@ export class Durable {
     this.waiters = this.waiters.filter(({ dueAt }) => dueAt > now);
     if (this.waiters[0] !== undefined) this.overdue.set(this.waiters[0].dueAt - now);
     for (const { upTo, answer } of due) {
-      const late = this.membership.members.filter((id) => !this.ballot.hasReported(id, upTo));
+      const holders = this.ballot.holders(upTo);
+      const late = this.membership.members.filter((id) => !holders.includes(id));
       const names = late.map((id) => this.membership.nameOf(id)).join(" and ") || "the others";
       const note = `the change is in effect but not saved yet: still waiting for ${names}; it may be lost if nodes stop before that`;
       answer({ rc: -Errno.ETIME, note });
@@ -283,7 +318,9 @@ export class Durable {
     for (const waiter of waiters) {
       const upTo = Math.max(waiter.upTo, least);
       if (!mustConfirm && ballot.has(upTo)) waiter.answer(this.success());
-      else if (!ballot.canHave(upTo)) waiter.answer(this.failure());
+      else if (ballot.isAwaited(upTo)) left.push(waiter);
+      else if (ballot.holders(upTo).length > 0) waiter.answer(this.onFewDisks());
+      else if (ballot.isHopeless) waiter.answer(this.failure());
       else left.push(waiter);
     }
     this.waiters.push(...left);
@@ -292,6 +329,15 @@ export class Durable {
   private success(): CommitResult {
     if (this.isCounted) return { rc: 0 };
     return { rc: 0, note: this.ballot.isOnFewNodes ? ON_FEW_NODES : WITHOUT_QUORUM };
+  }
+
+  private onFewDisks(): CommitResult {
+    const { names, reason } = this.ballot.failedDisks((id) => this.membership.nameOf(id));
+    const warning =
+      `the change is not saved on ${names}, where writes fail or hang (${reason}); ` +
+      "it may be lost if only such nodes are left";
+    const { note } = this.success();
+    return { rc: 0, note: note === undefined ? warning : `${note}; ${warning}` };
   }
 
   private failure(): CommitResult {
@@ -319,10 +365,11 @@ export class Durable {
 
   /**
    * Starts over with the CIB that a new membership has adopted. The first report confirms that this CIB is on disk.
-   * @param kept it is our own CIB, so it contains the changes that clients are waiting for.
+   * @param kept it is our own CIB.
+   * @param hasOurEdits it contains the changes that clients are waiting for.
    * @param rank rank of the adopted CIB.
    */
-  adopted(kept: boolean, rank: Rank): void {
+  adopted(kept: boolean, hasOurEdits: boolean, rank: Rank): void {
     this.ballot.restart(this.membership.members);
     this.round = UNMARKED;
     this.isConfirming = false;
@@ -334,11 +381,10 @@ export class Durable {
     this.reported = 0;
     this.rank = { quorateSeq: rank.quorateSeq, quoratePosition: rank.quoratePosition };
     this.promised = Math.max(credibleRound(this.promised), rank.quorateSeq);
-    if (kept) for (const waiter of this.waiters) waiter.upTo = 1;
-    else {
-      this.writer.copyNow();
-      this.logLostChanges();
-    }
+    this.watchDisks();
+    if (!kept) this.writer.copyNow();
+    if (hasOurEdits) for (const waiter of this.waiters) waiter.upTo = 1;
+    else this.logLostChanges();
     const { trouble } = this.writer;
     if (trouble !== undefined) this.reportTrouble(trouble);
     this.writer.write();

@@ -15,6 +15,7 @@ import { problemText, validateCib } from "../../cib/validate.ts";
 import type { StoredState, StoredVersion } from "../api.ts";
 import { MANAGERS_FILE, readManagers } from "../controller/former-managers.ts";
 import { isEdited, readIdentity } from "../identity/identity.ts";
+import { type Trail, trailOf } from "../identity/trail.ts";
 import { credibleRound } from "../membership.ts";
 import { REMOTES_FILE, readRemotes } from "../remote/store.ts";
 import {
@@ -23,6 +24,7 @@ import {
   keptCopy,
   LEVEL_FILE,
   LEVEL_FORMAT,
+  lostCopy,
   NO_COPY,
   type Numbers,
   PROMISE,
@@ -190,6 +192,22 @@ function newestBackup(
   return undefined;
 }
 
+/** How many backups are read for a trail; each has to be parsed. */
+const TRAIL_BACKUPS = 20;
+
+/** Returns the trail that leads to a CIB, as far as its backups show it. */
+function trailIn(folder: string, read: ReadFile, cib: CibDoc): Trail {
+  const versions = [cib];
+  for (const { cib: older } of goodBackups(folder, read)) {
+    const { name } = lostCopy(older);
+    const isBefore = older.version.epoch < versions[0]!.version.epoch;
+    // A copy that has lost a merge is among the backups, too, but it is no ancestor.
+    if (!isBefore || read(`${folder}/${name}`) !== undefined) break;
+    if (versions.unshift(older) > TRAIL_BACKUPS) break;
+  }
+  return trailOf(versions);
+}
+
 /** Throws if a file begins with a higher format than ours: it holds promises that we can neither keep nor overwrite. */
 function refuseNewer(path: string, text: string, ours: string): void {
   const [word, number] = /^v(\d+)\b/.exec(text) ?? [];
@@ -243,7 +261,10 @@ function loadConfiguration(folder: string, read: ReadFile, clusterName?: string)
     typeof copy === "string" ? (data === undefined ? NO_COPY : "") : copy.version.digest;
   const isOurs = digests.includes(contents);
   if (promised.cib !== undefined && isOurs) {
-    return { cib: promised.cib, ...numbers, ...rest, errors: [] };
+    const { identity: own } = numbers;
+    const identity =
+      own?.trail.length === 0 ? { ...own, trail: trailIn(folder, read, promised.cib) } : own;
+    return { cib: promised.cib, ...numbers, identity, ...rest, errors: [] };
   }
   const signature = readDigest(read, `${path}.sig`);
   const isChecked = typeof copy !== "string" && isSigned(copy, signature);
@@ -264,9 +285,9 @@ function loadConfiguration(folder: string, read: ReadFile, clusterName?: string)
     const unsigned = `${path} has no signature ${path}.sig: using it unchecked`;
     const errors = [...promised.errors, ...(isChecked ? [] : [unsigned])];
     // A file that replaces a blank configuration comes from elsewhere, and so do its copies on other nodes.
-    const own =
-      numbers.identity?.standing === "edited" ? numbers : { ...numbers, identity: undefined };
-    return { cib: copy.cib, ...own, ...rest, errors };
+    const own = numbers.identity?.standing === "edited" ? numbers.identity : undefined;
+    // It may be an old version, so it need not have the edits on the trail.
+    return { cib: copy.cib, ...numbers, identity: own && { ...own, trail: [] }, ...rest, errors };
   }
   const problem = typeof copy === "string" ? copy : `${path} does not match its digest ${path}.sig`;
   const errors = [...promised.errors, problem];

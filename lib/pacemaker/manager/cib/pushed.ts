@@ -14,18 +14,45 @@ import {
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../../cib/document.ts";
 import { withGuardsOf } from "../../cib/guards.ts";
 import type { Request } from "../messages.ts";
+import { has } from "../protocol/gates.ts";
 import { withRemotesRestored } from "../remote/memory.ts";
 import { connectionNames } from "../remote/scheduling.ts";
-import { nodeStates } from "./status.ts";
+import { nodeStates, withAttrs } from "./status.ts";
+
+/** What the root element says about the cluster, and not about its configuration. */
+const ROOT_STATE = ["have-quorum", "dc-uuid", "no-quorum-panic"] as const;
+
+function withRootStateOf(current: XmlElement, root: XmlElement): XmlElement {
+  return withAttrs(root, Object.fromEntries(ROOT_STATE.map((name) => [name, attr(current, name)])));
+}
+
+/**
+ * Returns the CIB with the configuration of another copy. The status and the guards stay, because
+ * that copy has missed what the nodes have done since.
+ */
+export function withConfigurationOf(other: CibDoc, current: CibDoc): CibDoc {
+  const whole = withSection(other.root, "status", () => sectionOf(current.root, "status"));
+  const guarded = withGuardsOf(current.root, whole, connectionNames(other));
+  // No version that a client of either side has read may stand for other contents now.
+  const epoch = String(Math.max(other.version.epoch, current.version.epoch) + 1);
+  return cibDoc(withAttrs(withRootStateOf(current.root, guarded), { epoch, num_updates: "0" }));
+}
 
 /** Returns whether a request may bring outdated states of nodes. */
 export function isReplacing(op: string): boolean {
   return op === "cib_erase" || op === "cib_replace";
 }
 
-/** Returns the CIB after a request, with the facts about nodes that it has deleted or outdated, and that nobody might publish again. */
-export function withKnownNodes(before: CibDoc, after: CibDoc, request: Request): CibDoc {
-  const current = withCurrentNodes(before, after, request);
+/** Returns the CIB after a request, with the facts about nodes and quorum that it has deleted or outdated, and that nobody might publish again. */
+export function withKnownNodes(
+  before: CibDoc,
+  after: CibDoc,
+  request: Request,
+  level: number,
+): CibDoc {
+  const isOwned = has("clients write no quorum", level);
+  const marked = isOwned ? withRootStateOf(before.root, after.root) : after.root;
+  const current = withCurrentNodes(before, marked === after.root ? after : cibDoc(marked), request);
   const doc = withRemotesRestored(before, current, isReplacing(request.op));
   const isSame = sectionOf(before.root, "nodes") === sectionOf(doc.root, "nodes");
   // The managers' own requests have the id 0.

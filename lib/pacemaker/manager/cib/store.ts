@@ -97,6 +97,11 @@ export function keptCopy(stem: string, text: Uint8Array): KeptCopy {
   return { name: `${stem}-${Bun.CryptoHasher.hash("md5", text, "hex").slice(0, 8)}.xml`, text };
 }
 
+/** Returns the file in which a configuration is kept when another one takes its place. */
+export function lostCopy(doc: CibDoc): KeptCopy {
+  return keptCopy(`lost-${doc.version.adminEpoch}.${doc.version.epoch}`, storedVersion(doc).text);
+}
+
 export function keptEffect(folder: string, { name, text }: KeptCopy): PersistEffect {
   return { kind: "persist", path: `${folder}/${name}`, data: text, mode: 0o600 };
 }

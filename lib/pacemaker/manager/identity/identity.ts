@@ -4,6 +4,7 @@ import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import { EXPECTED_VOTES } from "../../cib/plugin-stack.ts";
 import { rawClusterOption } from "../../cib/properties.ts";
 import { managerNodes } from "../../cib/protocol-settings.ts";
+import { markOf, type Trail } from "./trail.ts";
 
 /**
  * How much a copy is worth, the least first. "blank": no administrator has changed it. "unusable": it is empty, and stands for a file
@@ -27,8 +28,13 @@ export interface Identity {
    * CIB again, because a node that starts alone in another cluster adds that cluster's nodes.
    */
   readonly provisional?: Traits | undefined;
-  /** The last round in which it was changed with the vote of a quorum device; 0 = none. */
-  readonly deviceRound: number;
+  /**
+   * The last round in which it was edited with quorum; 0 = none. That round gives it no rank if the
+   * quorum needed a device, or a disk that could not be written.
+   */
+  readonly editRound: number;
+  /** Empty if it was last stored or stated by a release that keeps none. */
+  readonly trail: Trail;
   /** The name of the ring on which this copy was found to be foreign. */
   readonly excludedFrom?: string | undefined;
 }
@@ -61,15 +67,16 @@ export function traitsOf({ root }: CibDoc): Traits {
 /** Returns the identity of a CIB that has come without one: from release 0.1.0, from Pacemaker, or by hand. */
 export function identityFor(doc: CibDoc, id: string): Identity {
   return isEdited(doc)
-    ? { id, standing: "edited", provisional: traitsOf(doc), deviceRound: 0 }
-    : { id, standing: "blank", deviceRound: 0 };
+    ? { id, standing: "edited", provisional: traitsOf(doc), editRound: 0, trail: [markOf(doc)] }
+    : { id, standing: "blank", editRound: 0, trail: [] };
 }
 
 /** Returns an identity as one word, for quorate.seq and for statements. */
 export function identityWord(identity: Identity): string {
-  const { id, standing, provisional, deviceRound, excludedFrom } = identity;
+  const { id, standing, provisional, editRound, excludedFrom, trail } = identity;
   const fields = new URLSearchParams({ identity: id, standing });
-  if (deviceRound > 0) fields.set("device", String(deviceRound));
+  if (editRound > 0) fields.set("device", String(editRound));
+  if (trail.length > 0) fields.set("trail", trail.join("."));
   if (excludedFrom !== undefined) fields.set("excluded", excludedFrom);
   if (provisional !== undefined) fields.set("cluster", provisional.clusterName);
   for (const name of provisional?.nodes ?? []) fields.append("node", name);
@@ -82,14 +89,15 @@ export function readIdentity(word: string | undefined): Identity | undefined {
   const [id, clusterName] = [fields.get("identity"), fields.get("cluster")];
   const standing = STANDINGS.find((one) => one === fields.get("standing"));
   if (id === null || standing === undefined) return undefined;
-  const deviceRound = Number(/^\d{1,15}$/.exec(fields.get("device") ?? "")?.[0] ?? 0);
+  const editRound = Number(/^\d{1,15}$/.exec(fields.get("device") ?? "")?.[0] ?? 0);
   const provisional =
     clusterName === null ? undefined : { clusterName, nodes: fields.getAll("node") };
   return {
     id,
     standing,
-    deviceRound,
+    editRound,
     provisional,
+    trail: fields.get("trail")?.split(".") ?? [],
     excludedFrom: fields.get("excluded") ?? undefined,
   };
 }

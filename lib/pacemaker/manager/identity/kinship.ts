@@ -4,6 +4,7 @@
  */
 import type { Statement } from "../messages.ts";
 import { type Identity, readIdentity, STANDINGS, type Traits } from "./identity.ts";
+import { descends } from "./trail.ts";
 
 interface Copy {
   readonly nodeId: number;
@@ -85,8 +86,8 @@ export function foreignersIn(statements: Statements): readonly number[] {
   return (isDraw ? copies : others.flatMap(({ family }) => family)).map(({ nodeId }) => nodeId);
 }
 
-function deviceRoundOf({ identity, statement }: Copy): number {
-  return identity.deviceRound > statement.quorateSeq ? identity.deviceRound : 0;
+function editRoundOf({ identity, statement }: Copy): number {
+  return identity.editRound > statement.quorateSeq ? identity.editRound : 0;
 }
 
 /**
@@ -107,13 +108,26 @@ export function candidatesIn(statements: Statements): readonly number[] {
       // A copy that merely looks like that of the running cluster may have the ranks of another one.
       Number(running?.identity.standing !== "edited" || running.identity.id === copy.identity.id),
       copy.statement.quorateSeq,
-      deviceRoundOf(copy),
+      editRoundOf(copy),
     ],
   }));
   const [best] = weighed.toSorted((a, b) => compareClaims(b.claim, a.claim));
   return weighed.flatMap(({ nodeId, claim }) =>
     compareClaims(claim, best!.claim) === 0 ? [nodeId] : [],
   );
+}
+
+/** Returns the statements of the members whose copies have every edit of this one's, and more. */
+export function descendantsIn(statements: Statements, nodeId: number): Statements {
+  const copies = copiesIn(statements);
+  const own = copies.find((copy) => copy.nodeId === nodeId);
+  if (own === undefined) return new Map();
+  // An old version is restored on purpose by raising its admin_epoch.
+  const isLater = ({ identity, statement }: Copy): boolean =>
+    statement.adminEpoch >= own.statement.adminEpoch &&
+    descends(identity.trail, own.identity.trail);
+  const later = copies.filter((copy) => copy !== own && isLater(copy));
+  return new Map(later.map((copy) => [copy.nodeId, copy.statement]));
 }
 
 /** Returns the identity of the adopted configuration; undefined if it has to be found from the CIB, as no member knows it. */

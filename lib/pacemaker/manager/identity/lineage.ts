@@ -4,14 +4,16 @@ import type { Millis } from "../../../base/core.ts";
 import { uuidOf } from "../../../base/uuid.ts";
 import { type CibDoc, versionText } from "../../cib/document.ts";
 import { managerNodes } from "../../cib/protocol-settings.ts";
+import { SET_ASIDE_ATTRIBUTE } from "../../status/holds.ts";
 import type { Durable } from "../cib/durable.ts";
-import { keptCopy, storedVersion } from "../cib/store.ts";
+import { lostCopy } from "../cib/store.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import type { QuorumMark, Statement } from "../messages.ts";
 import { configurationFingerprint } from "../protocol/fingerprint.ts";
 import { type Identity, identityFor, identityWord, readIdentity, traitsOf } from "./identity.ts";
 import { adoptedIdentity } from "./kinship.ts";
+import { contains, hasOwnEdit, markOf, shortened, withEdit, withSame } from "./trail.ts";
 
 export interface LineagePort {
   doc(): CibDoc;
@@ -24,8 +26,10 @@ export class Lineage {
   identity: Identity;
   /** While no member has a usable configuration: why not. */
   problem: string | undefined;
-  /** The number of this round, if it has quorum by the vote of a device. */
-  private deviceRound = 0;
+  /** The number of this round, if it has quorum. */
+  private editRound = 0;
+  /** How many steps of the trail are from before this membership. */
+  private earlierSteps = 0;
   private startedAt: Millis = 0;
   private readonly context: Context;
   private readonly membership: Membership;
@@ -39,7 +43,8 @@ export class Lineage {
     const found = identity ?? identityFor(port.doc(), this.newId);
     const isStillOut = found.excludedFrom === this.ringName && standing === undefined;
     const excludedFrom = isStillOut ? found.excludedFrom : undefined;
-    this.identity = { ...found, standing: standing ?? found.standing, excludedFrom };
+    const trail = found.trail.length > 0 ? found.trail : [markOf(port.doc())];
+    this.identity = { ...found, standing: standing ?? found.standing, excludedFrom, trail };
     this.problem = problem;
   }
 
@@ -82,23 +87,52 @@ export class Lineage {
     };
   }
 
-  /** A round ends with this CIB; ours is still the one from before. */
-  adopts(doc: CibDoc): void {
-    const { statements, verdict, members } = this.membership;
-    const donor = verdict!.donor;
-    // All members derive the same id, if they have to.
-    const [known] = members.flatMap((id) => readIdentity(statements.get(id)!.identity) ?? []);
-    const next = adoptedIdentity(statements, donor) ?? identityFor(doc, known!.id);
-    this.deviceRound = 0;
+  /**
+   * A round ends with this CIB; ours is still the one from before. Returns whether it is known to
+   * have all our edits.
+   */
+  adopts(doc: CibDoc): boolean {
+    const { statements, verdict } = this.membership;
+    const isSame = configurationFingerprint(this.port.doc()) === configurationFingerprint(doc);
+    const next = this.identityOf(doc, isSame);
+    this.editRound = 0;
     if (next.standing === "unusable") {
-      const { uname, problem = "" } = statements.get(donor)!;
+      const { uname, problem = "" } = statements.get(verdict!.donor)!;
       this.problem = `${uname}: ${problem}`;
-      return;
+      return isSame;
     }
-    if (this.wouldLose(doc, next))
-      this.keepOurs(`lost the merge against ${versionText(doc.version)}`);
+    const hasOurs = isSame || contains(next.trail, this.identity.trail);
+    if (!hasOurs && !this.isEmpty) this.giveWay(doc, next);
     this.problem = undefined;
     this.identity = this.context.isIsolated ? next : { ...next, excludedFrom: undefined };
+    this.earlierSteps = next.trail.length;
+    return hasOurs;
+  }
+
+  /** @param isSame the adopted configuration is equal to ours */
+  private identityOf(doc: CibDoc, isSame: boolean): Identity {
+    const { statements, verdict, members } = this.membership;
+    const stated = (id: number): Identity | undefined => readIdentity(statements.get(id)!.identity);
+    // All members derive the same id, if they have to.
+    const [known] = members.flatMap((id) => stated(id) ?? []);
+    const donors = adoptedIdentity(statements, verdict!.donor) ?? identityFor(doc, known!.id);
+    const { trail = [], editRound = 0 } = stated(verdict!.heir) ?? {};
+    return {
+      ...donors,
+      editRound: Math.max(donors.editRound, editRound),
+      trail: shortened(trail.length > 0 ? trail : withSame(isSame ? this.identity.trail : [], doc)),
+    };
+  }
+
+  /** Keeps our copy if it may have edits that the adopted one lacks. The status tells if it has. */
+  private giveWay(doc: CibDoc, next: Identity): void {
+    const hasEdits = hasOwnEdit(this.identity.trail, next.trail, doc.version.epoch);
+    if (!hasEdits && !this.wouldLose(next)) return;
+    const value = this.keepOurs(`lost the merge against ${versionText(doc.version)}`);
+    if (!hasEdits) return;
+    const node = this.context.config.nodeName;
+    const name = SET_ASIDE_ATTRIBUTE;
+    this.context.multicast({ kind: "attribute", node, name, value, pattern: false });
   }
 
   /** The other members have turned out to be the cluster of this ring, and our copy is foreign. */
@@ -106,27 +140,23 @@ export class Lineage {
     this.identity = { ...this.identity, excludedFrom: this.ringName };
   }
 
-  /** Returns whether our copy may have a change that the adopted one lacks. If it is merely older, the backups are enough. */
-  private wouldLose(doc: CibDoc, next: Identity): boolean {
-    const ours = this.port.doc();
-    if (this.isEmpty || configurationFingerprint(ours) === configurationFingerprint(doc))
-      return false;
+  /** Guesses from the versions whether our copy has a change that the adopted one lacks. */
+  private wouldLose(next: Identity): boolean {
     const { statements, verdict, self } = this.membership;
-    const [mine, theirs] = [statements.get(self.nodeId)!, statements.get(verdict!.donor)!];
+    const [mine, theirs] = [statements.get(self.nodeId)!, statements.get(verdict!.heir)!];
     const isOlder =
       next.id === this.identity.id &&
       mine.adminEpoch === theirs.adminEpoch &&
       mine.epoch < theirs.epoch;
     // Each of two nodes can have quorum alone.
-    return !isOlder || this.port.durable().hasUncounted || managerNodes(ours.root).length <= 2;
+    return (
+      !isOlder || this.port.durable().hasUncounted || managerNodes(this.port.doc().root).length <= 2
+    );
   }
 
   private keepOurs(why: string): string {
     const doc = this.port.doc();
-    const copy = keptCopy(
-      `lost-${doc.version.adminEpoch}.${doc.version.epoch}`,
-      storedVersion(doc).text,
-    );
+    const copy = lostCopy(doc);
     const path = `${this.context.config.cibFolder}/${copy.name}`;
     this.port.durable().writer.keep(copy);
     this.context.log(
@@ -138,14 +168,16 @@ export class Lineage {
 
   /** An administrator or an agent has changed the configuration. */
   edited(): void {
-    const deviceRound = Math.max(this.identity.deviceRound, this.deviceRound);
-    this.identity = { ...this.identity, standing: "edited", deviceRound };
+    const editRound = Math.max(this.identity.editRound, this.editRound);
+    const isStored = this.port.durable().wasStoredByAll;
+    const trail = withEdit(this.identity.trail, this.port.doc(), this.earlierSteps, isStored);
+    this.identity = { ...this.identity, standing: "edited", editRound, trail };
   }
 
   /** Takes the controller's quorum mark. */
-  onQuorumMark({ quorate, viaDevice }: QuorumMark): void {
+  onQuorumMark({ quorate, backed, viaDevice }: QuorumMark): void {
     const { membership, identity } = this;
-    this.deviceRound = viaDevice === true ? membership.roundSeq : 0;
+    this.editRound = quorate && (backed || viaDevice === true) ? membership.roundSeq : 0;
     if (!quorate || this.isEmpty) return;
     const { members, statements } = membership;
     // Once every node has this id, a copy with another one is foreign, however much it looks like ours.
@@ -167,7 +199,7 @@ export class Lineage {
       : this.isEmpty
         ? []
         : [this.keepOurs("was given up by an administrator")];
-    this.identity = { id: this.newId, standing: "blank", deviceRound: 0 };
+    this.identity = { id: this.newId, standing: "blank", editRound: 0, trail: [] };
     return kept;
   }
 }

@@ -15,6 +15,10 @@ export function isUnderstood(kind: Message["kind"], level: number): boolean {
 
 /** The level from which a delivered message has another effect on replicated state. */
 const ruleLevels = {
+  /** A round adopts the configuration of a descendant of the donor's copy (membership.ts). */
+  "ancestors never win": 6,
+  /** No request changes what the root element says about quorum or controller (cib/pushed.ts). */
+  "clients write no quorum": 6,
   /** `start-failure-is-fatal` has the scheduler's value, and not the first one written (cib/deliver.ts). */
   "options follow their rules": 6,
 } as const;

@@ -83,7 +83,7 @@ describe("the donor", () => {
           [3, none],
         ]),
       ),
-    ).toEqual({ donor: 2, diverged: false, identical: false });
+    ).toEqual({ donor: 2, heir: 2, diverged: false, identical: false });
   });
 
   test("equal states need no transfer, and the lowest id is the donor", () => {
@@ -95,7 +95,7 @@ describe("the donor", () => {
           [1, same],
         ]),
       ),
-    ).toEqual({ donor: 1, diverged: false, identical: true });
+    ).toEqual({ donor: 1, heir: 1, diverged: false, identical: true });
   });
 
   test("everyone chooses the same one, whatever order the statements arrive in", () => {

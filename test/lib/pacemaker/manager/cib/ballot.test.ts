@@ -17,7 +17,7 @@ describe("votes on disk", () => {
     three.report(1, 4);
     expect(three.has(4)).toBe(false);
     three.trouble(3, "ENOSPC");
-    expect(three.canHave(4)).toBe(true);
+    expect(three.isAwaited(4)).toBe(true);
     three.report(2, 4);
     expect(three.has(4)).toBe(true);
     expect(three.has(5)).toBe(false);
@@ -28,11 +28,12 @@ describe("votes on disk", () => {
     three.report(2, 4);
     three.trouble(2, "ENOSPC");
     three.trouble(3, "ENOSPC");
-    expect(three.canHave(4)).toBe(true);
-    expect(three.canHave(5)).toBe(false);
+    three.report(1, 5);
+    expect(three.has(4)).toBe(true);
+    expect([three.has(5), three.isAwaited(5), three.isHopeless]).toEqual([false, false, false]);
     expect(three.failedDisks((id) => `n${id}`)).toEqual({ names: "n2 and n3", reason: "ENOSPC" });
     three.report(3, 5);
-    expect(three.canHave(5)).toBe(true);
+    expect(three.has(5)).toBe(true);
   });
 
   test("a node can have several votes, or none", () => {
@@ -52,16 +53,18 @@ describe("votes on disk", () => {
     expect(weighed.has(1)).toBe(true);
   });
 
-  test("without quorum, every member must have the change, and a single failing disk is an error", () => {
+  test("without quorum, every member must have the change, and one that is late is not waited for", () => {
     const two = ballot([1, 2], { quorate: false });
     two.report(1, 1);
     expect(two.has(1)).toBe(false);
-    expect(two.canHave(1)).toBe(true);
-    two.trouble(2, "ENOSPC");
-    expect(two.canHave(1)).toBe(false);
+    expect(two.isAwaited(1)).toBe(true);
+    two.due = 1;
+    expect([two.has(1), two.isAwaited(1), two.troubled]).toEqual([false, false, [2]]);
+    two.report(2, 1);
+    expect([two.has(1), two.troubled]).toEqual([true, []]);
   });
 
-  test("a change on enough disks is never considered impossible, and later reports never take it back", () => {
+  test("later reports never take a change on enough disks back", () => {
     const event = fc.record({
       id: fc.integer({ min: 1, max: 3 }),
       upTo: fc.nat(4),
@@ -77,7 +80,6 @@ describe("votes on disk", () => {
           for (let at = 1; at <= 4; at++) {
             if (!made.has(at)) continue;
             reached = Math.max(reached, at);
-            expect(made.canHave(at)).toBe(true);
           }
           expect(reached === 0 || made.has(reached)).toBe(true);
         }

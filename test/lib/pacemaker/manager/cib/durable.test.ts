@@ -188,8 +188,10 @@ describe("without quorum", () => {
       }
     };
     const rank = { quorateSeq: 4, quoratePosition: 1 };
-    fromOther({ ...own, uname: "n2", ...rank, epoch: 2, digest: "another" });
-    const body = writeXml(emptyCib({ epoch: 2 }).root, { indent: false });
+    const identity = own.identity!.replace(/trail=[^&]*/, "trail=2-other");
+    fromOther({ ...own, uname: "n2", identity, ...rank, epoch: 2, digest: "another" });
+    const empty = writeXml(emptyCib({ epoch: 2 }).root, { indent: false });
+    const body = empty.replace("<nodes/>", '<nodes><node id="2" uname="n2"/></nodes>');
     const { label } = own;
     fromOther({ kind: "state", label, ...rank, joined: [], body });
     expect(lone.logs("warning").join()).toMatch(/0\.9\.0 .*changed without quorum, lost the merge/);

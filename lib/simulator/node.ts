@@ -71,6 +71,7 @@ export class SimulatedHost {
   firstMembers = 0;
   private wire: RingWire | undefined;
   private nextClient = 1;
+  private handover: string | undefined;
   private managerPid = 0;
   private now: Millis = 0;
   private out: NodeEffect[] = [];
@@ -95,7 +96,7 @@ export class SimulatedHost {
 
   /** Starts the second process; corosync must be running. */
   startManager(now: Millis, config: PacemakerdConfig, epochMs: number): readonly NodeEffect[] {
-    this.manager = this.installed(config);
+    this.manager = this.installed({ ...config, handover: this.handover });
     this.managerPid = config.processId;
     this.wire = new RingWire(this.nextClient, config.processId, config.ringTimers, {
       toManager: (event) => this.fromRing(event),
@@ -249,6 +250,7 @@ export class SimulatedHost {
         this.out.push(effect);
         break;
       case "exit":
+        if (process === "pacemakerd") this.handover = undefined;
         this.exited(process, effect.code);
     }
   }
@@ -325,6 +327,9 @@ export class SimulatedHost {
           client: effect.client,
           message: effect.message,
         });
+        break;
+      case "handover":
+        this.handover = effect.text;
         break;
       case "drop-client":
       case "flow-control":

@@ -2,11 +2,12 @@
  * Records which agents are changing a resource, so that the next manager can end them if this one dies (ARCHITECTURE.md "Safety
  * rules" 9). The records are in /run, as nothing that they describe survives a reboot.
  */
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { makeFolder } from "../../runtime/disk.ts";
 import { startTimeOf } from "../../runtime/resource-processes.ts";
 
 const FOLDER = "/run/quorate-agents";
+const HANDOVER = "handover";
 /** These leave a resource as it is. */
 const HARMLESS: ReadonlySet<string> = new Set(["monitor", "status", "meta-data", "notify"]);
 
@@ -44,6 +45,27 @@ export class AgentRecords {
       this.recorded.add(resource);
     }
     return interrupted;
+  }
+
+  /** Returns the note that a manager has left when it died (lib/pacemaker/manager/handover.ts). */
+  handover(): string | undefined {
+    const path = `${this.folder}/${HANDOVER}`;
+    return existsSync(path) ? readFileSync(path, "utf8") : undefined;
+  }
+
+  /** Replaces that note, or removes it. */
+  handOver(text: string | undefined): void {
+    const path = `${this.folder}/${HANDOVER}`;
+    if (text !== undefined) {
+      try {
+        writeFileSync(`${path}.new`, text);
+        renameSync(`${path}.new`, path);
+        return;
+      } catch (error) {
+        this.warn(`Could not record the attributes of this node: ${String(error)}`);
+      }
+    }
+    rmSync(path, { force: true });
   }
 
   began(resource: string, action: string, pid: number): void {

@@ -147,6 +147,7 @@ class Manager {
   private readonly watchdog: MachineWatchdog;
   private readonly core: Pacemakerd;
   private readonly disk: ManagerDisk;
+  private readonly records: AgentRecords;
   private readonly history: HistoryFiles;
   private readonly inputs = new InputKeeper(INPUT_FOLDER);
   private readonly server: IpcServer;
@@ -179,8 +180,15 @@ class Manager {
     this.watchdog = new MachineWatchdog(env, log);
     const records = new AgentRecords(warn);
     const config = configOf(options, loaded, directory, this.watchdog);
+    this.records = records;
     const { hasPredecessor } = records;
-    this.core = new Pacemakerd({ ...config, hasPredecessor, interrupted: records.endLeftovers() });
+    const handover = records.handover();
+    this.core = new Pacemakerd({
+      ...config,
+      hasPredecessor,
+      handover,
+      interrupted: records.endLeftovers(),
+    });
     const owner = ownerOf(accounts);
     this.disk = new ManagerDisk({ owner, post });
     this.history = new HistoryFiles({ folder: HISTORY_FOLDER, owner, warn });
@@ -247,6 +255,7 @@ class Manager {
       "remote-close": (effect) => remotes.close(effect),
       alert: (effect) => this.alert(effect),
       "shutdown-waits": ({ reason }) => ring.showShutdownReason(reason),
+      handover: ({ text }) => this.records.handOver(text),
       "ring-access": ({ isOpen }) => ring.setAccess(isOpen),
       compute: (effect) => scheduler.run(effect),
       "feed-watchdog": ({ until }) => watchdog.feed(until),
@@ -288,6 +297,7 @@ class Manager {
       await this.ring.answer();
       this.options.onReady();
       const code = await host.done;
+      if (code !== EXIT_SOFTWARE) this.records.handOver(undefined);
       await this.ring.flush();
       return code;
     } finally {

@@ -304,6 +304,12 @@ export interface RingAccessEffect {
   readonly isOpen: boolean;
 }
 
+/** Keep this text for the next manager on this host, unless this one ends with an `exit` effect. */
+export interface HandoverEffect {
+  readonly kind: "handover";
+  readonly text: string;
+}
+
 export type PacemakerdEffect =
   | CommonEffect
   | FrontDoorEffect
@@ -320,6 +326,7 @@ export type PacemakerdEffect =
   | ReadHistoryEffect
   | KeepInputEffect
   | RingAccessEffect
+  | HandoverEffect
   | FeedWatchdogEffect
   | ReleaseWatchdogEffect
   | ReleaseSbdEffect
@@ -445,6 +452,8 @@ export interface PacemakerdConfig {
   readonly interrupted?: ReadonlyMap<string, string>;
   /** Another manager has run since the host booted, and may have left resources running. */
   readonly hasPredecessor?: boolean;
+  /** The text of its last `handover` effect, if it has died. */
+  readonly handover?: string | undefined;
   readonly ringTimers: RingTimers;
   readonly cores: number;
   /** How many operations may run here at once, whatever `node-action-limit` says. */

@@ -36,6 +36,8 @@ export class Dampening {
   >();
   private readonly timers: KeyedTimers;
   private readonly running = new Set<string>();
+  /** Rises whenever `stated` may have changed. */
+  changes = 0;
 
   constructor(context: Context, state: DampeningPort) {
     this.context = context;
@@ -78,6 +80,7 @@ export class Dampening {
     // A repeated value does not restart the timer, or a frequent monitor would postpone the write forever.
     if (value === before) return held.has(node) ? [] : [update];
     held.set(node, value);
+    this.changes++;
     this.startTimer(name);
     return [];
   }
@@ -98,6 +101,7 @@ export class Dampening {
   /** Returns the waiting values of one attribute, or of all, and forgets them. */
   release(only?: string): readonly AttributeUpdate[] {
     const updates: AttributeUpdate[] = [];
+    this.changes++;
     for (const [name, { held }] of this.attributes) {
       if (only !== undefined && only !== name) continue;
       for (const [node, value] of held) updates.push(updateOf(node, name, value));
@@ -122,6 +126,7 @@ export class Dampening {
   /** Ends a round. Timers that are running go on, so that frequent rounds put no write off. */
   adopt(statements: readonly Statement[]): void {
     this.attributes.clear();
+    this.changes++;
     for (const { dampened } of statements) {
       if (dampened === undefined) continue;
       for (const entry of tryParse(dampened, "dampened attributes")?.children ?? [])

@@ -347,6 +347,7 @@ export class Replica {
     this.meeting.consider(this.state.doc, this.quorum.current);
     if (this.meeting.isOver) this.door.cib.release();
     this.remotes.consider();
+    this.round.handover.consider();
     this.guardRing();
   }
 

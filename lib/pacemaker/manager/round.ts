@@ -9,10 +9,11 @@ import { writeXml } from "../../base/xml/write.ts";
 import { type CibDoc, cibDoc } from "../cib/document.ts";
 import type { GroupMember } from "./api.ts";
 import type { Durable, Rank } from "./cib/durable.ts";
-import { adoptedCib, adoptedPrivate, transientElement, wholeDigest } from "./cib/join.ts";
+import { adoptedCib, adoptedPrivate, wholeDigest } from "./cib/join.ts";
 import { withConfigurationOf } from "./cib/pushed.ts";
 import { shiftedTimes, withShiftedTimes } from "./cib/times.ts";
 import type { Context, Timer } from "./context.ts";
+import { Handover } from "./handover.ts";
 import type { Lineage } from "./identity/lineage.ts";
 import type { Membership } from "./membership.ts";
 import type { Joined, State, Statement } from "./messages.ts";
@@ -57,6 +58,7 @@ export class Round {
   private readonly membership: Membership;
   private readonly port: RoundPort;
   private readonly warning: Timer;
+  readonly handover: Handover;
   /** This manager has just started: it has not run anything, and does not know the status. */
   private isFirst = true;
   /** What the donor and the heir have sent in this round, by node id. */
@@ -66,6 +68,7 @@ export class Round {
     this.context = context;
     this.membership = membership;
     this.port = port;
+    this.handover = new Handover(context, membership, port.state);
     this.warning = context.timer("round", () => this.isSlow());
   }
 
@@ -89,11 +92,9 @@ export class Round {
   }
 
   private statement(): Statement {
-    const { config, clock, now, self } = this.context;
+    const { config, clock, now } = this.context;
     const { state, durable, lineage } = this.port;
     const { version } = state.doc;
-    const own = transientElement(state.doc, self);
-    const privateAttributes = transientElement(state.privateDoc, self);
     const remotes = remotesKnown(state.doc);
     return {
       kind: "statement",
@@ -121,12 +122,8 @@ export class Round {
       life: config.bootId,
       absent: this.port.absent(),
       ...this.port.guards(),
-      ...state.dampening.stated,
       ...(remotes === undefined ? {} : { remotes }),
-      ...(privateAttributes === undefined
-        ? {}
-        : { privateAttributes: writeXml(privateAttributes, { indent: false }) }),
-      body: this.isFirst || own === undefined ? "" : writeXml(own, { indent: false }),
+      ...(this.isFirst ? this.handover.inherited() : this.handover.stated()),
     };
   }
 
@@ -225,14 +222,21 @@ export class Round {
       const { fresh, body, remotes, quorateSeq } = membership.statementOf(nodeId)!;
       return { nodeId, fresh, body, remotes, quorateSeq, shift: timekeeper.shiftOf(nodeId) };
     });
-    const inputs = JSON.stringify([shift, brought, membership.ringMembers, membership.names]);
+    const { level } = this.context;
+    const inputs = JSON.stringify([
+      level,
+      shift,
+      brought,
+      membership.ringMembers,
+      membership.names,
+    ]);
     return this.context.shared.result([base, inputs], () => {
       const own = brought.map(({ nodeId, fresh, body, shift }) => {
         const parsed = body === "" ? undefined : tryParse(body, "transient attributes");
         return { nodeId, fresh, element: parsed && shiftedTimes(parsed, shift) };
       });
       const timed = withShiftedTimes(base, shift);
-      return adoptedCib(timed, membership, own, (id) => state.nameOf(id));
+      return adoptedCib(timed, membership, own, (id) => state.nameOf(id), level);
     });
   }
 }

@@ -24,6 +24,7 @@ import type { AttributeUpdate, ClearFailure, Result } from "../messages.ts";
 import { has } from "../protocol/gates.ts";
 import { optionsOf } from "../settings.ts";
 import {
+  lastingAttributes,
   type NodeName,
   nodeState,
   transientAttributes,
@@ -63,8 +64,12 @@ export function applyPublish(doc: CibDoc, node: NodeName, lrm: XmlElement): CibD
   });
 }
 
-/** Marks a node as lost. `inRing`: only its manager is gone, the node itself is still on the ring. */
-export function applyLoss(doc: CibDoc, node: NodeName, inRing: boolean): CibDoc {
+/**
+ * Marks a node as lost.
+ * @param inRing only its manager is gone, the node itself is still on the ring
+ * @param doLast its attributes wait for the next manager
+ */
+export function applyLoss(doc: CibDoc, node: NodeName, inRing: boolean, doLast = false): CibDoc {
   if (nodeState(doc, node.id) === undefined) return doc;
   return withNodeState(doc, node, (state) => {
     const marked = withAttrs(state, {
@@ -73,7 +78,10 @@ export function applyLoss(doc: CibDoc, node: NodeName, inRing: boolean): CibDoc 
       "crm-debug-origin": inRing ? "peer_update_callback" : "do_state_transition",
       ...(inRing ? {} : { join: "down" }),
     });
-    return withChild(marked, "transient_attributes", () => undefined);
+    const isAwaited = doLast && inRing && attr(state, "expected") !== "down";
+    return withChild(marked, "transient_attributes", (own) =>
+      isAwaited && own ? lastingAttributes(own) : undefined,
+    );
   });
 }
 

@@ -5,11 +5,12 @@ import { sectionOf } from "../../cib/document.ts";
 import { emptyCib } from "../../cib/empty.ts";
 import type { Membership } from "../membership.ts";
 import { tryParse } from "../parse.ts";
+import { has } from "../protocol/gates.ts";
 import { withRemotesOf } from "../remote/memory.ts";
 import { withoutLostHosts } from "../remote/state.ts";
 import { onlyLocks } from "../shutdown-locks.ts";
 import { applyLoss } from "./deliver.ts";
-import { type NodeName, nodeState, withAttrs, withNodeState } from "./status.ts";
+import { lastingAttributes, type NodeName, withAttrs, withNodeState } from "./status.ts";
 
 const digests = new WeakMap<XmlElement, string>();
 
@@ -32,6 +33,13 @@ export interface OwnAttributes {
   readonly element: XmlElement | undefined;
 }
 
+/** Returns the attributes of a node whose manager has died, and whose next one states these. */
+function inheritedAttributes(state: XmlElement, stated: XmlElement): XmlElement | undefined {
+  if (attr(state, "in_ccm") === "false" || attr(state, "expected") === "down") return undefined;
+  // The others have also seen the changes since.
+  return lastingAttributes(child(state, "transient_attributes") ?? stated);
+}
+
 /**
  * Returns the CIB after a round. Members that have just started or come from another membership are pending until they publish
  * their history. Each member's transient attributes are those of its statement. Nodes that are not present are marked as lost.
@@ -42,7 +50,9 @@ export function adoptedCib(
   membership: Membership,
   own: readonly OwnAttributes[],
   nameOf: (nodeId: number) => NodeName | undefined,
+  level: number,
 ): CibDoc {
+  const doLast = has("attributes outlast a manager", level);
   let result = doc;
   const present = new Set<string>();
   for (const { nodeId, fresh, element } of own) {
@@ -63,7 +73,10 @@ export function adoptedCib(
       // left resources running.
       const isAnew = fresh && attr(state, "in_ccm") !== "true";
       const bare = isAnew ? withChild(marked, "lrm", onlyLocks) : marked;
-      return withChild(bare, "transient_attributes", () => element);
+      const isSuccessor = doLast && fresh && element !== undefined;
+      return withChild(bare, "transient_attributes", () =>
+        isSuccessor ? inheritedAttributes(state, element) : element,
+      );
     });
   }
   const ring = new Set(
@@ -74,7 +87,7 @@ export function adoptedCib(
     if (state.name !== "node_state" || present.has(id) || attr(state, "remote_node") === "true") {
       continue;
     }
-    result = applyLoss(result, { id, uname: attr(state, "uname") ?? id }, ring.has(id));
+    result = applyLoss(result, { id, uname: attr(state, "uname") ?? id }, ring.has(id), doLast);
   }
   result = withRemotesOf(
     result,
@@ -102,10 +115,4 @@ export function adoptedPrivate(
     );
   }
   return result;
-}
-
-/** Returns the `transient_attributes` element of a node. */
-export function transientElement(doc: CibDoc, node: NodeName): XmlElement | undefined {
-  const state = nodeState(doc, node.id);
-  return state === undefined ? undefined : child(state, "transient_attributes");
 }

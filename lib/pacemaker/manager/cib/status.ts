@@ -10,12 +10,15 @@ import {
   childrenOf,
   element,
   idOf,
+  mapElements,
   withChild,
   withChildren,
   type XmlElement,
 } from "../../../base/xml/node.ts";
 import { type CibDoc, cibDoc, raiseVersion, sectionOf, withSection } from "../../cib/document.ts";
 import { withNvpair } from "../../cib/properties.ts";
+import { HOLDS_ATTRIBUTE } from "../../status/holds.ts";
+import { REPORT_ATTRIBUTE } from "../../status/programs.ts";
 import { historiesOf } from "../../status/unreached.ts";
 
 /** How the CIB identifies a node. With the plugin stack, the id is the uname. */
@@ -92,6 +95,20 @@ export function transientAttributes(doc: CibDoc, id: string): ReadonlyMap<string
     }
   }
   return found;
+}
+
+/** Returns the `transient_attributes` element of a node. */
+export function transientElement(doc: CibDoc, node: NodeName): XmlElement | undefined {
+  const state = nodeState(doc, node.id);
+  return state === undefined ? undefined : child(state, "transient_attributes");
+}
+
+/** These are about one manager, or meant for it; they must not hit the next one. */
+const OF_ONE_MANAGER = ["shutdown", "terminate", REPORT_ATTRIBUTE, HOLDS_ATTRIBUTE];
+
+/** Returns a `transient_attributes` element with what stays true when its manager dies. */
+export function lastingAttributes(own: XmlElement): XmlElement {
+  return mapElements(own, (one) => (OF_ONE_MANAGER.includes(attr(one, "name") ?? "") ? [] : one));
 }
 
 /** Returns whether a node has asked to shut down. */

@@ -5,8 +5,7 @@ import type { XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { hasFenceDevice } from "../../status/fencing-setup.ts";
 import { HOLDS_ATTRIBUTE, type Hold, type HoldReason } from "../../status/holds.ts";
-import { transientElement } from "../cib/join.ts";
-import { transientAttributes } from "../cib/status.ts";
+import { transientAttributes, transientElement } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
 
 /** Pacemaker's messages; users search for them. */

@@ -19,6 +19,8 @@ const ruleLevels = {
   "ancestors never win": 6,
   /** No request changes what the root element says about quorum or controller (cib/pushed.ts). */
   "clients write no quorum": 6,
+  /** The attributes of a node on the ring stay when its manager dies (handover.ts). */
+  "attributes outlast a manager": 6,
   /** `start-failure-is-fatal` has the scheduler's value, and not the first one written (cib/deliver.ts). */
   "options follow their rules": 6,
 } as const;

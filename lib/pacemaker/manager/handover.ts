@@ -1,0 +1,85 @@
+/**
+ * A node's attributes outlast a manager that dies (BEHAVIOUR.md "Transient attributes"). Agents set
+ * them only now and then, and a plan would take one that is not known yet for one that is not set.
+ * So each manager leaves a note for the next, which the runtime removes at an orderly exit.
+ */
+import * as v from "valibot";
+import { parseJson } from "../../base/json.ts";
+import { element, type XmlElement } from "../../base/xml/node.ts";
+import { writeXml } from "../../base/xml/write.ts";
+import { lastingAttributes, transientElement } from "./cib/status.ts";
+import type { Context } from "./context.ts";
+import type { Membership } from "./membership.ts";
+import type { Statement } from "./messages.ts";
+import { has } from "./protocol/gates.ts";
+import type { ReplicatedState } from "./replicated-state.ts";
+
+type StatedAttributes = Pick<Statement, "body" | "privateAttributes" | "dampened">;
+
+const note = v.object({
+  bootId: v.string(),
+  ringSeq: v.number(),
+  attributes: v.object({
+    body: v.string(),
+    privateAttributes: v.exactOptional(v.string()),
+    dampened: v.exactOptional(v.string()),
+  }),
+});
+
+const textOf = (own: XmlElement): string => writeXml(own, { indent: false });
+
+export class Handover {
+  private readonly context: Context;
+  private readonly membership: Membership;
+  private readonly state: ReplicatedState;
+  /** What the last note was made of. */
+  private noted: readonly unknown[] = [];
+
+  constructor(context: Context, membership: Membership, state: ReplicatedState) {
+    this.context = context;
+    this.membership = membership;
+    this.state = state;
+  }
+
+  private get own(): XmlElement | undefined {
+    return transientElement(this.state.doc, this.context.self);
+  }
+
+  private get hidden(): XmlElement | undefined {
+    return transientElement(this.state.privateDoc, this.context.self);
+  }
+
+  /** Returns this node's attributes for its statement. */
+  stated(own = this.own): StatedAttributes {
+    const { hidden } = this;
+    return {
+      ...this.state.dampening.stated,
+      ...(hidden && { privateAttributes: textOf(hidden) }),
+      body: own === undefined ? "" : textOf(own),
+    };
+  }
+
+  /** Returns them for a manager's first statement. Any body says that its predecessor has died. */
+  inherited(): StatedAttributes {
+    const { config, level, self } = this.context;
+    const found = parseJson(config.handover ?? "");
+    const isOurs = v.is(note, found) && found.bootId === config.bootId;
+    if (!isOurs || !has("attributes outlast a manager", level)) return { body: "" };
+    if (found.ringSeq === this.membership.ringSeq) return found.attributes;
+    // The node may have left the ring meanwhile. If not, the other members still have them.
+    return { body: textOf(element("transient_attributes", { id: self.id })) };
+  }
+
+  /** Called at the end of every step. */
+  consider(): void {
+    const { isSynchronised, ringSeq } = this.membership;
+    if (!isSynchronised) return;
+    const { own, hidden } = this;
+    const parts = [ringSeq, own, hidden, this.state.dampening.changes];
+    if (parts.every((part, at) => part === this.noted[at])) return;
+    this.noted = parts;
+    const attributes = this.stated(own && lastingAttributes(own));
+    const text = JSON.stringify({ bootId: this.context.config.bootId, ringSeq, attributes });
+    this.context.effect({ kind: "handover", text });
+  }
+}

@@ -53,8 +53,13 @@ export interface AgentWatch {
   ): void;
 }
 
+/** A command that an agent runs at the end of an action. The action fails with it. */
+export type AgentTool = (then: (isOk: boolean) => void) => void;
+
 export interface PendingAction {
   readonly delayMs: number;
+  /** When the agent calls its tool, whose answer ends the action before its timeout. */
+  readonly tool?: { readonly delayMs: Millis; run(then: (rest: PendingAction) => void): void };
   readonly done: (
     now: Millis,
   ) => { readonly nodeId: number; readonly life: number; readonly event: JobDoneEvent } | undefined;
@@ -84,6 +89,7 @@ export class Agents {
   failedStartsRun = false;
   /** How long an action takes, if that is known. */
   durationOf: ((effect: RunEffect, nodeId: number) => Millis | undefined) | undefined;
+  toolOf: ((effect: RunEffect, nodeId: number) => AgentTool | undefined) | undefined;
   /** Services run only from the end of their start on, so that a probe before that finds nothing. */
   startsLate = false;
   /** Actions that always fail, as `NODE-ID RESOURCE ACTION`. */
@@ -156,7 +162,22 @@ export class Agents {
     if (isUp) this.set(nodeId, effect.resource, true);
     if (effect.action === "promote" && !fails) this.setPromoted(nodeId, effect.resource, true);
     const usualMs = 5 + this.prng.fraction() * (effect.action === "monitor" ? 20 : 200);
-    return { delayMs: execMs ?? usualMs, done: (now) => this.finish(now, key, fails || isLate) };
+    const delayMs = execMs ?? usualMs;
+    const tool = fails || isLate ? undefined : this.toolOf?.(effect, nodeId);
+    if (tool !== undefined) return this.withTool(key, job, tool, delayMs);
+    return { delayMs, done: (now) => this.finish(now, key, fails || isLate) };
+  }
+
+  private withTool(key: string, job: Job, tool: AgentTool, delayMs: Millis): PendingAction {
+    const { timeoutMs } = job.effect;
+    const run = (then: (rest: PendingAction) => void): void =>
+      tool((isOk) => then({ delayMs: 0, done: (now) => this.finish(now, key, !isOk) }));
+    const done: PendingAction["done"] = (now) => {
+      job.killed = true;
+      job.execMs = timeoutMs;
+      return this.finish(now, key, true);
+    };
+    return { delayMs: timeoutMs, done, tool: { delayMs, run } };
   }
 
   /** The actions that have begun and not ended, the oldest first. */
@@ -239,22 +260,6 @@ export class Agents {
     const found = this.jobs.get(key);
     if (found !== undefined) found.killed = true;
     return { delayMs: 1, done: (now) => this.finish(now, key, true) };
-  }
-
-  /** Ends an agent whose tool has failed, or has not returned within the timeout. */
-  giveUp(
-    nodeId: number,
-    life: number,
-    { job, timeoutMs }: RunEffect,
-    isLate: boolean,
-  ): PendingAction {
-    const key = `${nodeId}/${life}/${job}`;
-    const done = (now: Millis): ReturnType<PendingAction["done"]> => {
-      const found = this.jobs.get(key);
-      if (found !== undefined && isLate) Object.assign(found, { killed: true, execMs: timeoutMs });
-      return this.finish(now, key, true);
-    };
-    return { delayMs: isLate ? timeoutMs : 0, done };
   }
 
   /** Starts a resource without the cluster, as an administrator could. */

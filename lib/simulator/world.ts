@@ -9,13 +9,11 @@ import { isInternalErrorText } from "../base/internal-error.ts";
 import { Prng } from "../base/prng.ts";
 import type { CorosyncEvent } from "../corosync/api.ts";
 import type { TotemTimers } from "../corosync/totem/api.ts";
-import type { HistoryEntry } from "../pacemaker/history/record.ts";
 import type { ComputeEffect, PacemakerdEvent, RunEffect } from "../pacemaker/manager/api.ts";
 import type { RemoteEffect, RemoteEvent } from "../pacemaker/manager/remote/api.ts";
 import type { Replica } from "../pacemaker/manager/replica.ts";
-import type { WatchEffect } from "../pacemaker/manager/watching/api.ts";
 import type { ScheduleResult } from "../pacemaker/scheduler/api.ts";
-import { Agents, type AgentWatch, type PendingAction } from "./agents.ts";
+import { Agents, type PendingAction } from "./agents.ts";
 import { nodesOf, type WorldOptions } from "./configuration.ts";
 import { CIB_FOLDER } from "./disk.ts";
 import { carryOutAtOnce, type InstantNode } from "./first-plan.ts";
@@ -29,28 +27,11 @@ import { outcomeOf } from "./scheduling.ts";
 import { CLOCKS_MS, EPOCH_MS, SimNode } from "./sim-node.ts";
 import { StartOptions } from "./start-options.ts";
 import { ProcessTimers } from "./timers.ts";
+import type { Watch } from "./watch.ts";
 import { HardwareWatchdog } from "./watchdog.ts";
 
 /** Interval at which a manager reads its machine's clock. */
 const CLOCK_READ_MS = 10_000;
-
-/** Observes the world, for audits and the workload. */
-export interface Watch extends AgentWatch {
-  clientMessage(node: SimNode, client: number, message: Uint8Array): void;
-  /** Called when a controller calculates a schedule. */
-  scheduled(node: SimNode, effect: ComputeEffect): void;
-  /** Called with the schedule, before the controller receives it. */
-  planned?(node: SimNode, result: ScheduleResult): void;
-  /** Called when a manager records something in its history. */
-  recorded?(node: SimNode, entry: HistoryEntry): void;
-  /** Called when a manager wants to hear of changes between two monitors. */
-  watching?(node: SimNode, effect: WatchEffect): void;
-  /** Called after every step of a node. */
-  stepped(node: SimNode): void;
-}
-
-/** A command that an agent runs at the end of an action. The action fails with it. */
-export type AgentTool = (then: (isOk: boolean) => void) => void;
 
 const encoder = new TextEncoder();
 
@@ -66,7 +47,6 @@ export class World {
   now: Millis = 0;
   hash = 0x811c9dc5;
   steps = 0;
-  toolOf: ((sim: SimNode, effect: RunEffect) => AgentTool | undefined) | undefined;
   private readonly heap = new Heap<() => void>();
   readonly startOptions: StartOptions;
   private readonly watch: Watch;
@@ -444,22 +424,14 @@ export class World {
       );
       return;
     }
-    const { id, managerLife } = sim;
-    const pending = this.agents.run(id, managerLife, effect);
-    const tool = pending.delayMs < effect.timeoutMs ? this.toolOf?.(sim, effect) : undefined;
-    if (tool === undefined) {
-      this.awaitAgent(sim, pending);
-      return;
-    }
-    const failed = (isLate: boolean): PendingAction =>
-      this.agents.giveUp(id, managerLife, effect, isLate);
-    this.awaitAgent(sim, failed(true));
-    this.afterInManager(sim, pending.delayMs, () =>
-      tool((isOk) => this.awaitAgent(sim, isOk ? { ...pending, delayMs: 0 } : failed(false))),
-    );
+    this.awaitAgent(sim, this.agents.run(sim.id, sim.managerLife, effect));
   }
 
   private awaitAgent(sim: SimNode, pending: PendingAction): void {
+    const { tool } = pending;
+    if (tool !== undefined) {
+      this.afterInManager(sim, tool.delayMs, () => tool.run((rest) => this.awaitAgent(sim, rest)));
+    }
     this.after(pending.delayMs, () => {
       const done = pending.done(this.now);
       if (done === undefined || done.life !== sim.managerLife) return;

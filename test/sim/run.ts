@@ -4,7 +4,8 @@
  */
 
 import { findById } from "../../lib/base/xml/index.ts";
-import { type Watch, World } from "../../lib/simulator/world.ts";
+import type { Watch } from "../../lib/simulator/watch.ts";
+import { World } from "../../lib/simulator/world.ts";
 import { CommonHistory } from "./audits/common-history.ts";
 import { auditAction } from "./audits/copies.ts";
 import { Durability } from "./audits/durability.ts";

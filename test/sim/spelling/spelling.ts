@@ -38,6 +38,9 @@ function descendants(node: XmlElement): readonly XmlElement[] {
   return [node, ...node.children.flatMap(descendants)];
 }
 
+const hasGuest = (node: XmlElement) =>
+  descendants(node).some((one) => attr(one, "name") === "remote-node");
+
 /** Returns the tree with each of these elements replaced by any number of others. */
 function replaced(
   node: XmlElement,
@@ -164,6 +167,8 @@ export class Spelling {
     const changes = new Map<XmlElement, readonly XmlElement[]>();
     for (const primitive of descendants(resources)) {
       if (primitive.name !== "primitive" || attr(primitive, "type") === undefined) continue;
+      // Pacemaker finds remote and guest nodes before it follows templates and references.
+      if (attr(primitive, "type") === "remote" || hasGuest(primitive)) continue;
       const id = idOf(primitive);
       const inherits = this.uses("templates", id);
       if (!inherits && !this.uses("references", id)) continue;
@@ -215,11 +220,10 @@ function primitivesOf(configuration: XmlElement): readonly XmlElement[] {
 
 /** Moves defaults to each primitive. Not with a guest, whose connection has nowhere to put them. */
 function lowered(configuration: XmlElement): XmlElement {
-  const hasGuest = descendants(configuration).some((one) => attr(one, "name") === "remote-node");
   const pairs = descendants(child(configuration, "rsc_defaults")!).filter((one) =>
     INHERITED.includes(attr(one, "name") ?? ""),
   );
-  if (hasGuest || pairs.length === 0) return configuration;
+  if (hasGuest(configuration) || pairs.length === 0) return configuration;
   const values = Object.fromEntries(pairs.map((one) => [attr(one, "name"), attr(one, "value")]));
   const changes = new Map<XmlElement, readonly XmlElement[]>(pairs.map((one) => [one, []]));
   for (const primitive of primitivesOf(configuration)) {

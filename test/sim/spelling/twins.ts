@@ -42,6 +42,8 @@ function essenceOf(effect: PacemakerdEffect): readonly string[] {
     case "cancel-timer":
       return [];
     case "set-timer":
+      // With a date rule, the fence devices are read again every minute.
+      if (effect.name === "fence-devices") return [];
       return effect.delayMs > NEVER_MS ? [] : [`timer ${effect.name} in ${effect.delayMs} ms`];
     case "run": {
       const { action, resource, timeoutMs, environment, input = "", isUnmanaged } = effect;

@@ -2,8 +2,9 @@
 import { attr, element } from "../../../lib/base/xml/node.ts";
 import type { RunEffect } from "../../../lib/pacemaker/manager/api.ts";
 import { transientAttributes } from "../../../lib/pacemaker/manager/cib/status.ts";
+import type { AgentTool } from "../../../lib/simulator/agents.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
-import type { AgentTool, World } from "../../../lib/simulator/world.ts";
+import type { World } from "../../../lib/simulator/world.ts";
 import { isProbing } from "../audits/interference.ts";
 import type { Workload } from "../workload.ts";
 import { GATEWAY, PINGER } from "./features.ts";
@@ -16,12 +17,13 @@ export class AgentTools {
     private readonly world: World,
     private readonly workload: Workload,
   ) {
-    world.toolOf = (sim, effect) => this.toolOf(sim, effect);
+    world.agents.toolOf = (effect, nodeId) => this.toolOf(effect, nodeId);
   }
 
-  private toolOf(sim: SimNode, effect: RunEffect): AgentTool | undefined {
+  private toolOf(effect: RunEffect, nodeId: number): AgentTool | undefined {
     const { resource, action } = effect;
-    if (action !== "monitor" || isProbing(effect)) return undefined;
+    const sim = this.world.nodes.find(({ id }) => id === nodeId);
+    if (sim === undefined || action !== "monitor" || isProbing(effect)) return undefined;
     if (resource === PINGER) return (then) => then(this.measure(sim));
     const writes = this.writers.has(sim) && /^[rp]\d$/.test(resource);
     return writes ? (then) => this.store(sim, resource, then) : undefined;

@@ -1,0 +1,22 @@
+/** What a world tells those who observe it. */
+import type { HistoryEntry } from "../pacemaker/history/record.ts";
+import type { ComputeEffect } from "../pacemaker/manager/api.ts";
+import type { WatchEffect } from "../pacemaker/manager/watching/api.ts";
+import type { ScheduleResult } from "../pacemaker/scheduler/api.ts";
+import type { AgentWatch } from "./agents.ts";
+import type { SimNode } from "./sim-node.ts";
+
+/** Observes the world, for audits and the workload. */
+export interface Watch extends AgentWatch {
+  clientMessage(node: SimNode, client: number, message: Uint8Array): void;
+  /** Called when a controller calculates a schedule. */
+  scheduled(node: SimNode, effect: ComputeEffect): void;
+  /** Called with the schedule, before the controller receives it. */
+  planned?(node: SimNode, result: ScheduleResult): void;
+  /** Called when a manager records something in its history. */
+  recorded?(node: SimNode, entry: HistoryEntry): void;
+  /** Called when a manager wants to hear of changes between two monitors. */
+  watching?(node: SimNode, effect: WatchEffect): void;
+  /** Called after every step of a node. */
+  stepped(node: SimNode): void;
+}

@@ -25,14 +25,11 @@ export interface ClusterParts {
   readonly timekeeper: Timekeeper;
 }
 
-/** @param remote the remote node that its results belong to; missing = this node */
-export function executorPort(parts: ClusterParts, remote?: string): ExecutorPort {
-  const { context, timekeeper } = parts;
-  const { settings } = context;
-  const node = remote ?? context.config.nodeName;
-  const owner = remote === undefined ? {} : { node: remote };
+function settingsPort(
+  settings: Context["settings"],
+  node: string,
+): Pick<ExecutorPort, "isUnmanaged" | "isDisabled" | "movesAfterFailures" | "marked"> {
   return {
-    isLocal: remote === undefined,
     isUnmanaged: (resource) => settings.isUnmanaged(resource, node),
     isDisabled: (resource) => {
       const primitive = settings.primitive(resource);
@@ -42,17 +39,29 @@ export function executorPort(parts: ClusterParts, remote?: string): ExecutorPort
       const threshold = settings.primitive(resource)?.migrationThreshold ?? 0;
       return threshold > 0 && threshold < INFINITY;
     },
-    effect: (effect) => context.effect(effect),
-    timers: (kind, expired) => context.timers(kind, expired),
-    log: (level, text) => context.log(level, text),
-    newJob: () => context.newJob(),
-    run: (effect) => context.effect(effect),
     marked: (operation) => {
       const { standard, resource, attributes } = operation;
       const isUnit = operation.operation === "monitor" && ["systemd", "service"].includes(standard);
       if (!isUnit || !settings.isUnmanaged(resource, node)) return operation;
       return { ...operation, attributes: new Map([...attributes, [IS_MANAGED, "false"]]) };
     },
+  };
+}
+
+/** @param remote the remote node that its results belong to; missing = this node */
+export function executorPort(parts: ClusterParts, remote?: string): ExecutorPort {
+  const { context, timekeeper } = parts;
+  const { settings } = context;
+  const node = remote ?? context.config.nodeName;
+  const owner = remote === undefined ? {} : { node: remote };
+  return {
+    isLocal: remote === undefined,
+    ...settingsPort(settings, node),
+    effect: (effect) => context.effect(effect),
+    timers: (kind, expired) => context.timers(kind, expired),
+    log: (level, text) => context.log(level, text),
+    newJob: () => context.newJob(),
+    run: (effect) => context.effect(effect),
     connect: (operation, timeoutMs, then) => parts.remotes.connect(operation, timeoutMs, then),
     monitorDevice: (operation, timeoutMs, then) =>
       parts.fencer.monitor(deviceOfOperation(operation), timeoutMs, then),

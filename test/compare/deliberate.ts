@@ -113,6 +113,10 @@ const fencing: readonly Deliberate[] = [
     why: "Services stay down until it succeeds.",
   },
   {
+    what: "With `no-quorum-policy=suicide`, the services of a remote node are stopped before the members fence themselves. It is fenced only if that fails or takes too long; Pacemaker 2 always fences it.",
+    why: "It may have no fence device, or be of use to the side with quorum.",
+  },
+  {
     what: "If all levels of a topology fail, the cluster still waits for the watchdog of a node that has said that it is guarded. The `pcmk_host_list` of a `fence_watchdog` device excludes nodes from that.",
     why: "The node resets itself either way.",
   },

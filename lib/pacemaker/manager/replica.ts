@@ -204,7 +204,7 @@ export class Replica {
       onTrouble: (resource, reason) => this.executor.onTrouble(resource, reason, failureKey()),
       markFailed: (resource, reason) => this.executor.markFailed(resource, reason, failureKey()),
       forget: (resource) => this.messageHandler.instructions.forget(resource, ""),
-      needsProof: (node) => this.fencer.deaths.isReported(node),
+      fencer: this.fencer,
       isActive: (resource) => mayRun(this.executor.lrm, resource),
       hasQuorum: () => this.quorum.current?.quorate !== false,
       mustStop: () => this.controller.mustStop,

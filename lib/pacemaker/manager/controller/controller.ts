@@ -272,7 +272,8 @@ export class Controller {
       controllerId: context.self.id,
       members: this.port.members(),
       quorate: this.quorate === true,
-      mayFenceItself: this.hadQuorum && !this.fencing.hasSurvivor,
+      mayFenceItself:
+        this.hadQuorum && !this.quorate && this.fencing.mayFenceItself(this.port.doc()),
       mayTakeOver: mayTakeOver && !this.mustSpareOthers,
       abandoned,
       spared: this.waits.absent.spare(this.port.doc(), this.port.votes()),

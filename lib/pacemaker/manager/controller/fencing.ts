@@ -5,6 +5,8 @@
 import type { Millis } from "../../../base/core.ts";
 import { limits } from "../../../base/limits.ts";
 import { intervalText, parseIntervalMs } from "../../../base/time/interval.ts";
+import { idOf } from "../../../base/xml/node.ts";
+import type { CibDoc } from "../../cib/document.ts";
 import type { GraphAction, TransitionGraph } from "../../scheduler/graph/model.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { Hold } from "../../status/holds.ts";
@@ -14,6 +16,7 @@ import { shortened } from "../executor/environment.ts";
 import type { Fencer } from "../fencer/fencer.ts";
 import { type FencingOperation, OperationState } from "../fencer/operations.ts";
 import type { Membership } from "../membership.ts";
+import { isBusyRemote, remoteStates } from "../remote/state.ts";
 
 const TIMEOUT_MS = 60_000;
 /** After `fencing-max-attempts`, there is a pause before each further one, which doubles up to a maximum. */
@@ -139,11 +142,17 @@ export class Fencing {
     }
   }
 
-  /** Fencing a member of this partition has failed. */
-  get hasSurvivor(): boolean {
-    return this.membership.members.some(
-      (id) => this.failuresOf(this.membership.uname(id) ?? "") > 0,
-    );
+  /**
+   * Returns whether members without quorum fence themselves now. Otherwise they stop resources: if
+   * that fencing has failed, and until their remote nodes are idle or fenced (remote/remotes.ts).
+   */
+  mayFenceItself(doc: CibDoc): boolean {
+    const { context, membership, fencer } = this;
+    const isAwaited = (name: string): boolean =>
+      fencer.operations.underWay(name) !== undefined ||
+      (isBusyRemote(doc, name) && !context.settings.isInMaintenance(name));
+    const hasSurvivor = membership.members.some((id) => this.failuresOf(membership.nameOf(id)) > 0);
+    return !hasSurvivor && !remoteStates(doc).map(idOf).some(isAwaited);
   }
 
   private failuresOf(target: string): number {

@@ -6,6 +6,7 @@
 import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
 import { commandText, dangers } from "../../../base/suggested-command.ts";
+import { parseIntervalMs } from "../../../base/time/interval.ts";
 import { idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { writeXml } from "../../../base/xml/write.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
@@ -18,12 +19,13 @@ import type { AgentOperation } from "../controller/history.ts";
 import { Executor } from "../executor/executor.ts";
 import { STOPPING_OPERATIONS } from "../executor/overtaking.ts";
 import type { ExecutorPort } from "../executor/port.ts";
+import type { Fencer } from "../fencer/fencer.ts";
 import type { RemoteLeases } from "../fencer/remote-leases.ts";
 import type { Membership } from "../membership.ts";
 import { addressOf } from "./address.ts";
 import type { RemoteEvent } from "./api.ts";
 import { Connection, type ConnectionPort } from "./connection.ts";
-import { hostOf, remoteStates } from "./state.ts";
+import { hostOf, isBusyRemote, remoteStates } from "./state.ts";
 import { RemoteStore } from "./store.ts";
 
 /** How much longer than its timeout an operation may take until its result is here. */
@@ -38,6 +40,7 @@ const HANDOVER_MS = 5000;
 
 export interface RemotesPort {
   readonly leases: RemoteLeases;
+  readonly fencer: Pick<Fencer, "ask" | "deaths">;
   doc(): CibDoc;
   /** Returns the port of an executor whose results belong to this remote node. */
   executorPort(node: string): ExecutorPort;
@@ -45,8 +48,6 @@ export interface RemotesPort {
   onTrouble(resource: string, reason: string): void;
   /** Deletes the history of a connection on this node, as if it had never been opened here. */
   forget(resource: string): void;
-  /** A fence device has reported this node as off, but that is not proven yet. */
-  needsProof(node: string): boolean;
   /** Records that a resource on this node has failed. */
   markFailed(resource: string, reason: string): void;
   /** Returns whether a resource is running on this node, or may be. */
@@ -73,6 +74,8 @@ interface Remote {
   readonly calls: Map<number, AgentOperation>;
   /** Without quorum, the host is asked for signs of life all the time. */
   sign: "not wanted" | "awaited" | "received";
+  /** This member will fence itself, and the host's time for stopping its resources is running. */
+  isGivenTime: boolean;
 }
 
 function ended(job: number, result: AgentResult, execMs: Millis): JobDoneEvent {
@@ -135,6 +138,7 @@ export class Remotes {
       watchdogTimeout: undefined,
       calls: new Map(),
       sign: "not wanted",
+      isGivenTime: false,
     };
     this.all.set(name, made);
     return made;
@@ -300,7 +304,7 @@ export class Remotes {
       // We cannot kill anything on that host, but the resources that this one depends on must still stop.
       const what = `Could not ${operation} ${resource} on ${remote.name}`;
       this.context.log("error", `${what}: it may STILL BE RUNNING there`);
-      this.giveUp(remote);
+      this.fenceAndGiveUp(remote);
     } else remote.executor?.jobDone(this.context.now, ended(call, result, execMs));
   }
 
@@ -401,6 +405,7 @@ export class Remotes {
       if (this.isCutOff) this.watch(remote);
       if (remote.connection.state !== "open") continue;
       this.tellWatchdog(remote);
+      this.limitStops(remote);
       if (isChanged && remote.isLeaving) this.releaseInMaintenance(remote);
     }
   }
@@ -466,6 +471,42 @@ export class Remotes {
     deadline.set("", Math.max(SIGN_PAUSE_MS, this.context.ringTimers.tokenMs / 2));
   }
 
+  /** This member fences itself once nothing runs on this host (controller/fencing.ts). */
+  private holdsUpSuicide({ name }: Remote): boolean {
+    const { options, settings } = this.context;
+    const isDue = options.noQuorumPolicy === "fence" && options.fencingEnabled;
+    return isDue && !this.port.hasQuorum() && !settings.isInMaintenance(name);
+  }
+
+  private get fencingTimeoutMs(): Millis {
+    return parseIntervalMs(this.context.options.fencingTimeoutText) || 60_000;
+  }
+
+  private limitStops(remote: Remote): void {
+    if (remote.isGivenTime === this.holdsUpSuicide(remote)) return;
+    remote.isGivenTime = !remote.isGivenTime;
+    const deadline = this.timersOf(remote.name, "stops", () => {
+      if (remote.isGivenTime && remote.connection.state === "open") this.fenceAndGiveUp(remote);
+    });
+    if (remote.isGivenTime) deadline.set("", this.fencingTimeoutMs);
+  }
+
+  private fenceAndGiveUp(remote: Remote): void {
+    const { name: target, container } = remote;
+    // A guest has no device: it ends with its host.
+    if (!container && this.holdsUpSuicide(remote) && isBusyRemote(this.port.doc(), target)) {
+      const { options, config } = this.context;
+      const client = `pacemaker-controld.${config.processId}`;
+      this.port.fencer.ask({
+        target,
+        action: options.fencingAction,
+        client,
+        timeoutMs: this.fencingTimeoutMs,
+      });
+    }
+    this.giveUp(remote);
+  }
+
   private giveUp(remote: Remote): void {
     this.leave(remote, `No quorum: leaving remote node ${remote.name} to the other nodes`);
   }
@@ -485,7 +526,7 @@ export class Remotes {
   /** A fence device has switched a remote node off, or soon will have: waits until the host does not answer any more. */
   fenced(node: string, isFabric = false): void {
     const connection = this.all.get(node)?.connection;
-    if (connection?.state !== "open" || !this.port.needsProof(node)) return;
+    if (connection?.state !== "open" || !this.port.fencer.deaths.isReported(node)) return;
     // It would go on answering, although it has lost what its resources need.
     if (isFabric) connection.drop(`${node} was fenced`);
     const pause = this.timersOf(node, "fencing", () => this.fenced(node));

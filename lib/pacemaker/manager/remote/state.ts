@@ -162,6 +162,11 @@ export function applyGuestStarted(doc: CibDoc, container: string): CibDoc {
     );
 }
 
+/** Returns whether this is a connected remote or guest node on which something may run. */
+export function isBusyRemote(doc: CibDoc, name: string): boolean {
+  return hostOf(doc, name) !== undefined && !historiesOf(nodeState(doc, name)).every(isKnownDown);
+}
+
 /** Returns whether this is a container or virtual machine in which resources may have been running. */
 export function hasBusyGuest(doc: CibDoc, container: string): boolean {
   return remoteStates(doc).some(

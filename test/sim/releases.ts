@@ -29,7 +29,9 @@ export function managerOf(
 ): Pacemakerd {
   if (which === "main") return new Pacemakerd({ ...config, stored: loadStored(CIB_FOLDER, read) });
   const stored = ofRelease("cib/load.ts").loadStored(CIB_FOLDER, read);
-  return new (ofRelease("pacemakerd.ts").Pacemakerd)({ ...config, stored });
+  const { version } = ofRelease("../../../package.json");
+  const program = { version, commit: "", ...ofRelease("protocol/gates.ts").LEVELS };
+  return new (ofRelease("pacemakerd.ts").Pacemakerd)({ ...config, program, stored });
 }
 
 /** Installs a program on a node. As on a real host, the next manager that starts there is the first to run it. */

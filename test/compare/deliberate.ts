@@ -36,10 +36,6 @@ const nodes: readonly Deliberate[] = [
     why: "Running twice is worse than not running.",
   },
   {
-    what: "With `shutdown-lock`, a lock ends when the service starts on its node again, after `shutdown-lock-limit`, or with `crm resource refresh RESOURCE NODE`. While a node runs Quorate 0.1.0, it ends as soon as its node is back.",
-    why: "0.1.0 forgets the locks of a node that returns.",
-  },
-  {
     what: "A cluster starts its services as soon as all nodes are there, or as soon as it has quorum and any other partition would stop. Pacemaker always waits for `dc-deadtime`.",
     why: "Nothing can be running on the missing nodes for long.",
   },

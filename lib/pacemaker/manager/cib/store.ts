@@ -16,7 +16,7 @@ import { ownWork, type SharedWork } from "../shared-work.ts";
 
 /** Name of the file with everything that this node promises. */
 export const PROMISE = "quorate.seq";
-/** Name of the file with the protocol level, and its first word. It is beside quorate.seq, which release 0.1.0 must be able to read. */
+/** Name of the file with the protocol level, and its first word. */
 export const LEVEL_FILE = "quorate.level";
 export const LEVEL_FORMAT = "v1";
 /** Stands for the digest of cib.xml while there is none yet. */
@@ -122,7 +122,7 @@ export interface Numbers {
   readonly quoratePosition: number;
   /** Version of the last change that was accepted without quorum since; "" = none. */
   readonly withoutQuorum: string;
-  /** Release 0.1.0 skips this word and does not write it again, so it never describes a CIB adopted by that release. */
+  /** Missing in a file of release 0.1.0. */
   readonly identity?: Identity | undefined;
 }
 

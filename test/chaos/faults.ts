@@ -5,6 +5,7 @@ import { diskOf } from "../../lib/lab/boot.ts";
 import { cableSteps, healSteps, parseGroups, partitionSteps } from "../../lib/lab/faults.ts";
 import { hostNamed } from "../../lib/lab/spec.ts";
 import type { LabStep } from "../../lib/lab/steps.ts";
+import { LEVELS } from "../../lib/pacemaker/manager/protocol/gates.ts";
 import { type Lab, OUTSIDE } from "../e2e/hosts.ts";
 import { MAIN, type Programs } from "../e2e/programs.ts";
 import { LATEST_RELEASE } from "../releases/build.ts";
@@ -260,7 +261,7 @@ const releaseFaults: readonly Fault[] = [
   change("downgrade", 10, LATEST_RELEASE),
   change("rolling upgrade", 5, MAIN, true),
   command("level lowered", () => ({
-    line: "quorate protocol lower 4",
+    line: `quorate protocol lower ${LEVELS.lowest}`,
     // The hosts may all have been downgraded by then.
     back: `cibadmin -D -o crm_config -X '<cluster_property_set id="protocol-level-limit"/>'`,
   })),

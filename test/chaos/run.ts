@@ -107,10 +107,8 @@ class Run {
       return;
     }
     const end = performance.now() + ms;
-    // A release knows neither fabric fencing nor foreign disks.
-    const hasSolitary = wide && this.options.mixed !== true;
     while (this.violations.length === 0 && performance.now() < end) {
-      const isSolitary = hasSolitary && this.prng.chance(0.3);
+      const isSolitary = wide && this.prng.chance(0.3);
       await this.episode(() =>
         isSolitary ? this.strike(this.prng.pick(solitary), 0) : this.storm(end),
       );

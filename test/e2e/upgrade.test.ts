@@ -9,7 +9,7 @@ import { allOnline, clusterOf, startNodes } from "./cluster.ts";
 import { Lab, until, whyNot } from "./hosts.ts";
 import { MAIN, Programs } from "./programs.ts";
 
-const [FIRST_RELEASE] = RELEASES;
+const [FIRST_RELEASE, RELEASE_OF_LEVEL_4] = RELEASES;
 const noLab = process.getuid?.() === 0 ? whyNot() : "it needs root";
 if (noLab !== undefined) console.log(`e2e of upgrades skipped: ${noLab}`);
 const skip = noLab !== undefined || isReleaseMissing("e2e of upgrades", FIRST_RELEASE);
@@ -50,6 +50,8 @@ describe.skipIf(skip)("beside earlier releases", () => {
     );
   const runsOn = (host) => shows(host, "ls /run", "web.on");
 
+  const stopAll = () => Promise.all(lab.hosts.map((h) => lab.must(h, "service corosync stop")));
+
   async function changeTo(commit, host) {
     await programs.install(host, commit);
     await lab.must(host, "service corosync restart");
@@ -71,9 +73,9 @@ describe.skipIf(skip)("beside earlier releases", () => {
     await expectRecovery("server7");
     await lab.must("server8", `crm_attribute -N server8 -n place -v "the shop's rack"`);
     const detail = await lab.must("server8", "crm_mon -1 --show-detail");
-    expect(detail).toContain("server6: Quorate 0.1.0\n");
+    expect(detail).toContain("server6: Quorate 0.2.0 (commit aac263c6)\n");
     expect(detail).toContain(`server8: Quorate ${VERSION} (commit `);
-    expect(detail).toContain("Protocol level: 4 (a higher one waits for server6 and server7)");
+    expect(detail).toContain("Protocol level: 5 (a higher one waits for server6 and server7)");
     await shows("server8", "quorate check", "different versions of Quorate");
 
     await changeTo(MAIN, "server6");
@@ -84,22 +86,23 @@ describe.skipIf(skip)("beside earlier releases", () => {
     await shows("server6", "crm_resource -r web --locate", "running on: server");
   });
 
-  test("a node that is down is waived, and takes the level back when it returns with 0.1.0", async () => {
+  test("a node that is down is waived, and stays out until it is upgraded", async () => {
     await shows("server6", "quorate check", "# quorate protocol waive server7");
     expect((await lab.sh("server6", "quorate protocol waive server8")).exit).toBe(113);
-    expect(await lab.must("server6", "quorate protocol waive server7")).toContain("level: 5\n");
+    expect(await lab.must("server6", "quorate protocol waive server7")).toContain("level: 6\n");
     await lab.power("on", "server7");
     await startNodes(lab, ["server7"]);
-    await shows("server6", "quorate protocol", "level: 4 (a higher one waits for server7)");
-    await runsOn("server7");
+    await shows("server6", "quorate protocol", "server7 stays out of the cluster");
     await changeTo(MAIN, "server7");
-    await shows("server6", "quorate protocol", "level: 5\n");
+    await runsOn("server7");
+    await shows("server6", "quorate protocol", "level: 6\n");
   });
 
   test("a rolling downgrade keeps every change", async () => {
-    expect((await lab.sh("server7", "quorate protocol lower 3")).exit).toBe(64);
-    const lowered = await lab.must("server7", "quorate protocol lower 4 --output-as=json");
-    expect(JSON.parse(lowered)).toMatchObject({ format: 1, level: 4, limit: 4 });
+    const refused = await lab.sh("server7", "quorate protocol lower 4");
+    expect([refused.exit, refused.text]).toEqual([64, expect.stringContaining("through 0.2.0")]);
+    const lowered = await lab.must("server7", "quorate protocol lower 5 --output-as=json");
+    expect(JSON.parse(lowered)).toMatchObject({ format: 1, level: 5, limit: 5 });
     for (const host of lab.hosts) {
       await changeTo(LATEST_RELEASE, host);
       await allOnline(lab, host);
@@ -108,36 +111,57 @@ describe.skipIf(skip)("beside earlier releases", () => {
     await expectRecovery("server7");
   });
 
-  test("beside the first release a node stays out and says why; a full stop upgrades", async () => {
+  test("the way back leads on to level 4; from there, a full stop upgrades", async () => {
+    await lab.must("server6", "quorate protocol lower 4");
+    await stopAll();
+    for (const host of lab.hosts) await programs.install(host, MAIN);
+    await startNodes(lab);
+    await allOnline(lab, "server6");
+    await expectRecovery("server7");
+    for (const line of ["quorate protocol", "quorate check"]) {
+      await shows("server6", line, "5 (limited to 4 by an administrator, but the way");
+    }
+    expect(await lab.must("server6", "quorate protocol raise")).toContain("level: 6\n");
+    const set = await lab.sh("server6", "crm -F configure property protocol-level-limit=4");
+    expect(set.text).toContain("through 0.2.0");
+    await lab.must("server6", "quorate protocol raise");
+
     await lab.must("server6", "crm configure property stonith-enabled=false");
     await lab.must("server6", "crm -F configure delete power");
     await lab.must("server6", "crm_attribute -N server8 -n place -D");
-    const stopAll = () => Promise.all(lab.hosts.map((h) => lab.must(h, "service corosync stop")));
-    await stopAll();
-    for (const host of lab.hosts) await programs.install(host, FIRST_RELEASE);
-    await startNodes(lab);
-    await allOnline(lab, "server6");
-    await runsOn("server7");
-
-    await changeTo(MAIN, "server8");
-    for (const line of ["crm_mon -1", "quorate explain web", "quorate check"]) {
-      await shows("server8", line, "server8 stays out of the cluster");
-    }
-    const refused = await lab.sh("server8", "crm_attribute -n cluster-delay -v 61s");
-    expect([refused.exit, refused.text]).toEqual([102, expect.stringContaining("stays out")]);
-    await expectRecovery("server7");
-
-    await stopAll();
-    await programs.install("server7", MAIN);
-    await startNodes(lab, ["server7", "server8"]);
-    await allOnline(lab, "server7", ["server7", "server8"]);
-    await runsOn("server7");
-    await startNodes(lab, ["server6"]);
-    await shows("server7", "crm_mon -1", "server6 stays out of the cluster");
-    await lab.must("server7", "crm_attribute -n cluster-delay -v 62s");
-    await expectRecovery("server7");
-    await changeTo(MAIN, "server6");
-    await allOnline(lab, "server6");
-    await shows("server6", "crm_attribute -n cluster-delay -q", "62s");
   });
+
+  const earlier = [RELEASE_OF_LEVEL_4, FIRST_RELEASE];
+  test.each(earlier)(
+    "beside %s a node stays out and says why; a full stop upgrades",
+    async (old) => {
+      await stopAll();
+      for (const host of lab.hosts) await programs.install(host, old);
+      await startNodes(lab);
+      await allOnline(lab, "server6");
+      await runsOn("server7");
+
+      await changeTo(MAIN, "server8");
+      for (const line of ["crm_mon -1", "quorate explain web", "quorate check"]) {
+        await shows("server8", line, "server8 stays out of the cluster");
+      }
+      const refused = await lab.sh("server8", "crm_attribute -n cluster-delay -v 61s");
+      expect([refused.exit, refused.text]).toEqual([102, expect.stringContaining("stays out")]);
+      await expectRecovery("server7");
+
+      await stopAll();
+      await programs.install("server7", MAIN);
+      await startNodes(lab, ["server7", "server8"]);
+      await allOnline(lab, "server7", ["server7", "server8"]);
+      await runsOn("server7");
+      await startNodes(lab, ["server6"]);
+      await shows("server7", "crm_mon -1", "server6 stays out of the cluster");
+      await lab.must("server7", "crm_attribute -n cluster-delay -v 62s");
+      await expectRecovery("server7");
+      await changeTo(MAIN, "server6");
+      await allOnline(lab, "server6");
+      await shows("server6", "crm_attribute -n cluster-delay -q", "62s");
+      await lab.must("server6", "crm_attribute -n cluster-delay -D");
+    },
+  );
 });

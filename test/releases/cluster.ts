@@ -124,6 +124,7 @@ const COMMANDS: readonly string[] = [
   "quorate check --output-as=json",
   "quorate history --number=10000 --output-as=json",
   "quorate rehearse --faults=power --minutes=1 --max-outage=1s --output-as=json",
+  "quorate protocol --output-as=json",
   "corosync-quorumtool -s",
   "corosync-cfgtool -s",
   "corosync-cpgtool",

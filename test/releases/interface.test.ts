@@ -11,16 +11,21 @@ import {
   transientAttributes,
 } from "../../lib/adopt/pause.ts";
 import { runningServices } from "../../lib/adopt/running.ts";
+import { child, idOf } from "../../lib/base/xml/node.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
 import { writeXml } from "../../lib/base/xml/write.ts";
 import { encodeInvitationMessage } from "../../lib/join/invitation.ts";
 import { withSection } from "../../lib/pacemaker/cib/document.ts";
+import { mayRun } from "../../lib/pacemaker/manager/activity.ts";
+import { loadStored } from "../../lib/pacemaker/manager/cib/load.ts";
+import { readChangeNote } from "../../lib/runtime/ring-change-note.ts";
 import { encodeHostMessage } from "../../lib/wire/host-exchange.ts";
 import { BINARY, ROOT } from "../e2e/hosts.ts";
 import { isReleaseMissing, LATEST_RELEASE, RELEASES, releaseDirectory } from "./build.ts";
 import { Facts, fixture, lostSinceReleases } from "./facts.ts";
 import { observeInvocations, SAMPLE } from "./invocations.ts";
 import { noteOutput } from "./shapes.ts";
+import { CHANGE } from "./states.ts";
 import { observeTables } from "./tables.ts";
 
 const SLOW_MS = 240_000;
@@ -57,11 +62,24 @@ test.each(withAdopt)("a change of the stack that %s has begun can be finished", 
   const options = parseXml(readFileSync(fixture(commit, "paused.xml"), "utf8"));
   const paused = withSection(sample, "crm_config", () => options);
   expect(isPaused(paused)).toBe(true);
-  // The release counts connections as services, but began no change of a cluster that has any.
+  // 0.1.0 counts connections as services, but began no change of a cluster that has any.
   const { services, ...rest } = pauseRecord(paused);
   const others = services.filter(({ resource }) => !["box-0", "far"].includes(resource));
   expect({ ...rest, services: others }).toEqual(record);
   expect(writeXml(resume(paused))).toBe(writeXml(sample));
+});
+
+const withStates = RELEASES.filter((commit) => existsSync(fixture(commit, "states")));
+test.each(withStates)("what a manager of %s knew of nodes and changes is still known", (commit) => {
+  const folder = fixture(commit, "states");
+  const stored = loadStored(folder, (path) => (existsSync(path) ? readFileSync(path) : undefined));
+  expect(stored).toMatchObject({ errors: [], managers: ["6", "7", "8"] });
+  expect(`v1 ${stored.level}\n`).toBe(readFileSync(`${folder}/quorate.level`, "utf8"));
+  expect(stored.identity.standing).toBe("edited");
+  expect(readFileSync(`${folder}/quorate.seq`, "utf8")).toContain(stored.identity.id);
+  const [far] = stored.remotes.children;
+  expect([idOf(far), mayRun(child(far, "lrm"), "up")]).toEqual(["far", true]);
+  expect(readChangeNote(`${folder}/corosync.conf`)).toEqual(CHANGE);
 });
 
 test("explain says what 2bc6a823 meant by verdicts, scores and the kinds of remedies", () => {
@@ -102,7 +120,7 @@ describe.skipIf(isReleaseMissing("the latest release as a reader"))("the latest 
         expect(decodeHostMessage(encodeHostMessage(message))).toMatchObject(message);
       }
       const request = { kind: "request", request: { name: "n3", networks: [] } };
-      const { decodeInvitationMessage } = await old("wire/invitation");
+      const { decodeInvitationMessage } = await old("join/invitation");
       expect(decodeInvitationMessage(encodeInvitationMessage(request))).toMatchObject(request);
       const end = { kind: "end", isDone: false, text: "why" };
       expect((await old("adopt/messages")).decodeAdoption(encodeAdoption(end))).toEqual(end);

@@ -73,6 +73,7 @@ const WORKING: readonly string[] = [
   "corosync '-$'",
   "quorate --version && quorate -v && quorate help && quorate --help && quorate -h",
   "quorate agent --list",
+  "echo PCMK_debug=yes > settings; quorate settings settings",
 ];
 
 /** Scripts tell these failures apart by their exit codes. */

@@ -9,6 +9,7 @@ import { RELEASES, releaseDirectory, releaseProgram } from "./build.ts";
 import { install, live, observeCluster, withLab } from "./cluster.ts";
 import { type Facts, fixture } from "./facts.ts";
 import { observeInvocations, SAMPLE } from "./invocations.ts";
+import { recordStates } from "./states.ts";
 import { observeStored, packStored } from "./stored.ts";
 import { observeTables } from "./tables.ts";
 
@@ -45,6 +46,7 @@ mkdirSync(dirname(path("tables.txt")), { recursive: true });
 (await observeTables(tree)).write(path("tables.txt"));
 observeInvocations(tree).write(path("invocations.txt"));
 await recordPause();
+await recordStates(tree, path("states"));
 
 const answers: Facts[] = [];
 for (let run = 0; run < RUNS; run++) {

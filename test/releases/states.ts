@@ -1,0 +1,40 @@
+/** Files that a node only has in states which the lab of `record.ts` does not get into. */
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+
+/** A change of the ring with all its members. */
+export const CHANGE = {
+  id: "0123456789abcdef",
+  what: "quorate join of n3",
+  nodes: ["n1", "n2"],
+  before: "totem {\n\tconfig_version: 1\n}\n",
+  after: "totem {\n\tconfig_version: 2\n}\n",
+  key: "fingerprint",
+  removes: "n2",
+  adds: "n3",
+  awaitsVote: true,
+};
+
+const CONFIGURATION = `property stonith-enabled=false
+primitive far ocf:pacemaker:remote
+primitive up ocf:pacemaker:Dummy
+location home up 100: far`;
+
+/**
+ * Writes the files of a simulated manager of the release in `tree`, while three nodes are at work
+ * and `up` runs on the remote node `far`, and the note of an unfinished change of the ring.
+ */
+export async function recordStates(tree: string, folder: string): Promise<void> {
+  if (!existsSync(join(tree, "lib/pacemaker/manager/remote/store.ts"))) return;
+  const old = (path: string) => import(`${tree}/${path}.ts`);
+  const { Stage } = await old("test/sim/scenes/stage");
+  const { CIB_FOLDER } = await old("lib/simulator/disk");
+  const stage = Stage.open(CONFIGURATION, { remoteHosts: ["far"] });
+  mkdirSync(folder, { recursive: true });
+  for (const [path, data] of stage.node("server6").disk.filesIn(CIB_FOLDER)) {
+    if (!/\.raw/.test(path)) writeFileSync(join(folder, basename(path)), data);
+  }
+  const note = (await old("lib/wire/ring-change")).readRingChange(JSON.stringify(CHANGE), "note");
+  if (typeof note === "string") throw new Error(note);
+  writeFileSync(join(folder, "corosync.conf.change"), JSON.stringify(note));
+}

@@ -11,12 +11,31 @@ import {
   type XmlElement,
 } from "../../base/xml/node.ts";
 import { isKnownDown } from "../status/activity.ts";
+import { isConnection } from "../status/nodes.ts";
 import type { ResourceState } from "../status/state.ts";
 import { withoutInstance } from "../status/tree.ts";
 import type { Settings } from "./settings.ts";
 import { locksIn } from "./shutdown-locks.ts";
 
 export { isKnownDown, provesStopped } from "../status/activity.ts";
+
+export interface Agent {
+  readonly standard: string;
+  readonly provider: string | undefined;
+  readonly agent: string;
+}
+
+/** Returns the agent of an `lrm_resource`. */
+export function agentOf(history: XmlElement): Agent {
+  const [standard = "", provider, agent = ""] = ["class", "provider", "type"].map((name) =>
+    attr(history, name),
+  );
+  return { standard, provider, agent };
+}
+
+export function canOutlastManager(agent: Agent): boolean {
+  return agent.standard !== "stonith" && !isConnection(agent);
+}
 
 /** Returns whether a node's histories prove that no service runs there. One that was never probed may be running. */
 export function runsNothing(histories: readonly XmlElement[], settings: Settings): boolean {
@@ -32,6 +51,11 @@ export function runsNothing(histories: readonly XmlElement[], settings: Settings
     return resource.fenceDevice || isGuestLink || probed.has(resource.config.id);
   };
   return settings.resources.every(isKnown);
+}
+
+/** Returns whether a resource may be running after its manager has ended. Fence devices and connections end with it. */
+export function mayOutlastManager(history: XmlElement): boolean {
+  return canOutlastManager(agentOf(history)) && !isKnownDown(history);
 }
 
 /** Returns whether a resource is running, or may be, according to a node's history. */

@@ -392,7 +392,7 @@ export interface StoredState {
   readonly level?: number;
   /** What may be running on remote nodes (remote/store.ts). */
   readonly remotes?: XmlElement;
-  /** CIB ids of the nodes on which a manager has run (controller/former-managers.ts). */
+  /** CIB ids of the nodes on which a manager has run (standings/former-managers.ts). */
   readonly managers?: readonly string[];
   /** What cib.xml contains, if it is readable. */
   readonly copy?: StoredVersion;

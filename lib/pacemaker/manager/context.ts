@@ -96,7 +96,12 @@ export class Context {
     return Math.floor(this.epochMs() / 1000);
   }
 
-  /** The same in this host's time zone, for rules. */
+  /** Returns the epoch second by which a deadline has passed. */
+  epochAt(deadline: Millis): number {
+    return Math.ceil(this.clock.agreed(deadline) / 1000);
+  }
+
+  /** The time in this host's time zone, for rules. */
   instant(): LocalInstant {
     return { now: this.epoch(), offset: this.utcOffsetSeconds };
   }

@@ -4,14 +4,12 @@
  * report it only once, in the controller's log.
  */
 
-import { attr, type XmlElement } from "../../base/xml/node.ts";
-import { type CibDoc, sectionOf } from "../cib/document.ts";
+import { attr } from "../../base/xml/node.ts";
 import type { ScheduleResult } from "../scheduler/api.ts";
 import { shutdownBlockerText } from "../scheduler/finding-text.ts";
-import { OpStatus } from "../status/history.ts";
+import { pendingEntries } from "./cib/status.ts";
 import type { Context, Timer } from "./context.ts";
 import type { Controller } from "./controller/controller.ts";
-import { schedulingInput } from "./controller/input.ts";
 import type { Membership } from "./membership.ts";
 
 /** Most resources stop sooner. */
@@ -21,34 +19,17 @@ const MOST_REASONS = 10;
 /** Id of our schedules; the controller's start at 1. */
 const COMPUTE_ID = 0;
 
-interface PendingOperation {
-  readonly node: string;
-  readonly entry: XmlElement;
-}
-
-function pendingOperations(doc: CibDoc): readonly PendingOperation[] {
-  const entriesOf = (node: XmlElement): readonly XmlElement[] =>
-    node.name === "lrm_rsc_op" ? [node] : node.children.flatMap(entriesOf);
-  return (sectionOf(doc.root, "status")?.children ?? []).flatMap((state) =>
-    entriesOf(state)
-      .filter((entry) => attr(entry, "op-status") === String(OpStatus.pending))
-      .map((entry) => ({ node: attr(state, "uname") ?? "", entry })),
-  );
-}
-
 export class Departure {
   private readonly context: Context;
   private readonly membership: Membership;
   private readonly controller: Controller;
-  private readonly doc: () => CibDoc;
   private readonly report: Timer;
   private lastReason = "";
 
-  constructor(context: Context, membership: Membership, controller: Controller, doc: () => CibDoc) {
+  constructor(context: Context, membership: Membership, controller: Controller) {
     this.context = context;
     this.membership = membership;
     this.controller = controller;
-    this.doc = doc;
     this.report = context.timer("departure", () => this.findReasons());
   }
 
@@ -59,19 +40,11 @@ export class Departure {
   private findReasons(): void {
     const { context, membership } = this;
     this.report.set(AGAIN_MS);
-    const controllerId = membership.controller;
-    if (controllerId === undefined) return;
+    if (membership.controller === undefined) return;
     context.effect({
       kind: "compute",
       id: COMPUTE_ID,
-      cib: schedulingInput(this.doc(), {
-        options: context.options,
-        controllerId: context.cibName(controllerId, membership.nameOf(controllerId)).id,
-        quorate: this.controller.quorate === true,
-        mayTakeOver: true,
-        hasWatchdog: this.controller.hasWatchdog,
-        abandoned: [],
-      }),
+      cib: this.controller.input().cib,
       now: context.instant(),
       options: {},
     });
@@ -98,10 +71,10 @@ export class Departure {
   /** Nothing blocks the shutdown: lists the operations that are still running, or else the controller. */
   private pendingWork(): readonly string[] {
     const now = this.context.epoch();
-    const running = pendingOperations(this.doc()).map(({ node, entry }) => {
+    const running = pendingEntries(this.context.doc).map(({ node, entry }) => {
       const key = attr(entry, "operation_key") ?? "";
       const since = now - Number(attr(entry, "last-rc-change") ?? now);
-      return `operation ${key} on ${node}, which has been running for ${since} s`;
+      return `operation ${key} on ${node.uname}, which has been running for ${since} s`;
     });
     if (running.length > 0) return running;
     const { controller } = this.membership;

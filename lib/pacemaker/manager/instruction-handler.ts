@@ -58,14 +58,13 @@ export class InstructionHandler {
     const { operation } = instruction;
     this.parts.controller.onInstruction(to, operation);
     const target = node === undefined ? member : remoteName(node);
-    this.parts.controller.orphans.instructed(this.state.doc, operation, target);
     const mine = to === this.context.config.nodeId;
     if (this.isRefused(operation, target, member)) {
       if (mine) this.context.multicast({ kind: "ack", key, rc: 1, status: OpStatus.invalid });
       return;
     }
+    this.parts.controller.doubts.instructed(operation, target);
     if (isRecorded(operation.operation)) {
-      this.parts.controller.owedProbes.recorded(operation, target.id);
       this.state.change(message, [target.id, target.uname], (doc) => {
         const update = pendingUpdate(operation, message.now);
         return withLrm(doc, target, (lrm) => withHistory(lrm, update));
@@ -135,9 +134,8 @@ export class InstructionHandler {
     if (message.task === "delete" || message.task === "forget-all") {
       const uname = node ?? this.parts.membership.nameOf(message.to);
       const id = message.task === "delete" ? resource : "";
-      this.parts.controller.orphans.cleanedUp(this.state.doc, id, uname);
       const owner = this.state.nodeByUname(uname);
-      if (owner) this.parts.controller.owedProbes.cleanedUp(this.state.doc, id, owner.id);
+      if (owner) this.parts.controller.doubts.cleanUp(id, owner);
     }
     if (!this.parts.membership.members.includes(message.to)) this.requestToAbsent(message);
     if (message.to !== this.context.config.nodeId) return;

@@ -257,7 +257,7 @@ export class MessageHandler {
     }
     this.remotes.onNodeOff(uname);
     this.fencer.deaths.forget(uname);
-    this.controller.onNodeOff(uname);
+    this.controller.onNodeOff(node ?? { id: uname, uname });
     // The current plan may leave alone what was unknown there (remote/scheduling.ts), or keep stopped what a failure there forbade everywhere.
     if (hadFailures || isRemote(this.state.doc, uname)) this.controller.trigger("Node fenced", 0);
   }
@@ -363,7 +363,7 @@ export class MessageHandler {
     if (nodeId === this.context.config.nodeId && history) this.executor.published(history);
     this.membership.published.add(nodeId);
     this.controller.inFlight.replace(nodeId, message.inFlight);
-    if (this.membership.isSettled) this.controller.migrations.learn(this.state.doc);
+    if (this.membership.isSettled) this.controller.doubts.migrations.learn();
     this.controller.throttle.report(nodeId, message);
     this.controller.trigger("Node state");
   }

@@ -5,9 +5,9 @@
 import { isLaterRing } from "../../wire/ring-seq.ts";
 import type { QuorumEvent } from "./api.ts";
 import type { Context, Timer } from "./context.ts";
-import { otherSideStops } from "./controller/takeover.ts";
 import type { Membership } from "./membership.ts";
 import type { QuorumMark } from "./messages.ts";
+import { otherSideStops } from "./votes.ts";
 
 /** How long a membership waits for corosync to report on its ring. */
 const WAIT_MS = 2000;

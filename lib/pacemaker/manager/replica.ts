@@ -9,6 +9,7 @@ import { aclsEnabled } from "../cib/acl.ts";
 import { type CibDoc, versionText } from "../cib/document.ts";
 import { emptyCib } from "../cib/empty.ts";
 import { historiesIn } from "../status/unreached.ts";
+import { INFINITE_PRIORITY } from "../transition/engine.ts";
 import { mayRun, runsNothing } from "./activity.ts";
 import { Alerts } from "./alerts.ts";
 import type {
@@ -50,6 +51,7 @@ import { Round, type RoundResult } from "./round.ts";
 import { FrontDoor } from "./services/front-door.ts";
 import { Silence } from "./silence.ts";
 import { Staleness } from "./staleness.ts";
+import { Standings } from "./standings/standings.ts";
 import { startStateChange } from "./start-state.ts";
 import { Timekeeper } from "./timekeeper.ts";
 import { Watchdog } from "./watchdog.ts";
@@ -58,6 +60,7 @@ export class Replica {
   readonly config: PacemakerdConfig;
   readonly context: Context;
   readonly membership: Membership;
+  readonly standings: Standings;
   readonly controller: Controller;
   readonly executor: Executor;
   readonly remotes: Remotes;
@@ -139,7 +142,13 @@ export class Replica {
     const isIdle = () =>
       this.executor.inFlight.length === 0 &&
       runsNothing(historiesIn(this.executor.lrm), this.context.settings);
+    this.standings = new Standings(this.context, this.membership, {
+      quorate: () => this.controller.quorate,
+      votes: () => this.quorum.current ?? {},
+      trigger: (reason, cause) => this.controller.trigger(reason, INFINITE_PRIORITY, cause),
+    });
     this.fencer = new Fencer(this.context, this.membership, {
+      absence: this.standings.absence,
       doc: () => this.state.doc,
       configurations: () => this.state.configurations,
       quorate: () => this.controller.quorate,
@@ -175,22 +184,15 @@ export class Replica {
       isQuorate: () => this.controller.quorate === true,
       write: (nodes) => this.door.cib.modify("nodes", nodes),
     });
-    this.controller = new Controller(this.context, this.membership, this.fencer, {
-      doc: () => this.state.doc,
+    this.controller = new Controller(this.context, this.membership, this.standings, this.fencer, {
       bootstrap: () => this.bootstrapper.run() || this.entries.run(),
-      members: () => this.bootstrapper.members,
       incompatible: () => this.negotiation.incompatible,
       votes: () => this.quorum.current ?? {},
       isCorosyncSilent: () => this.isolation.isCorosyncSilent,
       failedDisks: () => this.durable.ballot.troubled,
       announceTime: () => this.timekeeper.announce(),
     });
-    this.departure = new Departure(
-      this.context,
-      this.membership,
-      this.controller,
-      () => this.state.doc,
-    );
+    this.departure = new Departure(this.context, this.membership, this.controller);
     this.alerts = new Alerts(this.context, () => this.state.doc);
     const failureKey = () => `0:-1:0:${this.context.uuid()}`;
     this.remotes = new Remotes(this.context, this.membership, {
@@ -240,8 +242,8 @@ export class Replica {
     this.round = new Round(this.context, this.membership, {
       ...{ state: this.state, durable: this.durable, timekeeper: this.timekeeper },
       ...{ negotiation: this.negotiation, lineage: this.lineage },
-      missed: () => this.controller.takeover.waiting,
-      absent: () => this.fencer.absence.stated,
+      missed: () => this.standings.missed,
+      absent: () => this.standings.absence.stated,
       guards: () => this.fencer.guards.stated,
       ended: (result) => this.roundEnded(result),
     });
@@ -406,7 +408,7 @@ export class Replica {
     this.inbox.drain();
     this.membership.configuration(event);
     this.door.attributes.membersChanged();
-    this.fencer.absence.begin();
+    this.standings.absence.begin();
     const to = this.membership.label;
     this.membershipChange = isSynchronised ? { from: label, to, doc: this.state.doc } : undefined;
     this.controller.suspend();
@@ -430,6 +432,7 @@ export class Replica {
       this.recorder.adopted(doc, membership.nameOf(membership.verdict?.heir ?? 0));
     this.alerts.nodes(membership.ringMembers, (id) => membership.nameOf(id));
     timekeeper.roundEnded();
+    this.standings.roundEnded();
     this.controller.resume();
     this.fencer.resume();
     this.returning.resume();

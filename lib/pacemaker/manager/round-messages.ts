@@ -81,7 +81,7 @@ export const roundSchemas = [
     watchdogLateMs: maybe(integer),
     /** sbd reads its mailbox on shared disks. */
     hasSbdDisks: maybe(flag),
-    /** Nodes that it has not seen, and for how many milliseconds (fencer/absence.ts). */
+    /** Nodes that it has not seen, and for how many milliseconds (standings/absence.ts). */
     absent: maybe(pairs, []),
     /** What it knows of remote nodes, as a `status` element (remote/memory.ts). */
     remotes: maybe(text),

@@ -8,7 +8,6 @@ import { type CibDoc, cibDoc } from "../cib/document.ts";
 import { HOLDS_ATTRIBUTE, type Hold, parseHolds } from "../status/holds.ts";
 import { transientAttributes, withTransient } from "./cib/status.ts";
 import type { Context } from "./context.ts";
-import { waitFor } from "./controller/held-back.ts";
 import type { Membership } from "./membership.ts";
 import type { Silence } from "./silence.ts";
 
@@ -44,16 +43,18 @@ export class Staleness {
   private reasons(): readonly Hold[] {
     const { context, membership, silence } = this;
     if (this.isCutOff) return [{ reason: "isolated", nodes: [context.config.nodeName] }];
-    const deadlines = (ids: readonly number[]): ReadonlyMap<string, Millis> =>
-      new Map(ids.map((id) => [membership.nameOf(id), silence.deadlineOf(id)]));
+    const waitFor = (reason: string, ids: readonly number[]): readonly Hold[] => {
+      const last = Math.max(...ids.map((id) => silence.deadlineOf(id)));
+      const nodes = ids.map((id) => membership.nameOf(id)).sort();
+      return [{ reason, nodes, ...(Number.isFinite(last) && { until: context.epochAt(last) }) }];
+    };
     if (context.now - (this.unsettledSince ?? context.now) < ROUND_MS) {
-      return waitFor(context, "silent", deadlines(silence.quiet));
+      return silence.quiet.length === 0 ? [] : waitFor("silent", silence.quiet);
     }
     const { controller } = membership;
     const late = membership.isSettled && controller !== undefined ? [controller] : silence.owing;
     const others = late.filter((id) => id !== context.config.nodeId);
-    if (others.length === 0) return [{ reason: "round", nodes: [] }];
-    return waitFor(context, "round", deadlines(others));
+    return waitFor("round", others);
   }
 
   /** Returns the CIB for a reader: the same, unless it is stale. */

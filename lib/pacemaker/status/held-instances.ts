@@ -1,6 +1,6 @@
 /**
  * Resources of which only the instances on certain nodes are managed, so that these can stop while the others are left alone. Only the
- * controller asks for that (lib/pacemaker/manager/controller/held-stops.ts).
+ * controller asks for that (lib/pacemaker/manager/controller/input.ts).
  */
 import { INFINITY } from "../../base/score.ts";
 import type { StatusReader } from "./reader.ts";

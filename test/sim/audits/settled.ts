@@ -6,7 +6,7 @@
 import { findById } from "../../../lib/base/xml/index.ts";
 import { attr } from "../../../lib/base/xml/node.ts";
 import { wholeDigest } from "../../../lib/pacemaker/manager/cib/join.ts";
-import { schedulingInput } from "../../../lib/pacemaker/manager/controller/input.ts";
+import { schedulerInput } from "../../../lib/pacemaker/manager/controller/input.ts";
 import type { ScheduleResult } from "../../../lib/pacemaker/scheduler/api.ts";
 import { schedule } from "../../../lib/pacemaker/scheduler/schedule.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
@@ -78,14 +78,13 @@ export function auditSettled(
     throw new Violation(`${mark} was acknowledged ${how} and is lost`);
   }
   const controllerNode = world.nodes.find((n) => world.view(n)?.membership.isController === true);
-  const input = schedulingInput(doc, {
-    options: world.view(controllerNode!)!.context.options,
-    controllerId: world.view(controllerNode!)!.context.self.id,
+  const { context, controller } = world.view(controllerNode!)!;
+  const input = schedulerInput(doc, {
+    settings: context.settings,
+    controllerId: context.self.id,
     quorate: true,
-    mayTakeOver: true,
-    hasWatchdog: world.view(controllerNode!)!.controller.hasWatchdog,
-    abandoned: [],
-  });
+    hasWatchdog: controller.hasWatchdog,
+  }).cib;
   const plan = schedule(input, Math.floor(world.epochMs(controllerNode!) / 1000), {});
   // After a failed promotion another node is promoted, until the next plan gives the preferred one a second chance.
   const canDiffer = world.agents.failureRate > 0 ? /^(led|p1)_/ : /^$/;

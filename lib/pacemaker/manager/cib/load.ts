@@ -13,11 +13,11 @@ import { rawClusterOption } from "../../cib/properties.ts";
 import { schemaOf } from "../../cib/schema.ts";
 import { problemText, validateCib } from "../../cib/validate.ts";
 import type { StoredState, StoredVersion } from "../api.ts";
-import { MANAGERS_FILE, readManagers } from "../controller/former-managers.ts";
 import { isEdited, readIdentity } from "../identity/identity.ts";
 import { type Trail, trailOf } from "../identity/trail.ts";
 import { credibleRound } from "../membership.ts";
 import { REMOTES_FILE, readRemotes } from "../remote/store.ts";
+import { MANAGERS_FILE, readManagers } from "../standings/former-managers.ts";
 import {
   BACKUPS,
   FORMAT,

@@ -17,6 +17,7 @@ import {
 } from "../../../base/xml/node.ts";
 import { type CibDoc, cibDoc, raiseVersion, sectionOf, withSection } from "../../cib/document.ts";
 import { withNvpair } from "../../cib/properties.ts";
+import { OpStatus } from "../../status/history.ts";
 import { HOLDS_ATTRIBUTE } from "../../status/holds.ts";
 import { REPORT_ATTRIBUTE } from "../../status/programs.ts";
 import { historiesOf } from "../../status/unreached.ts";
@@ -35,6 +36,28 @@ export function withStatus(doc: CibDoc, edit: (status: XmlElement) => XmlElement
 
 export function nodeStates(doc: CibDoc): readonly XmlElement[] {
   return sectionOf(doc.root, "status")?.children.filter(({ name }) => name === "node_state") ?? [];
+}
+
+/** Returns the node that a `node_state` is about. */
+export function nameIn(state: XmlElement): NodeName {
+  return { id: idOf(state), uname: attr(state, "uname") ?? idOf(state) };
+}
+
+export interface PendingEntry {
+  readonly node: NodeName;
+  readonly resource: string;
+  readonly entry: XmlElement;
+}
+
+/** Returns the history entries of all operations that have no result yet. */
+export function pendingEntries(doc: CibDoc): readonly PendingEntry[] {
+  return nodeStates(doc).flatMap((state) =>
+    historiesOf(state).flatMap((history) =>
+      history.children
+        .filter((entry) => attr(entry, "op-status") === String(OpStatus.pending))
+        .map((entry) => ({ node: nameIn(state), resource: idOf(history), entry })),
+    ),
+  );
 }
 
 /** Returns the `node_state` of the node with this id. */

@@ -51,7 +51,7 @@ export class Bootstrapper {
   }
 
   /** How the CIB identifies the members. */
-  get members(): readonly NodeName[] {
+  private get members(): readonly NodeName[] {
     return this.membership.members.flatMap((id) => this.state.nameOf(id) ?? []);
   }
 

@@ -4,44 +4,39 @@
  * The rules are in BEHAVIOUR.md "Triggers" and "Carrying out a plan", and in ARCHITECTURE.md "Safety rules" 6, 9, 11 and 28.
  */
 
+import type { Millis } from "../../../base/core.ts";
 import { listText } from "../../../base/list-text.ts";
-import type { CibDoc } from "../../cib/document.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
 import type { TransitionGraph } from "../../scheduler/graph/model.ts";
 import type { Hold } from "../../status/holds.ts";
 import { INFINITE_PRIORITY } from "../../transition/engine.ts";
 import type { NodeName } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
+import { withDoubts } from "../doubts/doubt.ts";
+import { Doubts } from "../doubts/doubts.ts";
 import type { Fencer } from "../fencer/fencer.ts";
 import type { Membership } from "../membership.ts";
 import type { Result } from "../messages.ts";
 import { isRemote } from "../remote/state.ts";
+import type { Standings } from "../standings/standings.ts";
 import { Computation } from "./computation.ts";
 import { Fencing } from "./fencing.ts";
-import { FirstFencing } from "./first-fencing.ts";
-import { FirstProbes } from "./first-probes.ts";
 import { HeldBack } from "./held-back.ts";
-import { withHeldStops } from "./held-stops.ts";
 import { type AgentOperation, foundActive } from "./history.ts";
-import type { InFlight } from "./in-flight.ts";
-import { schedulingInput } from "./input.ts";
-import { withProbesBeforeShutdowns } from "./last-probes.ts";
-import { OpenMigrations } from "./open-migrations.ts";
-import { OrphanProbes } from "./orphan-probes.ts";
+import { type ActiveHold, type Blocks, holdsOf } from "./holds.ts";
+import { InFlight } from "./in-flight.ts";
+import { type Mode, type SchedulerInput, schedulerInput } from "./input.ts";
 import { joined, Overlap } from "./overlap.ts";
-import { OwedProbes } from "./owed-probes.ts";
 import { OwnLoad } from "./own-load.ts";
 import { Pacing, recheckDelay } from "./pacing.ts";
+import { permitted, withoutStarts, withProbesBeforeShutdowns } from "./permitted.ts";
 import { PlanHistory } from "./plan-history.ts";
 import { PlanLog } from "./plan-log.ts";
 import type { ControllerPort } from "./port.ts";
 import { type ResultsPort, takeAck, takeDeletion, takeResult } from "./results.ts";
 import { RunningPlans } from "./running-plans.ts";
-import { SlowProbes } from "./slow-probes.ts";
 import { type ControllerInput, type ControllerState, nextState } from "./states.ts";
-import { otherSideStops, type Takeover } from "./takeover.ts";
 import { type NodeLoad, Throttle } from "./throttle.ts";
-import { Waits } from "./waits.ts";
 
 /**
  * Stopping everything takes a few plans: probes, stops, and a check of the rest. What still fails after this many will not stop.
@@ -49,7 +44,8 @@ import { Waits } from "./waits.ts";
 const PLANS_DOWN = 8;
 
 export class Controller {
-  readonly inFlight: InFlight;
+  readonly inFlight = new InFlight();
+  readonly doubts: Doubts;
   /** Groups of another cluster manager on this ring; while there are any, nothing is started. */
   foreign: readonly string[] = [];
   /** This node stops everything without the help of the cluster; failures do not hold up the rest. */
@@ -68,32 +64,32 @@ export class Controller {
   private current: ControllerState = "S_PENDING";
   readonly throttle = new Throttle();
   readonly load: OwnLoad;
-  private readonly waits: Waits;
-  readonly takeover: Takeover;
-  readonly migrations = new OpenMigrations(
-    () => !this.context.options.fencingEnabled && this.takeover.holding.size === 0,
-  );
+  private readonly standings: Standings;
   private readonly planLog: PlanLog;
   private readonly plans: PlanHistory;
-  /** The input of the last plan. */
-  private input: CibDoc | undefined;
-  /** Operations were in progress when that input was made, so its plan may only fence. */
-  private onlyFences = false;
+  /** The input of the last plan, and what the holds blocked when it was made. */
+  private request: (SchedulerInput & { readonly blocks: ReadonlySet<Blocks> }) | undefined;
+  /** The last plan: its membership, its probes, and whether it had to leave out starts. */
+  private last = { label: "", probes: "", lacksStarts: false };
   readonly computation: Computation;
   readonly pacing: Pacing;
   private readonly running: RunningPlans;
   private readonly overlap: Overlap;
   private readonly heldBack: HeldBack;
-  private readonly firstProbes = new FirstProbes();
-  private readonly firstFencing: FirstFencing;
-  private readonly slowProbes: SlowProbes;
-  readonly orphans: OrphanProbes;
-  readonly owedProbes = new OwedProbes();
+  private readonly deadline: Timer;
+  private deadlineAt: Millis = 0;
   private readonly recheck: Timer;
 
-  constructor(context: Context, membership: Membership, fencer: Fencer, port: ControllerPort) {
+  constructor(
+    context: Context,
+    membership: Membership,
+    standings: Standings,
+    fencer: Fencer,
+    port: ControllerPort,
+  ) {
     this.context = context;
     this.membership = membership;
+    this.standings = standings;
     this.port = port;
     const trigger = (reason: string, cause?: string) =>
       this.trigger(reason, INFINITE_PRIORITY, cause);
@@ -102,13 +98,10 @@ export class Controller {
       confirm: (action, failed, follows) => this.running.fenced(action, failed, follows),
       trigger,
     });
-    this.waits = new Waits(context, membership, trigger, () => port.doc());
-    this.inFlight = this.waits.inFlight;
-    this.takeover = this.waits.takeover;
+    this.doubts = new Doubts(context, membership, standings, trigger);
+    // Every step ends with a look at what can be done.
+    this.deadline = context.timer("holds", () => {});
     this.heldBack = new HeldBack(context);
-    this.firstFencing = new FirstFencing(membership);
-    this.slowProbes = new SlowProbes(context, trigger);
-    this.orphans = new OrphanProbes(context, membership);
     this.load = new OwnLoad(context, membership);
     this.planLog = new PlanLog((level, text) => context.log(level, text));
     this.plans = new PlanHistory(context, membership);
@@ -119,14 +112,19 @@ export class Controller {
     this.pacing = new Pacing(context);
     this.computation = new Computation(context, this.pacing, {
       request: (id) => this.compute(id),
-      take: (result) => this.computed(withProbesBeforeShutdowns(result)),
+      take: (result) =>
+        this.computed({ ...result, graph: withProbesBeforeShutdowns(result.graph) }),
       undo: () => this.running.discard(this.running.last, "Internal error"),
     });
     this.overlap = new Overlap(context, membership);
     this.running = new RunningPlans(context, membership, {
-      ...{ inFlight: this.inFlight, fencing: this.fencing, overlap: this.overlap },
-      ...{ pacing: this.pacing, history: this.plans, log: this.planLog },
-      doc: () => port.doc(),
+      inFlight: this.inFlight,
+      fencing: this.fencing,
+      overlap: this.overlap,
+      pacing: this.pacing,
+      history: this.plans,
+      log: this.planLog,
+      doc: () => context.doc,
       jobs: (nodeId, others) =>
         this.mustStop
           ? Number.POSITIVE_INFINITY
@@ -163,8 +161,9 @@ export class Controller {
     this.computation.discard();
     this.quorate = undefined;
     this.fencing.suspend();
-    this.firstProbes.reset();
-    this.orphans.reset();
+    this.request = undefined;
+    this.last = { ...this.last, probes: "", lacksStarts: false };
+    this.doubts.deleted.reset();
     this.recheck.cancel();
   }
 
@@ -172,7 +171,7 @@ export class Controller {
   resume(): void {
     const { members, isController } = this.membership;
     this.throttle.keep(members);
-    this.waits.watch(this.port.doc());
+    this.inFlight.keep(members);
     this.enter(isController ? "round ends, we decide" : "round ends, another decides");
     if (isController) this.running.uuid ||= this.context.uuid();
     const gone = this.membership.lost.map((id) => this.membership.nameOf(id));
@@ -181,11 +180,9 @@ export class Controller {
 
   /** Takes the quorum mark of this membership. */
   onQuorumMark(quorate: boolean): void {
-    // Until now, a quorum device may have had its vote elsewhere, and that part needs time to stop its resources.
-    const isTakenOver = quorate && this.quorate === false && this.port.votes().hasDevice === true;
-    if (isTakenOver) this.takeover.watch(this.port.doc());
     this.quorate = quorate;
     this.hadQuorum ||= quorate;
+    this.standings.quorumKnown(quorate);
     this.pacing.endPause();
   }
 
@@ -215,81 +212,133 @@ export class Controller {
     const { isController, isSynchronised, label } = this.membership;
     if (isController) this.plan();
     if (!isSynchronised || this.current === "S_PENDING") return;
-    this.heldBack.report(this.port.doc(), label, isController ? this.holds() : []);
+    this.heldBack.report(label, isController ? this.shownHolds() : []);
   }
 
-  private holds(): readonly Hold[] {
-    const waits = this.waits.holds({
+  private holds(): readonly ActiveHold[] {
+    const { membership, running } = this;
+    return holdsOf({
+      context: this.context,
+      membership,
+      standings: this.standings,
+      inFlight: this.inFlight,
       mustStop: this.mustStop,
+      mayRunTwice: this.mayRunTwice,
       isNeeded:
         this.current === "S_POLICY_ENGINE" ||
-        this.running.all.some(({ completion }) => completion === "restart"),
+        running.all.some(({ completion }) => completion === "restart"),
+      isFencingUrgent: this.isFencingUrgent,
       rest: this.mayOverlap
-        ? joined([this.overlap.rest, ...this.running.all.map(({ rest }) => rest)])
+        ? joined([this.overlap.rest, ...running.all.map(({ rest }) => rest)])
         : "all",
       isComputing: this.computation.isRunning,
       hasFailed: this.computation.hasFailed,
       failedDisks: this.port.failedDisks(),
       delayedUntil: this.pacing.delayedUntil,
-      hasOtherManager: this.foreign.length > 0,
+      foreignGroups: this.foreign,
+      incompatible: this.port.incompatible(),
       hasFewManagers: this.quorate === false && this.port.votes().quorate === true,
     });
-    return [...waits, ...this.fencing.holds, ...this.pacing.holds];
+  }
+
+  private shownHolds(): readonly Hold[] {
+    const active = this.holds().filter(
+      ({ blocks }) => blocks !== "starts" || this.last.lacksStarts,
+    );
+    const { leftAlone = [] } = this.request ?? {};
+    const own = [...active.map(({ shown }) => shown), ...leftAlone];
+    return [...own, ...this.fencing.holds, ...this.pacing.holds];
   }
 
   private plan(): void {
+    const { inFlight, running } = this;
     this.fencing.announceDeaths();
-    const isActive = this.current === "S_POLICY_ENGINE" || this.running.all.length > 0;
-    const hasLost = isActive && this.waits.expireResults(this.port.doc());
-    if (hasLost && this.mayOverlap) this.trigger("Action lost");
-    this.running.drive();
-    const isWanted =
-      this.current === "S_POLICY_ENGINE" || (this.running.all.length > 0 && this.mayOverlap);
-    if (!isWanted || this.computation.isRunning) return;
-    const isUrgent = this.mustStop || this.firstFencing.isDue(this.port.votes());
-    if (!this.maySchedule(isUrgent)) return;
-    if (this.orphans.send(this.migrations.doubted(this.port.doc(), false))) return;
-    if (this.pacing.begin(isUrgent)) this.computation.begin();
+    const isActive = this.current === "S_POLICY_ENGINE" || running.all.length > 0;
+    if (isActive && inFlight.expire(this.context) && this.mayOverlap) this.trigger("Action lost");
+    running.drive();
+    const hold = this.isPlanDue() ? this.beginPlan() : undefined;
+    const dueAt = isActive ? inFlight.operations.map((one) => one.dueAt) : [];
+    const next = dueAt.reduce((a, b) => Math.min(a, b), hold?.until ?? Infinity);
+    if (next !== this.deadlineAt && next < Infinity) this.deadline.set(next - this.context.now);
+    this.deadlineAt = next;
+  }
+
+  private isPlanDue(): boolean {
+    const isBusy = this.running.all.length > 0;
+    if (this.current !== "S_POLICY_ENGINE" && !(isBusy && this.mayOverlap)) return false;
+    if (!this.membership.isSettled || this.quorate === undefined) return false;
+    const overlaps = this.mayOverlap && (isBusy || !this.inFlight.isEmpty);
+    return !overlaps || this.overlap.isDue(this.isFencingUrgent);
+  }
+
+  /** Asks the scheduler, or returns the hold that forbids it. */
+  private beginPlan(): ActiveHold | undefined {
+    this.standings.update();
+    const hold = this.holds().find(({ blocks }) => blocks === "planning");
+    if (hold?.error !== undefined) this.heldBack.logOnce([hold.error]);
+    if (hold === undefined && !this.prepare() && this.pacing.begin(true)) this.computation.begin();
+    return hold;
+  }
+
+  /** Sends what has to be in the CIB before a plan. Returns true until that is delivered. */
+  private prepare(): boolean {
+    const { doubts, fencing, membership } = this;
+    if (!this.stopsAll) {
+      if (fencing.isAnnouncing || this.port.bootstrap()) return true;
+      // So that they are neither fenced nor shown as unclean.
+      const voters = this.standings
+        .in("voter")
+        .filter((node) => this.quorate && node.isConfigured && node.recorded !== "down");
+      fencing.announceDeaths(
+        voters.flatMap(({ uname }) => (membership.isMember(uname) ? [] : uname)),
+      );
+      if (fencing.isAnnouncing) return true;
+      this.heldBack.byFencing(this.hasWatchdog);
+    }
+    return doubts.deleted.send(withDoubts(this.context.doc, doubts.migrations.doubts(false)));
+  }
+
+  /** Two nodes have lost each other, and have not had a plan since (fencer/FENCING.md "Two nodes"). */
+  private get isFencingUrgent(): boolean {
+    const { label, ringMembers } = this.membership;
+    const isSplitPair = this.port.votes().expectedVotes === 2 && ringMembers.length === 1;
+    return isSplitPair && this.last.label !== label;
   }
 
   private get mayOverlap(): boolean {
     return this.context.options.concurrentTransitions && !this.mustStop;
   }
 
+  /** Returns what the scheduler would get now. Every member can make it. */
+  input(holds = this.holds()): SchedulerInput {
+    const { context, membership, standings } = this;
+    const controller = membership.controller ?? context.config.nodeId;
+    const { beingFenced } = this.fencing;
+    return schedulerInput(context.doc, {
+      settings: context.settings,
+      controllerId: context.cibName(controller, membership.nameOf(controller)).id,
+      quorate: this.quorate === true,
+      hasWatchdog: this.hasWatchdog,
+      mode: this.mode,
+      mayFenceItself: this.hadQuorum && !this.quorate && this.fencing.mayFenceItself(context.doc),
+      isFrozen: holds.some(({ blocks }) => blocks === "takeover") || this.mustSpareOthers,
+      standings: standings.all,
+      deferred: standings.deferred,
+      beingFenced: standings.in("member").filter(({ uname }) => beingFenced.includes(uname)),
+      doubts: this.doubts.all(this.inFlight.lost, this.isProbingUrgent, this.mustStop),
+    });
+  }
+
   private compute(id: number): void {
     const { context } = this;
-    this.waits.unseen.watch(this.port.doc());
+    const holds = this.holds();
     this.running.lastNumber++;
-    this.onlyFences = this.awaitsResults && !this.mayOverlap;
-    this.overlap.planBegins(this.port.doc(), this.mayOverlap ? this.running.unfinished : []);
-    const mayTakeOver = this.takeover.isAllowed(this.quorate === true, this.port.votes());
-    if (mayTakeOver && this.quorate === true && !this.isWaiting) this.waits.absent.tookOver();
-    const abandoned = this.waits.absent.abandoned(this.port.doc());
-    const known = this.migrations.doubted(this.owedProbes.demanded(this.port.doc()), this.mustStop);
-    const doc = this.isProbingUrgent ? this.slowProbes.assumed(known) : known;
-    const input = schedulingInput(doc, {
-      options: context.options,
-      controllerId: context.self.id,
-      members: this.port.members(),
-      quorate: this.quorate === true,
-      mayFenceItself:
-        this.hadQuorum && !this.quorate && this.fencing.mayFenceItself(this.port.doc()),
-      mayTakeOver: mayTakeOver && !this.mustSpareOthers,
-      abandoned,
-      spared: this.waits.absent.spare(this.port.doc(), this.port.votes()),
-      passedOver: this.waits.pending.overdue(this.port.doc()),
-      lost: [...this.inFlight.lost.keys()],
-      beingFenced: this.beingFenced(),
-      hasWatchdog: this.hasWatchdog,
-      mustStop: this.mustStop,
-      stopsAll: this.stopsAll,
-    });
-    this.waits.planned(known, input, abandoned);
-    this.input = withHeldStops(input, this.port.members(), this.mustStop);
+    this.overlap.planBegins(context.doc, this.mayOverlap ? this.running.unfinished : []);
+    this.request = { ...this.input(holds), blocks: new Set(holds.map(({ blocks }) => blocks)) };
     context.effect({
       kind: "compute",
       id,
-      cib: this.input,
+      cib: this.request.cib,
       now: context.instant(),
       options: { transitionId: this.running.lastNumber },
     });
@@ -301,23 +350,20 @@ export class Controller {
     return this.port.isCorosyncSilent() && noQuorumPolicy === "ignore" && fencingEnabled;
   }
 
-  private beingFenced(): readonly NodeName[] {
-    const names = this.fencing.beingFenced;
-    return this.membership.members.flatMap((id) => {
-      const uname = this.membership.uname(id) ?? "";
-      return names.includes(uname) ? [this.context.cibName(id, uname)] : [];
-    });
-  }
-
   /** Nodes without a fence device can fence themselves with their watchdog. */
   get hasWatchdog(): boolean {
     const isWanted = this.context.options.watchdogTimeout !== undefined;
     return isWanted && this.context.watchdog !== undefined;
   }
 
+  private get mode(): Mode {
+    if (this.stopsAll) return "alone";
+    return this.quorate === false && this.stopsWithoutQuorum ? "must-stop" : "normal";
+  }
+
   /** Resources must stop here, because other nodes may soon start them and we cannot prevent that. */
   get mustStop(): boolean {
-    return this.stopsAll || (this.quorate === false && this.stopsWithoutQuorum);
+    return this.mode !== "normal";
   }
 
   /** A host that has just booted without quorum runs nothing, so its probes may take their time. */
@@ -328,50 +374,8 @@ export class Controller {
     );
   }
 
-  private get othersStop(): boolean {
-    return this.quorate === true && this.stopsWithoutQuorum && otherSideStops(this.port.votes());
-  }
-
   get stopsWithoutQuorum(): boolean {
     return !["ignore", "freeze"].includes(this.context.options.noQuorumPolicy);
-  }
-
-  /** Without quorum, the others take over after a fixed time, however long an operation here takes. */
-  private get awaitsResults(): boolean {
-    return !this.inFlight.isEmpty && !this.mustStop;
-  }
-
-  private maySchedule(isUrgent: boolean): boolean {
-    const { membership } = this;
-    if (!membership.isSettled || this.quorate === undefined) return false;
-    if (this.stopsAll) return true;
-    const isBusy = this.running.all.length > 0 || this.awaitsResults;
-    if (isBusy && !(this.mayOverlap ? this.overlap.isDue(isUrgent) : isUrgent)) return false;
-    if (this.fencing.isAnnouncing) return false;
-    // Without quorum, resources must stop here in any case, and a plan without quorum starts nothing.
-    if (this.foreign.length > 0 && !this.mustStop) {
-      this.heldBack.byOtherManagers(this.foreign);
-      return false;
-    }
-    const incompatible = this.port.incompatible();
-    if (incompatible.length > 0 && !this.mustStop) {
-      this.heldBack.byOtherVersions(incompatible);
-      return false;
-    }
-    if (this.port.bootstrap()) return false;
-    if (this.quorate && this.waits.absent.recordVoters(this.port.doc())) return false;
-    this.heldBack.byFencing(this.port.doc(), this.hasWatchdog);
-    return true;
-  }
-
-  /**
-   * A missing node or manager may return shortly, so that nothing has to be moved or fenced. Only stopping resources does not
-   * wait: without quorum, or if a second copy was found.
-   */
-  private get isWaiting(): boolean {
-    if (this.mustStop) return false;
-    const mayWait = !this.mayRunTwice || this.context.options.fencingEnabled;
-    return mayWait && (this.waits.absent.deadlines.size > 0 || this.waits.unseen.isWaiting);
   }
 
   /** Takes a schedule and starts to carry it out. */
@@ -385,21 +389,20 @@ export class Controller {
     const recheckMs = recheckDelay(result.recheckBy, this.context);
     this.recheck.set(recheckMs);
     this.fencing.spare(scheduled.graph);
-    const allowed = this.waits.starts.allowed(result.graph, this.port.doc(), this.othersStop);
+    const { cib, blocks } = this.request!;
+    const allowed = blocks.has("starts") ? withoutStarts(result.graph) : result.graph;
     const whole = this.pacing.worthwhile(allowed, this.overlap.isFollowUp, recheckMs);
     const isDown = this.stopsAll && ++this.plansDown > PLANS_DOWN;
     if (isDown || (whole.synapses.length === 0 && !isPart)) this.mayRunTwice = false;
-    // A slow probe must not hold up the stops of other resources.
-    const graph = this.mustStop ? whole : this.firstPart(whole, isPart);
-    this.firstFencing.planned();
-    this.slowProbes.planned(whole, this.isProbingUrgent);
-    if (this.onlyFences && graph.synapses.length === 0) return;
+    const graph = this.permittedPart(whole, isPart, allowed !== result.graph);
+    this.doubts.planned(whole, this.isProbingUrgent);
+    if (blocks.has("all-but-fencing") && graph.synapses.length === 0) return;
     // Apart from its probes, this plan is a guess until they have results.
     if (graph === result.graph) this.planLog.logPlan(result);
     const isEmpty = isDown || graph.synapses.length === 0;
     // A plan that only probes is followed by the real one.
-    const isReal = !isEmpty && graph === result.graph && this.input !== undefined;
-    const path = isReal ? this.plans.made(number, result, this.input!) : undefined;
+    const isReal = !isEmpty && graph === result.graph;
+    const path = isReal ? this.plans.made(number, result, cib) : undefined;
     const kept = path === undefined ? "" : `, saving inputs in ${path}`;
     this.context.log("notice", `Calculated transition ${number}${kept}`);
     if (!isEmpty || !isPart) this.enter(isEmpty ? "plan is empty" : "plan is made");
@@ -412,25 +415,44 @@ export class Controller {
     this.running.begin({ graph, stopsAll, isUrgent, mayOverlap }, graph !== whole);
   }
 
-  private firstPart(whole: TransitionGraph, isPart: boolean): TransitionGraph {
-    if (!this.onlyFences) return this.firstProbes.choose(whole, this.isWaiting, isPart);
-    return this.isWaiting ? { ...whole, synapses: [] } : this.firstFencing.choose(whole);
+  private permittedPart(
+    whole: TransitionGraph,
+    isPart: boolean,
+    lacksStarts: boolean,
+  ): TransitionGraph {
+    const { context, membership, last } = this;
+    const hold = this.holds().find(({ blocks }) => blocks === "starts");
+    if (lacksStarts && !last.lacksStarts && hold?.until !== undefined) {
+      const seconds = Math.ceil((hold.until - context.now) / 1000);
+      const text = `Waiting up to ${seconds} s (dc-deadtime) for ${hold.shown.nodes.join(" ")} before starting resources that may be running there`;
+      context.log("notice", text);
+    }
+    // A slow probe must not hold up the stops of other resources.
+    const { graph, probes } = this.mustStop
+      ? { graph: whole, probes: last.probes }
+      : permitted(whole, {
+          blocks: this.request!.blocks,
+          isPart,
+          lastProbes: last.probes,
+          isPeer: (node) => membership.nodeIdOf(node) !== undefined && node !== context.self.uname,
+        });
+    this.last = { label: membership.label, probes, lacksStarts };
+    return graph;
   }
 
   /** All members know that a node is off: nothing has to wait for it any more. */
-  onNodeOff(uname: string): void {
-    const nodeId = this.membership.nodeIdOf(uname);
+  onNodeOff(node: NodeName): void {
+    const { uname } = node;
     // Remote nodes are never on the ring, so nobody waits for their manager.
-    if (!isRemote(this.port.doc(), uname)) this.waits.absent.confirmedOff(nodeId);
-    if (nodeId !== undefined) this.takeover.confirmedOff(nodeId);
-    if (this.migrations.isAnyUnasked) this.trigger("Node fenced");
+    if (!isRemote(this.context.doc, uname)) this.standings.nodeIsOff(uname);
+    if (this.doubts.migrations.isAnyUnasked) this.trigger("Node fenced");
     this.fencing.onNodeOff(uname);
-    this.orphans.nodeIsOff(uname);
+    this.doubts.nodeIsOff(node);
   }
 
   /** An instruction was delivered: its operation is now in progress. */
   onInstruction(nodeId: number, operation: AgentOperation): void {
-    this.migrations.began(this.port.doc(), operation);
+    this.doubts.deleted.delivered(operation.key);
     this.running.operationBegan(nodeId, operation);
   }
 
@@ -438,7 +460,7 @@ export class Controller {
   onResult(nodeId: number, result: Result): void {
     const wasAwaited = this.running.operationEnded(nodeId, result.key);
     const where = result.node ?? this.membership.nameOf(nodeId);
-    if (this.migrations.ended(this.port.doc(), where, result)) this.trigger("Migration abandoned");
+    if (this.doubts.migrations.ended(where, result)) this.trigger("Migration abandoned");
     if (!this.membership.isController) return;
     if (foundActive(result)) {
       this.mayRunTwice = true;

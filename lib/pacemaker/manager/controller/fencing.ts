@@ -243,11 +243,11 @@ export class Fencing {
     }));
   }
 
-  /** Announces nodes that are proven to be off to the cluster. */
-  announceDeaths(): void {
+  /** Announces to the cluster that nothing runs on nodes that are proven to be off, or only vote. */
+  announceDeaths(voters: readonly string[] = []): void {
     const { label } = this.membership;
     if (this.announced.label !== label) this.announced = { label, nodes: new Set() };
-    for (const node of this.fencer.deaths.proven) {
+    for (const node of [...this.fencer.deaths.proven, ...voters]) {
       if (this.announced.nodes.has(node)) continue;
       this.announced.nodes.add(node);
       this.context.multicast({ kind: "node-off", label, node, now: this.context.epoch() });

@@ -2,7 +2,6 @@
 
 import type { Millis } from "../../../base/core.ts";
 import type { XmlElement } from "../../../base/xml/node.ts";
-import type { CibDoc } from "../../cib/document.ts";
 import { hasFenceDevice } from "../../status/fencing-setup.ts";
 import { HOLDS_ATTRIBUTE, type Hold, type HoldReason } from "../../status/holds.ts";
 import { transientAttributes, transientElement } from "../cib/status.ts";
@@ -19,19 +18,6 @@ const NO_FENCING = [
 const SHOWN_AFTER_MS = 2000;
 const USUAL_WAITS: readonly string[] = ["operations", "planning"] satisfies HoldReason[];
 const USUAL_WAIT_MS = 10_000;
-
-/** Returns the hold for nodes that are waited for, by name with their deadlines; none if there are no such nodes. */
-export function waitFor(
-  context: Context,
-  reason: HoldReason,
-  deadlines: ReadonlyMap<string, Millis>,
-): readonly Hold[] {
-  if (deadlines.size === 0) return [];
-  const last = Math.max(...deadlines.values());
-  const hold = { reason, nodes: [...deadlines.keys()].sort() };
-  if (!Number.isFinite(last)) return [hold];
-  return [{ ...hold, until: Math.ceil(context.clock.agreed(last) / 1000) }];
-}
 
 export class HeldBack {
   private readonly context: Context;
@@ -52,10 +38,10 @@ export class HeldBack {
   }
 
   /** Makes this node's attribute say what is held back, whoever has changed it. @param label of the membership */
-  report(doc: CibDoc, label: string, holds: readonly Hold[]): void {
+  report(label: string, holds: readonly Hold[]): void {
     const shown = this.lasting(holds);
     const wanted = shown.length === 0 ? "" : JSON.stringify(shown);
-    const { self } = this.context;
+    const { self, doc } = this.context;
     const from = transientElement(doc, self);
     if (from !== this.read.from) {
       this.read = { from, value: transientAttributes(doc, self.id).get(HOLDS_ATTRIBUTE) ?? "" };
@@ -82,27 +68,14 @@ export class HeldBack {
     return holds.filter(({ reason }) => this.shownFrom.get(reason)! <= now);
   }
 
-  byOtherManagers(groups: readonly string[]): void {
-    this.logOnce([
-      `Another cluster manager is active on this ring (${groups.join(", ")}): no resources are started`,
-    ]);
-  }
-
-  byOtherVersions(names: readonly string[]): void {
-    const text = `Incompatible version of Quorate on ${names.join(" ")}`;
-    this.logOnce([
-      `${text}: no resources are started or moved until all nodes run the same version`,
-    ]);
-  }
-
   /** With fencing enabled, nothing is started without fence devices, unless nodes fence themselves. */
-  byFencing(doc: CibDoc, hasWatchdog: boolean): void {
+  byFencing(hasWatchdog: boolean): void {
     const { fencingEnabled } = this.context.options;
-    if (!fencingEnabled || hasWatchdog || hasFenceDevice(doc.root)) this.lastText = "";
+    if (!fencingEnabled || hasWatchdog || hasFenceDevice(this.context.doc.root)) this.lastText = "";
     else this.logOnce(NO_FENCING);
   }
 
-  private logOnce(lines: readonly string[]): void {
+  logOnce(lines: readonly string[]): void {
     const text = lines.join("\n");
     if (this.lastText === text) return;
     this.lastText = text;

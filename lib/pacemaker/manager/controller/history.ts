@@ -8,6 +8,7 @@ import { parametersDigest } from "../../../base/xml/digest.ts";
 import { attr, element, type XmlElement } from "../../../base/xml/node.ts";
 import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import type { AgentTraits } from "../../ocf/traits.ts";
+import type { GraphAction } from "../../scheduler/graph/model.ts";
 import { isDigested } from "../../status/digests.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { Result } from "../messages.ts";
@@ -43,6 +44,14 @@ export interface Outcome {
   readonly execMs: number;
   readonly queueMs: number;
   readonly origin: string;
+}
+
+export function isProbe(action: GraphAction): boolean {
+  return (
+    action.kind === "rsc_op" &&
+    action.operation === "monitor" &&
+    !action.attributes.has("CRM_meta_interval")
+  );
 }
 
 /** Returns the target return code in a transition key; 0 if the key is invalid. */

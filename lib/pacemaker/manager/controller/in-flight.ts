@@ -6,10 +6,9 @@
 
 import type { Millis } from "../../../base/core.ts";
 import { parseIntervalMs } from "../../../base/time/interval.ts";
-import { attr, mapElements, type XmlElement } from "../../../base/xml/node.ts";
+import { attr, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
-import { OpStatus } from "../../status/history.ts";
-import { withAttrs, withStatus } from "../cib/status.ts";
+import type { Context } from "../context.ts";
 import { startDelay } from "../executor/resource.ts";
 import type { Options } from "../settings.ts";
 import type { AgentOperation } from "./history.ts";
@@ -31,7 +30,7 @@ function longest(node: XmlElement, name: string): Millis {
 }
 
 /** Returns how long the result of any operation of this configuration may take. */
-export function anyResultWithin(doc: CibDoc, options: Options): Millis {
+function anyResultWithin(doc: CibDoc, options: Options): Millis {
   const all = sectionOf(doc.root, "configuration") ?? doc.root;
   const timeout = Math.max(DEFAULT_MS, longest(all, "timeout"));
   return longest(all, "start-delay") + timeout + options.clusterDelayMs;
@@ -88,15 +87,15 @@ export class InFlight {
 
   /**
    * Gives up the operations that are overdue, and returns whether any of them counts as a failure.
-   * @param within for those without a deadline
+   *
    */
-  expire(now: Millis, within: () => Millis): boolean {
+  expire({ now, doc, options }: Context): boolean {
     let fallback: Millis | undefined;
     let hasLost = false;
     for (const keys of this.byNode.values()) {
       for (const entry of keys.values()) {
         if (entry.dueAt === UNKNOWN) {
-          fallback ??= within();
+          fallback ??= anyResultWithin(doc, options);
           entry.dueAt = now + fallback;
         } else if (entry.dueAt !== LOST && entry.dueAt <= now) {
           entry.dueAt = LOST;
@@ -146,18 +145,4 @@ export class InFlight {
       ),
     );
   }
-}
-
-/**
- * Returns the document in which these pending operations have timed out, so that they are recovered like any failure: after a stop,
- * the node is fenced, or the resource is blocked.
- */
-export function withTimedOut(doc: CibDoc, keys: readonly string[]): CibDoc {
-  if (keys.length === 0) return doc;
-  const edit = (entry: XmlElement): XmlElement => {
-    const isPending = attr(entry, "op-status") === String(OpStatus.pending);
-    if (!isPending || !keys.includes(attr(entry, "transition-key") ?? "")) return entry;
-    return withAttrs(entry, { "op-status": String(OpStatus.timeout), "rc-code": "1" });
-  };
-  return withStatus(doc, (status) => mapElements(status, edit));
 }

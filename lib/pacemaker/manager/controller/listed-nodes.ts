@@ -1,6 +1,6 @@
 /**
  * Nodes of corosync.conf that this cluster has never seen get an entry in the configuration, so that they are shown, and fenced before
- * any resource starts (unseen-nodes.ts). Only the list that this manager has started with counts: a node that is added later is about to
+ * any resource starts. Only the list that this manager has started with counts: a node that is added later is about to
  * join, and one whose entry is deleted is being removed. A member gets its entry back, too, if nothing is left of it at the
  * moment of its loss.
  */

@@ -1,14 +1,8 @@
-/** What the controller needs from the rest of its manager. */
-import type { CibDoc } from "../../cib/document.ts";
 import type { QuorumEvent, VotesKnown } from "../api.ts";
-import type { NodeName } from "../cib/status.ts";
 
 export interface ControllerPort {
-  doc(): CibDoc;
   /** Writes configuration that must exist before the first plan; returns true if anything was sent. */
   bootstrap(): boolean;
-  /** Returns how the CIB identifies the members. */
-  members(): readonly NodeName[];
   /** Returns the nodes with a manager that is too old to take part, or to stop what it runs. */
   incompatible(): readonly string[];
   /** Returns the current votes. */

@@ -17,7 +17,7 @@ import { isAwaited } from "../executor/resource.ts";
 import type { Membership } from "../membership.ts";
 import { unlocking } from "../shutdown-locks.ts";
 import type { Fencing } from "./fencing.ts";
-import { isProbe } from "./first-probes.ts";
+import { isProbe } from "./history.ts";
 import { type InFlight, resultWithin } from "./in-flight.ts";
 import { executorFor, parseKey, sendInstruction, transitionKey } from "./instructions.ts";
 import type { Rest } from "./overlap.ts";

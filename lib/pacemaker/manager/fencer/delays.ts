@@ -7,7 +7,7 @@ import { readStatus } from "../../status/status.ts";
 import type { VotesKnown } from "../api.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
-import type { Absence } from "./absence.ts";
+import type { Absence } from "../standings/absence.ts";
 import type { Delay, Device } from "./device.ts";
 import type { Devices } from "./devices.ts";
 import type { Operations } from "./operations.ts";

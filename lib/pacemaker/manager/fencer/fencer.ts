@@ -16,7 +16,7 @@ import type { Membership } from "../membership.ts";
 import type { FenceAsk, FenceDone, FenceRan, Message } from "../messages.ts";
 import { tryParse } from "../parse.ts";
 import { hostOf } from "../remote/state.ts";
-import { Absence } from "./absence.ts";
+import type { Absence } from "../standings/absence.ts";
 import { type CallResult, FenceCalls } from "./calls.ts";
 import { Deaths } from "./deaths.ts";
 import { Delays } from "./delays.ts";
@@ -64,6 +64,7 @@ export interface FenceRequest {
 export interface FencerPort extends OwnFencingPort {
   /** Another number means that the configuration may have changed. */
   configurations(): number;
+  readonly absence: Absence;
   quorate(): boolean | undefined;
   /** Returns the current votes. */
   votes(): VotesKnown;
@@ -113,7 +114,7 @@ export class Fencer {
       this.isPreparing = false;
       this.reach.prepare(this.devices.all, LISTS_MS);
     });
-    this.absence = new Absence(context, membership);
+    this.absence = port.absence;
     this.delays = new Delays(context, membership, this.devices, {
       absence: this.absence,
       operations: this.operations,
@@ -446,7 +447,6 @@ export class Fencer {
     const { members, stayed } = this.membership;
     this.abandoned = [];
     this.guards.resume();
-    this.absence.resume();
     this.deaths.resume();
     this.informNewcomers(members);
     for (const operation of this.operations.pending) {
@@ -463,7 +463,6 @@ export class Fencer {
   /** It is now known whether this membership has quorum; some fencing waits for that. */
   quorumKnown(): void {
     const isQuorate = this.port.quorate() === true;
-    this.absence.quorumKnown(isQuorate);
     // The other partition may still continue these operations, so we must not report them as failed when we are back.
     if (!isQuorate) for (const id of this.abandoned) this.operations.remove(id);
     this.runs.resume();

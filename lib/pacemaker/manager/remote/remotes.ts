@@ -467,7 +467,7 @@ export class Remotes {
       remote.sign = "not wanted";
       if (isLate && this.isCutOff) this.giveUp(remote);
     });
-    // The others wait for a whole token timeout (controller/takeover.ts).
+    // The others wait for a whole token timeout (standings/standing.ts).
     deadline.set("", Math.max(SIGN_PAUSE_MS, this.context.ringTimers.tokenMs / 2));
   }
 

@@ -1,6 +1,5 @@
 /** What the scheduler has to know about remote nodes besides their state (BEHAVIOUR.md "What the scheduler gets"). */
 
-import { isTrue } from "../../../base/truth.ts";
 import {
   attr,
   child,
@@ -12,38 +11,28 @@ import {
   withChildren,
   type XmlElement,
 } from "../../../base/xml/node.ts";
-import { nvpairValue } from "../../cib/attributes.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../../cib/document.ts";
 import { lastEntry } from "../../status/activity.ts";
 import { bundleOf } from "../../status/bundles.ts";
 import { OpStatus } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
-import { withoutInstance } from "../../status/tree.ts";
-import { allHistories, historiesOf, isUnprobed, SERIAL } from "../../status/unreached.ts";
-import { isKnownDown, mayRun } from "../activity.ts";
-import { asksToShutDown, nodeState, transientAttributes, withAttrs } from "../cib/status.ts";
-import type { Options } from "../settings.ts";
+import { allHistories, SERIAL } from "../../status/unreached.ts";
+import { agentOf, isKnownDown, mayRun } from "../activity.ts";
+import { asksToShutDown, nodeState, withAttrs } from "../cib/status.ts";
+import type { Options, Settings } from "../settings.ts";
 import { withoutFailedMoves } from "./failed-moves.ts";
 import { CONTAINER, hostOf, remoteStates } from "./state.ts";
 
-/** Returns whether this is a connection: a `primitive`, or the `lrm_resource` of one. */
-function connects(node: XmlElement): boolean {
-  if (node.name !== "primitive" && node.name !== "lrm_resource") return false;
-  const [standard = "", provider, agent = ""] = ["class", "provider", "type"].map((name) =>
-    attr(node, name),
-  );
-  return isConnection({ standard, provider, agent });
-}
-
-function connectionsIn(node: XmlElement): readonly XmlElement[] {
-  if (node.name !== "primitive") return node.children.flatMap(connectionsIn);
-  return connects(node) ? [node] : [];
-}
-
 /** Returns the primitives that connect remote nodes. */
 export function connections(doc: CibDoc): readonly XmlElement[] {
-  const resources = sectionOf(doc.root, "resources");
-  return resources === undefined ? [] : connectionsIn(resources);
+  const all = sectionOf(doc.root, "resources")?.children ?? [];
+  const within = (node: XmlElement): readonly XmlElement[] => {
+    if (node.name !== "primitive") return node.children.flatMap(within);
+    const template = attr(node, "template");
+    const agent = template === undefined ? node : all.find((one) => idOf(one) === template);
+    return agent && isConnection(agentOf(agent)) ? [node] : [];
+  };
+  return all.flatMap(within);
 }
 
 /** Returns the names of all remote nodes that have a connection in the configuration. */
@@ -52,7 +41,7 @@ export function connectionNames(doc: CibDoc): readonly string[] {
 }
 
 /** Returns the states of configured remote nodes that no member is connected to. What ran there may still be running. */
-function unreachedStates(doc: CibDoc): readonly XmlElement[] {
+export function unreachedStates(doc: CibDoc): readonly XmlElement[] {
   const states = remoteStates(doc);
   if (states.length === 0) return [];
   const configured = connectionNames(doc);
@@ -124,7 +113,8 @@ function withoutConnectionHistory(
   isDropped: (state: XmlElement, connection: XmlElement) => boolean,
 ): CibDoc {
   const edit = (state: XmlElement): XmlElement => {
-    const isKept = (resource: XmlElement) => !connects(resource) || !isDropped(state, resource);
+    const isKept = (resource: XmlElement) =>
+      !isConnection(agentOf(resource)) || !isDropped(state, resource);
     return withChild(
       state,
       "lrm",
@@ -149,6 +139,7 @@ function withOnly(list: XmlElement, isKept: (node: XmlElement) => boolean): XmlE
  * connect.
  */
 export function withoutConnectionsOf(doc: CibDoc, nodeIds: readonly string[]): CibDoc {
+  if (nodeIds.length === 0) return doc;
   return withoutConnectionHistory(doc, (state) => nodeIds.includes(idOf(state)));
 }
 
@@ -169,7 +160,8 @@ export function withoutUnreachedNodes(doc: CibDoc): CibDoc {
   const isOther = (node: XmlElement) => !names.includes(idOf(node));
   const local = withoutConnectionHistory(doc, (_, connection) => !isOther(connection));
   const root = withSection(local.root, "status", (all) => all && withOnly(all, isOther));
-  const edit = (node: XmlElement) => withOnly(node, (one) => !connects(one) || isOther(one));
+  const edit = (node: XmlElement) =>
+    withOnly(node, (one) => one.name !== "primitive" || isOther(one));
   return cibDoc(withSection(root, "resources", (all) => all && mapElements(all, edit)));
 }
 
@@ -177,7 +169,7 @@ export function withoutUnreachedNodes(doc: CibDoc): CibDoc {
  * Returns the states of guests whose virtual machine may be running, while nobody has or has lost a connection to them: the manager
  * that had one is gone, or their daemon has ended during maintenance. The containers of bundles are unmanaged or replaced as a whole.
  */
-function unreachedGuests(doc: CibDoc): readonly XmlElement[] {
+export function unreachedGuests(doc: CibDoc): readonly XmlElement[] {
   const states = sectionOf(doc.root, "status")?.children ?? [];
   const mayRunOnMember = (resource: string) =>
     states.some((state) => {
@@ -192,69 +184,32 @@ function unreachedGuests(doc: CibDoc): readonly XmlElement[] {
 }
 
 /** Returns the connections of nodes whose daemon has ended during their maintenance. An attempt to connect would end in fencing. */
-function restingConnections(doc: CibDoc): readonly string[] {
-  const entries = sectionOf(doc.root, "nodes")?.children ?? [];
+export function restingConnections(doc: CibDoc, settings: Settings): readonly string[] {
   return unreachedStates(doc)
     .filter((state) => attr(state, "crm-debug-origin") === "remote_node_down")
     .map(idOf)
-    .filter((name) => {
-      const entry = entries.find((one) => (attr(one, "uname") ?? idOf(one)) === name);
-      const configured = entry && nvpairValue(entry, "instance_attributes", "maintenance");
-      return isTrue(transientAttributes(doc, name).get("maintenance") ?? configured);
-    });
-}
-
-/** Meta-attributes with which a clone may be more than a copy on every node. */
-const LIMITING = /^(promotable|globally-unique|clone-max|clone-node-max)$/;
-
-function mayLimit(node: XmlElement): boolean {
-  const isLimit = LIMITING.test(attr(node, "name") ?? "") || attr(node, "id-ref") !== undefined;
-  return isLimit || node.children.some(mayLimit);
-}
-
-/** Returns the ids of resources that run on all nodes at once anyway, so that a copy on a lost one need not hold up the others. */
-function runEverywhere(doc: CibDoc): ReadonlySet<string> {
-  const defaults = sectionOf(doc.root, "rsc_defaults");
-  if (defaults !== undefined && mayLimit(defaults)) return new Set();
-  const idsIn = (node: XmlElement): readonly string[] =>
-    node.name === "primitive" ? [idOf(node)] : node.children.flatMap(idsIn);
-  const all = sectionOf(doc.root, "resources")?.children ?? [];
-  return new Set(all.filter((one) => one.name === "clone" && !mayLimit(one)).flatMap(idsIn));
-}
-
-/** The scheduler's input for remote nodes without a connection. */
-export interface Unreached {
-  readonly doc: CibDoc;
-  /** Resources that must be left alone, mostly as they may be running there, although the scheduler takes them for stopped. */
-  readonly held: readonly string[];
+    .filter((name) => settings.isInMaintenance(name));
 }
 
 /**
- * The scheduler reads the history of a remote node without a connection only if it can fence the node, and a history without entries
- * never. What the status shows in addition (status/unreached.ts) is hidden from it: members could not shut down any more.
+ * Returns the document without what the status shows of remote nodes that have no connection (status/unreached.ts): members could not
+ * shut down any more. What may run there is held instead (doubts/out-of-reach.ts).
  */
-export function unreached(doc: CibDoc, isFencing: boolean): Unreached {
+export function withoutUnreachedHistories(doc: CibDoc): CibDoc {
   const all = remoteStates(doc);
-  if (all.length === 0) return { doc, held: [] };
+  if (all.length === 0) return doc;
   const guests = unreachedGuests(doc);
-  const isUnseen = (history: XmlElement) => !isFencing || isUnprobed(history);
-  const unknown = [
-    ...unreachedStates(doc).flatMap(historiesOf).filter(isUnseen),
-    ...guests.flatMap(historiesOf),
-  ].filter((history) => !isKnownDown(history));
-  const free = unknown.length === 0 ? undefined : runEverywhere(doc);
-  const ids = unknown.map((one) => withoutInstance(idOf(one))).filter((id) => !free?.has(id));
-  const held = [...ids, ...restingConnections(doc)];
   const edit = (state: XmlElement): XmlElement => {
     if (!all.includes(state)) return state;
     const plain = withAttrs(state, { [SERIAL]: undefined });
     // With a history, the guest would be restarted instead of connected.
     return guests.includes(state) ? withChild(plain, "lrm", () => undefined) : plain;
   };
-  const root = withSection(
-    doc.root,
-    "status",
-    (status) => status && withChildren(status, status.children.map(edit)),
+  return cibDoc(
+    withSection(
+      doc.root,
+      "status",
+      (status) => status && withChildren(status, status.children.map(edit)),
+    ),
   );
-  return { doc: cibDoc(root), held };
 }

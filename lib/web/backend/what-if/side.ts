@@ -4,8 +4,8 @@ import { asLocal, type Instant } from "../../../base/time/instant.ts";
 import type { CibDoc } from "../../../pacemaker/cib/document.ts";
 import { applyLoss } from "../../../pacemaker/manager/cib/deliver.ts";
 import { withTransient } from "../../../pacemaker/manager/cib/status.ts";
-import { schedulingInput } from "../../../pacemaker/manager/controller/input.ts";
-import { optionsOf } from "../../../pacemaker/manager/settings.ts";
+import { schedulerInput } from "../../../pacemaker/manager/controller/input.ts";
+import { Settings } from "../../../pacemaker/manager/settings.ts";
 import { schedule } from "../../../pacemaker/scheduler/schedule.ts";
 import { type Consequence, consequencesOf } from "../../../pacemaker/simulate/consequences.ts";
 import { executeGraph } from "../../../pacemaker/simulate/fake-executor.ts";
@@ -48,16 +48,14 @@ export function outcomeOf(question: SideQuestion): SideOutcome {
   let { doc } = inject(question.doc, { ...nothing, operations }, asLocal(now).now);
   for (const name of lost) doc = applyLoss(doc, nodeNamed(doc, name), false);
   for (const name of standby) doc = withTransient(doc, nodeNamed(doc, name), "standby", "on");
-  const options = optionsOf(doc, now);
-  doc = schedulingInput(doc, {
-    options,
+  const settings = new Settings({ doc, instant: () => asLocal(now) });
+  doc = schedulerInput(doc, {
+    settings,
     controllerId: nodeNamed(doc, controller).id,
     quorate: isQuorate,
     mayFenceItself: true,
-    mayTakeOver: true,
-    abandoned: [],
-    hasWatchdog: options.haveWatchdog,
-  });
+    hasWatchdog: settings.options.haveWatchdog,
+  }).cib;
   const agents = new PromotionScores(question.doc);
   const story = new Story();
   for (let plan = 0; plan < MOST_PLANS; plan++) {

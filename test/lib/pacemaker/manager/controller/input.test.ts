@@ -5,12 +5,29 @@ import { findById } from "../../../../../lib/base/xml/index.ts";
 import { attr, child } from "../../../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../../../lib/base/xml/parse.ts";
 import { cibDoc } from "../../../../../lib/pacemaker/cib/document.ts";
-import { schedulingInput } from "../../../../../lib/pacemaker/manager/controller/input.ts";
-import { optionsOf } from "../../../../../lib/pacemaker/manager/settings.ts";
+import { schedulerInput } from "../../../../../lib/pacemaker/manager/controller/input.ts";
+import { optionsOf, Settings } from "../../../../../lib/pacemaker/manager/settings.ts";
 import { readStatus } from "../../../../../lib/pacemaker/status/status.ts";
 
 const state = (id: string, history: string) =>
   `<node_state id="${id}" uname="${id}"><lrm id="${id}"><lrm_resources>${history}</lrm_resources></lrm></node_state>`;
+
+function inputOf(doc, facts, abandoned = []) {
+  return schedulerInput(doc, {
+    settings: new Settings({ doc, instant: () => ({ now: 0, offset: 0 }) }),
+    controllerId: "n2",
+    quorate: true,
+    hasWatchdog: false,
+    standings: abandoned.map((id) => ({
+      id,
+      uname: id,
+      is: "unclean",
+      mayRun: true,
+      cibIds: [id],
+    })),
+    ...facts,
+  }).cib;
+}
 
 function isUnmanaged(
   states: string,
@@ -29,14 +46,7 @@ function isUnmanaged(
       <status>${states}</status></cib>`,
     ),
   );
-  const input = schedulingInput(doc, {
-    options: optionsOf(doc, 0),
-    controllerId: "n2",
-    quorate: quorum.quorate,
-    mayTakeOver: true,
-    hasWatchdog: false,
-    abandoned,
-  });
+  const input = inputOf(doc, { quorate: quorum.quorate }, abandoned);
   return findById(input.root, "quorate-held-r-is-managed") !== undefined;
 }
 
@@ -85,12 +95,7 @@ test("a bundle is left alone as a whole if one of its containers runs or may run
         <status>${states}</status></cib>`,
       ),
     );
-    const facts = { quorate: true, mayTakeOver: true, hasWatchdog: false, abandoned: ["n1"] };
-    const { root } = schedulingInput(doc, {
-      options: optionsOf(doc, 0),
-      controllerId: "n2",
-      ...facts,
-    });
+    const { root } = inputOf(doc, {}, ["n1"]);
     return child(findById(root, "b") ?? root, "meta_attributes") !== undefined;
   };
   const elsewhere = state("n2", entry("start", 0, "b-podman-1"));
@@ -112,28 +117,26 @@ test("of the two names of an option, the manager reads the one that the schedule
     readStatus(one, 0).options.fencingEnabled,
   ];
   expect(isEnabled(doc)).toEqual([true, true]);
-  const facts = {
-    controllerId: "1",
-    quorate: false,
-    mayTakeOver: true,
-    abandoned: [],
-    hasWatchdog: false,
-  };
-  expect(
-    isEnabled(
-      schedulingInput(doc, {
-        options: optionsOf(doc, 0),
-        ...facts,
-        stopsAll: true,
-      }),
-    ),
-  ).toEqual([false, false]);
+  expect(isEnabled(inputOf(doc, { quorate: false, mode: "alone" }))).toEqual([false, false]);
 });
 
 test("plans are made with our feature set, whichever program has written the CIB", () => {
   const doc = cibDoc(parseXml('<cib crm_feature_set="3.0.14"><configuration/></cib>'));
-  const facts = { controllerId: "1", quorate: true, mayTakeOver: true, abandoned: [] };
-  expect(
-    attr(schedulingInput(doc, { ...facts, options: optionsOf(doc, 0) }).root, "crm_feature_set"),
-  ).toBe("3.16.1");
+  expect(attr(inputOf(doc, {}).root, "crm_feature_set")).toBe("3.16.1");
+});
+
+test.each([
+  [
+    "a false rule",
+    '<rule id="r"><date_expression id="d" operation="gt" start="2100-01-01"/></rule>',
+    "",
+  ],
+  ["a later #default", "", '<nvpair id="n" name="no-quorum-policy" value="#default"/>'],
+])("what the controller overrides counts in spite of %s", (_, first, later) => {
+  const sets = `<cluster_property_set id="cib-bootstrap-options">${first}</cluster_property_set>
+    <cluster_property_set id="later">${later}</cluster_property_set>`;
+  const doc = cibDoc(
+    parseXml(`<cib><configuration><crm_config>${sets}</crm_config></configuration></cib>`),
+  );
+  expect(readStatus(inputOf(doc, { isFrozen: true }), 0).options.noQuorumPolicy).toBe("freeze");
 });

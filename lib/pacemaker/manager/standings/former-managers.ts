@@ -1,13 +1,15 @@
 /**
- * Remembers on which nodes a manager may have left resources running (ARCHITECTURE.md "Safety rules" 9). The status knows that, too, but is
+ * Remembers on which nodes a manager may have left resources running. The status knows that, too, but is
  * lost when all other managers restart. Then this tells a node whose manager has died from a host that runs corosync only for its vote.
  */
-import { attr, idOf } from "../../../base/xml/node.ts";
-import { type CibDoc, sectionOf } from "../../cib/document.ts";
+
+import { idOf } from "../../../base/xml/node.ts";
+import { sectionOf } from "../../cib/document.ts";
 import type { StoredState } from "../api.ts";
 import { transientAttributes } from "../cib/status.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
+import { recordedIn } from "./standing.ts";
 
 /** Beside cib.xml; after the format, a CIB id on each line. */
 export const MANAGERS_FILE = "quorate.managers";
@@ -40,10 +42,11 @@ export class FormerManagers {
   }
 
   /** Called once a membership is synchronised and before this member publishes its state, so the controller knows before it plans. */
-  update(doc: CibDoc): void {
+  update(): void {
     const { context } = this;
+    const { doc } = context;
     const states = sectionOf(doc.root, "status")?.children ?? [];
-    const down = states.filter((state) => attr(state, "expected") === "down").map(idOf);
+    const down = states.filter((state) => recordedIn(state) === "down").map(idOf);
     const kept = this.known.filter((id) => !down.includes(id));
     const known = [...new Set([...kept, ...this.memberIds])].sort();
     if (known.join() !== this.known.join()) {
@@ -59,10 +62,10 @@ export class FormerManagers {
     context.multicast({ kind: "attribute", node, name: ATTRIBUTE, value, pattern: false });
   }
 
-  /** Returns the CIB ids of all such nodes that a member knows of. */
-  all(doc: CibDoc): readonly string[] {
+  /** The CIB ids of all such nodes that a member knows of. */
+  get all(): readonly string[] {
     const told = this.memberIds.flatMap(
-      (id) => transientAttributes(doc, id).get(ATTRIBUTE)?.split(" ") ?? [],
+      (id) => transientAttributes(this.context.doc, id).get(ATTRIBUTE)?.split(" ") ?? [],
     );
     return [...new Set([...this.known, ...told])];
   }

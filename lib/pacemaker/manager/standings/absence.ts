@@ -59,17 +59,15 @@ export class Absence {
     }
   }
 
-  /**
-   * Returns for how many milliseconds a node has been without quorum; 0 if that is not known.
-   * @param nodeId undefined for a node that has never been seen.
-   */
-  of(nodeId: number | undefined): Millis {
-    const at = nodeId === undefined ? this.unseenSince : this.since.get(nodeId);
-    return at === undefined ? 0 : this.context.now - at;
+  /** Returns since when a node has been without quorum. @param nodeId undefined if it was never seen */
+  inquorateSince(nodeId: number | undefined): Millis | undefined {
+    return nodeId === undefined ? this.calmSince : this.since.get(nodeId);
   }
 
-  /** Undefined while a ring member has no manager: it could be the node in question. */
-  private get unseenSince(): Millis | undefined {
-    return this.membership.withoutManager.length === 0 ? this.calmSince : undefined;
+  /** Returns for how long that is so; 0 if it is not known, or the node could be on the ring. */
+  of(nodeId: number | undefined): Millis {
+    const mayBeHere = nodeId === undefined && this.membership.withoutManager.length > 0;
+    const since = mayBeHere ? undefined : this.inquorateSince(nodeId);
+    return since === undefined ? 0 : this.context.now - since;
   }
 }

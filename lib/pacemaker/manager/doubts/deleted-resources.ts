@@ -13,24 +13,22 @@ import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import type { GraphAction } from "../../scheduler/graph/model.ts";
 import { isKnownDown } from "../../status/activity.ts";
 import { bundleOf } from "../../status/bundles.ts";
-import { isConnection } from "../../status/nodes.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
+import { agentOf, canOutlastManager } from "../activity.ts";
 import type { NodeName } from "../cib/status.ts";
-import { nodeStates } from "../cib/status.ts";
+import { nameIn, nodeStates } from "../cib/status.ts";
 import type { Context } from "../context.ts";
+import type { AgentOperation } from "../controller/history.ts";
+import { sendInstruction } from "../controller/instructions.ts";
 import type { Membership } from "../membership.ts";
 import { hostOf } from "../remote/state.ts";
-import type { AgentOperation } from "./history.ts";
-import { sendInstruction } from "./instructions.ts";
 
 interface Memory {
   /** The last start or probe on any node. */
   last: AgentOperation;
   /** The last start by node name, as parameters can depend on the node. */
   starts?: Map<string, AgentOperation>;
-  /** Names of the nodes where it may have been running when it was cleaned up, and has had no operation since. */
-  cleanedUp?: Set<string>;
 }
 
 function historyIn(state: XmlElement | undefined, resource: string): XmlElement | undefined {
@@ -39,32 +37,24 @@ function historyIn(state: XmlElement | undefined, resource: string): XmlElement 
   return list && childById(list, resource);
 }
 
-function isDeleted(doc: CibDoc, resource: string): boolean {
+export function isDeleted(doc: CibDoc, resource: string): boolean {
   const resources = sectionOf(doc.root, "resources");
   const primitive = resources && findById(resources, withoutInstance(resource), "primitive");
   return primitive === undefined && bundleOf(doc, resource) === undefined;
 }
 
-type Agent = Pick<AgentOperation, "standard" | "provider" | "agent">;
-
-const agentOf = (history: XmlElement): Agent => ({
-  standard: attr(history, "class") ?? "",
-  provider: attr(history, "provider"),
-  agent: attr(history, "type") ?? "",
-});
-
 const doubtText = (resource: string, node: string): string =>
   `${resource} was deleted, but may still be running on ${node}`;
-
-/** Fence devices and connections end with the manager that runs them. */
-const canBeLeft = (agent: Agent): boolean => agent.standard !== "stonith" && !isConnection(agent);
 
 /** Returns a probe with the agent, the parameters and the timeout of an earlier operation. */
 function probeLike(earlier: AgentOperation, node: NodeName, router: string): GraphAction {
   const { resource: id, standard, provider, agent } = earlier;
   const isOfStart = (name: string): boolean => /^CRM_meta_(name|on_fail|start_delay)$/.test(name);
   return {
-    ...{ id: 0, kind: "rsc_op", operation: "monitor", operationKey: `${id}_monitor_0` },
+    id: 0,
+    kind: "rsc_op",
+    operation: "monitor",
+    operationKey: `${id}_monitor_0`,
     node: { id: node.id, name: node.uname },
     router: router === node.uname ? undefined : router,
     primitive: { id, longId: id, standard, agent, ...(provider !== undefined && { provider }) },
@@ -78,7 +68,7 @@ function probeLike(earlier: AgentOperation, node: NodeName, router: string): Gra
   };
 }
 
-export class OrphanProbes {
+export class DeletedResources {
   private readonly memories = new Map<string, Memory>();
   /** Transition keys of the probes that have been sent, but not delivered. */
   private readonly sent = new Set<string>();
@@ -89,21 +79,25 @@ export class OrphanProbes {
   constructor(
     private readonly context: Context,
     private readonly membership: Membership,
+    private readonly wasCleanedUp: (resource: string, nodeId: string) => boolean,
   ) {}
 
   /** An instruction was delivered. */
-  instructed(doc: CibDoc, operation: AgentOperation, node: NodeName): void {
+  delivered(key: string): void {
+    this.sent.delete(key);
+  }
+
+  /** A node carries out an instruction. */
+  instructed(operation: AgentOperation, node: NodeName): void {
     const { resource, operation: task, intervalMs } = operation;
-    this.sent.delete(operation.key);
-    if (!canBeLeft(operation)) return;
-    if (task === "delete") this.historyEnds(doc, resource, node);
+    if (!canOutlastManager(operation)) return;
+    if (task === "delete") this.historyEnds(this.context.doc, resource, node);
     const isProbe = task === "monitor" && intervalMs === 0;
     if (!isProbe && task !== "start") return;
     const memory = this.memories.get(resource) ?? { last: operation };
     if (!this.memories.has(resource)) this.deleted = undefined;
     this.memories.set(resource, memory);
     memory.last = operation;
-    memory.cleanedUp?.delete(node.uname);
     if (!isProbe) memory.starts = (memory.starts ?? new Map()).set(node.uname, operation);
   }
 
@@ -120,24 +114,6 @@ export class OrphanProbes {
     if (!isNeeded && !mayRun) this.memories.delete(resource);
   }
 
-  /** A tool has a node forget a resource, or all if the id is "". One that is deleted by then is meant to be forgotten. */
-  cleanedUp(doc: CibDoc, resource: string, uname: string): void {
-    const state = nodeStates(doc).find((one) => attr(one, "uname") === uname);
-    for (const id of resource === "" ? this.memories.keys() : [resource]) {
-      const [memory, history] = [this.memories.get(id), historyIn(state, id)];
-      if (memory === undefined) continue;
-      if (isDeleted(doc, id)) memory.cleanedUp?.delete(uname);
-      else if (history !== undefined && !isKnownDown(history)) {
-        memory.cleanedUp = (memory.cleanedUp ?? new Set()).add(uname);
-      }
-    }
-  }
-
-  /** All members know that a node is off. */
-  nodeIsOff(uname: string): void {
-    for (const memory of this.memories.values()) memory.cleanedUp?.delete(uname);
-  }
-
   /** A new membership is being formed. The instructions of the former one are not delivered. */
   reset(): void {
     this.sent.clear();
@@ -149,7 +125,7 @@ export class OrphanProbes {
     this.hasWarned = true;
     for (const state of nodeStates(doc)) {
       const unknown = historiesOf(state).filter(
-        (one) => one.children.length === 0 && canBeLeft(agentOf(one)),
+        (one) => one.children.length === 0 && canOutlastManager(agentOf(one)),
       );
       for (const id of unknown.map(idOf)) {
         if (this.memories.has(id) || !isDeleted(doc, id)) continue;
@@ -163,7 +139,7 @@ export class OrphanProbes {
   private isOwed(resource: string, state: XmlElement): boolean {
     const history = historyIn(state, resource);
     if (history !== undefined) return history.children.length === 0;
-    return this.memories.get(resource)?.cleanedUp?.has(attr(state, "uname") ?? "") === true;
+    return this.wasCleanedUp(resource, idOf(state));
   }
 
   /** As controller: sends the probes that are owed. Returns whether the next plan has to wait for their delivery. */
@@ -177,7 +153,7 @@ export class OrphanProbes {
     }
     for (const resource of this.deleted.ids) {
       for (const state of nodeStates(doc).filter((one) => this.isOwed(resource, one))) {
-        this.probe(doc, resource, { id: idOf(state), uname: attr(state, "uname") ?? "" });
+        this.probe(doc, resource, nameIn(state));
       }
     }
     return this.sent.size > 0;

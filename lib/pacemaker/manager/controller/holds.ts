@@ -1,0 +1,192 @@
+/**
+ * Every reason for the controller not to act, as a table. The same holds decide whether a plan is
+ * made and how much of it is carried out, and are shown in the status (status/holds.ts).
+ */
+import type { Millis } from "../../../base/core.ts";
+import type { Hold, HoldReason } from "../../status/holds.ts";
+import type { Context } from "../context.ts";
+import type { Membership } from "../membership.ts";
+import type { Standings } from "../standings/standings.ts";
+import type { InFlight } from "./in-flight.ts";
+import type { Rest } from "./overlap.ts";
+
+/** "takeover": starting what may still run outside this partition. "nothing": the hold only tells what another part waits for. */
+export type Blocks =
+  | "planning"
+  | "all-but-fencing"
+  | "all-but-probes"
+  | "takeover"
+  | "starts"
+  | "nothing";
+
+export interface HoldFacts {
+  readonly context: Context;
+  readonly membership: Membership;
+  readonly standings: Standings;
+  readonly inFlight: InFlight;
+  readonly mustStop: boolean;
+  /** A probe has found an active resource, and no plan since then was empty. */
+  readonly mayRunTwice: boolean;
+  /** A plan is needed, and would be made if no operation were in progress. */
+  readonly isNeeded: boolean;
+  /** Two nodes have lost each other, and their delays choose the survivor only if both fence at once. */
+  readonly isFencingUrgent: boolean;
+  /** What waits for operations in progress: all, unless plans overlap. */
+  readonly rest: Rest | "all" | undefined;
+  readonly isComputing: boolean;
+  readonly hasFailed: boolean;
+  readonly failedDisks: readonly number[];
+  /** When `transition-delay` ends. */
+  readonly delayedUntil: Millis;
+  /** Groups of another cluster manager on this ring. */
+  readonly foreignGroups: readonly string[];
+  /** Nodes that are left out, but may run services that nothing here knows of. */
+  readonly incompatible: readonly string[];
+  /** The ring has quorum, but its managers have not. */
+  readonly hasFewManagers: boolean;
+}
+
+/** A node that a hold names, and when the wait for it ends. */
+interface Awaited {
+  readonly uname: string;
+  readonly until?: Millis | undefined;
+}
+
+interface Row {
+  readonly reason: HoldReason;
+  /** The hold applies if there are any; true if it does without naming a node. */
+  nodes(facts: HoldFacts): readonly Awaited[] | boolean;
+  readonly blocks: Blocks | ((facts: HoldFacts) => Blocks);
+  /** A side that must stop does not wait: the others take over after a fixed time. */
+  readonly yieldsToStops?: true;
+  resources?(facts: HoldFacts): readonly string[];
+  /** For the log, if it keeps a plan from being made. */
+  error?(facts: HoldFacts): string;
+}
+
+const named = ({ membership }: HoldFacts, ids: Iterable<number>): readonly Awaited[] =>
+  [...new Set(ids)].map((id) => ({ uname: membership.nameOf(id) }));
+
+const ourselves = ({ context }: HoldFacts, until?: Millis): readonly Awaited[] => [
+  { uname: context.self.uname, until },
+];
+
+function busyNodes({ rest, isNeeded, inFlight, membership }: HoldFacts): readonly Awaited[] {
+  if (rest === undefined || (rest === "all" && !isNeeded)) return [];
+  const all = [...inFlight.awaited].map(([id, until]) => ({ uname: membership.nameOf(id), until }));
+  const causes = all.filter(({ uname }) => rest === "all" || rest.nodes.has(uname));
+  return causes.length > 0 ? causes : all;
+}
+
+const ROWS: readonly Row[] = [
+  {
+    reason: "other-manager",
+    nodes: ({ foreignGroups }) => foreignGroups.length > 0,
+    blocks: ({ mustStop }) => (mustStop ? "nothing" : "planning"),
+    error: ({ foreignGroups }) =>
+      `Another cluster manager is active on this ring (${foreignGroups.join(", ")}): no resources are started`,
+  },
+  {
+    reason: "other-version",
+    nodes: ({ incompatible }) => incompatible.map((uname) => ({ uname })),
+    blocks: "planning",
+    yieldsToStops: true,
+    error: ({ incompatible }) =>
+      `Incompatible version of Quorate on ${incompatible.join(" ")}: no resources are started or moved until all nodes run the same version`,
+  },
+  {
+    reason: "few-managers",
+    nodes: (facts) => facts.hasFewManagers && named(facts, facts.membership.withoutManager),
+    blocks: "nothing",
+  },
+  {
+    reason: "delay",
+    nodes: (facts) =>
+      facts.isNeeded &&
+      facts.delayedUntil > facts.context.now &&
+      ourselves(facts, facts.delayedUntil),
+    blocks: ({ isFencingUrgent }) => (isFencingUrgent ? "nothing" : "planning"),
+    yieldsToStops: true,
+  },
+  {
+    // It may return shortly, so that nothing has to be moved or fenced.
+    reason: "manager",
+    nodes: ({ standings }) =>
+      standings.in("no-manager", "reported-off").filter((n) => !standings.deferred.includes(n)),
+    // Without fencing, nothing else would end a second copy.
+    blocks: ({ mayRunTwice, context }) =>
+      mayRunTwice && !context.options.fencingEnabled ? "nothing" : "all-but-probes",
+    yieldsToStops: true,
+  },
+  {
+    reason: "takeover",
+    nodes: ({ standings }) => standings.in("lost").filter(({ until }) => until !== undefined),
+    blocks: "takeover",
+    yieldsToStops: true,
+  },
+  {
+    // With overlapping plans, overlap.ts leaves out what is related to them.
+    reason: "operations",
+    nodes: busyNodes,
+    blocks: ({ rest, isFencingUrgent }) =>
+      rest !== "all" ? "nothing" : isFencingUrgent ? "all-but-fencing" : "planning",
+    yieldsToStops: true,
+    resources: ({ rest }) => (rest === "all" ? [] : (rest?.resources ?? [])),
+  },
+  {
+    // Even without quorum, what needs none would start, although the others may be running it.
+    reason: "unseen",
+    nodes: ({ standings, mustStop }) =>
+      standings
+        .in("unseen", "no-manager")
+        .filter(
+          (n) => n.is === "unseen" || (mustStop && n.isConfigured && n.recorded === "nothing"),
+        ),
+    blocks: ({ mustStop, context: { options } }) =>
+      options.fencingEnabled && options.startupFencing && !mustStop ? "all-but-probes" : "starts",
+  },
+  {
+    reason: "planning",
+    nodes: (facts) => facts.isComputing && ourselves(facts),
+    blocks: "planning",
+  },
+  { reason: "no-plan", nodes: (facts) => facts.hasFailed && ourselves(facts), blocks: "nothing" },
+  {
+    reason: "spared",
+    nodes: ({ standings }) => standings.deferred.map(({ uname }) => ({ uname })),
+    blocks: "nothing",
+  },
+  {
+    reason: "lost",
+    nodes: (facts) => named(facts, facts.inFlight.lost.values()),
+    blocks: "nothing",
+  },
+  { reason: "disk", nodes: (facts) => named(facts, facts.failedDisks), blocks: "nothing" },
+];
+
+export interface ActiveHold {
+  readonly shown: Hold;
+  readonly blocks: Blocks;
+  readonly until: Millis | undefined;
+  readonly error: string | undefined;
+}
+
+/** Returns the holds that apply at this moment. */
+export function holdsOf(facts: HoldFacts): readonly ActiveHold[] {
+  return ROWS.flatMap((row) => {
+    const found = row.yieldsToStops && facts.mustStop ? false : row.nodes(facts);
+    const nodes = typeof found === "boolean" ? [] : found;
+    if (found !== true && nodes.length === 0) return [];
+    const last = Math.max(...nodes.map(({ until }) => until ?? Infinity));
+    const until = Number.isFinite(last) ? last : undefined;
+    const resources = row.resources?.(facts) ?? [];
+    const shown: Hold = {
+      reason: row.reason,
+      nodes: nodes.map(({ uname }) => uname).sort(),
+      ...(until !== undefined && { until: facts.context.epochAt(until) }),
+      ...(resources.length > 0 && { resources }),
+    };
+    const blocks = typeof row.blocks === "string" ? row.blocks : row.blocks(facts);
+    return { shown, blocks, until, error: row.error?.(facts) };
+  });
+}

@@ -1,0 +1,88 @@
+/**
+ * A doubt: a resource may be running on a node although the history there does not say so. Each
+ * cause has a row that tells how the scheduler gets to know it (BEHAVIOUR.md "Doubts").
+ */
+import { withChildById } from "../../../base/xml/by-id.ts";
+import {
+  element,
+  idOf,
+  withAttr,
+  withChild,
+  withChildren,
+  type XmlElement,
+} from "../../../base/xml/node.ts";
+import type { CibDoc } from "../../cib/document.ts";
+import { MUST_PROBE } from "../../status/activity.ts";
+import { OpStatus } from "../../status/history.ts";
+import type { HoldReason } from "../../status/holds.ts";
+import { type NodeName, withAttrs, withLrm, withTransient } from "../cib/status.ts";
+import { isMigration } from "../controller/history.ts";
+
+export interface Doubt {
+  readonly cause: Cause;
+  readonly node: NodeName;
+  /** The id of its history. */
+  readonly resource: string;
+  /** The id of the pending entry whose result is missing. */
+  readonly entry?: string;
+}
+
+interface Treatment {
+  /** Returns the entries that the scheduler reads in the history. */
+  entries?(real: readonly XmlElement[], doubt: Doubt): readonly XmlElement[];
+  /** It is probed there, whatever `resource-discovery` and `enable-startup-probes` say. */
+  readonly isProbed?: true;
+  /** It is unmanaged on all nodes, and the status gives this reason. */
+  readonly heldAs?: HoldReason;
+}
+
+function endsWith(status: number, rc: number): Treatment {
+  const result = { "op-status": String(status), "rc-code": String(rc) };
+  return {
+    entries: (real, { entry }) =>
+      real.map((one) => (idOf(one) === entry ? withAttrs(one, result) : one)),
+  };
+}
+
+const treatments = {
+  "history-lost": { isProbed: true },
+  "migration-over": { isProbed: true, entries: () => [] },
+  // Nothing on the target may look newer than the migration, or like its second half.
+  "migration-open": {
+    entries: (real) =>
+      real.filter((one) => !isMigration(one)).map((one) => withAttr(one, "last-rc-change", "-1")),
+  },
+  overdue: endsWith(OpStatus.timeout, 1),
+  "slow-probe": endsWith(OpStatus.done, 0),
+  "out-of-reach": { heldAs: "blocked" },
+  "probe-failed": { heldAs: "doubtful" },
+} satisfies Readonly<Record<string, Treatment>>;
+
+export type Cause = keyof typeof treatments;
+
+export function treatmentOf({ cause }: Doubt): Treatment {
+  return treatments[cause];
+}
+
+function withEntries(doc: CibDoc, doubt: Doubt): CibDoc {
+  const { entries } = treatmentOf(doubt);
+  if (entries === undefined) return doc;
+  const { node, resource: id } = doubt;
+  return withLrm(doc, node, (lrm) =>
+    withChild(lrm, "lrm_resources", (list = element("lrm_resources")) =>
+      withChildById(list, id, (history = element("lrm_resource", { id })) =>
+        withChildren(history, entries(history.children, doubt)),
+      ),
+    ),
+  );
+}
+
+/** Returns the CIB whose histories and demands for probes express these doubts. */
+export function withDoubts(doc: CibDoc, doubts: readonly Doubt[]): CibDoc {
+  const probed = doubts.filter((doubt) => treatmentOf(doubt).isProbed);
+  return [...Map.groupBy(probed, ({ node }) => node.id).values()].reduce(
+    (result, own) =>
+      withTransient(result, own[0]!.node, MUST_PROBE, own.map((one) => one.resource).join(" ")),
+    doubts.reduce(withEntries, doc),
+  );
+}

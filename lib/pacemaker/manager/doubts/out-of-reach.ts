@@ -1,0 +1,93 @@
+/** The doubts that the CIB itself shows, about resources that nobody can probe or stop now. */
+import { Exit } from "../../../base/exit.ts";
+import { attr, child, idOf, type XmlElement } from "../../../base/xml/node.ts";
+import type { CibDoc } from "../../cib/document.ts";
+import { isKnownDown, lastEntry } from "../../status/activity.ts";
+import { leavesOf, rootOf, withoutInstance } from "../../status/tree.ts";
+import { allHistories, historiesOf, isUnprobed } from "../../status/unreached.ts";
+import { mayOutlastManager } from "../activity.ts";
+import { type NodeName, nameIn, nodeState, nodeStates } from "../cib/status.ts";
+import { unreachedGuests, unreachedStates } from "../remote/scheduling.ts";
+import type { Settings } from "../settings.ts";
+import type { NodeStanding } from "../standings/standings.ts";
+import type { Doubt } from "./doubt.ts";
+
+/** Return codes that show whether the resource runs, or that the probe has no result yet. */
+const CLEAR_ANSWERS: ReadonlySet<number> = new Set([
+  Exit.ok,
+  Exit.notRunning,
+  Exit.promoted,
+  Exit.degraded,
+  Exit.degradedPromoted,
+  Exit.none,
+]);
+
+/** Returns whether a failed probe is all that a node knows about a resource. */
+export function hasFailedProbe(history: XmlElement): boolean {
+  const last = lastEntry(history);
+  if (last === undefined || attr(last, "operation") !== "monitor") return false;
+  return !CLEAR_ANSWERS.has(Number(attr(last, "rc-code")));
+}
+
+/**
+ * For a frozen partition, which recovers what fails in it. A failed probe does not show that the
+ * resource ever ran here; it may be running in the other partition.
+ */
+export function failedProbes(doc: CibDoc): readonly Doubt[] {
+  return nodeStates(doc).flatMap((state) =>
+    historiesOf(state)
+      .filter(hasFailedProbe)
+      .map((one) => ({ cause: "probe-failed" as const, node: nameIn(state), resource: idOf(one) })),
+  );
+}
+
+/** Returns the resources that may run on a node without a manager. If it has no history, these are all that are not known to run elsewhere. */
+function mayRunOn(id: string, doc: CibDoc, settings: Settings): readonly string[] {
+  const state = nodeState(doc, id);
+  if (state && child(state, "lrm")) return historiesOf(state).filter(mayOutlastManager).map(idOf);
+  const active = allHistories(doc).filter((history) => !isKnownDown(history));
+  const elsewhere = new Set(active.map((history) => withoutInstance(idOf(history))));
+  // One container of a bundle may be there, even if others are known to run elsewhere.
+  const bundles = settings.resources.flatMap(({ bundle, id: name }) => (bundle ? name : []));
+  const primitives = settings.resources.flatMap(leavesOf).map(({ config }) => config.id);
+  return [...bundles, ...primitives.filter((name) => !elsewhere.has(name))];
+}
+
+/** Returns whether a resource runs on all nodes at once anyway, so that a copy on a lost one need not hold up the others. */
+function runsEverywhere(resource: string, settings: Settings): boolean {
+  const primitive = settings.primitive(resource);
+  if (primitive === undefined) return false;
+  const { clone, promotable, unique, meta } = rootOf(primitive);
+  return clone?.nodeMax === 1 && !promotable && !unique && !meta.has("clone-max");
+}
+
+/**
+ * Returns what may be running where no manager reaches, and the scheduler would take for stopped.
+ * With fencing, it reads the histories of such nodes by itself, except those without entries.
+ * @param nodes without a manager and without fencing
+ */
+export function outOfReach(
+  doc: CibDoc,
+  nodes: readonly NodeStanding[],
+  settings: Settings,
+  isFencing: boolean,
+): readonly Doubt[] {
+  const on = (node: NodeName, ids: readonly string[]): readonly Doubt[] =>
+    ids.map((resource) => ({ cause: "out-of-reach", node, resource }));
+  const onMembers = nodes.flatMap(({ is, id: own, uname, cibIds }) =>
+    cibIds.flatMap((id) => {
+      // What was left running on purpose is no news before the cluster manages it again.
+      const isNews = (one: string) => is !== "left-running" || !settings.isUnmanaged(one, uname);
+      return on({ id, uname: id === own ? uname : id }, mayRunOn(id, doc, settings).filter(isNews));
+    }),
+  );
+  const onRemote = (state: XmlElement, isRead: boolean): readonly Doubt[] => {
+    const isHidden = (one: XmlElement) => !isKnownDown(one) && (!isRead || isUnprobed(one));
+    return on(nameIn(state), historiesOf(state).filter(isHidden).map(idOf));
+  };
+  return [
+    ...onMembers,
+    ...unreachedStates(doc).flatMap((state) => onRemote(state, isFencing)),
+    ...unreachedGuests(doc).flatMap((state) => onRemote(state, false)),
+  ].filter(({ resource }) => !runsEverywhere(resource, settings));
+}

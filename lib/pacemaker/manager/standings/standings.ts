@@ -1,0 +1,266 @@
+/**
+ * Who is there: every member keeps one standing for each cluster node that is on the ring, has
+ * been seen, is configured or has a state. Whoever waits for a node, fences it or takes over
+ * from it asks here.
+ */
+import { assert } from "../../../base/assert.ts";
+import type { Millis } from "../../../base/core.ts";
+import { listText } from "../../../base/list-text.ts";
+import { attr, idOf } from "../../../base/xml/node.ts";
+import { sectionOf } from "../../cib/document.ts";
+import { historiesOf } from "../../status/unreached.ts";
+import { runsNothing } from "../activity.ts";
+import type { VotesKnown } from "../api.ts";
+import { type NodeName, nodeState, nodeStates } from "../cib/status.ts";
+import type { Context, Timer } from "../context.ts";
+import type { Membership } from "../membership.ts";
+import { otherSideStops, votesOf } from "../votes.ts";
+import { Absence } from "./absence.ts";
+import { FormerManagers } from "./former-managers.ts";
+import {
+  nextStanding,
+  recordedIn,
+  type Sighting,
+  type Situation,
+  type Standing,
+  type State,
+} from "./standing.ts";
+
+interface KnownNode extends NodeName {
+  /** Its id on the ring, if that is known. */
+  readonly nodeId: number | undefined;
+  readonly isConfigured: boolean;
+}
+
+export interface NodeStanding extends KnownNode, Standing {
+  /** Its CIB id. With the plugin stack, a ring member without a name may be one of several nodes. */
+  readonly cibIds: readonly string[];
+}
+
+export interface StandingsPort {
+  quorate(): boolean | undefined;
+  votes(): VotesKnown;
+  /** Requests a plan, with the reason for the log and the cause for the history. */
+  trigger(reason: string, cause?: string): void;
+}
+
+/** Why a plan is needed when the deadline of a state has passed. */
+const EXPIRIES: Readonly<Partial<Record<State, string>>> = {
+  "no-manager": "Manager lost",
+  "reported-off": "Manager lost",
+  pending: "A pending node has not joined",
+  "left-running": "A pending node has not joined",
+  unseen: "Configured nodes missing",
+  lost: "Takeover delay expired",
+};
+
+export class Standings {
+  all: readonly NodeStanding[] = [];
+  readonly absence: Absence;
+  private readonly former: FormerManagers;
+  /** When nodes were reported off, by name. */
+  private readonly offAt = new Map<string, Millis>();
+  private readonly deadline: Timer;
+  private deadlineAt: Millis = Infinity;
+
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly port: StandingsPort,
+  ) {
+    this.absence = new Absence(context, membership);
+    this.former = new FormerManagers(context, membership);
+    this.deadline = context.timer("standings", () => {
+      this.deadlineAt = Infinity;
+      this.update();
+    });
+  }
+
+  in(...states: readonly State[]): readonly NodeStanding[] {
+    return this.all.filter(({ is }) => states.includes(is));
+  }
+
+  /** Lost nodes that may still be stopping; our statement passes them on to the next membership. */
+  get missed(): readonly number[] {
+    return this.in("lost").flatMap(({ nodeId }) => nodeId ?? []);
+  }
+
+  /** Nodes that run nothing, and are not fenced while quorum needs their votes: that would stop all services, and free none. */
+  get deferred(): readonly NodeStanding[] {
+    const unclean = this.all.filter(({ mayRun }) => mayRun === true);
+    if (unclean.length === 0) return [];
+    const { votes, neededVotes = 0, hasDevice } = this.port.votes();
+    const { fencingEnabled, noQuorumPolicy } = this.context.options;
+    const others = this.membership.ringMembers.filter(
+      (id) => !unclean.some((n) => n.nodeId === id),
+    );
+    const isNeeded = votesOf(others, votes) < neededVotes && hasDevice !== true;
+    const isDeferred = isNeeded && fencingEnabled && noQuorumPolicy !== "ignore";
+    return unclean.filter(({ isIdle }) => isDeferred && isIdle);
+  }
+
+  /** A membership is synchronised. */
+  roundEnded(): void {
+    this.absence.resume();
+    this.former.update();
+    this.update();
+  }
+
+  /** It is now known whether this membership has quorum. */
+  quorumKnown(isQuorate: boolean): void {
+    this.absence.quorumKnown(isQuorate);
+    this.update();
+  }
+
+  /** All members know that a node is off. */
+  nodeIsOff(uname: string): void {
+    this.offAt.set(uname, this.context.now);
+    this.update();
+  }
+
+  /** Looks at all nodes again. During a round, nothing is known about them. */
+  update(): void {
+    if (!this.membership.isSynchronised) return;
+    const { context, port } = this;
+    const { now, options, ringTimers } = context;
+    const situation: Situation = {
+      now,
+      options,
+      // The ring needs its time to take in a node, however short dc-deadtime is.
+      deadtimeMs: Math.max(options.deadtimeMs, ringTimers.tokenMs + ringTimers.consensusMs),
+      takeoverDelayMs: options.takeoverDelayMs ?? ringTimers.tokenMs,
+      quorate: port.quorate(),
+      isQuorumUnique: otherSideStops(port.votes()),
+      hasQuorumDevice: port.votes().hasDevice === true,
+      awaitsManager: this.in("no-manager").some(({ until = 0 }) => until > now),
+    };
+    const before = new Map(this.all.map((node) => [node.id, node]));
+    this.all = this.known().map((node) => {
+      const cibIds = this.cibIdsOf(node);
+      const standing = nextStanding(before.get(node.id), this.sight(node, cibIds), situation);
+      return { ...node, ...standing, cibIds };
+    });
+    assert(new Set(this.all.map(({ id }) => id)).size === this.all.length, "a node has two states");
+    const next = Math.min(...this.all.map(({ until }) => until ?? Infinity));
+    if (next === Infinity && this.deadlineAt !== Infinity) this.deadline.cancel();
+    else if (next !== this.deadlineAt) this.deadline.set(next - now);
+    this.deadlineAt = next;
+    this.announce(before, situation);
+  }
+
+  private known(): readonly KnownNode[] {
+    const { context, membership } = this;
+    const isLocal = (type: string | undefined): boolean => type !== "remote" && type !== "true";
+    const entries = (sectionOf(context.doc.root, "nodes")?.children ?? []).filter((entry) =>
+      isLocal(attr(entry, "type")),
+    );
+    const states = nodeStates(context.doc).filter((state) => isLocal(attr(state, "remote_node")));
+    const inCib = [...entries, ...states].map((one) => ({
+      id: idOf(one),
+      uname: attr(one, "uname") ?? idOf(one),
+      nodeId: undefined,
+    }));
+    const ringIds = [...membership.ringMembers, ...membership.names.map(([id]) => id)];
+    const seen = ringIds.map((nodeId) => {
+      const { id, uname } = context.cibName(nodeId, membership.nameOf(nodeId));
+      const named = membership.uname(nodeId) ?? inCib.find((one) => one.id === id)?.uname;
+      return { id, uname: named ?? uname, nodeId };
+    });
+    const configured = new Set(entries.map(idOf));
+    const nodes = new Map<string, KnownNode>();
+    for (const node of [...seen, ...inCib]) {
+      if (nodes.has(node.id)) continue;
+      // The entry of a node that has another id now is about to be renumbered.
+      if (node.nodeId === undefined && membership.isMember(node.uname)) continue;
+      nodes.set(node.id, { ...node, isConfigured: configured.has(node.id) });
+    }
+    return [...nodes.values()];
+  }
+
+  /** Returns whether nobody knows which node of the CIB a ring member is: with the plugin stack, that has no ring ids. */
+  private isAnonymous({ nodeId }: KnownNode): boolean {
+    const isNameless = nodeId !== undefined && this.membership.uname(nodeId) === undefined;
+    return isNameless && this.context.config.form === "legacy";
+  }
+
+  private cibIdsOf(node: KnownNode): readonly string[] {
+    if (!this.isAnonymous(node)) return [node.id];
+    const isDown = (id: string): boolean => recordedIn(nodeState(this.context.doc, id)) === "down";
+    return this.former.all.filter(
+      (id) => this.membership.nodeIdOf(id) === undefined && !isDown(id),
+    );
+  }
+
+  private sight(node: KnownNode, cibIds: readonly string[]): Sighting {
+    const { context, membership } = this;
+    const { nodeId = -1 } = node;
+    const isOnRing = membership.ringMembers.includes(nodeId);
+    const place = membership.members.includes(nodeId) ? "group" : isOnRing ? "ring" : "away";
+    const state = place === "group" ? undefined : nodeState(context.doc, node.id);
+    const mayBe = (uname: string): boolean =>
+      this.isAnonymous(node) ? membership.nodeIdOf(uname) === undefined : uname === node.uname;
+    return {
+      place,
+      recorded: place === "group" ? "up" : recordedIn(state),
+      isConfigured: node.isConfigured,
+      hadManager: place === "ring" && cibIds.some((id) => this.former.all.includes(id)),
+      isJustLost: membership.lost.includes(nodeId),
+      inquorateSince: this.absence.inquorateSince(node.nodeId),
+      offAt: Math.max(...[...this.offAt].flatMap(([uname, at]) => (mayBe(uname) ? at : []))),
+      runsNothing: () => runsNothing(historiesOf(state), context.settings),
+    };
+  }
+
+  /** Logs the changes that an administrator has to know, and has the controller act on deadlines. */
+  private announce(before: ReadonlyMap<string, NodeStanding>, at: Situation): void {
+    const { context } = this;
+    const log = (
+      level: "notice" | "warning",
+      has: (node: NodeStanding, was: NodeStanding | undefined) => boolean,
+      text: (names: string) => string,
+    ): void => {
+      const nodes = this.all.filter((node) => has(node, before.get(node.id)));
+      if (nodes.length > 0) context.log(level, text(nodes.map(({ uname }) => uname).join(" ")));
+    };
+    const { deferred } = this;
+    const gaveUp = (node: NodeStanding, was: NodeStanding | undefined): boolean =>
+      was?.is === "no-manager" && node.is === "unclean" && node.place === "ring";
+    const fate = at.options.fencingEnabled
+      ? "the node must be fenced"
+      : "its resources are left where they are";
+    log(
+      "warning",
+      (node, was) => gaveUp(node, was) && !deferred.includes(node),
+      (names) => `pacemakerd on ${names} did not come back: ${fate}`,
+    );
+    log(
+      "warning",
+      (node, was) => gaveUp(node, was) && deferred.includes(node),
+      (names) =>
+        `pacemakerd on ${names} did not come back: the node is fenced when quorum does not need its vote`,
+    );
+    log(
+      "notice",
+      ({ is }, was) => was?.is === "no-manager" && is === "voter",
+      (names) => `pacemakerd does not run on ${names}: only its vote counts`,
+    );
+    log(
+      "warning",
+      ({ is }, was) => was?.is === "unseen" && is === "unclean",
+      (names) => `No sign of ${names} since the cluster started: resources may be running there`,
+    );
+    log(
+      "notice",
+      ({ is, until }, was) =>
+        is === "lost" && until !== undefined && (was?.is !== "lost" || was.until === undefined),
+      (names) =>
+        `Lost contact with ${names}: waiting ${at.takeoverDelayMs / 1000} s (takeover-delay) before starting resources that ran there, ` +
+        "so that they can stop first",
+    );
+    const expired = [...before.values()].filter(({ until = Infinity }) => until <= at.now);
+    for (const [state, nodes] of Map.groupBy(expired, ({ is }) => is)) {
+      const gone = `${listText(nodes.map(({ uname }) => uname))} gone`;
+      this.port.trigger(EXPIRIES[state] ?? state, state === "lost" ? gone : undefined);
+    }
+  }
+}

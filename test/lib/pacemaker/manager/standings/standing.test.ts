@@ -1,0 +1,99 @@
+/** The table of ARCHITECTURE.md "Node states", row by row. */
+import { expect, test } from "bun:test";
+import { nextStanding } from "../../../../../lib/pacemaker/manager/standings/standing.ts";
+
+const RING = { place: "ring" };
+const AWAY = { place: "away" };
+const NEVER_SEEN = { recorded: "nothing", hadManager: false };
+const FENCING = { fencingEnabled: true };
+const INQUORATE = { quorate: false };
+
+/** Each step is a second, and what changes then. Returns the states, with their deadlines. */
+function play(...steps) {
+  let facts = {
+    place: "group",
+    recorded: "up",
+    isConfigured: true,
+    hadManager: true,
+    quorate: true,
+    isQuorumUnique: true,
+    fencingEnabled: false,
+    startupFencing: true,
+    noQuorumPolicy: "stop",
+    deadtimeMs: 30_000,
+    takeoverDelayMs: 3000,
+    runsNothing: () => false,
+  };
+  let standing: ReturnType<typeof nextStanding> | undefined;
+  const states = steps.map(([second, change]) => {
+    facts = { ...facts, ...change, now: second * 1000 };
+    const isAlone = facts.place === "away" && facts.quorate;
+    facts.inquorateSince = isAlone ? (facts.inquorateSince ?? facts.now) : undefined;
+    standing = nextStanding(standing, facts, { ...facts, options: facts });
+    return standing.until === undefined
+      ? standing.is
+      : `${standing.is} until ${standing.until / 1000}`;
+  });
+  return states.join(", ");
+}
+
+test.each([
+  ["member, no-manager until 21, unclean, member", [0], [1, RING], [21], [22, { place: "group" }]],
+  ["member, lost until 4, presumed-down", [0], [1, AWAY], [4]],
+  ["member, unclean, down", [0, FENCING], [1, AWAY], [2, { recorded: "down" }]],
+  ["member, presumed-down", [0, { isQuorumUnique: false }], [1, AWAY]],
+  ["member, presumed-down", [0, { noQuorumPolicy: "ignore" }], [1, { ...AWAY, ...INQUORATE }]],
+  ["member, lost, lost until 103", [0], [1, { ...AWAY, ...INQUORATE }], [100, { quorate: true }]],
+  [
+    "member, lost until 4, presumed-down, lost, lost until 63",
+    [0],
+    [1, AWAY],
+    [4],
+    [50, INQUORATE],
+    [60, { quorate: true }],
+  ],
+  ["member, unclean, lost until 4", [0, FENCING], [1, AWAY], [2, { fencingEnabled: false }]],
+  ["member, lost until 4, lost", [0], [1, AWAY], [4, { awaitsManager: true }]],
+  ["member, lost until 4, no-manager until 22, unclean", [0], [1, AWAY], [2, RING], [22]],
+  [
+    "member, lost until 4, presumed-down, no-manager until 25, voter",
+    [0],
+    [1, AWAY],
+    [4],
+    [5, RING],
+    [25],
+  ],
+  ["no-manager until 20, voter", [0, { ...RING, ...NEVER_SEEN }], [20]],
+  ["no-manager until 30, unclean", [0, { ...RING, recorded: "nothing" }], [30]],
+  ["unseen until 30, unclean", [0, { ...AWAY, ...NEVER_SEEN, ...FENCING }], [30]],
+  ["unseen until 30, presumed-down", [0, { ...AWAY, ...NEVER_SEEN, ...INQUORATE }], [30]],
+  ["presumed-down", [0, { ...AWAY, ...NEVER_SEEN }]],
+  [
+    "unseen until 30, lost until 13, presumed-down",
+    [0, { ...AWAY, ...NEVER_SEEN, ...INQUORATE, hasQuorumDevice: true }],
+    [10, { quorate: true }],
+    [13],
+  ],
+  [
+    "down, pending until 30, voter, down",
+    [0, { ...AWAY, recorded: "down" }],
+    [10, RING],
+    [30],
+    [31, AWAY],
+  ],
+  [
+    "down, reported-off until 5, pending until 22",
+    [0, { ...AWAY, recorded: "down", offAt: 0 }],
+    [2, RING],
+    [5],
+  ],
+  [
+    "member, left-running until 21, left-running, left-running",
+    [0],
+    [1, { ...RING, recorded: "left-running" }],
+    [21],
+    [99, AWAY],
+  ],
+])("%s", (expected, ...steps) => {
+  expect(play(...steps)).toBe(expected);
+});

@@ -1,0 +1,81 @@
+/** What a node has left running outlasts its manager, and the status of all others. */
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { NO_FENCING, shown } from "./holding.ts";
+import { DEVICE, Stage, WEB } from "./stage.ts";
+
+setDefaultTimeout(60_000);
+
+function stopManager(stage, name) {
+  const sim = stage.node(name);
+  sim.managerBlockedUntil = Number.POSITIVE_INFINITY;
+  stage.world.toManager(sim, { kind: "terminate" });
+  stage.until(`${name} has left`, () => stage.world.view(sim) === undefined, 10);
+  stage.pass(1);
+}
+
+function inMaintenance(configuration, form = "nodelist") {
+  const stage = Stage.open(`${configuration}\n${WEB}`, { form });
+  stage.configure("property maintenance-mode=true");
+  stage.pass(2);
+  return stage;
+}
+
+function restartOthers(stage) {
+  for (const name of ["server8", "server6"]) stopManager(stage, name);
+  for (const name of ["server6", "server8"]) {
+    stage.world.crash(stage.node(name));
+    stage.node(name).managerBlockedUntil = 0;
+  }
+  stage.start("server6", "server8");
+  stage.pass(10);
+}
+
+function endMaintenance(stage) {
+  stage.event(() => stage.configure("property maintenance-mode=false"));
+  stage.pass(60);
+}
+
+test.each([
+  ["nodelist", ""],
+  ["nodelist", "property startup-fencing=false"],
+])("with fencing, it is fenced after all managers were stopped (%s) %s", (form, option) => {
+  const stage = inMaintenance(`${DEVICE}\n${option}`, form);
+  stopManager(stage, "server7");
+  restartOthers(stage);
+  endMaintenance(stage);
+  expect(stage.count("server6: Peer server7 was terminated")).toBe(1);
+  expect(stage.hostsOf("web")).toMatch(/^server[68]$/);
+});
+
+test.each([
+  ["nodelist", false],
+  ["nodelist", true],
+  ["legacy", true],
+])("without fencing, its service stays (%s, the others restart: %p)", (form, doRestart) => {
+  const stage = inMaintenance(NO_FENCING, form);
+  stopManager(stage, "server7");
+  if (doRestart) restartOthers(stage);
+  else expect(shown(stage, "server6", "web").check).toBe("");
+  endMaintenance(stage);
+  expect(stage.hostsOf("web")).toBe("server7");
+  expect(shown(stage, "server6", "web").check).toContain("web may be running on server7");
+});
+
+test("without fencing, that also holds off the ring, until an administrator confirms", () => {
+  const stage = inMaintenance(NO_FENCING);
+  stage.world.terminate(stage.node("server7"));
+  stage.pass(10);
+  endMaintenance(stage);
+  expect(stage.hostsOf("web")).toBe("server7");
+  stage.world.crash(stage.node("server7"));
+  stage.event(() => stage.fence("server6", "confirm", "server7"));
+  stage.until("web runs again", () => stage.hostsOf("web") !== "", 10);
+});
+
+test("a node that left nothing running still only votes", () => {
+  const stage = Stage.open(`${DEVICE}\n${WEB}`);
+  stopManager(stage, "server7");
+  restartOthers(stage);
+  stage.pass(40);
+  expect([stage.hostsOf("web") !== "", stage.history("server6")]).toEqual([true, []]);
+});

@@ -8,6 +8,7 @@ import { compareNames } from "../../base/sorting.ts";
 import type { LocalInstant } from "../../base/time/instant.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
+import { sectionOf } from "../cib/document.ts";
 import type { Cib } from "../cib/model.ts";
 import type { ResolveContext } from "./nvsets.ts";
 import type { ClusterOptions, NoQuorumPolicy } from "./options.ts";
@@ -199,11 +200,11 @@ function mentionsUnfencing(meta: readonly XmlElement[]): boolean {
   );
 }
 
-/** Returns whether any resource or default mentions unfencing; rules are not evaluated. */
+/** Returns whether any resource, template or default mentions unfencing; rules are not evaluated. */
 function usesUnfencing(cib: Cib): boolean {
   const below = (node: XmlElement): boolean =>
     mentionsUnfencing(node.children.filter((c) => c.name === "meta_attributes")) ||
     node.children.some(below);
   if (mentionsUnfencing(cib.resourceDefaults)) return true;
-  return cib.resources.some((resource) => below(resource.xml));
+  return sectionOf(cib.doc.root, "resources")?.children.some(below) === true;
 }

@@ -1,5 +1,7 @@
 /** A few wide seeds (wide/run.ts), and that their own audits notice a cluster that lies or does not recover. */
 import { expect, test } from "bun:test";
+import { mapElements, withAttr } from "../../lib/base/xml/node.ts";
+import { cibDoc } from "../../lib/pacemaker/cib/document.ts";
 import { auditRecovery } from "./audits/recovery.ts";
 import { auditStatus } from "./audits/status.ts";
 import { Cluster } from "./wide/cluster.ts";
@@ -12,15 +14,16 @@ const SEEDS = [201, 202, 205];
 test.each(SEEDS)(
   "wide seed %d",
   (seed) => {
-    const run = new WideRun(seed, { plain: true });
+    const run = new WideRun(seed);
     expect(() => run.run(), `npm run sim -- --wide --seed ${seed} --log`).not.toThrow();
+    expect(run.cluster.twins.steps).toBeGreaterThan(500);
   },
   60_000,
 );
 
 /** Returns three nodes with a power switch, at rest, and the one that runs r1. */
 function atRest() {
-  const cluster = new Cluster(215, {});
+  const cluster = new Cluster(215, { plain: true });
   cluster.pass(10_000);
   openings[0].play(cluster, new Map());
   const { world } = cluster;
@@ -33,6 +36,25 @@ test("the audit of the status notices a service that has died, and one that nobo
   expect(() => auditStatus(world, world.nodes, ["r1"])).toThrow("where it does not run");
   world.agents.running.set("r1", new Set(world.nodes.map(({ id }) => id)));
   expect(() => auditStatus(world, world.nodes, ["r1"])).toThrow("where it runs");
+});
+
+test("the audit of the status notices a CIB that names another controller, or denies quorum", () => {
+  const { world } = atRest();
+  const [sim] = world.nodes;
+  const { doc, context } = world.view(sim);
+  for (const name of ["dc-uuid", "have-quorum"]) {
+    context.doc = cibDoc(withAttr(doc.root, name, "0"));
+    expect(() => auditStatus(world, [sim], [])).toThrow(`shows ${name}=0`);
+  }
+});
+
+test("twins notice a spelling that means something else", () => {
+  const cluster = new Cluster(215, {});
+  cluster.twins.spelling.of = (request) =>
+    mapElements(request, (one) => (one.name === "op" ? withAttr(one, "timeout", "21s") : one));
+  cluster.pass(10_000);
+  openings[0].play(cluster, new Map());
+  expect(() => cluster.twins.audit()).toThrow("; in the plain spelling");
 });
 
 test("the audit of recovery notices a service that is never taken over", () => {

@@ -7,6 +7,7 @@ import { findById } from "../../../lib/base/xml/index.ts";
 import { attr } from "../../../lib/base/xml/node.ts";
 import { wholeDigest } from "../../../lib/pacemaker/manager/cib/join.ts";
 import { schedulerInput } from "../../../lib/pacemaker/manager/controller/input.ts";
+import { Settings } from "../../../lib/pacemaker/manager/settings.ts";
 import type { ScheduleResult } from "../../../lib/pacemaker/scheduler/api.ts";
 import { schedule } from "../../../lib/pacemaker/scheduler/schedule.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
@@ -80,7 +81,8 @@ export function auditSettled(
   const controllerNode = world.nodes.find((n) => world.view(n)?.membership.isController === true);
   const { context, controller } = world.view(controllerNode!)!;
   const input = schedulerInput(doc, {
-    settings: context.settings,
+    // The controller can be that of a release.
+    settings: new Settings({ doc, instant: () => context.instant() }),
     controllerId: context.self.id,
     quorate: true,
     hasWatchdog: controller.hasWatchdog,

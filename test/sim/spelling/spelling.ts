@@ -138,7 +138,8 @@ export class Spelling {
       scores: [set("loses", "1", wrong), set("wins", "2", right)],
       rules: [never(wrong), set("now", "1", this.dateRule(`${id}-now`, true), right)],
       references: [
-        never(withAttr(right, "name", "kept-here")),
+        // Pacemaker looks for this name before it follows references.
+        never(attr(right, "name") === "provides" ? right : withAttr(right, "name", "kept-here")),
         set("refers", "1", element("nvpair", { "id-ref": id, name: attr(right, "name") })),
       ],
     };
@@ -149,10 +150,10 @@ export class Spelling {
     return prng.chance(0.7) ? sets : sets.toReversed();
   }
 
-  /** A node's name is an attribute, too. */
+  /** A node's name is an attribute, too; that of a remote node only once it has a status. */
   private location(constraint: XmlElement): XmlElement {
     const [id, value, score] = ["id", "node", "score"].map((name) => attr(constraint, name));
-    if (value === undefined || !this.uses("rules", id!)) return constraint;
+    if (!value?.startsWith("server") || !this.uses("rules", id!)) return constraint;
     const test = { id: `${id}-test`, attribute: "#uname", operation: "eq", value };
     const rule = element("rule", { id: `${id}-rule`, score }, [element("expression", test)]);
     return withAppended(

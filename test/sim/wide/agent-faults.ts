@@ -24,7 +24,8 @@ export class AgentFaults {
     world.agents.exitOf = (effect, usual, isRunning) => this.exitOf(effect, usual, isRunning);
   }
 
-  private exitOf({ action }: RunEffect, usual: number, isRunning: boolean): number {
+  private exitOf({ action, standard }: RunEffect, usual: number, isRunning: boolean): number {
+    if (standard !== "ocf") return usual;
     if (action === "monitor" && this.features.isDegraded) {
       if (usual === OK) return DEGRADED;
       if (usual === PROMOTED) return DEGRADED_PROMOTED;

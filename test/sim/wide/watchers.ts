@@ -59,6 +59,7 @@ export class Watchers {
     if (verb === "start") agents.startByHand(sim.id, UNIT);
     else this.endUnit(sim, EXITED);
     this.watches.get(`${sim.id} ${UNIT}`)?.unit?.jobEnded(now);
+    this.changed(sim.id, UNIT);
   }
 
   killUnit(sim: SimNode): void {

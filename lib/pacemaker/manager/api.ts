@@ -15,7 +15,7 @@ import type { ScheduleOptions, ScheduleResult } from "../scheduler/api.ts";
 import type { Program } from "../status/programs.ts";
 import type { AgentResult } from "./agent-result.ts";
 import type { LeaveRingEffect, SbdEvent } from "./fencer/api.ts";
-import type { Identity, Standing } from "./identity/identity.ts";
+import type { CopyStanding, Identity } from "./identity/identity.ts";
 import type { RemoteEffect, RemoteEvent } from "./remote/api.ts";
 import type { SharedWork } from "./shared-work.ts";
 import type { StartState } from "./start-state.ts";
@@ -399,7 +399,7 @@ export interface StoredState {
   /** Missing if the CIB has come without one. */
   readonly identity?: Identity | undefined;
   /** If the CIB is not the one that was stored: what it is worth, and for an unusable one, why. */
-  readonly standing?: Standing;
+  readonly standing?: CopyStanding;
   readonly problem?: string;
   /** Files that were not used, and must be kept before they are overwritten. */
   readonly rejected?: readonly KeptCopy[];

@@ -19,7 +19,7 @@ import { type NodeName, withAttrs, withLrm, withTransient } from "../cib/status.
 import { isMigration } from "../controller/history.ts";
 
 export interface Doubt {
-  readonly cause: Cause;
+  readonly cause: DoubtCause;
   readonly node: NodeName;
   /** The id of its history. */
   readonly resource: string;
@@ -58,7 +58,7 @@ const treatments = {
   "probe-failed": { heldAs: "doubtful" },
 } satisfies Readonly<Record<string, Treatment>>;
 
-export type Cause = keyof typeof treatments;
+type DoubtCause = keyof typeof treatments;
 
 export function treatmentOf({ cause }: Doubt): Treatment {
   return treatments[cause];

@@ -11,7 +11,7 @@ import { markOf, type Trail } from "./trail.ts";
  * that cannot be used. "spare": it is a backup, as cib.xml was removed.
  */
 export const STANDINGS = ["blank", "unusable", "spare", "edited"] as const;
-export type Standing = (typeof STANDINGS)[number];
+export type CopyStanding = (typeof STANDINGS)[number];
 
 /** What tells the copies of one cluster from others while they have no id in common. */
 export interface Traits {
@@ -22,7 +22,7 @@ export interface Traits {
 
 export interface Identity {
   readonly id: string;
-  readonly standing: Standing;
+  readonly standing: CopyStanding;
   /**
    * The configuration came without an id, so other copies may have another one. It had these traits then. They are not read from the
    * CIB again, because a node that starts alone in another cluster adds that cluster's nodes.

@@ -14,7 +14,7 @@ const MANAGER_MS = 20_000;
 /** Some power switches report success a few seconds before the power is off. */
 const EARLY_REPORT_MS = 5000;
 
-export type State =
+export type StandingName =
   | "member"
   | "no-manager"
   | "reported-off"
@@ -37,7 +37,7 @@ export function recordedIn(state: XmlElement | undefined): Recorded {
 }
 
 /** What is known about a node at this moment. */
-export interface Sighting {
+export interface NodeFacts {
   /** "group": its manager is a member. "ring": only its corosync is. */
   readonly place: "group" | "ring" | "away";
   readonly recorded: Recorded;
@@ -55,7 +55,7 @@ export interface Sighting {
 }
 
 /** What is the same for all nodes. */
-export interface Situation {
+export interface ClusterFacts {
   readonly now: Millis;
   readonly options: Options;
   readonly deadtimeMs: Millis;
@@ -70,8 +70,8 @@ export interface Situation {
 }
 
 export interface Standing {
-  readonly is: State;
-  readonly place: Sighting["place"];
+  readonly is: StandingName;
+  readonly place: NodeFacts["place"];
   readonly recorded: Recorded;
   /** When it came to this place. */
   readonly since: Millis;
@@ -87,7 +87,7 @@ export interface Standing {
 
 type Next = Omit<Standing, "place" | "recorded" | "since">;
 
-function onRing(was: Standing | undefined, seen: Sighting, at: Situation, since: Millis): Next {
+function onRing(was: Standing | undefined, seen: NodeFacts, at: ClusterFacts, since: Millis): Next {
   const { now, options } = at;
   const { recorded } = seen;
   const offBy = (seen.offAt ?? Number.NEGATIVE_INFINITY) + EARLY_REPORT_MS;
@@ -112,7 +112,7 @@ function onRing(was: Standing | undefined, seen: Sighting, at: Situation, since:
 }
 
 /** Returns whether a node that is away may have had quorum, as far as a delay has not ended that. */
-function mayHaveHadQuorum(was: Standing | undefined, seen: Sighting, at: Situation): boolean {
+function mayHaveHadQuorum(was: Standing | undefined, seen: NodeFacts, at: ClusterFacts): boolean {
   if (seen.isJustLost || was?.mayBeStopping === true) return true;
   if (was !== undefined && was.place !== "away") return was.is === "member" || was.mayRun === true;
   // A quorum device can give its vote to a node that none of us has ever met.
@@ -120,7 +120,7 @@ function mayHaveHadQuorum(was: Standing | undefined, seen: Sighting, at: Situati
   return at.hasQuorumDevice ? isNew : at.quorate === false && seen.recorded === "up";
 }
 
-function away(was: Standing | undefined, seen: Sighting, at: Situation, since: Millis): Next {
+function away(was: Standing | undefined, seen: NodeFacts, at: ClusterFacts, since: Millis): Next {
   const { now, options, quorate } = at;
   const { recorded } = seen;
   if (recorded === "down" || recorded === "left-running") return { is: recorded };
@@ -147,7 +147,11 @@ function away(was: Standing | undefined, seen: Sighting, at: Situation, since: M
 }
 
 /** Returns the standing of a node. @param was undefined if it has had none */
-export function nextStanding(was: Standing | undefined, seen: Sighting, at: Situation): Standing {
+export function nextStanding(
+  was: Standing | undefined,
+  seen: NodeFacts,
+  at: ClusterFacts,
+): Standing {
   const { place, recorded } = seen;
   // A node is removed in two steps, and must not be fenced between them.
   const isForgotten = place === "away" && recorded === "nothing" && was?.recorded !== "nothing";

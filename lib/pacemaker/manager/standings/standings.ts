@@ -18,12 +18,12 @@ import { otherSideStops, votesOf } from "../votes.ts";
 import { Absence } from "./absence.ts";
 import { FormerManagers } from "./former-managers.ts";
 import {
+  type ClusterFacts,
+  type NodeFacts,
   nextStanding,
   recordedIn,
-  type Sighting,
-  type Situation,
   type Standing,
-  type State,
+  type StandingName,
 } from "./standing.ts";
 
 interface KnownNode extends NodeName {
@@ -45,7 +45,7 @@ export interface StandingsPort {
 }
 
 /** Why a plan is needed when the deadline of a state has passed. */
-const EXPIRIES: Readonly<Partial<Record<State, string>>> = {
+const EXPIRIES: Readonly<Partial<Record<StandingName, string>>> = {
   "no-manager": "Manager lost",
   "reported-off": "Manager lost",
   pending: "A pending node has not joined",
@@ -76,7 +76,7 @@ export class Standings {
     });
   }
 
-  in(...states: readonly State[]): readonly NodeStanding[] {
+  in(...states: readonly StandingName[]): readonly NodeStanding[] {
     return this.all.filter(({ is }) => states.includes(is));
   }
 
@@ -123,7 +123,7 @@ export class Standings {
     if (!this.membership.isSynchronised) return;
     const { context, port } = this;
     const { now, options, ringTimers } = context;
-    const situation: Situation = {
+    const cluster: ClusterFacts = {
       now,
       options,
       // The ring needs its time to take in a node, however short dc-deadtime is.
@@ -137,7 +137,7 @@ export class Standings {
     const before = new Map(this.all.map((node) => [node.id, node]));
     this.all = this.known().map((node) => {
       const cibIds = this.cibIdsOf(node);
-      const standing = nextStanding(before.get(node.id), this.sight(node, cibIds), situation);
+      const standing = nextStanding(before.get(node.id), this.factsOf(node, cibIds), cluster);
       return { ...node, ...standing, cibIds };
     });
     assert(new Set(this.all.map(({ id }) => id)).size === this.all.length, "a node has two states");
@@ -145,7 +145,7 @@ export class Standings {
     if (next === Infinity && this.deadlineAt !== Infinity) this.deadline.cancel();
     else if (next !== this.deadlineAt) this.deadline.set(next - now);
     this.deadlineAt = next;
-    this.announce(before, situation);
+    this.announce(before, cluster);
   }
 
   private known(): readonly KnownNode[] {
@@ -191,7 +191,7 @@ export class Standings {
     );
   }
 
-  private sight(node: KnownNode, cibIds: readonly string[]): Sighting {
+  private factsOf(node: KnownNode, cibIds: readonly string[]): NodeFacts {
     const { context, membership } = this;
     const { nodeId = -1 } = node;
     const isOnRing = membership.ringMembers.includes(nodeId);
@@ -212,7 +212,7 @@ export class Standings {
   }
 
   /** Logs the changes that an administrator has to know, and has the controller act on deadlines. */
-  private announce(before: ReadonlyMap<string, NodeStanding>, at: Situation): void {
+  private announce(before: ReadonlyMap<string, NodeStanding>, at: ClusterFacts): void {
     const { context } = this;
     const log = (
       level: "notice" | "warning",

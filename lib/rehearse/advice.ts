@@ -63,7 +63,9 @@ export function notShownBy(
   observed: readonly TrialAdvice[],
   configured: readonly RehearsalAdvice[],
 ): readonly RehearsalAdvice[] {
-  const isMissed = observed.some(({ id }) => id === "never-runs" || id === "stays-down");
+  const isMissed = observed.some(
+    ({ id, level }) => level !== "notice" && (id === "never-runs" || id === "stays-down"),
+  );
   return configured.filter(({ id }) => !(isMissed && SHOWN_BY_TRIALS.has(id)));
 }
 

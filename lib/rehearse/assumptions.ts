@@ -137,6 +137,11 @@ function aboutAgents(cluster: ClusterFeatures): readonly Assumption[] {
       played.flatMap(({ name, knownOn }) => (knownOn.length > 0 ? name : [])),
       (list) => `Nodes keep their present values of ${list}.`,
     ),
+    ...about(
+      "start-services",
+      cluster.selfHealing,
+      (list) => `No failure hits ${list} alone: the monitor of SAPInstance restarts that daemon.`,
+    ),
     ...about("promotion-scores", promotable, (list) =>
       real.hasState
         ? `A copy of ${list} is fit to be promoted unless its present promotion score says otherwise, and that never changes.`

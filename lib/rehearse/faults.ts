@@ -200,7 +200,8 @@ export function targetsOf(
   cluster: RehearsedCluster,
 ): readonly string[] {
   if (kind === "cluster") return [""];
-  if (kind === "service") return cluster.services;
+  if (kind === "service")
+    return cluster.services.filter((name) => !cluster.selfHealing.includes(name));
   return [
     ...cluster.nodes.map(({ name }) => name),
     ...(sparesRemoteNodes ? [] : cluster.remoteNodes),

@@ -1,7 +1,10 @@
 /** Advice about services for which no node is left, or never was. It changes the configuration only: the state is a simulated one. */
 import { INFINITY, parseScore } from "../base/score.ts";
 import { attr, type XmlElement } from "../base/xml/node.ts";
-import { crm, editing, type RemedyCommand, template } from "../check/finding.ts";
+import { crm, editing, LEVELS, type RemedyCommand, template } from "../check/finding.ts";
+import { isMeantToStayDown } from "../check/mistakes/locations.ts";
+import { hasReaction } from "../check/mistakes/operations.ts";
+import { ConfigSurvey } from "../check/mistakes/survey.ts";
 import type { Constraint } from "../pacemaker/cib/model.ts";
 import { type AdviceFacts, linesOf, type TrialAdvice, withAttributes } from "./lines.ts";
 import type { MissingService } from "./reasons.ts";
@@ -57,6 +60,32 @@ function eventOf({ id, trial: { target } }: Absence): string {
   return `does not come back after ${target === "" ? "a power cut" : `a failure of ${target}`}`;
 }
 
+/** Returns whether the configuration asks for a service to stay down, as guides sometimes do. */
+function isAskedFor(survey: ConfigSurvey, { kind, origin, isTooLarge }: MissingService): boolean {
+  return survey.ties.servicesIn(origin).some((service) => {
+    if (kind === "blocked") return hasReaction(service, "block");
+    if (kind === "stopped-after-failure") return hasReaction(service, "stop");
+    return kind === "no-node" && !isTooLarge && isMeantToStayDown(survey, service);
+  });
+}
+
+/** Only a notice, and without a remedy: any would undo the design. */
+function noticeOn({ facts }: AdviceFacts, first: Absence): TrialAdvice {
+  const { service, reason, origin, constraints } = first.missing;
+  return {
+    id: first.id,
+    subjects: [service],
+    topic: "resources",
+    level: "notice",
+    what: `${service} ${eventOf(first)}`,
+    why: `The reason: ${reason}. The configuration seems to ask for that.`,
+    remedies: [],
+    lines: linesOf(facts.root, constraints.length > 0 ? constraints : [origin]),
+    evidence: [first.trial],
+    causes: [origin],
+  };
+}
+
 function adviceOn(context: AdviceFacts, first: Absence, same: readonly Absence[]): TrialAdvice {
   const { service, reason, isTooLarge } = first.missing;
   const constraints = [...new Set(same.flatMap(({ missing }) => missing.constraints))];
@@ -97,10 +126,18 @@ export function missingAdvice(
   // What only needs a missing service comes after it.
   const isFollower = ({ missing }: Absence): number => Number(missing.origin !== missing.service);
   const sorted = all.toSorted((a, b) => isFollower(a) - isFollower(b));
+  if (sorted.length === 0) return [];
+  const survey = new ConfigSurvey(context.facts, context.config);
   const groups = Map.groupBy(sorted, ({ id, missing }) => `${id} ${missing.service}`);
-  return [...groups.values()].flatMap((same) =>
-    same[0] === undefined ? [] : adviceOn(context, same[0], same),
-  );
+  const advice = [...groups.values()].flatMap((same) => {
+    const unwanted = same.filter(
+      (one) => one.id !== "stays-down" || !isAskedFor(survey, one.missing),
+    );
+    if (unwanted[0] !== undefined) return adviceOn(context, unwanted[0], unwanted);
+    return same[0] === undefined ? [] : noticeOn(context, same[0]);
+  });
+  // Of the findings with one cause only the first is shown, and a notice must not hide an error.
+  return advice.toSorted((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
 }
 
 /** One rule, or a lack of capacity, can hit another service whenever another node fails. Returns the first finding for each cause. */

@@ -87,8 +87,10 @@ export function untriedSeries(
     const played = done.filter((trial) => trial.fault === fault.name);
     const interrupted = played.flatMap(({ outages }) => outages.map(({ service }) => service));
     const isSpared = limited.some((service) => !interrupted.includes(service));
-    const nodes = fault.kind === "node" && isSpared ? targetsOf(fault, cluster) : [];
-    return (fault.kind === "service" ? limited : nodes)
+    const isWanted = (target: string): boolean =>
+      fault.kind === "service" ? limited.includes(target) : fault.kind === "node" && isSpared;
+    return targetsOf(fault, cluster)
+      .filter(isWanted)
       .filter((target) => !played.some((trial) => trial.target === target))
       .map((target) => ({ seed, trials: [{ fault: fault.name, target }] }));
   });

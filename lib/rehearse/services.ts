@@ -1,6 +1,12 @@
 /** The services of a cluster: what people notice when it is missing. */
 import { primitivesOf } from "../check/facts.ts";
-import { isApplication, isClusterFilesystem, isDlm, isLocking } from "../check/mistakes/agents.ts";
+import {
+  isApplication,
+  isClusterFilesystem,
+  isDlm,
+  isLocking,
+  isStartService,
+} from "../check/mistakes/agents.ts";
 import { idsOf } from "../check/mistakes/mistake.ts";
 import { configuredServices } from "../check/mistakes/service.ts";
 import { ConfigSurvey } from "../check/mistakes/survey.ts";
@@ -16,6 +22,8 @@ export interface RehearsedServices {
   readonly promotable: readonly string[];
   /** Services that run or need DLM, which grants no lock anywhere from the loss of a node until that is fenced. */
   readonly lockUsers: readonly string[];
+  /** Daemons that the agent of another service restarts, so that the cluster never sees them fail. */
+  readonly selfHealing: readonly string[];
   /** On how many nodes a service may run, or be promoted, at the same time; without an entry, on all. */
   readonly most: Readonly<Record<string, number>>;
 }
@@ -78,6 +86,7 @@ export function rehearsedServices(status: ClusterStatus): RehearsedServices {
     containers: Object.fromEntries(containers.map((leaf) => [leaf.id, rootOf(leaf).id])),
     promotable: [...new Set(own.filter(needsPrimary).map(({ name }) => name))],
     lockUsers: lockUsersOf(status),
+    selfHealing: idsOf(configuredServices(status).filter(isStartService)),
     most: Object.fromEntries(own.flatMap((leaf) => mostOf(leaf) ?? [])),
   };
 }

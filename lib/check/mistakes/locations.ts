@@ -58,6 +58,22 @@ function hasCounterpart(survey: ConfigSurvey, service: ConfiguredService): boole
   );
 }
 
+/** Returns whether clients use a service, or something else in its group. */
+const isServing = ({ ties }: ConfigSurvey, { top }: ConfiguredService): boolean =>
+  ties
+    .servicesIn(top)
+    .some((one) => hasClients(one) || isAddress(one) || isVirtualMachine(one) || one.isPromotable);
+
+/**
+ * Returns whether a service is meant to stay down if it loses its node: it gives way to another
+ * one, or it is one of the mounts and helpers that guides pin to each node.
+ */
+export function isMeantToStayDown(survey: ConfigSurvey, service: ConfiguredService): boolean {
+  if (givesWay(survey, service)) return true;
+  const isPinned = reachOf(survey, service).nodes.length === 1;
+  return isPinned && !isServing(survey, service) && hasCounterpart(survey, service);
+}
+
 const isUnlocated = (survey: ConfigSurvey, service: ConfiguredService): boolean =>
   !survey.status.options.symmetric && survey.locationsOf(service).length === 0;
 
@@ -124,19 +140,12 @@ export const locationMistakes: readonly Mistake[] = [
         const [node] = nodes;
         if (survey.members.length < 2 || nodes.length > 1 || node?.kind !== "member") return [];
         if (!isCause || (service.isMany && !service.isPromotable)) return [];
-        if (givesWay(survey, service)) return [];
-        // Guides pin a node's own mounts and helpers to it.
-        const isServing = survey.ties
-          .servicesIn(service.top)
-          .some(
-            (one) => hasClients(one) || isAddress(one) || isVirtualMachine(one) || one.isPromotable,
-          );
-        if (!isServing && hasCounterpart(survey, service)) return [];
+        if (isMeantToStayDown(survey, service)) return [];
         return {
           subjects: [service.top, ...locations],
           what: `${service.top} can run only on ${node.name}, because of ${listText(locations, 6)}`,
           remedies: [editing(...locations)],
-          level: isServing ? "warning" : "notice",
+          level: isServing(survey, service) ? "warning" : "notice",
         };
       }),
   },

@@ -28,13 +28,19 @@ const reactionTo = (one: ConfiguredService, task: string, intervalMs = 0): strin
 const monitorReactions = (one: ConfiguredService): readonly (string | undefined)[] =>
   monitorsOf(one.leaf).map((op) => reactionTo(one, "monitor", intervalOf(op)));
 
+/** Returns whether some operation of a service has this on-fail. */
+export function hasReaction(one: ConfiguredService, reaction: string): boolean {
+  const others = ["start", "stop", "promote", "demote"].map((task) => reactionTo(one, task));
+  return [...monitorReactions(one), ...others].includes(reaction);
+}
+
 /** Opens the services, and the defaults from which they may have a setting. */
 function editingOperations(
   { status }: ConfigSurvey,
   some: readonly ConfiguredService[],
 ): RemedyCommand {
-  const hasReaction = (set: XmlElement) => set.children.some((c) => attr(c, "name") === "on-fail");
-  const defaults = status.cib.operationDefaults.filter(hasReaction).map(idOf);
+  const setsReaction = (set: XmlElement) => set.children.some((c) => attr(c, "name") === "on-fail");
+  const defaults = status.cib.operationDefaults.filter(setsReaction).map(idOf);
   return editing(...(defaults.length > 0 ? defaults : some.map(({ id }) => id)));
 }
 

@@ -63,9 +63,12 @@ function lackOf(
   const leaves = leavesOf(resource);
   const isPromoted = ({ id }: ResourceState): boolean =>
     inquiry.planned(id)?.nextRole === Role.promoted;
-  return leaves[0] === undefined || leaves.some(isPromoted)
-    ? undefined
-    : { other: leaves[0], promoted };
+  const primaries = leaves.filter(isPromoted);
+  if (primaries[0] === undefined) return leaves[0] && { other: leaves[0], promoted };
+  // A primary that is blocked after a failure keeps the role from the others, and serves nobody.
+  return primaries.every(({ blocked, failed }) => blocked && failed)
+    ? { other: primaries[0] }
+    : undefined;
 }
 
 /** Returns the first other resource that an action waits for in vain. */

@@ -81,3 +81,40 @@ test("the same problem of several objects is one piece of advice, and an acknowl
     "\nAdvice:\n1. a has no monitor (the same applies to Rsc).\n",
   );
 });
+
+/** Returns the level of the advice on each service that does not come back. */
+async function stayingDown(lines: string, fault: string): Promise<readonly string[]> {
+  const advice = await adviceOn(THREE_NODES + lines, { fault });
+  return advice.flatMap(({ id, level, subjects, remedies }) =>
+    id === "stays-down"
+      ? `${level} ${subjects}${remedies.length > 0 ? ", with a remedy" : ""}`
+      : [],
+  );
+}
+
+const pinned = (node: string, directory: string): string =>
+  `primitive fs-${node} ocf:heartbeat:Filesystem params device=nas:/${node} directory=${directory} fstype=nfs op monitor interval=20s
+location at-${node} fs-${node} rule -inf: #uname ne ${node}\n`;
+
+test("mounts that each node has for itself are a notice, and one that only one node has is an error", async () => {
+  const lines = pinned("alpha", "/data") + pinned("beta", "/data") + pinned("gamma", "/other");
+  expect(await stayingDown(lines, "power")).toEqual([
+    "error fs-gamma, with a remedy",
+    "notice fs-alpha",
+    "notice fs-beta",
+  ]);
+});
+
+test("a primary that on-fail=block leaves alone is a notice, and the cause for what needs it", async () => {
+  const lines = `${dummies("ip")}primitive db ocf:pacemaker:Stateful op stop on-fail=block op monitor interval=4s op monitor interval=3s role=Promoted
+clone dbs db meta promotable=true notify=true
+colocation with inf: ip dbs:Promoted
+order after Mandatory: dbs:promote ip:start symmetrical=false
+order before Optional: dbs:demote ip:stop symmetrical=false`;
+  expect(await stayingDown(lines, "stop")).toEqual(["notice db"]);
+});
+
+test("SAP's start service has no monitor on purpose, and does not die alone", async () => {
+  const lines = "primitive start ocf:suse:SAPStartSrv params InstanceName=NW1_ASCS00_ascs";
+  expect(await stayingDown(lines, "service")).toEqual([]);
+});

@@ -14,10 +14,15 @@ const play: Rehearsed["play"] = async (cluster, all) =>
 /**
  * Returns the advice for lines of `crm configure`, after each node has lost its power once. A comment can name --takes.
  * @param more.change lines as for --change
+ * @param more.fault another failure than the loss of power
  */
 export async function adviceOn(
   text: string,
-  { conf, change }: { readonly conf?: string; readonly change?: readonly string[] } = {},
+  {
+    conf,
+    change,
+    fault = "power",
+  }: { readonly conf?: string; readonly change?: readonly string[]; readonly fault?: string } = {},
 ): Promise<readonly RehearsalAdvice[]> {
   const host = new MemoryHost();
   // Only the built-in agents, which are the same everywhere.
@@ -30,7 +35,7 @@ export async function adviceOn(
   const session = host.session("rehearse");
   const { now, changed } = await loadClusters(session, files, change && "change.crm");
   const loaded = changed ?? now;
-  const faults = [faultNamed("power")];
+  const faults = [faultNamed(fault)];
   const trials = await play(loaded.cluster, roundOf(loaded.cluster, faults, { seed: 1, round: 0 }));
   return await triedAdvice(session, { loaded, faults, trials, play });
 }

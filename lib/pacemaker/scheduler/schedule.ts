@@ -15,6 +15,7 @@ import { checkConfigChanges } from "./actions/config-change.ts";
 import { scheduleProbes } from "./actions/probes.ts";
 import { orderRemoteActions } from "./actions/remote.ts";
 import { fenceAndShutdown } from "./actions/shutdown.ts";
+import { dropVainUnfencing } from "./actions/unfencing.ts";
 import type { Contribution, Note, OrderCycle, ScheduleOptions, ScheduleResult } from "./api.ts";
 import { assignResources } from "./assign/assign-all.ts";
 import { unpackConstraints } from "./constraints/unpack.ts";
@@ -64,6 +65,7 @@ function createActions(plan: Plan): void {
 function settleOrderings(plan: Plan): void {
   applyOrderings(plan);
   settleFlags(plan, () => orderProbes(plan));
+  dropVainUnfencing(plan);
   dropInvalid(plan);
 }
 

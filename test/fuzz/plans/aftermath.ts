@@ -9,6 +9,7 @@ import { type CibDoc, cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import type { GraphAction } from "../../../lib/pacemaker/scheduler/graph/model.ts";
 import type { Schedule } from "../../../lib/pacemaker/scheduler/schedule.ts";
 import type { Execution } from "../../../lib/pacemaker/simulate/fake-executor.ts";
+import { withoutInstance } from "../../../lib/pacemaker/status/tree.ts";
 import { type Draft, draftOf } from "./draft.ts";
 
 function stateOf(status: Draft, action: GraphAction): Draft | undefined {
@@ -103,8 +104,12 @@ function unfence(state: Draft, action: GraphAction): void {
 function cancel(state: Draft, action: GraphAction): void {
   const interval = action.attributes.get("CRM_meta_interval");
   const task = action.attributes.get("CRM_meta_operation");
+  // Old versions could leave several numbered histories of one anonymous instance.
+  const isOwn = (history: Draft): boolean =>
+    isOf(history, action) ||
+    withoutInstance(history.attrs.get("id") ?? "") === action.primitive?.id;
   for (const list of historiesOf(state)) {
-    for (const history of list.children.filter((c) => isOf(c, action))) {
+    for (const history of list.children.filter(isOwn)) {
       history.children = history.children.filter(
         (entry) =>
           entry.attrs.get("interval") !== interval ||
@@ -181,6 +186,16 @@ function apply(state: Draft, action: GraphAction): void {
   }
 }
 
+/** A remote node's request to shut down ends with its connection. */
+function forgetShutdown(status: Draft, { operation, primitive }: GraphAction): void {
+  if (operation !== "stop" || primitive?.agent !== "remote") return;
+  const state = status.children.find((c) => c.attrs.get("uname") === primitive.id);
+  const transient = state?.children.filter((c) => c.name === "transient_attributes") ?? [];
+  for (const set of transient.flatMap(({ children }) => children)) {
+    set.children = set.children.filter((pair) => pair.attrs.get("name") !== "shutdown");
+  }
+}
+
 /** The time for results that have none. */
 const longAgo = "1000000000";
 
@@ -211,6 +226,7 @@ export function afterwards({ doc }: Execution, { graph }: Schedule): CibDoc {
     for (const action of actions) {
       const state = stateOf(status, action);
       if (state !== undefined) apply(state, action);
+      forgetShutdown(status, action);
     }
   }
   return cibDoc(root);

@@ -7,7 +7,7 @@ import type { XmlElement } from "../../../lib/base/xml/node.ts";
 import { type CibDoc, cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { upgradeRoot } from "../../../lib/pacemaker/cib/upgrade.ts";
 import { graphText } from "../../../lib/pacemaker/render/graph-xml.ts";
-import type { Synapse } from "../../../lib/pacemaker/scheduler/graph/model.ts";
+import type { GraphAction, Synapse } from "../../../lib/pacemaker/scheduler/graph/model.ts";
 import { type Schedule, scheduleStatus } from "../../../lib/pacemaker/scheduler/schedule.ts";
 import { type Execution, executeGraph } from "../../../lib/pacemaker/simulate/fake-executor.ts";
 import type { ClusterStatus } from "../../../lib/pacemaker/status/state.ts";
@@ -53,10 +53,25 @@ interface Step {
   readonly execution: Execution;
 }
 
+/**
+ * Sends the result of an action to the history that its instance was read from. Old versions
+ * numbered those of anonymous clones, so a node can have two, and crm_simulate may pick the other.
+ */
+function inOwnHistory(action: GraphAction): GraphAction {
+  const { primitive, operationKey } = action;
+  if (primitive === undefined || operationKey.startsWith(`${primitive.longId}_`)) return action;
+  // Some members of an action are getters, which a copy would lose.
+  return Object.create(action, { primitive: { value: { ...primitive, longId: primitive.id } } });
+}
+
 function oneRound(doc: CibDoc, now: number): Step {
   const schedule = scheduleStatus(readStatus(doc, now));
-  const exists = (id: string) => schedule.status.resources.some((rsc) => rsc.id === id);
-  return { schedule, execution: executeGraph(doc, schedule.graph, { now: recordedAt, exists }) };
+  const synapses = schedule.graph.synapses.map((one) => ({
+    ...one,
+    actions: one.actions.map(inOwnHistory),
+  }));
+  const options = { now: recordedAt, exists: () => false };
+  return { schedule, execution: executeGraph(doc, { ...schedule.graph, synapses }, options) };
 }
 
 /** Whether there are only pseudo-actions. They change nothing, and some clusters have them in every plan. */

@@ -150,6 +150,8 @@ function listLeaf(rsc: Rsc, into: Map<string, Entry[]>): void {
       push("active", here);
       break;
   }
+  // Orders can make its actions required, but they never get into the graph.
+  if (!rsc.managed) return;
   for (let i = rsc.actions.length - 1; i >= 0; i--) {
     const action = rsc.actions[i]!;
     if (action.optional || action.node === undefined) continue;

@@ -160,8 +160,9 @@ function orderAfterStops(rsc: Rsc, action: Action, node: Node, plan: Plan): void
 export function makeRecurring(plan: Plan, rsc: Rsc): void {
   if (rsc.blocked || rsc.maintenance) return;
   const node = rsc.assigned;
-  const wanted =
-    node !== undefined && !node.maintenance && (rsc.nextRole !== Role.stopped || !rsc.managed);
+  // The plan has no action of an unmanaged resource for which a monitor could wait.
+  const isDue = rsc.managed ? rsc.nextRole !== Role.stopped : rsc.pendingAction !== Task.start;
+  const wanted = node !== undefined && !node.maintenance && isDue;
   const start = wanted
     ? requestAction(plan, rsc, rsc.keyOf(Task.start), Task.start, node, true)
     : undefined;

@@ -5,6 +5,8 @@ import { Rel, relate } from "../ordering/relation.ts";
 import type { Plan } from "../plan.ts";
 import { fenceOperation } from "./fence.ts";
 import { isUnfencingDevice } from "./fence-devices.ts";
+import { actionsOfTask } from "./table.ts";
+import { Task } from "./task.ts";
 
 export function isUnfenced(node: Node): boolean {
   const value = node.attributes.get("#node-unfenced");
@@ -35,6 +37,19 @@ export function triggerUnfencing(
     if (rsc.allowed.has(each.index) && canUnfence(each)) {
       triggerUnfencing(plan, rsc, each, reason, dependency);
     }
+  }
+}
+
+/** Leaves out the unfencing of remote nodes that cannot come up: every plan would repeat it. */
+export function dropVainUnfencing(plan: Plan): void {
+  if (!plan.unfencingInUse) return;
+  for (const node of plan.nodes) {
+    const { connection } = node;
+    if (connection === undefined || connection.active.length > 0) continue;
+    if (actionsOfTask(connection, Task.start).some(({ runnable }) => runnable)) continue;
+    const key = `stonith-${node.name}-on`.toLowerCase();
+    if (plan.actionsByKey.has(key))
+      fenceOperation(plan, node, "on", true, undefined, false).optional = true;
   }
 }
 

@@ -3,8 +3,8 @@
 import { INFINITY } from "../../../base/score.ts";
 import { mergeSort } from "../../../base/sorting.ts";
 import type { NodeTable } from "../../status/node-table.ts";
-import { currentNode } from "../../status/tree.ts";
-import type { Node, Rsc } from "../model.ts";
+import { currentNode, rootOf } from "../../status/tree.ts";
+import type { Colocation, Node, Rsc } from "../model.ts";
 import type { Plan } from "../plan.ts";
 import { sortNodes } from "./compare-nodes.ts";
 import { previewScores } from "./merge.ts";
@@ -24,7 +24,6 @@ function baseTable(plan: Plan, like: NodeTable): NodeTable {
 
 /** Puts more demanding resources first, if the placement strategy is not the default. */
 function sortForPlacement(plan: Plan): void {
-  if (plan.options.placementStrategy === "default") return;
   const previews = new Map<Rsc, NodeTable>();
   const preview = (rsc: Rsc): NodeTable => {
     let known = previews.get(rsc);
@@ -52,16 +51,42 @@ function sortForPlacement(plan: Plan): void {
   });
 }
 
+/** Returns the colocations of a resource and its parts with other resources. */
+function dependenciesOf(rsc: Rsc): readonly Colocation[] {
+  const all = [...rsc.asDependent, ...rsc.children.flatMap(dependenciesOf)];
+  return all.filter(({ primary }) => rootOf(primary) !== rootOf(rsc));
+}
+
+/** Returns a resource and all that it depends on, directly or not, with at least this score. */
+function reachedFrom(rsc: Rsc, least: number): ReadonlySet<Rsc> {
+  const found = new Set([rsc]);
+  for (const one of found) {
+    for (const c of dependenciesOf(one)) if (c.score >= least) found.add(rootOf(c.primary));
+  }
+  return found;
+}
+
+/** Returns whether a resource depends on one that wants to be with it, directly or not. */
+function closesCycle(rsc: Rsc): boolean {
+  return dependenciesOf(rsc).some(({ primary }) => reachedFrom(rootOf(primary), 1).has(rsc));
+}
+
 export function assignResources(plan: Plan): void {
-  sortForPlacement(plan);
+  const isSorted = plan.options.placementStrategy !== "default";
+  // Where a cycle is entered decides what runs, so that must not depend on what is running.
+  const entries = isSorted ? plan.resources.filter(closesCycle) : [];
+  if (isSorted) sortForPlacement(plan);
   noteCapacities(plan, "Original");
   if (plan.hasRemoteNodes) {
     for (const rsc of plan.resources) {
       if (rsc.remoteConnection) plan.kind(rsc).assign(plan, rsc, rsc.partialTarget, true);
     }
   }
-  for (const rsc of plan.resources) {
-    if (!rsc.remoteConnection) plan.kind(rsc).assign(plan, rsc, undefined, true);
+  for (const rsc of plan.resources.filter(({ remoteConnection }) => !remoteConnection)) {
+    const reached = entries.length > 0 ? reachedFrom(rsc, -INFINITY) : undefined;
+    for (const next of [...entries.filter((entry) => reached?.has(entry)), rsc]) {
+      plan.kind(next).assign(plan, next, undefined, true);
+    }
   }
   noteCapacities(plan, "Remaining");
 }

@@ -26,6 +26,14 @@ function applyDependency(plan: Plan, rsc: Rsc, c: Colocation): void {
   traceChanges(plan, rsc, () => colocationCause(c, "dependent"), apply);
 }
 
+/**
+ * Returns whether a cycle has led to a clone that avoids the resource. The clone's table then has
+ * the resource's own stickiness, which would come back negated and drive it away in every plan.
+ */
+function isEcho({ score, dependent }: Colocation): boolean {
+  return score < 0 && dependent.variant === "clone" && !dependent.unassigned;
+}
+
 function applyColocations(plan: Plan, rsc: Rsc): void {
   const asDependent = [...colocationsAsDependent(plan, rsc)];
   const asPrimary = [...colocationsAsPrimary(plan, rsc)];
@@ -34,7 +42,9 @@ function applyColocations(plan: Plan, rsc: Rsc): void {
     for (const c of asDependent) {
       if (isMandatory(c) === mandatory) applyDependency(plan, rsc, c);
     }
-    for (const c of asPrimary) if (isMandatory(c) === mandatory) mergeDependent(plan, rsc, c);
+    for (const c of asPrimary) {
+      if (isMandatory(c) === mandatory && !isEcho(c)) mergeDependent(plan, rsc, c);
+    }
   }
 }
 

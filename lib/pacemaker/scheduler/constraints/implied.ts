@@ -4,7 +4,7 @@
  */
 import { INFINITY } from "../../../base/score.ts";
 import { Role } from "../../status/roles.ts";
-import { topOf } from "../../status/tree.ts";
+import { leavesOf, topOf } from "../../status/tree.ts";
 import { fenceOperation } from "../actions/fence.ts";
 import { isUnfencingDevice } from "../actions/fence-devices.ts";
 import { requestAction } from "../actions/table.ts";
@@ -67,6 +67,13 @@ function banFromRemoteNodes(plan: Plan, rsc: Rsc): void {
   traceAdditions(plan, rsc, () => ({ kind: "remote-node" }), ban);
 }
 
+/** Returns whether guests could take all of a resource. Larger clones have instances on both. */
+function mayLeaveHosts(plan: Plan, { variant, clone }: Rsc, role: Role): boolean {
+  if (clone === undefined) return variant !== "bundle" && role === Role.unknown;
+  const guests = plan.nodes.filter(({ isGuest }) => isGuest);
+  return clone.max <= clone.nodeMax * guests.length;
+}
+
 /**
  * Bans whatever a launcher must run with from the launcher's own guest: the launcher would have to follow it there, and would
  * take the guest along. Difference: the originals alternately start and stop such resources.
@@ -74,12 +81,10 @@ function banFromRemoteNodes(plan: Plan, rsc: Rsc): void {
 function banFromOwnGuest(plan: Plan, launcher: Rsc, guest: Node, seen: Set<Rsc>): void {
   seen.add(launcher);
   for (const { primary, score, primaryRole, explicit } of colocationsAsDependent(plan, launcher)) {
-    if (!explicit || score < INFINITY || primaryRole !== Role.unknown) continue;
-    if (seen.has(primary)) continue;
-    // Clones can have instances on both.
-    if (primary.variant !== "primitive" && primary.variant !== "group") continue;
+    if (!explicit || score < INFINITY || seen.has(primary)) continue;
+    if (!mayLeaveHosts(plan, primary, primaryRole)) continue;
     const ban = (): void => {
-      for (const part of [primary, ...primary.children]) {
+      for (const part of new Set([primary, ...primary.children, ...leavesOf(primary)])) {
         if (part.allowed.has(guest.index)) part.allowed.setScore(guest.index, -INFINITY);
       }
     };

@@ -1,16 +1,26 @@
 /** What names in constraints stand for (RULES.md "Names in constraints"). */
 import type { ResourceSet } from "../../cib/model.ts";
-import { topOf } from "../../status/tree.ts";
+import { isAnonymousClone, isBundled, leavesOf, topOf } from "../../status/tree.ts";
 import type { Rsc } from "../model.ts";
 import type { Plan } from "../plan.ts";
 
 /**
- * Returns the resource that a constraint names. The id of a clone instance, or its name in the history, stands for the clone;
- * the id of the resource inside a clone stands for nothing unless a history uses it (case promoted-ordering).
+ * Returns an instance of the primitive with this id in an anonymous clone. Pacemaker knows the id
+ * only from histories on nodes that are up (case promoted-ordering). A constraint would then come
+ * and go with a clean-up, or with a guest node that it stops itself.
  */
+function clonedPrimitive(plan: Plan, id: string): Rsc | undefined {
+  const found = plan.resources
+    .flatMap((rsc) => leavesOf(rsc))
+    .find((leaf) => leaf.name === id && !leaf.removed && isAnonymousClone(topOf(leaf)));
+  const isKnown = plan.options.isOurCluster || plan.historiesNamed(id).length > 0;
+  return found !== undefined && (isKnown || isBundled(found)) ? found : undefined;
+}
+
+/** Returns the resource that a constraint names. What is inside a clone stands for the clone. */
 export function constraintResource(plan: Plan, id: string | undefined): Rsc | undefined {
   if (id === undefined) return undefined;
-  const found = plan.find(id);
+  const found = plan.find(id) ?? clonedPrimitive(plan, id);
   if (found === undefined) return undefined;
   const top = topOf(found);
   return top.variant === "clone" ? top : found;

@@ -5,9 +5,11 @@ import type { TicketConstraint } from "../../cib/model.ts";
 import { parseRole, Role } from "../../status/roles.ts";
 import { leavesOf } from "../../status/tree.ts";
 import { fenceNode } from "../actions/fence.ts";
+import { actionsOfTask } from "../actions/table.ts";
+import { Task } from "../actions/task.ts";
 import { banEverywhere } from "../assign/tables.ts";
 import { traceAdditions } from "../causes.ts";
-import type { Rsc, TicketUse } from "../model.ts";
+import { Flag, type Rsc, type TicketUse } from "../model.ts";
 import type { Plan } from "../plan.ts";
 import { constraintResource, expandMembers, expandName } from "./lookup.ts";
 
@@ -28,6 +30,17 @@ function concerns(use: TicketUse, leaf: Rsc): boolean {
   return use.role === Role.unknown || use.role === leaf.role;
 }
 
+/** A frozen resource stays failed, so its launcher would be restarted in every plan. */
+function spareLauncher({ launcher, failed }: Rsc): void {
+  if (!failed || launcher === undefined || launcher.failed || launcher.active.length > 1) return;
+  if (launcher.launched.some((one) => one.failed && (one.managed || one.remoteConnection))) return;
+  for (const stop of actionsOfTask(launcher, Task.stop)) {
+    stop.optional = true;
+    // A start that cannot run would make it required again.
+    if (launcher.active.length === 0) stop.flags |= Flag.pseudo;
+  }
+}
+
 function applyLost(plan: Plan, leaf: Rsc, use: TicketUse): void {
   switch (use.lossPolicy) {
     case "stop":
@@ -45,6 +58,7 @@ function applyLost(plan: Plan, leaf: Rsc, use: TicketUse): void {
       if (!concerns(use, leaf)) return;
       leaf.managed = false;
       leaf.blocked = true;
+      spareLauncher(leaf);
   }
 }
 

@@ -155,6 +155,17 @@ class GraphActions {
     return known;
   }
 
+  /**
+   * An instance that was started while its clone was globally unique keeps its number where it
+   * runs. Under another name, its stop would end nothing, and be repeated in every plan.
+   */
+  private primitiveOn(rsc: Rsc, node: Node | undefined): GraphPrimitive {
+    const usual = this.primitive(rsc);
+    const { historyId: id = usual.id, active } = rsc;
+    if (id === usual.id || !this.plan.options.isOurCluster) return usual;
+    return node !== undefined && active.includes(node) ? { ...usual, id } : usual;
+  }
+
   /** Returns the node that the graph names for an action. */
   private nodeOf(action: Action, kind: ActionKind): Node | undefined {
     const showsNode = kind !== "pseudo_event" || action.task === Task.stonith;
@@ -208,7 +219,8 @@ class GraphActions {
     return {
       ...base,
       shutdownLock: base.node === undefined ? undefined : lockOf(action),
-      primitive: rsc === undefined || action.pseudo ? undefined : this.primitive(rsc),
+      primitive:
+        rsc === undefined || action.pseudo ? undefined : this.primitiveOn(rsc, action.node),
       attributes: this.attributes.of(action, this.nodeOf(action, base.kind)),
       downed: base.node === undefined ? NO_NODES : downedBy(plan, action),
       maintenance: maintenance?.map((node) => node.id),

@@ -138,6 +138,7 @@ class Standstill {
   private readonly waiters = new Map<Action, Action[]>();
   /** Members of cycles that cannot be broken, and whatever needs them. */
   private readonly lost = new Set<Action>();
+  private readonly heldBack: Action[] = [];
 
   constructor(plan: Plan, ids: readonly number[]) {
     this.plan = plan;
@@ -159,6 +160,7 @@ class Standstill {
     for (const action of [...this.open.keys()]) {
       while (this.open.has(action)) this.follow(action);
     }
+    for (const action of this.heldBack) unannounce(action);
   }
 
   /** Follows an action to what it waits for, until something can be decided. */
@@ -241,8 +243,24 @@ class Standstill {
   private holdBack(action: Action, cause: Action): void {
     this.open.delete(action);
     clearBecause(action, Flag.runnable, cause);
-    action.inGraph = false;
-    for (const rel of action.before) rel.printed = false;
+    this.heldBack.push(action);
+    leaveOut(action);
+  }
+}
+
+function leaveOut(action: Action): void {
+  action.inGraph = false;
+  for (const rel of action.before) rel.printed = false;
+}
+
+/** Leaves out the announcement of a change that is held back: every plan would repeat it. */
+function unannounce(action: Action): void {
+  for (const n of Object.values(action.rsc?.notifications ?? {})) {
+    if (n?.action !== action || n.preDone === undefined || n.post?.inGraph === true) continue;
+    for (const one of [n.preDone, ...n.preDone.before.map(({ first }) => first)]) {
+      one.optional = true;
+      leaveOut(one);
+    }
   }
 }
 

@@ -47,10 +47,13 @@ function assignReplica(plan: Plan, replica: BundleReplica<Rsc>, prefer: Node | u
   if (connection !== undefined) plan.kind(connection).assign(plan, connection, prefer, true);
   if (child === undefined || replica.node === undefined) return;
   const own = plan.nodesByIndex[replica.node]!;
+  // Otherwise it would start without its ticket, and loss-policy=fence would end it again and again.
+  const lacksTicket = child.parent?.ticketUses.some((use) => !use.granted || use.standby) === true;
+  const isBanned = lacksTicket && child.allowed.score(own.index) <= -INFINITY;
   const confine = (): void => {
     for (const node of plan.nodesByIndex) {
       if (!child.allowed.has(node.index)) continue;
-      if (node !== own) child.allowed.setScore(node.index, -INFINITY);
+      if (node !== own || isBanned) child.allowed.setScore(node.index, -INFINITY);
       else if (!reachedThreshold(plan, child, node)) child.allowed.setScore(node.index, INFINITY);
     }
   };

@@ -135,3 +135,22 @@ describe("ordering", () => {
     expect(actions(words)).toContain("b_start_0 on n2");
   });
 });
+
+describe("a constraint that names the primitive in a clone", () => {
+  const cluster = {
+    resources: [clone("all", prim("a"))],
+    constraints: location("a", "n1", "-INFINITY"),
+  };
+  check([
+    {
+      name: "is ignored before the first probe under Pacemaker",
+      cluster,
+      plan: ["Start a:0 ( n1 )", "Start a:1 ( n2 )"],
+    },
+    {
+      name: "counts from the first plan on under Quorate",
+      cluster: { ...cluster, options: { "dc-version": "2.1.5-quorate-0.3.0" } },
+      plan: ["Start a:0 ( n2 )"],
+    },
+  ]);
+});

@@ -1,0 +1,22 @@
+/** Instances of a clone keep the names under which they were started. */
+import { expect, test } from "bun:test";
+import { DEVICE, Stage } from "./stage.ts";
+
+const clone = (meta: string): string => `${DEVICE}
+primitive d ocf:pacemaker:Dummy op monitor interval=10s
+clone ds d meta ${meta}`;
+
+function running({ world: { agents } }: Stage): readonly string[] {
+  return [...agents.running.keys()].filter((id) => agents.nodesOf(id).length > 0).sort();
+}
+
+test("a clone that is no longer globally unique runs on, and can be stopped", () => {
+  const stage = Stage.open(clone("globally-unique=true"));
+  stage.replace(clone("globally-unique=false"));
+  stage.pass(10);
+  expect(running(stage)).toEqual(["d:0", "d:1", "d:2"]);
+  stage.replace(clone("globally-unique=false target-role=Stopped"));
+  stage.pass(10);
+  expect(running(stage)).toEqual([]);
+  expect(stage.status("server6", { inactive: true })).not.toContain("Held Back");
+}, 60_000);

@@ -97,6 +97,16 @@ test("a node that nobody has seen since the cluster started is reset once", () =
   expect(calls).toHaveLength(1);
 });
 
+test("such a node stays in the cluster if its manager is back before the device answers", () => {
+  const stage = Stage.open(`${DEVICE}\n${WEB}`);
+  for (const sim of stage.world.nodes) stage.world.crash(sim);
+  const calls = slowDevice(stage, () => reboot(stage, 2000));
+  stage.event(() => stage.start("server6", "server8"));
+  stage.untilLogged("Peer server7 was terminated");
+  stage.pass(30);
+  expect([stage.hostsOf("web"), stage.count("allegedly"), calls.length]).toEqual(["server7", 0, 1]);
+});
+
 test("a lost node whose corosync states no boot is reset once more, and no more", () => {
   const stage = open();
   useOlderCorosync(stage);

@@ -10,6 +10,7 @@ import type { Context, KeyedTimers } from "../context.ts";
 import { linesToLog } from "../executor/agent-log.ts";
 import { type Abilities, readAbilities } from "./agent.ts";
 import type { Device, FenceAgentAction } from "./device.ts";
+import { isFencingAction, seconds } from "./operations.ts";
 
 /** Pause between two attempts, so that a busy power switch can close its session. */
 const PAUSE_MS = 1000;
@@ -55,8 +56,6 @@ interface Known {
   readonly pauseMs: Millis;
 }
 
-const FENCING: ReadonlySet<string> = new Set(["reboot", "off", "on"]);
-
 /** Returns the result of a call from the end of its agent. */
 export function resultOf(event: JobDoneEvent, agent: string, timeoutMs: Millis): CallResult {
   const { exit, stdout: output, pid } = event;
@@ -71,7 +70,7 @@ export function resultOf(event: JobDoneEvent, agent: string, timeoutMs: Millis):
     return { ...common, status: OpStatus.error, reason };
   }
   if (event.timedOut) {
-    const reason = `${agent} did not complete within ${Math.round(timeoutMs / 1000)}s`;
+    const reason = `${agent} did not complete within ${seconds(timeoutMs)}`;
     return { ...common, status: OpStatus.timeout, reason };
   }
   if (exit === undefined) {
@@ -81,21 +80,23 @@ export function resultOf(event: JobDoneEvent, agent: string, timeoutMs: Millis):
 }
 
 export class FenceCalls {
-  private readonly context: Context;
-  private readonly nodeIdOf: (node: string) => number | undefined;
   /** Waiting tasks of each device, in the order in which they will run. */
   private readonly queues = new Map<string, Task[]>();
   private readonly running = new Map<number, Task>();
   /** Tasks between two attempts, by the job of the first. */
   private readonly paused = new Map<string, Task>();
   private readonly retries: KeyedTimers;
-  private readonly asked = new Map<number, string>();
+  /** Jobs that read meta-data, and who waits for it. */
+  private readonly asked = new Map<
+    number,
+    { readonly agent: string; readonly then: (() => void)[] }
+  >();
   private readonly known = new Map<string, Known>();
-  private awaitingMetadata: { readonly agent: string; readonly then: () => void }[] = [];
 
-  constructor(context: Context, nodeIdOf: (node: string) => number | undefined) {
-    this.context = context;
-    this.nodeIdOf = nodeIdOf;
+  constructor(
+    private readonly context: Context,
+    private readonly nodeIdOf: (node: string) => number | undefined,
+  ) {
     this.retries = context.timers("fence-retry", (job) => this.retry(job));
   }
 
@@ -112,18 +113,18 @@ export class FenceCalls {
       then();
       return;
     }
-    this.awaitingMetadata.push({ agent, then });
-    if ([...this.asked.values()].includes(agent)) return;
+    const same = [...this.asked.values()].find((one) => one.agent === agent);
+    same?.then.push(then);
+    if (same !== undefined) return;
     const job = this.context.newJob();
-    this.asked.set(job, agent);
+    this.asked.set(job, { agent, then: [then] });
     this.run(job, { device, action: "metadata", timeoutMs: METADATA_MS }, METADATA_MS);
   }
 
   /** Runs an agent as soon as its device is free. If the same fencing is already in progress, its result is used instead. */
   begin(call: Call, then: (result: CallResult) => void): void {
-    const isFencing = FENCING.has(call.action);
     const tasks = [...this.running.values(), ...this.paused.values(), ...this.queueOf(call.device)];
-    const same = tasks.find((task) => isFencing && isSame(task.call, call));
+    const same = tasks.find((task) => isFencingAction(call.action) && isSame(task.call, call));
     if (same !== undefined) {
       same.then.push(then);
       return;
@@ -140,8 +141,8 @@ export class FenceCalls {
   /** Queues a task; fencing goes before queries. */
   private queue(task: Task): void {
     const queue = this.queueOf(task.call.device);
-    const isFencing = FENCING.has(task.call.action);
-    const at = isFencing ? queue.findIndex(({ call }) => !FENCING.has(call.action)) : -1;
+    const isQuery = ({ call }: Task): boolean => !isFencingAction(call.action);
+    const at = isQuery(task) ? -1 : queue.findIndex(isQuery);
     queue.splice(at < 0 ? queue.length : at, 0, task);
     this.advance(task.call.device);
   }
@@ -183,10 +184,11 @@ export class FenceCalls {
 
   /** Takes the result of a job; returns false if it is not ours. */
   jobDone(event: JobDoneEvent): boolean {
-    const agent = this.asked.get(event.job);
-    if (agent !== undefined) {
+    const asked = this.asked.get(event.job);
+    if (asked !== undefined) {
       this.asked.delete(event.job);
-      this.onMetadata(agent, event);
+      this.onMetadata(asked.agent, event);
+      for (const then of asked.then) then();
       return true;
     }
     const task = this.running.get(event.job);
@@ -237,9 +239,6 @@ export class FenceCalls {
       const why = reason === "" ? "invalid output" : reason;
       this.context.log("warning", `Cannot read the meta-data of fence agent ${agent}: ${why}`);
     }
-    const { awaitingMetadata } = this;
-    this.awaitingMetadata = awaitingMetadata.filter((one) => one.agent !== agent);
-    for (const one of awaitingMetadata) if (one.agent === agent) one.then();
   }
 }
 

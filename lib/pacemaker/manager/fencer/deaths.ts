@@ -23,18 +23,15 @@ interface RingBoot {
 }
 
 export class Deaths {
-  private readonly context: Context;
-  private readonly membership: Membership;
-  private readonly isConnected: (node: string) => boolean;
   private readonly reported = new Map<string, Death>();
   private readonly boots = new Map<number, RingBoot>();
 
   /** @param isConnected returns whether this is a remote node that a member is connected to */
-  constructor(context: Context, membership: Membership, isConnected: (node: string) => boolean) {
-    this.context = context;
-    this.membership = membership;
-    this.isConnected = isConnected;
-  }
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly isConnected: (node: string) => boolean,
+  ) {}
 
   onRingNode({ nodeId, boot }: RingNodeEvent): void {
     const { now } = this.context;
@@ -110,6 +107,16 @@ export class Deaths {
   /** Drops a report: the whole cluster knows that the node is off, or the report turned out to be wrong. */
   forget(target: string): void {
     this.reported.delete(target);
+  }
+
+  /**
+   * The target has joined. If nobody knew its boot, it would take the result for its own fencing
+   * (own-fencing.ts), unless the operation says that it was against another one.
+   */
+  ruleOutPresentBoot({ target, began, targetBootIds }: FencingOperation): void {
+    const boot = this.boots.get(this.membership.nodeIdOf(target) ?? -1);
+    const isLater = boot?.id !== undefined && began !== undefined && boot.since > began.at;
+    if (isLater && targetBootIds.delete("")) targetBootIds.add("earlier");
   }
 
   /** A membership is synchronised: reported nodes that are members again have rebooted, or were never off. */

@@ -53,17 +53,12 @@ export function isTie(sides: readonly DuelSide[]): boolean {
 }
 
 export class Delays {
-  private readonly context: Context;
-  private readonly membership: Membership;
-  private readonly devices: Devices;
-  private readonly port: DelaysPort;
-
-  constructor(context: Context, membership: Membership, devices: Devices, port: DelaysPort) {
-    this.context = context;
-    this.membership = membership;
-    this.devices = devices;
-    this.port = port;
-  }
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly devices: Devices,
+    private readonly port: DelaysPort,
+  ) {}
 
   of(device: Device, target: string): Delay {
     const delay = device.delay(target);

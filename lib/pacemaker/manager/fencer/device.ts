@@ -48,18 +48,16 @@ export interface Delay {
 }
 
 export class Device {
-  readonly id: string;
-  readonly agent: string;
-  private readonly parameters: ReadonlyMap<string, string>;
   /** Configured nodes, in lower case. */
   private readonly nodes: ReadonlySet<string>;
   /** What the device calls them, if that is configured. */
   private readonly plugs: ReadonlyMap<string, string | undefined>;
 
-  constructor(id: string, agent: string, parameters: ReadonlyMap<string, string>) {
-    this.id = id;
-    this.agent = agent;
-    this.parameters = parameters;
+  constructor(
+    readonly id: string,
+    readonly agent: string,
+    private readonly parameters: ReadonlyMap<string, string>,
+  ) {
     const map = parseNodeMap(this.setting("host_map") ?? "");
     this.plugs = new Map(map.map(([name, plug]) => [name.toLowerCase(), plug]));
     const list = parseNodeList(this.setting("host_list") ?? "");

@@ -31,16 +31,13 @@ export interface DevicesPort {
 }
 
 export class Devices {
-  private readonly port: DevicesPort;
   private configurations: number | undefined;
   private configured: readonly Device[] = [];
   readonly byHand = new Map<string, Device>();
   /** `fencing-level` elements that a tool has registered. */
   levelsByHand: readonly XmlElement[] = [];
 
-  constructor(port: DevicesPort) {
-    this.port = port;
-  }
+  constructor(private readonly port: DevicesPort) {}
 
   /** Configured devices in the order of the configuration, then those registered manually. */
   get all(): readonly Device[] {

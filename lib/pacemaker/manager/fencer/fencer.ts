@@ -34,6 +34,7 @@ import {
   Operations,
   readHistory,
   type StepEnd,
+  stepEnd,
 } from "./operations.ts";
 import { OwnFencing, type OwnFencingPort } from "./own-fencing.ts";
 import { Owner } from "./owner.ts";
@@ -78,14 +79,10 @@ export class Fencer {
   readonly calls: FenceCalls;
   readonly devices: Devices;
   readonly reach: Reach;
-  private readonly context: Context;
-  private readonly membership: Membership;
-  private readonly port: FencerPort;
   private readonly runs: Runs;
   private readonly owner: Owner;
-  private readonly delays: Delays;
+  readonly delays: Delays;
   readonly deaths: Deaths;
-  readonly absence: Absence;
   readonly selfFencing: SelfFencing;
   readonly guards: Guards;
   readonly ownFencing: OwnFencing;
@@ -95,10 +92,11 @@ export class Fencer {
   /** Ids of operations that this membership has given up. */
   private abandoned: string[] = [];
 
-  constructor(context: Context, membership: Membership, port: FencerPort) {
-    this.context = context;
-    this.membership = membership;
-    this.port = port;
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly port: FencerPort,
+  ) {
     this.calls = new FenceCalls(context, (node) => membership.nodeIdOf(node));
     this.guards = new Guards(context, membership, () => port.doc());
     this.ownFencing = new OwnFencing(context, membership, port);
@@ -114,21 +112,15 @@ export class Fencer {
       this.isPreparing = false;
       this.reach.prepare(this.devices.all, LISTS_MS);
     });
-    this.absence = port.absence;
     this.delays = new Delays(context, membership, this.devices, {
-      absence: this.absence,
+      absence: port.absence,
       operations: this.operations,
       levelsOf: (target) => this.levelsOf(target),
       votes: () => port.votes(),
     });
-    const { devices, calls, operations, delays, reach } = this;
-    const quorate = () => port.quorate();
     this.deaths = new Deaths(context, membership, (node) => this.isConnected(node));
-    this.selfFencing = new SelfFencing(context, membership, this, port);
-    const { selfFencing } = this;
-    this.runs = new Runs(context, membership, {
-      ...{ devices, calls, operations, delays, reach, selfFencing, quorate },
-    });
+    this.selfFencing = new SelfFencing(context, membership, this.deaths, port);
+    this.runs = new Runs(context, membership, this, () => port.quorate());
     this.owner = new Owner(context, membership, (target) => this.levelsOf(target));
   }
 
@@ -346,12 +338,10 @@ export class Fencer {
   /** Handles an administrator's confirmation that a node is off. */
   private confirm({ target, id }: FencingOperation): void {
     const reason = this.objection(target);
-    const isDone = reason === undefined;
-    if (isDone) {
+    if (reason === undefined) {
       this.context.log("notice", `Received manual confirmation that ${target} has been fenced`);
     }
-    const status = isDone ? OpStatus.done : OpStatus.error;
-    this.owner.finish(id, { isDone, status, reason: reason ?? "", delegate: BY_HAND });
+    this.owner.finish(id, { ...stepEnd(reason), delegate: BY_HAND });
   }
 
   // --- our devices ---
@@ -451,6 +441,7 @@ export class Fencer {
     this.informNewcomers(members);
     for (const operation of this.operations.pending) {
       const { runner, owner } = operation;
+      if (this.membership.isMember(operation.target)) this.deaths.ruleOutPresentBoot(operation);
       if (stayed.includes(owner)) continue;
       if (runner !== undefined && stayed.includes(runner.member)) operation.owner = runner.member;
       else this.abandon(operation);
@@ -470,8 +461,9 @@ export class Fencer {
 
   /** Ends an operation whose owner is gone while no device is in use; the result of the last step counts. */
   private abandon(operation: FencingOperation): void {
-    const reason = `${this.membership.nameOf(operation.owner)} was handling this and is gone`;
-    const none = { isDone: false, status: OpStatus.error, reason, delegate: "" };
+    const none = stepEnd(
+      `${this.membership.nameOf(operation.owner)} was handling this and is gone`,
+    );
     const completedMs = this.context.epochMs();
     this.abandoned.push(operation.id);
     this.end(operation, { ...this.finalResult(operation, operation.answer ?? none), completedMs });

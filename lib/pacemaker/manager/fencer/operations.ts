@@ -28,6 +28,15 @@ export interface StepEnd {
   readonly isFabric?: boolean;
 }
 
+/** Returns the result of a step in which no agent has answered. Without a reason, it has succeeded. */
+export function stepEnd(reason: string | undefined, status: number = OpStatus.error): StepEnd {
+  const isDone = reason === undefined;
+  return { isDone, status: isDone ? OpStatus.done : status, reason: reason ?? "", delegate: "" };
+}
+
+/** Returns a time for the log. */
+export const seconds = (ms: Millis): string => `${Math.round(ms / 1000)}s`;
+
 export interface FencingOperation {
   readonly id: string;
   readonly ask: FenceAsk;
@@ -102,10 +111,10 @@ function fromXml(entry: XmlElement): FencingOperation | undefined {
   const text = (name: string) => attr(entry, name) ?? "";
   const action = text("st_device_action");
   const state = Number(text("st_state"));
-  const seconds = Number(text("st_date"));
+  const date = Number(text("st_date"));
   const isEnded = state === OperationState.done || state === OperationState.failed;
   const id = text("st_remote_op");
-  if (!isEnded || !isFencingAction(action) || id === "" || !Number.isSafeInteger(seconds)) {
+  if (!isEnded || !isFencingAction(action) || id === "" || !Number.isSafeInteger(date)) {
     return undefined;
   }
   const [target, client] = [text("st_target"), text("st_clientname")];
@@ -133,7 +142,7 @@ function fromXml(entry: XmlElement): FencingOperation | undefined {
     isSelfFencing: text("self-fencing") === "true",
     delegate: text("st_delegate"),
     reason: text("exit-reason"),
-    completedMs: seconds * 1000 + milliseconds,
+    completedMs: date * 1000 + milliseconds,
   };
 }
 

@@ -23,17 +23,15 @@ export interface OwnFencingPort {
 }
 
 export class OwnFencing {
-  private readonly context: Context;
-  private readonly membership: Membership;
-  private readonly port: OwnFencingPort;
   private readonly deadline: Timer;
   private heard: FencingOperation | undefined;
   private others: readonly GroupMember[] = [];
 
-  constructor(context: Context, membership: Membership, port: OwnFencingPort) {
-    this.context = context;
-    this.membership = membership;
-    this.port = port;
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly port: OwnFencingPort,
+  ) {
     this.deadline = context.timer("own-fencing", () => this.stopsAreLate());
   }
 

@@ -7,7 +7,13 @@ import { OpStatus } from "../../status/history.ts";
 import type { Context, KeyedTimers } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import { readOffers } from "./offers.ts";
-import { type FencingOperation, OperationState, type StepEnd } from "./operations.ts";
+import {
+  type FencingOperation,
+  OperationState,
+  type StepEnd,
+  seconds,
+  stepEnd,
+} from "./operations.ts";
 import { type FencingStep, FencingStrategy } from "./strategy.ts";
 import type { TopologyLevel } from "./topology.ts";
 
@@ -26,21 +32,9 @@ interface Tracked {
   dueAt: number | undefined;
 }
 
-const NO_DEVICE: StepEnd = {
-  isDone: false,
-  status: OpStatus.noFenceDevice,
-  reason: "No such device",
-  delegate: "",
-};
-
-function seconds(ms: number): string {
-  return `${Math.round(ms / 1000)}s`;
-}
+const NO_DEVICE = stepEnd("No such device", OpStatus.noFenceDevice);
 
 export class Owner {
-  private readonly context: Context;
-  private readonly membership: Membership;
-  private readonly levelsOf: (target: string) => readonly TopologyLevel[];
   private readonly tracked = new Map<string, Tracked>();
   /** Until when members can make offers, by operation. */
   private readonly queries: KeyedTimers;
@@ -48,13 +42,10 @@ export class Owner {
   private readonly steps: KeyedTimers;
 
   constructor(
-    context: Context,
-    membership: Membership,
-    levelsOf: (target: string) => readonly TopologyLevel[],
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly levelsOf: (target: string) => readonly TopologyLevel[],
   ) {
-    this.context = context;
-    this.membership = membership;
-    this.levelsOf = levelsOf;
     this.queries = context.timers("fence-query", (id) => this.offersAreLate(id));
     this.steps = context.timers("fence-step", (key) => this.stepIsLate(key));
   }
@@ -188,8 +179,7 @@ export class Owner {
       else {
         // The device itself has not failed, so another member may use it, also if it is one of a level.
         this.steps.cancel(`${operation.id}/${number}`);
-        const reason = `${this.membership.nameOf(step.to)} is gone`;
-        tracked.last = { isDone: false, status: OpStatus.error, reason, delegate: "" };
+        tracked.last = stepEnd(`${this.membership.nameOf(step.to)} is gone`);
         tracked.step = undefined;
         this.advance(tracked);
       }
@@ -207,12 +197,7 @@ export class Owner {
     const to = this.tracked.get(id)?.step?.to;
     if (to === undefined) return;
     const delegate = this.membership.nameOf(to);
-    const reason = `${delegate} did not answer in time`;
-    this.onStepEnd(id, Number(number), {
-      isDone: false,
-      status: OpStatus.timeout,
-      reason,
-      delegate,
-    });
+    const late = stepEnd(`${delegate} did not answer in time`, OpStatus.timeout);
+    this.onStepEnd(id, Number(number), { ...late, delegate });
   }
 }

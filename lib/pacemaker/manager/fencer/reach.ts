@@ -29,6 +29,7 @@ export interface Question {
   readonly isSelfAllowed: boolean;
 }
 
+type Then = (canFence: boolean) => void;
 type LevelsOf = (target: string) => readonly TopologyLevel[];
 
 interface HostList {
@@ -53,26 +54,22 @@ export function listedHosts(output: string): ReadonlySet<string> {
 }
 
 export class Reach {
-  private readonly context: Context;
-  private readonly calls: FenceCalls;
-  private readonly levelsOf: LevelsOf;
-  private readonly guards: Guards;
   private readonly lists = new Map<string, HostList>();
   /** When `list` has last failed, by device. */
   private readonly failedLists = new Map<string, Millis>();
   /** Ids of devices whose agent has worked on this node. */
   readonly verified = new Set<string>();
 
-  constructor(context: Context, calls: FenceCalls, levelsOf: LevelsOf, guards: Guards) {
-    this.guards = guards;
-    this.levelsOf = levelsOf;
-    this.context = context;
-    this.calls = calls;
-  }
+  constructor(
+    private readonly context: Context,
+    private readonly calls: FenceCalls,
+    private readonly levelsOf: LevelsOf,
+    private readonly guards: Guards,
+  ) {}
 
   /** Calls `then` with whether the device can fence the target: at once if that is known, otherwise after asking its agent. */
-  ask(device: Device, question: Question, then: (canFence: boolean) => void): void {
-    const { target, action, timeoutMs } = question;
+  ask(device: Device, question: Question, then: Then): void {
+    const { target, action } = question;
     this.calls.whenKnown(device, () => {
       const check = this.checkOf(device);
       const finish = (canFence: boolean, why: string) => {
@@ -93,8 +90,8 @@ export class Reach {
       if (refusal !== undefined) finish(false, refusal);
       else if (check === "none") finishCheck(true);
       else if (check === "static-list") finishCheck(device.lists(target));
-      else if (check === "dynamic-list") this.askList(device, target, timeoutMs, finishCheck);
-      else this.askStatus(device, target, timeoutMs, finishCheck);
+      else if (check === "dynamic-list") this.askList(device, question, finishCheck);
+      else this.askStatus(device, question, finishCheck);
     });
   }
 
@@ -150,16 +147,10 @@ export class Reach {
     return actions?.has("status") === true ? "status" : "none";
   }
 
-  private askList(
-    device: Device,
-    target: string,
-    timeoutMs: Millis,
-    then: (canFence: boolean) => void,
-  ): void {
-    const names = () => {
-      const list = this.lists.get(device.id)?.names;
-      return list?.has(device.nameOf(target).toLowerCase()) === true;
-    };
+  private askList(device: Device, question: Question, then: Then): void {
+    const { target, timeoutMs } = question;
+    const plug = device.nameOf(target).toLowerCase();
+    const names = () => this.lists.get(device.id)?.names.has(plug) === true;
     const known = this.lists.get(device.id);
     const isFresh = known !== undefined && this.context.now - known.at < LIST_MS;
     // A list that hangs must not use up the time of every operation.
@@ -168,7 +159,7 @@ export class Reach {
     const hasStatus = this.calls.abilities(device.agent)?.actions.has("status") === true;
     const needsStatus = () => hasStatus && device.check === undefined && hasFailed();
     const answer = () => {
-      if (!names() && needsStatus()) this.askStatus(device, target, timeoutMs, then);
+      if (!names() && needsStatus()) this.askStatus(device, question, then);
       else then(names());
     };
     if (isFresh || names() || needsStatus()) answer();
@@ -191,12 +182,7 @@ export class Reach {
     });
   }
 
-  private askStatus(
-    device: Device,
-    target: string,
-    timeoutMs: Millis,
-    then: (canFence: boolean) => void,
-  ): void {
+  private askStatus(device: Device, { target, timeoutMs }: Question, then: Then): void {
     const limit = device.timeoutMs("status", timeoutMs);
     this.calls.begin({ device, action: "status", target, timeoutMs: limit }, ({ exit, status }) => {
       const knows = status === OpStatus.done && (exit === ON || exit === OFF);

@@ -13,15 +13,13 @@ import type { Call, CallResult, FenceCalls } from "./calls.ts";
 import type { Delays } from "./delays.ts";
 import type { Device } from "./device.ts";
 import type { Devices } from "./devices.ts";
-import { type FencingOperation, isFencingAction, type Operations } from "./operations.ts";
+import { type FencingOperation, isFencingAction, seconds, stepEnd } from "./operations.ts";
 import type { Reach } from "./reach.ts";
 import type { SelfFencing } from "./self-fencing.ts";
 import { WATCHDOG } from "./strategy.ts";
 
 /** How many answers are kept, to repeat them to an owner that was unreachable. */
 const MOST_ANSWERS = 50;
-
-const SUCCESS = { isDone: true, status: OpStatus.done, reason: "" };
 
 interface Run {
   readonly instruction: FenceRun;
@@ -32,12 +30,9 @@ interface Run {
 export interface RunsPort {
   readonly devices: Devices;
   readonly calls: FenceCalls;
-  readonly operations: Operations;
   readonly delays: Delays;
   readonly reach: Reach;
   readonly selfFencing: SelfFencing;
-  /** Undefined while this is not known yet for the current membership. */
-  quorate(): boolean | undefined;
 }
 
 function keyOf({ id, step }: Pick<FenceRun, "id" | "step">): string {
@@ -45,17 +40,17 @@ function keyOf({ id, step }: Pick<FenceRun, "id" | "step">): string {
 }
 
 export class Runs {
-  private readonly context: Context;
-  private readonly membership: Membership;
-  private readonly port: RunsPort;
   private readonly open = new Map<string, Run>();
   private readonly answers = new Map<string, FenceRan>();
   private readonly delayed: KeyedTimers;
 
-  constructor(context: Context, membership: Membership, port: RunsPort) {
-    this.context = context;
-    this.membership = membership;
-    this.port = port;
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly port: RunsPort,
+    /** Undefined while this is not known yet for the current membership. */
+    private readonly quorate: () => boolean | undefined,
+  ) {
     this.delayed = context.timers("fence-delay", (key) => {
       const run = this.open.get(key);
       if (run !== undefined) this.announce(run);
@@ -83,15 +78,15 @@ export class Runs {
   private delay(device: Device, { instruction, operation }: Run): number {
     const { action, target } = operation;
     if (instruction.delayMs < 0 || instruction.action === "on") return 0;
-    const seconds = (ms: number) => `${Math.round(ms / 1000)}s`;
     const turnMs = this.port.delays.turn(device, target);
+    const logged = (ms: number, why: string): number => {
+      const text = `Delaying '${action}' action targeting ${target} using ${device.id} for ${seconds(ms)}`;
+      this.context.log("notice", `${text} | ${why}`);
+      return ms;
+    };
     // Further devices follow at once, to stay within the turn.
-    if (turnMs !== undefined && instruction.step > 1) return 0;
-    if (turnMs !== undefined) {
-      const text = `Delaying '${action}' action targeting ${target} using ${device.id} for ${seconds(turnMs)}`;
-      this.context.log("notice", `${text} | two nodes take turns`);
-      return turnMs;
-    }
+    if (turnMs !== undefined)
+      return instruction.step > 1 ? 0 : logged(turnMs, "two nodes take turns");
     const { baseMs, maxMs, wantedMs } = this.port.delays.of(device, target);
     if (wantedMs > maxMs) {
       const text = `pcmk_delay_base (${seconds(wantedMs)}) is larger than pcmk_delay_max (${seconds(maxMs)})`;
@@ -105,22 +100,20 @@ export class Runs {
     const random = Math.floor(((maxMs - baseMs) / 1000) * chance + (maxMs > baseMs ? 0.5 : 0));
     const delayMs = instruction.delayMs + Math.min(maxMs, baseMs + random * 1000);
     if (delayMs === 0) return 0;
-    this.context.log(
-      "notice",
-      `Delaying '${action}' action targeting ${target} using ${device.id} for ${seconds(delayMs)} | ` +
-        `timeout=${seconds(instruction.timeoutMs)} requested_delay=${seconds(instruction.delayMs)} ` +
+    return logged(
+      delayMs,
+      `timeout=${seconds(instruction.timeoutMs)} requested_delay=${seconds(instruction.delayMs)} ` +
         `base=${seconds(baseMs)} max=${seconds(maxMs)}`,
     );
-    return delayMs;
   }
 
   private announce(run: Run): void {
     if (run.phase === "running") return;
     run.phase = "announced";
-    const { quorate } = this.port;
+    const { quorate } = this;
     const isBarred = run.operation.ask.needsQuorum && quorate() !== true;
     // Without quorum, the other partition decides who is fenced. While quorum is not known, `resume` will call this again.
-    if (isBarred && quorate() === false) this.answer(run, failure("this partition has no quorum"));
+    if (isBarred && quorate() === false) this.answer(run, stepEnd("this partition has no quorum"));
     if (isBarred || !this.membership.isSynchronised) return;
     const { label } = this.membership;
     const { id, step } = run.instruction;
@@ -135,13 +128,13 @@ export class Runs {
     const { instruction, operation } = run;
     if (instruction.device === WATCHDOG) {
       this.port.selfFencing.wait(operation, instruction.timeoutMs, (reason) =>
-        this.answer(run, reason === undefined ? SUCCESS : failure(reason)),
+        this.answer(run, stepEnd(reason)),
       );
       return;
     }
     const device = this.port.devices.find(instruction.device);
     if (device === undefined || !isFencingAction(instruction.action)) {
-      this.answer(run, failure(`there is no device ${instruction.device} on this node`));
+      this.answer(run, stepEnd(`there is no device ${instruction.device} on this node`));
       return;
     }
     const { target } = operation;
@@ -149,7 +142,7 @@ export class Runs {
     // The device may have been changed since it was offered, and a level may have turned a reboot into `off`.
     const problem = this.port.reach.problem(device, target, action);
     if (problem !== undefined) {
-      this.answer(run, failure(problem));
+      this.answer(run, stepEnd(problem));
       return;
     }
     const bootId = this.membership.bootIdOf(target);
@@ -175,7 +168,8 @@ export class Runs {
 
   private answer({ instruction }: Run, end: Pick<FenceRan, "isDone" | "status" | "reason">): void {
     const { id, step } = instruction;
-    const answer: FenceRan = { kind: "fence-ran", id, step, ...end };
+    const { isDone, status, reason } = end;
+    const answer: FenceRan = { kind: "fence-ran", id, step, isDone, status, reason };
     this.open.delete(keyOf(instruction));
     this.answers.set(keyOf(instruction), answer);
     const [oldest] = this.answers.keys();
@@ -198,8 +192,4 @@ export class Runs {
   resume(): void {
     for (const run of [...this.open.values()]) if (run.phase === "announced") this.announce(run);
   }
-}
-
-function failure(reason: string): Pick<FenceRan, "isDone" | "status" | "reason"> {
-  return { isDone: false, status: OpStatus.error, reason };
 }

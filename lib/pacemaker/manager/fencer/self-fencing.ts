@@ -31,14 +31,10 @@ const RESET_MS = 3000;
 const LEAVING_MS = 20_000;
 
 export interface SelfFencingPort {
+  readonly absence: Absence;
   doc(): CibDoc;
   quorate(): boolean | undefined;
   votes(): VotesKnown;
-}
-
-interface Evidence {
-  readonly absence: Absence;
-  readonly deaths: Deaths;
 }
 
 /** Called with the reason why a node is not off, or undefined if it is. */
@@ -54,20 +50,17 @@ interface Wait {
 }
 
 export class SelfFencing {
-  private readonly context: Context;
-  private readonly membership: Membership;
-  private readonly evidence: Evidence;
-  private readonly port: SelfFencingPort;
   private readonly waits = new Map<string, Wait>();
   private readonly checks: KeyedTimers;
   /** Until when a member that was lost may not have noticed, and may still grant leases. */
   private settledAt: Millis = 0;
 
-  constructor(context: Context, membership: Membership, evidence: Evidence, port: SelfFencingPort) {
-    this.context = context;
-    this.membership = membership;
-    this.evidence = evidence;
-    this.port = port;
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly deaths: Deaths,
+    private readonly port: SelfFencingPort,
+  ) {
     this.checks = context.timers("fence-watchdog", (id) => this.check(id));
   }
 
@@ -203,19 +196,18 @@ export class SelfFencing {
   /** Returns "off", the reason to stop waiting, or the milliseconds until the next check. */
   private endOf({ operation, since, until, wasHere }: Wait): "off" | string | Millis {
     const { target, targetBootIds } = operation;
-    const { context, membership } = this;
+    const { context, membership, deaths } = this;
     const neededMs = this.needed(target);
     const refusal = this.refusal(neededMs);
     if (refusal !== undefined) return refusal;
     if (!targetBootIds.has(membership.bootIdOf(target))) return "off";
     if (!wasHere && this.membership.isMember(target)) return `${target} is back`;
-    const { absence, deaths } = this.evidence;
     if (deaths.hasBootedSince(operation)) return "off";
     // A manager that ran unseen in that other boot has left its watchdog running.
     const passedMs =
       this.isRemote(target) || deaths.isInOtherBoot(target)
         ? context.now - Math.max(since, this.settledAt)
-        : absence.of(membership.nodeIdOf(target));
+        : this.port.absence.of(membership.nodeIdOf(target));
     const leftMs = (neededMs ?? 0) - passedMs;
     if (leftMs <= 0 && this.port.quorate() === true) return "off";
     if (until <= context.now)

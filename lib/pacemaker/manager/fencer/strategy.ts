@@ -55,9 +55,13 @@ export interface Aim {
   readonly ownerId?: number;
 }
 
+/** An offer, and the member that has made it. */
+interface Offered {
+  readonly to: number;
+  readonly offer: Offer;
+}
+
 export class FencingStrategy {
-  readonly aim: Aim;
-  private readonly levels: readonly TopologyLevel[];
   private readonly offers = new Map<number, readonly Offer[]>();
   private readonly answered = new Set<number>();
   /** Members whose offers are not complete yet. */
@@ -71,9 +75,11 @@ export class FencingStrategy {
   private isLastResort = false;
 
   /** @param members the members that are asked for offers. */
-  constructor(aim: Aim, levels: readonly TopologyLevel[], members: readonly number[]) {
-    this.aim = aim;
-    this.levels = levels;
+  constructor(
+    readonly aim: Aim,
+    private readonly levels: readonly TopologyLevel[],
+    members: readonly number[],
+  ) {
     this.awaited = new Set(members);
     if (levels.length > 0) this.nextLevel();
   }
@@ -103,7 +109,7 @@ export class FencingStrategy {
 
   /** At least one member has a suitable device. */
   get isPossible(): boolean {
-    return [...this.offers.values()].flat().some(({ device }) => device !== WATCHDOG);
+    return this.all.some(({ offer }) => offer.device !== WATCHDOG);
   }
 
   /** The devices that have fenced the node all unfence nodes too, so they have only taken something away from it. */
@@ -130,7 +136,7 @@ export class FencingStrategy {
     const chosen = others.find(({ to }) => to === ownerId) ?? others[0] ?? left[0];
     if (chosen === undefined) return { kind: "failed" };
     this.isLastResort = true;
-    return this.run(chosen.to, chosen.offer, this.aim.action);
+    return this.run(chosen, this.aim.action);
   }
 
   /** Takes the result of a step. */
@@ -153,44 +159,38 @@ export class FencingStrategy {
   /** To unfence a node, all devices that require it must succeed. */
   private requiredDevices(): readonly string[] {
     if (this.aim.action !== "on") return [];
-    const all = [...this.offers.values()].flat().filter(({ isRequired }) => isRequired);
-    return all.map(({ device }) => device);
+    return this.all.filter(({ offer }) => offer.isRequired).map(({ offer }) => offer.device);
   }
 
   // --- without a topology ---
 
-  private isUntried(to: number, { device }: Offer): boolean {
-    return !this.tried.has(`${to} ${device}`) && !this.succeeded.has(device);
+  private isUntried({ to, offer }: Offered): boolean {
+    return !this.tried.has(`${to} ${offer.device}`);
   }
 
   private nextDevice(): Next {
     const { targetId, action } = this.aim;
-    const members = [...this.offers]
-      .filter(([id]) => id !== targetId)
-      .sort(([a, x], [b, y]) => y.length - x.length || a - b);
-    const all = members
-      .flatMap(([to, offers]) => offers.map((offer) => ({ to, offer })))
-      .filter(({ offer }) => offer.device !== WATCHDOG);
-    const left = all.filter(({ to, offer }) => this.isUntried(to, offer));
+    const count = ({ to }: Offered): number => this.offers.get(to)?.length ?? 0;
+    const untried = this.all.filter(
+      (one) =>
+        one.offer.device !== WATCHDOG &&
+        this.isUntried(one) &&
+        !this.succeeded.has(one.offer.device),
+    );
+    const left = untried
+      .filter(({ to }) => to !== targetId)
+      .sort((a, b) => count(b) - count(a) || a.to - b.to);
     const chosen = left.find(({ offer }) => offer.isVerified) ?? left[0];
     if (chosen !== undefined && (chosen.offer.isVerified || this.awaited.size === 0)) {
-      return this.run(chosen.to, chosen.offer, action);
+      return this.run(chosen, action);
     }
     if (this.awaited.size > 0) return { kind: "wait" };
-    const own = this.ownDevice();
-    return own === undefined ? { kind: "failed" } : this.run(own.to, own.offer, action);
+    // The target fences itself if no other member can.
+    const own = untried.find(({ to }) => to === targetId);
+    return own === undefined ? { kind: "failed" } : this.run(own, action);
   }
 
-  /** Returns a device with which the target can fence itself, if no other member can. */
-  private ownDevice(): { readonly to: number; readonly offer: Offer } | undefined {
-    const { targetId } = this.aim;
-    if (targetId === undefined) return undefined;
-    const own = this.offers.get(targetId)?.filter(({ device }) => device !== WATCHDOG);
-    const offer = own?.find((one) => this.isUntried(targetId, one));
-    return offer && { to: targetId, offer };
-  }
-
-  private run(to: number, offer: Offer, action: FencingAction): Next {
+  private run({ to, offer }: Offered, action: FencingAction): Next {
     this.tried.add(`${to} ${offer.device}`);
     const { device, delayMs } = offer;
     return {
@@ -228,10 +228,12 @@ export class FencingStrategy {
     if (this.tasks.length === 0) this.hasSucceeded = true;
   }
 
-  private offersOf(device: string): readonly { readonly to: number; readonly offer: Offer }[] {
-    return [...this.offers].flatMap(([to, offers]) =>
-      offers.filter((offer) => offer.device === device).map((offer) => ({ to, offer })),
-    );
+  private get all(): readonly Offered[] {
+    return [...this.offers].flatMap(([to, offers]) => offers.map((offer) => ({ to, offer })));
+  }
+
+  private offersOf(device: string): readonly Offered[] {
+    return this.all.filter(({ offer }) => offer.device === device);
   }
 
   private nextTask(): Next {
@@ -243,16 +245,14 @@ export class FencingStrategy {
         this.nextLevel();
         continue;
       }
-      const all = this.offersOf(task.device).filter(
-        ({ to, offer }) => !this.tried.has(`${to} ${offer.device}`),
-      );
+      const all = this.offersOf(task.device).filter((one) => this.isUntried(one));
       const others = all.filter(({ to }) => to !== this.aim.targetId);
       const verified = others.find(({ offer }) => offer.isVerified);
-      if (verified !== undefined) return this.run(verified.to, verified.offer, task.action);
+      if (verified !== undefined) return this.run(verified, task.action);
       if (this.awaited.size > 0) return { kind: "wait" };
       // A node can unfence itself, but not switch itself on again in a reboot.
       const any = others[0] ?? (task.isOptional ? undefined : all[0]);
-      if (any !== undefined) return this.run(any.to, any.offer, task.action);
+      if (any !== undefined) return this.run(any, task.action);
       if (task.isOptional) this.taskDone();
       else this.nextLevel();
     }

@@ -58,8 +58,6 @@ const adviceFor: Readonly<Record<RemoteFailure, (node: string) => string>> = {
 
 export class Connection {
   state: LinkState = "closed";
-  private readonly node: string;
-  private readonly port: ConnectionPort;
   private link = 0;
   private to: Address | undefined;
   private attempt: Attempt | undefined;
@@ -67,10 +65,10 @@ export class Connection {
   /** Pokes that are not answered yet. */
   private readonly pokes = new Map<number, Then>();
 
-  constructor(node: string, port: ConnectionPort) {
-    this.node = node;
-    this.port = port;
-  }
+  constructor(
+    private readonly node: string,
+    private readonly port: ConnectionPort,
+  ) {}
 
   /** Returns whether an event belongs to the current connection. */
   owns(link: number): boolean {

@@ -85,9 +85,6 @@ function ended(job: number, result: AgentResult, execMs: Millis): JobDoneEvent {
 
 export class Remotes {
   readonly store: RemoteStore;
-  private readonly context: Context;
-  private readonly membership: Membership;
-  private readonly port: RemotesPort;
   private readonly all = new Map<string, Remote>();
   /** All timers, with keys `NODE KIND KEY`. */
   private readonly timers: KeyedTimers;
@@ -95,10 +92,11 @@ export class Remotes {
   /** The configuration for which we know which hosts are in maintenance. */
   private configuration: XmlElement | undefined;
 
-  constructor(context: Context, membership: Membership, port: RemotesPort) {
-    this.context = context;
-    this.membership = membership;
-    this.port = port;
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly port: RemotesPort,
+  ) {
     this.store = new RemoteStore(context, () => port.doc());
     this.timers = context.timers("remote", (key) => {
       const [node = "", kind = ""] = key.split(" ", 2);

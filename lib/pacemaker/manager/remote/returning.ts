@@ -39,17 +39,15 @@ function hasFailed(doc: CibDoc, nodeId: string, resource: string): boolean {
 }
 
 export class ReturningHosts {
-  private readonly context: Context;
-  private readonly membership: Membership;
-  private readonly port: ReturningPort;
   private readonly timer: Timer;
   /** Hosts that have been asked, by the number of the connection. */
   private readonly asked = new Map<number, Absent>();
 
-  constructor(context: Context, membership: Membership, port: ReturningPort) {
-    this.context = context;
-    this.membership = membership;
-    this.port = port;
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly port: ReturningPort,
+  ) {
     this.timer = context.timer("remote-return", () => this.look());
   }
 

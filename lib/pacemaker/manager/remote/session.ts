@@ -22,7 +22,6 @@ export interface SessionOwner {
 }
 
 export class RemoteSession {
-  private readonly owner: SessionOwner;
   private number = 0;
   /** Identifies the connection; until it is known, nothing else can be sent. */
   private client: string | undefined;
@@ -32,8 +31,10 @@ export class RemoteSession {
   private readonly calls = new Map<number, RemoteRequest>();
 
   /** @param name for the log of the host */
-  constructor(owner: SessionOwner, name: string) {
-    this.owner = owner;
+  constructor(
+    private readonly owner: SessionOwner,
+    name: string,
+  ) {
     this.send({ kind: "register", name });
   }
 

@@ -74,8 +74,6 @@ function textOf(remotes: XmlElement | undefined): string {
 }
 
 export class RemoteStore {
-  private readonly context: Context;
-  private readonly doc: () => CibDoc;
   private readonly path: string;
   private readonly timer: Timer;
   /** A write is in progress, or has failed. The timer expires after that. */
@@ -87,9 +85,10 @@ export class RemoteStore {
   /** The states when `consider` was called last. */
   private states: readonly XmlElement[] = [];
 
-  constructor(context: Context, doc: () => CibDoc) {
-    this.context = context;
-    this.doc = doc;
+  constructor(
+    private readonly context: Context,
+    private readonly doc: () => CibDoc,
+  ) {
     this.path = `${context.config.cibFolder}/${REMOTES_FILE}`;
     this.text = textOf(context.config.stored.remotes);
     this.timer = context.timer("remote-store", () => {

@@ -55,12 +55,9 @@ function asFrom(node: string, service: string, xml: XmlElement): XmlElement {
 }
 
 export class RemoteTools {
-  private readonly port: RemoteToolsPort;
   private readonly tools = new Map<string, Tool>();
 
-  constructor(port: RemoteToolsPort) {
-    this.port = port;
-  }
+  constructor(private readonly port: RemoteToolsPort) {}
 
   received(message: ToolMessage): void {
     const { session } = message;

@@ -22,6 +22,7 @@ class TestNode {
       seed: "s",
       ringTimers: {},
       stored: { level: 5 },
+      program: { lowest: 5 },
     } as unknown as PacemakerdConfig,
     new GroupPort({ nodeId: 1, processId: 1 }),
   );

@@ -18,6 +18,7 @@ const FILES = {
   "/etc/systemd/system/db.service": `[Service]
 Type=exec
 ExecStartPre=/bin/sleep 0.3
+ExecStartPre=/usr/bin/test ! -e /run/upgrading
 ExecStart=/bin/sleep infinity
 ExecReload=/bin/sleep 0.3
 Restart=on-failure
@@ -126,11 +127,18 @@ describe.skipIf(skip !== undefined)("a monitor runs early", () => {
     await recovers("db");
   });
 
+  test("without a ban if a script ends a unit by a signal, and it cannot start for a while", async () => {
+    await recovers("db", "touch /run/upgrading; systemctl kill db; sleep 3; rm /run/upgrading");
+    await sh(`grep 'Starting db again' ${LOG}`);
+  });
+
   test("not while a script restarts a daemon, but when its successor is killed", async () => {
+    // An older kernel does not say how a process has ended.
+    const forget = "printf '6.15\\n%s' $(uname -r) | sort -CV || rm /run/program.pid";
     const start = "setsid sleep infinity <&- >&- 2>&- & echo $! > /run/program.pid";
     await passesUnnoticed(
       ["program"],
-      `kill $(cat /run/program.pid); rm /run/program.pid; sleep 2; ${start}`,
+      `kill $(cat /run/program.pid); ${forget}; sleep 2; ${start}`,
     );
     await recovers("program");
   });

@@ -14,7 +14,7 @@ export const AFTER_JOB_MS = 2000;
 
 export interface UnitChange {
   readonly what: string;
-  readonly cause: "accident" | "request";
+  readonly cause: "accident" | "request" | "leftover";
 }
 
 export class UnitWatch {
@@ -42,15 +42,19 @@ export class UnitWatch {
     if (phase === this.expected || phase === "changing") this.isReported = false;
     else if (!hasJob && !this.isReported) {
       this.isReported = true;
-      const isAccident = phase === "down" && this.hasCrashed(askedAt, state);
-      return { what: `${id} is ${active}`, cause: isAccident ? "accident" : "request" };
+      return {
+        what: `${id} is ${active}`,
+        cause: phase === "up" ? "request" : this.causeOfEnd(askedAt, active),
+      };
     }
     return undefined;
   }
 
   /** What exits with 0 was told to, as by `nginx -s stop`; a mount that is gone was unmounted. */
-  private hasCrashed(now: Millis, { active }: UnitState): boolean {
-    if (this.jobEndedAt > this.upAt) return false;
-    return this.isKilled || (active === "failed" && now - this.jobEndedAt > AFTER_JOB_MS);
+  private causeOfEnd(now: Millis, active: string): UnitChange["cause"] {
+    if (this.jobEndedAt > this.upAt) return "request";
+    // Such as SIGTERM: somebody has sent it, but scripts that start the unit again ask systemd.
+    if (this.isKilled) return active === "failed" ? "accident" : "leftover";
+    return active === "failed" && now - this.jobEndedAt > AFTER_JOB_MS ? "accident" : "request";
   }
 }

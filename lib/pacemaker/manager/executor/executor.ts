@@ -366,7 +366,9 @@ export class Executor {
     const { operation } = command;
     resource.ended(operation, outcome);
     if (operation.intervalMs === 0) this.early.changed(resource, command);
-    if (operation.intervalMs > 0) this.recurring.done(resource, command, outcome);
+    const again = this.early.repeated(command, outcome);
+    if (again !== undefined) resource.queue.unshift(again);
+    else if (operation.intervalMs > 0) this.recurring.done(resource, command, outcome);
     else if (isRecorded(operation.operation)) this.report(operation, outcome, command.onFail);
     else this.port.ack(operation.key, outcome.rc, outcome.status);
     this.next(now, resource);

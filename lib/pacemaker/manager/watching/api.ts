@@ -22,7 +22,7 @@ export interface WatchEffect {
 
 /**
  * Who is behind a change. Nobody has meant an `accident`, so nobody will undo it. A `request` may
- * be the first half of somebody's work, such as an upgrade. A `leftover` remains after such work.
+ * be the first half of somebody's work, such as an upgrade. With a `leftover`, such work seems over.
  */
 export type ChangeCause = "accident" | "request" | "leftover";
 

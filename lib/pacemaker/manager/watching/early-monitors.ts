@@ -15,7 +15,7 @@ import {
   type Recurring,
   recurringName,
 } from "../executor/resource.ts";
-import type { NoticedEvent, Subject } from "./api.ts";
+import type { ChangeCause, NoticedEvent, Subject } from "./api.ts";
 import { subjectsAtRest, subjectsOf } from "./subjects.ts";
 
 /** A resource gets at most this many early monitors within the window. */
@@ -23,6 +23,7 @@ const MOST_RUNS = 3;
 const WINDOW_MS = 10_000;
 /** How often to ask whether the cluster is in charge of a resource again. */
 const LEFT_ALONE_MS = 1000;
+const START_AGAIN_MS = 500;
 
 interface Watched {
   readonly resource: LocalResource;
@@ -31,7 +32,9 @@ interface Watched {
   /** As JSON, to tell whether they have changed. */
   subjects: string;
   /** The latest event after which no monitor has begun. */
-  pending: { readonly what: string; readonly at: Millis } | undefined;
+  pending: { readonly what: string; readonly at: Millis; readonly cause: ChangeCause } | undefined;
+  /** When the next regular monitor is due. */
+  dueAt?: Millis;
   /** When the last early monitors were asked for. */
   runs: readonly Millis[];
 }
@@ -67,6 +70,8 @@ export class EarlyMonitors {
   private readonly watched = new Map<string, Watched>();
   /** The resources that the cluster has ever stopped here. This outlasts a clean-up. */
   private readonly formerly = new Set<string>();
+  /** Until when a resource would have been left alone without its early monitor for a leftover. */
+  private readonly aheadUntil = new Map<string, Millis>();
   /** When a resource that has used up its early monitors gets the next. */
   private readonly pauses: KeyedTimers;
 
@@ -88,6 +93,28 @@ export class EarlyMonitors {
     }
     if (hasFailed) return;
     this.watch(resource, subjectsOf(operation, stdout), undefined);
+    const watched = this.watched.get(resource.id);
+    if (watched !== undefined && mostFrequentMonitor(resource)?.command.callId === command.callId) {
+      watched.dueAt = this.port.now() + operation.intervalMs;
+    }
+  }
+
+  /**
+   * Returns a failed start again if it may have run into somebody's work, and so must not ban the
+   * node yet. All attempts share the timeout of the first.
+   */
+  repeated(command: ExecutorCommand, { status, rc }: Outcome): ExecutorCommand | undefined {
+    const { operation, resource, targetRc } = command.operation;
+    if (operation !== "start") return undefined;
+    const notBefore = this.port.now() + START_AGAIN_MS;
+    const timeoutMs = Math.floor(command.timeoutMs - (notBefore - command.startedAt));
+    const isAhead = notBefore < (this.aheadUntil.get(resource) ?? 0) && timeoutMs > START_AGAIN_MS;
+    if (isAhead && isFailure(status, rc, targetRc) && !this.port.mustStop()) {
+      this.port.log("notice", `Starting ${resource} again: its regular monitor is not due yet`);
+      return { ...command, notBefore, timeoutMs };
+    }
+    this.aheadUntil.delete(resource);
+    return undefined;
   }
 
   /** Any other operation has ended. A package may start what the cluster has moved away. */
@@ -140,7 +167,7 @@ export class EarlyMonitors {
       watched.stoppedBy !== undefined ||
       cause === "accident" ||
       (cause === "leftover" && this.restartsHere(watched.resource));
-    watched.pending = isDue ? { what, at: this.port.now() } : undefined;
+    watched.pending = isDue ? { what, at: this.port.now(), cause } : undefined;
     if (isDue) this.consider(watched);
     else this.port.log("notice", `Leaving ${resource} to its regular monitor: ${what} on request`);
   }
@@ -170,6 +197,7 @@ export class EarlyMonitors {
     }
     watched.pending = undefined;
     if (isUnmanaged) return;
+    this.aheadUntil.set(resource.id, pending.cause === "leftover" ? (watched.dueAt ?? 0) : 0);
     watched.runs = [...watched.runs, now];
     this.port.log("notice", `Monitoring ${resource.id} early: ${pending.what}`);
     const monitor = mostFrequentMonitor(resource)?.command;

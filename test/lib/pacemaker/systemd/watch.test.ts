@@ -35,7 +35,7 @@ test("a restart or a reload is not reported", () => {
 
 test.each([
   ["SIGKILL", KILLED, "failed", "accident"],
-  ["SIGTERM", KILLED, "inactive", "accident"],
+  ["SIGTERM", KILLED, "inactive", "leftover"],
   ["an error", EXITED, "failed", "accident"],
   ["its own stop command", EXITED, "inactive", "request"],
   ["umount", new Map(), "inactive", "request"],

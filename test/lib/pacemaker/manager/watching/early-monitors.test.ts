@@ -15,6 +15,7 @@ const pairs = (set: string, id: string, values: Record<string, string>) =>
 class Scene {
   readonly node = new Lone();
   isRunning = false;
+  canStart = true;
   stdout = "";
   /** The operations that have ended, such as "monitor 60000". */
   readonly ran: string[] = [];
@@ -41,10 +42,11 @@ class Scene {
   /** Ends the operation that is running. */
   finish(): void {
     const { job, action, timeoutMs, environment } = this.node.runs.shift()!;
-    if (action === "start" || action === "stop") this.isRunning = action === "start";
+    if (action === "start" || action === "stop")
+      this.isRunning = action === "start" && this.canStart;
     const interval = environment["OCF_RESKEY_CRM_meta_interval"] ?? "";
     this.ran.push(`${action} ${interval}`.trim());
-    const rc = this.isRunning || action === "stop" ? 0 : 7;
+    const rc = this.isRunning || action === "stop" ? 0 : action === "start" ? 1 : 7;
     const result = { rc, status: 0, exitReason: "" };
     const output = { stdout: this.stdout, stderr: "", execMs: Math.min(5, timeoutMs) };
     this.node.post({ kind: "job-done", job, exit: rc, timedOut: false, result, ...output });
@@ -210,6 +212,37 @@ describe("what somebody has done", () => {
     expect(runsAfter(scene, "request")).toEqual([]);
     expect(runsAfter(scene, "leftover")).toEqual([]);
     expect(runsAfter(scene, "accident")).toEqual(["status"]);
+  });
+});
+
+describe("a start that fails after an early monitor", () => {
+  const broken = (cause: string, seconds: number, startTimeout = "100s") => {
+    const start = `<op id="s" name="start" interval="0" timeout="${startTimeout}"/>`;
+    const scene = new Scene(UNIT, monitor(seconds) + start);
+    scene.isRunning = scene.canStart = false;
+    scene.notice(cause);
+    scene.pass(3000);
+    return scene;
+  };
+
+  test("bans no node if somebody is done with the resource before its regular monitor", () => {
+    const scene = broken("leftover", 60);
+    scene.canStart = true;
+    scene.pass(2000);
+    expect([scene.isRunning, scene.ran.slice(-2)]).toEqual([true, ["start", "status"]]);
+  });
+
+  test.each([
+    ["at once after an accident", "accident", 60, "100s", 0],
+    ["when the regular monitor is due", "leftover", 10, "100s", 8000],
+    ["at its timeout", "leftover", 60, "10s", 8000],
+  ])("counts %s", (_, cause, seconds, timeout, laterMs) => {
+    const scene = broken(cause, seconds, timeout);
+    expect(scene.ran.at(-1)).toBe(laterMs === 0 ? "stop" : "start");
+    scene.pass(laterMs);
+    scene.canStart = true;
+    scene.pass(2000);
+    expect([scene.isRunning, scene.ran.at(-1)]).toEqual([false, "stop"]);
   });
 });
 

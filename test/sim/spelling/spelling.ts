@@ -205,6 +205,8 @@ export class Spelling {
     const isResource = /^(primitive|group|clone|rsc_defaults)$/.test(node.name);
     const values = HARMFUL[isResource ? "resource" : node.name];
     const id = `${attr(node, "id") ?? node.name}-harmful`;
+    // Pacemaker gives a guest's connection the `is-managed` of its machine, whatever the rule.
+    if (node.name === "primitive" && hasGuest(node)) return node;
     if (values === undefined || !this.uses("rules", id)) return withChildren(node, inner);
     const kind = node.name === "crm_config" ? "cluster_property_set" : "meta_attributes";
     const set = element(kind, { id, score: "99" }, [

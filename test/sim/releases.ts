@@ -12,6 +12,7 @@ import { Pacemakerd } from "../../lib/pacemaker/manager/pacemakerd.ts";
 import { LEVELS } from "../../lib/pacemaker/manager/protocol/gates.ts";
 import { CIB_FOLDER } from "../../lib/simulator/disk.ts";
 import type { SimNode } from "../../lib/simulator/sim-node.ts";
+import type { World } from "../../lib/simulator/world.ts";
 import { LATEST_RELEASE, releaseDirectory } from "../releases/build.ts";
 import type { Fault } from "./faults.ts";
 
@@ -42,15 +43,26 @@ export function install(sim: SimNode, which: Installed): void {
       : managerOf(which, config, (path) => sim.disk.read(path));
 }
 
+export function restartWith(world: World, sim: SimNode, which: Installed): void {
+  install(sim, which);
+  world.terminate(sim);
+  world.after(world.prng.between(500, 5000), () => world.start(sim));
+}
+
+/** Returns whether a node stays out because it was downgraded after the level had risen. */
+export function isTooOld(world: World, sim: SimNode): boolean {
+  const view = world.view(sim);
+  if (view === undefined || view.config.program.highest === LEVELS.highest) return false;
+  return view.negotiation.isOutside && !view.negotiation.isForeign;
+}
+
 function change(name: string, which: Installed): Fault {
   return {
     name,
     inject: (world) => {
       const sim = world.prng.pick(world.nodes);
-      install(sim, which);
-      if (!sim.isUp || world.prng.chance(0.2)) return;
-      world.terminate(sim);
-      world.after(world.prng.between(500, 5000), () => world.start(sim));
+      if (!sim.isUp || world.prng.chance(0.2)) install(sim, which);
+      else restartWith(world, sim, which);
     },
   };
 }

@@ -18,7 +18,7 @@ import { auditSettled, unrest } from "./audits/settled.ts";
 import { NotLive, Violation } from "./audits/violation.ts";
 import { deviceFaults, faults, remoteFaults, switchFaults } from "./faults.ts";
 import { ForeignManager } from "./foreign-manager.ts";
-import { install, releaseFaults } from "./releases.ts";
+import { install, isTooOld, releaseFaults, restartWith } from "./releases.ts";
 import { leaders, plan, Workload } from "./workload.ts";
 
 export interface RunOptions {
@@ -137,9 +137,8 @@ export class Run {
     const { world, workload } = this;
     const { hasFencing } = this;
     const { resources, xml } = plan(world, this.options.fencing === true);
-    if (this.options.mixed === true) {
-      for (const sim of world.nodes) install(sim, world.prng.pick(["release", "main"]));
-    }
+    // New nodes of this tree would agree on their highest level, and keep the release out.
+    if (this.options.mixed === true) for (const sim of world.nodes) install(sim, "release");
     for (const sim of world.nodes) if (!sim.hasForeignManager) world.start(sim);
     world.run(SETUP_MS);
     const first = world.nodes[0]!;
@@ -159,6 +158,9 @@ export class Run {
     if (hasFencing) world.power.mode = world.prng.pick(["works", "works", "answers early"]);
     if (world.prng.chance(0.25)) world.agents.failureRate = 0.05;
     this.foreign?.enter();
+    if (this.options.mixed === true) {
+      for (const sim of world.nodes) if (world.prng.chance(0.5)) restartWith(world, sim, "main");
+    }
     this.chaos(world.now + millisecondsOf(this.options.minutes), resources);
     const settledMs = this.heal();
     auditSettled(world, workload.acknowledged, resources);
@@ -210,6 +212,7 @@ export class Run {
         sim.crashAfterWrites = undefined;
         sim.disk.heal();
         if (!sim.isUp) world.start(sim);
+        else if (isTooOld(world, sim)) restartWith(world, sim, "main");
       }
       for (const host of world.remotes.hosts) world.remotes.boot(host);
       world.run(world.now + 250);

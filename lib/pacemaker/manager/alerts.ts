@@ -95,19 +95,17 @@ export function alertCalls(doc: CibDoc, time: LocalInstant): readonly AlertCall[
 
 export class Alerts {
   private readonly context: Context;
-  private readonly doc: () => CibDoc;
   private sequence = 0;
   private present: readonly number[] | undefined;
 
-  constructor(context: Context, doc: () => CibDoc) {
+  constructor(context: Context) {
     this.context = context;
-    this.doc = doc;
   }
 
   private run(kind: AlertKind, facts: Readonly<Record<string, string | number>>): void {
     const { context } = this;
     const epochMs = context.epochMs();
-    for (const call of alertCalls(this.doc(), context.instant())) {
+    for (const call of alertCalls(this.context.doc, context.instant())) {
       if (!call.kinds.has(kind)) continue;
       const name = facts["attribute_name"];
       if (kind === "attribute" && call.attributes.size > 0 && !call.attributes.has(String(name))) {
@@ -180,7 +178,7 @@ export class Alerts {
 
   /** Reports how the transient attributes of a node differ from those in an earlier CIB; only the controller does so. */
   attributes({ id, uname }: NodeName, earlier: CibDoc): void {
-    const now = this.doc();
+    const now = this.context.doc;
     if (!sectionOf(now.root, "alerts")?.children.length) return;
     const [before, after] = [transientAttributes(earlier, id), transientAttributes(now, id)];
     for (const name of new Set([...before.keys(), ...after.keys()])) {

@@ -15,10 +15,9 @@ interface Assembly {
   readonly id: number;
   readonly parts: Uint8Array[];
   readonly count: number;
-  bytes: number;
 }
 
-function memberKey(member: GroupMember): string {
+export function memberKey(member: GroupMember): string {
   return `${member.nodeId}:${member.processId}`;
 }
 
@@ -33,23 +32,11 @@ function part(id: number, index: number, count: number, data: Uint8Array): Uint8
   return bytes;
 }
 
-function join(parts: readonly Uint8Array[], bytes: number): Uint8Array {
-  const whole = new Uint8Array(bytes);
-  let at = 0;
-  for (const piece of parts) {
-    whole.set(piece, at);
-    at += piece.length;
-  }
-  return whole;
-}
-
 export class GroupPort {
   private readonly self: string;
   private nextId = 1;
   private readonly unfinished = new Map<number, Uint8Array>();
   private readonly assemblies = new Map<string, Assembly>();
-  /** Number of messages that were not in our format. */
-  dropped = 0;
 
   constructor(self: GroupMember) {
     this.self = memberKey(self);
@@ -67,14 +54,14 @@ export class GroupPort {
 
   /** Takes a delivered part; returns the message that it completes, if any. */
   deliver(from: GroupMember, body: Uint8Array): Uint8Array | undefined {
-    if (body.length < HEADER_BYTES || body[0] !== MAGIC) return this.drop();
+    if (body.length < HEADER_BYTES || body[0] !== MAGIC) return undefined;
     const view = new DataView(body.buffer, body.byteOffset, body.byteLength);
     const id = view.getUint32(1);
     const index = view.getUint32(5);
     const count = view.getUint32(9);
     const data = body.subarray(HEADER_BYTES);
     if (count === 1 && index === 0) return data;
-    if (count * PART_BYTES > limits.xmlDocumentBytes + PART_BYTES) return this.drop();
+    if (count * PART_BYTES > limits.xmlDocumentBytes + PART_BYTES) return undefined;
     return this.assemble(memberKey(from), id, index, count, data);
   }
 
@@ -87,23 +74,17 @@ export class GroupPort {
   ): Uint8Array | undefined {
     let assembly = this.assemblies.get(from);
     if (index === 0) {
-      assembly = { id, parts: [], count, bytes: 0 };
+      assembly = { id, parts: [], count };
       this.assemblies.set(from, assembly);
     }
     if (assembly === undefined || assembly.id !== id || assembly.parts.length !== index) {
       return undefined;
     }
     assembly.parts.push(data);
-    assembly.bytes += data.length;
     if (assembly.parts.length < assembly.count) return undefined;
     this.assemblies.delete(from);
     if (from === this.self) this.unfinished.delete(id);
-    return join(assembly.parts, assembly.bytes);
-  }
-
-  private drop(): undefined {
-    this.dropped++;
-    return undefined;
+    return Buffer.concat(assembly.parts);
   }
 
   /** Drops partially delivered messages at a new configuration; returns the parts of our own, to be sent again. */

@@ -38,8 +38,6 @@ export interface IsolationPort {
 }
 
 export class Isolation {
-  /** This node is isolated. */
-  isActive = false;
   private readonly context: Context;
   private readonly port: IsolationPort;
   private readonly self: GroupMember;
@@ -81,7 +79,7 @@ export class Isolation {
 
   /** This node is isolated because its own corosync does not answer, which says nothing about the other nodes. */
   get isCorosyncSilent(): boolean {
-    return this.isActive && this.unanswered >= QUESTIONS;
+    return this.context.isIsolated && this.unanswered >= QUESTIONS;
   }
 
   /** Takes a quorum report; from the first one on, corosync is expected to answer. */
@@ -90,7 +88,7 @@ export class Isolation {
     this.isWatching = true;
     this.hasQuorum = report.quorate;
     if (this.awaited !== undefined && this.isPatient) this.awaitEcho();
-    if (!this.isActive && this.hasNoRing(report)) this.begin("No ring can be formed");
+    if (!this.context.isIsolated && this.hasNoRing(report)) this.begin("No ring can be formed");
     else this.check();
   }
 
@@ -110,7 +108,7 @@ export class Isolation {
   private question(): void {
     this.armQuestion();
     this.unanswered = this.isQuestionPending ? this.unanswered + 1 : 0;
-    if (this.unanswered >= QUESTIONS && !this.isActive) {
+    if (this.unanswered >= QUESTIONS && !this.context.isIsolated) {
       this.begin(`Corosync has not answered for ${(this.lossMs / 1000).toFixed(1)} s`);
       return;
     }
@@ -127,14 +125,14 @@ export class Isolation {
     this.trustedUntil = this.trustedAfterAnswer;
     const wasSilent = this.unanswered >= QUESTIONS;
     this.unanswered = 0;
-    if (this.isActive && wasSilent) this.requestNewRound();
+    if (this.context.isIsolated && wasSilent) this.requestNewRound();
   }
 
   // --- does the ring deliver our messages? ---
 
   /** Tests the ring if it is needed; to be called when `needsRing` may have changed. */
   check(): void {
-    if (this.isActive || this.awaited !== undefined || !this.port.needsRing()) return;
+    if (this.context.isIsolated || this.awaited !== undefined || !this.port.needsRing()) return;
     this.awaited = ++this.echoes;
     if (this.last !== undefined)
       this.context.multicastOnRing({ kind: "echo", number: this.awaited });
@@ -164,7 +162,7 @@ export class Isolation {
   private echoIsDue(): void {
     const isLost = this.awaited !== undefined;
     this.awaited = undefined;
-    if (!this.port.needsRing() || this.isActive) return;
+    if (!this.port.needsRing() || this.context.isIsolated) return;
     if (isLost) this.begin("The ring does not deliver this node's messages");
     else this.check();
   }
@@ -181,7 +179,6 @@ export class Isolation {
 
   /** Makes this node a membership of one. */
   isolate(): void {
-    this.isActive = true;
     this.context.isIsolated = true;
     this.awaited = undefined;
     this.listener = new GroupPort(this.self);
@@ -195,8 +192,7 @@ export class Isolation {
   }
 
   private end(): void {
-    if (!this.isActive) return;
-    this.isActive = false;
+    if (!this.context.isIsolated) return;
     this.context.isIsolated = false;
     this.context.log("notice", "The ring is back: this node has rejoined the cluster");
   }

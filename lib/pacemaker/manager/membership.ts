@@ -6,6 +6,7 @@
 import { limits } from "../../base/limits.ts";
 import type { RingSeq } from "../../wire/ring-seq.ts";
 import type { GroupConfigurationEvent, GroupMember, VotesKnown, WatchdogPromise } from "./api.ts";
+import { memberKey } from "./group-port.ts";
 import { candidatesIn, descendantsIn } from "./identity/kinship.ts";
 import type { Joined, Label, Statement } from "./messages.ts";
 import { has } from "./protocol/gates.ts";
@@ -25,10 +26,6 @@ export interface DonorChoice {
   readonly diverged: boolean;
 }
 
-function key(member: GroupMember): string {
-  return `${member.nodeId}:${member.processId}`;
-}
-
 /** Returns a round number, or 0 if no cluster can have reached it: a forged one would leave no room for further rounds. */
 export function credibleRound(seq: number): number {
   return seq >= 0 && seq <= limits.quorateRound ? seq : 0;
@@ -42,7 +39,7 @@ function withCredibleRounds(s: Statement): Statement {
 
 /** Returns the text that identifies a membership: its ring and its processes. */
 export function labelOf(event: GroupConfigurationEvent): Label {
-  return `${event.ringId}/${event.members.map(key).sort().join(",")}`;
+  return `${event.ringId}/${event.members.map(memberKey).sort().join(",")}`;
 }
 
 /** Returns the ring in a label or ring id, without the `+` for each repeated round (isolation.ts). */
@@ -179,11 +176,11 @@ export class Membership {
       // Other members can learn of a new ring before we do. A statement about the current ring is outdated, and must not be kept:
       // the same processes may form the same membership again.
       if (ringIn(statement.label) === ringIn(this.ringId)) return false;
-      this.early = this.early.filter((e) => key(e.from) !== key(from));
+      this.early = this.early.filter((e) => memberKey(e.from) !== memberKey(from));
       if (this.early.length < 64) this.early.push({ from, statement });
       return false;
     }
-    if (this.phase !== "gathering" || !this.expected.some((m) => key(m) === key(from)))
+    if (this.phase !== "gathering" || !this.expected.some((m) => memberKey(m) === memberKey(from)))
       return false;
     this.stated.set(from.nodeId, withCredibleRounds(statement));
     this.unames.set(from.nodeId, statement.uname);

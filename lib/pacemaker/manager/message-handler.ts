@@ -32,7 +32,7 @@ import {
 } from "./cib/status.ts";
 import { shiftedTimes, withShiftedTimes } from "./cib/times.ts";
 import type { Context } from "./context.ts";
-import type { Bootstrapper } from "./controller/bootstrapper.ts";
+import type { Bootstrap } from "./controller/bootstrap.ts";
 import type { Controller } from "./controller/controller.ts";
 import type { Executor } from "./executor/executor.ts";
 import type { Fencer } from "./fencer/fencer.ts";
@@ -79,7 +79,7 @@ export interface MessageHandlerParts {
   readonly negotiation: Negotiation;
   readonly divergence: Divergence;
   readonly lineage: Lineage;
-  readonly bootstrapper: Bootstrapper;
+  readonly bootstrap: Bootstrap;
   readonly leaving: boolean;
   askToLeave(): void;
 }
@@ -108,7 +108,7 @@ export class MessageHandler {
   private readonly negotiation: Negotiation;
   private readonly divergence: Divergence;
   private readonly lineage: Lineage;
-  private readonly bootstrapper: Bootstrapper;
+  private readonly bootstrap: Bootstrap;
 
   private readonly isLeaving: () => boolean;
   private readonly askToLeave: () => void;
@@ -134,7 +134,7 @@ export class MessageHandler {
     this.negotiation = parts.negotiation;
     this.divergence = parts.divergence;
     this.lineage = parts.lineage;
-    this.bootstrapper = parts.bootstrapper;
+    this.bootstrap = parts.bootstrap;
   }
 
   /** Applies a message. Members that apply the same messages have the same CIB. */
@@ -279,7 +279,7 @@ export class MessageHandler {
       this.controller.pacing.configurationChanged();
       this.configurationChanged(request, doc, node, own);
     }
-    if (own && request.id === 0) this.bootstrapper.delivered();
+    if (own && request.id === 0) this.bootstrap.delivered(request);
     this.door.cib.afterDelivery();
     if (changed) this.restoreOwnState(request.op);
     if (changed) {

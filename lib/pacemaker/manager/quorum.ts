@@ -12,17 +12,6 @@ import { otherSideStops } from "./votes.ts";
 /** How long a membership waits for corosync to report on its ring. */
 const WAIT_MS = 2000;
 
-function isSame(a: QuorumMark, b: QuorumMark): boolean {
-  return (
-    a.label === b.label &&
-    a.quorate === b.quorate &&
-    a.backed === b.backed &&
-    a.needed === b.needed &&
-    a.votes.length === b.votes.length &&
-    a.votes.every(([id, own], at) => b.votes[at]![0] === id && b.votes[at]![1] === own)
-  );
-}
-
 export class Quorum {
   /** Corosync's last report. */
   reported: QuorumEvent | undefined;
@@ -30,7 +19,8 @@ export class Quorum {
   private readonly membership: Membership;
   private readonly wait: Timer;
   private isOverdue = false;
-  private lastMark: QuorumMark | undefined;
+  /** What the last mark of this membership said. */
+  private lastMark = "";
 
   constructor(context: Context, membership: Membership) {
     this.context = context;
@@ -55,7 +45,7 @@ export class Quorum {
 
   /** A round of statements begins. */
   roundBegins(): void {
-    this.lastMark = undefined;
+    this.lastMark = "";
     this.isOverdue = false;
   }
 
@@ -85,8 +75,9 @@ export class Quorum {
       ...{ backed: backed && !viaDevice && !mayBeStale, needed, votes },
       ...(viaDevice && { viaDevice }),
     };
-    if (this.lastMark !== undefined && isSame(mark, this.lastMark)) return;
-    this.lastMark = mark;
+    const said = JSON.stringify([quorate, mark.backed, needed, votes]);
+    if (said === this.lastMark) return;
+    this.lastMark = said;
     if (current.quorate && !quorate) {
       const missing = membership.withoutManager.map((id) => membership.nameOf(id));
       this.context.log(

@@ -22,9 +22,8 @@ import { Durable } from "./cib/durable.ts";
 import { FirstMeeting } from "./cib/first-meeting.ts";
 import { nodeState } from "./cib/status.ts";
 import { Context } from "./context.ts";
-import { Bootstrapper } from "./controller/bootstrapper.ts";
+import { Bootstrap } from "./controller/bootstrap.ts";
 import { Controller } from "./controller/controller.ts";
-import { FencingEntries } from "./controller/fencing-entries.ts";
 import { Departure } from "./departure.ts";
 import { executorPort } from "./executor/cluster-port.ts";
 import { Executor } from "./executor/executor.ts";
@@ -91,8 +90,7 @@ export class Replica {
   private leftOut: readonly number[] = [];
   /** This manager has left the group, and waits for `group-vacated`. */
   private isAway = false;
-  readonly bootstrapper: Bootstrapper;
-  private readonly entries: FencingEntries;
+  readonly bootstrap: Bootstrap;
   private readonly silence: Silence;
   readonly staleness: Staleness;
   private ringIsOpen: boolean | undefined;
@@ -174,18 +172,14 @@ export class Replica {
     });
     this.silence = new Silence(this.context, this.membership);
     this.staleness = new Staleness(this.context, this.membership, this.silence);
-    this.bootstrapper = new Bootstrapper(this.context, this.membership, this.state, {
+    this.bootstrap = new Bootstrap(this.context, this.membership, this.fencer, {
       expectedVotes: () => this.quorum.current?.expectedVotes,
       isCounted: () => this.durable.isCounted,
-      send: ({ section, data, op }) => this.door.cib.modify(section, data, op),
-    });
-    this.entries = new FencingEntries(this.context, this.membership, this.fencer, {
-      doc: () => this.state.doc,
       isQuorate: () => this.controller.quorate === true,
-      write: (nodes) => this.door.cib.modify("nodes", nodes),
+      send: (section, data, op) => this.door.cib.modify(section, data, op),
     });
     this.controller = new Controller(this.context, this.membership, this.standings, this.fencer, {
-      bootstrap: () => this.bootstrapper.run() || this.entries.run(),
+      bootstrap: () => this.bootstrap.run(),
       incompatible: () => this.negotiation.incompatible,
       votes: () => this.quorum.current ?? {},
       isCorosyncSilent: () => this.isolation.isCorosyncSilent,
@@ -193,7 +187,7 @@ export class Replica {
       announceTime: () => this.timekeeper.announce(),
     });
     this.departure = new Departure(this.context, this.membership, this.controller);
-    this.alerts = new Alerts(this.context, () => this.state.doc);
+    this.alerts = new Alerts(this.context);
     const failureKey = () => `0:-1:0:${this.context.uuid()}`;
     this.remotes = new Remotes(this.context, this.membership, {
       leases: new RemoteLeases(this.context, this.fencer, {
@@ -219,12 +213,10 @@ export class Replica {
     this.executor = new Executor(this.context.self.id, executorPort(this), config.interrupted);
     this.door = new FrontDoor(this.context, this.membership, this, {
       doc: () => this.staleness.shown(this.state.doc),
-      privateDoc: () => this.state.privateDoc,
       ready: () => this.membership.phase !== "none" && !this.isAway,
       hasMet: () => this.meeting.isOver,
       refusal: () => this.negotiation.refusal(),
       giveUp: () => this.giveUpConfiguration(),
-      nodeByUname: (uname) => this.state.nodeByUname(uname),
     });
     this.watchdog = new Watchdog(this.context, {
       hasQuorum: () => this.quorum.current?.quorate === true,
@@ -289,8 +281,8 @@ export class Replica {
         return;
       case "cpg-deliver":
         if (this.isAway || this.leftOut.includes(event.from.nodeId)) return;
-        if (this.negotiation.isOutside && this.isolation.isActive) return;
-        if (this.isolation.isActive) this.isolation.onRingMessage(event);
+        if (this.negotiation.isOutside && this.context.isIsolated) return;
+        if (this.context.isIsolated) this.isolation.onRingMessage(event);
         else this.inbox.received(event.from, event.body);
         return;
       case "quorum":
@@ -341,7 +333,7 @@ export class Replica {
   private decide(): void {
     this.quorum.announce();
     this.negotiation.consider();
-    this.entries.listed.consider(this.state.doc);
+    this.bootstrap.consider();
     this.withdrawal.consider();
     this.controller.consider();
     this.staleness.consider(this.controller.quorate !== undefined, this.isAway);
@@ -367,7 +359,7 @@ export class Replica {
   /** Begins a round whose configuration does not come from the ring. */
   private begin(event: GroupConfigurationEvent, request?: RepeatRound): void {
     const { without = [], diverged = false } = request ?? {};
-    if (this.isolation.isActive) this.door.cib.abandonSent();
+    if (this.context.isIsolated) this.door.cib.abandonSent();
     this.leftOut = [...this.leftOut, ...without];
     this.inbox.drop(without);
     if (diverged) this.durable.keepAgreedRank();
@@ -385,7 +377,7 @@ export class Replica {
     this.context.log("error", "The other nodes have given up waiting for us: joining them again");
     this.leaveGroup([this.membership.self], this.silence.pauseAfterBeingLeftOut());
     // An isolated node goes on stopping its resources: the ring may never let it back in.
-    if (this.isolation.isActive) return;
+    if (this.context.isIsolated) return;
     this.membership.onQuorumMark(false);
     this.controller.suspend();
     this.door.cib.abandonSent();
@@ -413,7 +405,7 @@ export class Replica {
     this.membershipChange = isSynchronised ? { from: label, to, doc: this.state.doc } : undefined;
     this.controller.suspend();
     this.quorum.roundBegins();
-    this.bootstrapper.roundBegins();
+    this.bootstrap.roundBegins();
     this.silence.roundBegins();
     for (const body of this.port.configuration()) this.context.multicastPart(body);
     this.round.begin(diverged);

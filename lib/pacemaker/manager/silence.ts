@@ -6,6 +6,7 @@ import type { Millis } from "../../base/core.ts";
 import { listText } from "../../base/list-text.ts";
 import type { GroupMember } from "./api.ts";
 import type { Context, Timer } from "./context.ts";
+import { memberKey } from "./group-port.ts";
 import { longerPause } from "./growing-pause.ts";
 import type { Membership } from "./membership.ts";
 import { negotiates } from "./protocol/admission.ts";
@@ -28,8 +29,6 @@ const FIRST_PAUSE_MS = 60_000;
 const LONGEST_PAUSE_MS = 600_000;
 /** Tests of the ring count from 1 (isolation.ts). */
 export const BEAT = 0;
-
-const keyOf = ({ nodeId, processId }: GroupMember): string => `${nodeId}:${processId}`;
 
 /** What is known of another member's process. Times other than `heardAt` are counted in our beats. */
 interface Watched {
@@ -100,7 +99,7 @@ export class Silence {
   roundBegins(): void {
     const { processesInGroup, ringId } = this.membership;
     this.underWayMs = undefined;
-    const present = processesInGroup.map(keyOf);
+    const present = processesInGroup.map(memberKey);
     for (const [key, one] of this.watched) {
       one.owingMs = 0;
       // A repeated round lacks those that are left out, although they are still in the group.
@@ -114,7 +113,7 @@ export class Silence {
   }
 
   heard(from: GroupMember): void {
-    const one = this.watched.get(keyOf(from));
+    const one = this.watched.get(memberKey(from));
     if (one === undefined) return;
     one.heardAt = this.context.now;
     one.silentMs = 0;
@@ -132,7 +131,7 @@ export class Silence {
   private get others(): readonly (readonly [GroupMember, Watched])[] {
     return this.membership.processesInGroup
       .filter(({ nodeId }) => nodeId !== this.context.config.nodeId)
-      .map((member) => [member, this.watched.get(keyOf(member))!]);
+      .map((member) => [member, this.watched.get(memberKey(member))!]);
   }
 
   /** Our own beat was delivered. */
@@ -144,7 +143,7 @@ export class Silence {
     const { owing } = this;
     for (const [member, one] of this.others) {
       const isDue = !one.isNewcomer || owing.includes(member.nodeId);
-      const isHurried = isDue && this.hurried > 0 && !this.hurriedOut.has(keyOf(member));
+      const isHurried = isDue && this.hurried > 0 && !this.hurriedOut.has(memberKey(member));
       one.silentMs += passedMs;
       one.hurriedBeats = isHurried ? one.hurriedBeats + 1 : 0;
       one.owingMs = owing.includes(member.nodeId) ? one.owingMs + passedMs : 0;
@@ -190,7 +189,7 @@ export class Silence {
     const others = membership.members.filter((nodeId) => !without.includes(nodeId));
     if (without.length === 0 || !others.every((id) => negotiates(membership.statementOf(id))))
       return;
-    if (this.hurried > 0) for (const [member] of late) this.hurriedOut.add(keyOf(member));
+    if (this.hurried > 0) for (const [member] of late) this.hurriedOut.add(memberKey(member));
     const names = listText(without.map((nodeId) => membership.nameOf(nodeId)));
     this.context.log("error", `pacemakerd on ${names} does not respond: continuing without it`);
     this.context.multicast({ kind: "anew", label: membership.label, without, isSilent: true });

@@ -2,36 +2,13 @@
 import { element, type XmlElement } from "../../../base/xml/node.ts";
 
 /** Kinds of events that a client can subscribe to. */
-const KINDS: ReadonlySet<string> = new Set([
+export const NOTICE_KINDS: ReadonlySet<string> = new Set([
   "cib_diff_notify",
   "cib_refresh_notify",
   "cib_pre_notify",
   "cib_post_notify",
   "cib_update_confirmation",
 ]);
-
-export class Subscribers {
-  private readonly wanted = new Map<number, Set<string>>();
-
-  /** Adds or removes a subscription; returns false if there is no such kind. */
-  set(client: number, kind: string, active: boolean): boolean {
-    if (!KINDS.has(kind)) return false;
-    const kinds = this.wanted.get(client) ?? new Set<string>();
-    if (active) kinds.add(kind);
-    else kinds.delete(kind);
-    this.wanted.set(client, kinds);
-    return true;
-  }
-
-  gone(client: number): void {
-    this.wanted.delete(client);
-  }
-
-  /** Returns the clients that subscribe to this kind. */
-  of(kind: string): readonly number[] {
-    return [...this.wanted].filter(([, kinds]) => kinds.has(kind)).map(([client]) => client);
-  }
-}
 
 /** Returns the event for `cib_diff_notify`. */
 export function diffNotice(

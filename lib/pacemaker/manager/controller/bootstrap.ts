@@ -1,101 +1,197 @@
 /**
- * What the controller adds to the configuration on its own: the bootstrap properties, and a node entry for each member
- * (BEHAVIOUR.md "Written by the controller").
+ * What the controller writes into the configuration before a plan (BEHAVIOUR.md "Written by the
+ * controller"): an entry for each node, its guards, and the bootstrap properties.
  */
 
 import { originalVersions } from "../../../base/original-versions.ts";
-import { attr, childrenOf, element, idOf, type XmlElement } from "../../../base/xml/node.ts";
-import { type CibDoc, sectionOf } from "../../cib/document.ts";
+import { attr, element, idOf, type XmlElement } from "../../../base/xml/node.ts";
+import { writeXml } from "../../../base/xml/write.ts";
+import { sectionOf } from "../../cib/document.ts";
 import { EXPECTED_VOTES, STORED_STACK, shownOption } from "../../cib/plugin-stack.ts";
-import type { WatchdogPromise } from "../api.ts";
+import { rawClusterOption } from "../../cib/properties.ts";
+import { managerNodes } from "../../cib/protocol-settings.ts";
 import type { NodeName } from "../cib/status.ts";
+import type { Context } from "../context.ts";
+import type { Fencer } from "../fencer/fencer.ts";
 import { watchdogUpdate } from "../fencer/known-watchdogs.ts";
+import type { Membership } from "../membership.ts";
+import type { Request } from "../messages.ts";
 import { entryChanges, withoutMembers } from "./node-entries.ts";
 
 /**
  * Returns our `dc-version`, which names the version whose behaviour we follow: that of the plugin in the legacy form, otherwise
  * a current one.
  */
-export function versionWord(form: "legacy" | "nodelist", version: string): string {
+function versionWord(form: "legacy" | "nodelist", version: string): string {
   const { pacemaker, pacemakerPlugin } = originalVersions;
   return `${form === "legacy" ? pacemakerPlugin : pacemaker}-quorate-${version}`;
 }
 
-export interface BootstrapFacts {
-  readonly form: "legacy" | "nodelist";
-  /** Undefined if the one that the CIB has must stay. */
-  readonly version: string | undefined;
-  readonly clusterName: string | undefined;
-  readonly hasWatchdog: boolean;
-  readonly members: readonly NodeName[];
-  /** Returns the watchdog timings of a member, if it fences itself. */
-  watchdogOf(uname: string): WatchdogPromise | undefined;
-  /** Plugin form only. */
-  readonly expectedVotes: number | undefined;
+export interface BootstrapPort {
+  /** Returns what corosync expects, if it has said so. */
+  expectedVotes(): number | undefined;
+  /** Returns whether changes in this membership are made by a quorum. */
+  isCounted(): boolean;
+  isQuorate(): boolean;
+  send(section: string, data: XmlElement, op?: string): Request;
 }
 
-export interface BootstrapRequest {
-  /** Default: `cib_modify`. */
-  readonly op?: "cib_delete";
-  readonly section: string;
-  readonly data: XmlElement;
+type Write = readonly [section: string, data: XmlElement, op?: "cib_delete"];
+
+/** Returns the write that adds these elements to a section; none if there are none. */
+function adding(section: string, elements: readonly XmlElement[]): readonly Write[] {
+  return elements.length === 0 ? [] : [[section, element(section, {}, elements)]];
 }
 
-function currentOptions(doc: CibDoc): ReadonlyMap<string, string> {
-  const options = new Map<string, string>();
-  const config = sectionOf(doc.root, "crm_config");
-  for (const set of config?.children ?? []) {
-    for (const pair of childrenOf(set, "nvpair")) {
-      const name = attr(pair, "name");
-      if (name !== undefined && !options.has(name)) options.set(name, attr(pair, "value") ?? "");
-    }
-  }
-  return options;
+function isAbout(one: XmlElement, { id, uname }: NodeName): boolean {
+  return idOf(one) === id || attr(one, "uname") === uname;
 }
 
-/** Returns the requests that add what is missing or outdated; an empty list if nothing is. */
-export function bootstrapRequests(doc: CibDoc, facts: BootstrapFacts): readonly BootstrapRequest[] {
-  const legacy = facts.form === "legacy";
-  const current = currentOptions(doc);
-  const version = facts.version === undefined ? undefined : versionWord(facts.form, facts.version);
-  // 1.1.10 does not have this option.
-  const isWatchdogTold = !legacy || facts.hasWatchdog || current.has("have-watchdog");
-  const wanted: [string, string | undefined][] = legacy
-    ? [
-        ["dc-version", version],
-        ["cluster-infrastructure", STORED_STACK],
-        [EXPECTED_VOTES, facts.expectedVotes?.toString()],
-      ]
-    : [
-        ["dc-version", version],
-        ["cluster-infrastructure", "corosync"],
-        ["cluster-name", facts.clusterName],
-      ];
-  if (isWatchdogTold) wanted.unshift(["have-watchdog", String(facts.hasWatchdog)]);
-  const pairs: XmlElement[] = [];
-  for (const [name, value] of wanted) {
-    if (value === undefined || current.get(name) === value) continue;
-    if (name === "cluster-name" && current.has(name)) continue;
-    // The id uses the option's familiar name, as existing CIBs do.
-    const id = attr(shownOption(element("nvpair", { name })), "name");
-    pairs.push(element("nvpair", { id: `cib-bootstrap-options-${id}`, name, value }));
+export class Bootstrap {
+  /** What was last found to be missing in each stage, so that a refused write is not repeated. */
+  private readonly sent = new Map<string, string>();
+  /** The last write, until it is delivered. Instructions could not overtake it anyway. */
+  private awaited: Request | undefined;
+  /** The members, and former ones of which this CIB has had no trace since they were lost. */
+  private watched: readonly number[] = [];
+  /**
+   * Nodes of corosync.conf that this cluster has never seen. Only the list that this manager has
+   * started with counts: a node that is added later is about to join, and one whose entry is
+   * deleted is being removed.
+   */
+  private unknown: readonly (readonly [nodeId: number, uname: string])[];
+
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly fencer: Fencer,
+    private readonly port: BootstrapPort,
+  ) {
+    this.unknown = context.config.listedNodes ?? [];
   }
-  const requests: BootstrapRequest[] = [];
-  const { written, outdated } = entryChanges(doc.root, facts.members);
-  for (const id of outdated.map(idOf)) {
-    requests.push({ op: "cib_delete", section: "nodes", data: element("node", { id }) });
+
+  roundBegins(): void {
+    this.sent.clear();
+    this.awaited = undefined;
   }
-  for (const id of withoutMembers(outdated, facts.members).map(idOf)) {
-    requests.push({ op: "cib_delete", section: "status", data: element("node_state", { id }) });
+
+  /** A request of this manager was delivered. */
+  delivered({ body }: Request): void {
+    if (body === this.awaited?.body) this.awaited = undefined;
   }
-  if (written.length > 0) requests.push({ section: "nodes", data: element("nodes", {}, written) });
-  const guards = facts.members.flatMap(
-    (node) => watchdogUpdate(doc, node, facts.watchdogOf(node.uname)) ?? [],
-  );
-  if (guards.length > 0) requests.push({ section: "nodes", data: element("nodes", {}, guards) });
-  if (pairs.length > 0) {
+
+  /** Sends what is missing; returns true while a plan has to wait for it. */
+  run(): boolean {
+    // Halfway, an entry that is deleted but not written yet would look like a missing one.
+    if (this.awaited !== undefined) return true;
+    return (
+      this.send("members", [...this.memberEntries(), ...this.properties()]) ||
+      this.send("fencing", this.fencingEntries())
+    );
+  }
+
+  private send(stage: string, writes: readonly Write[]): boolean {
+    // Once nothing is missing, the same writes are new again: somebody may remove their result.
+    const text = writes.map(([, data]) => writeXml(data, { indent: false })).join("");
+    if (text === this.sent.get(stage)) return false;
+    this.sent.set(stage, text);
+    for (const write of writes) this.awaited = this.port.send(...write);
+    return writes.length > 0;
+  }
+
+  private nameOf(nodeId: number): NodeName {
+    return this.context.cibName(nodeId, this.membership.nameOf(nodeId));
+  }
+
+  private memberEntries(): readonly Write[] {
+    const { doc } = this.context;
+    const members = this.membership.members.map((id) => this.nameOf(id));
+    const { written, outdated } = entryChanges(doc.root, members);
+    const deleting = (section: string, name: string, entries: readonly XmlElement[]) =>
+      entries.map((one): Write => [section, element(name, { id: idOf(one) }), "cib_delete"]);
+    const guards = members.flatMap(
+      (node) => watchdogUpdate(doc, node, this.membership.watchdogOf(node.uname)) ?? [],
+    );
+    return [
+      ...deleting("nodes", "node", outdated),
+      ...deleting("status", "node_state", withoutMembers(outdated, members)),
+      ...adding("nodes", written),
+      ...adding("nodes", guards),
+    ];
+  }
+
+  private properties(): readonly Write[] {
+    const { config, doc, options, watchdog } = this.context;
+    const legacy = config.form === "legacy";
+    // 1.1.10 does not have this option.
+    const isWatchdogTold = !legacy || watchdog !== undefined || options.texts.has("have-watchdog");
+    // The name is part of the CIB's identity, which goes by no rule.
+    const isNamed = rawClusterOption(doc.root, "cluster-name") !== undefined;
+    const wanted = {
+      "have-watchdog": isWatchdogTold ? String(watchdog !== undefined) : undefined,
+      "dc-version": this.version(),
+      "cluster-infrastructure": legacy ? STORED_STACK : "corosync",
+      [EXPECTED_VOTES]: legacy ? String(this.expectedVotes()) : undefined,
+      "cluster-name": legacy || isNamed ? undefined : config.clusterName,
+    };
+    const pairs = Object.entries(wanted).flatMap(([name, value]) => {
+      if (value === undefined || options.text(name) === value) return [];
+      // The id uses the option's familiar name, as existing CIBs do.
+      const id = attr(shownOption(element("nvpair", { name })), "name");
+      return element("nvpair", { id: `cib-bootstrap-options-${id}`, name, value });
+    });
     const set = element("cluster_property_set", { id: "cib-bootstrap-options" }, pairs);
-    requests.push({ section: "crm_config", data: element("crm_config", {}, [set]) });
+    return pairs.length === 0 ? [] : adding("crm_config", [set]);
   }
-  return requests;
+
+  private expectedVotes(): number {
+    const stored = Number.parseInt(this.context.options.text(EXPECTED_VOTES) ?? "", 10) || 2;
+    return this.port.expectedVotes() ?? Math.max(2, this.membership.ringMembers.length, stored);
+  }
+
+  /**
+   * Returns `dc-version`, unless the one in the CIB must stay. A node that has just been upgraded
+   * is alone at first. If it wrote its version then, its epoch would rise, and its CIB could win
+   * against one with real changes.
+   */
+  private version(): string | undefined {
+    const { config, doc, options } = this.context;
+    const isComplete = managerNodes(doc.root).every((name) => this.membership.isMember(name));
+    if (options.texts.has("dc-version") && !isComplete && !this.port.isCounted()) return undefined;
+    return versionWord(config.form, config.program.version);
+  }
+
+  /**
+   * Unknown nodes get an entry, so that they are shown, and fenced before any resource starts. So
+   * does a member of which nothing is left at the moment of its loss.
+   */
+  private fencingEntries(): readonly Write[] {
+    const isQuorate = this.port.isQuorate();
+    // A partition that starts nothing needs none, and its change could win against real ones.
+    if (!isQuorate && this.context.options.noQuorumPolicy !== "ignore") return [];
+    this.consider();
+    const listed = this.unknown.map(([id, uname]) => ({ id: String(id), uname }));
+    const lost = this.watched
+      .filter((id) => !this.membership.ringMembers.includes(id))
+      .map((id) => this.nameOf(id));
+    const entries = [...listed, ...lost].map((node) => element("node", { ...node }));
+    const guards = isQuorate ? this.fencer.guards.updates(this.fencer.hasSbdDevice) : [];
+    return adding("nodes", [...entries, ...guards]);
+  }
+
+  /** Drops the nodes that have a trace, or are on the ring, where a host may be only to vote. */
+  consider(): void {
+    const { members, ringMembers, isSettled, isSynchronised } = this.membership;
+    const section = (name: string) => sectionOf(this.context.doc.root, name)?.children ?? [];
+    const isMissing = (id: number, node: NodeName, sections: readonly string[]): boolean =>
+      !ringMembers.includes(id) && !sections.flatMap(section).some((one) => isAbout(one, node));
+    if (isSettled && this.watched !== members) {
+      const lost = this.watched.filter((id) => isMissing(id, this.nameOf(id), ["nodes", "status"]));
+      this.watched = lost.length === 0 ? members : [...members, ...lost];
+    }
+    if (!isSynchronised) return;
+    this.unknown = this.unknown.filter(([id, uname]) =>
+      isMissing(id, { id: String(id), uname }, ["nodes"]),
+    );
+  }
 }

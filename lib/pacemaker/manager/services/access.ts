@@ -32,22 +32,15 @@ import {
   withStatus,
   withTransient,
 } from "../cib/status.ts";
-import type { ClientMessage } from "./session.ts";
-
-/** What rules can use in addition to the request. */
-export interface AccessPort {
-  doc(): CibDoc;
-  /** A document with the private attributes, which are not in the CIB. */
-  privateDoc(): CibDoc;
-  /** All nodes that have ever been seen, since the data of former members can be deleted, too. */
-  nodes(): readonly NodeName[];
-  nodeByUname(uname: string): NodeName | undefined;
-  readonly self: NodeName;
-}
+import type { Context } from "../context.ts";
+import type { Membership } from "../membership.ts";
+import { remoteName, remoteStates } from "../remote/state.ts";
+import type { ReplicatedState } from "../replicated-state.ts";
+import { type ClientMessage, detail } from "./session.ts";
 
 /** The CIB without and with the object of a request. */
 type Difference = readonly [without: CibDoc, with_: CibDoc];
-type Changes = (xml: XmlElement, port: AccessPort) => readonly Difference[];
+type Changes = (request: ClientMessage, access: Access) => readonly Difference[];
 
 /**
  * "open": changes nothing, and shows nothing of the CIB except what its service has filtered with `visible`.
@@ -60,20 +53,15 @@ export type Rule = "open" | "applied" | { readonly sees: string } | Changes;
 /** Stands for an object that does not exist yet: permission must not depend on whether there is anything to delete. */
 const ANY = "*";
 
-function nodeOf(port: AccessPort, uname: string | undefined): NodeName {
-  if (uname === undefined || uname === "") return port.self;
-  return port.nodeByUname(uname) ?? { id: uname, uname };
-}
-
 function attributeOf(doc: CibDoc, node: NodeName, name: string, value: string): Difference {
   const present = withTransient(doc, node, name, value);
   return [withTransient(present, node, name, undefined), present];
 }
 
 /** attrd: one attribute, or all that match a pattern. */
-const attributes: Changes = (xml, port) => {
-  const doc = port.doc();
-  const node = nodeOf(port, attr(xml, "attr_host"));
+const attributes: Changes = ({ xml }, access) => {
+  const doc = access.doc;
+  const node = access.nodeOf(attr(xml, "attr_host"));
   const pattern = attr(xml, "attr_regex");
   const known = transientAttributes(doc, node.id);
   const names =
@@ -84,12 +72,12 @@ const attributes: Changes = (xml, port) => {
 };
 
 /** attrd: fail counts and the attributes that belong to them, on one node or on all. */
-const failures: Changes = (xml, port) => {
+const failures: Changes = ({ xml }, access) => {
   const host = attr(xml, "attr_host");
-  const nodes = host === undefined || host === "" ? port.nodes() : [nodeOf(port, host)];
+  const nodes = host === undefined || host === "" ? access.nodes : [access.nodeOf(host)];
   return nodes.map((node): Difference => {
     const name = `fail-count-${attr(xml, "attr_resource") || ANY}`;
-    const present = withTransient(port.doc(), node, name, "1");
+    const present = withTransient(access.doc, node, name, "1");
     const cleared = applyClearFailure(present, node, {
       kind: "clear-failure",
       node: node.uname,
@@ -110,39 +98,37 @@ function historyOf(doc: CibDoc, node: NodeName, resource: string | undefined): D
   return [withLrm(present, node, (lrm) => withoutHistory(lrm, resource ?? "", "")), present];
 }
 
-function dataOf(xml: XmlElement, wrapper: string): XmlElement | undefined {
-  return child(xml, wrapper)?.children[0];
-}
-
 /** Returns resource and nodes of a request to an executor; any of the nodes that it names may be the one to carry it out. */
-function executorTarget(xml: XmlElement, port: AccessPort) {
-  const request = dataOf(xml, "crm_xml");
+function executorTarget({ xml, data: request }: ClientMessage, access: Access) {
   const primitive = request === undefined ? undefined : child(request, "primitive");
   const named = [request && attr(request, "on_node"), request && attr(request, "router_node")];
   const hosts = new Set([...named, attr(xml, "crm_host_to")].filter((n) => n !== undefined));
-  const nodes = hosts.size === 0 ? [port.self] : [...hosts].map((name) => nodeOf(port, name));
+  const nodes =
+    hosts.size === 0 ? [access.nodeOf()] : [...hosts].map((name) => access.nodeOf(name));
   return { nodes, resource: primitive === undefined ? ANY : idOf(primitive) };
 }
 
 /** crmd: the history of a resource. */
-const history: Changes = (xml, port) => {
-  const { nodes, resource } = executorTarget(xml, port);
-  return nodes.map((node) => historyOf(port.doc(), node, resource));
+const history: Changes = (request, access) => {
+  const { nodes, resource } = executorTarget(request, access);
+  return nodes.map((node) => historyOf(access.doc, node, resource));
 };
 
 /** crmd: a simulated failure, which writes the history and the fail count. */
-const failure: Changes = (xml, port) => {
-  const { nodes, resource } = executorTarget(xml, port);
+const failure: Changes = (request, access) => {
+  const { nodes, resource } = executorTarget(request, access);
   const name = `fail-count-${resource}#asyncmon_0`;
-  return [...history(xml, port), ...nodes.map((node) => attributeOf(port.doc(), node, name, "1"))];
+  return [
+    ...history(request, access),
+    ...nodes.map((node) => attributeOf(access.doc, node, name, "1")),
+  ];
 };
 
 /** crmd: the whole history of one node or of all nodes. */
-const allHistory: Changes = (xml, port) => {
-  const request = dataOf(xml, "crm_xml");
-  const only = request === undefined ? undefined : attr(request, "on_node");
-  const nodes = only === undefined ? port.nodes() : [nodeOf(port, only)];
-  return nodes.map((node) => historyOf(port.doc(), node, undefined));
+const allHistory: Changes = ({ data }, access) => {
+  const only = data && attr(data, "on_node");
+  const nodes = only === undefined ? access.nodes : [access.nodeOf(only)];
+  return nodes.map((node) => historyOf(access.doc, node, undefined));
 };
 
 /** The `node_state` of a node, without its contents, which have their own rules. */
@@ -157,33 +143,20 @@ function nodeStateOf(doc: CibDoc, node: NodeName): Difference {
 }
 
 /** The removal of a node. */
-const removedNode: Changes = (xml, port) => {
-  const name = attr(xml, "attr_host") ?? attr(xml, "uname") ?? deepAttr(xml, "st_target") ?? ANY;
-  return [nodeStateOf(port.doc(), nodeOf(port, name))];
+const removedNode: Changes = ({ xml }, access) => {
+  const name = attr(xml, "attr_host") ?? attr(xml, "uname") ?? detail(xml, "st_target") ?? ANY;
+  return [nodeStateOf(access.doc, access.nodeOf(name))];
 };
 
-/** Returns an attribute at any depth, because fencer requests wrap their data in different elements. */
-function deepAttr(node: XmlElement, name: string): string | undefined {
-  const own = attr(node, name);
-  if (own !== undefined) return own;
-  for (const c of node.children) {
-    const found = deepAttr(c, name);
-    if (found !== undefined) return found;
-  }
-  return undefined;
-}
-
 /** stonith-ng: fencing a node, which affects everything that the status section contains about it. */
-const fencedNode: Changes = (xml, port) => [
-  nodeStateOf(port.doc(), nodeOf(port, deepAttr(xml, "st_target") ?? ANY)),
+const fencedNode: Changes = ({ xml }, access) => [
+  nodeStateOf(access.doc, access.nodeOf(detail(xml, "st_target") ?? ANY)),
 ];
 
 /** stonith-ng: a device or level requires the same permission as the configuration element that would define it. */
 function configured(section: string, name: string): Changes {
-  return (xml, port) => {
-    const data = dataOf(xml, "st_calldata");
+  return ({ data }, { doc }) => {
     const made = element(name, { id: (data && attr(data, "id")) ?? ANY, type: ANY });
-    const doc = port.doc();
     const rest = (sectionOf(doc.root, "configuration")?.children ?? []).filter(
       (c) => c.name !== section,
     );
@@ -197,7 +170,7 @@ function configured(section: string, name: string): Changes {
 
 /** Internal name for a request that deletes the fencing history. */
 const CLEAN_UP = "st_fence_history and forget";
-const CLEAN_UP_OPTION = 0x80000;
+export const CLEAN_UP_OPTION = 0x80000;
 
 const cibRules = table<Rule>({
   register: "open",
@@ -239,7 +212,7 @@ export const accessRules = table<Readonly<Record<string, Rule>>>({
     "update-both": attributes,
     "update-delay": attributes,
     // Writes delayed values immediately.
-    refresh: (_xml, port) => [attributeOf(port.doc(), port.self, ANY, "")],
+    refresh: (_request, access) => [attributeOf(access.doc, access.nodeOf(), ANY, "")],
     "clear-failure": failures,
     "peer-remove": removedNode,
   }),
@@ -278,50 +251,49 @@ export function isApplied(op: string): boolean {
 }
 
 /** Returns the name of a request, which determines its rule. */
-export function requestName({ client, xml }: ClientMessage): string {
-  switch (client.service) {
-    case "crmd":
-    case "pacemakerd":
-      return attr(xml, "crm_task") ?? "";
-    case "attrd":
-      return attr(xml, "task") ?? "";
-    case "stonith-ng": {
-      const name = attr(xml, "st_op") ?? attr(xml, "crm_task") ?? "";
-      // Parsed exactly as in the service; otherwise a client could make the two disagree.
-      const options = Number.parseInt(attr(xml, "st_callopt") ?? "0", 10) || 0;
-      const forgets = (options & CLEAN_UP_OPTION) !== 0;
-      return name === "st_fence_history" && forgets ? CLEAN_UP : name;
-    }
-    default:
-      return xml.name === "cib-callback" ? "cib_notify" : (attr(xml, "cib_op") ?? "");
-  }
+export function requestName({ op, options }: ClientMessage): string {
+  return op === "st_fence_history" && (options & CLEAN_UP_OPTION) !== 0 ? CLEAN_UP : op;
 }
 
 export type AccessDecision = "allowed" | "denied" | "unknown";
 
 export class Access {
-  private readonly port: AccessPort;
   /** Cached views of recent documents by user: notifying a subscriber of a change takes two of them. */
   private readonly seen = new WeakMap<XmlElement, Map<string, XmlElement | undefined>>();
 
-  constructor(port: AccessPort) {
-    this.port = port;
+  /** @param shown returns the CIB as readers get it */
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly state: ReplicatedState,
+    private readonly shown: () => CibDoc,
+  ) {}
+
+  get doc(): CibDoc {
+    return this.shown();
   }
 
-  /** All nodes that have ever been seen. */
+  /** All nodes that have ever been seen, since the data of former members can be deleted, too. */
   get nodes(): readonly NodeName[] {
-    return this.port.nodes();
+    const members = this.membership.names.map(([id, uname]) => this.context.cibName(id, uname));
+    return [...members, ...remoteStates(this.state.doc).map((state) => remoteName(idOf(state)))];
+  }
+
+  /** Returns the node that a request names; without a name, this one. */
+  nodeOf(uname?: string): NodeName {
+    if (uname === undefined || uname === "") return this.context.self;
+    return this.state.nodeByUname(uname) ?? { id: uname, uname };
   }
 
   /** Returns whether the user may currently make this request. */
   judge(message: ClientMessage): AccessDecision {
     const rule = accessRules[message.client.service]?.[requestName(message)];
     if (rule === undefined) return "unknown";
-    const { root } = this.port.doc();
+    const { root } = this.doc;
     const { user } = message;
     if (typeof rule === "string" || !isRestricted(root, user)) return "allowed";
     if (typeof rule === "object") return this.sees(user, rule.sees) ? "allowed" : "denied";
-    const isAllowed = rule(message.xml, this.port).every(
+    const isAllowed = rule(message, this).every(
       ([without, present]) =>
         checkWrite(without.root, present.root, user.name, user.groups).allowed,
     );
@@ -330,7 +302,7 @@ export class Access {
 
   /** Returns whether a user can read anything in a section. */
   sees(user: User, section: string): boolean {
-    const { root } = this.port.doc();
+    const { root } = this.doc;
     if (!isRestricted(root, user)) return true;
     const seen = this.visible(root, user)?.children ?? [];
     return seen.some((c) => c.name === section || child(c, section) !== undefined);
@@ -338,19 +310,19 @@ export class Access {
 
   /** Returns the part of the current CIB that a user may see. */
   visibleTo(user: User): CibDoc {
-    const doc = this.port.doc();
+    const doc = this.doc;
     const root = this.visible(doc.root, user) ?? element("cib");
     return root === doc.root ? doc : { ...doc, root };
   }
 
   /** Returns the private attributes if the user may see them. No rule can refer to them, so only unrestricted users can. */
   privateVisibleTo(user: User): CibDoc {
-    return this.isUnrestricted(user) ? this.port.privateDoc() : emptyCib({ epoch: 0 });
+    return this.isUnrestricted(user) ? this.state.privateDoc : emptyCib({ epoch: 0 });
   }
 
   /** Returns whether no access rules apply to this user. */
   isUnrestricted(user: User): boolean {
-    return !isRestricted(this.port.doc().root, user);
+    return !isRestricted(this.doc.root, user);
   }
 
   /** Returns the part of a CIB that a user may see; undefined if there is none. */

@@ -19,8 +19,7 @@ const PROTOCOL = "4";
 export const THIS_NODE = "localhost";
 
 /** A client that is answered when these nodes have its change. */
-interface Waiting {
-  readonly message: ClientMessage;
+interface Waiting extends ClientMessage {
   readonly missing: Set<number>;
 }
 
@@ -31,7 +30,7 @@ export class AttributesService implements Service {
   private readonly access: Access;
   private readonly state: ReplicatedState;
   private readonly early = new EarlyAttributes();
-  private readonly waiting = new Map<string, Waiting>();
+  private readonly waiting: Map<string, Waiting>;
 
   constructor(
     context: Context,
@@ -45,11 +44,11 @@ export class AttributesService implements Service {
     this.membership = membership;
     this.access = access;
     this.state = state;
+    this.waiting = clients.waitingList();
   }
 
   request(message: ClientMessage): void {
-    const { xml } = message;
-    const task = attr(xml, "task") ?? "";
+    const { xml, op: task } = message;
     if (task === "query") {
       this.clients.respond(message, this.query(message));
       return;
@@ -64,12 +63,6 @@ export class AttributesService implements Service {
     else if (task === "clear-failure") this.clearFailure(xml);
     else if (task === "refresh") this.state.dampening.writeNow();
     if (awaited.length > 0) this.acknowledgeLater(message, awaited);
-  }
-
-  gone(client: number): void {
-    for (const [key, { message }] of this.waiting) {
-      if (message.client.number === client) this.waiting.delete(key);
-    }
   }
 
   /** All nodes that can have attributes. */
@@ -102,7 +95,7 @@ export class AttributesService implements Service {
   /** Sends a question after the change. A node that answers it has applied the change, as messages are delivered in sequence. */
   private acknowledgeLater(message: ClientMessage, nodes: readonly number[]): void {
     const key = this.context.uuid();
-    this.waiting.set(key, { message, missing: new Set(nodes) });
+    this.waiting.set(key, { ...message, missing: new Set(nodes) });
     for (const to of nodes) this.context.multicast({ kind: "state-question", to, key });
   }
 
@@ -113,7 +106,7 @@ export class AttributesService implements Service {
     waiting.missing.delete(nodeId);
     if (waiting.missing.size > 0) return;
     this.waiting.delete(key);
-    this.clients.acknowledge(waiting.message, FOLLOWS, PROTOCOL);
+    this.clients.acknowledge(waiting, FOLLOWS, PROTOCOL);
   }
 
   /** Call this after the members have changed: clients no longer wait for those that have left. */

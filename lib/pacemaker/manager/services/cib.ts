@@ -5,7 +5,7 @@
 
 import { Errno } from "../../../base/errno.ts";
 import { limits } from "../../../base/limits.ts";
-import { attr, child, element, withAttr, type XmlElement } from "../../../base/xml/node.ts";
+import { attr, element, withAttr, type XmlElement } from "../../../base/xml/node.ts";
 import { makePatchset } from "../../../base/xml/patch.ts";
 import { writeXml } from "../../../base/xml/write.ts";
 import { isExempt, isRestricted, readsEverything, type User } from "../../cib/acl.ts";
@@ -24,11 +24,11 @@ import {
 import type { HistoryReadEvent } from "../api.ts";
 import { type AppliedRequest, applyRequestMessage, queryCib } from "../cib/apply.ts";
 import type { Durable } from "../cib/durable.ts";
-import { diffNotice, Subscribers } from "../cib/notify.ts";
+import { diffNotice, NOTICE_KINDS } from "../cib/notify.ts";
 import type { Context } from "../context.ts";
 import type { Request } from "../messages.ts";
 import { type Access, isApplied, userKey } from "./access.ts";
-import type { Client, ClientMessage, Clients, Service } from "./session.ts";
+import { type ClientMessage, type Clients, PROTOCOL_ERROR, type Service } from "./session.ts";
 
 const ENOTCONN = -107;
 const OPEN_OUTCOME =
@@ -52,18 +52,6 @@ export interface CibServicePort {
 /** Returns what a display of the status shows besides the CIB, as far as the user may see it (CIB_COMPANION). */
 export type CompanionSource = (user: User) => XmlElement;
 
-interface Waiting {
-  readonly message: ClientMessage;
-  readonly callId: string;
-  readonly options: number;
-}
-
-function waitingFor(message: ClientMessage): Waiting {
-  const { xml } = message;
-  const options = Number.parseInt(attr(xml, "cib_callopt") ?? "0", 10) || 0;
-  return { message, callId: attr(xml, "cib_callid") ?? "0", options };
-}
-
 export class CibService implements Service {
   private readonly context: Context;
   private readonly clients: Clients;
@@ -71,12 +59,11 @@ export class CibService implements Service {
   private readonly port: CibServicePort;
   private readonly durable: Durable;
   private readonly companion: CompanionSource;
-  private readonly subscribers = new Subscribers();
-  private readonly waiting = new Map<number, Waiting>();
+  private readonly waiting = new Map<number, ClientMessage>();
   /** Changes that wait until this node has met its peers. */
-  private held: (() => void)[] = [];
+  private readonly held: ClientMessage[] = [];
   /** By client, who waits for the history. */
-  private readonly readers = new Map<number, Waiting>();
+  private readonly readers = new Map<number, ClientMessage>();
   private nextRequest = 1;
 
   constructor(
@@ -95,97 +82,83 @@ export class CibService implements Service {
     this.port = port;
   }
 
-  gone(client: number): void {
-    this.subscribers.gone(client);
-  }
-
   request(message: ClientMessage): void {
-    const { xml, client } = message;
-    const op = attr(xml, "cib_op") ?? "";
-    if (xml.name === "cib-callback" || op === "cib_notify") {
-      const kind = attr(xml, "cib_notify_type") ?? "";
-      const active = attr(xml, "cib_notify_activate") === "1";
-      client.subscriber = message.user;
-      const known = this.subscribers.set(client.number, kind, active);
-      this.clients.acknowledge(message, known ? 0 : 76);
+    const { xml, client, op } = message;
+    if (op === "cib_notify") {
+      this.subscribe(message);
       return;
     }
+    client.name = attr(xml, "cib_clientname") ?? client.name;
     if (op === "register") {
-      client.name = attr(xml, "cib_clientname") ?? client.name;
       this.clients.respond(
         message,
         element("cib_command", { cib_op: "register", cib_clientid: client.uuid }),
       );
+    } else if (op === "cib_query") this.query(message);
+    else if (op === CIB_HISTORY) this.readHistory(message);
+    else if (!isApplied(op) && op !== CIB_ACCEPT) this.answer(message, 0);
+    else if (client.service === "cib_ro") this.refuse(message, Errno.EACCES);
+    else if (op === CIB_ACCEPT) this.accept(message);
+    else if (this.port.hasMet()) this.write(message);
+    else this.hold(message);
+  }
+
+  refuse(message: ClientMessage, errno: number, note?: string): void {
+    this.answer(message, -errno, undefined, note);
+  }
+
+  private subscribe(message: ClientMessage): void {
+    const { xml, client } = message;
+    const kind = attr(xml, "cib_notify_type") ?? "";
+    const isKnown = NOTICE_KINDS.has(kind);
+    client.subscriber = message.user;
+    if (isKnown && attr(xml, "cib_notify_activate") === "1") client.subscriptions.add(kind);
+    else client.subscriptions.delete(kind);
+    this.clients.acknowledge(message, isKnown ? 0 : PROTOCOL_ERROR);
+  }
+
+  private query(message: ClientMessage): void {
+    const { xml, options, user } = message;
+    const section = attr(xml, "cib_section") ?? "";
+    const { rc, output, reason } = queryCib(this.port.doc(), section, options, user);
+    if (attr(xml, CIB_COMPANION) === "1") {
+      this.answer(message, rc, output, undefined, [this.companion(user)]);
       return;
     }
-    this.command(message, op);
+    const isBare = attr(xml, CIB_NO_STATUS) === "1" && output?.name === "cib";
+    this.answer(message, rc, isBare ? withEmptyStatus(output) : output, reason);
   }
 
-  refuse(message: ClientMessage, errno: number): void {
-    this.answer(attr(message.xml, "cib_op") ?? "", waitingFor(message), -errno, undefined);
-  }
-
-  private command(message: ClientMessage, op: string): void {
-    const { xml, client, user } = message;
-    client.name = attr(xml, "cib_clientname") ?? client.name;
-    const waiting = waitingFor(message);
-    const section = attr(xml, "cib_section") ?? "";
-    if (op === "cib_query") {
-      const { rc, output, reason } = queryCib(this.port.doc(), section, waiting.options, user);
-      if (attr(xml, CIB_COMPANION) !== "1") {
-        const isBare = attr(xml, CIB_NO_STATUS) === "1" && output?.name === "cib";
-        this.answer(op, waiting, rc, isBare ? withEmptyStatus(output) : output, reason);
-        return;
-      }
-      this.answer(op, waiting, rc, output, undefined, [this.companion(user)]);
-    } else if (op === CIB_HISTORY) {
-      this.readHistory(waiting, user);
-    } else if (!isApplied(op) && op !== CIB_ACCEPT) {
-      this.answer(op, waiting, 0, undefined);
-    } else if (client.service === "cib_ro") {
-      this.answer(op, waiting, -Errno.EACCES, undefined);
-    } else if (op === CIB_ACCEPT) {
-      this.accept(waiting, user);
-    } else if (this.port.hasMet()) {
-      this.write(waiting, op, section);
-    } else {
-      this.hold(waiting, op, section);
-    }
-  }
-
-  private readHistory(waiting: Waiting, user: User): void {
-    if (!readsEverything(this.port.doc().root, user)) {
-      this.answer(CIB_HISTORY, waiting, -Errno.EACCES, undefined);
+  private readHistory(message: ClientMessage): void {
+    if (!readsEverything(this.port.doc().root, message.user)) {
+      this.refuse(message, Errno.EACCES);
       return;
     }
     if (this.readers.size === 0) this.context.effect({ kind: "read-history" });
-    this.readers.set(waiting.message.client.number, waiting);
+    this.readers.set(message.client.number, message);
   }
 
   historyRead({ isRead, text }: HistoryReadEvent): void {
     const output = element("history", { text: Buffer.from(text).toString("base64") });
-    for (const [client, waiting] of this.readers) {
-      if (this.clients.find(client) === undefined) continue;
-      this.answer(CIB_HISTORY, waiting, isRead ? 0 : -Errno.EIO, output);
-    }
+    for (const message of this.readers.values())
+      this.answer(message, isRead ? 0 : -Errno.EIO, output);
     this.readers.clear();
   }
 
-  private accept(waiting: Waiting, user: User): void {
+  private accept(message: ClientMessage): void {
     // An empty CIB has no access rules that could tell who may do this.
-    if (!isExempt(user.name)) {
-      this.answer(CIB_ACCEPT, waiting, -Errno.EACCES, undefined);
+    if (!isExempt(message.user.name)) {
+      this.refuse(message, Errno.EACCES);
       return;
     }
     const files = this.port.giveUp()?.map((path) => element("file", { path }));
-    if (files === undefined)
-      this.answer(CIB_ACCEPT, waiting, -Errno.EINVAL, undefined, NOTHING_TO_GIVE_UP);
-    else this.answer(CIB_ACCEPT, waiting, 0, element("kept", {}, files));
+    if (files === undefined) this.refuse(message, Errno.EINVAL, NOTHING_TO_GIVE_UP);
+    else this.answer(message, 0, element("kept", {}, files));
   }
 
-  private hold(waiting: Waiting, op: string, section: string): void {
+  private hold(message: ClientMessage): void {
     if (this.held.length >= limits.managerChangesHeld) {
-      this.answer(op, waiting, -Errno.EAGAIN, undefined);
+      this.refuse(message, Errno.EAGAIN);
       return;
     }
     if (this.held.length === 0) {
@@ -194,41 +167,35 @@ export class CibService implements Service {
         "Holding back changes for a few seconds until the other nodes join",
       );
     }
-    const { client } = waiting.message;
-    this.held.push(() => {
-      if (this.clients.find(client.number) !== undefined) this.write(waiting, op, section);
-    });
+    this.held.push(message);
   }
 
   /** Sends the changes that were held back. */
   release(): void {
-    const { held } = this;
-    this.held = [];
-    for (const send of held) send();
+    for (const message of this.held.splice(0))
+      if (this.clients.has(message.client)) this.write(message);
   }
 
-  private write(waiting: Waiting, op: string, section: string): void {
+  private write(message: ClientMessage): void {
     const refusal = this.port.refusal();
     if (!this.port.ready() || refusal !== undefined) {
-      this.answer(op, waiting, ENOTCONN, undefined, refusal);
+      this.answer(message, ENOTCONN, undefined, refusal);
       return;
     }
-    const { xml, client, user } = waiting.message;
-    const data = child(xml, "cib_calldata")?.children[0];
+    const { xml, client, user, op, options, data } = message;
     const mask = maskRefusal(this.port.doc().root, op, data);
     if (mask !== undefined) {
-      this.answer(op, waiting, -Errno.EINVAL, undefined, mask);
+      this.refuse(message, Errno.EINVAL, mask);
       return;
     }
     const id = this.nextRequest++;
-    this.waiting.set(id, waiting);
-    this.context.multicast(
-      this.newRequest(id, op, section, waiting.options, data, { user, client: client.name }),
-    );
+    this.waiting.set(id, message);
+    const section = attr(xml, "cib_section") ?? "";
+    this.send(id, op, section, options, data, { user, client: client.name });
   }
 
-  /** Returns the message for a request of ours or of a client. */
-  private newRequest(
+  /** Multicasts a request of ours or of a client. */
+  private send(
     id: number,
     op: string,
     section: string,
@@ -236,7 +203,7 @@ export class CibService implements Service {
     data: XmlElement | undefined,
     who: { readonly user: User; readonly client: string },
   ): Request {
-    return {
+    const request: Request = {
       kind: "request",
       id,
       op,
@@ -249,12 +216,14 @@ export class CibService implements Service {
       offset: this.context.utcOffsetSeconds,
       body: data === undefined ? "" : writeXml(withStoredOptions(data), { indent: false }),
     };
+    this.context.multicast(request);
+    return request;
   }
 
   /** Sends a modification of the configuration on behalf of the controller. */
-  modify(section: string, data: XmlElement, op = "cib_modify"): void {
+  modify(section: string, data: XmlElement, op = "cib_modify"): Request {
     const who = { user: { name: "hacluster", groups: [] }, client: "crmd" };
-    this.context.multicast(this.newRequest(0, op, section, 8, data, who));
+    return this.send(0, op, section, 8, data, who);
   }
 
   /** Applies a delivered request and answers its client. `own`: this node sent it. */
@@ -265,8 +234,7 @@ export class CibService implements Service {
     const waiting = own ? this.waiting.get(request.id) : undefined;
     if (own) this.waiting.delete(request.id);
     if (waiting === undefined) return applied;
-    const reply = (rc: number, note?: string) =>
-      this.answer(request.op, waiting, rc, applied.output, note);
+    const reply = (rc: number, note?: string) => this.answer(waiting, rc, applied.output, note);
     if (applied.rc !== 0 || !applied.configurationChanged) {
       reply(applied.rc, applied.reason);
       return applied;
@@ -281,35 +249,28 @@ export class CibService implements Service {
    * The ring no longer delivers what we sent, but may still do so later: tells all waiting clients that the result is unknown.
    */
   abandonSent(): void {
-    const sent = [...this.waiting.values()];
+    for (const message of this.waiting.values()) this.refuse(message, Errno.ETIME, OPEN_OUTCOME);
     this.waiting.clear();
-    for (const waiting of sent) {
-      const op = attr(waiting.message.xml, "cib_op") ?? "";
-      this.answer(op, waiting, -Errno.ETIME, undefined, OPEN_OUTCOME);
-    }
   }
 
-  private deferred: (() => void)[] = [];
+  private readonly deferred: (() => void)[] = [];
 
   /** Called once the change is counted: from now on, its answer waits for the disks. */
   afterDelivery(): void {
-    const { deferred } = this;
-    this.deferred = [];
-    for (const wait of deferred) wait();
+    for (const wait of this.deferred.splice(0)) wait();
   }
 
   /** @param note a message for the user; our own tools print it, others ignore the attribute. */
   private answer(
-    op: string,
-    waiting: Waiting,
+    message: ClientMessage,
     rc: number,
-    output: XmlElement | undefined,
+    output?: XmlElement,
     note?: string,
     companions: readonly XmlElement[] = [],
   ): void {
-    const { message, callId, options } = waiting;
+    const { op, options } = message;
     if ((options & CallOption.discardReply) !== 0) {
-      if (message.wantsResponse) this.clients.acknowledge(message, 0);
+      this.clients.acknowledge(message, 0);
       return;
     }
     const reply = element(
@@ -317,7 +278,7 @@ export class CibService implements Service {
       {
         t: "cib",
         cib_op: op,
-        cib_callid: callId,
+        cib_callid: attr(message.xml, "cib_callid") ?? "0",
         cib_clientid: message.client.uuid,
         cib_callopt: String(options),
         cib_rc: String(rc),
@@ -330,14 +291,14 @@ export class CibService implements Service {
       this.clients.respond(message, reply);
       return;
     }
-    if (message.wantsResponse) this.clients.acknowledge(message, 0);
+    this.clients.acknowledge(message, 0);
     this.clients.event(message.client, reply);
   }
 
   /** Notifies subscribers of a change. Like queries, notifications contain only what the user may see. */
   notify(op: string, before: CibDoc, after: CibDoc): void {
     const notices = new Map<string, XmlElement | undefined>();
-    for (const client of this.subscribed("cib_diff_notify")) {
+    for (const client of this.clients.subscribedTo("cib_diff_notify")) {
       const { subscriber: user } = client;
       const isLimited = [before, after].some(({ root }) => isRestricted(root, user));
       const key = isLimited ? userKey(user) : "";
@@ -346,16 +307,10 @@ export class CibService implements Service {
       if (notice !== undefined) this.clients.event(client, notice);
     }
     if (op !== "cib_replace") return;
-    const refresh = withAttr(
-      element("notify-replace", { t: "cib_notify", subt: "cib_refresh_notify", cib_op: op }),
-      "cib_rc",
-      "0",
-    );
-    for (const client of this.subscribed("cib_refresh_notify")) this.clients.event(client, refresh);
-  }
-
-  private subscribed(kind: string): readonly Client[] {
-    return this.subscribers.of(kind).flatMap((number) => this.clients.find(number) ?? []);
+    const head = { t: "cib_notify", subt: "cib_refresh_notify", cib_op: op, cib_rc: "0" };
+    const refresh = element("notify-replace", head);
+    for (const client of this.clients.subscribedTo("cib_refresh_notify"))
+      this.clients.event(client, refresh);
   }
 
   private notice(op: string, before: CibDoc, after: CibDoc, user: User): XmlElement | undefined {

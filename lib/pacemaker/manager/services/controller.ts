@@ -9,8 +9,10 @@ import { nodeState } from "../cib/status.ts";
 import type { Context } from "../context.ts";
 import type { Controller } from "../controller/controller.ts";
 import type { Membership } from "../membership.ts";
+import type { ExecutorRequest } from "../messages.ts";
+import { hostOf } from "../remote/state.ts";
 import type { Access } from "./access.ts";
-import { replyTo, requestTo } from "./envelope.ts";
+import { envelope, replyTo } from "./envelope.ts";
 import {
   type Client,
   type ClientMessage,
@@ -40,60 +42,45 @@ interface Target {
 }
 
 /** A tool's request for the state of a controller. */
-interface Question {
-  readonly message: ClientMessage;
+interface Question extends ClientMessage {
   readonly answering: string | undefined;
   readonly toController: boolean;
-}
-
-export interface ControllerServiceParts {
-  readonly membership: Membership;
-  readonly controller: Controller;
-  readonly access: Access;
-  /** Returns the member that is connected to a remote node. */
-  readonly hostOf: (node: string) => string | undefined;
 }
 
 export class ControllerService implements Service {
   private readonly context: Context;
   private readonly clients: Clients;
   private readonly membership: Membership;
-  private readonly controller: Controller;
   private readonly access: Access;
-  private readonly hostOf: (node: string) => string | undefined;
+  private readonly controller: Controller;
   /** Requests that wait for an executor's answer, by key. */
-  private readonly waiting = new Map<string, ExecutorCall>();
-  private readonly questions = new Map<string, Question>();
+  private readonly waiting: Map<string, ExecutorCall>;
+  private readonly questions: Map<string, Question>;
 
-  constructor(context: Context, clients: Clients, parts: ControllerServiceParts) {
+  constructor(
+    context: Context,
+    clients: Clients,
+    membership: Membership,
+    access: Access,
+    controller: Controller,
+  ) {
     this.context = context;
     this.clients = clients;
-    this.membership = parts.membership;
-    this.controller = parts.controller;
-    this.access = parts.access;
-    this.hostOf = parts.hostOf;
-  }
-
-  gone(client: number): void {
-    for (const [key, call] of this.waiting) {
-      if (call.client.number === client) this.waiting.delete(key);
-    }
-    for (const [key, { message }] of this.questions) {
-      if (message.client.number === client) this.questions.delete(key);
-    }
+    this.membership = membership;
+    this.access = access;
+    this.controller = controller;
+    this.waiting = clients.waitingList();
+    this.questions = clients.waitingList();
   }
 
   request(message: ClientMessage): void {
-    const { xml, client } = message;
-    const task = attr(xml, "crm_task") ?? "";
+    const { xml, client, op: task } = message;
     if (task === "hello") {
       const options = child(child(xml, "crm_xml") ?? xml, "options");
-      client.name =
-        (options === undefined ? undefined : attr(options, "client_name")) ?? client.name;
+      client.name = (options && attr(options, "client_name")) ?? client.name;
       this.clients.acknowledge(message, 0);
       return;
     }
-    const data = child(xml, "crm_xml")?.children[0];
     this.clients.acknowledge(message, FOLLOWS);
     switch (task) {
       case "ping":
@@ -107,11 +94,11 @@ export class ControllerService implements Service {
         return;
       case "lrm_delete":
       case "lrm_fail":
-        this.callExecutor(message, task === "lrm_delete" ? "delete" : "fail", data);
+        this.callExecutor(message, task === "lrm_delete" ? "delete" : "fail");
         return;
       case "lrm_refresh":
       case "probe_again":
-        this.probeAgain(message, data);
+        this.probeAgain(message);
         return;
       default:
         // rm_node_cache: only the CIB stores nodes here, so there is nothing to remove.
@@ -135,7 +122,7 @@ export class ControllerService implements Service {
     const answering =
       toController && controllerId !== undefined ? this.membership.uname(controllerId) : host;
     const id = answering === undefined ? undefined : this.membership.nodeIdOf(answering);
-    const question = { message, answering, toController };
+    const question = { ...message, answering, toController };
     if (id === this.context.config.nodeId) this.replyState(question, this.controller.state);
     else if (id !== undefined && this.membership.members.includes(id)) {
       const key = this.context.uuid();
@@ -151,10 +138,10 @@ export class ControllerService implements Service {
     this.questions.delete(key);
   }
 
-  private replyState({ message, answering, toController }: Question, state: string): void {
-    const subsystem = toController ? "dc" : "crmd";
+  private replyState(question: Question, state: string): void {
+    const subsystem = question.toController ? "dc" : "crmd";
     const response = { crm_subsystem: subsystem, crmd_state: state, result: "ok" };
-    this.reply(message, element("ping_response", response), subsystem, answering);
+    this.reply(question, element("ping_response", response), subsystem, question.answering);
   }
 
   /** Answers a refused request in the same form as one that was carried out, because tools wait for that. */
@@ -190,8 +177,16 @@ export class ControllerService implements Service {
   private nodeInfo({ user, xml }: ClientMessage): XmlElement {
     const asked = attr(xml, "id");
     const self = this.context.config;
-    const isOnRemote = asked !== undefined && this.hostOf(asked) !== undefined;
-    if (isOnRemote) return this.remoteInfo(asked);
+    const head = { crm_subsystem: "crmd", "have-quorum": String(this.controller.quorate === true) };
+    // A tool on a remote node asks for the node on which it runs.
+    if (asked !== undefined && hostOf(this.context.doc, asked) !== undefined)
+      return element("node", {
+        ...head,
+        id: asked,
+        uname: asked,
+        crmd: "member",
+        remote_node: "true",
+      });
     const id = asked === undefined ? self.nodeId : Number.parseInt(asked, 10);
     const known = this.membership.uname(id);
     const doc = this.access.visibleTo(user);
@@ -199,8 +194,7 @@ export class ControllerService implements Service {
     // Users may see the name of the local node, and of nodes whose state they are allowed to read.
     const uname = id === self.nodeId || state !== undefined ? known : undefined;
     return element("node", {
-      crm_subsystem: "crmd",
-      "have-quorum": this.controller.quorate === true ? "true" : "false",
+      ...head,
       id: uname === undefined ? undefined : String(id),
       uname,
       crmd: this.membership.members.includes(id) ? "member" : "lost",
@@ -208,18 +202,8 @@ export class ControllerService implements Service {
     });
   }
 
-  /** A tool on a remote node asks for the node on which it runs. */
-  private remoteInfo(name: string): XmlElement {
-    return element("node", {
-      crm_subsystem: "crmd",
-      "have-quorum": this.controller.quorate === true ? "true" : "false",
-      ...{ id: name, uname: name, crmd: "member", remote_node: "true" },
-    });
-  }
-
   /** Returns a tool's request to an executor. */
-  private executorCallOf({ client, xml }: ClientMessage): ExecutorCall {
-    const data = child(xml, "crm_xml")?.children[0];
+  private executorCallOf({ client, xml, data }: ClientMessage): ExecutorCall {
     const primitive = data === undefined ? undefined : child(data, "primitive");
     const named = data && attr(data, "on_node");
     const node = named ?? attr(xml, "crm_host_to") ?? this.context.config.nodeName;
@@ -227,11 +211,8 @@ export class ControllerService implements Service {
     return { client, reference: attr(xml, "reference") ?? "", resource, node };
   }
 
-  private callExecutor(
-    message: ClientMessage,
-    task: "delete" | "fail",
-    data: XmlElement | undefined,
-  ): void {
+  private callExecutor(message: ClientMessage, task: "delete" | "fail"): void {
+    const { data } = message;
     const call = this.executorCallOf(message);
     // A refresh ends a shutdown lock, so this member answers for a remote node that nobody is connected to.
     const standIn = { to: this.context.config.nodeId, node: call.node };
@@ -242,23 +223,20 @@ export class ControllerService implements Service {
     }
     const key = `${message.client.uuid}/${call.reference}`;
     this.waiting.set(key, call);
-    this.context.multicast({
-      kind: "executor-request",
-      ...target,
-      task,
-      resource: call.resource,
-      key,
-      client: message.client.name,
-      now: this.context.epoch(),
-      body: writeXml(data, { indent: false }),
-    });
+    const body = writeXml(data, { indent: false });
+    this.send(call.client, { ...target, task, resource: call.resource, key, body });
+  }
+
+  private send({ name }: Client, request: Omit<ExecutorRequest, "kind" | "client" | "now">): void {
+    const now = this.context.epoch();
+    this.context.multicast({ kind: "executor-request", ...request, client: name, now });
   }
 
   /** Returns the member whose executor serves a node; undefined if there is none. */
   private targetOf(node: string): Target | undefined {
     const own = this.membership.nodeIdOf(node);
     if (own !== undefined) return { to: own };
-    const host = this.membership.nodeIdOf(this.hostOf(node) ?? "");
+    const host = this.membership.nodeIdOf(hostOf(this.context.doc, node) ?? "");
     return host === undefined ? undefined : { to: host, node };
   }
 
@@ -283,40 +261,31 @@ export class ControllerService implements Service {
         element("lrm_resources", {}, [element("lrm_resource", { id: resource }, [entry])]),
       ]),
     ]);
+    this.replyAsExecutor(call, "lrmd", state);
+  }
+
+  /** An executor's answer has the form of a request. */
+  private replyAsExecutor(
+    { client, reference, node }: ExecutorCall,
+    from: string,
+    data?: XmlElement,
+  ): void {
+    const head = { reference, crm_task: "lrm_invoke", crm_sys_to: client.uuid, crm_sys_from: from };
     this.clients.event(
-      call.client,
-      requestTo("lrm_invoke", call.reference, call.client.uuid, "lrmd", node, state),
+      client,
+      envelope("request", { ...head, crm_host_to: node, src: node }, data),
     );
   }
 
-  private probeAgain(message: ClientMessage, data: XmlElement | undefined): void {
-    const only = data === undefined ? undefined : attr(data, "on_node");
+  private probeAgain(message: ClientMessage): void {
+    const call = this.executorCallOf(message);
+    const only = message.data && attr(message.data, "on_node");
     for (const { uname } of this.access.nodes) {
       const target = this.targetOf(uname);
       if (target === undefined || (only !== undefined && only !== uname)) continue;
       if (!this.membership.members.includes(target.to)) continue;
-      this.context.multicast({
-        kind: "executor-request",
-        ...target,
-        task: "forget-all",
-        resource: "",
-        key: "",
-        client: message.client.name,
-        now: this.context.epoch(),
-        body: "",
-      });
-      const reference = attr(message.xml, "reference") ?? "";
-      this.clients.event(
-        message.client,
-        requestTo(
-          "lrm_invoke",
-          reference,
-          message.client.uuid,
-          `${target.to}_lrmd`,
-          uname,
-          undefined,
-        ),
-      );
+      this.send(call.client, { ...target, task: "forget-all", resource: "", key: "", body: "" });
+      this.replyAsExecutor({ ...call, node: uname }, `${target.to}_lrmd`);
     }
   }
 }

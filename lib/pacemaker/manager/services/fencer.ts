@@ -16,10 +16,11 @@ import { type FencingOperation, isFencingAction, OperationState } from "../fence
 import { WATCHDOG } from "../fencer/strategy.ts";
 import { topologyOf } from "../fencer/topology.ts";
 import type { Membership } from "../membership.ts";
-import { type Client, type ClientMessage, type Clients, FOLLOWS, type Service } from "./session.ts";
+import { CLEAN_UP_OPTION } from "./access.ts";
+import { type ClientMessage, type Clients, detail, FOLLOWS, type Service } from "./session.ts";
 
 /** Bits of `st_callopt`. */
-const Option = { manualAck: 0x8, ringNodeId: 0x200, sync: 0x1000, cleanup: 0x80000 } as const;
+const Option = { manualAck: 0x8, ringNodeId: 0x200, sync: 0x1000 } as const;
 const TIMEOUT_S = 60;
 const MOST_BY_HAND = 100;
 
@@ -36,17 +37,6 @@ const NO_DEVICE: Outcome = { status: OpStatus.noFenceDevice, errno: Errno.ENODEV
 interface Answer {
   readonly data?: XmlElement;
   readonly output?: string;
-}
-
-/** Returns an attribute of a request, at any depth: tools wrap the data in different elements. */
-function detail(xml: XmlElement, name: string): string | undefined {
-  const own = attr(xml, name);
-  if (own !== undefined) return own;
-  for (const inner of xml.children) {
-    const found = detail(inner, name);
-    if (found !== undefined) return found;
-  }
-  return undefined;
 }
 
 function seconds(text: string | undefined, byDefault: number): number {
@@ -85,28 +75,18 @@ export class FencerService implements Service {
   private readonly membership: Membership;
   private readonly fencer: Fencer;
   /** Requests that wait for their operation to end, by its id. */
-  private readonly waiting = new Map<string, ClientMessage>();
-  private readonly subscribed = new Map<Client, Set<string>>();
+  private readonly waiting: Map<string, ClientMessage>;
 
   constructor(context: Context, clients: Clients, membership: Membership, fencer: Fencer) {
     this.context = context;
     this.clients = clients;
     this.membership = membership;
     this.fencer = fencer;
-  }
-
-  gone(client: number): void {
-    for (const [id, message] of this.waiting) {
-      if (message.client.number === client) this.waiting.delete(id);
-    }
-    for (const one of [...this.subscribed.keys()]) {
-      if (one.number === client) this.subscribed.delete(one);
-    }
+    this.waiting = clients.waitingList();
   }
 
   request(message: ClientMessage): void {
-    const { xml, client } = message;
-    const op = attr(xml, "st_op") ?? attr(xml, "crm_task") ?? "";
+    const { xml, client, op } = message;
     switch (op) {
       case "register":
         client.name = attr(xml, "st_clientname") ?? client.name;
@@ -131,7 +111,7 @@ export class FencerService implements Service {
         this.history(message);
         return;
       default:
-        this.configure(message, op);
+        this.configure(message);
     }
   }
 
@@ -199,8 +179,8 @@ export class FencerService implements Service {
     this.fencer.run(device, action, target, timeoutMs, end);
   }
 
-  private configure(message: ClientMessage, op: string): void {
-    const data = child(message.xml, "st_calldata")?.children[0];
+  private configure(message: ClientMessage): void {
+    const { op, data } = message;
     const { devices } = this.fencer;
     const id = data === undefined ? "" : idOf(data);
     let outcome: Outcome = FINE;
@@ -253,15 +233,15 @@ export class FencerService implements Service {
   // --- fencing ---
 
   /** Returns the name of the target, which the request gives as name or as ring node id. */
-  private targetOf({ xml }: ClientMessage): string | undefined {
+  private targetOf({ xml, options }: ClientMessage): string | undefined {
     const text = detail(xml, "st_target");
-    const isNumber = (seconds(attr(xml, "st_callopt"), 0) & Option.ringNodeId) !== 0;
+    const isNumber = (options & Option.ringNodeId) !== 0;
     if (text === undefined || text === "") return undefined;
     return isNumber ? (this.membership.uname(Number(text)) ?? text) : text;
   }
 
   private fence(message: ClientMessage): void {
-    const { xml, client } = message;
+    const { xml, client, options } = message;
     const target = this.targetOf(message);
     const action = detail(xml, "st_device_action") ?? "reboot";
     if (target === undefined || !isFencingAction(action)) {
@@ -279,7 +259,6 @@ export class FencerService implements Service {
       return;
     }
     const timeout = seconds(detail(xml, "st_timeout"), TIMEOUT_S) || TIMEOUT_S;
-    const options = seconds(attr(xml, "st_callopt"), 0);
     const isConfirmed = (options & Option.manualAck) !== 0;
     const reason = isConfirmed ? this.fencer.objection(target) : undefined;
     if (reason !== undefined) {
@@ -332,8 +311,7 @@ export class FencerService implements Service {
 
   private history(message: ClientMessage): void {
     const target = this.targetOf(message);
-    const options = seconds(attr(message.xml, "st_callopt"), 0);
-    if ((options & Option.cleanup) !== 0) {
+    if ((message.options & CLEAN_UP_OPTION) !== 0) {
       this.context.multicast({ kind: "fence-forget", target: target ?? "" });
       this.answer(message, FINE, {});
       return;
@@ -345,12 +323,10 @@ export class FencerService implements Service {
 
   private subscribe(message: ClientMessage): void {
     const { xml, client } = message;
-    const types = this.subscribed.get(client) ?? new Set<string>();
-    this.subscribed.set(client, types);
     const begun = attr(xml, "st_notify_activate");
     const ended = attr(xml, "st_notify_deactivate");
-    if (begun !== undefined) types.add(begun);
-    if (ended !== undefined) types.delete(ended);
+    if (begun !== undefined) client.subscriptions.add(`fencer ${begun}`);
+    if (ended !== undefined) client.subscriptions.delete(`fencer ${ended}`);
     this.clients.acknowledge(message, 0);
   }
 
@@ -366,16 +342,14 @@ export class FencerService implements Service {
       },
       data === undefined ? [] : [element("st_calldata", {}, [data])],
     );
-    for (const [client, types] of this.subscribed) {
-      if (types.has(type)) this.clients.event(client, event);
-    }
+    for (const client of this.clients.subscribedTo(`fencer ${type}`))
+      this.clients.event(client, event);
   }
 
   /** @param isLate the request has already been acknowledged. */
   private answer(message: ClientMessage, outcome: Outcome, answer: Answer, isLate = false): void {
-    const { xml, client } = message;
+    const { xml, client, options } = message;
     const { data, output } = answer;
-    const options = seconds(attr(xml, "st_callopt"), 0);
     const reply = element(
       "st-reply",
       {

@@ -3,19 +3,17 @@
  * passed to the service that its client is connected to.
  */
 import { Errno } from "../../../base/errno.ts";
-import { element, idOf, type XmlElement } from "../../../base/xml/node.ts";
+import { element, type XmlElement } from "../../../base/xml/node.ts";
 import type { FrontDoorEvent } from "../../../wire/ipc/front-door.ts";
 import type { User } from "../../cib/acl.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { CIB_COMPANION } from "../../cib/request.ts";
 import type { Durable } from "../cib/durable.ts";
-import type { NodeName } from "../cib/status.ts";
 import type { Context } from "../context.ts";
 import type { Controller } from "../controller/controller.ts";
 import type { Fencer } from "../fencer/fencer.ts";
 import type { Operations } from "../fencer/operations.ts";
 import type { Membership } from "../membership.ts";
-import { hostOf, remoteName, remoteStates } from "../remote/state.ts";
 import type { ReplicatedState } from "../replicated-state.ts";
 import { Access, requestName } from "./access.ts";
 import { AttributesService } from "./attributes.ts";
@@ -34,11 +32,6 @@ export interface FrontDoorParts {
   readonly state: ReplicatedState;
 }
 
-export interface FrontDoorPort extends CibServicePort {
-  privateDoc(): CibDoc;
-  nodeByUname(uname: string): NodeName | undefined;
-}
-
 export class FrontDoor {
   readonly cib: CibService;
   readonly attributes: AttributesService;
@@ -49,35 +42,21 @@ export class FrontDoor {
   private readonly clients: Clients;
   private readonly access: Access;
   private readonly services: Readonly<Record<(typeof ENDPOINTS)[number], Service>>;
-  /** Connections with a refused request, which are logged only once. */
-  private readonly loggedClients = new Set<number>();
 
   constructor(
     context: Context,
     membership: Membership,
     { controller, durable, fencer, state }: FrontDoorParts,
-    port: FrontDoorPort,
+    port: CibServicePort,
   ) {
     this.context = context;
     this.clients = new Clients(context);
-    this.access = new Access({
-      doc: port.doc,
-      privateDoc: port.privateDoc,
-      nodeByUname: port.nodeByUname,
-      nodes: () => [
-        ...membership.names.map(([id, uname]) => context.cibName(id, uname)),
-        ...remoteStates(port.doc()).map((state) => remoteName(idOf(state))),
-      ],
-      self: context.self,
-    });
+    this.access = new Access(context, membership, state, port.doc);
     const { access, clients } = this;
     this.cib = new CibService(context, clients, durable, access, port, (user) =>
       this.companion(user, fencer.operations),
     );
-    const connectionHost = (node: string) => hostOf(port.doc(), node);
-    this.controller = new ControllerService(context, clients, {
-      ...{ membership, controller, access, hostOf: connectionHost },
-    });
+    this.controller = new ControllerService(context, clients, membership, access, controller);
     this.attributes = new AttributesService(context, clients, membership, access, state);
     this.fencer = new FencerService(context, clients, membership, fencer);
     this.launcher = new LauncherService(context, clients);
@@ -109,12 +88,7 @@ export class FrontDoor {
         this.clients.connected(event);
         return;
       case "client-gone":
-        this.cib.gone(event.client);
-        this.controller.gone(event.client);
-        this.attributes.gone(event.client);
-        this.fencer.gone(event.client);
         this.clients.gone(event.client);
-        this.loggedClients.delete(event.client);
         return;
       case "client-request": {
         const message = this.clients.decode(event.client, event.message);
@@ -142,8 +116,8 @@ export class FrontDoor {
   /** Logs one refusal for each connection: a program without permission must not be able to fill the log. */
   private logOnce(message: ClientMessage, why: string): void {
     const { client } = message;
-    if (this.loggedClients.has(client.number)) return;
-    this.loggedClients.add(client.number);
+    if (client.wasRefused) return;
+    client.wasRefused = true;
     const request = requestName(message) || "an unnamed request";
     const sender = `${client.name} (pid ${client.pid})`;
     this.context.log("warning", `Refused ${request} from ${sender} to ${client.service}: ${why}`);

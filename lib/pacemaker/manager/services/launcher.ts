@@ -24,9 +24,8 @@ export class LauncherService implements Service {
 
   request(message: ClientMessage): void {
     this.clients.acknowledge(message, FOLLOWS);
-    const task = attr(message.xml, "crm_task");
-    if (task === "quit") this.isQuitRequested = true;
-    if (task !== "ping") return;
+    if (message.op === "quit") this.isQuitRequested = true;
+    if (message.op !== "ping") return;
     const data = element("ping_response", {
       crm_subsystem: "pacemakerd",
       pacemakerd_state: LAUNCHER_STATE,

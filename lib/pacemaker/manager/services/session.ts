@@ -3,7 +3,8 @@
  * exactly one; everything else is sent as an event.
  */
 import { isRejection } from "../../../base/error.ts";
-import { attr, element, type XmlElement } from "../../../base/xml/node.ts";
+import { table } from "../../../base/table.ts";
+import { attr, child, element, type XmlElement } from "../../../base/xml/node.ts";
 import { writeXml } from "../../../base/xml/write.ts";
 import type { ClientConnected } from "../../../wire/ipc/front-door.ts";
 import {
@@ -34,6 +35,10 @@ export interface Client {
   /** Name of the program, as reported by itself. */
   name: string;
   events: number;
+  /** The kinds of events that it has asked for. */
+  readonly subscriptions: Set<string>;
+  /** One of its requests was refused, and the log says so. */
+  wasRefused: boolean;
 }
 
 /** A decoded request. */
@@ -44,6 +49,40 @@ export interface ClientMessage {
   readonly id: number;
   readonly wantsResponse: boolean;
   readonly xml: XmlElement;
+  /** Access rules and services both go by these, so no client can make the two disagree. */
+  readonly op: string;
+  readonly options: number;
+  readonly data: XmlElement | undefined;
+}
+
+/** Where the requests to an endpoint have their name, their options and their data. */
+interface RequestForm {
+  readonly op: readonly string[];
+  readonly options?: string;
+  readonly data: string;
+}
+
+const CIB_FORM: RequestForm = { op: ["cib_op"], options: "cib_callopt", data: "cib_calldata" };
+const forms = table<RequestForm>({
+  crmd: { op: ["crm_task"], data: "crm_xml" },
+  pacemakerd: { op: ["crm_task"], data: "crm_xml" },
+  attrd: { op: ["task"], data: "crm_xml" },
+  "stonith-ng": { op: ["st_op", "crm_task"], options: "st_callopt", data: "st_calldata" },
+});
+
+function firstAttr(xml: XmlElement, names: readonly string[]): string | undefined {
+  return names.map((name) => attr(xml, name)).find((value) => value !== undefined);
+}
+
+/** Returns an attribute of a request, at any depth: tools wrap the data in different elements. */
+export function detail(xml: XmlElement, name: string): string | undefined {
+  const own = attr(xml, name);
+  if (own !== undefined) return own;
+  for (const inner of xml.children) {
+    const found = detail(inner, name);
+    if (found !== undefined) return found;
+  }
+  return undefined;
 }
 
 /** Attributes in which the services name the user on whose behalf a request is made. */
@@ -58,7 +97,7 @@ export interface Service {
 
 /** Returns the user on whose behalf a request is made. Only root and hacluster can make requests for another user. */
 function effectiveUser(own: User, xml: XmlElement): User {
-  const claimed = CLAIMS.map((name) => attr(xml, name)).find((name) => name !== undefined);
+  const claimed = firstAttr(xml, CLAIMS);
   if (claimed === undefined || !isExempt(own.name)) return own;
   const groups = attr(xml, GROUPS_CLAIM) ?? "";
   return { name: claimed, groups: groups === "" ? [] : groups.split(",") };
@@ -67,6 +106,7 @@ function effectiveUser(own: User, xml: XmlElement): User {
 export class Clients {
   private readonly context: Context;
   private readonly all = new Map<number, Client>();
+  private readonly waiting: Map<string, { readonly client: Client }>[] = [];
 
   constructor(context: Context) {
     this.context = context;
@@ -84,15 +124,31 @@ export class Clients {
       uuid: this.context.uuid(),
       name: `pid ${event.pid}`,
       events: 0,
+      subscriptions: new Set(),
+      wasRefused: false,
     });
   }
 
   gone(client: number): void {
     this.all.delete(client);
+    for (const calls of this.waiting) {
+      for (const [key, call] of calls) if (call.client.number === client) calls.delete(key);
+    }
   }
 
-  find(client: number): Client | undefined {
-    return this.all.get(client);
+  /** Returns a map for requests that wait for their answer. They leave it when their client goes. */
+  waitingList<Call extends { readonly client: Client }>(): Map<string, Call> {
+    const calls = new Map<string, Call>();
+    this.waiting.push(calls);
+    return calls;
+  }
+
+  has(client: Client): boolean {
+    return this.all.has(client.number);
+  }
+
+  subscribedTo(kind: string): readonly Client[] {
+    return [...this.all.values()].filter(({ subscriptions }) => subscriptions.has(kind));
   }
 
   /** Decodes a request; a client that sends anything invalid is disconnected. */
@@ -108,21 +164,26 @@ export class Clients {
         `Disconnected a client of ${known.service} (pid ${known.pid}): ${why}`,
       );
       this.context.effect({ kind: "drop-client", client });
-      this.all.delete(client);
+      this.gone(client);
       return undefined;
     }
     const wantsResponse = (frame.flags & PacemakerFlag.response) !== 0;
+    const form = forms[known.service] ?? CIB_FORM;
+    const isCallback = form === CIB_FORM && xml.name === "cib-callback";
     return {
       client: known,
       user: effectiveUser(known.user, xml),
       id: frame.id,
       wantsResponse,
       xml,
+      op: isCallback ? "cib_notify" : (firstAttr(xml, form.op) ?? ""),
+      options: Number.parseInt((form.options && attr(xml, form.options)) ?? "0", 10) || 0,
+      data: child(xml, form.data)?.children[0],
     };
   }
 
   respond(message: ClientMessage, xml: XmlElement): void {
-    if (!message.wantsResponse) return;
+    if (!message.wantsResponse || !this.has(message.client)) return;
     const text = writeXml(xml, { indent: false });
     this.context.effect({
       kind: "respond",
@@ -149,7 +210,7 @@ export class Clients {
   }
 
   event(client: Client, xml: XmlElement): void {
-    if (!this.all.has(client.number)) return;
+    if (!this.has(client)) return;
     client.events++;
     this.context.effect({
       kind: "send-event",

@@ -46,6 +46,32 @@ export const resources: readonly Deliberate[] = [
   {
     what: "If a live migration is interrupted, its target is probed or stopped before the resource starts elsewhere, even with `resource-discovery=never`. A probe that ran during the migration proves nothing. On a former target, one that finds no software proves that the resource is not there.",
     why: "The resource may have arrived, and only the source's history said so. A healthy one must not be restarted for an old migration.",
+    shows: { as: onlyIn(/probe=7/g), after: /^fail \S+ migrate_/m },
+  },
+  {
+    what: "After a failed reload, the resource restarts on its node. Pacemaker counts it as a failed start, which bans the node.",
+    why: "The start with the new parameters has not been tried yet.",
+    shows: {
+      as: /^(runs|calls|status|failures) /,
+      after: /^fail \S+ reload-agent \S+ \d.*\n.*\n$/m,
+    },
+  },
+  {
+    what: "A resource starts even if its agent's `meta-data` fails or hangs. Pacemaker 2.1.5 has not started it after 45 s.",
+    why: "The meta-data only says what can be reloaded, and what is secret.",
+    shows: { as: /^(settles: no → yes|(runs|calls|status) )/, after: /^fail Trace meta-data /m },
+  },
+  {
+    what: "A monitor whose first run fails leaves no pending entry once its resource stops. Pacemaker goes on showing the resource as `Monitoring`.",
+    why: "Nothing is pending any more.",
+    shows: {
+      as: /^status resource \S+ (.*) pending=Monitoring(.*) → \1\2$/,
+      after: / monitor \S+ hang/,
+    },
+  },
+  {
+    what: "A side that must stop for lack of quorum does so even if the scheduler fails or hangs, and without fencing waits for a notification only for half a token timeout.",
+    why: "The other side takes over after a fixed time.",
   },
   {
     what: "A primary that is demoted and promoted again, as with `on-fail=demote`, is monitored again in the same plan.",

@@ -160,6 +160,7 @@ class Author {
       [`fail ${name} monitor any ${random.pick([1, 1, 2, 5, 6, 7, 9, 190])}`],
       [`fail ${name} ${action} ${host} ${random.pick([1, 1, 5, 6])}`, crash],
       [`fail ${name} ${action} ${host} 1`, `any: crm_attribute -N ${host} -n standby -v true`],
+      [`fail ${name} notify ${host} ${random.pick([1, 3])} always`, crash],
       [`${host}: ${unlessRunning}echo Started > ${file}`, `any: crm_resource --refresh -r ${name}`],
     ]);
   }

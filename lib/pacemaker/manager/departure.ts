@@ -4,6 +4,7 @@
  * report it only once, in the controller's log.
  */
 
+import { internalErrorText } from "../../base/internal-error.ts";
 import { attr } from "../../base/xml/node.ts";
 import type { ScheduleResult } from "../scheduler/api.ts";
 import { shutdownBlockerText } from "../scheduler/finding-text.ts";
@@ -41,13 +42,13 @@ export class Departure {
     const { context, membership } = this;
     this.report.set(AGAIN_MS);
     if (membership.controller === undefined) return;
-    context.effect({
-      kind: "compute",
-      id: COMPUTE_ID,
-      cib: this.controller.input().cib,
-      now: context.instant(),
-      options: {},
-    });
+    try {
+      const { cib } = this.controller.input();
+      context.effect({ kind: "compute", id: COMPUTE_ID, cib, now: context.instant(), options: {} });
+    } catch (error) {
+      // The controller fails in the same way, and then needs this manager for the stops.
+      context.log("crit", internalErrorText("planning", error));
+    }
   }
 
   /** Takes a schedule; returns false if it is not ours. */

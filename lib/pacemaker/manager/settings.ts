@@ -83,7 +83,7 @@ function withoutStatus(root: XmlElement): XmlElement {
   return withSection(root, "status", () => undefined);
 }
 
-interface Configured {
+export interface Configured {
   readonly status: ClusterStatus;
   /** Primitives, also those that bundles and guest nodes imply, by id without an instance. */
   readonly primitives: ReadonlyMap<string, ResourceState>;
@@ -147,7 +147,7 @@ export class Settings {
   }
 
   /** Takes as long as reading the status, so it is read only on demand. */
-  private get configured(): Configured {
+  get configured(): Configured {
     return this.readResources(this.source.doc, this.source.instant());
   }
 

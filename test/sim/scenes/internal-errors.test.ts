@@ -67,7 +67,7 @@ test("a configuration makes planning throw: the controller stays, says so, and p
   const { controller, context } = stage.view("server6");
   const effect = context.effect.bind(context);
   const faults = {
-    input: (isOn) => breakMethod(controller.waits, "planned", isOn),
+    input: (isOn) => breakMethod(controller, "input", isOn),
     result: (isOn) => breakMethod(controller.planLog, "logMessages", isOn),
     scheduler: (isOn) => {
       context.effect = (one) =>
@@ -75,7 +75,7 @@ test("a configuration makes planning throw: the controller stays, says so, and p
     },
   };
   for (const [name, inject] of Object.entries(faults)) {
-    inject(() => controller.option("stonith-timeout") === name);
+    inject(() => context.options.text("stonith-timeout") === name);
     stage.event(() => stage.workload.option(stage.node("server7"), "stonith-timeout", name));
     stage.pass(8);
     expect(stage.log.match(/(?<=Trying again in )\d+/g)).toEqual(["1", "2", "4", "8"]);

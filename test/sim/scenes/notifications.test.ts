@@ -55,3 +55,18 @@ test("a node whose notifications fail shuts down", () => {
   stage.until("it has left", () => stage.world.view(stage.node("server8")) === undefined, 5);
   expect(stage.hostsOf("p1")).toBe("server6 server7");
 });
+
+test("a primary without quorum is demoted in time, although its notifications hang", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${clone()}`);
+  const { agents, network } = stage.world;
+  stage.attribute("server7", "server7", "master-p1", "100");
+  stage.attribute("server8", "server8", "master-p1", "10");
+  stage.pass(5);
+  agents.durationOf = ({ action, environment }) =>
+    action === "notify" && environment["OCF_RESKEY_CRM_meta_on_node"] === "server7"
+      ? 1e6
+      : undefined;
+  network.partition(new Set([7]), new Set([6, 8]));
+  stage.until("server8 is promoted", () => agents.promotedOn("p1").includes(8));
+  expect(agents.nodesOf("p1")).toEqual([6, 8]);
+});

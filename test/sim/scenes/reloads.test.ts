@@ -28,3 +28,16 @@ location lead dbs rule $role=Promoted 100: #uname eq server7`);
   expect(seen.slice(3)).toEqual(["demote 7", "promote 8"]);
   expect(agents.promotedOn("db")).toEqual([8]);
 });
+
+test("after a failed reload, the stop gets the parameters with which the service was started", () => {
+  const service = (fake: string) => `primitive web ocf:pacemaker:Dummy params fake=${fake}`;
+  const stage = Stage.open(`${NO_FENCING}\n${service("old")}`);
+  const seen: string[] = [];
+  stage.world.agents.exitOf = ({ action, environment }, usual) => {
+    seen.push(`${action} ${environment["OCF_RESKEY_fake"]}`);
+    return action === "reload-agent" ? 1 : usual;
+  };
+  stage.configure(service("new"));
+  stage.pass(3);
+  expect(seen).toEqual(["reload-agent new", "stop old", "start new"]);
+});

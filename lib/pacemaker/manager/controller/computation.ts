@@ -1,11 +1,15 @@
 /**
  * The schedule that the controller waits for. If making or reading it fails, the next controller would fail on the same CIB. So this one
- * stays, and tries again after a pause (ARCHITECTURE.md "Safety rules" 26). No plan is ever made up.
+ * stays, and tries again after a pause. Only nodes that must stop do not wait for that
+ * (ARCHITECTURE.md "Safety rules" 26).
  */
+import type { Millis } from "../../../base/core.ts";
 import { messageOf } from "../../../base/error.ts";
 import { internalErrorText } from "../../../base/internal-error.ts";
+import { limits } from "../../../base/limits.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
-import type { Context } from "../context.ts";
+import type { Context, Timer } from "../context.ts";
+import { shortened } from "../executor/environment.ts";
 import type { Pacing } from "./pacing.ts";
 
 export interface ComputationPort {
@@ -14,19 +18,36 @@ export interface ComputationPort {
   take(result: ScheduleResult): void;
   /** Drops what was made of a schedule before an error. */
   undo(): void;
+  /** Returns how long nodes that must stop can wait for a plan; infinite if none must. */
+  patience(hasFailed: boolean): Millis;
+  /** Begins to stop them without the scheduler. Returns whether that replaces the plan. */
+  stopWithoutPlan(): boolean;
 }
 
 export class Computation {
-  /** No plan has been made since the last failure. */
-  hasFailed = false;
+  /** Why the last attempt has failed; undefined once there is a plan. */
+  failure: string | undefined;
   private awaited: number | undefined;
   private nextId = 1;
+  private readonly overdue: Timer;
+  /** It outlasts outdated schedules, so that events that never end cannot put a stop off. */
+  private dueAt: Millis = Number.POSITIVE_INFINITY;
+  /** The last plan was made without the scheduler, so its sequel does not wait for it either. */
+  private isStopping = false;
 
   constructor(
     private readonly context: Context,
     private readonly pacing: Pacing,
     private readonly port: ComputationPort,
-  ) {}
+  ) {
+    this.overdue = context.timer("plan-overdue", () => {
+      this.reset();
+      this.isStopping = port.stopWithoutPlan();
+      if (!this.isStopping) return;
+      this.discard();
+      pacing.hurry();
+    });
+  }
 
   get isRunning(): boolean {
     return this.awaited !== undefined;
@@ -35,7 +56,21 @@ export class Computation {
   begin(): void {
     const id = this.nextId++;
     this.awaited = id;
+    this.waitAtMost(this.isStopping ? 0 : this.port.patience(false));
     this.contain(() => this.port.request(id));
+  }
+
+  private waitAtMost(ms: Millis): void {
+    if (this.context.now + ms >= this.dueAt) return;
+    this.dueAt = this.context.now + ms;
+    this.overdue.set(ms);
+  }
+
+  /** There is a plan, or its membership is over. */
+  reset(): void {
+    if (Number.isFinite(this.dueAt)) this.overdue.cancel();
+    this.dueAt = Number.POSITIVE_INFINITY;
+    this.isStopping = false;
   }
 
   /** The schedule is outdated. */
@@ -46,9 +81,11 @@ export class Computation {
   finished(id: number, result: ScheduleResult): void {
     if (id !== this.awaited) return;
     this.discard();
-    this.hasFailed = false;
+    this.failure = undefined;
     this.contain(() => this.port.take(result));
-    if (!this.hasFailed) this.pacing.planned();
+    if (this.failure !== undefined) return;
+    this.pacing.planned();
+    this.reset();
   }
 
   failed(id: number, reason: string): void {
@@ -67,11 +104,12 @@ export class Computation {
 
   private giveUp(reason: string): void {
     this.discard();
-    this.hasFailed = true;
+    this.failure = shortened(reason, limits.exitReasonCharacters);
+    this.waitAtMost(this.port.patience(true));
     const seconds = this.pacing.failed() / 1000;
     this.context.log(
       "error",
-      `No plan can be made (${reason}), so nothing is started, stopped or fenced: undo the last change of the configuration. Trying again in ${seconds} s`,
+      `No plan can be made (${reason}), so nothing is started, moved or fenced: undo the last change of the configuration. Trying again in ${seconds} s`,
     );
   }
 }

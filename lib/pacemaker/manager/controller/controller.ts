@@ -10,14 +10,14 @@ import type { ScheduleResult } from "../../scheduler/api.ts";
 import type { TransitionGraph } from "../../scheduler/graph/model.ts";
 import type { Hold } from "../../status/holds.ts";
 import { INFINITE_PRIORITY } from "../../transition/engine.ts";
-import type { NodeName } from "../cib/status.ts";
+import { asksToShutDown, type NodeName, nameIn } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
 import { withDoubts } from "../doubts/doubt.ts";
 import { Doubts } from "../doubts/doubts.ts";
 import type { Fencer } from "../fencer/fencer.ts";
 import type { Membership } from "../membership.ts";
 import type { Result } from "../messages.ts";
-import { isRemote } from "../remote/state.ts";
+import { isRemote, remoteStates } from "../remote/state.ts";
 import type { Standings } from "../standings/standings.ts";
 import { Computation } from "./computation.ts";
 import { Fencing } from "./fencing.ts";
@@ -36,12 +36,16 @@ import type { ControllerPort } from "./port.ts";
 import { type ResultsPort, takeAck, takeDeletion, takeResult } from "./results.ts";
 import { RunningPlans } from "./running-plans.ts";
 import { type ControllerInput, type ControllerState, nextState } from "./states.ts";
+import { StopPlan } from "./stop-plan.ts";
 import { type NodeLoad, Throttle } from "./throttle.ts";
 
 /**
  * Stopping everything takes a few plans: probes, stops, and a check of the rest. What still fails after this many will not stop.
  */
 const PLANS_DOWN = 8;
+/** How long stops wait for the scheduler if nobody takes over without fencing. */
+const FENCED_PATIENCE_MS = 10_000;
+const SHUTDOWN_PATIENCE_MS = 30_000;
 
 export class Controller {
   readonly inFlight = new InFlight();
@@ -115,6 +119,8 @@ export class Controller {
       take: (result) =>
         this.computed({ ...result, graph: withProbesBeforeShutdowns(result.graph) }),
       undo: () => this.running.discard(this.running.last, "Internal error"),
+      patience: (hasFailed) => this.patience(hasFailed),
+      stopWithoutPlan: () => this.stopWithoutPlan(),
     });
     this.overlap = new Overlap(context, membership);
     this.running = new RunningPlans(context, membership, {
@@ -152,6 +158,10 @@ export class Controller {
   stopAll(isWanted: boolean): void {
     this.stopsAll = isWanted;
     this.plansDown = 0;
+    // The executors forget what is unfinished or has failed.
+    const { doc, self } = this.context;
+    const nodes = isWanted ? [self, ...remoteStates(doc).map(nameIn)] : [];
+    for (const node of nodes) this.doubts.cleanUp("", node);
   }
 
   /** A new membership is being formed: discards the plan of the old one. Operations in progress remain in `inFlight`. */
@@ -159,6 +169,7 @@ export class Controller {
     this.enter("round begins");
     this.running.suspend();
     this.computation.discard();
+    this.computation.reset();
     this.quorate = undefined;
     this.fencing.suspend();
     this.request = undefined;
@@ -232,7 +243,7 @@ export class Controller {
         ? joined([this.overlap.rest, ...running.all.map(({ rest }) => rest)])
         : "all",
       isComputing: this.computation.isRunning,
-      hasFailed: this.computation.hasFailed,
+      failure: this.computation.failure,
       failedDisks: this.port.failedDisks(),
       delayedUntil: this.pacing.delayedUntil,
       foreignGroups: this.foreign,
@@ -344,6 +355,40 @@ export class Controller {
     });
   }
 
+  private get leavers(): readonly NodeName[] {
+    return this.standings.in("member").filter(({ id }) => asksToShutDown(this.context.doc, id));
+  }
+
+  /** Without fencing, the other side takes over a token timeout after it has formed. */
+  private patience(hasFailed: boolean): number {
+    const { options, ringTimers } = this.context;
+    if (!this.mustStop) return this.leavers.length > 0 ? SHUTDOWN_PATIENCE_MS : Infinity;
+    if (hasFailed) return 0;
+    return options.fencingEnabled && !this.stopsAll ? FENCED_PATIENCE_MS : ringTimers.tokenMs / 2;
+  }
+
+  private stopWithoutPlan(): boolean {
+    const { context, stopsAll, mustStop } = this;
+    if (this.current !== "S_POLICY_ENGINE") return false;
+    const doubts = this.doubts.all(this.inFlight.lost, false, mustStop);
+    const nodes = mustStop ? this.standings.in("member") : this.leavers;
+    const reason = stopsAll ? "alone" : mustStop ? "quorum" : "shutdown";
+    const { synapses } = new StopPlan(context, doubts, nodes, reason);
+    if (stopsAll && (synapses.length === 0 || ++this.plansDown > PLANS_DOWN)) {
+      this.enter("plan is empty");
+      return true;
+    }
+    if (synapses.length === 0) return false;
+    const names = listText(nodes.map(({ uname }) => uname));
+    context.log("error", `There is no plan in time: stopping on ${names} without the scheduler`);
+    this.running.lastNumber++;
+    this.overlap.reset();
+    this.enter("plan is made");
+    const graph = { attributes: new Map(), synapses };
+    this.running.begin({ graph, stopsAll, isUrgent: true }, false);
+    return true;
+  }
+
   /** With `no-quorum-policy=ignore`, a node whose corosync hangs would fence the healthy ones. It is for them to fence this one. */
   private get mustSpareOthers(): boolean {
     const { noQuorumPolicy, fencingEnabled } = this.context.options;
@@ -391,7 +436,11 @@ export class Controller {
     this.fencing.spare(scheduled.graph);
     const { cib, blocks } = this.request!;
     const allowed = blocks.has("starts") ? withoutStarts(result.graph) : result.graph;
-    const whole = this.pacing.worthwhile(allowed, this.overlap.isFollowUp, recheckMs);
+    const whole = this.pacing.worthwhile(
+      allowed,
+      this.overlap.isFollowUp && !this.mustStop,
+      recheckMs,
+    );
     const isDown = this.stopsAll && ++this.plansDown > PLANS_DOWN;
     if (isDown || (whole.synapses.length === 0 && !isPart)) this.mayRunTwice = false;
     const graph = this.permittedPart(whole, isPart, allowed !== result.graph);

@@ -34,7 +34,8 @@ export interface HoldFacts {
   /** What waits for operations in progress: all, unless plans overlap. */
   readonly rest: Rest | "all" | undefined;
   readonly isComputing: boolean;
-  readonly hasFailed: boolean;
+  /** Why the scheduler has made no plan. */
+  readonly failure: string | undefined;
   readonly failedDisks: readonly number[];
   /** When `transition-delay` ends. */
   readonly delayedUntil: Millis;
@@ -60,6 +61,7 @@ interface Row {
   /** A side that must stop does not wait: the others take over after a fixed time. */
   readonly yieldsToStops?: true;
   resources?(facts: HoldFacts): readonly string[];
+  cause?(facts: HoldFacts): string | undefined;
   /** For the log, if it keeps a plan from being made. */
   error?(facts: HoldFacts): string;
 }
@@ -150,7 +152,12 @@ const ROWS: readonly Row[] = [
     nodes: (facts) => facts.isComputing && ourselves(facts),
     blocks: "planning",
   },
-  { reason: "no-plan", nodes: (facts) => facts.hasFailed && ourselves(facts), blocks: "nothing" },
+  {
+    reason: "no-plan",
+    nodes: (facts) => facts.failure !== undefined && ourselves(facts),
+    cause: ({ failure }) => failure,
+    blocks: "nothing",
+  },
   {
     reason: "spared",
     nodes: ({ standings }) => standings.deferred.map(({ uname }) => ({ uname })),
@@ -180,11 +187,13 @@ export function holdsOf(facts: HoldFacts): readonly ActiveHold[] {
     const last = Math.max(...nodes.map(({ until }) => until ?? Infinity));
     const until = Number.isFinite(last) ? last : undefined;
     const resources = row.resources?.(facts) ?? [];
+    const cause = row.cause?.(facts);
     const shown: Hold = {
       reason: row.reason,
       nodes: nodes.map(({ uname }) => uname).sort(),
       ...(until !== undefined && { until: facts.context.epochAt(until) }),
       ...(resources.length > 0 && { resources }),
+      ...(cause !== undefined && { cause }),
     };
     const blocks = typeof row.blocks === "string" ? row.blocks : row.blocks(facts);
     return { shown, blocks, until, error: row.error?.(facts) };

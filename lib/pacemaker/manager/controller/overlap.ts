@@ -73,6 +73,12 @@ export class Overlap {
     return now >= dueAt;
   }
 
+  /** A plan is made without the scheduler, and nothing waits for it. */
+  reset(): void {
+    this.isPlanOwed = false;
+    this.rest = this.dueSince = this.newsSince = undefined;
+  }
+
   /** The scheduler gets its input. */
   planBegins(doc: CibDoc, unfinished: readonly Unfinished[]): void {
     const { context, membership } = this;

@@ -91,7 +91,8 @@ export class Pacing {
     this.hurry();
   }
 
-  private hurry(): void {
+  /** The next plan waits no longer than after an empty one. */
+  hurry(): void {
     this.restUntil = Math.min(this.restUntil, this.context.now + LONGEST_REST_MS);
   }
 

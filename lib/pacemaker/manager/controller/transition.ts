@@ -83,6 +83,7 @@ export class Transition {
   private readonly engine: TransitionEngine;
   /** An action may be able to start now. Passing over a large graph for every message would be too expensive. */
   private isPassDue = true;
+  private skipsNotifications: boolean;
   /** The actions that nodes have carried out, by `actionText`, and whether they have failed. */
   readonly outcomes = new Map<string, boolean>();
   /** The last action that it has sent to a node. */
@@ -103,6 +104,7 @@ export class Transition {
     this.port = port;
     this.plan = plan;
     this.number = plan.number;
+    this.skipsNotifications = plan.stopsAll || plan.skipsNotifications === true;
     const { attributes } = plan.graph;
     this.doc = port.doc();
     const isLegacy = context.config.form === "legacy";
@@ -212,8 +214,7 @@ export class Transition {
       return "done";
     }
     if (action.kind === "crm_event") return this.fireEvent(action);
-    const { stopsAll, skipsNotifications = false } = this.plan;
-    if ((stopsAll || skipsNotifications) && action.operation === "notify") return "done";
+    if (this.skipsNotifications && action.operation === "notify") return "done";
     const nodeId = executorFor(action, this.membership);
     if (nodeId === undefined || !this.membership.members.includes(nodeId)) {
       this.port.trigger("Unknown node", `${actionText(action)}, which no member can carry out`);
@@ -223,9 +224,17 @@ export class Transition {
     if (isAwaited(action)) this.port.limits.instructed(nodeId, this.keyOf(action), action);
     this.port.results.set(
       `${this.number}:${action.id}`,
-      resultWithin(this.context.options, action.attributes),
+      this.hurries(action)
+        ? this.context.ringTimers.tokenMs / 2
+        : resultWithin(this.context.options, action.attributes),
     );
     return "pending";
+  }
+
+  /** Without fencing, the other side takes over in a fixed time, however long a notification takes. */
+  private hurries({ operation }: GraphAction): boolean {
+    const { isUrgent = false } = this.plan;
+    return isUrgent && operation === "notify" && !this.context.options.fencingEnabled;
   }
 
   private announceMaintenance({ maintenance = [], maintenanceOn = [] }: GraphAction): void {
@@ -328,6 +337,7 @@ export class Transition {
     if (Number(transition) !== this.number || !this.engine.isPending(actionId)) return;
     const text = `Action ${actionId} of transition ${transition} was lost: no result in time`;
     this.context.log("error", text);
+    this.skipsNotifications ||= this.hurries(this.engine.action(actionId)!);
     this.fail(actionId, "Action lost", "no result in time");
   }
 

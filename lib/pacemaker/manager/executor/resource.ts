@@ -153,6 +153,7 @@ export class LocalResource {
       this.running = !provesStopped({ operation, intervalMs, rc, status });
     }
     const isRepeated = operation === "monitor" && intervalMs > 0;
-    if (REMEMBERED.has(operation) && !isRepeated) this.begun = done;
+    const isFailedReload = operation.startsWith("reload") && rc !== Exit.ok;
+    if (REMEMBERED.has(operation) && !isRepeated && !isFailedReload) this.begun = done;
   }
 }

@@ -1,6 +1,7 @@
 /** Attributes of an action in the graph (RULES.md "How an action appears in the graph"). */
 import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import { parametersOf } from "../../status/parameters.ts";
+import type { ResourceState } from "../../status/state.ts";
 import { currentNode } from "../../status/tree.ts";
 import { Task } from "../actions/task.ts";
 import type { Action, Node, Rsc } from "../model.ts";
@@ -16,8 +17,8 @@ export function metaName(name: string): string {
 }
 
 /** Adds the meta-attributes of a resource and its ancestors that agents receive. */
-function addResourceMeta(rsc: Rsc, into: Map<string, string>): void {
-  for (let at: Rsc | undefined = rsc; at !== undefined; at = at.parent) {
+export function addResourceMeta(rsc: ResourceState, into: Map<string, string>): void {
+  for (let at: ResourceState | undefined = rsc; at !== undefined; at = at.parent) {
     if (at.variant === "clone") addCloneMeta(at, into);
     if (at.variant !== "primitive") {
       if (at.launcher !== undefined) into.set("CRM_meta_container", at.launcher.id);
@@ -28,14 +29,14 @@ function addResourceMeta(rsc: Rsc, into: Map<string, string>): void {
     const remote = at.meta.get("remote-node");
     if (remote !== undefined) into.set("CRM_meta_remote_node", remote);
   }
-  for (let at: Rsc | undefined = rsc; at !== undefined; at = at.parent) {
+  for (let at: ResourceState | undefined = rsc; at !== undefined; at = at.parent) {
     if (at.launcher !== undefined) into.set("CRM_meta_container", at.launcher.id);
     const ip = at.meta.get("external-ip");
     if (ip !== undefined) into.set("pcmk_external_ip", ip);
   }
 }
 
-function addCloneMeta(clone: Rsc, into: Map<string, string>): void {
+function addCloneMeta(clone: ResourceState, into: Map<string, string>): void {
   const traits = clone.clone!;
   const set = (name: string, value: string | number): void => {
     into.set(metaName(name), String(value));

@@ -1,0 +1,224 @@
+/**
+ * The plan of nodes that must stop while the scheduler makes none (BEHAVIOUR.md "Stopping without
+ * the scheduler"). It only takes down, so it needs no scores: only what is active, and the order.
+ */
+import { Exit } from "../../../base/exit.ts";
+import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
+import { OUR_FEATURE_SET } from "../../cib/schema.ts";
+import { addResourceMeta, metaName, ON_NODE, ON_NODE_ID } from "../../scheduler/graph/meta.ts";
+import type { GraphAction, Synapse } from "../../scheduler/graph/model.ts";
+import { isKnownDown, lastEntry } from "../../status/activity.ts";
+import { OpStatus, parseOperation } from "../../status/history.ts";
+import { contextOf } from "../../status/nvsets.ts";
+import { defineOperation } from "../../status/operations.ts";
+import { parametersOf } from "../../status/parameters.ts";
+import type { Operation, ResourceState } from "../../status/state.ts";
+import { topOf, withoutInstance } from "../../status/tree.ts";
+import { historiesOf } from "../../status/unreached.ts";
+import { type NodeName, nodeState } from "../cib/status.ts";
+import type { Context } from "../context.ts";
+import type { Doubt } from "../doubts/doubt.ts";
+import { hostOf, remoteName, remoteStates } from "../remote/state.ts";
+import { dependenciesIn } from "./configured-parts.ts";
+
+type Step = Partial<GraphAction> & Pick<GraphAction, "kind" | "operation">;
+
+/** A copy of a resource that may be active. */
+interface Copy {
+  readonly id: string;
+  readonly node: NodeName;
+  /** The member that a remote node is connected to. */
+  readonly router: string | undefined;
+  readonly history: XmlElement | undefined;
+  /** Undefined if it is deleted, or the configuration cannot be read. */
+  readonly leaf: ResourceState | undefined;
+}
+
+const PROMOTED: readonly number[] = [Exit.promoted, Exit.failedPromoted, Exit.degradedPromoted];
+
+function lastOf({ history }: Pick<Copy, "history">): Operation | undefined {
+  const entry = history && lastEntry(history);
+  return entry && parseOperation(entry);
+}
+
+function mayBePromoted(copy: Copy): boolean {
+  const last = lastOf(copy);
+  if (copy.history === undefined || last === undefined) return false;
+  if (last.task === "promote") return true;
+  if (last.status === OpStatus.pending) return last.task === "demote";
+  const all = copy.history.children.map(parseOperation);
+  return all.some(({ callId, rc }) => callId >= last.callId && PROMOTED.includes(rc));
+}
+
+function hasFailed(copy: Copy, task: string): boolean {
+  const last = lastOf(copy);
+  return last?.task === task && last.status !== OpStatus.pending && last.rc !== Exit.ok;
+}
+
+export class StopPlan {
+  readonly synapses: Synapse[] = [];
+  private readonly isReadable: boolean;
+  /** By resource: those that have to go down before it. */
+  private readonly dependents = new Map<string, string[]>();
+  private readonly dependent = new Set<string>();
+  private readonly copies: ReadonlyMap<string, readonly Copy[]>;
+  /** By resource: the action after which it is down, and so is all that depends on it. */
+  private readonly ends = new Map<string, GraphAction | undefined>();
+
+  /** @param reason "alone": this node stops everything. "shutdown": the members leave afterwards */
+  constructor(
+    private readonly context: Context,
+    doubts: readonly Doubt[],
+    members: readonly NodeName[],
+    private readonly reason: "quorum" | "alone" | "shutdown",
+  ) {
+    const { doc } = context;
+    try {
+      for (const pair of dependenciesIn(context.settings.configured.status)) this.depend(...pair);
+      this.isReadable = true;
+    } catch {
+      // That may be why the scheduler fails, which the log says already.
+      this.isReadable = false;
+    }
+    const remotes = remoteStates(doc)
+      .map(idOf)
+      .filter((name) => members.some(({ uname }) => uname === hostOf(doc, name)));
+    const active = [...members, ...remotes.map(remoteName)].flatMap((node) =>
+      this.activeOn(
+        node,
+        doubts.filter((one) => one.node.id === node.id),
+      ),
+    );
+    const open = active.filter((copy) => !hasFailed(copy, "stop"));
+    this.copies = Map.groupBy(open, ({ id }) => withoutInstance(id));
+    this.addDependencies(open);
+    const busy = open.filter((copy) => this.tasksOf(copy).length > 0);
+    const ends = busy.flatMap(({ id }) => this.endOf(withoutInstance(id)) ?? []);
+    if (reason !== "shutdown") return;
+    // The others would take what has failed to stop for stopped.
+    const stuck = active.filter((copy) => hasFailed(copy, "stop"));
+    for (const { id, uname } of members) {
+      if (stuck.some(({ node, router }) => (router ?? node.uname) === uname)) continue;
+      this.add({ kind: "crm_event", operation: "do_shutdown", node: { id, name: uname } }, ends);
+    }
+  }
+
+  private activeOn(node: NodeName, doubts: readonly Doubt[]): readonly Copy[] {
+    const { doc, settings } = this.context;
+    const histories = new Map(historiesOf(nodeState(doc, node.id)).map((one) => [idOf(one), one]));
+    const doubted = new Set(doubts.map(({ resource }) => resource));
+    return [...new Set([...histories.keys(), ...doubted])].flatMap((id) => {
+      const history = histories.get(id);
+      // A probe proves nothing on the target of a migration.
+      const isProof = !doubted.has(id) || lastOf({ history })?.task === "stop";
+      if (history !== undefined && isKnownDown(history) && isProof) return [];
+      if (this.isReadable && settings.isUnmanaged(id, node.uname)) return [];
+      const leaf = this.isReadable ? settings.primitive(id) : undefined;
+      // Without an operation of this manager, nobody knows the parameters.
+      if (leaf === undefined && !history?.children.length) return [];
+      return { id, node, router: hostOf(doc, node.id), history, leaf };
+    });
+  }
+
+  /** Adds what the configuration does not say. Unknown resources stop one by one, the newest first. */
+  private addDependencies(copies: readonly Copy[]): void {
+    const unknown = copies
+      .filter(({ leaf }) => leaf === undefined)
+      .map((copy) => ({ name: withoutInstance(copy.id), ...lastOf(copy) }))
+      .sort(
+        (a, b) =>
+          (a.lastRcChange ?? 0) - (b.lastRcChange ?? 0) || (a.callId ?? 0) - (b.callId ?? 0),
+      );
+    for (const { id, node, router } of copies) {
+      if (router !== undefined) this.depend(node.uname, withoutInstance(id));
+    }
+    for (const [at, { name }] of unknown.slice(1).entries()) this.depend(unknown[at]!.name, name);
+  }
+
+  private depend(base: string, dependent: string): void {
+    this.dependents.set(base, [...(this.dependents.get(base) ?? []), dependent]);
+    this.dependent.add(dependent);
+  }
+
+  private tasksOf(copy: Copy): readonly string[] {
+    const { leaf } = copy;
+    if (leaf === undefined) return ["stop"];
+    const isPromotable = topOf(leaf).promotable;
+    const demotion = isPromotable && mayBePromoted(copy) ? ["demote"] : [];
+    // What it depends on may stop, so it cannot stay up either.
+    if (this.reason !== "quorum" || this.dependent.has(leaf.name)) return [...demotion, "stop"];
+    if (leaf.requires === "nothing") return [];
+    const isKnown = lastOf(copy) !== undefined && !hasFailed(copy, "demote");
+    const stays = isPromotable && isKnown && this.context.options.noQuorumPolicy === "demote";
+    return stays ? demotion : [...demotion, "stop"];
+  }
+
+  private endOf(name: string): GraphAction | undefined {
+    if (this.ends.has(name)) return this.ends.get(name);
+    // A cycle of orders is cut where it closes.
+    this.ends.set(name, undefined);
+    const before = (this.dependents.get(name) ?? []).flatMap((one) => this.endOf(one) ?? []);
+    const own = this.copies.get(name) ?? [];
+    const after = (task: string, inputs: readonly GraphAction[]): readonly GraphAction[] => {
+      const chosen = own.filter((copy) => this.tasksOf(copy).includes(task));
+      return [...inputs, ...chosen.map((copy) => this.add(this.operation(copy, task), inputs))];
+    };
+    const end = this.add(
+      { kind: "pseudo_event", operation: "stopped" },
+      after("stop", after("demote", before)),
+    );
+    this.ends.set(name, end);
+    return end;
+  }
+
+  private operation(copy: Copy, task: string): Step {
+    const { id, node, router, history, leaf } = copy;
+    const configured = leaf?.config.kind === "primitive" ? leaf.config : undefined;
+    const provider = history ? attr(history, "provider") : configured?.provider;
+    const primitive = {
+      id,
+      standard: (history ? attr(history, "class") : configured?.standard) ?? "",
+      agent: (history ? attr(history, "type") : configured?.agent) ?? "",
+      ...(provider !== undefined && { provider }),
+    };
+    const attributes = new Map([
+      ...(leaf === undefined ? [] : this.configuredAttributes(leaf, node, task)),
+      ["crm_feature_set", OUR_FEATURE_SET],
+      [ON_NODE, node.uname],
+      [ON_NODE_ID, node.id],
+    ]);
+    const instance = /:(\d+)$/.exec(id)?.[1];
+    if (instance !== undefined) attributes.set(metaName("clone"), instance);
+    return {
+      kind: "rsc_op",
+      operation: task,
+      operationKey: `${id}_${task}_0`,
+      node: { id: node.id, name: node.uname },
+      router,
+      primitive,
+      attributes,
+    };
+  }
+
+  private configuredAttributes(
+    leaf: ResourceState,
+    { id }: NodeName,
+    task: string,
+  ): Map<string, string> {
+    const { cib, nodes } = this.context.settings.configured.status;
+    const surroundings = contextOf({ cib, time: this.context.instant() });
+    const node = nodes.find((one) => one.id === id);
+    const attributes = new Map(parametersOf(surroundings, leaf, node));
+    const { meta } = defineOperation(surroundings, leaf, node, task, 0);
+    for (const [name, value] of meta) attributes.set(metaName(name), value);
+    addResourceMeta(leaf, attributes);
+    return attributes;
+  }
+
+  private add(step: Step, inputs: readonly GraphAction[]): GraphAction {
+    const id = this.synapses.length;
+    const action = { id, operationKey: step.operation, attributes: new Map(), downed: [], ...step };
+    this.synapses.push({ id, priority: 0, actions: [action], inputs });
+    return action;
+  }
+}

@@ -235,21 +235,33 @@ export const slowOperations: Fault = command("slow operations", ({ lab, prng }) 
   return { line: `${resource} -M -N ${prng.pick(lab.hosts)}`, back: `${resource} -U` };
 });
 
+const LOWER = `quorate protocol lower ${LEVELS.lowest}`;
+const REMOVE_LIMIT = "quorate protocol raise";
+
+/** Restarts the cluster on a host. Without quorum or fencing, it can take long to stop; it must not be left stopped afterwards. */
+export async function restartHost(lab: Lab, host: string): Promise<void> {
+  const restart = "setsid -f service corosync restart < /dev/null > /run/restart.log 2>&1";
+  const wait =
+    "for turn in $(seq 80); do grep -q '^Starting.*OK' /run/restart.log && break; sleep 0.25; done";
+  await lab.sh(host, `${restart}; ${wait}`);
+}
+
 /** Installs a program on some hosts. Most are restarted at once, the others by the next fault that hits them. */
 function change(name: string, weight: number, commit: string, isRolling = false): Fault {
   return {
     name,
     weight,
-    strike: async ({ lab, prng, programs }) => {
+    strike: async ({ lab, prng, programs, undo }) => {
       const hosts = isRolling ? lab.hosts : [prng.pick(lab.hosts)];
       const isRestarted = isRolling || prng.chance(0.8);
       for (const host of hosts) {
+        // If that fails, the host stays out until it is upgraded again.
+        if (commit !== MAIN) {
+          undo.add(REMOVE_LIMIT);
+          await lab.sh(host, `timeout 20 ${LOWER}`);
+        }
         await programs?.install(host, commit);
-        // Without quorum or fencing, a node can take long to stop; it must not be left stopped afterwards.
-        const restart = "setsid -f service corosync restart < /dev/null > /run/restart.log 2>&1";
-        const wait =
-          "for turn in $(seq 80); do grep -q '^Starting.*OK' /run/restart.log && break; sleep 0.25; done";
-        if (isRestarted) await lab.sh(host, `${restart}; ${wait}`);
+        if (isRestarted) await restartHost(lab, host);
       }
       return `${hosts.join(" ")}${isRestarted ? "" : ", not restarted"}`;
     },
@@ -260,12 +272,8 @@ const releaseFaults: readonly Fault[] = [
   change("upgrade", 10, MAIN),
   change("downgrade", 10, LATEST_RELEASE),
   change("rolling upgrade", 5, MAIN, true),
-  command("level lowered", () => ({
-    line: `quorate protocol lower ${LEVELS.lowest}`,
-    // The hosts may all have been downgraded by then.
-    back: `cibadmin -D -o crm_config -X '<cluster_property_set id="protocol-level-limit"/>'`,
-  })),
-  command("level raised", () => ({ line: "quorate protocol raise" })),
+  command("level lowered", () => ({ line: LOWER, back: REMOVE_LIMIT })),
+  command("level raised", () => ({ line: REMOVE_LIMIT })),
   command("waiver", ({ lab, prng }) => ({
     line: `quorate protocol waive ${prng.pick(lab.hosts)}`,
   })),

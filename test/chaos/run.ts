@@ -15,7 +15,15 @@ import { MAIN, Programs } from "../e2e/programs.ts";
 import { LATEST_RELEASE } from "../releases/build.ts";
 import { Changes } from "./changes.ts";
 import { type Absence, Checker } from "./checker.ts";
-import { drawFault, type Fault, mend, type Scene, slowOperations, wideFaults } from "./faults.ts";
+import {
+  drawFault,
+  type Fault,
+  mend,
+  restartHost,
+  type Scene,
+  slowOperations,
+  wideFaults,
+} from "./faults.ts";
 import { Marks } from "./marks.ts";
 import { backUp, independentRecovery, solitaryFaults } from "./solitary.ts";
 import { configure, expectedMarks, openStage, type Stage } from "./stage.ts";
@@ -107,8 +115,10 @@ class Run {
       return;
     }
     const end = performance.now() + ms;
+    // They do not expect that a host stays out when it starts again, as a downgraded one can.
+    const hasSolitary = wide && this.options.mixed !== true;
     while (this.violations.length === 0 && performance.now() < end) {
-      const isSolitary = wide && this.prng.chance(0.3);
+      const isSolitary = hasSolitary && this.prng.chance(0.3);
       await this.episode(() =>
         isSolitary ? this.strike(this.prng.pick(solitary), 0) : this.storm(end),
       );
@@ -180,6 +190,7 @@ class Run {
   /** Returns what is still wrong; undefined if nothing is. The cluster itself is asked only when the marks are right. */
   private async complaint(): Promise<string | undefined> {
     const { lab } = this.stage;
+    await this.upgradeOutsiders();
     for (const line of this.scene.undo) {
       const done = await lab.sh(this.prng.pick(lab.hosts), `timeout 20 ${line}`);
       if (done.exit !== 0) return `${line}: ${done.text}`;
@@ -196,6 +207,19 @@ class Run {
     }
     const plan = (await lab.sh(lab.hosts[0]!, "crm_simulate -L -S")).stdout;
     return /Transition Summary:\s+Executing/.test(plan) ? undefined : `there is a plan:\n${plan}`;
+  }
+
+  /** Does what the status advises for a host that was downgraded after the level had risen. */
+  private async upgradeOutsiders(): Promise<void> {
+    const { lab, programs } = this.scene;
+    if (programs === undefined) return;
+    for (const host of lab.hosts) {
+      const { text } = await lab.sh(host, "timeout 20 quorate protocol");
+      if (!text.includes(`upgrade Quorate on ${host}`)) continue;
+      this.say(`${host} stays out, and is upgraded`);
+      await programs.install(host, MAIN);
+      await restartHost(lab, host);
+    }
   }
 
   /** Saves the logs, configurations and last status of all hosts. Returns the folder. */

@@ -1,5 +1,6 @@
 /** Lets simulated nodes run the manager of the latest release, from its own sources, and change between that and today's. */
 import { join } from "node:path";
+import { VERSION } from "../../lib/base/version.ts";
 import { element } from "../../lib/base/xml/node.ts";
 import {
   LEVEL_LIMIT,
@@ -41,6 +42,15 @@ export function install(sim: SimNode, which: Installed): void {
     which === "main"
       ? new Pacemakerd(config)
       : managerOf(which, config, (path) => sim.disk.read(path));
+}
+
+/** Prepares a new cluster in which these nodes run the release, and the others keep to its level. */
+export function installBeside(world: World, names: readonly string[]): void {
+  if (names.length === 0) return;
+  for (const sim of world.nodes) {
+    if (names.includes(sim.name)) install(sim, "release");
+    else sim.program = { version: VERSION, commit: "", ...LEVELS, highest: LEVELS.lowest };
+  }
 }
 
 export function restartWith(world: World, sim: SimNode, which: Installed): void {

@@ -5,14 +5,14 @@ import { idOf, mapElements, withChildren } from "../../../lib/base/xml/node.ts";
 import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { wholeDigest } from "../../../lib/pacemaker/manager/cib/join.ts";
 import { isReleaseMissing } from "../../releases/build.ts";
-import { install } from "../releases.ts";
+import { installBeside } from "../releases.ts";
 import { Stage, WEB } from "./stage.ts";
 
 const ALL = ["server6", "server7", "server8"];
 
 function open(released = [], seed = 1) {
   const stage = new Stage({}, seed);
-  for (const name of released) install(stage.node(name), "release");
+  installBeside(stage.world, released);
   stage.start(...ALL);
   stage.pass(6);
   stage.configure(`property stonith-enabled=false\n${WEB}`);

@@ -1,7 +1,7 @@
 /** What may be active on a node is not forgotten with its history, even where the configuration wants no probes. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { isReleaseMissing } from "../../releases/build.ts";
-import { install } from "../releases.ts";
+import { installBeside } from "../releases.ts";
 import { NO_FENCING, takes } from "./holding.ts";
 import { DEVICE, Stage } from "./stage.ts";
 
@@ -136,7 +136,7 @@ test.skipIf(isReleaseMissing("lost histories beside the latest release"))(
   "the probe is made through a member with the latest release, too",
   () => {
     const stage = new Stage({ remoteHosts: ["far"] }, 1);
-    install(stage.node("server7"), "release");
+    installBeside(stage.world, ["server7"]);
     stage.start("server6", "server7", "server8");
     stage.pass(6);
     const home = BLIND["resource-discovery=never"]("up", "far");

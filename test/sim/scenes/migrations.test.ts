@@ -1,7 +1,7 @@
 /** A resource that migrates never runs on two nodes. `test/long/migrations.test.ts` plays every fault at every step. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { isReleaseMissing } from "../../releases/build.ts";
-import { install } from "../releases.ts";
+import { installBeside } from "../releases.ts";
 import { shown } from "./holding.ts";
 import { FAULTS, Migrating } from "./migrating.ts";
 import { DEVICE } from "./stage.ts";
@@ -127,7 +127,7 @@ describe.skipIf(isReleaseMissing("migrations beside the latest release"))(
   () => {
     test.each(["server7", "server8"])("on %s, the controller probes the target", (name) => {
       const scene = interrupted({ fault: "boots again at once" }, (stage) =>
-        install(stage.node(name), "release"),
+        installBeside(stage.world, [name]),
       );
       expectOnce(scene, "server6");
     });

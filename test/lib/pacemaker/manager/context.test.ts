@@ -5,7 +5,12 @@ import { Context } from "../../../../lib/pacemaker/manager/context.ts";
 import { GroupPort } from "../../../../lib/pacemaker/manager/group-port.ts";
 
 function newContext(): Context {
-  const config = { nodeId: 1, ringTimers: {}, stored: { level: 5 } } as unknown as PacemakerdConfig;
+  const config = {
+    nodeId: 1,
+    ringTimers: {},
+    stored: {},
+    program: { lowest: 5 },
+  } as unknown as PacemakerdConfig;
   const context = new Context(config, new GroupPort({ nodeId: 1, processId: 1 }));
   context.begin(0);
   return context;

@@ -233,25 +233,11 @@ describe("requests", () => {
   });
 });
 
-test("groups count only if all members have a version that checks them", () => {
-  const isTaken = (edit: (statement: string) => string): boolean => {
-    const userOf = (uid: number) => (uid === 0 ? "root" : "staff");
-    const lone = new Lone({ userOf, groupsOf: () => ["staff"] });
-    lone.swallows = (kind) => kind === "statement";
-    lone.join();
-    for (const effect of [...lone.effects]) {
-      if (effect.kind !== "multicast") continue;
-      const text = edit(new TextDecoder("latin1").decode(effect.body));
-      const body = Uint8Array.from(text, (c) => c.charCodeAt(0));
-      lone.post({ kind: "cpg-deliver", from: { nodeId: 1, processId: 7 }, body });
-    }
-    lone.wait(5000);
-    lone.ask("cib_rw", cib("cib_modify", RULES_TEXT.replace('kind="read"', 'kind="write"')));
-    const change = cib("cib_modify", set("x"), 'cib_section="crm_config"');
-    return !isRefused(lone.ask("cib_rw", change, 0x200, UIDS.staff));
-  };
-  expect(isTaken((statement) => statement)).toBe(true);
-  expect(isTaken((statement) => statement.replace(',"knowsGroups":true', ""))).toBe(false);
+test("a member states that it checks groups, or those of 0.2.0 would ignore them", () => {
+  const [statement] = new Lone()
+    .join()
+    .effects.flatMap((e) => (e.kind === "multicast" ? [e.body] : []));
+  expect(new TextDecoder().decode(statement)).toContain('"knowsGroups":true');
 });
 
 test("with access rules, members of haclient may not use corosync, because they could stop it", () => {

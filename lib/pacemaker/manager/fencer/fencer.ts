@@ -246,6 +246,7 @@ export class Fencer {
         const isOurs = message.to === this.context.config.nodeId;
         if (operation === undefined) return;
         operation.device = message.device;
+        operation.isRestoring = message.action === "on" && operation.action !== "on";
         operation.isSelfFencing = message.device === WATCHDOG;
         if (isOurs) this.runs.onInstruction(message, operation);
         return;
@@ -383,7 +384,8 @@ export class Fencer {
     operation.runner = { member, step };
     operation.answer = undefined;
     operation.state = OperationState.running;
-    operation.targetBootIds.add(this.membership.bootIdOf(operation.target));
+    const bootId = this.membership.bootIdOf(operation.target);
+    if (!operation.isRestoring) operation.targetBootIds.add(bootId);
     const wasOnRing = this.membership.isInRing(operation.target);
     operation.began ??= { at: this.context.now, wasOnRing };
     const { nodeId, nodeName } = this.context.config;
@@ -397,7 +399,7 @@ export class Fencer {
   private onRan(member: number, { id, step, isDone, status, reason }: FenceRan): void {
     const operation = this.operations.find(id);
     if (operation === undefined || !isPending(operation)) return;
-    if (!isDone) operation.targetBootIds.clear();
+    if (!isDone && !operation.isRestoring) operation.targetBootIds.clear();
     const delegate = this.membership.nameOf(member);
     operation.runner = undefined;
     operation.answer = { isDone, status, reason, delegate };

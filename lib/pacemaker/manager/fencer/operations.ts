@@ -60,6 +60,8 @@ export interface FencingOperation {
   readonly alike: Set<string>;
   /** The last device that was tried; "" if none is known. */
   device: string;
+  /** The present step only restores the power, so it says nothing about a boot of the target. */
+  isRestoring?: boolean;
   /** No device is used: the target must fence itself. */
   isSelfFencing: boolean;
   /** It has succeeded with devices that only take something away from the target, and leave it running. */

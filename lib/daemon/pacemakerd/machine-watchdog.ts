@@ -15,6 +15,8 @@ export class MachineWatchdog {
   /** For a cluster that relies on watchdogs, if there are no `settings`. */
   readonly spare: WatchdogSettings | undefined;
   private readonly panicAction: PanicAction;
+  /** The spare whose device does not exist so far. */
+  private readonly missing: WatchdogSettings | undefined;
   private readonly keeper: WatchdogKeeper | undefined;
   private readonly log: Log;
 
@@ -33,11 +35,17 @@ export class MachineWatchdog {
     const spare = isRunning ? undefined : spareSettings(env, sbd);
     // Packages name a device whether or not it exists. Without one, this node tells the others that nothing guards it.
     this.spare = spare?.device !== undefined && existsSync(spare.device) ? spare : undefined;
-    const { device, timeoutMs } = this.settings ??
-      this.spare ?? { device: undefined, timeoutMs: 0 };
+    this.missing = this.spare === undefined ? spare : undefined;
+    const { device, timeoutMs } = this.settings ?? spare ?? { device: undefined, timeoutMs: 0 };
     if (device === undefined) return;
     const warn = (text: string) => log("error", text);
     this.keeper = new WatchdogKeeper(new WatchdogDevice(device, timeoutMs / 1000), warn);
+  }
+
+  /** The timeout of the spare, once a device that was missing is there. */
+  get foundMs(): number | undefined {
+    const { device, timeoutMs } = this.missing ?? {};
+    return device !== undefined && existsSync(device) ? timeoutMs : undefined;
   }
 
   /** Has the watchdog fed. Other nodes rely on it, so the manager must not continue without it; the error ensures that. */

@@ -292,7 +292,7 @@ class Manager {
     try {
       host.post({ kind: "start", epochMs: epochMs() });
       this.postTime();
-      stopSbd = watchSbd((event) => host.post(event));
+      stopSbd = watchSbd((event) => host.post(event), this.watchdog);
       await this.joinRing(host);
       await this.ring.answer();
       this.options.onReady();

@@ -34,12 +34,17 @@ export function sbdMode(): SbdMode {
 }
 
 /** Reports how sbd runs, at once and after each change, until the returned function is called. */
-export function watchSbd(post: (event: SbdEvent) => void): () => void {
-  let reported: SbdMode | undefined;
+export function watchSbd(
+  post: (event: SbdEvent) => void,
+  watchdog: { readonly foundMs: number | undefined },
+): () => void {
+  let reported: SbdEvent | undefined;
   const look = () => {
     const mode = sbdMode();
-    if (mode !== reported) post({ kind: "sbd", mode });
-    reported = mode;
+    const spareMs = mode === "none" ? watchdog.foundMs : undefined;
+    if (mode === reported?.mode && spareMs === reported.spareMs) return;
+    reported = { kind: "sbd", mode, spareMs };
+    post(reported);
   };
   look();
   const timer = setInterval(look, LOOK_MS);

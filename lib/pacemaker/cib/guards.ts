@@ -24,6 +24,8 @@ export type GuardName = (typeof GUARD_NAMES)[number];
 
 /** The value for a node that has said that it has no such guard. */
 export const NO_GUARD = "none";
+/** Transient attribute of a node that has a guard, although it has stated none for the time being. */
+export const WITHDRAWN = "#guard-withdrawn";
 /** Values of `#sbd`: sbd reads the node's mailbox on shared disks; the node's program cannot say. */
 export const DISKS = "disks";
 export const UNSAID = "unknown";

@@ -9,7 +9,7 @@ export function startSpareWatchdog({ context }: Replica): void {
 /** Puts the spare watchdog to use once it is needed. It stays in use until this manager ends. */
 export function considerSpareWatchdog(replica: Replica): void {
   const { context, controller, membership } = replica;
-  const { spareWatchdog } = context.config;
+  const spareWatchdog = replica.fencer.guards.spare;
   if (spareWatchdog === undefined || context.watchdog !== undefined) return;
   // Resources may be running, so the others hear of it only once it is armed. Without quorum, that would reset this node.
   if (controller.quorate !== true || context.options.watchdogTimeout === undefined) return;

@@ -62,6 +62,8 @@ export function causeText(cause: Reason["cause"], { scoreOf }: Wording): string 
       return `ticket ${cause.ticket}, which is ${cause.standby ? "in standby" : "not granted"}`;
     case "remote-node":
       return "its kind, which never runs on remote nodes";
+    case "unguarded":
+      return "its need for fencing, as the watchdog or sbd of this node is missing";
     case "own-guest":
       return `${cause.launcher}, which provides this node and has to be with it`;
     case "launched":

@@ -145,6 +145,8 @@ export type Cause =
   | { readonly kind: "ticket"; readonly ticket: string; readonly standby: boolean }
   /** Fence devices, connections to remote nodes, and what launches guest nodes never run on remote nodes. */
   | { readonly kind: "remote-node" }
+  /** The node lacks the watchdog or sbd that is its only fencing. */
+  | { readonly kind: "unguarded" }
   /** The launcher of a guest would have to follow the resource to that guest. */
   | { readonly kind: "own-guest"; readonly launcher: string }
   /** It only runs on the remote node that `launcher` provides. */

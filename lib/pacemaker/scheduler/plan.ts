@@ -7,6 +7,7 @@ import type { Cib } from "../cib/model.ts";
 import type { ResolveContext } from "../status/nvsets.ts";
 import type { ClusterOptions, NoQuorumPolicy } from "../status/options.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../status/state.ts";
+import { unguardedNodes } from "../status/unguarded.ts";
 import type { Contribution, Note, OrderCycle, ScheduleMessage, ScheduleOptions } from "./api.ts";
 import {
   type Action,
@@ -89,6 +90,8 @@ export class Plan {
   /** Top-level resources; sorted again once if the placement strategy requires it. */
   resources: Rsc[];
   readonly dc: Node | undefined;
+  /** Nodes that nothing can fence, for lack of a watchdog or sbd. */
+  readonly unguarded: readonly Node[];
   /** In order of creation. */
   readonly actions: Action[] = [];
   readonly actionsByKey = new Map<string, Action[]>();
@@ -138,6 +141,7 @@ export class Plan {
     this.nodes = status.nodes.map((node) => copies.nodes[node.index]!);
     this.resources = status.resources.map((resource) => copies.resource(resource)!);
     this.dc = copies.node(status.dc);
+    this.unguarded = unguardedNodes(status).map((node) => copies.nodes[node.index]!);
     this.copyOf = copies.resource;
     for (const resource of this.resources) this.register(resource);
     for (const resource of this.resources) this.registerHistoryId(resource);

@@ -21,6 +21,7 @@ import { assignResources } from "./assign/assign-all.ts";
 import { unpackConstraints } from "./constraints/unpack.ts";
 import { applyNodeCriteria } from "./criteria/criteria.ts";
 import { addHealthLocations } from "./criteria/health.ts";
+import { applyUnguarded } from "./criteria/unguarded.ts";
 import { findingsOf } from "./findings.ts";
 import { dropInvalid } from "./graph/inputs.ts";
 import { produceGraph } from "./graph/produce.ts";
@@ -86,6 +87,7 @@ export function scheduleStatus(status: ClusterStatus, options: ScheduleOptions =
   unpackConstraints(plan);
   applyNodeCriteria(plan);
   createInternalConstraints(plan);
+  applyUnguarded(plan);
   checkConfigChanges(plan);
   assignResources(plan);
   for (const check of plan.deferredChecks) check.run();

@@ -136,6 +136,12 @@ const holdKinds = {
       `fencing of ${nodes} is put off: nothing runs there, and quorum needs its vote`,
     advice: "restart pacemakerd there",
   },
+  unguarded: {
+    affects: "some",
+    text: (nodes) =>
+      `nothing can fence ${nodes}, where the watchdog or sbd is missing: no further service starts there`,
+    advice: "load the driver for /dev/watchdog there, or start sbd; quorate check says which",
+  },
   lost: {
     affects: "some",
     text: (nodes) => `operations on ${nodes} have no result, and count as timed out`,

@@ -2,7 +2,7 @@
 
 import { INFINITY, parseScore, type Score } from "../../base/score.ts";
 import type { LocalInstant } from "../../base/time/instant.ts";
-import { parseIntervalMs } from "../../base/time/interval.ts";
+import { parseIntervalMs, parseTimeoutMs } from "../../base/time/interval.ts";
 import { isTrue } from "../../base/truth.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import { unpackBlocks } from "../rules/nvset.ts";
@@ -28,6 +28,8 @@ export interface ClusterOptions {
   readonly fencingAction: "reboot" | "off";
   readonly fencingTimeoutText: string;
   readonly haveWatchdog: boolean;
+  /** Undefined: no node fences itself. "twice": twice the timeout of each node's own watchdog. */
+  readonly watchdogTimeout: number | "twice" | undefined;
   readonly concurrentFencing: boolean;
   readonly startupFencing: boolean;
   readonly priorityFencingDelayMs: number;
@@ -115,6 +117,8 @@ export function parseClusterOptions(texts: ReadonlyMap<string, string>): Cluster
     ["stop", "freeze", "ignore", "demote", "fence", "suicide"] as const,
     "stop",
   );
+  const watchdog = text("fencing-watchdog-timeout", "stonith-watchdog-timeout") ?? "0";
+  const isRelative = watchdog.trimStart().startsWith("-");
   return {
     texts,
     noQuorumPolicy: policy === "suicide" ? "fence" : policy,
@@ -134,6 +138,7 @@ export function parseClusterOptions(texts: ReadonlyMap<string, string>): Cluster
     ),
     fencingTimeoutText: durationText("fencing-timeout", "60s", "stonith-timeout"),
     haveWatchdog: flag("have-watchdog", false),
+    watchdogTimeout: isRelative ? "twice" : parseTimeoutMs(watchdog) || undefined,
     concurrentFencing: flag("concurrent-fencing", true),
     startupFencing: flag("startup-fencing", true),
     priorityFencingDelayMs: duration("priority-fencing-delay"),

@@ -18,6 +18,7 @@ import type {
   ResourceState,
 } from "../status/state.ts";
 import { currentNode, leavesOf } from "../status/tree.ts";
+import { unguardedHolds } from "../status/unguarded.ts";
 import type {
   BanView,
   ClusterView,
@@ -308,6 +309,6 @@ export function clusterView(status: ClusterStatus, heedsTickets = true): Cluster
     tickets: tickets(status),
     bans: bans(status),
     protocol,
-    holds: holdsOf(status),
+    holds: [...holdsOf(status), ...unguardedHolds(status)],
   };
 }

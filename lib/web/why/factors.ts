@@ -75,6 +75,8 @@ function titleOf(cause: Reason["cause"], effect: Effect): string {
       return ticketTitle(cause);
     case "remote-node":
       return "Its kind never runs on remote nodes";
+    case "unguarded":
+      return "It needs fencing, and the watchdog or sbd of this node is missing";
     case "own-guest":
       return `${cause.launcher} provides this node, and goes with it`;
     case "launched":

@@ -61,6 +61,11 @@ const samples: { readonly [Kind in Cause["kind"]]: Sample } = {
     "",
   ],
   "remote-node": [{ kind: "remote-node" }, "Its kind never runs on remote nodes", ""],
+  unguarded: [
+    { kind: "unguarded" },
+    "It needs fencing, and the watchdog or sbd of this node is missing",
+    "",
+  ],
   "own-guest": [
     { kind: "own-guest", launcher: "vm" },
     "vm provides this node, and goes with it",

@@ -13,6 +13,14 @@ function setSbd(stage, name, mode) {
   stage.pass(1);
 }
 
+/** No node has sbd, so the service was placed before fencing was enabled. */
+function withoutSbd() {
+  const stage = Stage.open(`${SBD}\nproperty stonith-enabled=false`);
+  stage.configure("property stonith-enabled=true");
+  stage.pass(2);
+  return stage;
+}
+
 function cutOff(stage) {
   stage.event(() => stage.world.network.partition(new Set([7]), new Set([6, 8])));
 }
@@ -22,7 +30,7 @@ const isTakenOver = (stage) => /^server[68]$/.test(stage.hostsOf("web"));
 test.each([[[]], [["watchdog"]], [["disks", "none"]]])(
   "a message on the disks does not fence a node whose sbd was %j",
   (modes) => {
-    const stage = Stage.open(SBD);
+    const stage = withoutSbd();
     for (const mode of modes) setSbd(stage, "server7", mode);
     cutOff(stage);
     stage.untilLogged("Peer server7 was not terminated");
@@ -41,8 +49,8 @@ test("the next level fences a node without sbd", () => {
 });
 
 test("what a node has said about its sbd is known after a restart of the others", () => {
-  const stage = Stage.open(SBD);
-  setSbd(stage, "server7", "disks");
+  const stage = withoutSbd();
+  for (const { name } of stage.world.nodes) setSbd(stage, name, "disks");
   for (const name of ["server6", "server8"]) stage.world.crash(stage.node(name));
   cutOff(stage);
   stage.start("server6", "server8");
@@ -116,6 +124,8 @@ test.each([
   [`${WEB}\nproperty stonith-watchdog-timeout=-1`, { watchdogMs: 5000 }],
 ])("it has never said that it fences itself (%#)", (configuration, options) => {
   const stage = withoutThird(configuration, options);
+  for (const name of configuration === SBD ? ["server6", "server7"] : [])
+    setSbd(stage, name, "disks");
   stage.untilLogged("Peer server8 was not terminated");
   expect(stage.hostsOf("web")).toBe("");
   stage.fence("server6", "confirm", "server8");

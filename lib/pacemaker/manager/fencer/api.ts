@@ -7,6 +7,8 @@ export type SbdMode = "none" | "watchdog" | "disks";
 export interface SbdEvent {
   readonly kind: "sbd";
   readonly mode: SbdMode;
+  /** The timeout of the watchdog that sbd's settings name, if it has appeared since the start. */
+  readonly spareMs?: number | undefined;
 }
 
 /** Stop corosync, so that no supervisor starts it or the manager again. The manager's `exit` follows. */

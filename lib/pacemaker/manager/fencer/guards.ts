@@ -5,6 +5,7 @@
 import type { XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { DISKS, guardEntry, NO_GUARD, storedGuard, UNSAID } from "../../cib/guards.ts";
+import type { WatchdogConfig } from "../api.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import type { Statement } from "../messages.ts";
@@ -22,24 +23,26 @@ export function statesGuard({ hasSbdDisks, watchdogMs }: Word): boolean {
 export class Guards {
   /** This node says that nothing guards it, because its guards are about to end (withdrawal.ts). */
   isWithdrawn = false;
-  private readonly context: Context;
-  private readonly membership: Membership;
-  private readonly doc: () => CibDoc;
+  /** The watchdog that this node can use when the cluster relies on it (../spare-watchdog.ts). */
+  spare: WatchdogConfig | undefined;
   private mode: SbdMode | undefined;
   /** The sbd from whose settings this manager knows the watchdog has ended. */
   private isSbdReplaced = false;
   /** What each node has said when it was last a member. */
   private readonly said = new Map<string, string>();
 
-  constructor(context: Context, membership: Membership, doc: () => CibDoc) {
-    this.context = context;
-    this.membership = membership;
-    this.doc = doc;
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly doc: () => CibDoc,
+  ) {
+    this.spare = context.config.spareWatchdog;
   }
 
   /** Takes how sbd runs here. The others rely on our last statement, so a change asks for another round. */
-  onSbd({ mode }: SbdEvent): void {
+  onSbd({ mode, spareMs }: SbdEvent): void {
     const { context, membership } = this;
+    if (spareMs !== undefined) this.spare = { keeper: "manager", timeoutMs: spareMs };
     if (this.mode !== undefined && this.mode !== mode) {
       this.isSbdReplaced = true;
       if (mode === "none") context.log("error", "sbd has ended: it no longer guards this node");

@@ -2,9 +2,10 @@
 import type { Millis } from "../../../base/core.ts";
 import type { XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
-import { guardEntry, NO_GUARD, storedGuard } from "../../cib/guards.ts";
+import { guardEntry, NO_GUARD, storedGuard, WITHDRAWN } from "../../cib/guards.ts";
 import type { WatchdogPromise } from "../api.ts";
 import type { NodeName } from "../cib/status.ts";
+import type { Message } from "../messages.ts";
 
 /** Returns the stored watchdog timings of a node, if it has ever been a member and has a watchdog. */
 export function knownWatchdog(doc: CibDoc, uname: string): WatchdogPromise | undefined {
@@ -18,6 +19,12 @@ export function knownWatchdog(doc: CibDoc, uname: string): WatchdogPromise | und
 export function knownLease(doc: CibDoc, uname: string): Millis | undefined {
   const value = storedGuard(doc.root, uname, "#lease") ?? "";
   return /^[1-9]\d{0,8}$/.test(value) ? Number(value) : undefined;
+}
+
+/** Returns the message that tells the scheduler whether a node only withholds its guard. */
+export function withdrawnMark(node: string, isWithdrawn: boolean): Message {
+  const value = isWithdrawn ? "true" : "";
+  return { kind: "attribute", node, name: WITHDRAWN, value, pattern: false };
 }
 
 /** Returns the `node` element to write if a member's timings differ from the stored ones; undefined if they are the same. */

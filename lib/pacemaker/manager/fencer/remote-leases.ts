@@ -24,7 +24,7 @@ import { nodeState } from "../cib/status.ts";
 import type { Context, KeyedTimers } from "../context.ts";
 import type { Executor } from "../executor/executor.ts";
 import type { Connection } from "../remote/connection.ts";
-import { knownLease } from "./known-watchdogs.ts";
+import { knownLease, withdrawnMark } from "./known-watchdogs.ts";
 import { OperationState, type Operations } from "./operations.ts";
 import type { SelfFencing } from "./self-fencing.ts";
 
@@ -64,16 +64,14 @@ interface Lease {
 }
 
 export class RemoteLeases {
-  private readonly context: Context;
-  private readonly fencer: Fencer;
-  private readonly port: RemoteLeasesPort;
   private readonly leases = new Map<string, Lease>();
   private readonly renewals: KeyedTimers;
 
-  constructor(context: Context, fencer: Fencer, port: RemoteLeasesPort) {
-    this.context = context;
-    this.fencer = fencer;
-    this.port = port;
+  constructor(
+    private readonly context: Context,
+    private readonly fencer: Fencer,
+    private readonly port: RemoteLeasesPort,
+  ) {
     this.renewals = context.timers("remote-lease", (name) => this.renew(name));
   }
 
@@ -182,10 +180,13 @@ export class RemoteLeases {
   private store(lease: Lease, values: ReadonlyMap<GuardName, string>): void {
     const { root } = this.port.doc();
     const { name: uname } = lease.host;
-    const changed = [...values].filter(([name, value]) => {
-      const stored = storedGuard(root, uname, name);
-      return value !== (stored ?? (name === "#lease" ? NO_GUARD : undefined));
-    });
+    const canReset = lease.guard?.canReset === true;
+    // The scheduler has to know of a host that cannot have the lease that it needs.
+    const unsaid = canReset || this.wanted(lease) === undefined ? NO_GUARD : undefined;
+    const changed = [...values].filter(
+      ([name, value]) =>
+        value !== (storedGuard(root, uname, name) ?? (name === "#lease" ? unsaid : undefined)),
+    );
     const [text, { now }] = [changed.join(), this.context];
     const isSent = lease.written?.text === text && now - lease.written.at < REWRITE_MS;
     if (isSent || !this.port.hasQuorum()) return;
@@ -194,6 +195,8 @@ export class RemoteLeases {
     const node = { id: entry === undefined ? uname : idOf(entry), uname, type: "remote" } as const;
     for (const [name, value] of changed) {
       this.port.write(element("nodes", {}, [guardEntry(node, name, value)]));
+      if (name === "#lease")
+        this.context.multicast(withdrawnMark(uname, canReset && value === NO_GUARD));
     }
   }
 }

@@ -23,6 +23,7 @@ import { votesOf } from "../votes.ts";
 import type { Watchdog } from "../watchdog.ts";
 import type { Fencer } from "./fencer.ts";
 import { statesGuard } from "./guards.ts";
+import { withdrawnMark } from "./known-watchdogs.ts";
 
 /** How long a shutdown waits for a round and the disks. */
 const WAIT_MS = 15_000;
@@ -52,7 +53,6 @@ function unmanagedHosts(doc: CibDoc, now: Instant): readonly string[] {
 }
 
 export class Withdrawal {
-  private readonly parts: WithdrawalParts;
   private readonly deadline: Timer;
   /** The last manager here may have left something running. */
   private readonly cameWithdrawn: boolean;
@@ -62,10 +62,10 @@ export class Withdrawal {
   private isStored = false;
   /** The membership in which we have asked for a round. */
   private askedIn = "";
+  private isMarked = false;
   private unmanaged: { readonly doc: CibDoc; readonly hosts: readonly string[] } | undefined;
 
-  constructor(parts: WithdrawalParts) {
-    this.parts = parts;
+  constructor(private readonly parts: WithdrawalParts) {
     this.deadline = parts.context.timer("withdrawal", () => this.go());
     // The watchdog resets nothing until there is quorum, so the word must not be given earlier.
     const { nodeName, watchdog } = parts.context.config;
@@ -104,12 +104,23 @@ export class Withdrawal {
   /** Called at the end of every step. */
   consider(): void {
     const { controller, durable, fencer, membership } = this.parts;
+    if (membership.isSynchronised) this.mark();
     if (!membership.isSettled || controller.quorate === undefined) return;
     if (controller.quorate && fencer.guards.exist) this.updateWord();
     if (this.exit?.then === undefined) return;
     if (!controller.quorate) this.go();
     else if (!this.isAwaited || (durable.isStored && !durable.isCounted && this.isRecorded))
       this.go();
+  }
+
+  /** The last node has withdrawn its word for as long as it is alone, and must still start services. */
+  private mark(): void {
+    const { context, fencer } = this.parts;
+    const { exist, isWithdrawn } = fencer.guards;
+    const isDue =
+      exist && (isWithdrawn || (this.isMarked && !this.isPromised(context.config.nodeId)));
+    if (isDue !== this.isMarked) context.multicast(withdrawnMark(context.self.uname, isDue));
+    this.isMarked = isDue;
   }
 
   private go(): void {

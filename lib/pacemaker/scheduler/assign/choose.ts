@@ -3,6 +3,7 @@ import { INFINITY } from "../../../base/score.ts";
 import { Role, roleText } from "../../status/roles.ts";
 import { currentNode } from "../../status/tree.ts";
 import { colocationCause, traceChanges } from "../causes.ts";
+import { banFromUnguarded } from "../criteria/unguarded.ts";
 import type { Colocation, Node, Rsc } from "../model.ts";
 import type { Plan } from "../plan.ts";
 import { applyColocation } from "./apply.ts";
@@ -133,6 +134,7 @@ export function assignPrimitive(
   rsc.assigning = true;
   banFromOwnNodes(rsc);
   applyColocations(plan, rsc);
+  banFromUnguarded(plan, rsc, plan.unguarded);
   applyNextRole(plan, rsc);
   noteScores(plan, "primitive", rsc);
   if (plan.options.fencingEnabled && !plan.fencingPossible) rsc.managed = false;

@@ -144,6 +144,16 @@ function setPriority(plan: Plan, clone: Rsc, instance: Rsc): void {
     applyColocation(plan, instance, c.primary, c);
     traceRole(plan, instance, () => colocationCause(c, "dependent"), before, instance.priority);
   }
+  const isFurther =
+    roleOf(instance, true) !== Role.promoted || singleLocation(instance, true) !== node;
+  if (
+    plan.unguarded.includes(node) &&
+    isFurther &&
+    leavesOf(instance).some((r) => r.needsFencing)
+  ) {
+    traceRole(plan, instance, () => ({ kind: "unguarded" }), instance.priority, -INFINITY);
+    instance.priority = -INFINITY;
+  }
   instance.promotionPriority = next === Role.promoted ? INFINITY : instance.priority;
 }
 

@@ -113,6 +113,10 @@ const fencing: readonly Deliberate[] = [
     why: "It may have no fence device, or be of use to the side with quorum.",
   },
   {
+    what: "A node that lacks the watchdog or sbd that is its only fencing gets no further service that needs fencing, and nothing is promoted there.",
+    why: "Nothing could be taken over from it.",
+  },
+  {
     what: "If all levels of a topology fail, the cluster still waits for the watchdog of a node that has said that it is guarded. The `pcmk_host_list` of a `fence_watchdog` device excludes nodes from that.",
     why: "The node resets itself either way.",
   },

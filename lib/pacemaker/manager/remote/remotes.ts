@@ -9,7 +9,7 @@ import { commandText, dangers } from "../../../base/suggested-command.ts";
 import { parseIntervalMs } from "../../../base/time/interval.ts";
 import { idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { writeXml } from "../../../base/xml/write.ts";
-import { type CibDoc, sectionOf } from "../../cib/document.ts";
+import { sectionOf } from "../../cib/document.ts";
 import { bundleOf } from "../../status/bundles.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { AgentResult } from "../agent-result.ts";
@@ -19,12 +19,11 @@ import type { AgentOperation } from "../controller/history.ts";
 import { Executor } from "../executor/executor.ts";
 import { STOPPING_OPERATIONS } from "../executor/overtaking.ts";
 import type { ExecutorPort } from "../executor/port.ts";
-import type { Fencer } from "../fencer/fencer.ts";
-import type { RemoteLeases } from "../fencer/remote-leases.ts";
 import type { Membership } from "../membership.ts";
 import { addressOf } from "./address.ts";
 import type { RemoteEvent } from "./api.ts";
 import { Connection, type ConnectionPort } from "./connection.ts";
+import type { Remote, RemotesPort } from "./port.ts";
 import { hostOf, isBusyRemote, remoteStates } from "./state.ts";
 import { RemoteStore } from "./store.ts";
 
@@ -37,46 +36,6 @@ const SIGN_MS = 1000;
 const SIGN_PAUSE_MS = 500;
 /** How long the member that has taken over a connection may take to say so. */
 const HANDOVER_MS = 5000;
-
-export interface RemotesPort {
-  readonly leases: RemoteLeases;
-  readonly fencer: Pick<Fencer, "ask" | "deaths">;
-  doc(): CibDoc;
-  /** Returns the port of an executor whose results belong to this remote node. */
-  executorPort(node: string): ExecutorPort;
-  /** Reports that an open connection was lost. */
-  onTrouble(resource: string, reason: string): void;
-  /** Deletes the history of a connection on this node, as if it had never been opened here. */
-  forget(resource: string): void;
-  /** Records that a resource on this node has failed. */
-  markFailed(resource: string, reason: string): void;
-  /** Returns whether a resource is running on this node, or may be. */
-  isActive(resource: string): boolean;
-  hasQuorum(): boolean;
-  /** This member has to stop its resources, because others may soon start them. */
-  mustStop(): boolean;
-}
-
-interface Remote {
-  readonly name: string;
-  readonly connection: Connection;
-  /** The resource whose container or virtual machine it is, if it is a guest. */
-  container: string | undefined;
-  /** Exists while the connection is open. */
-  executor: Executor | undefined;
-  /** The plan has another member take over the connection. */
-  isHandedOver: boolean;
-  /** The host wants to shut down. */
-  isLeaving: boolean;
-  /** The last `stonith-watchdog-timeout` that the host has been told. */
-  watchdogTimeout: string | undefined;
-  /** Operations that the host has not answered yet, by call. */
-  readonly calls: Map<number, AgentOperation>;
-  /** Without quorum, the host is asked for signs of life all the time. */
-  sign: "not wanted" | "awaited" | "received";
-  /** This member will fence itself, and the host's time for stopping its resources is running. */
-  isGivenTime: boolean;
-}
 
 function ended(job: number, result: AgentResult, execMs: Millis): JobDoneEvent {
   const output = { stdout: "", stderr: "" };

@@ -232,8 +232,11 @@ export class Replica {
       begin: (event, request) => this.begin(event, request),
     });
     this.round = new Round(this.context, this.membership, {
-      ...{ state: this.state, durable: this.durable, timekeeper: this.timekeeper },
-      ...{ negotiation: this.negotiation, lineage: this.lineage },
+      state: this.state,
+      durable: this.durable,
+      timekeeper: this.timekeeper,
+      negotiation: this.negotiation,
+      lineage: this.lineage,
       missed: () => this.standings.missed,
       absent: () => this.standings.absence.stated,
       guards: () => this.fencer.guards.stated,
@@ -288,7 +291,7 @@ export class Replica {
       case "quorum":
         this.quorum.onReport(event);
         this.isolation.onQuorum(event);
-        this.silence.onQuorum(event.quorate, this.controller.stopsWithoutQuorum);
+        this.silence.onQuorum(event.quorate);
         return;
       case "ring-answer":
         this.context.ringTimers = event.timers;
@@ -406,7 +409,7 @@ export class Replica {
     this.controller.suspend();
     this.quorum.roundBegins();
     this.bootstrap.roundBegins();
-    this.silence.roundBegins();
+    this.silence.roundBegins(this.standings.mayBringCopies);
     for (const body of this.port.configuration()) this.context.multicastPart(body);
     this.round.begin(diverged);
   }

@@ -33,6 +33,8 @@ export interface Options extends ClusterOptions {
   /** 0: no regular plans. */
   readonly recheckMs: Millis;
   readonly shutdownEscalationMs: Millis;
+  /** A partition without quorum takes its resources down. */
+  readonly stopsWithoutQuorum: boolean;
   readonly concurrentTransitions: boolean;
   readonly fencingMaxAttempts: number;
   readonly panicsWhenFenced: boolean;
@@ -65,6 +67,7 @@ function timedOptions({ root }: CibDoc, now: Instant): Timed<Options> {
     transitionDelayMs: duration("transition-delay") ?? 0,
     recheckMs: duration("cluster-recheck-interval") ?? 15 * 60_000,
     shutdownEscalationMs: duration("shutdown-escalation") || 20 * 60_000,
+    stopsWithoutQuorum: !["ignore", "freeze"].includes(options.noQuorumPolicy),
     concurrentTransitions: isTrue(text("concurrent-transitions"), true),
     fencingMaxAttempts: Number(text("fencing-max-attempts")) || 10,
     panicsWhenFenced: text("fencing-reaction")?.toLowerCase() === "panic",

@@ -82,11 +82,11 @@ export class Silence {
     }
   }
 
-  /** Takes corosync's report. @param stops resources have to stop without quorum */
-  onQuorum(quorate: boolean, stops: boolean): void {
+  /** Takes corosync's report. */
+  onQuorum(quorate: boolean): void {
     if (quorate === this.isQuorate) return;
     this.isQuorate = quorate;
-    this.hurried = !quorate && stops ? HURRIED_BEATS : 0;
+    this.hurried = !quorate && this.context.options.stopsWithoutQuorum ? HURRIED_BEATS : 0;
     this.hurriedOut.clear();
     for (const one of this.watched.values()) {
       one.hurriedBeats = 0;
@@ -95,8 +95,11 @@ export class Silence {
     if (this.hurried > 0) this.beat.set(this.beatMs);
   }
 
-  /** A round begins, which a beat may not have reached. */
-  roundBegins(): void {
+  /**
+   * A round begins, which a beat may not have reached.
+   * @param isUrgent services may run twice until it ends, so its statements are due in a hurry
+   */
+  roundBegins(isUrgent: boolean): void {
     const { processesInGroup, ringId } = this.membership;
     this.underWayMs = undefined;
     const present = processesInGroup.map(memberKey);
@@ -106,6 +109,11 @@ export class Silence {
       if (!present.includes(key) && !ringId.endsWith("+")) this.watched.delete(key);
     }
     const fresh = { heardAt: this.context.now, silentMs: 0, owingMs: 0, hurriedBeats: 0 };
+    if (isUrgent && this.isQuorate) {
+      this.hurried = HURRIED_BEATS_PER_TOKEN;
+      for (const one of this.watched.values()) one.hurriedBeats = 0;
+      this.beat.set(this.beatMs);
+    }
     const isNewcomer = this.hurried > 0;
     for (const key of present) {
       if (!this.watched.has(key)) this.watched.set(key, { ...fresh, isNewcomer });
@@ -139,10 +147,12 @@ export class Silence {
     const passedMs = this.underWayMs ?? 0;
     this.underWayMs = undefined;
     this.deliveredAt = this.context.now;
-    this.hurried = Math.max(0, this.hurried - 1);
+    // With quorum, only statements are hurried: a large CIB takes its time.
+    const isOver = this.isQuorate && this.membership.phase !== "gathering";
+    this.hurried = isOver ? 0 : Math.max(0, this.hurried - 1);
     const { owing } = this;
     for (const [member, one] of this.others) {
-      const isDue = !one.isNewcomer || owing.includes(member.nodeId);
+      const isDue = !(one.isNewcomer || this.isQuorate) || owing.includes(member.nodeId);
       const isHurried = isDue && this.hurried > 0 && !this.hurriedOut.has(memberKey(member));
       one.silentMs += passedMs;
       one.hurriedBeats = isHurried ? one.hurriedBeats + 1 : 0;

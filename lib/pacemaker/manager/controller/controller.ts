@@ -7,10 +7,9 @@
 import type { Millis } from "../../../base/core.ts";
 import { listText } from "../../../base/list-text.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
-import type { TransitionGraph } from "../../scheduler/graph/model.ts";
 import type { Hold } from "../../status/holds.ts";
 import { INFINITE_PRIORITY } from "../../transition/engine.ts";
-import { asksToShutDown, type NodeName, nameIn } from "../cib/status.ts";
+import { type NodeName, nameIn } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
 import { withDoubts } from "../doubts/doubt.ts";
 import { Doubts } from "../doubts/doubts.ts";
@@ -23,44 +22,30 @@ import { Computation } from "./computation.ts";
 import { Fencing } from "./fencing.ts";
 import { HeldBack } from "./held-back.ts";
 import { type AgentOperation, foundActive } from "./history.ts";
-import { type ActiveHold, type Blocks, holdsOf } from "./holds.ts";
+import { type ActiveHold, holdsOf } from "./holds.ts";
 import { InFlight } from "./in-flight.ts";
-import { type Mode, type SchedulerInput, schedulerInput } from "./input.ts";
+import { type SchedulerInput, schedulerInput } from "./input.ts";
 import { joined, Overlap } from "./overlap.ts";
 import { OwnLoad } from "./own-load.ts";
 import { Pacing, recheckDelay } from "./pacing.ts";
-import { permitted, withoutStarts, withProbesBeforeShutdowns } from "./permitted.ts";
+import { Permit, withProbesBeforeShutdowns } from "./permitted.ts";
 import { PlanHistory } from "./plan-history.ts";
 import { PlanLog } from "./plan-log.ts";
 import type { ControllerPort } from "./port.ts";
 import { type ResultsPort, takeAck, takeDeletion, takeResult } from "./results.ts";
 import { RunningPlans } from "./running-plans.ts";
 import { type ControllerInput, type ControllerState, nextState } from "./states.ts";
-import { StopPlan } from "./stop-plan.ts";
+import { Stopping } from "./stopping.ts";
 import { type NodeLoad, Throttle } from "./throttle.ts";
-
-/**
- * Stopping everything takes a few plans: probes, stops, and a check of the rest. What still fails after this many will not stop.
- */
-const PLANS_DOWN = 8;
-/** How long stops wait for the scheduler if nobody takes over without fencing. */
-const FENCED_PATIENCE_MS = 10_000;
-const SHUTDOWN_PATIENCE_MS = 30_000;
 
 export class Controller {
   readonly inFlight = new InFlight();
   readonly doubts: Doubts;
   /** Groups of another cluster manager on this ring; while there are any, nothing is started. */
   foreign: readonly string[] = [];
-  /** This node stops everything without the help of the cluster; failures do not hold up the rest. */
-  private stopsAll = false;
-  private plansDown = 0;
-  /** A probe has found an active resource, and no plan since then was empty. */
-  private mayRunTwice = false;
+  private readonly stopping: Stopping;
   /** Whether this membership has quorum; undefined until its quorum mark is delivered. */
   quorate: boolean | undefined;
-  /** This manager has had quorum since it started. */
-  private hadQuorum = false;
   private readonly context: Context;
   private readonly membership: Membership;
   private readonly port: ControllerPort;
@@ -71,10 +56,9 @@ export class Controller {
   private readonly standings: Standings;
   private readonly planLog: PlanLog;
   private readonly plans: PlanHistory;
-  /** The input of the last plan, and what the holds blocked when it was made. */
-  private request: (SchedulerInput & { readonly blocks: ReadonlySet<Blocks> }) | undefined;
-  /** The last plan: its membership, its probes, and whether it had to leave out starts. */
-  private last = { label: "", probes: "", lacksStarts: false };
+  /** The input of the last plan, and whether operations in progress allowed only fencing then. */
+  private request: (SchedulerInput & { readonly onlyFences: boolean }) | undefined;
+  private readonly permit: Permit;
   readonly computation: Computation;
   readonly pacing: Pacing;
   private readonly running: RunningPlans;
@@ -102,6 +86,8 @@ export class Controller {
       confirm: (action, failed, follows) => this.running.fenced(action, failed, follows),
       trigger,
     });
+    this.stopping = new Stopping(context, standings, () => this.quorate);
+    this.permit = new Permit(context, membership);
     this.doubts = new Doubts(context, membership, standings, trigger);
     // Every step ends with a look at what can be done.
     this.deadline = context.timer("holds", () => {});
@@ -119,7 +105,7 @@ export class Controller {
       take: (result) =>
         this.computed({ ...result, graph: withProbesBeforeShutdowns(result.graph) }),
       undo: () => this.running.discard(this.running.last, "Internal error"),
-      patience: (hasFailed) => this.patience(hasFailed),
+      patience: (hasFailed) => this.stopping.patience(hasFailed),
       stopWithoutPlan: () => this.stopWithoutPlan(),
     });
     this.overlap = new Overlap(context, membership);
@@ -156,8 +142,7 @@ export class Controller {
 
   /** Begins or ends the time in which this node stops everything. */
   stopAll(isWanted: boolean): void {
-    this.stopsAll = isWanted;
-    this.plansDown = 0;
+    this.stopping.setAlone(isWanted);
     // The executors forget what is unfinished or has failed.
     const { doc, self } = this.context;
     const nodes = isWanted ? [self, ...remoteStates(doc).map(nameIn)] : [];
@@ -173,7 +158,7 @@ export class Controller {
     this.quorate = undefined;
     this.fencing.suspend();
     this.request = undefined;
-    this.last = { ...this.last, probes: "", lacksStarts: false };
+    this.permit.reset();
     this.doubts.deleted.reset();
     this.recheck.cancel();
   }
@@ -192,7 +177,7 @@ export class Controller {
   /** Takes the quorum mark of this membership. */
   onQuorumMark(quorate: boolean): void {
     this.quorate = quorate;
-    this.hadQuorum ||= quorate;
+    this.stopping.hadQuorum ||= quorate;
     this.standings.quorumKnown(quorate);
     this.pacing.endPause();
   }
@@ -234,7 +219,7 @@ export class Controller {
       standings: this.standings,
       inFlight: this.inFlight,
       mustStop: this.mustStop,
-      mayRunTwice: this.mayRunTwice,
+      mayRunTwice: this.stopping.mayRunTwice,
       isNeeded:
         this.current === "S_POLICY_ENGINE" ||
         running.all.some(({ completion }) => completion === "restart"),
@@ -254,7 +239,7 @@ export class Controller {
 
   private shownHolds(): readonly Hold[] {
     const active = this.holds().filter(
-      ({ blocks }) => blocks !== "starts" || this.last.lacksStarts,
+      ({ blocks }) => blocks !== "starts" || this.permit.lacksStarts,
     );
     const { leftAlone = [] } = this.request ?? {};
     const own = [...active.map(({ shown }) => shown), ...leftAlone];
@@ -287,7 +272,7 @@ export class Controller {
     this.standings.update();
     const hold = this.holds().find(({ blocks }) => blocks === "planning");
     if (hold?.error !== undefined) this.heldBack.logOnce([hold.error]);
-    if (hold === undefined && !this.prepare() && this.pacing.begin(true)) this.computation.begin();
+    if (hold === undefined && !this.prepare() && this.pacing.begin()) this.computation.begin();
     return hold;
   }
 
@@ -311,9 +296,9 @@ export class Controller {
 
   /** Two nodes have lost each other, and have not had a plan since (fencer/FENCING.md "Two nodes"). */
   private get isFencingUrgent(): boolean {
-    const { label, ringMembers } = this.membership;
+    const { ringMembers } = this.membership;
     const isSplitPair = this.port.votes().expectedVotes === 2 && ringMembers.length === 1;
-    return isSplitPair && this.last.label !== label;
+    return isSplitPair && !this.permit.hasPlanned;
   }
 
   private get mayOverlap(): boolean {
@@ -330,13 +315,14 @@ export class Controller {
       controllerId: context.cibName(controller, membership.nameOf(controller)).id,
       quorate: this.quorate === true,
       hasWatchdog: this.hasWatchdog,
-      mode: this.mode,
-      mayFenceItself: this.hadQuorum && !this.quorate && this.fencing.mayFenceItself(context.doc),
+      mode: this.stopping.mode,
+      mayFenceItself:
+        this.stopping.hadQuorum && !this.quorate && this.fencing.mayFenceItself(context.doc),
       isFrozen: holds.some(({ blocks }) => blocks === "takeover") || this.mustSpareOthers,
       standings: standings.all,
       deferred: standings.deferred,
       beingFenced: standings.in("member").filter(({ uname }) => beingFenced.includes(uname)),
-      doubts: this.doubts.all(this.inFlight.lost, this.isProbingUrgent, this.mustStop),
+      doubts: this.doubts.all(this.inFlight.lost, this.stopping.isProbingUrgent, this.mustStop),
     });
   }
 
@@ -345,7 +331,8 @@ export class Controller {
     const holds = this.holds();
     this.running.lastNumber++;
     this.overlap.planBegins(context.doc, this.mayOverlap ? this.running.unfinished : []);
-    this.request = { ...this.input(holds), blocks: new Set(holds.map(({ blocks }) => blocks)) };
+    const onlyFences = holds.some(({ blocks }) => blocks === "all-but-fencing");
+    this.request = { ...this.input(holds), onlyFences };
     context.effect({
       kind: "compute",
       id,
@@ -355,35 +342,16 @@ export class Controller {
     });
   }
 
-  private get leavers(): readonly NodeName[] {
-    return this.standings.in("member").filter(({ id }) => asksToShutDown(this.context.doc, id));
-  }
-
-  /** Without fencing, the other side takes over a token timeout after it has formed. */
-  private patience(hasFailed: boolean): number {
-    const { options, ringTimers } = this.context;
-    if (!this.mustStop) return this.leavers.length > 0 ? SHUTDOWN_PATIENCE_MS : Infinity;
-    if (hasFailed) return 0;
-    return options.fencingEnabled && !this.stopsAll ? FENCED_PATIENCE_MS : ringTimers.tokenMs / 2;
-  }
-
+  /** Returns whether stops without the scheduler replace the plan. */
   private stopWithoutPlan(): boolean {
-    const { context, stopsAll, mustStop } = this;
+    const { stopsAll } = this;
     if (this.current !== "S_POLICY_ENGINE") return false;
-    const doubts = this.doubts.all(this.inFlight.lost, false, mustStop);
-    const nodes = mustStop ? this.standings.in("member") : this.leavers;
-    const reason = stopsAll ? "alone" : mustStop ? "quorum" : "shutdown";
-    const { synapses } = new StopPlan(context, doubts, nodes, reason);
-    if (stopsAll && (synapses.length === 0 || ++this.plansDown > PLANS_DOWN)) {
-      this.enter("plan is empty");
-      return true;
-    }
-    if (synapses.length === 0) return false;
-    const names = listText(nodes.map(({ uname }) => uname));
-    context.log("error", `There is no plan in time: stopping on ${names} without the scheduler`);
+    const synapses = this.stopping.stops(this.doubts.all(this.inFlight.lost, false, this.mustStop));
+    if (synapses.length === 0 && !stopsAll) return false;
+    this.enter(synapses.length === 0 ? "plan is empty" : "plan is made");
+    if (synapses.length === 0) return true;
     this.running.lastNumber++;
     this.overlap.reset();
-    this.enter("plan is made");
     const graph = { attributes: new Map(), synapses };
     this.running.begin({ graph, stopsAll, isUrgent: true }, false);
     return true;
@@ -401,26 +369,13 @@ export class Controller {
     return isWanted && this.context.watchdog !== undefined;
   }
 
-  private get mode(): Mode {
-    if (this.stopsAll) return "alone";
-    return this.quorate === false && this.stopsWithoutQuorum ? "must-stop" : "normal";
+  private get stopsAll(): boolean {
+    return this.stopping.mode === "alone";
   }
 
   /** Resources must stop here, because other nodes may soon start them and we cannot prevent that. */
   get mustStop(): boolean {
-    return this.mode !== "normal";
-  }
-
-  /** A host that has just booted without quorum runs nothing, so its probes may take their time. */
-  private get isProbingUrgent(): boolean {
-    const mayRun = this.hadQuorum || this.mayRunTwice || this.context.config.hasPredecessor;
-    return (
-      this.mustStop && mayRun === true && (this.stopsAll || !this.context.options.fencingEnabled)
-    );
-  }
-
-  get stopsWithoutQuorum(): boolean {
-    return !["ignore", "freeze"].includes(this.context.options.noQuorumPolicy);
+    return this.stopping.mode !== "normal";
   }
 
   /** Takes a schedule and starts to carry it out. */
@@ -434,18 +389,18 @@ export class Controller {
     const recheckMs = recheckDelay(result.recheckBy, this.context);
     this.recheck.set(recheckMs);
     this.fencing.spare(scheduled.graph);
-    const { cib, blocks } = this.request!;
-    const allowed = blocks.has("starts") ? withoutStarts(result.graph) : result.graph;
-    const whole = this.pacing.worthwhile(
-      allowed,
-      this.overlap.isFollowUp && !this.mustStop,
-      recheckMs,
-    );
-    const isDown = this.stopsAll && ++this.plansDown > PLANS_DOWN;
-    if (isDown || (whole.synapses.length === 0 && !isPart)) this.mayRunTwice = false;
-    const graph = this.permittedPart(whole, isPart, allowed !== result.graph);
-    this.doubts.planned(whole, this.isProbingUrgent);
-    if (blocks.has("all-but-fencing") && graph.synapses.length === 0) return;
+    const { cib, onlyFences } = this.request!;
+    const { stopping, permit } = this;
+    stopping.mayRunTwice ||= !isPart && result.findings.some(({ kind }) => kind === "too-active");
+    const holds = this.holds();
+    const mayPutOff = this.overlap.isFollowUp && !this.mustStop;
+    const whole = this.pacing.worthwhile(permit.starts(result.graph, holds), mayPutOff, recheckMs);
+    const isDown = stopping.spend(1);
+    if (isDown || (whole.synapses.length === 0 && !isPart)) stopping.mayRunTwice = false;
+    // A slow probe must not hold up the stops of other resources.
+    const graph = this.mustStop ? whole : permit.firstPart(whole, holds, isPart, onlyFences);
+    this.doubts.planned(whole, stopping.isProbingUrgent);
+    if (onlyFences && graph.synapses.length === 0) return;
     // Apart from its probes, this plan is a guess until they have results.
     if (graph === result.graph) this.planLog.logPlan(result);
     const isEmpty = isDown || graph.synapses.length === 0;
@@ -462,31 +417,6 @@ export class Controller {
     }
     const { stopsAll, mustStop: isUrgent, mayOverlap } = this;
     this.running.begin({ graph, stopsAll, isUrgent, mayOverlap }, graph !== whole);
-  }
-
-  private permittedPart(
-    whole: TransitionGraph,
-    isPart: boolean,
-    lacksStarts: boolean,
-  ): TransitionGraph {
-    const { context, membership, last } = this;
-    const hold = this.holds().find(({ blocks }) => blocks === "starts");
-    if (lacksStarts && !last.lacksStarts && hold?.until !== undefined) {
-      const seconds = Math.ceil((hold.until - context.now) / 1000);
-      const text = `Waiting up to ${seconds} s (dc-deadtime) for ${hold.shown.nodes.join(" ")} before starting resources that may be running there`;
-      context.log("notice", text);
-    }
-    // A slow probe must not hold up the stops of other resources.
-    const { graph, probes } = this.mustStop
-      ? { graph: whole, probes: last.probes }
-      : permitted(whole, {
-          blocks: this.request!.blocks,
-          isPart,
-          lastProbes: last.probes,
-          isPeer: (node) => membership.nodeIdOf(node) !== undefined && node !== context.self.uname,
-        });
-    this.last = { label: membership.label, probes, lacksStarts };
-    return graph;
   }
 
   /** All members know that a node is off: nothing has to wait for it any more. */
@@ -512,11 +442,11 @@ export class Controller {
     if (this.doubts.migrations.ended(where, result)) this.trigger("Migration abandoned");
     if (!this.membership.isController) return;
     if (foundActive(result)) {
-      this.mayRunTwice = true;
+      this.stopping.mayRunTwice = true;
       this.context.log("notice", `Probe found ${result.resource} active on ${where}`);
       // It has to stop before what it depends on, which this plan does not know. That is progress, so the plan does not count.
       for (const transition of this.stopsAll ? this.running.all : []) {
-        this.plansDown--;
+        this.stopping.spend(-1);
         this.running.discard(transition, "Event failed");
       }
     }

@@ -110,13 +110,10 @@ export class Pacing {
       delayMs === 0 ? 0 : Math.min(now + delayMs, this.triggeredAt + MOST_DELAYS * delayMs);
   }
 
-  /**
-   * Returns whether a plan may be made now; if not, there is another step when it may.
-   * @param isUrgent other nodes act after a fixed time, so `transition-delay` does not apply
-   */
-  begin(isUrgent: boolean): boolean {
+  /** Returns whether a plan may be made now; if not, there is another step when it may. */
+  begin(): boolean {
     const { now } = this.context;
-    const readyAt = Math.max(this.restUntil, this.storedBy, isUrgent ? 0 : this.delayedUntil);
+    const readyAt = Math.max(this.restUntil, this.storedBy);
     if (now < readyAt) this.rest.set(readyAt - now);
     else {
       this.computeBegan = now;
@@ -203,7 +200,7 @@ export class Pacing {
     if (texts.length > 0) {
       const ids = actions.flatMap(({ primitive }) => primitive?.id ?? []).map(withoutInstance);
       const cause = failed === undefined ? texts[0]! : `failed ${failed}`;
-      const until = Math.ceil(this.context.clock.agreed(this.context.now + recheckMs) / 1000);
+      const until = this.context.epochAt(this.context.now + recheckMs);
       const hold = { reason: "unsettled", nodes: [], resources: [...new Set(ids)], cause };
       this.putOff = recheckMs < LONGEST_MS ? { ...hold, until } : hold;
       this.context.log("warning", `The next plan is put off, because it would repeat ${cause}`);

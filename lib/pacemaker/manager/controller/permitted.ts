@@ -1,7 +1,10 @@
 /** The part of a plan that may be carried out now: every change that the controller makes to a graph is here or in overlap.ts. */
+
 import type { GraphAction, Synapse, TransitionGraph } from "../../scheduler/graph/model.ts";
+import type { Context } from "../context.ts";
+import type { Membership } from "../membership.ts";
 import { isProbe } from "./history.ts";
-import type { Blocks } from "./holds.ts";
+import type { ActiveHold } from "./holds.ts";
 
 function bringsUp({ kind, operation, attributes }: GraphAction): boolean {
   const meant = operation === "notify" ? attributes.get("CRM_meta_notify_operation") : operation;
@@ -12,7 +15,7 @@ const isUnfencing = ({ operation, attributes }: GraphAction): boolean =>
   operation === "stonith" && attributes.get("CRM_meta_stonith_action") === "on";
 
 /** Returns the steps that start nothing, and wait for no start; the same graph if it has none. */
-export function withoutStarts(graph: TransitionGraph): TransitionGraph {
+function withoutStarts(graph: TransitionGraph): TransitionGraph {
   const dropped = new Set<number>();
   const isDropped = ({ actions, inputs }: Synapse): boolean =>
     actions.some(bringsUp) || inputs.some(({ id }) => dropped.has(id));
@@ -63,41 +66,70 @@ function readyProbes({ synapses }: TransitionGraph): readonly Synapse[] {
     .map((synapse) => ({ ...synapse, inputs: [] }));
 }
 
-export interface Permission {
-  readonly blocks: ReadonlySet<Blocks>;
-  /** The plan leaves out what is still running. */
-  readonly isPart: boolean;
-  /** The probes of the last plan of this membership. */
-  readonly lastProbes: string;
-  isPeer(node: string): boolean;
-}
+export class Permit {
+  /** The last plan had to leave out starts. */
+  lacksStarts = false;
+  /** This membership has had a plan. */
+  hasPlanned = false;
+  private lastProbes = "";
 
-/**
- * Returns what the holds permit. Probes get a plan of their own, so that what they find is not
- * moved on incomplete information; those that changed nothing last time are not repeated.
- * Differs: the originals start what they can in the meantime.
- */
-export function permitted(
-  graph: TransitionGraph,
-  { blocks, isPart, lastProbes, isPeer }: Permission,
-): { readonly graph: TransitionGraph; readonly probes: string } {
-  const isWaiting = blocks.has("all-but-probes");
-  if (blocks.has("all-but-fencing")) {
-    const fencesPeer = ({ operation, node }: GraphAction): boolean =>
-      !isWaiting && operation === "stonith" && isPeer(node?.name ?? "");
-    const synapses = graph.synapses.filter(
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+  ) {}
+
+  /** In a new membership, earlier probes may have other results. */
+  reset(): void {
+    this.lacksStarts = this.hasPlanned = false;
+    this.lastProbes = "";
+  }
+
+  /** Returns the plan, without its starts if a hold forbids them. */
+  starts(graph: TransitionGraph, holds: readonly ActiveHold[]): TransitionGraph {
+    const hold = holds.find(({ blocks }) => blocks === "starts");
+    const allowed = hold === undefined ? graph : withoutStarts(graph);
+    if (allowed !== graph && !this.lacksStarts && hold?.until !== undefined) {
+      const seconds = Math.ceil((hold.until - this.context.now) / 1000);
+      const text = `Waiting up to ${seconds} s (dc-deadtime) for ${hold.shown.nodes.join(" ")} before starting resources that may be running there`;
+      this.context.log("notice", text);
+    }
+    this.lacksStarts = allowed !== graph;
+    this.hasPlanned = true;
+    return allowed;
+  }
+
+  /**
+   * Returns what comes first. Probes get a plan of their own, so that what they find is not moved
+   * on incomplete information; those that changed nothing last time are not repeated.
+   * Differs: the originals start what they can in the meantime.
+   * @param isPart the plan leaves out what is still running
+   */
+  firstPart(
+    graph: TransitionGraph,
+    holds: readonly ActiveHold[],
+    isPart: boolean,
+    onlyFences: boolean,
+  ): TransitionGraph {
+    const isWaiting = holds.some(({ blocks }) => blocks === "all-but-probes");
+    if (onlyFences) return { ...graph, synapses: isWaiting ? [] : this.fencingOfPeer(graph) };
+    const ready = readyProbes(graph);
+    const text = ready.map((s) => s.actions.map((a) => `${a.operationKey}@${a.node?.id}`)).join();
+    const synapses = text === this.lastProbes ? [] : ready;
+    if (text !== "" || !isPart) this.lastProbes = text;
+    const hasMore = graph.synapses.some(({ actions }) =>
+      actions.some((one) => one.kind !== "pseudo_event" && !isProbe(one)),
+    );
+    return isWaiting || (synapses.length > 0 && hasMore) ? { ...graph, synapses } : graph;
+  }
+
+  private fencingOfPeer({ synapses }: TransitionGraph): readonly Synapse[] {
+    const { membership } = this;
+    const fencesPeer = ({ operation, node }: GraphAction): boolean => {
+      const nodeId = membership.nodeIdOf(node?.name ?? "") ?? membership.self.nodeId;
+      return operation === "stonith" && nodeId !== membership.self.nodeId;
+    };
+    return synapses.filter(
       ({ inputs, actions }) => inputs.length === 0 && actions.every(fencesPeer),
     );
-    return { graph: { ...graph, synapses }, probes: lastProbes };
   }
-  const ready = readyProbes(graph);
-  const text = ready.map((s) => s.actions.map((a) => `${a.operationKey}@${a.node?.id}`)).join();
-  const synapses = text === lastProbes ? [] : ready;
-  const hasMore = graph.synapses.some(({ actions }) =>
-    actions.some((one) => one.kind !== "pseudo_event" && !isProbe(one)),
-  );
-  return {
-    graph: isWaiting || (synapses.length > 0 && hasMore) ? { ...graph, synapses } : graph,
-    probes: text === "" && isPart ? lastProbes : text,
-  };
 }

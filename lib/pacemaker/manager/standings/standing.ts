@@ -132,8 +132,7 @@ function away(was: Standing | undefined, seen: NodeFacts, at: ClusterFacts, sinc
       : stopsBy <= now || !at.isQuorumUnique;
   const mayBeStopping = !hasStopped && mayHaveHadQuorum(was, seen, at);
   const isFenced = options.fencingEnabled && (recorded === "up" || options.startupFencing);
-  const stops = !["ignore", "freeze"].includes(options.noQuorumPolicy);
-  const isProvenStopped = quorate === true && stops && at.isQuorumUnique;
+  const isProvenStopped = quorate === true && options.stopsWithoutQuorum && at.isQuorumUnique;
   const joinsBy = since + at.deadtimeMs;
   const isUnseen = recorded === "nothing" && seen.isConfigured && now < joinsBy;
   const isLost = mayBeStopping ? quorate || !isUnseen : was?.is === "lost" && at.awaitsManager;

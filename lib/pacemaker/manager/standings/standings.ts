@@ -99,6 +99,13 @@ export class Standings {
     return unclean.filter(({ isIdle }) => isDeferred && isIdle);
   }
 
+  /** A node whose services were taken over without fencing is back with its manager. */
+  get mayBringCopies(): boolean {
+    return this.in("presumed-down").some(
+      ({ nodeId = -1, recorded }) => recorded === "up" && this.membership.members.includes(nodeId),
+    );
+  }
+
   /** A membership is synchronised. */
   roundEnded(): void {
     this.absence.resume();

@@ -20,6 +20,7 @@ function play(...steps) {
     fencingEnabled: false,
     startupFencing: true,
     noQuorumPolicy: "stop",
+    stopsWithoutQuorum: true,
     deadtimeMs: 30_000,
     takeoverDelayMs: 3000,
     runsNothing: () => false,

@@ -1,0 +1,87 @@
+/** Whether this side has to stop its resources, how urgently, and what it does if no plan comes. */
+import type { Millis } from "../../../base/core.ts";
+import { listText } from "../../../base/list-text.ts";
+import type { Synapse } from "../../scheduler/graph/model.ts";
+import { asksToShutDown, type NodeName } from "../cib/status.ts";
+import type { Context } from "../context.ts";
+import type { Doubt } from "../doubts/doubt.ts";
+import type { Standings } from "../standings/standings.ts";
+import type { Mode } from "./input.ts";
+import { StopPlan } from "./stop-plan.ts";
+
+/** Stopping everything takes probes, stops and a check. What still fails then will not stop. */
+const MOST_PLANS = 8;
+/** How long stops wait for the scheduler if nobody takes over without fencing. */
+const FENCED_PATIENCE_MS = 10_000;
+const SHUTDOWN_PATIENCE_MS = 30_000;
+
+export class Stopping {
+  /** How many more plans this node makes to stop everything by itself; undefined if it does not. */
+  private plansLeft: number | undefined;
+  /** This manager has had quorum since it started. */
+  hadQuorum = false;
+  /** A resource was found where it was not expected, and no plan since then was empty. */
+  mayRunTwice = false;
+
+  constructor(
+    private readonly context: Context,
+    private readonly standings: Standings,
+    private readonly quorate: () => boolean | undefined,
+  ) {}
+
+  get mode(): Mode {
+    if (this.plansLeft !== undefined) return "alone";
+    return this.quorate() === false && this.context.options.stopsWithoutQuorum
+      ? "must-stop"
+      : "normal";
+  }
+
+  setAlone(isAlone: boolean): void {
+    this.plansLeft = isAlone ? MOST_PLANS : undefined;
+  }
+
+  /** Counts plans of a node that is alone. Returns whether it gives up. */
+  spend(plans: number): boolean {
+    if (this.plansLeft !== undefined) this.plansLeft -= plans;
+    return (this.plansLeft ?? 0) < 0;
+  }
+
+  /** The others take over after a fixed time, or nobody would fence this node. */
+  private get isUrgent(): boolean {
+    const { mode } = this;
+    return mode === "alone" || (mode === "must-stop" && !this.context.options.fencingEnabled);
+  }
+
+  /** A host that has just booted without quorum runs nothing, so its probes may take their time. */
+  get isProbingUrgent(): boolean {
+    const mayRun = this.hadQuorum || this.mayRunTwice || this.context.config.hasPredecessor;
+    return mayRun === true && this.isUrgent;
+  }
+
+  /** The members on which nothing may stay. */
+  private get nodes(): readonly NodeName[] {
+    const mustStop = ({ id }: NodeName): boolean =>
+      this.mode !== "normal" || asksToShutDown(this.context.doc, id);
+    return this.standings.in("member").filter(mustStop);
+  }
+
+  /** Returns how long stops can wait for a plan. @param hasFailed the scheduler has just failed */
+  patience(hasFailed: boolean): Millis {
+    if (this.mode === "normal") return this.nodes.length > 0 ? SHUTDOWN_PATIENCE_MS : Infinity;
+    if (hasFailed) return 0;
+    return this.isUrgent ? this.context.ringTimers.tokenMs / 2 : FENCED_PATIENCE_MS;
+  }
+
+  /** Returns the stops without asking the scheduler. */
+  stops(doubts: readonly Doubt[]): readonly Synapse[] {
+    const { context, nodes } = this;
+    const reason = ({ normal: "shutdown", "must-stop": "quorum", alone: "alone" } as const)[
+      this.mode
+    ];
+    const { synapses } = new StopPlan(context, doubts, nodes, reason);
+    if (synapses.length === 0 || this.spend(1)) return [];
+    const names = listText(nodes.map(({ uname }) => uname));
+    context.log("error", `There is no plan in time: stopping on ${names} without the scheduler`);
+    return synapses;
+  }
+}

@@ -1,0 +1,44 @@
+/** Without fencing, a node that was frozen returns with a second copy. Nothing may delay its stop. */
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { hang, NO_FENCING } from "./holding.ts";
+import { Stage, WEB } from "./stage.ts";
+
+setDefaultTimeout(120_000);
+
+/** Returns the stage at the moment at which server7 wakes up. */
+function frozenAndTakenOver(before) {
+  const stage = Stage.open(`${NO_FENCING}\n${WEB}
+primitive other ocf:pacemaker:Dummy
+location third other 100: server8`);
+  stage.world.agents.watch.started = () => {};
+  stage.event(() => stage.world.freezeCorosync(stage.node("server7"), 30_000));
+  hang(stage, "server7", 30_000);
+  stage.pass(29);
+  expect(stage.world.agents.nodesOf("web").length).toBe(2);
+  before(stage);
+  stage.pass(1);
+  stage.event(() => {});
+  return stage;
+}
+
+const hasOneCopy = (stage) => () => stage.world.agents.nodesOf("web").length <= 1;
+
+test("the manager of a third node hangs", () => {
+  const stage = frozenAndTakenOver((stage) => hang(stage, "server8", 600_000));
+  expect(stage.until("one copy is left", hasOneCopy(stage))).toBeLessThan(8);
+});
+
+test("the manager of a third node has just died", () => {
+  const stage = frozenAndTakenOver((stage) => {
+    stage.node("server8").managerBlockedUntil = Number.POSITIVE_INFINITY;
+    stage.world.killManager(stage.node("server8"));
+  });
+  expect(stage.until("one copy is left", hasOneCopy(stage))).toBeLessThan(8);
+});
+
+test("a manager that only pauses at that moment loses no service", () => {
+  const stage = frozenAndTakenOver((stage) => hang(stage, "server8", 2000));
+  stage.pass(30);
+  expect([stage.count("stop operation other"), stage.hostsOf("other")]).toEqual([0, "server8"]);
+  expect(stage.view("server6").membership.members).toEqual([6, 7, 8]);
+});

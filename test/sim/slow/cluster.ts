@@ -2,7 +2,7 @@
 import { Prng } from "../../../lib/base/prng.ts";
 import { child, element, type XmlElement } from "../../../lib/base/xml/node.ts";
 import { loadText } from "../../../lib/crm/load.ts";
-import type { ComputeEffect, RunEffect } from "../../../lib/pacemaker/manager/api.ts";
+import type { RunEffect } from "../../../lib/pacemaker/manager/api.ts";
 import { Hosts } from "../../../lib/rehearse/hosts.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import { World } from "../../../lib/simulator/world.ts";
@@ -46,7 +46,6 @@ export class SlowCluster {
   private readonly failsNotifications: boolean;
   /** The node that is shutting down. */
   leaving: SimNode | undefined;
-  lastPlan: ComputeEffect | undefined;
 
   constructor(
     seed: number,
@@ -73,9 +72,7 @@ export class SlowCluster {
           for (const one of [this.interference, this.hosts]) one.crashed(nodeId);
         },
         clientMessage: () => {},
-        scheduled: (_sim, effect) => {
-          if (effect.options.transitionId !== undefined) this.lastPlan = effect;
-        },
+        scheduled: () => {},
         planned: (sim, result) => {
           this.interference.planned(result);
           planLoop.planned(world, sim, result);

@@ -57,7 +57,7 @@ export class SlowRun {
     };
     until(world, "rest", complaint, MONITOR_MS + 1000, REST_LIMIT_MS);
     cluster.lostHosts.auditCauses();
-    auditSettled(world, [], LONERS, cluster.lastPlan);
+    auditSettled(world, [], LONERS);
     const { rules } = cluster.interference;
     for (const [resource, nodes] of world.agents.running) {
       const isKnown = rules.some((rule) => rule.kind === "limit" && rule.resource === resource);

@@ -113,7 +113,11 @@ export function findOwner(
       ? bundledInstance(found, node)
       : chooseInstance(reader, top, node, found.name);
   }
-  if (found !== undefined && found.id !== historyId) reader.setHistoryId(found, historyId);
+  if (found === undefined) return undefined;
+  // Our plans address an instance by the name under which it runs, even if that is its id.
+  const isNumbered = isAnonymousClone(top) && reader.options.isOurCluster;
+  if (found.id !== historyId || isNumbered) reader.setHistoryId(found, historyId);
+  else if (isAnonymousClone(top)) reader.clearHistoryId(found);
   return found;
 }
 

@@ -20,3 +20,10 @@ test("a clone that is no longer globally unique runs on, and can be stopped", ()
   expect(running(stage)).toEqual([]);
   expect(stage.status("server6", { inactive: true })).not.toContain("Held Back");
 }, 60_000);
+
+test("that is also true if an instance has the number under which it runs", () => {
+  const stage = Stage.open(clone("globally-unique=true clone-max=1"));
+  stage.replace(clone("globally-unique=false clone-max=1 target-role=Stopped"));
+  stage.pass(10);
+  expect(running(stage)).toEqual([]);
+}, 60_000);

@@ -117,9 +117,7 @@ function agentChanged(
   let differences = differs(agent, history, "type") ? 1 : 0;
   if (differs(standard, history, "class")) differences++;
   if (differs(provider, history, "provider")) differences++;
-  for (let i = 0; i < differences; i++) {
-    triggerUnfencing(plan, rsc, node, "Device definition changed", undefined);
-  }
+  if (differences > 0) unfence(plan, rsc, node, "Device definition changed");
   if (differences > 0 && active) {
     requestAction(plan, rsc, rsc.keyOf(Task.stop), Task.stop, node, false);
     rsc.startPending = true;
@@ -209,7 +207,8 @@ function hostOf(launcher: Rsc): Node | undefined {
 }
 
 function unfence(plan: Plan, rsc: Rsc, node: Node, reason: string): void {
-  if (isUnfencingDevice(rsc)) triggerUnfencing(plan, rsc, node, reason, undefined);
+  // An unmanaged device is not restarted, so every plan would find the same change.
+  if (isUnfencingDevice(rsc) && rsc.managed) triggerUnfencing(plan, rsc, node, reason, undefined);
 }
 
 /** Creates a required action without a node; the next request gives it one. */

@@ -1,4 +1,4 @@
-/** A node's attributes outlast a manager that dies (BEHAVIOUR.md "Transient attributes"). */
+/** The attributes of a node outlast a manager that dies (lib/pacemaker/manager/handover.ts). */
 import { describe, expect, test } from "bun:test";
 import { element } from "../../../lib/base/xml/node.ts";
 import { transientAttributes } from "../../../lib/pacemaker/manager/cib/status.ts";

@@ -25,6 +25,8 @@ interface Watch {
 export class Watchers {
   /** Hosts whose service network is being restarted, and whether its interface is down for that. */
   private readonly restarting = new Map<SimNode, boolean>();
+  /** Hosts whose unit was last ended by SIGKILL, after which systemd shows it as failed. */
+  private readonly killed = new Set<number>();
   /** By node and resource. */
   private readonly watches = new Map<string, Watch>();
 
@@ -67,6 +69,7 @@ export class Watchers {
   }
 
   private endUnit({ id }: SimNode, code: number): void {
+    if (code === KILLED) this.killed.add(id);
     this.watches.get(`${id} ${UNIT}`)?.unit?.changed(new Map([[EXIT_PROPERTY, code]]));
     this.world.agents.die(this.world.now, id, UNIT);
   }
@@ -101,7 +104,9 @@ export class Watchers {
     const { world } = this;
     const unit = new UnitWatch(expected);
     const look = () => {
-      const active = world.agents.isRunning(sim.id, UNIT) ? "active" : "inactive";
+      const isUp = world.agents.isRunning(sim.id, UNIT);
+      if (isUp) this.killed.delete(sim.id);
+      const active = isUp ? "active" : this.killed.has(sim.id) ? "failed" : "inactive";
       const properties = { Id: "app.service", ActiveState: active, Job: [0] };
       const change = unit.see(world.now, unitState(new Map(Object.entries(properties))));
       if (change !== undefined) this.tell(sim, UNIT, change.what, change.cause);

@@ -7,7 +7,7 @@
 import type { Millis } from "../../base/core.ts";
 import { memoized } from "../../base/memoized.ts";
 import { asLocal, type Instant, type LocalInstant } from "../../base/time/instant.ts";
-import { parseIntervalMs, parseTimeoutMs } from "../../base/time/interval.ts";
+import { parseIntervalMs } from "../../base/time/interval.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, withChildren, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../cib/document.ts";
@@ -38,8 +38,6 @@ export interface Options extends ClusterOptions {
   readonly concurrentTransitions: boolean;
   readonly fencingMaxAttempts: number;
   readonly panicsWhenFenced: boolean;
-  /** Undefined: no node fences itself. "twice": twice the timeout of each node's own watchdog. */
-  readonly watchdogTimeout: Millis | "twice" | undefined;
   /** Returns any option as it is written, under the name that wins. */
   text(name: string): string | undefined;
 }
@@ -57,8 +55,6 @@ function timedOptions({ root }: CibDoc, now: Instant): Timed<Options> {
   const text = (name: string): string | undefined =>
     namesOfOption(name).flatMap((one) => options.texts.get(one) ?? [])[0];
   const duration = (name: string): Millis | undefined => parseIntervalMs(text(name) ?? "");
-  const watchdog = text("fencing-watchdog-timeout") ?? "0";
-  const isRelative = watchdog.trimStart().startsWith("-");
   const all: Options = {
     ...options,
     takeoverDelayMs: duration("takeover-delay"),
@@ -71,7 +67,6 @@ function timedOptions({ root }: CibDoc, now: Instant): Timed<Options> {
     concurrentTransitions: isTrue(text("concurrent-transitions"), true),
     fencingMaxAttempts: Number(text("fencing-max-attempts")) || 10,
     panicsWhenFenced: text("fencing-reaction")?.toLowerCase() === "panic",
-    watchdogTimeout: isRelative ? "twice" : parseTimeoutMs(watchdog) || undefined,
     text,
   };
   return [all, changesAt];

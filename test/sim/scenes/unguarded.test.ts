@@ -69,6 +69,13 @@ test("a watchdog that appears later is used without a restart", () => {
   stage.until("web runs elsewhere", () => /^server[68]$/.test(stage.hostsOf("web")));
 });
 
+test("a controller without a watchdog still runs services on the others, and fences them", () => {
+  const stage = withoutWatchdog(WEB, "server6");
+  expect(stage.hostsOf("web")).toBe("server7");
+  stage.world.crash(stage.node("server7"));
+  stage.untilRuns("web", "server8", 60);
+});
+
 test.each([
   ["a device that may know it", DEVICE, "server7"],
   ["a device that lists it", `${DEVICE} params pcmk_host_map=SERVER7:server7`, "server7"],

@@ -13,7 +13,7 @@ import { managerNodes } from "../../cib/protocol-settings.ts";
 import type { NodeName } from "../cib/status.ts";
 import type { Context } from "../context.ts";
 import type { Fencer } from "../fencer/fencer.ts";
-import { watchdogUpdate } from "../fencer/known-watchdogs.ts";
+import { isAnyWatchdog, watchdogUpdate } from "../fencer/known-watchdogs.ts";
 import type { Membership } from "../membership.ts";
 import type { Request } from "../messages.ts";
 import { entryChanges, withoutMembers } from "./node-entries.ts";
@@ -123,12 +123,13 @@ export class Bootstrap {
   private properties(): readonly Write[] {
     const { config, doc, options, watchdog } = this.context;
     const legacy = config.form === "legacy";
+    const hasWatchdog = isAnyWatchdog(doc, watchdog);
     // 1.1.10 does not have this option.
-    const isWatchdogTold = !legacy || watchdog !== undefined || options.texts.has("have-watchdog");
+    const isWatchdogTold = !legacy || hasWatchdog || options.texts.has("have-watchdog");
     // The name is part of the CIB's identity, which goes by no rule.
     const isNamed = rawClusterOption(doc.root, "cluster-name") !== undefined;
     const wanted = {
-      "have-watchdog": isWatchdogTold ? String(watchdog !== undefined) : undefined,
+      "have-watchdog": isWatchdogTold ? String(hasWatchdog) : undefined,
       "dc-version": this.version(),
       "cluster-infrastructure": legacy ? STORED_STACK : "corosync",
       [EXPECTED_VOTES]: legacy ? String(this.expectedVotes()) : undefined,

@@ -14,6 +14,7 @@ import type { Context, Timer } from "../context.ts";
 import { withDoubts } from "../doubts/doubt.ts";
 import { Doubts } from "../doubts/doubts.ts";
 import type { Fencer } from "../fencer/fencer.ts";
+import { isAnyWatchdog } from "../fencer/known-watchdogs.ts";
 import type { Membership } from "../membership.ts";
 import type { Result } from "../messages.ts";
 import { isRemote, remoteStates } from "../remote/state.ts";
@@ -366,7 +367,7 @@ export class Controller {
   /** Nodes without a fence device can fence themselves with their watchdog. */
   get hasWatchdog(): boolean {
     const isWanted = this.context.options.watchdogTimeout !== undefined;
-    return isWanted && this.context.watchdog !== undefined;
+    return isWanted && isAnyWatchdog(this.context.doc, this.context.watchdog);
   }
 
   private get stopsAll(): boolean {

@@ -1,9 +1,9 @@
 /** When nodes reset themselves, from their attributes `#watchdog` and `#lease` (lib/pacemaker/cib/guards.ts). */
 import type { Millis } from "../../../base/core.ts";
-import type { XmlElement } from "../../../base/xml/node.ts";
-import type { CibDoc } from "../../cib/document.ts";
+import { attr, type XmlElement } from "../../../base/xml/node.ts";
+import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import { guardEntry, NO_GUARD, storedGuard, WITHDRAWN } from "../../cib/guards.ts";
-import type { WatchdogPromise } from "../api.ts";
+import type { WatchdogConfig, WatchdogPromise } from "../api.ts";
 import type { NodeName } from "../cib/status.ts";
 import type { Message } from "../messages.ts";
 
@@ -13,6 +13,12 @@ export function knownWatchdog(doc: CibDoc, uname: string): WatchdogPromise | und
   const [, timeoutMs, lateMs] = /^(\d{1,8})\+(\d{1,8})$/.exec(value) ?? [];
   if (timeoutMs === undefined || lateMs === undefined || Number(timeoutMs) === 0) return undefined;
   return { timeoutMs: Number(timeoutMs), lateMs: Number(lateMs) };
+}
+
+/** Returns whether any node has a watchdog: the controller's own may be missing. */
+export function isAnyWatchdog(doc: CibDoc, own: WatchdogConfig | undefined): boolean {
+  const names = sectionOf(doc.root, "nodes")?.children.map((node) => attr(node, "uname") ?? "");
+  return own !== undefined || (names ?? []).some((name) => knownWatchdog(doc, name));
 }
 
 /** Returns the length of the leases that a remote node has accepted. */

@@ -74,6 +74,9 @@ function partlyRestarted(cluster: Cluster): void {
   cluster.awaitMembers();
   workload.option(left, "maintenance-mode", "false");
   cluster.heal();
+  // Simulated hosts have no init system, and corosync restarts only a manager that it has started.
+  cluster.shutDown(stopped);
+  cluster.heal();
 }
 
 function managerRestart(cluster: Cluster): void {

@@ -57,9 +57,12 @@ export const resources: readonly Deliberate[] = [
     },
   },
   {
-    what: "A resource starts even if its agent's `meta-data` fails or hangs. Pacemaker 2.1.5 has not started it after 45 s.",
+    what: "A resource starts even if its agent's `meta-data` hangs. Pacemaker 2.1.5 has not started it after 45 s.",
     why: "The meta-data only says what can be reloaded, and what is secret.",
-    shows: { as: /^(settles: no → yes|(runs|calls|status) )/, after: /^fail Trace meta-data /m },
+    shows: {
+      as: /^(settles: no → yes|(runs|calls|status) )/,
+      after: /^fail Trace meta-data \S+ hang/m,
+    },
   },
   {
     what: "A monitor whose first run fails leaves no pending entry once its resource stops. Pacemaker goes on showing the resource as `Monitoring`.",

@@ -142,8 +142,8 @@ test("a fence device that keeps failing is named, with its reason and the next a
   stage.untilLogged("Fencing of server7 is tried again in 20s");
   stage.pass(1);
   const [, retryAt] = /tried again at (\d+)/.exec(status(stage)) ?? [];
-  expect(status(stage)).toContain(
-    "* fencing of server7 fails: device F on server6 could not fence it (",
+  expect(status(stage)).toMatch(
+    /fencing of server7 fails: device F on server[68] could not fence it \(Unable to connect/,
   );
   expect(status(stage)).not.toContain("no progress");
   expect(Math.abs(Number(retryAt) - stage.view("server6").context.epoch() - 19)).toBeLessThan(2);

@@ -30,6 +30,7 @@ function carryOut(
     nodeId: 1,
     ringTimers: {},
     stored: { level: 5 },
+    program: { lowest: 5 },
     form: "nodelist",
   } as unknown as PacemakerdConfig;
   const context = new Context(config, new GroupPort({ nodeId: 1, processId: 1 }));

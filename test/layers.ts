@@ -205,6 +205,26 @@ export const modules: readonly Module[] = [
   ...FEATURES,
 ];
 
+/** The folders and files of lib/pacemaker/manager: each can import only those before it. */
+export const MANAGER_LAYERS: readonly string[] = [
+  // Values and formats.
+  "message-fields.ts round-messages.ts messages.ts message-codec.ts gates.ts clock.ts",
+  "shared-work.ts growing-pause.ts agent-result.ts status-section.ts start-state.ts",
+  "shutdown-locks.ts settings.ts identity api api.ts votes.ts",
+  // Who is there.
+  "group-port.ts membership.ts context.ts parse.ts timekeeper.ts operations activity.ts standings",
+  // Replication.
+  "remote cib dampening.ts replicated-state.ts protocol silence.ts staleness.ts quorum.ts",
+  "isolation.ts handover.ts round.ts containment.ts ring-client.ts",
+  // What acts on this node.
+  "watching executor watchdog.ts fencer recorder.ts alerts.ts",
+  // What decides for the cluster.
+  "doubts controller departure.ts",
+  // Clients, remote nodes, and the wiring.
+  "services withdrawal.ts connections instruction-handler.ts attribute-handler.ts",
+  "message-handler.ts inbox.ts executor-port.ts replica.ts spare-watchdog.ts pacemakerd.ts",
+].flatMap((line) => line.split(" "));
+
 /** Modules that use clock, files and processes directly. All other code uses effects, or calls one of these modules. */
 export const machineModules =
   /^lib\/(runtime|daemon|web\/page|rehearse\/page\/browser|.*\/system)\//;

@@ -2,7 +2,7 @@
  * Finds references in comments and pages to source files, pages and headings that do not exist. `bun test/references.ts [FOLDER
  * ...]` lists them; test/tidy.test.ts checks the whole project.
  *
- * A reference to a page includes the heading: ARCHITECTURE.md "Safety rules". A path is relative to the folder of the file that
+ * A reference to a page includes the heading: ARCHITECTURE.md "Invariants". A path is relative to the folder of the file that
  * contains it, or to any folder above.
  */
 import { existsSync, readFileSync } from "node:fs";

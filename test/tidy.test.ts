@@ -9,6 +9,7 @@ import {
   asyncAllowed,
   banned,
   bannedExceptions,
+  MANAGER_LAYERS,
   machineModules,
   modules,
   OUTER_PARTS,
@@ -133,6 +134,19 @@ test("agents import only base and runtime; only tests import tests", () => {
     }
   }
   expect(wrong).toEqual([]);
+});
+
+test("each part of the manager imports only those before it", () => {
+  const partOf = (path) => /^lib\/pacemaker\/manager\/([^/]+)/.exec(path ?? "")?.[1];
+  const own = sources.filter(({ path }) => partOf(path) !== undefined);
+  expect(new Set(own.map(({ path }) => partOf(path)))).toEqual(new Set(MANAGER_LAYERS));
+  const rank = (path) => MANAGER_LAYERS.indexOf(partOf(path));
+  const upward = own.flatMap((source) =>
+    source.imports
+      .filter((name) => rank(target(source, name)) > rank(source.path))
+      .map((name) => `${source.path} imports ${name}`),
+  );
+  expect(upward).toEqual([]);
 });
 
 test("only modules with access to the machine use clock, randomness, input and output", () => {

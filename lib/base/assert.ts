@@ -1,6 +1,6 @@
 /**
  * Assertions about our own code. They stay on in production, so that no decision is made on a state that is
- * known to be wrong. Rule 26 in ARCHITECTURE.md "Safety rules" says how a manager recovers.
+ * known to be wrong. Rule 26 in lib/SAFETY.md "Safety rules" says how a manager recovers.
  */
 
 export class AssertionError extends Error {

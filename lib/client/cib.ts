@@ -152,7 +152,7 @@ export class CibClient {
     return this.read(await reply, callId);
   }
 
-  /** Parses a reply. Prints a note from the manager to stderr, but only once (ARCHITECTURE.md "Safety rules" 5). */
+  /** Parses a reply. Prints a note from the manager to stderr, but only once (lib/SAFETY.md "Safety rules" 5). */
   private read(answer: XmlElement, callId: string): CibReply {
     const time = attr(answer, CIB_TIME);
     if (time !== undefined) {

@@ -1,5 +1,5 @@
 /**
- * Starts pacemakerd and keeps it running, under `service { name: pacemaker ver: 0 }` (ARCHITECTURE.md "Safety rules"
+ * Starts pacemakerd and keeps it running, under `service { name: pacemaker ver: 0 }` (lib/SAFETY.md "Safety rules"
  * 9). If it dies, it is restarted: immediately the first time, then after increasing delays. If it hangs, it is killed: nobody else
  * would notice, as its node stays in the ring. On shutdown it is stopped before the node leaves the ring, so that its resources can
  * move away. The same goes for a manager that somebody else has started in its place.

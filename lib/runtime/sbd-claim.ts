@@ -1,5 +1,5 @@
 /**
- * The manager's claim on sbd (ARCHITECTURE.md "Safety rules" 23): a file that it creates before its first agent, and removes when it ends and
+ * The manager's claim on sbd (lib/SAFETY.md "Safety rules" 23): a file that it creates before its first agent, and removes when it ends and
  * nothing needs sbd any more. So the claim also stays after a crash. A boot ends it, together with the services.
  * On a remote node, it exists while services may be running.
  */

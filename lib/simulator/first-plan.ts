@@ -11,7 +11,7 @@ import {
   instructionXml,
   parseInstruction,
   transitionKey,
-} from "../pacemaker/manager/controller/instructions.ts";
+} from "../pacemaker/manager/operations/instructions.ts";
 import type { Replica } from "../pacemaker/manager/replica.ts";
 import type { GraphAction, TransitionGraph } from "../pacemaker/scheduler/graph/model.ts";
 import { type FireResult, TransitionEngine } from "../pacemaker/transition/engine.ts";

@@ -6,6 +6,8 @@ import type { CommonEffect, LogEffect, Millis, PersistEffect } from "../base/cor
 import type { CorosyncEffect, CorosyncEvent, CorosyncOptions } from "../corosync/api.ts";
 import { Corosync } from "../corosync/corosync.ts";
 import { STOP_OTHER } from "../corosync/supervisor.ts";
+import type { RemoteEffect } from "../pacemaker/manager/api/remote.ts";
+import type { WatchEffect } from "../pacemaker/manager/api/watching.ts";
 import type {
   ComputeEffect,
   EndProcessesEffect,
@@ -20,8 +22,6 @@ import type {
   RunEffect,
 } from "../pacemaker/manager/api.ts";
 import { Pacemakerd } from "../pacemaker/manager/pacemakerd.ts";
-import type { RemoteEffect } from "../pacemaker/manager/remote/api.ts";
-import type { WatchEffect } from "../pacemaker/manager/watching/api.ts";
 import { type ClientEffect, FIRST_DEVICE_CLIENT } from "./quorum-device.ts";
 import { CLIENTS_PER_START, RingWire } from "./wiring.ts";
 

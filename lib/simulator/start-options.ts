@@ -7,7 +7,7 @@ import { expectedVotesPath, ringIdPath, timersOf } from "../corosync/settings.ts
 import type { TotemTimers } from "../corosync/totem/api.ts";
 import type { PacemakerdConfig } from "../pacemaker/manager/api.ts";
 import { type LoadedState, loadStored } from "../pacemaker/manager/cib/load.ts";
-import { LEVELS } from "../pacemaker/manager/protocol/gates.ts";
+import { LEVELS } from "../pacemaker/manager/gates.ts";
 import { FieldReader } from "../wire/fields.ts";
 import { configurationText, type WorldOptions } from "./configuration.ts";
 import { CIB_FOLDER, type Disk } from "./disk.ts";

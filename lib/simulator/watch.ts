@@ -1,7 +1,7 @@
 /** What a world tells those who observe it. */
 import type { HistoryEntry } from "../pacemaker/history/record.ts";
+import type { WatchEffect } from "../pacemaker/manager/api/watching.ts";
 import type { ComputeEffect } from "../pacemaker/manager/api.ts";
-import type { WatchEffect } from "../pacemaker/manager/watching/api.ts";
 import type { ScheduleResult } from "../pacemaker/scheduler/api.ts";
 import type { AgentWatch } from "./agents.ts";
 import type { SimNode } from "./sim-node.ts";

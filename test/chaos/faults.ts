@@ -5,7 +5,7 @@ import { diskOf } from "../../lib/lab/boot.ts";
 import { cableSteps, healSteps, parseGroups, partitionSteps } from "../../lib/lab/faults.ts";
 import { hostNamed } from "../../lib/lab/spec.ts";
 import type { LabStep } from "../../lib/lab/steps.ts";
-import { LEVELS } from "../../lib/pacemaker/manager/protocol/gates.ts";
+import { LEVELS } from "../../lib/pacemaker/manager/gates.ts";
 import { type Lab, OUTSIDE } from "../e2e/hosts.ts";
 import { MAIN, type Programs } from "../e2e/programs.ts";
 import { LATEST_RELEASE } from "../releases/build.ts";

@@ -1,6 +1,6 @@
 /**
  * Faults on real hosts: standby, a power failure, a cut link, loss of quorum, and a killed corosync or pacemakerd
- * (ARCHITECTURE.md "Safety rules" 9 and 10). The cluster recovers from each by itself, and except in a partition the address is
+ * (lib/SAFETY.md "Safety rules" 9 and 10). The cluster recovers from each by itself, and except in a partition the address is
  * never on two hosts.
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";

@@ -11,6 +11,7 @@ import type { CorosyncEffect, CorosyncEvent } from "../../lib/corosync/api.ts";
 import { readConfig } from "../../lib/corosync/conf/config.ts";
 import { Corosync } from "../../lib/corosync/corosync.ts";
 import type { PacemakerdEffect, PacemakerdEvent } from "../../lib/pacemaker/manager/api.ts";
+import { LEVELS } from "../../lib/pacemaker/manager/gates.ts";
 import { Pacemakerd } from "../../lib/pacemaker/manager/pacemakerd.ts";
 import { ENDPOINTS as MANAGER_SERVICES } from "../../lib/pacemaker/manager/services/endpoints.ts";
 import { schedule } from "../../lib/pacemaker/scheduler/schedule.ts";
@@ -233,7 +234,7 @@ class ManagerDriver extends Driver<PacemakerdEvent, PacemakerdEffect> {
     bootId: "1",
     form: "nodelist",
     cibFolder: "/var/lib/pacemaker/cib",
-    program: { version: "0.2.0", commit: "0123abcd", lowest: 4, highest: 5 },
+    program: { version: "0.2.0", commit: "0123abcd", ...LEVELS },
     stored: {
       cib: undefined,
       quorateSeq: 0,

@@ -1,7 +1,7 @@
 /**
  * A node with an original Pacemaker in the ring of ours, as far as the ring shows it: its manager is a member of its own
  * groups, and sends messages there that only its own kind understands. Our managers must start nothing beside it
- * (ARCHITECTURE.md "Safety rules" 11). This class is notified of each start and checks that.
+ * (lib/SAFETY.md "Safety rules" 11). This class is notified of each start and checks that.
  */
 import type { Millis } from "../../lib/base/core.ts";
 import type { Corosync } from "../../lib/corosync/corosync.ts";

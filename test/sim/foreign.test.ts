@@ -1,4 +1,4 @@
-/** With another cluster manager in the ring, ours start nothing (ARCHITECTURE.md "Safety rules" 11). */
+/** With another cluster manager in the ring, ours start nothing (lib/SAFETY.md "Safety rules" 11). */
 import { expect, test } from "bun:test";
 import { World } from "../../lib/simulator/world.ts";
 import { ForeignManager } from "./foreign-manager.ts";

@@ -9,8 +9,8 @@ import {
 } from "../../lib/pacemaker/cib/protocol-settings.ts";
 import type { PacemakerdConfig } from "../../lib/pacemaker/manager/api.ts";
 import { loadStored } from "../../lib/pacemaker/manager/cib/load.ts";
+import { LEVELS } from "../../lib/pacemaker/manager/gates.ts";
 import { Pacemakerd } from "../../lib/pacemaker/manager/pacemakerd.ts";
-import { LEVELS } from "../../lib/pacemaker/manager/protocol/gates.ts";
 import { CIB_FOLDER } from "../../lib/simulator/disk.ts";
 import type { SimNode } from "../../lib/simulator/sim-node.ts";
 import type { World } from "../../lib/simulator/world.ts";

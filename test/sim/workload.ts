@@ -19,7 +19,7 @@ const CAN_CREATE = 8;
 
 export interface Acknowledged {
   readonly mark: string;
-  /** The answer does not contain "without quorum". Such a change must never be lost (ARCHITECTURE.md "Safety rules" 4). */
+  /** The answer does not contain "without quorum". Such a change must never be lost (lib/SAFETY.md "Safety rules" 4). */
   readonly quorate: boolean;
   /**
    * Its node had just started and had not met any other yet. Such a change must not be accepted before it is safe with the

@@ -1,6 +1,6 @@
 /**
  * commit, refresh, ptest and leaving the level. A commit sends the difference between the version that was read and the
- * edited one, with the number of the former, so that changes by others are never overwritten (ARCHITECTURE.md "Safety rules" 7).
+ * edited one, with the number of the former, so that changes by others are never overwritten (lib/SAFETY.md "Safety rules" 7).
  */
 import { isRejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";

@@ -1,5 +1,5 @@
 /**
- * Records which agents are changing a resource, so that the next manager can end them if this one dies (ARCHITECTURE.md "Safety
+ * Records which agents are changing a resource, so that the next manager can end them if this one dies (lib/SAFETY.md "Safety
  * rules" 9). The records are in /run, as nothing that they describe survives a reboot.
  */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";

@@ -16,7 +16,7 @@ import type {
   JobDoneEvent,
   RunEffect,
 } from "../../pacemaker/manager/api.ts";
-import { linesToLog } from "../../pacemaker/manager/executor/agent-log.ts";
+import { linesToLog } from "../../pacemaker/manager/operations/agent-log.ts";
 import { FENCE_AGENT_FOLDER, FENCE_PLUGIN_PROGRAM } from "../../pacemaker/ocf/fence-agent.ts";
 import { unitName } from "../../pacemaker/systemd/names.ts";
 import { monotonicMs } from "../../runtime/clock.ts";

@@ -1,6 +1,6 @@
 /**
  * Sets aside what this host remembers of an earlier cluster. Its old configuration could otherwise win over that of the cluster it joins,
- * because members take the newest one (ARCHITECTURE.md "Safety rules" 2).
+ * because members take the newest one (lib/SAFETY.md "Safety rules" 2).
  */
 import { formatTime } from "../../base/time/pattern.ts";
 import { wasDestroyed } from "../../pacemaker/manager/cib/load.ts";

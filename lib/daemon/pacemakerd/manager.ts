@@ -16,8 +16,8 @@ import type {
   StoredState,
 } from "../../pacemaker/manager/api.ts";
 import { loadStored } from "../../pacemaker/manager/cib/load.ts";
+import { LEVELS } from "../../pacemaker/manager/gates.ts";
 import { Pacemakerd } from "../../pacemaker/manager/pacemakerd.ts";
-import { LEVELS } from "../../pacemaker/manager/protocol/gates.ts";
 import { ENDPOINTS } from "../../pacemaker/manager/services/endpoints.ts";
 import type { StartState } from "../../pacemaker/manager/start-state.ts";
 import { bootIdentity } from "../../runtime/boot-identity.ts";

@@ -1,6 +1,6 @@
 /** Finds out how sbd runs on this host, ours or the original. Other nodes rely on it, and it can be started and ended at any time. */
 import { readFileSync } from "node:fs";
-import type { SbdEvent, SbdMode } from "../../pacemaker/manager/fencer/api.ts";
+import type { SbdEvent, SbdMode } from "../../pacemaker/manager/api/fencer.ts";
 import { pidOfSbd } from "../../runtime/pidfile.ts";
 import { serviceVariables } from "../../runtime/service-settings.ts";
 

@@ -1,6 +1,6 @@
 /**
  * pacemakerd: the cluster resource manager daemon. Waits for corosync, then runs lib/pacemaker/manager until it is stopped or
- * loses the ring (ARCHITECTURE.md "Safety rules" 10). In that case it stops all resources and exits with 102, so that its
+ * loses the ring (lib/SAFETY.md "Safety rules" 10). In that case it stops all resources and exits with 102, so that its
  * supervisor restarts it. In the background it has none, and comes back when corosync does.
  */
 

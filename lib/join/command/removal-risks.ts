@@ -8,7 +8,7 @@ import { fenceDevices } from "../../crm/agent-name.ts";
 import { fencingGaps } from "../../crm/levels/checks-fencing.ts";
 import { type CibDoc, withSection } from "../../pacemaker/cib/document.ts";
 import { mayRun } from "../../pacemaker/manager/activity.ts";
-import { nodeState } from "../../pacemaker/manager/cib/status.ts";
+import { nodeState } from "../../pacemaker/manager/status-section.ts";
 import { simulate } from "../../pacemaker/simulate/run.ts";
 import { StatusEdit } from "../../pacemaker/simulate/status-edit.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";

@@ -2,7 +2,7 @@
 export interface AgentResult {
   /** An OCF return code. */
   readonly rc: number;
-  /** An `OpStatus` (controller/history.ts). */
+  /** An `OpStatus` (operations/history.ts). */
   readonly status: number;
   readonly exitReason: string;
 }

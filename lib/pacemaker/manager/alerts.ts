@@ -16,10 +16,10 @@ import { resultName } from "../ocf/result-names.ts";
 import { unpackBlocks } from "../rules/nvset.ts";
 import type { RuleContext } from "../rules/rule.ts";
 import { OpStatus } from "../status/history.ts";
-import { type NodeName, transientAttributes } from "./cib/status.ts";
 import type { Context } from "./context.ts";
-import type { AgentOperation, Outcome } from "./controller/history.ts";
 import { endSentence, type FencingOperation, OperationState } from "./fencer/operations.ts";
+import type { AgentOperation, Outcome } from "./operations/history.ts";
+import { type NodeName, transientAttributes } from "./status-section.ts";
 
 export type AlertKind = "node" | "fencing" | "resource" | "attribute";
 

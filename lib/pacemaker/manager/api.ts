@@ -14,12 +14,12 @@ import type { HistoryEntry } from "../history/record.ts";
 import type { ScheduleOptions, ScheduleResult } from "../scheduler/api.ts";
 import type { Program } from "../status/programs.ts";
 import type { AgentResult } from "./agent-result.ts";
-import type { LeaveRingEffect, SbdEvent } from "./fencer/api.ts";
+import type { LeaveRingEffect, SbdEvent } from "./api/fencer.ts";
+import type { RemoteEffect, RemoteEvent } from "./api/remote.ts";
+import type { NoticedEvent, WatchEffect } from "./api/watching.ts";
 import type { CopyStanding, Identity } from "./identity/identity.ts";
-import type { RemoteEffect, RemoteEvent } from "./remote/api.ts";
 import type { SharedWork } from "./shared-work.ts";
 import type { StartState } from "./start-state.ts";
-import type { NoticedEvent, WatchEffect } from "./watching/api.ts";
 
 /** A process in our CPG group. */
 export interface GroupMember {
@@ -64,7 +64,7 @@ export interface QuorumEvent extends VotesKnown {
   readonly nodes: readonly number[];
 }
 
-/** Groups of another manager that have members in this ring (ARCHITECTURE.md "Safety rules" 11); empty when they are gone. */
+/** Groups of another manager that have members in this ring (lib/SAFETY.md "Safety rules" 11); empty when they are gone. */
 export interface ForeignGroupsEvent {
   readonly kind: "foreign-groups";
   readonly groups: readonly string[];
@@ -90,7 +90,7 @@ export interface RingNodeEvent {
   readonly boot?: Boot;
 }
 
-/** Corosync is gone (ARCHITECTURE.md "Safety rules" 10). */
+/** Corosync is gone (lib/SAFETY.md "Safety rules" 10). */
 export interface RingLostEvent {
   readonly kind: "ring-lost";
 }

@@ -4,13 +4,13 @@ import { HOLDS_ATTRIBUTE } from "../status/holds.ts";
 import { REPORT_ATTRIBUTE } from "../status/programs.ts";
 import type { Alerts } from "./alerts.ts";
 import { applyAttribute, applyClearFailure } from "./cib/deliver.ts";
-import { type NodeName, transientAttributes } from "./cib/status.ts";
 import type { Context } from "./context.ts";
 import type { Controller } from "./controller/controller.ts";
 import type { InstructionHandler } from "./instruction-handler.ts";
 import type { Membership } from "./membership.ts";
 import type { AttributeDelay, AttributesDue, AttributeUpdate, ClearFailure } from "./messages.ts";
 import type { ReplicatedState } from "./replicated-state.ts";
+import { type NodeName, transientAttributes } from "./status-section.ts";
 
 export interface AttributeParts {
   readonly context: Context;

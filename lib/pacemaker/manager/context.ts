@@ -7,14 +7,14 @@ import { uuidOf } from "../../base/uuid.ts";
 import type { CibDoc } from "../cib/document.ts";
 import { emptyCib } from "../cib/empty.ts";
 import type { PacemakerdConfig, PacemakerdEffect, RingTimers, WatchdogConfig } from "./api.ts";
-import type { NodeName } from "./cib/status.ts";
 import { ClusterClock } from "./clock.ts";
+import { isUnderstood } from "./gates.ts";
 import type { GroupPort } from "./group-port.ts";
 import { encodeMessage } from "./message-codec.ts";
 import type { Message } from "./messages.ts";
-import { isUnderstood } from "./protocol/gates.ts";
 import { type Options, Settings } from "./settings.ts";
 import { ownWork, type SharedWork } from "./shared-work.ts";
+import type { NodeName } from "./status-section.ts";
 
 /** Setting a timer that is already set replaces it. */
 export interface Timer {

@@ -8,11 +8,11 @@ import { attr, element, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import { type CibDoc, sectionOf } from "../cib/document.ts";
 import { matchingNames, valueAfter } from "./cib/deliver.ts";
-import { type NodeName, transientAttributes } from "./cib/status.ts";
 import type { Context, KeyedTimers } from "./context.ts";
 import type { AttributeDelay, AttributeUpdate, Statement } from "./messages.ts";
 import { tryParse } from "./parse.ts";
 import { hostOf } from "./remote/state.ts";
+import { type NodeName, transientAttributes } from "./status-section.ts";
 
 export interface DampeningPort {
   readonly doc: CibDoc;

@@ -8,10 +8,10 @@ import { internalErrorText } from "../../base/internal-error.ts";
 import { attr } from "../../base/xml/node.ts";
 import type { ScheduleResult } from "../scheduler/api.ts";
 import { shutdownBlockerText } from "../scheduler/finding-text.ts";
-import { pendingEntries } from "./cib/status.ts";
 import type { Context, Timer } from "./context.ts";
 import type { Controller } from "./controller/controller.ts";
 import type { Membership } from "./membership.ts";
+import { pendingEntries } from "./status-section.ts";
 
 /** Most resources stop sooner. */
 const FIRST_MS = 5000;

@@ -1,7 +1,7 @@
 /**
  * Our end of the CPG group: splits messages that are too long for the ring into parts and reassembles them. The parts of one
  * sender arrive in order. At a new configuration, all members drop partially delivered messages, and the sender sends them
- * again; otherwise a newcomer would miss a message that the others apply (ARCHITECTURE.md "Safety rules" 2).
+ * again; otherwise a newcomer would miss a message that the others apply (lib/SAFETY.md "Safety rules" 2).
  */
 import { limits } from "../../base/limits.ts";
 import type { GroupMember } from "./api.ts";

@@ -7,12 +7,12 @@ import * as v from "valibot";
 import { parseJson } from "../../base/json.ts";
 import { element, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
-import { lastingAttributes, transientElement } from "./cib/status.ts";
 import type { Context } from "./context.ts";
+import { has } from "./gates.ts";
 import type { Membership } from "./membership.ts";
 import type { Statement } from "./messages.ts";
-import { has } from "./protocol/gates.ts";
 import type { ReplicatedState } from "./replicated-state.ts";
+import { lastingAttributes, transientElement } from "./status-section.ts";
 
 type StatedAttributes = Pick<Statement, "body" | "privateAttributes" | "dampened">;
 

@@ -1,25 +1,25 @@
 /**
  * Instructions of the controller and requests of tools to the executors of this member: its own, and those of remote nodes that are
- * connected through it (ARCHITECTURE.md "Safety rules" 6).
+ * connected through it (lib/SAFETY.md "Safety rules" 6).
  */
 import { element } from "../../base/xml/node.ts";
 import { OpStatus } from "../status/history.ts";
 import { isConnection } from "../status/nodes.ts";
-import { asksToShutDown, type NodeName, withHistory, withLrm } from "./cib/status.ts";
+import type { Remotes } from "./connections/remotes.ts";
 import type { Context } from "./context.ts";
 import type { Controller } from "./controller/controller.ts";
-import { type AgentOperation, isRecorded, pendingUpdate } from "./controller/history.ts";
-import { type ParsedInstruction, parseInstruction } from "./controller/instructions.ts";
 import type { Executor } from "./executor/executor.ts";
 import type { Membership } from "./membership.ts";
 import type { ExecutorRequest, Instruction } from "./messages.ts";
+import { type AgentOperation, isRecorded, pendingUpdate } from "./operations/history.ts";
+import { type ParsedInstruction, parseInstruction } from "./operations/instructions.ts";
 import { bodyOf, tryParse } from "./parse.ts";
-import type { Remotes } from "./remote/remotes.ts";
 import { hostsShutDown } from "./remote/scheduling.ts";
 import { hostOf, isStoppedOnAbsent, remoteName } from "./remote/state.ts";
 import type { ReplicatedState } from "./replicated-state.ts";
 import type { FrontDoor } from "./services/front-door.ts";
 import { cleanlyDown, unlocking } from "./shutdown-locks.ts";
+import { asksToShutDown, type NodeName, withHistory, withLrm } from "./status-section.ts";
 
 export interface InstructionParts {
   readonly context: Context;

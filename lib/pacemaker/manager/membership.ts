@@ -1,15 +1,15 @@
 /**
  * Determines who is a member, whose CIB is adopted and who is the controller. These are pure decisions: every member makes them
- * at the same point of the sequence and reaches the same result (ARCHITECTURE.md "Safety rules" 2, 6 and 9).
+ * at the same point of the sequence and reaches the same result (lib/SAFETY.md "Safety rules" 2, 6 and 9).
  */
 
 import { limits } from "../../base/limits.ts";
 import type { RingSeq } from "../../wire/ring-seq.ts";
 import type { GroupConfigurationEvent, GroupMember, VotesKnown, WatchdogPromise } from "./api.ts";
+import { has } from "./gates.ts";
 import { memberKey } from "./group-port.ts";
 import { candidatesIn, descendantsIn } from "./identity/kinship.ts";
 import type { Joined, Label, Statement } from "./messages.ts";
-import { has } from "./protocol/gates.ts";
 import { votesOf } from "./votes.ts";
 
 export type Phase = "none" | "gathering" | "transferring" | "synchronised";

@@ -1,5 +1,5 @@
 /**
- * What each delivered message does to the CIB, and what this node does in response (ARCHITECTURE.md "Safety rules" 1, 3 and 6).
+ * What each delivered message does to the CIB, and what this node does in response (lib/SAFETY.md "Safety rules" 1, 3 and 6).
  * Messages get here only while this node is synchronised; those delivered during a round are applied when it ends.
  */
 
@@ -22,30 +22,21 @@ import {
 } from "./cib/deliver.ts";
 import type { Durable } from "./cib/durable.ts";
 import { isReplacing, withKnownNodes } from "./cib/pushed.ts";
-import {
-  hasFailures,
-  type NodeName,
-  nodeState,
-  withLrm,
-  withoutHistory,
-  withTransient,
-} from "./cib/status.ts";
 import { shiftedTimes, withShiftedTimes } from "./cib/times.ts";
+import type { Remotes } from "./connections/remotes.ts";
 import type { Context } from "./context.ts";
 import type { Bootstrap } from "./controller/bootstrap.ts";
 import type { Controller } from "./controller/controller.ts";
 import type { Executor } from "./executor/executor.ts";
 import type { Fencer } from "./fencer/fencer.ts";
-import type { Withdrawal } from "./fencer/withdrawal.ts";
-import type { Lineage } from "./identity/lineage.ts";
 import { InstructionHandler } from "./instruction-handler.ts";
 import type { Membership } from "./membership.ts";
 import type { ClockMessage, Message, Request } from "./messages.ts";
 import { bodyOf, shareBody, tryParse } from "./parse.ts";
 import type { Divergence } from "./protocol/divergence.ts";
+import type { Lineage } from "./protocol/lineage.ts";
 import type { Negotiation } from "./protocol/negotiation.ts";
 import type { Recorder } from "./recorder.ts";
-import type { Remotes } from "./remote/remotes.ts";
 import {
   applyConnected,
   applyDisconnected,
@@ -58,8 +49,17 @@ import {
 } from "./remote/state.ts";
 import type { ReplicatedState } from "./replicated-state.ts";
 import type { FrontDoor } from "./services/front-door.ts";
+import {
+  hasFailures,
+  type NodeName,
+  nodeState,
+  withLrm,
+  withoutHistory,
+  withTransient,
+} from "./status-section.ts";
 import type { Timekeeper } from "./timekeeper.ts";
 import type { Watchdog } from "./watchdog.ts";
+import type { Withdrawal } from "./withdrawal.ts";
 
 export interface MessageHandlerParts {
   readonly context: Context;

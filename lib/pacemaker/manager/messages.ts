@@ -1,6 +1,6 @@
 /**
  * The messages that members of our CPG group multicast; message-codec.ts encodes them. A receiver
- * drops the fields that its schemas lack. Rule numbers refer to ARCHITECTURE.md "Safety rules".
+ * drops the fields that its schemas lack. Rule numbers refer to lib/SAFETY.md "Safety rules".
  */
 import * as v from "valibot";
 import { type Checked, integer, texts } from "../../base/json.ts";
@@ -325,7 +325,7 @@ export const messageSchemas = [
     id: text,
     step: integer,
     isDone: flag,
-    /** An `OpStatus` (controller/history.ts). */
+    /** An `OpStatus` (operations/history.ts). */
     status: integer,
     reason: text,
   }),

@@ -1,6 +1,6 @@
 /**
  * The pacemakerd process as a core. It routes events to its parts, each of which has its rules in its own file. What they must
- * guarantee together is in ARCHITECTURE.md "Safety rules", what they do on a live node in BEHAVIOUR.md.
+ * guarantee together is in lib/SAFETY.md "Safety rules", what they do on a live node in BEHAVIOUR.md.
  */
 import type { Core, Millis } from "../../base/core.ts";
 import { Exit } from "../../base/exit.ts";

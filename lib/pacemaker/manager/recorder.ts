@@ -8,10 +8,10 @@ import type { ConfigurationEntry, HistoryEntry, NodeEntry } from "../history/rec
 import { versionName } from "../history/versions.ts";
 import type { GroupMember } from "./api.ts";
 import type { Context } from "./context.ts";
-import { isFailure } from "./controller/history.ts";
 import { type FencingOperation, OperationState } from "./fencer/operations.ts";
 import type { Membership } from "./membership.ts";
 import type { MissAck, PlanEnded, PlanMade, Result } from "./messages.ts";
+import { isFailure } from "./operations/history.ts";
 
 /** The fields of an entry that its kind defines. */
 type Facts<Entry> = Entry extends HistoryEntry ? Omit<Entry, "id" | "at"> : never;

@@ -3,13 +3,13 @@
 import { attr, idOf } from "../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../cib/document.ts";
 import { emptyCib } from "../cib/empty.ts";
-import type { NodeName } from "./cib/status.ts";
 import type { Context } from "./context.ts";
 import { Dampening } from "./dampening.ts";
 import type { Membership } from "./membership.ts";
 import type { Message } from "./messages.ts";
 import { isRemote, remoteName } from "./remote/state.ts";
 import type { Options } from "./settings.ts";
+import type { NodeName } from "./status-section.ts";
 
 export class ReplicatedState {
   /** Called after each change. */

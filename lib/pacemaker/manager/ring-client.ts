@@ -367,7 +367,7 @@ export class RingClient implements Core<RingClientEvent, RingClientEffect> {
     });
   }
 
-  /** Checks whether another cluster manager has members on this ring (ARCHITECTURE.md "Safety rules" 11). */
+  /** Checks whether another cluster manager has members on this ring (lib/SAFETY.md "Safety rules" 11). */
   private findForeignGroups(done: () => void): void {
     const found: string[] = [];
     let missing: number = FOREIGN_GROUPS.length;

@@ -39,7 +39,7 @@ export const roundSchemas = [
     /** Unless all members say so, release 0.2.0 applies no access rules for groups. */
     knowsGroups: maybe(flag),
     /**
-     * The lowest and highest protocol level that it speaks (protocol/gates.ts); missing = 1, and
+     * The lowest and highest protocol level that it speaks (gates.ts); missing = 1, and
      * only the lowest.
      */
     protocol: maybe(integer),

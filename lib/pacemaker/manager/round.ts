@@ -1,5 +1,5 @@
 /**
- * The rounds with which each membership begins (ARCHITECTURE.md "Safety rules" 2): every member states what it has, the donor sends its CIB
+ * The rounds with which each membership begins (lib/SAFETY.md "Safety rules" 2): every member states what it has, the donor sends its CIB
  * if the others need it, and all adopt the same one. Who the donor is follows from the statements (membership.ts), what begins with the
  * adopted CIB is up to replica.ts.
  */
@@ -14,10 +14,10 @@ import { withConfigurationOf } from "./cib/pushed.ts";
 import { shiftedTimes, withShiftedTimes } from "./cib/times.ts";
 import type { Context, Timer } from "./context.ts";
 import { Handover } from "./handover.ts";
-import type { Lineage } from "./identity/lineage.ts";
 import type { Membership } from "./membership.ts";
 import type { Joined, State, Statement } from "./messages.ts";
 import { tryParse } from "./parse.ts";
+import type { Lineage } from "./protocol/lineage.ts";
 import type { Negotiation } from "./protocol/negotiation.ts";
 import { remotesKnown } from "./remote/memory.ts";
 import type { ReplicatedState } from "./replicated-state.ts";

@@ -21,7 +21,7 @@ import { type ClusterOptions, readOptions } from "../status/options.ts";
 import type { ClusterStatus, ResourceState } from "../status/state.ts";
 import { readStatus } from "../status/status.ts";
 import { leavesOf, withoutInstance } from "../status/tree.ts";
-import { transientAttributes } from "./cib/status.ts";
+import { transientAttributes } from "./status-section.ts";
 
 export interface Options extends ClusterOptions {
   /** Undefined: the token timeout. */

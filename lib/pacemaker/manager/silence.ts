@@ -1,5 +1,5 @@
 /**
- * Gives up on members whose manager hangs (ARCHITECTURE.md "Safety rules" 20). Each member multicasts a beat now and then. The beats of
+ * Gives up on members whose manager hangs (lib/SAFETY.md "Safety rules" 20). Each member multicasts a beat now and then. The beats of
  * our own that the ring has delivered are the clock, so neither a ring that stands still nor a pause of this process makes others look silent.
  */
 import type { Millis } from "../../base/core.ts";

@@ -6,10 +6,10 @@ import type { Millis } from "../../base/core.ts";
 import { attr, withAttr } from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc } from "../cib/document.ts";
 import { HOLDS_ATTRIBUTE, type Hold, parseHolds } from "../status/holds.ts";
-import { transientAttributes, withTransient } from "./cib/status.ts";
 import type { Context } from "./context.ts";
 import type { Membership } from "./membership.ts";
 import type { Silence } from "./silence.ts";
+import { transientAttributes, withTransient } from "./status-section.ts";
 
 /** A round takes milliseconds, and then up to 2 s for corosync's report on quorum. */
 const ROUND_MS = 3000;

@@ -2,7 +2,7 @@
 import { element, type XmlElement } from "../../base/xml/node.ts";
 import { findAttributes, setRequest } from "../cib/attributes.ts";
 import type { CibDoc } from "../cib/document.ts";
-import type { NodeName } from "./cib/status.ts";
+import type { NodeName } from "./status-section.ts";
 
 /** "default" keeps the state that the node had. */
 export type StartState = "standby" | "online" | "default";

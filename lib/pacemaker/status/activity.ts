@@ -1,4 +1,4 @@
-/** Decides whether a resource may be active on a node (ARCHITECTURE.md "Safety rules" 19): it is, unless a result proves the opposite. */
+/** Decides whether a resource may be active on a node (lib/SAFETY.md "Safety rules" 19): it is, unless a result proves the opposite. */
 import { Exit } from "../../base/exit.ts";
 import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { OpStatus, parseOperation } from "./history.ts";

@@ -1,6 +1,6 @@
 /** What the properties of a unit mean for a resource (org.freedesktop.systemd1(5)). */
 
-/** A unit that is neither up nor down is changing, also in a state that we do not know (ARCHITECTURE.md "Safety rules" 19). */
+/** A unit that is neither up nor down is changing, also in a state that we do not know (lib/SAFETY.md "Safety rules" 19). */
 export type UnitPhase = "up" | "down" | "changing";
 
 export interface UnitState {

@@ -15,7 +15,7 @@ import { checkStop } from "../../join/command/dlm.ts";
 import { type NamedNode, namesText, orError, statusHere } from "../../join/command/named-nodes.ts";
 import { serviceHere } from "../../join/command/services.ts";
 import { CallOption } from "../../pacemaker/cib/request.ts";
-import { nodeState, withTransient } from "../../pacemaker/manager/cib/status.ts";
+import { nodeState, withTransient } from "../../pacemaker/manager/status-section.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
 import type { ManagerProcess } from "../../wire/setup-task.ts";
 import { noteCarried, restoreCarried } from "./carry-over.ts";

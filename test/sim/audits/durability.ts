@@ -1,5 +1,5 @@
 /**
- * Checks ARCHITECTURE.md "Safety rules" 4 and 5 during faults. A membership that acknowledges with quorum has every change
+ * Checks lib/SAFETY.md "Safety rules" 4 and 5 during faults. A membership that acknowledges with quorum has every change
  * that was ever acknowledged with quorum. Where the manager works, clients get their answer within a time limit, whatever the
  * disks do.
  */

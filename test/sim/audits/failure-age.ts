@@ -4,7 +4,7 @@
  */
 import { asLocal } from "../../../lib/base/time/instant.ts";
 import type { ComputeEffect } from "../../../lib/pacemaker/manager/api.ts";
-import { transientAttributes } from "../../../lib/pacemaker/manager/cib/status.ts";
+import { transientAttributes } from "../../../lib/pacemaker/manager/status-section.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
 import { Violation } from "./violation.ts";

@@ -1,13 +1,13 @@
 /**
  * There are never two copies of a primitive: a start must not begin while the resource really runs on another node of the
- * same ring, whether the manager there is alive or not (ARCHITECTURE.md "Safety rules" 9). Without fencing, the parts of a
+ * same ring, whether the manager there is alive or not (lib/SAFETY.md "Safety rules" 9). Without fencing, the parts of a
  * split ring cannot know about each other. Nor can a cluster know what runs on a node whose manager has been silent since all
  * the others started, once it has waited for that manager.
  */
 
 import { attr, child } from "../../../lib/base/xml/node.ts";
-import { nodeState } from "../../../lib/pacemaker/manager/cib/status.ts";
 import type { Replica } from "../../../lib/pacemaker/manager/replica.ts";
+import { nodeState } from "../../../lib/pacemaker/manager/status-section.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
 import { Violation } from "./violation.ts";

@@ -1,11 +1,11 @@
 /**
- * A healthy majority recovers while a fault lasts (ARCHITECTURE.md "Safety rules" 9, 17 and 20): it takes over what it can, accepts
+ * A healthy majority recovers while a fault lasts (lib/SAFETY.md "Safety rules" 9, 17 and 20): it takes over what it can, accepts
  * changes and keeps them, restarts a service that dies, and shows the truth.
  */
 
 import { findById } from "../../../lib/base/xml/index.ts";
 import { idOf } from "../../../lib/base/xml/node.ts";
-import { nodeState } from "../../../lib/pacemaker/manager/cib/status.ts";
+import { nodeState } from "../../../lib/pacemaker/manager/status-section.ts";
 import { isKnownDown } from "../../../lib/pacemaker/status/activity.ts";
 import { historiesOf } from "../../../lib/pacemaker/status/unreached.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";

@@ -1,6 +1,6 @@
 /** Scenes 6 to 11, 18 and 19 of fencing: which devices are used, in which order, and what happens if they fail. */
 import { expect, test } from "bun:test";
-import { transientAttributes } from "../../../lib/pacemaker/manager/cib/status.ts";
+import { transientAttributes } from "../../../lib/pacemaker/manager/status-section.ts";
 import { ALL_FENCING, DEVICE, Stage, settled, WEB } from "./stage.ts";
 
 /** The calls that the power switch has received: `DEVICE ACTION`. */

@@ -1,4 +1,4 @@
-/** Copies of the CIB that diverge, as a bug would make them (ARCHITECTURE.md "Safety rules" 18): no acknowledged change is lost. */
+/** Copies of the CIB that diverge, as a bug would make them (lib/SAFETY.md "Safety rules" 18): no acknowledged change is lost. */
 import { describe, expect, test } from "bun:test";
 import { findById } from "../../../lib/base/xml/index.ts";
 import { idOf, mapElements, withChildren } from "../../../lib/base/xml/node.ts";

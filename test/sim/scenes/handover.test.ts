@@ -1,7 +1,7 @@
 /** The attributes of a node outlast a manager that dies (lib/pacemaker/manager/handover.ts). */
 import { describe, expect, test } from "bun:test";
 import { element } from "../../../lib/base/xml/node.ts";
-import { transientAttributes } from "../../../lib/pacemaker/manager/cib/status.ts";
+import { transientAttributes } from "../../../lib/pacemaker/manager/status-section.ts";
 import { NO_FENCING } from "./holding.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 

@@ -1,4 +1,4 @@
-/** Configurations of different clusters, restored and damaged ones (ARCHITECTURE.md "Safety rules" 22). */
+/** Configurations of different clusters, restored and damaged ones (lib/SAFETY.md "Safety rules" 22). */
 import { describe, expect, test } from "bun:test";
 import { element } from "../../../lib/base/xml/node.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";

@@ -1,6 +1,6 @@
 /**
  * A node that runs nothing is not fenced while quorum needs its vote
- * (ARCHITECTURE.md "Safety rules" 9). A bundle whose container runs on another node must not
+ * (lib/SAFETY.md "Safety rules" 9). A bundle whose container runs on another node must not
  * change that.
  */
 import { expect, setDefaultTimeout, test } from "bun:test";

@@ -79,3 +79,30 @@ test("a node that left nothing running still only votes", () => {
   stage.pass(40);
   expect([stage.hostsOf("web") !== "", stage.history("server6")]).toEqual([true, []]);
 });
+
+test.each([
+  ["on the ring", "", stopManager],
+  ["on the ring", "property shutdown-lock=true", stopManager],
+  ["off the ring", "", (stage, name) => stage.world.terminate(stage.node(name))],
+  [
+    "off the ring",
+    "property shutdown-lock=true",
+    (stage, name) => stage.world.terminate(stage.node(name)),
+  ],
+])(
+  "a primary that is left running %s is fenced before another is promoted %s",
+  (_, option, leave) => {
+    const stage = inMaintenance(`${DEVICE}\n${option}
+    primitive p1 ocf:pacemaker:Dummy op monitor interval=5s op monitor interval=4s role=Promoted
+    clone led p1 meta promotable=true
+    location lead led rule $role=Promoted 10: defined #uname
+    location best led rule $role=Promoted 20: #uname eq server7`);
+    const primaries = () => stage.world.agents.promotedOn("p1");
+    expect(primaries()).toEqual([7]);
+    leave(stage, "server7");
+    stage.pass(5);
+    stage.event(() => stage.configure("property maintenance-mode=false"));
+    stage.until("another is promoted", () => primaries().some((id) => id !== 7), 60);
+    expect(primaries()).toHaveLength(1);
+  },
+);

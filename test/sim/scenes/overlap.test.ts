@@ -1,4 +1,4 @@
-/** While an operation takes long, the controller starts what is not related to it, and nothing else (ARCHITECTURE.md "Safety rules" 28). */
+/** While an operation takes long, the controller starts what is not related to it, and nothing else (lib/SAFETY.md "Safety rules" 28). */
 import { describe, expect, test } from "bun:test";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
 import { eventsOf, plansIn } from "../../../lib/pacemaker/history/plans.ts";

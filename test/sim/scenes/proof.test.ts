@@ -1,4 +1,4 @@
-/** What proves that a node is off (ARCHITECTURE.md "Safety rules" 17). ../fencing-mutants.ts plants a fault against each scene. */
+/** What proves that a node is off (lib/SAFETY.md "Safety rules" 17). ../fencing-mutants.ts plants a fault against each scene. */
 import { expect, test } from "bun:test";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 

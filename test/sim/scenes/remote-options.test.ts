@@ -4,7 +4,7 @@ import { describe, expect, test } from "bun:test";
 import { child, element } from "../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
-import { transientAttributes } from "../../../lib/pacemaker/manager/cib/status.ts";
+import { transientAttributes } from "../../../lib/pacemaker/manager/status-section.ts";
 import { DEVICE, Stage } from "./stage.ts";
 
 const FAR = `primitive far ocf:pacemaker:remote op monitor interval=10s

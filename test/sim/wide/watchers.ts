@@ -2,7 +2,7 @@
  * What lib/daemon/pacemakerd/watching does on a real host, for one unit and one address: it looks at
  * them after each change, and the product's own classes decide what the manager hears of it.
  */
-import type { Cause, WatchEffect } from "../../../lib/pacemaker/manager/watching/api.ts";
+import type { Cause, WatchEffect } from "../../../lib/pacemaker/manager/api/watching.ts";
 import { NetworkChanges } from "../../../lib/pacemaker/manager/watching/network-changes.ts";
 import { unitState } from "../../../lib/pacemaker/systemd/state.ts";
 import { EXIT_PROPERTY, UnitWatch } from "../../../lib/pacemaker/systemd/watch.ts";

@@ -1,11 +1,11 @@
-/** Carries out the effect `watch` (lib/pacemaker/manager/watching/api.ts). Nothing is opened before a resource needs it. */
+/** Carries out the effect `watch` (lib/pacemaker/manager/api/watching.ts). Nothing is opened before a resource needs it. */
 import { addressAfter } from "../../../../agents/ocf/heartbeat/address.ts";
 import { canonicalIp } from "../../../base/ip-address.ts";
 import type {
   NoticedEvent,
   Subject,
   WatchEffect,
-} from "../../../pacemaker/manager/watching/api.ts";
+} from "../../../pacemaker/manager/api/watching.ts";
 import { reasonOf } from "../../../runtime/reason.ts";
 import { agentUnit } from "../agent-runner.ts";
 import type { Listener, Unwatch } from "./listener.ts";

@@ -1,5 +1,5 @@
 /**
- * Counts which changes are on enough disks, by the votes in the controller's quorum mark (ARCHITECTURE.md "Safety rules" 4 and
+ * Counts which changes are on enough disks, by the votes in the controller's quorum mark (lib/SAFETY.md "Safety rules" 4 and
  * 5). This is pure bookkeeping: reports and marks are delivered in the same sequence everywhere, so all members agree.
  */
 import type { Votes } from "../api.ts";

@@ -1,6 +1,6 @@
 /**
  * Applies delivered messages to the CIB. These are pure functions, so that all members that apply the same messages have the same
- * CIB (ARCHITECTURE.md "Safety rules" 1). Side effects, such as running an operation or answering a client, are left to the
+ * CIB (lib/SAFETY.md "Safety rules" 1). Side effects, such as running an operation or answering a client, are left to the
  * caller. The rules are in BEHAVIOUR.md "Node states", "Transient attributes" and "Fail counts".
  */
 
@@ -19,9 +19,9 @@ import { type CibDoc, cibDoc, raiseVersion } from "../../cib/document.ts";
 import { rawClusterOption } from "../../cib/properties.ts";
 import { OpStatus } from "../../status/history.ts";
 import { withUnknownOf } from "../activity.ts";
-import { failCountChange, isFailure } from "../controller/history.ts";
+import { has } from "../gates.ts";
 import type { AttributeUpdate, ClearFailure, Result } from "../messages.ts";
-import { has } from "../protocol/gates.ts";
+import { failCountChange, isFailure } from "../operations/history.ts";
 import { optionsOf } from "../settings.ts";
 import {
   lastingAttributes,
@@ -34,7 +34,7 @@ import {
   withNodeState,
   withoutHistory,
   withTransient,
-} from "./status.ts";
+} from "../status-section.ts";
 
 /** Sets root attributes that are not part of the configuration; raises num_updates if they changed. */
 export function withRootAttrs(

@@ -1,5 +1,5 @@
 /**
- * Durability (ARCHITECTURE.md "Safety rules" 4, 5 and 8). With quorum, a configuration change is acknowledged once members that
+ * Durability (lib/SAFETY.md "Safety rules" 4, 5 and 8). With quorum, a configuration change is acknowledged once members that
  * hold a quorum of votes report it on disk; without quorum, once every member present does. A member that cannot write to its
  * disk keeps retrying with its newest version (writer.ts). Agents change the configuration, too, so
  * nobody waits for that: the answer comes with a warning once the disks that work have the change.
@@ -17,11 +17,10 @@ import type { Millis } from "../../../base/core.ts";
 import { Errno } from "../../../base/errno.ts";
 import { type CibDoc, versionText } from "../../cib/document.ts";
 import type { Context, Timer } from "../context.ts";
+import { configurationFingerprint } from "../identity/fingerprint.ts";
 import type { Identity } from "../identity/identity.ts";
 import { credibleRound, type Membership } from "../membership.ts";
 import type { Persisted, QuorumMark } from "../messages.ts";
-import type { Divergence } from "../protocol/divergence.ts";
-import { configurationFingerprint } from "../protocol/fingerprint.ts";
 import { Ballot } from "./ballot.ts";
 import { type Numbers, numbersText } from "./store.ts";
 import { CibWriter } from "./writer.ts";
@@ -80,6 +79,10 @@ export interface DurablePort {
   identity(): Identity;
 }
 
+interface DivergencePort {
+  noticed(nodeId: number, what: "configuration"): void;
+}
+
 export class Durable {
   private readonly context: Context;
   private readonly membership: Membership;
@@ -96,7 +99,7 @@ export class Durable {
   private reported = 0;
   /** Of the configuration after each of the latest changes. */
   private readonly fingerprints = new Map<number, number>();
-  private readonly divergence: Divergence;
+  private readonly divergence: DivergencePort;
   private isConfirming = false;
   private waiters: Waiter[] = [];
   private readonly overdue: Timer;
@@ -111,7 +114,12 @@ export class Durable {
   promised: number;
   private round = UNMARKED;
 
-  constructor(context: Context, membership: Membership, port: DurablePort, divergence: Divergence) {
+  constructor(
+    context: Context,
+    membership: Membership,
+    port: DurablePort,
+    divergence: DivergencePort,
+  ) {
     this.divergence = divergence;
     this.context = context;
     this.membership = membership;
@@ -395,7 +403,7 @@ export class Durable {
     this.lastWithoutQuorum = "";
   }
 
-  /** Logs the changes that lost a merge; identity/lineage.ts keeps their CIB. */
+  /** Logs the changes that lost a merge; protocol/lineage.ts keeps their CIB. */
   private logLostChanges(): void {
     const winner = versionText(this.port.doc().version);
     const against = `lost the merge against ${winner}; it is kept in ${this.context.config.cibFolder}`;

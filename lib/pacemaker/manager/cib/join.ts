@@ -3,14 +3,14 @@ import { writeBlocks } from "../../../base/xml/write.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { sectionOf } from "../../cib/document.ts";
 import { emptyCib } from "../../cib/empty.ts";
+import { has } from "../gates.ts";
 import type { Membership } from "../membership.ts";
 import { tryParse } from "../parse.ts";
-import { has } from "../protocol/gates.ts";
 import { withRemotesOf } from "../remote/memory.ts";
 import { withoutLostHosts } from "../remote/state.ts";
 import { onlyLocks } from "../shutdown-locks.ts";
+import { lastingAttributes, type NodeName, withAttrs, withNodeState } from "../status-section.ts";
 import { applyLoss } from "./deliver.ts";
-import { lastingAttributes, type NodeName, withAttrs, withNodeState } from "./status.ts";
 
 const digests = new WeakMap<XmlElement, string>();
 

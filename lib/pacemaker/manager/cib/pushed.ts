@@ -13,11 +13,11 @@ import {
 } from "../../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../../cib/document.ts";
 import { withGuardsOf } from "../../cib/guards.ts";
+import { has } from "../gates.ts";
 import type { Request } from "../messages.ts";
-import { has } from "../protocol/gates.ts";
 import { withRemotesRestored } from "../remote/memory.ts";
 import { connectionNames } from "../remote/scheduling.ts";
-import { nodeStates, withAttrs } from "./status.ts";
+import { nodeStates, withAttrs } from "../status-section.ts";
 
 /** What the root element says about the cluster, and not about its configuration. */
 const ROOT_STATE = ["have-quorum", "dc-uuid", "no-quorum-panic"] as const;

@@ -6,7 +6,7 @@
 import { table } from "../../../base/table.ts";
 import { attr, mapElements, withAttr, type XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
-import { withStatus } from "./status.ts";
+import { withStatus } from "../status-section.ts";
 
 /** Attributes that hold epoch seconds, by element. */
 const timeAttributes = table<string>({

@@ -1,6 +1,6 @@
 /**
  * Writes the CIB to this node's disk: one write after the other, and again if one has failed. quorate.seq is written first, and
- * then reported (ARCHITECTURE.md "Safety rules" 4 and 8). All changes that are delivered in the meantime wait for the next write
+ * then reported (lib/SAFETY.md "Safety rules" 4 and 8). All changes that are delivered in the meantime wait for the next write
  * (rule 1). The copy in cib.xml follows when there is time.
  *
  * The manager goes on while the disk works. Each write ends with a timer: when it expires, the file is on disk, or a failure was reported before.

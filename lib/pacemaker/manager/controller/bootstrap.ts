@@ -10,12 +10,12 @@ import { sectionOf } from "../../cib/document.ts";
 import { EXPECTED_VOTES, STORED_STACK, shownOption } from "../../cib/plugin-stack.ts";
 import { rawClusterOption } from "../../cib/properties.ts";
 import { managerNodes } from "../../cib/protocol-settings.ts";
-import type { NodeName } from "../cib/status.ts";
 import type { Context } from "../context.ts";
 import type { Fencer } from "../fencer/fencer.ts";
 import { isAnyWatchdog, watchdogUpdate } from "../fencer/known-watchdogs.ts";
 import type { Membership } from "../membership.ts";
 import type { Request } from "../messages.ts";
+import type { NodeName } from "../status-section.ts";
 import { entryChanges, withoutMembers } from "./node-entries.ts";
 
 /**

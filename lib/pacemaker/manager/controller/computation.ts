@@ -1,7 +1,7 @@
 /**
  * The schedule that the controller waits for. If making or reading it fails, the next controller would fail on the same CIB. So this one
  * stays, and tries again after a pause. Only nodes that must stop do not wait for that
- * (ARCHITECTURE.md "Safety rules" 26).
+ * (lib/SAFETY.md "Safety rules" 26).
  */
 import type { Millis } from "../../../base/core.ts";
 import { messageOf } from "../../../base/error.ts";
@@ -9,7 +9,7 @@ import { internalErrorText } from "../../../base/internal-error.ts";
 import { limits } from "../../../base/limits.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
 import type { Context, Timer } from "../context.ts";
-import { shortened } from "../executor/environment.ts";
+import { shortened } from "../operations/agent-log.ts";
 import type { Pacing } from "./pacing.ts";
 
 export interface ComputationPort {

@@ -1,7 +1,7 @@
 /**
  * The controller of a membership: decides when to make a plan, from what, and when to give it up. It exists on every member, but only
  * the one that the membership selects is active. Placing resources is the scheduler's task, carrying out a plan the transition's.
- * The rules are in BEHAVIOUR.md "Triggers" and "Carrying out a plan", and in ARCHITECTURE.md "Safety rules" 6, 9, 11 and 28.
+ * The rules are in BEHAVIOUR.md "Triggers" and "Carrying out a plan", and in lib/SAFETY.md "Safety rules" 6, 9, 11 and 28.
  */
 
 import type { Millis } from "../../../base/core.ts";
@@ -9,7 +9,6 @@ import { listText } from "../../../base/list-text.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
 import type { Hold } from "../../status/holds.ts";
 import { INFINITE_PRIORITY } from "../../transition/engine.ts";
-import { type NodeName, nameIn } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
 import { withDoubts } from "../doubts/doubt.ts";
 import { Doubts } from "../doubts/doubts.ts";
@@ -17,12 +16,13 @@ import type { Fencer } from "../fencer/fencer.ts";
 import { isAnyWatchdog } from "../fencer/known-watchdogs.ts";
 import type { Membership } from "../membership.ts";
 import type { Result } from "../messages.ts";
+import { type AgentOperation, foundActive } from "../operations/history.ts";
 import { isRemote, remoteStates } from "../remote/state.ts";
 import type { Standings } from "../standings/standings.ts";
+import { type NodeName, nameIn } from "../status-section.ts";
 import { Computation } from "./computation.ts";
 import { Fencing } from "./fencing.ts";
 import { HeldBack } from "./held-back.ts";
-import { type AgentOperation, foundActive } from "./history.ts";
 import { type ActiveHold, holdsOf } from "./holds.ts";
 import { InFlight } from "./in-flight.ts";
 import { type SchedulerInput, schedulerInput } from "./input.ts";

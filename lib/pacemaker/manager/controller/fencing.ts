@@ -12,10 +12,10 @@ import { OpStatus } from "../../status/history.ts";
 import type { Hold } from "../../status/holds.ts";
 import type { FireResult } from "../../transition/engine.ts";
 import type { Context, KeyedTimers } from "../context.ts";
-import { shortened } from "../executor/environment.ts";
 import type { Fencer } from "../fencer/fencer.ts";
 import { type FencingOperation, OperationState } from "../fencer/operations.ts";
 import type { Membership } from "../membership.ts";
+import { shortened } from "../operations/agent-log.ts";
 import { isBusyRemote, remoteStates } from "../remote/state.ts";
 
 const TIMEOUT_MS = 60_000;
@@ -144,7 +144,7 @@ export class Fencing {
 
   /**
    * Returns whether members without quorum fence themselves now. Otherwise they stop resources: if
-   * that fencing has failed, and until their remote nodes are idle or fenced (remote/remotes.ts).
+   * that fencing has failed, and until their remote nodes are idle or fenced (connections/remotes.ts).
    */
   mayFenceItself(doc: CibDoc): boolean {
     const { context, membership, fencer } = this;

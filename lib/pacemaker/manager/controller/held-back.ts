@@ -4,8 +4,8 @@ import type { Millis } from "../../../base/core.ts";
 import type { XmlElement } from "../../../base/xml/node.ts";
 import { hasFenceDevice } from "../../status/fencing-setup.ts";
 import { HOLDS_ATTRIBUTE, type Hold, type HoldReason } from "../../status/holds.ts";
-import { transientAttributes, transientElement } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
+import { transientAttributes, transientElement } from "../status-section.ts";
 
 /** Pacemaker's messages; users search for them. */
 const NO_FENCING = [

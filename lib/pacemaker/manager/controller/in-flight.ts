@@ -1,5 +1,5 @@
 /**
- * Operations in progress, by node, and until when their results are awaited (ARCHITECTURE.md "Safety rules" 20). Every member keeps
+ * Operations in progress, by node, and until when their results are awaited (lib/SAFETY.md "Safety rules" 20). Every member keeps
  * this list, so the deadlines outlast a plan and a controller. An agent that the kernel cannot end, as with a dead NFS server, never
  * has a result.
  */
@@ -10,8 +10,8 @@ import { attr, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import type { Context } from "../context.ts";
 import { startDelay } from "../executor/resource.ts";
+import type { AgentOperation } from "../operations/history.ts";
 import type { Options } from "../settings.ts";
-import type { AgentOperation } from "./history.ts";
 
 const DEFAULT_MS = 60_000;
 

@@ -23,15 +23,6 @@ import { HOLDS_ATTRIBUTE, type Hold, reportedHolds } from "../../status/holds.ts
 import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import { applyLoss, applyOff } from "../cib/deliver.ts";
-import {
-  asksToShutDown,
-  type NodeName,
-  nameIn,
-  nodeState,
-  withAttrs,
-  withNodeState,
-  withTransient,
-} from "../cib/status.ts";
 import { type Doubt, treatmentOf, withDoubts } from "../doubts/doubt.ts";
 import { failedProbes, outOfReach } from "../doubts/out-of-reach.ts";
 import {
@@ -47,6 +38,15 @@ import {
 import { hostOf, remoteStates } from "../remote/state.ts";
 import type { Settings } from "../settings.ts";
 import type { NodeStanding } from "../standings/standings.ts";
+import {
+  asksToShutDown,
+  type NodeName,
+  nameIn,
+  nodeState,
+  withAttrs,
+  withNodeState,
+  withTransient,
+} from "../status-section.ts";
 import { withLostNodes, withMemberEntries } from "./node-entries.ts";
 
 /**
@@ -200,7 +200,10 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
   const { options } = settings;
   const isFencing = options.fencingEnabled && mode !== "alone";
   const freezes = facts.isFrozen || (!facts.quorate && options.noQuorumPolicy === "freeze");
-  const unfenced = standings.filter((n) => !isFencing && (n.mayRun || n.is === "left-running"));
+  // The scheduler does not fence a pending node, and would promote beside its primary.
+  const unfenced = standings.filter(({ is, mayRun, until }) =>
+    is === "left-running" ? !isFencing || until !== undefined : mayRun && !isFencing,
+  );
 
   let copy = withCluster(withDoubts(doc, doubts), facts);
   if (mode !== "normal") copy = withoutUnreachedNodes(copy);
@@ -225,7 +228,7 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
     ...leftAlone.flatMap(({ resources }) => resources),
     ...restingConnections(copy, settings),
   ]);
-  // Nobody connects to hosts that have shut down, until they are back (remote/returning.ts).
+  // Nobody connects to hosts that have shut down, until they are back (connections/returning.ts).
   const stopped = [...hostsShutDown(copy), ...waitingConnections(copy, options)];
   copy = withHeld(withoutUnreachedHistories(copy), [...unmanaged], facts);
   return { cib: upgradedIfPossible(withMeta(copy, stopped, "target-role", "Stopped")), leftAlone };

@@ -1,5 +1,5 @@
 /**
- * Each member has exactly one entry in the section `nodes` (ARCHITECTURE.md "Safety rules" 21). The scheduler does not see what runs on a
+ * Each member has exactly one entry in the section `nodes` (lib/SAFETY.md "Safety rules" 21). The scheduler does not see what runs on a
  * node without one, and would start it a second time.
  */
 import {
@@ -13,7 +13,7 @@ import {
   type XmlElement,
 } from "../../../base/xml/node.ts";
 import { sectionOf, withSection } from "../../cib/document.ts";
-import type { NodeName } from "../cib/status.ts";
+import type { NodeName } from "../status-section.ts";
 
 export interface EntryChanges {
   /** Entries that are missing, or have another name. One whose node has a new id takes its attributes along. */

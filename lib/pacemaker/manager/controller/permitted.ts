@@ -3,7 +3,7 @@
 import type { GraphAction, Synapse, TransitionGraph } from "../../scheduler/graph/model.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
-import { isProbe } from "./history.ts";
+import { isProbe } from "../operations/history.ts";
 import type { ActiveHold } from "./holds.ts";
 
 function bringsUp({ kind, operation, attributes }: GraphAction): boolean {

@@ -4,8 +4,8 @@ import { resultName } from "../../ocf/result-names.ts";
 import { OpStatus } from "../../status/history.ts";
 import { INFINITE_PRIORITY } from "../../transition/engine.ts";
 import type { Result } from "../messages.ts";
-import { effectiveRc, foundActive, targetRcOf } from "./history.ts";
-import { parseKey } from "./instructions.ts";
+import { effectiveRc, foundActive, targetRcOf } from "../operations/history.ts";
+import { parseKey } from "../operations/instructions.ts";
 import type { RunningPlans } from "./running-plans.ts";
 
 export interface ResultsPort {

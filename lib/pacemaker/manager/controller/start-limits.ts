@@ -4,8 +4,8 @@
  */
 import type { GraphAction } from "../../scheduler/graph/model.ts";
 import type { Membership } from "../membership.ts";
+import { executorFor } from "../operations/instructions.ts";
 import type { InFlight } from "./in-flight.ts";
-import { executorFor } from "./instructions.ts";
 import { mayMigrate, migrationEnds } from "./throttle.ts";
 
 export interface PlanLimits {

@@ -15,10 +15,10 @@ import { parametersOf } from "../../status/parameters.ts";
 import type { Operation, ResourceState } from "../../status/state.ts";
 import { topOf, withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
-import { type NodeName, nodeState } from "../cib/status.ts";
 import type { Context } from "../context.ts";
 import type { Doubt } from "../doubts/doubt.ts";
 import { hostOf, remoteName, remoteStates } from "../remote/state.ts";
+import { type NodeName, nodeState } from "../status-section.ts";
 import { dependenciesIn } from "./configured-parts.ts";
 
 type Step = Partial<GraphAction> & Pick<GraphAction, "kind" | "operation">;

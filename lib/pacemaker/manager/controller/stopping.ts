@@ -2,10 +2,10 @@
 import type { Millis } from "../../../base/core.ts";
 import { listText } from "../../../base/list-text.ts";
 import type { Synapse } from "../../scheduler/graph/model.ts";
-import { asksToShutDown, type NodeName } from "../cib/status.ts";
 import type { Context } from "../context.ts";
 import type { Doubt } from "../doubts/doubt.ts";
 import type { Standings } from "../standings/standings.ts";
+import { asksToShutDown, type NodeName } from "../status-section.ts";
 import type { Mode } from "./input.ts";
 import { StopPlan } from "./stop-plan.ts";
 

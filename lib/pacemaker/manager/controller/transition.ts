@@ -15,11 +15,16 @@ import {
 import type { Context, KeyedTimers } from "../context.ts";
 import { isAwaited } from "../executor/resource.ts";
 import type { Membership } from "../membership.ts";
+import { isProbe } from "../operations/history.ts";
+import {
+  executorFor,
+  parseKey,
+  sendInstruction,
+  transitionKey,
+} from "../operations/instructions.ts";
 import { unlocking } from "../shutdown-locks.ts";
 import type { Fencing } from "./fencing.ts";
-import { isProbe } from "./history.ts";
 import { type InFlight, resultWithin } from "./in-flight.ts";
-import { executorFor, parseKey, sendInstruction, transitionKey } from "./instructions.ts";
 import type { Rest } from "./overlap.ts";
 import { type PlanLimits, roomOf, type StartLimits } from "./start-limits.ts";
 import { batchLimit } from "./throttle.ts";

@@ -1,9 +1,9 @@
 /** What a new plan must not interfere with: operations in progress, and what earlier plans can still start (OVERLAP.md). */
 import type { CibDoc } from "../../cib/document.ts";
 import type { GraphAction } from "../../scheduler/graph/model.ts";
-import { isProbe } from "./history.ts";
+import { isProbe } from "../operations/history.ts";
+import { parseKey } from "../operations/instructions.ts";
 import type { AwaitedOperation } from "./in-flight.ts";
-import { parseKey } from "./instructions.ts";
 import { migrationEnds } from "./throttle.ts";
 
 /** What an action touches. */

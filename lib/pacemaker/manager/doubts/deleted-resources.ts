@@ -16,13 +16,13 @@ import { bundleOf } from "../../status/bundles.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import { agentOf, canOutlastManager } from "../activity.ts";
-import type { NodeName } from "../cib/status.ts";
-import { nameIn, nodeStates } from "../cib/status.ts";
 import type { Context } from "../context.ts";
-import type { AgentOperation } from "../controller/history.ts";
-import { sendInstruction } from "../controller/instructions.ts";
 import type { Membership } from "../membership.ts";
+import type { AgentOperation } from "../operations/history.ts";
+import { sendInstruction } from "../operations/instructions.ts";
 import { hostOf } from "../remote/state.ts";
+import type { NodeName } from "../status-section.ts";
+import { nameIn, nodeStates } from "../status-section.ts";
 
 interface Memory {
   /** The last start or probe on any node. */

@@ -15,8 +15,8 @@ import type { CibDoc } from "../../cib/document.ts";
 import { MUST_PROBE } from "../../status/activity.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { HoldReason } from "../../status/holds.ts";
-import { type NodeName, withAttrs, withLrm, withTransient } from "../cib/status.ts";
-import { isMigration } from "../controller/history.ts";
+import { isMigration } from "../operations/history.ts";
+import { type NodeName, withAttrs, withLrm, withTransient } from "../status-section.ts";
 
 export interface Doubt {
   readonly cause: DoubtCause;

@@ -1,7 +1,7 @@
 /**
  * A resource arrives on the target of a live migration by the action of the source alone, and only the source's history says so. So from
  * `migrate_to` on, the target's "not running" proves nothing, until it has answered an operation that began after the migration was over
- * (ARCHITECTURE.md "Safety rules" 19). Every member follows this in the order of delivery, without clocks.
+ * (lib/SAFETY.md "Safety rules" 19). Every member follows this in the order of delivery, without clocks.
  */
 
 import { memoized } from "../../../base/memoized.ts";
@@ -13,13 +13,13 @@ import { isConnection } from "../../status/nodes.ts";
 import type { Operation } from "../../status/state.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import { agentOf } from "../activity.ts";
-import { type NodeName, nameIn, nodeStates, transientAttributes } from "../cib/status.ts";
 import type { Context } from "../context.ts";
-import type { AgentOperation } from "../controller/history.ts";
 import type { Result } from "../messages.ts";
+import type { AgentOperation } from "../operations/history.ts";
 import { CONTAINER, hostOf, isRemote } from "../remote/state.ts";
 import { recordedIn } from "../standings/standing.ts";
 import type { Standings } from "../standings/standings.ts";
+import { type NodeName, nameIn, nodeStates, transientAttributes } from "../status-section.ts";
 import type { Doubt } from "./doubt.ts";
 
 interface Migration {

@@ -6,10 +6,10 @@ import { isKnownDown, lastEntry } from "../../status/activity.ts";
 import { leavesOf, rootOf, withoutInstance } from "../../status/tree.ts";
 import { allHistories, historiesOf, isUnprobed } from "../../status/unreached.ts";
 import { mayOutlastManager } from "../activity.ts";
-import { type NodeName, nameIn, nodeState, nodeStates } from "../cib/status.ts";
 import { unreachedGuests, unreachedStates } from "../remote/scheduling.ts";
 import type { Settings } from "../settings.ts";
 import type { NodeStanding } from "../standings/standings.ts";
+import { type NodeName, nameIn, nodeState, nodeStates } from "../status-section.ts";
 import type { Doubt } from "./doubt.ts";
 
 /** Return codes that show whether the resource runs, or that the probe has no result yet. */

@@ -7,7 +7,7 @@ import type { Millis } from "../../../base/core.ts";
 import { CrmError } from "../../../base/error.ts";
 import { type AgentTraits, readTraits } from "../../ocf/traits.ts";
 import type { JobDoneEvent, RunEffect } from "../api.ts";
-import type { AgentOperation } from "../controller/history.ts";
+import type { AgentOperation } from "../operations/history.ts";
 import { agentRun } from "./environment.ts";
 
 const TIMEOUT_MS = 10_000;

@@ -7,7 +7,8 @@ import type { Millis } from "../../../base/core.ts";
 import { limits } from "../../../base/limits.ts";
 import type { AgentTraits } from "../../ocf/traits.ts";
 import type { RunEffect } from "../api.ts";
-import type { AgentOperation } from "../controller/history.ts";
+import { shortened } from "../operations/agent-log.ts";
+import type { AgentOperation } from "../operations/history.ts";
 
 /**
  * Plans do not say that a resource is unmanaged, but the monitor of a systemd unit needs that (BEHAVIOUR.md "Units"). As an attribute
@@ -74,9 +75,4 @@ export function exitReason(stderr: string): string {
       return shortened(lines[at]!.slice(found + mark.length).trim(), limits.exitReasonCharacters);
   }
   return "";
-}
-
-/** Returns the beginning of a text, without half a character at its end. */
-export function shortened(text: string, length: number): string {
-  return text.length <= length ? text : text.slice(0, length).replace(/[\uD800-\uDBFF]$/, "");
 }

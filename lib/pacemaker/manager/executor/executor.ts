@@ -1,7 +1,7 @@
 /**
  * Runs operations on this node: one process for each resource at a time, with recurring monitors in between. It decides when an
  * agent runs and what its exit code means, never whether a resource should run. The rules are in BEHAVIOUR.md "Running
- * operations". Instructions of an older ring never get here (ARCHITECTURE.md "Safety rules" 6).
+ * operations". Instructions of an older ring never get here (lib/SAFETY.md "Safety rules" 6).
  */
 
 import type { Millis } from "../../../base/core.ts";
@@ -11,10 +11,11 @@ import { attr, child, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { OpStatus } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
 import { isKnownDown, provesStopped } from "../activity.ts";
+import type { NoticedEvent } from "../api/watching.ts";
 import type { JobDoneEvent } from "../api.ts";
-import { emptyLrm, withHistory, withoutHistory } from "../cib/status.ts";
 import { shiftedTimes } from "../cib/times.ts";
 import type { KeyedTimers } from "../context.ts";
+import { AgentLog } from "../operations/agent-log.ts";
 import {
   type AgentOperation,
   foundActive,
@@ -23,12 +24,11 @@ import {
   isRecorded,
   type Outcome,
   pendingUpdate,
-} from "../controller/history.ts";
+} from "../operations/history.ts";
 import { withLock } from "../shutdown-locks.ts";
-import type { NoticedEvent } from "../watching/api.ts";
-import { EarlyMonitors } from "../watching/early-monitors.ts";
-import { AgentLog } from "./agent-log.ts";
+import { emptyLrm, withHistory, withoutHistory } from "../status-section.ts";
 import { AgentMetadata } from "./agent-metadata.ts";
+import { EarlyMonitors } from "./early-monitors.ts";
 import { agentRun } from "./environment.ts";
 import { agentResult } from "./exit-status.ts";
 import { knownResult } from "./known-results.ts";
@@ -89,7 +89,7 @@ export class Executor {
     });
   }
 
-  /** The history of this node's own resources (ARCHITECTURE.md "Safety rules" 3). */
+  /** The history of this node's own resources (lib/SAFETY.md "Safety rules" 3). */
   get lrm(): XmlElement {
     return this.history;
   }

@@ -3,7 +3,7 @@
 import { Exit } from "../../../base/exit.ts";
 import { WATCHDOG_AGENT } from "../../cib/watchdog-device.ts";
 import type { JobDoneEvent } from "../api.ts";
-import type { AgentOperation } from "../controller/history.ts";
+import type { AgentOperation } from "../operations/history.ts";
 
 export type KnownResult = Pick<JobDoneEvent, "exit" | "reason">;
 

@@ -5,7 +5,7 @@
  */
 import type { AgentTraits } from "../../ocf/traits.ts";
 import type { EndProcessesEffect, JobDoneEvent, RunEffect } from "../api.ts";
-import type { AgentOperation } from "../controller/history.ts";
+import type { AgentOperation } from "../operations/history.ts";
 import { agentRun } from "./environment.ts";
 import { agentResult } from "./exit-status.ts";
 

@@ -3,7 +3,7 @@ import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
 import { OpStatus } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
-import type { AgentOperation, Outcome } from "../controller/history.ts";
+import type { AgentOperation, Outcome } from "../operations/history.ts";
 import type { ExecutorPort } from "./port.ts";
 import type { ExecutorCommand, Recurring } from "./resource.ts";
 

@@ -1,5 +1,5 @@
-/** Which operations give way when a resource has to go down at once (ARCHITECTURE.md "Safety rules" 20). */
-import type { AgentOperation } from "../controller/history.ts";
+/** Which operations give way when a resource has to go down at once (lib/SAFETY.md "Safety rules" 20). */
+import type { AgentOperation } from "../operations/history.ts";
 import type { ExecutorCommand, LocalResource } from "./resource.ts";
 
 /** Operations that take a resource down. */

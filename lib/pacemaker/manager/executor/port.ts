@@ -3,7 +3,7 @@ import type { LogLevel, Millis } from "../../../base/core.ts";
 import type { XmlElement } from "../../../base/xml/node.ts";
 import type { JobDoneEvent, RunEffect } from "../api.ts";
 import type { Effect, KeyedTimers } from "../context.ts";
-import type { AgentOperation, Outcome } from "../controller/history.ts";
+import type { AgentOperation, Outcome } from "../operations/history.ts";
 
 export interface ExecutorPort {
   /** The resources run on this host, which can watch them. */

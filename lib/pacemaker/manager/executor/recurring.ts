@@ -6,7 +6,7 @@
 import type { Millis } from "../../../base/core.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { KeyedTimers } from "../context.ts";
-import { type AgentOperation, isFailure, type Outcome } from "../controller/history.ts";
+import { type AgentOperation, isFailure, type Outcome } from "../operations/history.ts";
 import { forgive } from "./misses.ts";
 import type { ExecutorPort } from "./port.ts";
 import { type ExecutorCommand, type LocalResource, recurringName } from "./resource.ts";

@@ -7,7 +7,7 @@ import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
 import { OpStatus } from "../../status/history.ts";
 import { provesStopped } from "../activity.ts";
-import type { AgentOperation, Outcome } from "../controller/history.ts";
+import type { AgentOperation, Outcome } from "../operations/history.ts";
 
 /** Operations whose parameters a later stop uses; of monitors, only probes. */
 const REMEMBERED = new Set(["start", "monitor", "reload", "reload-agent", "migrate_from"]);

@@ -5,7 +5,7 @@
 import type { LogLevel } from "../../../base/core.ts";
 import { resultName } from "../../ocf/result-names.ts";
 import { OpStatus } from "../../status/history.ts";
-import { type AgentOperation, isFailure, type Outcome } from "../controller/history.ts";
+import { type AgentOperation, isFailure, type Outcome } from "../operations/history.ts";
 
 const statusNames: Readonly<Record<number, string>> = {
   [OpStatus.notSupported]: "unsupported",

@@ -7,7 +7,7 @@ import type { Millis } from "../../../base/core.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { JobDoneEvent } from "../api.ts";
 import type { Context, KeyedTimers } from "../context.ts";
-import { linesToLog } from "../executor/agent-log.ts";
+import { linesToLog } from "../operations/agent-log.ts";
 import { type Abilities, readAbilities } from "./agent.ts";
 import type { Device, FenceAgentAction } from "./device.ts";
 import { isFencingAction, seconds } from "./operations.ts";

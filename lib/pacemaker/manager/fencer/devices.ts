@@ -10,7 +10,7 @@ import { upgradedIfPossible } from "../../cib/upgrade.ts";
 import { WATCHDOG_AGENT } from "../../cib/watchdog-device.ts";
 import { usableDevices } from "../../scheduler/usable-devices.ts";
 import { withoutInstance } from "../../status/tree.ts";
-import type { AgentOperation } from "../controller/history.ts";
+import type { AgentOperation } from "../operations/history.ts";
 import { Device } from "./device.ts";
 
 /** Returns the device that an operation refers to, with the parameters from the plan. */

@@ -5,13 +5,13 @@
 import type { XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { DISKS, guardEntry, NO_GUARD, storedGuard, UNSAID } from "../../cib/guards.ts";
+import type { SbdEvent, SbdMode } from "../api/fencer.ts";
 import type { WatchdogConfig } from "../api.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import type { Statement } from "../messages.ts";
 import { connectionNames } from "../remote/scheduling.ts";
 import { promiseOf } from "../watchdog.ts";
-import type { SbdEvent, SbdMode } from "./api.ts";
 
 type Word = Pick<Statement, "hasSbdDisks" | "watchdogMs" | "watchdogLateMs">;
 

@@ -4,8 +4,8 @@ import { attr, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import { guardEntry, NO_GUARD, storedGuard, WITHDRAWN } from "../../cib/guards.ts";
 import type { WatchdogConfig, WatchdogPromise } from "../api.ts";
-import type { NodeName } from "../cib/status.ts";
 import type { Message } from "../messages.ts";
+import type { NodeName } from "../status-section.ts";
 
 /** Returns the stored watchdog timings of a node, if it has ever been a member and has a watchdog. */
 export function knownWatchdog(doc: CibDoc, uname: string): WatchdogPromise | undefined {

@@ -1,4 +1,4 @@
-/** Which cluster a configuration belongs to (ARCHITECTURE.md "Safety rules" 22), and how that is written down. */
+/** Which cluster a configuration belongs to (lib/SAFETY.md "Safety rules" 22), and how that is written down. */
 import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import { EXPECTED_VOTES } from "../../cib/plugin-stack.ts";

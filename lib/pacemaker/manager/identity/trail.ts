@@ -5,7 +5,7 @@
  */
 import { attr } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
-import { configurationFingerprint } from "../protocol/fingerprint.ts";
+import { configurationFingerprint } from "./fingerprint.ts";
 
 /** Each step has one mark, or several with "_" between them if no edit tells these apart. */
 export type Trail = readonly string[];

@@ -1,5 +1,5 @@
 /**
- * Notices that members no longer have the same CIB, and asks for a round in which they adopt one again (ARCHITECTURE.md "Safety rules"
+ * Notices that members no longer have the same CIB, and asks for a round in which they adopt one again (lib/SAFETY.md "Safety rules"
  * 18). That takes a bug, or releases that apply a message differently.
  *
  * Each report of a stored change is compared (cib/durable.ts), and now and then the whole CIB.
@@ -7,10 +7,10 @@
 import type { Millis } from "../../../base/core.ts";
 import type { Context, Timer } from "../context.ts";
 import { longerPause } from "../growing-pause.ts";
+import { fingerprint } from "../identity/fingerprint.ts";
 import type { Membership } from "../membership.ts";
 import type { Audit } from "../messages.ts";
 import type { ReplicatedState } from "../replicated-state.ts";
-import { fingerprint } from "./fingerprint.ts";
 
 const AUDIT_MS = 30_000;
 /** If the cause persists, rounds must not keep the cluster from its work. */

@@ -15,10 +15,10 @@ import {
 import { outsiderText, unusableText } from "../../status/program-texts.ts";
 import { type Program, REPORT_ATTRIBUTE, reportValue } from "../../status/programs.ts";
 import type { Context } from "../context.ts";
-import type { Lineage } from "../identity/lineage.ts";
 import type { Membership } from "../membership.ts";
 import type { Statement } from "../messages.ts";
 import { admit, chooseLevel, type LevelClaim, negotiates, programOf } from "./admission.ts";
+import type { Lineage } from "./lineage.ts";
 
 export interface NegotiationPort {
   doc(): CibDoc;

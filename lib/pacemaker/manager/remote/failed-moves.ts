@@ -7,7 +7,7 @@ import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import { OpStatus, parseOperation } from "../../status/history.ts";
 import type { Operation } from "../../status/state.ts";
 import { historiesOf } from "../../status/unreached.ts";
-import { type NodeName, withLrm, withoutHistory, withTransient } from "../cib/status.ts";
+import { type NodeName, withLrm, withoutHistory, withTransient } from "../status-section.ts";
 import { hostOf } from "./state.ts";
 
 /** Returns the entries of a move away from this member, and of the monitors that it has ended. */

@@ -16,11 +16,17 @@ import { writeXml } from "../../../base/xml/write.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import { isKnownDown, mayRun, withUnknownOf } from "../activity.ts";
-import { emptyLrm, nodeState, withNodeState, withoutHistory, withStatus } from "../cib/status.ts";
 import { compareStatements } from "../membership.ts";
 import type { Statement } from "../messages.ts";
 import { tryParse } from "../parse.ts";
 import { locksIn } from "../shutdown-locks.ts";
+import {
+  emptyLrm,
+  nodeState,
+  withNodeState,
+  withoutHistory,
+  withStatus,
+} from "../status-section.ts";
 import { connectionNames } from "./scheduling.ts";
 import { remoteName, remoteStates, serialOf } from "./state.ts";
 

@@ -18,8 +18,8 @@ import { OpStatus } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
 import { allHistories, SERIAL } from "../../status/unreached.ts";
 import { agentOf, isKnownDown, mayRun } from "../activity.ts";
-import { asksToShutDown, nodeState, withAttrs } from "../cib/status.ts";
 import type { Options, Settings } from "../settings.ts";
+import { asksToShutDown, nodeState, withAttrs } from "../status-section.ts";
 import { withoutFailedMoves } from "./failed-moves.ts";
 import { CONTAINER, hostOf, remoteStates } from "./state.ts";
 

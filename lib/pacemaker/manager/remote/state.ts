@@ -22,15 +22,15 @@ import {
   WAS_ACTIVE,
 } from "../../status/unreached.ts";
 import { isKnownDown, withUnknownOf } from "../activity.ts";
+import type { RemoteMaintenance, RemoteState } from "../messages.ts";
+import { locksIn } from "../shutdown-locks.ts";
 import {
   type NodeName,
   nodeState,
   withAttrs,
   withNodeState,
   withTransient,
-} from "../cib/status.ts";
-import type { RemoteMaintenance, RemoteState } from "../messages.ts";
-import { locksIn } from "../shutdown-locks.ts";
+} from "../status-section.ts";
 
 /** The resource whose container or virtual machine is this node; missing if it is not a guest. */
 export const CONTAINER = "container";

@@ -22,6 +22,10 @@ import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import { emptyCib } from "../../cib/empty.ts";
 import { CIB_ACCEPT, CIB_HISTORY } from "../../cib/request.ts";
 import { applyClearFailure, matchingNames } from "../cib/deliver.ts";
+import type { Context } from "../context.ts";
+import type { Membership } from "../membership.ts";
+import { remoteName, remoteStates } from "../remote/state.ts";
+import type { ReplicatedState } from "../replicated-state.ts";
 import {
   type NodeName,
   transientAttributes,
@@ -31,11 +35,7 @@ import {
   withoutHistory,
   withStatus,
   withTransient,
-} from "../cib/status.ts";
-import type { Context } from "../context.ts";
-import type { Membership } from "../membership.ts";
-import { remoteName, remoteStates } from "../remote/state.ts";
-import type { ReplicatedState } from "../replicated-state.ts";
+} from "../status-section.ts";
 import { type ClientMessage, detail } from "./session.ts";
 
 /** The CIB without and with the object of a request. */

@@ -5,11 +5,11 @@
 import { parseIntervalMs } from "../../../base/time/interval.ts";
 import { attr, element, type XmlElement } from "../../../base/xml/node.ts";
 import { matchingNames } from "../cib/deliver.ts";
-import { type NodeName, transientAttributes } from "../cib/status.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import type { AttributeUpdate } from "../messages.ts";
 import type { ReplicatedState } from "../replicated-state.ts";
+import { type NodeName, transientAttributes } from "../status-section.ts";
 import type { Access } from "./access.ts";
 import { EarlyAttributes } from "./early-attributes.ts";
 import { type ClientMessage, type Clients, FOLLOWS, type Service } from "./session.ts";

@@ -5,12 +5,12 @@ import { Errno } from "../../../base/errno.ts";
 import { attr, child, element, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { writeXml } from "../../../base/xml/write.ts";
 import { sectionOf } from "../../cib/document.ts";
-import { nodeState } from "../cib/status.ts";
 import type { Context } from "../context.ts";
 import type { Controller } from "../controller/controller.ts";
 import type { Membership } from "../membership.ts";
 import type { ExecutorRequest } from "../messages.ts";
 import { hostOf } from "../remote/state.ts";
+import { nodeState } from "../status-section.ts";
 import type { Access } from "./access.ts";
 import { envelope, replyTo } from "./envelope.ts";
 import {

@@ -6,9 +6,9 @@
 import { idOf } from "../../../base/xml/node.ts";
 import { sectionOf } from "../../cib/document.ts";
 import type { StoredState } from "../api.ts";
-import { transientAttributes } from "../cib/status.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
+import { transientAttributes } from "../status-section.ts";
 import { recordedIn } from "./standing.ts";
 
 /** Beside cib.xml; after the format, a CIB id on each line. */

@@ -37,7 +37,7 @@ export function recordedIn(state: XmlElement | undefined): Recorded {
 }
 
 /** What is known about a node at this moment. */
-export interface NodeFacts {
+export interface NodeEvidence {
   /** "group": its manager is a member. "ring": only its corosync is. */
   readonly place: "group" | "ring" | "away";
   readonly recorded: Recorded;
@@ -55,7 +55,7 @@ export interface NodeFacts {
 }
 
 /** What is the same for all nodes. */
-export interface ClusterFacts {
+export interface ClusterConditions {
   readonly now: Millis;
   readonly options: Options;
   readonly deadtimeMs: Millis;
@@ -71,7 +71,7 @@ export interface ClusterFacts {
 
 export interface Standing {
   readonly is: StandingName;
-  readonly place: NodeFacts["place"];
+  readonly place: NodeEvidence["place"];
   readonly recorded: Recorded;
   /** When it came to this place. */
   readonly since: Millis;
@@ -87,7 +87,12 @@ export interface Standing {
 
 type Next = Omit<Standing, "place" | "recorded" | "since">;
 
-function onRing(was: Standing | undefined, seen: NodeFacts, at: ClusterFacts, since: Millis): Next {
+function onRing(
+  was: Standing | undefined,
+  seen: NodeEvidence,
+  at: ClusterConditions,
+  since: Millis,
+): Next {
   const { now, options } = at;
   const { recorded } = seen;
   const offBy = (seen.offAt ?? Number.NEGATIVE_INFINITY) + EARLY_REPORT_MS;
@@ -112,7 +117,11 @@ function onRing(was: Standing | undefined, seen: NodeFacts, at: ClusterFacts, si
 }
 
 /** Returns whether a node that is away may have had quorum, as far as a delay has not ended that. */
-function mayHaveHadQuorum(was: Standing | undefined, seen: NodeFacts, at: ClusterFacts): boolean {
+function mayHaveHadQuorum(
+  was: Standing | undefined,
+  seen: NodeEvidence,
+  at: ClusterConditions,
+): boolean {
   if (seen.isJustLost || was?.mayBeStopping === true) return true;
   if (was !== undefined && was.place !== "away") return was.is === "member" || was.mayRun === true;
   // A quorum device can give its vote to a node that none of us has ever met.
@@ -120,7 +129,12 @@ function mayHaveHadQuorum(was: Standing | undefined, seen: NodeFacts, at: Cluste
   return at.hasQuorumDevice ? isNew : at.quorate === false && seen.recorded === "up";
 }
 
-function away(was: Standing | undefined, seen: NodeFacts, at: ClusterFacts, since: Millis): Next {
+function away(
+  was: Standing | undefined,
+  seen: NodeEvidence,
+  at: ClusterConditions,
+  since: Millis,
+): Next {
   const { now, options, quorate } = at;
   const { recorded } = seen;
   if (recorded === "down" || recorded === "left-running") return { is: recorded };
@@ -148,8 +162,8 @@ function away(was: Standing | undefined, seen: NodeFacts, at: ClusterFacts, sinc
 /** Returns the standing of a node. @param was undefined if it has had none */
 export function nextStanding(
   was: Standing | undefined,
-  seen: NodeFacts,
-  at: ClusterFacts,
+  seen: NodeEvidence,
+  at: ClusterConditions,
 ): Standing {
   const { place, recorded } = seen;
   // A node is removed in two steps, and must not be fenced between them.

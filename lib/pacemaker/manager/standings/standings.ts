@@ -11,15 +11,15 @@ import { sectionOf } from "../../cib/document.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import { runsNothing } from "../activity.ts";
 import type { VotesKnown } from "../api.ts";
-import { type NodeName, nodeState, nodeStates } from "../cib/status.ts";
 import type { Context, Timer } from "../context.ts";
 import type { Membership } from "../membership.ts";
+import { type NodeName, nodeState, nodeStates } from "../status-section.ts";
 import { otherSideStops, votesOf } from "../votes.ts";
 import { Absence } from "./absence.ts";
 import { FormerManagers } from "./former-managers.ts";
 import {
-  type ClusterFacts,
-  type NodeFacts,
+  type ClusterConditions,
+  type NodeEvidence,
   nextStanding,
   recordedIn,
   type Standing,
@@ -130,7 +130,7 @@ export class Standings {
     if (!this.membership.isSynchronised) return;
     const { context, port } = this;
     const { now, options, ringTimers } = context;
-    const cluster: ClusterFacts = {
+    const cluster: ClusterConditions = {
       now,
       options,
       // The ring needs its time to take in a node, however short dc-deadtime is.
@@ -198,7 +198,7 @@ export class Standings {
     );
   }
 
-  private factsOf(node: KnownNode, cibIds: readonly string[]): NodeFacts {
+  private factsOf(node: KnownNode, cibIds: readonly string[]): NodeEvidence {
     const { context, membership } = this;
     const { nodeId = -1 } = node;
     const isOnRing = membership.ringMembers.includes(nodeId);
@@ -219,7 +219,7 @@ export class Standings {
   }
 
   /** Logs the changes that an administrator has to know, and has the controller act on deadlines. */
-  private announce(before: ReadonlyMap<string, NodeStanding>, at: ClusterFacts): void {
+  private announce(before: ReadonlyMap<string, NodeStanding>, at: ClusterConditions): void {
     const { context } = this;
     const log = (
       level: "notice" | "warning",

@@ -2,8 +2,8 @@
 import { parseIp } from "../../../base/ip-address.ts";
 import { table } from "../../../base/table.ts";
 import { processesIn } from "../../../base/watched-process.ts";
-import type { AgentOperation } from "../controller/history.ts";
-import type { Subject } from "./api.ts";
+import type { Subject } from "../api/watching.ts";
+import type { AgentOperation } from "../operations/history.ts";
 
 type Parameters = ReadonlyMap<string, string>;
 

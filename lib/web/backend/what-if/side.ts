@@ -3,9 +3,9 @@
 import { asLocal, type Instant } from "../../../base/time/instant.ts";
 import type { CibDoc } from "../../../pacemaker/cib/document.ts";
 import { applyLoss } from "../../../pacemaker/manager/cib/deliver.ts";
-import { withTransient } from "../../../pacemaker/manager/cib/status.ts";
 import { schedulerInput } from "../../../pacemaker/manager/controller/input.ts";
 import { Settings } from "../../../pacemaker/manager/settings.ts";
+import { withTransient } from "../../../pacemaker/manager/status-section.ts";
 import { schedule } from "../../../pacemaker/scheduler/schedule.ts";
 import { type Consequence, consequencesOf } from "../../../pacemaker/simulate/consequences.ts";
 import { executeGraph } from "../../../pacemaker/simulate/fake-executor.ts";

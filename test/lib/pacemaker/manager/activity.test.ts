@@ -4,7 +4,7 @@ import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { emptyCib } from "../../../../lib/pacemaker/cib/empty.ts";
 import { isKnownDown, mayRun } from "../../../../lib/pacemaker/manager/activity.ts";
 import { applyPublish } from "../../../../lib/pacemaker/manager/cib/deliver.ts";
-import { emptyLrm, nodeState } from "../../../../lib/pacemaker/manager/cib/status.ts";
+import { emptyLrm, nodeState } from "../../../../lib/pacemaker/manager/status-section.ts";
 
 const history = (operation, rc, status = 0, id = "r_last_0") =>
   `<lrm_resource id="r"><lrm_rsc_op id="${id}" operation="${operation}" rc-code="${rc}" op-status="${status}"/></lrm_resource>`;

@@ -8,6 +8,7 @@ import type {
   PacemakerdEvent,
   RunEffect,
 } from "../../../../lib/pacemaker/manager/api.ts";
+import { LEVELS } from "../../../../lib/pacemaker/manager/gates.ts";
 import { tryDecode } from "../../../../lib/pacemaker/manager/message-codec.ts";
 import { Pacemakerd } from "../../../../lib/pacemaker/manager/pacemakerd.ts";
 import { schedule } from "../../../../lib/pacemaker/scheduler/schedule.ts";
@@ -67,7 +68,7 @@ export class Lone {
       bootId: "1",
       form: "nodelist",
       cibFolder: "/cib",
-      program: { version: "0.2.0", commit: "0123abcd", lowest: 4, highest: 5 },
+      program: { version: "0.2.0", commit: "0123abcd", ...LEVELS },
       stored: {
         cib: undefined,
         quorateSeq: 0,

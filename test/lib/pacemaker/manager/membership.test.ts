@@ -1,4 +1,4 @@
-/** Rounds, donors, controllers (ARCHITECTURE.md "Safety rules" 2, 6 and 9). */
+/** Rounds, donors, controllers (lib/SAFETY.md "Safety rules" 2, 6 and 9). */
 import { describe, expect, test } from "bun:test";
 import type { GroupConfigurationEvent } from "../../../../lib/pacemaker/manager/api.ts";
 import {

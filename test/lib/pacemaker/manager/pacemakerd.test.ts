@@ -1,5 +1,5 @@
 /**
- * The manager's core from outside: clients, disk, agents, and how it ends (ARCHITECTURE.md "Safety rules" 4, 5, 10 and 11).
+ * The manager's core from outside: clients, disk, agents, and how it ends (lib/SAFETY.md "Safety rules" 4, 5, 10 and 11).
  */
 import { describe, expect, test } from "bun:test";
 import { attr, child } from "../../../../lib/base/xml/node.ts";

@@ -1,4 +1,4 @@
-/** How the members of a new membership agree on one CIB (ARCHITECTURE.md "Safety rules" 2). */
+/** How the members of a new membership agree on one CIB (lib/SAFETY.md "Safety rules" 2). */
 
 import { expect, test } from "bun:test";
 import { writeXml } from "../../../../lib/base/xml/write.ts";
@@ -7,13 +7,13 @@ import { emptyCib } from "../../../../lib/pacemaker/cib/empty.ts";
 import type { PacemakerdConfig } from "../../../../lib/pacemaker/manager/api.ts";
 import { Durable } from "../../../../lib/pacemaker/manager/cib/durable.ts";
 import { Context } from "../../../../lib/pacemaker/manager/context.ts";
+import { LEVELS } from "../../../../lib/pacemaker/manager/gates.ts";
 import { GroupPort } from "../../../../lib/pacemaker/manager/group-port.ts";
-import { Lineage } from "../../../../lib/pacemaker/manager/identity/lineage.ts";
 import { Membership } from "../../../../lib/pacemaker/manager/membership.ts";
 import { tryDecode } from "../../../../lib/pacemaker/manager/message-codec.ts";
 import type { Message, State } from "../../../../lib/pacemaker/manager/messages.ts";
 import { Divergence } from "../../../../lib/pacemaker/manager/protocol/divergence.ts";
-import { LEVELS } from "../../../../lib/pacemaker/manager/protocol/gates.ts";
+import { Lineage } from "../../../../lib/pacemaker/manager/protocol/lineage.ts";
 import { Negotiation } from "../../../../lib/pacemaker/manager/protocol/negotiation.ts";
 import { ReplicatedState } from "../../../../lib/pacemaker/manager/replicated-state.ts";
 import { Round, type RoundResult } from "../../../../lib/pacemaker/manager/round.ts";

@@ -4,10 +4,10 @@ import { attr } from "../../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../../lib/base/xml/write.ts";
 import { CIB_TIME } from "../../../../lib/pacemaker/cib/request.ts";
-import { transientAttributes } from "../../../../lib/pacemaker/manager/cib/status.ts";
 import { shiftedTimes } from "../../../../lib/pacemaker/manager/cib/times.ts";
 import { GroupPort } from "../../../../lib/pacemaker/manager/group-port.ts";
 import { encodeMessage } from "../../../../lib/pacemaker/manager/message-codec.ts";
+import { transientAttributes } from "../../../../lib/pacemaker/manager/status-section.ts";
 import { Lone } from "./lone.ts";
 
 const HOUR_MS = 3_600_000;

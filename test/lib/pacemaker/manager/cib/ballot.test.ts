@@ -1,4 +1,4 @@
-/** Counts the votes of members that have a change on disk (ARCHITECTURE.md "Safety rules" 4 and 5). */
+/** Counts the votes of members that have a change on disk (lib/SAFETY.md "Safety rules" 4 and 5). */
 import { describe, expect, test } from "bun:test";
 import { Ballot, type VoteRule } from "../../../../../lib/pacemaker/manager/cib/ballot.ts";
 import fc from "../../../../property.ts";

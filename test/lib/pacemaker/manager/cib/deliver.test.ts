@@ -13,12 +13,12 @@ import {
   applyResult,
   expandValue,
 } from "../../../../../lib/pacemaker/manager/cib/deliver.ts";
+import type { Result } from "../../../../../lib/pacemaker/manager/messages.ts";
 import {
   emptyLrm,
   nodeState,
   transientAttributes,
-} from "../../../../../lib/pacemaker/manager/cib/status.ts";
-import type { Result } from "../../../../../lib/pacemaker/manager/messages.ts";
+} from "../../../../../lib/pacemaker/manager/status-section.ts";
 
 const node = { id: "1", uname: "n1" };
 

@@ -1,4 +1,4 @@
-/** The rank of a CIB, and which changes survive when the membership changes (ARCHITECTURE.md "Safety rules" 2, 4 and 5). */
+/** The rank of a CIB, and which changes survive when the membership changes (lib/SAFETY.md "Safety rules" 2, 4 and 5). */
 import { describe, expect, test } from "bun:test";
 import { Prng } from "../../../../../lib/base/prng.ts";
 import { attr } from "../../../../../lib/base/xml/node.ts";

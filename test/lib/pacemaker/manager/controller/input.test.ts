@@ -1,4 +1,4 @@
-/** What the scheduler gets for nodes whose managers have disappeared (ARCHITECTURE.md "Safety rules" 9). */
+/** What the scheduler gets for nodes whose managers have disappeared (lib/SAFETY.md "Safety rules" 9). */
 
 import { expect, test } from "bun:test";
 import { findById } from "../../../../../lib/base/xml/index.ts";

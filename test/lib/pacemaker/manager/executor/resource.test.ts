@@ -1,13 +1,13 @@
 /** What an executor remembers of one resource (lib/pacemaker/manager/BEHAVIOUR.md "Running operations"). */
 import { expect, test } from "bun:test";
-import type {
-  AgentOperation,
-  Outcome,
-} from "../../../../../lib/pacemaker/manager/controller/history.ts";
 import {
   type ExecutorCommand,
   LocalResource,
 } from "../../../../../lib/pacemaker/manager/executor/resource.ts";
+import type {
+  AgentOperation,
+  Outcome,
+} from "../../../../../lib/pacemaker/manager/operations/history.ts";
 
 function operation(name: string, intervalMs = 0, parameters = {}): AgentOperation {
   return {

@@ -1,10 +1,10 @@
 /** The words of the log about results, as the original manager has them. */
 import { expect, test } from "bun:test";
+import { resultLine } from "../../../../../lib/pacemaker/manager/executor/result-log.ts";
 import type {
   AgentOperation,
   Outcome,
-} from "../../../../../lib/pacemaker/manager/controller/history.ts";
-import { resultLine } from "../../../../../lib/pacemaker/manager/executor/result-log.ts";
+} from "../../../../../lib/pacemaker/manager/operations/history.ts";
 
 const OPERATION: AgentOperation = {
   ...{ resource: "web", standard: "ocf", provider: "heartbeat", agent: "apache" },

@@ -3,12 +3,12 @@ import { expect, test } from "bun:test";
 import { parseXml } from "../../../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../../../lib/base/xml/write.ts";
 import { cibDoc } from "../../../../../lib/pacemaker/cib/document.ts";
-import { nodeState } from "../../../../../lib/pacemaker/manager/cib/status.ts";
 import {
   applyConnected,
   applyGuestStarted,
   isRemote,
 } from "../../../../../lib/pacemaker/manager/remote/state.ts";
+import { nodeState } from "../../../../../lib/pacemaker/manager/status-section.ts";
 
 const lrm = parseXml(
   '<lrm id="g"><lrm_resources><lrm_resource id="web"><lrm_rsc_op id="web_last_0" operation="start" rc-code="0"/></lrm_resource></lrm_resources></lrm>',

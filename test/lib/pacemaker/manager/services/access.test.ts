@@ -7,8 +7,8 @@ import { hasName } from "../../../../../lib/base/table.ts";
 import { attr, type XmlElement } from "../../../../../lib/base/xml/node.ts";
 import { writeXml } from "../../../../../lib/base/xml/write.ts";
 import type { PacemakerdConfig } from "../../../../../lib/pacemaker/manager/api.ts";
-import { transientAttributes } from "../../../../../lib/pacemaker/manager/cib/status.ts";
 import { accessRules } from "../../../../../lib/pacemaker/manager/services/access.ts";
+import { transientAttributes } from "../../../../../lib/pacemaker/manager/status-section.ts";
 import { type Answer, Lone } from "../lone.ts";
 
 const RULES_TEXT = `<configuration><acls>

@@ -6,9 +6,9 @@ import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { AgentResult } from "../agent-result.ts";
+import type { RemoteEffect, RemoteFailure, RemoteNotice, RemoteRequest } from "../api/remote.ts";
 import type { KeyedTimers } from "../context.ts";
-import type { Address } from "./address.ts";
-import type { RemoteEffect, RemoteFailure, RemoteNotice, RemoteRequest } from "./api.ts";
+import type { Address } from "../remote/address.ts";
 
 /** The longest time for one attempt to connect, and the pause after one that has failed. */
 const ATTEMPT_MS = 10_000;

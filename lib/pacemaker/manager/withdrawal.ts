@@ -1,29 +1,29 @@
 /**
  * A node that leaves switches off its watchdog and stops its sbd. If something may still run there, it first takes back its word that
- * they guard it (FENCING.md "Leaving services behind"). It does so with a statement in a new round.
+ * they guard it (fencer/FENCING.md "Leaving services behind"). It does so with a statement in a new round.
  */
 
-import type { Instant } from "../../../base/time/instant.ts";
-import { attr, child, type XmlElement } from "../../../base/xml/node.ts";
-import type { CibDoc } from "../../cib/document.ts";
-import { NO_GUARD, storedGuard } from "../../cib/guards.ts";
-import { upgradedIfPossible } from "../../cib/upgrade.ts";
-import { readStatus } from "../../status/status.ts";
-import { leavesOf } from "../../status/tree.ts";
-import { historiesIn } from "../../status/unreached.ts";
-import { isKnownDown } from "../activity.ts";
-import type { Durable } from "../cib/durable.ts";
-import { asksToShutDown, type NodeName, nodeState } from "../cib/status.ts";
-import type { Context, Timer } from "../context.ts";
-import type { Controller } from "../controller/controller.ts";
-import type { Executor } from "../executor/executor.ts";
-import type { Membership } from "../membership.ts";
-import type { Quorum } from "../quorum.ts";
-import { votesOf } from "../votes.ts";
-import type { Watchdog } from "../watchdog.ts";
-import type { Fencer } from "./fencer.ts";
-import { statesGuard } from "./guards.ts";
-import { withdrawnMark } from "./known-watchdogs.ts";
+import type { Instant } from "../../base/time/instant.ts";
+import { attr, child, type XmlElement } from "../../base/xml/node.ts";
+import type { CibDoc } from "../cib/document.ts";
+import { NO_GUARD, storedGuard } from "../cib/guards.ts";
+import { upgradedIfPossible } from "../cib/upgrade.ts";
+import { readStatus } from "../status/status.ts";
+import { leavesOf } from "../status/tree.ts";
+import { historiesIn } from "../status/unreached.ts";
+import { isKnownDown } from "./activity.ts";
+import type { Durable } from "./cib/durable.ts";
+import type { Context, Timer } from "./context.ts";
+import type { Controller } from "./controller/controller.ts";
+import type { Executor } from "./executor/executor.ts";
+import type { Fencer } from "./fencer/fencer.ts";
+import { statesGuard } from "./fencer/guards.ts";
+import { withdrawnMark } from "./fencer/known-watchdogs.ts";
+import type { Membership } from "./membership.ts";
+import type { Quorum } from "./quorum.ts";
+import { asksToShutDown, type NodeName, nodeState } from "./status-section.ts";
+import { votesOf } from "./votes.ts";
+import type { Watchdog } from "./watchdog.ts";
 
 /** How long a shutdown waits for a round and the disks. */
 const WAIT_MS = 15_000;

@@ -6,13 +6,13 @@
 import { idOf } from "../../../base/xml/node.ts";
 import { nvpairValue } from "../../cib/attributes.ts";
 import type { CibDoc } from "../../cib/document.ts";
-import { transientAttributes } from "../cib/status.ts";
+import type { RemoteEvent } from "../api/remote.ts";
 import type { Context, Timer } from "../context.ts";
 import type { Membership } from "../membership.ts";
-import { type Address, addressOf } from "./address.ts";
-import type { RemoteEvent } from "./api.ts";
-import { connections, hostsShutDown } from "./scheduling.ts";
-import { hostOf } from "./state.ts";
+import { type Address, addressOf } from "../remote/address.ts";
+import { connections, hostsShutDown } from "../remote/scheduling.ts";
+import { hostOf } from "../remote/state.ts";
+import { transientAttributes } from "../status-section.ts";
 
 const PAUSE_MS = 10_000;
 const ANSWER_MS = 5000;

@@ -13,19 +13,19 @@ import { sectionOf } from "../../cib/document.ts";
 import { bundleOf } from "../../status/bundles.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { AgentResult } from "../agent-result.ts";
+import type { RemoteEvent } from "../api/remote.ts";
 import type { JobDoneEvent } from "../api.ts";
 import type { Context, KeyedTimers } from "../context.ts";
-import type { AgentOperation } from "../controller/history.ts";
 import { Executor } from "../executor/executor.ts";
 import { STOPPING_OPERATIONS } from "../executor/overtaking.ts";
 import type { ExecutorPort } from "../executor/port.ts";
 import type { Membership } from "../membership.ts";
-import { addressOf } from "./address.ts";
-import type { RemoteEvent } from "./api.ts";
+import type { AgentOperation } from "../operations/history.ts";
+import { addressOf } from "../remote/address.ts";
+import { hostOf, isBusyRemote, remoteStates } from "../remote/state.ts";
+import { RemoteStore } from "../remote/store.ts";
 import { Connection, type ConnectionPort } from "./connection.ts";
 import type { Remote, RemotesPort } from "./port.ts";
-import { hostOf, isBusyRemote, remoteStates } from "./state.ts";
-import { RemoteStore } from "./store.ts";
 
 /** How much longer than its timeout an operation may take until its result is here. */
 const RESULT_MS = 10_000;

@@ -8,12 +8,18 @@ import { SET_ASIDE_ATTRIBUTE } from "../../status/holds.ts";
 import type { Durable } from "../cib/durable.ts";
 import { lostCopy } from "../cib/store.ts";
 import type { Context } from "../context.ts";
+import { configurationFingerprint } from "../identity/fingerprint.ts";
+import {
+  type Identity,
+  identityFor,
+  identityWord,
+  readIdentity,
+  traitsOf,
+} from "../identity/identity.ts";
+import { adoptedIdentity } from "../identity/kinship.ts";
+import { contains, hasOwnEdit, markOf, shortened, withEdit, withSame } from "../identity/trail.ts";
 import type { Membership } from "../membership.ts";
 import type { QuorumMark, Statement } from "../messages.ts";
-import { configurationFingerprint } from "../protocol/fingerprint.ts";
-import { type Identity, identityFor, identityWord, readIdentity, traitsOf } from "./identity.ts";
-import { adoptedIdentity } from "./kinship.ts";
-import { contains, hasOwnEdit, markOf, shortened, withEdit, withSame } from "./trail.ts";
 
 export interface LineagePort {
   doc(): CibDoc;

@@ -1,11 +1,11 @@
-/** What remotes.ts needs of the manager, and what it keeps for each remote node. */
+/** What connections/remotes.ts needs of the manager, and what it keeps for each remote node. */
 import type { CibDoc } from "../../cib/document.ts";
-import type { AgentOperation } from "../controller/history.ts";
 import type { Executor } from "../executor/executor.ts";
 import type { ExecutorPort } from "../executor/port.ts";
 import type { Fencer } from "../fencer/fencer.ts";
-import type { RemoteLeases } from "../fencer/remote-leases.ts";
+import type { AgentOperation } from "../operations/history.ts";
 import type { Connection } from "./connection.ts";
+import type { RemoteLeases } from "./leases.ts";
 
 export interface RemotesPort {
   readonly leases: RemoteLeases;

@@ -6,17 +6,17 @@
  */
 import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
+import type { ChangeCause, NoticedEvent, Subject } from "../api/watching.ts";
 import type { KeyedTimers } from "../context.ts";
-import { type AgentOperation, isFailure, type Outcome } from "../controller/history.ts";
-import type { ExecutorPort } from "../executor/port.ts";
+import { type AgentOperation, isFailure, type Outcome } from "../operations/history.ts";
+import { subjectsAtRest, subjectsOf } from "../watching/subjects.ts";
+import type { ExecutorPort } from "./port.ts";
 import {
   type ExecutorCommand,
   type LocalResource,
   type Recurring,
   recurringName,
-} from "../executor/resource.ts";
-import type { ChangeCause, NoticedEvent, Subject } from "./api.ts";
-import { subjectsAtRest, subjectsOf } from "./subjects.ts";
+} from "./resource.ts";
 
 /** A resource gets at most this many early monitors within the window. */
 const MOST_RUNS = 3;

@@ -1,5 +1,5 @@
 /**
- * Self-fencing of remote nodes (FENCING.md "Watchdog"). They have no quorum that they could lose, so the member that holds the connection
+ * Self-fencing of remote nodes (fencer/FENCING.md "Watchdog"). They have no quorum that they could lose, so the member that holds the connection
  * grants them a lease again and again, and a host resets itself when its lease ends. What a host says about its guards is stored in the
  * configuration: the others rely on a lease only after the host has accepted it, and it ends only after they have stopped relying on it.
  */
@@ -20,13 +20,13 @@ import {
 import { allowsWatchdog } from "../../cib/watchdog-device.ts";
 import { historiesIn, historiesOf } from "../../status/unreached.ts";
 import { isKnownDown } from "../activity.ts";
-import { nodeState } from "../cib/status.ts";
 import type { Context, KeyedTimers } from "../context.ts";
 import type { Executor } from "../executor/executor.ts";
-import type { Connection } from "../remote/connection.ts";
-import { knownLease, withdrawnMark } from "./known-watchdogs.ts";
-import { OperationState, type Operations } from "./operations.ts";
-import type { SelfFencing } from "./self-fencing.ts";
+import { knownLease, withdrawnMark } from "../fencer/known-watchdogs.ts";
+import { OperationState, type Operations } from "../fencer/operations.ts";
+import type { SelfFencing } from "../fencer/self-fencing.ts";
+import { nodeState } from "../status-section.ts";
+import type { Connection } from "./connection.ts";
 
 const RENEWAL_MS = 1000;
 /** A change that was refused is sent again after this time. */

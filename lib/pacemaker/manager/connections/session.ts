@@ -7,8 +7,8 @@ import { writeXml } from "../../../base/xml/write.ts";
 import { type ClusterMessage, encodeClusterMessage } from "../../../wire/remote/cluster-message.ts";
 import { decodeRemoteMessage, type RemoteMessage } from "../../../wire/remote/remote-message.ts";
 import { OpStatus } from "../../status/history.ts";
+import type { RemoteExecute, RemoteNotice, RemoteRequest } from "../api/remote.ts";
 import { tryParse } from "../parse.ts";
-import type { RemoteExecute, RemoteNotice, RemoteRequest } from "./api.ts";
 import type { ToolMessage } from "./tools.ts";
 
 export interface SessionOwner {

@@ -1,6 +1,6 @@
 /** The protocol levels of this program, and what each has added (ARCHITECTURE.md "Protocol levels"). */
-import type { LevelRange } from "../../status/programs.ts";
-import type { Message } from "../messages.ts";
+import type { LevelRange } from "../status/programs.ts";
+import type { Message } from "./messages.ts";
 
 /** The levels that this program speaks: that of the latest release, and one for everything that was added since. */
 export const LEVELS: LevelRange = { lowest: 5, highest: 6 };

@@ -3,9 +3,9 @@ import { expect, test } from "bun:test";
 import type {
   RemoteExecute,
   RemoteNotice,
-} from "../../../../../lib/pacemaker/manager/remote/api.ts";
-import { RemoteSession } from "../../../../../lib/pacemaker/manager/remote/session.ts";
-import { RemoteTools } from "../../../../../lib/pacemaker/manager/remote/tools.ts";
+} from "../../../../../lib/pacemaker/manager/api/remote.ts";
+import { RemoteSession } from "../../../../../lib/pacemaker/manager/connections/session.ts";
+import { RemoteTools } from "../../../../../lib/pacemaker/manager/connections/tools.ts";
 import type { FrontDoorEvent } from "../../../../../lib/wire/ipc/front-door.ts";
 import {
   decodePacemakerFrame,

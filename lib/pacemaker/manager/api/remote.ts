@@ -27,7 +27,7 @@ export type RemoteRequest =
   | { readonly kind: "abort"; readonly resource: string; readonly operation: string }
   /** A sign of life is requested. */
   | { readonly kind: "poke"; readonly call: number }
-  /** Asks what guards the host, and sets the end of its lease (fencer/remote-leases.ts). */
+  /** Asks what guards the host, and sets the end of its lease (connections/leases.ts). */
   | { readonly kind: "lease"; readonly call: number; readonly until: number | undefined }
   /** The cluster relies on watchdogs that are at least so fast (`stonith-watchdog-timeout`); "0" = it does not. */
   | { readonly kind: "check-watchdog"; readonly timeout: string }

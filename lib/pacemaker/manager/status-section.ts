@@ -3,7 +3,7 @@
  * in BEHAVIOUR.md "Node states", "Transient attributes" and "History entries".
  */
 
-import { withChildById } from "../../../base/xml/by-id.ts";
+import { withChildById } from "../../base/xml/by-id.ts";
 import {
   attr,
   child,
@@ -14,13 +14,13 @@ import {
   withChild,
   withChildren,
   type XmlElement,
-} from "../../../base/xml/node.ts";
-import { type CibDoc, cibDoc, raiseVersion, sectionOf, withSection } from "../../cib/document.ts";
-import { withNvpair } from "../../cib/properties.ts";
-import { OpStatus } from "../../status/history.ts";
-import { HOLDS_ATTRIBUTE } from "../../status/holds.ts";
-import { REPORT_ATTRIBUTE } from "../../status/programs.ts";
-import { historiesOf } from "../../status/unreached.ts";
+} from "../../base/xml/node.ts";
+import { type CibDoc, cibDoc, raiseVersion, sectionOf, withSection } from "../cib/document.ts";
+import { withNvpair } from "../cib/properties.ts";
+import { OpStatus } from "../status/history.ts";
+import { HOLDS_ATTRIBUTE } from "../status/holds.ts";
+import { REPORT_ATTRIBUTE } from "../status/programs.ts";
+import { historiesOf } from "../status/unreached.ts";
 
 /** How the CIB identifies a node. With the plugin stack, the id is the uname. */
 export interface NodeName {

@@ -9,7 +9,7 @@ import {
   isFailure,
   operationDigest,
   pendingUpdate,
-} from "../../../../../lib/pacemaker/manager/controller/history.ts";
+} from "../../../../../lib/pacemaker/manager/operations/history.ts";
 import { OpStatus } from "../../../../../lib/pacemaker/status/history.ts";
 
 const digestOf = (parameters: Record<string, string>, intervalMs = 0) =>

@@ -6,8 +6,7 @@
 import type { LogLevel } from "../../../base/core.ts";
 import { limits } from "../../../base/limits.ts";
 import { OpStatus } from "../../status/history.ts";
-import type { AgentOperation, Outcome } from "../controller/history.ts";
-import { shortened } from "./environment.ts";
+import type { AgentOperation, Outcome } from "./history.ts";
 
 /** Only this many lines of one action are logged, the last ones. */
 const LINES = 20;
@@ -53,4 +52,9 @@ export class AgentLog {
     this.logged.add(key);
     return true;
   }
+}
+
+/** Returns the beginning of a text, without half a character at its end. */
+export function shortened(text: string, length: number): string {
+  return text.length <= length ? text : text.slice(0, length).replace(/[\uD800-\uDBFF]$/, "");
 }

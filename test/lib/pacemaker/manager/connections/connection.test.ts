@@ -4,8 +4,8 @@ import type { AgentResult } from "../../../../../lib/pacemaker/manager/agent-res
 import type {
   RemoteEffect,
   RemoteFailure,
-} from "../../../../../lib/pacemaker/manager/remote/api.ts";
-import { Connection } from "../../../../../lib/pacemaker/manager/remote/connection.ts";
+} from "../../../../../lib/pacemaker/manager/api/remote.ts";
+import { Connection } from "../../../../../lib/pacemaker/manager/connections/connection.ts";
 
 const TARGET = { address: "10.0.0.9", port: 3121 };
 

@@ -1,20 +1,20 @@
 /** Connects executors to the cluster: multicasts their results, and has the fencer monitor fence devices. */
 
-import { INFINITY } from "../../../base/score.ts";
-import { writeXml } from "../../../base/xml/write.ts";
-import { missText } from "../../history/sentences.ts";
-import { targetRoleOf } from "../../status/resources.ts";
-import { Role } from "../../status/roles.ts";
-import type { Alerts } from "../alerts.ts";
-import type { Context } from "../context.ts";
-import type { Controller } from "../controller/controller.ts";
-import { deviceOfOperation } from "../fencer/devices.ts";
-import type { Fencer } from "../fencer/fencer.ts";
-import type { Remotes } from "../remote/remotes.ts";
-import type { Timekeeper } from "../timekeeper.ts";
-import { IS_MANAGED } from "./environment.ts";
-import type { ExecutorPort } from "./port.ts";
-import { resultLine } from "./result-log.ts";
+import { INFINITY } from "../../base/score.ts";
+import { writeXml } from "../../base/xml/write.ts";
+import { missText } from "../history/sentences.ts";
+import { targetRoleOf } from "../status/resources.ts";
+import { Role } from "../status/roles.ts";
+import type { Alerts } from "./alerts.ts";
+import type { Remotes } from "./connections/remotes.ts";
+import type { Context } from "./context.ts";
+import type { Controller } from "./controller/controller.ts";
+import { IS_MANAGED } from "./executor/environment.ts";
+import type { ExecutorPort } from "./executor/port.ts";
+import { resultLine } from "./executor/result-log.ts";
+import { deviceOfOperation } from "./fencer/devices.ts";
+import type { Fencer } from "./fencer/fencer.ts";
+import type { Timekeeper } from "./timekeeper.ts";
 
 export interface ClusterParts {
   readonly context: Context;

@@ -1,9 +1,12 @@
 /** A manager with a remote or guest node, from outside: what it does there, and what it records. */
 import { describe, expect, test } from "bun:test";
 import { attr, child, idOf } from "../../../../../lib/base/xml/node.ts";
-import { nodeState, transientAttributes } from "../../../../../lib/pacemaker/manager/cib/status.ts";
-import type { RemoteEffect } from "../../../../../lib/pacemaker/manager/remote/api.ts";
+import type { RemoteEffect } from "../../../../../lib/pacemaker/manager/api/remote.ts";
 import { readRemotes } from "../../../../../lib/pacemaker/manager/remote/store.ts";
+import {
+  nodeState,
+  transientAttributes,
+} from "../../../../../lib/pacemaker/manager/status-section.ts";
 import { readStatus } from "../../../../../lib/pacemaker/status/status.ts";
 import { historiesOf } from "../../../../../lib/pacemaker/status/unreached.ts";
 import { Lone } from "../lone.ts";

@@ -163,8 +163,9 @@ export class Settings {
   isInMaintenance(name: string): boolean {
     const node = this.configured.status.nodes.find((one) => one.name === name);
     if (node === undefined) return false;
-    const isSetForNow = isTrue(transientAttributes(this.source.doc, node.id).get("maintenance"));
-    return node.maintenance || isSetForNow || node.connection?.managed === false;
+    const transient = transientAttributes(this.source.doc, node.id).get("maintenance");
+    const isOn = isTrue(transient ?? node.attributes.get("maintenance"));
+    return isOn || node.connection?.managed === false;
   }
 
   isUnmanaged(historyId: string, node: string): boolean {

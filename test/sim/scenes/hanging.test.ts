@@ -151,6 +151,7 @@ test("a manager dies during a start: that counts as failed, and does not go on b
     location home web rule 100: defined link
     location second web 50: server8`);
   stage.untilLogged("Initiating start operation web_start_0 on server7");
+  stage.attribute("server7", "server7", "link", "");
   stage.pass(1);
   stage.event(() => stage.world.killManager(stage.node("server7")));
   stage.pass(40);

@@ -57,8 +57,9 @@ function mayRunOn(id: string, doc: CibDoc, settings: Settings): readonly string[
 function runsEverywhere(resource: string, settings: Settings): boolean {
   const primitive = settings.primitive(resource);
   if (primitive === undefined) return false;
-  const { clone, promotable, unique, meta } = rootOf(primitive);
-  return clone?.nodeMax === 1 && !promotable && !unique && !meta.has("clone-max");
+  const { clone, promotable, unique } = rootOf(primitive);
+  const hosts = settings.configured.status.nodes.filter(({ isGuest }) => !isGuest);
+  return clone?.nodeMax === 1 && clone.max >= hosts.length && !promotable && !unique;
 }
 
 /**

@@ -1,7 +1,9 @@
 /** Decides whether a resource may be active on a node (lib/SAFETY.md "Safety rules" 19): it is, unless a result proves the opposite. */
+
 import { Exit } from "../../base/exit.ts";
 import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { OpStatus, parseOperation } from "./history.ts";
+import type { Operation } from "./state.ts";
 
 /** With these, an agent says that the resource cannot run on this node at all. The scheduler reads them in the same way. */
 const CANNOT_RUN: readonly number[] = [Exit.notInstalled, Exit.invalidParameter];
@@ -27,6 +29,21 @@ export function provesStopped({ operation, intervalMs, rc, status }: LastResult)
 
 export function lastEntry(resource: XmlElement): XmlElement | undefined {
   return resource.children.find((entry) => idOf(entry) === `${idOf(resource)}_last_0`);
+}
+
+/**
+ * Returns whether an instance was demoted after a failure, and then got this recurring monitor. The
+ * demotion has replaced the entry of its recovery, and no plan monitors an instance that is failed.
+ */
+export function isDemotedBetween(
+  resource: XmlElement,
+  failure: Operation | undefined,
+  monitor: Operation,
+): boolean {
+  const last = failure !== undefined && monitor.intervalMs > 0 ? lastEntry(resource) : undefined;
+  if (failure === undefined || last === undefined) return false;
+  const { task, rc, callId } = parseOperation(last);
+  return task === "demote" && rc === Exit.ok && failure.callId < callId && callId < monitor.callId;
 }
 
 /**

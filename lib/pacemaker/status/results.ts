@@ -2,9 +2,11 @@
  * Evaluates one history entry: the role of the resource, whether the operation failed, and the reaction (RULES.md "Results",
  * "Expired failures"). resource-state.ts evaluates the whole history.
  */
+
 import { exitCode } from "../../base/result-code.ts";
 import { INFINITY } from "../../base/score.ts";
 import { isTrue } from "../../base/truth.ts";
+import { isDemotedBetween } from "./activity.ts";
 import { operationDigests } from "./digests.ts";
 import { leafFailCount, neverExpire, secondsOf } from "./failcounts.ts";
 import { requestFencing } from "./fence-request.ts";
@@ -282,7 +284,10 @@ function updateForSuccess(reader: StatusReader, p: Progress, r: Result, rc: numb
   }
   switch (op.task) {
     case "monitor":
-      if (p.lastFailure !== undefined && p.lastFailure.key === op.key) clearPastFailures(p);
+      if (p.lastFailure?.key === op.key) clearPastFailures(p);
+      else if (reader.options.isOurCluster && isDemotedBetween(p.history.xml, p.lastFailure, op)) {
+        clearPastFailures(p);
+      }
       if (resource.role < Role.started) setActive(resource);
       return;
     case "start":

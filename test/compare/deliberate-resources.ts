@@ -85,6 +85,10 @@ export const resources: readonly Deliberate[] = [
     },
   },
   {
+    what: "A primary that has recovered from a failure and is demoted later is not restarted for that failure once its new monitor succeeds.",
+    why: "The history no longer shows the recovery, so the old failure would count again.",
+  },
+  {
     what: "The history records a successful reload of a primary as `promote`. Pacemaker records it as `start`.",
     why: "If Pacemaker's plan is aborted before the next monitor, it takes the primary for demoted, and can promote a second one.",
   },

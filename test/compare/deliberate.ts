@@ -19,6 +19,10 @@ const nodes: readonly Deliberate[] = [
     shows: { as: /^overlap .* → nothing$/, after: /^cut /m },
   },
   {
+    what: "Without fencing, what a node has left running in maintenance mode starts nowhere else until the node is back, or confirmed off.",
+    why: "It would run twice.",
+  },
+  {
     what: "`crm node fence` of a node that is not online asks the fencer and waits for the result. The attribute `terminate` does not end the state `UNCLEAN` of a lost node.",
     why: "Pacemaker's scheduler takes a lost node with this attribute for fenced, although it may still be running.",
   },

@@ -117,7 +117,7 @@ test("a lost node whose corosync states no boot is reset once more, and no more"
 });
 
 test.each(["crash", "killManager"] as const)(
-  "a host that its watchdog has reset is not awaited for ever (%s)",
+  "the cluster does not wait for ever for a host that its watchdog has reset (%s)",
   (loss) => {
     const stage = open("property stonith-watchdog-timeout=20s", { watchdogMs: 5000 });
     stage.event(() => stage.world[loss](stage.node("server7")));

@@ -24,7 +24,7 @@ export interface Features {
   readonly singles: readonly string[];
   readonly grouped: readonly string[];
   readonly hasClones: boolean;
-  /** The instances of the clones are told of each other's actions. */
+  /** The clones have `notify=true`. */
   readonly notifies: boolean;
   readonly hasGateway: boolean;
   /** Monitors report every running service as degraded. */

@@ -42,8 +42,13 @@ export class UnitWatcher {
 
   watch(name: string, expected: "up" | "down", listener: Listener): Unwatch {
     const unit: WatchedUnit = {
-      ...{ name, listener, watch: new UnitWatch(expected), state: undefined },
-      ...{ looking: "no", retryMs: FIRST_RETRY_MS, timer: undefined },
+      name,
+      listener,
+      watch: new UnitWatch(expected),
+      state: undefined,
+      looking: "no",
+      retryMs: FIRST_RETRY_MS,
+      timer: undefined,
     };
     this.units.add(unit);
     this.index();

@@ -100,7 +100,8 @@ export class Pacing {
   triggered(reason: string, cause: string): void {
     const { now } = this.context;
     this.cause ||= cause;
-    // What is no part of a repetition does not wait for it. An agent can make endless versions.
+    // A new event does not wait for the pause. All configuration changes count as one event,
+    // because an agent can make any number of them.
     const event = reason === "Configuration change" ? reason : cause;
     if (!this.seen.has(event) && this.retryMs === 0) this.hurry();
     this.seen.add(event);

@@ -1,6 +1,6 @@
 /**
- * The doubts that only the order of messages shows (doubt.ts). Every member follows them, as any
- * may be the next controller.
+ * Tracks the doubts (doubt.ts) that arise from delivered messages. Every member does so, because
+ * any of them may be the next controller.
  */
 import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import type { TransitionGraph } from "../../scheduler/graph/model.ts";

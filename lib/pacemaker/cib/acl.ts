@@ -135,7 +135,6 @@ function flagsOn(
   const flags = new Map<XmlElement, Flags>();
   for (const { kind, xpath } of permissions) {
     const matches = selectElements(root, xpath);
-    // An XPath that we cannot evaluate grants nothing; in a deny rule it denies everything.
     const unknown = kind === "deny" ? [root] : [];
     const nodes = isRejection(matches) ? unknown : matches.map((m) => m.node);
     for (const node of nodes) {
@@ -159,13 +158,21 @@ function accessOf(own: Flags | undefined, inherited: ElementAccess): ElementAcce
   return own.read ? "readable" : inherited;
 }
 
-/** Returns a function that computes the access to an element of a tree from the access to its parent. */
-export function evaluateAccess(
-  root: XmlElement,
-  permissions: readonly AclPermission[],
-): (node: XmlElement, inherited: ElementAccess) => ElementAccess {
+function accessByFlags(root: XmlElement, permissions: readonly AclPermission[]): Evaluate {
   const flags = flagsOn(root, permissions);
   return (node, inherited) => accessOf(flags.get(node), inherited);
+}
+
+/** Returns whether a `deny` cannot be evaluated. It may be meant for any element, so it denies everything. */
+export function hasUnknownDeny(root: XmlElement, permissions: readonly AclPermission[]): boolean {
+  return permissions.some(
+    ({ kind, xpath }) => kind === "deny" && isRejection(selectElements(root, xpath)),
+  );
+}
+
+/** Returns a function that computes the access to an element of a tree from the access to its parent. */
+export function evaluateAccess(root: XmlElement, permissions: readonly AclPermission[]): Evaluate {
+  return hasUnknownDeny(root, permissions) ? () => "denied" : accessByFlags(root, permissions);
 }
 
 /**
@@ -217,11 +224,12 @@ export function checkWrite(
     return { allowed: true, notes: [] };
   }
   const permissions = permissionsOf(before, user, groups);
+  // Members of all releases must decide alike, so an unknown deny is left to the sender's `hasWriteRight`.
   const check = new WriteCheck(
     user,
     permissions.length === 0,
-    evaluateAccess(before, permissions),
-    evaluateAccess(after, permissions),
+    accessByFlags(before, permissions),
+    accessByFlags(after, permissions),
   );
   check.compare({ node: before }, { node: after }, false);
   return { allowed: check.allowed, notes: check.notes };

@@ -4,12 +4,13 @@ import { XmlError } from "../../base/xml/error.ts";
 import { element, type XmlElement } from "../../base/xml/node.ts";
 import { parseXml } from "../../base/xml/parse.ts";
 import { writeXml } from "../../base/xml/write.ts";
-import { evaluateAccess, isRestricted, permissionsOf, type User } from "./acl.ts";
+import { evaluateAccess, hasUnknownDeny, isRestricted, permissionsOf, type User } from "./acl.ts";
 
 /** Returns whether there is anything at all that a user may change. */
 export function hasWriteRight(root: XmlElement, user: User): boolean {
   if (!isRestricted(root, user)) return true;
-  return permissionsOf(root, user.name, user.groups).some(({ kind }) => kind === "write");
+  const permissions = permissionsOf(root, user.name, user.groups);
+  return permissions.some(({ kind }) => kind === "write") && !hasUnknownDeny(root, permissions);
 }
 
 /** Returns whether a request of this length is more than the rights of a user can call for. */

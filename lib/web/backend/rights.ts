@@ -9,6 +9,7 @@ import {
   permissionsOf,
   readsEverything,
 } from "../../pacemaker/cib/acl.ts";
+import { hasWriteRight } from "../../pacemaker/cib/admission.ts";
 import { sessionSchema } from "../access/session.ts";
 import { bodyAs } from "./body.ts";
 import type { RouteContext, RouteHandler } from "./route-handler.ts";
@@ -41,8 +42,8 @@ export async function writeAccess({
   if (user === undefined || isExempt(user.name)) return "all";
   const { root } = await currentCib(own);
   if (!isRestricted(root, user)) return "all";
+  if (!hasWriteRight(root, user)) return "nothing";
   const permissions = permissionsOf(root, user.name, user.groups);
-  if (!permissions.some(({ kind }) => kind === "write")) return "nothing";
   const isWhole = evaluateAccess(root, permissions)(root, "denied") === "writable";
   return isWhole && readsEverything(root, user) ? "all" : "part";
 }

@@ -5,6 +5,7 @@ import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { makePatchset } from "../../../../lib/base/xml/patch.ts";
 import { writeXml } from "../../../../lib/base/xml/write.ts";
 import { readsEverything } from "../../../../lib/pacemaker/cib/acl.ts";
+import { hasWriteRight } from "../../../../lib/pacemaker/cib/admission.ts";
 import { cibDoc } from "../../../../lib/pacemaker/cib/document.ts";
 import { applyRequest, type CibRequest } from "../../../../lib/pacemaker/cib/operations.ts";
 
@@ -18,6 +19,8 @@ const doc = cibDoc(
    <acl_role id="admin"><acl_permission id="p3" kind="read" xpath="/cib"/><acl_permission id="p4" kind="write" object-type="resources"/></acl_role>
    <acl_role id="some"><acl_permission id="p5" kind="read" reference="n"/></acl_role>
    <acl_role id="blind"><acl_permission id="p6" kind="read" xpath="/cib"/><acl_permission id="p7" kind="deny" xpath="//resources"/></acl_role>
+   <acl_role id="typo"><acl_permission id="p8" kind="deny" xpath="//nvpair[contain(@name, 'passw')]"/></acl_role>
+   <acl_target id="typo"><role id="typo"/></acl_target>
    <acl_target id="olaf"><role id="observer"/></acl_target><acl_target id="anna"><role id="admin"/></acl_target>
    <acl_target id="some"><role id="some"/></acl_target><acl_target id="blind"><role id="blind"/></acl_target>
    <acl_group id="wheel"><role id="admin"/></acl_group></acls>
@@ -98,4 +101,11 @@ test("only users who can read the outermost element, without any exception, read
   expect(["root", "hacluster", "olaf", "anna"].map((name) => reads(name))).not.toContain(false);
   expect(["some", "blind", "nobody"].map((name) => reads(name))).not.toContain(true);
   expect([reads("nobody", "wheel"), reads("blind", "wheel")]).toEqual([true, false]);
+});
+
+test("a deny that cannot be evaluated is not overridden by closer permissions", () => {
+  expect(attempt("other", resources, ["wheel"])).toContain('value="Started"');
+  expect(attempt("typo", resources, ["wheel"])).toBe("EACCES");
+  const writes = (name) => hasWriteRight(doc.root, { name, groups: ["wheel"] });
+  expect([writes("other"), writes("typo")]).toEqual([true, false]);
 });

@@ -24,6 +24,7 @@ echo PORT=1 > /etc/default/shop-north; echo RATE=1 > /var/lib/shop-env
 printf '#!/bin/sh\\nKEYS=/srv/keys\\ntest -z "$1" || . /etc/default/shop-n$1\\ntest -r $KEYS/shop && prepare-shop\\nexec sleep 9999\\n' > /opt/shop/run; chmod 755 /opt/shop/run
 mkdir -p /srv/keys /opt/shop/plugins/pay /usr/lib/nginx/modules
 touch /srv/keys/shop /opt/shop/.env /opt/shop/plugins/pay/card.jar /opt/shop/plugins/pay/bill.jar /usr/lib/nginx/modules/geo.so
+truncate -s 5M /opt/shop/plugins/pay/bill.jar
 touch /opt/shop/orders-$(hostname); ln -s /bin/true /usr/local/bin/prepare-shop
 printf 'name = %s\\ncertificate = /opt/shop/shop.pem\\nlog = /var/log/shop/shop.log\\nhost = stock\\ndata = /opt/shop/data\\npassword = /s3cr3t\\n' $(hostname) > /etc/shop/shop.conf
 echo certificate > /opt/shop/shop.pem
@@ -126,6 +127,11 @@ describe.skipIf(skip !== undefined)("quorate check standby", () => {
       "warning: web: the library /usr/lib/nginx/modules/geo.so differs",
       "echo 2 > /usr/lib/nginx/modules/geo.so",
       ": > /usr/lib/nginx/modules/geo.so",
+    ],
+    [
+      "warning: shop: the library /opt/shop/plugins/pay/bill.jar differs",
+      "truncate -s 6M /opt/shop/plugins/pay/bill.jar",
+      "truncate -s 5M /opt/shop/plugins/pay/bill.jar",
     ],
     [
       "error: files: the owner clerk has the uid 1602 on server7, but 1600",

@@ -76,6 +76,11 @@ interface Origin {
   readonly isQuoted?: boolean;
 }
 
+/** A service can have a thousand libraries, so the large ones are not read. */
+function libraryDigest(path: string, size: number): string {
+  return digestOf(size <= LARGEST_LIBRARY ? fs.readFileSync(path) : `${size} bytes`);
+}
+
 export class Inventory {
   readonly found = new Map<string, Prerequisite>();
   /** Directories that the agent or systemd makes, and whose files depend on the role. */
@@ -305,10 +310,7 @@ export class Inventory {
       // A directory that only one host has is one difference.
       await this.add({ kind: "path", name: folder, level: "warning" }, inside);
       const status = statusOf(path);
-      const look =
-        status?.isFile() && status.size <= LARGEST_LIBRARY
-          ? { digests: [digestOf(fs.readFileSync(path))] }
-          : {};
+      const look = status?.isFile() ? { digests: [libraryDigest(path, status.size)] } : {};
       this.note("library", path, "warning", { by: home, within: digestOf(`path ${folder}`) }, look);
     }
   }

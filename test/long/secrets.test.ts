@@ -189,4 +189,11 @@ describe.skipIf(skip !== undefined)("planted passwords", () => {
       "app0",
     );
   });
+
+  test("the last host keeps the only copy", async () => {
+    await run("quorate remove --this-host");
+    expect(await lab.must("server6", `grep -rl ${PLANTED} /var/lib/pacemaker`)).toContain(
+      "secrets",
+    );
+  });
 });

@@ -21,7 +21,7 @@ import type { SetupTask } from "../../wire/setup-task.ts";
 import { finishPending, outcomeText } from "./change-lead.ts";
 import { acceptRisks } from "./change-risks.ts";
 import { clusterFacts, onlineNodes } from "./cluster-facts.ts";
-import { orError } from "./named-nodes.ts";
+import { nodesNamed, orError } from "./named-nodes.ts";
 import { type ConfFile, configOf, withoutHost } from "./node-changes.ts";
 import { switchClient } from "./quorum-device.ts";
 import { otherRisks, type Removal, secondCopyRisk } from "./removal-risks.ts";
@@ -146,7 +146,10 @@ export async function remove(
 ): Promise<ToolResult> {
   requireRoot(session);
   if (args.thisHost) {
-    await leaveCluster(session);
+    const { nodes } = configOf(await readConf(session));
+    // A host that has just been removed can list only the other one.
+    const isLast = nodes.length === 1 && (await nodesNamed(session))[0]!.isHere;
+    await leaveCluster(session, isLast);
     return { exit: Exit.ok };
   }
   const [name, ...more] = args._;

@@ -254,7 +254,7 @@ export function diskFindings(fullDisks: ReadonlyMap<string, string>): readonly C
     id: "configuration-not-stored",
     subjects: [node],
     what: `${node} cannot write the configuration to its disk (${error})`,
-    why: "Changes are refused once too few nodes can store them.",
+    why: "A change that too few nodes have stored can be lost when they stop.",
     remedies: [{ on: node, ...inquiry("df", "-h", "/var/lib/pacemaker") }],
   }));
 }

@@ -52,7 +52,7 @@ function breakAction(action: "stop" | "start"): RehearsedFault["inject"] {
 /** How long a host freezes. */
 export const FREEZE_MS = 60_000;
 /** When hosts are back after a power cut for all: at least, and at most. */
-const RESTART_MS = [20_000, 40_000] as const;
+export const RESTART_MS = [20_000, 40_000] as const;
 
 export const rehearsedFaults: readonly RehearsedFault[] = [
   {

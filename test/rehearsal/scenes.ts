@@ -2,7 +2,7 @@
 import { healSteps, parseGroups, partitionSteps } from "../../lib/lab/faults.ts";
 import type { LabStep } from "../../lib/lab/steps.ts";
 import { loadClusters } from "../../lib/rehearse/command/input.ts";
-import { rehearsedFaults } from "../../lib/rehearse/faults.ts";
+import { RESTART_MS, rehearsedFaults } from "../../lib/rehearse/faults.ts";
 import { runTrials, type Trial } from "../../lib/rehearse/trial.ts";
 import { type Mark, Marks } from "../chaos/marks.ts";
 import { openStage, type Stage } from "../chaos/stage.ts";
@@ -100,8 +100,8 @@ export const scenes: readonly Scene[] = [
     isLost: true,
     strike: async ({ lab }) => {
       await Promise.all(lab.hosts.map((host) => lab.power("off", host)));
-      // In the middle of the time that the rehearsal takes for it.
-      await Bun.sleep(30_000);
+      // As long as the rehearsal's last host takes.
+      await Bun.sleep(RESTART_MS[1]);
       await Promise.all(lab.hosts.map((host) => lab.power("on", host)));
     },
   },

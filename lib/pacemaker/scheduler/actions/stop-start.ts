@@ -43,7 +43,8 @@ export function makeStart(plan: Plan, rsc: Rsc, node: Node | undefined, optional
   if (node === undefined) return;
   const start = requestAction(plan, rsc, rsc.keyOf(Task.start), Task.start, node, true);
   orderAfterUnfencing(plan, rsc, node, start, Rel.firstImpliesThen);
-  if (start.runnable && !optional) start.optional = false;
+  // An unmanaged resource never starts, so what is ordered after it would restart in every plan.
+  if (start.runnable && !optional && rsc.managed) start.optional = false;
   if (isExpectedNode(rsc, node)) start.flags |= Flag.pseudo;
 }
 

@@ -122,7 +122,7 @@ describe.skipIf(skip !== undefined)("settings of a host", () => {
     await until(
       "the host is reset",
       20_000,
-      async () => /reboot.*sysrq/.exec(lab.verb("log"))?.[0],
+      async () => /reboot.*sysrq done/.exec(lab.verb("log"))?.[0],
     );
   });
 

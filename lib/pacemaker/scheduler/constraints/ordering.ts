@@ -106,7 +106,9 @@ function addMigrationEquivalents(
   const unlessMigrating = Rel.plain | (f.migratable ? Rel.firstNotMigrating : 0);
   if (firstTask === Task.start && thenTask === Task.start) {
     if (f.migratable && t.migratable) add(Task.migrateFrom, Task.migrateTo, Rel.plain);
-    if (t.migratable) add(Task.start, Task.migrateTo, unlessMigrating);
+    // The starts of a clone follow all of its stops, and so the migrations too.
+    const isSameClone = f.parent?.variant === "clone" && f.parent === t.parent;
+    if (t.migratable && !isSameClone) add(Task.start, Task.migrateTo, unlessMigrating);
   } else if (firstTask === Task.stop && thenTask === Task.stop && t.migratable) {
     add(Task.stop, Task.migrateTo, unlessMigrating);
     if (t.partialTarget !== undefined) add(Task.stop, Task.migrateFrom, unlessMigrating);

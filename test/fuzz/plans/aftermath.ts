@@ -1,7 +1,7 @@
 /**
  * What a cluster does after a plan, beyond what crm_simulate executes, which only records results: nodes that were asked to
- * leave have left, deleted histories and failures are gone, cancelled monitors no longer run, and unfenced nodes are marked
- * as such.
+ * leave have left, deleted histories and failures are gone, cancelled monitors no longer run, and unfenced nodes and fenced
+ * remote nodes are marked as such.
  */
 
 import { withAttr, withChildren, type XmlElement } from "../../../lib/base/xml/node.ts";
@@ -42,6 +42,17 @@ function leave(state: Draft): void {
     state.attrs.set(key, value);
   }
   state.children = [];
+}
+
+function fence(state: Draft): void {
+  leave(state);
+  if (state.attrs.get("remote_node") === "true") state.attrs.set("node_fenced", "1");
+}
+
+/** A remote node counts as fenced until it is connected again. */
+function forgetFencing(status: Draft, { operation, primitive }: GraphAction): void {
+  if (operation !== "start" || primitive?.agent !== "remote") return;
+  status.children.find((c) => c.attrs.get("uname") === primitive.id)?.attrs.delete("node_fenced");
 }
 
 function forgetFailures(state: Draft, action: GraphAction): void {
@@ -160,6 +171,8 @@ function forgetOlderMonitor(state: Draft, action: GraphAction): void {
 }
 
 function apply(state: Draft, action: GraphAction): void {
+  // Some reference cases lack it for a node that was offline.
+  if (!state.attrs.has("id")) state.attrs.set("id", action.node!.id);
   if (DECISIVE.test(action.operation)) forgetOlder(state, action);
   switch (action.operation) {
     case "monitor":
@@ -182,7 +195,7 @@ function apply(state: Draft, action: GraphAction): void {
       return;
     case "stonith":
       if (action.attributes.get("CRM_meta_stonith_action") === "on") unfence(state, action);
-      else leave(state);
+      else fence(state);
   }
 }
 
@@ -227,6 +240,7 @@ export function afterwards({ doc }: Execution, { graph }: Schedule): CibDoc {
       const state = stateOf(status, action);
       if (state !== undefined) apply(state, action);
       forgetShutdown(status, action);
+      forgetFencing(status, action);
     }
   }
   return cibDoc(root);

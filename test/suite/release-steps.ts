@@ -110,7 +110,8 @@ const FUZZERS = {
 function computingSteps(seed: number): readonly Step[] {
   return [
     inMemory("rehearsal: reference cases", "npm run test:rehearsal:reference"),
-    inMemory("advice: checks", "npm run test:advice", { needs: BUILD }),
+    // It computes for about 20 minutes, and gets only a fifth of a core while three labs run on two.
+    inMemory("advice: checks", "npm run test:advice", { needs: BUILD, limitMinutes: 120 }),
     inMemory("advice: rehearsals", "npm run test:advice -- --rehearse --part 1/100", {
       needs: BUILD,
     }),

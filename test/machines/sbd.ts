@@ -35,11 +35,15 @@ export async function sbd(site: Site): Promise<string> {
   await settled(node2);
   checkEnds(site, [node1]);
 
+  // It boots within its fencing delay. If sbd ran by then, node1's message would reset it again.
+  await node2.must("systemctl disable corosync pacemaker; sync");
   // Nothing but the watchdog can end this node now.
   since = seconds();
   await node2.must("systemctl kill --signal=STOP sbd corosync pacemaker");
   await checkTakeover(site, node2, since);
   say(`with its daemons suspended, node2 was reset within ${Math.round(node2.ends[0]! - since)} s`);
+  await node2.booted();
+  await node2.must("systemctl start corosync pacemaker");
   await settled(node1);
   checkEnds(site, [node1, node2]);
   return "a message on the disk resets a node, and so does the watchdog, each before the services move";

@@ -12,10 +12,8 @@ import type { Execution } from "../../../lib/pacemaker/simulate/fake-executor.ts
 import { withoutInstance } from "../../../lib/pacemaker/status/tree.ts";
 import { type Draft, draftOf } from "./draft.ts";
 
-function stateOf(status: Draft, action: GraphAction): Draft | undefined {
-  return status.children.find(
-    (c) => c.name === "node_state" && c.attrs.get("uname") === action.node?.name,
-  );
+function stateOf(status: Draft, name: string | undefined): Draft | undefined {
+  return status.children.find((c) => c.name === "node_state" && c.attrs.get("uname") === name);
 }
 
 function isOf(history: Draft, { primitive }: GraphAction): boolean {
@@ -52,7 +50,7 @@ function fence(state: Draft): void {
 /** A remote node counts as fenced until it is connected again. */
 function forgetFencing(status: Draft, { operation, primitive }: GraphAction): void {
   if (operation !== "start" || primitive?.agent !== "remote") return;
-  status.children.find((c) => c.attrs.get("uname") === primitive.id)?.attrs.delete("node_fenced");
+  stateOf(status, primitive.id)?.attrs.delete("node_fenced");
 }
 
 function forgetFailures(state: Draft, action: GraphAction): void {
@@ -202,7 +200,7 @@ function apply(state: Draft, action: GraphAction): void {
 /** A remote node's request to shut down ends with its connection. */
 function forgetShutdown(status: Draft, { operation, primitive }: GraphAction): void {
   if (operation !== "stop" || primitive?.agent !== "remote") return;
-  const state = status.children.find((c) => c.attrs.get("uname") === primitive.id);
+  const state = stateOf(status, primitive.id);
   const transient = state?.children.filter((c) => c.name === "transient_attributes") ?? [];
   for (const set of transient.flatMap(({ children }) => children)) {
     set.children = set.children.filter((pair) => pair.attrs.get("name") !== "shutdown");
@@ -237,7 +235,7 @@ export function afterwards({ doc }: Execution, { graph }: Schedule): CibDoc {
   for (const { attrs } of status.children) if (isJoining(attrs)) attrs.set("join", "member");
   for (const { actions } of graph.synapses) {
     for (const action of actions) {
-      const state = stateOf(status, action);
+      const state = stateOf(status, action.node?.name);
       if (state !== undefined) apply(state, action);
       forgetShutdown(status, action);
       forgetFencing(status, action);

@@ -17,7 +17,7 @@ Requires=corosync.service
 After=corosync.service network-online.target
 
 [Service]
-Type=exec
+Type=notify
 ${settingsOf(programs, "corosync-qdevice")}
 ExecStart=${programs}/corosync-qdevice -f $COROSYNC_QDEVICE_OPTIONS
 RuntimeDirectory=corosync-qdevice

@@ -197,12 +197,18 @@ describe.skipIf(skip !== undefined)("systemd units", () => {
       "device {\nmodel: net\nvotes: 1\nnet {\nhost: 172.25.12.8\nport: 5999\ntls: off\n}\n}";
     await on6("systemctl stop corosync");
     await put("server6", CONF, conf(6, MANAGER).replace("votequorum", `votequorum\n${device}`));
-    await on6("systemctl start corosync-qdevice");
+    await on6("systemctl start corosync-qdevice && corosync-qdevice-tool -s");
     await succeeds("server6", "corosync-quorumtool -s | grep -E '^ +0 +1 +Referee'");
     await on6("systemctl stop corosync");
     await put("server6", CONF, conf(6, MANAGER));
     await on6("systemctl start corosync");
     await shows("Online");
+  });
+
+  test("the client of the quorum device fails to start in a cluster without one", async () => {
+    const { exit } = await lab.sh("server6", "systemctl start corosync-qdevice");
+    await on6("systemctl stop corosync-qdevice");
+    expect(exit).toBe(1);
   });
 
   describe.each([

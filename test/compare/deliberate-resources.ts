@@ -20,6 +20,10 @@ export const resources: readonly Deliberate[] = [
     why: "One impossible action must not keep other services down.",
   },
   {
+    what: "A failed stop of a resource in a container, or of the connection to a guest node, restarts the container only until that has stopped or started on the node.",
+    why: "Pacemaker restarts it in every plan, also after it has moved to another node.",
+  },
+  {
     what: "If more than 4,096 chains of colocations begin at a resource, as in a negative set of 14, the preferences of each other resource count only through its strongest chain. Pacemaker adds them for every chain, so scores and the choice among allowed nodes can differ.",
     why: "Pacemaker needs twice the time for each further resource, and never has a plan for 30.",
   },

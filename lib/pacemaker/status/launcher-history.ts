@@ -4,17 +4,14 @@ import { AgentRc, OpStatus, parseOperation } from "./history.ts";
 import type { StatusReader } from "./reader.ts";
 import type { NodeState, Operation, ResourceState } from "./state.ts";
 
-/**
- * Returns whether the launcher of a resource has stopped or started on this node after an operation of the resource. The failure
- * of a connection is never settled that way, because its guest node needs fencing.
- */
+/** Returns whether the launcher of a resource has stopped or started on this node after an operation of the resource. */
 export function hasLauncherCycled(
   reader: StatusReader,
-  { launcher, remoteConnection }: ResourceState,
+  { launcher }: ResourceState,
   node: NodeState,
   { lastRcChange: since }: Operation,
 ): boolean {
-  if (launcher === undefined || remoteConnection || since === undefined) return false;
+  if (launcher === undefined || since === undefined) return false;
   const history = reader.historyOn(launcher.id, node.name);
   const entries = history === undefined ? [] : childrenOf(history, "lrm_rsc_op");
   return entries

@@ -143,3 +143,15 @@ op R_stop_0@a=1`;
   });
   expect(atRest(text)).toBe("C@a");
 });
+
+test("a guest whose connection has failed to stop stays on its next host", () => {
+  const text = `nodes a b
+primitive C Dummy meta remote-node=g
+primitive R Dummy
+location moves C -inf: a
+location inside R inf: g
+run C a
+removed g ocf:pacemaker:remote a
+op g_stop_0@a=1`;
+  expect(atRest(text)).toBe("C@b R@g g@b");
+});

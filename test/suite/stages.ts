@@ -87,6 +87,7 @@ export const STAGES: readonly Stage[] = [
       "debootstrap",
       "fence-agents",
       "ipmitool",
+      "keepalived",
       "nftables",
       "openipmi",
       "openssh-server",

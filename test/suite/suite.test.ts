@@ -36,6 +36,18 @@ test("each test file belongs to one stage, also in a new directory", () => {
   expect(STAGES.some((stage) => stage.files?.test("new/new.test.ts"))).toBe(true);
 });
 
+test("a stage has the packages without which its files are skipped", () => {
+  const lacking = [...filesByStage()].flatMap(([stage, files]) =>
+    files.flatMap((file) => {
+      const text = readFileSync(join(ROOT, "test", file), "utf8");
+      const lists = text.match(/whyNoPackages\(\[[^\]]*\]/g) ?? [];
+      const names = lists.flatMap((list) => [...list.matchAll(/"(.+?)"/g)].map(([, name]) => name));
+      return names.filter((name) => !stage.packages?.includes(name)).map((n) => `${file}: ${n}`);
+    }),
+  );
+  expect(lacking).toEqual([]);
+});
+
 test("tests are counted, and a skip is shown even if it gives no reason", async () => {
   const file = join(folder, "some.test.ts");
   writeFileSync(file, `test("a", () => {}); test.skip("b", () => {});`);

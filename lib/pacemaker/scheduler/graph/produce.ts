@@ -69,7 +69,8 @@ function primitiveOf(rsc: Rsc): GraphPrimitive {
           ...(config.provider === undefined ? {} : { provider: config.provider }),
         }
       : { standard: "", agent: "" };
-  if (rsc.removed && rsc.historyId !== undefined) {
+  // A unique member of a group can have another instance's history, if a member that cannot be unique has made the clone anonymous.
+  if ((rsc.removed || rsc.unique) && rsc.historyId !== undefined) {
     return { id: rsc.historyId, longId: rsc.id, ...base };
   }
   if (!rsc.unique) {

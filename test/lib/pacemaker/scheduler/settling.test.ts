@@ -155,3 +155,15 @@ removed g ocf:pacemaker:remote a
 op g_stop_0@a=1`;
   expect(atRest(text)).toBe("C@b R@g g@b");
 });
+
+test("a member is stopped under the name that it runs with, if an init script makes its clone anonymous", () => {
+  const text = `nodes a b
+primitive A Dummy
+primitive L lsb:any
+group G A L
+clone Gs G meta globally-unique=true clone-node-max=1 target-role=Stopped
+run A:0 a
+run A:0 b`;
+  expect(tryOut(cluster(text).root).rounds).toBe(1);
+  expect(atRest(text)).toBe("");
+});

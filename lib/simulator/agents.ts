@@ -79,6 +79,8 @@ export class Agents {
   private readonly promoted = new Map<string, Set<number>>();
   /** When a resource last died by itself. */
   lastDeath: Millis = Number.NEGATIVE_INFINITY;
+  /** Resources that died by themselves, and whose agent has not answered since, as `NODE-ID RESOURCE`. */
+  readonly unnoticed = new Set<string>();
   /** Probability that an action fails, for runs that include failures. */
   failureRate = 0;
   /** Probability that an action fails, if that is known. */
@@ -228,6 +230,7 @@ export class Agents {
       const name = `${nodeId}/${effect.resource}`;
       this.failures.set(name, [...(this.failures.get(name) ?? []), now]);
     }
+    this.unnoticed.delete(`${nodeId} ${effect.resource}`);
     const timedOut = job.killed && job.execMs === effect.timeoutMs;
     const isDone = exit === OCF_OK && !job.killed;
     this.watch.acted?.(nodeId, effect.resource, effect.action, isDone, job.killed && !timedOut);
@@ -271,6 +274,7 @@ export class Agents {
   /** Makes a resource die by itself. */
   die(now: Millis, nodeId: number, resource: string): void {
     this.lastDeath = now;
+    if (this.isRunning(nodeId, resource)) this.unnoticed.add(`${nodeId} ${resource}`);
     this.set(nodeId, resource, false);
   }
 
@@ -291,7 +295,9 @@ export class Agents {
   nodeCrashed(nodeId: number): void {
     for (const [key, job] of [...this.jobs]) if (job.nodeId === nodeId) this.jobs.delete(key);
     for (const nodes of [...this.running.values(), ...this.promoted.values()]) nodes.delete(nodeId);
-    for (const key of this.hanging) if (key.startsWith(`${nodeId} `)) this.hanging.delete(key);
+    for (const keys of [this.hanging, this.unnoticed]) {
+      for (const key of keys) if (key.startsWith(`${nodeId} `)) keys.delete(key);
+    }
     this.watch.crashed?.(nodeId);
   }
 }

@@ -31,7 +31,9 @@ function auditOrder(world: World, nodeId: number, resource: string, action: stri
   const position = Number(/^g(\d)$/.exec(resource)?.[1]);
   if (!(position > 0) || agents.failureRate > 0 || now - agents.lastDeath < NOTICE_MS) return;
   const runs = (at: number) => agents.isRunning(nodeId, `g${at}`);
-  if (action === "start" && position > 1 && !runs(position - 1)) {
+  // No monitor reports a death if the controller stands still between a start and its first monitor.
+  const seemsToRun = (at: number) => runs(at) || agents.unnoticed.has(`${nodeId} g${at}`);
+  if (action === "start" && position > 1 && !seemsToRun(position - 1)) {
     throw new Violation(`${resource} starts on server${nodeId} before g${position - 1}`);
   }
   if (action === "stop" && runs(position + 1)) {

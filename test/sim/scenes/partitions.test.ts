@@ -166,6 +166,7 @@ test.each([
   ],
   ["the same delay for both", `${DEVICE} params pcmk_delay_base=5s`, "server6"],
   ["equal priorities", `${DEVICE}\nproperty priority-fencing-delay=10s`, "server6"],
+  ["priorities that are equal until the device moves", `${DEVICE}\n${PRIORITY}`, "server6"],
   ["a higher priority", `${DEVICE} meta priority=0\n${PRIORITY}`, "server7"],
 ])("exactly one of two nodes survives with %s", (_, configuration, survivor) => {
   const stage = Stage.open(`${configuration}\n${WEB}`, TWO);

@@ -50,12 +50,22 @@ export function isTie(sides: readonly DuelSide[]): boolean {
 }
 
 export class Delays {
+  private hadPriorities = false;
+
   constructor(
     private readonly context: Context,
     private readonly membership: Membership,
     private readonly devices: Devices,
     private readonly port: DelaysPort,
   ) {}
+
+  /**
+   * A membership is synchronised. The priorities count as they are now, as in the plan that asks for fencing: that plan also starts
+   * fence devices and connections, which add to this node's priority before the device is used.
+   */
+  resume(): void {
+    this.hadPriorities = this.hasPriorities();
+  }
 
   of(device: Device, target: string): Delay {
     const delay = device.delay(target);
@@ -122,7 +132,7 @@ export class Delays {
     const first = sides.map((side) =>
       side.isOrdered ? { ...side, devices: side.devices.slice(0, 1) } : side,
     );
-    if (!isTie(first) || this.hasPriorities()) return false;
+    if (!isTie(first) || this.hadPriorities) return false;
     // The delay of a later device comes too late to decide, but tells who is meant to survive.
     const [ours = 0, theirs = 0] = sides.map((side) =>
       Math.max(0, ...usesOf(side).map(({ waitMs }) => waitMs)),

@@ -408,6 +408,7 @@ export class Fencer {
     const { members, stayed } = this.membership;
     this.abandoned = [];
     this.deaths.resume();
+    this.delays.resume();
     this.informNewcomers(members);
     for (const operation of this.operations.pending) {
       const { runner, owner } = operation;

@@ -1,6 +1,9 @@
 /** 100,000 seeded datagrams; `npm run test:fuzz` continues with other seeds. */
-import { expect, test } from "bun:test";
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { fuzzDatagrams } from "./datagrams.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const targets = [
   { seed: 1, name: "daemon" },
@@ -15,5 +18,5 @@ for (const { seed, name } of targets) {
     expect(result.formed).toBeGreaterThan(100);
     if (name === "bare ring") expect(result.delivered).toBeGreaterThan(500);
     expect(process.memoryUsage().rss - before).toBeLessThan(300 * 1024 * 1024);
-  }, 120_000);
+  });
 }

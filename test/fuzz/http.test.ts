@@ -1,6 +1,9 @@
 /** Seeded HTTP requests; `npm run test:fuzz -- http` continues with other seeds. */
-import { expect, test } from "bun:test";
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { fuzzHttp } from "./http.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 test("the page's server survives 4,000 hostile requests, with and without a login", async () => {
   const results = await fuzzHttp(1, 4000);
@@ -9,4 +12,4 @@ test("the page's server survives 4,000 hostile requests, with and without a logi
     expect(Object.keys(statuses)).toContain("200");
     expect(Object.keys(statuses)).toContain("400");
   }
-}, 60_000);
+});

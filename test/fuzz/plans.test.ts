@@ -1,14 +1,17 @@
 /** Seeded configurations; `npm run test:fuzz -- plans` continues with millions. */
-import { expect, test } from "bun:test";
+import { expect, setDefaultTimeout, test } from "bun:test";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseXml } from "../../lib/base/xml/parse.ts";
 import { areCasesMissing } from "../reference/data.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { tryOut } from "./plans/carry-out.ts";
 import { fuzzPlans } from "./plans/plans.ts";
 import { DOUBLING, type Shape } from "./plans/shapes.ts";
 import { faultsOf } from "./plans/slow.ts";
 import type { Collection } from "./plans/sources.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const inputs = 300;
 
@@ -24,26 +27,25 @@ function findingsOf(collection: Collection, first: number): readonly string[] {
 
 test("for random configurations, no plan throws, varies, gets stuck or leaves anything to do", () => {
   expect(findingsOf("own", 3001)).toEqual([]);
-}, 120_000);
+});
 
 test.skipIf(areCasesMissing("the fuzzing of real configurations"))(
   "the same is true for variants of the reference cases",
   () => {
     expect(findingsOf("reference", 3001)).toEqual([]);
   },
-  120_000,
 );
 
 for (const [name, shape] of Object.entries(DOUBLING)) {
   test(`plans take little work, settle and keep mandatory colocations: ${name}`, () => {
     expect(faultsOf(shape, 20)).toEqual([]);
-  }, 60_000);
+  });
 }
 
 test("a ladder of resources that avoid each other settles", () => {
   const shape: Shape = { colocations: "ladder", scores: ["-INFINITY"], stickiness: 100 };
   expect(faultsOf({ ...shape, features: ["racks"] }, 24)).toEqual([]);
-}, 60_000);
+});
 
 /** Configurations whose plan once got stuck or never settled, reduced by `npm run test:fuzz -- plans`. */
 const golden = join(import.meta.dir, "../golden/standstill");

@@ -1,6 +1,9 @@
 /** Rings after an attack; `npm run test:fuzz` continues with other seeds. */
-import { test } from "bun:test";
+import { setDefaultTimeout, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { fuzzSurvival } from "./survival.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const seeds = 100;
 const datagrams = 100;
@@ -13,4 +16,4 @@ test("an honest ring forms after hostile datagrams, and again after a power cut"
       throw new Error(`fuzzSurvival(${seed}, ${datagrams}): ${String(error)}`);
     }
   }
-}, 240_000);
+});

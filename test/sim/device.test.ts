@@ -2,13 +2,16 @@
  * Two nodes with a quorum device and without fencing: each part in turn is lost, cut off or frozen. The service never runs twice,
  * and in the end it runs on exactly one node.
  */
-import { expect, test } from "bun:test";
+import { expect, setDefaultTimeout, test } from "bun:test";
 import { element } from "../../lib/base/xml/node.ts";
 import { DEVICE_HOST } from "../../lib/simulator/quorum-device.ts";
 import type { SimNode } from "../../lib/simulator/sim-node.ts";
 import { World } from "../../lib/simulator/world.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { simulate } from "./run.ts";
 import { Workload } from "./workload.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const SERVICE = "db";
 const SEEDS = Number(process.env["DEVICE_SEEDS"] ?? 2);
@@ -189,7 +192,7 @@ for (const { title, strike, ends, logs } of faults) {
       watch(WATCH_MS);
       expect(world.agents.nodesOf(SERVICE).length).toBe(1);
     }
-  }, 60_000);
+  });
 }
 
 /** Seeds of random faults that once broke an invariant, and what was wrong. */
@@ -201,10 +204,6 @@ const ledger: readonly (readonly [seed: number, was: string])[] = [
   [322, "two rounds that had quorum only through the device had the same number"],
 ];
 
-test.each(ledger)(
-  "random faults, seed %d: %s",
-  (seed) => {
-    expect(simulate(seed, { nodes: 2, minutes: 1, device: true }).steps).toBeGreaterThan(1000);
-  },
-  60_000,
-);
+test.each(ledger)("random faults, seed %d: %s", (seed) => {
+  expect(simulate(seed, { nodes: 2, minutes: 1, device: true }).steps).toBeGreaterThan(1000);
+});

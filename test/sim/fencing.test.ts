@@ -3,11 +3,14 @@
  * more copies than configured. Also, faults that are planted in the fencer and the controller are each found by a scene.
  */
 
-import { describe, expect, test } from "bun:test";
+import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { fencingMutants } from "./fencing-mutants.ts";
 import { simulate } from "./run.ts";
 import { firstSeeds } from "./seeds.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const SEEDS = 6;
 const MINUTES = 0.6;
@@ -84,6 +87,6 @@ describe("a scene fails if", () => {
       expect(await new Response(child.stderr).text()).toMatch(
         /^ 0 pass\n.* filtered out\n 1 fail$/m,
       );
-    }, 120_000);
+    });
   }
 });

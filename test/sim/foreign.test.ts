@@ -1,9 +1,12 @@
 /** With another cluster manager in the ring, ours start nothing (lib/SAFETY.md "Safety rules" 11). */
-import { expect, test } from "bun:test";
+import { expect, setDefaultTimeout, test } from "bun:test";
 import { World } from "../../lib/simulator/world.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { ForeignManager } from "./foreign-manager.ts";
 import { simulate } from "./run.ts";
 import { plan, Workload } from "./workload.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const REASON =
   "Another cluster manager is active on this ring (crmd, cib): no resources are started";
@@ -58,4 +61,4 @@ test("nothing starts beside another manager, even under faults", () => {
       `npm run test:sim -- --seed ${seed} --nodes 4 --minutes 0.6 --foreign --log`,
     ).not.toThrow();
   }
-}, 60_000);
+});

@@ -1,5 +1,5 @@
 /** The lines of the history are compared with what really ran in simulated clusters, where a random fault comes every few seconds. */
-import { expect, test } from "bun:test";
+import { expect, setDefaultTimeout, test } from "bun:test";
 import type { HistoryEntry } from "../../lib/pacemaker/history/record.ts";
 import { mergeEntries } from "../../lib/pacemaker/history/timeline.ts";
 import { readStatus } from "../../lib/pacemaker/status/status.ts";
@@ -7,7 +7,10 @@ import { clusterView } from "../../lib/pacemaker/view/cluster-builder.ts";
 import type { SimNode } from "../../lib/simulator/sim-node.ts";
 import { presentCluster } from "../../lib/web/history/present.ts";
 import { serviceTimes } from "../../lib/web/history/services.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { Run } from "./run.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 /** Services are monitored every 10 s, so this is how long one can be dead before the cluster knows. */
 const NOTICED_MS = 12_000;
@@ -85,10 +88,6 @@ test.each([
   [11, false],
   [4, true],
   [8, true],
-])(
-  "what the history shows is what really ran (seed %d, fencing %p)",
-  (seed, fencing) => {
-    expect(mistakes(seed, fencing)).toEqual([]);
-  },
-  120_000,
-);
+])("what the history shows is what really ran (seed %d, fencing %p)", (seed, fencing) => {
+  expect(mistakes(seed, fencing)).toEqual([]);
+});

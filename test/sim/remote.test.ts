@@ -3,9 +3,12 @@
  * connected to it, or only the connection; and in the end somebody is connected again.
  */
 
-import { describe, test } from "bun:test";
+import { describe, setDefaultTimeout, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { simulate } from "./run.ts";
 import { firstSeeds } from "./seeds.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const SEEDS = 6;
 const MINUTES = 0.6;
@@ -27,4 +30,4 @@ for (const fencing of [false, true]) {
 
 test("a connection whose fail count was deleted is tried again after reconnect_interval (seed 12)", () => {
   replay(12, false);
-}, 120_000);
+});

@@ -1,25 +1,24 @@
 /** Nodes without a power switch fence themselves: nothing ever runs twice. */
 
-import { describe, expect, test } from "bun:test";
+import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { element } from "../../lib/base/xml/node.ts";
 import { World } from "../../lib/simulator/world.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { simulate } from "./run.ts";
 import { firstSeeds } from "./seeds.ts";
 import { Workload } from "./workload.ts";
 
-test.each(firstSeeds(10))(
-  "seed %d",
-  (seed) => {
-    const { steps } = simulate(seed, { nodes: 3, minutes: 0.6, watchdog: true });
-    expect(steps).toBeGreaterThan(1000);
-  },
-  120_000,
-);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
+
+test.each(firstSeeds(10))("seed %d", (seed) => {
+  const { steps } = simulate(seed, { nodes: 3, minutes: 0.6, watchdog: true });
+  expect(steps).toBeGreaterThan(1000);
+});
 
 test("an operation continues without its owner if that was restarted (seed 20006)", () => {
   const { steps } = simulate(20006, { nodes: 3, minutes: 0.6, watchdog: true });
   expect(steps).toBeGreaterThan(1000);
-}, 60_000);
+});
 
 /** Starts three nodes with a watchdog, and a resource on one of them. */
 function cluster(options: Readonly<Record<string, string>> = {}) {

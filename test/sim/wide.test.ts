@@ -1,25 +1,24 @@
 /** A few wide seeds (wide/run.ts), and that their own audits notice a cluster that lies or does not recover. */
-import { expect, test } from "bun:test";
+import { expect, setDefaultTimeout, test } from "bun:test";
 import { mapElements, withAttr } from "../../lib/base/xml/node.ts";
 import { cibDoc } from "../../lib/pacemaker/cib/document.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { auditRecovery } from "./audits/recovery.ts";
 import { auditStatus } from "./audits/status.ts";
 import { Cluster } from "./wide/cluster.ts";
 import { openings } from "./wide/openings.ts";
 import { WideRun } from "./wide/run.ts";
 
+setDefaultTimeout(COMPUTING_LIMIT_MS);
+
 /** Fabric fencing, a switch with watchdogs, and no fencing. */
 const SEEDS = [201, 202, 205];
 
-test.each(SEEDS)(
-  "wide seed %d",
-  (seed) => {
-    const run = new WideRun(seed);
-    expect(() => run.run(), `npm run test:sim -- --wide --seed ${seed} --log`).not.toThrow();
-    expect(run.cluster.twins.steps).toBeGreaterThan(500);
-  },
-  60_000,
-);
+test.each(SEEDS)("wide seed %d", (seed) => {
+  const run = new WideRun(seed);
+  expect(() => run.run(), `npm run test:sim -- --wide --seed ${seed} --log`).not.toThrow();
+  expect(run.cluster.twins.steps).toBeGreaterThan(500);
+});
 
 /** Returns three nodes with a power switch, at rest, and the one that runs r1. */
 function atRest() {
@@ -62,4 +61,4 @@ test("the audit of recovery notices a service that is never taken over", () => {
   world.power.mode = "hangs";
   world.crash(busy);
   expect(() => auditRecovery(cluster, [busy])).toThrow("the others carry on");
-}, 60_000);
+});

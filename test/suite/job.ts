@@ -13,6 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { endLeftovers, MARK } from "./leftovers.ts";
+import { COMPUTING_LIMIT_MS, TEST_LIMIT_MS } from "./limits.ts";
 import { ROOT } from "./stages.ts";
 
 export interface Job {
@@ -37,9 +38,6 @@ export interface Outcome extends Tally {
 /** This limit only ends a job that hangs. The longest one takes about five minutes on two busy cores, except in `npm run test:interop`. */
 const JOB_LIMIT_MS = (process.env["INTEROP"] === "full" ? 240 : 30) * 60_000;
 
-/** The limit of a test that does not set its own; it allows for a busy machine. */
-const TEST_LIMIT_MS = 120_000;
-
 const BIN = join(ROOT, "node_modules/.bin");
 
 /** Where the kernel shares the processor among sessions, `nice` counts only within one. It lets a user change ten sessions a second. */
@@ -48,7 +46,7 @@ exec nice -n 5 "$@"`;
 
 function commandOf({ work, isLowPriority }: Job, report: string): string[] {
   const options = [
-    `--timeout=${TEST_LIMIT_MS}`,
+    `--timeout=${isLowPriority ? COMPUTING_LIMIT_MS : TEST_LIMIT_MS}`,
     "--reporter=junit",
     `--reporter-outfile=${report}`,
   ];

@@ -2,9 +2,10 @@
  * Rings under faults: seeded histories that are audited at every event (audit.ts, groups.ts) and must settle after healing
  * (run.ts). Also, faults that are planted in the core are each found by the audits (mutants.ts).
  */
-import { describe, expect, test } from "bun:test";
+import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
 import { totemTimers } from "../../../lib/corosync/totem/timers.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { ringLedger } from "../ledger.ts";
 import { Audit } from "./audit.ts";
 import { daemonFaults } from "./faults.ts";
@@ -13,6 +14,8 @@ import { drawn } from "./main.ts";
 import { mutants } from "./mutants.ts";
 import { bareEngines, type RunOptions, type RunResult, simulate } from "./run.ts";
 import { World } from "./world.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const plainSeeds = 100;
 const drawnSeeds = 120;
@@ -33,7 +36,7 @@ function inGroups(seeds: number, run: (seed: number) => void): void {
     const last = Math.min(seeds, first + groupSeeds - 1);
     test(`seeds ${first} to ${last}`, () => {
       for (let seed = first; seed <= last; seed++) run(seed);
-    }, 120_000);
+    });
   }
 }
 
@@ -69,7 +72,7 @@ describe("the same seed gives the same history", () => {
     test(options.daemons === undefined ? "bare rings" : "daemons over knet", () => {
       for (const seed of [7, 8]) expect(replay(seed, options)).toEqual(replay(seed, options));
       expect(replay(7, options).hash).not.toBe(replay(8, options).hash);
-    }, 120_000);
+    });
   }
 });
 
@@ -117,7 +120,7 @@ describe("a fault planted in the core is found by some seed", () => {
       const child = Bun.spawn(argv, { stdout: "pipe", stderr: "inherit", stdin: "ignore" });
       expect(await new Response(child.stdout).text()).toMatch(violation);
       expect(await child.exited).toBe(0);
-    }, 120_000);
+    });
   }
 });
 
@@ -125,6 +128,6 @@ describe("ledger", () => {
   for (const { seed, options, was } of ringLedger) {
     test(`seed ${seed}: ${was}`, () => {
       expect(replay(seed, options).steps).toBeGreaterThan(0);
-    }, 120_000);
+    });
   }
 });

@@ -3,10 +3,11 @@ import { expect, setDefaultTimeout, test } from "bun:test";
 import { failoverTimers, survivedPauseMs } from "../../../lib/corosync/failover.ts";
 import { serviceAddress, serviceStatements } from "../../../lib/service/resources.ts";
 import { DEVICE_HOST } from "../../../lib/simulator/quorum-device.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { takes } from "./holding.ts";
 import { Stage } from "./stage.ts";
 
-setDefaultTimeout(180_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const FAILOVER_MS = Number(process.env["FAILOVER_MS"] ?? 3000);
 const SEEDS = Number(process.env["FAILOVER_SEEDS"] ?? 1);

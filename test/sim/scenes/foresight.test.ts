@@ -2,7 +2,7 @@
  * What the web UI and explain say about a resource in generated clusters, beside what the
  * simulated managers then do when it fails for good, or when its node goes into standby.
  */
-import { expect, test } from "bun:test";
+import { expect, setDefaultTimeout, test } from "bun:test";
 import { Prng } from "../../../lib/base/prng.ts";
 import { explain } from "../../../lib/pacemaker/explain/explain.ts";
 import { possibleNodes } from "../../../lib/pacemaker/explain/possible-nodes.ts";
@@ -10,7 +10,10 @@ import { Takeovers } from "../../../lib/pacemaker/explain/takeovers.ts";
 import { explanationText } from "../../../lib/pacemaker/render/explanation.ts";
 import { schedule } from "../../../lib/pacemaker/scheduler/schedule.ts";
 import { foresee, whyView } from "../../../lib/web/why/why-view.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { Stage } from "./stage.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const SEEDS = 20;
 const RESOURCES = ["A", "B", "C", "D", "E"];
@@ -90,6 +93,4 @@ test.each(["failure", "standby"] as const)(
     expect(ends).toContain("");
     expect(ends.filter((to) => to).length).toBeGreaterThan(SEEDS / 3);
   },
-  // Each cluster takes a few tenths of a second.
-  SEEDS * 2000,
 );

@@ -7,11 +7,12 @@ import { LEVEL_LIMIT, settingSet } from "../../../lib/pacemaker/cib/protocol-set
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
 import { CIB_FOLDER } from "../../../lib/simulator/disk.ts";
 import { isReleaseMissing, RELEASES, releaseDirectory } from "../../releases/build.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { install } from "../releases.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 
 // The first test may have to build a release.
-setDefaultTimeout(240_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const ALL = ["server6", "server7", "server8"];
 const COMMITS = { "0.1.0": RELEASES[1], "0.2.0": RELEASES[2] };

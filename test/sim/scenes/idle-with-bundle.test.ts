@@ -4,10 +4,11 @@
  * change that.
  */
 import { expect, setDefaultTimeout, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { hang } from "./holding.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 
-setDefaultTimeout(120_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const CLUSTER = `${DEVICE}\n${WEB}\nlocation switch F inf: server6`;
 const PRIMITIVE = "primitive box ocf:pacemaker:Dummy\nlocation near box inf: server6";

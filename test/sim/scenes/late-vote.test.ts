@@ -5,10 +5,11 @@
  */
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { DEVICE_HOST } from "../../../lib/simulator/quorum-device.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { NO_FENCING, takes } from "./holding.ts";
 import { Stage } from "./stage.ts";
 
-setDefaultTimeout(120_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 /** The nodes lose each other. After a while, the one with the vote and the service loses the device, too. */
 function voteMovesAfter(seconds: number) {

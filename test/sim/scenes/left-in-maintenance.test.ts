@@ -1,9 +1,10 @@
 /** What a node has left running outlasts its manager, and the status of all others. */
 import { expect, setDefaultTimeout, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { NO_FENCING, shown } from "./holding.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 function stopManager(stage, name) {
   const sim = stage.node(name);

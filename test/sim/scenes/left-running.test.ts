@@ -1,6 +1,7 @@
 /** A node that leaves services running and ends its guard must not be taken for one that fences itself. */
 import { expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { storedGuard } from "../../../lib/pacemaker/cib/guards.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 
 const OTHERS = ["server6", "server8"];
@@ -9,7 +10,7 @@ const UNMANAGED = `primitive web ocf:pacemaker:Dummy meta is-managed=false
 primitive other ocf:pacemaker:Dummy`;
 const SLOW_SWITCH = `${DEVICE} params pcmk_delay_base=30s`;
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 function open(guard) {
   if (guard === "#watchdog")

@@ -1,11 +1,12 @@
 /** What may be active on a node is not forgotten with its history, even where the configuration wants no probes. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { isReleaseMissing } from "../../releases/build.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { installBeside } from "../releases.ts";
 import { NO_FENCING, takes } from "./holding.ts";
 import { DEVICE, Stage } from "./stage.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const FAR = `primitive far ocf:pacemaker:remote op monitor interval=5s
 location line far 100: server8`;

@@ -1,12 +1,13 @@
 /** A resource that migrates never runs on two nodes. `test/long/migrations.test.ts` plays every fault at every step. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { isReleaseMissing } from "../../releases/build.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { installBeside } from "../releases.ts";
 import { shown } from "./holding.ts";
 import { FAULTS, Migrating } from "./migrating.ts";
 import { DEVICE } from "./stage.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const USUAL = {
   source: "server7",

@@ -4,10 +4,11 @@ import { parseEntry } from "../../../lib/pacemaker/history/record.ts";
 import { sentenceOf } from "../../../lib/pacemaker/history/sentences.ts";
 import { configurationMessages } from "../../../lib/pacemaker/view/configuration-checks.ts";
 import { HistoryTally } from "../../../lib/web/metrics/tally.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { NO_FENCING } from "./holding.ts";
 import { Stage } from "./stage.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const MONITOR = "op monitor interval=10s timeout=5s";
 const web = (more = "") => `primitive web ocf:pacemaker:Dummy ${MONITOR} ${more}`;

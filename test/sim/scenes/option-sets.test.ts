@@ -5,9 +5,10 @@
  */
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { Stage, WEB } from "./stage.ts";
 
-setDefaultTimeout(120_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const OFF = "stonith-enabled=false";
 const ON = "stonith-enabled=true";

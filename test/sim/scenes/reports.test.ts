@@ -1,6 +1,9 @@
 /** Problems with fencing that users of the original have reported in public, and how they turn out here. */
-import { expect, test } from "bun:test";
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { DEVICE, Stage, settled, WEB } from "./stage.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 test("a node whose fencing was abandoned runs resources again once it has returned", () => {
   const stage = Stage.open(`${DEVICE} params mode=fails\n${WEB}\nproperty stonith-max-attempts=2`);
@@ -80,22 +83,18 @@ test("if a fence device knows the nodes by other names, the log says that none c
 test.each([
   ["", ["5s", "10s", "20s", "40s", "1m20s", "2m"]],
   ["cluster-recheck-interval=15s", ["5s", "10s", "15s", "15s"]],
-])(
-  "a device that is out of order is tried again with growing pauses %s",
-  (option, pauses) => {
-    const stage = Stage.open(`${DEVICE}\n${WEB}\nproperty stonith-max-attempts=2 ${option}`);
-    stage.world.power.mode = "fails";
-    stage.event(() => stage.world.crash(stage.node("server7")));
-    stage.until("the pauses", () => stage.count("is tried again in") === pauses.length, 400);
-    stage.expectLog(
-      pauses.map((time) => `server6: Fencing of server7 is tried again in ${time}`).join("\n"),
-    );
-    expect(stage.count("Requesting fencing")).toBe(pauses.length + 1);
-    stage.world.power.mode = "works";
-    stage.untilRuns("web", "server8", 130);
-  },
-  60_000,
-);
+])("a device that is out of order is tried again with growing pauses %s", (option, pauses) => {
+  const stage = Stage.open(`${DEVICE}\n${WEB}\nproperty stonith-max-attempts=2 ${option}`);
+  stage.world.power.mode = "fails";
+  stage.event(() => stage.world.crash(stage.node("server7")));
+  stage.until("the pauses", () => stage.count("is tried again in") === pauses.length, 400);
+  stage.expectLog(
+    pauses.map((time) => `server6: Fencing of server7 is tried again in ${time}`).join("\n"),
+  );
+  expect(stage.count("Requesting fencing")).toBe(pauses.length + 1);
+  stage.world.power.mode = "works";
+  stage.untilRuns("web", "server8", 130);
+});
 
 test("a node that is back before its device reports the reset stays in the cluster", () => {
   const stage = Stage.open(`${DEVICE}\n${WEB}`);

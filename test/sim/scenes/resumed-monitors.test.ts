@@ -1,9 +1,10 @@
 /** A failure that stays in the history must not pass for a monitor that still runs. */
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { schedule } from "../../../lib/pacemaker/scheduler/schedule.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { DEVICE, Stage } from "./stage.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const WEB = "primitive web ocf:pacemaker:Dummy op monitor interval=2s";
 const ROLES = `primitive web ocf:pacemaker:Stateful op monitor interval=2s role=Promoted on-fail=demote

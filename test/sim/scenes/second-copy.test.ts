@@ -1,9 +1,10 @@
 /** Without fencing, a node that was frozen returns with a second copy. Nothing may delay its stop. */
 import { expect, setDefaultTimeout, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { hang, NO_FENCING } from "./holding.ts";
 import { Stage, WEB } from "./stage.ts";
 
-setDefaultTimeout(120_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 /** Returns the stage at the moment at which server7 wakes up. */
 function frozenAndTakenOver(before) {

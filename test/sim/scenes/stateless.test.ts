@@ -7,10 +7,11 @@ import { LEVEL_LIMIT, settingSet } from "../../../lib/pacemaker/cib/protocol-set
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
 import { verifyCluster } from "../../../lib/pacemaker/view/cluster-verification.ts";
 import { serviceAddress, serviceStatements } from "../../../lib/service/resources.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { shown, takes } from "./holding.ts";
 import { DEVICE, Stage } from "./stage.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const WAIT_S = 2;
 const WAIT = `property takeover-delay=${WAIT_S}s`;

@@ -1,8 +1,9 @@
 /** A node whose only fencing is a guard that it lacks gets no further service that needs fencing. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const WATCHDOGS = "property stonith-watchdog-timeout=-1";
 const SBD = "primitive D stonith:fence_sbd";

@@ -5,10 +5,11 @@
  */
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { NO_FENCING } from "./holding.ts";
 import { Stage } from "./stage.ts";
 
-setDefaultTimeout(120_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const UNIT = "primitive web systemd:web op monitor interval=10s";
 

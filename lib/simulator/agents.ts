@@ -79,8 +79,8 @@ export class Agents {
   private readonly promoted = new Map<string, Set<number>>();
   /** When a resource last died by itself. */
   lastDeath: Millis = Number.NEGATIVE_INFINITY;
-  /** Resources that died by themselves, and whose agent has not answered since, as `NODE-ID RESOURCE`. */
-  readonly unnoticed = new Set<string>();
+  /** Resources whose agent has not answered since it started them, as `NODE-ID RESOURCE`. */
+  readonly unmonitored = new Set<string>();
   /** Probability that an action fails, for runs that include failures. */
   failureRate = 0;
   /** Probability that an action fails, if that is known. */
@@ -230,9 +230,10 @@ export class Agents {
       const name = `${nodeId}/${effect.resource}`;
       this.failures.set(name, [...(this.failures.get(name) ?? []), now]);
     }
-    this.unnoticed.delete(`${nodeId} ${effect.resource}`);
     const timedOut = job.killed && job.execMs === effect.timeoutMs;
     const isDone = exit === OCF_OK && !job.killed;
+    if (isDone && effect.action === "start") this.unmonitored.add(`${nodeId} ${effect.resource}`);
+    else this.unmonitored.delete(`${nodeId} ${effect.resource}`);
     this.watch.acted?.(nodeId, effect.resource, effect.action, isDone, job.killed && !timedOut);
     exit = this.exitOf?.(effect, exit, this.isRunning(nodeId, effect.resource)) ?? exit;
     const event: JobDoneEvent = {
@@ -274,7 +275,6 @@ export class Agents {
   /** Makes a resource die by itself. */
   die(now: Millis, nodeId: number, resource: string): void {
     this.lastDeath = now;
-    if (this.isRunning(nodeId, resource)) this.unnoticed.add(`${nodeId} ${resource}`);
     this.set(nodeId, resource, false);
   }
 
@@ -295,7 +295,7 @@ export class Agents {
   nodeCrashed(nodeId: number): void {
     for (const [key, job] of [...this.jobs]) if (job.nodeId === nodeId) this.jobs.delete(key);
     for (const nodes of [...this.running.values(), ...this.promoted.values()]) nodes.delete(nodeId);
-    for (const keys of [this.hanging, this.unnoticed]) {
+    for (const keys of [this.hanging, this.unmonitored]) {
       for (const key of keys) if (key.startsWith(`${nodeId} `)) keys.delete(key);
     }
     this.watch.crashed?.(nodeId);

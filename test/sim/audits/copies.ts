@@ -32,7 +32,7 @@ function auditOrder(world: World, nodeId: number, resource: string, action: stri
   if (!(position > 0) || agents.failureRate > 0 || now - agents.lastDeath < NOTICE_MS) return;
   const runs = (at: number) => agents.isRunning(nodeId, `g${at}`);
   // No monitor reports a death if the controller stands still between a start and its first monitor.
-  const seemsToRun = (at: number) => runs(at) || agents.unnoticed.has(`${nodeId} g${at}`);
+  const seemsToRun = (at: number) => runs(at) || agents.unmonitored.has(`${nodeId} g${at}`);
   if (action === "start" && position > 1 && !seemsToRun(position - 1)) {
     throw new Violation(`${resource} starts on server${nodeId} before g${position - 1}`);
   }

@@ -24,6 +24,10 @@ export const resources: readonly Deliberate[] = [
     why: "Pacemaker restarts it in every plan, also after it has moved to another node.",
   },
   {
+    what: "A clone's instance stays on a node that its location constraints allow, even if that node has a negative score of its own, as a bundle's node does.",
+    why: "Pacemaker can give the node to another instance of a promotable clone in every plan.",
+  },
+  {
     what: "If more than 4,096 chains of colocations begin at a resource, as in a negative set of 14, the preferences of each other resource count only through its strongest chain. Pacemaker adds them for every chain, so scores and the choice among allowed nodes can differ.",
     why: "Pacemaker needs twice the time for each further resource, and never has a plan for 30.",
   },

@@ -167,7 +167,7 @@ function restoreTables(saved: Saved): void {
 function preferredNode(collective: Rsc, instance: Rsc, optimal: number): Node | undefined {
   if (instance.active.length === 0 || instance.failed) return undefined;
   const node = currentNode<Node>(instance);
-  if (node === undefined || !isUsable(node) || node.baseScore < 0) return undefined;
+  if (node === undefined || !isUsable(node)) return undefined;
   return collective.allowed.count(node.index) < optimal ? node : undefined;
 }
 

@@ -167,3 +167,14 @@ run A:0 b`;
   expect(tryOut(cluster(text).root).rounds).toBe(1);
   expect(atRest(text)).toBe("");
 });
+
+test("an instance that a rule has put on a bundle's node stays there", () => {
+  const text = `nodes a
+primitive S ocf:pacemaker:Stateful
+clone Ss S meta promotable=true clone-max=3
+primitive web Dummy
+bundle w podman image=x replicas=1 network control-port=3121 primitive web
+location here Ss rule 0: #kind ne remote
+transient a master-S=10`;
+  expect(atRest(text)).toContain("S@a S@w-0");
+});

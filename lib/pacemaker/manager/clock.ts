@@ -29,11 +29,16 @@ export class ClusterClock {
     this.agreedAtZero = epochMs - now;
   }
 
+  /** From now on, the cluster's time does not jump when this machine's clock is set. */
+  hold(): void {
+    this.agreedAtZero ??= this.ownAtZero;
+  }
+
   own(now: Millis): number {
     return Math.round(this.ownAtZero + now);
   }
 
-  /** Returns the cluster's time; this machine's until the controller's is known. */
+  /** Returns the cluster's time; this machine's until it is held, or the controller's is known. */
   agreed(now: Millis): number {
     return Math.round((this.agreedAtZero ?? this.ownAtZero) + now);
   }

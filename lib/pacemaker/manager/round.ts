@@ -68,6 +68,8 @@ export class Round {
    * @param host what runs on this node, and what guards it
    */
   begin(diverged: boolean, host: Partial<Statement>): void {
+    // The members convert their times to the clock that we state, even if ours is set before the round ends.
+    this.context.clock.hold();
     this.context.multicast({ ...this.statement(), ...host, ...(diverged && { diverged }) });
   }
 

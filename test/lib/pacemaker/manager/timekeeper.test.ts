@@ -46,6 +46,17 @@ describe("the controller's clock is changed", () => {
     }
   });
 
+  test("during its first round: the times that the members have brought are shifted, too", () => {
+    const lone = new Lone();
+    const before = lone.core.replica.context.epochMs();
+    lone.freeze();
+    lone.join();
+    lone.post({ kind: "wall-clock", epochMs: before + HOUR_MS });
+    lone.thaw();
+    expect(lone.core.replica.context.epochMs()).toBe(before + HOUR_MS);
+    expect(lone.logs("warning").join()).toContain("clock was changed by 3600 s");
+  });
+
   test("a delay of the controller's own message is no such change", () => {
     const lone = new Lone().join();
     const { context, timekeeper } = lone.core.replica;

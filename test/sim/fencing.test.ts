@@ -60,9 +60,8 @@ function replay(seed: number): void {
 }
 
 describe("whole nodes with a power switch", () => {
-  test.each(firstSeeds(SEEDS))("seed %d", (seed) => replay(seed), 120_000);
-  for (const [seed, was] of LEDGER)
-    test(`ledger: seed ${seed}: ${was}`, () => replay(seed), 60_000);
+  test.each(firstSeeds(SEEDS))("seed %d", (seed) => replay(seed));
+  for (const [seed, was] of LEDGER) test(`ledger: seed ${seed}: ${was}`, () => replay(seed));
 });
 
 describe("a scene fails if", () => {

@@ -24,7 +24,7 @@ function replay(seed: number, fencing: boolean): void {
 
 for (const fencing of [false, true]) {
   describe(`a remote host, ${fencing ? "with" : "without"} fencing`, () => {
-    test.each(firstSeeds(SEEDS))("seed %d", (seed) => replay(seed, fencing), 120_000);
+    test.each(firstSeeds(SEEDS))("seed %d", (seed) => replay(seed, fencing));
   });
 }
 

@@ -20,7 +20,7 @@ test("slow seed 12 acts the same in another spelling", () => {
   expect(play(12, false, false)).toBeGreaterThan(0);
 });
 
-test("with one plan at a time, there are none", () => expect(play(13, true)).toBe(0), 60_000);
+test("with one plan at a time, there are none", () => expect(play(13, true)).toBe(0));
 
 test("seed 176: a failed instance with notifications is stopped, although each plan clears its failure", () => {
   play(176, false);

@@ -7,7 +7,7 @@ import { SplitRun } from "./splits.ts";
 
 setDefaultTimeout(COMPUTING_LIMIT_MS);
 
-test.each(firstSeeds(3))("splits, seed %d", (seed) => new SplitRun(seed).run(), 120_000);
+test.each(firstSeeds(3))("splits, seed %d", (seed) => new SplitRun(seed).run());
 
 test.each([false, true])(
   "all faults, with a fence device: %p",

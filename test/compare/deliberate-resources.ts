@@ -24,6 +24,10 @@ export const resources: readonly Deliberate[] = [
     why: "Pacemaker restarts it in every plan, also after it has moved to another node.",
   },
   {
+    what: "A remote node whose connection is lost stays offline until that has been stopped, even after `reconnect_interval`.",
+    why: "In Pacemaker's plan it is online again, and every start waits for probes on a host that is off.",
+  },
+  {
     what: "A clone's instance stays on a node that its location constraints allow, even if that node has a negative score of its own, as a bundle's node does.",
     why: "Pacemaker can give the node to another instance of a promotable clone in every plan.",
   },

@@ -5,6 +5,7 @@ import { fenceNode, fenceOperation } from "./actions/fence.ts";
 import { actionsOfTask, requestAction } from "./actions/table.ts";
 import { Task } from "./actions/task.ts";
 import type { ScheduleOptions } from "./api.ts";
+import { addOrdering } from "./constraints/ordering.ts";
 import { clearLock } from "./criteria/criteria.ts";
 import type { Rsc } from "./model.ts";
 import { Rel, relate } from "./ordering/relation.ts";
@@ -48,6 +49,9 @@ function clearAfterFencing(
   if (!intent.afterFencing) return;
   const remote = plan.nodes.find((node) => node.name === rsc.id);
   if (remote === undefined) return;
+  // Until the connection is stopped, only its failure keeps the node offline.
+  if (remote.remoteFenced && rsc.failed)
+    addOrdering(plan, rsc.side(Task.stop), clear.side, Rel.plain);
   const fence = fenceOperation(plan, remote, undefined, true, undefined, false);
   relate(fence, clear, Rel.firstImpliesThen);
 }

@@ -4,11 +4,18 @@ import { operationDigests } from "./digests.ts";
 import { leafFailCount, neverExpire, secondsOf } from "./failcounts.ts";
 import { OpStatus } from "./history.ts";
 import type { StatusReader } from "./reader.ts";
-import type { MutableNode, MutableResource, Operation, ResourceState } from "./state.ts";
+import type {
+  MutableNode,
+  MutableResource,
+  Operation,
+  ResourceHistory,
+  ResourceState,
+} from "./state.ts";
 
 interface Place {
   readonly resource: MutableResource;
   readonly node: MutableNode;
+  readonly history: ResourceHistory;
 }
 
 function clearFailCount(reader: StatusReader, p: Place, reason: string): void {
@@ -25,6 +32,15 @@ function waitsForFencing(reader: StatusReader, p: Place, op: Operation): boolean
   if (op.intervalMs === 0 || !reader.options.fencingEnabled) return false;
   const remote = reader.nodeByName(p.resource.id);
   return remote !== undefined && !remote.remoteFenced;
+}
+
+/**
+ * Returns whether a connection has not been stopped since this failure of its recurring monitor. Without the failure, its node would
+ * count as online.
+ */
+function waitsForStop({ resource, history }: Place, op: Operation): boolean {
+  if (resource.reconnectMs === 0 || op.intervalMs === 0 || op.rc === op.expectedRc) return false;
+  return history.operations.indexOf(op) > Math.max(history.startIndex, history.stopIndex);
 }
 
 /** Returns whether a failure has expired. Also requests the clearing of fail counts whose cause is gone. */
@@ -57,7 +73,7 @@ export function isExpired(reader: StatusReader, p: Place, op: Operation): boolea
     clearReason = "resource parameters have changed";
   }
   if (clearReason !== undefined) clearFailCount(reader, p, clearReason);
-  return expired;
+  return expired && !waitsForStop(p, op);
 }
 
 /** Returns whether the parameters have changed since the last failure of a start or monitor. */

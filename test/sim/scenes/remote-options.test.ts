@@ -184,3 +184,24 @@ test("explain does not call a remote node unclean, or leaving, once it is fenced
   expect(far.decision).toMatchObject({ kind: "node", state: "not connected" });
   expect(explain(made, "far")[0].obstacles.map(({ kind }) => kind)).not.toContain("leaving");
 });
+
+test("a fenced remote node stays offline if the stop of its connection has to wait beyond reconnect_interval", () => {
+  const stage = open(DEVICE);
+  stage.configure(
+    "primitive far ocf:pacemaker:remote params reconnect_interval=10s op monitor interval=10s",
+  );
+  stage.pass(5);
+  stage.world.power.mode = "hangs";
+  stage.attribute("server6", "server8", "terminate", "true");
+  stage.event(() => stage.world.remotes.crash(stage.world.remotes.find("far")));
+  stage.untilLogged("Lost the connection to remote node far");
+  stage.fence("server6", "confirm", "far");
+  stage.pass(30);
+  stage.world.power.mode = "works";
+  stage.untilLogged("Peer server8 was terminated");
+  stage.pass(20);
+  expect(stage.count("refused")).toBe(0);
+  expect(stage.hostsOf("web")).toMatch(/^server[67]$/);
+  stage.world.remotes.boot(stage.world.remotes.find("far"));
+  stage.untilRuns("web", "server500", 30);
+});

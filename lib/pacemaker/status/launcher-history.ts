@@ -14,10 +14,10 @@ export function hasLauncherCycled(
   if (launcher === undefined || since === undefined) return false;
   const history = reader.historyOn(launcher.id, node.name);
   const entries = history === undefined ? [] : childrenOf(history, "lrm_rsc_op");
+  // Times are in seconds, and a launcher often stops right after what is in it.
+  const isLater = ({ task, lastRcChange = 0 }: Operation): boolean =>
+    task === "stop" ? lastRcChange >= since : task === "start" && lastRcChange > since;
   return entries
     .map(parseOperation)
-    .filter(({ task }) => task === "stop" || task === "start")
-    .some(
-      (op) => op.status === OpStatus.done && op.rc === AgentRc.ok && (op.lastRcChange ?? 0) > since,
-    );
+    .some((op) => op.status === OpStatus.done && op.rc === AgentRc.ok && isLater(op));
 }

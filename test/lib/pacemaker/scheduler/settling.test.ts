@@ -156,6 +156,18 @@ op g_stop_0@a=1`;
   expect(atRest(text)).toBe("C@b R@g g@b");
 });
 
+test("so does a container that has stopped in the very second of that failure", () => {
+  const text = `nodes a b
+primitive web Dummy
+bundle w podman image=x replicas=1 network control-port=3121 primitive web
+location moves w -inf: a
+removed w-0 ocf:pacemaker:remote a
+removed w-podman-0 ocf:heartbeat:podman a
+op w-0_stop_0@a=1
+op w-podman-0_stop_0@a=0`;
+  expect(atRest(text)).toBe("w-0@b w-podman-0@b web@w-0");
+});
+
 test("a member is stopped under the name that it runs with, if an init script makes its clone anonymous", () => {
   const text = `nodes a b
 primitive A Dummy

@@ -147,10 +147,7 @@ export class TotemRing implements Core<TotemEvent, TotemEffect>, TotemView {
         onLeave(ring);
         break;
       case "set-timers":
-        ring.timers = event.timers;
-        // The interval of the former timers must not count as a pause.
-        ring.pauseCheckedAt = ring.now;
-        if (ring.active) watchPauses(ring);
+        onSetTimers(ring, event.timers);
         break;
       case "timer":
         onTimer(ring, event);
@@ -186,6 +183,16 @@ function onLeave(ring: RingState): void {
   ring.hasSentJoin = false;
   ring.cancelTimer("token", "token-warning", "retransmit", "hold", "merge", "join", "consensus");
   ring.cancelTimer("pause");
+}
+
+function onSetTimers(ring: RingState, timers: TotemTimers): void {
+  ring.timers = timers;
+  // The interval of the former timers must not count as a pause.
+  ring.pauseCheckedAt = ring.now;
+  if (!ring.active) return;
+  watchPauses(ring);
+  // Nodes change one after the other, so the token may be held for longer than one of them now waits.
+  expediteToken(ring);
 }
 
 function onDatagram(ring: RingState, data: Uint8Array): void {

@@ -8,7 +8,7 @@ import {
   decodeVotequorumInfo,
   encodeVotequorumRequest,
 } from "../../../lib/wire/ipc/services-votequorum.ts";
-import { configOf, SimulatedCluster } from "./simulated-cluster.ts";
+import { configOf, LEGACY_CONF, SimulatedCluster } from "./simulated-cluster.ts";
 
 const CONF = `totem {
   version: 2
@@ -103,6 +103,31 @@ describe("corosync-cfgtool -R", () => {
     const answer = cluster.nodes.get(6)!.clients.get(client)!.answers.at(-1);
     return answer === undefined ? undefined : readHeader(answer).error;
   }
+
+  describe.each([
+    ["with votequorum", CONF],
+    ["without a quorum section", LEGACY_CONF.replace("version: 2", "version: 2\n  token: 1000")],
+  ])("%s, the token is not missed", (_, conf) => {
+    const withToken = (ms: number) => conf.replace("token: 1000", `token: ${ms}`);
+
+    test.each([
+      [7000, 530],
+      [530, 7000],
+    ])("when its timeout changes from %d to %d ms on one node after the other", (from, to) => {
+      for (const late of [6, 7]) {
+        for (const readMs of [1, 3, 10, 30, 100, 300]) {
+          const cluster = up(withToken(from));
+          cluster.run(20_000);
+          cluster.nodes.get(late)!.readMs = readMs;
+          expect(reload(cluster, withToken(to))).toBe(CsError.ok);
+          cluster.run(10_000);
+          const log = [...cluster.nodes.values()].flatMap((node) => node.log);
+          const losses = log.filter((line) => line.includes("A processor failed"));
+          expect({ late, readMs, losses }).toEqual({ late, readMs, losses: [] });
+        }
+      }
+    });
+  });
 
   const shown = (cluster: SimulatedCluster, id: number, key: string) => {
     const message = encodeCmapRequest({ op: "get", key, bufferBytes: 64 });

@@ -52,6 +52,8 @@ export class SimulatedNode {
   readonly log: string[] = [];
   readonly started: string[] = [];
   exit: number | undefined;
+  /** How long it takes to read corosync.conf. */
+  readMs = 1;
   /** The configuration that the core last put into use. */
   inUse: CorosyncConfig | undefined;
   readonly clients = new Map<number, SimulatedClient>();
@@ -237,7 +239,7 @@ export class SimulatedCluster {
           typeof next === "string"
             ? { config: undefined, problems: [next] }
             : { config: next, problems: [] };
-        this.at(1, () =>
+        this.at(node.readMs, () =>
           this.post(node.id, { kind: "configuration-read", cause: "reload", ...read }),
         );
         break;

@@ -43,8 +43,7 @@ export class KnetLink {
   constructor(
     private readonly nodeId: number,
     private readonly link: number,
-    /** Can change while the link is up. */
-    public timers: KnetLinkTimers,
+    private timers: KnetLinkTimers,
     family: "ipv4" | "ipv6",
     private readonly room: (datagramBytes: number) => number,
   ) {
@@ -68,6 +67,18 @@ export class KnetLink {
     const before = this.reported ?? this.room(SAFE_DATAGRAM_BYTES) - PING_BYTES;
     this.reported = this.shownMtu;
     return [before, this.reported];
+  }
+
+  /**
+   * Changes the timers of a link in use. The last pong is as old as the former interval allowed, so a shorter timeout counts
+   * from now, unless the former one ends sooner.
+   */
+  setTimers(now: Millis, timers: KnetLinkTimers): void {
+    const { pingIntervalMs, pingTimeoutMs } = this.timers;
+    const shortenedMs = Math.max(0, pingTimeoutMs - timers.pingTimeoutMs);
+    this.lastPong = Math.min(now, this.lastPong + shortenedMs);
+    this.nextPing -= Math.max(0, pingIntervalMs - timers.pingIntervalMs);
+    this.timers = timers;
   }
 
   /** Notes a data packet. Returns true if `tick` has to be called now. */

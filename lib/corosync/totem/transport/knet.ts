@@ -144,7 +144,6 @@ export class KnetTransport implements Core<KnetEvent, KnetEffect> {
           const kept = isSame ? known?.links.find((path) => path.config === old)?.state : undefined;
           const family = familyOf(link.local.address);
           const state = kept ?? new KnetLink(self, link.link, link.timers, family, room);
-          state.timers = link.timers;
           state.mtu.settings = link.mtu ?? DEFAULT_MTU_SETTINGS;
           return { config: link, state };
         });
@@ -154,11 +153,13 @@ export class KnetTransport implements Core<KnetEvent, KnetEffect> {
     }
   }
 
-  private onConfigure(links: readonly KnetLinkConfig[]): void {
+  private onConfigure(now: Millis, links: readonly KnetLinkConfig[]): void {
     const before = this.config.links;
     const up = this.linksUp();
     this.config = { ...this.config, links };
     this.makePeers(before);
+    for (const peer of this.peers.values())
+      for (const { config, state } of peer.links) state.setTimers(now, config.timers);
     const still = new Set(this.linksUp().map(({ nodeId, link }) => `${nodeId}/${link}`));
     for (const { nodeId, link } of up) {
       if (!still.has(`${nodeId}/${link}`)) {
@@ -205,7 +206,7 @@ export class KnetTransport implements Core<KnetEvent, KnetEffect> {
           this.tick(now);
         break;
       case "configure":
-        this.onConfigure(event.links);
+        this.onConfigure(now, event.links);
         this.tick(now);
         break;
     }

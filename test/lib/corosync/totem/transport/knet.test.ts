@@ -61,15 +61,25 @@ class Network {
     this.carry(nodeId, node.step(this.now, { kind: "start" }));
   }
 
-  private make(nodeId: number): KnetTransport {
-    const links = Array.from({ length: this.linkCount }, (_, link) => ({
+  reload(pings: typeof timers): void {
+    for (const [id, node] of this.nodes) {
+      this.carry(id, node.step(this.now, { kind: "configure", links: this.linksOf(id, pings) }));
+    }
+  }
+
+  private linksOf(nodeId: number, pings: typeof timers) {
+    return Array.from({ length: this.linkCount }, (_, link) => ({
       link,
       priority: link,
       local: addressOf(nodeId, link),
       peers: new Map(this.ids.map((id) => [id, addressOf(id, link)] as const)),
-      timers: this.pings,
+      timers: pings,
       mtu: this.mtu,
     }));
+  }
+
+  private make(nodeId: number): KnetTransport {
+    const links = this.linksOf(nodeId, this.pings);
     const { mode } = this;
     return new KnetTransport({ nodeId, mode, links, room: (bytes: number) => bytes });
   }
@@ -355,6 +365,48 @@ describe("a new configuration at run time", () => {
     const links = effects.flatMap((effect) => (effect.kind === "packet" ? [effect.link] : []));
     expect(links).toContain(1);
     expect(node.reachable).toEqual([2]);
+  });
+
+  const slow = { ...timers, pingIntervalMs: 2000, pingTimeoutMs: 4000 };
+
+  /** Returns networks whose links are up, one for each point between two pings. */
+  const betweenPings = (pings: typeof timers) =>
+    Array.from({ length: 20 }, (_, part) => {
+      const network = new Network(2, 1, "passive", pings);
+      network.run((3 + part / 20) * pings.pingIntervalMs);
+      expect(network.links.splice(0)).toHaveLength(2);
+      return network;
+    });
+
+  test.each([
+    ["shorter", slow, timers],
+    ["longer", timers, slow],
+  ])("%s timers take no working link down", (_, before, after) => {
+    for (const network of betweenPings(before)) {
+      network.reload(after);
+      network.run(10_000);
+      expect(network.links).toEqual([]);
+    }
+  });
+
+  test("a link that is dead goes down within a shorter timeout", () => {
+    for (const network of betweenPings(slow)) {
+      network.dead.add(0);
+      network.reload(timers);
+      network.run(timers.pingTimeoutMs + 20);
+      expect(network.links).toEqual(["1>2/0 down", "2>1/0 down"]);
+    }
+  });
+
+  test("reloads do not keep a dead link up", () => {
+    for (const network of betweenPings(timers)) {
+      network.dead.add(0);
+      for (let round = 0; round < 6; round++) {
+        network.reload({ ...timers, pingTimeoutMs: 400 });
+        network.run(100);
+      }
+      expect(network.links).toEqual(["1>2/0 down", "2>1/0 down"]);
+    }
   });
 
   test("the timer is set for the next ping, timeout or probe, and not earlier", () => {

@@ -14,7 +14,10 @@ function whyNoDevice(): string | undefined {
 
 const skip = whyNoDevice();
 if (skip !== undefined) console.log(`e2e of the quorum device skipped: ${skip}`);
-setDefaultTimeout(90_000);
+setDefaultTimeout(180_000);
+
+/** pk12util and openssl compute for 8 s to read one key from a database, and two hosts do that at once. */
+const WITH_DATABASE_MS = 60_000;
 
 const NODES = ["server6", "server7"] as const;
 const SERVER = "server8";
@@ -135,7 +138,7 @@ test.skipIf(skip !== undefined).each(MAKERS)(
     await certify(maker);
     await launch(SERVER, "corosync-qnetd -s req");
     for (const host of NODES) await launch(host, "/usr/sbin/corosync-qdevice");
-    for (const host of NODES) await votes(host, 3);
+    for (const host of NODES) await votes(host, 3, WITH_DATABASE_MS);
     const list = await lab.must(SERVER, "/usr/bin/corosync-qnetd-tool -lv");
     expect(list).toMatch(/Node ID 6:.*TLS active:\t\tYes.*\(ACK\).*Node ID 7:.*\(ACK\)/s);
   },
@@ -147,7 +150,7 @@ test.skipIf(skip !== undefined).each(MAKERS)(
     await certify(maker);
     await launch(SERVER, "/usr/bin/corosync-qnetd -s req");
     for (const host of NODES) await launch(host, "corosync-qdevice");
-    for (const host of NODES) await votes(host, 3);
+    for (const host of NODES) await votes(host, 3, WITH_DATABASE_MS);
     expect(await lab.must(NODES[0], "corosync-qdevice-tool -sv")).toMatch(/TLS active:\t\tYes/);
   },
 );
@@ -161,7 +164,7 @@ test.skipIf(skip !== undefined)(
     await lab.sh(NODES[0], `cat > ${CERTIFICATE}`, pem);
     await launch(SERVER, "corosync-qnetd -s req");
     for (const host of NODES) await launch(host, "corosync-qdevice");
-    for (const host of NODES) await votes(host, 3);
+    for (const host of NODES) await votes(host, 3, WITH_DATABASE_MS);
   },
 );
 

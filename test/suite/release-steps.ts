@@ -42,7 +42,8 @@ function longStep(file: string): Step {
     name: `long: ${name}`,
     work: { files: [`./test/${file}`] },
     env: { INTEROP: "full" },
-    limitMinutes: 40,
+    // That one takes half an hour on an idle machine.
+    limitMinutes: name === "adopt-real" ? 90 : 40,
     needs: BUILD,
   };
   if (name.endsWith("-mutants")) return { ...step, runsOn: "memory", limitMinutes: 60 };

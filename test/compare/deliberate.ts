@@ -423,6 +423,10 @@ const libraries: readonly Deliberate[] = [
     why: "corosync ignores a misspelt entry without a word.",
   },
   {
+    what: "A reload that shortens `token` or `knet_ping_timeout` keeps working links up. corosync 3.1.7 can take them down and lose members.",
+    why: "A healthy node would be fenced.",
+  },
+  {
     what: "While knet sends large packets, it confirms their size each second, not only every `knet_pmtud_interval`. `knet_mtu` counts as at least 524, or 544 with IPv6.",
     why: "A path that shrinks holds up the ring until this is noticed, and smaller packets cannot carry the largest datagram.",
   },

@@ -128,7 +128,12 @@ describe.skipIf(skip !== undefined)("a monitor runs early", () => {
   });
 
   test("without a ban if a script ends a unit by a signal, and it cannot start for a while", async () => {
-    await recovers("db", "touch /run/upgrading; systemctl kill db; sleep 3; rm /run/upgrading");
+    // On a busy host, the first start can come seconds after the signal.
+    const failedStart = `timeout 20 sh -c "until grep -q 'Starting db again' ${LOG}; do sleep 0.1; done"`;
+    await recovers(
+      "db",
+      `touch /run/upgrading; systemctl kill db; ${failedStart}; sleep 2; rm /run/upgrading`,
+    );
     await sh(`grep 'Starting db again' ${LOG}`);
   });
 

@@ -207,6 +207,10 @@ const remote: readonly Deliberate[] = [
     why: "Nobody would hear its result.",
   },
   {
+    what: "What runs on a guest is also known if the agent of the guest's resource reports it as promoted.",
+    why: "Without fencing, Pacemaker 2.1.5 shows it as stopped and plans another start.",
+  },
+  {
     what: "What the host of a guest must run with never runs on that guest.",
     why: "Pacemaker alternately starts and stops such resources.",
   },

@@ -145,7 +145,9 @@ function isReadyForHistory(reader: StatusReader, node: NodeState): boolean {
   const { options } = reader;
   if (node.isGuest) {
     const { connection } = node;
-    return connection?.role === Role.started && connection.launcher?.role === Role.started;
+    // The guest is online in whatever role its launcher runs.
+    const launcherRole = connection?.launcher?.role ?? Role.unknown;
+    return connection?.role === Role.started && launcherRole >= Role.started;
   }
   if (node.isRemote) {
     return (

@@ -168,6 +168,17 @@ op w-podman-0_stop_0@a=0`;
   expect(atRest(text)).toBe("w-0@b w-podman-0@b web@w-0");
 });
 
+test("without fencing, what runs on a guest is known even if the guest's resource reports a promotion", () => {
+  const text = `nodes a
+property stonith-enabled=false
+primitive C Dummy meta remote-node=g is-managed=false
+primitive R Dummy
+location inside R inf: g
+op C_monitor_0@a=8
+removed g ocf:pacemaker:remote a`;
+  expect(atRest(text)).toBe("C@a R@g g@a");
+});
+
 test("a member is stopped under the name that it runs with, if an init script makes its clone anonymous", () => {
   const text = `nodes a b
 primitive A Dummy

@@ -44,7 +44,7 @@ export const overlapMutants: readonly Mutant[] = [
     ...inRelations("if (hasCapacity && utilization.length > 0)", "if (false)"),
     also: withoutInputs("load_stopped"),
     violation: /: capacity: /,
-    seed: 6,
+    seed: 113,
   },
   { name: "the same resource", ...nothingWaits, violation: /: (limit|same resource): /, seed: 9 },
   { name: "probes", ...nothingWaits, violation: /: probe: /, seed: 3 },

@@ -9,7 +9,15 @@ import { absentPackages, canInstall, installPackages, whyNoPackages } from "./pa
 import { HOW_TO_GET_CASES, hasCases } from "./reference/data.ts";
 import { type Job, runJob, type Tally } from "./suite/job.ts";
 import { cleanUpAtEnd, onInterrupt } from "./suite/leftovers.ts";
-import { BUILD, filesByStage, LONG_FILES, STAGES, type Stage } from "./suite/stages.ts";
+import {
+  BUILD,
+  filesByStage,
+  jobsOf,
+  LONG_JOBS,
+  namesOf,
+  STAGES,
+  type Stage,
+} from "./suite/stages.ts";
 
 /** How many jobs with hosts run at once, beside one other job for each core. */
 const HOST_LANES = 2;
@@ -19,31 +27,18 @@ const isLong = process.argv.includes("--long");
 const words = process.argv.slice(2).filter((word) => word !== "--quick" && word !== "--long");
 const files = filesByStage();
 
-function jobsOf(stage: Stage): readonly Job[] {
-  const { name, command } = stage;
-  const isLowPriority = stage.runsOn === "memory";
-  if (command !== undefined) return [{ name, work: { command }, isLowPriority }];
-  const own = files.get(stage) ?? [];
-  const parts = stage.isSplit ? own.map((file) => [file]) : [own].filter(() => own.length > 0);
-  return parts.map((part) => ({
-    name: stage.isSplit ? `${name}: ${part[0]}` : name,
-    work: { files: part.map((file) => `./test/${file}`) },
-    isLowPriority,
-  }));
-}
-
-const isOffered = (stage: Stage) => (isQuick ? stage.isQuick : isLong === (stage.isLong === true));
-const offered = STAGES.filter(isOffered).flatMap((stage) =>
-  jobsOf(stage).map((job) => ({ stage, job })),
+const offered = STAGES.filter((stage) =>
+  isQuick ? stage.isQuick : isLong === (stage.isLong === true),
 );
-const unknown = words.find((word) => !offered.some(({ job }) => job.name.includes(word)));
+const names = offered.flatMap((stage) => namesOf(stage, files.get(stage) ?? []));
+const unknown = words.find((word) => !names.some((name) => name.includes(word)));
 if (unknown !== undefined) {
-  const names = offered.map(({ job }) => `  ${job.name}`);
-  console.error([`No job has "${unknown}" in its name. The jobs are:`, ...names].join("\n"));
+  const lines = names.map((name) => `  ${name}`);
+  console.error([`No job has "${unknown}" in its name. The jobs are:`, ...lines].join("\n"));
   process.exit(64);
 }
-const chosen = offered.filter(
-  ({ job }) => words.length === 0 || words.some((w) => job.name.includes(w)),
+const chosen = offered.flatMap((stage) =>
+  jobsOf(stage, files.get(stage), words).map((job) => ({ stage, job })),
 );
 const stages = [...new Set(chosen.map(({ stage }) => stage))];
 
@@ -100,7 +95,7 @@ const built = needsBuild ? run(jobsOf(BUILD)[0]!) : undefined;
 
 /** Long jobs come first, and then those that can run while packages are being installed. */
 function rank({ stage, job }: (typeof chosen)[number]): number {
-  if (LONG_FILES.test(job.name)) return 0;
+  if (LONG_JOBS.test(job.name)) return 0;
   return stage.packages === undefined ? 1 : 2;
 }
 

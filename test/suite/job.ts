@@ -12,6 +12,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { WITHOUT_LAST_TIER } from "./engine.ts";
 import { endLeftovers, MARK } from "./leftovers.ts";
 import { COMPUTING_LIMIT_MS, TEST_LIMIT_MS } from "./limits.ts";
 import { ROOT } from "./stages.ts";
@@ -35,7 +36,7 @@ export interface Outcome extends Tally {
   readonly lines: readonly string[];
 }
 
-/** This limit only ends a job that hangs. The longest one takes about five minutes on two busy cores, except in `npm run test:interop`. */
+/** This limit only ends a job that hangs. The longest one takes about ten minutes on two busy cores, except in `npm run test:interop`. */
 const JOB_LIMIT_MS = (process.env["INTEROP"] === "full" ? 240 : 30) * 60_000;
 
 const BIN = join(ROOT, "node_modules/.bin");
@@ -109,8 +110,7 @@ export async function runJob(
       ...job.env,
       PATH: `${BIN}:${process.env["PATH"]}:/usr/sbin:/sbin`,
       [MARK]: temporary,
-      // In a simulation, the last tier of the compiler costs a quarter more processor time than it saves.
-      ...(job.isLowPriority && { BUN_JSC_useFTLJIT: "0" }),
+      ...(job.isLowPriority && WITHOUT_LAST_TIER),
       TMPDIR: temporary,
       // Bun, chromium and fish would write to the home directory.
       XDG_CACHE_HOME: `${folder}/cache`,

@@ -1,7 +1,10 @@
 /** The stages of `npm test`, what they need, and which test files belong to each. */
 import { readdirSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
 import { CLIENT_LIBRARIES, type DebianPackage, LAB, ORIGINALS } from "../packages.ts";
+import { FOR_SOURCES } from "./engine.ts";
+import type { Job } from "./job.ts";
 
 export const ROOT = resolve(import.meta.dir, "../..");
 
@@ -11,14 +14,16 @@ export interface Stage {
   readonly command?: readonly string[];
   /** Its test files, by their path below test/. A file belongs to the first stage that matches it. */
   readonly files?: RegExp;
-  /** Whether each file is a job of its own, so that long ones can run side by side. */
-  readonly isSplit?: boolean;
+  /** Among how many jobs its files are divided, so that they run side by side. With `Infinity`, each file is a job. */
+  readonly parts?: number;
   /**
    * What its tests spend their time on, if not on a bit of everything. Those on `hosts` mostly wait, and real timers run for them. Those in
    * `memory` only compute, and take what the others leave of the processor.
    */
   readonly runsOn?: "hosts" | "memory";
   readonly needsBuild?: boolean;
+  /** Whether its tests watch how their process grows, which settings that keep garbage would falsify. */
+  readonly measuresMemory?: boolean;
   readonly packages?: readonly DebianPackage[];
   /** Whether it is part of `npm run test:quick`. */
   readonly isQuick?: boolean;
@@ -31,7 +36,7 @@ export const BUILD: Stage = { name: "build", command: ["bun", "build.ts"] };
 const endToEnd = (name: string, files: RegExp, ...packages: readonly DebianPackage[]): Stage => ({
   name: `end to end: ${name}`,
   files,
-  isSplit: true,
+  parts: Infinity,
   runsOn: "hosts",
   needsBuild: true,
   packages,
@@ -103,8 +108,10 @@ export const STAGES: readonly Stage[] = [
     isLong: true,
   },
 
-  { name: "simulation", files: /^sim\//, isSplit: true, runsOn: "memory" },
-  { name: "fuzzing", files: /^fuzz\//, isSplit: true, runsOn: "memory" },
+  // Each process has to compile the daemons anew, which takes longer than most scenes do.
+  { name: "simulation of rings", files: /^sim\/ring\//, parts: 1, runsOn: "memory" },
+  { name: "simulation", files: /^sim\//, parts: availableParallelism(), runsOn: "memory" },
+  { name: "fuzzing", files: /^fuzz\//, parts: Infinity, runsOn: "memory", measuresMemory: true },
   {
     name: "goldens, scripts and reference cases",
     files: /^(golden|scripts|reference)\//,
@@ -143,5 +150,36 @@ export function filesByStage(): ReadonlyMap<Stage | undefined, readonly string[]
   return Map.groupBy(tests, (path) => STAGES.find(({ files }) => files?.test(path)));
 }
 
-/** Files that take minutes start first, so that the run does not end with one of them alone. */
-export const LONG_FILES = /\b(sim\/(fencing|sim|watchdog)|e2e\/(upgrade.*|page|walkthrough))\.test/;
+/** Returns the names by which a stage, or single files of it, can be chosen. */
+export function namesOf(stage: Stage, files: readonly string[]): readonly string[] {
+  return stage.parts === undefined ? [stage.name] : files.map((file) => `${stage.name}: ${file}`);
+}
+
+/** Returns the jobs that run what has one of the words in its name, or the whole stage if there are no words. */
+export function jobsOf(
+  stage: Stage,
+  files: readonly string[] = [],
+  words: readonly string[] = [],
+): readonly Job[] {
+  const { name, command, parts = 1 } = stage;
+  const isLowPriority = stage.runsOn === "memory";
+  const isChosen = (own: readonly string[]): boolean =>
+    words.length === 0 || namesOf(stage, own).some((one) => words.some((w) => one.includes(w)));
+  if (command !== undefined)
+    return isChosen([]) ? [{ name, work: { command }, isLowPriority }] : [];
+  const chosen = files.filter((file) => isChosen([file]));
+  const shares = [...Map.groupBy(chosen, (_, at) => at % parts).values()];
+  return shares.map((share, at) => {
+    const shared = shares.length === 1 ? name : `${name}: part ${at + 1} of ${shares.length}`;
+    return {
+      name: share.length === 1 ? namesOf(stage, share)[0]! : shared,
+      work: { files: share.map((file) => `./test/${file}`) },
+      isLowPriority,
+      env: stage.needsBuild || stage.measuresMemory ? {} : FOR_SOURCES,
+    };
+  });
+}
+
+/** Jobs that take minutes start first, so that the run does not end with one of them alone. */
+export const LONG_JOBS =
+  /^simulation|^unit: (rehearse|tidy)|\be2e\/(upgrade.*|page|walkthrough)\.test/;

@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { until } from "../e2e/hosts.ts";
 import { runJob } from "./job.ts";
 import { MARK } from "./leftovers.ts";
-import { filesByStage, ROOT, STAGES } from "./stages.ts";
+import { filesByStage, jobsOf, ROOT, STAGES } from "./stages.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "suite-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -34,6 +34,27 @@ test("each test file belongs to one stage, also in a new directory", () => {
   const found = [...new Bun.Glob("**/*.test.ts").scanSync(join(ROOT, "test"))];
   expect(STAGES.flatMap((stage) => files.get(stage) ?? []).sort()).toEqual(found.sort());
   expect(STAGES.some((stage) => stage.files?.test("new/new.test.ts"))).toBe(true);
+});
+
+test("the jobs of a stage run each of its files once", () => {
+  for (const [stage, files] of filesByStage()) {
+    const run = jobsOf(stage, files).flatMap(({ work }) => work.files);
+    expect(run.sort()).toEqual(files.map((file) => `./test/${file}`));
+  }
+});
+
+test("a word chooses single files, also if they share a job", () => {
+  const files = ["one.test.ts", "two.test.ts", "three.test.ts", "four.test.ts"];
+  const chosen = (stage, ...words) =>
+    jobsOf(stage, files, words).map(({ name, work }) => [name, work.files.length]);
+  const divided = { name: "scenes", parts: 2 };
+  expect(chosen(divided, "scenes")).toEqual([
+    ["scenes: part 1 of 2", 2],
+    ["scenes: part 2 of 2", 2],
+  ]);
+  expect(chosen(divided, "two")).toEqual([["scenes: two.test.ts", 1]]);
+  expect(chosen(divided, "five")).toEqual([]);
+  expect(chosen({ name: "unit" }, "unit")).toEqual([["unit", 4]]);
 });
 
 test("a stage has the packages without which its files are skipped", () => {

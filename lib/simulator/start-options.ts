@@ -3,7 +3,9 @@
 import { COMMIT, VERSION } from "../base/version.ts";
 import type { CorosyncOptions } from "../corosync/api.ts";
 import { type CorosyncConfig, readConfig } from "../corosync/conf/config.ts";
-import { failoverTimers } from "../corosync/failover.ts";
+import { printLike } from "../corosync/conf/edit.ts";
+import { parseConf } from "../corosync/conf/tree.ts";
+import { failoverTimers, withFailover } from "../corosync/failover.ts";
 import { expectedVotesPath, ringIdPath, timersOf } from "../corosync/settings.ts";
 import type { TotemTimers } from "../corosync/totem/api.ts";
 import type { PacemakerdConfig } from "../pacemaker/manager/api.ts";
@@ -14,6 +16,12 @@ import { configurationText, type WorldOptions } from "./configuration.ts";
 import { CIB_FOLDER, type Disk } from "./disk.ts";
 import { SharedResults } from "./shared-work.ts";
 import type { SimNode } from "./sim-node.ts";
+
+function configIn(text: string): CorosyncConfig {
+  const { config, problems } = readConfig(text, "corosync.conf");
+  if (config === undefined) throw new Error(JSON.stringify(problems));
+  return config;
+}
 
 export class StartOptions {
   config: CorosyncConfig;
@@ -30,10 +38,12 @@ export class StartOptions {
 
   private readConfig(): CorosyncConfig {
     const text = this.options.cluster?.conf ?? configurationText(this.options, this.nodes);
-    const { config, problems } = readConfig(text, "corosync.conf");
-    if (config === undefined) throw new Error(JSON.stringify(problems));
+    const config = configIn(text);
     const { failoverMs } = this.options;
-    return failoverMs === undefined ? config : failoverTimers(config, failoverMs).config;
+    if (failoverMs === undefined) return config;
+    // Through the file, as on a real node: the device's other timeouts follow only when it is read.
+    const timers = failoverTimers(config, failoverMs);
+    return configIn(printLike(text, withFailover(parseConf(text).children, timers)));
   }
 
   /** Writes the nodes' current names and ids into corosync.conf. Processes that are running do not notice. */

@@ -9,6 +9,9 @@ setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 test.each(firstSeeds(3))("splits, seed %d", (seed) => new SplitRun(seed).run());
 
+test("a node that lost the quorum device in a split has it back for the next failover", () =>
+  new SplitRun(5_421_332).run());
+
 test.each([false, true])(
   "all faults, with a fence device: %p",
   (fencing) => void simulate(1, { nodes: 3, minutes: 0.5, stateless: true, fencing }),

@@ -1,5 +1,6 @@
 /** Compiles cmd/main.ts and the workers into dist/quorate, and links the name of every traditional tool to it. */
 import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { applets } from "./cmd/applets.ts";
 import { addStartEnvironment } from "./lib/install/program/start-environment.ts";
 import { sourceCommit } from "./lib/install/system/source-commit.ts";
@@ -65,11 +66,11 @@ export async function compileProgram({
   plugins = [],
 }: CompileOptions): Promise<void> {
   const result = await Bun.build({
-    entrypoints: ["main", ...WORKERS.map((name) => `${name}-worker`)].map(
-      (name) => new URL(`cmd/${name}.ts`, import.meta.url).pathname,
+    entrypoints: ["main", ...WORKERS.map((name) => `${name}-worker`)].map((name) =>
+      join(import.meta.dir, `cmd/${name}.ts`),
     ),
     // Workers are looked up by their path relative to this folder.
-    root: new URL(".", import.meta.url).pathname,
+    root: import.meta.dir,
     minify: { syntax: true, whitespace: true, identifiers: false },
     sourcemap: "none",
     define: { SOURCE_COMMIT: JSON.stringify(sourceCommit(import.meta.dir)) },
@@ -101,7 +102,7 @@ export async function compileProgram({
 /** Builds dist/quorate for this machine, with its links. */
 async function buildHere(): Promise<void> {
   const started = performance.now();
-  const out = new URL("dist/", import.meta.url).pathname;
+  const out = join(import.meta.dir, "dist/");
   mkdirSync(out, { recursive: true });
   await compileProgram({ outfile: `${out}quorate.new` });
   // Replaced atomically, as hosts of a lab may be starting programs right now.

@@ -8,7 +8,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-const root = new URL("..", import.meta.url).pathname;
+const root = join(import.meta.dir, "../");
 
 /** Documents that are not public, and section numbers, which no page here has. */
 const UNAVAILABLE = /\bspec\/[\w/-]+|\bHOUSE\b|\(spec [A-Z0-9]|\bsections? [A-Z]?\d/g;

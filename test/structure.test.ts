@@ -1,6 +1,7 @@
 /** Tests that the directories of lib form no cycle, that entries hold no logic, and that code calls functions, not command lines. */
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { banned, modules } from "./layers.ts";
 
 const topOf = (folder: string): string => folder.split("/")[0] ?? "";
@@ -37,7 +38,7 @@ function logicIn(text: string): readonly string[] {
 }
 
 test("an entry has no loop, variable, error handling or access to the machine, and few choices", () => {
-  const cmd = new URL("../cmd/", import.meta.url).pathname;
+  const cmd = join(import.meta.dir, "../cmd/");
   const entries = [...new Bun.Glob("*/*.ts").scanSync(cmd)];
   expect(entries.length).toBeGreaterThan(0);
   const found = entries.flatMap((path) =>
@@ -65,7 +66,7 @@ const COMMAND_LINES = {
 };
 
 test("only these files run another tool's command line in their own process", () => {
-  const lib = new URL("../lib/", import.meta.url).pathname;
+  const lib = join(import.meta.dir, "../lib/");
   const callers = [...new Bun.Glob("**/*.ts").scanSync(lib)].filter((path) =>
     /(?<!function )\brunTool\(|tools\.load\(/.test(readFileSync(lib + path, "utf8")),
   );

@@ -18,7 +18,7 @@ import { lengthFaults } from "./lengths.ts";
 import { brokenReferences } from "./references.ts";
 import { unsoundLines } from "./unsound.ts";
 
-const root = new URL("..", import.meta.url).pathname;
+const root = join(import.meta.dir, "../");
 const TOP_LEVEL = new Set(
   `package.json package-lock.json tsconfig.json build.ts biome.json cmd lib agents test
   README.md ARCHITECTURE.md CONTRIBUTING.md CHANGELOG.md LICENSE docs`.split(/\s+/),
@@ -248,6 +248,11 @@ test("no silenced checks and no leftovers", () => {
       ),
   );
   expect(wrong.filter((w) => !w.startsWith("test/tidy.test.ts"))).toEqual([]);
+});
+
+test("no file is named by a URL's pathname, in which spaces and accents are escaped", () => {
+  const escaped = /(import\.meta\.(url|resolve)|pathToFileURL)[^;]*\)\s*\.pathname/;
+  expect(sources.filter(({ code }) => escaped.test(code)).map(({ path }) => path)).toEqual([]);
 });
 
 test("comments and pages refer only to files and headings that exist", () => {

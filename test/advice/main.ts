@@ -17,7 +17,7 @@ import { CASES, caseFile, requireCases } from "../reference/data.ts";
 
 const MOST_NODES = 8;
 const MOST_ALIKE = 2;
-const DIST = new URL("../../dist", import.meta.url).pathname;
+const DIST = join(import.meta.dir, "../../dist");
 
 interface Printed {
   readonly id: string;

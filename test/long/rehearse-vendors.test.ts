@@ -1,13 +1,14 @@
 /** Every kind of failure hits the vendors' reference configurations. They are sound, so no trial may lead to an error or a warning. */
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import rehearseTool from "../../cmd/quorate/rehearse.ts";
 import { TRIAL_IDS } from "../../lib/check/finding.ts";
 import { MemoryHost } from "../lib/support/memory-session.ts";
 
 setDefaultTimeout(600_000);
 
-const FOLDER = new URL("../vendors", import.meta.url).pathname;
+const FOLDER = join(import.meta.dir, "../vendors");
 
 test.each(readdirSync(FOLDER).filter((name) => name.endsWith(".crm")))("%s", async (name) => {
   const host = new MemoryHost();

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Packages } from "./builds.ts";
 import { attempt, need } from "./run.ts";
 
-const RPM_SETTINGS = new URL("rpmlint.toml", import.meta.url).pathname;
+const RPM_SETTINGS = join(import.meta.dir, "rpmlint.toml");
 
 /** Prints man's warnings about the pages below the folder $1, each with its page. */
 const READ_PAGES = `find "$1" -name '*.gz' | while read -r page; do

@@ -1,13 +1,14 @@
 /** How much of the fencing history crm_mon shows: -m, --include, --exclude, on a cluster in memory. */
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import crmMon from "../../../cmd/pacemaker/crm_mon.ts";
 import { attr } from "../../../lib/base/xml/node.ts";
 import { parseOptions, withCommonOptions } from "../../../lib/cli/options.ts";
 import { managerService, memoryIpc, memorySession } from "../../lib/client/memory-ipc.ts";
 import { memoryFencer } from "../../lib/support/fencer.ts";
 
-const path = new URL("../../golden/crm_mon/walkthrough.xml", import.meta.url).pathname;
+const path = join(import.meta.dir, "../../golden/crm_mon/walkthrough.xml");
 const cib = readFileSync(path, "utf8").replace("classic openais (with plugin)", "corosync");
 
 const services = {

@@ -5,13 +5,14 @@
 
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { commandText } from "../../../lib/check/finding.ts";
 import { adviceText } from "../../../lib/rehearse/text.ts";
 import { adviceOn } from "./advised.ts";
 
 setDefaultTimeout(120_000);
 
-const FOLDER = new URL("../../../docs/examples/rehearse", import.meta.url).pathname;
+const FOLDER = join(import.meta.dir, "../../../docs/examples/rehearse");
 
 /** Commands that a file for --change can contain. */
 const CHANGE = /^crm configure (?!set|default-timeouts|edit)/;

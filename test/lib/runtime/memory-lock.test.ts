@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { lockProgram, programMappings } from "../../../lib/runtime/ffi/memory-lock.ts";
 
 const CAP_IPC_LOCK = 1n << 14n;
@@ -42,7 +43,7 @@ test.skipIf(!mayLock())(
 test.skipIf(!mayLock())(
   "a locked process has all its memory locked, and new buffers are empty although the kernel no longer clears freed pages",
   () => {
-    const module = new URL("../../../lib/runtime/ffi/memory-lock.ts", import.meta.url).pathname;
+    const module = join(import.meta.dir, "../../../lib/runtime/ffi/memory-lock.ts");
     const script = `
       const isLocked = (await import("${module}")).lockProcess();
       let isDirty = false;

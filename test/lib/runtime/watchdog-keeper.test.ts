@@ -11,7 +11,7 @@ import { WatchdogKeeper } from "../../../lib/runtime/watchdog-keeper.ts";
 const folder = mkdtempSync(join(tmpdir(), "watchdog-keeper-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 /** Without the priority of the real one. */
-const module = new URL("../../../lib/runtime/watchdog-keeper.ts", import.meta.url).pathname;
+const module = join(import.meta.dir, "../../../lib/runtime/watchdog-keeper.ts");
 const PROGRAM = [process.execPath, "-e", `await (await import("${module}")).serveLeases()`];
 
 function pipe(name: string) {

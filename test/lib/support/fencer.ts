@@ -1,9 +1,10 @@
 /** An in-memory fencer, which records its requests and has the history of a real one (golden/fencing/history.xml). */
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { attr, type XmlElement } from "../../../lib/base/xml/node.ts";
 import { managerService, type Service } from "../client/memory-ipc.ts";
 
-const path = new URL("../../golden/fencing/history.xml", import.meta.url).pathname;
+const path = join(import.meta.dir, "../../golden/fencing/history.xml");
 
 /** Returns the fencer's service. `answers` contains attributes and content of replies by operation; all others succeed. */
 export function memoryFencer(

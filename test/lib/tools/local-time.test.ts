@@ -1,7 +1,8 @@
 /** Tools evaluate rules in the time zone of their host (lib/pacemaker/rules/RULES.md "Dates"). */
 import { expect, test } from "bun:test";
+import { join } from "node:path";
 
-const MAIN = new URL("../../../cmd/main.ts", import.meta.url).pathname;
+const MAIN = join(import.meta.dir, "../../../cmd/main.ts");
 const RULES = {
   day: '<date_expression id="e1" operation="gt" start="2026-07-01"/>',
   time: '<date_expression id="e2" operation="gt" start="2026-07-01 00:00:00"/>',

@@ -1,6 +1,7 @@
 /** Explanations of reference cases, each checked by hand against the scores of the case, and of our own CIB. */
 import { describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { isRejection } from "../../../../lib/base/error.ts";
 import { ctimeText } from "../../../../lib/base/time/iso8601.ts";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
@@ -199,7 +200,7 @@ function textOf(
     .join("");
 }
 
-const OWN = new URL("../../../golden/crm_mon/walkthrough.xml", import.meta.url).pathname;
+const OWN = join(import.meta.dir, "../../../golden/crm_mon/walkthrough.xml");
 
 test("the text says where a resource runs, why not elsewhere, and what would change that", () => {
   const own = plan(OWN, 1_495_838_571);

@@ -1,6 +1,7 @@
 /** Fencing in crm_mon and `crm status`, with the events of a real fencer. */
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../../lib/base/xml/write.ts";
 import { cibDoc } from "../../../../lib/pacemaker/cib/document.ts";
@@ -16,7 +17,7 @@ import { readFencing } from "../../../../lib/tools/fencing/watcher.ts";
 import { memoryIpc, memorySession } from "../../client/memory-ipc.ts";
 import { memoryFencer } from "../../support/fencer.ts";
 
-const path = new URL("../../../golden/crm_mon/walkthrough.xml", import.meta.url).pathname;
+const path = join(import.meta.dir, "../../../golden/crm_mon/walkthrough.xml");
 const status = readStatus(cibDoc(parseXml(readFileSync(path, "utf8"), path)), 1495838571);
 const fencing = await readFencing(memorySession(memoryIpc({ "stonith-ng": memoryFencer() })));
 const view = { ...clusterView(status), fencing };

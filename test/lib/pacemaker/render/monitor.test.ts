@@ -1,6 +1,7 @@
 /** What crm_mon prints for one CIB in each of its forms. */
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { ctimeText } from "../../../../lib/base/time/iso8601.ts";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../../lib/base/xml/write.ts";
@@ -13,7 +14,7 @@ import { readStatus } from "../../../../lib/pacemaker/status/status.ts";
 import { clusterView } from "../../../../lib/pacemaker/view/cluster-builder.ts";
 import { defaultDisplay } from "../../../../lib/pacemaker/view/display.ts";
 
-const path = new URL("../../../golden/crm_mon/walkthrough.xml", import.meta.url).pathname;
+const path = join(import.meta.dir, "../../../golden/crm_mon/walkthrough.xml");
 const NOW = 1495838571;
 const clock = (epoch: number) => ctimeText({ epoch, offset: 0 });
 const doc = cibDoc(parseXml(readFileSync(path, "utf8"), path));

@@ -4,6 +4,7 @@
  */
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { CrmError } from "../../../../lib/base/error.ts";
 import { Prng } from "../../../../lib/base/prng.ts";
 import { parseOptions } from "../../../../lib/cli/options.ts";
@@ -12,7 +13,7 @@ import type { SbdContext } from "../../../../lib/sbd/command/disks.ts";
 import { sbdOptions } from "../../../../lib/sbd/command/options.ts";
 import { MemoryDisk } from "../../support/memory-disk.ts";
 
-const path = new URL("../../../golden/sbd/original.txt", import.meta.url).pathname;
+const path = join(import.meta.dir, "../../../golden/sbd/original.txt");
 const SEE_LOGS = "! sbd failed; please check the logs.";
 
 const UUID = "11111111-2222-3333-4444-555555555555";

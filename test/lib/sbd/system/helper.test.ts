@@ -1,8 +1,9 @@
 /** Helper processes that hang, end or report a problem never block the one that asks them. */
 import { expect, test } from "bun:test";
+import { join } from "node:path";
 import { Helper } from "../../../../lib/sbd/system/helper.ts";
 
-const folder = new URL("../../../../lib/sbd/system/", import.meta.url).pathname;
+const folder = join(import.meta.dir, "../../../../lib/sbd/system/");
 
 /** Returns a helper that answers with the length of a text, and refuses an empty one. */
 function counter(): Helper<string, number> {

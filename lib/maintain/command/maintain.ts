@@ -18,7 +18,7 @@ import { onSignals } from "../../runtime/signals.ts";
 import { openSyslog } from "../../runtime/syslog.ts";
 import { openLivePorts } from "../../shell/ports.ts";
 import { ringKnowledge } from "../../tools/corosync/ring-knowledge.ts";
-import { votesOf } from "../../tools/corosync/votes.ts";
+import { type VoteFacts, votesOf } from "../../tools/corosync/votes.ts";
 import { localName } from "../../tools/host/local-name.ts";
 import { clusterInstant } from "../../tools/host/local-time.ts";
 import { statusIn } from "../../tools/manager/status-in.ts";
@@ -61,6 +61,14 @@ async function quorumWithout(
     .filter(({ isRemote }) => !isRemote)
     .toSorted((a, b) => Number(b.online && b.name !== name) - Number(a.online && a.name !== name));
   const { votes, members } = await ringKnowledge(session, nodes);
+  return quorumOutlook(votes, members, name);
+}
+
+export function quorumOutlook(
+  votes: VoteFacts,
+  members: readonly string[],
+  name: string,
+): QuorumOutlook {
   const others = members.filter((member) => member !== name);
   if (votesOf(votes, members, others).isQuorate) return "kept";
   const isShort = votesOf(votes, members, members).votes < votes.expected;

@@ -42,7 +42,6 @@ export async function runPasswordCheck(session: Session): Promise<ToolResult> {
 
 export class MachineAccounts implements Accounts {
   private readonly service: string;
-  private readonly directory: UserDirectory;
   /** Only names whose password was right, and those of tokens, are looked up, so there are few. */
   private readonly known = new Map<
     string,
@@ -55,8 +54,8 @@ export class MachineAccounts implements Accounts {
   constructor(
     private readonly session: Session,
     private readonly warn: (text: string) => void,
+    private readonly directory: UserDirectory = new UserDirectory(warn),
   ) {
-    this.directory = new UserDirectory(warn);
     const hasRules = RULE_FOLDERS.some((folder) => session.exists(`${folder}/${SERVICE}`));
     this.service = hasRules ? SERVICE : OTHER_SERVICE;
     if (hasRules) return;

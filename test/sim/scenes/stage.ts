@@ -67,6 +67,8 @@ interface Line {
 export class Stage {
   readonly world: World;
   readonly workload: Workload;
+  /** Who else gets the messages for a client, by host and client. */
+  readonly listeners = new Map<string, (message: Uint8Array) => void>();
   private lines: Line[] = [];
   private readonly seen = new Map<SimNode, number>();
   /** Replies by host and client. */
@@ -82,6 +84,7 @@ export class Stage {
       clientMessage: (sim, client, message) => {
         this.onReply(`${sim.name} ${client}`, message);
         this.workload.answer(sim, client, message);
+        this.listeners.get(`${sim.name} ${client}`)?.(message);
       },
       scheduled: () => {},
       recorded: ({ name }, entry) => this.entries.push({ host: name, entry }),

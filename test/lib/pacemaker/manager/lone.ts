@@ -24,9 +24,9 @@ export interface Answer {
   readonly xml: XmlElement;
 }
 
-/** Returns the kind of a message, which follows the 13 bytes of its part's header. */
-function kindOf(body: Uint8Array): string {
-  return tryDecode(body.subarray(13))?.kind ?? "";
+/** Returns the message that follows the 13 bytes of its part's header. */
+export function messageIn(body: Uint8Array): ReturnType<typeof tryDecode> {
+  return tryDecode(body.subarray(13));
 }
 
 function jobDone(job: number, exit: number, stdout: string): PacemakerdEvent {
@@ -154,7 +154,7 @@ export class Lone {
     this.effects.push(effect);
     switch (effect.kind) {
       case "multicast":
-        if (this.swallows(kindOf(effect.body))) break;
+        if (this.swallows(messageIn(effect.body)?.kind ?? "")) break;
         this.postFromRing({
           kind: "cpg-deliver",
           from: { nodeId: 1, processId: 7 },

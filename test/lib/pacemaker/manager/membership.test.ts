@@ -1,6 +1,5 @@
 /** Rounds, donors, controllers (lib/SAFETY.md "Safety rules" 2, 6 and 9). */
 import { describe, expect, test } from "bun:test";
-import type { GroupConfigurationEvent } from "../../../../lib/pacemaker/manager/api.ts";
 import {
   chooseDonor,
   compareStatements,
@@ -8,45 +7,8 @@ import {
   Membership,
 } from "../../../../lib/pacemaker/manager/membership.ts";
 import { decodeMessage, encodeMessage } from "../../../../lib/pacemaker/manager/message-codec.ts";
-import type { Statement } from "../../../../lib/pacemaker/manager/messages.ts";
 import fc from "../../../property.ts";
-
-function configuration(ids: readonly number[], seq: number, ring = ids): GroupConfigurationEvent {
-  return {
-    kind: "cpg-configuration",
-    members: ids.map((nodeId) => ({ nodeId, processId: nodeId * 10 })),
-    ringId: `1.${seq.toString(16)}`,
-    ringSeq: seq,
-    ringMembers: ring,
-  };
-}
-
-function statement(label: string, fields: Partial<Statement> = {}): Statement {
-  return {
-    kind: "statement",
-    label,
-    uname: "n",
-    fresh: true,
-    established: false,
-    hasHistory: false,
-    quorateSeq: 0,
-    quoratePosition: 0,
-    promised: 0,
-    absent: [],
-    adminEpoch: 0,
-    epoch: 0,
-    numUpdates: 0,
-    digest: "d",
-    joined: [],
-    names: [],
-    missed: [],
-    clock: 0,
-    ownClock: 0,
-    clockZero: 0,
-    body: "",
-    ...fields,
-  };
-}
+import { configuration, statement } from "./member.ts";
 
 const from = (nodeId: number) => ({ nodeId, processId: nodeId * 10 });
 

@@ -87,3 +87,49 @@ describe("votes on disk", () => {
     );
   });
 });
+
+test.each([
+  [{}, [1], false],
+  [{}, [1, 3], true],
+  [{}, [1, 4], false],
+  [{ needed: 0 }, [1, 2], false],
+  [{ needed: 0 }, [1, 2, 3], true],
+  [{ backed: false }, [1, 2], false],
+  [{ quorate: false }, [1, 2], false],
+])("with the mark %j, the disks of %j among members 1 to 3 suffice: %p", (rule, ids, expected) => {
+  const three = ballot([1, 2, 3], rule);
+  for (const id of ids) three.report(id, 1);
+  expect(three.has(1)).toBe(expected);
+});
+
+test.each([
+  [{}, { isQuorate: true, isOnFewNodes: false }],
+  [{ backed: false }, { isQuorate: false, isOnFewNodes: true }],
+  [{ quorate: false }, { isQuorate: false, isOnFewNodes: false }],
+  [
+    { quorate: false, backed: false },
+    { isQuorate: false, isOnFewNodes: false },
+  ],
+])("the mark %j means %j", (rule, expected) => {
+  const { isQuorate, isOnFewNodes } = ballot([1, 2], rule);
+  expect({ isQuorate, isOnFewNodes }).toEqual(expected);
+});
+
+test("a failed disk is news once, and is well again with its next report", () => {
+  const two = ballot([1, 2]);
+  expect([1, 1, 2].map((id) => two.trouble(id, "EIO"))).toEqual([true, false, true]);
+  expect(two.isHopeless).toBe(true);
+  two.report(1, 1);
+  expect([two.isHopeless, two.troubled]).toEqual([false, [2]]);
+});
+
+test("a new membership numbers its changes anew, so nothing of the last one counts", () => {
+  const three = ballot([1, 2, 3]);
+  for (const id of [1, 2, 3]) three.report(id, 4);
+  three.trouble(2, "ENOSPC");
+  three.due = 5;
+  three.restart([1, 2]);
+  expect([three.isMarked, three.holders(1), three.troubled]).toEqual([false, [], []]);
+  for (const id of [1, 2]) three.report(id, 1);
+  expect([three.has(1), three.has(2)]).toEqual([true, false]);
+});

@@ -1,0 +1,122 @@
+/** The steps of `quorate apply` on a running cluster (docs/reference/configuration.md "Apply a file"). */
+import { describe, expect, test } from "bun:test";
+import { dummy, SimulatedHost, UNFENCED } from "../../support/simulated-host.ts";
+
+const [DB, WEB, MAIL] = ["db", "web", "mail"].map((id) => dummy(id));
+const open = (lines = [DB, WEB], nodes = 1) => new SimulatedHost([UNFENCED, ...lines], { nodes });
+const apply = (host: SimulatedHost, lines: readonly string[], options = "--yes") =>
+  host.type(`apply ${options} -`, [UNFENCED, ...lines].join("\n"));
+
+describe("nothing is changed", () => {
+  const host = open();
+
+  test.each([
+    ["--yes", 0, "Nothing differs", [WEB, DB]],
+    ["--check", 0, "Nothing differs", [DB, WEB]],
+    ["--check --yes", 1, "primitive db", [WEB]],
+    ["--check --output-as=json", 1, '"changed": true', [WEB]],
+    ["--output-as=json", 64, "give --yes", [WEB]],
+    ["--yes --timeout=0", 64, "--timeout needs a time", [WEB]],
+    ["--yes other.crm", 64, "give one file", [WEB]],
+    ["--yes --force", 2, "has errors", [WEB, "primitiv db"]],
+    ["--yes", 107, "give --force", []],
+    ["--yes", 2, "--force ignores them", [DB, WEB, "primitive x ocf:pacemaker:Missing"]],
+    ["--yes", 2, "--force ignores them", [DB, WEB, 'primitive ip IPaddr2 params ip=""']],
+  ])("with %s: %i, %s", async (options, code, text, lines) => {
+    const before = await host.configuration();
+    const { exit, out, err } = await apply(host, lines, options);
+    expect([exit, out + err]).toEqual([code, expect.stringContaining(text)]);
+    expect([await host.configuration(), host.actions]).toEqual([before, []]);
+  });
+});
+
+test.each([
+  ["a new resource starts", [DB], [DB, WEB], ["start web"]],
+  ["one that leaves is stopped", [DB, WEB], [WEB], ["stop db"]],
+  ["its group runs on", [DB, WEB, "group g db web"], [WEB, "group g web"], ["stop db"]],
+  ["what was ordered after it runs on", [DB, WEB, "order o Mandatory: db web"], [WEB], ["stop db"]],
+  [
+    "all leave, in their order",
+    [DB, WEB, "order o Mandatory: db web"],
+    [],
+    ["stop web", "stop db"],
+  ],
+  [
+    "an unmanaged one that does not run can leave",
+    [dummy("db", "meta is-managed=false"), WEB],
+    [WEB],
+    [],
+  ],
+  ["errors can be forced", [DB], [DB, "primitive ip IPaddr2"], ["start ip"]],
+])("%s, and a second run changes nothing", async (_, before, after, actions) => {
+  const host = open(before);
+  const run = async () => JSON.parse((await apply(host, after, "-yf --output-as=json")).out);
+  expect(await run()).toMatchObject({ changed: true, status: { code: 0 } });
+  host.stage.pass(2);
+  expect(await run()).toMatchObject({ changed: false, status: { code: 0 } });
+  expect(host.actions).toEqual(actions);
+});
+
+test("a renamed service starts only when its slow stop is over", async () => {
+  const host = open();
+  host.durations.set("stop db", 8);
+  expect((await apply(host, [MAIL, WEB])).exit).toBe(0);
+  expect([host.stage.hostsOf("db"), host.running()]).toEqual(["", "mail web"]);
+});
+
+const meanwhile = (line: string) => (host: SimulatedHost) =>
+  host.during("stop db", () => host.stage.configure(line));
+
+test.each([
+  ["the stop fails", 124, (host) => host.fail("stop", "db")],
+  ["the stop takes too long", 124, (host) => host.durations.set("stop db", 12)],
+  ["somebody starts it", 103, meanwhile(dummy("db", "meta target-role=Started"))],
+  ["somebody changes something else", 103, meanwhile("location l web 5: server6")],
+])("if %s, nothing is deleted, and the stop is taken back", async (_, code, prepare) => {
+  const host = open();
+  prepare(host);
+  const { exit, err } = await apply(host, [MAIL, WEB], "--yes --timeout=8s");
+  expect([exit, err]).toEqual([code, expect.stringContaining("the stop is taken back")]);
+  expect(await host.configuration()).not.toMatch(/stopped|mail/i);
+  expect(host.running(10)).toBe("db web");
+});
+
+test("what an agent writes while it stops is no conflict, and stays", async () => {
+  const host = open();
+  meanwhile("node 6: server6 attributes position=17")(host);
+  expect((await apply(host, [WEB])).exit).toBe(0);
+  expect(await host.configuration()).toMatch(/position="?17/);
+});
+
+test.each([
+  dummy("db", "meta is-managed=false"),
+  "property maintenance-mode=true",
+  "node 6: server6 attributes maintenance=on",
+])("a resource that runs cannot leave, even by force, with %s", async (line) => {
+  const host = open();
+  host.stage.configure(line);
+  host.stage.pass(1);
+  const before = await host.configuration();
+  expect((await apply(host, [WEB], "--yes --force")).exit).toBe(113);
+  expect(await host.configuration()).toBe(before);
+});
+
+test("without quorum, a change needs --force, and no resource is deleted", async () => {
+  const host = open([DB, WEB], 2);
+  host.loseOthers();
+  host.stage.pass(5);
+  const version = () => host.stage.view("server6").doc.root.attrs.get("epoch");
+  const before = version();
+  expect((await apply(host, [DB, WEB, MAIL])).exit).toBe(106);
+  expect((await apply(host, [DB, WEB, MAIL], "--check")).exit).toBe(1);
+  expect((await apply(host, [WEB], "--yes --force")).exit).toBe(106);
+  expect(version()).toBe(before);
+  expect((await apply(host, [DB, WEB, MAIL], "--yes --force")).exit).toBe(0);
+});
+
+test("a resource that looks stopped because quorum was lost meanwhile is not deleted", async () => {
+  const host = open([DB, WEB, "location l db 5: server6"], 2);
+  host.during("stop db", () => host.loseOthers());
+  expect((await apply(host, [WEB])).exit).toBe(106);
+  expect(await host.configuration()).toContain("primitive db");
+});

@@ -58,7 +58,7 @@ const NO_ADDRESS_DETECTION = "sysctl -qw net.ipv6.conf.default.accept_dad=0 2>/d
 const OUTSIDE_MAC = "52:54:00:ac:19:fa";
 
 /** Lays a directory over /usr. It is named as `.`, because commas and colons have a meaning in the options of a mount. */
-function addToUsr(folder: string): string {
+export function addToUsr(folder: string): string {
   return `(${command("cd", folder)} && mount -t overlay -o ro,lowerdir=.:/usr usr /usr)`;
 }
 
@@ -95,44 +95,44 @@ function bootLab(spec: LabSpec): string {
 }
 
 /** Creates the device nodes that programs expect. Where creating them is not permitted, those of the machine are mounted. */
-const CREATE_DEVICES = `mount -t tmpfs -o mode=755 dev $R/dev
-mkdir $R/dev/pts $R/dev/shm $R/dev/.nodes
+const CREATE_DEVICES = `mount -t tmpfs -o mode=755 dev "$R"/dev
+mkdir "$R"/dev/pts "$R"/dev/shm "$R"/dev/.nodes
 node() {
-    mknod -m 666 $R/dev/$1 c $2 $3 2>/dev/null && return
-    touch $R/dev/.nodes/$1
-    mount --bind /dev/$1 $R/dev/.nodes/$1
-    ln -s .nodes/$1 $R/dev/$1
+    mknod -m 666 "$R"/dev/$1 c $2 $3 2>/dev/null && return
+    touch "$R"/dev/.nodes/$1
+    mount --bind /dev/$1 "$R"/dev/.nodes/$1
+    ln -s .nodes/$1 "$R"/dev/$1
 }
 node null 1 3; node zero 1 5; node full 1 7; node random 1 8; node urandom 1 9; node tty 5 0
-ln -s pts/ptmx $R/dev/ptmx
-ln -s /proc/self/fd $R/dev/fd
-ln -s fd/0 $R/dev/stdin; ln -s fd/1 $R/dev/stdout; ln -s fd/2 $R/dev/stderr
-mount -t devpts -o newinstance,ptmxmode=0666,mode=620 devpts $R/dev/pts
-mount -t tmpfs -o mode=1777 shm $R/dev/shm`;
+ln -s pts/ptmx "$R"/dev/ptmx
+ln -s /proc/self/fd "$R"/dev/fd
+ln -s fd/0 "$R"/dev/stdin; ln -s fd/1 "$R"/dev/stdout; ln -s fd/2 "$R"/dev/stderr
+mount -t devpts -o newinstance,ptmxmode=0666,mode=620 devpts "$R"/dev/pts
+mount -t tmpfs -o mode=1777 shm "$R"/dev/shm`;
 
 /** Returns the commands for the first boot of a disk: they create the folders below / and copy the machine's /etc. */
 function formatDisk(spec: LabSpec): string {
   const removeConfiguration =
     spec.stack === "quorate"
-      ? "rm -rf $R/etc/corosync $R/etc/pacemaker $R/etc/init.d/corosync $R/etc/init.d/pacemaker* " +
-        "$R/etc/rc?.d/[SK]??corosync* $R/etc/rc?.d/[SK]??pacemaker* " +
-        "$R/etc/default/corosync $R/etc/default/pacemaker $R/etc/sysconfig/pacemaker $R/etc/default/sbd"
+      ? `rm -rf "$R"/etc/corosync "$R"/etc/pacemaker "$R"/etc/init.d/corosync "$R"/etc/init.d/pacemaker* ` +
+        `"$R"/etc/rc?.d/[SK]??corosync* "$R"/etc/rc?.d/[SK]??pacemaker* ` +
+        `"$R"/etc/default/corosync "$R"/etc/default/pacemaker "$R"/etc/sysconfig/pacemaker "$R"/etc/default/sbd`
       : ":";
   // An ordinary user has only one id in the container, so files cannot belong to any other account.
   const reduceAccounts = spec.unprivileged
-    ? "sed -i '/^[^:]*:[^:]*:0:/!d' $R/etc/passwd $R/etc/group; echo haclient:x:0: >> $R/etc/group; " +
-      "echo hacluster:x:0:0::/:/usr/sbin/nologin >> $R/etc/passwd"
+    ? `sed -i '/^[^:]*:[^:]*:0:/!d' "$R"/etc/passwd "$R"/etc/group; echo haclient:x:0: >> "$R"/etc/group; ` +
+      `echo hacluster:x:0:0::/:/usr/sbin/nologin >> "$R"/etc/passwd`
     : ":";
-  return `mkdir -p $R/proc $R/sys $R/dev $R/run $R/tmp $R/root $R/home $R/opt $R/mnt $R/srv $R${PROGRAMS} $R${BINARY_FOLDER}
-mkdir -p $R/var/lib $R/var/log $R/var/cache $R/var/spool $R/var/www/html $R/var/tmp
-chmod 700 $R/root; chmod 1777 $R/var/tmp
-ln -s /run $R/var/run; ln -s /run/lock $R/var/lock
-for d in /bin /sbin /lib /lib32 /lib64 /libx32; do [ ! -L $d ] || ln -s "$(readlink $d)" $R$d; done
-cp -a /etc $R/ 2>/dev/null || :
-rm -rf $R/etc/network $R/etc/cron* $R${BOOT_SCRIPT} $R/etc/resolv.conf $R/etc/mtab
+  return `mkdir -p "$R"/proc "$R"/sys "$R"/dev "$R"/run "$R"/tmp "$R"/root "$R"/home "$R"/opt "$R"/mnt "$R"/srv "$R"${PROGRAMS} "$R"${BINARY_FOLDER}
+mkdir -p "$R"/var/lib "$R"/var/log "$R"/var/cache "$R"/var/spool "$R"/var/www/html "$R"/var/tmp
+chmod 700 "$R"/root; chmod 1777 "$R"/var/tmp
+ln -s /run "$R"/var/run; ln -s /run/lock "$R"/var/lock
+for d in /bin /sbin /lib /lib32 /lib64 /libx32; do [ ! -L $d ] || ln -s "$(readlink $d)" "$R"$d; done
+cp -a /etc "$R"/ 2>/dev/null || :
+rm -rf "$R"/etc/network "$R"/etc/cron* "$R"${BOOT_SCRIPT} "$R"/etc/resolv.conf "$R"/etc/mtab
 ${removeConfiguration}
 ${reduceAccounts}
-touch $R/.formatted`;
+touch "$R"/.formatted`;
 }
 
 /** Cluster programs of the machine that have no link of the same name to our binary. */
@@ -142,7 +142,7 @@ const MORE_ORIGINALS = ["cibsecret", "crm_report", "pacemaker_remote"];
 function hideOriginals(spec: LabSpec): string {
   const names = [...spec.tools, ...MORE_ORIGINALS].join(" ");
   return `for t in ${names}; do
-    [ ! -f $R/usr/sbin/$t ] || mount --bind /dev/null $R/usr/sbin/$t
+    [ ! -f "$R"/usr/sbin/$t ] || mount --bind /dev/null "$R"/usr/sbin/$t
 done`;
 }
 
@@ -151,19 +151,19 @@ function systemMounts(spec: LabSpec): string {
   const lines = [
     "for d in /usr /bin /sbin /lib /lib32 /lib64 /libx32 /nix /gnu; do",
     "    [ -d $d ] && [ ! -L $d ] || continue",
-    "    mkdir -p $R$d; mount --rbind $d $R$d; mount -o remount,bind,ro $R$d 2>/dev/null || :",
+    `    mkdir -p "$R"$d; mount --rbind $d "$R"$d; mount -o remount,bind,ro "$R"$d 2>/dev/null || :`,
     "done",
     ...(spec.binaryFolder === undefined
       ? []
       : [
-          `mount --rbind ${shellQuote(spec.binaryFolder)} $R${BINARY_FOLDER}`,
-          `mount -o remount,bind,ro $R${BINARY_FOLDER} 2>/dev/null || :`,
+          `mount --rbind ${shellQuote(spec.binaryFolder)} "$R"${BINARY_FOLDER}`,
+          `mount -o remount,bind,ro "$R"${BINARY_FOLDER} 2>/dev/null || :`,
         ]),
   ];
   // Fence agents must be in /usr/sbin, which belongs to the machine, so ours is mounted over it.
   const agents = `${switchFolder(spec)}/sbin`;
   lines.push(
-    `[ ! -d ${shellQuote(agents)} ] || mount -t overlay -o ro,lowerdir=${shellQuote(agents)}:/usr/sbin agents $R/usr/sbin || :`,
+    `[ ! -d ${shellQuote(agents)} ] || (${command("cd", agents)} && mount -t overlay -o ro,lowerdir=.:/usr/sbin agents "$R"/usr/sbin) || :`,
   );
   if (spec.stack === "quorate") {
     lines.push(copyAgents(spec));
@@ -177,7 +177,7 @@ function systemMounts(spec: LabSpec): string {
  * left out, since an installed agent has precedence over a built-in one. With `originals` they are kept for the machine's own tools.
  */
 function copyAgents(spec: LabSpec): string {
-  const folder = "$R/usr/lib/ocf";
+  const folder = `"$R"/usr/lib/ocf`;
   const hidden = spec.originals ? [] : spec.builtinAgents;
   const files = hidden.map((name) => `${folder}/resource.d/${name.replace(":", "/")}`);
   return `if [ -d /usr/lib/ocf ]; then
@@ -192,15 +192,15 @@ function bindMounts({ binds }: LabSpec): string {
   return binds
     .map(
       (path) =>
-        `mkdir -p $R${shellQuote(path)}; mount --rbind ${shellQuote(path)} $R${shellQuote(path)}`,
+        `mkdir -p "$R"${shellQuote(path)}; mount --rbind ${shellQuote(path)} "$R"${shellQuote(path)}`,
     )
     .join("\n");
 }
 
 /** Returns the commands that build the root of a host from its disk and the machine's programs. */
 function mountMachineSystem(spec: LabSpec): string {
-  return `mount --bind $R $R
-[ -e $R/.formatted ] || {
+  return `mount --bind "$R" "$R"
+[ -e "$R"/.formatted ] || {
 ${formatDisk(spec)}
 }
 ${systemMounts(spec)}`;
@@ -213,13 +213,13 @@ R=${shellQuote(diskOf(spec, host.name))}
 hostname ${host.name}
 ${spec.root === undefined ? mountMachineSystem(spec) : mountOwnSystem(spec.root)}
 ${MOUNT_KERNEL_FILES}
-mount -t tmpfs -o mode=755 run $R/run
-mount -t tmpfs -o mode=1777 tmp $R/tmp
+mount -t tmpfs -o mode=755 run "$R"/run
+mount -t tmpfs -o mode=1777 tmp "$R"/tmp
 ${CREATE_DEVICES}
 ${standIns(spec, host)}
 ${bindMounts(spec)}
-mkdir -p $R/run/lock $R/.before
-cd $R
+mkdir -p "$R"/run/lock "$R"/.before
+cd "$R"
 pivot_root . .before
 cd /
 ip link set lo up

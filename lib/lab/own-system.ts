@@ -15,8 +15,8 @@ const GROUPS = "quorate-lab";
 
 /** Mounts the folder as the root of a host. The disk below it, $R, stores what the host changes. */
 export function mountOwnSystem(folder: string): string {
-  return `mkdir -p $R/changes $R/work
-mount -t overlay -o ${shellQuote(`lowerdir=${folder}`)},upperdir=$R/changes,workdir=$R/work root $R`;
+  return `mkdir -p "$R"/changes "$R"/work
+mount -t overlay -o ${shellQuote(`lowerdir=${folder}`)},upperdir="$R"/changes,workdir="$R"/work root "$R"`;
 }
 
 /** Starts the init of the host as its pid 1. Until then, the shell keeps the words by which lib/lab/system/namespace.ts finds the process. */

@@ -18,7 +18,6 @@ import {
   enterHost,
   type Lab,
   labFolder,
-  missingRequirements,
   readLab,
   readPowerLog,
   runningPid,
@@ -28,6 +27,7 @@ import {
   stopLab,
   systemFolder,
 } from "./lab.ts";
+import { missingRequirements, noLabText } from "./requirements.ts";
 
 export type LabArgs = CommandArgs<
   "stack" | "form" | "transport" | "root" | "usr",
@@ -94,9 +94,7 @@ function stepPrinter({ quiet }: LabArgs, { progress }: Session): StepPrinter | u
 export async function up(args: LabArgs, session: Session): Promise<ToolResult> {
   const needs = missingRequirements(session.user.uid, addedFolder(args.usr));
   if (needs.length > 0) {
-    const list = needs.map((need) => `  - ${need}`).join("\n");
-    const text = "quorate lab: this machine cannot run a lab; missing:";
-    return { exit: Exit.notInstalled, err: `${text}\n${list}\n` };
+    return { exit: Exit.notInstalled, err: `quorate lab: ${noLabText(needs)}\n` };
   }
   const spec = specOf(args, session);
   await startLab(spec, session.user.uid, stepPrinter(args, session));

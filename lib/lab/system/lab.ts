@@ -31,8 +31,8 @@ import {
   runInContainer,
   type ServerProcess,
   startInContainer,
-  stepPath,
 } from "./namespace.ts";
+import { hiddenObstacles, noLabText } from "./requirements.ts";
 
 export interface Lab {
   readonly id: string;
@@ -47,11 +47,7 @@ export function labFolder(name: string, uid: number): string {
   if (!/^[a-z0-9][a-z0-9-]{0,30}$/.test(name)) {
     throw new CrmError(`"${name}" is not a valid name for a lab; use a-z, 0-9 and -`, Exit.usage);
   }
-  const home = uid === 0 ? `/run/quorate-lab/${name}` : join(homedir(), ".quorate/lab", name);
-  if (!/^[\w@%+=:,./-]+$/.test(home)) {
-    throw new CrmError(`the directory of the lab, "${home}", must not contain spaces or quotes`);
-  }
-  return home;
+  return uid === 0 ? `/run/quorate-lab/${name}` : join(homedir(), ".quorate/lab", name);
 }
 
 function namespaceSet(lab: Lab): ContainerSet {
@@ -125,54 +121,6 @@ export function addedFolder(given: string | undefined): string | undefined {
   throw new CrmError(`--usr ${folder}: there is no such directory`, Exit.usage);
 }
 
-/** Returns what the machine lacks for running a lab. @param usr the directory that is added to the lab's /usr */
-export function missingRequirements(uid: number, usr: string | undefined): readonly string[] {
-  const lacks: string[] = [];
-  const packages = table<string>({
-    unshare: "util-linux",
-    nsenter: "util-linux",
-    setpriv: "util-linux",
-    mount: "mount",
-    pivot_root: "util-linux",
-    ip: "iproute2",
-    setsid: "util-linux",
-  });
-  const path = usr === undefined ? stepPath() : `${stepPath()}:${usr}/sbin:${usr}/bin`;
-  for (const [program, from] of Object.entries(packages)) {
-    if (Bun.which(program, { PATH: path }) === null) {
-      lacks.push(`the program ${program} (Debian package ${from})`);
-    }
-  }
-  if (lacks.length > 0) return lacks;
-  const user = uid === 0 ? [] : ["--user", "--map-root-user"];
-  const trial = Bun.spawnSync(
-    [
-      "unshare",
-      ...user,
-      "--mount",
-      "--uts",
-      "--ipc",
-      "--net",
-      "--pid",
-      "--fork",
-      "--mount-proc",
-      "true",
-    ],
-    { stdin: "ignore", stdout: "ignore", stderr: "pipe" },
-  );
-  if (trial.exitCode !== 0) {
-    const said = trial.stderr.toString().trim();
-    lacks.push(
-      uid === 0
-        ? `the permission to create namespaces (${said}); in a container, this needs --privileged`
-        : `namespaces for ordinary users (${said}); an administrator can enable them with ` +
-            "`sysctl kernel.unprivileged_userns_clone=1` or " +
-            "`sysctl kernel.apparmor_restrict_unprivileged_userns=0`, or run this as root",
-    );
-  }
-  return lacks;
-}
-
 /** Returns the pid of a host's first process, or of the lab's own if no host is given. Returns undefined if it is not running. */
 export function runningPid(lab: Lab, host?: string): number | undefined {
   return containerPid(namespaceSet(lab), host);
@@ -208,8 +156,10 @@ export async function startLab(spec: LabSpec, uid: number, print?: StepPrinter):
   try {
     await carryOutSteps(lab, upSteps(spec, randomBytes(128).toString("base64")), print);
   } catch (error) {
-    await carryOutSteps(lab, downSteps(spec));
-    throw error;
+    await stopLab(spec.name, uid);
+    if (!(error instanceof CrmError)) throw error;
+    const lacks = hiddenObstacles(uid, spec.usr, spec.home);
+    throw lacks.length === 0 ? error : new CrmError(`${error.message}\n${noLabText(lacks)}`);
   }
 }
 
@@ -217,8 +167,12 @@ export async function startLab(spec: LabSpec, uid: number, print?: StepPrinter):
 export async function stopLab(name: string, uid: number): Promise<void> {
   const lab = readLab(name, uid);
   await carryOutSteps(lab, downSteps(lab.spec));
-  // The parent folders are removed too if this was the last lab.
-  const parent = dirname(lab.spec.home);
+  removeEmptyParents(lab.spec.home, uid);
+}
+
+/** Removes the folders that were made for the folder of a lab, if that was the last one. */
+export function removeEmptyParents(home: string, uid: number): void {
+  const parent = dirname(home);
   const parents = uid === 0 ? [parent] : [parent, dirname(parent)];
   for (const folder of parents) {
     try {

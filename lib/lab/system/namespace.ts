@@ -29,6 +29,9 @@ export interface ContainerSet {
   readonly readyFile: (host: string | undefined) => string;
 }
 
+/** What each container has of its own, as options of unshare and nsenter. */
+export const NAMESPACES: readonly string[] = ["--mount", "--uts", "--ipc", "--net", "--pid"];
+
 const COMMAND_MARK = "quorate-lab";
 
 /** What pid 1 of a container runs: our boot script, or the init of a host that has its own system and the programs that lead to it. */
@@ -87,12 +90,11 @@ export function enterCommand(
     throw new CrmError(host === undefined ? "the lab is not running" : `${host} is not running`);
   }
   const user = set.unprivileged ? ["--user", "--preserve-credentials"] : [];
-  const spaces = ["--mount", "--uts", "--ipc", "--net", "--pid"];
   const limit =
     set.unprivileged || host === undefined
       ? []
       : ["setpriv", "--bounding-set", DENIED_CAPABILITIES];
-  return ["nsenter", "--target", String(pid), ...user, ...spaces, "--", ...limit, ...argv];
+  return ["nsenter", "--target", String(pid), ...user, ...NAMESPACES, "--", ...limit, ...argv];
 }
 
 /** Returns the search path of steps. That of an ordinary user lacks the directories with pivot_root and other system programs. */
@@ -139,7 +141,7 @@ function runScript(set: ContainerSet, step: NamespaceStep): void {
 /** Starts a container and waits until its boot script reports that it is up. */
 async function boot(set: ContainerSet, step: NamespaceStep): Promise<void> {
   const host = step.place.at === "host" ? step.place.host : undefined;
-  const spaces = ["--mount", "--uts", "--ipc", "--net", "--pid", "--fork", "--kill-child"];
+  const spaces = [...NAMESPACES, "--fork", "--kill-child"];
   const init = ["sh", "-eu", "-c", step.script ?? "", COMMAND_MARK, set.id];
   if (host !== undefined) init.push(host);
   const user = set.unprivileged && host === undefined ? ["--user", "--map-root-user"] : [];

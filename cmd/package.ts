@@ -1,10 +1,29 @@
-/** `npm run package`. `-- --arch x86_64` or `-- --arch arm64` builds for one processor only. `npm run test:packages` tries the packages. */
+/** `npm run package` builds the packages that this machine can build. `npm run test:packages` tries them. */
 import { parseArgs } from "node:util";
 import { compileProgram } from "../build.ts";
-import { buildPackages } from "../lib/install/package/system/build.ts";
+import { CrmError, messageOf } from "../lib/base/error.ts";
+import { buildPackages, type WantedPackages } from "../lib/install/package/system/build.ts";
 import { toolbox } from "./applets.ts";
 
-const { values } = parseArgs({ options: { arch: { type: "string" } } });
-const manual = await toolbox.documents();
-const program = { tools: toolbox.linked, manual, compile: compileProgram };
-await buildPackages(program, values.arch);
+const USAGE = "usage: npm run package -- [--arch x86_64|arm64] [--require-all]";
+
+function wantedPackages(): WantedPackages {
+  try {
+    const { values } = parseArgs({
+      options: { arch: { type: "string" }, "require-all": { type: "boolean", default: false } },
+    });
+    return { arch: values.arch, requiresAll: values["require-all"] };
+  } catch (error) {
+    throw new CrmError(`${messageOf(error)}\n${USAGE}`);
+  }
+}
+
+try {
+  const wanted = wantedPackages();
+  const manual = await toolbox.documents();
+  await buildPackages({ tools: toolbox.linked, manual, compile: compileProgram }, wanted);
+} catch (error) {
+  if (!(error instanceof CrmError)) throw error;
+  console.error(`npm run package: ${error.message}`);
+  process.exitCode = error.exit;
+}

@@ -5,7 +5,7 @@ cd "$(dirname "$0")/../../.."
 sh lib/install/package/check-host.sh
 if [ ! -w . ]; then
     echo "quorate: npm did not run the script that compiles the program, and only the owner of $PWD can do it." >&2
-    echo "Run this once: sudo -u $(stat -c %U .) $PWD/cmd/npm.sh --version" >&2
+    echo "Run this once: sudo -u $(stat -c %U .) \"$PWD/cmd/npm.sh\" --version" >&2
     exit 5
 fi
 

@@ -4,7 +4,8 @@ import { join } from "node:path";
 
 const SHOWN_DIGITS = 8;
 
-function git(root: string, ...args: readonly string[]): string | undefined {
+/** Returns what git prints in a folder; undefined if it fails or is missing. */
+export function gitOutput(root: string, ...args: readonly string[]): string | undefined {
   if (Bun.which("git") === null) return undefined;
   const done = Bun.spawnSync(["git", "-C", root, ...args], { stdin: "ignore", stderr: "ignore" });
   return done.exitCode === 0 ? done.stdout.toString().trim() : undefined;
@@ -13,9 +14,9 @@ function git(root: string, ...args: readonly string[]): string | undefined {
 /** Returns the abbreviated commit, with "-dirty" if tracked files were changed since, or "unknown". */
 export function sourceCommit(root: string): string {
   // An archive that was unpacked inside another repository must not get that one's commit.
-  const head = existsSync(join(root, ".git")) ? git(root, "rev-parse", "HEAD") : undefined;
+  const head = existsSync(join(root, ".git")) ? gitOutput(root, "rev-parse", "HEAD") : undefined;
   if (head !== undefined) {
-    const isChanged = git(root, "status", "--porcelain", "--untracked-files=no") !== "";
+    const isChanged = gitOutput(root, "status", "--porcelain", "--untracked-files=no") !== "";
     return `${head.slice(0, SHOWN_DIGITS)}${isChanged ? "-dirty" : ""}`;
   }
   // npm packs this file (lib/install/package/npm-prepare.sh).

@@ -7,19 +7,24 @@
  */
 import {
   chmodSync,
+  closeSync,
   copyFileSync,
   existsSync,
   mkdirSync,
+  openSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { VERSION } from "../../../base/version.ts";
+import { CrmError } from "../../../base/error.ts";
+import { VERSION, VERSION_DATE } from "../../../base/version.ts";
 import type { InstallStep } from "../../steps.ts";
 import { carryOutInstall } from "../../system/files.ts";
+import { gitOutput } from "../../system/source-commit.ts";
 import { archiveInstaller } from "../archive.ts";
 import {
   billOfMaterials,
@@ -38,6 +43,8 @@ import {
 } from "../debian.ts";
 import type { PackageFacts } from "../facts.ts";
 import { rpmSpec } from "../rpm.ts";
+import { runBuildTool, whyMissing } from "./programs.ts";
+import { fetchRuntime } from "./runtime.ts";
 
 const root = join(import.meta.dir, "../../../..");
 const out = join(root, "dist/packages");
@@ -56,66 +63,21 @@ const processors = {
 } as const;
 type Processor = keyof typeof processors;
 
-/** Runs a program. Returns its output. Throws an error with its messages if it fails. */
-function run(argv: readonly string[], environment: Readonly<Record<string, string>> = {}): string {
-  const done = Bun.spawnSync([...argv], {
-    cwd: root,
-    env: { ...process.env, ...environment },
-    stdin: "ignore",
-    stderr: "pipe",
-  });
-  if (done.exitCode !== 0) throw new Error(`${argv.join(" ")}:\n${done.stderr}${done.stdout}`);
-  return done.stdout.toString().trim();
-}
-
-function needPrograms(): void {
-  for (const [program, name] of [
-    ["dpkg-deb", "dpkg"],
-    ["rpmbuild", "rpm"],
-  ] as const) {
-    if (Bun.which(program) === null) {
-      throw new Error(`${program} is missing; \`apt-get install ${name}\` installs it`);
-    }
-  }
-}
-
 /** Returns the facts about this commit. SOURCE_DATE_EPOCH replaces its time. */
 function readFacts(): PackageFacts {
-  const seconds = process.env["SOURCE_DATE_EPOCH"] ?? run(["git", "log", "-1", "--format=%ct"]);
+  const commit = gitOutput(root, "log", "-1", "--format=%ct%n%an <%ae>");
+  if (commit === undefined) {
+    const cause = whyMissing(["git"]) ?? "git finds no commit here; build in a clone";
+    console.error(`The packages get the date of the version and no maintainer, because ${cause}.`);
+  }
+  const [committed, maintainer = "Unknown <unknown@localhost>"] = commit?.split("\n") ?? [];
+  const seconds = process.env["SOURCE_DATE_EPOCH"] ?? committed;
   return {
     version: VERSION,
-    maintainer: run(["git", "log", "-1", "--format=%an <%ae>"]),
-    time: new Date(Number(seconds) * 1000),
+    maintainer,
+    time: new Date(seconds === undefined ? VERSION_DATE : Number(seconds) * 1000),
     hostCheck: readFileSync(join(root, "lib/install/package/check-host.sh"), "utf8"),
   };
-}
-
-/**
- * Returns the path of Bun for a processor. It is fetched and checked here: npm installs only that of this machine, and Bun's installation
- * then moves the program out of its package.
- */
-function runtimePath({ name, version, integrity }: Component): string {
-  const folder = join(root, "dist/runtimes", `${name.replace("/", "-")}-${version}`);
-  const program = join(folder, "package/bin/bun");
-  if (existsSync(program)) return program;
-  mkdirSync(folder, { recursive: true });
-  const packed = run([
-    "npm",
-    "pack",
-    "--silent",
-    `--pack-destination=${folder}`,
-    `${name}@${version}`,
-  ]);
-  const archive = join(folder, packed);
-  const sum = new Bun.CryptoHasher("sha512").update(readFileSync(archive)).digest("base64");
-  if (`sha512-${sum}` !== integrity) {
-    throw new Error(
-      `${archive} is not the file that package-lock.json names; delete it and try again`,
-    );
-  }
-  run(["tar", "-xzf", archive, "-C", folder]);
-  rmSync(archive);
-  return program;
 }
 
 function write(path: string, data: string | Uint8Array, mode = 0o644): void {
@@ -226,8 +188,9 @@ function writeDebian(build: Build): string {
   }
   const name = `quorate_${facts.version}_${debian}.deb`;
   // gzip: every dpkg reads it, and xz takes six times as long for a file that is hardly smaller.
-  run(
+  runBuildTool(
     ["dpkg-deb", "--root-owner-group", "-Zgzip", "-z6", "--build", folder, join(out, name)],
+    root,
     build.environment,
   );
   return name;
@@ -239,25 +202,31 @@ function writeRpm(build: Build): string {
   const steps = stage(build, folder, "rpm", {
     copyright: build.copyright,
   });
-  const spec = join(build.work, "quorate.spec");
-  writeFileSync(spec, rpmSpec(build.facts, steps, folder));
-  const defines = [
-    `_topdir ${join(build.work, "rpm")}`,
-    `_rpmdir ${out}`,
-    "_build_name_fmt %{NAME}-%{VERSION}-%{RELEASE}.%{ARCH}.rpm",
-  ];
-  run(
-    [
-      "rpmbuild",
-      "-bb",
-      "--target",
-      `${rpm}-linux`,
-      ...defines.flatMap((d) => ["--define", d]),
-      spec,
-    ],
-    build.environment,
-  );
-  return `quorate-${build.facts.version}-1.${rpm}.rpm`;
+  const name = `quorate-${build.facts.version}-1.${rpm}.rpm`;
+  // rpmbuild expands macros in paths, and puts them into shell commands without quotes. So it gets a plain name for the folder.
+  const descriptor = openSync(build.work, "r");
+  const work = `/proc/${process.pid}/fd/${descriptor}`;
+  try {
+    const spec = `${work}/quorate.spec`;
+    writeFileSync(spec, rpmSpec(build.facts, steps, `${work}/rpm-files`));
+    const defines = [
+      `_topdir ${work}/rpm`,
+      `_tmppath ${work}/rpm`,
+      // Debian's rpmbuild would create ~/.rpmdb.
+      `_dbpath ${work}/rpm/database`,
+      `_rpmdir ${work}`,
+      `_build_name_fmt ${name}`,
+    ].flatMap((text) => ["--define", text]);
+    runBuildTool(
+      ["rpmbuild", "-bb", "--target", `${rpm}-linux`, ...defines, spec],
+      root,
+      build.environment,
+    );
+  } finally {
+    closeSync(descriptor);
+  }
+  renameSync(join(build.work, name), join(out, name));
+  return name;
 }
 
 /** Writes an archive with the program and a script that checks the host; the command `install` does the rest. */
@@ -274,18 +243,8 @@ function writeArchive(build: Build): string {
   const fixed = ["--sort=name", "--owner=0", "--group=0", "--numeric-owner", "--mode=u=rwX,go=rX"];
   const time = `--mtime=@${build.environment["SOURCE_DATE_EPOCH"]}`;
   const archive = join(out, `${name}.tar.gz`);
-  run([
-    "tar",
-    "--format=gnu",
-    ...fixed,
-    time,
-    "--use-compress-program=gzip -n6",
-    "-cf",
-    archive,
-    "-C",
-    build.work,
-    name,
-  ]);
+  const format = ["--format=gnu", "--use-compress-program=gzip -n6"];
+  runBuildTool(["tar", ...format, ...fixed, time, "-cf", archive, name], build.work);
   return `${name}.tar.gz`;
 }
 
@@ -295,21 +254,40 @@ function licenseFile(name: string): string | undefined {
   return found && readFileSync(found, "utf8");
 }
 
-/** Builds all packages for one processor. Returns their names. */
+interface PackageFormat {
+  readonly name: string;
+  /** The programs that write it. */
+  readonly needs: readonly string[];
+  readonly write: (build: Build) => string;
+}
+
+const FORMATS: readonly PackageFormat[] = [
+  { name: ".deb", needs: ["dpkg-deb", "tar"], write: writeDebian },
+  { name: ".rpm", needs: ["rpmbuild"], write: writeRpm },
+  { name: ".tar.gz", needs: ["tar", "gzip"], write: writeArchive },
+];
+
+/** What this machine can build for one processor. */
+interface Batch {
+  readonly processor: Processor;
+  readonly formats: readonly PackageFormat[];
+  readonly components: readonly Component[];
+  /** Bun for this processor. */
+  readonly executablePath: string;
+}
+
+/** Builds the packages for one processor. Returns their names. */
 async function packageFor(
-  processor: Processor,
+  { processor, formats, components, executablePath }: Batch,
   facts: PackageFacts,
   program: PackagedProgram,
 ): Promise<readonly string[]> {
-  const { runtime, target } = processors[processor];
-  const lock: LockFile = await Bun.file(join(root, "package-lock.json")).json();
-  const components = componentsOf(lock, `@oven/${runtime}`);
-  const bun = components.find(({ name }) => name === `@oven/${runtime}`)!;
+  const { target } = processors[processor];
   const work = join(root, "dist/package-work", processor);
   rmSync(work, { recursive: true, force: true });
   mkdirSync(work, { recursive: true });
   const binary = join(work, "quorate");
-  await program.compile({ outfile: binary, runtime: { target, executablePath: runtimePath(bun) } });
+  await program.compile({ outfile: binary, runtime: { target, executablePath } });
   const build: Build = {
     facts,
     processor,
@@ -321,7 +299,7 @@ async function packageFor(
   };
   const sbom = `quorate-${facts.version}-${processor}.cdx.json`;
   writeFileSync(join(out, sbom), billOfMaterials(facts, components));
-  const names = [writeDebian(build), writeRpm(build), writeArchive(build), sbom];
+  const names = [...formats.map((format) => format.write(build)), sbom];
   rmSync(work, { recursive: true });
   return names;
 }
@@ -338,25 +316,59 @@ interface PackagedProgram {
   }): Promise<void>;
 }
 
-/** @param arch one processor; undefined = all */
-export async function buildPackages(
-  program: PackagedProgram,
-  arch: string | undefined,
-): Promise<void> {
+export interface WantedPackages {
+  /** One processor; undefined = all. */
+  readonly arch: string | undefined;
+  /** Nothing may be left out. */
+  readonly requiresAll: boolean;
+}
+
+/** Returns what can be built, and a line for everything else. @throws CrmError if that is not enough */
+async function planPackages({
+  arch,
+  requiresAll,
+}: WantedPackages): Promise<{ batches: readonly Batch[]; leftOut: string }> {
   const chosen = (Object.keys(processors) as Processor[]).filter(
     (name) => arch === undefined || arch === name,
   );
   if (chosen.length === 0) {
-    throw new Error(`--arch ${arch} is unknown; use ${Object.keys(processors).join(" or ")}`);
+    throw new CrmError(`--arch ${arch} is unknown; use ${Object.keys(processors).join(" or ")}`);
   }
+  let leftOut = "";
+  const formats: PackageFormat[] = [];
+  for (const format of FORMATS) {
+    const whyNot = whyMissing(format.needs);
+    if (whyNot === undefined) formats.push(format);
+    else leftOut += `\n  - ${format.name}: ${whyNot}`;
+  }
+  const isRefused = (): boolean => requiresAll && leftOut !== "";
+  const lock: LockFile = await Bun.file(join(root, "package-lock.json")).json();
+  const batches: Batch[] = [];
+  for (const processor of formats.length === 0 || isRefused() ? [] : chosen) {
+    const runtime = `@oven/${processors[processor].runtime}`;
+    const components = componentsOf(lock, runtime);
+    const bun = await fetchRuntime(root, components.find(({ name }) => name === runtime)!);
+    if ("path" in bun) batches.push({ processor, formats, components, executablePath: bun.path });
+    else leftOut += `\n  - ${processor}: ${bun.whyNot.replaceAll("\n", "\n    ")}`;
+  }
+  if (isRefused()) throw new CrmError(`this machine cannot build all packages:${leftOut}`);
+  if (batches.length === 0) throw new CrmError(`this machine cannot build any package:${leftOut}`);
+  return { batches, leftOut };
+}
+
+/** Builds what this machine can, and names the rest. @throws CrmError */
+export async function buildPackages(
+  program: PackagedProgram,
+  wanted: WantedPackages,
+): Promise<void> {
   // The permissions of folders that are created on the way must not depend on the user.
   process.umask(0o022);
-  needPrograms();
+  const { batches, leftOut } = await planPackages(wanted);
   rmSync(out, { recursive: true, force: true });
   mkdirSync(out, { recursive: true });
   const facts = readFacts();
   const names: string[] = [];
-  for (const processor of chosen) names.push(...(await packageFor(processor, facts, program)));
+  for (const batch of batches) names.push(...(await packageFor(batch, facts, program)));
   const sums = names.sort().map((name) => {
     const sum = new Bun.CryptoHasher("sha256").update(readFileSync(join(out, name))).digest("hex");
     return `${sum}  ${name}\n`;
@@ -365,4 +377,5 @@ export async function buildPackages(
   for (const name of names) {
     console.log(`dist/packages/${name}  ${(statSync(join(out, name)).size / 1e6).toFixed(1)} MB`);
   }
+  if (leftOut !== "") console.error(`Left out:${leftOut}`);
 }

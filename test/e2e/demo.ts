@@ -1,20 +1,24 @@
 /**
  * `npm run demo` runs the walkthrough step by step on three lab hosts, and shows each command, its output and what to look out
  * for. The lab keeps running, and the demo ends with suggestions for what to try next. Progress goes to stderr, everything else
- * to stdout.
+ * to stdout. On a machine that cannot run a lab, it shows a failover in the simulator (demo-simulated.ts).
  */
 
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { createConsola } from "consola";
 import { messageOf } from "../../lib/base/error.ts";
+import { labFolder } from "../../lib/lab/system/lab.ts";
 import {
-  absentPackages,
-  type DebianPackage,
-  unpackedPackages,
-  whyNoPackages,
-} from "../packages.ts";
+  deniedNamespaces,
+  hiddenObstacles,
+  missingRequirements,
+  noLabText,
+} from "../../lib/lab/system/requirements.ts";
+import { absentPackages, type DebianPackage, unpackedPackages } from "../packages.ts";
 import { onInterrupt } from "../suite/leftovers.ts";
-import { BINARY, Lab } from "./hosts.ts";
+import { CLUSTER_FILES, simulatedFailover } from "./demo-simulated.ts";
+import { BINARY, Lab, ROOT } from "./hosts.ts";
 import { type Block, playBlock, type Reporter } from "./story.ts";
 import { walkthrough } from "./walkthrough.ts";
 
@@ -31,13 +35,16 @@ function indented(text: string): string {
   return lines.map((line) => `    ${line}\n`).join("");
 }
 
+const RULE = dim("─".repeat(78));
+
+function printHeading(title: string, see: string): void {
+  process.stdout.write(`\n${RULE}\n${bold(title)}\n${green(`   see: ${see}`)}\n\n`);
+}
+
 /** Prints each step like a terminal session. */
 const printing: Reporter = {
   block(block: Block) {
-    const at = walkthrough.indexOf(block) + 1;
-    const line = "─".repeat(78);
-    process.stdout.write(`\n${dim(line)}\n${bold(`${at}. ${block.title}`)}\n`);
-    process.stdout.write(`${green(`   see: ${block.see}`)}\n\n`);
+    printHeading(`${walkthrough.indexOf(block) + 1}. ${block.title}`, block.see);
   },
   typed(prompt, line, output) {
     process.stdout.write(`${dim(prompt)}${bold(line)}\n`);
@@ -50,22 +57,30 @@ const printing: Reporter = {
 
 const NEEDED: readonly DebianPackage[] = ["iproute2", "curl"];
 
-/** Returns the options that give the lab the programs which the machine lacks. Nothing is installed. */
-function addedPrograms(): readonly string[] {
+/** Returns a directory for the lab's /usr with the programs that the machine lacks, if they can be had. Nothing is installed. */
+function addedPrograms(uid: number): string | undefined {
   // apache2 changes to a user of its own. Without it, the hosts serve their page with Quorate's small web server.
-  const absent = absentPackages(process.getuid?.() === 0 ? [...NEEDED, "apache2-bin"] : NEEDED);
+  const absent = absentPackages(uid === 0 ? [...NEEDED, "apache2-bin"] : NEEDED);
   const folder = absent.length === 0 ? undefined : unpackedPackages(absent);
-  if (folder !== undefined) return ["--usr", `${folder}/usr`];
-  const reason = whyNoPackages(NEEDED);
-  if (reason !== undefined) throw new Error(`the demo cannot run: ${reason}`);
-  if (absent.length > 0) say.warn("apache2 is missing; the hosts use a built-in web server");
-  return [];
+  if (folder !== undefined) return `${folder}/usr`;
+  if (absent.join() === "apache2-bin")
+    say.warn("apache2 is missing; the hosts use a built-in web server");
+  return undefined;
+}
+
+/** Returns what keeps this machine from running the demo's lab. It does not start one: a fault of Quorate must fail the demo. */
+function obstacles(uid: number, usr: string | undefined): readonly string[] {
+  const absent = usr === undefined ? absentPackages(NEEDED) : [];
+  if (absent.length > 0)
+    return absent.map((name) => `the package ${name}, which could not be fetched; install it`);
+  const lacks = missingRequirements(uid, usr);
+  return lacks.length > 0 ? lacks : hiddenObstacles(uid, usr, labFolder(NAME, uid));
 }
 
 const removeLab = () => Bun.spawnSync([BINARY, "lab", "down", "--name", NAME]);
 
-function openLab(): Lab {
-  const programs = addedPrograms();
+function openLab(usr: string | undefined): Lab {
+  const programs = usr === undefined ? [] : ["--usr", usr];
   const standing = Bun.spawnSync([BINARY, "lab", "status", "--name", NAME]);
   if (standing.exitCode === 0) {
     say.info("removing the lab of an earlier demo first");
@@ -99,8 +114,7 @@ async function openPage(): Promise<boolean> {
 }
 
 function printNextSteps(isPageOpen: boolean): void {
-  const line = "─".repeat(78);
-  process.stdout.write(`\n${dim(line)}\n${bold("See the cluster in a browser:")}
+  process.stdout.write(`\n${RULE}\n${bold("See the cluster in a browser:")}
     ${isPageOpen ? PAGE : `${quorate} web --port 8080`}
 ${bold("The lab is still running. Try it yourself:")}
     ${quorate} shell server6            a shell on a host
@@ -113,7 +127,27 @@ ${bold("When you are done, remove it completely:")}
 `);
 }
 
-async function main(): Promise<number> {
+const FILES = "dist/demo";
+
+async function playInSimulator(lacks: readonly string[]): Promise<number> {
+  process.stdout.write(`No hosts are started, because ${noLabText(lacks)}
+
+${bold("What follows is a SIMULATION.")} The code of the cluster is real; hosts, network, services and time are simulated.
+`);
+  for (const [at, { title, see, text }] of (await simulatedFailover()).entries()) {
+    printHeading(`${at + 1}. Simulated: ${title}`, see);
+    process.stdout.write(indented(text));
+  }
+  for (const [name, text] of Object.entries(CLUSTER_FILES))
+    await Bun.write(join(ROOT, FILES, name), text);
+  process.stdout.write(`\n${RULE}\n${bold("That was a simulation. Let the same cluster fail in every other way:")}
+    dist/quorate rehearse -x ${FILES}/cluster.crm --corosync-conf ${FILES}/corosync.conf
+${bold("For the demo on running hosts, this machine needs:")}
+${indented(lacks.join("\n"))}`);
+  return 0;
+}
+
+async function playInLab(usr: string | undefined): Promise<number> {
   if (!existsSync(BINARY)) {
     say.error(`${BINARY} is missing; \`npm run build\` makes it`);
     return 1;
@@ -122,7 +156,7 @@ async function main(): Promise<number> {
   const started = performance.now();
   let lab: Lab;
   try {
-    lab = openLab();
+    lab = openLab(usr);
   } catch (error) {
     say.error(messageOf(error));
     // Ctrl-C also ends `lab up`, which then leaves a part of the lab.
@@ -146,6 +180,16 @@ async function main(): Promise<number> {
   say.success(`the walkthrough took ${((performance.now() - started) / 1000).toFixed(0)} s`);
   printNextSteps(await openPage());
   return 0;
+}
+
+function main(): Promise<number> {
+  const uid = process.getuid();
+  // Nothing is downloaded for a lab that cannot start.
+  const denied = deniedNamespaces(uid);
+  if (denied.length > 0) return playInSimulator(denied);
+  const usr = addedPrograms(uid);
+  const lacks = obstacles(uid, usr);
+  return lacks.length > 0 ? playInSimulator(lacks) : playInLab(usr);
 }
 
 process.exit(await main());

@@ -64,7 +64,9 @@ export async function makeService(lab: Lab): Promise<string> {
 
 /** Fetches the page from outside and returns the host that it names; undefined while nobody answers. */
 export async function servedBy(lab: Lab): Promise<string | undefined> {
-  const done = await lab.sh(OUTSIDE, `curl -s --max-time 1 http://${VIRTUAL_ADDRESS}/`);
+  // bash is the client, so that a machine without curl can test a failover too.
+  const get = `exec 3<> /dev/tcp/${VIRTUAL_ADDRESS}/80 && printf "GET / HTTP/1.1\\r\\nHost: lab\\r\\nConnection: close\\r\\n\\r\\n" >&3 && cat <&3`;
+  const done = await lab.sh(OUTSIDE, `timeout 2 bash -c '${get}'`);
   return /comes from (server\d+)/.exec(done.stdout)?.[1];
 }
 
@@ -90,40 +92,4 @@ export async function settledHolder(
       return `the address is on: ${holders}\n${views.join("\n")}`;
     },
   );
-}
-
-/** Checks repeatedly whether the address is on two hosts at once. */
-export class Watch {
-  readonly doubles: string[] = [];
-  private running = true;
-  private paused = false;
-  private readonly loop: Promise<void>;
-
-  constructor(lab: Lab) {
-    this.loop = this.look(lab);
-  }
-
-  private async look(lab: Lab): Promise<void> {
-    while (this.running) {
-      if (!this.paused) {
-        const holders = await lab.holders(VIRTUAL_ADDRESS);
-        if (holders.length > 1 && !this.paused) this.doubles.push(holders.join(" and "));
-      }
-      await Bun.sleep(200);
-    }
-  }
-
-  /** Stops checking. While the network is split, both sides may have the address for a moment. */
-  pause(): void {
-    this.paused = true;
-  }
-
-  resume(): void {
-    this.paused = false;
-  }
-
-  async stop(): Promise<void> {
-    this.running = false;
-    await this.loop;
-  }
 }

@@ -190,19 +190,20 @@ export class Lab {
     return new Conversation(this.enter(host, argv), this.env());
   }
 
-  /** Returns the hosts that have this address now. */
-  async holders(address: string): Promise<readonly string[]> {
-    const line = "ip -o -4 addr show 2>/dev/null || true";
-    const all = await Promise.all(
-      this.hosts.map(async (host) => {
-        try {
-          return [host, (await this.sh(host, line)).stdout] as const;
-        } catch {
-          return [host, ""] as const; // it is powered off
-        }
-      }),
+  /** Returns the lines of `ip -o addr`; none for a host that is off. Throws if a running host does not answer. */
+  async addresses(host: string): Promise<readonly string[]> {
+    return await until(`${host} lists its addresses, or is off`, COMMAND_MS, () =>
+      this.must(host, "ip -o addr").then(
+        (text) => text.split("\n"),
+        () => (this.pidOf(host) === undefined ? [] : undefined),
+      ),
     );
-    return all.filter(([, text]) => text.includes(` ${address}/`)).map(([host]) => host);
+  }
+
+  /** Returns the hosts that have an address at rest. They answer at different moments, so only `AddressWatch` can judge a move. */
+  async holders(address: string): Promise<readonly string[]> {
+    const all = await Promise.all(this.hosts.map((host) => this.addresses(host)));
+    return this.hosts.filter((_, at) => all[at].some((line) => line.includes(` ${address}/`)));
   }
 }
 

@@ -1,7 +1,7 @@
 /** Follows docs/recipes.md "Two sites" with booth: server6 and server7 are the sites, server8 arbitrates. */
 import { expect, test } from "bun:test";
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
-import { Watch } from "../e2e/cluster.ts";
+import { AddressWatch } from "../e2e/address-watch.ts";
 import { until } from "../e2e/hosts.ts";
 import { eventually } from "./changing-hosts.ts";
 import { LIMIT_MS, onHosts, skip } from "./other-programs.ts";
@@ -48,28 +48,25 @@ test.skipIf(skip !== undefined)(
       for (const host of lab.hosts) await eventually(lab, host, "booth list");
       expect(await lab.holders(VIRTUAL_ADDRESS)).toEqual([]);
 
-      const watch = new Watch(lab);
-      try {
-        await lab.must("server6", "booth grant -w web-ticket");
-        await runsOn("server6");
-        const since = await lab.must("server6", ticket("last-granted"));
-        const end = Number(await lab.must("server6", ticket("expires")));
-        await eventually(lab, "server6", `test $(${ticket("expires")}) -gt ${end + 1}`);
-        expect(await lab.must("server6", ticket("last-granted"))).toBe(since);
+      const watch = await AddressWatch.start(lab);
+      await lab.must("server6", "booth grant -w web-ticket");
+      await runsOn("server6");
+      const since = await lab.must("server6", ticket("last-granted"));
+      const end = Number(await lab.must("server6", ticket("expires")));
+      await eventually(lab, "server6", `test $(${ticket("expires")}) -gt ${end + 1}`);
+      expect(await lab.must("server6", ticket("last-granted"))).toBe(since);
 
-        // Unlike a site without power, one that is cut off has to stop the service itself.
-        lab.verb("partition", "server6/server7,server8");
-        await runsOn("server7");
-        lab.verb("heal");
-        await eventually(lab, "server6", `booth list | grep -F 'leader: ${SITES.server7}'`);
-        await runsOn("server7");
+      await watch.step("a site is cut off");
+      // Unlike a site without power, one that is cut off has to stop the service itself.
+      lab.verb("partition", "server6/server7,server8");
+      await runsOn("server7");
+      lab.verb("heal");
+      await eventually(lab, "server6", `booth list | grep -F 'leader: ${SITES.server7}'`);
+      await runsOn("server7");
 
-        await lab.must("server6", "booth revoke -w web-ticket");
-        await runsOn();
-      } finally {
-        await watch.stop();
-      }
-      expect(watch.doubles).toEqual([]);
+      await lab.must("server6", "booth revoke -w web-ticket");
+      await runsOn();
+      expect(await watch.stop()).toEqual([]);
       for (const host of Object.keys(SITES)) {
         expect((await history(host)).match(/granted|revoked/g)).toEqual(["granted", "revoked"]);
       }

@@ -1,6 +1,7 @@
 /** Breaks a cluster as docs/troubleshooting.md and docs/recovery.md describe, runs their commands, and checks that it has recovered. */
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { clusterOf, Watch } from "../e2e/cluster.ts";
+import { AddressWatch } from "../e2e/address-watch.ts";
+import { clusterOf } from "../e2e/cluster.ts";
 import type { Lab } from "../e2e/hosts.ts";
 import { whyNoPackages } from "../packages.ts";
 import { breakages, expectHealthy, openCluster, reset } from "./broken-cluster.ts";
@@ -31,22 +32,22 @@ describe.skipIf(skip !== undefined).each(["troubleshooting", "recovery"])("docs/
   const sections = sectionsOf(page);
   const ending = sections.get("Back to normal") ?? "";
   const procedures = [...sections].filter(([title, text]) => title !== WITH_SBD && text !== ending);
-  test.each(procedures)("%s", async (_title, text) => {
+  test.each(procedures)("%s", async (title, text) => {
     const lab = healthy ?? (await openCluster("broken"));
     healthy = undefined;
-    const watch = new Watch(lab);
     try {
+      const watch = await AddressWatch.start(lab);
+      await watch.step(title);
       await reset(lab);
       await followText(`${text}\n${ending}`, { lab, facts: {} }, { events: breakages(lab) });
       await expectHealthy(lab);
+      expect(await watch.stop()).toEqual([]);
       healthy = lab;
     } catch (cause) {
       console.log(await clusterOf(lab));
       throw cause;
     } finally {
-      await watch.stop();
       if (healthy === undefined) lab.down();
     }
-    expect(watch.doubles).toEqual([]);
   });
 });

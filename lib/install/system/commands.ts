@@ -6,11 +6,20 @@ import { removalSteps } from "../steps.ts";
 import { carryOutInstall, carryOutRemoval } from "./files.ts";
 import { type InstallArgs, readInstallOptions } from "./install-options.ts";
 
+/** The tools run from any folder, but units and init scripts name it without quotes. */
+export function prefixNotes(prefix: string): readonly string[] {
+  const [special] = /[\s"'`\\$%&;|<>()]/.exec(prefix) ?? [];
+  if (special === undefined) return [];
+  return [
+    `the services cannot start from ${prefix}; install with a --prefix that has no ${JSON.stringify(special)}`,
+  ];
+}
+
 /** Installs, and says what to do next. */
 export async function install(args: InstallArgs, session: Session): Promise<ToolResult> {
   const layout = await readInstallOptions(args, session.tools);
   const steps = installSteps(layout);
-  const notes = carryOutInstall(steps, layout.root);
+  const notes = [...carryOutInstall(steps, layout.root), ...prefixNotes(layout.prefix)];
   const files = steps.flatMap((step) => (step.kind === "file" ? [step.path] : []));
   const settings = files.filter((path) => path.startsWith(`${layout.root}/etc/`));
   return {

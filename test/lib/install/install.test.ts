@@ -19,6 +19,7 @@ import { join } from "node:path";
 import { type InstallOptions, installSteps } from "../../../lib/install/layout.ts";
 import { rotationRules } from "../../../lib/install/rotation.ts";
 import { type InstallStep, removalSteps } from "../../../lib/install/steps.ts";
+import { prefixNotes } from "../../../lib/install/system/commands.ts";
 import { carryOutInstall, carryOutRemoval } from "../../../lib/install/system/files.ts";
 import { isMissing } from "../../missing.ts";
 
@@ -293,4 +294,13 @@ test("only the requested files are installed: --sysv writes no unit, --systemd n
     installSteps({ ...options, init }).flatMap((s) => (s.kind === "file" ? [s.path] : []));
   expect(paths("sysv").filter((p) => p.endsWith(".service"))).toEqual([]);
   expect(paths("systemd").filter((p) => p.includes("init.d"))).toEqual([]);
+});
+
+test.each([
+  ["/usr/local", 0],
+  ["/home/józef/quorate-1.0", 0],
+  ["/opt/My Programs", 1],
+  ["/opt/100%", 1],
+])("the prefix %s gets %d notes that services cannot start from it", (prefix, count) => {
+  expect(prefixNotes(prefix)).toHaveLength(count);
 });

@@ -3,6 +3,7 @@
  * address. It measures what users and services have to wait for.
  */
 import { join } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { Lab, ROOT } from "../e2e/hosts.ts";
 import { LAB, ORIGINALS, offerPackages } from "../packages.ts";
@@ -35,7 +36,7 @@ interface Figures {
 async function changesPerSecond(lab: Lab, section: ChangedSection): Promise<number> {
   const bun = join(ROOT, "node_modules/.bin/bun");
   const program = join(import.meta.dir, "change-load.ts");
-  const words = [bun, program, section, CLIENTS, LOAD_SECONDS];
+  const words = [shellQuote(bun), shellQuote(program), section, CLIENTS, LOAD_SECONDS];
   const round = async () => JSON.parse(await lab.must(lab.hosts[0]!, words.join(" ")));
   await round();
   const result: ChangeResult = await round();

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { toolbox } from "../../cmd/applets.ts";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { completionFiles } from "../../lib/manual/completion.ts";
 import { Conversation } from "../e2e/conversation.ts";
 import { isMissing } from "../missing.ts";
@@ -18,7 +19,7 @@ for (const [path, text] of Object.entries(completionFiles(["quorate", ...toolbox
 }
 for (const name of ["quorate", "crm", "crm_mon", "crm_simulate"]) {
   const tool = name === "quorate" ? "" : name;
-  const script = `#!/bin/sh\nexec ${process.execPath} ${MAIN} ${tool} "$@"\n`;
+  const script = `#!/bin/sh\nexec ${shellQuote(process.execPath)} ${shellQuote(MAIN)} ${tool} "$@"\n`;
   writeFileSync(join(folder, name), script, { mode: 0o755 });
 }
 const cib = join(folder, "saved-cib.xml");

@@ -10,6 +10,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { labHosts } from "../../lib/lab/spec.ts";
 import { BINARY, Lab, until } from "../e2e/hosts.ts";
 import { HOSTS } from "./scenario.ts";
@@ -122,10 +123,10 @@ export class Cluster {
     const { system, program } = this.setup;
     await this.boot(host);
     const onSystem = [
-      `cp -r ${AGENTS}/* /usr`,
-      `printf '#!/bin/sh\\nexec ${BINARY} lab fence "$@"\\n' > /usr/sbin/fence_lab`,
+      `cp -r ${shellQuote(AGENTS)}/* /usr`,
+      `printf '#!/bin/sh\\nexec "%s" lab fence "$@"\\n' ${shellQuote(BINARY)} > /usr/sbin/fence_lab`,
       "chmod 755 /usr/sbin/fence_lab",
-      ...(program === undefined ? [] : [`${program} install --systemd --prefix /usr`]),
+      ...(program === undefined ? [] : [`${shellQuote(program)} install --systemd --prefix /usr`]),
       "systemctl daemon-reload",
     ];
     const lines = [

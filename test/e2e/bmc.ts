@@ -2,6 +2,8 @@
  * Management boards (BMCs) for the hosts of a lab, for fence agents that speak IPMI. ipmi_sim plays a board on the lab's network,
  * and the lab's power switch does what it asks for. This file is also the program that passes the request on.
  */
+
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import type { LabHost } from "../../lib/lab/spec.ts";
 import { switchFolder } from "../../lib/lab/switch.ts";
 import { askSwitch } from "../../lib/lab/system/fence-lab.ts";
@@ -24,7 +26,7 @@ function powerProgram(lab: Lab, { name }: LabHost): string {
   return `#!/bin/sh
 case "$2 $3" in
 "get power") ip link show ${name} > /dev/null 2>&1 && echo power:1 || echo power:0 ;;
-"set power") exec ${ROOT}/node_modules/.bin/bun ${import.meta.path} ${socket} ${name} "$4" ;;
+"set power") exec ${shellQuote(ROOT)}/node_modules/.bin/bun ${shellQuote(import.meta.path)} ${shellQuote(socket)} ${name} "$4" ;;
 esac
 `;
 }

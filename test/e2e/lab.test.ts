@@ -173,7 +173,7 @@ const ordinary = process.getuid?.() === 0 && Bun.which("setpriv") !== null;
 
 describe.skipIf(skip !== undefined || !ordinary)("as an ordinary user", () => {
   test("a lab can be started and removed, or the error says what is missing", () => {
-    const home = mkdtempSync(join(tmpdir(), "quorate-user-"));
+    const home = mkdtempSync(join(tmpdir(), "józef's home, "));
     chownSync(home, ORDINARY, ORDINARY);
     // Perhaps only root can read the checkout.
     const binary = join(home, "quorate");

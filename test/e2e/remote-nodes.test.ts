@@ -3,6 +3,7 @@
  * with Debian's. The addresses stay there when the member that is connected is lost, and move when such a host is lost.
  */
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { unpackedPackages } from "../packages.ts";
 import { allOnline, clusterOf, startNodes } from "./cluster.ts";
 import { Lab, until, whyNot } from "./hosts.ts";
@@ -32,7 +33,7 @@ const remotes: readonly Remote[] = [
   {
     host: "server10",
     address: "172.25.12.210",
-    start: `cd /; mkdir -p /var/log/pacemaker; setsid ${debian}/usr/sbin/pacemaker-remoted < /dev/null > /tmp/log 2>&1 &`,
+    start: `cd /; mkdir -p /var/log/pacemaker; setsid ${shellQuote(`${debian}/usr/sbin/pacemaker-remoted`)} < /dev/null > /tmp/log 2>&1 &`,
   },
 ].slice(0, debian === undefined ? 1 : 2);
 

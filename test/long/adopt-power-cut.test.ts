@@ -1,6 +1,7 @@
 /** A node with systemd loses its power while `quorate adopt` has paused the cluster, in both directions. */
 import { expect, test } from "bun:test";
 import { dirname } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { systemFor } from "../compare/systems.ts";
 import { BINARY, Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { whyNoPackages } from "../packages.ts";
@@ -31,7 +32,7 @@ const cib = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_up
 </configuration><status/></cib>`;
 
 const SET_UP = `set -e
-printf '#!/bin/sh\\nexec ${BINARY} lab fence "$@"\\n' > /usr/sbin/fence_lab
+printf '#!/bin/sh\\nexec "%s" lab fence "$@"\\n' ${shellQuote(BINARY)} > /usr/sbin/fence_lab
 chmod 755 /usr/sbin/fence_lab
 echo '${conf}' > ${CONF}
 echo '${cib}' | install -o hacluster -g haclient -m 600 /dev/stdin /var/lib/pacemaker/cib/cib.xml
@@ -59,7 +60,7 @@ test.skipIf(skip !== undefined)(
         ["--back", "2.1.5"],
       ]) {
         // /tmp does not survive the power cut.
-        const start = `: > ${LOG}; cp ${BINARY} /tmp; setsid /tmp/quorate adopt --yes ${option} < /dev/null > /dev/null 2>&1 &`;
+        const start = `: > ${LOG}; cp ${shellQuote(BINARY)} /tmp; setsid /tmp/quorate adopt --yes ${option} < /dev/null > /dev/null 2>&1 &`;
         await everywhere((host) => lab.must(host, start));
         await awaitOn("server7", `grep -q 'Replacing corosync' ${LOG}`);
         await lab.power("off", "server7");

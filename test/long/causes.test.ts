@@ -4,6 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { dirname } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { BINARY, Lab, until, whyNotAsRoot } from "../e2e/hosts.ts";
 import { systemWithServices } from "../package/debian.ts";
 import { whyNoPackages } from "../packages.ts";
@@ -53,7 +54,7 @@ describe.skipIf(skip !== undefined)("the cause of a failure", () => {
         const { exit } = await lab.sh(host, "systemctl is-active multi-user.target");
         return exit === 0 ? true : undefined;
       });
-      await lab.must(host, `${BINARY} install --systemd`);
+      await lab.must(host, `${shellQuote(BINARY)} install --systemd`);
     }
     await lab.must("server6", "quorate init --name causes");
     await lab.must(

@@ -3,6 +3,7 @@
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { dirname } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { BINARY, Lab, until, whyNotAsRoot } from "../e2e/hosts.ts";
 import { debianSystem } from "../package/debian.ts";
 import { whyNoPackages } from "../packages.ts";
@@ -95,7 +96,9 @@ describe.skipIf(skip !== undefined)("a monitor runs early", () => {
       await lab.sh(HOST, `mkdir -p ${dirname(path)}; cat > ${path}`, `${text}\n`);
     }
     await sh(ADD_INTERFACE);
-    await sh(`${BINARY} install --systemd; systemctl enable db; systemctl start pacemaker`);
+    await sh(
+      `${shellQuote(BINARY)} install --systemd; systemctl enable db; systemctl start pacemaker`,
+    );
     await succeeds("crm_mon -1 | grep Online");
     expect((await lab.sh(HOST, "crm -F configure load update -", CONFIGURATION)).exit).toBe(0);
     await settle();

@@ -1,5 +1,6 @@
 /** Hosts with systemd, Quorate, and Debian's packages of programs that drive a cluster. */
 import { dirname } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { BINARY, Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { type DebianRelease, debianSystem, derivedSystem, SUITES } from "../package/debian.ts";
 import { whyNoPackages } from "../packages.ts";
@@ -41,7 +42,7 @@ export async function onHosts(
   try {
     for (const host of lab.hosts) {
       await eventually(lab, host, "systemctl is-active multi-user.target");
-      await lab.must(host, `${BINARY} install --systemd`);
+      await lab.must(host, `${shellQuote(BINARY)} install --systemd`);
     }
     await scene(lab);
   } finally {

@@ -1,5 +1,6 @@
 /** Follows docs/recipes.md "PostgreSQL" with Debian's PostgreSQL and PAF, while a client writes. */
 import { expect, test } from "bun:test";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { FENCE_PROGRAM } from "../../lib/lab/fence-agent.ts";
 import { BINARY_FOLDER } from "../../lib/lab/spec.ts";
 import { clusterOf } from "../e2e/cluster.ts";
@@ -21,7 +22,7 @@ const sql = (statement: string): string => `su - postgres -c "${PSQL} -c '${stat
 async function formCluster(lab: Lab): Promise<void> {
   for (const host of lab.hosts) {
     await lab.sh(host, "install /dev/stdin /usr/sbin/fence_lab", FENCE_PROGRAM);
-    await lab.must(host, `mkdir -p ${BINARY_FOLDER}; ln -s ${BINARY} ${BINARY_FOLDER}`);
+    await lab.must(host, `mkdir -p ${BINARY_FOLDER}; ln -s ${shellQuote(BINARY)} ${BINARY_FOLDER}`);
   }
   await lab.must("server6", "quorate init");
   for (const host of lab.hosts.slice(1)) await lab.must(host, await joinLine(lab, "server6"));

@@ -1,6 +1,7 @@
 /** Hosts with systemd and Debian's originals, on which pcs sets a cluster up as administrators do. */
 import { expect } from "bun:test";
 import { dirname } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { FENCE_PROGRAM } from "../../lib/lab/fence-agent.ts";
 import { BINARY_FOLDER } from "../../lib/lab/spec.ts";
 import { BINARY, Lab } from "../e2e/hosts.ts";
@@ -42,7 +43,10 @@ export class RealCluster {
       const agent = "/usr/lib/ocf/resource.d/test/Note";
       await lab.sh(host, `install -D /dev/stdin ${agent}`, AGENT);
       await lab.sh(host, "install /dev/stdin /usr/sbin/fence_lab", FENCE_PROGRAM);
-      await lab.must(host, `mkdir -p ${BINARY_FOLDER}; ln -s ${BINARY} ${BINARY_FOLDER}`);
+      await lab.must(
+        host,
+        `mkdir -p ${BINARY_FOLDER}; ln -s ${shellQuote(BINARY)} ${BINARY_FOLDER}`,
+      );
     };
     try {
       await Promise.all(lab.hosts.map(prepare));

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { examplesOf } from "../e2e/examples.ts";
 import { BINARY, Lab, OUTSIDE, ROOT, until, whyNotAsRoot } from "../e2e/hosts.ts";
 import { systemWithServices } from "../package/debian.ts";
@@ -67,7 +68,10 @@ describe.skipIf(skip !== undefined)("quorate service", () => {
       {
         places: { "each host": lab.hosts },
         translate: (text) =>
-          text.replace(/^apt .*/, `${BINARY} install --systemd; systemctl enable --now nginx`),
+          text.replace(
+            /^apt .*/,
+            `${shellQuote(BINARY)} install --systemd; systemctl enable --now nginx`,
+          ),
         events: {
           "server6 loses its power": async () => lab.verb("kill", "server6"),
           "server6 boots": async () => lab.verb("start", "server6"),

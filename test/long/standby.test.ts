@@ -1,6 +1,7 @@
 /** `quorate check standby` on hosts with systemd and Debian's agents: one difference at a time. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { dirname } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { BINARY, Lab, until, whyNotAsRoot } from "../e2e/hosts.ts";
 import { systemWithServices } from "../package/debian.ts";
 import { whyNoPackages } from "../packages.ts";
@@ -12,7 +13,7 @@ setDefaultTimeout(180_000);
 
 const [ACTIVE, STANDBY] = ["server6", "server7"];
 const PREPARATION = `set -e
-${BINARY} install --systemd
+${shellQuote(BINARY)} install --systemd
 printf '#!/bin/sh\\nexec quorate lab fence "$@"\\n' > /usr/sbin/fence_lab; chmod 755 /usr/sbin/fence_lab
 systemctl disable --now nginx
 useradd -m -u 1500 shop

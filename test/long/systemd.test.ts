@@ -4,6 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { dirname } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { BINARY, Lab, until, whyNotAsRoot } from "../e2e/hosts.ts";
 import { debianSystem } from "../package/debian.ts";
 import { whyNoPackages } from "../packages.ts";
@@ -74,7 +75,7 @@ describe.skipIf(skip !== undefined)("systemd units", () => {
         await put(host, `/etc/systemd/system/${name}`, text);
       }
       await put(host, "/etc/pacemaker/authkey", "the same key on all hosts");
-      await lab.must(host, `${BINARY} install --systemd; systemctl daemon-reload`);
+      await lab.must(host, `${shellQuote(BINARY)} install --systemd; systemctl daemon-reload`);
     };
     await Promise.all(lab.hosts.map(prepare));
     await put("server6", CONF, conf(6, MANAGER));

@@ -1,4 +1,6 @@
 /** What the scenes need: hosts with a bare Debian, their configuration, and an eye on the address of a service. */
+
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { Lab, OUTSIDE, until } from "../e2e/hosts.ts";
 import type { Packages } from "./builds.ts";
@@ -43,7 +45,7 @@ export async function onAll(
   packages: Pick<Packages, "folder">,
   line: string,
 ): Promise<void> {
-  const script = `cd ${packages.folder}; export DEBIAN_FRONTEND=noninteractive; ${line}`;
+  const script = `cd ${shellQuote(packages.folder)}; export DEBIAN_FRONTEND=noninteractive; ${line}`;
   await Promise.all(lab.hosts.map((host) => lab.must(host, script, INSTALL_MS)));
 }
 

@@ -6,6 +6,7 @@ import { mkdirSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
 import { messageOf } from "../../lib/base/error.ts";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { VERSION } from "../../lib/base/version.ts";
 import { BINARY, ROOT } from "../e2e/hosts.ts";
 import type { DebianRelease } from "../package/debian.ts";
@@ -49,8 +50,8 @@ mkdirSync(TRANSCRIPTS, { recursive: true });
 
 function installation(): string {
   if (values.original) return ":";
-  const newer = values.built ? ` && cp ${BINARY} /usr/libexec/quorate/bin/quorate` : "";
-  return `dpkg --install ${PACKAGE}${newer}`;
+  const newer = values.built ? ` && cp ${shellQuote(BINARY)} /usr/libexec/quorate/bin/quorate` : "";
+  return `dpkg --install ${shellQuote(PACKAGE)}${newer}`;
 }
 
 /** Plays a scene and says how it went. Returns whether it went right. */

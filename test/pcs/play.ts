@@ -2,6 +2,7 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { messageOf } from "../../lib/base/error.ts";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { BINARY, Lab, type Output } from "../e2e/hosts.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
 import type { Scene, Step } from "./scene.ts";
@@ -75,7 +76,7 @@ export async function play(scene: Scene, staging: Staging): Promise<readonly str
   const needsDisk = scene.steps.some(({ command }) => command.includes("$DISK"));
   const disk = needsDisk ? new SharedDisk() : undefined;
   const binds = [dirname(BINARY), disk?.folder].flatMap((path) => (path ? ["--bind", path] : []));
-  const variables = `QUORATE=${BINARY} DISK=${disk?.path ?? ""}`;
+  const variables = `QUORATE=${shellQuote(BINARY)} DISK=${disk?.path ?? ""}`;
   const complaints: string[] = [];
   let lab: Lab | undefined;
   const remove = (): void => {

@@ -3,6 +3,7 @@
  * lines, so add to them and change nothing.
  */
 import { join } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { allOnline, clusterOf, startNodes } from "../e2e/cluster.ts";
 import { Lab, ROOT, until } from "../e2e/hosts.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
@@ -34,7 +35,7 @@ export async function withLab<T>(hosts: number, work: (lab: Lab) => Promise<T>):
 export async function install(lab: Lab, host: string, program: string): Promise<void> {
   await lab.must(
     host,
-    `${program} install --sysv --prefix /opt/installed &&
+    `${shellQuote(program)} install --sysv --prefix /opt/installed &&
     for tool in /opt/quorate/bin/*; do ln -sfn /opt/installed/lib/quorate/quorate $tool; done`,
   );
 }
@@ -198,7 +199,7 @@ export async function startWeb(lab: Lab): Promise<void> {
     `mkdir -p /var/programs /etc/default /run/drbd/splitbrain
     touch /run/drbd/splitbrain/drbd-split-brain-detected-r0-0
     echo SBD_DEVICE=${DISK} > /etc/default/sbd
-    printf '#!/bin/sh\\ncat ${join(ROOT, "test/lib/web/metrics/drbd.json")}' > /var/programs/drbdsetup
+    printf '#!/bin/sh\\ncat "%s"' ${shellQuote(join(ROOT, "test/lib/web/metrics/drbd.json"))} > /var/programs/drbdsetup
     chmod +x /var/programs/drbdsetup
     (PATH=/var/programs:$PATH setsid quorate web --without-tls > /var/log/web.log 2>&1 < /dev/null &)`,
   );

@@ -15,7 +15,7 @@ import { HistoryFiles } from "../../lib/daemon/pacemakerd/history-files.ts";
 import { answerHosts } from "../../lib/daemon/pacemakerd/host-answers.ts";
 import { nextMessage, serveInvitation } from "../../lib/join/command/invitation.ts";
 import { callSealed } from "../../lib/join/system/sealed-connection.ts";
-import { labFolder, readLab } from "../../lib/lab/system/lab.ts";
+import { labFolder, readLab, removeEmptyParents } from "../../lib/lab/system/lab.ts";
 import { emptyCib } from "../../lib/pacemaker/cib/empty.ts";
 import { parseEntry } from "../../lib/pacemaker/history/record.ts";
 import { TokenFile } from "../../lib/web/system/tokens.ts";
@@ -226,5 +226,6 @@ test("a lab of a newer version is left alone", () => {
     expect(() => readLab(name, uid)).toThrow(REFUSAL);
   } finally {
     rmSync(folder, { recursive: true });
+    removeEmptyParents(folder, uid);
   }
 });

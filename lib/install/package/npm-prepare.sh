@@ -2,7 +2,7 @@
 set -e
 
 # npm leaves .git out.
-if [ -e .git ] && commit=$(git describe --always --dirty --abbrev=8 --exclude='*'); then
+if [ -e .git ] && command -v git > /dev/null && commit=$(git describe --always --dirty --abbrev=8 --exclude='*'); then
     mkdir -p dist
     echo "$commit" > dist/commit
 fi

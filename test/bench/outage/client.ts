@@ -1,6 +1,7 @@
 /** A client outside the cluster. An outage is the longest time in which it got no answer, so that nothing below 10 ms can be seen. */
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
+import { shellQuote } from "../../../lib/base/shell-quote.ts";
 import { type Lab, OUTSIDE, until } from "../../e2e/hosts.ts";
 import { mean } from "../table.ts";
 
@@ -32,7 +33,9 @@ export class Client {
     private readonly lab: Lab,
     address: string,
   ) {
-    const line = [process.execPath, join(import.meta.dir, "asking.ts"), address, PORT].join(" ");
+    const line = [process.execPath, join(import.meta.dir, "asking.ts"), address, `${PORT}`]
+      .map(shellQuote)
+      .join(" ");
     void lab.follow(OUTSIDE, `exec ${line}`, (text) => {
       const [host = "", askedAt, at] = text.split(" ");
       this.answers.push({ host, askedAt: Number(askedAt), at: Number(at) });

@@ -3,15 +3,20 @@ import { afterAll, expect, test } from "bun:test";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { shellQuote } from "../../../lib/base/shell-quote.ts";
 import { environmentLines, loadSettings } from "../../../lib/install/service-settings.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "settings-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 const main = join(import.meta.dir, "../../../cmd/main.ts");
-writeFileSync(join(directory, "quorate"), `#!/bin/sh\nexec ${process.execPath} ${main} "$@"\n`, {
-  mode: 0o755,
-});
+writeFileSync(
+  join(directory, "quorate"),
+  `#!/bin/sh\nexec ${shellQuote(process.execPath)} ${shellQuote(main)} "$@"\n`,
+  {
+    mode: 0o755,
+  },
+);
 const files = [join(directory, "missing"), join(directory, "pacemaker")];
 writeFileSync(
   files[1]!,

@@ -3,14 +3,18 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { firstSeed } from "../sim/jobs.ts";
 
-const tests = join(import.meta.dir, "..");
+const root = join(import.meta.dir, "../..");
+
+/** Returns the paths of these tests in the checkout. */
+export const propertyTests = (): readonly string[] =>
+  readdirSync(join(root, "test"), { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".test.ts"))
+    .map((file) => `test/${file}`)
+    .filter((path) => /^import fc from /m.test(readFileSync(join(root, path), "utf8")));
 
 /** Returns whether all of them passed. */
 export function runProperties(count: number): boolean {
-  const files = readdirSync(tests, { recursive: true, encoding: "utf8" })
-    .filter((file) => file.endsWith(".test.ts"))
-    .map((file) => join(tests, file))
-    .filter((path) => /^import fc from /m.test(readFileSync(path, "utf8")));
+  const files = propertyTests().map((path) => join(root, path));
   const first = firstSeed();
   let failed = 0;
   for (let seed = first; seed < first + count; seed++) {

@@ -8,9 +8,7 @@ import {
   openSync,
   readdirSync,
   readFileSync,
-  renameSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { WITHOUT_LAST_TIER } from "./engine.ts";
 import { endLeftovers, MARK } from "./leftovers.ts";
@@ -32,7 +30,7 @@ export interface Tally {
 }
 
 export interface Outcome extends Tally {
-  /** What to show: all output after a failure, otherwise why tests were skipped. */
+  /** What to show: after a failure, all output except that of files that passed; otherwise why tests were skipped. */
   readonly lines: readonly string[];
 }
 
@@ -40,6 +38,7 @@ export interface Outcome extends Tally {
 const JOB_LIMIT_MS = (process.env["INTEROP"] === "full" ? 240 : 30) * 60_000;
 
 const BIN = join(ROOT, "node_modules/.bin");
+const FAILED = join(ROOT, ".cache/failed");
 
 /** Where the kernel shares the processor among sessions, `nice` counts only within one. It lets a user change ten sessions a second. */
 const LOW_PRIORITY = `for try in 1 2 3; do echo 5 2> /dev/null > /proc/self/autogroup && break; sleep 0.1; done 2> /dev/null
@@ -72,11 +71,17 @@ function skipNotes(output: string): readonly string[] {
   return [...new Set(shown)].map((line) => `  ${line.trim()}`);
 }
 
+/** A failure would be hard to find among thousands of tests that have passed. */
+const withoutPassed = (output: string): string =>
+  output.replaceAll(/^\S+\.test\.ts:\n(\(pass\) .*\n)+\n(?=\S+\.test\.ts:$)/gm, "");
+
 /** Moves the temporary files of a job that has failed, such as the logs of its hosts, out of the way of the cleaning. */
 function keepFiles(temporary: string): readonly string[] {
   if (readdirSync(temporary).length === 0) return [];
-  const kept = mkdtempSync(join(tmpdir(), "quorate-failed-"));
-  renameSync(temporary, kept);
+  mkdirSync(FAILED, { recursive: true });
+  const kept = mkdtempSync(`${FAILED}/`);
+  // The checkout may be on another file system.
+  Bun.spawnSync(["mv", "--no-target-directory", temporary, kept]);
   chmodSync(kept, 0o700);
   return [`The files in ${temporary} are kept in ${kept}`];
 }
@@ -145,6 +150,6 @@ export async function runJob(
   return {
     ...tally,
     failed: Math.max(tally.failed, 1),
-    lines: [text, ending, ...keepFiles(temporary)],
+    lines: [withoutPassed(text), ending, ...keepFiles(temporary)],
   };
 }

@@ -1,165 +1,149 @@
-/** The steps of `.ci/release`, in their order. routine.test.ts checks that no test is missing here. */
+/**
+ * The steps of `.ci/release`, in their order. routine.test.ts checks that no test is missing here. With `isFull`, scenes are repeated in
+ * every combination and more often (test/README.md "A release").
+ */
 import { readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { VERSION } from "../../lib/base/version.ts";
 import { scenes as machineScenes } from "../machines/scenes.ts";
+import { FOR_SOURCES } from "./engine.ts";
 import type { Step } from "./routine.ts";
-import { filesByStage, ROOT, STAGES } from "./stages.ts";
+import { seededSteps } from "./seeded-steps.ts";
+import { engineOf, filesByStage, ROOT, type Stage } from "./stages.ts";
+import { commandStep, filesStep } from "./step.ts";
 
-const shell = (line: string): Step["work"] => ({ command: ["sh", "-c", line] });
+/** The first seed above those of the suite. Never change it to make a step pass: fix the fault, or save it as a known failure. */
+const SEED = 10_000;
 
-const BUILD: Step = {
-  name: "build",
-  work: shell("npm run build"),
+const BUILD = commandStep("build", "npm run build", { runsOn: "machine" });
+const PACKAGE = commandStep("build packages", "npm run package -- --require-all", {
   runsOn: "machine",
-  limitMinutes: 10,
-};
-const PACKAGE: Step = {
-  ...BUILD,
-  name: "build packages",
-  work: shell("npm run package"),
-  limitMinutes: 30,
   needs: BUILD,
-};
+  reads: ["*.md", "docs/**"],
+});
 
-/** The limits allow for the first run, which makes the hosts' systems. */
-function onHosts(name: string, line: string, rest: Partial<Step> = {}): Step {
-  return { name, work: shell(line), runsOn: "hosts", limitMinutes: 40, needs: BUILD, ...rest };
-}
-
-function inMemory(name: string, line: string, rest: Partial<Step> = {}): Step {
-  return { name, work: shell(line), runsOn: "memory", limitMinutes: 60, ...rest };
-}
+const onHosts = (name: string, line: string, rest: Partial<Step> = {}): Step =>
+  commandStep(name, line, { runsOn: "hosts", needs: BUILD, ...rest });
 
 const namesIn = (folder: string): readonly string[] =>
   readdirSync(join(ROOT, "test", folder))
     .map((file) => basename(file, ".txt"))
     .sort();
 
-function longStep(file: string): Step {
-  const name = basename(file, ".test.ts");
-  const step = {
-    name: `long: ${name}`,
-    work: { files: [`./test/${file}`] },
-    env: { INTEROP: "full" },
-    // That one takes half an hour on an idle machine.
-    limitMinutes: name === "adopt-real" ? 90 : 40,
+const matrix = (isFull: boolean): Step["env"] =>
+  isFull ? { INTEROP: "full" } : { MATRIX: "sample" };
+
+/** The first builds the program anew, and the second keeps all cores busy. */
+const ALONE = /^long: (contributing|failover)$/;
+const WITHOUT_HOSTS = /^long: (.*-mutants|maintain-interruptions|migrations|rehearse-vendors)$/;
+
+function fileStep(file: string, isFull: boolean): Step {
+  const name = file.replace("/", ": ").replace(".test.ts", "");
+  if (WITHOUT_HOSTS.test(name))
+    return filesStep(name, [file], { runsOn: "memory", env: FOR_SOURCES });
+  return filesStep(name, [file], {
+    runsOn: ALONE.test(name) ? "machine" : "hosts",
+    // The matrix of managers is small.
+    env: matrix(isFull || name === "long: manager-interop"),
+    limitMinutes: isFull ? 120 : 60,
     needs: BUILD,
-  };
-  if (name.endsWith("-mutants")) return { ...step, runsOn: "memory", limitMinutes: 60 };
-  // One builds the program anew, and the other keeps all cores busy.
-  return { ...step, runsOn: ["contributing", "failover"].includes(name) ? "machine" : "hosts" };
+    // Some of its combinations make no sense.
+    maySkip: name === "e2e: ring-interop",
+  });
 }
 
-/** Those that take longest come first, so that the batch does not end with one of them alone. */
-function labSteps(seed: number): readonly Step[] {
+/** What `npm test` leaves out runs as steps of its own, so that each keeps its result while other tests or pages change. */
+function stageSteps(stage: Stage, files: readonly string[], isFull: boolean): readonly Step[] {
+  if (stage.suite === "short") return [];
+  if (stage.runsOn === "hosts") return files.map((file) => fileStep(file, isFull));
+  const env = { ...engineOf(stage), FAILOVER: "full", QUORATE_TRANSCRIPTS: "all" };
+  const rest = {
+    runsOn: "memory",
+    env,
+    ...(stage.needsBuild && { needs: BUILD }),
+    // Only the scheduler's cases are published.
+    maySkip: stage.name === "reference cases",
+  } as const;
+  if (!stage.measuresMemory) return [filesStep(stage.name, files, rest)];
+  return files.map((file) =>
+    filesStep(`${stage.name}: ${basename(file, ".test.ts")}`, [file], rest),
+  );
+}
+
+/** Both versions of pcs build a whole cluster. The other scenes take turns. */
+function pcsSteps(isFull: boolean): readonly Step[] {
+  return namesIn("pcs/scenes").flatMap((scene, at) =>
+    (isFull || scene === "from-scratch" ? [12, 13] : [13 - (at % 2)]).map((debian) =>
+      onHosts(
+        `pcs: ${scene}, Debian ${debian}`,
+        `npm run test:pcs -- ${scene} --debian ${debian} --built`,
+        { needs: PACKAGE },
+      ),
+    ),
+  );
+}
+
+function labSteps(isFull: boolean): readonly Step[] {
   const chapters = new Set(namesIn("compare/scenarios").map((name) => name.split("-")[0]));
-  const chaos = `npm run test:chaos -- --seed ${seed}`;
+  const chaos = `npm run test:chaos -- --seed ${SEED}`;
   return [
-    {
-      name: "interop: rings",
-      work: { files: ["./test/e2e/ring-interop.test.ts"] },
-      env: { INTEROP: "full" },
-      runsOn: "hosts",
-      limitMinutes: 120,
-      needs: BUILD,
-      maySkip: true,
-    },
-    onHosts("packages", "npm run test:packages -- --built", { needs: PACKAGE, limitMinutes: 90 }),
-    onHosts("chaos: mixed", `${chaos} --mixed --minutes 5`),
-    onHosts("chaos: slow", `${chaos} --slow --minutes 3`),
-    onHosts("apps: postgresql", "npm run test:apps -- postgresql --cuts 3"),
+    onHosts("packages", "npm run test:packages -- --built", {
+      needs: PACKAGE,
+      env: matrix(isFull),
+      limitMinutes: 90,
+    }),
+    ...pcsSteps(isFull),
+    onHosts("chaos: mixed", `${chaos} --mixed --minutes ${isFull ? 5 : 2}`),
+    onHosts("chaos: slow", `${chaos} --slow --minutes ${isFull ? 3 : 1}`),
+    onHosts("apps: postgresql", `npm run test:apps -- postgresql --cuts ${isFull ? 3 : 1}`),
     onHosts("adopt: database", "npm run test:adopt"),
     onHosts("rehearsal: lab", "npm run test:rehearsal"),
     ...[...chapters].map((chapter) =>
       onHosts(`compare: ${chapter}`, `npm run test:compare -- ${chapter}- --built --again`),
     ),
-    ...namesIn("pcs/scenes").flatMap((scene) =>
-      [12, 13].map((debian) =>
-        onHosts(
-          `pcs: ${scene}, Debian ${debian}`,
-          `npm run test:pcs -- ${scene} --debian ${debian} --built`,
-          { needs: PACKAGE },
-        ),
-      ),
-    ),
   ];
 }
 
-const SIMULATIONS = {
-  ring: "--ring --seeds 1000",
-  wide: "--wide --count 100",
-  slow: "--slow --count 30",
-  splits: "--splits --count 30",
-  mixed: "--mixed --fencing --count 30",
-  watchdog: "--watchdog --device --count 10",
-  remote: "--fencing --remote --count 10",
-};
-
-const FUZZERS = {
-  datagrams: "--count 300000",
-  requests: "requests --count 30000",
-  device: "device --count 300000",
-  remote: "remote --count 300000",
-  invitations: "invitations --count 20000",
-  http: "http --count 100000",
-  plans: "plans --count 2000",
-  "reference plans": "plans --reference --count 1000",
-  properties: "properties --count 1",
-};
-
-function computingSteps(seed: number): readonly Step[] {
+function referenceSteps(isFull: boolean): readonly Step[] {
+  // In full, advice computes for about 20 minutes, and gets only a fifth of a core while three labs run on two.
+  const rest = { runsOn: "memory", needs: BUILD, limitMinutes: 120 } as const;
   return [
-    inMemory("rehearsal: reference cases", "npm run test:rehearsal:reference"),
-    // It computes for about 20 minutes, and gets only a fifth of a core while three labs run on two.
-    inMemory("advice: checks", "npm run test:advice", { needs: BUILD, limitMinutes: 120 }),
-    inMemory("advice: rehearsals", "npm run test:advice -- --rehearse --part 1/100", {
-      needs: BUILD,
-    }),
-    ...Object.entries(SIMULATIONS).map(([name, words]) =>
-      inMemory(`sim: ${name}`, `npm run test:sim -- ${words} --seed ${seed}`),
+    commandStep(
+      "rehearsal: reference cases",
+      `npm run test:rehearsal:reference -- --part 1/${isFull ? 1 : 4}`,
+      { runsOn: "memory", env: FOR_SOURCES },
     ),
-    {
-      name: "sim: all cuts of a failover",
-      work: { files: ["./test/sim/scenes/failover.test.ts"] },
-      env: { FAILOVER: "full" },
-      runsOn: "memory",
-      limitMinutes: 60,
-    },
-    ...Object.entries(FUZZERS).map(([name, words]) =>
-      inMemory(`fuzz: ${name}`, `npm run test:fuzz -- ${words} --seed ${seed}`),
+    commandStep("advice: checks", `npm run test:advice${isFull ? "" : " -- --sample"}`, rest),
+    commandStep(
+      "advice: rehearsals",
+      `npm run test:advice -- --rehearse ${isFull ? "--part 1/100" : "--sample"}`,
+      rest,
     ),
   ];
 }
 
-export function releaseSteps(seed: number): readonly Step[] {
-  const files = filesByStage();
-  const long = STAGES.flatMap((stage) => (stage.isLong ? (files.get(stage) ?? []) : [])).map(
-    longStep,
+function machineSteps(isFull: boolean): readonly Step[] {
+  const options = `--cuts ${isFull ? 2 : 1} --package dist/packages/quorate_${VERSION}_amd64.deb`;
+  return Object.keys(machineScenes).map((scene) =>
+    commandStep(`machines: ${scene}`, `npm run test:machines -- ${scene} ${options}`, {
+      runsOn: "machine",
+      needs: PACKAGE,
+    }),
   );
-  const debianPackage = `dist/packages/quorate_${VERSION}_amd64.deb`;
+}
+
+export function releaseSteps(isFull: boolean): readonly Step[] {
+  const suite = [...filesByStage()].flatMap(([stage, files]) => stageSteps(stage!, files, isFull));
   return [
     BUILD,
     PACKAGE,
-    {
-      name: "npm test",
-      work: shell("npm test"),
-      env: { QUORATE_TRANSCRIPTS: "all" },
-      runsOn: "machine",
-      limitMinutes: 45,
-      maySkip: true,
-    },
-    ...labSteps(seed),
-    ...long.filter(({ runsOn }) => runsOn !== "machine"),
-    ...computingSteps(seed),
-    ...long.filter(({ runsOn }) => runsOn === "machine"),
+    commandStep("npm test", "npm test", { runsOn: "machine", reads: ["**"], maySkip: true }),
+    ...labSteps(isFull),
+    ...suite.filter(({ runsOn }) => runsOn !== "machine"),
+    ...referenceSteps(isFull),
+    ...seededSteps(SEED),
+    ...suite.filter(({ runsOn }) => runsOn === "machine"),
     onHosts("demo", "npm run demo && dist/quorate lab --name demo down", { runsOn: "machine" }),
-    ...Object.keys(machineScenes).map((scene) =>
-      onHosts(
-        `machines: ${scene}`,
-        `npm run test:machines -- ${scene} --cuts 2 --package ${debianPackage}`,
-        { runsOn: "machine", needs: PACKAGE },
-      ),
-    ),
+    ...machineSteps(isFull),
   ];
 }

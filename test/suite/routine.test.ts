@@ -6,12 +6,14 @@ import { join } from "node:path";
 import { scripts } from "../../package.json";
 import { until } from "../e2e/hosts.ts";
 import { isMissing } from "../missing.ts";
+import { choose } from "./choice.ts";
+import { OwnFiles } from "./inputs.ts";
 import { releaseSteps } from "./release-steps.ts";
 import { Routine, type Step } from "./routine.ts";
 import { ROOT } from "./stages.ts";
 
 describe("the steps of a release", () => {
-  const steps = releaseSteps(1);
+  const steps = releaseSteps(false);
   const lines = steps.flatMap(({ work }) => ("command" in work ? work.command : []));
   const filesOf = (some: readonly Step[]) =>
     some.flatMap(({ work }) => ("files" in work ? work.files : []));
@@ -38,19 +40,59 @@ describe("the steps of a release", () => {
         "test",
         "test:quick",
         // Their files are steps.
+        "test:all",
         "test:interop",
         "test:long",
+        // The same steps with other seeds.
+        "test:search",
       ].sort(),
     );
   });
 
-  test("run each long test, and those of interoperation in full", () => {
-    const files = filesOf(steps);
-    expect(found("./test/long/**/*.test.ts").filter((file) => !files.includes(file))).toEqual([]);
-    const inFull = filesOf(steps.filter(({ env }) => env?.["INTEROP"] === "full"));
+  test("run each test file once, and with --full those of interoperation in full", () => {
+    const files = filesOf([...steps, ...choose([]).chosen.map(({ job }) => job)]);
+    expect(files.sort()).toEqual(found("./test/**/*.test.ts").sort());
+    const inFull = filesOf(releaseSteps(true).filter(({ env }) => env?.["INTEROP"] === "full"));
     expect(found("./test/**/*-interop.test.ts").filter((file) => !inFull.includes(file))).toEqual(
       [],
     );
+  });
+
+  test("have every kind of step that the full matrices have, and draw no seed", () => {
+    const kindsOf = (some) => new Set(some.map(({ name }) => name.split(":")[0]));
+    expect(kindsOf(steps)).toEqual(kindsOf(releaseSteps(true)));
+    const seeded = lines.filter((line) => /test:(sim|fuzz|chaos) /.test(line));
+    expect(new Set(seeded.map((line) => /--seed (\d+)/.exec(line)?.[1]))).toEqual(
+      new Set(["10000"]),
+    );
+  });
+
+  const ownFiles = new OwnFiles(ROOT, ["*.md", "docs/**", "test/**"].flatMap(found));
+  const readersOf = (path) =>
+    steps.filter(({ reads }) => ownFiles.of(reads).has(path)).map(({ name }) => name);
+
+  test("keep their results when a page changes that they do not read", () => {
+    expect(readersOf("ARCHITECTURE.md")).toEqual(["build packages", "npm test"]);
+    expect(readersOf("CONTRIBUTING.md")).toEqual([
+      "build packages",
+      "npm test",
+      "long: contributing",
+    ]);
+  });
+
+  test.each([
+    ["README.md", "e2e: readme"],
+    ["docs/lab.md", "e2e: readme"],
+    ["docs/recovery.md", "long: recovery"],
+    ["docs/recipes.md", "machines: drbd"],
+    ["docs/upgrade.md", "packages"],
+    ["test/pcs/parts/hosts.txt", "pcs: from-scratch, Debian 12"],
+    ["test/e2e/ring-peer.ts", "e2e: ring-interop"],
+    ["test/sim/wide/mutants.ts", "long: invariant-mutants"],
+    ["test/sim/slow/run.ts", "sim: slow"],
+    ["test/apps/postgresql.ts", "apps: postgresql"],
+  ])("depend on what they read: %s, %s", (path, step) => {
+    expect(readersOf(path)).toContain(step);
   });
 
   test("each program of tests has an npm script", () => {
@@ -77,6 +119,7 @@ function setting() {
     name,
     work: { command: ["sh", "-c", `cd ${own}; echo ${name} >> trace; ${script}`] },
     runsOn: "machine",
+    reads: [],
     limitMinutes: 1,
     ...rest,
   });
@@ -102,14 +145,14 @@ describe.skipIf(isMissing("git", "the routine of a release"))("a routine", () =>
     const steps = [step("a", "echo why; test -e mended"), step("b")];
     const first = await call(steps);
     expect(first.ran).toEqual(["a", "b"]);
-    expect(first.table.replaceAll(/\d+\.\d/g, "0.0").replace(/tree \w+/, "tree T")).toBe(
+    expect(first.table.replaceAll(/\d+\.\d/g, "0.0").replace(/program \w+/, "program P")).toBe(
       [
         "| step | result | minutes |",
         "| ---- | ------ | ------- |",
         "| a    | FAILED | 0.0     |",
         "| b    | passed | 0.0     |",
         "",
-        "1 of 2 steps have passed on tree T.",
+        "1 of 2 steps have passed on program P.",
       ].join("\n"),
     );
     expect(readFileSync(/see (.*)/.exec(first.said)[1], "utf8")).toBe("why\n");
@@ -118,6 +161,28 @@ describe.skipIf(isMissing("git", "the routine of a release"))("a routine", () =>
     expect((await call(steps)).ran).toEqual([]);
     writeFileSync(join(root, "new file"), "");
     expect((await call(steps)).ran).toEqual(["a", "b"]);
+  });
+
+  test("repeats a step if its own files or its command change, and none for other prose", async () => {
+    const { root, step, call } = setting();
+    await Bun.write(join(root, "test/a/main.ts"), `import "../helper.ts"; // see README.md`);
+    await Bun.write(join(root, "test/helper.ts"), `read("docs/read.md");`);
+    const steps = [step("a", "", { reads: ["test/a/main.ts"] }), step("b")];
+    await call(steps);
+    for (const [path, ran] of [
+      ["README.md", []],
+      ["lib/NOTES.md", []],
+      ["docs/other.md", []],
+      ["test/other.ts", []],
+      ["docs/read.md", ["a"]],
+      ["test/a/scene.txt", ["a"]],
+      ["test/helper.ts", ["a"]],
+      ["lib/new.ts", ["a", "b"]],
+    ]) {
+      await Bun.write(join(root, path), "changed");
+      expect([path, (await call(steps)).ran]).toEqual([path, ran]);
+    }
+    expect((await call([step("b", ": other")])).ran).toEqual(["b"]);
   });
 
   test("builds once in each call that needs it, and runs nothing on a failed build", async () => {

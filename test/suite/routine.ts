@@ -1,4 +1,4 @@
-/** Runs steps that take hours, and keeps the result of each with the code that it ran on, so that none has to pass twice. */
+/** Runs steps that take hours, and keeps the result of each with the files that it depends on, so that none has to pass twice. */
 import {
   chmodSync,
   existsSync,
@@ -11,12 +11,15 @@ import {
 } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileIdsOf, isOfProgram, OwnFiles } from "./inputs.ts";
 import { type Job, type Outcome, runJob } from "./job.ts";
 import { cleanUpAtEnd } from "./leftovers.ts";
 
 export interface Step extends Pick<Job, "name" | "work" | "env"> {
   /** Steps on `hosts` mostly wait, and those in `memory` only compute. Others need the `machine` for themselves. */
   readonly runsOn: "hosts" | "memory" | "machine";
+  /** Patterns for the files that it begins with, besides the program. What these import or read is found by itself (inputs.ts). */
+  readonly reads: readonly string[];
   /** After this time it is killed, and has failed. */
   readonly limitMinutes: number;
   /** The step that builds what this one uses. It runs once in each call, because dist/ may be from other code by then. */
@@ -32,15 +35,6 @@ interface Result {
 }
 
 const HOST_LANES = 3;
-
-/** Returns git's id for the files of a checkout as they are now, committed or not. */
-function treeOf(root: string): string {
-  const script = `index=$(mktemp) && trap 'rm -f "$index"' EXIT && cp -p "$(git rev-parse --git-path index)" "$index" &&
-    export GIT_INDEX_FILE="$index" && git add --all && git write-tree`;
-  const done = Bun.spawnSync(["sh", "-c", script], { cwd: root });
-  if (!done.success) throw new Error(`git cannot read ${root}: ${done.stderr}`);
-  return done.stdout.toString().trim();
-}
 
 function kindOf(step: Step, { passed, failed }: Outcome, skippedTests: number): Result["kind"] {
   if (failed > 0) return "FAILED";
@@ -62,9 +56,16 @@ function batchesOf(steps: readonly Step[]): readonly (readonly Step[])[] {
 const withNeeds = (step: Step): readonly Step[] =>
   step.needs === undefined ? [step] : [...withNeeds(step.needs), step];
 
+const digestOf = (value: unknown): string =>
+  Bun.SHA256.hash(JSON.stringify(value), "hex").slice(0, 12);
+
 export class Routine {
-  readonly tree: string;
+  /** The checkout when this call began. */
+  private readonly fileIds: ReadonlyMap<string, string>;
+  private readonly ownFiles: OwnFiles;
+  private readonly program: string;
   private readonly folder: string;
+  private readonly keys = new Map<Step, string>();
 
   /** @param store the directory for results and logs, which git must ignore */
   constructor(
@@ -72,12 +73,26 @@ export class Routine {
     store: string,
     private readonly say: (line: string) => void,
   ) {
-    this.tree = treeOf(root);
-    this.folder = join(store, this.tree.slice(0, 12));
+    this.fileIds = fileIdsOf(root);
+    this.ownFiles = new OwnFiles(root, this.fileIds.keys());
+    this.program = digestOf([...this.fileIds].filter(([path]) => isOfProgram(path)));
+    this.folder = join(store, this.program);
+  }
+
+  private keyOf(step: Step, fileIds: ReadonlyMap<string, string>): string {
+    const own = this.ownFiles.of(step.reads);
+    const files = [...fileIds].filter(([path]) => isOfProgram(path) || own.has(path));
+    return digestOf([step.work, step.env, step.maySkip, files]);
+  }
+
+  private firstKeyOf(step: Step): string {
+    if (!this.keys.has(step)) this.keys.set(step, this.keyOf(step, this.fileIds));
+    return this.keys.get(step)!;
   }
 
   private file(step: Step, ending: "json" | "log"): string {
-    return join(this.folder, `${step.name.replaceAll(/\W+/g, "-")}.${ending}`);
+    const name = step.name.replaceAll(/\W+/g, "-");
+    return join(this.folder, `${name}-${this.firstKeyOf(step)}.${ending}`);
   }
 
   private resultOf(step: Step): Result | undefined {
@@ -97,7 +112,7 @@ export class Routine {
     const job = { ...step, isLowPriority: step.runsOn === "memory" };
     const limitMs = step.limitMinutes * 60_000;
     const outcome = await runJob(job, folder, { interruption, limitMs, log });
-    if (outcome === undefined || !this.isUnchanged(`the result of ${step.name} is dropped`)) return;
+    if (outcome === undefined || !this.isUnchanged(step, "its result is dropped")) return;
     // `npm test` is one command here, but counts its skipped tests itself.
     const [, counted = 0] = /; (\d+) skipped$/m.exec(readFileSync(log, "utf8")) ?? [];
     const skippedTests = outcome.skipped + Number(counted);
@@ -111,9 +126,10 @@ export class Routine {
     if (kind !== "passed") for (const line of [...notes, `see ${log}`]) this.say(`  ${line}`);
   }
 
-  private isUnchanged(consequence: string): boolean {
-    const isSame = treeOf(this.root) === this.tree;
-    if (!isSame) this.say(`The files of the checkout have changed; ${consequence}.`);
+  private isUnchanged(step: Step, consequence: string): boolean {
+    const isSame = this.keyOf(step, fileIdsOf(this.root)) === this.firstKeyOf(step);
+    if (!isSame)
+      this.say(`${step.name}: the program or its own files have changed; ${consequence}`);
     return isSame;
   }
 
@@ -130,8 +146,7 @@ export class Routine {
     const lane = async (queue: Step[]) => {
       for (let step = queue.shift(); step !== undefined; step = queue.shift()) {
         const isReady = withNeeds(step).every((one) => one === step || this.hasPassed(one));
-        if (interruption.aborted || !isReady || !this.isUnchanged(`${step.name} is not run`))
-          continue;
+        if (interruption.aborted || !isReady || !this.isUnchanged(step, "it is not run")) continue;
         await this.runStep(step, join(temporary, String(begun++)), interruption);
       }
     };
@@ -164,7 +179,7 @@ export class Routine {
       (row) => `| ${row.map((cell, at) => cell.padEnd(widths[at]!)).join(" | ")} |`,
     );
     const passed = steps.filter((step) => this.hasPassed(step)).length;
-    const sum = `${passed} of ${steps.length} steps have passed on tree ${this.tree.slice(0, 12)}.`;
+    const sum = `${passed} of ${steps.length} steps have passed on program ${this.program}.`;
     return [...lines, "", sum].join("\n");
   }
 }

@@ -1,4 +1,4 @@
-/** The stages of `npm test`, what they need, and which test files belong to each. */
+/** The stages of the tests, what they need, and which test files belong to each. */
 import { readdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
@@ -10,6 +10,8 @@ export const ROOT = resolve(import.meta.dir, "../..");
 
 export interface Stage {
   readonly name: string;
+  /** `npm test` runs the `short` stages, `npm run test:all` adds the `rest`, and `npm run test:long` runs the `long` ones. */
+  readonly suite: "short" | "rest" | "long";
   /** A command that passes or fails as a whole; its program is in node_modules/.bin. */
   readonly command?: readonly string[];
   /** Its test files, by their path below test/. A file belongs to the first stage that matches it. */
@@ -27,14 +29,13 @@ export interface Stage {
   readonly packages?: readonly DebianPackage[];
   /** Whether it is part of `npm run test:quick`. */
   readonly isQuick?: boolean;
-  /** Whether it belongs to `npm run test:long` instead of `npm test`. */
-  readonly isLong?: boolean;
 }
 
-export const BUILD: Stage = { name: "build", command: ["bun", "build.ts"] };
+export const BUILD: Stage = { name: "build", suite: "short", command: ["bun", "build.ts"] };
 
 const endToEnd = (name: string, files: RegExp, ...packages: readonly DebianPackage[]): Stage => ({
   name: `end to end: ${name}`,
+  suite: "rest",
   files,
   parts: Infinity,
   runsOn: "hosts",
@@ -44,22 +45,63 @@ const endToEnd = (name: string, files: RegExp, ...packages: readonly DebianPacka
 
 const unit = (name: string, files: RegExp, ...packages: readonly DebianPackage[]): Stage => ({
   name: `unit: ${name}`,
+  suite: "short",
   files,
   packages,
   isQuick: true,
 });
 
-export const STAGES: readonly Stage[] = [
-  BUILD,
-  { name: "types", command: ["tsc", "--noEmit"], isQuick: true },
-  {
-    name: "types for browsers",
-    command: ["tsc", "--noEmit", "-p", "lib/web/page"],
-    isQuick: true,
-  },
-  { name: "lint", command: ["biome", "check", "--error-on-warnings", "."], isQuick: true },
-  { name: "unused code and import cycles", command: ["knip-bun"], isQuick: true },
+const check = (name: string, ...command: readonly string[]): Stage => ({
+  name,
+  suite: "short",
+  command,
+  isQuick: true,
+});
 
+/** Each process has to compile the daemons anew, which takes longer than most scenes do. So the files share processes. */
+const simulation = (name: string, suite: Stage["suite"], files: RegExp, parts = 1): Stage => ({
+  name,
+  suite,
+  files,
+  parts,
+  runsOn: "memory",
+});
+
+/** These take long, or have to build an earlier release. All other scenes are part of `npm test`. */
+const SLOW_SCENES = [
+  "ancestors",
+  "divergence",
+  "failover",
+  "foresight",
+  "former-level",
+  "identity",
+  "lost-histories",
+  "migrations",
+  "no-plan",
+  "overlap",
+  "remote-nodes",
+  "repeats",
+  "stateless",
+  "upgrade",
+];
+
+export const STAGES: readonly Stage[] = [
+  check("types", "tsc", "--noEmit"),
+  check("types for browsers", "tsc", "--noEmit", "-p", "lib/web/page"),
+  check("lint", "biome", "check", "--error-on-warnings", "."),
+  check("unused code and import cycles", "knip-bun"),
+  BUILD,
+
+  {
+    ...endToEnd(
+      "first cluster",
+      /^e2e\/(walkthrough|faults|address-watch)\./,
+      ...LAB,
+      "apache2-bin",
+      "nftables",
+    ),
+    suite: "short",
+  },
   endToEnd("rings", /^e2e\/ring-/, "iproute2", "nftables", "corosync", ...CLIENT_LIBRARIES),
   endToEnd("browser", /^e2e\/(page|replay)\./, ...LAB, "chromium"),
   endToEnd("originals", /^e2e\/remote-nodes\./, ...LAB, ...ORIGINALS, "apache2-bin"),
@@ -105,29 +147,41 @@ export const STAGES: readonly Stage[] = [
       "snmp",
       "snmptrapd",
     ),
-    isLong: true,
+    suite: "long",
   },
 
-  // Each process has to compile the daemons anew, which takes longer than most scenes do.
-  { name: "simulation of rings", files: /^sim\/ring\//, parts: 1, runsOn: "memory" },
-  { name: "simulation", files: /^sim\//, parts: availableParallelism(), runsOn: "memory" },
-  { name: "fuzzing", files: /^fuzz\//, parts: Infinity, runsOn: "memory", measuresMemory: true },
+  simulation(
+    "simulation of scenes",
+    "short",
+    new RegExp(`^sim/scenes/(?!(${SLOW_SCENES.join("|")})\\.)`),
+    availableParallelism(),
+  ),
+  simulation("simulation of rings", "rest", /^sim\/ring\//),
+  simulation("simulation", "rest", /^sim\//, availableParallelism()),
+  simulation(
+    "simulation of rehearsals",
+    "rest",
+    /^lib\/rehearse\/(advice|examples|kinds|limits|replay|report)\./,
+  ),
+  { ...simulation("fuzzing", "rest", /^fuzz\//, Infinity), measuresMemory: true },
   {
-    name: "goldens, scripts and reference cases",
-    files: /^(golden|scripts|reference)\//,
+    name: "reference cases",
+    suite: "rest",
+    files: /^reference\/|\/reference\.test\./,
     needsBuild: true,
   },
-  { name: "releases", files: /^releases\//, needsBuild: true },
+  { name: "releases", suite: "rest", files: /^releases\//, needsBuild: true },
 
-  { name: "unit: rehearse", files: /^lib\/rehearse\// },
   {
     name: "unit: slow ones",
+    suite: "short",
     files:
-      /^(cmd\/crm\/|lib\/(corosync\/corosync|pacemaker\/manager\/(cib\/durable|services\/access))\.)/,
+      /^(cmd\/crm\/|lib\/rehearse\/|lib\/(corosync\/corosync|pacemaker\/manager\/(cib\/durable|services\/access))\.)/,
   },
   unit("pacemaker", /^lib\/pacemaker\//, "libxml2-utils", "pacemaker-common"),
   unit("daemons", /^lib\/(corosync|daemon|runtime|.*\/system)\//, "cluster-glue", "openssl"),
   unit("commands", /^cmd\//, "man-db", "mandoc", "zsh", "fish"),
+  unit("goldens and scripts", /^(golden|scripts)\//),
   // This one matches every file, so that none is left out.
   unit(
     "tidy and the rest",
@@ -150,36 +204,42 @@ export function filesByStage(): ReadonlyMap<Stage | undefined, readonly string[]
   return Map.groupBy(tests, (path) => STAGES.find(({ files }) => files?.test(path)));
 }
 
-/** Returns the names by which a stage, or single files of it, can be chosen. */
-export function namesOf(stage: Stage, files: readonly string[]): readonly string[] {
-  return stage.parts === undefined ? [stage.name] : files.map((file) => `${stage.name}: ${file}`);
+export const engineOf = (stage: Stage): Job["env"] =>
+  stage.needsBuild || stage.measuresMemory ? {} : FOR_SOURCES;
+
+interface Share {
+  readonly name: string;
+  readonly files: readonly string[];
 }
 
-/** Returns the jobs that run what has one of the words in its name, or the whole stage if there are no words. */
+function sharesOf({ name, parts = 1 }: Stage, files: readonly string[]): readonly Share[] {
+  const shares = [...Map.groupBy(files, (_, at) => at % parts).values()];
+  return shares.map((share, at) => {
+    const shared = shares.length === 1 ? name : `${name}: part ${at + 1} of ${shares.length}`;
+    return { name: share.length === 1 ? `${name}: ${share[0]}` : shared, files: share };
+  });
+}
+
+/** Returns the jobs of a stage. Words choose by the name of a job, as it is printed, or by the path of a file. */
 export function jobsOf(
   stage: Stage,
   files: readonly string[] = [],
   words: readonly string[] = [],
 ): readonly Job[] {
-  const { name, command, parts = 1 } = stage;
+  const { name, command } = stage;
   const isLowPriority = stage.runsOn === "memory";
-  const isChosen = (own: readonly string[]): boolean =>
-    words.length === 0 || namesOf(stage, own).some((one) => words.some((w) => one.includes(w)));
+  const hasWord = (text: string) => words.length === 0 || words.some((w) => text.includes(w));
   if (command !== undefined)
-    return isChosen([]) ? [{ name, work: { command }, isLowPriority }] : [];
-  const chosen = files.filter((file) => isChosen([file]));
-  const shares = [...Map.groupBy(chosen, (_, at) => at % parts).values()];
-  return shares.map((share, at) => {
-    const shared = shares.length === 1 ? name : `${name}: part ${at + 1} of ${shares.length}`;
-    return {
-      name: share.length === 1 ? namesOf(stage, share)[0]! : shared,
-      work: { files: share.map((file) => `./test/${file}`) },
-      isLowPriority,
-      env: stage.needsBuild || stage.measuresMemory ? {} : FOR_SOURCES,
-    };
-  });
+    return hasWord(name) ? [{ name, work: { command }, isLowPriority }] : [];
+  const all = sharesOf(stage, files);
+  const whole = all.filter((share) => hasWord(share.name));
+  const single = all
+    .flatMap((share) => (whole.includes(share) ? [] : share.files))
+    .filter((file) => hasWord(`${name}: ${file}`) || hasWord(`./test/${file}`));
+  return [...whole, ...sharesOf(stage, single)].map((share) => ({
+    name: share.name,
+    work: { files: share.files.map((file) => `./test/${file}`) },
+    isLowPriority,
+    env: engineOf(stage),
+  }));
 }
-
-/** Jobs that take minutes start first, so that the run does not end with one of them alone. */
-export const LONG_JOBS =
-  /^simulation|^unit: (rehearse|tidy)|\be2e\/(upgrade.*|page|walkthrough)\.test/;

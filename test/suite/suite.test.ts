@@ -11,7 +11,9 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import bunfig from "../../bunfig.toml";
 import { until } from "../e2e/hosts.ts";
+import { choose, comesFirst } from "./choice.ts";
 import { runJob } from "./job.ts";
 import { MARK } from "./leftovers.ts";
 import { filesByStage, jobsOf, ROOT, STAGES } from "./stages.ts";
@@ -53,8 +55,49 @@ test("a word chooses single files, also if they share a job", () => {
     ["scenes: part 2 of 2", 2],
   ]);
   expect(chosen(divided, "two")).toEqual([["scenes: two.test.ts", 1]]);
+  expect(chosen(divided, "part 2 of 2")).toEqual([["scenes: part 2 of 2", 2]]);
+  expect(chosen({ name: "unit" }, "test/two.test.ts")).toEqual([["unit: two.test.ts", 1]]);
   expect(chosen(divided, "five")).toEqual([]);
   expect(chosen({ name: "unit" }, "unit")).toEqual([["unit", 4]]);
+});
+
+const namesOf = (...words) => choose(words).chosen.map(({ job }) => job.name);
+const filesOf = (...words) => choose(words).chosen.flatMap(({ job }) => job.work.files ?? []);
+
+test("`npm test` and the rest are all tests but the long ones, each once", () => {
+  const found = [...new Bun.Glob("./test/**/*.test.ts").scanSync(ROOT)];
+  const wanted = found.filter((file) => !file.startsWith("./test/long/")).sort();
+  expect([...filesOf(), ...filesOf("--all", "--rest")].sort()).toEqual(wanted);
+  expect(filesOf("--all").sort()).toEqual(wanted);
+});
+
+test("`npm test` begins with types and lint, and never installs", () => {
+  expect(namesOf().slice(0, 3)).toEqual(["types", "types for browsers", "lint"]);
+  const calls = [[], ["sbd.test"], ["--quick"], ["--all"], ["--long"]];
+  expect(calls.map((words) => choose(words).installs)).toEqual([false, false, false, true, true]);
+});
+
+test("no test of `npm test` builds an earlier release, which would install its dependencies", () => {
+  const builds = (file) =>
+    /^import .*\/releases\/build\.ts/m.test(readFileSync(join(ROOT, file), "utf8"));
+  expect(filesOf().filter(builds)).toEqual([]);
+});
+
+test("`npm test -- WORD` finds every job, and a long one only if there is no other", () => {
+  const all = [...namesOf("--all"), ...namesOf("--long")];
+  expect(namesOf(...all).sort()).toEqual(all.sort());
+  expect(filesOf("sbd").filter((file) => file.includes("/long/"))).toEqual([]);
+  expect(choose(["lint", "lnit"])).toStartWith('No job or test file has "lnit" in its name.');
+  expect(choose(["--al"])).toStartWith("The option --al is unknown.");
+});
+
+test("a plain `bun test` has all unit tests, and none that needs hosts", () => {
+  const isIgnored = (file) =>
+    bunfig.test.pathIgnorePatterns.some((folder) => `test/${file}`.startsWith(`${folder}/`));
+  for (const [stage, files] of filesByStage()) {
+    if (comesFirst(stage)) expect(files.filter(isIgnored)).toEqual([]);
+    if (stage.runsOn === "hosts") expect(files.filter(isIgnored)).toEqual(files);
+  }
 });
 
 test("a stage has the packages without which its files are skipped", () => {

@@ -1,7 +1,7 @@
 /** Progress and questions on a terminal. test/long has them for init, join and adopt on real hosts. */
 import { expect, setDefaultTimeout, test } from "bun:test";
-import { Conversation } from "../../e2e/conversation.ts";
-import { BINARY, ROOT } from "../../e2e/hosts.ts";
+import { Conversation } from "./conversation.ts";
+import { BINARY, ROOT } from "./hosts.ts";
 
 setDefaultTimeout(60_000);
 /** With the last two, consola would by itself be silent or plain. */

@@ -1,0 +1,80 @@
+/** Which jobs a call of run.ts chooses, and in which order. */
+import type { Job } from "./job.ts";
+import { BUILD, filesByStage, jobsOf, STAGES, type Stage } from "./stages.ts";
+
+export interface ChosenJob {
+  readonly stage: Stage;
+  readonly job: Job;
+}
+
+interface Choice {
+  readonly chosen: readonly ChosenJob[];
+  readonly installs: boolean;
+  readonly onlyInstalls: boolean;
+}
+
+/** Each option narrows the stages. */
+const OPTIONS: Readonly<Record<string, (stage: Stage) => boolean>> = {
+  "--quick": ({ isQuick }) => isQuick === true,
+  "--all": ({ suite }) => suite !== "long",
+  "--rest": ({ suite }) => suite === "rest",
+  "--long": ({ suite }) => suite === "long",
+  "--only-install": ({ packages }) => packages !== undefined,
+};
+
+const USAGE = `usage: npm test -- [WORD…]
+  WORD            only the jobs and test files with this word in their name, from all suites
+  --quick         only types, lint and the quick unit tests
+  --all           also the rest of the suite; as root on Debian, this and the next three install packages
+  --rest          only that rest
+  --long          only the long tests
+  --only-install  run nothing`;
+
+/** Types, lint and unit tests answer soonest, so nothing else takes the processor from them. */
+export const comesFirst = (stage: Stage): boolean =>
+  stage !== BUILD && stage.suite === "short" && stage.runsOn === undefined;
+
+/** These take long, and start early so that the run does not end with one of them alone. */
+const LONG_JOBS = /^simulation|^unit: (slow|tidy)|\be2e\/(upgrade.*|page|walkthrough|faults)\.test/;
+
+function rank({ stage, job }: ChosenJob): number {
+  if (stage.command !== undefined) return 0;
+  if (LONG_JOBS.test(job.name)) return 1;
+  // These can run while packages are being installed.
+  return stage.packages === undefined ? 2 : 3;
+}
+
+/** Returns what the arguments ask for, or what is wrong with them. */
+export function choose(argv: readonly string[]): Choice | string {
+  const options = argv.filter((word) => word.startsWith("--") || word === "-h");
+  const words = argv.filter((word) => !options.includes(word));
+  const wrong = options.find((option) => !(option in OPTIONS));
+  if (wrong === "--help" || wrong === "-h") return USAGE;
+  if (wrong !== undefined) return `The option ${wrong} is unknown.\n${USAGE}`;
+
+  const files = filesByStage();
+  const jobsIn = (stages: readonly Stage[], wanted: readonly string[]): ChosenJob[] =>
+    stages.flatMap((stage) =>
+      jobsOf(stage, files.get(stage), wanted).map((job) => ({ stage, job })),
+    );
+  const offered = STAGES.filter((stage) =>
+    argv.length === 0 ? stage.suite === "short" : options.every((one) => OPTIONS[one]!(stage)),
+  );
+  if (offered.length === 0) return `${options.join(" and ")} exclude each other.`;
+  const unknown = words.find((word) => jobsIn(offered, [word]).length === 0);
+  if (unknown !== undefined) {
+    const lines = jobsIn(offered, []).map(({ job }) => `  ${job.name}`);
+    return [`No job or test file has "${unknown}" in its name. The jobs are:`, ...lines].join("\n");
+  }
+
+  // A common word such as "sbd" must not start hours of long tests.
+  const usual = offered.filter(({ suite }) => suite !== "long");
+  const rare = words.filter((word) => jobsIn(usual, [word]).length === 0);
+  const long =
+    words.length > 0 && rare.length === 0 ? [] : offered.filter((one) => !usual.includes(one));
+  return {
+    chosen: [...jobsIn(usual, words), ...jobsIn(long, rare)].sort((a, b) => rank(a) - rank(b)),
+    installs: options.some((option) => option !== "--quick"),
+    onlyInstalls: options.includes("--only-install"),
+  };
+}

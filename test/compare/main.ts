@@ -3,6 +3,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { messageOf } from "../../lib/base/error.ts";
 import { BINARY, ROOT } from "../e2e/hosts.ts";
+import { whyNoNamespaces } from "../e2e/rights.ts";
 import { type DebianRelease, SUITES } from "../package/debian.ts";
 import { need } from "../package/run.ts";
 import { requirePackages } from "../packages.ts";
@@ -79,7 +80,8 @@ if (request.print) {
   for (const scenario of scenarios) console.log(`# ${scenario.name}\n${scenarioText(scenario)}`);
   process.exit(0);
 }
-if (process.getuid?.() !== 0) refuse("This needs root.");
+const denied = whyNoNamespaces();
+if (denied !== undefined) refuse(`This cannot run: ${denied}`);
 await requirePackages(["iproute2", "debootstrap"]);
 if (!request.built) need([process.execPath, "build.ts"], ROOT);
 

@@ -12,7 +12,7 @@ import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { AddressWatch } from "./address-watch.ts";
 import { Lab, OUTSIDE, until, whyNot } from "./hosts.ts";
 
-const skip = whyNot();
+const skip = whyNot(["iproute2"]);
 if (skip !== undefined) console.log(`skipped: the recorder of addresses: ${skip}`);
 setDefaultTimeout(120_000);
 

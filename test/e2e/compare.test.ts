@@ -8,7 +8,7 @@ import { quickScenarios, recordedRun } from "../compare/recorded.ts";
 import { whyNotAsRoot } from "./hosts.ts";
 
 const skip = whyNotAsRoot();
-if (skip !== undefined) console.log(`e2e skipped: ${skip}`);
+if (skip !== undefined) console.log(`skipped: e2e/compare.test.ts: ${skip}`);
 setDefaultTimeout(180_000);
 
 describe.skipIf(skip !== undefined)("as with the original", () => {

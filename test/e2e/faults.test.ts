@@ -9,7 +9,7 @@ import { AddressWatch } from "./address-watch.ts";
 import { allOnline, makeService, servedBy, settledHolder, startNodes, status } from "./cluster.ts";
 import { Lab, until, whyNot } from "./hosts.ts";
 
-const skip = whyNot();
+const skip = whyNot(["iproute2"]);
 if (skip !== undefined) console.log(`skipped: faults on lab hosts: ${skip}`);
 const cannotSearch =
   skip !== undefined ||

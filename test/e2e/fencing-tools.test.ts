@@ -15,7 +15,7 @@ function reason(): string | undefined {
 }
 
 const skip = reason();
-if (skip !== undefined) console.log(`e2e of fencing tools skipped: ${skip}`);
+if (skip !== undefined) console.log(`skipped: fencing tools: ${skip}`);
 setDefaultTimeout(60_000);
 
 const host = "server6";

@@ -10,8 +10,9 @@ import { hostPath, type LabSpec } from "../../lib/lab/spec.ts";
 import { switchFolder } from "../../lib/lab/switch.ts";
 import { askSwitch } from "../../lib/lab/system/fence-lab.ts";
 import { type ContainerSet, containerPid, enterCommand } from "../../lib/lab/system/namespace.ts";
-import { LAB, whyNoPackages } from "../packages.ts";
+import { type DebianPackage, LAB, whyNoPackages } from "../packages.ts";
 import { Conversation } from "./conversation.ts";
+import { inOneLine } from "./rights.ts";
 
 export const ROOT = resolve(import.meta.dir, "../..");
 export const BINARY = resolve(ROOT, "dist/quorate");
@@ -30,10 +31,11 @@ export const OUTSIDE = "outside";
 const COMMAND_MS = 60_000;
 
 /** Returns why this machine cannot run end-to-end tests; undefined if it can. */
-export function whyNot(): string | undefined {
+export function whyNot(packages: readonly DebianPackage[] = LAB): string | undefined {
   if (!existsSync(BINARY)) return `${BINARY} is missing; \`npm run build\` makes it`;
-  const missing = whyNoPackages(LAB);
+  const missing = whyNoPackages(packages);
   if (missing !== undefined) return missing;
+  if (Bun.which("bash") === null) return "it needs bash";
   const trial = Bun.spawnSync([
     BINARY,
     "lab",
@@ -44,7 +46,7 @@ export function whyNot(): string | undefined {
     "--name",
     `try${process.pid}`,
   ]);
-  if (trial.exitCode !== 0) return trial.stderr.toString().trim();
+  if (trial.exitCode !== 0) return inOneLine(trial.stderr.toString());
   Bun.spawnSync([BINARY, "lab", "down", "--name", `try${process.pid}`]);
   return undefined;
 }

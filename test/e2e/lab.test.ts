@@ -7,7 +7,7 @@ import { BINARY, Lab, OUTSIDE, until, whyNot } from "./hosts.ts";
 import { machine } from "./machine.ts";
 
 const skip = whyNot();
-if (skip !== undefined) console.log(`e2e skipped: ${skip}`);
+if (skip !== undefined) console.log(`skipped: e2e/lab.test.ts: ${skip}`);
 
 setDefaultTimeout(60_000);
 /** The user id of `nobody` on every Linux. */

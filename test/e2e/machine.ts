@@ -20,7 +20,7 @@ function names(folder: string): readonly string[] {
 }
 
 /** Returns the processes that belong to the labs with these ids. */
-function labProcesses(labs: readonly string[]): readonly string[] {
+export function labProcesses(labs: readonly string[]): readonly string[] {
   return names("/proc")
     .filter((name) => /^\d+$/.test(name))
     .flatMap((pid) => {

@@ -10,7 +10,7 @@ import { allOnline, startNodes } from "./cluster.ts";
 import { Lab, ROOT, until, whyNotAsRoot } from "./hosts.ts";
 
 const skip = whyNoPackages(["apache2-bin"]) ?? whyNotAsRoot();
-if (skip !== undefined) console.log(`e2e skipped: ${skip}`);
+if (skip !== undefined) console.log(`skipped: e2e/night.test.ts: ${skip}`);
 setDefaultTimeout(90_000);
 
 /** What each answer has to say. */

@@ -11,7 +11,7 @@ import { allOnline, startNodes } from "./cluster.ts";
 import { Lab, until, whyNotAsRoot } from "./hosts.ts";
 
 const skip = noBrowser ?? whyNotAsRoot();
-if (skip !== undefined) console.log(`e2e skipped: ${skip}`);
+if (skip !== undefined) console.log(`skipped: e2e/page.test.ts: ${skip}`);
 setDefaultTimeout(180_000);
 
 /** An address with a shop in a group, a cache on every node, and a database that moves after its first failure. */

@@ -7,14 +7,16 @@ import { existsSync, readdirSync } from "node:fs";
 import { allOnline, clusterOf } from "./cluster.ts";
 import { Lab, until, whyNot } from "./hosts.ts";
 import { processesIn, processOf } from "./machine.ts";
+import { whyNoWatchdogs } from "./rights.ts";
 
 const skip = whyNot();
-if (skip !== undefined) console.log(`e2e of power skipped: ${skip}`);
+if (skip !== undefined) console.log(`skipped: power: ${skip}`);
 const trigger = "/proc/sysrq-trigger";
 if (!existsSync(trigger))
   console.log(`skipped: the check of ${trigger}, which this machine does not have`);
-const hasFuse = existsSync("/dev/fuse") && process.getuid?.() === 0;
-if (!hasFuse) console.log("e2e of watchdogs skipped: they need root and /dev/fuse");
+const noFuse = whyNoWatchdogs();
+const hasFuse = noFuse === undefined;
+if (!hasFuse) console.log(`skipped: the watchdogs of hosts: ${noFuse}`);
 
 setDefaultTimeout(90_000);
 
@@ -125,7 +127,7 @@ describe.skipIf(skip !== undefined)("hosts with our programs", () => {
 const originals = ["/usr/sbin/corosync", "/usr/sbin/pacemakerd", "/usr/sbin/crm"];
 const absent = originals.find((path) => !existsSync(path));
 if (absent !== undefined)
-  console.log(`e2e of fencing by Debian's Pacemaker skipped: ${absent} is missing`);
+  console.log(`skipped: fencing by Debian's Pacemaker: ${absent} is missing`);
 const hasOriginals = absent === undefined && process.getuid?.() === 0;
 
 describe.skipIf(skip !== undefined || !hasOriginals)("hosts with Debian's programs", () => {

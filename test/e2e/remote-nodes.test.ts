@@ -9,7 +9,7 @@ import { allOnline, clusterOf, startNodes } from "./cluster.ts";
 import { Lab, until, whyNot } from "./hosts.ts";
 
 const skip = whyNot();
-if (skip !== undefined) console.log(`e2e of remote nodes skipped: ${skip}`);
+if (skip !== undefined) console.log(`skipped: remote nodes: ${skip}`);
 setDefaultTimeout(60_000);
 
 const debian =

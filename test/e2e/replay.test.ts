@@ -8,7 +8,7 @@ import { THREE_NODES } from "../lib/rehearse/clusters.ts";
 import { noBrowser, openBrowser } from "./browser.ts";
 import { BINARY } from "./hosts.ts";
 
-if (noBrowser !== undefined) console.log(`e2e skipped: ${noBrowser}`);
+if (noBrowser !== undefined) console.log(`skipped: e2e/replay.test.ts: ${noBrowser}`);
 setDefaultTimeout(180_000);
 
 async function reportHtml(): Promise<string> {

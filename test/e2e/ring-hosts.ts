@@ -14,6 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { whyNoPackages } from "../packages.ts";
+import { whyNoNamespaces } from "./rights.ts";
 
 const binary = join(import.meta.dir, "../../dist/corosync");
 const original = "/usr/sbin/corosync";
@@ -22,9 +23,8 @@ export const ours = process.env["RING_DAEMON"] ?? binary;
 
 /** Returns why this machine cannot run such hosts; undefined if it can. */
 export function whyNoRing(): string | undefined {
-  if (process.getuid?.() !== 0) return "network namespaces need root";
   for (const path of [binary, original]) if (!existsSync(path)) return `${path} is missing`;
-  return whyNoPackages(["iproute2"]);
+  return whyNoNamespaces() ?? whyNoPackages(["iproute2"]);
 }
 
 export type Kind = "ours" | "original";

@@ -19,7 +19,7 @@ import { Hosts, type Kind, type Transport, whyNoRing } from "./ring-hosts.ts";
 const bun = join(import.meta.dir, "../../node_modules/.bin/bun");
 
 const skip = whyNoRing() ?? whyNoPackages(["nftables"]);
-if (skip !== undefined) console.log(`e2e of ring interoperation skipped: ${skip}`);
+if (skip !== undefined) console.log(`skipped: ring interoperation: ${skip}`);
 
 const isFull = process.env["INTEROP"] === "full";
 setDefaultTimeout(isFull ? 600_000 : 60_000);

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { Hosts, type Kind, type Transport, whyNoRing } from "./ring-hosts.ts";
 
 const skip = whyNoRing();
-if (skip !== undefined) console.log(`e2e of rings over IPv6 skipped: ${skip}`);
+if (skip !== undefined) console.log(`skipped: rings over IPv6: ${skip}`);
 
 setDefaultTimeout(60_000);
 

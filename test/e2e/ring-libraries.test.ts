@@ -8,7 +8,7 @@ import { until } from "./hosts.ts";
 import { Hosts, ours } from "./ring-hosts.ts";
 
 const skip = whyNoProbe();
-if (skip !== undefined) console.log(`e2e of corosync's libraries skipped: ${skip}`);
+if (skip !== undefined) console.log(`skipped: corosync's libraries: ${skip}`);
 
 setDefaultTimeout(180_000);
 

@@ -8,7 +8,7 @@ import type { FloodResult } from "./ring-flood.ts";
 import { Hosts, whyNoRing } from "./ring-hosts.ts";
 
 const skip = whyNoRing();
-if (skip !== undefined) console.log(`e2e of the ring's tools skipped: ${skip}`);
+if (skip !== undefined) console.log(`skipped: the ring's tools: ${skip}`);
 
 setDefaultTimeout(60_000);
 

@@ -6,19 +6,14 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { existsSync } from "node:fs";
 import { allOnline, startNodes } from "./cluster.ts";
 import { Lab, until, whyNot } from "./hosts.ts";
+import { whyNoLoopDevices, whyNoWatchdogs } from "./rights.ts";
 import { SharedDisk } from "./shared-disk.ts";
 
-const needs = [
-  "/dev/fuse",
-  "/dev/loop-control",
-  "/usr/sbin/sbd",
-  "/usr/sbin/fence_sbd",
-  "/usr/lib/stonith/plugins/external/sbd",
-];
-const missing = needs.filter((path) => !existsSync(path));
-const isReady = missing.length === 0 && process.getuid?.() === 0;
-const skip = whyNot() ?? (isReady ? undefined : `it needs root, and ${needs.join(", ")}`);
-if (skip !== undefined) console.log(`e2e of shared disks skipped: ${skip}`);
+const needs = ["/usr/sbin/sbd", "/usr/sbin/fence_sbd", "/usr/lib/stonith/plugins/external/sbd"];
+const missing = needs.find((path) => !existsSync(path));
+const skip =
+  whyNot() ?? whyNoWatchdogs() ?? whyNoLoopDevices() ?? (missing && `it needs ${missing}`);
+if (skip !== undefined) console.log(`skipped: shared disks: ${skip}`);
 
 setDefaultTimeout(90_000);
 

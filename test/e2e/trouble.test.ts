@@ -8,7 +8,7 @@ import { Lab, until, whyNotAsRoot } from "./hosts.ts";
 import { installTalkativeAgents, watchProcesses } from "./talkative-agents.ts";
 
 const skip = whyNotAsRoot();
-if (skip !== undefined) console.log(`e2e skipped: ${skip}`);
+if (skip !== undefined) console.log(`skipped: e2e/trouble.test.ts: ${skip}`);
 setDefaultTimeout(90_000);
 
 const READERS = [

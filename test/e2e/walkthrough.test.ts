@@ -2,13 +2,17 @@
  * The acceptance test: runs all blocks of the walkthrough in order on three lab hosts, then the same changes as batch commands.
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { isMissing } from "../missing.ts";
 import { Lab, until, whyNot } from "./hosts.ts";
-import { machine } from "./machine.ts";
-import { batchCommands, playBlock, silent, type World } from "./story.ts";
+import { labProcesses } from "./machine.ts";
+import { batchCommands, playBlock, type Step, silent, type World } from "./story.ts";
 import { walkthrough } from "./walkthrough.ts";
 
-const skip = whyNot();
-if (skip !== undefined) console.log(`e2e skipped: ${skip}`);
+const skip = whyNot(["iproute2"]);
+if (skip !== undefined) console.log(`skipped: the walkthrough: ${skip}`);
+const noCurl = skip === undefined && isMissing("curl", "fetching the walkthrough's page");
+const canPlay = (step: Step) =>
+  !(noCurl && step.kind === "type" && `${step.command}`.startsWith("curl "));
 
 const BLOCK_MS = 120_000;
 setDefaultTimeout(BLOCK_MS);
@@ -26,7 +30,6 @@ function comparable(xml: string): string {
 }
 
 describe.skipIf(skip !== undefined)("the walkthrough", () => {
-  const before = machine();
   let world: World;
   const labs: string[] = [];
   let typed = "";
@@ -42,7 +45,9 @@ describe.skipIf(skip !== undefined)("the walkthrough", () => {
   });
 
   for (const block of walkthrough) {
-    test(block.title, () => playBlock(block, world, silent));
+    test(block.title, () =>
+      playBlock({ ...block, steps: block.steps.filter(canPlay) }, world, silent),
+    );
   }
 
   test("the service is configured at the end", async () => {
@@ -90,6 +95,6 @@ describe.skipIf(skip !== undefined)("the walkthrough", () => {
   afterAll(() => {
     if (process.env["KEEP_LAB"] !== undefined) return;
     world?.lab.down();
-    expect(machine(labs)).toEqual(before);
+    expect(labProcesses(labs)).toEqual([]);
   });
 });

@@ -7,10 +7,10 @@ import { existsSync } from "node:fs";
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { allOnline, startNodes } from "./cluster.ts";
 import { Lab, until, whyNot } from "./hosts.ts";
+import { whyNoWatchdogs } from "./rights.ts";
 
-const hasFuse = existsSync("/dev/fuse") && process.getuid?.() === 0;
-const skip = whyNot() ?? (hasFuse ? undefined : "watchdogs need root and /dev/fuse");
-if (skip !== undefined) console.log(`e2e of watchdogs skipped: ${skip}`);
+const skip = whyNot() ?? whyNoWatchdogs();
+if (skip !== undefined) console.log(`skipped: watchdogs: ${skip}`);
 
 setDefaultTimeout(120_000);
 

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { Lab, until, whyNotAsRoot } from "./hosts.ts";
 
 const skip = whyNotAsRoot();
-if (skip !== undefined) console.log(`e2e skipped: ${skip}`);
+if (skip !== undefined) console.log(`skipped: e2e/web.test.ts: ${skip}`);
 setDefaultTimeout(90_000);
 
 const LOG = "/var/log/quorate-web.log";

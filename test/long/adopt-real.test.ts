@@ -4,10 +4,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { whyNotAsRoot } from "../e2e/hosts.ts";
+import { whyNoLoopDevices, whyNoWatchdogs } from "../e2e/rights.ts";
 import { need } from "../package/run.ts";
 import { RealCluster } from "./real-clusters.ts";
 
-const skip = whyNotAsRoot();
+const skip = whyNotAsRoot() ?? whyNoWatchdogs() ?? whyNoLoopDevices();
 if (skip !== undefined) console.log(`e2e of quorate adopt on real clusters skipped: ${skip}`);
 setDefaultTimeout(1_200_000);
 

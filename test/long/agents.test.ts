@@ -3,20 +3,21 @@
  * a host of the lab. The shared disk is a file, and the watchdogs are the lab's.
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import { agentSteps } from "../../lib/install/agent-files.ts";
 import { allOnline, clusterOf, startNodes } from "../e2e/cluster.ts";
 import { Lab, OUTSIDE, until, whyNotAsRoot } from "../e2e/hosts.ts";
+import { whyNoLoopDevices, whyNoWatchdogs } from "../e2e/rights.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
 import { whyNoPackages } from "../packages.ts";
 
-const missing = ["/dev/fuse", "/dev/loop-control"].find((path) => !existsSync(path));
 const skip =
   whyNotAsRoot() ??
   whyNoPackages(["cluster-glue", "python3", "snmp", "snmptrapd"]) ??
-  (missing && `it needs ${missing}`);
+  whyNoWatchdogs() ??
+  whyNoLoopDevices();
 if (skip !== undefined) console.log(`built-in agents in a cluster skipped: ${skip}`);
 
 setDefaultTimeout(120_000);

@@ -1,13 +1,12 @@
 /** `crm cluster init` with sbd, and `crm sbd`, on hosts with watchdogs and shared disks. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { existsSync } from "node:fs";
 import type { Lab } from "../e2e/hosts.ts";
+import { whyNoLoopDevices, whyNoWatchdogs } from "../e2e/rights.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
 import { eventually, SLOW_MS } from "./changing-hosts.ts";
 import { NOTING_AGENT, noted, sshLab, whyNoSsh } from "./ssh-hosts.ts";
 
-const needs = ["/dev/fuse", "/dev/loop-control"];
-const skip = whyNoSsh() ?? (needs.every(existsSync) ? undefined : `it needs ${needs.join(", ")}`);
+const skip = whyNoSsh() ?? whyNoWatchdogs() ?? whyNoLoopDevices();
 if (skip !== undefined) console.log(`crm sbd skipped: ${skip}`);
 setDefaultTimeout(SLOW_MS);
 

@@ -1,11 +1,10 @@
 /** Hosts that are still running after their fencing: the lab's switch reports success and does nothing. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { existsSync } from "node:fs";
 import { allOnline, startNodes, status } from "../e2e/cluster.ts";
 import { Lab, until, whyNot } from "../e2e/hosts.ts";
+import { whyNoWatchdogs } from "../e2e/rights.ts";
 
-const hasFuse = existsSync("/dev/fuse") && process.getuid?.() === 0;
-const skip = whyNot() ?? (hasFuse ? undefined : "resets need root and /dev/fuse");
+const skip = whyNot() ?? whyNoWatchdogs();
 if (skip !== undefined) console.log(`e2e of fenced hosts skipped: ${skip}`);
 
 setDefaultTimeout(150_000);

@@ -1,10 +1,11 @@
 /** What a new host gets from a cluster, when it is refused, and how it gets along with the latest release. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { Programs } from "../e2e/programs.ts";
+import { whyNoLoopDevices, whyNoWatchdogs } from "../e2e/rights.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
 import { isReleaseMissing, LATEST_RELEASE } from "../releases/build.ts";
 import {
@@ -17,9 +18,7 @@ import {
   settled,
 } from "./changing-hosts.ts";
 
-const needs = ["/dev/fuse", "/dev/loop-control"];
-const skip =
-  whyNotAsRoot() ?? (needs.every(existsSync) ? undefined : `it needs ${needs.join(", ")}`);
+const skip = whyNotAsRoot() ?? whyNoWatchdogs() ?? whyNoLoopDevices();
 if (skip !== undefined) console.log(`joining skipped: ${skip}`);
 setDefaultTimeout(2 * SLOW_MS);
 

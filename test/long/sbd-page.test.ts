@@ -1,16 +1,14 @@
 /** Follows docs/fencing.md "Watchdogs and sbd", and then replaces a lost disk as docs/recovery.md says. */
 import { expect, test } from "bun:test";
-import { existsSync } from "node:fs";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
+import { whyNoLoopDevices, whyNoWatchdogs } from "../e2e/rights.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
 import { SHORT_TOKEN } from "./broken-cluster.ts";
 import { eventually, joinLine, SLOW_MS } from "./changing-hosts.ts";
 import { followText, sectionOf } from "./pages.ts";
 import { NOTING_AGENT, noted } from "./ssh-hosts.ts";
 
-const needs = ["/dev/fuse", "/dev/loop-control"];
-const skip =
-  whyNotAsRoot() ?? (needs.every(existsSync) ? undefined : `it needs ${needs.join(", ")}`);
+const skip = whyNotAsRoot() ?? whyNoWatchdogs() ?? whyNoLoopDevices();
 if (skip !== undefined) console.log(`the guide to sbd is skipped: ${skip}`);
 
 test.skipIf(skip !== undefined)(

@@ -1,13 +1,11 @@
 /** sbd outlives a cluster that has left a service running and could not tell the other nodes. */
 import { expect, test } from "bun:test";
-import { existsSync } from "node:fs";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
+import { whyNoLoopDevices, whyNoWatchdogs } from "../e2e/rights.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
 import { eventually, SLOW_MS } from "./changing-hosts.ts";
 
-const needs = ["/dev/fuse", "/dev/loop-control"];
-const skip =
-  whyNotAsRoot() ?? (needs.every(existsSync) ? undefined : `it needs ${needs.join(", ")}`);
+const skip = whyNotAsRoot() ?? whyNoWatchdogs() ?? whyNoLoopDevices();
 if (skip !== undefined) console.log(`sbd after the cluster skipped: ${skip}`);
 
 test.skipIf(skip !== undefined)(

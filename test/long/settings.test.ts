@@ -3,10 +3,10 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { existsSync } from "node:fs";
 import { allOnline } from "../e2e/cluster.ts";
 import { Lab, until, whyNot } from "../e2e/hosts.ts";
+import { whyNoWatchdogs } from "../e2e/rights.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
 
-const hasFuse = existsSync("/dev/fuse") && process.getuid?.() === 0;
-const skip = whyNot() ?? (hasFuse ? undefined : "resets need root and /dev/fuse");
+const skip = whyNot() ?? whyNoWatchdogs();
 if (skip !== undefined) console.log(`e2e of settings skipped: ${skip}`);
 const lacksOriginal = !existsSync("/usr/sbin/crm_mon");
 if (lacksOriginal)

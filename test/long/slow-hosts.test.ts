@@ -1,11 +1,10 @@
 /** Slow is not dead: hosts with a watchdog stay up while their manager is slow or their disks hang. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { existsSync } from "node:fs";
 import { allOnline, startNodes } from "../e2e/cluster.ts";
 import { Lab, until, whyNot } from "../e2e/hosts.ts";
+import { whyNoWatchdogs } from "../e2e/rights.ts";
 
-const hasFuse = existsSync("/dev/fuse") && process.getuid?.() === 0;
-const skip = whyNot() ?? (hasFuse ? undefined : "watchdogs need root and /dev/fuse");
+const skip = whyNot() ?? whyNoWatchdogs();
 if (skip !== undefined) console.log(`e2e of slow hosts skipped: ${skip}`);
 
 setDefaultTimeout(180_000);

@@ -6,6 +6,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { VERSION } from "../../lib/base/version.ts";
+import { whyNoLoopDevices, whyNoNamespaces } from "../e2e/rights.ts";
 import { need } from "../package/run.ts";
 import { requirePackages } from "../packages.ts";
 import { claimFolder } from "../suite/leftovers.ts";
@@ -75,8 +76,10 @@ const chosen = positionals.length > 0 ? positionals : words;
 if (values.inside !== undefined) {
   process.exit((await playScenes(chosen, values.inside, cuts, values.hold)) ? 0 : 1);
 }
-if (process.getuid?.() !== 0 || process.arch !== "x64") {
-  console.error("This needs root, on x86_64.");
+const denied =
+  process.arch === "x64" ? (whyNoNamespaces() ?? whyNoLoopDevices()) : "it needs x86_64";
+if (denied !== undefined) {
+  console.error(`This cannot run: ${denied}`);
   process.exit(2);
 }
 await requirePackages([

@@ -5,6 +5,7 @@
 import { parseArgs } from "node:util";
 import { messageOf } from "../../lib/base/error.ts";
 import { lazy } from "../../lib/base/lazy.ts";
+import { whyNoNamespaces } from "../e2e/rights.ts";
 import { requirePackages } from "../packages.ts";
 import { buildPackages, compareBuilds, type Packages } from "./builds.ts";
 import { lint } from "./lint.ts";
@@ -30,8 +31,9 @@ const { values, positionals } = parseArgs({
   options: { built: { type: "boolean", default: false } },
   allowPositionals: true,
 });
-if (process.getuid?.() !== 0) {
-  console.error("This needs root.");
+const denied = whyNoNamespaces();
+if (denied !== undefined) {
+  console.error(`This cannot run: ${denied}`);
   process.exit(2);
 }
 await requirePackages(["iproute2", "man-db", "rpm", "lintian", "rpmlint", "debootstrap"]);

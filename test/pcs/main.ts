@@ -9,6 +9,7 @@ import { messageOf } from "../../lib/base/error.ts";
 import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { VERSION } from "../../lib/base/version.ts";
 import { BINARY, ROOT } from "../e2e/hosts.ts";
+import { whyNoNamespaces } from "../e2e/rights.ts";
 import type { DebianRelease } from "../package/debian.ts";
 import { need } from "../package/run.ts";
 import { requirePackages } from "../packages.ts";
@@ -40,7 +41,8 @@ const names = all.filter(
 );
 if (releases.length === 0) refuse(`--debian ${values.debian} is unknown; use 12 or 13.`);
 if (names.length === 0) refuse(`There is no such scene; there are ${all.join(", ")}.`);
-if (process.getuid?.() !== 0) refuse("This needs root.");
+const denied = whyNoNamespaces();
+if (denied !== undefined) refuse(`This cannot run: ${denied}`);
 await requirePackages(["iproute2", "rpm", "debootstrap"]);
 if (!values.built) {
   need([process.execPath, "build.ts"], ROOT);

@@ -187,7 +187,7 @@ export const test: Block = {
       kind: "act",
       what: "the resources stayed where they were",
       act: async (w) => {
-        await Bun.sleep(1500);
+        await w.lab.must("server8", "crm_resource --wait");
         const holders = await w.lab.holders(VIRTUAL_ADDRESS);
         if (holders.join() !== fact(w, "second")) {
           throw new Error(`the service moved back: the address is on ${holders.join(", ")}`);

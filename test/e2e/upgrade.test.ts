@@ -9,7 +9,7 @@ import { allOnline, clusterOf, startNodes } from "./cluster.ts";
 import { Lab, until, whyNot } from "./hosts.ts";
 import { MAIN, Programs } from "./programs.ts";
 
-const [FIRST_RELEASE, RELEASE_OF_LEVEL_4] = RELEASES;
+const [FIRST_RELEASE] = RELEASES;
 const noLab = process.getuid?.() === 0 ? whyNot() : "it needs root";
 if (noLab !== undefined) console.log(`e2e of upgrades skipped: ${noLab}`);
 const skip = noLab !== undefined || isReleaseMissing("e2e of upgrades", FIRST_RELEASE);
@@ -73,9 +73,9 @@ describe.skipIf(skip)("beside earlier releases", () => {
     await expectRecovery("server7");
     await lab.must("server8", `crm_attribute -N server8 -n place -v "the shop's rack"`);
     const detail = await lab.must("server8", "crm_mon -1 --show-detail");
-    expect(detail).toContain("server6: Quorate 0.2.0 (commit aac263c6)\n");
+    expect(detail).toContain("server6: Quorate 0.3.0 (commit af07602a)\n");
     expect(detail).toContain(`server8: Quorate ${VERSION} (commit `);
-    expect(detail).toContain("Protocol level: 5 (a higher one waits for server6 and server7)");
+    expect(detail).toContain("Protocol level: 6 (a higher one waits for server6 and server7)");
     await shows("server8", "quorate check", "different versions of Quorate");
 
     await changeTo(MAIN, "server6");
@@ -89,20 +89,20 @@ describe.skipIf(skip)("beside earlier releases", () => {
   test("a node that is down is waived, and stays out until it is upgraded", async () => {
     await shows("server6", "quorate check", "# quorate protocol waive server7");
     expect((await lab.sh("server6", "quorate protocol waive server8")).exit).toBe(113);
-    expect(await lab.must("server6", "quorate protocol waive server7")).toContain("level: 6\n");
+    expect(await lab.must("server6", "quorate protocol waive server7")).toContain("level: 7\n");
     await lab.power("on", "server7");
     await startNodes(lab, ["server7"]);
     await shows("server6", "quorate protocol", "server7 stays out of the cluster");
     await changeTo(MAIN, "server7");
     await runsOn("server7");
-    await shows("server6", "quorate protocol", "level: 6\n");
+    await shows("server6", "quorate protocol", "level: 7\n");
   });
 
   test("a rolling downgrade keeps every change", async () => {
-    const refused = await lab.sh("server7", "quorate protocol lower 4");
-    expect([refused.exit, refused.text]).toEqual([64, expect.stringContaining("through 0.2.0")]);
-    const lowered = await lab.must("server7", "quorate protocol lower 5 --output-as=json");
-    expect(JSON.parse(lowered)).toMatchObject({ format: 1, level: 5, limit: 5 });
+    const refused = await lab.sh("server7", "quorate protocol lower 5");
+    expect([refused.exit, refused.text]).toEqual([64, expect.stringContaining("through 0.3.0")]);
+    const lowered = await lab.must("server7", "quorate protocol lower 6 --output-as=json");
+    expect(JSON.parse(lowered)).toMatchObject({ format: 1, level: 6, limit: 6 });
     for (const host of lab.hosts) {
       await changeTo(LATEST_RELEASE, host);
       await allOnline(lab, host);
@@ -111,19 +111,19 @@ describe.skipIf(skip)("beside earlier releases", () => {
     await expectRecovery("server7");
   });
 
-  test("the way back leads on to level 4; from there, a full stop upgrades", async () => {
-    await lab.must("server6", "quorate protocol lower 4");
+  test("the way back leads on to level 5; from there, a full stop upgrades", async () => {
+    await lab.must("server6", "quorate protocol lower 5");
     await stopAll();
     for (const host of lab.hosts) await programs.install(host, MAIN);
     await startNodes(lab);
     await allOnline(lab, "server6");
     await expectRecovery("server7");
     for (const line of ["quorate protocol", "quorate check"]) {
-      await shows("server6", line, "5 (limited to 4 by an administrator, but the way");
+      await shows("server6", line, "6 (limited to 5 by an administrator, but the way");
     }
-    expect(await lab.must("server6", "quorate protocol raise")).toContain("level: 6\n");
-    const set = await lab.sh("server6", "crm -F configure property protocol-level-limit=4");
-    expect(set.text).toContain("through 0.2.0");
+    expect(await lab.must("server6", "quorate protocol raise")).toContain("level: 7\n");
+    const set = await lab.sh("server6", "crm -F configure property protocol-level-limit=5");
+    expect(set.text).toContain("through 0.3.0");
     await lab.must("server6", "quorate protocol raise");
 
     await lab.must("server6", "crm configure property stonith-enabled=false");
@@ -131,7 +131,7 @@ describe.skipIf(skip)("beside earlier releases", () => {
     await lab.must("server6", "crm_attribute -N server8 -n place -D");
   });
 
-  const earlier = [RELEASE_OF_LEVEL_4, FIRST_RELEASE];
+  const earlier = RELEASES.slice(0, -1).reverse();
   test.each(earlier)(
     "beside %s a node stays out and says why; a full stop upgrades",
     async (old) => {

@@ -1,6 +1,7 @@
 /** `quorate protocol lower` knows all that a configuration can use and the latest release lacks. */
 import { expect, test } from "bun:test";
 import { parseXml } from "../../lib/base/xml/parse.ts";
+import { readConfig } from "../../lib/corosync/conf/config.ts";
 import { ADDITIONS, cibObstacles, confObstacles } from "../../lib/tools/corosync/way-back.ts";
 import { ROOT } from "../e2e/hosts.ts";
 import { isReleaseMissing, LATEST_RELEASE, releaseDirectory } from "./build.ts";
@@ -70,7 +71,7 @@ test.skipIf(isMissing)(
 );
 
 test.skipIf(isMissing)(
-  "a corosync.conf is an obstacle if the release refuses it",
+  "a corosync.conf that this version accepts is an obstacle if the release refuses it",
   async () => {
     const old = await import(`${releaseDirectory(LATEST_RELEASE)}/lib/corosync/conf/config.ts`);
     const files = [
@@ -80,7 +81,7 @@ test.skipIf(isMissing)(
       ),
     ];
     const refused = files.map((text) => old.readConfig(text, "f").config === undefined);
-    expect(refused).toEqual([false, true, true, false, true, true, true]);
+    expect(files.filter((text) => readConfig(text, "f").config === undefined)).toEqual([]);
     expect(files.map((text) => confObstacles(text, "f").length > 0)).toEqual(refused);
   },
   SLOW_MS,
@@ -110,71 +111,4 @@ test("each use of an addition is listed with its command", () => {
   expect(found[1]).not.toContain(" it's");
   expect(cibObstacles(root, [])).toEqual([]);
   expect(confObstacles(totem("token: 3000"), "f", ["setting totem.token"])).toHaveLength(1);
-});
-
-function obstaclesWith(constraints, count = 1) {
-  const resources = Array.from(
-    { length: count },
-    (_, at) => `<primitive id="r${at}" class="ocf" provider="heartbeat" type="Dummy"/>`,
-  );
-  return obstaclesIn(resources.join(""), constraints);
-}
-
-test("patterns that the release reads differently are obstacles", () => {
-  const isListed = (pattern) =>
-    obstaclesWith(`<rsc_location id="l" rsc-pattern="${pattern}" node="a" score="1"/>`).length > 0;
-  const unlike = [
-    "\\&lt;db1",
-    "^db.*+",
-    "^db{,2}1",
-    "^[]d]b",
-    "db1)?",
-    "\\d",
-    "[\\w]",
-    "^(a+-?)+$",
-  ];
-  expect(unlike.filter((pattern) => !isListed(pattern))).toEqual([]);
-  const alike = ["^db[[:digit:]]+", "!^ip-(.*)$", "^(a|b)\\.x{1,2}", ".*", "^(ab)+\\w"];
-  expect(alike.filter(isListed)).toEqual([]);
-});
-
-test.each([
-  [10, 0],
-  [30, 1],
-])("a negative set of %d is %d obstacle", (count, expected) => {
-  const members = Array.from({ length: count }, (_, at) => `<resource_ref id="r${at}"/>`);
-  const set = `<rsc_colocation id="c" score="-100"><resource_set id="s">${members.join("")}</resource_set></rsc_colocation>`;
-  expect(obstaclesWith(set, count)).toHaveLength(expected);
-});
-
-test("a host name with a final dot is accepted, and is an obstacle", () => {
-  const text = `${totem("")}nodelist {\n node {\n ring0_addr: a.example.\n nodeid: 1\n }\n}\n`;
-  expect(confObstacles(text, "f")).toEqual([expect.stringContaining("a final dot")]);
-});
-
-function obstaclesIn(resources, constraints = "") {
-  const text = `<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/><nodes/>
-    <resources>${resources}</resources><constraints>${constraints}</constraints></configuration><status/></cib>`;
-  return cibObstacles(parseXml(text));
-}
-
-test("the rules about a check's attribute go before the attribute does", () => {
-  const check = `<primitive id="c" class="ocf" provider="quorate" type="HealthCheck">
-    <instance_attributes id="i"><nvpair id="p" name="attribute" value="alive"/></instance_attributes></primitive>`;
-  const rule = (id, name) =>
-    `<rule id="${id}" score="-INFINITY"><expression id="${id}e" attribute="${name}" operation="ne" value="1"/></rule>`;
-  const constraints = `<rsc_location id="whole" rsc="c">${rule("a", "alive")}</rsc_location>
-    <rsc_location id="mixed" rsc="c">${rule("part", "alive")}${rule("other", "site")}</rsc_location>`;
-  const [line] = obstaclesIn(check, constraints);
-  expect([...line.matchAll(/@id="(\w+)"/g)].map(([, id]) => id)).toEqual(["whole", "part", "p"]);
-  expect(line).toContain("a check that fails moves nothing");
-});
-
-test("a missing fence device is listed before the stateless services", () => {
-  const address = `<primitive id="a" class="ocf" provider="heartbeat" type="Dummy">
-    <meta_attributes id="m"><nvpair id="p" name="stateless" value="true"/></meta_attributes></primitive>`;
-  expect(obstaclesIn(address).map((line) => line.split(/[,:]/)[0])).toEqual([
-    "no fence device",
-    "meta stateless",
-  ]);
 });

@@ -14,12 +14,12 @@ import { Pacemakerd } from "../../lib/pacemaker/manager/pacemakerd.ts";
 import { CIB_FOLDER } from "../../lib/simulator/disk.ts";
 import type { SimNode } from "../../lib/simulator/sim-node.ts";
 import type { World } from "../../lib/simulator/world.ts";
-import { LATEST_RELEASE, releaseDirectory } from "../releases/build.ts";
+import { LATEST_RELEASE, RELEASES, releaseDirectory } from "../releases/build.ts";
 import type { Fault } from "./faults.ts";
 
-/** Loads a file of the release's manager. */
-export const ofRelease = (path: string) =>
-  require(join(releaseDirectory(LATEST_RELEASE), "lib/pacemaker/manager", path));
+/** Loads a file of a release's manager. */
+export const ofRelease = (path: string, commit: string = LATEST_RELEASE) =>
+  require(join(releaseDirectory(commit), "lib/pacemaker/manager", path));
 
 export type Installed = "release" | "main";
 
@@ -32,7 +32,7 @@ export function managerOf(
   if (which === "main") return new Pacemakerd({ ...config, stored: loadStored(CIB_FOLDER, read) });
   const stored = ofRelease("cib/load.ts").loadStored(CIB_FOLDER, read);
   const { version } = ofRelease("../../../package.json");
-  const program = { version, commit: "", ...ofRelease("protocol/gates.ts").LEVELS };
+  const program = { version, commit: "", ...ofRelease("gates.ts").LEVELS };
   return new (ofRelease("pacemakerd.ts").Pacemakerd)({ ...config, program, stored });
 }
 
@@ -42,6 +42,19 @@ export function install(sim: SimNode, which: Installed): void {
     which === "main"
       ? new Pacemakerd(config)
       : managerOf(which, config, (path) => sim.disk.read(path));
+}
+
+/** The releases that have no level in common with this tree. */
+export const FORMER_RELEASES = { "0.1.0": RELEASES[1], "0.2.0": RELEASES[2] };
+
+/** Like `install`, for one of these. */
+export function installFormer(sim: SimNode, version: keyof typeof FORMER_RELEASES): void {
+  const load = (path: string) => ofRelease(path, FORMER_RELEASES[version]);
+  sim.node.installed = (config) => {
+    const stored = load("cib/load.ts").loadStored(CIB_FOLDER, (path) => sim.disk.read(path));
+    const program = { version, commit: "", lowest: 4, highest: 5 };
+    return new (load("pacemakerd.ts").Pacemakerd)({ ...config, program, stored });
+  };
 }
 
 /** Prepares a new cluster in which these nodes run the release, and the others keep to its level. */

@@ -128,8 +128,7 @@ function explain({ reason, message }: ConnectionLost, host: string, port: number
     case "not-quorate":
       return new CrmError(`TCP port ${port} of ${host} belongs to another program`, Exit.protocol);
     default: {
-      const old =
-        reason === "closed" ? ". If it runs Quorate 0.1.0, upgrade it to 0.2.0 first" : "";
+      const old = reason === "closed" ? ". If it runs Quorate 0.1.0, upgrade it first" : "";
       const text = `${host} did not accept the token: it is wrong, expired or already used. "quorate invite" on ${host} prints a new one${old}`;
       return new CrmError(text, Exit.noPermission);
     }

@@ -1,23 +1,8 @@
 /** What the patterns in a configuration, and in requests about attributes, select. */
 import { isRejection } from "../../base/error.ts";
-import { matchingTexts, userPattern } from "../../base/pattern.ts";
+import { userPattern } from "../../base/pattern.ts";
 import { attr, childrenOf, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { sectionOf } from "./document.ts";
-
-/** @param isPosix false beside 0.2.0, which reads the pattern as JavaScript does */
-export function matchingNames(
-  pattern: string,
-  names: Iterable<string>,
-  isPosix: boolean,
-): readonly string[] {
-  if (isPosix) return matchingTexts(pattern, names);
-  try {
-    const regex = new RegExp(pattern);
-    return [...names].filter((name) => regex.test(name));
-  } catch {
-    return [];
-  }
-}
 
 /** The pattern of a location or a fencing level. */
 export interface ConfiguredPattern {

@@ -30,17 +30,17 @@ export class AttributeHandler {
   }
 
   private write(message: AttributeUpdate | ClearFailure): void {
-    const { state, context } = this.parts;
+    const { state } = this.parts;
     const node = state.nodeByUname(message.node);
     if (node === undefined) return;
     if (message.kind === "attribute" && this.isPrivate(node, message)) {
-      state.privateDoc = applyAttribute(state.privateDoc, node, message, context.level);
+      state.privateDoc = applyAttribute(state.privateDoc, node, message);
       if (!message.pattern) return;
     }
     const before = state.doc;
     const isChanged = state.change(message, [node.id, node.uname], (doc) =>
       message.kind === "attribute"
-        ? applyAttribute(doc, node, message, context.level)
+        ? applyAttribute(doc, node, message)
         : applyClearFailure(doc, node, message),
     );
     if (message.kind === "clear-failure" && message.dropEntry) {

@@ -4,10 +4,12 @@
  * This is replicated state: changes get here when they are delivered, and one message writes the
  * values of all nodes, so that no plan sees only some of them.
  */
+
+import { matchingTexts } from "../../base/pattern.ts";
 import { attr, element, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import type { CibDoc } from "../cib/document.ts";
-import { namesLike, valueAfter } from "./cib/deliver.ts";
+import { valueAfter } from "./cib/deliver.ts";
 import type { Context } from "./context.ts";
 import type { AttributeDelay, AttributeUpdate, Statement } from "./messages.ts";
 import { tryParse } from "./parse.ts";
@@ -58,7 +60,7 @@ export class Dampening {
     if (update.pattern) {
       const waiting = [...this.attributes.keys()].filter((n) => this.held(n)?.has(update.node));
       const known = new Set([...written.keys(), ...hidden.keys(), ...waiting]);
-      const names = namesLike(update.name, known, this.context.level);
+      const names = matchingTexts(update.name, known);
       if (!names.some((name) => this.attributes.has(name))) return [update];
       return names.flatMap((name) => this.take({ ...update, name, pattern: false }));
     }

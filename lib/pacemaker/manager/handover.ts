@@ -8,7 +8,6 @@ import { parseJson } from "../../base/json.ts";
 import { element, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import type { Context } from "./context.ts";
-import { has } from "./gates.ts";
 import type { Membership } from "./membership.ts";
 import type { Statement } from "./messages.ts";
 import type { ReplicatedState } from "./replicated-state.ts";
@@ -58,10 +57,10 @@ export class Handover {
 
   /** Returns them for a manager's first statement. Any body says that its predecessor has died. */
   inherited(): StatedAttributes {
-    const { config, level, self } = this.context;
+    const { config, self } = this.context;
     const found = parseJson(config.handover ?? "");
     const isOurs = v.is(note, found) && found.bootId === config.bootId;
-    if (!isOurs || !has("attributes outlast a manager", level)) return { body: "" };
+    if (!isOurs) return { body: "" };
     if (found.ringSeq === this.membership.ringSeq) return found.attributes;
     // The node may have left the ring meanwhile. If not, the other members still have them.
     return { body: textOf(element("transient_attributes", { id: self.id })) };

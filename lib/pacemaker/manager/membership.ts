@@ -6,7 +6,6 @@
 import { limits } from "../../base/limits.ts";
 import type { RingSeq } from "../../wire/ring-seq.ts";
 import type { GroupConfigurationEvent, GroupMember, VotesKnown, WatchdogPromise } from "./api.ts";
-import { has } from "./gates.ts";
 import { memberKey } from "./group-port.ts";
 import { candidatesIn, descendantsIn } from "./identity/kinship.ts";
 import type { Joined, Label, Statement } from "./messages.ts";
@@ -99,10 +98,7 @@ export function chooseDonor(statements: ReadonlyMap<number, Statement>): DonorCh
     (a, b) => compare(statements.get(b)!, statements.get(a)!) || a - b,
   );
   const identical = new Set(all.map(statementText)).size === 1 && !diverged;
-  // Nodes that were upgraded apart meet at the old level, so this goes by what they can speak.
-  const mayInherit = all.every((s) => has("ancestors never win", s.highestLevel ?? 0));
-  const later =
-    mayInherit && !identical && !diverged ? descendantsIn(statements, donor) : undefined;
+  const later = !identical && !diverged ? descendantsIn(statements, donor) : undefined;
   const heir = later === undefined || later.size === 0 ? donor : chooseDonor(later).heir;
   return { donor, heir, identical, diverged };
 }

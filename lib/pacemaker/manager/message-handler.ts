@@ -27,7 +27,6 @@ import type { Remotes } from "./connections/remotes.ts";
 import type { Context } from "./context.ts";
 import type { Controller } from "./controller/controller.ts";
 import { takeAck, takeDeletion } from "./controller/results.ts";
-import { has } from "./gates.ts";
 import { InstructionHandler } from "./instruction-handler.ts";
 import type { Membership } from "./membership.ts";
 import type { ClockMessage, Message, MessageOf, Request } from "./messages.ts";
@@ -202,9 +201,7 @@ export class MessageHandler {
   /** The controller has proof that a node is off: records it in the CIB. */
   private applyOff(message: MessageOf<"node-off">): void {
     const { node: uname, now } = message;
-    const isNew =
-      has("new remote nodes can be off", this.context.level) &&
-      connectionNames(this.state.doc).includes(uname);
+    const isNew = connectionNames(this.state.doc).includes(uname);
     const known = this.state.nodeByUname(uname);
     const node = known ?? (isNew ? remoteName(uname) : undefined);
     const hadFailures = node !== undefined && hasFailures(this.state.doc, node.id);
@@ -228,7 +225,7 @@ export class MessageHandler {
     const applied = shared.result([request, before, node.uname], () =>
       applyRequestMessage(before, request, node.uname),
     );
-    const doc = withKnownNodes(before, applied.doc, request, this.context.level);
+    const doc = withKnownNodes(before, applied.doc, request);
     const changed = this.state.set(request.op, doc);
     if (applied.configurationChanged) {
       if (!this.parts.durable.isCounted) {
@@ -389,10 +386,9 @@ export class MessageHandler {
     const shift = this.parts.timekeeper.resultShift(nodeId, message);
     const before = this.state.doc;
     const isStarted = message.operation === "start" && message.rc === Exit.ok;
-    const { level } = this.context;
-    this.state.change(message, [node.id, node.uname, shift, level], (doc) => {
+    this.state.change(message, [node.id, node.uname, shift], (doc) => {
       const timed = { ...message, now: message.now + shift };
-      const next = applyResult(doc, node, timed, shiftedTimes(update, shift), level);
+      const next = applyResult(doc, node, timed, shiftedTimes(update, shift));
       return isStarted ? applyGuestStarted(next, message.resource) : next;
     });
     this.attributes.report(node, before);

@@ -196,21 +196,14 @@ export class Round {
       const { fresh, body, remotes, quorateSeq } = membership.statementOf(nodeId)!;
       return { nodeId, fresh, body, remotes, quorateSeq, shift: timekeeper.shiftOf(nodeId) };
     });
-    const { level } = this.context;
-    const inputs = JSON.stringify([
-      level,
-      shift,
-      brought,
-      membership.ringMembers,
-      membership.names,
-    ]);
+    const inputs = JSON.stringify([shift, brought, membership.ringMembers, membership.names]);
     return this.context.shared.result([base, inputs], () => {
       const own = brought.map(({ nodeId, fresh, body, shift }) => {
         const parsed = body === "" ? undefined : tryParse(body, "transient attributes");
         return { nodeId, fresh, element: parsed && shiftedTimes(parsed, shift) };
       });
       const timed = withShiftedTimes(base, shift);
-      return adoptedCib(timed, membership, own, (id) => state.nameOf(id), level);
+      return adoptedCib(timed, membership, own, (id) => state.nameOf(id));
     });
   }
 }

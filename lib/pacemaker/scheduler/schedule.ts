@@ -18,7 +18,6 @@ import { fenceAndShutdown } from "./actions/shutdown.ts";
 import { dropVainUnfencing } from "./actions/unfencing.ts";
 import type { Contribution, Note, OrderCycle, ScheduleOptions, ScheduleResult } from "./api.ts";
 import { assignResources } from "./assign/assign-all.ts";
-import { isTangle } from "./assign/routes.ts";
 import { unpackConstraints } from "./constraints/unpack.ts";
 import { applyNodeCriteria } from "./criteria/criteria.ts";
 import { addHealthLocations } from "./criteria/health.ts";
@@ -124,14 +123,4 @@ export function scheduleStatus(status: ClusterStatus, options: ScheduleOptions =
  */
 export function schedule(doc: CibDoc, now: Instant, options: ScheduleOptions = {}): Schedule {
   return scheduleStatus(readStatus(doc, now), options);
-}
-
-/** Returns the resources at which too many chains of colocations begin (assign/RULES.md "Tangles"). */
-export function tangledResources(status: ClusterStatus): readonly string[] {
-  const plan = openPlan(status, {}, variants);
-  unpackConstraints(plan);
-  createInternalConstraints(plan);
-  return plan.resources
-    .filter((rsc) => isTangle(plan, [rsc], "dependent") || isTangle(plan, [rsc], "primary"))
-    .map(({ id }) => id);
 }

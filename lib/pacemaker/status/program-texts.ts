@@ -22,14 +22,32 @@ export function outsiderText(name: string, program: Program, level: number): str
   return `${name} stays out of the cluster: ${speaks}, but the cluster works at level ${level}`;
 }
 
-/** The level of release 0.1.0, which this program has given up. */
-const FORMER_LEVEL = 4;
-const THROUGH = "the way to and from level 4 and Quorate 0.1.0 leads through 0.2.0";
+/** The levels that this program has given up, each with the release that brought it and the next one. */
+const FORMER_LEVELS = [
+  { level: 4, release: "0.1.0", next: "0.2.0" },
+  { level: 5, release: "0.2.0", next: "0.3.0" },
+] as const;
+
+const formerLevel = (wanted: number) => FORMER_LEVELS.find(({ level }) => level === wanted);
+
+/** Names the releases between such a level and this program; undefined for a later level. */
+function wayText(from: number): string | undefined {
+  const steps = FORMER_LEVELS.filter(({ level }) => level >= from);
+  const [first, through] = [steps[0], listText(steps.map(({ next }) => next))];
+  return (
+    first &&
+    `the way to and from level ${first.level} and Quorate ${first.release} leads through ${through}`
+  );
+}
 
 /** Says why a cluster cannot be limited to a level; undefined if it can. */
 export function limitProblem(limit: number | undefined): string | undefined {
-  if (limit === undefined || !(limit <= FORMER_LEVEL)) return undefined;
-  return `level ${limit} is not possible: ${THROUGH}. Downgrade all nodes to that release at level 5 first`;
+  const way = limit === undefined ? undefined : wayText(limit);
+  const { level, next } = FORMER_LEVELS.at(-1)!;
+  return (
+    way &&
+    `level ${limit} is not possible: ${way}. Downgrade all nodes to ${next} at level ${level + 1} first`
+  );
 }
 
 /** Says how such a node can take part. */
@@ -37,14 +55,20 @@ export function outsiderRemedy(name: string, program: Program, level: number): s
   if (program.isForeign === true) {
     return `run "quorate accept" on the nodes that are to give up their configuration, such as ${name}; a copy is kept`;
   }
-  if (level === FORMER_LEVEL && program.lowest > level) {
-    return `bring the other nodes to level 5 (${THROUGH}): upgrade them to 0.2.0, run "quorate protocol raise" and "quorate protocol waive ${name}" there, and restart the cluster on ${name}`;
+  const former = formerLevel(level);
+  if (former !== undefined && program.lowest > level) {
+    const rest = program.lowest > level + 1 ? "do the same with each later release, " : "";
+    return `bring the other nodes to level ${program.lowest} (${wayText(level)}): upgrade them to ${former.next}, run "quorate protocol raise" and "quorate protocol waive ${name}" there, ${rest}and restart the cluster on ${name}`;
   }
-  if (program.highest === FORMER_LEVEL) {
-    return `stop the cluster on ${name}, and upgrade Quorate there (${THROUGH})`;
+  if (formerLevel(program.highest) !== undefined) {
+    return `stop the cluster on ${name}, and upgrade Quorate there (${wayText(program.highest)})`;
   }
+  const back =
+    program.highest === level - 1
+      ? `; for a downgrade, run "quorate protocol lower ${program.highest}" on another node, and restart ${name}`
+      : "";
   return program.highest < level
-    ? `upgrade Quorate on ${name} and restart it, or stop the cluster there`
+    ? `upgrade Quorate on ${name} and restart it, or stop the cluster there${back}`
     : `install the other nodes' version on ${name}, or upgrade all nodes in maintenance mode with a full stop`;
 }
 
@@ -67,9 +91,8 @@ export function conditionText({ condition }: ProtocolState): string | undefined 
 /** Returns the level, and why it is not higher. */
 export function levelText({ level, highest, limit, awaited }: ProtocolState): string {
   if (level >= highest) return String(level);
-  if (limit !== undefined && limit < level && limit <= FORMER_LEVEL) {
-    return `${level} (limited to ${limit} by an administrator, but ${THROUGH})`;
-  }
+  const way = limit !== undefined && limit < level ? wayText(limit) : undefined;
+  if (way !== undefined) return `${level} (limited to ${limit} by an administrator, but ${way})`;
   if (limit !== undefined && limit <= level) return `${level} (limited by an administrator)`;
   return awaited.length === 0
     ? String(level)

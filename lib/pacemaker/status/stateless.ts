@@ -17,7 +17,10 @@ export const AWAITS_TAKEOVER = "quorate-awaits-takeover";
 /** The options of a cluster that has only such services, and nothing to fence with. */
 export const IDLE_FENCING = { fencingEnabled: false, isFencingIdle: true } as const;
 
-/** A manager of an earlier level that is cut off would not stop them without a fence device. */
+/**
+ * A manager of an earlier level that is cut off would not stop them without a fence device. Tools
+ * still meet its status: in saved files, and before the full stop of an upgrade.
+ */
 const LEVEL = 6;
 
 const isMentioned = memoized((configuration: XmlElement) => mentions(configuration, STATELESS));

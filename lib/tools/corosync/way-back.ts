@@ -1,49 +1,21 @@
 /** What a configuration uses and the latest release lacks: an obstacle to a downgrade. */
 import { inputs } from "../../base/input-kinds.ts";
-import { listText } from "../../base/list-text.ts";
 import { commandText } from "../../base/suggested-command.ts";
 import { table } from "../../base/table.ts";
 import { decodeText } from "../../base/text-bytes.ts";
-import { attr, childrenOf, idOf, type XmlElement } from "../../base/xml/node.ts";
+import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
-import { checkConf } from "../../corosync/conf/check.ts";
-import { readConfig } from "../../corosync/conf/config.ts";
 import { confPath } from "../../corosync/conf/path.ts";
 import { type ConfNode, parseConf } from "../../corosync/conf/tree.ts";
-import { cibDoc, sectionOf } from "../../pacemaker/cib/document.ts";
+import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { OUR_SCHEMA, schemaName, schemaOf } from "../../pacemaker/cib/schema.ts";
-import { tangledResources } from "../../pacemaker/scheduler/schedule.ts";
-import { readStatus } from "../../pacemaker/status/status.ts";
 
 /**
  * What this version knows and the latest release does not, such as "agent ocf:quorate:New",
  * "parameter ocf:heartbeat:IPaddr2 new" or "option no-quorum-policy=new". The test
  * test/releases/way-back.test.ts derives these names from both, and prints those that are missing.
  */
-export const ADDITIONS: readonly string[] = [
-  "setting totem.failover",
-  "meta stateless",
-  "meta accept-split",
-  "meta quorate-service",
-  ...["attribute", "fall", "rise"].map((name) => `parameter ocf:quorate:HealthCheck ${name}`),
-  "agent ocf:quorate:Hook",
-  ...["on_start", "on_stop", "state"].map((name) => `parameter ocf:quorate:Hook ${name}`),
-  ...["start", "stop", "monitor", "validate-all", "meta-data"].map(
-    (name) => `action ocf:quorate:Hook ${name}`,
-  ),
-];
-
-/** Warnings about corosync.conf that are errors for the latest release. */
-const FORMER_ERRORS = /^(logging\.to_logfile is on, but|quorum\.auto_tie_breaker_node is ")/;
-
-/** The latest release gives patterns to JavaScript, which reads these parts differently. */
-const UNLIKE_JAVASCRIPT: readonly RegExp[] = [
-  /\\[^wWsSbB.*+?(){}[\]|^$\\/-]/, // \< and \d
-  /\[[^\]]*\\|\[\^?\]|\[[.=]|\[:(graph|print|cntrl):/, // in brackets
-  /[*+?}][*+?{]|\{,/, // a*+ and a{,2}
-  /^[^(]*\)/, // a lone )
-  /[*+?}|][^(]*\)[*+{]/, // (a+)+, on which it gives up
-];
+export const ADDITIONS: readonly string[] = [];
 
 const KINDS = table<string>({
   cluster_property_set: "option",
@@ -90,22 +62,6 @@ function removal(el: XmlElement, above: readonly XmlElement[]): string {
   return commandText({ words: ["cibadmin", "--delete", "--xpath", xpath] });
 }
 
-const tests = (el: XmlElement, attribute: string | undefined): boolean =>
-  el.name === "expression"
-    ? attr(el, "attribute") === attribute
-    : el.children.some((one) => tests(one, attribute));
-
-/** Returns commands that remove the rules about the attribute that a parameter names: nothing will set it. */
-function ruleRemovals(parameter: XmlElement, root: XmlElement): readonly string[] {
-  if (attr(parameter, "name") !== "attribute") return [];
-  return (sectionOf(root, "constraints")?.children ?? []).flatMap((constraint) => {
-    const all = childrenOf(constraint, "rule");
-    const rules = all.filter((rule) => tests(rule, attr(parameter, "value")));
-    const gone = rules.length > 0 && rules.length === all.length ? [constraint] : rules;
-    return gone.map((el) => removal(el, []));
-  });
-}
-
 /** Returns a line for each obstacle in a CIB, with the command that removes it. */
 export function cibObstacles(
   root: XmlElement,
@@ -113,37 +69,12 @@ export function cibObstacles(
 ): readonly string[] {
   const visit = (el: XmlElement, above: readonly XmlElement[]): string[] => {
     const use = usesOf(el, above, root).find((one) => additions.includes(one));
-    if (use !== undefined) {
-      const rules = ruleRemovals(el, root);
-      const loss = rules.length > 0 ? " (without it, a check that fails moves nothing)" : "";
-      return [`${use}${loss}: ${[...rules, removal(el, above)].join(" && ")}`];
-    }
-    const pattern = attr(el, "rsc-pattern") ?? attr(el, "target-pattern") ?? "";
-    if (UNLIKE_JAVASCRIPT.some((part) => part.test(pattern))) {
-      const words = [
-        "crm",
-        "configure",
-        "edit",
-        el.name === "rsc_location" ? idOf(el) : "fencing_topology",
-      ];
-      return [`the pattern of ${idOf(el)} would be read differently: ${commandText({ words })}`];
-    }
+    if (use !== undefined) return [`${use}: ${removal(el, above)}`];
     return el.children.flatMap((one) => visit(one, [el, ...above]));
   };
   const found = root.children
     .filter(({ name }) => name === "configuration")
     .flatMap((el) => visit(el, []));
-  const status = readStatus(cibDoc(root), 0);
-  if (status.options.isFencingIdle) {
-    const why =
-      "no fence device, without which nothing would start or move any more; add one first";
-    found.unshift(`${why}, or: crm configure property stonith-enabled=false`);
-  }
-  const tangled = tangledResources(status);
-  if (tangled.length > 0) {
-    const text = `the colocations around ${listText(tangled, 3)} could take hours to plan`;
-    found.push(`${text}: crm configure edit type:colocation`);
-  }
   const number = schemaOf(attr(root, "validate-with"));
   const schema = `schema ${typeof number === "number" ? schemaName(number) : number}`;
   if (!additions.includes(schema)) return found;
@@ -161,20 +92,11 @@ export function confObstacles(
     children.flatMap((child) => {
       if (child.kind === "remark") return [];
       if (child.kind === "section") return added(child.children, `${path}${child.name}.`);
-      if (/^ring\d_addr$/.test(child.key) && child.value.endsWith(".")) {
-        return [{ line: child.line, text: "a host name with a final dot" }];
-      }
       const uses = withValue(`setting ${path}${child.key}`, child.value);
       const use = uses.find((one) => additions.includes(one));
       return use === undefined ? [] : [{ line: child.line, text: use }];
     });
-  const { children } = parseConf(text);
-  const problems = [
-    ...added(children, ""),
-    // The release refuses a wrong value even where it has no effect.
-    ...checkConf(children).filter(({ severity }) => severity === "error"),
-    ...readConfig(text, file).problems.filter((problem) => FORMER_ERRORS.test(problem.text)),
-  ];
+  const problems = added(parseConf(text).children, "");
   const remedy = "crm corosync edit && crm corosync push";
   return problems.map(({ line, text }) => `${file}:${line}: ${text}: ${remedy}`);
 }

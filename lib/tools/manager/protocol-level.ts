@@ -55,9 +55,8 @@ export class ProtocolLevel {
   /** Keeps the cluster at this level or below, and returns when it is there. */
   async lower(level: number): Promise<ProtocolState> {
     const { programs, highest } = await this.state();
-    // While all nodes still run 0.2.0, they can go lower than this program.
-    const problem =
-      [...programs.values()].some(({ lowest }) => lowest > level) && limitProblem(level);
+    // Also if the managers that run still speak it: only their own tool knows the obstacles.
+    const problem = limitProblem(level);
     if (problem) throw new CrmError(problem, Exit.usage);
     for (const [name, program] of programs) {
       if (level >= program.lowest && level <= highest) continue;

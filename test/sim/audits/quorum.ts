@@ -1,4 +1,4 @@
-/** Returns whether a manager knows that it has quorum. Release 0.2.0 keeps that in its controller. */
+/** Returns whether a manager knows that it has quorum. */
 export function isQuorate(view): boolean {
-  return (view?.membership.quorate ?? view?.controller.quorate) === true;
+  return view?.membership.quorate === true;
 }

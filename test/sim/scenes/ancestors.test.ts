@@ -5,7 +5,7 @@ import { attr, element } from "../../../lib/base/xml/node.ts";
 import { storedGuard } from "../../../lib/pacemaker/cib/guards.ts";
 import { CIB_FOLDER } from "../../../lib/simulator/disk.ts";
 import { isReleaseMissing } from "../../releases/build.ts";
-import { install } from "../releases.ts";
+import { FORMER_RELEASES, install, installFormer } from "../releases.ts";
 import { NO_FENCING, shown } from "./holding.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 
@@ -114,11 +114,11 @@ describe("two nodes that have had quorum in turns", () => {
     expect(attr(findById(stage.view("server7").doc.root, "sim-note"), "value")).toBe("a");
   });
 
-  test.skipIf(isReleaseMissing("ancestors among the files of a release"))(
+  test.skipIf(isReleaseMissing("ancestors among the files of 0.2.0", FORMER_RELEASES["0.2.0"]))(
     "keep an edit that was made before they were upgraded",
     () => {
       const stage = new Stage(PAIR, 1);
-      for (const sim of stage.world.nodes) install(sim, "release");
+      for (const sim of stage.world.nodes) installFormer(sim, "0.2.0");
       start(stage, "server6", "server7");
       stage.configure(NO_FENCING);
       stage.pass(5);

@@ -1,38 +1,28 @@
-/** Release 0.1.0 and its protocol level 4: what was stored opens, and meeting it is safe. */
+/** Releases 0.1.0 and 0.2.0, and their protocol levels 4 and 5: what was stored opens, and meeting them is safe. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
-import { join } from "node:path";
 import { element } from "../../../lib/base/xml/node.ts";
 import { levelFindings } from "../../../lib/check/protocol.ts";
 import { LEVEL_LIMIT, settingSet } from "../../../lib/pacemaker/cib/protocol-settings.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
-import { CIB_FOLDER } from "../../../lib/simulator/disk.ts";
-import { isReleaseMissing, RELEASES, releaseDirectory } from "../../releases/build.ts";
+import { isReleaseMissing } from "../../releases/build.ts";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
-import { install } from "../releases.ts";
+import { FORMER_RELEASES, install, installFormer } from "../releases.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 
 // The first test may have to build a release.
 setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const ALL = ["server6", "server7", "server8"];
-const COMMITS = { "0.1.0": RELEASES[1], "0.2.0": RELEASES[2] };
-const THROUGH = "leads through 0.2.0";
+const THROUGH = { 4: "leads through 0.2.0 and 0.3.0", 5: "leads through 0.3.0" };
 const NO_FENCING = "property stonith-enabled=false";
 
 /** Starts hosts with a version, "main" for this one. */
 function start(stage, version, ...names) {
   for (const name of names) {
     const sim = stage.node(name);
-    const load = (path) =>
-      require(join(releaseDirectory(COMMITS[version]), "lib/pacemaker/manager", path));
     if (version === "main") install(sim, "main");
-    else {
-      sim.node.installed = (config) => {
-        const stored = load("cib/load.ts").loadStored(CIB_FOLDER, (path) => sim.disk.read(path));
-        const program = { version, commit: "", lowest: 4, highest: 5 };
-        return new (load("pacemakerd.ts").Pacemakerd)({ ...config, program, stored });
-      };
-    }
+    else if (version === "0.3.0") install(sim, "release");
+    else installFormer(sim, version);
     stage.start(name);
   }
   stage.pass(8);
@@ -55,8 +45,8 @@ function open(version, configuration, names = ALL) {
   return stage;
 }
 
-function limitTo4(stage) {
-  const data = element("crm_config", {}, [settingSet(LEVEL_LIMIT, "4")]);
+function limitTo(stage, level) {
+  const data = element("crm_config", {}, [settingSet(LEVEL_LIMIT, String(level))]);
   stage.workload.request(stage.node("server6"), "cib_modify", "crm_config", data, "");
   stage.pass(3);
 }
@@ -70,55 +60,74 @@ function expectOneCopy(stage, seconds) {
 }
 
 const levels = (stage) => ALL.map((name) => stage.view(name).context.level);
-const skip = isReleaseMissing("scenes with release 0.1.0", COMMITS["0.1.0"]);
+const skip = isReleaseMissing("scenes with release 0.1.0", FORMER_RELEASES["0.1.0"]);
 
-describe.skipIf(skip)("a cluster that was stopped at level 4", () => {
+describe.skipIf(skip)("a cluster that was stopped", () => {
   test.each([
-    ["0.1.0", false, 6],
-    ["0.1.0", true, 5],
-    ["0.2.0", true, 5],
-  ])("by %s, with a limit: %p, opens at level %d", (version, isLimited, level) => {
-    const stage = open(version, DEVICE);
-    if (isLimited) limitTo4(stage);
-    expect(stage.view("server6").context.level ?? 4).toBe(4);
-    stop(stage, ...ALL);
-    stage.event(() => start(stage, "main", ...ALL));
-    stage.untilRuns("web", "server7");
-    stage.pass(40);
-    expect(levels(stage)).toEqual([level, level, level]);
-    expect(stage.history("server6")).toEqual([]);
-    expect(stage.status("server6", { detail: true }).includes(THROUGH)).toBe(isLimited);
-    const found = levelFindings(readStatus(stage.view("server6").doc, 0));
-    expect(found.some(({ what }) => what.includes(THROUGH))).toBe(isLimited);
-  });
+    ["0.1.0", 4, false, 7],
+    ["0.1.0", 4, true, 6],
+    ["0.2.0", 4, true, 6],
+    ["0.2.0", 5, false, 7],
+    ["0.3.0", 5, true, 6],
+  ])(
+    "by %s at level %d, with a limit: %p, opens at level %d",
+    (version, former, isLimited, level) => {
+      const stage = open(version, DEVICE);
+      if (isLimited) limitTo(stage, former);
+      expect(stage.view("server6").context.level ?? 4).toBe(former);
+      stop(stage, ...ALL);
+      stage.event(() => start(stage, "main", ...ALL));
+      stage.untilRuns("web", "server7");
+      stage.pass(40);
+      expect(levels(stage)).toEqual([level, level, level]);
+      expect(stage.history("server6")).toEqual([]);
+      expect(stage.status("server6", { detail: true }).includes(THROUGH[former])).toBe(isLimited);
+      const found = levelFindings(readStatus(stage.view("server6").doc, 0));
+      expect(found.some(({ what }) => what.includes(THROUGH[former]))).toBe(isLimited);
+    },
+  );
 });
 
-describe.skipIf(skip)("a cluster that runs at level 4", () => {
-  test.each(["0.1.0", "0.2.0"])("with %s keeps an upgraded node out", (version) => {
+describe.skipIf(skip)("a cluster that runs", () => {
+  test.each([
+    ["0.1.0", 4],
+    ["0.2.0", 4],
+    ["0.2.0", 5],
+    ["0.3.0", 5],
+  ])("with %s at level %d keeps an upgraded node out", (version, level) => {
     const stage = open(version, DEVICE);
-    limitTo4(stage);
+    limitTo(stage, level);
     stop(stage, "server8");
     start(stage, "main", "server8");
     expectOneCopy(stage, 60);
     expect(stage.hostsOf("web")).toBe("server7");
-    expect(stage.status("server8")).toMatch(/server8 stays out .*\n.*leads through 0\.2\.0/);
+    expect(stage.status("server8")).toMatch(
+      new RegExp(`server8 stays out .*\n.*${THROUGH[level]}`),
+    );
     expect(stage.history("server6")).toEqual([]);
   });
 });
 
-describe.skipIf(skip)("a node with 0.1.0", () => {
+describe.skipIf(skip).each([
+  ["0.1.0", 4],
+  ["0.2.0", 5],
+])("a node with %s", (version, level) => {
   test.each([DEVICE, NO_FENCING])("is left out of a cluster that goes on: %s", (fencing) => {
-    const stage = open("0.1.0", fencing);
+    const stage = open(version, fencing);
     stop(stage, "server8", "server7", "server6");
     start(stage, "main", "server6", "server7");
     stage.untilRuns("web", "server7");
-    start(stage, "0.1.0", "server8");
-    expect(stage.status("server6")).toMatch(/server8 stays out .*\n.*leads through 0\.2\.0/);
+    start(stage, version, "server8");
+    expect(stage.status("server6")).toMatch(
+      new RegExp(`server8 stays out .*\n.*${THROUGH[level]}`),
+    );
     expectOneCopy(stage, 60);
     stage.world.agents.die(stage.world.now, 7, "web");
     stage.untilRuns("web", "server7", 15);
   });
+});
 
+describe.skipIf(skip)("a node with 0.1.0", () => {
   test("that serves without quorum holds up a node with a newer configuration", () => {
     const stage = open("0.1.0", `${NO_FENCING} no-quorum-policy=ignore`, ALL.slice(0, 2));
     stop(stage, "server7");

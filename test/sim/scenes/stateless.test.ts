@@ -1,9 +1,10 @@
 /** Stateless services fail over without fencing, after the other side has had its time. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
-import { element } from "../../../lib/base/xml/node.ts";
+import { parseXml } from "../../../lib/base/xml/parse.ts";
+import { writeXml } from "../../../lib/base/xml/write.ts";
 import { statelessFindings } from "../../../lib/check/stateless.ts";
 import { checkCoverage } from "../../../lib/crm/levels/checks-fencing.ts";
-import { LEVEL_LIMIT, settingSet } from "../../../lib/pacemaker/cib/protocol-settings.ts";
+import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
 import { verifyCluster } from "../../../lib/pacemaker/view/cluster-verification.ts";
 import { serviceAddress, serviceStatements } from "../../../lib/service/resources.ts";
@@ -294,21 +295,16 @@ test("accept-split changes nothing where there is a third vote", () => {
   expectTakeover(stage);
 });
 
-test("at level 5 it is a service like any other", () => {
-  const stage = Stage.open("");
-  const data = element("crm_config", {}, [settingSet(LEVEL_LIMIT, "5")]);
-  stage.workload.request(stage.node("server6"), "cib_modify", "crm_config", data, "");
-  stage.pass(3);
-  stage.configure(IP);
-  stage.pass(10);
-  expect(stage.hostsOf("ip")).toBe("");
-  expect(complaints(stage)).toContain("no fencing resources");
-  expect(findings(stage)).toEqual(["stateless-without-effect ip"]);
-  stage.configure(withSwitch("fails"));
-  stage.untilRuns("ip", "server7");
-  crash(stage);
-  stage.pass(20);
-  expect(stage.hostsOf("ip")).toBe("");
+test("in a status of level 5 it is a service like any other", () => {
+  const saved = writeXml(Stage.open(IP).view("server6").doc.root);
+  const doc = cibDoc(parseXml(saved.replace(/ level=\d+/g, " level=5")));
+  expect(
+    verifyCluster(doc, 0)
+      .messages.map(({ text }) => text)
+      .join(),
+  ).toContain("no fencing resources");
+  const found = statelessFindings(readStatus(doc, 0), { quorum: {} });
+  expect(found.map(({ id }) => id)).toEqual(["stateless-without-effect"]);
 });
 
 describe.each(kinds.slice(0, 2))("a unit whose stop hangs, beside %s", (_, others) => {

@@ -96,8 +96,7 @@ export class Watchers {
   }
 
   private tell(sim: SimNode, resource: string, what: string, cause: Cause): void {
-    const forRelease = this.isRelease && { isOnRequest: cause === "request" };
-    this.world.toManager(sim, { kind: "noticed", resource, what, cause, ...forRelease });
+    this.world.toManager(sim, { kind: "noticed", resource, what, cause });
   }
 
   private ofUnit(sim: SimNode, expected: "up" | "down"): Omit<Watch, "managerLife"> {

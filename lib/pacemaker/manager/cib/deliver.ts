@@ -4,8 +4,8 @@
  * caller. The rules are in BEHAVIOUR.md "Node states", "Transient attributes" and "Fail counts".
  */
 
+import { matchingTexts } from "../../../base/pattern.ts";
 import { addScores, parseScore, scoreText } from "../../../base/score.ts";
-import { isTrue } from "../../../base/truth.ts";
 import { sameXml } from "../../../base/xml/diff.ts";
 import {
   attr,
@@ -16,11 +16,8 @@ import {
   type XmlElement,
 } from "../../../base/xml/node.ts";
 import { type CibDoc, cibDoc, raiseVersion } from "../../cib/document.ts";
-import { matchingNames } from "../../cib/patterns.ts";
-import { rawClusterOption } from "../../cib/properties.ts";
 import { OpStatus } from "../../status/history.ts";
 import { withUnknownOf } from "../activity.ts";
-import { has } from "../gates.ts";
 import type { AttributeUpdate, ClearFailure, Result } from "../messages.ts";
 import { failCountChange, isFailure } from "../operations/history.ts";
 import { optionsOf } from "../settings.ts";
@@ -68,10 +65,9 @@ export function applyPublish(doc: CibDoc, node: NodeName, lrm: XmlElement): CibD
 
 /**
  * Marks a node as lost.
- * @param inRing only its manager is gone, the node itself is still on the ring
- * @param doLast its attributes wait for the next manager
+ * @param inRing only its manager is gone, the node itself is still on the ring; its attributes wait for the next manager
  */
-export function applyLoss(doc: CibDoc, node: NodeName, inRing: boolean, doLast = false): CibDoc {
+export function applyLoss(doc: CibDoc, node: NodeName, inRing: boolean): CibDoc {
   if (nodeState(doc, node.id) === undefined) return doc;
   return withNodeState(doc, node, (state) => {
     const marked = withAttrs(state, {
@@ -80,7 +76,7 @@ export function applyLoss(doc: CibDoc, node: NodeName, inRing: boolean, doLast =
       "crm-debug-origin": inRing ? "peer_update_callback" : "do_state_transition",
       ...(inRing ? {} : { join: "down" }),
     });
-    const isAwaited = doLast && inRing && attr(state, "expected") !== "down";
+    const isAwaited = inRing && attr(state, "expected") !== "down";
     return withChild(marked, "transient_attributes", (own) =>
       isAwaited && own ? lastingAttributes(own) : undefined,
     );
@@ -125,20 +121,10 @@ export function expandValue(current: string | undefined, value: string): string 
   return scoreText(addScores(old, by));
 }
 
-/** Returns the names that match a pattern; none if it cannot be used. */
-export function namesLike(text: string, all: Iterable<string>, level: number): readonly string[] {
-  return matchingNames(text, all, has("patterns follow POSIX", level));
-}
-
 /** Applies an update of a node's transient attributes. */
-export function applyAttribute(
-  doc: CibDoc,
-  node: NodeName,
-  update: AttributeUpdate,
-  level: number,
-): CibDoc {
+export function applyAttribute(doc: CibDoc, node: NodeName, update: AttributeUpdate): CibDoc {
   const current = transientAttributes(doc, node.id);
-  const names = update.pattern ? namesLike(update.name, current.keys(), level) : [update.name];
+  const names = update.pattern ? matchingTexts(update.name, current.keys()) : [update.name];
   let result = doc;
   for (const name of names) {
     result = withTransient(result, node, name, valueAfter(current.get(name), update.value));
@@ -189,24 +175,18 @@ export function applyClearFailure(doc: CibDoc, node: NodeName, clear: ClearFailu
   });
 }
 
-/** Returns `start-failure-is-fatal`. All members must agree on it, so the time is that of the result, in UTC. */
-function isStartFatal(doc: CibDoc, { now }: Result, level: number): boolean {
-  if (has("options follow their rules", level)) return optionsOf(doc, now).startFailureIsFatal;
-  return isTrue(rawClusterOption(doc.root, "start-failure-is-fatal"), true);
-}
-
 /** Applies the result of an operation: updates the history and, after a failure, the fail count, in one step. */
 export function applyResult(
   doc: CibDoc,
   node: NodeName,
   result: Result,
   update: XmlElement,
-  level: number,
 ): CibDoc {
   let next = withLrm(doc, node, (lrm) => withHistory(lrm, update));
   if (!isFailure(result.status, result.rc, result.targetRc)) return next;
   if (result.status === OpStatus.invalid) return next;
-  const isFatal = isStartFatal(doc, result, level);
+  // All members must agree on it, so the time is that of the result, in UTC.
+  const isFatal = optionsOf(doc, result.now).startFailureIsFatal;
   const change = failCountChange(result.operation, result.intervalMs, isFatal);
   if (change === undefined) return next;
   const suffix = `${result.resource}#${result.operation}_${result.intervalMs}`;

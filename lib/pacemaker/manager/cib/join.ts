@@ -3,7 +3,6 @@ import { attr, child, withChild, type XmlElement } from "../../../base/xml/node.
 import { writeBlocks } from "../../../base/xml/write.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { emptyCib } from "../../cib/empty.ts";
-import { has } from "../gates.ts";
 import type { Membership } from "../membership.ts";
 import { tryParse } from "../parse.ts";
 import { withRemotesOf } from "../remote/memory.ts";
@@ -53,9 +52,7 @@ export function adoptedCib(
   membership: Membership,
   own: readonly OwnAttributes[],
   nameOf: (nodeId: number) => NodeName | undefined,
-  level: number,
 ): CibDoc {
-  const doLast = has("attributes outlast a manager", level);
   let result = doc;
   const present = new Set<string>();
   for (const { nodeId, fresh, element } of own) {
@@ -76,7 +73,7 @@ export function adoptedCib(
       // left resources running.
       const isAnew = fresh && attr(state, "in_ccm") !== "true";
       const bare = isAnew ? withChild(marked, "lrm", onlyLocks) : marked;
-      const isSuccessor = doLast && fresh && element !== undefined;
+      const isSuccessor = fresh && element !== undefined;
       return withChild(bare, "transient_attributes", () =>
         isSuccessor ? inheritedAttributes(state, element) : element,
       );
@@ -87,7 +84,7 @@ export function adoptedCib(
   );
   for (const node of nodeStates(result).map(nameIn)) {
     if (present.has(node.id) || isRemote(result, node.id)) continue;
-    result = applyLoss(result, node, ring.has(node.id), doLast);
+    result = applyLoss(result, node, ring.has(node.id));
   }
   result = withRemotesOf(
     result,

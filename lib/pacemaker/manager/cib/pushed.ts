@@ -13,7 +13,6 @@ import {
 } from "../../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../../cib/document.ts";
 import { withGuardsOf } from "../../cib/guards.ts";
-import { has } from "../gates.ts";
 import type { Request } from "../messages.ts";
 import { withRemotesRestored } from "../remote/memory.ts";
 import { connectionNames } from "../remote/scheduling.ts";
@@ -44,16 +43,10 @@ export function isReplacing(op: string): boolean {
 }
 
 /** Returns the CIB after a request, with the facts about nodes and quorum that it has deleted or outdated, and that nobody might publish again. */
-export function withKnownNodes(
-  before: CibDoc,
-  after: CibDoc,
-  request: Request,
-  level: number,
-): CibDoc {
-  const isOwned = has("clients write no quorum", level);
-  const marked = isOwned ? withRootStateOf(before.root, after.root) : after.root;
+export function withKnownNodes(before: CibDoc, after: CibDoc, request: Request): CibDoc {
+  const marked = withRootStateOf(before.root, after.root);
   const current = withCurrentNodes(before, marked === after.root ? after : cibDoc(marked), request);
-  const doc = withRemotesRestored(before, current, isReplacing(request.op), level);
+  const doc = withRemotesRestored(before, current, isReplacing(request.op));
   const isSame = sectionOf(before.root, "nodes") === sectionOf(doc.root, "nodes");
   // The managers' own requests have the id 0.
   if (isSame || request.id === 0) return doc;

@@ -16,7 +16,6 @@ import { writeXml } from "../../../base/xml/write.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import { isKnownDown, mayRun, withUnknownOf } from "../activity.ts";
-import { has } from "../gates.ts";
 import { compareStatements } from "../membership.ts";
 import type { Statement } from "../messages.ts";
 import { tryParse } from "../parse.ts";
@@ -106,12 +105,7 @@ export function withRemotesOf(doc: CibDoc, statements: readonly Statement[]): Ci
  * Returns the document after a client's change, with what the client has deleted of configured remote nodes.
  * @param isReplaced what the client has written may be outdated
  */
-export function withRemotesRestored(
-  before: CibDoc,
-  after: CibDoc,
-  isReplaced: boolean,
-  level: number,
-): CibDoc {
+export function withRemotesRestored(before: CibDoc, after: CibDoc, isReplaced: boolean): CibDoc {
   const known = remoteStates(before);
   if (known.length === 0 || sectionOf(before.root, "status") === sectionOf(after.root, "status")) {
     return after;
@@ -122,12 +116,10 @@ export function withRemotesRestored(
     const isWhole = now !== undefined && child(now, "lrm") !== undefined && !isReplaced;
     return names.includes(idOf(state)) && !isWhole;
   });
-  const kept = (own: XmlElement): readonly XmlElement[] =>
-    has("remote nodes keep attributes", level) ? childrenOf(own, "transient_attributes") : [];
   return lost.reduce(
     (doc, state) =>
       withNodeState(doc, remoteName(idOf(state)), (own) =>
-        withAppended(essence(state), ...kept(own)),
+        withAppended(essence(state), ...childrenOf(own, "transient_attributes")),
       ),
     after,
   );

@@ -8,6 +8,7 @@
  */
 
 import { isRejection } from "../../../base/error.ts";
+import { matchingTexts } from "../../../base/pattern.ts";
 import { table } from "../../../base/table.ts";
 import {
   attr,
@@ -22,7 +23,7 @@ import { hasWriteRight } from "../../cib/admission.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import { emptyCib } from "../../cib/empty.ts";
 import { CIB_ACCEPT, CIB_HISTORY } from "../../cib/request.ts";
-import { applyClearFailure, clearing, namesLike } from "../cib/deliver.ts";
+import { applyClearFailure, clearing } from "../cib/deliver.ts";
 import type { Parts } from "../parts.ts";
 import { remoteStates } from "../remote/state.ts";
 import {
@@ -65,8 +66,7 @@ const attributes: Changes = ({ xml }, access) => {
   const node = access.nodeOf(attr(xml, "attr_host"));
   const pattern = attr(xml, "attr_regex");
   const known = transientAttributes(doc, node.id);
-  const { level } = access.parts.context;
-  const names = pattern === undefined ? undefined : namesLike(pattern, known.keys(), level);
+  const names = pattern === undefined ? undefined : matchingTexts(pattern, known.keys());
   return (names ?? [attr(xml, "attr_name") ?? ""]).map((name) =>
     attributeOf(doc, node, name, attr(xml, "attr_value") ?? known.get(name) ?? ""),
   );

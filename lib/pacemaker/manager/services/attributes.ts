@@ -2,9 +2,11 @@
  * The endpoint attrd (lib/wire/ipc/PROTOCOL.md): transient attributes. They are read from the status section and updated by
  * multicast (BEHAVIOUR.md "Transient attributes").
  */
+
+import { matchingTexts } from "../../../base/pattern.ts";
 import { parseIntervalMs } from "../../../base/time/interval.ts";
 import { attr, element, type XmlElement } from "../../../base/xml/node.ts";
-import { clearing, namesLike } from "../cib/deliver.ts";
+import { clearing } from "../cib/deliver.ts";
 import type { AttributeUpdate } from "../messages.ts";
 import { type NodeName, transientAttributes } from "../status-section.ts";
 import { EarlyAttributes } from "./early-attributes.ts";
@@ -82,7 +84,7 @@ export class AttributesService extends Service {
     if (pattern === undefined) return [attr(xml, "attr_name") ?? ""].filter((name) => name !== "");
     const { doc } = this.parts.state;
     const names = this.nodes.flatMap(({ id }) => [...transientAttributes(doc, id).keys()]);
-    return namesLike(pattern, new Set(names), this.context.level);
+    return matchingTexts(pattern, new Set(names));
   }
 
   private setDelay(xml: XmlElement, name: string, creates: boolean): void {

@@ -60,7 +60,7 @@ function countChains(plan: Plan, rsc: Rsc, to: ColocationSide, count: number): n
   return sum;
 }
 
-export function isTangle(plan: Plan, starts: readonly Rsc[], to: ColocationSide): boolean {
+function isTangle(plan: Plan, starts: readonly Rsc[], to: ColocationSide): boolean {
   let sum = 0;
   for (const start of starts) {
     const onward = onwardOf(plan, start, to);

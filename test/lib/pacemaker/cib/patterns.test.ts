@@ -1,6 +1,5 @@
 import { expect, test } from "bun:test";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
-import { namesLike } from "../../../../lib/pacemaker/manager/cib/deliver.ts";
 import { configurationMessages } from "../../../../lib/pacemaker/view/configuration-checks.ts";
 
 test("a pattern that cannot be used is an error of crm_verify", () => {
@@ -13,9 +12,4 @@ test("a pattern that cannot be used is an error of crm_verify", () => {
     "error: Ignoring constraint 'bad' because rsc-pattern has invalid value '!db('",
     "error: Ignoring fencing level 'f' because target-pattern has invalid value '(?:n)'",
   ]);
-});
-
-test("beside 0.2.0, the pattern of an attribute means what it means there", () => {
-  expect(namesLike("^a\\d$", ["a1", "ad"], 5)).toEqual(["a1"]);
-  expect(namesLike("^a\\d$", ["a1", "ad"], 6)).toEqual(["ad"]);
 });

@@ -28,18 +28,13 @@ function joined(): CibDoc {
 
 function set(doc: CibDoc, name: string, value: string | undefined): CibDoc {
   const update = value === undefined ? {} : { value };
-  return applyAttribute(
-    doc,
-    node,
-    {
-      kind: "attribute",
-      node: "n1",
-      name,
-      pattern: false,
-      ...update,
-    },
-    6,
-  );
+  return applyAttribute(doc, node, {
+    kind: "attribute",
+    node: "n1",
+    name,
+    pattern: false,
+    ...update,
+  });
 }
 
 function failed(operation: string, intervalMs: number, onFail = ""): Result {
@@ -94,26 +89,26 @@ describe("attributes", () => {
 
 describe("results", () => {
   test("a failed monitor adds 1 to the fail count, a failed start sets it to INFINITY, a failed probe does not count", () => {
-    const monitor = applyResult(joined(), node, failed("monitor", 5000), update, 6);
+    const monitor = applyResult(joined(), node, failed("monitor", 5000), update);
     expect([...transientAttributes(monitor, "1")]).toEqual([
       ["last-failure-P1#monitor_5000", "1000"],
       ["fail-count-P1#monitor_5000", "1"],
     ]);
-    const again = applyResult(monitor, node, failed("monitor", 5000), update, 6);
+    const again = applyResult(monitor, node, failed("monitor", 5000), update);
     expect(transientAttributes(again, "1").get("fail-count-P1#monitor_5000")).toBe("2");
-    const start = applyResult(joined(), node, failed("start", 0), update, 6);
+    const start = applyResult(joined(), node, failed("start", 0), update);
     expect(transientAttributes(start, "1").get("fail-count-P1#start_0")).toBe("INFINITY");
-    const probe = applyResult(joined(), node, failed("monitor", 0), update, 6);
+    const probe = applyResult(joined(), node, failed("monitor", 0), update);
     expect(transientAttributes(probe, "1").size).toBe(0);
   });
 
   test("with on-fail=ignore, only the time of the failure is recorded", () => {
-    const doc = applyResult(joined(), node, failed("monitor", 5000, "ignore"), update, 6);
+    const doc = applyResult(joined(), node, failed("monitor", 5000, "ignore"), update);
     expect([...transientAttributes(doc, "1").keys()]).toEqual(["last-failure-P1#monitor_5000"]);
   });
 
   test("clearing a failure removes the fail count and the history entry, but only of the given operation", () => {
-    let doc = applyResult(joined(), node, failed("monitor", 5000), update, 6);
+    let doc = applyResult(joined(), node, failed("monitor", 5000), update);
     const clear = {
       kind: "clear-failure",
       node: "n1",

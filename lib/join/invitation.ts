@@ -4,7 +4,7 @@
  */
 import * as v from "valibot";
 import { formatOfJson, whyNewer } from "../base/formats.ts";
-import { type Checked, parseJson, tableOf, texts } from "../base/json.ts";
+import { type Checked, integer, parseJson, tableOf, texts } from "../base/json.ts";
 
 /** Crockford's alphabet: letters and digits that people do not confuse. */
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
@@ -47,6 +47,8 @@ const joinRequest = v.object({
   force: maybeFlag,
   /** Two nodes with only watchdogs get a warning, as in crmsh, instead of a refusal. */
   expectsMore: maybeFlag,
+  /** Its version, and the protocol levels that it speaks. Releases up to 0.3.0 do not say. */
+  program: v.exactOptional(v.object({ version: text, lowest: integer, highest: integer })),
 });
 
 /** Variables by name, as in /etc/default. */

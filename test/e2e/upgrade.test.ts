@@ -165,3 +165,47 @@ describe.skipIf(skip)("beside earlier releases", () => {
     },
   );
 });
+
+describe.skipIf(skip)("a new host with another release", () => {
+  const CONF = "/etc/corosync/corosync.conf";
+
+  /** Founds a cluster on server6, while one of the two hosts has the latest release. */
+  async function withCluster(released: string, work: (lab: Lab, line: string) => Promise<void>) {
+    const folder = mkdtempSync(join(tmpdir(), "quorate-upgrade-"));
+    const lab = Lab.open(`new${process.pid}`, "2", "--bare", `--bind=${folder}`);
+    try {
+      await new Programs(lab, folder).install(released, LATEST_RELEASE);
+      const [line] = /quorate join .*/.exec(await lab.must("server6", "quorate init --name web"));
+      await work(lab, line);
+    } finally {
+      lab.down();
+      rmSync(folder, { recursive: true });
+    }
+  }
+
+  test("one that is too old gets neither key nor vote, until the level is lowered", () =>
+    withCluster("server7", async (lab, line) => {
+      const before = await lab.must("server6", `cat ${CONF}`);
+      const { exit, text } = await lab.sh("server7", `${line} --force`);
+      expect([exit, text]).toEqual([1, expect.stringContaining("quorate protocol lower 6")]);
+      expect(await lab.must("server6", `cat ${CONF}`)).toBe(before);
+      await lab.must("server7", "test ! -e /etc/corosync/authkey");
+      await lab.must("server6", "quorate protocol lower 6");
+      await lab.must("server7", line);
+      await allOnline(lab, "server6");
+    }));
+
+  test("this version joins a cluster of the release", () =>
+    withCluster("server6", async (lab, line) => {
+      await lab.must("server7", line);
+      await allOnline(lab, "server6");
+    }));
+
+  test("it leaves again with the reason if that cluster works at a former level", () =>
+    withCluster("server6", async (lab, line) => {
+      await lab.must("server6", "quorate protocol lower 5");
+      const { exit, text } = await lab.sh("server7", line);
+      expect([exit, text]).toEqual([124, expect.stringContaining("the cluster works at level 5")]);
+      await lab.must("server7", `test ! -e ${CONF}`);
+    }));
+});

@@ -8,8 +8,9 @@ import { listSecrets, readSecret } from "../../daemon/pacemakerd/secrets.ts";
 import type { JoinGrant, JoinRequest } from "../invitation.ts";
 import { leadChange } from "./change-lead.ts";
 import { acceptRisks, joinRisks, twoNodeRisks } from "./change-risks.ts";
-import { clusterFacts } from "./cluster-facts.ts";
+import { clusterFacts, currentProtocol } from "./cluster-facts.ts";
 import { settingsOfThisHost } from "./host-settings.ts";
+import { levelDoubts, levelRefusal } from "./levels.ts";
 import { configOf, withNewHost } from "./node-changes.ts";
 import { makeChange, newChange, settledConf, surveyNodes } from "./ring-configuration.ts";
 
@@ -18,6 +19,12 @@ function secretsOfThisHost(): JoinGrant["secrets"] {
     const value = readSecret(resource, parameter);
     return value === undefined ? [] : [{ resource, parameter, value }];
   });
+}
+
+/** No --force helps against this. @throws CrmError */
+async function requireLevel(session: Session, request: JoinRequest): Promise<void> {
+  const why = levelRefusal(request, await currentProtocol(session));
+  if (why !== undefined) throw new CrmError(`${request.name} was not added: ${why}`);
 }
 
 export interface Admission {
@@ -39,6 +46,7 @@ export async function prepareAdmission(session: Session, request: JoinRequest): 
   }
   const key = Buffer.from(await session.readFile(keyfile, inputs.ringKey)).toString("base64");
   const survey = await surveyNodes(session, before);
+  await requireLevel(session, request);
   const { name, force } = request;
   const facts = await clusterFacts(session);
   const settings = await settingsOfThisHost(session, hasSelfFencing(facts.doc.root));
@@ -51,7 +59,9 @@ export async function prepareAdmission(session: Session, request: JoinRequest): 
     : [];
   const risks = found.filter((risk) => !passing.includes(risk));
   const words = { refused: `${name} was not added`, anyway: "adds it" };
-  const warnings = acceptRisks(risks, force === true, words) + acceptRisks(passing, true, words);
+  const warnings =
+    acceptRisks(risks, force === true, words) +
+    acceptRisks([...passing, ...levelDoubts(request)], true, words);
   const change = newChange(survey, {
     what: `quorate join of ${name}`,
     after: configuration,
@@ -61,6 +71,8 @@ export async function prepareAdmission(session: Session, request: JoinRequest): 
     grant: { configuration, key, secrets: secretsOfThisHost(), settings, warnings },
     admit: async () => {
       await surveyNodes(session, before);
+      // The level can have risen while the host has checked the grant.
+      await requireLevel(session, request);
       await makeChange(session, change, { untilInUse: true });
     },
     confirm: async () => {

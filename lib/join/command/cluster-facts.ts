@@ -7,6 +7,7 @@ import { connectController } from "../../client/controller.ts";
 import { connectVotequorum } from "../../client/votequorum.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
+import { type ProtocolState, protocolState } from "../../pacemaker/status/programs.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { ringKnowledge } from "../../tools/corosync/ring-knowledge.ts";
 import type { VoteFacts } from "../../tools/corosync/votes.ts";
@@ -23,6 +24,11 @@ export async function clusterFacts(session: Session): Promise<CibAndVotes> {
   const [doc, now] = [await currentCib(session), clusterInstant(session)];
   const members = readStatus(doc, now).nodes.filter(({ isRemote }) => !isRemote);
   return { doc, now, votes: (await ringKnowledge(session, members)).votes };
+}
+
+/** Returns what the manager on this host knows of versions and levels; undefined if it reports nothing yet. */
+export async function currentProtocol(session: Session): Promise<ProtocolState | undefined> {
+  return protocolState(readStatus(await currentCib(session), clusterInstant(session)));
 }
 
 /** Returns the names of the nodes that are online, in alphabetical order. @throws IpcError if the manager does not answer */

@@ -2,6 +2,7 @@
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { isLoopback } from "../../base/ip-address.ts";
+import { VERSION } from "../../base/version.ts";
 import { printLine, printWarnings, requireRoot } from "../../cli/own-commands.ts";
 import type { Session } from "../../cli/tool.ts";
 import { readConfig } from "../../corosync/conf/config.ts";
@@ -9,6 +10,7 @@ import { confPath } from "../../corosync/conf/path.ts";
 import { ringPortsText } from "../../corosync/conf/ports.ts";
 import { setEarlierStateAside } from "../../daemon/pacemakerd/earlier-state.ts";
 import { deleteSecret, writeSecret } from "../../daemon/pacemakerd/secrets.ts";
+import { LEVELS } from "../../pacemaker/manager/gates.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { makeFolder, writeDurably } from "../../runtime/disk.ts";
 import { nodeFs, nodePath } from "../../runtime/engine/builtin.ts";
@@ -17,8 +19,10 @@ import { COROSYNC_PID_FILE, lockPidFile, pidOfDaemon } from "../../runtime/pidfi
 import { startBackground } from "../../runtime/spawn.ts";
 import type { InvitationMessage, JoinGrant, JoinRequest } from "../invitation.ts";
 import { ConnectionLost, callSealed, type SealedConnection } from "../system/sealed-connection.ts";
+import { currentProtocol } from "./cluster-facts.ts";
 import { checkSettings, installSettings } from "./host-settings.ts";
 import { nextMessage, requireTls, sendMessage } from "./invitation.ts";
+import { levelRefusal } from "./levels.ts";
 import { ringNetworks } from "./networks.ts";
 import { configOf } from "./node-changes.ts";
 import { followQuorumDevice } from "./quorum-device.ts";
@@ -77,6 +81,7 @@ export function ownRequest(
     networks,
     takesSettings: true,
     force,
+    program: { version: VERSION, ...LEVELS },
     ...(chosen === undefined ? {} : { chosen }),
   };
 }
@@ -183,19 +188,35 @@ async function beAdmitted(
   }
 }
 
+/** It has the exit code of the wait that it cuts short. */
+class NoCommonLevel extends CrmError {}
+
+/** Members up to 0.3.0 admit a host whatever levels it speaks. Its manager then finds out. @throws CrmError */
+async function requireCommonLevel(session: Session, request: JoinRequest): Promise<void> {
+  // While the manager does not answer, the wait goes on until its deadline.
+  const state = await currentProtocol(session).catch(() => undefined);
+  const why = state && levelRefusal(request, state);
+  if (why !== undefined)
+    throw new NoCommonLevel(`${request.name} cannot take part: ${why}`, Exit.timeout);
+}
+
 /** Starts the cluster here. If no other node appears, this host leaves again and the members remove it. @throws CrmError */
-async function arrive(session: Session): Promise<void> {
+async function arrive(session: Session, request: JoinRequest): Promise<void> {
   const forgetAttempt = (): void => nodeFs().rmSync(joiningMarker(session), { force: true });
   const ports = ringPortsText(configOf(await readConf(session)));
   try {
-    await startCluster(session, LEAST_ONLINE);
+    await startCluster(session, LEAST_ONLINE, () => requireCommonLevel(session, request));
   } catch (error) {
     if (!(error instanceof CrmError)) throw error;
     const isMember = (await onlineCount(session)) >= LEAST_ONLINE;
     if (!isMember) await leaveCluster(session);
     forgetAttempt();
     if (isMember) throw error;
-    const text = `${error.message}. This host has left again, and can join with a new token. Does a firewall close ${ports}, here or on the other nodes?`;
+    const hint =
+      error instanceof NoCommonLevel
+        ? ""
+        : `. Does a firewall close ${ports}, here or on the other nodes?`;
+    const text = `${error.message}. This host has left again, and can join with a new token${hint}`;
     throw new CrmError(text, error.exit);
   }
   await followQuorumDevice(session).finally(forgetAttempt);
@@ -224,7 +245,7 @@ export async function joinCluster(
     );
     const text = `${invitation.host} has accepted ${request.name}. The cluster starts here.`;
     printLine(session, "success", text);
-    await arrive(session);
+    await arrive(session, request);
   } finally {
     lock.drop();
   }
@@ -242,7 +263,7 @@ export async function finishJoining(session: Session, input: string): Promise<vo
       const invitation = { host, port, token: Uint8Array.from(token) };
       await beAdmitted(session, request, invitation, () => undefined).catch(() => {});
     }
-    if (session.exists(confPath(session.env))) await arrive(session);
+    if (session.exists(confPath(session.env))) await arrive(session, request);
   } finally {
     lock.drop();
   }

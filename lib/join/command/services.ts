@@ -28,9 +28,14 @@ export async function onlineCount(session: Session): Promise<number> {
 /**
  * Starts the cluster, now and at each boot, and waits for it.
  * @param least how many nodes must be online, this one included
+ * @param check is called while they are not, and throws if waiting is of no use
  * @throws CrmError with what to do next
  */
-export async function startCluster(session: Session, least: number): Promise<void> {
+export async function startCluster(
+  session: Session,
+  least: number,
+  check?: () => Promise<void>,
+): Promise<void> {
   const run = async (verb: ServiceVerb): Promise<CrmError | undefined> => {
     const what = `the cluster could not be started (crm cluster ${verb})`;
     const done = await orError(serviceHere(session, verb, what));
@@ -47,6 +52,7 @@ export async function startCluster(session: Session, least: number): Promise<voi
       if (notEnabled !== undefined) throw notEnabled;
       return;
     }
+    await check?.();
     await session.sleep(POLL_MS);
   }
   const text = `the cluster was started, but ${least === 1 ? "this node" : "the other nodes"} cannot be seen after ${ONLINE_MS / 1000} s; "crm corosync log" shows why`;

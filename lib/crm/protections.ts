@@ -6,6 +6,7 @@ import { INFINITY, parseScore } from "../base/score.ts";
 import { isTrue, parseBoolean } from "../base/truth.ts";
 import { attr, childrenOf, type XmlElement } from "../base/xml/node.ts";
 import { isDrbdFence, preferenceId } from "../pacemaker/cib/move-constraints.ts";
+import { replacedDecisions } from "../pacemaker/cib/protocol-settings.ts";
 import type { EditMessage } from "./message.ts";
 import { type ConfigObject, findObject, listObjects } from "./objects.ts";
 
@@ -63,10 +64,16 @@ function protectionsOf(root: XmlElement): readonly Protection[] {
   );
 }
 
-/** Returns a warning for each protection that is lost if `after` replaces `before`. */
+/** Returns a warning for each limit or waiver of the protocol level that changes if `after` replaces `before`. */
+export function protocolWarnings(before: XmlElement, after: XmlElement): readonly EditMessage[] {
+  return replacedDecisions(before, after).map((text) => ({ level: "warning", text }));
+}
+
+/** Returns these, and a warning for each protection that is lost if `after` replaces `before`. */
 export function droppedProtections(before: XmlElement, after: XmlElement): readonly EditMessage[] {
   const kept = new Set(protectionsOf(after).map(({ key }) => key));
   return protectionsOf(before)
     .filter(({ key, resource }) => !kept.has(key) && (!resource || findObject(after, resource)))
-    .map(({ text }) => ({ level: "warning", text: `this removes ${text}` }));
+    .map(({ text }): EditMessage => ({ level: "warning", text: `this removes ${text}` }))
+    .concat(protocolWarnings(before, after));
 }

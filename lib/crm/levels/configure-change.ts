@@ -17,6 +17,7 @@ import { addOperation, erase, modifyGroup } from "../edit.ts";
 import { RESOURCE_ELEMENTS } from "../language/group.ts";
 import { checkId, LanguageError } from "../language/syntax.ts";
 import { findObject, isModernCib, listObjects, schemaVersionOf, withObject } from "../objects.ts";
+import { protocolWarnings } from "../protections.ts";
 import { deleteObjects, renameObject } from "../references.ts";
 import { isIdInUse } from "../used-ids.ts";
 import { advisedAction } from "./checks.ts";
@@ -192,7 +193,8 @@ const eraseAll: Command = {
     if (running.length > 0 && word !== "nodes" && !shell.switches.force) {
       throw new LanguageError(`resources are running: ${running.join(" ")}; stop them first`);
     }
-    applyEdit(shell, { root: erase(root, word === "nodes"), messages: [] });
+    const erased = erase(root, word === "nodes");
+    applyEdit(shell, { root: erased, messages: protocolWarnings(root, erased) });
     return true;
   },
   complete: async () => ["nodes"],

@@ -13,7 +13,7 @@ import { loadXml, withSameParts } from "../merge.ts";
 import { type Edit, hasErrors } from "../message.ts";
 import { type ConfigObject, listObjects, nodeNames, uniqueName } from "../objects.ts";
 import { preferredProgram } from "../options.ts";
-import { droppedProtections } from "../protections.ts";
+import { droppedProtections, protocolWarnings } from "../protections.ts";
 import { deleteMissing } from "../references.ts";
 import { restoreSecrets } from "../secrets.ts";
 import type { WorkingCopy } from "../working-copy.ts";
@@ -199,6 +199,20 @@ function loadEdited(shell: Shell, { root }: WorkingCopy, selection: Selection, t
   return { root: restoreSecrets(root, next), messages: [] };
 }
 
+/** Like `applyLoaded`, for such a text, which can be a pasted backup. */
+async function applyEdited(
+  shell: Shell,
+  copy: WorkingCopy,
+  selection: Selection,
+  text: string,
+): Promise<boolean> {
+  const loaded = loadEdited(shell, copy, selection, text);
+  const warnings = protocolWarnings(copy.root, loaded.root);
+  const isApplied = await applyLoaded(shell, copy, loaded);
+  if (isApplied) shell.report(warnings);
+  return isApplied;
+}
+
 const edit: Command = {
   name: "edit",
   summary: "edit CIB objects",
@@ -223,7 +237,7 @@ const edit: Command = {
       if (edited === undefined || edited === text) return edited !== undefined && ok;
       if (isEmpty(edited) && !(await mayDelete(shell, selection.objects, "the edited text")))
         return false;
-      if (await applyLoaded(shell, copy, loadEdited(shell, copy, selection, edited))) return ok;
+      if (await applyEdited(shell, copy, selection, edited)) return ok;
       text = edited;
       if (!(await shell.confirm("The text has errors. Edit it again? ", false))) return false;
     }
@@ -251,7 +265,7 @@ Pipes the objects through a program and loads its output.
     if (filtered === text) return true;
     if (isEmpty(filtered) && !(await mayDelete(shell, selection.objects, "the filter's output")))
       return false;
-    return await applyLoaded(shell, copy, loadEdited(shell, copy, selection, filtered));
+    return await applyEdited(shell, copy, selection, filtered);
   },
 };
 

@@ -3,6 +3,7 @@ import { providerLookup } from "../agent-name.ts";
 import { erase } from "../edit.ts";
 import { LanguageError } from "../language/syntax.ts";
 import { loadText } from "../load.ts";
+import { droppedProtections } from "../protections.ts";
 import { generate, makeConfiguration, readTemplate, type Template } from "../template-file.ts";
 import { applyEdit } from "./configure-objects.ts";
 import type { Command, Level, Shell } from "./shell.ts";
@@ -153,6 +154,7 @@ With replace, everything else except the nodes is removed.`,
     const loaded = loadText(start, text, providersOf, true);
     if (loaded.messages.every((m) => m.level !== "error")) {
       applyEdit(shell, loaded);
+      shell.report(droppedProtections(root, loaded.root));
       return true;
     }
     shell.report(loaded.messages);

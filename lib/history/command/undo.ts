@@ -10,6 +10,7 @@ import type { Session } from "../../cli/tool.ts";
 import { possibleRenames } from "../../crm/dropped.ts";
 import { checkCoverage } from "../../crm/levels/checks-fencing.ts";
 import { configurationOf } from "../../crm/objects.ts";
+import { protocolWarnings } from "../../crm/protections.ts";
 import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
 import { maskStashed, stashedIn } from "../../pacemaker/history/masking.ts";
 import {
@@ -85,7 +86,9 @@ async function carryOut(
     );
   }
   const wanted = cibDoc(root);
-  const warnings = renames.map(({ text }) => `WARNING: ${text}\n`).join("");
+  const warnings = [...renames, ...protocolWarnings(now.root, root)]
+    .map(({ text }) => `WARNING: ${text}\n`)
+    .join("");
   const shown = cibDoc(maskStashed(root, stashedIn(writeXml(configurationOf(now.root)))));
   const preview = `${differenceText(now, shown)}${notes}${warnings}${planText(session, now, wanted)}`;
   const isAsked = !force && isTerminal("stdin") && isTerminal("stdout");

@@ -43,7 +43,7 @@ function isWhole(request: CibRequest): boolean {
 }
 
 /** Returns the element that a request carries; of a whole CIB only the section that the request is about. */
-function dataOf(request: CibRequest): XmlElement | CibRejection {
+export function dataOf(request: CibRequest): XmlElement | CibRejection {
   const { data, section } = request;
   if (data === undefined) return refuse(Errno.EINVAL, `${request.op} needs data`);
   if (isWhole(request) || hasOption(request, CallOption.xpath)) return data;

@@ -2,6 +2,8 @@
  * What administrators have decided about the managers' protocol level. Each decision is a property set of its own, so it is replicated,
  * stored and recorded like any other change, also by releases that do not know it.
  */
+
+import { commandText } from "../../base/suggested-command.ts";
 import { attr, childrenOf, element, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { sectionOf } from "./document.ts";
 import { rawClusterOption } from "./properties.ts";
@@ -28,6 +30,37 @@ export function levelLimit(root: XmlElement): number | undefined {
 
 export function waivedNodes(root: XmlElement): readonly string[] {
   return (rawClusterOption(root, LEVEL_WAIVED) ?? "").split(/\s+/).filter((name) => name !== "");
+}
+
+/**
+ * Returns a sentence for each decision that changes if the `<cib>` `after` replaces `before`. A
+ * backup has those of its own day, which would end the way back, or let the level leave a node out.
+ */
+export function replacedDecisions(before: XmlElement, after: XmlElement): readonly string[] {
+  const command = (...words: readonly string[]): string =>
+    commandText({ words: ["quorate", "protocol", ...words] });
+  const texts: string[] = [];
+  const [limit, next] = [levelLimit(before), levelLimit(after)];
+  if (limit !== undefined && (next === undefined || next > limit)) {
+    const effect = "the level can rise, and a node with the earlier release then stays out";
+    texts.push(
+      `this removes ${LEVEL_LIMIT}=${limit}, so ${effect}. To get it back: ${command("lower", String(limit))}`,
+    );
+  } else if (next !== limit) {
+    texts.push(
+      `this sets ${LEVEL_LIMIT}=${next}, which holds the level down. To end that: ${command("raise")}`,
+    );
+  }
+  const [was, is] = [new Set(waivedNodes(before)), new Set(waivedNodes(after))];
+  for (const name of was.difference(is)) {
+    texts.push(
+      `this removes ${name} from ${LEVEL_WAIVED}, so a higher level waits for it. To get it back: ${command("waive", name)}`,
+    );
+  }
+  for (const name of is.difference(was)) {
+    texts.push(`this adds ${name} to ${LEVEL_WAIVED}, so the level can rise without it`);
+  }
+  return texts;
 }
 
 /** Returns the names of the configured nodes that run a manager. */

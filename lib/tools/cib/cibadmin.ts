@@ -18,10 +18,12 @@ import { type CibAnswer, openCib } from "../../client/cib-source.ts";
 import { isExempt } from "../../pacemaker/cib/acl.ts";
 import { sectionPaths } from "../../pacemaker/cib/elements.ts";
 import { CallOption, type CibOperation, emptyCib } from "../../pacemaker/cib/operations.ts";
+import type { CibRequest } from "../../pacemaker/cib/request.ts";
 import { schemaOf } from "../../pacemaker/cib/schema.ts";
 import { problemText, validateCib } from "../../pacemaker/cib/validate.ts";
 import type { ToolOutput } from "../output/tool-output.ts";
 import { applyWithOneName } from "./option-names.ts";
+import { replacementWarnings } from "./replaced-options.ts";
 import { type AccessForm, renderAccess } from "./show-access.ts";
 import { xmlInput } from "./xml-input.ts";
 
@@ -209,13 +211,16 @@ async function apply(
     );
   }
   try {
-    const answer = await applyWithOneName(source, {
+    const request: CibRequest = {
       op: operations[name] ?? "cib_query",
       section,
       data,
       options: callOptions(given, name, isXPath),
-    });
+    };
+    const warnings = await replacementWarnings(source, request);
+    const answer = await applyWithOneName(source, request);
     if (answer.rc !== 0) return failed(output, name, answer);
+    for (const line of warnings) session.warn(line);
     if (answer.result !== undefined) show(given, output, answer.result, user ?? "", form);
     return output.finish(Exit.ok);
   } finally {

@@ -15,10 +15,12 @@ import { failWith } from "../../client/cib-error.ts";
 import { type CibSource, openCib, readCibFile, shadowPath } from "../../client/cib-source.ts";
 import { type CibDoc, sectionOf } from "../../pacemaker/cib/document.ts";
 import { emptyCib } from "../../pacemaker/cib/operations.ts";
+import type { CibRequest } from "../../pacemaker/cib/request.ts";
 import { schemaOf } from "../../pacemaker/cib/schema.ts";
 import { patchsetLines } from "../../pacemaker/render/patchset.ts";
 import { editText } from "../host/editor.ts";
 import { cdataElement, type ToolBody, type ToolOutput } from "../output/tool-output.ts";
+import { replacementWarnings } from "./replaced-options.ts";
 
 /** What every command gets. */
 interface Job {
@@ -141,16 +143,19 @@ const commit: Command = async (job) => {
   const source = await openReal(job.session);
   try {
     const whole = job.given.flag("all");
-    const answer = await source.apply(
-      whole
-        ? { op: "cib_replace", data: shadow.root }
-        : {
-            op: "cib_replace",
-            section: "configuration",
-            data: sectionOf(shadow.root, "configuration"),
-          },
-    );
-    if (answer.rc === 0) return job.output.finish(Exit.ok);
+    const request: CibRequest = whole
+      ? { op: "cib_replace", data: shadow.root }
+      : {
+          op: "cib_replace",
+          section: "configuration",
+          data: sectionOf(shadow.root, "configuration"),
+        };
+    const warnings = await replacementWarnings(source, request);
+    const answer = await source.apply(request);
+    if (answer.rc === 0) {
+      for (const line of warnings) job.session.warn(line);
+      return job.output.finish(Exit.ok);
+    }
     const text = `Could not commit shadow instance '${job.name}' to the CIB: ${resultText(answer.rc)}`;
     return job.output.finish(exitOfResult(answer.rc), text);
   } finally {

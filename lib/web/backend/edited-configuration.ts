@@ -13,6 +13,7 @@ import { carryOver } from "../../crm/merge.ts";
 import type { Edit } from "../../crm/message.ts";
 import { listObjects } from "../../crm/objects.ts";
 import type { Ports } from "../../crm/ports.ts";
+import { protocolWarnings } from "../../crm/protections.ts";
 import { hideSecrets } from "../../crm/secrets.ts";
 import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
 import { versionName } from "../../pacemaker/history/versions.ts";
@@ -68,13 +69,14 @@ export async function applyText(
     loadEditedText(root, listObjects(root), edited, providerLookup(ports.agents));
   const isSame = base.version === versionName(live);
   const before = load(live.root, isSame ? presentText(live) : base.text).root;
-  const { root: edited, messages } = load(before, text);
+  const { root: edited, messages: ofText } = load(before, text);
   const mine = await earlier.restore(edited);
   const root = carryOver(before, mine, live.root);
   if (isRejection(root)) {
     const what = `your changes cannot be applied to version ${versionName(live)}`;
     throw new CrmError(`${what}: ${root.text}. Start again from the present configuration`);
   }
+  const messages = [...ofText, ...protocolWarnings(live.root, root)];
   if (isSame) return { root, messages };
   const note = othersText(live, base.version, changedTwice(cibDoc(before), mine, live.root));
   return { root, messages: [{ level: "info", text: note }, ...messages] };

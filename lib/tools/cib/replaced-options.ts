@@ -1,0 +1,30 @@
+/** For tools that replace the configuration exactly as they are told: what that does to the protocol level. */
+
+import { isRejection } from "../../base/error.ts";
+import { element, type XmlElement } from "../../base/xml/node.ts";
+import type { CibSource } from "../../client/cib-source.ts";
+import { dataOf } from "../../pacemaker/cib/edit.ts";
+import { replacedDecisions } from "../../pacemaker/cib/protocol-settings.ts";
+import type { CibRequest } from "../../pacemaker/cib/request.ts";
+
+/** Returns a `<cib>` around an element that holds all cluster options; undefined for any other. */
+function asCib(el: XmlElement | undefined): XmlElement | undefined {
+  if (el?.name === "crm_config") return asCib(element("configuration", {}, [el]));
+  if (el?.name === "configuration") return element("cib", {}, [el]);
+  return el?.name === "cib" ? el : undefined;
+}
+
+/** Returns the lines to print if a request, which is yet to be sent, succeeds. */
+export async function replacementWarnings(
+  source: CibSource,
+  request: CibRequest,
+): Promise<readonly string[]> {
+  const { op } = request;
+  if (op !== "cib_erase" && op !== "cib_replace") return [];
+  const data = op === "cib_erase" ? element("cib") : dataOf(request);
+  const after = isRejection(data) ? undefined : asCib(data);
+  if (after === undefined) return [];
+  const before = asCib((await source.apply({ op: "cib_query", section: "crm_config" })).result);
+  if (before === undefined) return [];
+  return replacedDecisions(before, after).map((text) => `warning: ${text}\n`);
+}

@@ -1,5 +1,5 @@
 /**
- * The numbers of our own formats outside the manager, and how a later version marks its files and messages (docs/reference/formats.md). Whatever has
+ * The numbers of our own formats outside the directory of the CIB, and how a later version marks its files and messages (docs/reference/formats.md). Whatever has
  * no mark is format 1, so format 1 is written without one and every release can read it.
  */
 import { CrmError } from "./error.ts";
@@ -19,6 +19,11 @@ const formats = {
   hostMessage: 1,
   ringChange: 1,
   agentJob: 1,
+  turn: 1,
+  turnWait: 1,
+  handover: 1,
+  standbyResult: 1,
+  healthCheckState: 1,
 } as const;
 
 export type FormatName = keyof typeof formats;

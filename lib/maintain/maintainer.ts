@@ -9,7 +9,7 @@ import { Exit } from "../base/exit.ts";
 import { listText } from "../base/list-text.ts";
 import type { CibDoc } from "../pacemaker/cib/document.ts";
 import { speaksForCluster } from "../pacemaker/status/holds.ts";
-import type { ClusterStatus } from "../pacemaker/status/state.ts";
+import type { ClusterStatus, NodeState } from "../pacemaker/status/state.ts";
 import {
   STEP_TEXTS,
   stoppedTurn,
@@ -17,6 +17,7 @@ import {
   turnOf,
   UNDRAINED,
   WAIT_ATTRIBUTE,
+  whyNewerTurn,
 } from "../pacemaker/status/turns.ts";
 import { type Hindrance, NodeOutlook, type QuorumOutlook, servicesOf } from "./obstacles.ts";
 import { type StandbyChange, withTurn } from "./turn-edit.ts";
@@ -183,6 +184,8 @@ export class Maintainer {
         : "this host is not in a part of the cluster with quorum";
       return this.inTheDark(cause, outlook);
     }
+    const newer = newerEnding(node, this.request);
+    if (newer !== undefined) return this.isBusy ? [] : [newer];
     const stored = turnOf(node, this.now);
     const before = (this.turn ?? this.ending) ? [] : this.withoutTurn(doc, outlook, stored);
     if (this.turn === undefined && this.ending === undefined) return before;
@@ -375,6 +378,14 @@ export class Maintainer {
     const rest = outlook.node.standby ? ", but stays in a standby that somebody else has set" : "";
     return this.finish(undefined, "end", Exit.ok, `${this.name} is back${rest}`);
   }
+}
+
+/** Only `--done --force` touches a turn that a newer version has stored. */
+function newerEnding(node: NodeState, { mode, isForced }: MaintainRequest): Ending | undefined {
+  const why = whyNewerTurn(node);
+  if (why === undefined || (mode === "done" && isForced)) return undefined;
+  const text = `${why}. It is left as it is: end it with the newer version, or with "quorate maintain --done --force ${node.name}"`;
+  return { kind: "exit", exit: Exit.configError, text };
 }
 
 function otherTurn({ status, node }: NodeOutlook): { name: string; turn: Turn } | undefined {

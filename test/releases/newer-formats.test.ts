@@ -1,9 +1,11 @@
 /** Files and messages of a newer version are refused with both numbers, and left as they are (docs/reference/formats.md). */
 
-import { afterAll, describe, expect, test } from "bun:test";
+import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { agentCall } from "../../agents/call.ts";
+import healthCheck from "../../agents/ocf/quorate/HealthCheck.ts";
 import { Adoption } from "../../lib/adopt/adoption.ts";
 import { storedCib } from "../../lib/adopt/command/host-files.ts";
 import { decodeAdoption, encodeAdoption } from "../../lib/adopt/messages.ts";
@@ -13,16 +15,26 @@ import { writeXml } from "../../lib/base/xml/write.ts";
 import { connectCpg } from "../../lib/client/cpg.ts";
 import { HistoryFiles } from "../../lib/daemon/pacemakerd/history-files.ts";
 import { answerHosts } from "../../lib/daemon/pacemakerd/host-answers.ts";
+import { useFiles } from "../../lib/daemon/pacemakerd/host-files.ts";
 import { nextMessage, serveInvitation } from "../../lib/join/command/invitation.ts";
 import { callSealed } from "../../lib/join/system/sealed-connection.ts";
 import { labFolder, readLab, removeEmptyParents } from "../../lib/lab/system/lab.ts";
+import { withTurn } from "../../lib/maintain/turn-edit.ts";
+import { sectionOf } from "../../lib/pacemaker/cib/document.ts";
 import { emptyCib } from "../../lib/pacemaker/cib/empty.ts";
 import { parseEntry } from "../../lib/pacemaker/history/record.ts";
+import { TURN_ATTRIBUTE, WAIT_ATTRIBUTE } from "../../lib/pacemaker/status/turns.ts";
+import { lastStandbyResult } from "../../lib/web/backend/standby-result.ts";
+import { standbyMetrics } from "../../lib/web/metrics/standby-metrics.ts";
 import { TokenFile } from "../../lib/web/system/tokens.ts";
 import { decodeHostMessage, HOSTS_GROUP } from "../../lib/wire/host-exchange.ts";
 import { BINARY } from "../e2e/hosts.ts";
 import { memoryIpc, memorySession } from "../lib/client/memory-ipc.ts";
 import { MemoryRing } from "../lib/client/memory-ring.ts";
+import { open } from "../sim/scenes/maintaining.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const home = mkdtempSync(join(tmpdir(), "newer-"));
 afterAll(() => rmSync(home, { recursive: true }));
@@ -228,4 +240,85 @@ test("a lab of a newer version is left alone", () => {
     rmSync(folder, { recursive: true });
     removeEmptyParents(folder, uid);
   }
+});
+
+test("a newer result of check standby is neither shown nor replaced, unlike a damaged one", async () => {
+  const result = { at: 1, findings: [] };
+  const write = (path) => useFiles({ name: "writeStandbyResult", words: [path, result] });
+  const read = (path) =>
+    lastStandbyResult({ exists: () => true, readFile: async () => readFileSync(path) });
+  const { path, expectUntouched } = put("standby.json", JSON.stringify({ format: 2, ...result }));
+  expect(write(path)).toContain(`${path} ${REFUSAL}`);
+  expectUntouched();
+  expect(await read(path)).toContain(REFUSAL);
+  expect(standbyMetrics(await read(path), 2).flatMap(({ samples }) => samples)).toEqual([]);
+  put("standby.json", "{");
+  expect(write(path)).toBeUndefined();
+  expect(await read(path)).toEqual(result);
+});
+
+test("HealthCheck says that it counts anew", async () => {
+  const { path } = put("check.state", "# format 2\n0 0");
+  const parameters = { state: path, script: "/bin/true", attribute: "alive", rise: "3" };
+  const env = Object.entries(parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value]);
+  const call = agentCall(healthCheck.definition, "monitor", Object.fromEntries(env));
+  // A cluster on this machine must not get the attribute.
+  const run = (argv, options) =>
+    call.run(argv.includes("attrd_updater") ? ["/bin/true"] : argv, options);
+  const logged = [];
+  await healthCheck.perform({ ...call, run, isProbe: false, log: (text) => logged.push(text) });
+  expect(logged).toEqual([expect.stringContaining(`${path} ${REFUSAL}`)]);
+  expect(readFileSync(path, "utf8").trim()).toBe("1 0");
+});
+
+describe("in a cluster", () => {
+  const server7 = (line) => line.statusOn("server6").nodes.find(({ name }) => name === "server7");
+
+  test("a newer turn stops the line, and only --done --force removes it", () => {
+    const { stage, line, ends } = open();
+    const turn = { format: 2, step: "drained", since: 1, replicas: {} };
+    const { root } = withTurn(stage.view("server6").doc, server7(line), turn, "begin");
+    stage.workload.request(
+      stage.node("server6"),
+      "cib_replace",
+      "nodes",
+      sectionOf(root, "nodes"),
+      "",
+    );
+    stage.pass(3);
+    expect(stage.status("server6")).toContain(`the turn of server7 ${REFUSAL}`);
+    expect(ends(line.start("server6", { isForced: true }))).toBe(113);
+    for (const mode of ["begin", "resume", "killed", "done"]) {
+      const process = line.start("server7", { mode, isForced: mode !== "done" });
+      expect([ends(process), process.text]).toEqual([78, expect.stringContaining(REFUSAL)]);
+    }
+    stage.pass(1);
+    expect(server7(line).attributes.get(TURN_ATTRIBUTE)).toBe(JSON.stringify(turn));
+    expect(ends(line.start("server6", { mode: "done", isForced: true }, "server7"))).toBe(0);
+    expect([line.stepOf("server7"), line.worked]).toEqual([undefined, []]);
+  });
+
+  test("a newer reason to wait is not misread", () => {
+    const { stage } = open();
+    const wait = JSON.stringify({ format: 2, cause: "other", until: 1 });
+    stage.attribute("server7", "server7", WAIT_ATTRIBUTE, wait);
+    stage.pass(1);
+    expect(stage.status("server6")).toMatch(new RegExp(`server7 waits for its turn.*${REFUSAL}`));
+  });
+
+  test("with a newer note, a manager says so, and gets its attributes from the others", () => {
+    const { stage, line } = open();
+    stage.attribute("server7", "server7", "link", "true-value");
+    stage.pass(2);
+    const sim = stage.node("server7");
+    const note = JSON.parse(sim.node.handover.replace("true-value", "misread"));
+    sim.node.handover = JSON.stringify({ format: 2, ...note });
+    stage.event(() => stage.world.killManager(sim));
+    stage.pass(15);
+    expect(stage.count(REFUSAL)).toBe(1);
+    expect([server7(line).online, server7(line).attributes.get("link")]).toEqual([
+      true,
+      "true-value",
+    ]);
+  });
 });

@@ -1,5 +1,6 @@
 /** ocf:quorate:HealthCheck: asks a service that another resource runs whether it works, over HTTP, over TCP or with a script. */
 import { Exit } from "../../../lib/base/exit.ts";
+import { formatOfLines, whyNewer } from "../../../lib/base/formats.ts";
 import { parseTimeoutMs } from "../../../lib/base/time/interval.ts";
 import { parseBoolean } from "../../../lib/base/truth.ts";
 import { monotonicMs } from "../../../lib/runtime/clock.ts";
@@ -59,7 +60,10 @@ function check(call: AgentCall, leftMs: number): Promise<string | undefined> {
 async function publish(call: AgentCall): Promise<number> {
   const problem = await check(call, patienceMs(call, ACTION_S));
   const result = problem === undefined ? "1" : "0";
-  const [, known = result, row = "0"] = /^([01]) (\d+)$/.exec(readState(state(call)) ?? "") ?? [];
+  const stored = readState(state(call)) ?? "";
+  const newer = whyNewer("healthCheckState", formatOfLines(stored), state(call));
+  if (newer !== undefined) call.log(`${newer}. The count begins anew`);
+  const [, known = result, row = "0"] = /^([01]) (\d+)$/.exec(stored) ?? [];
   const against = result === known ? 0 : Number(row) + 1;
   const isChanged = against > 0 && against >= call.number(result === "1" ? "rise" : "fall");
   if (isChanged) call.log(problem ?? "the check succeeds again");

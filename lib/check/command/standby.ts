@@ -47,5 +47,13 @@ export async function keepResult(
 ): Promise<void> {
   const result = standbySummary(open, session.now());
   const question = { ask: "standby-result", result } as const;
-  await askHostsIfPossible(session, question, onlineMembers(cluster), ANSWER_MS);
+  const { answers } = await askHostsIfPossible(
+    session,
+    question,
+    onlineMembers(cluster),
+    ANSWER_MS,
+  );
+  for (const { node, ok, text } of answers) {
+    if (!ok) session.warn(`warning: ${node} has not stored the result: ${text}\n`);
+  }
 }

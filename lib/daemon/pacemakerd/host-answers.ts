@@ -204,9 +204,8 @@ async function answer(
       standbyRun ??= standby();
       return await standbyRun;
     case "standby-result": {
-      const data = encodeText(JSON.stringify(question.result));
-      const failure = await inBackground("writeNamedFile", STANDBY_RESULT_FILE, data, 0o644);
-      return { ok: failure === undefined, text: failure?.text ?? "" };
+      const why = await inBackground("writeStandbyResult", STANDBY_RESULT_FILE, question.result);
+      return { ok: why === undefined, text: why ?? "" };
     }
     case "health": {
       const { confFile } = options;

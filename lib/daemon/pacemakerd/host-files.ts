@@ -9,6 +9,10 @@ import {
   statSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
+import { isRejection } from "../../base/error.ts";
+import { formatOfJson, whyNewerFile } from "../../base/formats.ts";
+import { inputs } from "../../base/input-kinds.ts";
+import { parseJson } from "../../base/json.ts";
 import { encodeText } from "../../base/text-bytes.ts";
 import {
   GUARD_FOLDER,
@@ -19,11 +23,13 @@ import {
 import {
   makeFolder,
   readTextFile,
+  readWhole,
   whyIrreplaceable,
   writeDurably,
   writeNamedFile,
 } from "../../runtime/disk.ts";
 import { openWorker } from "../../runtime/worker.ts";
+import type { StandbyResult } from "../../wire/standby-facts.ts";
 import { healthFiles } from "./host-health.ts";
 import { logFileParts } from "./host-log.ts";
 import { deleteSecret, writeSecret } from "./secrets.ts";
@@ -53,7 +59,18 @@ function writeGuards(units: readonly string[]): void {
   }
 }
 
+/** Replaces the result of `quorate check standby`, unless a newer version has written it. Returns why it has not. */
+function writeStandbyResult(path: string, result: StandbyResult): string | undefined {
+  const old = readWhole(path, inputs.other);
+  const mark = old === undefined || isRejection(old) ? undefined : formatOfJson(parseJson(old));
+  return (
+    whyNewerFile("standbyResult", mark, path) ??
+    writeNamedFile(path, encodeText(JSON.stringify(result)), 0o644)?.text
+  );
+}
+
 const tasks = {
+  writeStandbyResult,
   writeGuards,
   readTextFile,
   healthFiles,

@@ -4,6 +4,7 @@
  * So each manager leaves a note for the next, which the runtime removes at an orderly exit.
  */
 import * as v from "valibot";
+import { formatOfJson, whyNewer } from "../../base/formats.ts";
 import { parseJson } from "../../base/json.ts";
 import { element, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
@@ -59,9 +60,12 @@ export class Handover {
   inherited(): StatedAttributes {
     const { config, self } = this.context;
     const found = parseJson(config.handover ?? "");
-    const isOurs = v.is(note, found) && found.bootId === config.bootId;
-    if (!isOurs) return { body: "" };
-    if (found.ringSeq === this.membership.ringSeq) return found.attributes;
+    const newer = whyNewer("handover", formatOfJson(found), "The note of the previous manager");
+    if (newer !== undefined) {
+      const rest = "It is replaced, and this node keeps only the attributes that the others know";
+      this.context.log("warning", `${newer}. ${rest}`);
+    } else if (!v.is(note, found) || found.bootId !== config.bootId) return { body: "" };
+    else if (found.ringSeq === this.membership.ringSeq) return found.attributes;
     // The node may have left the ring meanwhile. If not, the other members still have them.
     return { body: textOf(element("transient_attributes", { id: self.id })) };
   }

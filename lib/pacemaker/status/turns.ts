@@ -3,6 +3,7 @@
  * of it as ordinary node attributes, so it works with those of any release.
  */
 import * as v from "valibot";
+import { formatOfJson, whyNewer } from "../../base/formats.ts";
 import { type Checked, parseJson, tableOf } from "../../base/json.ts";
 import { epochSeconds, type Hold } from "./holds.ts";
 import type { ClusterStatus, NodeState } from "./state.ts";
@@ -44,22 +45,41 @@ export function stoppedTurn({ since, replicas }: Turn, cause: string): Turn {
   return { step: "stopped", cause, since, replicas };
 }
 
+/** Says so if a newer version has stored the turn of a node. */
+export function whyNewerTurn({ name, attributes }: NodeState): string | undefined {
+  const mark = formatOfJson(parseJson(attributes.get(TURN_ATTRIBUTE) ?? ""));
+  return whyNewer("turn", mark, `the turn of ${name}`);
+}
+
 /** Returns the turn of a node. One that is overdue, or cannot be read, has stopped the line. */
-export function turnOf({ attributes }: NodeState, now: number): Turn | undefined {
-  const text = attributes.get(TURN_ATTRIBUTE);
+export function turnOf(node: NodeState, now: number): Turn | undefined {
+  const text = node.attributes.get(TURN_ATTRIBUTE);
   if (text === undefined) return undefined;
-  const turn = parseJson(text);
-  if (!v.is(storedTurn, turn)) {
-    return { step: "stopped", cause: "its state cannot be read", since: now, replicas: {} };
+  const [turn, newer] = [parseJson(text), whyNewerTurn(node)];
+  if (newer !== undefined || !v.is(storedTurn, turn)) {
+    return {
+      step: "stopped",
+      cause: newer ?? "its state cannot be read",
+      since: now,
+      replicas: {},
+    };
   }
   if (now <= (turn.until ?? now)) return turn;
   return stoppedTurn(turn, `the time was up at the step "${STEP_TEXTS[turn.step]}"`);
 }
 
+function waitOf(node: NodeState, now: number): Pick<Hold, "cause" | "until"> | undefined {
+  const text = node.attributes.get(WAIT_ATTRIBUTE);
+  if (text === undefined || !node.online) return undefined;
+  const noted = parseJson(text);
+  const cause = whyNewer("turnWait", formatOfJson(noted), "the reason");
+  if (cause !== undefined) return { cause };
+  return v.is(storedWait, noted) && now <= noted.until ? noted : undefined;
+}
+
 function holdOf(node: NodeState, now: number): Hold | undefined {
   const [turn, nodes] = [turnOf(node, now), [node.name]];
-  const noted = parseJson(node.attributes.get(WAIT_ATTRIBUTE) ?? "");
-  const wait = node.online && v.is(storedWait, noted) && now <= noted.until ? noted : undefined;
+  const wait = waitOf(node, now);
   if (turn === undefined) return wait && { reason: "maintain-waiting", nodes, ...wait };
   const { step, until, cause = STEP_TEXTS[step] } = turn;
   if (node.online && !node.standby && step !== "returning" && step !== "stopped") {

@@ -39,7 +39,8 @@ const STANDBY_VERDICTS = table<string>({
   "no-replica-ready": "cannot be promoted on",
 });
 
-function standbyText(result: StandbyResult | undefined): string {
+function standbyText(result: StandbyResult | string | undefined): string {
+  if (typeof result === "string") return `The state of the standbys is unknown: ${result}.`;
   if (result === undefined) return "The standbys have not been checked: run quorate check standby.";
   const parts = result.findings.map(({ id, resource, node }) => {
     if (resource !== "") return `${resource} ${STANDBY_VERDICTS[id] ?? id} ${node}`;

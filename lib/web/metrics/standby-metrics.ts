@@ -2,7 +2,12 @@
 import type { StandbyResult } from "../../wire/standby-facts.ts";
 import type { Metric } from "./exposition.ts";
 
-export function standbyMetrics(result: StandbyResult | undefined, now: number): readonly Metric[] {
+/** @param last a text if it cannot be read */
+export function standbyMetrics(
+  last: StandbyResult | string | undefined,
+  now: number,
+): readonly Metric[] {
+  const result = typeof last === "string" ? undefined : last;
   return [
     {
       name: "quorate_standby_check_age_seconds",

@@ -8,7 +8,7 @@ import { allOnline, clusterOf, startNodes } from "../e2e/cluster.ts";
 import { Lab, ROOT, until } from "../e2e/hosts.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
 import { Facts } from "./facts.ts";
-import { inBothFormats, noteCommand } from "./invocations.ts";
+import { inBothFormats, noteCommand, noteEnd } from "./invocations.ts";
 import { noteOutput } from "./shapes.ts";
 
 export const HOST = "server6";
@@ -229,10 +229,58 @@ async function noteRequests(facts: Facts, lab: Lab): Promise<void> {
   await note("failing: /api/state without a login", `curl -s ${SITE}/api/state`);
 }
 
+const APPLIED = [
+  "primitive hook ocf:quorate:Hook params on_start=true",
+  "primitive alive ocf:quorate:HealthCheck params script=/bin/true attribute=alive op monitor interval=60s",
+  'primitive broken ocf:quorate:HealthCheck params script="/bin/ls /nothing" op start timeout=5s',
+].map((line) => `'${line}'`);
+
+/**
+ * The commands that came with 0.3.0. They change the cluster, so they follow all other questions. They leave a service, the cause of
+ * a failure, a ticket, the result of `check standby` and a turn of `maintain` behind.
+ */
+const CHANGES: readonly string[] = [
+  "corosync-quorumtool -e 2",
+  "quorate failover",
+  "quorate failover never",
+  "quorate failover 12s",
+  "quorate service add www --address 172.25.12.100 --stateless --accept-split --dry-run",
+  "quorate service add www --address 172.25.12.100 --stateless --accept-split",
+  "quorate service add web --address 172.25.12.101",
+  "quorate service test www",
+  "quorate service test nothing",
+  "quorate service add brief --address 172.25.12.102 && quorate service remove brief",
+  "quorate service remove nothing",
+  `crm configure save /root/all.crm && printf '%s\\n' ${APPLIED.join(" ")} >> /root/all.crm`,
+  "quorate apply --check --output-as=json /root/all.crm",
+  "quorate apply --yes --output-as=json /root/all.crm",
+  "quorate apply --check /root/all.crm",
+  "crm_ticket --grant --force -t gold && crm_resource --wait",
+  "quorate explain broken --output-as=json",
+  "quorate check standby --output-as=json",
+  // Each turn would wait a minute for the monitors of its replicas.
+  "crm --wait resource stop dbs",
+  "quorate maintain --done nothing",
+  "quorate maintain --force --timeout=2min -- true",
+  "quorate maintain --force --timeout=2min -- false",
+  "quorate maintain --timeout=2min",
+  `${CURL} ${SITE}/metrics`,
+  `${CURL} ${SITE}/api/check`,
+  "quorate maintain --done --timeout=2min",
+  "quorate maintain --force --timeout=2min",
+  ...inBothFormats(["crm_mon -1 --inactive"]),
+  "quorate history --number=20000 --output-as=json",
+  "corosync-quorumtool -e 3",
+];
+
 /** Asks a cluster that `live` has started. */
 export async function observeCluster(lab: Lab): Promise<Facts> {
   const facts = new Facts();
   for (const line of COMMANDS) noteCommand(facts, line, await lab.sh(HOST, line));
-  if ((await toolsOf(lab)).has("web")) await noteRequests(facts, lab);
+  const tools = await toolsOf(lab);
+  if (tools.has("web")) await noteRequests(facts, lab);
+  for (const line of tools.has("maintain") ? CHANGES : []) {
+    noteEnd(facts, line, await lab.sh(HOST, line));
+  }
   return facts;
 }

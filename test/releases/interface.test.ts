@@ -11,16 +11,22 @@ import {
   transientAttributes,
 } from "../../lib/adopt/pause.ts";
 import { runningServices } from "../../lib/adopt/running.ts";
-import { child, idOf } from "../../lib/base/xml/node.ts";
+import { attr, child, idOf } from "../../lib/base/xml/node.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
 import { writeXml } from "../../lib/base/xml/write.ts";
+import { ownRequest } from "../../lib/join/command/new-member.ts";
 import { encodeInvitationMessage } from "../../lib/join/invitation.ts";
-import { withSection } from "../../lib/pacemaker/cib/document.ts";
+import { cibDoc, withSection } from "../../lib/pacemaker/cib/document.ts";
 import { mayRun } from "../../lib/pacemaker/manager/activity.ts";
 import { loadStored } from "../../lib/pacemaker/manager/cib/load.ts";
+import { Handover } from "../../lib/pacemaker/manager/handover.ts";
+import { readStatus } from "../../lib/pacemaker/status/status.ts";
+import { STEP_TEXTS, turnHolds, WAIT_ATTRIBUTE } from "../../lib/pacemaker/status/turns.ts";
+import { guardedUnits } from "../../lib/pacemaker/systemd/guard.ts";
 import { readChangeNote } from "../../lib/runtime/ring-change-note.ts";
 import { encodeHostMessage } from "../../lib/wire/host-exchange.ts";
 import { BINARY, ROOT } from "../e2e/hosts.ts";
+import { open } from "../sim/scenes/maintaining.ts";
 import { isReleaseMissing, LATEST_RELEASE, RELEASES, releaseDirectory } from "./build.ts";
 import { Facts, fixture, lostSinceReleases } from "./facts.ts";
 import { observeInvocations, SAMPLE } from "./invocations.ts";
@@ -82,6 +88,32 @@ test.each(withStates)("what a manager of %s knew of nodes and changes is still k
   expect(readChangeNote(`${folder}/corosync.conf`)).toEqual(CHANGE);
 });
 
+const withTurns = RELEASES.filter((commit) => existsSync(fixture(commit, "states/turns.xml")));
+describe.each(withTurns)("what %s has left", (commit) => {
+  const stored = (name: string): string => readFileSync(fixture(commit, `states/${name}`), "utf8");
+
+  test("a turn of maintain, and the wait for one, are still known", () => {
+    const root = parseXml(stored("turns.xml"));
+    const then = Date.parse(`${attr(root, "cib-last-written")} UTC`) / 1000;
+    expect(turnHolds(readStatus(cibDoc(root), then))).toMatchObject([
+      { reason: "maintain-turn", nodes: ["server6"], cause: "its command runs" },
+      { reason: "maintain-waiting", nodes: ["server7"] },
+    ]);
+  });
+
+  test("the next manager inherits the attributes in the note", () => {
+    const handover = stored("handover");
+    const { bootId, ringSeq } = JSON.parse(handover);
+    const { body } = new Handover({ config: { handover, bootId } }, { ringSeq }).inherited();
+    expect(body).toContain(WAIT_ATTRIBUTE);
+  });
+
+  test("the guard of a unit is found", () => {
+    const found = guardedUnits(["web.service.d"], (path) => path === stored("guard.path"));
+    expect(found).toEqual(["web.service"]);
+  });
+});
+
 test("explain says what 2bc6a823 meant by verdicts, scores and the kinds of remedies", () => {
   const nodesOf = (name) => {
     const { stdout } = Bun.spawnSync([BINARY, "explain", name, "-x", SAMPLE, "--output-as=json"]);
@@ -109,17 +141,48 @@ test("explain says what 2bc6a823 meant by verdicts, scores and the kinds of reme
 });
 
 describe.skipIf(isReleaseMissing("the latest release as a reader"))("the latest release", () => {
+  const old = (path) => import(`${releaseDirectory(LATEST_RELEASE)}/lib/${path}.ts`);
+
+  test(
+    "reads each step of a turn, and the wait for one",
+    async () => {
+      const release = await old("pacemaker/status/turns");
+      const { stage, line } = open();
+      line.failing.add("server7");
+      const steps = new Set<string | undefined>();
+      const compare = (): boolean => {
+        const status = line.statusOn("server8");
+        expect(release.turnHolds(status)).toEqual(turnHolds(status));
+        for (const node of status.nodes) steps.add(release.turnOf(node, status.now)?.step);
+        return line.isIdle;
+      };
+      line.start("server6", { hasCommand: false });
+      stage.until("server6 is drained", compare, 120);
+      line.start("server6", { mode: "done" });
+      line.start("server8");
+      stage.until("server8 is back", compare, 120);
+      for (const host of ["server6", "server7"]) {
+        line.start(host, { reboots: true });
+        stage.until(`the command on ${host} ends`, compare, 120);
+      }
+      expect(steps).toEqual(new Set([undefined, ...Object.keys(STEP_TEXTS)]));
+    },
+    SLOW_MS,
+  );
+
   test(
     "reads what this version sends, and the record of adopt",
     async () => {
-      const old = (path) => import(`${releaseDirectory(LATEST_RELEASE)}/lib/${path}.ts`);
       const question = { id: "q", to: ["n2"], question: { ask: "configuration" } };
       const refusal = { id: "q", answer: { node: "n2", ok: false, text: "why" } };
       const { decodeHostMessage } = await old("wire/host-exchange");
       for (const message of [question, refusal]) {
         expect(decodeHostMessage(encodeHostMessage(message))).toMatchObject(message);
       }
-      const request = { kind: "request", request: { name: "n3", networks: [] } };
+      const request = {
+        kind: "request",
+        request: ownRequest({ hostName: "n3" }, undefined, false),
+      };
       const { decodeInvitationMessage } = await old("join/invitation");
       expect(decodeInvitationMessage(encodeInvitationMessage(request))).toMatchObject(request);
       const end = { kind: "end", isDone: false, text: "why" };

@@ -18,6 +18,11 @@ export const inBothFormats = (lines: readonly string[]): readonly string[] =>
 
 const EXPLAINED = "site dbs off after with apart big alone stuck held plain box".split(" ");
 
+/** Write a file that has a resource more than the sample, and the files of two hosts with keepalived. */
+const MORE = "crm configure save new.crm; echo 'primitive more ocf:pacemaker:Dummy' >> new.crm";
+const KEEPALIVED =
+  "for n in 1 2; do printf 'vrrp_instance www {\\ninterface eth0\\nvirtual_router_id 5\\npriority 10%s\\nvirtual_ipaddress {\\n192.0.2.10/24\\n}\\n}\\n' $n > n$n; done";
+
 const WORKING: readonly string[] = [
   ...inBothFormats([
     "crm_mon -1 --include=all --inactive --show-detail",
@@ -74,6 +79,12 @@ const WORKING: readonly string[] = [
   "quorate --version && quorate -v && quorate help && quorate --help && quorate -h",
   "quorate agent --list",
   "echo PCMK_debug=yes > settings; quorate settings settings",
+  "quorate apply --check --output-as=json cib.xml",
+  `${MORE}; quorate apply --check --force --output-as=json new.crm`,
+  `${MORE}; quorate apply --yes --force --output-as=json new.crm`,
+  "quorate apply --yes --output-as=json nothing.crm",
+  `${KEEPALIVED}; quorate import keepalived --accept-split n1=n1 n2=n2`,
+  `${KEEPALIVED}; quorate import keepalived n1=n1 n2=n2`,
 ];
 
 /** Scripts tell these failures apart by their exit codes. */
@@ -106,6 +117,17 @@ const FAILING: readonly string[] = [
   "crm node standby nothing",
   "quorate check -x nothing.xml",
   "quorate protocol lower 5",
+  "quorate apply",
+  ": > empty.crm; quorate apply --yes empty.crm",
+  "echo nothing > new.crm; quorate apply --check new.crm",
+  "quorate import nothing",
+  "quorate import keepalived n1=nothing.conf",
+  "quorate service nothing",
+  "quorate service add www",
+  "quorate maintain --timeout=never",
+  "quorate maintain --done --reboot",
+  "quorate maintain -- nothing",
+  "quorate check standby -x cib.xml",
   ...inBothFormats([
     "crm_mon -1 --xml-file nothing.xml",
     "crm_mon -1 --include=nothing",
@@ -142,7 +164,11 @@ export interface Ended {
 export function noteCommand(facts: Facts, line: string, { exit, stdout }: Ended): void {
   const isOffered = exit !== Exit.usage && exit !== Exit.unimplemented;
   const isMeant = exit === 0 || FAILING.includes(line) || (isOffered && isStructured(stdout));
-  if (!isMeant) return;
+  if (isMeant) noteEnd(facts, line, { exit, stdout });
+}
+
+/** Notes how a command has ended, whatever its exit code. */
+export function noteEnd(facts: Facts, line: string, { exit, stdout }: Ended): void {
   const note = facts.about(line);
   note("exit", String(exit));
   noteOutput(note, stdout);

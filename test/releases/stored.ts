@@ -38,10 +38,15 @@ const READINGS: readonly string[] = [
 
 const READINGS_WITH: Readonly<Record<string, readonly string[]>> = {
   cibsecret: ["cibsecret get off fake"],
+  failover: ["corosync-cmapctl -g totem.failover runtime.config.totem.token"],
   history: [
     `quorate history --until=2100-01-01 --number=10000 --output-as=raw | grep -Fxf /root/history | cut -c 1-120`,
     "quorate history show 0.3 --xml",
     "printf 'history\\nsession load night\\nsession\\n' | crm",
+  ],
+  maintain: [
+    "crm_mon -1 --output-as=json | grep -o 'maintain-[a-z]*'",
+    `${CURL} ${SITE}/metrics | grep -o '^quorate_standby[^ ]*'`,
   ],
   sbd: [`sbd -d ${DISK} dump`, `sbd -d ${DISK} list`],
   web: [

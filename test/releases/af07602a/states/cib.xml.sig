@@ -1,0 +1,1 @@
+15ee3a0afa1fe03fc3aadeed8385274d

@@ -5,8 +5,6 @@ import { writeXml } from "../../../lib/base/xml/write.ts";
 import { parseOptions } from "../../../lib/cli/options.ts";
 import type { Session } from "../../../lib/cli/tool.ts";
 import type { HistoryEntry } from "../../../lib/pacemaker/history/record.ts";
-import { decodeHostMessage, encodeHostMessage } from "../../../lib/wire/host-exchange.ts";
-import { decodeCpgEvent } from "../../../lib/wire/ipc/services-cpg.ts";
 import { MemoryRing } from "../../lib/client/memory-ring.ts";
 import {
   change,
@@ -222,21 +220,12 @@ describe("a node that was away", () => {
 
   test("gets what happened meanwhile from other hosts", async () => {
     const ring = new MemoryRing();
-    const connection = await ring.from(2).connect("cpg");
     let asked: unknown;
-    connection.onEvent = (bytes) => {
-      const event = decodeCpgEvent(bytes);
-      const message = event?.event === "deliver" ? decodeHostMessage(event.data) : undefined;
-      if (message === undefined || !("question" in message)) return;
-      asked = message.question;
+    ring.addHost(2, "server7", (question) => {
+      asked = question;
       const text = [past[1]!, missed].map((entry) => `${JSON.stringify(entry)}\n`).join("");
-      const data = encodeHostMessage({
-        id: message.id,
-        answer: { node: "server7", ok: true, text },
-      });
-      ring.tell({ event: "deliver", group: "g", nodeId: 2, pid: 102, data });
-    };
-    ring.members.push({ nodeId: 2, pid: 102, connection });
+      return { ok: true, text };
+    });
     const session = { ...hostWith(own).session("history"), ipc: ring.from(1), sleep: Bun.sleep };
     const { out = "", err } = await history.run(parseOptions(history.options, []), session);
     expect(err).toBe("");

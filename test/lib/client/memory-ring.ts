@@ -1,4 +1,10 @@
 /** A process group and the settings of an in-memory ring, for tests of messages between hosts. */
+import {
+  decodeHostMessage,
+  encodeHostMessage,
+  type HostAnswer,
+  type HostQuestion,
+} from "../../../lib/wire/host-exchange.ts";
 import { CsError } from "../../../lib/wire/ipc/cs-error.ts";
 import {
   decodeCmapRequest,
@@ -7,6 +13,7 @@ import {
 } from "../../../lib/wire/ipc/services-cmap.ts";
 import {
   type CpgEvent,
+  decodeCpgEvent,
   decodeCpgRequest,
   encodeCpgEvent,
   encodeCpgLocal,
@@ -36,6 +43,25 @@ export class MemoryRing {
   tell(event: CpgEvent): void {
     const message = encodeCpgEvent(event);
     for (const { connection } of this.members) queueMicrotask(() => connection.onEvent?.(message));
+  }
+
+  /** Adds a host that answers the questions for it. It is silent where `reply` returns undefined. */
+  addHost(
+    nodeId: number,
+    node: string,
+    reply: (question: HostQuestion) => Omit<HostAnswer, "node"> | undefined,
+  ): void {
+    const from = { nodeId, pid: 100 + nodeId };
+    const onEvent = (bytes: Uint8Array): void => {
+      const event = decodeCpgEvent(bytes);
+      const message = event?.event === "deliver" ? decodeHostMessage(event.data) : undefined;
+      const isAsked = message && "question" in message && message.to?.includes(node) !== false;
+      const answer = isAsked && reply(message.question);
+      if (!answer) return;
+      const data = encodeHostMessage({ id: message.id, answer: { node, ...answer } });
+      this.tell({ event: "deliver", group: "g", ...from, data });
+    };
+    this.members.push({ ...from, connection: { onEvent } });
   }
 
   /** Returns a node's transport to this ring. */

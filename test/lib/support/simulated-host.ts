@@ -4,7 +4,7 @@
  */
 import { toolbox } from "../../../cmd/applets.ts";
 import type { Session } from "../../../lib/cli/tool.ts";
-import type { WorldOptions } from "../../../lib/simulator/configuration.ts";
+import { configurationText, type WorldOptions } from "../../../lib/simulator/configuration.ts";
 import { decodePacemakerFrame, PacemakerFlag } from "../../../lib/wire/ipc/pacemaker.ts";
 import type { IpcConnection } from "../../../lib/wire/ipc/transport.ts";
 import { Stage } from "../../sim/scenes/stage.ts";
@@ -17,6 +17,7 @@ const LONGEST_POLL_MS = 5000;
 /** Enough for a request to go round the ring. */
 const REQUEST_S = 0.02;
 
+export const CONF = "/nonexistent/corosync.conf";
 export const UNFENCED = "property stonith-enabled=false";
 export const dummy = (id: string, more = ""): string =>
   `primitive ${id} ocf:pacemaker:Dummy ${more} op monitor interval=10s`;
@@ -37,11 +38,14 @@ export class SimulatedHost extends MemoryHost {
     // Only the built-in agents exist, whatever this machine has installed.
     this.env.OCF_ROOT = "/nonexistent";
     this.stage = Stage.open(lines.join("\n"), { nodes: 1, ...options });
-    this.stage.world.agents.durationOf = ({ action, resource }) => {
+    const { world } = this.stage;
+    this.env.COROSYNC_MAIN_CONFIG_FILE = CONF;
+    this.files.set(CONF, configurationText(world.options, world.nodes));
+    world.agents.durationOf = ({ action, resource }) => {
       const name = `${action} ${resource}`;
       if (/^(start|stop|promote|demote)$/.test(action)) this.actions.push(name);
       const hook = this.hooks.get(name);
-      if (this.hooks.delete(name)) this.stage.world.after(0, hook);
+      if (this.hooks.delete(name)) world.after(0, hook);
       return 1000 * (this.durations.get(name) ?? 0.05);
     };
   }
@@ -68,7 +72,8 @@ export class SimulatedHost extends MemoryHost {
   async type(line: string, stdin = ""): Promise<ToolOutput> {
     const [name, ...words] = line.trim().split(/ +/);
     [this.stdin, this.printed] = [stdin, ""];
-    const result = await this.run(await toolbox.load(name), ...words);
+    const tool = await toolbox.load(name);
+    const result = await this.run(tool, ...(tool.parsing === "pass" ? ["--", ...words] : words));
     return { ...result, out: this.printed + result.out };
   }
 

@@ -1,0 +1,46 @@
+/** What a CIB from another time cannot change (lib/SAFETY.md "Safety rules" 2 and 3). */
+import { describe, expect, test } from "bun:test";
+import { storedGuard } from "../../../../../lib/pacemaker/cib/guards.ts";
+import {
+  withConfigurationOf,
+  withKnownNodes,
+} from "../../../../../lib/pacemaker/manager/cib/pushed.ts";
+import { LEVELS } from "../../../../../lib/pacemaker/manager/gates.ts";
+import { readStatus } from "../../../../../lib/pacemaker/status/status.ts";
+import { NOW } from "../../scheduler/support.ts";
+import { DB, FENCING, Member } from "../member.ts";
+
+const docOf = (lines: string) => new Member(`${FENCING}; ${DB}; ${lines}`).context.doc;
+const now = docOf(
+  "no-quorum; transient a master-db=-1; state c unclean; run db c; attr c '#sbd=none'",
+);
+const saved = docOf("attr b site=north; transient a master-db=9; attr c '#sbd=disks'");
+
+describe.each([
+  [
+    "a push",
+    withKnownNodes(now, saved, { id: 1, op: "cib_replace", body: "<cib>" }, LEVELS.highest),
+  ],
+  ["a merge", withConfigurationOf(saved, now)],
+])("after %s", (_, doc) => {
+  const {
+    quorate,
+    nodes: [a, b, c],
+  } = readStatus(doc, NOW);
+
+  test.each([
+    ["the configuration is the new one", b.attributes.get("site"), "north"],
+    ["quorum stays", quorate, false],
+    ["transient attributes stay", a.attributes.get("master-db"), "-1"],
+    ["a lost node stays as it was", [c.unclean, c.running.length], [true, 1]],
+    ["guards stay", storedGuard(doc.root, "c", "#sbd"), "none"],
+  ])("%s", (_, actual, expected) => {
+    expect(actual).toEqual(expected);
+  });
+});
+
+test("a merged CIB has a version that neither side has had", () => {
+  expect(withConfigurationOf(saved, now).version.epoch).toBeGreaterThan(
+    Math.max(saved.version.epoch, now.version.epoch),
+  );
+});

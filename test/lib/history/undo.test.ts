@@ -4,7 +4,9 @@ import { writeXml } from "../../../lib/base/xml/write.ts";
 import { configurationOf } from "../../../lib/crm/objects.ts";
 import { withPresentFacts } from "../../../lib/history/command/facts.ts";
 import { withoutChange } from "../../../lib/history/command/revert.ts";
+import { restoreVersion } from "../../../lib/history/command/undo.ts";
 import { cluster } from "../pacemaker/scheduler/notation.ts";
+import { dummy, SimulatedHost, UNFENCED } from "../support/simulated-host.ts";
 
 const rootOf = (lines: string) => cluster(lines.replaceAll("; ", "\n")).root;
 const textOf = (root: ReturnType<typeof rootOf>) => writeXml(configurationOf(root));
@@ -93,4 +95,25 @@ describe("revert", () => {
   ])("refuses if the same thing was changed again: %s, %s, %s", (before, after, now) => {
     expect(() => revert(before, after, now)).toThrow("was changed again since");
   });
+});
+
+test("a restore keeps what agents wrote, once, also in a set that it shares with an option", () => {
+  const old = "nodes a; property $id=repl db_REPL_INFO=b";
+  const facts = `${old}; property $id=more pg_REPL_INFO=a`;
+  expect(textOf(withPresentFacts(rootOf(old), rootOf(`${facts} batch-limit=5`)))).toBe(
+    textOf(rootOf(facts)),
+  );
+});
+
+test("a restore renames no service that runs, even by force", async () => {
+  const host = new SimulatedHost([UNFENCED, dummy("old")]);
+  const version = { entry: { version: "0.1" }, doc: host.stage.view("server6").doc };
+  const restore = () =>
+    restoreVersion(host.session("history"), version, { force: true, asked: [] }, false);
+  host.stage.replace(dummy("new"));
+  expect(host.running()).toBe("new");
+  await expect(restore()).rejects.toThrow("a service could run twice");
+  await host.crm("resource stop new", "--wait");
+  await restore();
+  expect(host.running()).toBe("old");
 });

@@ -101,3 +101,10 @@ test("an interface is named unless the ring runs over it alone", () => {
   expect(named(["eth0"], ["eth0"])).toEqual([]);
   expect(named(["eth0"], ["eth1"], ["eth0", "eth1"])).toEqual(["eth0 on n2 and eth0 on n3"]);
 });
+
+test.each([
+  checking("http://192.0.2.10/"),
+  { ...checking("http://127.0.0.1/"), isEverywhere: true },
+])("the check in %j asks the units that it is meant for", (change) => {
+  expect(descriptionFlaw({ ...www, ...change })).toBeUndefined();
+});

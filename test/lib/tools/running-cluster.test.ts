@@ -88,16 +88,24 @@ test("a service is where each command has sent it", async () => {
   }
 });
 
-test.each([
-  ["server7", 0, false],
-  ["server6", 1, true],
-])("with a device for %s, crm node fence server7 exits with %i", async (listed, code, isUp) => {
-  const host = new SimulatedHost([`${DEVICE} params pcmk_host_list=${listed}`], {
-    nodes: 2,
-    isTwoNode: true,
-  });
-  expect((await host.crm("node fence server7", "--force")).exit).toBe(code);
-  expect(host.stage.node("server7").isUp).toBe(isUp);
+test("fencing a node, and saying that it is down, need a confirmation; a member is never down", async () => {
+  const lines = [
+    `${DEVICE} params pcmk_host_list=server7`,
+    dummy("db"),
+    "location l db 5: server8",
+  ];
+  const host = new SimulatedHost(lines, { nodes: 3 });
+  const { stage } = host;
+  const node = async (words: string, options = "--force") =>
+    (await host.crm(`node ${words}`, options)).exit;
+  expect([await node("fence server7", ""), await node("clearstate server8")]).toEqual([1, 1]);
+  stage.world.crash(stage.node("server8"));
+  stage.pass(4);
+  expect([await node("fence server8"), await node("clearstate server8", "")]).toEqual([1, 1]);
+  expect([host.running(), stage.node("server7").isUp]).toEqual(["", true]);
+  expect([await node("clearstate server8"), host.running()]).toEqual([0, "db"]);
+  expect(await node("fence server7")).toBe(0);
+  stage.until("server7 is off", () => !stage.node("server7").isUp);
 });
 
 test("a status that access rules hide does not pass for one in which all has stopped", () => {

@@ -13,6 +13,7 @@ describe("nothing is changed", () => {
   test.each([
     ["--yes", 0, "Nothing differs", [WEB, DB]],
     ["--check", 0, "Nothing differs", [DB, WEB]],
+    ["--check", 1, "/run/web", [DB, dummy("web", "params state=/run/web")]],
     ["--check --yes", 1, "primitive db", [WEB]],
     ["--check --output-as=json", 1, '"changed": true', [WEB]],
     ["--output-as=json", 64, "give --yes", [WEB]],
@@ -46,6 +47,12 @@ test.each([
     [dummy("db", "meta is-managed=false"), WEB],
     [WEB],
     [],
+  ],
+  [
+    "a member that restarts anyway stops first",
+    [DB, WEB, "group g db web"],
+    [dummy("web", "params state=/run/web"), "group g web"],
+    ["stop web", "stop db", "start web"],
   ],
   ["errors can be forced", [DB], [DB, "primitive ip IPaddr2"], ["start ip"]],
 ])("%s, and a second run changes nothing", async (_, before, after, actions) => {

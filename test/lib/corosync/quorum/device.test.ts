@@ -202,3 +202,30 @@ test.each([DEVICE, "two_node: 1"])(
     expect(pair.cluster.nodes.get(6)!.log.join()).not.toContain("non-primary");
   },
 );
+
+test("a reload that keeps the device keeps its vote", () => {
+  const pair = new Pair();
+  pair.register();
+  pair.poll(6, true);
+  const config = configOf(conf(DEVICE));
+  pair.cluster.post(6, { kind: "configuration-read", cause: "reload", config, problems: [] });
+  pair.cluster.run(200);
+  expect(pair.info(6).totalVotes).toBe(3);
+});
+
+test.each([
+  [{ op: "set-expected", votes: 1 }, "invalidParameter"],
+  [{ op: "set-expected", votes: 2 }, "ok"],
+  [{ op: "set-expected", votes: 4 }, "invalidParameter"],
+  [{ op: "set-votes", nodeId: 7, votes: 0 }, "invalidParameter"],
+  [{ op: "set-votes", nodeId: 7, votes: 5 }, "ok"],
+  [{ op: "set-votes", nodeId: 0, votes: 2 }, "nameNotFound"],
+])(
+  "with two of three votes, an administrator's %j gets %s, and quorum stays",
+  (request, result) => {
+    const pair = new Pair();
+    expect(pair.ask(6, request)).toBe(CsError[result]);
+    pair.cluster.run(200);
+    expect(pair.isQuorate(6)).toBe(true);
+  },
+);

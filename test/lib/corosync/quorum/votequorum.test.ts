@@ -357,3 +357,106 @@ describe("the legacy rule", () => {
     }
   });
 });
+
+describe("the rules of lib/corosync/quorum/VOTES.md, for node 1 of three", () => {
+  const WAITS = { waitForAll: true };
+  const ALL = [1, 2, 3];
+  const reload = (more: Partial<VotequorumOptions>) => ({
+    kind: "configure",
+    settings: { ...OPTIONS, ...more },
+  });
+  const restart = (id: number, options: Partial<VotequorumOptions>) => (cluster: Cluster) =>
+    cluster.restart(id, options);
+  const leaves = (id: number) => (cluster: Cluster) => cluster.send(id, { kind: "announce-leave" });
+
+  // A step is a ring that forms, an event for node 1, or something else that happens.
+  test.each([
+    ["a majority waits for all", WAITS, [[1, 2]], false, 3],
+    ["but only once", WAITS, [ALL, [1, 2]], true, 3],
+    ["and again after it has lost quorum", WAITS, [ALL, [1], [2], [1, 2]], false, 3],
+    ["a quorate member ends the wait", WAITS, [ALL, [2, 3], [1], [1, 2]], true, 3],
+    ["an administrator ends it", WAITS, [[1, 2], { kind: "cancel-wait-for-all" }], true, 3],
+    ["that gives a minority no quorum", WAITS, [[1], { kind: "cancel-wait-for-all" }], false, 3],
+    ["a reload without the option ends it", WAITS, [[1, 2], reload({})], true, 3],
+    ["another reload does not", WAITS, [[1, 2], reload(WAITS)], false, 3],
+    ["a reload lowers the quorum", {}, [[1], reload({ expectedVotes: 1 })], true, 1],
+    ["a reload raises it", {}, [[1, 2], reload({ expectedVotes: 4 })], false, 4],
+    ["a reload gives votes", {}, [[1], reload({ votes: 2 })], true, 3],
+    [
+      "an administrator gives votes",
+      {},
+      [[1], { kind: "set-votes", nodeId: 1, votes: 2 }],
+      true,
+      3,
+    ],
+    ["votes that were seen stay expected", { expectedVotes: 1 }, [ALL, [1]], false, 3],
+    [
+      "a node without quorum cannot raise it",
+      {},
+      [[1, 2], restart(3, { expectedVotes: 9 }), ALL],
+      true,
+      3,
+    ],
+    [
+      "it adopts the lower number of quorate ones",
+      {},
+      [[2, 3], restart(1, { expectedVotes: 9 }), ALL],
+      true,
+      3,
+    ],
+    [
+      "a quorate node keeps its own",
+      {},
+      [[1, 2], restart(3, { expectedVotes: 1 }), [3], [1, 3]],
+      true,
+      3,
+    ],
+    [
+      "a minority is no last man standing",
+      { lastManStanding: true },
+      [ALL, [1], { kind: "timer", name: "last-man-standing" }],
+      false,
+      3,
+    ],
+    ["a clean leave lowers nothing by itself", {}, [ALL, leaves(3), [1, 2]], true, 3],
+    [
+      "a loss is no downscale",
+      { allowDownscale: true, configuredVotes: 1 },
+      [ALL, [1, 2], [1]],
+      false,
+      3,
+    ],
+    ["a half has no quorum without a tie breaker", { expectedVotes: 2 }, [[1, 2], [1]], false, 2],
+  ])("%s", (_, options, steps, isQuorate, expected) => {
+    const cluster = new Cluster(3, options);
+    for (const step of steps) {
+      if (Array.isArray(step)) cluster.form(...step);
+      else if (typeof step === "function") step(cluster);
+      else cluster.send(1, step);
+    }
+    expect([cluster.quorate().includes(1), cluster.expected(1)]).toEqual([isQuorate, expected]);
+  });
+
+  test.each([
+    [true, [1, 2], [{ kind: "set-timer", delayMs: 10_000 }]],
+    [true, ALL, []],
+    [false, [1, 2], []],
+    [false, [1], [{ kind: "quorum", quorate: false }]],
+  ])(
+    "with last_man_standing %p, the ring %j has at once the effects %j",
+    (lastManStanding, members, expected) => {
+      const cluster = new Cluster(3, { lastManStanding });
+      cluster.form(...ALL);
+      const event = {
+        kind: "service-init",
+        ringId: { rep: 1, seq: 8 },
+        transitional: members,
+        members,
+      };
+      const effects = cluster.nodes.get(1).step(0, event);
+      expect(effects.filter(({ kind }) => kind === "quorum" || kind === "set-timer")).toMatchObject(
+        expected,
+      );
+    },
+  );
+});

@@ -49,6 +49,8 @@ test("a host can join where quorum and fencing stay as they are", () => {
   expect(join("a", "set stonith-enabled=true")).toEqual([]);
   expect(join("ab", fencing("a,b,x"))).toEqual([]);
   expect(join("ab", WATCHDOG)).toEqual([]);
+  expect(join("abc", WATCHDOG)).toEqual([]);
+  expect(join("a", `${WATCHDOG} stonith-enabled=false`)).toEqual([]);
   expect(join("ab", "", { hasDevice: true, device: VOTING })).toEqual([]);
 });
 

@@ -73,3 +73,11 @@ test("a join is taken back as a removal, which no lead mistakes for success", ()
   const state = { pending: back, text: "new", ageMs: 0, isInUse: true, keys: {} };
   expect(nextChangeStep(ofFile, new Map([["a", state]]))).toEqual({ kind: "take-back" });
 });
+
+test("one node that has begun to take a change back makes all do so", () => {
+  const states = [host(ofFile, true), host(reversed(ofFile), true)].map((one, at) => [
+    nodes[at],
+    one.state(),
+  ]);
+  expect(nextChangeStep(ofFile, new Map(states))).toEqual({ kind: "take-back" });
+});

@@ -1,6 +1,10 @@
 /** When `quorate remove` refuses to take node c out. */
 import { expect, test } from "bun:test";
-import { otherRisks, secondCopyRisk } from "../../../../lib/join/command/removal-risks.ts";
+import {
+  hasNeverArrived,
+  otherRisks,
+  secondCopyRisk,
+} from "../../../../lib/join/command/removal-risks.ts";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
 import { NOW } from "../../pacemaker/scheduler/support.ts";
 
@@ -76,4 +80,16 @@ test.each([
   ],
 ])("something would suffer with: %s", (lines, words) => {
   expect(otherRisks(removal(lines))).toEqual([expect.stringContaining(words)]);
+});
+
+test("with quorum, a node that does not answer runs no second copy", () => {
+  expect(secondCopyRisk(removal("state b unclean; run db a", { silent: ["b"] }))).toBeUndefined();
+});
+
+test.each([
+  ["state c unclean", true],
+  ["state c unclean; run db c", false],
+  ["state c unclean; no-quorum", false],
+])("with %s, it is known that c has never arrived: %p", (lines, expected) => {
+  expect(hasNeverArrived(removal(lines).doc, NOW, "c")).toBe(expected);
 });

@@ -39,6 +39,12 @@ test.each([
   expect(member.sent("quorum-mark")).toHaveLength(count);
 });
 
+test("a device that gives no quorum is not named as its source", () => {
+  const member = new Member().meet("a").votes({ quorate: false, hasDevice: true });
+  new Quorum(member.context, member.membership).announce();
+  expect(member.sent("quorum-mark")[0]).not.toHaveProperty("viaDevice");
+});
+
 test("there is one mark for each round, and one for each change", () => {
   const member = new Member().meet("ab").votes({});
   const quorum = new Quorum(member.context, member.membership);

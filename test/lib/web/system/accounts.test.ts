@@ -73,7 +73,10 @@ test.each([
   ["quorate_hacluster", undefined],
   ["", undefined],
 ])("the token %p acts as %j", async (secret, expected) => {
-  expect(await machine().gate.userOf(secret, true)).toEqual(expected);
+  const { gate } = machine();
+  expect(await gate.userOf(secret, true)).toEqual(expected);
+  const { body } = await gate.answer("session", { secret });
+  expect(JSON.parse(body).canChange).toBe(expected?.canChange ?? false);
 });
 
 test.each([

@@ -119,6 +119,7 @@ describe("results", () => {
     } as const;
     doc = applyClearFailure(doc, node, clear);
     expect(transientAttributes(doc, "1").size).toBe(2);
+    expect(findById(doc.root, "P1_last_failure_0")).toBeDefined();
     doc = applyClearFailure(doc, node, { ...clear, operation: "" });
     expect(transientAttributes(doc, "1").size).toBe(0);
     expect(findById(doc.root, "P1_last_failure_0")).toBeUndefined();

@@ -99,3 +99,17 @@ test.each([
   prepare(made);
   expect(made.fencing.mayFenceItself(made.member.context.doc)).toBe(expected);
 });
+
+test.each([
+  ["c", 1],
+  ["b", 0],
+])("after a failure against c, a plan that fences %s leaves %i holds", (name, count) => {
+  const { fencing, attempt } = open();
+  attempt(FAILED);
+  const actions = [
+    { operation: "stonith", node: { name } },
+    { operation: "stop", node: { name: "c" } },
+  ];
+  fencing.spare({ synapses: [{ actions }] });
+  expect(fencing.holds).toHaveLength(count);
+});

@@ -4,10 +4,12 @@ import { expect, test } from "bun:test";
 import { findById } from "../../../../../lib/base/xml/index.ts";
 import { attr, child } from "../../../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../../../lib/base/xml/parse.ts";
-import { cibDoc } from "../../../../../lib/pacemaker/cib/document.ts";
+import { cibDoc, withEmptyStatus } from "../../../../../lib/pacemaker/cib/document.ts";
 import { schedulerInput } from "../../../../../lib/pacemaker/manager/controller/input.ts";
 import { optionsOf, Settings } from "../../../../../lib/pacemaker/manager/settings.ts";
 import { readStatus } from "../../../../../lib/pacemaker/status/status.ts";
+import { cluster } from "../../scheduler/notation.ts";
+import { NOW } from "../../scheduler/support.ts";
 
 const state = (id: string, history: string) =>
   `<node_state id="${id}" uname="${id}"><lrm id="${id}"><lrm_resources>${history}</lrm_resources></lrm></node_state>`;
@@ -140,3 +142,21 @@ test.each([
   );
   expect(readStatus(inputOf(doc, { isFrozen: true }), 0).options.noQuorumPolicy).toBe("freeze");
 });
+
+test.each([true, false])(
+  "the scheduler hears whether there is a watchdog (%p), whatever is configured",
+  (hasWatchdog) => {
+    const doc = cluster(`nodes n2\nset have-watchdog=${!hasWatchdog}`);
+    expect(optionsOf(inputOf(doc, { hasWatchdog }), 0).haveWatchdog).toBe(hasWatchdog);
+  },
+);
+
+test.each([true, false])(
+  "without start-up fencing, a node without a state is unclean if it has had a manager: %p",
+  (mayRun) => {
+    const { root } = cluster("nodes n1 n2\nset stonith-enabled=true startup-fencing=false");
+    const node = { id: "n1", uname: "n1", cibIds: ["n1"], recorded: "nothing", mayRun };
+    const input = inputOf(cibDoc(withEmptyStatus(root)), { standings: [node] });
+    expect(readStatus(input, NOW).nodes[0].unclean).toBe(mayRun);
+  },
+);

@@ -83,3 +83,17 @@ test.each([
   deaths.report(fenced("r", { targetBootIds: new Set([""]) }));
   expect(deaths.proven).toEqual(expected);
 });
+
+test.each([
+  [8999, false],
+  [9000, true],
+])(
+  "a node joins with an uptime of %i ms; fencing of an unknown boot may mean this one: %p",
+  (uptimeMs, expected) => {
+    const { deaths } = open();
+    const operation = fenced("c", { targetBootIds: new Set([""]) });
+    deaths.onRingNode({ nodeId: 3, boot: { id: "first", uptimeMs } });
+    deaths.ruleOutPresentBoot(operation);
+    expect(operation.targetBootIds.has("")).toBe(expected);
+  },
+);

@@ -17,6 +17,8 @@ test.each([
   [false, ["pcmk_delay_base=b:10s"]],
   [false, ["pcmk_delay_max=PT10S"]],
   [false, ["pcmk_delay_base=0"]],
+  [false, ["", "pcmk_delay_base=0"]],
+  [false, ["delay=5", "delay=5 pcmk_delay_max=10s"]],
 ])("a tie is %p with %j", (expected, settings) => {
   const devices = settings.map((text) => {
     const pairs = [...text.matchAll(/(\w+)=(\S+)/g)].map(

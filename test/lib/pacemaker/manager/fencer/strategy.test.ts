@@ -128,6 +128,16 @@ describe("level by level", () => {
     expect(story(failing, (text) => text.endsWith("U")).at(-1)).toBe("failed");
   });
 
+  test("a device that has failed in one level is tried again in the next", () => {
+    const strategy = new FencingStrategy(REBOOT, [level(1, "A", "B"), level(2, "A")], [1]);
+    strategy.offered(1, [offer("A"), offer("B")], true);
+    expect(story(strategy, (text) => text === "1 off A")).toEqual([
+      "1 off A",
+      "1 reboot A",
+      "done",
+    ]);
+  });
+
   test("a level fails if no member has one of its devices", () => {
     const strategy = new FencingStrategy(REBOOT, [level(1, "A", "gone"), level(2, "B")], [1]);
     strategy.offered(1, [offer("A"), offer("B")], true);

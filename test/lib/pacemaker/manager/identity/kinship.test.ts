@@ -95,7 +95,21 @@ test.each([
     [1, 2],
   ],
   [[{ ...OTHER, hasRingName: true }, { isServing: true }], [1]],
-  [[OTHER, { hasRingName: true }], [1]],
+  [
+    [OTHER, OTHER, {}, { hasRingName: true }],
+    [1, 2],
+  ],
+  [
+    [
+      { ...OTHER, isServing: true, ageMs: 1 },
+      { isServing: true, ageMs: 2 },
+    ],
+    [1],
+  ],
+  [
+    [{ ...OTHER, ageMs: 1 }, { ageMs: 2 }],
+    [1, 2],
+  ],
   [[{ ...OTHER, excludedFrom: "web" }], [1]],
   [[NAMED, { ...NAMED, ...OTHER, established: false }], [2]],
   [[NAMED, imported("web", "ab")], []],

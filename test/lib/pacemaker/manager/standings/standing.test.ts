@@ -69,6 +69,15 @@ test.each([
   ["unseen until 30, unclean", [0, { ...AWAY, ...NEVER_SEEN, ...FENCING }], [30]],
   ["unseen until 30, presumed-down", [0, { ...AWAY, ...NEVER_SEEN, ...INQUORATE }], [30]],
   ["presumed-down", [0, { ...AWAY, ...NEVER_SEEN }]],
+  ["down, unseen until 130", [0, { ...AWAY, ...FENCING, recorded: "down" }], [100, NEVER_SEEN]],
+  [
+    "member, lost until 4, presumed-down, lost, lost until 63",
+    [0, { hasQuorumDevice: true }],
+    [1, AWAY],
+    [4],
+    [50, INQUORATE],
+    [60, { quorate: true }],
+  ],
   [
     "unseen until 30, lost until 13, presumed-down",
     [0, { ...AWAY, ...NEVER_SEEN, ...INQUORATE, hasQuorumDevice: true }],

@@ -4,7 +4,7 @@
  * Of the findings with one id in a case, the first two are tried. The exit code is 1 if one stays or the program fails, and 2 without the cases or the program.
  *
  * Words choose the cases with one of them in their name, and `--part 1/4` takes every fourth. With `--rehearse`, the advice from the trials of
- * `quorate rehearse` is pasted instead; `--faults` is passed on to it.
+ * `quorate rehearse` is pasted instead; `--faults` is passed on to it. `--sample` tries each kind of finding once (sample.ts), and each must be mended.
  */
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,6 +14,7 @@ import { parseXml } from "../../lib/base/xml/parse.ts";
 import { TRIAL_IDS } from "../../lib/check/finding.ts";
 import { nodeElements } from "../../lib/crm/objects.ts";
 import { CASES, caseFile, requireCases } from "../reference/data.ts";
+import { CHECK_SAMPLE, REHEARSAL_SAMPLE } from "./sample.ts";
 
 const MOST_NODES = 8;
 const MOST_ALIKE = 2;
@@ -36,11 +37,16 @@ interface Printed {
 const { values, positionals } = parseArgs({
   options: {
     part: { type: "string", default: "1/1" },
+    sample: { type: "boolean" },
     rehearse: { type: "boolean" },
     faults: { type: "string" },
   },
   allowPositionals: true,
 });
+
+const sample = values.rehearse ? REHEARSAL_SAMPLE : CHECK_SAMPLE;
+/** For each kind of finding, a case in which it was mended. */
+const mended = new Map<string, string>();
 
 function run(argv: readonly string[], env: Readonly<Record<string, string>> = {}) {
   const path = `${DIST}:${process.env["PATH"]}`;
@@ -79,14 +85,16 @@ type Outcome =
   | "no change"
   | "refused";
 
-function outcomesOf(file: string, copy: string): readonly Outcome[] {
+function outcomesOf(name: string, copy: string): readonly Outcome[] {
+  const file = caseFile(name);
   const found = findingsIn(file);
   if (typeof found === "string") {
     const outcome = found.includes("internal error") ? "wrong" : "refused";
     console.log(`${outcome}: ${file}: ${found}`);
     return [outcome];
   }
-  const kinds = [...Map.groupBy(found, ({ id }) => id).values()];
+  const wanted = found.filter(({ id }) => !values.sample || sample[id] === name);
+  const kinds = [...Map.groupBy(wanted, ({ id }) => id).values()];
   return kinds
     .flatMap((alike) => alike.slice(0, MOST_ALIKE))
     .map((finding): Outcome => {
@@ -99,7 +107,10 @@ function outcomesOf(file: string, copy: string): readonly Outcome[] {
       copyFileSync(file, copy);
       const problem = paste(finding, lines, copy);
       if (problem === undefined && values.rehearse) console.log(`mended: ${file}: ${finding.what}`);
-      if (problem === undefined) return "mended";
+      if (problem === undefined) {
+        mended.set(finding.id, name);
+        return "mended";
+      }
       console.log(`wrong: ${file}: ${finding.what}\n  ${lines.join("\n  ")}\n  ${problem}`);
       return "wrong";
     });
@@ -115,20 +126,28 @@ function main(): number {
     );
     return 2;
   }
-  const files = CASES.filter(
+  const names = CASES.filter(
     (name) => positionals.length === 0 || positionals.some((word) => name.includes(word)),
   )
     .filter((_, at) => at % parts === part - 1)
-    .map((name) => caseFile(name))
-    .filter((file) => nodeElements(parseXml(readFileSync(file, "utf8"))).length <= MOST_NODES);
+    .filter((name) => !values.sample || Object.values(sample).includes(name))
+    .filter(
+      (name) => nodeElements(parseXml(readFileSync(caseFile(name), "utf8"))).length <= MOST_NODES,
+    );
   const scratch = mkdtempSync(join(tmpdir(), "advice-"));
-  const outcomes = files.flatMap((file) => outcomesOf(file, join(scratch, "copy.xml")));
+  const outcomes = names.flatMap((name) => outcomesOf(name, join(scratch, "copy.xml")));
   rmSync(scratch, { recursive: true });
   const counts = [...Map.groupBy(outcomes, (one) => one)].map(
     ([name, all]) => `${name}: ${all.length}`,
   );
-  console.log(`cases: ${files.length}, ${counts.sort().join(", ")}`);
-  return files.length === 0 ? 2 : Number(outcomes.includes("wrong"));
+  for (const [id, name] of mended)
+    if (!(id in sample)) console.log(`not in the sample: ${id}, which ${name} has`);
+  const untried = Object.entries(sample).filter(
+    ([id, name]) => values.sample && names.includes(name) && !mended.has(id),
+  );
+  for (const [id, name] of untried) console.log(`wrong: ${id} was not mended in ${name}`);
+  console.log(`cases: ${names.length}, ${counts.sort().join(", ")}`);
+  return names.length === 0 ? 2 : Number(untried.length > 0 || outcomes.includes("wrong"));
 }
 
 process.exit(main());

@@ -3,6 +3,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { shellQuote } from "../lib/base/shell-quote.ts";
 
 /** For each package, a program or file by which it is recognized, also on other distributions. */
 const SIGNS = {
@@ -101,7 +102,7 @@ export function whyNoPackages(wanted: readonly DebianPackage[]): string | undefi
   const absent = absentPackages(wanted).join(" ");
   if (absent === "") return undefined;
   return hasApt()
-    ? `packages are missing; as root, \`${APT} install ${absent}\` installs them and enables no service`
+    ? `packages are missing; as root, \`${shellQuote(APT)} install ${absent}\` installs them and enables no service`
     : `programs are missing, which Debian has in these packages: ${absent}`;
 }
 

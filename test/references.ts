@@ -38,7 +38,9 @@ function fileAt(folder: string, path: string): string | undefined {
 /** Returns the comments of a source file, each as one line, or the text between the code blocks of a page. */
 function prose(path: string, text: string): readonly string[] {
   if (path.endsWith(".md")) return [text.replace(/^```[\s\S]*?^```/gm, "").replace(/\s+/g, " ")];
-  const comments = text.match(/\/\*[\s\S]*?\*\/|(?:^|\s)\/\/[^\n]*(?:\n\s*\/\/[^\n]*)*/g) ?? [];
+  // After a name or a star, these characters belong to a glob.
+  const comments =
+    text.match(/(?<![\w*])\/\*[\s\S]*?\*\/|(?:^|\s)\/\/[^\n]*(?:\n\s*\/\/[^\n]*)*/g) ?? [];
   return comments.map((comment) =>
     comment.replace(/\n\s*(\*(?!\/)|\/\/)/g, " ").replace(/\s+/g, " "),
   );

@@ -22,7 +22,7 @@ const chosen = chosenSteps(steps, words, ".ci/release [--status] [--full] [WORDâ
 if (!process.argv.includes("--status")) {
   if (process.getuid?.() !== 0) refuse("This needs root.", 2);
   requireCases();
-  await requirePackages(["rpm", ...STAGES.flatMap(({ packages }) => packages ?? [])]);
+  await requirePackages(STAGES.flatMap(({ packages }) => packages ?? []));
   await runSteps(routine, chosen);
 }
 console.log(routine.table(chosen));

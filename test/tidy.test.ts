@@ -20,7 +20,7 @@ import { unsoundLines } from "./unsound.ts";
 
 const root = join(import.meta.dir, "../");
 const TOP_LEVEL = new Set(
-  `package.json package-lock.json tsconfig.json build.ts biome.json cmd lib agents test
+  `package.json package-lock.json tsconfig.json build.ts biome.json bunfig.toml cmd lib agents test
   README.md ARCHITECTURE.md CONTRIBUTING.md CHANGELOG.md LICENSE docs`.split(/\s+/),
 );
 

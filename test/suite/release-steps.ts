@@ -35,7 +35,8 @@ const matrix = (isFull: boolean): Step["env"] =>
 
 /** The first builds the program anew, and the second keeps all cores busy. */
 const ALONE = /^long: (contributing|failover)$/;
-const WITHOUT_HOSTS = /^long: (.*-mutants|maintain-interruptions|migrations|rehearse-vendors|remote-leases)$/;
+const WITHOUT_HOSTS =
+  /^long: (.*-mutants|maintain-interruptions|migrations|rehearse-vendors|remote-leases)$/;
 
 function fileStep(file: string, isFull: boolean): Step {
   const name = file.replace("/", ": ").replace(".test.ts", "");

@@ -180,7 +180,7 @@ export const STAGES: readonly Stage[] = [
   },
   unit("pacemaker", /^lib\/pacemaker\//, "libxml2-utils", "pacemaker-common"),
   unit("daemons", /^lib\/(corosync|daemon|runtime|.*\/system)\//, "cluster-glue", "openssl"),
-  unit("commands", /^cmd\//, "man-db", "mandoc", "zsh", "fish"),
+  unit("commands", /^cmd\//, "man-db", "mandoc", "zsh", "fish", "rpm"),
   unit("goldens and scripts", /^(golden|scripts)\//),
   // This one matches every file, so that none is left out.
   unit(

@@ -62,8 +62,6 @@ export class SimNode implements SimulatedNode {
   managerBlockedUntil = 0;
   /** What its next manager says that it runs; undefined = this program. */
   program: Program | undefined;
-  /** Its next manager ends the agents that the last one has left behind. */
-  endsLeftovers = true;
   /** False if it lacks the watchdog that the other nodes have. */
   hasWatchdog = true;
   /** Settings of its host, for its next manager. */

@@ -178,7 +178,7 @@ export class World {
     }
     const hasPredecessor = sim.hadManager;
     sim.beginManager(this.now, this.newWrites(sim));
-    const interrupted = sim.endsLeftovers ? this.agents.endLeftovers(sim.id) : new Map();
+    const interrupted = this.agents.endLeftovers(sim.id);
     const options = this.startOptions.ofManager(sim, `${this.prng.u32()}`);
     const config = { ...options, interrupted, hasPredecessor };
     this.perform(sim, sim.node.startManager(this.now, config, this.epochMs(sim)));

@@ -154,8 +154,7 @@ export class Cluster {
   private equipNodes(isRelease: boolean): void {
     for (const sim of this.world.nodes) {
       if (isRelease) install(sim, "release");
-      sim.endsLeftovers = !isRelease;
-      sim.waitsForDisk = isRelease;
+      sim.waitsForDisk = false;
       this.setGuard(sim, true);
     }
   }

@@ -56,6 +56,29 @@ test.each([
   expect(logicIn(text)).toEqual(expected);
 });
 
+/** An open-ended loop with a sleep in its first line, or in a line of its body. */
+const SLEEPING_LOOP = /^( *)(?:while \(|for \((?:;|.*; \))|do \{)(?:.*\n(?=\1 ))*.*Bun\.sleep\(/m;
+
+const PACED_LOOPS = {
+  "apps/adoption.ts": "counts the database servers during a change",
+  "chaos/changes.ts": "changes the configuration all the time",
+  "e2e/demo.ts": "no test: it waits for the web UI that it shows",
+  "e2e/wait.ts": "the one loop that waits",
+  "long/failover.test.ts": "pauses one daemon after another",
+  "long/web-large-cluster.ts": "sends signs of life",
+  "machines/patch.ts": "a client that keeps asking",
+  "rehearsal/scenes.ts": "measures an outage",
+};
+
+test("tests on hosts wait with e2e/wait.ts; only these files sleep in an open-ended loop", () => {
+  const onHosts =
+    "{apps,bench,chaos,compare,e2e,libraries,long,machines,package,pcs,rehearsal}/**/*.ts";
+  const found = [...new Bun.Glob(onHosts).scanSync(import.meta.dir)].filter((path) =>
+    SLEEPING_LOOP.test(readFileSync(`${import.meta.dir}/${path}`, "utf8")),
+  );
+  expect(found.sort()).toEqual(Object.keys(PACED_LOOPS));
+});
+
 /** The layers cannot see a call through a command line, so each needs a reason. */
 const COMMAND_LINES = {
   "check/command/copy.ts": "tries advice as it is shown to the user",

@@ -37,13 +37,13 @@ interface Listener {
 }
 
 async function listen(address: string, word: string, listener: Listener): Promise<void> {
-  let answer = await fetch(`${address}/api/events`);
   // The server answers only some requests of one client at a time. Browsers try again too.
-  while (!answer.ok) {
-    await answer.text(); // frees the connection
-    await Bun.sleep(RETRY_MS);
-    answer = await fetch(`${address}/api/events`);
-  }
+  const ask = async () => {
+    const response = await fetch(`${address}/api/events`);
+    if (!response.ok) await response.text(); // frees the connection
+    return response.ok && response;
+  };
+  const answer = await until("the server sends events", 120_000, ask, undefined, RETRY_MS);
   const decoder = new TextDecoder();
   for await (const bytes of answer.body ?? []) {
     const text = decoder.decode(bytes, { stream: true });

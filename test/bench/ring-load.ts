@@ -11,6 +11,7 @@ import { messageId } from "../../lib/wire/ipc/header.ts";
 import { decodeCpgEvent, encodeCpgRequest } from "../../lib/wire/ipc/services-cpg.ts";
 import type { IpcConnection } from "../../lib/wire/ipc/transport.ts";
 import { textOf } from "../compare/cluster.ts";
+import { retried, within } from "../e2e/wait.ts";
 
 /** Id of the event that delivers a message. */
 const DELIVER = 5;
@@ -31,17 +32,7 @@ export function cpuSeconds(pids: readonly number[], proc = "/proc"): readonly nu
   });
 }
 
-async function retry<T>(action: () => Promise<T>): Promise<T> {
-  const deadline = performance.now() + PATIENCE_MS;
-  for (;;) {
-    try {
-      return await action();
-    } catch (error) {
-      if (performance.now() > deadline) throw error;
-      await Bun.sleep(50);
-    }
-  }
-}
+const retry = <T>(action: () => Promise<T>): Promise<T> => retried(PATIENCE_MS, action, 50);
 
 /** Joins a group and passes its events on. `withRing` requests the ring's memberships too. */
 async function join(withRing: boolean, onEvent: (message: Uint8Array) => void) {
@@ -89,8 +80,7 @@ async function sendSize(
   const messages = received() - startCount;
   const took = (performance.now() - startedAt) / 1000;
   const daemonSeconds = cpuSeconds(pids).map((total, index) => total - startCpu[index]!);
-  const deadline = performance.now() + PATIENCE_MS;
-  while (received() - before < sent && performance.now() < deadline) await Bun.sleep(5);
+  await within(PATIENCE_MS, () => received() - before >= sent, 5);
   if (received() - before !== sent) throw new Error(`${received() - before} of ${sent} came back`);
   return { bytes, messages, seconds: took, daemonSeconds };
 }

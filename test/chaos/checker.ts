@@ -48,6 +48,7 @@ export class Checker {
 
   look(now: number): void {
     this.marks = this.source.look();
+    if (this.findDoubles().length > 0) this.dropEnded();
     this.looks++;
     this.longestGapMs = Math.max(this.longestGapMs, now - (this.lookedAt ?? now));
     this.lookedAt = now;
@@ -64,6 +65,12 @@ export class Checker {
       .filter((mark) => mark.service === service && mark.host !== this.withoutStorage)
       .map((mark) => mark.host)
       .sort();
+  }
+
+  /** A clean move during a look shows both copies. Those that a second look still finds have run together between the two. */
+  private dropEnded(): void {
+    const again = this.source.look();
+    this.marks = this.marks.filter((mark) => again.some((other) => Bun.deepEquals(mark, other)));
   }
 
   private findDoubles(): readonly string[] {

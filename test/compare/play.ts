@@ -3,6 +3,7 @@ import { appendFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { attr, type XmlElement } from "../../lib/base/xml/node.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
+import { within } from "../e2e/wait.ts";
 import { type Cluster, namesIn, service, TOKEN_MS, textOf } from "./cluster.ts";
 import { elementsNamed, patchFor } from "./configuration.ts";
 import { type Action, ANY, HOSTS, type Scenario } from "./scenario.ts";
@@ -103,12 +104,11 @@ class Player {
 
   /** Waits until no agent is called and no CIB changes for a while, and all controllers are idle. Returns whether that came in time. */
   async settle(): Promise<boolean> {
-    const deadline = performance.now() + SETTLE_MS;
     let before: string | undefined;
-    while (performance.now() < deadline) {
+    const isSettled = async () => {
       const log = this.log();
       await Bun.sleep(QUIET_MS);
-      if (log !== this.log()) continue;
+      if (log !== this.log()) return false;
       const cibs = await Promise.all(this.partitions().map((hosts) => this.calmCib(hosts)));
       const now = cibs.includes(undefined) ? undefined : cibs.join() + log;
       if (now !== undefined && now === before) {
@@ -119,7 +119,9 @@ class Player {
         if (!idle.includes(false) && isSame) return true;
       }
       before = now;
-    }
+      return false;
+    };
+    if (await within(SETTLE_MS, isSettled, 0)) return true;
     this.cib = (await this.ask(ANY, "cibadmin --query")).stdout;
     return false;
   }
@@ -144,10 +146,9 @@ class Player {
     const copies = this.copiesOf(name, host);
     const start = this.log().length;
     damage();
-    const deadline = performance.now() + MONITOR_MS;
     const isSeen = ([copy, place]: (typeof copies)[number]) =>
       new RegExp(` ${place} resource ${copy} (monitor|status)/`).test(this.log().slice(start));
-    while (!copies.every(isSeen) && performance.now() < deadline) await Bun.sleep(POLL_MS);
+    await within(MONITOR_MS, () => copies.every(isSeen), POLL_MS);
   }
 
   private crash(name: string, host: string): void {

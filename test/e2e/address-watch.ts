@@ -69,7 +69,7 @@ export class AddressWatch {
   /** Names what the test does from now on, for the findings. */
   async step(name: string): Promise<void> {
     const mark = await this.mark(name);
-    await until("the recorder has read all events", LIMIT_MS, async () => this.hasHeard(mark));
+    await until("the recorder has read all events", LIMIT_MS, () => this.hasHeard(mark));
   }
 
   /** Returns the hosts that have had the address in this step, in order. A host that has lost it and got it back is there twice. */
@@ -106,8 +106,8 @@ export class AddressWatch {
     return mark;
   }
 
-  private hasHeard(mark: number): true | undefined {
-    if (this.failure === undefined) return this.lastMarkHeard >= mark || undefined;
+  private hasHeard(mark: number): boolean {
+    if (this.failure === undefined) return this.lastMarkHeard >= mark;
     throw new Error(`the record of ${this.address} has a gap (${this.now.step}): ${this.failure}`);
   }
 

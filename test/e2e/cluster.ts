@@ -29,7 +29,7 @@ export async function clusterOf(lab: Lab): Promise<string> {
     "crm_mon -1; corosync-quorumtool -s; cat /var/log/boot.log; tail -n 8 /var/log/cluster/corosync.log; " +
     "grep -hE 'notice|warning|error' /var/log/pacemaker/pacemaker.log | tail -n 30";
   const reports = lab.hosts.map(async (host) => {
-    const done = await lab.sh(host, line).catch((error: Error) => ({ text: error.message }));
+    const done = await lab.host(host).attempt(line);
     return `== ${host}\n${done.text}`;
   });
   return (await Promise.all(reports)).join("\n");

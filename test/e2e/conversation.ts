@@ -1,4 +1,5 @@
 /** Types into a program on a terminal and reads its answers, as a person would. */
+import { until } from "./wait.ts";
 
 const ANSWER_MS = 30_000;
 /** Text counts as a prompt if nothing follows it for this long. */
@@ -36,8 +37,7 @@ export class Conversation {
 
   /** Waits for output that ends with `prompt`; returns what came before it since the last call. */
   async expect(prompt: RegExp): Promise<string> {
-    const end = performance.now() + ANSWER_MS;
-    for (;;) {
+    const look = () => {
       const text = plain(this.buffer);
       const found = prompt.exec(text);
       const quiet = performance.now() - this.lastMs > QUIET_MS;
@@ -46,11 +46,10 @@ export class Conversation {
         this.prompt = found[0];
         return text.slice(0, found.index);
       }
-      if (performance.now() > end || (this.child.exitCode !== null && quiet)) {
-        throw new Error(`waited for ${prompt}; the terminal shows:\n${text}`);
-      }
-      await Bun.sleep(5);
-    }
+      if (this.child.exitCode === null || !quiet) return undefined;
+      throw new Error(`the program has ended before ${prompt}; the terminal shows:\n${text}`);
+    };
+    return await until(`the terminal shows ${prompt}`, ANSWER_MS, look, () => this.screen(), 5);
   }
 
   /** Types a line and waits for the next prompt; returns what was printed in between, without the echo. */

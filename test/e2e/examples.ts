@@ -2,11 +2,9 @@
  * The examples in Markdown pages. A prompt starts a command: `$ ` on this machine, `server6# ` or `[root@server6 ~]# ` on that
  * host, `crm(live)configure# ` in crm. The lines below are what it prints. A line `…` stands for any other lines, and within a
  * line, for any text.
- *
- * Readers do not see a comment before a code block. `<!-- not run: REASON -->` and `<!-- on a copy: REASON -->` are for commands
- * that the lab cannot carry out; on a copy of the configuration, they are at least checked. `<!-- before: EVENT -->` names what
- * happens first.
  */
+
+import { blocksOf, type CodeBlock, type Mark } from "./manual.ts";
 import { listsInOrder } from "./match.ts";
 import type { CrmLine, Step, World } from "./story.ts";
 
@@ -28,17 +26,8 @@ export interface Example {
   readonly mark: Mark | undefined;
 }
 
-interface Mark {
-  readonly how: "not run" | "on a copy" | "before";
-  readonly text: string;
-}
-
-const isKind = (how: string | undefined): how is Mark["how"] =>
-  how === "not run" || how === "on a copy" || how === "before";
-
 const PROMPT =
   /^(?:\$|\[root@(?<user>\w+) ~\]#|(?<host>server\d+)#|crm\(live\)(?<level>\w*)#) (?<line>.*)$/;
-const BLOCK = /(?:<!-- (?<how>[\w ]+): (?<about>[^>]*) -->\n+)?^```.*\n(?<text>[\s\S]*?)^```$/gm;
 
 function typedIn(block: string): readonly (Typed & { readonly host: string | undefined })[] {
   const found: {
@@ -58,24 +47,22 @@ function typedIn(block: string): readonly (Typed & { readonly host: string | und
   return found.map(({ output, ...typed }) => ({ ...typed, expected: output.join("\n").trim() }));
 }
 
-/** Returns the commands in all code blocks that show a prompt, with the output below each. */
-export function examplesOf(page: string): readonly Example[] {
-  return [...page.matchAll(BLOCK)].flatMap(({ groups = {} }) => {
-    const { how, about = "", text = "" } = groups;
-    let mark = isKind(how) ? { how, text: about } : undefined;
-    const examples: (Example & { readonly dialogue: Typed[] })[] = [];
-    for (const { host, ...typed } of typedIn(text)) {
-      const { line: command, expected } = typed;
-      // Without the command that starts crm, its lines only illustrate the text.
-      if (typed.level !== undefined) examples.at(-1)?.dialogue.push(typed);
-      else {
-        examples.push({ host, command, expected, dialogue: [], mark });
-        if (how === "before") mark = undefined; // it happens only once
-      }
+/** Returns the commands after the prompts of a block, with the output below each. */
+export function examplesIn({ mark, text }: CodeBlock): readonly Example[] {
+  const examples: (Example & { readonly dialogue: Typed[] })[] = [];
+  for (const { host, ...typed } of typedIn(text)) {
+    const { line: command, expected } = typed;
+    // Without the command that starts crm, its lines only illustrate the text.
+    if (typed.level !== undefined) examples.at(-1)?.dialogue.push(typed);
+    else {
+      examples.push({ host, command, expected, dialogue: [], mark });
+      if (mark?.how === "before") mark = undefined; // it happens only once
     }
-    return examples;
-  });
+  }
+  return examples;
 }
+
+export const examplesOf = (page: string): readonly Example[] => blocksOf(page).flatMap(examplesIn);
 
 /** What is different each time, and the placeholder (match.ts) that stands for it. */
 const VARYING: readonly (readonly [RegExp, string])[] = [

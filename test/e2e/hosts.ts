@@ -12,23 +12,17 @@ import { askSwitch } from "../../lib/lab/system/fence-lab.ts";
 import { type ContainerSet, containerPid, enterCommand } from "../../lib/lab/system/namespace.ts";
 import { type DebianPackage, LAB, whyNoPackages } from "../packages.ts";
 import { Conversation } from "./conversation.ts";
+import { COMMAND_MS, Host, type Output, outputOf } from "./host.ts";
 import { inOneLine } from "./rights.ts";
+import { until } from "./wait.ts";
+
+export { until };
 
 export const ROOT = resolve(import.meta.dir, "../..");
 export const BINARY = resolve(ROOT, "dist/quorate");
 
-export interface Output {
-  readonly exit: number;
-  readonly stdout: string;
-  readonly stderr: string;
-  /** stderr followed by stdout. */
-  readonly text: string;
-}
-
 /** The lab's own address on the network of its hosts, which acts as a client. */
 export const OUTSIDE = "outside";
-
-const COMMAND_MS = 60_000;
 
 /** Returns why this machine cannot run end-to-end tests; undefined if it can. */
 export function whyNot(packages: readonly DebianPackage[] = LAB): string | undefined {
@@ -54,6 +48,27 @@ export function whyNot(packages: readonly DebianPackage[] = LAB): string | undef
 /** Like `whyNot`, for tests with several accounts or with the originals: an ordinary user's lab has only one user id. */
 export function whyNotAsRoot(): string | undefined {
   return process.getuid?.() === 0 ? whyNot() : "it needs root";
+}
+
+class LabHost extends Host {
+  constructor(
+    private readonly lab: Lab,
+    name: string,
+  ) {
+    super(name);
+  }
+
+  sh(line: string, timeout?: number): Promise<Output> {
+    return this.lab.sh(this.name, line, undefined, timeout);
+  }
+
+  power(action: PowerAction): Promise<void> {
+    return this.lab.power(action, this.name);
+  }
+
+  protected async lastLogs(): Promise<string> {
+    return (await this.attempt("tail -n 30 /var/log/cluster/corosync.log; crm_mon -1")).text;
+  }
 }
 
 export class Lab {
@@ -144,30 +159,20 @@ export class Lab {
   }
 
   /** Runs a shell command on a host. */
-  async sh(host: string, line: string, stdin?: string, timeout = COMMAND_MS): Promise<Output> {
-    const child = Bun.spawn([...this.enter(host, ["bash", "-c", line])], {
-      env: this.env(),
-      stdin: stdin === undefined ? "ignore" : new TextEncoder().encode(stdin),
-      stdout: "pipe",
-      stderr: "pipe",
-      timeout,
-      killSignal: "SIGKILL",
-    });
-    const [stdout, stderr, exit] = await Promise.all([
-      new Response(child.stdout).text(),
-      new Response(child.stderr).text(),
-      child.exited,
-    ]);
-    return { exit, stdout, stderr, text: stderr + stdout };
+  async sh(host: string, line: string, stdin?: string, timeout?: number): Promise<Output> {
+    return await outputOf(this.enter(host, ["bash", "-c", line]), timeout, this.env(), stdin);
   }
 
-  /** Like `sh`, but returns only stdout, and throws an error with all output if the command fails. */
-  async must(host: string, line: string, timeout?: number): Promise<string> {
-    const done = await this.sh(host, line, undefined, timeout);
-    if (done.exit !== 0) {
-      throw new Error(`${host}# ${line}\nexit ${done.exit}\n${done.stdout}${done.stderr}`);
-    }
-    return done.stdout;
+  host(name: string): Host {
+    return new LabHost(this, name);
+  }
+
+  must(host: string, line: string, timeout?: number): Promise<string> {
+    return this.host(host).must(line, timeout);
+  }
+
+  until(host: string, line: string, limitMs?: number): Promise<void> {
+    return this.host(host).until(line, line, limitMs);
   }
 
   /** Runs a shell command until the lab is shut down, and passes on each line of output as it arrives. */
@@ -206,24 +211,5 @@ export class Lab {
   async holders(address: string): Promise<readonly string[]> {
     const all = await Promise.all(this.hosts.map((host) => this.addresses(host)));
     return this.hosts.filter((_, at) => all[at].some((line) => line.includes(` ${address}/`)));
-  }
-}
-
-/** Waits until `look` returns a value, and returns it. After a timeout, the error includes the text that `describe` returns. */
-export async function until<T>(
-  what: string,
-  limitMs: number,
-  look: () => Promise<T | undefined>,
-  describe?: () => Promise<string>,
-): Promise<T> {
-  const end = performance.now() + limitMs;
-  for (;;) {
-    const found = await look();
-    if (found !== undefined) return found;
-    if (performance.now() > end) {
-      const detail = describe === undefined ? "" : `\n${await describe()}`;
-      throw new Error(`not within ${limitMs} ms: ${what}${detail}`);
-    }
-    await Bun.sleep(100);
   }
 }

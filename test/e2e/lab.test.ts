@@ -97,9 +97,8 @@ describe.skipIf(skip !== undefined)("a lab", () => {
   });
 
   test("orphaned processes are reaped", async () => {
-    await lab.must("server6", "(sleep 0.1 &) ; true");
-    await Bun.sleep(400);
-    expect(await lab.must("server6", "ps -eo stat")).not.toContain("Z");
+    const orphan = await lab.must("server6", "(sleep 0.1 & echo $!)");
+    await lab.until("server6", `test ! -e /proc/${Number(orphan)}`);
   });
 
   test("`exec` passes on the exit code", () => {

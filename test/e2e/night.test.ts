@@ -3,11 +3,10 @@
  * changed a timeout. One command from one other node answers each question.
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { whyNoPackages } from "../packages.ts";
 import { allOnline, startNodes } from "./cluster.ts";
-import { Lab, ROOT, until, whyNotAsRoot } from "./hosts.ts";
+import { Lab, until, whyNotAsRoot } from "./hosts.ts";
+import { pageText } from "./manual.ts";
 
 const skip = whyNoPackages(["apache2-bin"]) ?? whyNotAsRoot();
 if (skip !== undefined) console.log(`skipped: e2e/night.test.ts: ${skip}`);
@@ -45,7 +44,7 @@ const ANSWERS: Readonly<Record<string, readonly RegExp[]>> = {
 };
 
 function questions(): readonly (readonly [question: string, command: string])[] {
-  const page = readFileSync(join(ROOT, "docs/first-week.md"), "utf8");
+  const page = pageText("first-week");
   return [...page.matchAll(/^\| (.*\?) \| `(.*)` \|$/gm)].map((row) => [row[1]!, row[2]!]);
 }
 
@@ -91,7 +90,7 @@ describe.skipIf(skip !== undefined)("the morning after", () => {
       );
     await where("web", "server6");
     await where("db", "server7");
-    await Bun.sleep(1500);
+    await lab.must("server8", "crm_resource --wait");
     await lab.must("server6", KILL_WEB);
     await until("web has recovered", 30_000, async () =>
       (await lab.must("server8", "quorate history --resource web")).includes("Recover")

@@ -112,8 +112,8 @@ describe.skipIf(skip !== undefined)("hosts with our programs", () => {
       const space = (await lab.must("server7", "readlink /proc/self/ns/pid")).trim();
       // A process that has the watchdog open cannot end before the switch has been notified.
       const served = processOf(["lab", "switch", `${lab.spec.home}/lab.json`, "3"]);
-      Bun.spawn(["sh", "-c", `kill -STOP ${served}; sleep 1.5; kill -CONT ${served}`]);
-      await Bun.sleep(200);
+      process.kill(Number(served), "SIGSTOP");
+      Bun.spawn(["sh", "-c", `sleep 1.5; kill -CONT ${served}`]);
       lab.verb("kill", "server7");
       expect(processesIn(space)).toEqual([]);
     },

@@ -9,6 +9,7 @@ import { withRetries } from "../../lib/client/corosync.ts";
 import { connectCpg } from "../../lib/client/cpg.ts";
 import { sleepMs } from "../../lib/runtime/clock.ts";
 import { ipcTransport } from "../../lib/runtime/ipc/client.ts";
+import { until } from "./wait.ts";
 
 /** What a client sent and received. */
 export interface FloodResult {
@@ -62,12 +63,12 @@ async function flood(
       slowestMs = Math.max(slowestMs, performance.now() - view.getFloat64(8, true));
     }
   };
-  const until = async (done: () => boolean) => {
-    while (!done() && fault === undefined) await sleepMs(2);
+  const reach = async (what: string, done: () => boolean) => {
+    await until(what, 120_000, () => done() || fault !== undefined, undefined, 2);
     if (fault !== undefined) throw new Error(fault);
   };
   await withRetries(() => client.join("flood", process.pid), sleepMs);
-  await until(() => present === members);
+  await reach("all have joined", () => present === members);
   const end = performance.now() + seconds * 1000;
   let sent = 0;
   while (performance.now() < end && fault === undefined) {
@@ -75,7 +76,7 @@ async function flood(
     await new Promise((resolve) => setImmediate(resolve));
   }
   await client.multicast(message(bytes, sent++, true), sleepMs);
-  await until(() => finished === senders);
+  await reach("all have finished", () => finished === senders);
   return { sent, received, digest: digest.digest("hex"), slowestMs: Math.round(slowestMs) };
 }
 

@@ -13,7 +13,9 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { whyNoPackages } from "../packages.ts";
+import { Host, type Output, outputOf } from "./host.ts";
 import { whyNoNamespaces } from "./rights.ts";
 
 const binary = join(import.meta.dir, "../../dist/corosync");
@@ -122,10 +124,34 @@ class Network {
   }
 }
 
+/** Such a host consists of its daemon, so that is what its power switch ends and starts. */
+class RingHost extends Host {
+  constructor(
+    private readonly ring: Hosts,
+    private readonly number: number,
+  ) {
+    super(`n${number}`, 30_000, 200);
+  }
+
+  sh(line: string, timeout?: number): Promise<Output> {
+    return outputOf(this.ring.command(this.number, "sh", "-c", line), timeout);
+  }
+
+  async power(action: "on" | "off"): Promise<void> {
+    if (action === "off") await this.ring.kill(this.number);
+    else if (!this.ring.isRunning(this.number)) this.ring.start(this.number);
+  }
+
+  protected async lastLogs(): Promise<string> {
+    return this.ring.logs();
+  }
+}
+
 /** Hosts on their own bridge, each with its own /run, /dev/shm, /etc/corosync and state. */
 export class Hosts {
   private readonly folder = mkdtempSync(join(tmpdir(), "rings-"));
   private readonly daemons = new Map<number, Bun.Subprocess>();
+  private readonly kinds = new Map<number, Kind>();
   private readonly bridge = new Network();
   private readonly networks: Network[] = [];
   /** The corosync.conf with which daemons start, unless `prepare` has set another. */
@@ -172,7 +198,9 @@ export class Hosts {
     writeFileSync(join(this.folder, "corosync.conf"), text);
   }
 
-  start(host: number, kind: Kind, variables = ""): void {
+  /** Starts a daemon, by default of the kind that ran there last. */
+  start(host: number, kind: Kind = this.kinds.get(host) ?? "ours", variables = ""): void {
+    this.kinds.set(host, kind);
     const folder = join(this.folder, String(host));
     const script = [
       "mount --make-rprivate /",
@@ -214,14 +242,13 @@ export class Hosts {
     return ["nsenter", "-t", String(this.pid(host)), "-m", "-n", "-u", "-i", ...argv];
   }
 
-  /** Runs a command on a host; returns its output and exit code. */
-  run(host: number, ...argv: readonly string[]): { readonly text: string; readonly exit: number } {
-    const done = Bun.spawnSync([...this.command(host, ...argv)], {
-      stdin: "ignore",
-      stderr: "pipe",
-      timeout: 10_000,
-    });
-    return { text: `${done.stdout}${done.stderr}`, exit: done.exitCode };
+  host(number: number): Host {
+    return new RingHost(this, number);
+  }
+
+  /** Runs a program on a host. */
+  run(host: number, ...argv: readonly string[]): Promise<Output> {
+    return this.host(host).sh(`exec ${argv.map(shellQuote).join(" ")}`);
   }
 
   /** Replaces corosync.conf on every host whose daemon is running; the daemons do not reload it by themselves. */
@@ -246,12 +273,8 @@ export class Hosts {
   }
 
   async untilVotes(host: number, votes: number): Promise<void> {
-    const deadline = performance.now() + 30_000;
-    while (this.votes(host) !== votes) {
-      if (performance.now() > deadline)
-        throw new Error(`host ${host} never counted ${votes} votes\n${this.logs()}`);
-      await Bun.sleep(200);
-    }
+    const line = `corosync-quorumtool -s | grep -Ew "Total votes: +${votes}"`;
+    await this.host(host).until(`it counts ${votes} votes`, line);
   }
 
   /** Returns the last log lines of every daemon. */

@@ -58,19 +58,19 @@ async function exchange(
 }
 
 /** Sends a join message from node 2 that claims this ring number. */
-function forgeJoin(ring: Hosts, ringSeq: RingSeq): void {
+async function forgeJoin(ring: Hosts, ringSeq: RingSeq): Promise<void> {
   const head = { kind: "join", nodeId: 2, target: 0, systemFrom: 2 } as const;
   const data = encodeTotem({ ...head, proc: [1, 2, 3], failed: [], ringSeq });
   const send =
     'const s = require("dgram").createSocket("udp4");' +
     `s.send(Buffer.from("${Buffer.from(data).toString("hex")}", "hex"), 5405, "10.77.0.1", () => s.close())`;
-  const { exit, text } = ring.run(2, bun, "-e", send);
+  const { exit, text } = await ring.run(2, bun, "-e", send);
   if (exit !== 0) throw new Error(`the forged join was not sent: ${text}`);
 }
 
 /** Returns the ring's id as quorumtool shows it. */
-function ringOf(ring: Hosts, host: number): string | undefined {
-  return /Ring ID: +(\S+)/.exec(ring.run(host, "corosync-quorumtool", "-s").text)?.[1];
+async function ringOf(ring: Hosts, host: number): Promise<string | undefined> {
+  return /Ring ID: +(\S+)/.exec((await ring.run(host, "corosync-quorumtool", "-s")).text)?.[1];
 }
 
 interface Case {
@@ -179,10 +179,10 @@ for (const [row, { transport, kinds, losses, lossy = false }] of cases.entries()
       if (followsNumbers)
         test("our nodes follow to any forged ring number, and continue when there is no higher one", async () => {
           for (const ringSeq of [2 ** 52, 2n ** 63n, 2n ** 64n - 8n]) {
-            forgeJoin(hosts, ringSeq);
+            await forgeJoin(hosts, ringSeq);
             const raised = `1.${(BigInt(ringSeq) + 4n).toString(16)}`;
             await until(`ring ${raised}`, 20_000, async () =>
-              ringOf(hosts, ours) === raised ? raised : undefined,
+              (await ringOf(hosts, ours)) === raised ? raised : undefined,
             );
             await hosts.untilVotes(theirs, kinds.length);
           }

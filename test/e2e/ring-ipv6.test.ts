@@ -43,9 +43,9 @@ for (const { transport, kinds } of cases) {
       expect(results[1]).toEqual(results[0]);
     });
 
-    test("both daemons report the nodes' addresses", () => {
+    test("both daemons report the nodes' addresses", async () => {
       for (const host of [1, 2]) {
-        expect(hosts.run(host, "corosync-cfgtool", "-a", "2").text).toBe("fd77::2\n");
+        expect((await hosts.run(host, "corosync-cfgtool", "-a", "2")).text).toBe("fd77::2\n");
       }
     });
 

@@ -4,6 +4,7 @@
  */
 import { CpgClient } from "../../lib/client/cpg.ts";
 import { ipcTransport } from "../../lib/runtime/ipc/client.ts";
+import { retried, within } from "./wait.ts";
 
 const [peers = 3, messages = 100, largest = 1000] = process.argv.slice(2).map(Number);
 const patienceMs = process.env["INTEROP"] === "full" ? 300_000 : 50_000;
@@ -11,20 +12,9 @@ const patienceMs = process.env["INTEROP"] === "full" ? 300_000 : 50_000;
 const mostAhead = 150;
 const deadline = performance.now() + patienceMs;
 
-async function patiently<T>(action: () => Promise<T>): Promise<T> {
-  for (;;) {
-    try {
-      return await action();
-    } catch (error) {
-      if (performance.now() > deadline) throw error;
-      await Bun.sleep(50);
-    }
-  }
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition() && performance.now() < deadline) await Bun.sleep(10);
-}
+const leftMs = () => deadline - performance.now();
+const patiently = <T>(action: () => Promise<T>) => retried(leftMs(), action, 50);
+const until = (condition: () => boolean) => within(leftMs(), condition, 10);
 
 const client = await patiently(async () => new CpgClient(await ipcTransport().connect("cpg")));
 const order = new Bun.CryptoHasher("sha256");

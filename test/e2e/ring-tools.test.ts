@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { join } from "node:path";
 import type { FloodResult } from "./ring-flood.ts";
 import { Hosts, whyNoRing } from "./ring-hosts.ts";
+import { retried } from "./wait.ts";
 
 const skip = whyNoRing();
 if (skip !== undefined) console.log(`skipped: the ring's tools: ${skip}`);
@@ -59,15 +60,21 @@ describe.skipIf(skip !== undefined)("the tools of corosync", () => {
     hosts.start(theirHost, "original");
     await hosts.untilVotes(ourHost, 2);
     await hosts.untilVotes(theirHost, 2);
-    // Wait until path MTU discovery has finished.
-    await Bun.sleep(1000);
+    for (const host of [ourHost, theirHost]) {
+      await hosts
+        .host(host)
+        .until(
+          "path MTU discovery has finished",
+          `${ORIGINAL}/corosync-cfgtool -n | grep -E "mtu: [0-9]{4}"`,
+        );
+    }
   });
 
   /** Returns a command's output and exit code, without what always differs: folder and date. */
-  function run(host: number, folder: string, command: string): string {
+  async function run(host: number, folder: string, command: string): Promise<string> {
     const [tool = "", ...words] = command.split(" ");
-    const { text, exit } = hosts.run(host, `${folder}/corosync-${tool}`, ...words);
-    const same = text.replaceAll(`${folder}/`, "").replace(/^Date:.*$/m, "Date:");
+    const { stdout, stderr, exit } = await hosts.run(host, `${folder}/corosync-${tool}`, ...words);
+    const same = (stdout + stderr).replaceAll(`${folder}/`, "").replace(/^Date:.*$/m, "Date:");
     return `${command}\n${same}exit ${exit}`;
   }
 
@@ -75,20 +82,20 @@ describe.skipIf(skip !== undefined)("the tools of corosync", () => {
     [ourHost, "our"],
     [theirHost, "Debian's"],
   ] as const) {
-    test(`ours and Debian's print the same with ${daemon} daemon`, () => {
-      const all = (folder: string) => commands.map((command) => run(host, folder, command));
-      expect(all(OURS)).toEqual(all(ORIGINAL));
+    test(`ours and Debian's print the same with ${daemon} daemon`, async () => {
+      const all = (folder: string) =>
+        Array.fromAsync(commands, (command) => run(host, folder, command));
+      expect(await all(OURS)).toEqual(await all(ORIGINAL));
     });
   }
 
-  test("both daemons have the same statistics keys, with the same types", () => {
-    const keys = (host: number) =>
-      hosts
-        .run(host, `${ORIGINAL}/corosync-cmapctl`, "-m", "stats")
-        .text.replace(/ = .*/g, "")
+  test("both daemons have the same statistics keys, with the same types", async () => {
+    const keys = async (host: number) =>
+      (await hosts.run(host, `${ORIGINAL}/corosync-cmapctl`, "-m", "stats")).text
+        .replace(/ = .*/g, "")
         .replace(/service0\.\d+\.0x[0-9a-f]+/g, "service0.PID.ID")
         .split("\n");
-    expect(keys(ourHost)).toEqual(keys(theirHost));
+    expect(await keys(ourHost)).toEqual(await keys(theirHost));
   });
 
   test("while three clients send as fast as they can, no message is lost, all see the same sequence, and tools work", async () => {
@@ -97,8 +104,9 @@ describe.skipIf(skip !== undefined)("the tools of corosync", () => {
     const clients = [1, 2, 3].map(() =>
       Bun.spawn([...hosts.command(ourHost, ...words)], { stderr: "inherit" }),
     );
-    await Bun.sleep(1000);
-    expect(run(ourHost, ORIGINAL, "cpgtool")).toContain("flood");
+    await hosts
+      .host(ourHost)
+      .until("the group is listed", `${ORIGINAL}/corosync-cpgtool | grep flood`);
     const results = await Promise.all(
       clients.map(async (client) => {
         const text = await new Response(client.stdout).text();
@@ -111,22 +119,14 @@ describe.skipIf(skip !== undefined)("the tools of corosync", () => {
     expect(new Set(results.map((result) => result.digest)).size).toBe(1);
   });
 
-  const value = (host: number, key: string) =>
-    hosts.run(host, `${OURS}/corosync-cmapctl`, "-q", "-g", key).text.trim();
+  const value = async (host: number, key: string) =>
+    (await hosts.run(host, `${OURS}/corosync-cmapctl`, "-q", "-g", key)).text.trim();
 
-  async function reload(text: string): Promise<void> {
+  /** Reloads a file, and waits until both daemons pass a check. */
+  async function reload(text: string, check: (host: number) => Promise<void>): Promise<void> {
     hosts.configure(text);
-    expect(hosts.run(theirHost, `${ORIGINAL}/corosync-cfgtool`, "-R").exit).toBe(0);
-    await Bun.sleep(300);
-  }
-
-  async function until(what: () => boolean): Promise<void> {
-    const deadline = performance.now() + 15_000;
-    while (!what()) {
-      if (performance.now() > deadline)
-        throw new Error(`the change never took effect\n${hosts.logs()}`);
-      await Bun.sleep(200);
-    }
+    expect((await hosts.run(theirHost, `${ORIGINAL}/corosync-cfgtool`, "-R")).exit).toBe(0);
+    for (const host of [ourHost, theirHost]) await retried(15_000, () => check(host));
   }
 
   test("a reload changes token timeout and quorum, and names what needs a restart", async () => {
@@ -134,19 +134,20 @@ describe.skipIf(skip !== undefined)("the tools of corosync", () => {
       .replace("token: 1000", "token: 1600")
       .replace("cluster_name: rings", "cluster_name: others")
       .replace("provider: corosync_votequorum", "provider: corosync_votequorum\n  two_node: 1");
-    await reload(text);
-    for (const host of [ourHost, theirHost]) {
-      expect(value(host, "runtime.config.totem.token")).toBe("1600");
-      expect(value(host, "totem.cluster_name")).toBe("rings");
-      expect(hosts.run(host, "corosync-quorumtool", "-s").text).toContain(
+    await reload(text, async (host) => {
+      expect(await value(host, "runtime.config.totem.token")).toBe("1600");
+      expect(await value(host, "totem.cluster_name")).toBe("rings");
+      expect((await hosts.run(host, "corosync-quorumtool", "-s")).text).toContain(
         "2Node Quorate WaitForAll",
       );
       expect(hosts.log(host)).toContain(
         "Modified entry 'totem.cluster_name' in corosync.conf cannot be changed at run-time",
       );
-    }
-    await reload(hosts.configuration);
-    expect(value(ourHost, "runtime.votequorum.two_node")).toBe("0");
+    });
+    await reload(hosts.configuration, async (host) => {
+      expect(await value(host, "runtime.config.totem.token")).toBe("1000");
+      expect(await value(ourHost, "runtime.votequorum.two_node")).toBe("0");
+    });
   });
 
   test("a reload can add a second link and remove it", async () => {
@@ -154,29 +155,30 @@ describe.skipIf(skip !== undefined)("the tools of corosync", () => {
       /(ring0_addr: 10\.77\.0\.(\d))/g,
       "$1\n    ring1_addr: 10.78.0.$2",
     );
-    await reload(second);
-    const links = (host: number) => hosts.run(host, `${OURS}/corosync-cfgtool`, "-n").text;
-    await until(() =>
-      [ourHost, theirHost].every((host) => links(host).match(/enabled connected/g)?.length === 2),
+    const links = async (host: number) =>
+      (await hosts.run(host, `${OURS}/corosync-cfgtool`, "-n")).text;
+    await reload(second, async (host) =>
+      expect((await links(host)).match(/enabled connected/g)).toHaveLength(2),
     );
-    await reload(hosts.configuration);
-    for (const host of [ourHost, theirHost]) expect(links(host)).not.toContain("10.78.0.");
+    await reload(hosts.configuration, async (host) =>
+      expect(await links(host)).not.toContain("10.78.0."),
+    );
     expect(hosts.votes(ourHost)).toBe(2);
   });
 
-  test("an invalid file changes nothing, and the reload fails with its error code", () => {
+  test("an invalid file changes nothing, and the reload fails with its error code", async () => {
     hosts.configure(hosts.configuration.replace("token: 1000", "token: abc"));
     for (const folder of [OURS, ORIGINAL]) {
-      expect(run(ourHost, folder, "cfgtool -R")).toBe(
+      expect(await run(ourHost, folder, "cfgtool -R")).toBe(
         "cfgtool -R\nReloading corosync.conf...\nCould not reload configuration. Error CS_ERR_INVALID_PARAM\nexit 7",
       );
     }
-    expect(value(ourHost, "runtime.config.totem.token")).toBe("1000");
+    expect(await value(ourHost, "runtime.config.totem.token")).toBe("1000");
     hosts.configure(hosts.configuration);
   });
 
   test("a node leaves the ring when corosync-cfgtool shuts it down", async () => {
-    expect(run(ourHost, OURS, "cfgtool -H")).toContain("exit 0");
+    expect(await run(ourHost, OURS, "cfgtool -H")).toContain("exit 0");
     await hosts.untilVotes(theirHost, 1);
   });
 

@@ -190,35 +190,47 @@ describe.skipIf(skip !== undefined)("trouble", () => {
   });
 
   test("Ctrl-C ends what waits for the cluster: the prompt returns, and no process is left", async () => {
-    // The delay comes after the probes, which would otherwise use it up.
-    const made = `crm configure primitive tardy ocf:pacemaker:Dummy meta target-role=Stopped && crm_resource --wait &&
-      crm_resource -r tardy -p op_sleep -v 3 && crm_resource -r tardy --meta -d target-role`;
-    await lab.must("server6", made);
+    // Its start lasts until the test lets it end.
+    const script = `#!/bin/sh
+case $1 in
+start) touch /run/tardy.begun; until [ -e /run/tardy.go ]; do sleep 1; done; touch /run/tardy ;;
+stop) rm -f /run/tardy ;;
+status) [ -e /run/tardy ] || exit 3 ;;
+esac`;
+    for (const host of lab.hosts)
+      await lab.sh(host, "cat > /etc/init.d/tardy; chmod 755 /etc/init.d/tardy", script);
+    await lab.must("server6", "crm configure primitive tardy lsb:tardy op start timeout=300s");
+    await lab.until("server6", "test -e /run/tardy.begun");
     const [bash, shell] = [/\$ $/, /crm\(live\)resource# $/];
     const person = lab.talk("server6", "env", "PS1=$ ", "bash", "--norc", "--noprofile", "-i");
     await person.expect(bash);
     await person.type("crm -w resource", shell);
-    const interrupt = async (line: string, prompt: RegExp) => {
+    const interrupt = async (line: string, prompt: RegExp, hasBegun: string) => {
       person.press(`${line}\r`);
+      await lab.until("server6", hasBegun);
       await Bun.sleep(700);
       expect(person.screen()).not.toMatch(prompt);
       person.press("\x03");
       return await person.expect(prompt);
     };
-    for (const line of ["move tardy server7", "stop tardy"]) {
-      expect(await interrupt(line, shell)).toContain("interrupted");
+    for (const [line, hasBegun] of [
+      ["move tardy server7", "cibadmin -Q | grep cli-prefer-tardy"],
+      ["stop tardy", "crm configure show tardy | grep Stopped"],
+    ]) {
+      expect(await interrupt(line, shell, hasBegun)).toContain("interrupted");
     }
     // What was requested before Ctrl-C is still done.
     expect(await person.type("meta tardy show target-role", shell)).toContain("Stopped");
     await person.type("quit", bash);
     for (const line of ["crm_resource --wait", "crm_mon"]) {
-      await interrupt(line, bash);
+      await interrupt(line, bash, `pgrep -fx "${line}"`);
       expect(await person.type("echo $?", bash)).toBe("130\n");
     }
     const left = "ps -eo stat,args | grep -E '^Z|crm(_mon|_resource)?( |$)' | grep -v grep";
     expect((await lab.sh("server6", left)).stdout).toBe("");
     person.press("exit\r");
     await person.ended();
+    for (const host of lab.hosts) await lab.must(host, "touch /run/tardy.go");
     await lab.must("server6", "crm_resource --wait; crm configure delete tardy");
   });
 

@@ -5,6 +5,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { AddressWatch } from "./address-watch.ts";
 import { allOnline, startNodes } from "./cluster.ts";
 import { Lab, until, whyNot } from "./hosts.ts";
 import { whyNoWatchdogs } from "./rights.ts";
@@ -47,17 +48,14 @@ describe.skipIf(skip !== undefined)("a host with a watchdog", () => {
 
   test("is reset before others take over if it is cut off and keeps running", async () => {
     const cut = (await holder((hosts) => hosts.length === 1))!;
+    const watch = await AddressWatch.start(lab);
     lab.verb("cut", cut);
-    const doubles: string[] = [];
     const isReset = () => log().includes(`${cut} reboot ${cut} watchdog done`);
     // The host may rejoin and get the address again before the others have waited long enough.
-    await holder((hosts) => {
-      if (hosts.length > 1) doubles.push(hosts.join(" "));
-      return hosts.length === 1 && isReset();
-    });
-    expect(doubles).toEqual([]);
+    await holder((hosts) => hosts.length === 1 && isReset());
     lab.verb("mend", cut);
     await allOnline(lab, "server6");
+    expect(await watch.stop()).toEqual([]);
   });
 
   test("disables its watchdog when it is stopped", async () => {
@@ -72,9 +70,7 @@ describe.skipIf(skip !== undefined)("a host with a watchdog", () => {
   test("resets itself when an administrator fences it", async () => {
     await lab.must("server8", "touch /run/before");
     await lab.must("server6", "stonith_admin -B server8");
-    await until("server8 has rebooted", 30_000, async () =>
-      (await lab.sh("server8", "ls /run/before")).exit === 0 ? undefined : true,
-    );
+    await lab.until("server8", "test ! -e /run/before");
   });
 
   test.skipIf(!existsSync("/usr/sbin/sbd"))(

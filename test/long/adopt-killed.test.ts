@@ -5,7 +5,7 @@ import { BINARY_FOLDER } from "../../lib/lab/spec.ts";
 import { allOnline } from "../e2e/cluster.ts";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { useLocalPrograms } from "../e2e/original-cluster.ts";
-import { eventually, interrupt, SLOW_MS } from "./changing-hosts.ts";
+import { interrupt, SLOW_MS } from "./changing-hosts.ts";
 
 const skip =
   whyNotAsRoot() ?? (existsSync("/usr/sbin/pacemakerd") ? undefined : "it needs Pacemaker");
@@ -26,7 +26,7 @@ test.skipIf(skip !== undefined)(
       await Promise.all(
         lab.hosts.map((host) => lab.must(host, "service corosync start; service pacemaker start")),
       );
-      await eventually(lab, "server6", "crm_attribute -n stonith-enabled -v false");
+      await lab.until("server6", "crm_attribute -n stonith-enabled -v false");
       await allOnline(lab, "server6");
       const adopt = `${BINARY_FOLDER}/quorate adopt --yes`;
       const [other] = await Promise.all([

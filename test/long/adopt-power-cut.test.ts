@@ -5,7 +5,7 @@ import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { systemFor } from "../compare/systems.ts";
 import { BINARY, Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { whyNoPackages } from "../packages.ts";
-import { CONF, eventually, SLOW_MS } from "./changing-hosts.ts";
+import { CONF, SLOW_MS } from "./changing-hosts.ts";
 
 const skip = whyNotAsRoot() ?? whyNoPackages(["debootstrap"]);
 if (skip !== undefined) console.log(`a power cut during quorate adopt skipped: ${skip}`);
@@ -46,7 +46,7 @@ test.skipIf(skip !== undefined)(
     const lab = Lab.open(`cut${process.pid}`, "2", "--root", system, "--bind", dirname(BINARY));
     const everywhere = (action) => Promise.all(lab.hosts.map(action));
     const awaitOn = (host, line) =>
-      eventually(lab, host, line, SLOW_MS).catch(async (error) => {
+      lab.until(host, line, SLOW_MS).catch(async (error) => {
         const logs = await everywhere(async (h) => (await lab.sh(h, `cat ${LOG}`)).text);
         throw new Error([error.message, ...logs].join("\n"));
       });

@@ -9,7 +9,6 @@ import { allOnline, clusterOf } from "../e2e/cluster.ts";
 import { IMAGE, prepareContainers, REMOTE_DAEMON, whyNoContainers } from "../e2e/containers.ts";
 import { Lab, OUTSIDE, until, whyNot } from "../e2e/hosts.ts";
 import { adoptEverywhere, useLocalPrograms } from "../e2e/original-cluster.ts";
-import { eventually } from "./changing-hosts.ts";
 
 function reason(): string | undefined {
   if (process.getuid?.() !== 0) return "the originals need root";
@@ -83,9 +82,9 @@ test.skipIf(skip !== undefined)(
     };
     const before = await until("both services run", 30_000, isRunning, () => clusterOf(lab));
     // The probe of this agent fails as long as its attribute is missing.
-    await eventually(lab, "server6", "crm_mon -1 | grep 'flag.*Started'");
+    await lab.until("server6", "crm_mon -1 | grep 'flag.*Started'");
     await lab.must("server7", "attrd_updater --name '#health-disk' --update yellow");
-    await eventually(lab, "server6", "cibadmin -Q | grep health-disk");
+    await lab.until("server6", "cibadmin -Q | grep health-disk");
     const pings = lab.sh(OUTSIDE, `ping -i 0.2 -W 1 ${VIRTUAL_ADDRESS}`);
     for (const [option, version] of [
       ["", "quorate"],
@@ -143,7 +142,7 @@ test.skipIf(noBundle !== undefined)(
 bundle box podman image=${IMAGE} run-command=${REMOTE_DAEMON} network ip-range-start=172.25.12.201 host-interface=eth0 host-netmask=24 primitive inner
 location home box 100: server7`;
     await lab.must("server6", `${PROGRAMS}/crm configure load update - <<'END'\n${bundle}\nEND`);
-    await eventually(lab, "server6", "crm_mon -1 | grep 'box-0 .*Started server7'", 120_000);
+    await lab.until("server6", "crm_mon -1 | grep 'box-0 .*Started server7'", 120_000);
     const look = "podman ps -q; podman exec box-podman-0 sh -c 'stat -c %y /run/inner.state'";
     const before = await lab.must("server7", look);
     for (const option of ["", "--back"]) {

@@ -2,7 +2,6 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { Exit } from "../../lib/base/exit.ts";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
-import { eventually } from "./changing-hosts.ts";
 
 const skip = whyNotAsRoot();
 if (skip !== undefined) console.log(`e2e of quorate apply skipped: ${skip}`);
@@ -169,7 +168,7 @@ describe.skipIf(skip !== undefined)("quorate apply", () => {
     await run("crm resource meta a set quorate-service one");
     await run("sed -i '/^quorum/a expected_votes: 3' /etc/corosync/corosync.conf");
     await run("corosync-cfgtool -R");
-    await eventually(lab, "server6", "crm_mon -1 | grep 'WITHOUT quorum'");
+    await lab.until("server6", "crm_mon -1 | grep 'WITHOUT quorum'");
     const more = fileOf("a c", "property batch-limit=7");
     expect(await apply("--yes", more)).toMatchObject({ exit: Exit.quorum });
     expect((await apply("--check", more)).text).toMatch(/WARNING: .*with quorum/);

@@ -3,9 +3,8 @@ import { expect, test } from "bun:test";
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { AddressWatch } from "../e2e/address-watch.ts";
 import { until } from "../e2e/hosts.ts";
-import { eventually } from "./changing-hosts.ts";
+import { rootCommands, sectionOf } from "../e2e/manual.ts";
 import { LIMIT_MS, onHosts, skip } from "./other-programs.ts";
-import { sectionOf } from "./pages.ts";
 
 const SITES = { server6: "172.25.12.206", server7: "172.25.12.207" };
 const PAGE = sectionOf("recipes", "Two sites");
@@ -24,7 +23,8 @@ const site = (address: string): string => `set -e
 quorate init
 crm configure property stonith-enabled=false
 crm configure primitive web IPaddr2 params ip=${VIRTUAL_ADDRESS} meta target-role=Stopped
-${PAGE.match(/(?<=^# )crm configure .*/gm)!
+${rootCommands(PAGE)
+  .filter((line) => line.startsWith("crm configure "))
   .join("\n")
   .replace("192.0.2.100", address)}
 crm resource start web`;
@@ -45,7 +45,7 @@ test.skipIf(skip !== undefined)(
       for (const host of lab.hosts) await lab.sh(host, "cat > /etc/booth/booth.conf", CONF);
       await lab.must("server8", /`(systemctl enable .*?)`/.exec(PAGE)![1]!);
       for (const [host, address] of Object.entries(SITES)) await lab.must(host, site(address));
-      for (const host of lab.hosts) await eventually(lab, host, "booth list");
+      for (const host of lab.hosts) await lab.until(host, "booth list");
       expect(await lab.holders(VIRTUAL_ADDRESS)).toEqual([]);
 
       const watch = await AddressWatch.start(lab);
@@ -53,7 +53,7 @@ test.skipIf(skip !== undefined)(
       await runsOn("server6");
       const since = await lab.must("server6", ticket("last-granted"));
       const end = Number(await lab.must("server6", ticket("expires")));
-      await eventually(lab, "server6", `test $(${ticket("expires")}) -gt ${end + 1}`);
+      await lab.until("server6", `test $(${ticket("expires")}) -gt ${end + 1}`);
       expect(await lab.must("server6", ticket("last-granted"))).toBe(since);
 
       await watch.step("a site is cut off");
@@ -61,7 +61,7 @@ test.skipIf(skip !== undefined)(
       lab.verb("partition", "server6/server7,server8");
       await runsOn("server7");
       lab.verb("heal");
-      await eventually(lab, "server6", `booth list | grep -F 'leader: ${SITES.server7}'`);
+      await lab.until("server6", `booth list | grep -F 'leader: ${SITES.server7}'`);
       await runsOn("server7");
 
       await lab.must("server6", "booth revoke -w web-ticket");

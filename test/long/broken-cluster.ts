@@ -4,7 +4,7 @@ import { hostNamed } from "../../lib/lab/spec.ts";
 import { startBoard, stopBoard } from "../e2e/bmc.ts";
 import { allOnline, settledHolder } from "../e2e/cluster.ts";
 import type { Lab } from "../e2e/hosts.ts";
-import { eventually, joinLine } from "./changing-hosts.ts";
+import { joinLine } from "./changing-hosts.ts";
 import { asInstalled, installApache } from "./installed.ts";
 import type { Setting } from "./pages.ts";
 import { sshLab } from "./ssh-hosts.ts";
@@ -71,11 +71,9 @@ export async function expectHealthy(lab: Lab): Promise<void> {
   await allOnline(lab, "server6");
   await settledHolder(lab);
   expect(await lab.must("server8", "corosync-quorumtool -s")).toMatch(/Expected votes: +3\n/);
-  await eventually(lab, "server6", "crm_resource --wait && quorate check --quiet").catch(
-    async () => {
-      throw new Error((await lab.sh("server6", "quorate check")).text);
-    },
-  );
+  await lab.until("server6", "crm_resource --wait && quorate check --quiet").catch(async () => {
+    throw new Error((await lab.sh("server6", "quorate check")).text);
+  });
 }
 
 const move = (resource: string, host: string) =>
@@ -98,7 +96,7 @@ function powerEvents(lab: Lab): Events {
   const plugIn = async (name: string) => {
     await startBoard(lab, hostNamed(lab.spec, name));
     await lab.power("on", name);
-    await eventually(lab, "server6", `crm_mon -1 | grep -q ' Online:.*${name}'`);
+    await lab.until("server6", `crm_mon -1 | grep -q ' Online:.*${name}'`);
   };
   return {
     "server7 loses its power, with its BMC": () => unplug("server7"),
@@ -118,8 +116,8 @@ function powerEvents(lab: Lab): Events {
         "/etc/corosync/{corosync.conf,authkey} /var/lib/corosync/* /var/lib/pacemaker/*/*";
       await lab.must("server8", "mv /etc/rc.local /root");
       await lab.must("server6", "stonith_admin --reboot server8");
-      await eventually(lab, "server8", `rm -rf ${files}; mv /root/rc.local /etc`);
-      await eventually(lab, "server6", "crm_mon -1 | grep -q 'OFFLINE.*server8'");
+      await lab.until("server8", `rm -rf ${files}; mv /root/rc.local /etc`);
+      await lab.until("server6", "crm_mon -1 | grep -q 'OFFLINE.*server8'");
     },
   };
 }
@@ -135,13 +133,12 @@ END
 crm_resource --wait`);
     await lab.must("server8", "test -e /run/reports.pid && rm /etc/stuck");
     await run("crm configure delete near; crm resource move reports server6");
-    await eventually(lab, "server6", "quorate history --since 1min | grep -q 'reports failed'");
+    await lab.until("server6", "quorate history --since 1min | grep -q 'reports failed'");
   };
   return {
     "reports does not stop on server8": () => failStop("block"),
     "a failed stop gets server8 fenced": () => failStop("fence"),
-    "the service is fixed": () =>
-      eventually(lab, "server8", "crm_mon -1 | grep 'server8: standby$'"),
+    "the service is fixed": () => lab.until("server8", "crm_mon -1 | grep 'server8: standby$'"),
     "all nodes are in standby": () =>
       run("crm node standby server6 server7 server8; crm_resource --wait"),
     "site was moved to server7": () => run("crm resource move site server7"),

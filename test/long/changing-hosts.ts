@@ -1,5 +1,4 @@
 /** What the tests of `quorate join`, `remove`, `rekey` and `qdevice` do on lab hosts. */
-import { until } from "../e2e/hosts.ts";
 
 export const CONF = "/etc/corosync/corosync.conf";
 export const KEY = "/etc/corosync/authkey";
@@ -13,15 +12,6 @@ export async function joinLine(lab, member) {
   return /quorate join \S+ \S+/.exec(await lab.must(member, "quorate invite"))[0];
 }
 
-/** Waits until a command succeeds on a host. */
-export function eventually(lab, host, line, limitMs = 60_000) {
-  const look = async () =>
-    (await lab.sh(host, line).catch(() => undefined))?.exit === 0 ? true : undefined;
-  const log = async () =>
-    (await lab.sh(host, "tail -n 30 /var/log/cluster/corosync.log; crm_mon -1")).text;
-  return until(`${host}# ${line}`, limitMs, look, log);
-}
-
 /** Runs a command, and kills it as soon as a condition holds. Fails if it has ended by then. */
 export function interrupt(lab, host, line, condition) {
   const wait = `until ${condition} || ! kill -0 $!; do :; done`;
@@ -32,7 +22,7 @@ export function interrupt(lab, host, line, condition) {
 export async function settled(lab, hosts, limitMs) {
   for (const host of hosts) {
     const online = `crm_mon -1 | grep -q ' Online: . ${hosts.join(" ")} .$'`;
-    await eventually(lab, host, `test ! -e ${NOTE} -a ! -e ${KEY}.next && ${online}`, limitMs);
+    await lab.until(host, `test ! -e ${NOTE} -a ! -e ${KEY}.next && ${online}`, limitMs);
   }
   const { stdout } = await lab.sh(hosts[0], "quorate check");
   if (/^\w+: .*(does not use|key file|not finished|differs)/m.test(stdout)) throw new Error(stdout);

@@ -1,7 +1,7 @@
 /** `crm cluster` and `crm corosync link` on hosts with sshd, typed as in SUSE's guides. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import type { Lab } from "../e2e/hosts.ts";
-import { CONF, eventually, SLOW_MS, settled } from "./changing-hosts.ts";
+import { CONF, SLOW_MS, settled } from "./changing-hosts.ts";
 import { NOTING_AGENT, noted, sshLab, whyNoSsh } from "./ssh-hosts.ts";
 
 const skip = whyNoSsh();
@@ -53,7 +53,7 @@ describe.skipIf(skip !== undefined)("a cluster that crm sets up", () => {
     expect(status).toMatch(/highest/);
     expect(status).toMatch(/Heuristics:\s+Pass/);
     await run("crm cluster restart --all");
-    await eventually(lab, "server7", "corosync-quorumtool -s | grep -c ' A,V,' | grep -qx 2");
+    await lab.until("server7", "corosync-quorumtool -s | grep -c ' A,V,' | grep -qx 2");
     await run("crm cluster remove --qdevice -y");
     await run("kill $(cat /run/corosync-qnetd/corosync-qnetd.pid)", "server8");
   });
@@ -101,11 +101,11 @@ describe.skipIf(skip !== undefined)("a cluster that crm sets up", () => {
     await run("crm configure primitive web lsb:noting op monitor interval=10s");
     await run("crm configure location near web 100: server6");
     for (const host of ["server6", "server8"]) {
-      await eventually(lab, host, "crm_mon -1 | grep -q 'web.*Started server6'");
+      await lab.until(host, "crm_mon -1 | grep -q 'web.*Started server6'");
       await noted(lab);
       await run("crm cluster stop --all", host);
       expect(await noted(lab)).toEqual(["stop"]);
-      for (const one of ALL) await eventually(lab, one, NOTHING_RUNS, 10_000);
+      for (const one of ALL) await lab.until(one, NOTHING_RUNS, 10_000);
       await run("crm cluster start --all", host);
       await run(`crm_mon -1 | grep -q 'Online: . ${ALL.join(" ")} '`, host);
     }
@@ -114,7 +114,7 @@ describe.skipIf(skip !== undefined)("a cluster that crm sets up", () => {
   test("named nodes stop and start, also as seen from a node that is stopped", async () => {
     await run("crm cluster stop server7");
     await run("crm cluster stop --all", "server7");
-    for (const one of ALL) await eventually(lab, one, NOTHING_RUNS, 10_000);
+    for (const one of ALL) await lab.until(one, NOTHING_RUNS, 10_000);
     await run("crm cluster start server6 server7 172.25.12.8", "server7");
     await run("crm cluster disable --all; ! crm cluster run 'ls /etc/rc2.d' | grep S..corosync");
     await run("crm cluster enable server8; ssh server8 ls /etc/rc2.d | grep S..corosync");
@@ -128,13 +128,13 @@ describe.skipIf(skip !== undefined)("a cluster that crm sets up", () => {
       "server7",
     );
     await run("crm configure primitive dlm ocf:pacemaker:controld meta maintenance=true");
-    await eventually(lab, "server6", "crm_mon -1 | grep -q 'dlm.*Started server7'");
+    await lab.until("server6", "crm_mon -1 | grep -q 'dlm.*Started server7'");
     for (const words of ["stop server7", "stop --all", "restart --all"])
       expect(await refusal(`crm cluster ${words}`)).toContain("maintenance on server7");
     expect(await refusal("crm cluster stop", "server7")).toContain("maintenance on server7");
     await run("crm cluster restart server8");
     await run("kill $(cat dlm.pid); crm -F cluster restart", "server7");
-    await eventually(lab, "server6", "crm_mon -1r | grep -q 'dlm.*Stopped'");
+    await lab.until("server6", "crm_mon -1r | grep -q 'dlm.*Stopped'");
     await run("crm configure delete dlm");
     await settled(lab, ALL);
   });
@@ -143,7 +143,7 @@ describe.skipIf(skip !== undefined)("a cluster that crm sets up", () => {
     for (const host of ALL) {
       await run(`for net in 1 2; do ip addr add 10.$net.0.${host.at(-1)}/24 dev eth0; done`, host);
     }
-    await eventually(lab, "server6", STARTED);
+    await lab.until("server6", STARTED);
     const ringId = () => run("corosync-quorumtool -s | grep 'Ring ID'");
     const before = await ringId();
     const on = (net) => ALL.map((host) => `${host}=10.${net}.0.${host.at(-1)}`).join(" ");
@@ -182,8 +182,7 @@ describe.skipIf(skip !== undefined)("a cluster that crm sets up", () => {
     expect(await refusal("crm cluster remove server8 -y", "server8")).toContain("Add -F");
     await run("crm cluster remove -F server8", "server8");
     await run("crm cluster remove -F server6 10.2.0.7");
-    for (const one of ALL)
-      await eventually(lab, one, `${NOTHING_RUNS} && test ! -e ${CONF}`, 10_000);
+    for (const one of ALL) await lab.until(one, `${NOTHING_RUNS} && test ! -e ${CONF}`, 10_000);
     expect(await lab.holders("172.25.12.200")).toEqual([]);
   });
 });
@@ -197,7 +196,7 @@ test.skipIf(skip !== undefined)("on a ring without encryption, stop --all uses s
     await run(
       "crm configure property no-quorum-policy=suicide; crm configure primitive web lsb:noting",
     );
-    await eventually(lab, "server8", STARTED);
+    await lab.until("server8", STARTED);
     await noted(lab);
     expect(await run("crm cluster rename shop 2>&1")).toContain("only on this host");
     await run("crm cluster stop --all");

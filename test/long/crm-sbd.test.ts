@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import type { Lab } from "../e2e/hosts.ts";
 import { whyNoLoopDevices, whyNoWatchdogs } from "../e2e/rights.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
-import { eventually, SLOW_MS } from "./changing-hosts.ts";
+import { SLOW_MS } from "./changing-hosts.ts";
 import { NOTING_AGENT, noted, sshLab, whyNoSsh } from "./ssh-hosts.ts";
 
 const skip = whyNoSsh() ?? whyNoWatchdogs() ?? whyNoLoopDevices();
@@ -22,11 +22,7 @@ describe.skipIf(skip !== undefined)("sbd through crm", () => {
   };
   /** The service has not been touched, no host was reset, and all are guarded. */
   const expectCalm = async () => {
-    await eventually(
-      lab,
-      "server7",
-      "crm sbd status && crm_mon -1 | grep -q 'web.*Started server8$'",
-    );
+    await lab.until("server7", "crm sbd status && crm_mon -1 | grep -q 'web.*Started server8$'");
     expect(await noted(lab)).toEqual([]);
     expect(lab.hosts.map((host) => lab.pidOf(host))).toEqual(pids);
   };
@@ -56,7 +52,7 @@ describe.skipIf(skip !== undefined)("sbd through crm", () => {
       primitive web lsb:noting op monitor interval=10s
       location near web 100: server8
 END`);
-    await eventually(lab, "server8", "test -e /run/noting");
+    await lab.until("server8", "test -e /run/noting");
     await noted(lab);
     await expectCalm();
   });
@@ -104,7 +100,7 @@ END`);
   test("the disk then fences a node, and no change is made without it", async () => {
     await run("stonith_admin --reboot server7 --timeout 100");
     expect(lab.pidOf("server7")).not.toBe(pids[1]);
-    await eventually(lab, "server6", "crm_mon -1 | grep -q 'OFFLINE.*server7'");
+    await lab.until("server6", "crm_mon -1 | grep -q 'OFFLINE.*server7'");
     expect(await refusal("crm -F sbd purge")).toContain("server7 is not online");
     expect(await refusal("crm cluster start --all")).toContain("server7 cannot be reached");
     await run(`${NOTING_AGENT}; crm cluster start`, "server7");
@@ -133,7 +129,7 @@ test.skipIf(skip !== undefined)("one init sets up nodes, a disk and a quorum dev
     await run(
       `crm cluster init -y -N server7 -s ${disk.path} --qnetd-hostname server8 --qdevice-algo lms`,
     );
-    await eventually(lab, "server7", "crm sbd status");
+    await lab.until("server7", "crm sbd status");
     expect(await run("crm configure show stonith-sbd")).toContain("stonith:fence_sbd");
     expect(await run("corosync-quorumtool -s")).toMatch(/Total votes: +3\n/);
     await run("crm cluster remove -F server7 server6");

@@ -3,9 +3,10 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { allOnline, startNodes } from "../e2e/cluster.ts";
 import { examplesOf } from "../e2e/examples.ts";
 import { Lab, until, whyNotAsRoot } from "../e2e/hosts.ts";
+import { pageText } from "../e2e/manual.ts";
 import { whyNoPackages } from "../packages.ts";
 import { asInstalled, installApache } from "./installed.ts";
-import { followExample, pageText, type Setting } from "./pages.ts";
+import { followExample, type Setting } from "./pages.ts";
 
 const skip = whyNoPackages(["apache2-bin", "resource-agents"]) ?? whyNotAsRoot();
 if (skip !== undefined) console.log(`the pages about daily work are skipped: ${skip}`);

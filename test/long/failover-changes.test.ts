@@ -1,8 +1,9 @@
 /** `quorate failover` on a running cluster, while nodes, a quorum device and sbd come and go. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { AddressWatch } from "../e2e/address-watch.ts";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
-import { CONF, eventually, interrupt, joinLine, NOTE, SLOW_MS, settled } from "./changing-hosts.ts";
+import { CONF, interrupt, joinLine, NOTE, SLOW_MS, settled } from "./changing-hosts.ts";
 
 const skip = whyNotAsRoot();
 if (skip !== undefined) console.log(`e2e skipped: ${skip}`);
@@ -50,10 +51,11 @@ describe.skipIf(skip !== undefined)("quorate failover", () => {
     for (const host of ["server6", "server7"]) await run(`sed -i /config_version/d ${CONF}`, host);
     const calm =
       "grep -cE 'Members left|non-primary|A processor failed|not scheduled|Process pause' /var/log/cluster/corosync.log || true";
+    const watch = await AddressWatch.start(lab);
     const look = async () => [
       await run(calm),
       await run(calm, "server7"),
-      await lab.holders(VIRTUAL_ADDRESS),
+      await watch.holdersInStep(),
     ];
     const before = await look();
     for (const [time, token, wait] of [
@@ -63,10 +65,11 @@ describe.skipIf(skip !== undefined)("quorate failover", () => {
     ]) {
       await run(`quorate failover ${time} --force`);
       expect([await inUse("runtime.config.totem.token"), await delay()]).toEqual([token, wait]);
-      await eventually(lab, "server7", "corosync-quorumtool | grep -c A,V, | grep -q 2");
+      await lab.until("server7", "corosync-quorumtool | grep -c A,V, | grep -q 2");
     }
     await Bun.sleep(3000);
     expect(await look()).toEqual(before);
+    await watch.stop();
     expect(await run("corosync-qnetd-tool -lv", "server8")).toMatch(/HB interval:\s+1060ms/);
     expect((await lab.sh("server6", "quorate check")).text).not.toMatch(/token|failover/);
   });
@@ -97,7 +100,7 @@ describe.skipIf(skip !== undefined)("quorate failover", () => {
 
   test("nothing changes while a node is down", async () => {
     await lab.power("off", "server8");
-    await eventually(lab, "server6", "crm_mon -1 | grep -q OFFLINE");
+    await lab.until("server6", "crm_mon -1 | grep -q OFFLINE");
     expect(await refusal("quorate failover 5s")).toContain("server8 does not answer");
     expect([await inUse("runtime.config.totem.token"), await delay()]).toEqual(["530", "970ms"]);
   });

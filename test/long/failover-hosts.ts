@@ -1,7 +1,7 @@
 /** A lab that is set up as a user would for a quick failover: one stateless address on three votes. */
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { Lab } from "../e2e/hosts.ts";
-import { eventually, joinLine } from "./changing-hosts.ts";
+import { joinLine } from "./changing-hosts.ts";
 
 export const FAILOVER_S = 3;
 export const LAYOUTS = [
@@ -13,12 +13,7 @@ export const LAYOUTS = [
 export async function whole(lab: Lab, nodes: readonly string[]): Promise<void> {
   const online = `crm_mon -1 | grep -q ' Online: . ${nodes.join(" ")} .$'`;
   for (const host of nodes) {
-    await eventually(
-      lab,
-      host,
-      `corosync-quorumtool | grep -q 'Total votes: *3' && ${online}`,
-      180_000,
-    );
+    await lab.until(host, `corosync-quorumtool | grep -q 'Total votes: *3' && ${online}`, 180_000);
   }
   await lab.must(nodes[0]!, "crm_resource --wait --timeout=30s");
 }

@@ -3,10 +3,11 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { join } from "node:path";
 import { allOnline } from "../e2e/cluster.ts";
 import { Lab, OUTSIDE, whyNotAsRoot } from "../e2e/hosts.ts";
+import { passageOf } from "../e2e/manual.ts";
 import { unpackedPackages, whyNoPackages } from "../packages.ts";
 import { CLOSED_FIREWALL, SHORT_TOKEN } from "./broken-cluster.ts";
-import { eventually, joinLine, SLOW_MS } from "./changing-hosts.ts";
-import { followText, pageText } from "./pages.ts";
+import { joinLine, SLOW_MS } from "./changing-hosts.ts";
+import { followText } from "./pages.ts";
 
 const skip = whyNotAsRoot() ?? whyNoPackages(["nftables"]);
 if (skip !== undefined) console.log(`the firewalls are skipped: ${skip}`);
@@ -72,10 +73,7 @@ describe.skipIf(skip !== undefined).each(FIREWALLS)("$name", ({ name, packages, 
   });
 
   test("the commands of the page let a host join, and the quorum device vote", async () => {
-    const commands = pageText("install")
-      .split("\n### ")
-      .find((text) => text.startsWith(name));
-    await followText(commands ?? "", { lab, facts: {} }, { places });
+    await followText(passageOf("install", name), { lab, facts: {} }, { places });
     await lab.must("server7", await joinLine(lab, "server6"), SLOW_MS);
     await run(`quorate qdevice ${DEVICE}`);
     await allOnline(lab, "server7", NODES);
@@ -84,7 +82,7 @@ describe.skipIf(skip !== undefined).each(FIREWALLS)("$name", ({ name, packages, 
 
   test("the web UI answers", async () => {
     await run(background("quorate web"));
-    await eventually(lab, OUTSIDE, "curl -fksm 5 https://172.25.12.6:7630/ | grep -i '<html'");
+    await lab.until(OUTSIDE, "curl -fksm 5 https://172.25.12.6:7630/ | grep -i '<html'");
   });
 
   test("a remote node runs a service, and a node is fenced", async () => {
@@ -98,9 +96,9 @@ primitive job ocf:pacemaker:Dummy
 location far job inf: ${REMOTE}
 location near ${REMOTE} inf: server6
 END`);
-    await eventually(lab, "server6", `crm_mon -1 | grep 'job.*Started ${REMOTE}'`);
+    await lab.until("server6", `crm_mon -1 | grep 'job.*Started ${REMOTE}'`);
     await lab.power("off", "server7");
-    await eventually(lab, "server6", "crm_mon -1 | grep 'OFFLINE.*server7'");
+    await lab.until("server6", "crm_mon -1 | grep 'OFFLINE.*server7'");
     expect(await run("stonith_admin --history server7")).toContain("successful");
     expect((await lab.sh("server6", "quorate check")).stdout).toContain("allow UDP port 5405");
   });

@@ -3,10 +3,11 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { startBoard } from "../e2e/bmc.ts";
 import { type Example, examplesOf } from "../e2e/examples.ts";
 import { Lab, OUTSIDE, until, whyNotAsRoot } from "../e2e/hosts.ts";
+import { pageText, sectionOf } from "../e2e/manual.ts";
 import type { World } from "../e2e/story.ts";
 import { whyNoPackages } from "../packages.ts";
 import { asInstalled, installApache } from "./installed.ts";
-import { followExample, pageText, sectionOf } from "./pages.ts";
+import { followExample } from "./pages.ts";
 
 /** They let the hosts turn each other off through IPMI. */
 const missing = ["fence_ipmilan", "ipmitool", "ipmi_sim"].find((name) => Bun.which(name) === null);

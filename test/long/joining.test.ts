@@ -8,15 +8,7 @@ import { Programs } from "../e2e/programs.ts";
 import { whyNoLoopDevices, whyNoWatchdogs } from "../e2e/rights.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
 import { isReleaseMissing, LATEST_RELEASE } from "../releases/build.ts";
-import {
-  CLOSE_RING_PORT,
-  CONF,
-  eventually,
-  interrupt,
-  joinLine,
-  SLOW_MS,
-  settled,
-} from "./changing-hosts.ts";
+import { CLOSE_RING_PORT, CONF, interrupt, joinLine, SLOW_MS, settled } from "./changing-hosts.ts";
 
 const skip = whyNotAsRoot() ?? whyNoWatchdogs() ?? whyNoLoopDevices();
 if (skip !== undefined) console.log(`joining skipped: ${skip}`);
@@ -67,12 +59,12 @@ describe.skipIf(skip !== undefined)("a cluster with fencing", () => {
   test("a node that is lost can be removed once it is confirmed down, or fenced", async () => {
     await settled(lab, lab.hosts);
     lab.verb("kill", "server8");
-    await eventually(lab, "server6", "crm_mon -1 | grep -q UNCLEAN");
+    await lab.until("server6", "crm_mon -1 | grep -q UNCLEAN");
     const refused = await lab.sh("server6", "quorate remove --force server8");
     expect(refused.stderr).toContain("may still run resources");
     await lab.must("server6", "stonith_admin --confirm server8 && quorate remove server8");
     lab.verb("kill", "server7");
-    await eventually(lab, "server6", "crm_mon -1 | grep -q 'OFFLINE.*server7'");
+    await lab.until("server6", "crm_mon -1 | grep -q 'OFFLINE.*server7'");
     expect(await lab.must("server6", "quorate remove server7")).toContain("Online: server6\n");
   });
 });
@@ -92,7 +84,7 @@ test.skipIf(skip !== undefined).each([1, 2])(
       );
       await lab.must(newcomer, CLOSE_RING_PORT);
       await interrupt(lab, newcomer, await joinLine(lab, "server6"), "[ -e /run/corosync.pid ]");
-      await eventually(lab, "server6", `! grep -q ${newcomer} ${CONF}`, SLOW_MS);
+      await lab.until("server6", `! grep -q ${newcomer} ${CONF}`, SLOW_MS);
       await settled(lab, members);
       expect(await lab.must("server6", "crm_mon -1")).not.toContain(newcomer);
       await lab.must(newcomer, `test ! -e ${CONF}`);
@@ -122,7 +114,7 @@ test.skipIf(skip !== undefined)(
       expect(refused.stderr).toContain("server7 has no watchdog /dev/missing");
       await lab.must("server7", `rm /etc/default/pacemaker; ${line}`);
       expect(await lab.must("server7", "cat /etc/default/pacemaker")).toContain('TIMEOUT="30"');
-      await eventually(lab, "server7", "ls -l /proc/[0-9]*/fd 2> /dev/null | grep -q watchdog");
+      await lab.until("server7", "ls -l /proc/[0-9]*/fd 2> /dev/null | grep -q watchdog");
     } finally {
       lab.down();
     }
@@ -143,7 +135,7 @@ describe.skipIf(skip !== undefined || isReleaseMissing(mixed))("with the latest 
       for (const host of ["server6", "server7"]) await lab.must(host, "quorate rekey");
       await settled(lab, lab.hosts);
       await lab.must("server6", "quorate remove server8");
-      await eventually(lab, "server8", `test ! -e ${CONF}`);
+      await lab.until("server8", `test ! -e ${CONF}`);
       await lab.must("server8", await joinLine(lab, "server6"));
       await settled(lab, lab.hosts);
     } finally {

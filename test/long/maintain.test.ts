@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { Exit } from "../../lib/base/exit.ts";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
-import { eventually, joinLine, SLOW_MS } from "./changing-hosts.ts";
+import { joinLine, SLOW_MS } from "./changing-hosts.ts";
 
 const skip = whyNotAsRoot();
 if (skip !== undefined) console.log(`e2e of quorate maintain skipped: ${skip}`);
@@ -59,7 +59,7 @@ describe.skipIf(skip !== undefined)("quorate maintain", () => {
       "server6",
       `sh -c 'echo $$ > /root/terminal; exec script -qc "quorate maintain -- sh /root/work" /dev/null'`,
     );
-    await eventually(lab, "server6", "test -e /root/end && ! crm status | grep -E 'standby|Turns'");
+    await lab.until("server6", "test -e /root/end && ! crm status | grep -E 'standby|Turns'");
   });
 
   test("a script with the line ends of Windows is refused before anything moves", async () => {
@@ -69,22 +69,22 @@ describe.skipIf(skip !== undefined)("quorate maintain", () => {
   });
 
   test("a host that is reset during its command stops the line, though it runs no init scripts", async () => {
-    await eventually(lab, "server6", "quorate maintain --done");
+    await lab.until("server6", "quorate maintain --done");
     const cut = maintain("server6", "-- sleep 100").catch(() => {});
-    await eventually(lab, "server8", "crm status | grep 'its command runs'");
+    await lab.until("server8", "crm status | grep 'its command runs'");
     await lab.must("server8", "stonith_admin --reboot server6");
     await cut;
     const stopped = "crm status | grep 'is stopped at server6.*restarted unexpectedly'";
-    await eventually(lab, "server8", stopped, 60_000);
-    await eventually(lab, "server6", "quorate maintain --done");
+    await lab.until("server8", stopped, 60_000);
+    await lab.until("server6", "quorate maintain --done");
     expect(await status()).not.toMatch(/standby|Turns/);
   });
 
   test("the status says at once that its process was killed", async () => {
     await maintain("server6", "-- sh -c 'kill -KILL $PPID'");
     const stopped = "crm status | grep 'is stopped at server6.*its process has ended unexpectedly'";
-    await eventually(lab, "server8", stopped, 20_000);
-    await eventually(lab, "server6", "quorate maintain --done");
+    await lab.until("server8", stopped, 20_000);
+    await lab.until("server6", "quorate maintain --done");
     expect(await status()).not.toMatch(/standby|Turns/);
   });
 });

@@ -4,7 +4,6 @@ import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { BINARY, Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { type DebianRelease, debianSystem, derivedSystem, SUITES } from "../package/debian.ts";
 import { whyNoPackages } from "../packages.ts";
-import { eventually } from "./changing-hosts.ts";
 
 export const skip = whyNotAsRoot() ?? whyNoPackages(["debootstrap"]);
 if (skip !== undefined) console.log(`tests of other programs are skipped: ${skip}`);
@@ -41,7 +40,7 @@ export async function onHosts(
   const lab = Lab.open(`others${process.pid}`, ...words);
   try {
     for (const host of lab.hosts) {
-      await eventually(lab, host, "systemctl is-active multi-user.target");
+      await lab.until(host, "systemctl is-active multi-user.target");
       await lab.must(host, `${shellQuote(BINARY)} install --systemd`);
     }
     await scene(lab);

@@ -5,9 +5,10 @@ import { FENCE_PROGRAM } from "../../lib/lab/fence-agent.ts";
 import { BINARY_FOLDER } from "../../lib/lab/spec.ts";
 import { clusterOf } from "../e2e/cluster.ts";
 import { BINARY, type Lab, until } from "../e2e/hosts.ts";
-import { eventually, joinLine } from "./changing-hosts.ts";
+import { sectionOf } from "../e2e/manual.ts";
+import { joinLine } from "./changing-hosts.ts";
 import { LIMIT_MS, onHosts, skip } from "./other-programs.ts";
-import { followText, sectionOf } from "./pages.ts";
+import { followText } from "./pages.ts";
 
 const WAIT_MS = 120_000;
 const TABLE = `su - postgres -c psql <<END
@@ -52,16 +53,16 @@ test.skipIf(skip !== undefined)(
         );
       const replicates = async (host: string) => {
         const standbys = sql("select state from pg_stat_replication");
-        await eventually(lab, host, `test $(${standbys} | grep -c streaming) = 2`, WAIT_MS);
-        await eventually(lab, host, "test $(crm_mon -1A | grep -cE 'pgsqld\\s+: [0-9]{3}') = 3");
+        await lab.until(host, `test $(${standbys} | grep -c streaming) = 2`, WAIT_MS);
+        await lab.until(host, "test $(crm_mon -1A | grep -cE 'pgsqld\\s+: [0-9]{3}') = 3");
         await lab.must(host, "crm_resource --wait", WAIT_MS);
         await writesGoOn();
       };
       const cutPower = async (host: string) => {
         lab.verb("kill", host);
-        await eventually(lab, "server8", `crm_mon -1 | grep -F 'OFFLINE: [ ${host} ]'`, WAIT_MS);
+        await lab.until("server8", `crm_mon -1 | grep -F 'OFFLINE: [ ${host} ]'`, WAIT_MS);
         await writesGoOn();
-        await eventually(lab, host, "systemctl is-active multi-user.target");
+        await lab.until(host, "systemctl is-active multi-user.target");
       };
       const events = {
         "a client writes": async () => {

@@ -1,6 +1,5 @@
 /** Puppet's module corosync sets up a cluster, and changes and removes what runs there. */
 import { expect, test } from "bun:test";
-import { eventually } from "./changing-hosts.ts";
 import { LIMIT_MS, onHosts, skip } from "./other-programs.ts";
 
 const CLUSTER = `class { 'corosync':
@@ -64,7 +63,7 @@ test.skipIf(skip !== undefined)(
         await lab.must(host, "seq 100 > /etc/puppet/authkey");
         await apply(host, CLUSTER);
       }
-      await eventually(lab, "server6", "crm_mon -1 | grep -F 'Online: [ server6 server7 ]'");
+      await lab.until("server6", "crm_mon -1 | grep -F 'Online: [ server6 server7 ]'");
 
       await apply("server6", services(FIRST));
       expect(await holders()).toEqual([["server7"], []]);

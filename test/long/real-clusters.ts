@@ -7,7 +7,6 @@ import { BINARY_FOLDER } from "../../lib/lab/spec.ts";
 import { BINARY, Lab } from "../e2e/hosts.ts";
 import { adoptEverywhere } from "../e2e/original-cluster.ts";
 import { systemWithOriginals } from "../pcs/systems.ts";
-import { eventually } from "./changing-hosts.ts";
 
 /** Fails unless `quorate adopt` ends well on all nodes, and finds nothing different from before. */
 const ok = ({ exit, text }) => (exit === 0 && !/Different|Warning/.test(text) ? "" : text);
@@ -39,7 +38,7 @@ export class RealCluster {
         host,
         "echo PCSD_WORKER_COUNT=1 >> /etc/default/pcsd; echo hacluster:secret | chpasswd",
       );
-      await eventually(lab, host, "systemctl enable --now pcsd", SLOW_MS);
+      await lab.until(host, "systemctl enable --now pcsd", SLOW_MS);
       const agent = "/usr/lib/ocf/resource.d/test/Note";
       await lab.sh(host, `install -D /dev/stdin ${agent}`, AGENT);
       await lab.sh(host, "install /dev/stdin /usr/sbin/fence_lab", FENCE_PROGRAM);
@@ -71,7 +70,7 @@ export class RealCluster {
   }
 
   awaits(line, host = this.nodes[0]) {
-    return eventually(this.lab, host, line, SLOW_MS);
+    return this.lab.until(host, line, SLOW_MS);
   }
 
   shows(pattern, host) {

@@ -3,9 +3,10 @@ import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { AddressWatch } from "../e2e/address-watch.ts";
 import { clusterOf } from "../e2e/cluster.ts";
 import type { Lab } from "../e2e/hosts.ts";
+import { sectionsOf } from "../e2e/manual.ts";
 import { whyNoPackages } from "../packages.ts";
 import { breakages, expectHealthy, openCluster, reset } from "./broken-cluster.ts";
-import { followText, sectionsOf } from "./pages.ts";
+import { followText } from "./pages.ts";
 import { whyNoSsh } from "./ssh-hosts.ts";
 
 const skip =

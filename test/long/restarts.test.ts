@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
-import { eventually, SLOW_MS } from "./changing-hosts.ts";
+import { SLOW_MS } from "./changing-hosts.ts";
 import { NOTING_AGENT, noted } from "./ssh-hosts.ts";
 
 const skip = whyNotAsRoot();
@@ -30,7 +30,7 @@ describe.skipIf(skip !== undefined)("restarts", () => {
     const isNew = `test $(cat /run/pacemakerd.pid) != ${manager.trim()}`;
     const isOnline = "crm_mon -1 | grep -F 'Online: [ server6 server7 ]'";
     const hasVote = "corosync-qdevice-tool -s | grep Connected";
-    await eventually(lab, "server7", `${isNew} && ${isOnline} && ${hasVote}`);
+    await lab.until("server7", `${isNew} && ${isOnline} && ${hasVote}`);
   };
 
   beforeAll(async () => {
@@ -64,7 +64,7 @@ describe.skipIf(skip !== undefined)("restarts", () => {
   test("a manager that is told to stop meanwhile stays away", async () => {
     const manager = await managerOf7();
     await run(`${KILL_COROSYNC}; sleep 1; service pacemaker stop`, "server7");
-    await eventually(lab, "server7", "corosync-qdevice-tool -s | grep Connected");
+    await lab.until("server7", "corosync-qdevice-tool -s | grep Connected");
     await run("sleep 2; ! test -e /run/pacemakerd.pid && service pacemaker start", "server7");
     await returns(manager);
   });
@@ -72,7 +72,7 @@ describe.skipIf(skip !== undefined)("restarts", () => {
   test("a change of sbd stops no service that needs an attribute, also on a remote node", async () => {
     await run("crm cluster init sbd -S -y");
     await run("crm configure primitive far ocf:pacemaker:remote params server=172.25.12.8");
-    await eventually(lab, "server6", "crm_mon -1 | grep 'RemoteOnline.*far'");
+    await lab.until("server6", "crm_mon -1 | grep 'RemoteOnline.*far'");
     for (const node of [...MEMBERS, "far"])
       await run(`crm_attribute -N ${node} -l reboot -n link -v 1`);
     await run(`crm configure <<END

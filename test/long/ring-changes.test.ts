@@ -4,7 +4,6 @@ import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import {
   CLOSE_RING_PORT,
   CONF,
-  eventually,
   interrupt,
   joinLine,
   KEY,
@@ -50,10 +49,10 @@ describe.skipIf(skip !== undefined)("a change of the ring", () => {
     await interrupt(lab, "server8", await joinLine(lab, "server6"), `[ -e ${CONF}.joining ]`);
     await settled(lab, THREE);
     await lab.must("server6", "quorate remove server8");
-    await eventually(lab, "server8", "test ! -e /run/quorate-leave.pid");
+    await lab.until("server8", "test ! -e /run/quorate-leave.pid");
     await interrupt(lab, "server8", await joinLine(lab, "server6"), `[ -e ${CONF} ]`);
     await settled(lab, THREE);
-    await eventually(lab, "server8", `test ! -e ${CONF}.joining`);
+    await lab.until("server8", `test ! -e ${CONF}.joining`);
   });
 
   test.each([`[ -e ${KEY}.next ]`, `[ ${KEY} -nt /run/before ]`])(
@@ -144,7 +143,7 @@ describe.skipIf(skip !== undefined)("a change of the ring", () => {
     await interrupt(lab, "server7", "quorate remove server9", `[ -e ${NOTE} ]`);
     await settled(lab, THREE);
     expect(await lab.must("server8", `cat ${CONF}; cibadmin -Q`)).not.toContain("server9");
-    await eventually(lab, "server9", `test ! -e ${KEY}`);
+    await lab.until("server9", `test ! -e ${KEY}`);
   });
 
   test("the service has never stopped, not even when its node is the last", async () => {

@@ -5,6 +5,7 @@
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { Hosts, type Kind, whyNoRing } from "../e2e/ring-hosts.ts";
+import { until } from "../e2e/wait.ts";
 
 const skip = whyNoRing();
 if (skip !== undefined) console.log(`e2e of a change of encryption skipped: ${skip}`);
@@ -49,7 +50,7 @@ describe.skipIf(skip !== undefined).each(rings)("%s, %s, %s over encrypted knet"
   /** Starts a reload on this node, and checks that every node of ours has changed its encryption once. */
   async function reloadOn(node: number): Promise<void> {
     const before = ofOurs.map((ours) => [changes(ours), memberships(ours)] as const);
-    expect(hosts.run(node, "corosync-cfgtool", "-R").exit).toBe(0);
+    expect((await hosts.run(node, "corosync-cfgtool", "-R")).exit).toBe(0);
     await Bun.sleep(tokenLossMs);
     await allTogether();
     for (const [index, ours] of ofOurs.entries()) {
@@ -70,9 +71,9 @@ describe.skipIf(skip !== undefined).each(rings)("%s, %s, %s over encrypted knet"
 
   test("changes to another key; a node that has only the old one cannot join", async () => {
     const newKey = "head -c 256 /dev/zero | tr '\\0' k > /etc/corosync/authkey";
-    for (const node of nodes) expect(hosts.run(node, "sh", "-c", newKey).exit).toBe(0);
+    for (const node of nodes) expect((await hosts.run(node, "sh", "-c", newKey)).exit).toBe(0);
     await reloadOn(3);
-    await hosts.kill(3);
+    await hosts.host(3).power("off");
     hosts.start(3, "ours");
     await hosts.untilVotes(1, 2);
     await Bun.sleep(tokenLossMs);
@@ -84,10 +85,9 @@ describe.skipIf(skip !== undefined).each(rings)("%s, %s, %s over encrypted knet"
     const clear = text.replace(/ {2}crypto_.*\n/g, "");
     hosts.configure(clear);
     const changed = changes(1);
-    expect(hosts.run(1, "corosync-cfgtool", "-R").exit).toBe(0);
+    expect((await hosts.run(1, "corosync-cfgtool", "-R")).exit).toBe(0);
     await hosts.untilVotes(1, 2);
-    // The reload has been delivered; wait until node 1 has carried it out.
-    await Bun.sleep(500);
+    await until("node 1 has changed its encryption", 30_000, () => changes(1) > changed);
     expect(changes(1)).toBe(changed + 1);
   });
 });

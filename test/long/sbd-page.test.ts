@@ -1,11 +1,12 @@
 /** Follows docs/fencing.md "Watchdogs and sbd", and then replaces a lost disk as docs/recovery.md says. */
 import { expect, test } from "bun:test";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
+import { sectionOf } from "../e2e/manual.ts";
 import { whyNoLoopDevices, whyNoWatchdogs } from "../e2e/rights.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
 import { SHORT_TOKEN } from "./broken-cluster.ts";
-import { eventually, joinLine, SLOW_MS } from "./changing-hosts.ts";
-import { followText, sectionOf } from "./pages.ts";
+import { joinLine, SLOW_MS } from "./changing-hosts.ts";
+import { followText } from "./pages.ts";
 import { NOTING_AGENT, noted } from "./ssh-hosts.ts";
 
 const skip = whyNotAsRoot() ?? whyNoWatchdogs() ?? whyNoLoopDevices();
@@ -53,11 +54,7 @@ test.skipIf(skip !== undefined)(
       expect(pids()).toEqual(second);
       await lab.must("server6", "stonith_admin --reboot server7", SLOW_MS);
       expect(lab.pidOf("server7")).not.toBe(second[1]);
-      await eventually(
-        lab,
-        "server6",
-        "crm sbd status && crm resource status web | grep 'running on'",
-      );
+      await lab.until("server6", "crm sbd status && crm resource status web | grep 'running on'");
     } finally {
       lab.down();
       for (const disk of disks) disk.remove();

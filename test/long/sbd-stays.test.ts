@@ -3,7 +3,7 @@ import { expect, test } from "bun:test";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { whyNoLoopDevices, whyNoWatchdogs } from "../e2e/rights.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
-import { eventually, SLOW_MS } from "./changing-hosts.ts";
+import { SLOW_MS } from "./changing-hosts.ts";
 
 const skip = whyNotAsRoot() ?? whyNoWatchdogs() ?? whyNoLoopDevices();
 if (skip !== undefined) console.log(`sbd after the cluster skipped: ${skip}`);
@@ -17,10 +17,10 @@ test.skipIf(skip !== undefined)(
     try {
       await run(`sbd -d ${disk.path} -1 20 create; mkdir -p /etc/default
         echo SBD_DEVICE=${disk.path} > /etc/default/sbd; touch /run/web; service corosync start`);
-      await eventually(lab, "server6", "crm_mon -1 | grep -q 'Online:.*server6'");
+      await lab.until("server6", "crm_mon -1 | grep -q 'Online:.*server6'");
       await run(`crm -F configure primitive disks stonith:fence_sbd params devices=${disk.path}
         crm -F configure primitive web ocf:pacemaker:Dummy params state=/run/web meta is-managed=false`);
-      await eventually(lab, "server6", "crm_mon -1 | grep -q 'web.*Started'");
+      await lab.until("server6", "crm_mon -1 | grep -q 'web.*Started'");
       const stopped = await lab.sh("server6", "service corosync stop");
       expect(stopped).toMatchObject({ exit: 0, stderr: expect.stringContaining("staying on") });
       await run("kill $(cat /run/sbd.pid)");
@@ -28,7 +28,7 @@ test.skipIf(skip !== undefined)(
       expect(sent).toMatchObject({ exit: 0, text: "" });
 
       await run("rm /run/web; service corosync start");
-      await eventually(lab, "server6", "crm_mon -1r | grep -q 'web.*Stopped'");
+      await lab.until("server6", "crm_mon -1r | grep -q 'web.*Stopped'");
       await run("service corosync stop; test ! -e /run/sbd.pid");
     } finally {
       lab.down();

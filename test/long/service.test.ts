@@ -5,9 +5,10 @@ import { dirname, join } from "node:path";
 import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { examplesOf } from "../e2e/examples.ts";
 import { BINARY, Lab, OUTSIDE, ROOT, until, whyNotAsRoot } from "../e2e/hosts.ts";
+import { pageText } from "../e2e/manual.ts";
 import { systemWithServices } from "../package/debian.ts";
 import { whyNoPackages } from "../packages.ts";
-import { followText, pageText } from "./pages.ts";
+import { followText } from "./pages.ts";
 
 const skip = whyNotAsRoot() ?? whyNoPackages(["debootstrap"]);
 if (skip !== undefined) console.log(`e2e of quorate service skipped: ${skip}`);

@@ -36,7 +36,7 @@ export const POWER_SWITCH =
   'primitive power stonith:fence_machines params pcmk_host_list="node1 node2"';
 
 export async function boot(guests: readonly Guest[]): Promise<void> {
-  for (const guest of guests) guest.on();
+  for (const guest of guests) await guest.power("on");
   await Promise.all(guests.map((guest) => guest.booted()));
   say(`${guests.map(({ name }) => name).join(", ")}: booted`);
 }

@@ -62,7 +62,7 @@ export async function drbd(site: Site, cuts: number): Promise<string> {
     const victim = cut % 3 === 0 ? site.other(primary) : primary;
     const since = seconds();
     victims.push(victim);
-    await victim.off();
+    await victim.power("off");
     await writer.progress();
     say(
       `cut ${cut}, of the ${victim === primary ? "primary" : "secondary"} ${victim.name}: the client waited for ${writer.longestPause(since)} s`,

@@ -31,7 +31,7 @@ export async function gfs2(site: Site, cuts: number): Promise<string> {
     const survivor = current.get(site.other(victim))!;
     const since = seconds();
     victims.push(victim);
-    await victim.off();
+    await victim.power("off");
     await survivor.progress();
     say(
       `cut ${cut}, of ${victim.name}: the other node waited for ${survivor.longestPause(since)} s`,

@@ -5,6 +5,8 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import type { Subprocess } from "bun";
+import { Host, NO_ANSWER, type Output } from "../e2e/host.ts";
+import { until } from "../e2e/wait.ts";
 
 const SHELL_PORT = 2323;
 const CONNECT_MS = 10_000;
@@ -40,20 +42,15 @@ export function say(text: string): void {
   console.log(`${seconds().toFixed(0).padStart(6)} s  ${text}`);
 }
 
-/** Waits until `isTrue` says so. */
+/** `until`, at the pace of guests. */
 export async function eventually(
   what: string,
   isTrue: () => boolean | Promise<boolean>,
 ): Promise<void> {
-  const end = performance.now() + LIMIT_MS;
-  while (!(await isTrue())) {
-    if (performance.now() > end) throw new Error(`not within ${LIMIT_MS / 1000} s: ${what}`);
-    await Bun.sleep(POLL_MS);
-  }
+  await until(what, LIMIT_MS, isTrue, undefined, POLL_MS);
 }
 
-export class Guest {
-  readonly name: string;
+export class Guest extends Host {
   readonly address: string;
   /** The kernel's messages and the journal, of all boots. */
   readonly console: Line[] = [];
@@ -69,7 +66,7 @@ export class Guest {
     private readonly image: string,
     private readonly folder: string,
   ) {
-    this.name = `node${number}`;
+    super(`node${number}`, LIMIT_MS, POLL_MS);
     this.address = `192.0.2.1${number}`;
   }
 
@@ -109,7 +106,12 @@ export class Guest {
     appendFileSync(join(this.folder, `${this.name}.log`), `${seconds().toFixed(1)} ${text}\n`);
   }
 
-  on(): void {
+  async power(action: "on" | "off"): Promise<void> {
+    if (action === "on") this.on();
+    else await this.off();
+  }
+
+  private on(): void {
     if (this.qemu !== undefined) return;
     const qemu = Bun.spawn(this.command(), { stdin: "ignore", stdout: "pipe", stderr: "inherit" });
     this.qemu = qemu;
@@ -127,7 +129,7 @@ export class Guest {
   }
 
   /** Pulls the plug. */
-  async off(): Promise<void> {
+  private async off(): Promise<void> {
     const { qemu } = this;
     if (qemu === undefined) return;
     qemu.kill("SIGKILL");
@@ -167,30 +169,20 @@ export class Guest {
     });
   }
 
-  async attempt(
-    script: string,
-  ): Promise<{ readonly exit: number | undefined; readonly text: string }> {
+  /** The shell of a guest has one stream, so errors are part of stdout. */
+  async sh(script: string, timeout = LIMIT_MS): Promise<Output> {
     const lines: string[] = [];
-    const exit = await this.follow(script, (text) => lines.push(text), LIMIT_MS);
-    return { exit, text: lines.join("\n").trim() };
-  }
-
-  async succeeds(script: string): Promise<boolean> {
-    return (await this.attempt(script)).exit === 0;
-  }
-
-  /** Returns the output of a script. Throws an error with it if the script fails. */
-  async must(script: string): Promise<string> {
-    const { exit, text } = await this.attempt(script);
+    const exit = await this.follow(script, (text) => lines.push(text), timeout);
+    const text = lines.join("\n").trim();
     this.log(`# ${script}\n${text.slice(0, 4000)}`);
-    if (exit !== 0)
-      throw new Error(`${this.name}# ${script}\n${text}\n(exit code: ${exit ?? "no answer"})`);
-    return text;
+    return { exit: exit ?? NO_ANSWER, stdout: text, stderr: "", text };
   }
 
-  /** Waits until a script succeeds. */
-  until(what: string, script: string): Promise<void> {
-    return eventually(`${this.name}: ${what}`, () => this.succeeds(script));
+  protected async lastLogs(): Promise<string> {
+    return this.console
+      .slice(-30)
+      .map(({ text }) => text)
+      .join("\n");
   }
 
   booted(): Promise<void> {

@@ -1,6 +1,5 @@
 /** From the package to a failover with sbd, on guests with all the settings of hardening.ts. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { blocksOf, passageOf } from "../e2e/manual.ts";
 import { check } from "../package/run.ts";
 import { allOnline, boot, checkEnds, FOR_SLOW_HOSTS, settled } from "./cluster.ts";
 import { eventually, type Guest, say, seconds } from "./guest.ts";
@@ -28,8 +27,8 @@ async function checkSettings(node: Guest): Promise<void> {
 
 /** Returns the manual's commands for the firewall of a node, and for keeping its rules. */
 function openFirewall(): string {
-  const page = readFileSync(join(import.meta.dir, "../../docs/install.md"), "utf8");
-  const [, commands = "false"] = /^# on each node\n(nft .*?)^```$/ms.exec(page) ?? [];
+  const blocks = blocksOf(passageOf("install", "nftables"));
+  const commands = blocks.find(({ place }) => place === "each node")!.text;
   return `${commands.replaceAll("172.25.12.0", "192.0.2.0")}nft list ruleset | cat > /etc/nftables.conf`;
 }
 

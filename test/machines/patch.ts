@@ -1,6 +1,6 @@
 /** Three nodes with nginx and the database of docs/recipes.md are patched and rebooted, while this process is their client. */
 import { SQL } from "bun";
-import { sectionOf } from "../long/pages.ts";
+import { sectionOf } from "../e2e/manual.ts";
 import { check } from "../package/run.ts";
 import { boot, checkEnds, settled, startCluster } from "./cluster.ts";
 import { eventually, type Line, type Model, say, seconds } from "./guest.ts";
@@ -44,7 +44,6 @@ function recipe(): string {
   const page = sectionOf("recipes", "PostgreSQL");
   return page
     .slice(0, page.indexOf("### Move the primary"))
-    .replace(/^<!-- not run.*?^```$/gms, "")
     .replace(/server([678])/g, (_, number) => `node${number - 5}`)
     .replaceAll("172.25.12.", "192.0.2.")
     .replace(/timeout=\d+s/g, "timeout=300s")

@@ -1,18 +1,21 @@
 /** Types the commands of a recipe in docs/recipes.md, so that the page says what the scenes have seen work. */
-import { sectionOf } from "../long/pages.ts";
+
+import { blocksOf, sectionOf } from "../e2e/manual.ts";
 import { check } from "../package/run.ts";
 import { type Guest, say } from "./guest.ts";
 import type { Site } from "./site.ts";
 
 /** Runs the blocks of a text. The first line of each says where. */
 export async function typeBlocks(site: Site, text: string): Promise<void> {
-  const blocks = [...text.matchAll(/^```sh\n# on (.*?)\n(.*?)^```$/gms)];
+  const blocks = blocksOf(text).filter(
+    ({ place, mark }) => place !== undefined && mark?.how !== "not run",
+  );
   check(blocks.length > 0, "the page has no commands");
   const groups: Record<string, readonly Guest[]> = {
     "both nodes": site.nodes,
     "all hosts": site.guests,
   };
-  for (const [, where = "", script = ""] of blocks) {
+  for (const { place: where = "", text: script } of blocks) {
     const guests = groups[where] ?? site.guests.filter(({ name }) => where.includes(name));
     check(guests.length > 0, `unknown place: ${where}`);
     // Each command has its own deadline, and its own place in the log.

@@ -69,9 +69,9 @@ export async function scsi(site: Site): Promise<string> {
   );
   await checkKeys(heir, 1);
 
-  await loser.off();
+  await loser.power("off");
   site.split(false);
-  loser.on();
+  await loser.power("on");
   await loser.booted();
   await settled(heir);
   await checkKeys(heir, 2);

@@ -78,9 +78,9 @@ export class Site {
       say(`request to the power switch: ${request}`);
       if (node !== undefined && action !== "on") {
         this.fenced.push(node.name);
-        await node.off();
+        await node.power("off");
       }
-      if (action !== "off") node?.on();
+      if (action !== "off") await node?.power("on");
       client.end(node === undefined ? "unknown\n" : "done\n");
     });
   }
@@ -88,7 +88,7 @@ export class Site {
   /** Removes everything but the logs. */
   async close(): Promise<void> {
     this.powerSwitch.close();
-    await Promise.all(this.guests.map((guest) => guest.off()));
+    await Promise.all(this.guests.map((guest) => guest.power("off")));
     for (const { name, disks } of this.guests) {
       need(["ip", "link", "delete", name]);
       for (const disk of Object.values(disks)) rmSync(disk, { force: true });

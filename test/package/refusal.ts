@@ -1,7 +1,9 @@
 /** On a host where the program cannot run, each kind of package must say why, and leave a running cluster of the originals alone. */
+
+import { commandsOf } from "../e2e/manual.ts";
 import type { Packages } from "./builds.ts";
 import { ORIGINALS } from "./debian.ts";
-import { commandsOf, installCommand } from "./manual.ts";
+import { installCommand } from "./manual.ts";
 import { check } from "./run.ts";
 import { INSTALL_MS, onAll, onDebian, settled } from "./stage.ts";
 
@@ -18,10 +20,10 @@ export async function refusal(packages: Packages): Promise<void> {
   const { folder, current } = packages;
   const unpacked = `mkdir /run/archive && tar -xf ${current.archive} -C /run/archive --strip-components=1 && cd /run/archive`;
   const attempts = [
-    commandsOf("With packages", "migrate.md")[0]!.replace(/\S+\.deb/, current.debian),
+    commandsOf("migrate", "With packages")[0]!.replace(/\S+\.deb/, current.debian),
     installCommand(current.debian),
     `rpm --upgrade --nodeps ${current.rpm}`,
-    `${unpacked} && ${commandsOf("Install", "install.md").find((line) => line.startsWith("./"))}`,
+    `${unpacked} && ${commandsOf("install", "Install").find((line) => line.startsWith("./"))}`,
   ];
   await onDebian(packages, 1, async (lab) => {
     const host = lab.hosts[0]!;

@@ -1,16 +1,17 @@
 /** What administrators do with the packages, on hosts with a bare Debian. A scene throws an error at the first thing that is wrong. */
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { type Lab, OUTSIDE } from "../e2e/hosts.ts";
+import { commandsOf } from "../e2e/manual.ts";
 import type { Packages } from "./builds.ts";
 import { debianSystem, derivedSystem, ORIGINALS } from "./debian.ts";
-import { commandsOf, installCommand } from "./manual.ts";
+import { installCommand } from "./manual.ts";
 import { replaceRpms } from "./rpm-neighbours.ts";
 import { check } from "./run.ts";
 import {
   ADD_ADDRESS,
-  AddressWatch,
   configure,
   INSTALL_MS,
+  OutageWatch,
   onAll,
   onDebian,
   settled,
@@ -32,7 +33,7 @@ function difference(before: string, after: string): readonly string[] {
 
 const SERVICES = "corosync pacemaker quorate-web";
 const START = [
-  ...commandsOf("Without quorate init", "reference/packages.md"),
+  ...commandsOf("reference/packages", "Without quorate init"),
   "systemctl enable --now pacemaker",
 ].join(" && ");
 
@@ -74,7 +75,7 @@ async function installAndRemove(packages: Packages): Promise<void> {
     lab.verb("start", third);
     await settled(lab, third, "service");
 
-    const watch = new AddressWatch(lab);
+    const watch = new OutageWatch(lab);
     await lab.must(first, "apt-get remove quorate");
     const left = await lab.sh(first, "pidof quorate corosync pacemakerd; ip -o addr");
     check(!/^\d+( \d+)*$/m.test(left.stdout), `a daemon is still running:\n${left.text}`);
@@ -140,8 +141,8 @@ async function firstCluster(packages: Packages): Promise<void> {
 /** For how long a service may be away while it moves from one host to another on this busy machine. */
 const MAX_OUTAGE_MS = 3000;
 
-const [UPGRADE] = commandsOf("Node by node", "upgrade.md");
-const [LOWER, DOWNGRADE] = commandsOf("Downgrade", "upgrade.md");
+const [UPGRADE] = commandsOf("upgrade", "Node by node");
+const [LOWER, DOWNGRADE] = commandsOf("upgrade", "Downgrade");
 
 /** Returns a script that changes the version, and fails if the path of a tool led nowhere meanwhile. */
 const withToolsInPlace = (command: string): string => `touch /run/changing
@@ -185,7 +186,7 @@ async function upgradeAndDowngrade(packages: Packages): Promise<void> {
     await startCluster(lab, packages);
     await lab.must(first, ADD_ADDRESS);
     await settled(lab, first, "service");
-    const watch = new AddressWatch(lab);
+    const watch = new OutageWatch(lab);
     await changeVersion(lab, packages, current, UPGRADE);
     await lab.must(first, LOWER);
     await changeVersion(lab, packages, released, DOWNGRADE);
@@ -223,7 +224,7 @@ async function takeOverAndGoBack(packages: Packages): Promise<void> {
     await lab.must(first, `${ADD_ADDRESS}\ncrm configure location here service 100: ${first}`);
     await settled(lab, first, "service");
     const before = await configurationOf(lab, first);
-    for (const line of commandsOf("With packages", "migrate.md")) {
+    for (const line of commandsOf("migrate", "With packages")) {
       await onAll(lab, packages, line.replace(/\S+\.deb/, `./${packages.current.debian}`));
     }
     await settled(lab, first, "service");
@@ -232,7 +233,7 @@ async function takeOverAndGoBack(packages: Packages): Promise<void> {
       "the originals are still there",
     );
     check((await configurationOf(lab, first)) === before, "the configuration has changed");
-    for (const line of commandsOf("Go back", "migrate.md")) await onAll(lab, packages, line);
+    for (const line of commandsOf("migrate", "Go back")) await onAll(lab, packages, line);
     await settled(lab, first, "service");
     check(
       !(await lab.must(first, "crm --version")).includes("Quorate"),

@@ -105,21 +105,22 @@ export async function settled(lab: Lab, host: string, service = ""): Promise<voi
 export const ADD_ADDRESS = `crm configure property stonith-enabled=false
 crm configure primitive service IPaddr2 params ip=${VIRTUAL_ADDRESS} cidr_netmask=24`;
 
-/** Pings the service from outside until the lab ends. */
-export class AddressWatch {
-  private lastMs = performance.now();
+/** Pings the service from outside until the lab ends. The times are ping's own, because this process may read them late. */
+export class OutageWatch {
+  private lastMs = Date.now();
   private longestMs = 0;
 
   constructor(lab: Lab) {
-    void lab.follow(OUTSIDE, `ping -i 0.05 ${VIRTUAL_ADDRESS}`, (line) => {
+    void lab.follow(OUTSIDE, `ping -D -i 0.05 ${VIRTUAL_ADDRESS}`, (line) => {
       if (!line.includes("bytes from")) return;
-      this.longestMs = this.outageMs();
-      this.lastMs = performance.now();
+      const atMs = 1000 * Number.parseFloat(line.slice(1));
+      this.longestMs = Math.max(this.longestMs, atMs - this.lastMs);
+      this.lastMs = atMs;
     });
   }
 
   /** Returns the longest time without an answer so far, in milliseconds. */
   outageMs(): number {
-    return Math.max(this.longestMs, performance.now() - this.lastMs);
+    return Math.max(this.longestMs, Date.now() - this.lastMs);
   }
 }

@@ -1,9 +1,10 @@
 /** The package on hosts that have the originals with sbd, and the programs that people use beside them. */
 import { type Lab, until } from "../e2e/hosts.ts";
+import { commandsOf } from "../e2e/manual.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
 import type { Packages } from "./builds.ts";
 import { type DebianRelease, debianSystem, derivedSystem, ORIGINALS } from "./debian.ts";
-import { commandsOf, installCommand } from "./manual.ts";
+import { installCommand } from "./manual.ts";
 import { check } from "./run.ts";
 import { configure, onAll, onDebian, settled } from "./stage.ts";
 
@@ -44,7 +45,7 @@ async function requireFencing(lab: Lab): Promise<void> {
 
 async function replaceOriginals(lab: Lab, packages: Packages): Promise<void> {
   const [first = ""] = lab.hosts;
-  for (const line of commandsOf("With packages", "migrate.md")) {
+  for (const line of commandsOf("migrate", "With packages")) {
     await onAll(lab, packages, line.replace(/\S+\.deb/, `./${packages.current.debian}`));
   }
   await onAll(lab, packages, "apt-get autoremove");
@@ -83,7 +84,7 @@ export async function takeOverWithSbd(packages: Packages, release: DebianRelease
     await settled(lab, first, "service");
     await replaceOriginals(lab, packages);
     await requireFencing(lab);
-    for (const line of commandsOf("Go back", "migrate.md")) {
+    for (const line of commandsOf("migrate", "Go back")) {
       await onAll(lab, packages, line.replace("crmsh", "crmsh sbd"));
     }
     await settled(lab, first, "service");
@@ -103,7 +104,7 @@ export async function passIdleSbd(packages: Packages): Promise<void> {
     await onAll(lab, packages, installCommand(packages.current.debian));
     await onAll(lab, packages, "systemctl is-enabled sbd && systemctl start corosync pacemaker");
     await settled(lab, lab.hosts[0]!);
-    for (const line of commandsOf("Go back", "migrate.md")) await onAll(lab, packages, line);
+    for (const line of commandsOf("migrate", "Go back")) await onAll(lab, packages, line);
     await settled(lab, lab.hosts[0]!);
   });
 }

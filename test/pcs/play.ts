@@ -1,10 +1,11 @@
 /** Plays a scene on lab hosts, and writes down what they answer. */
 import { appendFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { messageOf } from "../../lib/base/error.ts";
 import { shellQuote } from "../../lib/base/shell-quote.ts";
-import { BINARY, Lab, type Output } from "../e2e/hosts.ts";
+import type { Output } from "../e2e/host.ts";
+import { BINARY, Lab } from "../e2e/hosts.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
+import { within } from "../e2e/wait.ts";
 import type { Scene, Step } from "./scene.ts";
 
 const COMMAND_MS = 180_000;
@@ -29,15 +30,6 @@ function objection({ sign, patterns }: Step, { exit, text }: Output): string | u
   return wrong && `${wrong.pattern} is ${wrong.isWanted ? "missing" : "there"}`;
 }
 
-/** A host without power answers nothing. */
-async function answer(lab: Lab, host: string, line: string): Promise<Output> {
-  try {
-    return await lab.sh(host, line, undefined, COMMAND_MS);
-  } catch (error) {
-    return { exit: 255, stdout: "", stderr: messageOf(error), text: messageOf(error) };
-  }
-}
-
 /** Returns the complaint about a step on one host, if there is one. */
 async function playStep(
   lab: Lab,
@@ -47,13 +39,12 @@ async function playStep(
   transcript: string,
 ): Promise<readonly string[]> {
   const started = performance.now();
-  const ask = () => answer(lab, host, `set -e; ${variables}; ${step.command}`);
-  let output = await ask();
-  const end = started + (step.sign === "?" ? PATIENCE_MS : 0);
-  while (objection(step, output) !== undefined && performance.now() < end) {
-    await Bun.sleep(PAUSE_MS);
-    output = await ask();
-  }
+  let output!: Output;
+  const isRight = async () => {
+    output = await lab.host(host).attempt(`set -e; ${variables}; ${step.command}`, COMMAND_MS);
+    return objection(step, output) === undefined;
+  };
+  await within(step.sign === "?" ? PATIENCE_MS : 0, isRight, PAUSE_MS);
   const seconds = Math.round((performance.now() - started) / 1000);
   const said = `${host}${step.sign} ${step.command} (${seconds} s)\n${output.text}`;
   const wrong = objection(step, output);
@@ -66,7 +57,10 @@ async function playStep(
 async function addJournals(lab: Lab, transcript: string): Promise<void> {
   const line = "journalctl --no-pager -n 400 -u 'corosync*' -u 'pacemaker*' -u '*sbd*'";
   for (const host of lab.hosts) {
-    appendFileSync(transcript, `JOURNAL of ${host}\n${(await answer(lab, host, line)).text}`);
+    appendFileSync(
+      transcript,
+      `JOURNAL of ${host}\n${(await lab.host(host).attempt(line, COMMAND_MS)).text}`,
+    );
   }
 }
 

@@ -1,6 +1,5 @@
 /** A power cut with `quorate failover 3s`, beside keepalived. It hits whoever has the address. */
 import { VIRTUAL_ADDRESS } from "../../../lib/lab/spec.ts";
-import { eventually } from "../../long/changing-hosts.ts";
 import { FAILOVER_S, LAYOUTS, whole, withFailoverLab } from "../../long/failover-hosts.ts";
 import type { Measure } from "../table.ts";
 import { Client, installService, spreadMean } from "./client.ts";
@@ -26,7 +25,7 @@ function play(nodes: readonly string[], directory: string, turns: number): Promi
         await lab.power("on", lost);
         await lab.must(lost, serve);
         // These hosts start only corosync at boot.
-        if (nodes.length === 2) await eventually(lab, lost, "service corosync-qdevice start");
+        if (nodes.length === 2) await lab.until(lost, "service corosync-qdevice start");
         await whole(lab, nodes);
         longest = Math.max(longest, seconds);
         return seconds;

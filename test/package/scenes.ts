@@ -1,7 +1,9 @@
 /** What administrators do with the packages, on hosts with a bare Debian. A scene throws an error at the first thing that is wrong. */
+
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
 import { type Lab, OUTSIDE } from "../e2e/hosts.ts";
 import { commandsOf } from "../e2e/manual.ts";
+import { settingsFor } from "../matrix.ts";
 import type { Packages } from "./builds.ts";
 import { debianSystem, derivedSystem, ORIGINALS } from "./debian.ts";
 import { installCommand } from "./manual.ts";
@@ -318,10 +320,12 @@ export const scenes: Readonly<Record<string, (packages: Packages) => Promise<voi
   "an update of a library restarts no service": updateLibrary,
   "take over from corosync and Pacemaker, and go back": takeOverAndGoBack,
   "replace RPM packages, and satisfy those that require them": replaceRpms,
-  "take over from sbd on Debian 12, beside pcs and DLM": (packages) =>
-    takeOverWithSbd(packages, 12),
-  "take over from sbd on Debian 13, beside pcs and DLM": (packages) =>
-    takeOverWithSbd(packages, 13),
+  ...Object.fromEntries(
+    settingsFor(0, [13, 12] as const).map((release) => [
+      `take over from sbd on Debian ${release}, beside pcs and DLM`,
+      (packages: Packages) => takeOverWithSbd(packages, release),
+    ]),
+  ),
   "start with the links of an unused sbd, in both directions": passIdleSbd,
   "fence a remote node by its watchdog alone": useWatchdogs,
 };

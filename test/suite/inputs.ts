@@ -17,7 +17,7 @@ export const isOfProgram = (path: string): boolean => !/^(test|docs|\.ci)\/|\.md
 const isCode = (path: string): boolean => /^test\/.*\.ts$/.test(path);
 
 /** Those who import it name a page without its folder and ending. */
-const MANUAL_READER = "test/long/pages.ts";
+const MANUAL_READER = "test/e2e/manual.ts";
 
 const transpiler = new Bun.Transpiler({ loader: "ts" });
 
@@ -65,7 +65,8 @@ export class OwnFiles {
     ];
     const bareNames = code.includes(MANUAL_READER) ? wordsIn(/(?<=")[\w/-]+(?=")/g) : [];
     const pages = [
-      ...wordsIn(/[\w./*-]+\.md\b/g).flatMap(below(folder, ".", "docs")),
+      // A page in the middle of a text is only mentioned.
+      ...wordsIn(/(?<=["`}])[\w./*-]+\.md(?=["`])/g).flatMap(below(folder, ".", "docs")),
       ...bareNames.map((name) => `${name}.md`).flatMap(below("docs")),
     ];
     // Names of scenes and fixtures are often computed, so a folder's data counts as a whole.

@@ -123,9 +123,18 @@ function referenceSteps(isFull: boolean): readonly Step[] {
   ];
 }
 
+/**
+ * Guests are slow, and these scenes combine what others show one by one: `chapters` is `drbd` and `gfs2` with other commands, and `patch`
+ * is `reboot` with the long tests of maintain and PostgreSQL.
+ */
+const REPEATING_SCENES = ["chapters", "patch"];
+
 function machineSteps(isFull: boolean): readonly Step[] {
   const options = `--cuts ${isFull ? 2 : 1} --package dist/packages/quorate_${VERSION}_amd64.deb`;
-  return Object.keys(machineScenes).map((scene) =>
+  const scenes = Object.keys(machineScenes).filter(
+    (scene) => isFull || !REPEATING_SCENES.includes(scene),
+  );
+  return scenes.map((scene) =>
     commandStep(`machines: ${scene}`, `npm run test:machines -- ${scene} ${options}`, {
       runsOn: "machine",
       needs: PACKAGE,

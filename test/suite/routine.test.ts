@@ -73,6 +73,7 @@ describe("the steps of a release", () => {
 
   test("keep their results when a page changes that they do not read", () => {
     expect(readersOf("ARCHITECTURE.md")).toEqual(["build packages", "npm test"]);
+    expect(readersOf("test/README.md")).toEqual(["npm test"]);
     expect(readersOf("CONTRIBUTING.md")).toEqual([
       "build packages",
       "npm test",

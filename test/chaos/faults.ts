@@ -194,7 +194,7 @@ const faults: readonly Fault[] = [
 const EXIT_CODES = [1, 3, 4, 6, 9, 42, 127, 189, 193, 255];
 const CIB_FOLDER = "/var/lib/pacemaker/cib";
 
-/** More faults for storms. The run of `npm test` does without them, so that its seed keeps its meaning. */
+/** More faults for storms. The run of the long tests does without them, so that its seed keeps its meaning. */
 export const wideFaults: readonly Fault[] = [
   {
     name: "agent fails",

@@ -1,4 +1,4 @@
-/** The quick selection of scenarios, which `npm test` replays against results of the original that are recorded in test/golden/compare. */
+/** The quick selection of scenarios, which `npm run test:all` replays against results of the original that are recorded in test/golden/compare. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Run } from "./facts.ts";

@@ -1,6 +1,6 @@
 /**
  * Faults in the fencer and the controller, each of which must make a scene of scenes/proof.test.ts or scenes/sparing.test.ts fail. To
- * be loaded before the scenes: `FENCING_MUTANT=NAME bun test --preload test/sim/fencing-mutants.ts …`.
+ * be loaded before the scenes: `FENCING_MUTANT=NAME bun test --preload ./test/sim/fencing-mutants.ts …`.
  */
 import { type Mutant, plant } from "./mutant.ts";
 

@@ -15,7 +15,7 @@ export interface Part {
 export function firstSeed(): number {
   const at = process.argv.indexOf("--seed");
   if (at < 0) {
-    // Above the seeds of `npm test`, and far enough below 2^32 for fuzzers that multiply it.
+    // Above the seeds of the suite and of a release, and far enough below 2^32 for fuzzers that multiply it.
     const fresh = randomInt(1_000_000, 80_000_000);
     console.log(`fresh seeds; to repeat this run, add --seed ${fresh}`);
     return fresh;

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { processLine } from "../../../../../lib/base/watched-process.ts";
 import { Lone } from "../lone.ts";
+import { DB } from "../member.ts";
+import { Bench, UNIT as SYSTEMD } from "./bench.ts";
 
 const UNIT = 'class="systemd" type="db"';
 const ocf = (provider: string, type: string) => `class="ocf" provider="${provider}" type="${type}"`;
@@ -308,5 +310,73 @@ describe("a unit that the cluster has taken from this node", () => {
     scene.change("rsc_defaults", set(usual, 2));
     scene.pass(3000);
     expect(scene.ran).toEqual(["status", "stop"]);
+  });
+});
+
+describe("in one executor", () => {
+  const notice = (bench: Bench, cause = "accident") => {
+    bench.executor.early.noticed({ kind: "noticed", resource: "db", what: "news", cause });
+    return bench;
+  };
+  const watched = (bench: Bench) => bench.effects("watch").at(-1)?.subjects[0]?.kind;
+
+  test.each([
+    ["monitor=0 probe=0", undefined, "unit"],
+    ["monitor=3", undefined, undefined],
+    ["monitor=0", "far", undefined],
+    ["stop=0 probe=3", undefined, "stopped-unit"],
+    ["stop=0", "far", undefined],
+    ["stop=1", undefined, undefined],
+    ["probe=3", undefined, undefined],
+    ["stop=0 start=0", undefined, undefined],
+  ])("%s on %p leaves a watch for %p", (words, remote, kind) => {
+    expect(watched(new Bench(DB, remote).play(words, SYSTEMD))).toBe(kind);
+  });
+
+  test.each([
+    ["monitor=0", 0, "unit"],
+    ["stop=0", 7, "stopped-unit"],
+  ])("the watch after %s outlasts another monitor, but not a clean-up", (word, targetRc, kind) => {
+    const bench = new Bench()
+      .play(word, SYSTEMD)
+      .play("monitor", { ...SYSTEMD, intervalMs: 500, targetRc });
+    bench.executor.cancel("db", "monitor", 500, "k");
+    expect(watched(bench)).toBe(kind);
+    bench.executor.forget("db");
+    expect(watched(bench)).toBeUndefined();
+  });
+
+  test("the fourth early monitor runs ten seconds after the first", () => {
+    const bench = new Bench().play("monitor=0", SYSTEMD);
+    for (const _ of [1, 2, 3, 4]) notice(bench.wait(1000)).end(0);
+    expect([bench.wait(6999).runs.length, bench.wait(1).runs.length]).toEqual([4, 5]);
+  });
+
+  test("a request withdraws an accident that still waits for its monitor", () => {
+    const bench = new Bench().play("monitor=0 notify", SYSTEMD);
+    expect(notice(notice(bench), "request").end(0).ran).toBe("status notify");
+  });
+
+  test.each([
+    ["stop=0 start=1", false, "monitor=7 stop=0"],
+    ["stop=0 start=1", true, "monitor=7 stop=0 start=1"],
+    ["stop=1", false, "monitor=7 stop=1"],
+    ["start=0 start=1", false, "monitor=7 start=0 start=1"],
+  ])("after a leftover and %s, having to stop: %p, it reports %s", (words, mustStop, reported) => {
+    const bench = notice(new Bench().play("monitor=0", SYSTEMD), "leftover").end(3);
+    expect(Object.assign(bench, { mustStop }).play(words, SYSTEMD).reported).toBe(
+      `monitor=0 ${reported}`,
+    );
+  });
+
+  test("the probe that finds a stopped unit running belongs to no plan, and ends its past", () => {
+    const bench = notice(new Bench().play("monitor=0 stop=0", { ...SYSTEMD, key: "4:2:0:uuid" }));
+    expect(bench.executor.inFlight).toEqual([]);
+    expect(bench.end(0).results.at(-1).key).toBe("0:-1:7:uuid");
+    expect(bench.entries).toEqual({ db_last_0: "monitor=0", db_last_failure_0: "monitor=0" });
+  });
+
+  test("a deleted unit is not searched for", () => {
+    expect(notice(new Bench("").play("stop=0", SYSTEMD)).ran).toBe("stop");
   });
 });

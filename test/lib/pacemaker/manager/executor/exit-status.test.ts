@@ -25,3 +25,23 @@ test.each([
     expect([rc, status, provesStopped({ operation, intervalMs: 0, rc, status })]).toEqual(expected);
   },
 );
+
+test.each([
+  ["ocf", { exit: 1 }, "printed"],
+  ["lsb", { exit: 1 }, ""],
+  ["ocf", { exit: 1, reason: "known" }, "known"],
+  ["ocf", { timedOut: true }, "Resource agent did not complete within 1500ms"],
+  ["ocf", {}, "Resource agent interrupted by a signal"],
+  ["ocf", { missing: "not-installed" }, "Dummy: No such file or directory"],
+  ["ocf", { missing: "not-permitted" }, "Dummy: Permission denied"],
+  ["systemd", { missing: "not-installed", reason: "masked" }, "masked"],
+])("an agent of %s that ends with %j has the exit reason %p", (standard, end, reason) => {
+  expect(
+    agentResult({ stderr: "ocf-exit-reason:printed", ...end }, standard, "start", "Dummy", 1500)
+      .exitReason,
+  ).toBe(reason);
+});
+
+test("the monitor of a fence device is not read like the status of an init script", () => {
+  expect([0, 1, 7].map((exit) => ocfCode("stonith", "monitor", exit))).toEqual([0, 1, 7]);
+});

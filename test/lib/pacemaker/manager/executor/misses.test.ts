@@ -1,5 +1,7 @@
 import { expect, test } from "bun:test";
 import { forgive } from "../../../../../lib/pacemaker/manager/executor/misses.ts";
+import { DB } from "../member.ts";
+import { Bench } from "./bench.ts";
 
 const operation = { operation: "monitor", intervalMs: 10_000, targetRc: 0, standard: "ocf" };
 
@@ -40,4 +42,61 @@ test("a monitor that could not be run, or that is of a connection, is not forgiv
     Array(4).fill(undefined),
   );
   expect(missing({ provider: "pacemaker", agent: "remote" }).missAt(0)).toBeUndefined();
+});
+
+test.each([
+  [8999, [1]],
+  [9000, [1, 2]],
+])("a second miss after %i ms makes the counts %j", (at, expected) => {
+  const { missAt, counts } = missing();
+  missAt(0, 2);
+  missAt(at, 4);
+  expect(counts).toEqual(expected);
+});
+
+const FORGIVING = `${DB} op monitor interval=10s miss-threshold=2`;
+
+test.each([
+  [0, [0, 1], [0]],
+  [0, [0, 1, 1], [0, 1]],
+  [0, [0, 1, 0, 1], [0]],
+  [0, [1], [1]],
+  [0, [0, 7, 1], [0, 7, 1]],
+  [0, [0, 9], [0, 9]],
+  [8, [8, 9], [8]],
+  [8, [8, 0], [8, 0]],
+  [7, [7, 1], [7, 1]],
+])(
+  "with a threshold of 2, a monitor that expects %i and gets %j reports %j",
+  (targetRc, exits, reported) => {
+    const bench = new Bench(FORGIVING).play("monitor", { targetRc });
+    for (const exit of exits) bench.end(exit).wait(10_000);
+    expect(bench.results.map(({ rc }) => rc)).toEqual(reported);
+  },
+);
+
+test.each([
+  [undefined, "a"],
+  ["far", "far"],
+])("all members hear of a miss, and an early run keeps the rhythm: on %p", (remote, node) => {
+  const bench = new Bench(FORGIVING, remote)
+    .play("monitor=0")
+    .wait(10_000)
+    .end(1, { reason: "slow" });
+  expect(bench.sent("ack")).toEqual([
+    {
+      kind: "ack",
+      key: "",
+      node,
+      resource: "db",
+      intervalMs: 10_000,
+      rc: 1,
+      status: 0,
+      count: 1,
+      threshold: 2,
+      reason: "slow",
+    },
+  ]);
+  bench.wait(4000).executor.onTrouble("db", "");
+  expect(bench.end(1).wait(6000).end(1).reported).toBe("monitor=0 monitor=1");
 });

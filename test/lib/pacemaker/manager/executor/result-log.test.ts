@@ -47,3 +47,19 @@ test("a failed monitor, a probe, a start, and a timeout", () => {
     "error: Result of monitor operation for web on n1: Timed Out after 20000ms | call=7 key=web_monitor_1000 rc=1",
   ]);
 });
+
+test.each([
+  [3, "unsupported"],
+  [7, "not installed"],
+])("the status %i is called %p, whatever the code", (status, words) => {
+  expect(
+    resultLine(
+      { ...OPERATION, operation: "start", intervalMs: 0 },
+      { ...OUTCOME, status, exitReason: "" },
+      true,
+    ),
+  ).toEqual({
+    level: "warning",
+    text: `LRM operation web_start_0 (call=7, rc=7, confirmed=true) ${words}`,
+  });
+});

@@ -3,12 +3,17 @@ import { describe, expect, test } from "bun:test";
 import { attr } from "../../../../../lib/base/xml/node.ts";
 import {
   type AgentOperation,
+  afterEarlierRuns,
   entryIds,
   failCountChange,
+  foundActive,
   historyUpdate,
   isFailure,
+  isProbe,
+  isRecorded,
   operationDigest,
   pendingUpdate,
+  traitAttributes,
 } from "../../../../../lib/pacemaker/manager/operations/history.ts";
 import { OpStatus } from "../../../../../lib/pacemaker/status/history.ts";
 
@@ -136,7 +141,155 @@ describe("failures", () => {
     expect(failCountChange("start", 0, true)).toBe("infinity");
     expect(failCountChange("start", 0, false)).toBe("increment");
     expect(failCountChange("stop", 0, true)).toBe("infinity");
+    expect(failCountChange("promote", 0, true)).toBe("increment");
+    expect(failCountChange("demote", 0, true)).toBe("increment");
+    expect(failCountChange("stop", 0, false)).toBe("infinity");
     expect(failCountChange("asyncmon", 0, true)).toBe("increment");
     expect(failCountChange("migrate_to", 0, true)).toBeUndefined();
+  });
+});
+
+test("which statuses are failures in spite of the expected code", () => {
+  expect([-1, 0, 1, 2, 3, 4, 8, 9, 10, 11].filter((status) => isFailure(status, 0, 0))).toEqual([
+    2, 3, 4, 8, 9, 10, 11,
+  ]);
+});
+
+test.each([
+  ["monitor", 0, 7, [0, 8, 190, 191]],
+  ["monitor", 0, 0, []],
+  ["monitor", 10, 7, []],
+  ["start", 0, 7, []],
+])(
+  "%s_%i that expects %i finds a resource by surprise with %j",
+  (name, intervalMs, targetRc, codes) => {
+    expect(
+      [0, 1, 7, 8, 9, 190, 191].filter((rc) =>
+        foundActive({ ...operation(name, intervalMs, targetRc), rc }),
+      ),
+    ).toEqual(codes);
+  },
+);
+
+test.each([
+  ["rsc_op", "monitor", [], true],
+  ["rsc_op", "monitor", [["CRM_meta_interval", "10"]], false],
+  ["rsc_op", "start", [], false],
+  ["pseudo_event", "monitor", [], false],
+])("the %s %s with %j is a probe: %p", (kind, name, pairs, expected) => {
+  expect(isProbe({ kind, operation: name, attributes: new Map(pairs) })).toBe(expected);
+});
+
+test("notifications, cancels, deletions and meta-data leave no entry", () => {
+  expect(["notify", "cancel", "delete", "meta-data", "stop"].filter(isRecorded)).toEqual(["stop"]);
+});
+
+describe("the contents of an entry", () => {
+  const OUTCOME = {
+    callId: 4,
+    rc: 0,
+    status: 0,
+    exitReason: "why",
+    changed: 100,
+    execMs: 20,
+    queueMs: 3,
+  };
+  const TRAITS = { reload: "reload", restart: ["state", "port"], secret: ["passwd"] };
+  const attributes = new Map(Object.entries({ state: "s", color: "c", passwd: "p" }));
+  const RESTART = {
+    "op-force-restart": "  state port  ",
+    "op-restart-digest": digestOf({ state: "s" }),
+  };
+  const SECURE = {
+    "op-secure-params": "  passwd  ",
+    "op-secure-digest": digestOf({ state: "s", color: "c" }),
+  };
+
+  test.each(["migrate_to", "migrate_from"])("of a failed %s in a guest", (name) => {
+    const meta = {
+      CRM_meta_migrate_source: "n1",
+      CRM_meta_migrate_target: "n2",
+      CRM_meta_container: "vm",
+      crm_feature_set: "3.0.7",
+    };
+    const { attrs, children } = historyUpdate(
+      { ...operation(name, 0), key: "k", attributes: new Map(Object.entries(meta)) },
+      { ...OUTCOME, rc: 1, status: 2 },
+    );
+    expect(Object.fromEntries(attrs)).toEqual({
+      id: "P1",
+      class: "ocf",
+      provider: "lab",
+      type: "svc",
+      container: "vm",
+    });
+    expect(children.map((entry) => Object.fromEntries(entry.attrs))).toMatchObject([
+      {
+        id: `P1_${name}_0`,
+        operation_key: `P1_${name}_0`,
+        crm_feature_set: "3.0.7",
+        "transition-magic": "2:1;k",
+        "exit-reason": "why",
+        on_node: "n1",
+        "call-id": "4",
+        "rc-code": "1",
+        "op-status": "2",
+        "last-rc-change": "100",
+        "exec-time": "20",
+        "queue-time": "3",
+        migrate_source: "n1",
+        migrate_target: "n2",
+      },
+    ]);
+  });
+
+  test.each([
+    [8, [""]],
+    [191, ["why", "why"]],
+    [190, ["why"]],
+  ])("of a primary's monitor that returns %i have the reasons %j", (rc, reasons) => {
+    expect(
+      historyUpdate(operation("monitor", 10, 8), { ...OUTCOME, rc }).children.map((entry) =>
+        attr(entry, "exit-reason"),
+      ),
+    ).toEqual(reasons);
+  });
+
+  test.each([
+    ..."start monitor promote demote reload reload-agent migrate_to migrate_from"
+      .split(" ")
+      .map((name) => [name, 0, {}, { ...RESTART, ...SECURE }]),
+    ["stop", 0, {}, {}],
+    ["monitor", 10, {}, SECURE],
+    ["start", 0, { reload: undefined }, SECURE],
+    ["start", 0, { secret: [] }, RESTART],
+    [
+      "start",
+      0,
+      { secret: [], restart: [] },
+      { "op-force-restart": "", "op-restart-digest": digestOf({}) },
+    ],
+  ])("of %s_%i follow the meta-data %j", (name, intervalMs, traits, expected) => {
+    expect(
+      traitAttributes({ ...operation(name, intervalMs), attributes }, { ...TRAITS, ...traits }),
+    ).toEqual(expected);
+  });
+
+  test("of a failure have these digests only in the second entry", () => {
+    const { children } = historyUpdate(operation("start", 0), { ...OUTCOME, rc: 1 }, TRAITS);
+    expect(children.map(({ attrs }) => attrs.has("op-secure-digest"))).toEqual([false, true]);
+  });
+
+  test.each([
+    [4, 100, 101],
+    [4, 105, 105],
+    [5, 100, 100],
+  ])("after call 4 at second 100, call %i at %i is dated %i", (callId, changed, expected) => {
+    expect(
+      afterEarlierRuns(
+        { ...OUTCOME, callId, changed },
+        historyUpdate(operation("monitor", 10), OUTCOME),
+      ).changed,
+    ).toBe(expected);
   });
 });

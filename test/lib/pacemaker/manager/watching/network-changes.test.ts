@@ -95,3 +95,29 @@ test("an interface that somebody restarts has lost no carrier, however long it n
   expect([...looks, see(9000, "eth0"), see(11_000, "eth0")].filter(Boolean)).toEqual([]);
   expect([see(12_000, ""), see(13_000, "")]).toEqual([undefined, "eth0 has lost its carrier"]);
 });
+
+test.each([
+  ["one of the host's own", "10.0.0.2", false, undefined],
+  ["another that is watched", "10.0.0.2", true, "the address 10.0.0.9 is gone"],
+  ["one of the other family", "fd00::2", false, "the address 10.0.0.9 is gone"],
+])("an address that vanishes together with %s", (_, other, isWatched, expected) => {
+  const subject = { address: "10.0.0.9" };
+  const [changes, up] = [new NetworkChanges(), new Set(["eth0"])];
+  const see = (...ips: string[]) =>
+    changes.see(0, { up, carriers: up, holders: new Map(ips.map((ip) => [ip, ["eth0"]])) });
+  changes.add(subject);
+  see(subject.address, other);
+  if (isWatched) changes.add({ address: other });
+  expect(see().get(subject)).toBe(expected);
+});
+
+test("the carrier of another interface is no news, and the earliest doubt sets the next look", () => {
+  const { see, changes } = watching({ nic: "eth0" });
+  expect([
+    see(100, "eth0"),
+    see(600, ""),
+    changes.nextLook,
+    see(1100, ""),
+    changes.nextLook,
+  ]).toEqual([undefined, undefined, 1100, undefined, 1600]);
+});

@@ -3,6 +3,7 @@
  * on this program and their own files. `--full` takes the full matrices, and `--status` only prints the table.
  * The exit code is 1 unless all have passed, and 2 if this machine cannot run them.
  */
+import { whyNoNamespaces } from "./e2e/rights.ts";
 import { requirePackages } from "./packages.ts";
 import { requireCases } from "./reference/data.ts";
 import { RELEASES, whyNoRelease } from "./releases/build.ts";
@@ -20,7 +21,8 @@ const words = process.argv.slice(2).filter((word) => word !== "--status" && word
 const chosen = chosenSteps(steps, words, ".ci/release [--status] [--full] [WORD…]");
 
 if (!process.argv.includes("--status")) {
-  if (process.getuid?.() !== 0) refuse("This needs root.", 2);
+  const denied = whyNoNamespaces();
+  if (denied !== undefined) refuse(`This cannot run: ${denied}`, 2);
   requireCases();
   await requirePackages(STAGES.flatMap(({ packages }) => packages ?? []));
   await runSteps(routine, chosen);

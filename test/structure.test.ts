@@ -62,7 +62,6 @@ const SLEEPING_LOOP = /^( *)(?:while \(|for \((?:;|.*; \))|do \{)(?:.*\n(?=\1 ))
 const PACED_LOOPS = {
   "apps/adoption.ts": "counts the database servers during a change",
   "chaos/changes.ts": "changes the configuration all the time",
-  "e2e/demo.ts": "no test: it waits for the web UI that it shows",
   "e2e/wait.ts": "the one loop that waits",
   "long/failover.test.ts": "pauses one daemon after another",
   "long/web-large-cluster.ts": "sends signs of life",

@@ -20,6 +20,7 @@ import { onInterrupt } from "../suite/leftovers.ts";
 import { CLUSTER_FILES, simulatedFailover } from "./demo-simulated.ts";
 import { BINARY, Lab, ROOT } from "./hosts.ts";
 import { type Block, playBlock, type Reporter } from "./story.ts";
+import { within } from "./wait.ts";
 import { walkthrough } from "./walkthrough.ts";
 
 const NAME = "demo";
@@ -103,12 +104,9 @@ async function openPage(): Promise<boolean> {
     stdio: ["ignore", "ignore", "ignore"],
   });
   server.unref();
-  const end = performance.now() + PAGE_MS;
-  while (server.exitCode === null && performance.now() < end) {
-    const answer = await fetch(PAGE).catch(() => undefined);
-    if (answer?.ok === true && server.exitCode === null) return true;
-    await Bun.sleep(100);
-  }
+  const hasEnded = (): boolean => server.exitCode !== null;
+  const answers = async () => hasEnded() || (await fetch(PAGE).catch(() => undefined))?.ok;
+  if ((await within(PAGE_MS, answers)) && !hasEnded()) return true;
   server.kill();
   return false;
 }

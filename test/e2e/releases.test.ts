@@ -1,14 +1,14 @@
 /** What releases have stored opens whole, and what their clusters have answered is still answered (test/releases/README.md). */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { isReleaseMissing, LATEST_RELEASE, RELEASES, releaseProgram } from "../releases/build.ts";
 import { HOST, install, live, observeCluster, withLab } from "../releases/cluster.ts";
 import { Facts, fixture, lostSinceReleases } from "../releases/facts.ts";
 import { observeRunning, observeStored, packStored } from "../releases/stored.ts";
 import { whyNot } from "./hosts.ts";
+import { whyNoLoopDevices } from "./rights.ts";
 
-const hasDisks = process.getuid?.() === 0 && existsSync("/dev/loop-control");
-const skip = whyNot() ?? (hasDisks ? undefined : "it needs root and /dev/loop-control");
+const skip = whyNot() ?? whyNoLoopDevices();
 if (skip !== undefined) console.log(`e2e of earlier releases skipped: ${skip}`);
 setDefaultTimeout(240_000);
 

@@ -6,24 +6,7 @@ import {
   type VotequorumOptions,
 } from "../../../../lib/corosync/quorum/votequorum.ts";
 import fc from "../../../property.ts";
-
-const OPTIONS: VotequorumOptions = {
-  nodeId: 1,
-  rule: "votequorum",
-  votes: 1,
-  expectedVotes: 3,
-  configuredVotes: 3,
-  twoNode: false,
-  waitForAll: false,
-  lastManStanding: false,
-  lastManStandingWindowMs: 10_000,
-  autoTieBreaker: false,
-  autoTieBreakerNode: "lowest",
-  allowDownscale: false,
-  expectedVotesTracking: false,
-  configuredNodes: [],
-  expectedVotesPath: undefined,
-};
+import { OPTIONS } from "./voting-node.ts";
 
 /** A cluster whose members receive all messages immediately and in the same sequence. */
 class Cluster {

@@ -175,3 +175,85 @@ test("2nodelms: the healthier node wins, then the one that the tie breaker names
   expect(chosen({ 7: pass })).toEqual([7]);
   expect(chosen({ 6: fail })).toEqual([7]);
 });
+
+const HALF = { members: [6, 7] };
+const ack: Details = { decision: "ack" };
+const nack: Details = { decision: "nack" };
+
+// Each word has the connected nodes of one ring, out of 6 to 9.
+test.each([
+  ["ffsplit", "6 89", { 6: { ...HALF, ...pass } }, [8, 9], "more of them are connected"],
+  [
+    "ffsplit",
+    "6 89",
+    { 6: { ...HALF, ...pass }, 8: fail },
+    [6],
+    "more of them are connected and healthy",
+  ],
+  [
+    "ffsplit",
+    "6 9",
+    { 6: { members: [6, 7, 8], ...fail } },
+    [6],
+    "they are more than half of the nodes",
+  ],
+  ["ffsplit", "6 89", { 8: fail, 9: fail }, [8, 9], "no other half is connected"],
+  [
+    "ffsplit",
+    "67 89",
+    { 6: { tieBreaker: 8 } },
+    [8, 9],
+    "both halves are equal, and they have node 8",
+  ],
+  ["ffsplit", "57 89", {}, [], "neither half has the lowest node id"],
+  ["lms", "6 78", { 6: pass }, [7, 8], "more of them are connected"],
+  ["lms", "6 78", { 6: { ...pass, ...ack }, 7: nack }, [7, 8], "more of them are connected"],
+  ["lms", "6 78", { 6: pass, 7: fail }, [6], "more of them are connected and healthy"],
+  ["lms", "6 78", { 6: nack }, [7, 8], "more of them are connected and healthy"],
+  ["lms", "67 89", { 6: { tieBreaker: "highest" } }, [8, 9], "they have the highest node id"],
+  ["lms", "6 7 8", { 6: { tieBreaker: 7 } }, [7], "they have node 7"],
+  ["lms", "6 7", { 6: { members: [] }, 7: fail }, [7], "no other nodes are connected"],
+  ["2nodelms", "7", { 7: fail }, [7], "no other node is connected"],
+  ["2nodelms", "6 7", { 7: ack }, [6], "they have the lowest node id"],
+  ["2nodelms", "6 7", { 7: pass }, [7], "it is healthier"],
+  ["test", "6 7", { 6: HALF }, [6, 7], "the algorithm is test"],
+  ...["ffsplit", "lms", "2nodelms"].map((name) => [
+    name,
+    "6",
+    { 6: { members: [] } },
+    [],
+    "no node has reported its ring",
+  ]),
+])("%s with the rings %s and %j chooses %j: %s", (algorithm, words, details, winners, reason) => {
+  const rings = words.split(" ").map((word) => [...word].map(Number));
+  expect(choose(algorithm, nodes(rings, [6, 7, 8, 9], details), [])).toEqual({
+    nodes: winners,
+    reason,
+  });
+});
+
+test.each([
+  [{ members: [7] }, undefined],
+  [{ members: [7, 8] }, undefined],
+  [{ members: [7, 6] }, [6, 7]],
+  [{ configured: [7] }, undefined],
+  [{ configured: [7, 8] }, undefined],
+  [{ ringId: { rep: 6, seq: 13 } }, undefined],
+])("if node 7 on the ring of 6 and 7 reports %j, the choice is %j", (details, winners) => {
+  expect(choose("ffsplit", nodes([[6, 7]], [6, 7], { 7: details }), [])?.nodes).toEqual(winners);
+});
+
+test.each(["ffsplit", "lms"])(
+  "%s: one node that had the vote keeps it for its half",
+  (algorithm) => {
+    const halves = nodes(
+      [
+        [6, 7],
+        [8, 9],
+      ],
+      [6, 7, 8, 9],
+      { 6: nack, 9: ack },
+    );
+    expect(choose(algorithm, halves, [9]).nodes).toEqual([8, 9]);
+  },
+);

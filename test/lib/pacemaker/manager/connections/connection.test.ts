@@ -123,3 +123,50 @@ describe("an open connection", () => {
     expect(stage.lost).toEqual(["far has closed the connection"]);
   });
 });
+
+test("an attempt takes 10 s at most, and none goes beyond the timeout", () => {
+  const stage = new Stage();
+  stage.wait(500);
+  stage.connection.open(TARGET, 15_000, stage.then);
+  for (const ms of [10_000, 4000]) {
+    stage.wait(ms);
+    stage.fail("unreachable");
+  }
+  stage.wait(5000);
+  expect(stage.effects).toMatchObject([
+    { timeoutMs: 10_000 },
+    { timeoutMs: 4000 },
+    { kind: "remote-close", link: 2, isAbrupt: true },
+  ]);
+});
+
+test.each([
+  [{}, []],
+  [{ port: 1 }, ["remote-close", "remote-open"]],
+  [{ address: "other" }, ["remote-close", "remote-open"]],
+])("opening it again with %j causes %j", (change, kinds) => {
+  const stage = new Stage().open();
+  stage.connection.open({ ...TARGET, ...change }, 20_000, stage.then);
+  expect(stage.effects.slice(1).map(({ kind }) => kind)).toEqual(kinds);
+});
+
+test.each([
+  [
+    "an attempt",
+    (stage) => {
+      stage.connection.open(TARGET, 20_000, stage.then);
+      stage.fail("refused");
+    },
+  ],
+  ["a monitor", (stage) => stage.open().connection.check(5000, stage.then)],
+])("closing cancels %s, and nothing follows", (_, begin) => {
+  const stage = new Stage();
+  const { connection } = stage;
+  begin(stage);
+  connection.close();
+  connection.onOpened();
+  connection.drop("late");
+  connection.close();
+  expect(stage.results).toEqual([{ rc: 1, status: 1, exitReason: "the connection was closed" }]);
+  expect([connection.owns(1), stage.timers.size, stage.lost]).toEqual([false, 0, []]);
+});

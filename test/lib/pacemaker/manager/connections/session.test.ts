@@ -1,5 +1,9 @@
 /** The manager's side of the protocol of remote nodes, in a conversation with our own pacemaker-remoted. */
 import { expect, test } from "bun:test";
+import { parseXml } from "../../../../../lib/base/xml/parse.ts";
+import { writeXml } from "../../../../../lib/base/xml/write.ts";
+import { decodeClusterMessage } from "../../../../../lib/wire/remote/cluster-message.ts";
+import { encodeRemoteMessage } from "../../../../../lib/wire/remote/remote-message.ts";
 import type {
   RemoteExecute,
   RemoteNotice,
@@ -180,4 +184,116 @@ test("a user whom the manager does not admit is disconnected on the remote host"
   exchange();
   exchange();
   expect([events.length, scene.take("drop-client").length]).toEqual([0, 1]);
+});
+
+test.each([
+  { agent: "Stateful" },
+  { provider: "heartbeat" },
+  { standard: "lsb" },
+  { timeoutMs: 5000 },
+])("the next operation of a resource runs with %j", (change) => {
+  const scene = new Scene();
+  const { session, exchange } = member(scene, 1);
+  session.request(start);
+  exchange();
+  scene.ends(scene.take("run")[0].job, 0);
+  session.request({ ...start, call: 5, ...change });
+  exchange();
+  expect(scene.take("run")).toMatchObject([change]);
+});
+
+test.each([
+  [
+    { kind: "lease", call: 1, until: 0 },
+    { kind: "poke", leaseUntil: 0 },
+  ],
+  [{ kind: "lease", call: 1, until: undefined }, { kind: "poke" }],
+  [
+    { kind: "check-watchdog", timeout: "10s" },
+    { kind: "check", watchdogTimeout: "10s", hasLeases: true },
+  ],
+  [{ kind: "accept-shutdown" }, { kind: "shutdown-accepted" }],
+])("the host reads %j as %j", (request, expected) => {
+  const sent: string[] = [];
+  new RemoteSession({ send: (text) => sent.push(text) }, "n1").request(request);
+  expect(decodeClusterMessage(parseXml(sent[1])).message).toEqual(expected);
+});
+
+const guard = { now: 5, hasDisks: true, canReset: false };
+test.each([
+  [start, 1, []],
+  [start, 0, [{ kind: "executed", call: 4, result: { rc: 1, status: 4 } }]],
+  [start, -19, [{ result: { exitReason: "The remote host has refused this operation (-19)" } }]],
+  [{ kind: "lease", call: 7 }, 0, [{ kind: "guard", call: 7, guard }]],
+])("what follows if the host replies to %j with %i", (request, code, expected) => {
+  const { session, notices } = member(new Scene(), 1);
+  session.request(request);
+  const to = session.send({ kind: "poke" }) - 1;
+  session.received(writeXml(encodeRemoteMessage({ kind: "reply", to, code, guard })));
+  expect(notices).toMatchObject(expected);
+});
+
+/** A tool whose user is still being looked up. */
+function waitingTool(service: string, ...texts: string[]) {
+  const [events, sent, lookups] = [[], [], []];
+  const tools = new RemoteTools({
+    node: "far",
+    newClient: () => 9,
+    admit: (_, then) => lookups.push(then),
+    post: (event) => events.push(event),
+    send: (message) => sent.push(message),
+  });
+  tools.received({ kind: "tool-begin", session: "s", service });
+  for (const text of texts)
+    tools.received({
+      kind: "tool-request",
+      session: "s",
+      request: 1,
+      flags: 0,
+      user: "u",
+      xml: parseXml(text),
+    });
+  const admit = () => {
+    for (const then of lookups) then(1000);
+  };
+  return { tools, events, sent, admit };
+}
+
+test.each([
+  ["attrd", 'task="update-both"', 'task="update-both" attr_host="far"'],
+  ["attrd", 'task="query" attr_host="localhost"', 'task="query" attr_host="far"'],
+  ["attrd", 'task="query"', undefined],
+  ["attrd", 'task="update" attr_host="n2"', undefined],
+  ["crmd", 'crm_task="node-info"', 'crm_task="node-info" id="far"'],
+  ["crmd", 'crm_task="node-info" id="2"', undefined],
+  ["crmd", 'crm_task="ping"', undefined],
+])("a request to %s with %s is changed to %p", (service, given, changed) => {
+  const { events, admit } = waitingTool(service, `<x ${given}/>`, "<next/>");
+  admit();
+  expect(events[0]).toMatchObject({ service, uid: 1000, gid: 1000 });
+  expect(events.slice(1).map(({ message }) => textIn(message))).toEqual([
+    `<x ${changed ?? given}/>`,
+    "<next/>",
+  ]);
+});
+
+test.each([
+  ["crmd", "end admit", "", ""],
+  ["other", "admit", "", ""],
+  ["crmd", "admit end close", "connected request gone", ""],
+  ["crmd", "admit event close", "connected request gone", "tool-event"],
+  ["crmd", "admit drop close", "connected request", "tool-end"],
+])("a tool of %s after %s: the manager hears %p, the host %p", (service, words, ...expected) => {
+  const { tools, events, sent, admit } = waitingTool(service, "<x/>");
+  const steps = {
+    admit,
+    end: () => tools.received({ kind: "tool-end", session: "s" }),
+    close: () => tools.close(),
+    drop: () => tools.answer({ kind: "drop-client", client: 9 }),
+    event: () => tools.answer({ ...events[1], kind: "send-event" }),
+  };
+  for (const word of words.split(" ")) steps[word]();
+  expect(
+    [events, sent].map((all) => all.map(({ kind }) => kind.replace("client-", "")).join(" ")),
+  ).toEqual(expected);
 });

@@ -2,7 +2,6 @@
 import { expect, test } from "bun:test";
 import { type CibDoc, cibDoc, withEmptyStatus } from "../../../../../lib/pacemaker/cib/document.ts";
 import { mayRun } from "../../../../../lib/pacemaker/manager/activity.ts";
-import { LEVELS } from "../../../../../lib/pacemaker/manager/gates.ts";
 import {
   remotesKnown,
   withRemotesOf,
@@ -11,9 +10,15 @@ import {
 import {
   nodeState,
   withAttrs,
+  transientAttributes,
+  withHistories,
+  withLrm,
+  withTransient,
   withNodeState,
 } from "../../../../../lib/pacemaker/manager/status-section.ts";
 import { DB, Member, node, statement } from "../member.ts";
+import { entriesOf, stateOf } from "./states.ts";
+import { withChildren } from "../../../../../lib/base/xml/node.ts";
 
 function docOf(history: string, serial = 5): CibDoc {
   const { context } = new Member(`${DB}; primitive r ocf:pacemaker:remote`)
@@ -47,7 +52,57 @@ test.each([
 test.each([
   ["deletes the status", cibDoc(withEmptyStatus(docOf(RUNS).root)), false],
   ["pushes an old one", docOf(STOPPED), true],
+  [
+    "deletes its history",
+    withNodeState(docOf(RUNS), node("r"), (state) => withChildren(state, [])),
+    false,
+  ],
 ])("it may still run after a client %s", (_, after, isReplaced) => {
-  const doc = withRemotesRestored(docOf(RUNS), after, isReplaced, LEVELS.highest);
+  const doc = withRemotesRestored(docOf(RUNS), after, isReplaced);
   expect(mayRun(nodeState(doc, "r"), "db")).toBe(true);
+});
+
+const locked = (doc: CibDoc) =>
+  withLrm(doc, node("r"), (lrm) =>
+    withHistories(lrm, (all) => all.map((one) => withAttrs(one, { "shutdown-lock": "5" }))),
+  );
+const merged = (donor: CibDoc, other: CibDoc) =>
+  withRemotesOf(donor, [statement("", { remotes: remotesKnown(other) })]);
+
+test.each([
+  ["running", docOf(RUNS), { db: [] }],
+  ["stopped", docOf(STOPPED), {}],
+  ["stopped and locked", locked(docOf(STOPPED)), { db: ["db_last_0"] }],
+  ["running and locked", locked(docOf(RUNS)), { db: [] }],
+])(
+  "what a donor that has never seen the node learns of a resource that is %s",
+  (_, other, expected) => {
+    const doc = merged(new Member().context.doc, other);
+    expect([stateOf(doc), entriesOf(doc)]).toEqual([stateOf(other), expected]);
+  },
+);
+
+test("a donor that is up to date keeps its entries, and so does a client that only edits them", () => {
+  const doc = docOf(RUNS);
+  for (const after of [
+    merged(doc, doc),
+    withRemotesRestored(doc, docOf(STOPPED), false),
+    withRemotesRestored(doc, doc, true),
+  ])
+    expect(entriesOf(after)).toEqual({ db: ["db_last_0"] });
+});
+
+test("the attributes of a node stay when its state is replaced", () => {
+  const old = withTransient(docOf(STOPPED, 4), node("r"), "site", "x");
+  for (const doc of [merged(old, docOf(RUNS)), withRemotesRestored(docOf(RUNS), old, true)])
+    expect([stateOf(doc).connection_serial, transientAttributes(doc, "r").get("site")]).toEqual([
+      "5",
+      "x",
+    ]);
+});
+
+test("a node that is deleted together with its connection is forgotten", () => {
+  expect(
+    remotesKnown(withRemotesRestored(docOf(RUNS), new Member(DB).context.doc, true)),
+  ).toBeUndefined();
 });

@@ -131,15 +131,12 @@ export function selectedXml(
   whole: boolean,
 ): string {
   const chosen = new Set(objects.map((o) => o.element));
-  const prune = (el: XmlElement): XmlElement | undefined => {
-    if (chosen.has(el)) return el;
-    const members = el.children.map((c) => (RESOURCE_ELEMENTS.has(c.name) ? prune(c) : undefined));
-    return members.find((m) => m !== undefined);
-  };
+  const prune = (el: XmlElement): readonly XmlElement[] =>
+    chosen.has(el) ? [el] : el.children.filter((c) => RESOURCE_ELEMENTS.has(c.name)).flatMap(prune);
   const configuration = configurationOf(copy.root);
   const sections = configuration.children.map((section) => {
     if (whole) return section;
-    const kept = section.children.map(prune).filter((c) => c !== undefined);
+    const kept = section.children.flatMap(prune);
     return chosen.has(section) ? section : withChildren(section, kept);
   });
   const pruned = element(configuration.name, configuration.attrs, sections);

@@ -179,3 +179,36 @@ test("another source needs a history", async () => {
     "Configuration changes: 2",
   ]);
 });
+
+test.each([
+  ["101", 1],
+  ["102:103", 1],
+  ["101 102", 2],
+  ["100", 0],
+])("peinputs %s lists %i", async (words, count) => {
+  expect(await ask(`peinputs ${words}`)).toHaveLength(count);
+});
+
+test("the input of another node's transition is not taken from a file of this host", async () => {
+  const shell = cluster.shell();
+  Object.assign(shell.ports.host, { hostName: "server7" });
+  expect(await shell.runLine("history show 101 status")).toBe(false);
+  expect(cluster.err).toBe(
+    "ERROR: pe-input-101.xml is not on this host: run this command on server6\n",
+  );
+});
+
+test("a transition is saved to its own shadow, and the cluster stays in use", async () => {
+  const shell = cluster.shell();
+  const steps: string[] = [];
+  Object.assign(shell.ports.shadow, {
+    create: async (name, { force }) => steps.push(`create ${name}, force ${force}`),
+    use: async (name = "live") => steps.push(`use ${name} after ${cluster.writes} writes`),
+  });
+  expect(await shell.runLine("history transition save 101 s")).toBe(true);
+  expect(steps).toEqual([
+    "create s, force false",
+    "use s after 0 writes",
+    "use live after 1 writes",
+  ]);
+});

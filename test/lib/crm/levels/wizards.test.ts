@@ -1,0 +1,44 @@
+/** Wizards and templates change all that they name, or nothing. */
+import { expect, test } from "bun:test";
+import { cluster } from "../../pacemaker/scheduler/notation.ts";
+import { changed, printed, type Row } from "../../tools/effects.ts";
+import { refused, typed, USAGE } from "./typed.ts";
+
+const doc = cluster("nodes a\nprimitive db Dummy\ngroup site db");
+const files = {
+  "/usr/share/crmsh/scripts/add/main.yml": `
+category: Basic
+parameters: [{name: to, required: true}]
+actions:
+  - cib: primitive web Dummy
+  - crm: configure modgroup {{to}} add web`,
+  "/usr/share/crmsh/scripts/part/main.yml": "category: Script\nactions: [{cib: primitive}]",
+  "/usr/share/crmsh/templates/t": "%name t\n%required\n%% id\n%generate\nprimitive %_:id Dummy\n",
+};
+const NEW = "configure; template; new one t; new two t";
+
+test.each<Row>([
+  ["script list names", printed("add")],
+  ["script list names all", printed("add", "part")],
+  ["script run add to=site", changed("group site db web", "primitive web")],
+  ["script run add to=typo", refused("typo")],
+  ["script run add =site", refused("expected <name>")],
+  ["script run part", refused("primitive")],
+  [`${NEW}; apply`, changed("primitive two")],
+  [`${NEW}; load one; apply update`, changed("primitive one")],
+  [`${NEW}; apply replace one`, changed("primitive one", "-options", "-site", "-db")],
+  [`${NEW}; delete one; apply`, changed("primitive two")],
+  [`${NEW}; delete two; apply`, refused("no configuration is open")],
+  [`${NEW}; new one t`, refused("already exists")],
+  [`${NEW}; new ../x t`, USAGE],
+  [`${NEW}; new t; new t; list configs`, printed("Configurations:", "one two t-0 t-1")],
+])("%s", async (lines, effects) => {
+  expect(await typed(doc, lines, { files })).toEqual(effects);
+});
+
+// Unlike "load replace", it does not ask droppedWhileRunning.
+test.failing("a template does not replace a running resource", async () => {
+  expect(
+    (await typed(doc, `${NEW}; apply replace`, { files, running: { db: "a" } })).changes,
+  ).toBeUndefined();
+});

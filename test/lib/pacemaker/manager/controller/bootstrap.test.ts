@@ -3,6 +3,9 @@ import { expect, test } from "bun:test";
 import { parseXml } from "../../../../../lib/base/xml/parse.ts";
 import { cibDoc, withSection } from "../../../../../lib/pacemaker/cib/document.ts";
 import { emptyCib } from "../../../../../lib/pacemaker/cib/empty.ts";
+import { Bootstrap } from "../../../../../lib/pacemaker/manager/controller/bootstrap.ts";
+import { LEVELS } from "../../../../../lib/pacemaker/manager/gates.ts";
+import { Peer } from "../fencer/fencers.ts";
 import { Lone } from "../lone.ts";
 
 const watchdogSet = (id: string, value: boolean): string =>
@@ -30,4 +33,92 @@ test("no plan is made until the entries are delivered", () => {
   lone.swallows = (kind) => kind === "request";
   lone.join().wait(1000);
   expect(lone.effects.filter(({ kind }) => kind === "compute")).toEqual([]);
+});
+
+function open(lines: string, config = {}, isCounted = false) {
+  const member = new Peer(lines, { program: { ...LEVELS, version: "9" }, ...config });
+  const bootstrap = new Bootstrap(member.context, member.membership, member.fencer, { isCounted });
+  /** Returns the names and values that are written to a section. The writes have no effect. */
+  const written = (section: string): string => {
+    member.context.begin(0);
+    for (let left = 9; left > 0 && bootstrap.run(); left--)
+      bootstrap.delivered(member.sent("request").at(-1));
+    const bodies = member
+      .sent("request")
+      .filter((one) => one.section === section)
+      .map(({ op, body }) => (op === "cib_delete" ? body.replace('id="', 'name="-') : body));
+    return (
+      bodies
+        .join()
+        .match(/(?<=(name|value)=")[^"]*/g)
+        ?.join(" ") ?? ""
+    );
+  };
+  return { member, bootstrap, written };
+}
+
+/** With the names under which they are stored. */
+const PLUGIN =
+  "dc-version 1.1.10-quorate-9 cluster-infrastructure corosync (with plugin) expected-votes 3";
+const COROSYNC = "have-watchdog false dc-version 2.1.5-quorate-9 cluster-infrastructure corosync";
+
+test.each([
+  ["nodelist", "", `${COROSYNC} cluster-name ring`],
+  ["nodelist", "set cluster-name=own", COROSYNC],
+  ["legacy", "", PLUGIN],
+  ["legacy", "attr c '#watchdog=5000+0'", `have-watchdog true ${PLUGIN}`],
+  ["legacy", "set have-watchdog=true", `have-watchdog false ${PLUGIN}`],
+  ["legacy", "set have-watchdog=false", PLUGIN],
+])("the stack %s with %p gets, once in a round: %s", (form, lines, expected) => {
+  const { member, bootstrap, written } = open(lines, { form, clusterName: "ring" });
+  member.meet("a");
+  expect([written("crm_config"), written("crm_config")]).toEqual([expected, ""]);
+  bootstrap.roundBegins();
+  bootstrap.run();
+  bootstrap.roundBegins();
+  expect(written("crm_config")).toBe(expected);
+});
+
+test.each([
+  ["ab", false, false],
+  ["ab", true, true],
+  ["abc", false, true],
+])("among %s, with quorum (%p), dc-version is changed: %p", (members, isCounted, expected) => {
+  const { member, written } = open("set dc-version=old", {}, isCounted);
+  member.meet(members);
+  expect(written("crm_config").includes("dc-version")).toBe(expected);
+});
+
+test.each([
+  ["", {}, "d"],
+  ["", { quorate: false }, ""],
+  ["primitive F stonith:fence_sbd", {}, "d a #sbd none"],
+  ["primitive F stonith:fence_sbd; set no-quorum-policy=ignore", { quorate: false }, "d"],
+  ["nodes d", {}, ""],
+  ["nodes 3", {}, ""],
+  ["", { ring: "ac" }, ""],
+  ["", { says: { a: { watchdogMs: 5000, watchdogLateMs: 1000 } } }, "a #watchdog 5000+1000 d"],
+])("corosync.conf lists d as node 3; with %p and %j, nodes get %p", (lines, meeting, expected) => {
+  const { member, written } = open(lines, { listedNodes: [[3, "d"]] });
+  member.meet("a", meeting);
+  expect(written("nodes")).toBe(expected);
+});
+
+test("a member that is lost before it has an entry gets one", () => {
+  const { member, bootstrap, written } = open("");
+  const { published } = member.meet("abc", { says: { c: { uname: "new" } } }).membership;
+  published.add(1).add(2).add(3);
+  bootstrap.consider();
+  member.meet("a");
+  published.add(1);
+  expect(written("nodes")).toBe("new");
+});
+
+test.each([
+  ["nodes", "-a a"],
+  ["status", "-a"],
+])("a member with a new id changes %s: %s", (section, expected) => {
+  const { member, written } = open("", { form: "nodelist" });
+  member.meet("a");
+  expect(written(section)).toBe(expected);
 });

@@ -94,3 +94,82 @@ test.each([
     expect(recheckDelay(dueAt, new Member(lines).context)).toBe(1000 * seconds);
   },
 );
+
+test.each([
+  [10, false, 40],
+  [90, false, 200],
+  [90, true, 0],
+])(
+  "after an empty plan of %i ms, a follow-up (%p), it rests for %i ms",
+  (ms, isFollowUp, expected) => {
+    const { member, pacing, restMs } = open();
+    member.wait(1000);
+    pacing.begin();
+    member.wait(ms);
+    pacing.nothingToDo(false, isFollowUp);
+    expect(restMs()).toBe(expected);
+  },
+);
+
+test.each([
+  [false, false, 0],
+  [true, true, 0],
+  [true, false, 200],
+])(
+  "an empty plan beside others (%p), a follow-up (%p), leaves a pause of %i ms",
+  (isPart, isFollowUp, ms) => {
+    const { member, pacing, end, restMs } = open();
+    end("start");
+    end("start");
+    pacing.nothingToDo(isPart, isFollowUp);
+    end("start");
+    member.wait(restMs());
+    end("start");
+    expect(restMs()).toBe(ms);
+  },
+);
+
+test("a plan waits for the disks, up to 50 ms after the first change", () => {
+  const { member, pacing, restMs } = open();
+  pacing.configurationChanged();
+  member.wait(20);
+  pacing.configurationChanged();
+  expect(restMs()).toBe(30);
+  pacing.configurationStored();
+  expect(restMs()).toBe(0);
+});
+
+test("only a change of the configuration ends the pause after the scheduler has failed", () => {
+  const { pacing, restMs } = open();
+  for (const seconds of [1, 2, 4, 8, 16, 30]) expect(pacing.failed()).toBe(1000 * seconds);
+  pacing.triggered("Node state", "b gone");
+  expect(restMs()).toBe(30_000);
+  pacing.configurationChanged();
+  expect(restMs()).toBe(200);
+  pacing.planned();
+  expect(pacing.failed()).toBe(1000);
+});
+
+test.each([
+  [false, "Configuration change", ["change 9, after start of db"]],
+  [true, "Event failed", ["change 9"]],
+  [true, "Stonith failed", []],
+])(
+  "an agent keeps changing the configuration, fails (%p), and plans end with %s: %j",
+  (hasFailed, abortReason, causes) => {
+    const { member, pacing, restMs } = open();
+    for (let count = 0; count < 10; count++) {
+      member.wait(5000);
+      pacing.begin();
+      pacing.triggered("Configuration change", `change ${count}`);
+      pacing.ended({
+        outcomes: new Map([["start", hasFailed]]),
+        lastSent: "start of db",
+        engine: { abortReason },
+      });
+      pacing.pause();
+    }
+    pacing.triggered("Configuration change", "another");
+    expect([restMs(), pacing.holds.map(({ cause }) => cause)]).toEqual([5000, causes]);
+  },
+);

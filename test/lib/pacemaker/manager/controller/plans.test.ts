@@ -185,3 +185,60 @@ describe("without the scheduler", () => {
     expect(namesIn(stopping("", false, "monitor=7").stops(doubts))).toEqual(["stop db@a"]);
   });
 });
+
+describe("orders that the controller changes", () => {
+  const action = (id: number, operation: string, name = "a", resource = "db") => ({
+    id,
+    operation,
+    kind: "rsc_op",
+    node: { id: name, name },
+    primitive: { id: resource },
+    attributes: new Map(),
+  });
+  const step = (own, ...inputs) => ({ actions: [own], inputs });
+  const CLEAR = action(1, "clear_failcount");
+
+  test.each([
+    ["its stop", step(action(2, "stop")), ["stop db@a"]],
+    ["a stop elsewhere", step(action(2, "stop", "b")), []],
+    ["that of another resource", step(action(2, "stop", "a", "app")), []],
+    ["a start", step(action(2, "start")), []],
+    ["a stop that waits for it", step(action(2, "stop"), CLEAR), []],
+  ])("the clearing of a failure, and %s", (_, other, expected) => {
+    expect(
+      withSafeSequence({ synapses: [step(CLEAR), other] }).synapses[0].inputs.map(nameOf),
+    ).toEqual(expected);
+  });
+
+  test("a start that has to wait is not announced, and the log says once for whom", () => {
+    const member = whole("clone dbs db meta notify=true; run db a").wait(500);
+    const permit = new Permit(member.context, member.membership);
+    const holds = [{ blocks: "starts", until: 20_000, shown: { nodes: ["b", "c"] } }];
+    expect([1, 2].map(() => permit.starts(planOf(member), holds).synapses)).toEqual([[], []]);
+    expect(member.log).toBe(
+      "Waiting up to 20 s (dc-deadtime) for b c before starting resources that may be running there",
+    );
+  });
+
+  test.each([
+    [[], ""],
+    [[action(3, "stop")], "monitor db@a"],
+  ])("if unfencing follows %j, %p does without it", (before, expected) => {
+    const member = whole("unprobed db");
+    const probe = planOf(member)
+      .synapses.flatMap(({ actions }) => actions)
+      .find((one) => nameOf(one) === "monitor db@a");
+    const unfencing = {
+      ...action(99, "stonith"),
+      attributes: new Map([["CRM_meta_stonith_action", "on"]]),
+    };
+    const graph = { synapses: [step(unfencing, ...before), step(probe, unfencing)] };
+    const part = new Permit(member.context, member.membership).firstPart(
+      graph,
+      [{ blocks: "all-but-probes" }],
+      false,
+      false,
+    );
+    expect([text(part), part.synapses.flatMap(({ inputs }) => inputs)]).toEqual([expected, []]);
+  });
+});

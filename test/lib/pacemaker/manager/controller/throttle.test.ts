@@ -1,5 +1,7 @@
 /** Limits on what runs at the same time (lib/pacemaker/manager/BEHAVIOUR.md "Carrying out a plan"). */
 import { describe, expect, test } from "bun:test";
+import { InFlight } from "../../../../../lib/pacemaker/manager/controller/in-flight.ts";
+import { StartLimits } from "../../../../../lib/pacemaker/manager/controller/start-limits.ts";
 import {
   batchLimit,
   jobsAllowed,
@@ -9,6 +11,7 @@ import {
   Throttle,
 } from "../../../../../lib/pacemaker/manager/controller/throttle.ts";
 import type { GraphAction } from "../../../../../lib/pacemaker/scheduler/graph/model.ts";
+import { instruction, Member } from "../member.ts";
 
 describe("load", () => {
   test("levels begin at 1.2, 1.6 and 2 times the threshold for all processors; a single one counts as busy sooner", () => {
@@ -81,4 +84,61 @@ describe("limits", () => {
     expect(mayMigrate(move("n2", "n3"), running, undefined)).toBe(true);
     expect(mayMigrate(move("n2", "n3", "start"), running, "1")).toBe(true);
   });
+});
+
+test("a level begins only above its multiple of the threshold", () => {
+  expect([12, 12.1, 16, 16.1, 20, 20.1].map((load) => loadLevel(load, 10, "100%"))).toEqual([
+    0, 1, 1, 2, 2, 3,
+  ]);
+  expect(loadLevel(1, 10, "0")).toBe(0);
+});
+
+test.each([
+  ["nodelist", "", [3, 0]],
+  ["nodelist", "set load-threshold=300%", [1, 0]],
+  ["legacy", "", []],
+])(
+  "a node of the stack %s with %p reports the levels %j, and its own limit",
+  (form, lines, levels) => {
+    const machine = { cores: 2, actionLimit: 8 };
+    const member = new Member(`set node-action-limit=3; ${lines}`, { form, ...machine }).meet("a");
+    const throttle = new Throttle(member.context, member.membership);
+    for (const average of [1, 8, 9, 1]) throttle.measured(average);
+    expect(member.sent("load")).toMatchObject(levels.map((load) => ({ load, ...machine })));
+    expect(member.log.includes("of 8 operations")).toBe(levels.length > 0);
+    expect(jobsOf([throttle.own], "3")).toEqual([8]);
+  },
+);
+
+describe.each(["sent", "delivered"])("beside an instruction that is %s", (stage) => {
+  const KINDS = {
+    service: instruction("start"),
+    device: instruction("start", { standard: "stonith" }),
+    migration: instruction("migrate_to", {
+      attributes: new Map([["CRM_meta_migrate_target", "c"]]),
+    }),
+  };
+  const action = (kind: string, name: string) => ({
+    ...KINDS[kind],
+    kind: "rsc_op",
+    primitive: KINDS[kind],
+    node: { name },
+  });
+
+  test.each([
+    ["service", "a", [false, false, false]],
+    ["device", "a", [false, true, true]],
+    ["migration", "b", [true, false, true]],
+  ])(
+    "for a %s on a, %s has room for a device, a migration and a service: %j",
+    (kind, name, expected) => {
+      const inFlight = new InFlight();
+      const limits = new StartLimits(new Member().meet("ab").membership, inFlight);
+      if (stage === "sent") limits.sent.set("key", { nodeId: 1, action: action(kind, "a") });
+      else inFlight.add(1, "key", 9, { operation: KINDS[kind] });
+      const mayStart = (one: string) =>
+        limits.mayStart(action(one, name), { jobs: () => 1, batch: 0, migrations: "1" });
+      expect(["device", "migration", "service"].map(mayStart)).toEqual(expected);
+    },
+  );
 });

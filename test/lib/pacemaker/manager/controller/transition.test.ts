@@ -8,6 +8,7 @@ import { StartLimits } from "../../../../../lib/pacemaker/manager/controller/sta
 import { Transition } from "../../../../../lib/pacemaker/manager/controller/transition.ts";
 import type { Membership } from "../../../../../lib/pacemaker/manager/membership.ts";
 import type { GraphAction } from "../../../../../lib/pacemaker/scheduler/graph/model.ts";
+import { messageIn } from "../lone.ts";
 
 const nodes = ["n1", "n2"];
 
@@ -120,4 +121,45 @@ test("an action without a result in time has failed, and a new plan is needed", 
   expect(triggers).toEqual([]);
   context.timerExpired("action:5:1");
   expect([triggers, transition.confirm(1, false)]).toEqual([["Action lost"], false]);
+});
+
+const DELETE = { operation: "lrm_delete" };
+test.each([
+  [
+    DELETE,
+    "n2",
+    [{ kind: "order", to: 2, body: expect.stringContaining('operation="delete"') }],
+    undefined,
+  ],
+  [
+    DELETE,
+    "down",
+    [{ kind: "history-deleted", node: "down", resource: "db", entry: "", key: "1:5:0:u" }],
+    undefined,
+  ],
+  [
+    { operation: "clear_failcount" },
+    "n2",
+    [{ kind: "clear-failure", node: "n2", resource: "db", dropEntry: true }],
+    1,
+  ],
+  [
+    { kind: "pseudo_event", maintenance: ["r", "s"], maintenanceOn: ["s"] },
+    "n1",
+    [{ kind: "remote-maintenance", entering: ["s"], leaving: ["r"] }],
+    1,
+  ],
+])("the event %j on %s sends %j, and completes %p", (event, name, messages, completed) => {
+  const { context, proceed } = carryOut([
+    { ...start(1, name), kind: "crm_event", primitive: { id: "db" }, ...event },
+  ]);
+  expect(proceed().completed).toBe(completed);
+  expect(context.end().flatMap(({ body }) => (body ? messageIn(body) : []))).toMatchObject(
+    messages,
+  );
+});
+
+test("an action on a node that is no member fails, and holds up what follows", () => {
+  const { triggers, proceed } = carryOut([start(1, "down"), start(2, "n1")], { 2: 1 });
+  expect([proceed().started, triggers]).toEqual([[], ["Unknown node"]]);
 });

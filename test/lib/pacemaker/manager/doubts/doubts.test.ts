@@ -1,6 +1,8 @@
 /** The table of lib/pacemaker/manager/BEHAVIOUR.md "Doubts": when each one arises, and what ends it. */
 import { describe, expect, test } from "bun:test";
+import { parseXml } from "../../../../../lib/base/xml/parse.ts";
 import { Doubts } from "../../../../../lib/pacemaker/manager/doubts/doubts.ts";
+import { parseInstruction } from "../../../../../lib/pacemaker/manager/operations/instructions.ts";
 import { DB, instruction, Member, node } from "../member.ts";
 
 function watching(lines = DB) {
@@ -301,5 +303,85 @@ describe("deleted resources", () => {
     doubts.cleanUp("db", node("b"));
     member.history("b", undefined);
     expect([send(), all()]).toEqual([false, ""]);
+  });
+});
+
+describe("migrations", () => {
+  const to = (target: string, more = {}) =>
+    instruction("migrate_to", {
+      attributes: new Map([["CRM_meta_migrate_target", target]]),
+      ...more,
+    });
+
+  test.each([
+    ["c", to("b"), ["db@b"]],
+    ["c", to("a"), ["db@b", "db@a"]],
+    ["a", to("b"), ["db@b", "db@b"]],
+    ["c", to("b", { resource: "vm" }), ["db@b", "vm@b"]],
+    ["c", to("b", { resource: "r", agent: "remote" }), ["db@b"]],
+  ])("after that of db from c to b, one from %s, row %#", (source, second, expected) => {
+    const { doubts, all } = watching();
+    doubts.instructed(to("b"), node("c"));
+    doubts.instructed(second, node(source));
+    expect(all().match(/\S+@\w/g)).toEqual(expected);
+  });
+
+  test.each([
+    ["start=0", ""],
+    ["stop=0", "migration-over db@b"],
+  ])("from a guest whose machine has %s: %p", (history, expected) => {
+    const { member, doubts, all } = watching();
+    member
+      .remote("r", undefined, "vm")
+      .history("r", "start=0 migrate_to=pending")
+      .history("a", history, "vm");
+    doubts.instructed(to("b"), node("r"));
+    const stop = (on: string, resource: string) =>
+      doubts.migrations.ended(on, instruction("stop", { resource, rc: 0, status: 0 }));
+    expect([all(), stop("a", "vm"), stop("r", "other")]).toEqual([expected, true, false]);
+  });
+
+  test.each([
+    ["c", "r", "a", undefined, "migration-over db@r"],
+    ["c", "r", undefined, "monitor=7", "migration-over db@r"],
+    ["c", "r", undefined, undefined, ""],
+    ["r", "b", undefined, "", "history-lost db@r"],
+  ])(
+    "from %s to %s, where r is connected to %p and has %p: %p",
+    (source, target, host, history, expected) => {
+      const { member, doubts, all } = watching();
+      member.remote("r", host);
+      if (history !== undefined) member.history("r", history);
+      doubts.instructed(to(target), node(source));
+      expect(all()).toBe(expected);
+    },
+  );
+});
+
+test("a deleted resource is probed through the connection, like its last probe elsewhere", () => {
+  const { member, doubts } = watching("");
+  for (const [task, ip] of [
+    ["start", "first"],
+    ["monitor", "last"],
+    ["stop", "other"],
+  ]) {
+    const attributes = new Map(
+      Object.entries({ ip, CRM_meta_timeout: "9", CRM_meta_on_fail: "fence" }),
+    );
+    doubts.instructed(instruction(task, { attributes }), node("c"));
+  }
+  doubts.deleted.send(member.remote("r", "b").history("r", "").context.doc);
+  const [order] = member.sent("order");
+  const { operation } = parseInstruction(parseXml(order.body), order.key, "b");
+  expect([order, operation]).toMatchObject([
+    { to: 2, node: "r" },
+    { operation: "monitor", provider: "pacemaker", agent: "Dummy", targetRc: 7 },
+  ]);
+  expect(Object.fromEntries(operation.attributes)).toEqual({
+    ip: "last",
+    CRM_meta_timeout: "9",
+    CRM_meta_on_node: "r",
+    CRM_meta_on_node_uuid: "r",
+    CRM_meta_op_target_rc: "7",
   });
 });

@@ -15,7 +15,7 @@ import { decodePacemakerFrame, encodePacemakerFrame } from "../../../wire/ipc/pa
 import type { ClusterMessage } from "../../../wire/remote/cluster-message.ts";
 import type { RemoteMessage } from "../../../wire/remote/remote-message.ts";
 import { tryParse } from "../parse.ts";
-import { THIS_NODE } from "../services/attributes.ts";
+import { THIS_NODE } from "../services/access.ts";
 import { ENDPOINTS } from "../services/endpoints.ts";
 
 export type ToolMessage = Extract<

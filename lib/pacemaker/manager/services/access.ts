@@ -54,6 +54,8 @@ export type Rule = "open" | "applied" | { readonly sees: string } | Changes;
 
 /** Stands for an object that does not exist yet: permission must not depend on whether there is anything to delete. */
 const ANY = "*";
+/** What the tools of Pacemaker 3 call the node where they run. */
+export const THIS_NODE = "localhost";
 
 function attributeOf(doc: CibDoc, node: NodeName, name: string, value: string): Difference {
   const present = withTransient(doc, node, name, value);
@@ -63,7 +65,7 @@ function attributeOf(doc: CibDoc, node: NodeName, name: string, value: string): 
 /** attrd: one attribute, or all that match a pattern. */
 const attributes: Changes = ({ xml }, access) => {
   const doc = access.doc;
-  const node = access.nodeOf(attr(xml, "attr_host"));
+  const node = access.nodeOf(access.hostNamed(attr(xml, "attr_host") || THIS_NODE));
   const pattern = attr(xml, "attr_regex");
   const known = transientAttributes(doc, node.id);
   const names = pattern === undefined ? undefined : matchingTexts(pattern, known.keys());
@@ -134,14 +136,15 @@ function nodeStateOf(doc: CibDoc, node: NodeName): Difference {
 }
 
 /** The removal of a node. */
-const removedNode: Changes = ({ xml }, access) => {
-  const name = attr(xml, "attr_host") ?? attr(xml, "uname") ?? detail(xml, "st_target") ?? ANY;
+const removedNode: Changes = (request, access) => {
+  const { xml } = request;
+  const name = attr(xml, "attr_host") ?? attr(xml, "uname") ?? access.targetOf(request) ?? ANY;
   return [nodeStateOf(access.doc, access.nodeOf(name))];
 };
 
 /** stonith-ng: fencing a node, which affects everything that the status section contains about it. */
-const fencedNode: Changes = ({ xml }, access) => [
-  nodeStateOf(access.doc, access.nodeOf(detail(xml, "st_target") ?? ANY)),
+const fencedNode: Changes = (request, access) => [
+  nodeStateOf(access.doc, access.nodeOf(access.targetOf(request) ?? ANY)),
 ];
 
 /** stonith-ng: a device or level requires the same permission as the configuration element that would define it. */
@@ -162,6 +165,7 @@ function configured(section: string, name: string): Changes {
 /** Internal name for a request that deletes the fencing history. */
 const CLEAN_UP = "st_fence_history and forget";
 export const CLEAN_UP_OPTION = 0x80000;
+const RING_ID_OPTION = 0x200;
 
 const cibRules = table<Rule>({
   register: "open",
@@ -264,6 +268,28 @@ export class Access {
     const { membership, state } = this.parts;
     const members = membership.names.map(([id]) => state.nodeOf(id));
     return [...members, ...remoteStates(state.doc).map(nameIn)];
+  }
+
+  /** All nodes that can have attributes. */
+  get hosts(): readonly NodeName[] {
+    return [...this.nodes, ...this.parts.state.configuredNodes()];
+  }
+
+  /** Returns the cluster's spelling of a node's name, in which case does not matter. */
+  hostNamed(name: string): string {
+    if (this.parts.state.nodeByUname(name) !== undefined) return name;
+    if (name === THIS_NODE) return this.parts.context.config.nodeName;
+    return (
+      this.hosts.find(({ uname }) => uname.toLowerCase() === name.toLowerCase())?.uname ?? name
+    );
+  }
+
+  /** Returns the name of a fencing target, which a request gives as name or as ring node id. */
+  targetOf({ xml, options }: ClientMessage): string | undefined {
+    const text = detail(xml, "st_target");
+    const isNumber = (options & RING_ID_OPTION) !== 0;
+    if (text === undefined || text === "") return undefined;
+    return isNumber ? (this.parts.membership.uname(Number(text)) ?? text) : text;
   }
 
   /** Returns the node that a request names; without a name, this one. */

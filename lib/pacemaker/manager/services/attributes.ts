@@ -8,14 +8,13 @@ import { parseIntervalMs } from "../../../base/time/interval.ts";
 import { attr, element, type XmlElement } from "../../../base/xml/node.ts";
 import { clearing } from "../cib/deliver.ts";
 import type { AttributeUpdate } from "../messages.ts";
-import { type NodeName, transientAttributes } from "../status-section.ts";
+import { transientAttributes } from "../status-section.ts";
+import { THIS_NODE } from "./access.ts";
 import { EarlyAttributes } from "./early-attributes.ts";
 import { Service } from "./service.ts";
 import { type ClientMessage, FOLLOWS } from "./session.ts";
 
 const PROTOCOL = "4";
-/** What the tools of Pacemaker 3 call the node where they run. */
-export const THIS_NODE = "localhost";
 
 export class AttributesService extends Service {
   private readonly early = new EarlyAttributes();
@@ -28,7 +27,7 @@ export class AttributesService extends Service {
     }
     const awaited = task.startsWith("update") ? this.awaitedNodes(xml) : [];
     if (awaited.length === 0) this.clients.acknowledge(message, FOLLOWS, PROTOCOL);
-    const node = this.hostNamed(attr(xml, "attr_host") || THIS_NODE);
+    const node = this.access.hostNamed(attr(xml, "attr_host") || THIS_NODE);
     if (task === "update-both" || task === "update-delay") {
       for (const name of this.namesOf(xml)) this.setDelay(xml, name, task === "update-both");
     }
@@ -36,20 +35,6 @@ export class AttributesService extends Service {
     else if (task === "clear-failure") this.clearFailure(xml);
     else if (task === "refresh") this.parts.state.dampening.writeNow();
     if (awaited.length > 0) this.acknowledgeLater(message, awaited);
-  }
-
-  /** All nodes that can have attributes. */
-  private get nodes(): readonly NodeName[] {
-    return [...this.access.nodes, ...this.parts.state.configuredNodes()];
-  }
-
-  /** Returns the cluster's spelling of a node's name, in which case does not matter. */
-  private hostNamed(name: string): string {
-    if (this.parts.state.nodeByUname(name) !== undefined) return name;
-    if (name === THIS_NODE) return this.context.config.nodeName;
-    return (
-      this.nodes.find(({ uname }) => uname.toLowerCase() === name.toLowerCase())?.uname ?? name
-    );
   }
 
   /** Call this after the CIB has changed: sends the values that have waited for their node. */
@@ -83,7 +68,7 @@ export class AttributesService extends Service {
     const pattern = attr(xml, "attr_regex");
     if (pattern === undefined) return [attr(xml, "attr_name") ?? ""].filter((name) => name !== "");
     const { doc } = this.parts.state;
-    const names = this.nodes.flatMap(({ id }) => [...transientAttributes(doc, id).keys()]);
+    const names = this.access.hosts.flatMap(({ id }) => [...transientAttributes(doc, id).keys()]);
     return matchingTexts(pattern, new Set(names));
   }
 
@@ -146,12 +131,12 @@ export class AttributesService extends Service {
     const docs = [this.access.visibleTo(user), this.access.privateVisibleTo(user)];
     const name = attr(xml, "attr_name") ?? "";
     const asked = attr(xml, "attr_host");
-    const host = asked === undefined ? undefined : this.hostNamed(asked);
+    const host = asked === undefined ? undefined : this.access.hostNamed(asked);
     // Delayed values are in no document yet, so access rules cannot be applied to them.
     const seesAll = this.access.isUnrestricted(user);
     const waiting = seesAll ? this.parts.state.dampening.held(name) : undefined;
     const values = new Map<string, string>();
-    for (const { id, uname } of this.nodes) {
+    for (const { id, uname } of this.access.hosts) {
       const written = docs.flatMap((doc) => transientAttributes(doc, id).get(name) ?? []);
       const value = waiting?.has(uname) ? waiting.get(uname) : written[0];
       if (value !== undefined) values.set(uname, value);

@@ -18,7 +18,7 @@ import { Service } from "./service.ts";
 import { type ClientMessage, detail, FOLLOWS } from "./session.ts";
 
 /** Bits of `st_callopt`. */
-const Option = { manualAck: 0x8, ringNodeId: 0x200, sync: 0x1000 } as const;
+const Option = { manualAck: 0x8, sync: 0x1000 } as const;
 const TIMEOUT_S = 60;
 const MOST_BY_HAND = 100;
 
@@ -109,7 +109,7 @@ export class FencerService extends Service {
   // --- devices ---
 
   private query(message: ClientMessage): void {
-    const target = this.targetOf(message);
+    const target = this.access.targetOf(message);
     const action = detail(message.xml, "st_device_action") ?? "off";
     const reply = (devices: readonly { readonly id: string; readonly agent: string }[]) => {
       const items = devices.map(({ id, agent }) =>
@@ -156,7 +156,7 @@ export class FencerService extends Service {
       return;
     }
     const timeoutMs = 1000 * (integerIn(attr(xml, "st_timeout"), 0) || TIMEOUT_S);
-    const target = this.targetOf(message);
+    const target = this.access.targetOf(message);
     this.fencer.run(device, action, target, timeoutMs, ({ isDone, status, reason, output }) =>
       this.answer(message, isDone ? FINE : failure(status, reason), { output }),
     );
@@ -215,17 +215,9 @@ export class FencerService extends Service {
 
   // --- fencing ---
 
-  /** Returns the name of the target, which the request gives as name or as ring node id. */
-  private targetOf({ xml, options }: ClientMessage): string | undefined {
-    const text = detail(xml, "st_target");
-    const isNumber = (options & Option.ringNodeId) !== 0;
-    if (text === undefined || text === "") return undefined;
-    return isNumber ? (this.membership.uname(Number(text)) ?? text) : text;
-  }
-
   private fence(message: ClientMessage): void {
     const { xml, client, options } = message;
-    const target = this.targetOf(message);
+    const target = this.access.targetOf(message);
     const action = detail(xml, "st_device_action") ?? "reboot";
     if (target === undefined || !isFencingAction(action)) {
       this.refuse(message, Errno.EINVAL);
@@ -293,7 +285,7 @@ export class FencerService extends Service {
   }
 
   private history(message: ClientMessage): void {
-    const target = this.targetOf(message);
+    const target = this.access.targetOf(message);
     if ((message.options & CLEAN_UP_OPTION) !== 0) {
       this.context.multicast({ kind: "fence-forget", target: target ?? "" });
       this.answer(message, FINE, {});

@@ -2,8 +2,6 @@
 import { expect, test } from "bun:test";
 import { parseXml } from "../../../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../../../lib/base/xml/write.ts";
-import { decodeClusterMessage } from "../../../../../lib/wire/remote/cluster-message.ts";
-import { encodeRemoteMessage } from "../../../../../lib/wire/remote/remote-message.ts";
 import type {
   RemoteExecute,
   RemoteNotice,
@@ -15,6 +13,8 @@ import {
   decodePacemakerFrame,
   encodePacemakerFrame,
 } from "../../../../../lib/wire/ipc/pacemaker.ts";
+import { decodeClusterMessage } from "../../../../../lib/wire/remote/cluster-message.ts";
+import { encodeRemoteMessage } from "../../../../../lib/wire/remote/remote-message.ts";
 import { Scene } from "../../remote/scene.ts";
 
 const start: RemoteExecute = {

@@ -1,5 +1,6 @@
 /** What may run on a remote node is not forgotten (lib/SAFETY.md "Safety rules" 25). */
 import { expect, test } from "bun:test";
+import { withChildren } from "../../../../../lib/base/xml/node.ts";
 import { type CibDoc, cibDoc, withEmptyStatus } from "../../../../../lib/pacemaker/cib/document.ts";
 import { mayRun } from "../../../../../lib/pacemaker/manager/activity.ts";
 import {
@@ -9,16 +10,15 @@ import {
 } from "../../../../../lib/pacemaker/manager/remote/memory.ts";
 import {
   nodeState,
-  withAttrs,
   transientAttributes,
+  withAttrs,
   withHistories,
   withLrm,
-  withTransient,
   withNodeState,
+  withTransient,
 } from "../../../../../lib/pacemaker/manager/status-section.ts";
 import { DB, Member, node, statement } from "../member.ts";
 import { entriesOf, stateOf } from "./states.ts";
-import { withChildren } from "../../../../../lib/base/xml/node.ts";
 
 function docOf(history: string, serial = 5): CibDoc {
   const { context } = new Member(`${DB}; primitive r ocf:pacemaker:remote`)

@@ -5,16 +5,16 @@ import { writeXml } from "../../../../../lib/base/xml/write.ts";
 import { cibDoc } from "../../../../../lib/pacemaker/cib/document.ts";
 import {
   applyConnected,
-  applyGuestStarted,
   applyDisconnected,
+  applyGuestStarted,
   applyMaintenance,
   applyRemoteOff,
   hasBusyGuest,
   hostOf,
   isBusyRemote,
+  isRemote,
   isStoppedOnAbsent,
   withoutLostHosts,
-  isRemote,
 } from "../../../../../lib/pacemaker/manager/remote/state.ts";
 import {
   emptyLrm,

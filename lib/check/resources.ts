@@ -169,6 +169,7 @@ function reactionFindings(primitives: readonly ResourceState[]): readonly CheckF
   // A fence device that may run nowhere is no longer monitored.
   const banned = primitives.filter(
     (leaf) =>
+      leaf.migrationThreshold > 0 &&
       leaf.migrationThreshold < UNREACHED_THRESHOLD &&
       leaf.failureTimeoutMs === 0 &&
       lacks(leaf, "failure-timeout"),

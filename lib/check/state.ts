@@ -222,7 +222,8 @@ function failureOn(
   )?.operation;
   const reason = (last && attr(last.xml, "exit-reason")) || (last && exitCode(last.rc).text);
   const detail = last === undefined ? "" : ` (${last.task}: ${reason})`;
-  if (count >= leaf.migrationThreshold) return `, and can no longer run there${detail}`;
+  const isBanned = leaf.migrationThreshold > 0 && count >= leaf.migrationThreshold;
+  if (isBanned) return `, and can no longer run there${detail}`;
   return ` ${count === 1 ? "once" : `${count} times`}${detail}`;
 }
 

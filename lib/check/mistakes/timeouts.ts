@@ -108,9 +108,7 @@ export const timeoutMistakes: readonly Mistake[] = [
     find: (survey) => {
       const some = survey.all((one) =>
         monitorsOf(one.leaf).some(
-          (op) =>
-            (parseIntervalMs(one.operation("monitor", intervalOf(op)).get("start-delay") ?? "") ??
-              0) >= MINUTE_MS,
+          (op) => Number(one.operation("monitor", intervalOf(op)).get("start-delay")) >= MINUTE_MS,
         ),
       );
       return aboutAll(

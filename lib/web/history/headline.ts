@@ -15,7 +15,7 @@ function recentPeriod(length: number, began: number, { hour }: { readonly hour: 
   const last = (unit: number, one: string) =>
     count(unit) === 1 ? `In the last ${one}` : `In the last ${numberWord(count(unit))} ${one}s`;
   if (length < 0.75 * MINUTE) return last(1000, "second");
-  if (length < 1.5 * HOUR) return last(MINUTE, "minute").replace("sixty minutes", "hour");
+  if (length < 1.5 * HOUR) return last(MINUTE, "minute").replace("60 minutes", "hour");
   const isNight = length < 17 * HOUR && (began >= EVENING || began < MORNING);
   if (isNight && (hour < MORNING || hour >= EVENING)) return "Tonight";
   return length < 2 * DAY ? last(HOUR, "hour") : last(DAY, "day");

@@ -50,7 +50,7 @@ export function isStoppedByHand(leaf: ResourceState): boolean {
 export function hasFailed(status: ClusterStatus, instances: Instances, node: NodeState): boolean {
   const isBanned = instances.some((leaf) => {
     const { count } = leafFailCount(status, node, leaf, true);
-    return count > 0 && count >= leaf.migrationThreshold;
+    return leaf.migrationThreshold > 0 && count >= leaf.migrationThreshold;
   });
   if (isBanned) return true;
   return status.failures.some(({ resource, operation, ...failure }) => {

@@ -95,7 +95,7 @@ export function serviceStates({ resources, waiting }: Situation): ServiceStates 
     withoutReplica: services.filter(
       (row) =>
         row.cells.length > 1 &&
-        has(row, "promoted") &&
+        row.cells.filter((cell) => cell === "promoted").length === 1 &&
         !has(row, "unpromoted", "starting", "stopping", "can-run"),
     ),
     withoutTicket: services.filter(

@@ -115,7 +115,7 @@ const policyTexts: Readonly<Record<NoQuorumPolicy, string>> = {
   stop: "it stops its services",
   freeze: "it keeps what it runs, and starts nothing else",
   ignore: "it continues anyway",
-  demote: "it demotes promoted services, and keeps the rest",
+  demote: "it demotes promoted services, and stops the rest",
   fence: "its nodes are fenced",
 };
 

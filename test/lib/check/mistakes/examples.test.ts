@@ -3,19 +3,20 @@
  * configuration, lines with `+` only in its sound twin. Under `## sound: title` is a configuration that merely looks like a mistake.
  * Without lines of their own, examples get three nodes and a fence device; the line `ring` makes corosync.conf known,
  * with the entries of totem that follow it, after a semicolon those of quorum (or `none`), and after another one
- * those of the nodes, with `|` between them.
+ * those of the nodes, with `|` between them. variations.ts describes the lines that can end an example.
  */
 import { expect, test } from "bun:test";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { writeXml } from "../../../../lib/base/xml/write.ts";
 import { addedFindings, changeFindings } from "../../../../lib/check/changes.ts";
-import type { CheckFinding } from "../../../../lib/check/finding.ts";
+import { type CheckFinding, commandText } from "../../../../lib/check/finding.ts";
 import { knownMistakes, mistakeFindings } from "../../../../lib/check/mistakes/all.ts";
 import { readConfig } from "../../../../lib/corosync/conf/config.ts";
 import type { CibDoc } from "../../../../lib/pacemaker/cib/document.ts";
 import { MemoryCluster } from "../../crm/memory-ports.ts";
 import { documentOf, factsOf } from "./support.ts";
+import { edited, isVariation, variationsIn } from "./variations.ts";
 
 const NODES = ["node 1: n1", "node 2: n2", "node 3: n3"];
 const DEVICE = 'primitive vms stonith:fence_virsh params ip=kvm pcmk_host_list="n1 n2 n3 far"';
@@ -36,8 +37,9 @@ const examples = readdirSync(folder).flatMap((file) =>
     .split(/^## /m)
     .slice(1)
     .map((block) => {
-      const [title = "", ...lines] = block.trim().split("\n");
-      return { id: title.split(":")[0] ?? "", title, lines };
+      const [title = "", ...rest] = block.trim().split("\n");
+      const lines = rest.filter((line) => !isVariation(line));
+      return { id: title.split(":")[0] ?? "", title, lines, variations: variationsIn(rest) };
     }),
 );
 
@@ -104,6 +106,22 @@ for (const { id, title, lines } of examples) {
       }
     }
   });
+}
+
+for (const { id, title, lines, variations } of examples) {
+  const sought = knownMistakes.filter((one) => one.id === id);
+  for (const { edits, expected } of variations) {
+    test(`${title}, varied: ${edits || "not at all"}`, () => {
+      const varied = edited(linesOf(lines, "+"), edits);
+      const found = mistakeFindings(factsOf(variant(varied, "+")), ringOf(varied, "+"), sought);
+      const shown = found.map(({ level, what, remedies }) => ({
+        level,
+        what,
+        advice: remedies.map((one) => commandText(one)).join("; "),
+      }));
+      expect(shown).toMatchObject(expected);
+    });
+  }
 }
 
 const ids = knownMistakes.map(({ id }) => id).toSorted();

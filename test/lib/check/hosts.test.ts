@@ -1,0 +1,116 @@
+/** The limits of what counts as wrong on a host, or as different between hosts. */
+import { expect, test } from "bun:test";
+import type { CheckFinding } from "../../../lib/check/finding.ts";
+import { hostFindings } from "../../../lib/check/hosts.ts";
+import { ringFindings } from "../../../lib/check/ring.ts";
+import { briefly, commandsOf } from "./short-cluster.ts";
+import { CONF, DISK, factsWith, type Hosts } from "./sound-cluster.ts";
+
+function found(hosts: Hosts, lines: readonly string[] = []): readonly CheckFinding[] {
+  const facts = factsWith(lines, hosts);
+  return [...hostFindings(facts, undefined), ...ringFindings(facts).findings];
+}
+
+const onAll = (host: NonNullable<Hosts["a"]>): Hosts => ({ a: host, b: host, c: host });
+const token = (ms: number) => ({
+  configuration: CONF.replace("version: 2", `version: 2\ntoken: ${ms}`),
+});
+const boots = (service: string) => ({ bootServices: ["corosync", service] });
+const LACKING = { c: { agents: { "stonith:fence_x": "d1" } } };
+const NAMES = { a: ["10.0.0.1"], b: ["127.0.1.1"], c: ["10.0.0.3"] };
+const BY_NAME = { configuration: CONF.replace("10.0.0.2", "b") };
+
+test.each<[number, number, number, string | undefined]>([
+  [50_000, 100, 900, "error"],
+  [50_000, 101, 900, "warning"],
+  [50_000, 1024, 900, "warning"],
+  [50_000, 1025, 900, undefined],
+  [1000, 20, 900, "error"],
+  [1000, 21, 900, "warning"],
+  [1000, 100, 900, "warning"],
+  [1000, 101, 51, undefined],
+  [1000, 500, 50, "warning"],
+  [1000, 500, 11, "warning"],
+  [1000, 100, 10, "error"],
+])(
+  "a disk of %d MiB with %d MiB and %d of 1000 inodes free: %s",
+  (size, free, freeFiles, level) => {
+    const folder = {
+      ...DISK,
+      bytes: size * 2 ** 20,
+      freeBytes: free * 2 ** 20,
+      files: 1000,
+      freeFiles,
+    };
+    expect(briefly(found({ c: { folders: [folder] } }))).toBe(
+      level ? `${level} disk-nearly-full c` : "",
+    );
+  },
+);
+
+test.each<[string, Hosts, string[], string]>([
+  ["no fixed inodes", { c: { folders: [{ ...DISK, files: 0, freeFiles: 0 }] } }, [], ""],
+  ["a clock 2 s ahead", { c: { clockAheadMs: 2003 } }, [], "warning clocks-differ c"],
+  ["a clock less ahead", { c: { clockAheadMs: 2002 } }, [], ""],
+  [
+    "1.10 is newer than 1.9",
+    { ...onAll({ version: "1.10.0" }), b: { version: "1.9.0" } },
+    [],
+    "warning versions-differ b",
+  ],
+  ["no agent where it is banned", LACKING, ["location l R -inf: c"], ""],
+  ["no agent where its clone is banned", LACKING, ["clone C R", "location l C -inf: c"], ""],
+  [
+    "no agent despite other locations",
+    LACKING,
+    ["location l R -inf: b", "location m R 5: c", "location n F -inf: c"],
+    "warning agent-missing ocf:pacemaker:Dummy c",
+  ],
+  [
+    "a unit at boot",
+    { b: boots("app") },
+    ["primitive U systemd:app.service"],
+    "error service-starts-at-boot U",
+  ],
+  [
+    "a cloned unit at boot",
+    { b: boots("app") },
+    ["primitive U systemd:app", "clone C U"],
+    "notice service-starts-at-boot U",
+  ],
+  ["a daemon that an agent needs", { b: boots("docker") }, ["primitive U docker"], ""],
+  [
+    "a hash without a cipher",
+    onAll({ configuration: CONF.replace("aes256", "none") }),
+    [],
+    "warning ring-not-encrypted",
+  ],
+  ["one link", onAll({ configuration: CONF.replace(/ring1.*/g, "") }), [], "notice single-link"],
+  [
+    "an entry that differs and is not in use",
+    { c: { ...token(5000), ring: { notInUse: ["totem.token"], brokenLinks: [] } } },
+    [],
+    "warning corosync-conf-differs",
+  ],
+  ["loopback for another host", { a: { names: NAMES } }, [], "notice name-not-resolved b"],
+  [
+    "loopback for a name in the ring",
+    { ...onAll(BY_NAME), b: { ...BY_NAME, names: NAMES } },
+    [],
+    "warning name-not-resolved b",
+  ],
+  [
+    "a further address of the host",
+    { a: { names: { b: ["10.9.0.2"] } }, b: { addresses: ["10.9.0.2"] } },
+    [],
+    "",
+  ],
+])("%s", (_, hosts, lines, expected) => {
+  expect(briefly(found(hosts, lines))).toBe(expected);
+});
+
+test("without a majority for one corosync.conf, the difference is shown first", () => {
+  expect(commandsOf(found({ b: token(4000), c: token(5000) }))).toBe(
+    "crm corosync diff; a# crm corosync push; crm corosync reload",
+  );
+});

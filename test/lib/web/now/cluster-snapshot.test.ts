@@ -1,0 +1,160 @@
+/** The rarer states of the first screen: its cells, nodes, concerns and events. */
+import { expect, test } from "bun:test";
+import { clusterSnapshot } from "../../../../lib/web/now/cluster-snapshot.ts";
+import { momentsOf } from "../../../../lib/web/now/moments.ts";
+import { outlooksOf } from "../../../../lib/web/now/outlooks.ts";
+import type { Snapshot } from "../../../../lib/web/now/snapshot-schema.ts";
+import { statusOf } from "../../check/short-cluster.ts";
+import { historyOf } from "../history/short-entries.ts";
+
+const shown = (text: string, history = ""): Snapshot =>
+  clusterSnapshot({
+    status: statusOf(text),
+    entries: historyOf(history),
+    findings: [],
+    source: "a",
+    at: 100_000,
+  });
+const WEB = "primitive web Dummy; run web a";
+const DB = "primitive db Stateful; clone dbs db meta promotable=true";
+const WELL = "All is well.";
+const FAILED = "Everything runs, but web failed on b.";
+
+test.each([
+  ["primitive web Dummy; op web_start_0@b=193", "can-run starting", "web is starting."],
+  [`${WEB}; op web_stop_0@a=193`, "stopping can-run", WELL],
+  [`${WEB}; op web_stop_0@a=1`, "blocked can-run", "Everything runs, but web is blocked."],
+  [`${WEB}; op web_monitor_0@b=5`, "started cannot-run", WELL],
+  [`${WEB}; op web_start_0@b=5; op web_stop_0@b=0`, "started failed", FAILED],
+  [`${WEB}; defaults migration-threshold=2; failcount web b 1`, "started can-run", FAILED],
+  [`${WEB}; defaults migration-threshold=0; failcount web b 1`, "started can-run", FAILED],
+  [
+    "primitive web Dummy meta target-role=Stopped; op web_stop_0@b=0",
+    "can-run stopped-by-hand",
+    "web is stopped by hand.",
+  ],
+  [`${DB}; run db a`, "unpromoted can-run", "Everything runs, but no instance of db is promoted."],
+  [`${DB}; run db a; op db_start_0@b=193`, "unpromoted starting", WELL],
+  [`${DB}; run db a promoted`, "promoted can-run", WELL],
+  [`${DB} promoted-max=2; run db a promoted; run db b promoted`, "promoted promoted", WELL],
+  [
+    `${DB}; run db a promoted; state b standby`,
+    "promoted closed",
+    "Everything runs, but db has no replica.",
+  ],
+  [
+    "primitive web Dummy; location l web rule -inf: defined #uname",
+    "cannot-run cannot-run",
+    "web is down.",
+  ],
+])("%s: %s", (text, cells, headline) => {
+  const { resources, cluster } = shown(`nodes a b; ${text}`);
+  expect([resources[0]?.cells.join(" "), cluster.headline]).toEqual([cells, headline]);
+});
+
+const START = "crm cluster start";
+
+test.each([
+  ["offline", "1 lost c; 2 fenced c", "off 2000", START],
+  ["offline", "2 fenced c off", "off 2000", `stonith_admin --unfence c,${START}`],
+  ["offline", "2 fenced c off; 3 fenced c on", "off 2000", START],
+  ["offline", "1 lost c; 2 unfenceable c; 3 fenced b", "stopped 1000", START],
+  ["offline", "1 fenced c; 2 joined c; 3 lost c", "stopped 3000", START],
+  ["offline", "1 fenced c; 2 left c", "stopped 2000", START],
+  ["unclean", "1 joined c; 2 lost c", "silent 2000", "stonith_admin --confirm c"],
+  ["unclean; no-quorum", "2 lost c", "silent 2000", START],
+  ["shutdown", "1 joined c", "leaving 1000", ""],
+])("a node that is %s after %s is shown as %s", (state, history, condition, commands) => {
+  const { nodes, concerns, cluster } = shown(`set stonith-enabled=true; state c ${state}`, history);
+  expect(`${nodes[2]?.condition} ${nodes[2]?.since}`).toBe(condition);
+  expect(concerns.flatMap(({ advice }) => advice.map(({ command }) => command)).join()).toBe(
+    commands,
+  );
+  expect(cluster.votes).toEqual([true, true, commands === ""]);
+});
+
+test.each([
+  [
+    "state c offline",
+    "1 lost c; 6 fenced c",
+    "off: It fell silent at {at 1000}. Fencing was done after 5 s.",
+  ],
+  ["state c offline", "1 fenced c; 6 lost c", "off: It was fenced at {at 1000}."],
+  [`${WEB}; failcount web a 1`, "", "attention: The cluster has started it again, and it runs."],
+  [`${WEB}; failcount web b 1`, "", "attention: It runs on a."],
+  [`${WEB}; failcount web b 1000000`, "", "failed: It runs on a."],
+  ["primitive web Dummy; failcount web b 1", "", "failed: It does not run anywhere."],
+  [
+    `${WEB}; op web_stop_0@a=1`,
+    "",
+    "blocked: The cluster could not stop it, and leaves it to you.",
+  ],
+  ["primitive web Dummy; no-quorum", "", ""],
+  ["primitive web Dummy; set stop-all-resources=true", "", ""],
+])("the concern about %s %s", (text, history, expected) => {
+  expect(
+    shown(text, history)
+      .concerns.map((one) => `${one.mark}: ${one.text}`)
+      .join(),
+  ).toBe(expected);
+});
+
+test("the facts count votes and working fence devices", () => {
+  expect(shown("nodes a b").cluster.votesNeeded).toBeUndefined();
+  const { cluster } = shown(
+    "nodes a b c d; primitive F stonith:fence_x; primitive G stonith:fence_x; run F a",
+  );
+  expect(cluster).toMatchObject({
+    votesNeeded: 3,
+    controller: "a",
+    fencing: { isEnabled: false, good: 1, total: 2 },
+  });
+});
+
+test("a line says what its resource is about", () => {
+  const { resources } = shown(
+    "primitive ip IPaddr2 params nic=eth0 ip=192.0.2.9; primitive fs Filesystem params directory=/srv; primitive app systemd:app",
+  );
+  expect(resources.map(({ about }) => about)).toEqual(["192.0.2.9", "/srv", "systemd"]);
+});
+
+const MOVE = "1 plan Move web ( a -> b )";
+
+test.each([
+  ["1 joined a; 120 joined b; 121 joined c", "a and b joined; c joined"],
+  ["1 left a; 2 fenced a on", "a left the cluster"],
+  ["1 lost a; 2 unfenceable a", "a could not be fenced"],
+  ["1 started a; 31 quorum no; 32 quorum yes; 33 quorum yes", "Quorum was lost; Quorum is back"],
+  [`${MOVE}; 2 migrate_from web b`, "web moved to b"],
+  [`${MOVE}; 2 stop web b; 3 start web c`, ""],
+  [`${MOVE}; 2 start web b 1; 3 start web b`, "web failed on b"],
+  [`${MOVE}; 2 plan Move db ( a -> b ); 3 start web b; 4 start db b`, "web and db moved to b"],
+  ["1 plan Restart web ( a ); 2 start web a", ""],
+])("the last hour with %s: %s", (history, expected) => {
+  expect(
+    momentsOf(historyOf(history), String)
+      .map(({ text }) => text)
+      .join("; "),
+  ).toBe(expected);
+});
+
+test.each<[string, number | undefined, string | undefined]>([
+  ["nodes a", 1, undefined],
+  ["nodes a b c d e f g h i", 5, undefined],
+  ["nodes a b; set no-quorum-policy=ignore", undefined, "web continues on b."],
+  ["nodes a b; set no-quorum-policy=ignore", 2, "web continues on b."],
+  ["state c offline", 2, "The others lose their quorum, and stop everything."],
+])("the outlook for a with %s and %p needed votes", (text, needed, expected) => {
+  expect<string | undefined>(
+    outlooksOf(
+      statusOf(`${text}; set stonith-enabled=true; primitive F stonith:fence_x; ${WEB}`),
+      needed,
+    )[0]?.text,
+  ).toBe(expected);
+});
+
+// Without fencing, the plan has no stop on the lost node, so the outlook is "No service is interrupted."
+test.failing("without fencing, a node may not fail if a service can run only there", () => {
+  const status = statusOf(`${WEB}; location l web rule -inf: #uname ne a`);
+  expect(outlooksOf(status, 2)[0]).toEqual({ id: "a", text: "web stops.", isSafe: false });
+});

@@ -2,9 +2,19 @@
 import { expect, test } from "bun:test";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { emptyCib } from "../../../../lib/pacemaker/cib/empty.ts";
-import { isKnownDown, mayRun } from "../../../../lib/pacemaker/manager/activity.ts";
+import {
+  isKnownDown,
+  leftRunning,
+  mayRun,
+  runsNothing,
+} from "../../../../lib/pacemaker/manager/activity.ts";
 import { applyPublish } from "../../../../lib/pacemaker/manager/cib/deliver.ts";
-import { emptyLrm, nodeState } from "../../../../lib/pacemaker/manager/status-section.ts";
+import {
+  emptyLrm,
+  historyIn,
+  nodeState,
+} from "../../../../lib/pacemaker/manager/status-section.ts";
+import { DB, Member } from "./member.ts";
 
 const history = (operation, rc, status = 0, id = "r_last_0") =>
   `<lrm_resource id="r"><lrm_rsc_op id="${id}" operation="${operation}" rc-code="${rc}" op-status="${status}"/></lrm_resource>`;
@@ -44,4 +54,22 @@ test("a degraded service is remembered when its manager restarts", () => {
   const before = applyPublish(emptyCib(), node, lrm);
   const after = applyPublish(before, node, emptyLrm("1"));
   expect(mayRun(nodeState(after, "1").children[0], "r")).toBe(true);
+});
+
+test.each([
+  ["ocf:pacemaker:Dummy", ["r"]],
+  ["stonith:fence_x", []],
+  ["ocf:pacemaker:remote", []],
+])("a manager that ends while it runs %s leaves %j", (agent, expected) => {
+  const { doc } = new Member(`${DB}; primitive r ${agent}; run r a`).context;
+  expect(leftRunning(nodeState(doc, "a"))).toEqual(expected);
+});
+
+test.each([
+  [`${DB} meta remote-node=guest`, true],
+  ["primitive r ocf:pacemaker:remote", false],
+  [`${DB}; clone all db`, true],
+])("with %p, a stop of db proves that nothing runs: %p", (lines, expected) => {
+  const { doc, settings } = new Member(lines).history("a", "stop=0", "db:0").context;
+  expect(runsNothing([historyIn(nodeState(doc, "a"), "db:0")], settings)).toBe(expected);
 });

@@ -4,9 +4,11 @@ import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../../lib/base/xml/write.ts";
 import { cibDoc, withSection } from "../../../../lib/pacemaker/cib/document.ts";
 import { emptyCib } from "../../../../lib/pacemaker/cib/empty.ts";
-import { alertCalls } from "../../../../lib/pacemaker/manager/alerts.ts";
+import { Alerts, alertCalls } from "../../../../lib/pacemaker/manager/alerts.ts";
 import type { AlertEffect } from "../../../../lib/pacemaker/manager/api.ts";
+import { effectsOf } from "./effects.ts";
 import { Lone } from "./lone.ts";
+import { instruction, Member } from "./member.ts";
 
 function configured(alerts: string) {
   const { root } = emptyCib({ epoch: 1 });
@@ -113,4 +115,59 @@ test("a failure is reported in Pacemaker's words, with its fail count and a shor
   expect(reported).toEqual(["not configured", "last-failure-r#start_0", "fail-count-r#start_0"]);
   expect(writeXml(lone.core.replica.doc.root)).toContain(`exit-reason="${"x".repeat(128)}"`);
   expect(Math.max(...lone.logs("notice").map((line) => line.length))).toBeLessThan(1100);
+});
+
+function variablesOf(report) {
+  const member = new Member("alert m /p to me");
+  member.context.clock.setOwn(0, 7654);
+  report(new Alerts(member.context));
+  return effectsOf(member, "alert").map(({ environment }) =>
+    Object.fromEntries(
+      Object.entries(environment).map(([name, value]) => [name.replace("CRM_alert_", ""), value]),
+    ),
+  );
+}
+
+test.each([
+  [{}, { rc: 7 }, []],
+  [{}, { rc: 0 }, [{ desc: "ok", node: "a", rc: "0", target_rc: "7" }]],
+  [
+    { intervalMs: 5, nodeName: "r" },
+    { rc: 7 },
+    [{ desc: "not running", node: "r", interval: "5" }],
+  ],
+  [{}, { rc: 1, status: 2 }, [{ desc: "Timed Out", status: "2" }]],
+])("a monitor with %j and %j is reported as %j", (fields, outcome, expected) => {
+  const usual = {
+    rsc: "db",
+    task: "monitor",
+    exec_time: "9",
+    recipient: "me",
+    timestamp_epoch: "7",
+    timestamp_usec: "654000",
+  };
+  const found = variablesOf((alerts) =>
+    alerts.result(instruction("monitor", fields), { status: 0, execMs: 9, ...outcome }),
+  );
+  expect(found).toMatchObject(expected.map((one) => ({ ...usual, ...one })));
+});
+
+test.each([
+  [2, "0"],
+  [4, "1"],
+])("fencing that ends in state %i has rc %s", (state, rc) => {
+  const operation = { id: "x", target: "c", action: "off", delegate: "b", reason: "", state };
+  expect(variablesOf((alerts) => alerts.fencing(operation))).toMatchObject([
+    { kind: "fencing", node: "c", rc },
+  ]);
+});
+
+test("each change of the ring is reported once, with a number", () => {
+  const found = variablesOf((alerts) => {
+    for (const other of [2, 3, 3]) alerts.nodes([1, other], (id) => `n${id}`);
+  });
+  expect(found.map((one) => `${one.node_sequence} ${one.node} ${one.desc}`)).toEqual([
+    "1 n3 member",
+    "2 n2 lost",
+  ]);
 });

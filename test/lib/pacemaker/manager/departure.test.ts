@@ -1,11 +1,15 @@
 /** What a node logs while it cannot shut down, and how to resolve it. */
 import { expect, test } from "bun:test";
 import type { ComputeEffect } from "../../../../lib/pacemaker/manager/api.ts";
+import { Departure } from "../../../../lib/pacemaker/manager/departure.ts";
 import { GroupPort } from "../../../../lib/pacemaker/manager/group-port.ts";
 import { encodeMessage } from "../../../../lib/pacemaker/manager/message-codec.ts";
 import type { Finding } from "../../../../lib/pacemaker/scheduler/api.ts";
 import { schedule } from "../../../../lib/pacemaker/scheduler/schedule.ts";
+import { attributesSet, effectsOf } from "./effects.ts";
 import { Lone } from "./lone.ts";
+import { configuration, DB, Member } from "./member.ts";
+import { Peers } from "./peers.ts";
 
 /** Lets time pass, answers the node's last request for a plan with these findings, and returns what it waits for. */
 function reasonsAfter(lone: Lone, ms: number, findings: readonly Finding[]): readonly string[] {
@@ -45,4 +49,34 @@ test("first a running operation is named with its age, then what cannot be stopp
     "Still waiting for r on n1: it failed and is blocked; to unblock it, run: crm resource cleanup r",
   ]);
   expect(reasonsAfter(lone, 30_000, [held])).toEqual([]);
+});
+
+test("a node asks to leave even at the time 0, and with nothing under way it waits for the controller", () => {
+  const member = new Member("", { nodeName: "b" }).meet("ab");
+  const departure = new Departure(member.context, member.membership, {});
+  departure.ask();
+  departure.begin();
+  expect(attributesSet(member)).toEqual(["shutdown=1"]);
+  expect([1, 0].map((id) => departure.computed(id, { findings: [] }))).toEqual([false, true]);
+  expect(effectsOf(member, "shutdown-waits")).toEqual([
+    { kind: "shutdown-waits", reason: "the controller, a" },
+  ]);
+});
+
+test("after shutdown-escalation, which a second signal does not put off, a node stops by itself", () => {
+  const peers = new Peers(`${DB}; set shutdown-escalation=2s`).meet().run("start");
+  const { b } = peers;
+  b.schedules = true;
+  for (const ms of [1000, 999]) {
+    b.post({ kind: "terminate" });
+    b.wait(ms);
+  }
+  expect(b.runs).toEqual([]);
+  b.wait(1);
+  expect(b.runs.map(({ action }) => action)).toEqual(["stop"]);
+  b.post(configuration([1, 2], 9));
+  b.post({ kind: "ring-lost" });
+  b.finish(0);
+  b.wait(1000);
+  expect(b.effects.find(({ kind }) => kind === "exit")).toEqual({ kind: "exit", code: 0 });
 });

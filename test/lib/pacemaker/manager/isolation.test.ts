@@ -2,7 +2,11 @@
 import { describe, expect, test } from "bun:test";
 import { attr } from "../../../../lib/base/xml/node.ts";
 import { CIB_NOTE } from "../../../../lib/pacemaker/cib/request.ts";
+import { Isolation } from "../../../../lib/pacemaker/manager/isolation.ts";
+import { labelOf } from "../../../../lib/pacemaker/manager/membership.ts";
+import { effectsOf } from "./effects.ts";
 import { Lone } from "./lone.ts";
+import { configuration, Member } from "./member.ts";
 
 const CHANGE =
   '<cib_command t="cib" cib_op="cib_modify" cib_section="crm_config" cib_callid="2" cib_callopt="4104"><cib_calldata>' +
@@ -93,4 +97,88 @@ describe("the ring delivers nothing", () => {
     const shutdown = lone.ask("attrd", '<x t="attrd" task="query" attr_name="shutdown"/>');
     expect(shutdown[0]!.xml.children).toHaveLength(1);
   });
+});
+
+const RING = configuration([1, 2], 8);
+
+/** The token timeout is 1000 ms, and consensus 1200 ms. */
+function open(needsRing = false) {
+  const member = new Member();
+  const events: string[] = [];
+  const isolation = new Isolation(member.context, {
+    needsRing: () => needsRing,
+    givenUp: () => events.push("given up"),
+    begin: (event) => events.push(`${member.context.now} ${labelOf(event)}`),
+  });
+  isolation.onConfiguration(RING);
+  return { member, isolation, events };
+}
+
+test.each([
+  [{}, 0],
+  [{ quorate: true }, 2750],
+  [{ ringSeq: 12 }, 2750],
+  [{ nodes: [1, 2] }, 2750],
+])(
+  "corosync counts only this node, but for %j, and falls silent: isolated after %i ms",
+  (fields, ms) => {
+    const { member, isolation, events } = open();
+    isolation.onQuorum({ ...noQuorum, ...fields });
+    member.wait(ms);
+    expect(isolation.isCorosyncSilent).toBe(ms > 0);
+    isolation.onQuorum(noQuorum);
+    member.wait(9000);
+    expect([events, effectsOf(member, "ask-ring").length, isolation.trustedUntil]).toEqual([
+      [`${ms} alone.1.1/1:10`],
+      1,
+      2750,
+    ]);
+    isolation.onAnswer();
+    expect([isolation.isCorosyncSilent, isolation.trustedUntil]).toEqual([false, 3300]);
+  },
+);
+
+const losesQuorum = (isolation, member) =>
+  isolation.onQuorum(member.votes({ quorate: false }).context.reported);
+test.each([
+  [true, "nothing happens", 3400, () => {}],
+  [false, "nothing happens", 500, () => {}],
+  [false, "it returns", 850, (isolation) => isolation.onEcho(1)],
+  [false, "another returns", 500, (isolation) => isolation.onEcho(2)],
+  [true, "quorum is lost", 600, losesQuorum],
+  [false, "the report is repeated", 500, losesQuorum],
+])(
+  "an echo is sent with quorum: %p, and 100 ms later %s: isolated at %i ms",
+  (quorate, _, ms, happen) => {
+    const { member, isolation, events } = open(true);
+    member.votes({ quorate });
+    isolation.check();
+    happen(isolation, member.wait(100));
+    member.wait(9000);
+    expect(events).toEqual([`${ms} alone.1.1/1:10`]);
+  },
+);
+
+test.each([
+  [{}, ["0 1.8+/1:10,2:20"]],
+  [{ without: [2] }, ["0 1.8+/1:10"]],
+  [{ label: "old" }, []],
+  [{ without: [1] }, []],
+  [{ without: [1], isSilent: true }, ["given up"]],
+])("on 1, a request for a round with %j gives %j", (fields, expected) => {
+  const { isolation, events } = open();
+  isolation.onNewRound({ label: labelOf(RING), ...fields });
+  expect(events).toEqual(expected);
+});
+
+test("an isolated node that still gets messages asks for a round every 2.2 s, until there is a new ring", () => {
+  const { member, isolation } = open();
+  isolation.isolate();
+  const counts = [0, 2199, 1].map((ms) => {
+    member.wait(ms);
+    isolation.onRingMessage({ from: RING.members[1], body: new Uint8Array() });
+    return member.sent("anew").length;
+  });
+  isolation.onConfiguration(RING);
+  expect([counts, member.context.isIsolated]).toEqual([[1, 1, 2], false]);
 });

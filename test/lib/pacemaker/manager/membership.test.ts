@@ -8,7 +8,7 @@ import {
 } from "../../../../lib/pacemaker/manager/membership.ts";
 import { decodeMessage, encodeMessage } from "../../../../lib/pacemaker/manager/message-codec.ts";
 import fc from "../../../property.ts";
-import { configuration, statement } from "./member.ts";
+import { configuration, Member, statement } from "./member.ts";
 
 const from = (nodeId: number) => ({ nodeId, processId: nodeId * 10 });
 
@@ -210,4 +210,79 @@ test("all members know the same names after a round, whatever each knew before",
   });
   expect(known[0]!.map(([id]) => id)).toEqual([1, 2, 3, 4]);
   expect(known[1]).toEqual(known[0]!);
+});
+
+test.each([
+  { hasHistory: true },
+  { quorateSeq: 1 },
+  { quoratePosition: 1 },
+  { adminEpoch: 1 },
+  { epoch: 1 },
+  { numUpdates: 1 },
+  { digest: "z" },
+])("%j alone makes a donor, and needs a transfer", (fields) => {
+  const statements = new Map()
+    .set(1, statement("l", { diverged: true }))
+    .set(2, statement("l", fields));
+  expect(chooseDonor(statements)).toEqual({ donor: 2, heir: 2, identical: false, diverged: false });
+});
+
+test.each([
+  [true, "1.4+ 1.4++ 1.8", true],
+  [true, "1.8 1.8+", true],
+  [true, "1.8 1.8", true],
+  [true, "1.8 1.8+ 1.c", false],
+  [false, "1.8", false],
+])(
+  "after a mark with quorum: %p on 1.4, the rounds %s are established: %p",
+  (quorate, rings, expected) => {
+    const { membership } = new Member().meet("ab");
+    membership.onQuorumMark(quorate);
+    membership.published.add(1);
+    for (const ringId of rings.split(" "))
+      membership.configuration({ ...configuration([1], 8), ringId });
+    expect([
+      membership.isEstablished,
+      membership.hadQuorum,
+      membership.quorate,
+      membership.published.size,
+    ]).toEqual([expected, true, undefined, 0]);
+  },
+);
+
+test.each([
+  [{ missed: [3] }, "ab", [3]],
+  [{ joined: [[3, 1]] }, "ab", [3]],
+  [{ missed: [3] }, "abc", []],
+])("the newcomer b states %j on the ring %s: %j is lost", (b, ring, lost) => {
+  const { membership } = new Member().meet("a").meet("ab", { ring, says: { b } });
+  expect([membership.lost, membership.stayed]).toEqual([lost, [1]]);
+  expect([membership.ringIdsOf("b"), membership.isInRing("c"), membership.isMember("c")]).toEqual([
+    [2],
+    ring === "abc",
+    false,
+  ]);
+});
+
+test.each([
+  [
+    { watchdogMs: 5, watchdogLateMs: 0 },
+    { timeoutMs: 5, lateMs: 0 },
+  ],
+  [{ watchdogMs: 5 }, undefined],
+  [{ watchdogMs: 0, watchdogLateMs: 1 }, undefined],
+])("a lost node that has stated %j has the watchdog %j", (b, expected) => {
+  expect(new Member().meet("ab", { says: { b } }).meet("a").membership.watchdogOf("b")).toEqual(
+    expected,
+  );
+});
+
+test("the statement of a node's former process does not count, nor does one after the last", () => {
+  const m = new Membership(from(1), "n1");
+  m.configuration(configuration([1], 8));
+  expect(
+    [9, 10].map((processId) => m.statement({ nodeId: 1, processId }, statement(m.label))),
+  ).toEqual([false, true]);
+  m.beginTransfer();
+  expect(m.statement(from(1), statement(m.label))).toBe(false);
 });

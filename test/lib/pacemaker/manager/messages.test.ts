@@ -1,7 +1,7 @@
 /** Messages between members: valid ones survive encoding, anything else is refused without an exception. */
 import { describe, expect, test } from "bun:test";
 import { isRejection } from "../../../../lib/base/error.ts";
-import { GroupPort } from "../../../../lib/pacemaker/manager/group-port.ts";
+import { GroupPort, PART_BYTES } from "../../../../lib/pacemaker/manager/group-port.ts";
 import { decodeMessage, encodeMessage } from "../../../../lib/pacemaker/manager/message-codec.ts";
 import type { Message } from "../../../../lib/pacemaker/manager/messages.ts";
 import fc from "../../../property.ts";
@@ -154,4 +154,31 @@ describe("long messages", () => {
     expect(port.deliver(sender, again[1]!)).toEqual(big);
     expect(port.configuration()).toEqual([]);
   });
+});
+
+test.each([
+  ["x0 x1 x2", 1],
+  ["x0 x2 x2", 0],
+  ["x0 y1 y2", 0],
+  ["x0 y0 y1 y2", 1],
+  ["x0 x1 ring x2", 0],
+])("the parts %s of another member complete %i messages, and none of ours", (sequence, count) => {
+  const other = { nodeId: 2, processId: 7 };
+  const [sender, receiver] = [new GroupPort(other), new GroupPort({ ...other, nodeId: 1 })];
+  const long = new Uint8Array(3 * PART_BYTES);
+  const parts = { x: sender.send(long), y: sender.send(long) };
+  receiver.send(long);
+  const whole = sequence
+    .split(" ")
+    .filter((word) =>
+      word === "ring"
+        ? void receiver.configuration()
+        : receiver.deliver(other, parts[word[0]][word[1]]),
+    );
+  expect([whole.length, receiver.configuration().length]).toEqual([count, 3]);
+});
+
+test("an optional number that is not finite arrives as missing", () => {
+  const message = { ...PUBLISH, body: "" };
+  expect(decodeMessage(encodeMessage({ ...message, actionLimit: Infinity }))).toEqual(message);
 });

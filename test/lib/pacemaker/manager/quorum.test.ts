@@ -56,3 +56,25 @@ test("there is one mark for each round, and one for each change", () => {
   quorum.announce();
   expect(member.sent("quorum-mark").map(({ quorate }) => quorate)).toEqual([true, true, false]);
 });
+
+test.each([
+  ["a round begins", (quorum) => quorum.roundBegins()],
+  ["another old report comes", (quorum, { reported }) => quorum.onReport(reported)],
+])("the wait for corosync starts over when %s", (_, happen) => {
+  const member = new Member().meet("ab");
+  const quorum = new Quorum(member.context, member.membership);
+  quorum.roundEnded();
+  happen(quorum, member.wait(2000).context);
+  quorum.announce();
+  expect(member.sent("quorum-mark")).toEqual([]);
+});
+
+test.each([{ neededVotes: 3 }, { votes: [[1, 2]] }])("a change to %j gets a new mark", (change) => {
+  const member = new Member().meet("abc");
+  const quorum = new Quorum(member.context, member.membership);
+  for (const votes of [{}, change]) {
+    member.votes(votes);
+    quorum.announce();
+  }
+  expect(member.sent("quorum-mark")).toHaveLength(2);
+});

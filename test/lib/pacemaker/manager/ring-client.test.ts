@@ -9,7 +9,7 @@ import {
   type RingClientEvent,
 } from "../../../../lib/pacemaker/manager/ring-client.ts";
 import { CsError } from "../../../../lib/wire/ipc/cs-error.ts";
-import { encodeCmapHandle } from "../../../../lib/wire/ipc/services-cmap.ts";
+import { encodeCmapEvent, encodeCmapHandle } from "../../../../lib/wire/ipc/services-cmap.ts";
 import {
   type CpgEvent,
   decodeCpgRequest,
@@ -42,6 +42,7 @@ class FakeCorosync {
   joinError: number = CsError.ok;
   foreign: readonly string[] = [];
   votes = 1;
+  deviceVotes = 0;
   /** Services that do not answer for now. */
   readonly silent = new Set<ConnectedService>();
 
@@ -70,8 +71,8 @@ class FakeCorosync {
     if (service === "votequorum") {
       const request = decodeVotequorumRequest(message)!;
       if (request.op !== "get-info") return encodeVotequorumStatus(request.op, CsError.ok);
-      const counts = { expectedVotes: 3, highestExpected: 3, totalVotes: 2, quorum: 2 };
-      const device = { flags: 0, deviceVotes: 0, deviceName: "" };
+      const counts = { expectedVotes: 1, highestExpected: 3, totalVotes: 4, quorum: 2 };
+      const device = { flags: 0, deviceVotes: this.deviceVotes, deviceName: "" };
       const { nodeId } = request;
       return encodeVotequorumInfo({ nodeId, state: 1, votes: this.votes, ...counts, ...device });
     }
@@ -283,4 +284,98 @@ describe("the ring", () => {
     expect(corosync.events).toEqual([{ kind: "ring-lost" }]);
     expect([corosync.effects.length, corosync.client.isSending]).toEqual([length, false]);
   });
+});
+
+test.each([
+  [2, 9, 0, 0],
+  [2, 8, 0, 1],
+  [3, 9, 0, 1],
+  [3, 9, 5000, 2],
+  [3, 9, 5001, 3],
+])(
+  "2:9 is in the group; a manager that avoids %i:%i for %i ms returns at poll %i",
+  (nodeId, processId, pauseMs, poll) => {
+    const corosync = new FakeCorosync().start();
+    corosync.foreign = ["quorate"];
+    corosync.post({
+      kind: "leave-group",
+      until: [
+        { nodeId, processId },
+        { nodeId: 4, processId: 1 },
+      ],
+      pauseMs,
+    });
+    const counts = [1, 2, 3, 4].map(
+      () => corosync.post({ kind: "timer", name: "others" }).events.length,
+    );
+    expect(counts.indexOf(1) + 1).toBe(poll);
+    expect(corosync.asked.filter((op) => /join|leave/.test(op)).join(" ")).toBe(
+      poll > 0 ? "join leave join" : "join leave",
+    );
+  },
+);
+
+test("a manager that leaves the group insists on it, and sends and hears nothing more", () => {
+  const data = new Uint8Array(1);
+  const multicast = { kind: "multicast", body: data };
+  const corosync = new FakeCorosync().start().post(multicast).post(multicast);
+  corosync.joinError = CsError.tryAgain;
+  corosync
+    .post({ kind: "leave-group", until: [] })
+    .post(multicast)
+    .post({ kind: "timer", name: "join" });
+  expect([corosync.asked.slice(-2), corosync.delays("join"), corosync.client.isSending]).toEqual([
+    ["leave", "leave"],
+    [10, 20],
+    true,
+  ]);
+  corosync
+    .post({ kind: "sent" })
+    .cpg({ event: "deliver", group: "quorate", nodeId: 2, pid: 8, data });
+  expect([corosync.events, corosync.client.isSending]).toEqual([[], false]);
+});
+
+test.each(
+  [
+    { event: "ring", ringId: { rep: 1, seq: 8 }, members: [1] },
+    { event: "configuration", group: "quorate", members: [], left: [], joined: [] },
+  ].map((one, at, both) => [one.event, one, both[1 - at]]),
+)(
+  "the %s from before a manager has left the group does not count afterwards",
+  (_, before, after) => {
+    const corosync = new FakeCorosync()
+      .start()
+      .cpg(before)
+      .post({ kind: "leave-group", until: [] });
+    expect(corosync.post({ kind: "timer", name: "others" }).cpg(after).events).toEqual([
+      { kind: "group-vacated" },
+    ]);
+  },
+);
+
+test.each([
+  ["runtime.boots.2", [{ kind: "ring-node", nodeId: 2, boot: { id: "x", uptimeMs: 5 } }]],
+  ["runtime.members.3.join_count", [{ kind: "ring-node", nodeId: 3 }]],
+  ["runtime.members.3.ip", []],
+])("a change of %s is reported as %j", (key, expected) => {
+  const message = encodeCmapEvent({
+    cookie: 0n,
+    key,
+    event: 2,
+    newValue: { type: "string", value: "5 x" },
+  });
+  expect(
+    new FakeCorosync().start().post({ kind: "news", service: "cmap", message }).events,
+  ).toEqual(expected);
+});
+
+test.each([
+  ["cmap", true],
+  ["votequorum", undefined],
+])("without %s, quorum is still reported, with its device: %p", (service, expected) => {
+  const corosync = new FakeCorosync().start().post({ kind: "closed", service });
+  corosync.deviceVotes = 1;
+  expect(corosync.quorum(true, [1]).events.map(({ kind, hasDevice }) => [kind, hasDevice])).toEqual(
+    [["quorum", expected]],
+  );
 });

@@ -2,6 +2,10 @@
 import { expect, test } from "bun:test";
 import { Silence } from "../../../../lib/pacemaker/manager/silence.ts";
 import { Staleness } from "../../../../lib/pacemaker/manager/staleness.ts";
+import {
+  transientAttributes,
+  withTransient,
+} from "../../../../lib/pacemaker/manager/status-section.ts";
 import { holdsOf, speaksForCluster } from "../../../../lib/pacemaker/status/holds.ts";
 import { readStatus } from "../../../../lib/pacemaker/status/status.ts";
 import { NOW } from "../scheduler/support.ts";
@@ -38,4 +42,33 @@ test.each([
   ).toBe(expected);
   expect(speaksForCluster(status)).toBe(expected === "");
   expect(staleness.shown().version).toEqual(context.doc.version);
+});
+
+test.each([
+  ["the others owe their state", [{ reason: "round", nodes: ["a", "c"], until: 49 }], () => {}],
+  ["all have published", [], ({ membership }) => membership.published.add(1).add(2).add(3)],
+  [
+    "this node stays out",
+    [],
+    ({ context, membership }) => {
+      context.isIsolated = true;
+      membership.published.add(1).add(2).add(3);
+    },
+  ],
+])("after 3 s, %s: the status adds %j to the holds of b", (_, added, happen) => {
+  const member = new Member("", { nodeName: "b" }).meet("abc");
+  const { context, membership } = member;
+  const known = { reason: "manager", nodes: ["d"] };
+  context.doc = withTransient(context.doc, context.self, "#quorate-held", JSON.stringify([known]));
+  context.clock.setOwn(0, 1);
+  const silence = new Silence(context, membership);
+  const staleness = new Staleness(context, membership, silence);
+  silence.roundBegins(false);
+  staleness.consider(false);
+  happen(member.wait(3000));
+  staleness.consider(context.isIsolated);
+  expect(JSON.parse(transientAttributes(staleness.shown(), "b").get("#quorate-held"))).toEqual([
+    ...added,
+    known,
+  ]);
 });

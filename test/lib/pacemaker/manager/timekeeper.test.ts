@@ -1,6 +1,6 @@
 /** Whose clock counts, and what happens to recorded times when it is changed. */
 import { describe, expect, test } from "bun:test";
-import { attr } from "../../../../lib/base/xml/node.ts";
+import { attr, element } from "../../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../../lib/base/xml/write.ts";
 import { CIB_TIME } from "../../../../lib/pacemaker/cib/request.ts";
@@ -8,7 +8,9 @@ import { shiftedTimes } from "../../../../lib/pacemaker/manager/cib/times.ts";
 import { GroupPort } from "../../../../lib/pacemaker/manager/group-port.ts";
 import { encodeMessage } from "../../../../lib/pacemaker/manager/message-codec.ts";
 import { transientAttributes } from "../../../../lib/pacemaker/manager/status-section.ts";
+import { Timekeeper } from "../../../../lib/pacemaker/manager/timekeeper.ts";
 import { Lone } from "./lone.ts";
+import { Member } from "./member.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -104,4 +106,61 @@ describe("the controller's clock is changed", () => {
     );
     expect(attr(reply!.xml, CIB_TIME)).toBe(String(lone.core.replica.context.epoch()));
   });
+});
+
+test.each([
+  [9999, 0],
+  [10_000, 10],
+  [-10_600, -11],
+])(
+  "b is %i ms behind the controller: it takes its time, and shifts its own times by %i s",
+  (ms, shift) => {
+    const member = new Member("", { nodeName: "b" });
+    const clock = HOUR_MS - ms;
+    const { context, membership } = member.meet("ab", {
+      says: { a: { ownClock: HOUR_MS, clock: 1 }, b: { clock, clockZero: clock, ownClock: 2 } },
+    });
+    const timekeeper = new Timekeeper(context, membership);
+    timekeeper.onWallClock(clock);
+    timekeeper.roundEnded();
+    timekeeper.onWallClock(5);
+    expect([timekeeper.shiftOf(2), context.epochMs(), member.sent("clock")]).toEqual([
+      shift,
+      HOUR_MS,
+      [],
+    ]);
+    const { era } = timekeeper;
+    timekeeper.onClockMessage({ label: "l", epochMs: HOUR_MS, shift: 0 });
+    const results = [{ era: "", clockZero: clock }, { era, clockZero: clock }, {}];
+    expect(results.map((one) => timekeeper.resultShift(2, one))).toEqual([shift, 0, 0]);
+  },
+);
+
+test.each([
+  [999, []],
+  [1000, [1]],
+  [-1000, [-1]],
+])(
+  "a jump of %i ms is announced as %j, and a round announces the time in any case",
+  (ms, shifts) => {
+    const member = new Member().meet("a");
+    const timekeeper = new Timekeeper(member.context, member.membership);
+    member.context.clock.hold();
+    timekeeper.onWallClock(ms);
+    member.context.clock.hold();
+    timekeeper.onWallClock(ms);
+    expect([member.sent("clock").map(({ shift }) => shift), member.context.epochMs()]).toEqual([
+      shifts,
+      0,
+    ]);
+    timekeeper.roundEnded();
+    expect(member.sent("clock")).toHaveLength(shifts.length + 1);
+  },
+);
+
+test.each([
+  ["shutdown", "1"],
+  ["shutdown-count", "50"],
+])("60 s earlier, %s=50 is %s", (name, expected) => {
+  expect(attr(shiftedTimes(element("nvpair", { name, value: "50" }), -60), "value")).toBe(expected);
 });

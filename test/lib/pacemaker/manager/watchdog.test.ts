@@ -5,9 +5,11 @@ import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { cibDoc } from "../../../../lib/pacemaker/cib/document.ts";
 import { runsNothing } from "../../../../lib/pacemaker/manager/activity.ts";
 import { Settings } from "../../../../lib/pacemaker/manager/settings.ts";
-import { promiseOf } from "../../../../lib/pacemaker/manager/watchdog.ts";
+import { promiseOf, Watchdog } from "../../../../lib/pacemaker/manager/watchdog.ts";
 import { historiesIn } from "../../../../lib/pacemaker/status/unreached.ts";
+import { effectsOf } from "./effects.ts";
 import { Lone } from "./lone.ts";
+import { FENCING, Member } from "./member.ts";
 
 const watchdog = { timeoutMs: 10_000, keeper: "manager" } as const;
 const noQuorum = { kind: "quorum", quorate: false, ringSeq: 8, nodes: [1] } as const;
@@ -181,4 +183,36 @@ test("a node with a bundle is idle once it knows of each of the containers that 
 test("with sbd, the other nodes must allow for a longer delay", () => {
   expect(promiseOf(watchdog)).toEqual({ timeoutMs: 10_000, lateMs: 2000 });
   expect(promiseOf({ timeoutMs: 5000, keeper: "sbd" })).toEqual({ timeoutMs: 5000, lateMs: 5000 });
+});
+
+test.each([
+  ["quorum", "stop", { quorate: true, isIdle: false }, [2000, 3000, 4000]],
+  [
+    "quorum that is trusted for 0.5 s",
+    "stop",
+    { quorate: true, isIdle: false, trusted: 500 },
+    [2000, 2500],
+  ],
+  ["nothing running", "freeze", {}, [2000, 3000, 4000]],
+  ["nothing running", "demote", {}, [2000, 3000, 4000]],
+  ["nothing running", "suicide", {}, []],
+  ["a reset", "stop", { end: "reset" }, []],
+  ["a release", "stop", { end: "release" }, []],
+])("leases within 3 s, with %s and no-quorum-policy=%s", (_, value, facts, leases) => {
+  const { quorate = false, isIdle = true, trusted = Infinity, end } = facts;
+  const member = new Member(`${FENCING}; set no-quorum-policy=${value}`, { watchdog }).votes({
+    quorate,
+  });
+  const keeper = new Watchdog(member.context, {
+    isIdle: () => isIdle,
+    ringTrustedUntil: () => trusted,
+  });
+  keeper.begin();
+  if (end) keeper[end]("off");
+  member.wait(3000);
+  keeper.begin();
+  expect(effectsOf(member, "feed-watchdog").map(({ until }) => until)).toEqual([
+    undefined,
+    ...leases,
+  ]);
 });

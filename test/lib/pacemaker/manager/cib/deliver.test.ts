@@ -9,16 +9,21 @@ import {
   applyCleanLeave,
   applyClearFailure,
   applyLoss,
+  applyOff,
   applyPublish,
   applyResult,
+  clearing,
   expandValue,
+  valueAfter,
 } from "../../../../../lib/pacemaker/manager/cib/deliver.ts";
 import type { Result } from "../../../../../lib/pacemaker/manager/messages.ts";
 import {
   emptyLrm,
+  hasFailures,
   nodeState,
   transientAttributes,
 } from "../../../../../lib/pacemaker/manager/status-section.ts";
+import { Member } from "../member.ts";
 
 const node = { id: "1", uname: "n1" };
 
@@ -184,4 +189,70 @@ describe("joining and leaving", () => {
       "down",
     ]);
   });
+});
+
+const FAILURES = [
+  "fail-count-db",
+  "fail-count-db#monitor_10",
+  "last-failure-db#monitor_100",
+  "fail-count-db2#monitor_10",
+  "master-db",
+];
+
+test.each([
+  [{}, [3, 4]],
+  [{ resource: "" }, [4]],
+  [{ operation: "monitor", intervalMs: 10 }, [0, 2, 3, 4]],
+])("a clean-up of db with %j leaves the attributes %j", (fields, left) => {
+  const before = FAILURES.reduce((doc, name) => set(doc, name, "1"), joined());
+  const after = applyClearFailure(before, node, { ...clearing("n1", "db", false), ...fields });
+  expect([...transientAttributes(after, "1").keys()]).toEqual(left.map((at) => FAILURES[at]));
+});
+
+test.each([
+  [true, 5000, false],
+  [true, 500, true],
+  [false, 5000, true],
+])(
+  "with dropEntry=%p for the monitor of %i ms, the failure stays in the history: %p",
+  (dropEntry, intervalMs, expected) => {
+    const doc = applyResult(joined(), node, failed("monitor", 5000), update);
+    const clear = { ...clearing("n1", "P1", dropEntry), operation: "monitor", intervalMs };
+    expect(hasFailures(applyClearFailure(doc, node, clear), "1")).toBe(expected);
+  },
+);
+
+test.each([
+  [{}, "1"],
+  [{ rc: 0 }, undefined],
+  [{ rc: 0, status: 2 }, "1"],
+  [{ status: 9 }, undefined],
+])(
+  "with start-failure-is-fatal=false, a start with %j has the fail count %p",
+  (fields, expected) => {
+    const { doc } = new Member("set start-failure-is-fatal=false").context;
+    const after = applyResult(doc, node, { ...failed("start", 0), ...fields }, update);
+    expect(transientAttributes(after, "1").get("fail-count-P1#start_0")).toBe(expected);
+  },
+);
+
+test.each([
+  ["value+=-6", "-2"],
+  ["value+=x", "4"],
+  ["++", "++"],
+  ["", undefined],
+])("%p turns 4 into %p", (value, expected) => {
+  expect(valueAfter("4", value)).toBe(expected);
+});
+
+test.each([
+  ["has left", "true", ["lrm"], applyCleanLeave],
+  ["is off", "false", [], applyOff],
+])("a node that %s has in_ccm=%s, and keeps %j", (_, inRing, kept, apply) => {
+  const state = nodeState(apply(set(joined(), "a", "1"), node), "1");
+  expect([
+    attr(state, "in_ccm"),
+    attr(state, "expected"),
+    state.children.map(({ name }) => name),
+  ]).toEqual([inRing, "down", kept]);
 });

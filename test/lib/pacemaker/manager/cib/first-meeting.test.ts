@@ -5,8 +5,12 @@ import { parseXml } from "../../../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../../../lib/base/xml/write.ts";
 import { cibDoc } from "../../../../../lib/pacemaker/cib/document.ts";
 import type { PacemakerdConfig } from "../../../../../lib/pacemaker/manager/api.ts";
-import { MEETING_MS } from "../../../../../lib/pacemaker/manager/cib/first-meeting.ts";
+import {
+  FirstMeeting,
+  MEETING_MS,
+} from "../../../../../lib/pacemaker/manager/cib/first-meeting.ts";
 import { Lone } from "../lone.ts";
+import { Member } from "../member.ts";
 
 const CHANGE = `<cib_command cib_op="cib_modify" cib_callid="1" cib_callopt="4104" cib_section="crm_config"><cib_calldata>
   <cluster_property_set id="o"><nvpair id="x" name="x" value="1"/></cluster_property_set></cib_calldata></cib_command>`;
@@ -93,3 +97,21 @@ test("a change before the first membership waits for it, but not for long", () =
   lost.wait(MEETING_MS);
   expect(rcOf(lost)).toEqual(["-107"]);
 });
+
+test.each([
+  ["quorum without c", true, "ab", true, { votes: [] }],
+  ["all votes, but no manager on c", false, "ab", false, {}],
+  ["all nodes", true, "abc", false, {}],
+  ["a fourth vote expected", false, "abc", false, { expectedVotes: 4 }],
+  ["no report of corosync", false, "abc", false, { quorate: undefined }],
+])(
+  "with %s, the wait is over, also after a loss: %p",
+  (_, expected, managers, isCounted, votes) => {
+    const member = new Member("", { form: "nodelist" }).meet(managers).votes(votes);
+    const meeting = new FirstMeeting(member.context, member.membership, { isCounted });
+    meeting.consider();
+    member.meet("a");
+    meeting.consider();
+    expect(meeting.isOver).toBe(expected);
+  },
+);

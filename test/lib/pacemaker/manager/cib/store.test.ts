@@ -10,9 +10,10 @@ import { writeXml } from "../../../../../lib/base/xml/write.ts";
 import { type CibDoc, cibDoc, versionText } from "../../../../../lib/pacemaker/cib/document.ts";
 import { emptyCib } from "../../../../../lib/pacemaker/cib/empty.ts";
 import type { StoredVersion } from "../../../../../lib/pacemaker/manager/api.ts";
-import { loadStored } from "../../../../../lib/pacemaker/manager/cib/load.ts";
+import { loadStored, wasDestroyed } from "../../../../../lib/pacemaker/manager/cib/load.ts";
 import {
   copyEffects,
+  lostCopy,
   nextBackup,
   numbersText,
   promiseEffect,
@@ -315,3 +316,117 @@ test("the protocol level is stored beside it: a damaged file is reported, a newe
   expect(damaged.errors.join()).toContain("quorate.level is damaged");
   expect(() => files.put("quorate.level", "v2 5\n").load()).toThrow("has the format v2");
 });
+
+const INVALID = writeXml(version(7).root).replace("<resources/>", "<resources><odd/></resources>");
+const byHand = (files: Files, text: string) => files.remove("cib.xml.sig").put("cib.xml", text);
+
+test.each([
+  ["an invalid edit", undefined, "unusable", 0, "rejected earlier", (f) => byHand(f, INVALID)],
+  [
+    "a flaw that was accepted before",
+    8,
+    undefined,
+    22,
+    "",
+    (f) => byHand(f.promise(cibDoc(parseXml(INVALID))), INVALID.replace('"7"', '"8"')),
+  ],
+  ["a flaw with a signature", 7, undefined, 22, "", (f) => f.write(cibDoc(parseXml(INVALID)))],
+  ["a file that is no CIB", 1, undefined, 22, "rejected", (f) => byHand(f, "<nodes/>")],
+  [
+    "damage to the only copy",
+    undefined,
+    "unusable",
+    0,
+    "rejected",
+    (f) => f.remove("quorate.seq").put("cib.xml", "<"),
+  ],
+  [
+    "damage to the only promise",
+    undefined,
+    "unusable",
+    0,
+    "",
+    (f) => f.remove("cib.xml").put("quorate.seq", "v2 1 1 1\nx\n<"),
+  ],
+  [
+    "the removal of an edited CIB",
+    2,
+    "spare",
+    0,
+    "",
+    (f) => f.promise(version(2, 1)).remove("cib.xml"),
+  ],
+  ["the removal of a blank one", 1, undefined, 0, "", (f) => f.remove("cib.xml")],
+])(
+  "after %s, the epoch is %p, the standing %p, the round %i, and %p is kept",
+  (_, epoch, standing, round, kept, happen) => {
+    const files = written(1).promise(version(1));
+    happen(files);
+    const loaded = files.load();
+    const stems = (loaded.rejected ?? []).map(({ name }) => name.split("-")[0]).join(" ");
+    expect([loaded.cib?.version.epoch, loaded.standing, loaded.quorateSeq, stems]).toEqual([
+      epoch,
+      standing,
+      round,
+      kept,
+    ]);
+  },
+);
+
+test.each([
+  ["a stored trail", { trail: ["9-x"] }, [9], () => {}],
+  ["backups", {}, [1, 2, 3], () => {}],
+  ["a backup that has lost a merge", {}, [2, 3], (f) => f.put(lostCopy(version(1)).name, "")],
+  ["an edit by hand", { trail: ["9-x"] }, [], (f) => f.write(version(7))],
+  ["a file in place of a blank one", { standing: "blank" }, undefined, (f) => f.write(version(7))],
+])("with %s, the identity %j has the steps %j", (_, own, expected, happen) => {
+  const files = written(3);
+  const identity = { id: "x", standing: "edited", trail: [], ...own };
+  const { path, data } = promiseEffect(
+    FOLDER,
+    numbersText({ ...NUMBERS, identity }),
+    storedVersion(version(3)),
+    [],
+  );
+  files.all.set(path, data);
+  happen(files);
+  expect(files.load().identity?.trail.map((mark) => Number.parseInt(mark, 10))).toEqual(expected);
+});
+
+test.each([
+  ["5 6 7 0.9.0", 5, 6, 7, "0.9.0"],
+  ["v1 5 2 -1", 5, 5, 0, ""],
+  ["v1 9007199254740991 9007199254740991", 0, 0, 0, ""],
+])(
+  "%p is round %i of %i, change %i",
+  (line, quorateSeq, promised, quoratePosition, withoutQuorum) => {
+    expect(written(1).put("quorate.seq", line).load()).toMatchObject({
+      quorateSeq,
+      promised,
+      quoratePosition,
+      withoutQuorum,
+    });
+  },
+);
+
+test.each([
+  [100, 99],
+  [101, 0],
+  [102, 1],
+])("after %i versions, the next backup is %i, and the newest is found", (count, next) => {
+  const { cib, backupSequence } = written(count).remove("cib.xml").load();
+  expect([cib.version.epoch, backupSequence]).toEqual([count - 1, next]);
+});
+
+test.each([
+  ["quorate.seq", "v2 1\nabc", true],
+  ["cib.xml.sig", "v2 1\nabc", false],
+  ["cib-1.raw", "v2 1\nabc", false],
+  ["quorate.seq", "v2 1\nabc none", false],
+  ["quorate.seq", "v1 1", false],
+])(
+  "with %s and the promise %j, the configuration was removed on purpose: %p",
+  (name, promise, expected) => {
+    expect(wasDestroyed(["quorate.level", name], () => Buffer.from(promise))).toBe(expected);
+  },
+);

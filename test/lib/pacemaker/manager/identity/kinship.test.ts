@@ -2,7 +2,11 @@
 import { expect, test } from "bun:test";
 import { LEVELS } from "../../../../../lib/pacemaker/manager/gates.ts";
 import { identityWord } from "../../../../../lib/pacemaker/manager/identity/identity.ts";
-import { foreignersIn } from "../../../../../lib/pacemaker/manager/identity/kinship.ts";
+import {
+  adoptedIdentity,
+  candidatesIn,
+  foreignersIn,
+} from "../../../../../lib/pacemaker/manager/identity/kinship.ts";
 import { hasOwnEdit } from "../../../../../lib/pacemaker/manager/identity/trail.ts";
 import { chooseDonor } from "../../../../../lib/pacemaker/manager/membership.ts";
 import { statement } from "../member.ts";
@@ -117,4 +121,65 @@ test.each([
   [[NAMED, imported("mail", "abc")], [2]],
 ])("of %j, these stay out: %j", (copies, expected) => {
   expect(foreignersIn(round(copies))).toEqual(expected);
+});
+
+const EXCLUDED = { excludedFrom: "web" };
+
+test.each([
+  ["the import has no name", "", NAMED, imported("", "ab")],
+  ["the cluster has no name", "", { ...NAMED, clusterName: "" }, imported("web", "ab")],
+  ["the import has no nodes", "", NAMED, imported("web", "")],
+  ["the cluster has no nodes", "", { ...NAMED, nodes: [] }, imported("web", "xy")],
+  ["both have the same single node", "", { ...NAMED, nodes: ["a"] }, imported("web", "a")],
+  ["only the import has a single node", "2", NAMED, imported("web", "a")],
+  [
+    "an import resembles two clusters",
+    "3",
+    imported("web", "ab"),
+    NAMED,
+    { ...NAMED, id: "third" },
+  ],
+  ["one was foreign before", "1", { ...OTHER, ...EXCLUDED, isServing: true }, {}],
+  ["those that were foreign are more now", "3", EXCLUDED, EXCLUDED, OTHER],
+  ["only one of a pair was foreign", "34", EXCLUDED, { isServing: true }, OTHER, OTHER],
+  ["only one of a pair had quorum", "34", {}, { established: true }, OTHER, OTHER],
+  [
+    "both had quorum",
+    "1",
+    { ...OTHER, established: true, ageMs: 1 },
+    { established: true, ageMs: 2 },
+  ],
+  ["a blank node sees a draw", "123", {}, OTHER, { standing: "blank" }],
+])("if %s, the nodes %p stay out", (_, expected, ...copies) => {
+  expect(foreignersIn(round(copies)).join("")).toBe(expected);
+});
+
+test.each([
+  ["an identity is unreadable", "12", { adminEpoch: 1 }, { standing: "odd" }],
+  [
+    "the running cluster has no definite id",
+    "2",
+    { ...imported("", ""), established: true },
+    { quorateSeq: 1 },
+  ],
+  ["a backup meets an unusable copy", "2", { standing: "unusable" }, { standing: "spare" }],
+  ["an unusable copy meets a blank one", "1", { standing: "unusable" }, { standing: "blank" }],
+])("if %s, the donor is among %p", (_, expected, ...copies) => {
+  expect(candidatesIn(round(copies)).join("")).toBe(expected);
+});
+
+test.each([
+  ["an import takes the definite id", "ours", false, {}, imported("", "")],
+  [
+    "of two imports, the donor keeps its id",
+    "theirs",
+    true,
+    { ...imported("", ""), id: "ours" },
+    imported("", ""),
+  ],
+  ["a definite id stays", "theirs", false, {}, OTHER],
+  ["a donor without one takes that of a member", "ours", false, {}, { standing: "odd" }],
+])("after a merge, %s", (_, id, isProvisional, ...copies) => {
+  const adopted = adoptedIdentity(round(copies), 2);
+  expect([adopted.id, adopted.provisional !== undefined]).toEqual([id, isProvisional]);
 });

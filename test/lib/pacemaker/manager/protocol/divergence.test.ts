@@ -31,3 +31,26 @@ test.each([
 ])("%s has after %i ms begun %i comparisons", (name, ms, count) => {
   expect(open(name, DB).member.wait(ms).sent("audit")).toHaveLength(count);
 });
+
+test("while copies keep differing, the pause before a round doubles up to a minute; calm ends that", () => {
+  const { member, divergence } = open("b", DB);
+  const pauses = [0, 0, 0, 1, 0, 0, 0, 0, 120, 0, 121, 0].map((calm) => {
+    member.wait(1000 * calm);
+    divergence.noticed(1, "CIB");
+    const ms = member.context.dueAt("diverged") - member.context.now;
+    member.wait(ms);
+    divergence.roundEnded();
+    return ms / 1000;
+  });
+  expect(pauses).toEqual([0, 1, 2, 3, 8, 16, 32, 60, 0, 60, 0, 1]);
+});
+
+test("a round settles what was noticed or compared before it", () => {
+  const { member, divergence } = open("b", DB);
+  divergence.onAudit(1, { kind: "audit" });
+  divergence.noticed(1, "configuration");
+  divergence.roundEnded();
+  divergence.onAudit(1, { kind: "audit", fingerprint: 1 });
+  expect([member.wait(0).sent("anew"), member.sent("audit")]).toEqual([[], []]);
+  expect(member.log).toBe("The configuration on a differs from ours: synchronising all members");
+});

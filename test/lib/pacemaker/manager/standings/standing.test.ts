@@ -107,3 +107,78 @@ test.each([
 ])("%s", (expected, ...steps) => {
   expect(play(...steps)).toBe(expected);
 });
+
+const NO_STARTUP = { ...FENCING, startupFencing: false };
+const UNSEEN = { ...AWAY, ...NEVER_SEEN };
+
+test.each([
+  ["startup-fencing=false spares no lost member", "member, unclean", [0, NO_STARTUP], [1, AWAY]],
+  ["it spares a node that was never seen", "presumed-down", [0, { ...UNSEEN, ...NO_STARTUP }]],
+  ["two_node proves nothing", "unseen until 30", [0, { ...UNSEEN, isQuorumUnique: false }]],
+  [
+    "nor does a policy that stops nothing",
+    "unseen until 30",
+    [0, { ...UNSEEN, stopsWithoutQuorum: false }],
+  ],
+  ["nor unknown quorum", "unseen until 30", [0, { ...UNSEEN, quorate: undefined }]],
+  [
+    "a removed node is not awaited",
+    "presumed-down",
+    [0, { ...UNSEEN, ...INQUORATE, isConfigured: false }],
+  ],
+  ["another member has just lost it", "lost until 3", [0, { ...AWAY, isJustLost: true }]],
+  ["it was lost long ago", "presumed-down", [0, AWAY]],
+  ["it may have had the device's vote", "lost until 3", [0, { ...UNSEEN, hasQuorumDevice: true }]],
+  ["its manager died first", "no-manager until 20, lost until 4", [0, RING], [1, AWAY]],
+  [
+    "it never had a manager",
+    "no-manager until 20, presumed-down",
+    [0, { ...RING, ...NEVER_SEEN }],
+    [1, AWAY],
+  ],
+  [
+    "stateless services",
+    "member, unclean until 4, unclean",
+    [0, { ...FENCING, hasStateless: true }],
+    [1, AWAY],
+    [4],
+  ],
+  [
+    "ignore, before quorum is known",
+    "member, lost",
+    [0, { noQuorumPolicy: "ignore" }],
+    [1, { ...AWAY, quorate: undefined }],
+  ],
+  [
+    "a takeover is not undone by a late manager",
+    "presumed-down, presumed-down",
+    [0, AWAY],
+    [1, { awaitsManager: true }],
+  ],
+  [
+    "a short dc-deadtime",
+    "no-manager until 20",
+    [0, { ...RING, recorded: "nothing", deadtimeMs: 5000 }],
+  ],
+  [
+    "fencing is enabled after a takeover",
+    "presumed-down, no-manager until 21, unclean",
+    [0, AWAY],
+    [1, { ...RING, ...FENCING }],
+    [21],
+  ],
+  [
+    "confirmed off on the ring",
+    "no-manager until 20, pending until 20",
+    [0, RING],
+    [1, { recorded: "down", offAt: 1000 }],
+  ],
+  [
+    "an early report",
+    "reported-off until 5, reported-off until 5",
+    [0, { ...RING, recorded: "down", offAt: 0 }],
+    [4.999],
+  ],
+])("%s: %s", (_, expected, ...steps) => {
+  expect(play(...steps)).toBe(expected);
+});

@@ -36,7 +36,11 @@ export interface Admission {
 }
 
 /** Prepares to admit a host. Nothing is changed yet. @throws CrmError with the reason for a refusal */
-export async function prepareAdmission(session: Session, request: JoinRequest): Promise<Admission> {
+export async function prepareAdmission(
+  session: Session,
+  request: JoinRequest,
+  own = { settings: settingsOfThisHost, secrets: secretsOfThisHost },
+): Promise<Admission> {
   const before = await settledConf(session);
   const configuration = withNewHost(before, session.hostName, request);
   const { keyfile } = configOf(before).totem;
@@ -49,7 +53,7 @@ export async function prepareAdmission(session: Session, request: JoinRequest): 
   await requireLevel(session, request);
   const { name, force } = request;
   const facts = await clusterFacts(session);
-  const settings = await settingsOfThisHost(session, hasSelfFencing(facts.doc.root));
+  const settings = await own.settings(session, hasSelfFencing(facts.doc.root));
   const config = configOf({ ...before, text: configuration });
   const found = [...joinRisks(facts, config, name), ...survey.risks];
   // One node could not be taken over either, and the way to three leads through two.
@@ -68,7 +72,7 @@ export async function prepareAdmission(session: Session, request: JoinRequest): 
     adds: name,
   });
   return {
-    grant: { configuration, key, secrets: secretsOfThisHost(), settings, warnings },
+    grant: { configuration, key, secrets: own.secrets(), settings, warnings },
     admit: async () => {
       await surveyNodes(session, before);
       // The level can have risen while the host has checked the grant.

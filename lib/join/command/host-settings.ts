@@ -103,11 +103,11 @@ export async function settingsOfThisHost(
 }
 
 /** Returns by service the variables that this host lacks. */
-function missingVariables({
-  sbd,
-  watchdog,
-}: HostSettings): Readonly<Record<"sbd" | "pacemaker", ServiceSettings>> {
-  const [ownSbd, ownManager] = [serviceVariables("sbd"), serviceVariables("pacemaker")];
+export function missingVariables(
+  { sbd, watchdog }: HostSettings,
+  variablesOf = serviceVariables,
+): Readonly<Record<"sbd" | "pacemaker", ServiceSettings>> {
+  const [ownSbd, ownManager] = [variablesOf("sbd"), variablesOf("pacemaker")];
   const lacking = (theirs: ServiceSettings, own: Variables, isSetUp: boolean): ServiceSettings => {
     // A file that names no disk or watchdog is that of a package. And the others wait for their own timeout, not for this host's.
     const isOwn = (name: string): boolean =>
@@ -123,10 +123,14 @@ function missingVariables({
 }
 
 /** Makes sure that this host can be fenced as the members expect. Nothing overrides this. @throws CrmError */
-export async function checkSettings(session: Session, settings: HostSettings): Promise<void> {
-  const missing = missingVariables(settings);
-  const sbd = { ...serviceVariables("sbd"), ...missing.sbd };
-  const manager = { ...serviceVariables("pacemaker"), ...missing.pacemaker };
+export async function checkSettings(
+  session: Session,
+  settings: HostSettings,
+  variablesOf = serviceVariables,
+): Promise<void> {
+  const missing = missingVariables(settings, variablesOf);
+  const sbd = { ...variablesOf("sbd"), ...missing.sbd };
+  const manager = { ...variablesOf("pacemaker"), ...missing.pacemaker };
   const refuse = (why: string): CrmError =>
     new CrmError(
       `${session.hostName} ${why}, so it could not be fenced. Nothing was changed`,

@@ -49,14 +49,15 @@ export function sendMessage(connection: SealedConnection, message: InvitationMes
 }
 
 /** Talks with a host that knows the token. Returns its name and admission once it is a node; undefined if it was refused or gave up. */
-async function admitHost(
+export async function admitHost(
   session: Session,
   connection: SealedConnection,
+  prepare = prepareAdmission,
 ): Promise<{ readonly name: string; readonly admission: Admission } | undefined> {
   try {
     const first = await nextMessage(connection, READY_MS);
     if (first.kind !== "request") return undefined;
-    const admission = await prepareAdmission(session, first.request);
+    const admission = await prepare(session, first.request);
     sendMessage(connection, { kind: "grant", grant: admission.grant });
     if ((await nextMessage(connection, READY_MS)).kind !== "ready") return undefined;
     await admission.admit();

@@ -93,23 +93,40 @@ async function answerOf(connection: SealedConnection): Promise<InvitationMessage
   return message;
 }
 
+/** What a join needs besides the session, corosync.conf and the key. */
+const SYSTEM = {
+  callSealed,
+  checkSettings,
+  deleteSecret,
+  installSettings,
+  leaveCluster,
+  lockPidFile,
+  pidOfDaemon,
+  requireTls,
+  setEarlierStateAside,
+  startBackground,
+  writeSecret,
+};
+type JoinSystem = typeof SYSTEM;
+
 /** Writes what the member sent, the configuration last. Returns a function that removes it again. @throws CrmError */
-function install(session: Session, grant: JoinGrant): () => void {
+function install(session: Session, grant: JoinGrant, system: JoinSystem): () => void {
   const { configuration, key, secrets, settings = {} } = grant;
   const path = confPath(session.env);
   const { keyfile } = configOf({ path, text: configuration }).totem;
   const undo = () => {
     for (const written of [path, keyfile, joiningMarker(session)])
       nodeFs().rmSync(written, { force: true });
-    for (const { resource, parameter } of secrets) deleteSecret(resource, parameter);
+    for (const { resource, parameter } of secrets) system.deleteSecret(resource, parameter);
   };
   makeFolder(nodePath().dirname(path));
   const failure = writeDurably(joiningMarker(session), new Uint8Array());
   if (failure !== undefined) throw new CrmError(failure.text, Exit.cannotCreate);
-  setEarlierStateAside(session.now());
-  for (const { resource, parameter, value } of secrets) writeSecret(resource, parameter, value);
+  system.setEarlierStateAside(session.now());
+  for (const { resource, parameter, value } of secrets)
+    system.writeSecret(resource, parameter, value);
   try {
-    installSettings(session, settings);
+    system.installSettings(session, settings);
     writeKey(keyfile, Buffer.from(key, "base64"));
     writeConf(session, configuration);
   } catch (error) {
@@ -157,12 +174,13 @@ async function beAdmitted(
   session: Session,
   request: JoinRequest,
   { host, port, token }: Invitation,
+  system: JoinSystem,
   beforeInstall: () => Promise<unknown> | undefined,
 ): Promise<void> {
   let connection: SealedConnection;
   let answer: InvitationMessage;
   try {
-    connection = await callSealed(host, port, token);
+    connection = await system.callSealed(host, port, token);
     sendMessage(connection, { kind: "request", request });
     answer = await answerOf(connection);
   } catch (error) {
@@ -171,11 +189,11 @@ async function beAdmitted(
   if (answer.kind !== "grant") throw new CrmError(`${host} has another version of Quorate`);
   try {
     printWarnings(session, answer.grant.warnings ?? "");
-    await checkSettings(session, answer.grant.settings ?? {});
+    await system.checkSettings(session, answer.grant.settings ?? {});
     // What an interrupted attempt has left.
-    if (session.exists(confPath(session.env))) await leaveCluster(session);
+    if (session.exists(confPath(session.env))) await system.leaveCluster(session);
     await beforeInstall();
-    const undo = install(session, answer.grant);
+    const undo = install(session, answer.grant, system);
     sendMessage(connection, { kind: "ready" });
     await answerOf(connection).catch((error: unknown) => {
       // The members may still have made the change. We find out when the cluster starts here.
@@ -201,7 +219,7 @@ async function requireCommonLevel(session: Session, request: JoinRequest): Promi
 }
 
 /** Starts the cluster here. If no other node appears, this host leaves again and the members remove it. @throws CrmError */
-async function arrive(session: Session, request: JoinRequest): Promise<void> {
+async function arrive(session: Session, request: JoinRequest, system: JoinSystem): Promise<void> {
   const forgetAttempt = (): void => nodeFs().rmSync(joiningMarker(session), { force: true });
   const ports = ringPortsText(configOf(await readConf(session)));
   try {
@@ -209,7 +227,7 @@ async function arrive(session: Session, request: JoinRequest): Promise<void> {
   } catch (error) {
     if (!(error instanceof CrmError)) throw error;
     const isMember = (await onlineCount(session)) >= LEAST_ONLINE;
-    if (!isMember) await leaveCluster(session);
+    if (!isMember) await system.leaveCluster(session);
     forgetAttempt();
     if (isMember) throw error;
     const hint =
@@ -227,43 +245,49 @@ export async function joinCluster(
   session: Session,
   request: JoinRequest,
   invitation: Invitation,
+  system: JoinSystem = SYSTEM,
 ): Promise<void> {
   const isInterrupted = session.user.uid === 0 && session.exists(joiningMarker(session));
   if (!isInterrupted || (await onlineCount(session)) >= LEAST_ONLINE) {
     await requireFreshHost(session);
   }
-  requireTls();
-  const lock = lockPidFile(JOIN_PID_FILE);
+  system.requireTls();
+  const lock = system.lockPidFile(JOIN_PID_FILE);
   if (typeof lock === "number") {
     throw new CrmError(`this host is joining already, in process ${lock}`, Exit.exists);
   }
   try {
     const attempt: JoinAttempt = { request, ...invitation, token: [...invitation.token] };
     session.progress?.("start", `Asking ${invitation.host} to admit ${request.name}`);
-    await beAdmitted(session, request, invitation, () =>
-      startBackground([...selfCommand(), "join", "--this-host"], JSON.stringify(attempt)),
+    await beAdmitted(session, request, invitation, system, () =>
+      system.startBackground([...selfCommand(), "join", "--this-host"], JSON.stringify(attempt)),
     );
     const text = `${invitation.host} has accepted ${request.name}. The cluster starts here.`;
     printLine(session, "success", text);
-    await arrive(session, request);
+    await arrive(session, request, system);
   } finally {
     lock.drop();
   }
 }
 
 /** Waits in the background until `joinCluster` has ended, and does the rest if it was interrupted. @throws CrmError */
-export async function finishJoining(session: Session, input: string): Promise<void> {
+export async function finishJoining(
+  session: Session,
+  input: string,
+  system: JoinSystem = SYSTEM,
+): Promise<void> {
   const { request, host, port, token } = JSON.parse(input) as JoinAttempt;
-  let lock = lockPidFile(JOIN_PID_FILE);
-  for (; typeof lock === "number"; lock = lockPidFile(JOIN_PID_FILE)) await session.sleep(POLL_MS);
+  let lock = system.lockPidFile(JOIN_PID_FILE);
+  for (; typeof lock === "number"; lock = system.lockPidFile(JOIN_PID_FILE))
+    await session.sleep(POLL_MS);
   try {
     if (!session.exists(joiningMarker(session))) return;
-    if (pidOfDaemon(COROSYNC_PID_FILE) === undefined) {
+    if (system.pidOfDaemon(COROSYNC_PID_FILE) === undefined) {
       // The invitation is still open unless the members have made the change.
       const invitation = { host, port, token: Uint8Array.from(token) };
-      await beAdmitted(session, request, invitation, () => undefined).catch(() => {});
+      await beAdmitted(session, request, invitation, system, () => undefined).catch(() => {});
     }
-    if (session.exists(confPath(session.env))) await arrive(session, request);
+    if (session.exists(confPath(session.env))) await arrive(session, request, system);
   } finally {
     lock.drop();
   }

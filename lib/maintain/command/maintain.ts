@@ -176,7 +176,7 @@ class Run {
 }
 
 /** @throws CrmError */
-async function requestOf({
+export async function requestOf({
   _: words,
   done,
   resume,

@@ -1,0 +1,63 @@
+/** Starting and stopping the cluster on this host. */
+import { expect, test } from "bun:test";
+import { checkStop } from "../../../../lib/join/command/dlm.ts";
+import { startNewCluster } from "../../../../lib/join/command/init.ts";
+import { serviceHere, startCluster } from "../../../../lib/join/command/services.ts";
+import { optionsOf } from "../../../../lib/pacemaker/manager/settings.ts";
+import { endOf, ScriptedHost } from "../scripted-host.ts";
+import { MemoryHost } from "../../support/memory-session.ts";
+
+const withDlm = (lines: string) =>
+  new ScriptedHost("ab", `primitive dlm ocf:pacemaker:controld; primitive db Dummy; ${lines}`);
+const UNMANAGED = "defaults is-managed=false";
+
+test.each([
+  ["run dlm a", undefined, "ok"],
+  [`${UNMANAGED}; run dlm a`, undefined, "a"],
+  ["state a maintenance; run dlm a", undefined, "a"],
+  [`${UNMANAGED}; run db a`, undefined, "ok"],
+  [`${UNMANAGED}; run dlm b`, undefined, "ok"],
+  [`${UNMANAGED}; run dlm b`, ["a", "b"], "b"],
+  [`${UNMANAGED}; set stonith-enabled=true; run dlm b; state b unclean`, ["b"], "ok"],
+])("with %s, DLM prevents a stop of %j: %s", async (lines, names, expected) => {
+  const end = await endOf(checkStop({ session: withDlm(lines).session() }, names));
+  expect(end.replace(/^107: nothing was stopped: DLM .* on (.*), so it would.*/, "$1")).toBe(
+    expected,
+  );
+});
+
+test("unmanaged DLM prevents only a stop, and force makes that a warning", async () => {
+  const host = withDlm(`${UNMANAGED}; run dlm a`);
+  const session = host.session();
+  await expect(serviceHere(session, "stop")).rejects.toThrow(
+    "crm cluster stop: nothing was stopped",
+  );
+  await serviceHere(session, "disable");
+  expect(host.steps).toEqual(["disable corosync", "disable pacemaker"]);
+  await checkStop({ session, force: true, warn: session.warn });
+  expect(host.printed).toStartWith("DLM is unmanaged or in maintenance on a,");
+});
+
+const { ipc } = new MemoryHost().session("crm");
+
+test("a cluster that does not answer can be stopped", async () => {
+  expect(await endOf(checkStop({ session: { ...withDlm("").session(), ipc } }))).toBe("ok");
+});
+
+test.each([
+  [1, "this node"],
+  [2, "the other nodes"],
+])("the wait for %i nodes ends after 90 s", async (least, who) => {
+  const host = new ScriptedHost();
+  const began = host.nowMs;
+  expect(await endOf(startCluster({ ...host.session(), ipc }, least))).toBe(
+    `124: the cluster was started, but ${who} cannot be seen after 90 s; "crm corosync log" shows why`,
+  );
+  expect(host.nowMs - began).toBe(90_000);
+});
+
+test.each([true, false])("a new cluster needs fencing: %p", async (needsFencing) => {
+  const host = new ScriptedHost("a", `set stonith-enabled=${!needsFencing}`);
+  await startNewCluster(host.session(), needsFencing);
+  expect(optionsOf(host.doc, 0).text("stonith-enabled")).toBe(`${needsFencing}`);
+});

@@ -117,3 +117,34 @@ test("a restore renames no service that runs, even by force", async () => {
   await restore();
   expect(host.running()).toBe("old");
 });
+
+test.each([
+  [
+    "the password in a URL, but not its host",
+    db("url=pg://u:old@a/x"),
+    db("url=pg://u:new@b/x"),
+    db("url=pg://u:new@a/x"),
+  ],
+  ["a password that has no successor", db("passwd=old"), db("a=1"), db("passwd=old")],
+  [
+    "no ban by DRBD of a resource that goes",
+    plain("A"),
+    `${plain("A", "db")}; location drbd-fence-by-handler-r0-db db -inf: a`,
+    plain("A"),
+  ],
+  ["no ban by a user", plain("db"), `${plain("db")}; location l db -inf: a`, plain("db")],
+  ["no new set of options", "nodes a", "nodes a; property $id=more batch-limit=5", "nodes a"],
+])("a restore keeps %s", (_, old, now, expected) => {
+  expect(textOf(withPresentFacts(rootOf(old), rootOf(now)))).toBe(textOf(rootOf(expected)));
+});
+
+test("a revert accepts what was changed back by hand, but not a third order", () => {
+  const revert = (...states: string[]) => textOf(withoutChange(...states.map(rootOf)));
+  expect(revert(db("a=1 b=1"), db("a=2 b=2"), db("a=1 b=2"))).toBe(textOf(rootOf(db("a=1 b=1"))));
+  expect(revert(plain(..."AB"), plain(..."BA"), plain(..."ABC"))).toBe(
+    textOf(rootOf(plain(..."ABC"))),
+  );
+  expect(() => revert(plain(..."ABC"), plain(..."BAC"), plain(..."BCA"))).toThrow(
+    "the order in resources was changed again",
+  );
+});

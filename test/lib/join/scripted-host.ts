@@ -3,12 +3,13 @@
  * its nodes take the steps of lib/join/CHANGES.md. Programs are only noted, and time passes only in sleeps.
  */
 import { CrmError } from "../../../lib/base/error.ts";
+import { toLegacy } from "../../../lib/base/result-code.ts";
 import { attr, child, type XmlElement } from "../../../lib/base/xml/node.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
-import { type Session } from "../../../lib/cli/tool.ts";
+import type { Session } from "../../../lib/cli/tool.ts";
 import { configKeys } from "../../../lib/corosync/conf/keys.ts";
 import { configOf } from "../../../lib/join/command/node-changes.ts";
-import { type CibDoc } from "../../../lib/pacemaker/cib/document.ts";
+import type { CibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { applyRequest } from "../../../lib/pacemaker/cib/operations.ts";
 import { CsError } from "../../../lib/wire/ipc/cs-error.ts";
 import { encodeCfgStatus } from "../../../lib/wire/ipc/services-cfg.ts";
@@ -169,7 +170,7 @@ export class ScriptedHost extends MemoryHost {
       this.onChange();
     }
     return {
-      response: `<cib-reply cib_rc="${-Math.abs(rc)}"><cib_calldata>${result ? writeXml(result) : ""}</cib_calldata></cib-reply>`,
+      response: `<cib-reply cib_rc="${toLegacy(rc)}"><cib_calldata>${result ? writeXml(result) : ""}</cib_calldata></cib-reply>`,
     };
   }
 

@@ -108,3 +108,37 @@ test.each([
 ])("the check in %j asks the units that it is meant for", (change) => {
   expect(descriptionFlaw({ ...www, ...change })).toBeUndefined();
 });
+
+test.each([
+  ["192.0.2.10/32", undefined],
+  ["2001:db8::1/128", undefined],
+  ["192.0.2.10/0", "the prefix of 192.0.2.10 must be a number from 1 to 32"],
+  ["127.0.0.2", "127.0.0.2 cannot move between hosts"],
+  ["0:0::1", "0:0::1 cannot move between hosts"],
+])("the address %s: %p", (address, flaw) => {
+  expect(descriptionFlaw({ ...www, ...at(address) })).toBe(flaw);
+});
+
+test.each([
+  [{ load: "", active: "" }, ["there is no systemd on n2, so nginx cannot run there"]],
+  [{ load: "masked" }, ["nginx is masked on n2", "n2: systemctl unmask nginx"]],
+  [{ load: "bad-setting" }, ["systemd cannot load nginx on n2", "n2: systemctl status nginx"]],
+  [{ active: "failed", file: "static" }, []],
+  [
+    { active: "activating" },
+    ["nginx already runs on n1 and n2", "n1: systemctl stop nginx", "n2: systemctl stop nginx"],
+  ],
+])("a unit with %j beside one that runs", (unit, expected) => {
+  expect(obstacles(www, answer({ active: "active" }), answer(unit))).toEqual(expected);
+});
+
+test("each unit and address is judged by its own answer", () => {
+  const both = [answer(), answer({ load: "not-found" }, { isOwn: true })];
+  const facts = {
+    units: both.flatMap((one) => one.units),
+    addresses: both.flatMap((one) => one.addresses),
+  };
+  expect(
+    obstacles({ ...www, units: ["a", "b"], ...at("192.0.2.10/24", "192.0.2.11") }, facts),
+  ).toEqual(["the unit b is not installed on n1", "192.0.2.11 is in use on n1"]);
+});

@@ -98,3 +98,52 @@ test("a stop may be shorter than advised only if the resource is stateless, and 
   expect(isShort("stateless=true", "block")).toBe(true);
   expect(isShort("stateless=false", "ignore")).toBe(true);
 });
+
+const unit = { ...bare, units: ["nginx.service"] };
+const textsOf = (more: object) => serviceStatements({ ...unit, ...more }).map(({ text }) => text);
+const away = (id: string) =>
+  `location ${id}-on-members ${id} resource-discovery=never rule -inf: '#kind' ne cluster`;
+
+test.each([
+  [{ disk: { device: "/dev/sdb" } }, ["group www www-disk www-address www-service"]],
+  [{ isStateless: true, addresses: [] }, ["group www www-service"]],
+  [{ isStateless: true, avoidsRemoteNodes: true }, [away("www"), away("www-units")]],
+  [
+    { isEverywhere: true, avoidsRemoteNodes: true },
+    [
+      "clone www-everywhere www-units meta interleave=true",
+      "colocation www-together inf: www www-everywhere",
+      "order www-order Optional: www-everywhere www",
+      away("www"),
+      away("www-everywhere"),
+    ],
+  ],
+])("the last statements with %j", (more, last) => {
+  const meta = " meta resource-stickiness=100 migration-threshold=3 failure-timeout=60s";
+  expect(textsOf(more).slice(-last.length)).toEqual(
+    last.map((text) => text.replace(/^group.*/, `$&${meta}`)),
+  );
+});
+
+test.each([
+  [{}, "", "100s"],
+  [{ isStateless: true }, " stateless=true", "20s on-fail=ignore"],
+  [
+    { isStateless: true, acceptsSplit: true },
+    " stateless=true accept-split=true",
+    "20s on-fail=ignore",
+  ],
+])("only a stateless unit starts elsewhere without its stop: %j", (more, meta, stop) => {
+  expect(textsOf(more)[1]).toBe(
+    `primitive www-service systemd:nginx meta quorate-service=www${meta} op monitor interval=10s timeout=100s op start timeout=100s op stop timeout=${stop}`,
+  );
+});
+
+test.each([
+  [{}, 3, "2s"],
+  [{ misses: 5, interval: "7s" }, 5, "7s"],
+])("a check with %j moves the service after %i misses, %s apart", (more, misses, interval) => {
+  expect(textsOf({ checks: [{ parameters: {}, ...more }] })[2]).toContain(
+    `miss-threshold=${misses} migration-threshold=1 op monitor interval=${interval} `,
+  );
+});

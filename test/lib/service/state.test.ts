@@ -14,6 +14,7 @@ test.each([
   ["run ip a; run ip b; run unit a; run unit b", undefined],
   ["run ip b; run unit b; op unit_monitor_10000@b=1", undefined],
   ["run ip b; op unit_start_0@b=193", undefined],
+  ["run ip b; run unit b; op unit_stop_0@b=193", undefined],
   ["clone units unit; run ip b; run unit b", "b"],
   ["clone units unit; run ip b; run unit a", undefined],
   ["primitive other Dummy meta quorate-service=mail; run ip b; run unit b", "b"],

@@ -84,3 +84,12 @@ test("files that the reload would load too are a risk, which --force turns into 
   expect(() => acceptRisks(["bad"], false, words)).toThrow("  - bad\n--force adds it anyway");
   expect(acceptRisks(["bad"], true, words)).toBe("warning: bad\n");
 });
+
+test.each([
+  ["a", fencing("a,x"), []],
+  ["a", fencing("a"), only("does not work with two nodes")],
+  ["a", "primitive W stonith:fence_watchdog", only("does not work with two nodes")],
+  ["ab", fencing("a"), []],
+])("a host joins %s, with watchdogs and %j", (names, lines, risks) => {
+  expect(join(names, `${WATCHDOG}\n${lines}`)).toEqual(risks);
+});

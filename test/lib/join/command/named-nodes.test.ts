@@ -1,8 +1,8 @@
 /** Finding the nodes for commands such as `crm cluster start --all`. */
 import { expect, test } from "bun:test";
 import { nodesNamed } from "../../../../lib/join/command/named-nodes.ts";
-import { endOf, ScriptedHost } from "../scripted-host.ts";
 import { MemoryHost } from "../../support/memory-session.ts";
+import { endOf, ScriptedHost } from "../scripted-host.ts";
 
 test("the error for a missing corosync.conf says how to create it", async () => {
   await expect(nodesNamed(new MemoryHost().session("crm"))).rejects.toMatchObject({

@@ -78,3 +78,26 @@ test("the ring uses one address of each network that other hosts can reach", () 
   expect(ringNetworks(found).map((one) => one.address)).toEqual(["10.0.0.6", "10.1.0.6"]);
   expect(ringNetworks([address("eth0", "fd00::6")]).map((one) => one.address)).toEqual(["fd00::6"]);
 });
+
+test.each([
+  ["eth0=10.0.0.6 eth0=10.1.0.6", ["10.0.0.6"]],
+  ["eth0=10.0.0.6 eth1=10.0.0.7", ["10.0.0.6"]],
+  ["eth0=fe80::6", []],
+  [
+    [..."012345678"].map((at) => `eth${at}=10.${at}.0.6`).join(" "),
+    [..."01234567"].map((at) => `10.${at}.0.6`),
+  ],
+])("of %s, the ring uses %j", (text, expected) => {
+  const found = text
+    .split(" ")
+    .map((one) => one.split("="))
+    .map(([interfaceName, address]) => ({ interfaceName, address, netmask }));
+  expect(ringNetworks(found).map(({ address }) => address)).toEqual(expected);
+});
+
+test("a new host follows the networks of the member that it asks, and the numbers of the links", () => {
+  const gap = { path, text: file.text.replace("ring1", "ring2") };
+  const text = withNewHost(gap, "server6", { ...request(7), chosen: ["192.168.0.7", "10.1.0.7"] });
+  const { nodes } = readConfig(withNewHost({ path, text }, "server7", request(8)), path).config;
+  expect(nodes[2].links.slice(0, 3)).toEqual(["192.168.0.8", undefined, "10.1.0.8"]);
+});

@@ -8,8 +8,8 @@ import { join } from "../../../../lib/join/command/join.ts";
 import { rekey } from "../../../../lib/join/command/rekey.ts";
 import { remove } from "../../../../lib/join/command/removal.ts";
 import { settledConf } from "../../../../lib/join/command/ring-configuration.ts";
-import { confOf, endOf, refusal, ScriptedHost, WATCHDOGS } from "../scripted-host.ts";
 import { tlsTest } from "../../support/tls-test.ts";
+import { confOf, endOf, refusal, ScriptedHost, WATCHDOGS } from "../scripted-host.ts";
 
 const folder = mkdtempSync(`${tmpdir()}/refusals-`);
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -93,3 +93,32 @@ test.each([
 ])("with %s, it is known that c has never arrived: %p", (lines, expected) => {
   expect(hasNeverArrived(removal(lines).doc, NOW, "c")).toBe(expected);
 });
+
+test.each([
+  ["state c offline; run db c", undefined],
+  ["state c offline; attr c maintenance=on; run db c", "c is offline, but may still run db"],
+  ["set maintenance-mode=true; state c offline; op db_stop_0@c=0", undefined],
+  [`${FENCING}; set maintenance-mode=true; state c offline; run F c`, undefined],
+  [`${FENCING}; run db c; op db_stop_0@c=1`, "c must be fenced, and may still run resources"],
+  ["no-quorum; state c unclean", undefined],
+])("if all others answer, the risk with %s is: %p", (lines, risk) => {
+  expect(secondCopyRisk(removal(lines))?.split(".")[0]).toBe(risk);
+});
+
+test.each([
+  ["state b unclean", "b"],
+  ["state b offline; state c unclean", "c"],
+])("without quorum, and with %s, %s may run elsewhere", (lines, name) => {
+  expect(secondCopyRisk(removal(`no-quorum; ${lines}`, { silent: ["b"] }))).toStartWith(
+    `this side has no quorum, and ${name} may`,
+  );
+});
+
+test.each(["state c offline", "no-quorum", `state c offline; ${FENCING} pcmk_host_list=c`])(
+  "with %s, what is lost already is no risk",
+  (lines) => {
+    expect(otherRisks(removal(lines, { silent: ["b"] }))).toEqual([
+      expect.stringContaining("b does not answer"),
+    ]);
+  },
+);

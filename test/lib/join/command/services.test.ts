@@ -4,8 +4,8 @@ import { checkStop } from "../../../../lib/join/command/dlm.ts";
 import { startNewCluster } from "../../../../lib/join/command/init.ts";
 import { serviceHere, startCluster } from "../../../../lib/join/command/services.ts";
 import { optionsOf } from "../../../../lib/pacemaker/manager/settings.ts";
-import { endOf, ScriptedHost } from "../scripted-host.ts";
 import { MemoryHost } from "../../support/memory-session.ts";
+import { endOf, ScriptedHost } from "../scripted-host.ts";
 
 const withDlm = (lines: string) =>
   new ScriptedHost("ab", `primitive dlm ocf:pacemaker:controld; primitive db Dummy; ${lines}`);

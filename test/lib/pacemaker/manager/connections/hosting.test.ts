@@ -169,7 +169,7 @@ describe("without quorum", () => {
   ])(
     "after %s=%i, having to stop: %p, the connection's end is %p",
     (operation, rc, mustStop, expected) => {
-      const a = new Hosting().open();
+      const a = new Hosting().open().history("r", "start=0");
       a.controller.mustStop = mustStop;
       expect([a.run(operation, rc).closings, a.results.length, a.sent("fence-ask")]).toEqual([
         expected,

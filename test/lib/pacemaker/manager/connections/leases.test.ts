@@ -127,3 +127,9 @@ test("a member without quorum does not prolong the lease of another", () => {
     undefined,
   ]);
 });
+
+test("the lease of another member is ended if nothing runs, but not before the host has answered", () => {
+  const a = leasing("", 5000).history("r", "stop=0").open().consider();
+  expect(ends(a)).not.toContain(NO_LEASE);
+  expect(ends(answer(a).consider()).at(-1)).toBe(NO_LEASE);
+});

@@ -140,3 +140,10 @@ test.each([
     { status },
   ]);
 });
+
+test("a subscriber is told of the first thing that it may see", () => {
+  const a = new Serving("cib_ro", rights('read xpath:"//transient_attributes"'), "ann");
+  expect(a.ask(subscribe("cib_diff_notify"), 0).change().answers()).toMatchObject([
+    { subt: "cib_diff_notify" },
+  ]);
+});

@@ -142,7 +142,7 @@ test.each([
 });
 
 test("a subscriber is told of the first thing that it may see", () => {
-  const a = new Serving("cib_ro", rights('read xpath:"//transient_attributes"'), "ann");
+  const a = new Serving("cib_ro", rights(`read xpath:"//nvpair[@name='changed']"`), "ann");
   expect(a.ask(subscribe("cib_diff_notify"), 0).change().answers()).toMatchObject([
     { subt: "cib_diff_notify" },
   ]);

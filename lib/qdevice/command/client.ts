@@ -4,6 +4,7 @@ import type { ParsedOptions, Session } from "../../cli/tool.ts";
 import { followCorosync, followerNote } from "../../runtime/follow-corosync.ts";
 import { COROSYNC_PID_FILE, pidOfDaemon } from "../../runtime/pidfile.ts";
 import { daemonCommand } from "../../runtime/tools-folder.ts";
+import type { QdeviceDaemonOptions } from "../client/system/daemon.ts";
 import { NODE_CERTIFICATES, SERVER_NAME } from "../server/certificate-paths.ts";
 import { numberSetting, readSettingsOption, runPlainDaemon } from "./plain-daemon.ts";
 
@@ -33,14 +34,22 @@ const withoutEffect = [
 
 const masterWords = table<boolean>({ on: true });
 
-export async function runClient(options: ParsedOptions, session: Session) {
+async function runDaemon(options: QdeviceDaemonOptions): Promise<number> {
+  const { runQdevice } = await import("../client/system/daemon.ts");
+  return runQdevice(options);
+}
+
+export async function runClient(
+  options: ParsedOptions,
+  session: Session,
+  run: typeof runDaemon = runDaemon,
+) {
   const settings = readSettingsOption(options, clientDefaults, withoutEffect);
   const name = "corosync-qdevice";
   const daemon = {
     name,
     pidFile: settings.lock_file,
     run: async (terminal: ((text: string) => void) | undefined, onReady: () => void) => {
-      const { runQdevice } = await import("../client/system/daemon.ts");
       const { openPlainLog } = await import("../system/plain-log.ts");
       const { readIdentity } = await import("../system/pem-file.ts");
       const paths = {
@@ -52,7 +61,7 @@ export async function runClient(options: ParsedOptions, session: Session) {
       const warn = (text: string) =>
         log({ kind: "log", level: "warning", subsystem: "QDEVICE", text });
       let ringPid: number | undefined;
-      const exit = await runQdevice({
+      const exit = await run({
         deviceName: settings.votequorum_device_name,
         masterWins: masterWords[settings.master_wins] === true,
         patienceSeconds: numberSetting("max_cs_try_again", settings.max_cs_try_again),

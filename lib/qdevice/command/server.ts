@@ -103,7 +103,16 @@ async function withIdentity(
   return { server: { ...server, tls: "no" as const }, identity };
 }
 
-export async function runServer(options: ParsedOptions, session: Session): Promise<ToolResult> {
+async function runDaemon(options: QnetdDaemonOptions): Promise<number> {
+  const { runQnetd } = await import("../server/system/daemon.ts");
+  return runQnetd(options);
+}
+
+export async function runServer(
+  options: ParsedOptions,
+  session: Session,
+  run: typeof runDaemon = runDaemon,
+): Promise<ToolResult> {
   if (options.flag("engine")) {
     return { exit: EXIT_USAGE, out: `Corosync Qdevice Network Daemon (Quorate ${VERSION})\n` };
   }
@@ -123,14 +132,13 @@ export async function runServer(options: ParsedOptions, session: Session): Promi
     name,
     pidFile: settings.lock_file,
     run: async (terminal: ((text: string) => void) | undefined, onReady: () => void) => {
-      const { runQnetd } = await import("../server/system/daemon.ts");
       const { openPlainLog } = await import("../system/plain-log.ts");
       const log = openPlainLog(name, terminal, options.count("debug") > 0);
       const { server, identity } = await withIdentity(given, session, paths, (text) =>
         log({ kind: "log", level: "warning", subsystem: "QNETD", text }),
       );
       const backlog = numberSetting("listen_backlog", settings.listen_backlog);
-      return runQnetd({
+      return run({
         server,
         listen: {
           address,

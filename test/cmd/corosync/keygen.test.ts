@@ -51,3 +51,21 @@ test("errors have the original's wording, and no file is left behind", async () 
   expect((await run("-r", "/dev/null", "-k", short)).exit).toBe(2);
   expect(statSync(short, { throwIfNoEntry: false })).toBeUndefined();
 });
+
+test.each([
+  ["127", 1, undefined],
+  ["4096", 0, 4096],
+  ["4097", 1, undefined],
+  ["2e2", 1, undefined],
+])("the size %s gives the code %d", async (size, ...expected) => {
+  const file = join(folder, size);
+  const { exit } = await run("-s", size, "-k", file);
+  expect([exit, statSync(file, { throwIfNoEntry: false })?.size]).toEqual(expected);
+});
+
+test("a missing source is a wrong argument", async () => {
+  expect(await run("-r", join(folder, "none"), "-k", join(folder, "x"))).toMatchObject({
+    exit: 1,
+    err: "corosync-keygen: Failed to open random source: No such file or directory\n",
+  });
+});

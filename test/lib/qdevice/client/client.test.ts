@@ -4,7 +4,7 @@ import { describe, expect, test } from "bun:test";
 import type { QdeviceSettings } from "../../../../lib/qdevice/client/api.ts";
 import { commandWords } from "../../../../lib/qdevice/client/heuristics.ts";
 import { answerTool } from "../../../../lib/qdevice/client/status.ts";
-import { type QnetdMessage, type QnetdMessageType } from "../../../../lib/wire/qnetd.ts";
+import type { QnetdMessage, QnetdMessageType } from "../../../../lib/wire/qnetd.ts";
 import { FIRST, NET, Scene, SECOND, settingsOf } from "./scene.ts";
 
 const typesOf = (messages: readonly QnetdMessage[]): readonly QnetdMessageType[] =>

@@ -388,9 +388,14 @@ test.each([
 ])(
   "b has connected to a remote node, and %i reports its loss: its host is %p",
   (nodeId, expected) => {
-    const state = { kind: "remote-state", node: "r", body: '<lrm id="r"/>' };
+    const state = {
+      kind: "remote-state",
+      node: "r",
+      body: '<lrm><lrm_resources><lrm_resource id="db"/></lrm_resources></lrm>',
+    };
     const peers = open("primitive r ocf:pacemaker:remote").send({ ...state, isUp: true }, 2);
     expect(attr(nodeState(peers.doc, "r"), "connection_host")).toBe("b");
+    expect(peers.a.persisted).toContain("/cib/quorate.remotes");
     expect(hostOf(peers.send({ ...state, isUp: false }, nodeId).doc, "r")).toBe(expected);
   },
 );

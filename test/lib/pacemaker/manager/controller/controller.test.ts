@@ -3,7 +3,7 @@ import { describe, expect, test } from "bun:test";
 import { takeAck, takeDeletion } from "../../../../../lib/pacemaker/manager/controller/results.ts";
 import { OperationState } from "../../../../../lib/pacemaker/manager/fencer/operations.ts";
 import { OpStatus } from "../../../../../lib/pacemaker/status/history.ts";
-import { FAILED } from "../fencer/operation.ts";
+import { FAILED, fenced } from "../fencer/operation.ts";
 import { FENCING } from "../member.ts";
 import { Controlled } from "./controlled.ts";
 
@@ -284,6 +284,31 @@ describe("c is lost with db", () => {
         .wait(2000).shown,
     ).toEqual([{ reason: "fencing", nodes: ["c"], ...expected }]);
   });
+
+  test("an announcement that it is off is repeated if it was lost with its membership", () => {
+    const made = losing().meet("ab");
+    made.member.fencer.deaths.report(fenced("c"));
+    made.controller.consider();
+    made.member.handled = made.member.context.end().length;
+    expect(made.meet("ab").news()).toBe("reboot c, start db@a");
+  });
+
+  test.each([
+    ["unclean", "ab", 0],
+    ["online", "abc", 1],
+  ])(
+    "if it is %s among %s, its fencing is not requested again, and called off %i times",
+    (state, members, count) => {
+      const made = losing().meet("ab");
+      made.member.fencer.operations.add(made.member.sent("fence-ask")[0], "reboot", "a");
+      made.controller.suspend();
+      const { member } = made.change(`state c ${state}`).meet(members);
+      expect([member.sent("fence-ask").length, member.sent("fence-recall").length]).toEqual([
+        1,
+        count,
+      ]);
+    },
+  );
 
   test("without fencing, db starts after the takeover delay, whatever c was doing", () => {
     const made = losing("");

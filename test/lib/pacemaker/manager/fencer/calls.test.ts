@@ -170,3 +170,15 @@ describe("reach", () => {
     expect(node.running).toEqual(["list"]);
   });
 });
+
+test("a call against one boot is not shared with a request against the next", () => {
+  const node = new TestNode();
+  node.fence("n2");
+  node.calls.begin(
+    { device: node.device(), action: "reboot", target: "n2", bootId: "2" },
+    () => {},
+  );
+  expect(node.running).toEqual(["reboot n2"]);
+  node.end("reboot n2", 0);
+  expect(node.running).toEqual(["reboot n2"]);
+});

@@ -374,3 +374,15 @@ test("clients hear of the request, the beginning, the end and a clean-up", () =>
   };
   expect([leftAfter("b"), leftAfter("c"), all.a.historyChanges]).toEqual([1, 0, 5]);
 });
+
+test("the late success of one device does not count for the next", () => {
+  const answers = { "F reboot": { execMs: 80_000 }, "G reboot": { ...FAILS, execMs: 9600 } };
+  expect(lost(levels("F G"), answers).ask().wait(99).a.ends).toEqual([
+    "86: failed by a (no route)",
+  ]);
+});
+
+test("the failure of one device is not the result if the owner is lost during the next", () => {
+  const { b } = lost(levels("F G"), { "F reboot": FAILS }).ask().wait(1.5).meet("b");
+  expect(b.ends).toEqual(["1.5: error (a was handling this and is gone)"]);
+});

@@ -8,7 +8,7 @@ import type { CorosyncConfig } from "../corosync/conf/config.ts";
 import { ringPortsText } from "../corosync/conf/ports.ts";
 import { hasRecord, UNFINISHED } from "../pacemaker/cib/adoption-mark.ts";
 import { nvpairValue } from "../pacemaker/cib/attributes.ts";
-import { leafFailCount } from "../pacemaker/status/failcounts.ts";
+import { isAtThreshold, leafFailCount } from "../pacemaker/status/failcounts.ts";
 import {
   absentVoters,
   confirmation,
@@ -222,8 +222,7 @@ function failureOn(
   )?.operation;
   const reason = (last && attr(last.xml, "exit-reason")) || (last && exitCode(last.rc).text);
   const detail = last === undefined ? "" : ` (${last.task}: ${reason})`;
-  const isBanned = leaf.migrationThreshold > 0 && count >= leaf.migrationThreshold;
-  if (isBanned) return `, and can no longer run there${detail}`;
+  if (isAtThreshold(leaf, count)) return `, and can no longer run there${detail}`;
   return ` ${count === 1 ? "once" : `${count} times`}${detail}`;
 }
 

@@ -138,6 +138,14 @@ export function leafFailCount(
   return { count: expired ? 0 : found.count, last: found.last };
 }
 
+/** Returns whether so many failures keep a resource off a node. A migration-threshold of 0 means never. */
+export function isAtThreshold(
+  { migrationThreshold, failureIgnored }: ResourceState,
+  count: number,
+): boolean {
+  return migrationThreshold !== 0 && !failureIgnored && count > 0 && count >= migrationThreshold;
+}
+
 /** Returns the fail count including launched resources, for comparison with migration-threshold. */
 export function failCountWithLaunched(
   source: FailureSource,

@@ -3,7 +3,7 @@
 import { attr, childrenOf } from "../../base/xml/node.ts";
 import type { Clone, Group, Primitive, Resource } from "../../pacemaker/cib/model.ts";
 import type { PossibleNodes } from "../../pacemaker/explain/possible-nodes.ts";
-import { leafFailCount } from "../../pacemaker/status/failcounts.ts";
+import { isAtThreshold, leafFailCount } from "../../pacemaker/status/failcounts.ts";
 import { Role } from "../../pacemaker/status/roles.ts";
 import type {
   ClusterStatus,
@@ -50,7 +50,7 @@ export function isStoppedByHand(leaf: ResourceState): boolean {
 export function hasFailed(status: ClusterStatus, instances: Instances, node: NodeState): boolean {
   const isBanned = instances.some((leaf) => {
     const { count } = leafFailCount(status, node, leaf, true);
-    return leaf.migrationThreshold > 0 && count >= leaf.migrationThreshold;
+    return isAtThreshold(leaf, count);
   });
   if (isBanned) return true;
   return status.failures.some(({ resource, operation, ...failure }) => {

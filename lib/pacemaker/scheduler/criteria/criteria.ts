@@ -3,7 +3,12 @@
  * node bans after failures and for exclusive discovery (assign/RULES.md "Sequence of decisions").
  */
 import { INFINITY } from "../../../base/score.ts";
-import { failCountWithLaunched, hasFailures, secondsOf } from "../../status/failcounts.ts";
+import {
+  failCountWithLaunched,
+  hasFailures,
+  isAtThreshold,
+  secondsOf,
+} from "../../status/failcounts.ts";
 import { Discovery } from "../../status/node-table.ts";
 import { toInteger } from "../../status/nodes.ts";
 import { topOf, uniqueOrTop } from "../../status/tree.ts";
@@ -122,10 +127,8 @@ function addStickiness(plan: Plan, rsc: Rsc): void {
 
 /** Returns whether a leaf has failed too often on a node to run there. */
 export function reachedThreshold(plan: Plan, rsc: Rsc, node: Node): boolean {
-  if (rsc.migrationThreshold === 0 || rsc.failureIgnored) return false;
   if (actionsOfTask(rsc, Task.clearFailCount, node).length > 0) return false;
-  const count = failCountWithLaunched(plan, node, rsc);
-  return count > 0 && count >= rsc.migrationThreshold;
+  return isAtThreshold(rsc, failCountWithLaunched(plan, node, rsc));
 }
 
 function banAfterFailures(plan: Plan, rsc: Rsc, node: Node): void {

@@ -77,12 +77,12 @@ export async function setAttribute(
   });
 }
 
-/** Deletes an attribute directly in the cluster. Returns its id, or undefined if it did not exist. */
+/** Deletes an attribute directly in the cluster. Returns its id; undefined if it did not exist, and false if the cluster has refused. */
 export async function deleteAttribute(
   shell: Shell,
   target: AttributeTarget,
   name: string,
-): Promise<string | undefined> {
+): Promise<string | undefined | false> {
   let id: string | undefined;
   const isDone = await change(shell, [target], (doc) => {
     const owner = target.owner(doc.root);
@@ -90,7 +90,7 @@ export async function deleteAttribute(
     id = found?.id;
     return found === undefined ? doc : edited(doc, owner, found.owner);
   });
-  return isDone ? id : undefined;
+  return isDone && id;
 }
 
 /** Returns the current value of an attribute. */

@@ -164,7 +164,9 @@ function switchCommand(
       // The new value replaces one with the other lifetime, which could contradict it.
       if (lifetime === "reboot") {
         for (const node of nodes) await shell.ports.cluster.setTransient(node, attribute, value);
-        for (const target of targets) await deleteAttribute(shell, target, attribute);
+        for (const target of targets) {
+          if ((await deleteAttribute(shell, target, attribute)) === false) return false;
+        }
       } else {
         if (!(await setAttribute(shell, targets, attribute, value))) return false;
         const { root } = await shell.ports.cib.query();
@@ -213,6 +215,7 @@ function attributeCommand(
         return found !== undefined;
       }
       const deleted = await deleteAttribute(shell, target, key);
+      if (deleted === false) return false;
       if (deleted !== undefined)
         shell.print(`Deleted nodes attribute: id=${deleted} name=${key}\n`);
       return true;

@@ -35,6 +35,7 @@ function attributeCommand(name: string, setName: string, summary: string): Comma
       }
       if (verb === "delete") {
         const deleted = await deleteAttribute(shell, target, key);
+        if (deleted === false) return false;
         if (deleted !== undefined) shell.print(`Deleted '${id}' option: id=${deleted} name=${key}`);
       } else {
         if (!(await setAttribute(shell, target, key, value))) return false;

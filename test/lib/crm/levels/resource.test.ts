@@ -62,7 +62,7 @@ test.each([
 });
 
 // deleteAttribute returns the same for a refusal as for an attribute that is not set.
-test.failing.each(["resource param db2 delete x", "node attribute a delete x"])(
+test.each(["resource param db2 delete x", "node attribute a delete x"])(
   "%s fails if the cluster refuses the change",
   async (line) => {
     expect((await typed(doc, line, denied)).exit).toBe(1);

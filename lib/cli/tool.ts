@@ -45,6 +45,8 @@ export interface Session {
   writeFile(path: string, data: Uint8Array | string, mode?: number): Promise<void>;
   /** Writes a long file piece by piece, so that it is never in memory as a whole. Rejects with CrmError naming the path. */
   writePieces(path: string, pieces: Iterable<Uint8Array>): Promise<void>;
+  /** Makes a folder with its parents. A session whose files are in memory needs none. */
+  makeFolder?(path: string): void;
   exists(path: string): boolean;
   /** Returns the names in a folder, sorted. Rejects with CrmError naming the path. */
   listFolder(path: string): Promise<readonly string[]>;

@@ -43,7 +43,14 @@ async function read(
 /** The part of a `Session` for files. */
 export const namedFiles: Pick<
   Session,
-  "readStdin" | "readFile" | "writeFile" | "writePieces" | "exists" | "listFolder" | "removeFile"
+  | "readStdin"
+  | "readFile"
+  | "writeFile"
+  | "writePieces"
+  | "makeFolder"
+  | "exists"
+  | "listFolder"
+  | "removeFile"
 > = {
   readStdin: (kind = inputs.text) => read("standard input", kind, () => readOpenFile(0, kind)),
   readFile: (path, kind = inputs.other) => read(path, kind, () => readBounded(path, kind)),
@@ -65,6 +72,7 @@ export const namedFiles: Pick<
       throw fileError(path, error);
     }
   },
+  makeFolder: (path) => void nodeFs().mkdirSync(path, { recursive: true }),
   exists: fileExists,
   async listFolder(path) {
     try {

@@ -10,7 +10,7 @@ import { parseXmlBytes } from "../base/xml/parse.ts";
 import type { Session } from "../cli/tool.ts";
 import { readInputFile } from "../client/input-file.ts";
 import type { HostPort } from "../crm/ports.ts";
-import { nodeFs, nodePath } from "../runtime/engine/builtin.ts";
+import { nodePath } from "../runtime/engine/builtin.ts";
 import { editText } from "../tools/host/editor.ts";
 
 const FILTER_TIMEOUT_MS = 60_000;
@@ -69,7 +69,7 @@ export class ShellHost implements HostPort {
 
   async writeText(path: string, text: string, mode?: number): Promise<void> {
     try {
-      nodeFs().mkdirSync(nodePath().dirname(path), { recursive: true });
+      this.session.makeFolder?.(nodePath().dirname(path));
     } catch {
       // Writing the file will report the problem.
     }

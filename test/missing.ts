@@ -22,3 +22,15 @@ export function isNotRoot(skipped: string): boolean {
   if (isOrdinary) console.log(`skipped: ${skipped}, which needs root`);
   return isOrdinary;
 }
+
+/** Root runs parts of the program as other users. Returns whether this one is missing or cannot read the checkout, and prints what is skipped then. */
+export function isUserMissing(user: string, skipped: string): boolean {
+  if (process.getuid?.() !== 0) return false;
+  const trial = `setpriv --reuid=${user} --regid="$(id -g ${user})" --clear-groups test -x "$0" -a -r "$1"`;
+  const { success } = Bun.spawnSync(["sh", "-c", trial, process.execPath, import.meta.path]);
+  if (!success)
+    console.log(
+      `skipped: ${skipped}, for which root needs a user ${user} who can read the checkout`,
+    );
+  return !success;
+}

@@ -1,4 +1,4 @@
-/** SHELL.md "Checks before a commit": each finding, beside the nearest case that is right. */
+/** lib/crm/SHELL.md "Checks before a commit": each finding, beside the nearest case that is right. */
 import { expect, test } from "bun:test";
 import { fencingGaps } from "../../../../lib/crm/levels/checks-fencing.ts";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";

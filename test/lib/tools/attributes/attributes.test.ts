@@ -1,4 +1,4 @@
-/** Which attribute of which node the tools read and change (TOOLS.md "crm_attribute", "Which node"). */
+/** Which attribute of which node the tools read and change (lib/tools/TOOLS.md "crm_attribute", "Which node"). */
 import { expect, test } from "bun:test";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
 import { DaemonHost } from "../daemon-host.ts";

@@ -1,4 +1,4 @@
-/** Nothing overwrites a shadow copy or the cluster by accident (TOOLS.md "crm_shadow"). */
+/** Nothing overwrites a shadow copy or the cluster by accident (lib/tools/TOOLS.md "crm_shadow"). */
 import { expect, test } from "bun:test";
 import { ShellCib } from "../../../../lib/tools/cib/cib-port.ts";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";

@@ -1,4 +1,4 @@
-/** TOOLS.md "crm_ticket". */
+/** lib/tools/TOOLS.md "crm_ticket". */
 import { expect, test } from "bun:test";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
 import { FileHost, printed, type Row } from "../effects.ts";

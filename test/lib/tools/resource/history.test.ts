@@ -1,4 +1,4 @@
-/** Whose history a clean-up deletes (TOOLS.md "Clean-up and restart"). */
+/** Whose history a clean-up deletes (lib/tools/TOOLS.md "Clean-up and restart"). */
 import { expect, test } from "bun:test";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
 import { DaemonHost } from "../daemon-host.ts";

@@ -1,4 +1,4 @@
-/** TOOLS.md "Where a parameter goes". */
+/** lib/tools/TOOLS.md "Where a parameter goes". */
 import { expect, test } from "bun:test";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
 import { changed, FileHost, type Row } from "../effects.ts";

@@ -1,4 +1,4 @@
-/** The constraints of --move, --ban and --clear (TOOLS.md "Moving resources"). */
+/** The constraints of --move, --ban and --clear (lib/tools/TOOLS.md "Moving resources"). */
 import { expect, test } from "bun:test";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
 import { FileHost, printed } from "../effects.ts";

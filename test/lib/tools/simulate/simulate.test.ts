@@ -1,4 +1,4 @@
-/** Each option of crm_simulate has its effect (TOOLS.md "crm_simulate"). */
+/** Each option of crm_simulate has its effect (lib/tools/TOOLS.md "crm_simulate"). */
 import { expect, test } from "bun:test";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
 import { FileHost } from "../effects.ts";

@@ -1,4 +1,4 @@
-/** When the controller plans, and what it begins (lib/pacemaker/manager/BEHAVIOUR.md, controller/OVERLAP.md). */
+/** When the controller plans, and what it begins (lib/pacemaker/manager/BEHAVIOUR.md, lib/pacemaker/manager/controller/OVERLAP.md). */
 import { describe, expect, test } from "bun:test";
 import { takeAck, takeDeletion } from "../../../../../lib/pacemaker/manager/controller/results.ts";
 import { OperationState } from "../../../../../lib/pacemaker/manager/fencer/operations.ts";

@@ -77,7 +77,8 @@ export class AgentRunner {
   private readonly causes = new FailureCauses();
   private readonly post: (event: JobDoneEvent) => void;
   private readonly environment: Readonly<Record<string, string>>;
-  private readonly cwd = existsSync(WORKING_FOLDER) ? WORKING_FOLDER : undefined;
+  /** The dot also asks whether this user may enter the folder. */
+  private readonly cwd = existsSync(`${WORKING_FOLDER}/.`) ? WORKING_FOLDER : undefined;
   private readonly readyAgent: ReadyAgent;
   private readonly records: AgentRecords | undefined;
 

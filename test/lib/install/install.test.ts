@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import {
   appendFileSync,
+  chmodSync,
   existsSync,
   lstatSync,
   mkdirSync,
@@ -222,7 +223,8 @@ describe("files that existed before", () => {
     for (const folder of own) {
       mkdirSync(join(machine, folder), { recursive: true });
     }
-    writeFileSync(script, "another package's", { mode: 0o750 });
+    writeFileSync(script, "another package's");
+    chmodSync(script, 0o750);
     symlinkSync("/dev/null", unit);
     symlinkSync("/opt/crmsh/crm", tool);
   });
@@ -278,7 +280,12 @@ test.skipIf(isMissing("logrotate", "the check of our rules for logrotate"))(
     const text = Object.values(rotationRules(base))
       .join("")
       .replaceAll(/\/var\/log\/\w+/g, join(base, "logs"));
-    writeFileSync(rules, text.replace("su root haclient", "su root root").replace(` ${log} `, " "));
+    writeFileSync(
+      rules,
+      text
+        .replaceAll(/\bsu root \w+/g, `su ${process.getuid()} ${process.getgid()}`)
+        .replace(` ${log} `, " "),
+    );
     writeFileSync(log, "a line\n");
     const run = Bun.spawnSync(["logrotate", "-v", "-f", "-s", join(base, "state"), rules]);
     expect(run.stderr.toString()).not.toContain("error:");

@@ -28,7 +28,7 @@ import {
   streamName,
 } from "../../../../lib/wire/ipc/stream.ts";
 import type { IpcConnection, IpcError } from "../../../../lib/wire/ipc/transport.ts";
-import { isNotRoot } from "../../../missing.ts";
+import { isNotRoot, isUserMissing } from "../../../missing.ts";
 
 const SERVICE = `quorate-stream-${process.pid}`;
 /** Request ids: sends five events first, gets no answer, is answered before the server disconnects the client. */
@@ -170,7 +170,8 @@ const SQUATTER = `
   console.log("ready");
   setInterval(() => {}, 1000);`;
 
-const cannotChangeUser = isNotRoot("a server of another user");
+const cannotChangeUser =
+  isNotRoot("a server of another user") || isUserMissing("nobody", "a server of another user");
 test.skipIf(cannotChangeUser)("a server of another user does not count", async () => {
   const ids = { uid: NOBODY, gid: NOBODY };
   const squatter = spawn(process.execPath, ["-e", SQUATTER], { ...ids, cwd: "/", env: {} });

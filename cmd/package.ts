@@ -18,6 +18,10 @@ function wantedPackages(): WantedPackages {
   }
 }
 
+if (process.argv.includes("--help")) {
+  console.log(USAGE);
+  process.exit(0);
+}
 try {
   const wanted = wantedPackages();
   const manual = await toolbox.documents();

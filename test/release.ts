@@ -7,18 +7,22 @@ import { whyNoNamespaces } from "./e2e/rights.ts";
 import { requirePackages } from "./packages.ts";
 import { requireCases } from "./reference/data.ts";
 import { RELEASES, whyNoRelease } from "./releases/build.ts";
+import { answerHelp } from "./suite/help.ts";
 import { releaseSteps } from "./suite/release-steps.ts";
 import { chosenSteps, openRoutine, refuse, runSteps } from "./suite/routine-command.ts";
 import { STAGES } from "./suite/stages.ts";
+
+const USAGE = "usage: .ci/release [--status] [--full] [WORD…]";
+answerHelp(USAGE);
+const routine = openRoutine("release");
 
 // Whatever would only be skipped is demanded here, because a step that has passed is not repeated when more could run.
 const noHistory = whyNoRelease(RELEASES[0]);
 if (noHistory !== undefined) refuse(`This cannot run: ${noHistory}`, 2);
 
-const routine = openRoutine("release");
 const steps = releaseSteps(process.argv.includes("--full"));
 const words = process.argv.slice(2).filter((word) => word !== "--status" && word !== "--full");
-const chosen = chosenSteps(steps, words, ".ci/release [--status] [--full] [WORD…]");
+const chosen = chosenSteps(steps, words, USAGE);
 
 if (!process.argv.includes("--status")) {
   const denied = whyNoNamespaces();

@@ -8,7 +8,8 @@ import { join } from "node:path";
 import { lazy } from "../lib/base/lazy.ts";
 import { canInstall, offerPackages, whyNoPackages } from "./packages.ts";
 import { HOW_TO_GET_CASES, hasCases } from "./reference/data.ts";
-import { type ChosenJob, choose, comesFirst } from "./suite/choice.ts";
+import { type ChosenJob, choose, comesFirst, USAGE } from "./suite/choice.ts";
+import { answerHelp } from "./suite/help.ts";
 import { type Job, runJob, type Tally } from "./suite/job.ts";
 import { cleanUpAtEnd, onInterrupt } from "./suite/leftovers.ts";
 import { BUILD, jobsOf } from "./suite/stages.ts";
@@ -16,6 +17,7 @@ import { BUILD, jobsOf } from "./suite/stages.ts";
 /** How many jobs with hosts run at once, beside one other job for each core. */
 const HOST_LANES = 2;
 
+answerHelp(USAGE);
 const choice = choose(process.argv.slice(2));
 if (typeof choice === "string") {
   console.error(choice);
@@ -27,11 +29,13 @@ const stages = [...new Set(chosen.map(({ stage }) => stage))];
 const started = performance.now();
 const secondsSince = (time: number) => `${((performance.now() - time) / 1000).toFixed(1)} s`;
 const total = { passed: 0, failed: 0, skipped: 0 };
+const failedJobs: string[] = [];
 
 function report(name: string, { passed, failed, skipped }: Tally, begun: number): void {
   total.passed += passed;
   total.failed += failed;
   total.skipped += skipped;
+  if (failed > 0) failedJobs.push(name);
   const rest = skipped > 0 ? `, ${skipped} skipped` : "";
   console.log(`${name}: ${passed} passed, ${failed} failed${rest} (${secondsSince(begun)})`);
 }
@@ -100,6 +104,7 @@ await Promise.all([
 if (!interruption.signal.aborted) {
   await cleanUp();
   if (!hasCases && stages.some(({ suite }) => suite === "rest")) console.log(HOW_TO_GET_CASES);
+  for (const name of failedJobs) console.log(`failed, see above: ${name}`);
   console.log(`all of it took ${secondsSince(started)}; ${total.skipped} skipped`);
   console.log(`${total.passed} passed, ${total.failed} failed`);
   process.exit(total.failed === 0 ? 0 : 1);

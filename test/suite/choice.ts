@@ -22,7 +22,7 @@ const OPTIONS: Readonly<Record<string, (stage: Stage) => boolean>> = {
   "--only-install": ({ packages }) => packages !== undefined,
 };
 
-const USAGE = `usage: npm test -- [WORD…]
+export const USAGE = `usage: npm test -- [WORD…]
   WORD            only the jobs and test files with this word in their name, from all suites
   --quick         only types, lint and the quick unit tests
   --all           also the rest of the suite; as root on Debian, this and the next three install packages
@@ -46,10 +46,9 @@ function rank({ stage, job }: ChosenJob): number {
 
 /** Returns what the arguments ask for, or what is wrong with them. */
 export function choose(argv: readonly string[]): Choice | string {
-  const options = argv.filter((word) => word.startsWith("--") || word === "-h");
+  const options = argv.filter((word) => word.startsWith("--"));
   const words = argv.filter((word) => !options.includes(word));
   const wrong = options.find((option) => !(option in OPTIONS));
-  if (wrong === "--help" || wrong === "-h") return USAGE;
   if (wrong !== undefined) return `The option ${wrong} is unknown.\n${USAGE}`;
 
   const files = filesByStage();
@@ -64,7 +63,9 @@ export function choose(argv: readonly string[]): Choice | string {
   const unknown = words.find((word) => jobsIn(offered, [word]).length === 0);
   if (unknown !== undefined) {
     const lines = jobsIn(offered, []).map(({ job }) => `  ${job.name}`);
-    return [`No job or test file has "${unknown}" in its name. The jobs are:`, ...lines].join("\n");
+    return ["The jobs are:", ...lines, `No job or test file has "${unknown}" in its name.`].join(
+      "\n",
+    );
   }
 
   // A common word such as "sbd" must not start hours of long tests.

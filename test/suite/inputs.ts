@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 
 /** Returns git's id of each file of a checkout as it is now, committed or not. */
 export function fileIdsOf(root: string): ReadonlyMap<string, string> {
-  const script = `index=$(mktemp) && trap 'rm -f "$index"' EXIT && cp -p "$(git rev-parse --git-path index)" "$index" &&
+  const script = `own=$(git rev-parse --git-path index) && index=$(mktemp) && trap 'rm -f "$index"' EXIT && cp -p "$own" "$index" &&
     export GIT_INDEX_FILE="$index" && git add --all && git ls-files --stage -z`;
   const done = Bun.spawnSync(["sh", "-c", script], { cwd: root });
   if (!done.success) throw new Error(`git cannot read ${root}: ${done.stderr}`);

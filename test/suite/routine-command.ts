@@ -27,10 +27,10 @@ export function chosenSteps(
   usage: string,
 ): readonly Step[] {
   const unknown = words.find((word) => !steps.some(({ name }) => name.includes(word)));
-  if (unknown?.startsWith("-")) refuse(`usage: ${usage}`, 64);
+  if (unknown?.startsWith("-")) refuse(`The option ${unknown} is unknown.\n${usage}`, 64);
   if (unknown !== undefined) {
     const names = steps.map(({ name }) => `  ${name}`);
-    refuse([`No step has "${unknown}" in its name. The steps are:`, ...names].join("\n"), 64);
+    refuse(["The steps are:", ...names, `No step has "${unknown}" in its name.`].join("\n"), 64);
   }
   return steps.filter(
     ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),

@@ -87,7 +87,7 @@ test("`npm test -- WORD` finds every job, and a long one only if there is no oth
   const all = [...namesOf("--all"), ...namesOf("--long")];
   expect(namesOf(...all).sort()).toEqual(all.sort());
   expect(filesOf("sbd").filter((file) => file.includes("/long/"))).toEqual([]);
-  expect(choose(["lint", "lnit"])).toStartWith('No job or test file has "lnit" in its name.');
+  expect(choose(["lint", "lnit"])).toEndWith('No job or test file has "lnit" in its name.');
   expect(choose(["--al"])).toStartWith("The option --al is unknown.");
 });
 

@@ -24,6 +24,8 @@ describe.skipIf(skip !== undefined)("the recorder of an address", () => {
   const signal = (name: string) => lab.must(OUTSIDE, `kill -${name} ${watch.pid}`);
   const findings = async () =>
     (await watch.stop()).map((text) => text.replace(/\d\d:\d\d:\d\d\.\d{6}/g, "TIME"));
+  /** While Bun waits in `expect().rejects`, it misses what has already arrived on a pipe. */
+  const failure = () => watch.stop().catch(String);
   const holdFor50Ms = (host: string) =>
     lab.must(
       host,
@@ -100,13 +102,13 @@ describe.skipIf(skip !== undefined)("the recorder of an address", () => {
 
   test("fails if its process is lost", async () => {
     await signal("KILL");
-    await expect(watch.stop()).rejects.toThrow("the recorder has ended");
+    expect(await failure()).toMatch("the recorder has ended");
   });
 
   test("fails if the kernel has dropped events", async () => {
     await signal("STOP");
     await lab.must("server7", "printf 'link set lo alias %s\\n' {1..5000} | ip -batch -");
     await signal("CONT");
-    await expect(watch.stop()).rejects.toThrow("No buffer space available");
+    expect(await failure()).toMatch("No buffer space available");
   });
 });

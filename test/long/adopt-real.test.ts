@@ -126,7 +126,7 @@ describe.skipIf(skip !== undefined)("on Debian", () => {
         `sbd -d ${disk} -1 15 -4 30 create`,
         `pcs stonith sbd enable device=${disk} --no-watchdog-validation`,
         START,
-        "pcs quorum device add model net host=server8 algorithm=ffsplit",
+        "pcs --request-timeout=150 quorum device add model net host=server8 algorithm=ffsplit",
         `pcs stonith create disk fence_sbd devices=${disk} power_timeout=60`,
         ...create("web", "server7"),
       );

@@ -1,5 +1,9 @@
-/** Every fault at every step of a live migration, for each kind of source and target. The other circumstances take turns. */
+/**
+ * Every fault at every step of a live migration, for each kind of source and target. The other circumstances take turns; in a release,
+ * the steps do too.
+ */
 import { expect, test } from "bun:test";
+import { settingsFor } from "../matrix.ts";
 import { ANY_NODE, FAULTS, Migrating, STEPS } from "../sim/scenes/migrating.ts";
 
 const ENDS = [
@@ -13,7 +17,7 @@ const ENDS = [
 ];
 const CONTROLLER = "server6";
 
-function scenesOf(source: string, target: string) {
+function scenesOf(source: string, target: string, turn: number) {
   const third = ["server8", "server6"].find((name) => name !== source && name !== target);
   const options = [
     "",
@@ -27,22 +31,25 @@ function scenesOf(source: string, target: string) {
     })),
   );
   return faults.flatMap((fault, row) =>
-    Object.entries(STEPS).map(([step, [action]], column) => ({
-      source,
-      target,
-      step,
-      ...fault,
-      wanted: action === "migrate_to" ? [undefined, source, third][(row + column) % 3] : undefined,
-      more: options[(row + 2 * column) % 3],
-      isRepeated: (row + column) % 2 === 0,
-      // Without fencing, a node that is out of sight may run anything (docs/reference/limits.md "Known limits").
-      isFencing:
-        /cut off|alone|corosync/.test(fault.fault) || Math.floor((row + column) / 2) % 2 === 0,
-    })),
+    settingsFor(turn + row, [...Object.entries(STEPS).entries()]).map(
+      ([column, [step, [action]]]) => ({
+        source,
+        target,
+        step,
+        ...fault,
+        wanted:
+          action === "migrate_to" ? [undefined, source, third][(row + column) % 3] : undefined,
+        more: options[(row + 2 * column) % 3],
+        isRepeated: (row + column) % 2 === 0,
+        // Without fencing, a node that is out of sight may run anything (docs/reference/limits.md "Known limits").
+        isFencing:
+          /cut off|alone|corosync/.test(fault.fault) || Math.floor((row + column) / 2) % 2 === 0,
+      }),
+    ),
   );
 }
 
-for (const scene of ENDS.flatMap(([source, target]) => scenesOf(source, target))) {
+for (const scene of ENDS.flatMap(([source, target], turn) => scenesOf(source, target, turn))) {
   const { source, target, victim, fault, step } = scene;
   test(`from ${source} to ${target}: ${victim} ${fault} ${step}`, () => {
     const migrating = new Migrating(scene);

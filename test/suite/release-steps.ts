@@ -41,7 +41,10 @@ const WITHOUT_HOSTS =
 function fileStep(file: string, isFull: boolean): Step {
   const name = file.replace("/", ": ").replace(".test.ts", "");
   if (WITHOUT_HOSTS.test(name))
-    return filesStep(name, [file], { runsOn: "memory", env: FOR_SOURCES });
+    return filesStep(name, [file], {
+      runsOn: "memory",
+      env: { ...FOR_SOURCES, ...matrix(isFull) },
+    });
   return filesStep(name, [file], {
     runsOn: ALONE.test(name) ? "machine" : "hosts",
     // The matrix of managers is small.

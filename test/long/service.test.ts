@@ -135,6 +135,15 @@ describe.skipIf(skip !== undefined)("quorate service", () => {
     await isGuarded("server8");
   });
 
+  test("an override that was left behind, and a guard that was deleted, are put right", async () => {
+    const folder = "/run/systemd/system/nginx.service.d";
+    await lab.must("server8", `mkdir -p ${folder}; : > ${folder}/50-pacemaker.conf; rm ${GUARD}`);
+    await lab.must("server8", "systemctl daemon-reload");
+    await succeeds("server8", `test ! -e ${folder}/50-pacemaker.conf`);
+    await isGuarded("server8");
+    expect(await startsByHand("server8")).toBe(false);
+  });
+
   test("problems are named with their node, and nothing is changed", async () => {
     const before = await configuration();
     await lab.must("server8", "systemctl enable haproxy");

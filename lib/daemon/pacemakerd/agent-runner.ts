@@ -73,7 +73,7 @@ function startFailure(path: string, error: string): AgentEnd {
 /** Runs jobs and reports the result of each once. */
 export class AgentRunner {
   private readonly running = new Map<number, Pick<RunningProgram, "kill">>();
-  private readonly units = new UnitRunner();
+  readonly units = new UnitRunner();
   private readonly causes = new FailureCauses();
   private readonly post: (event: JobDoneEvent) => void;
   private readonly environment: Readonly<Record<string, string>>;

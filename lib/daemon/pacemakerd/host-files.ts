@@ -45,9 +45,12 @@ function readReport(folder: string): string {
   return JSON.stringify(Object.fromEntries(texts));
 }
 
+const unitsWithGuards = (): readonly string[] =>
+  guardedUnits(readdirSync(GUARD_FOLDER), existsSync).toSorted();
+
 /** Gives exactly these units a guard. */
 function writeGuards(units: readonly string[]): void {
-  const present = guardedUnits(readdirSync(GUARD_FOLDER), existsSync);
+  const present = unitsWithGuards();
   for (const path of present.filter((unit) => !units.includes(unit)).map(guardPath)) {
     rmSync(path);
     if (readdirSync(dirname(path)).length === 0) rmdirSync(dirname(path));
@@ -71,6 +74,7 @@ function writeStandbyResult(path: string, result: StandbyResult): string | undef
 
 const tasks = {
   writeStandbyResult,
+  unitsWithGuards,
   writeGuards,
   readTextFile,
   healthFiles,

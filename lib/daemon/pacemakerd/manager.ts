@@ -205,7 +205,7 @@ class Manager {
     this.scheduler = new ScheduleRunner(post);
     this.agents = new AgentRunner(post, agentDefaults(env, options.tools), records);
     this.watchers = new Watchers(post, warn);
-    this.guards = new UnitGuards(this.core.replica.context, log);
+    this.guards = new UnitGuards(this.core.replica.context, this.agents.units, log);
     this.remotes = new RemoteLinks({
       env,
       nodeName: place.nodeName,

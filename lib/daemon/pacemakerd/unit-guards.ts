@@ -1,28 +1,37 @@
-/** Keeps this host's guards (lib/pacemaker/systemd/guard.ts) as the configuration wants them. */
+/**
+ * Keeps this host's guards (lib/pacemaker/systemd/guard.ts) as the configuration wants them, and no override where the cluster does not
+ * run the unit: that would open its guard. Work by hand changes both without an event, so they are also compared regularly.
+ */
 import { existsSync, readdirSync } from "node:fs";
 import { messageOf } from "../../base/error.ts";
 import { listText } from "../../base/list-text.ts";
 import { memoized } from "../../base/memoized.ts";
-import type { XmlElement } from "../../base/xml/node.ts";
+import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../pacemaker/cib/document.ts";
 import { mentions, SERVICE_MARK } from "../../pacemaker/cib/meta.ts";
 import type { Settings } from "../../pacemaker/manager/settings.ts";
+import { nodeState } from "../../pacemaker/manager/status-section.ts";
+import { isKnownDown } from "../../pacemaker/status/activity.ts";
+import { historiesOf } from "../../pacemaker/status/unreached.ts";
 import { GUARD_FOLDER, guardedUnits } from "../../pacemaker/systemd/guard.ts";
 import { unitName } from "../../pacemaker/systemd/names.ts";
+import { overridePaths } from "../../pacemaker/systemd/override.ts";
 import { runProgram } from "../../runtime/spawn.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
 import { inBackground } from "./host-files.ts";
+import type { UnitRunner } from "./units.ts";
 
 /** A busy manager looks at most this often. */
 const PAUSE_MS = 20;
 const RETRY_MS = 10_000;
+const COMPARE_MS = 10_000;
 const SYSTEMCTL_MS = 30_000;
 
 /** What the manager knows. It is only read, and only between its steps. */
 interface GuardSource {
   readonly doc: CibDoc;
   readonly settings: Settings;
-  readonly self: { readonly uname: string };
+  readonly self: { readonly id: string; readonly uname: string };
 }
 
 const hasMark = memoized((resources: XmlElement): boolean => mentions(resources, SERVICE_MARK));
@@ -40,6 +49,20 @@ function unitsToGuard({ doc, settings, self }: GuardSource): readonly string[] {
   return [...new Set(units)].sort();
 }
 
+/** Returns the units that have an override, although the cluster is in charge of them and knows that they are stopped here. */
+function unitsLeftOverridden({ doc, settings, self }: GuardSource): readonly string[] {
+  const histories = historiesOf(nodeState(doc, self.id)).filter((one) =>
+    ["systemd", "service"].includes(attr(one, "class") ?? ""),
+  );
+  const byUnit = Map.groupBy(histories, (one) => unitName(attr(one, "type") ?? ""));
+  return [...byUnit].flatMap(([unit, own]) => {
+    if (unit === undefined || !own.every(isKnownDown)) return [];
+    // These files are in memory.
+    if (!overridePaths(unit).some((path) => existsSync(path))) return [];
+    return own.some((one) => settings.isUnmanaged(idOf(one), self.uname)) ? [] : unit;
+  });
+}
+
 const systemctl = (verb: string) =>
   runProgram({ argv: ["systemctl", verb], timeoutMs: SYSTEMCTL_MS }).done;
 
@@ -49,12 +72,19 @@ export class UnitGuards {
   private guarded: readonly string[] | undefined = [];
   private work: Promise<void> = Promise.resolve();
   private timer: NodeJS.Timeout | undefined;
+  private readonly regularly: NodeJS.Timeout | undefined;
+  private isComparisonDue = false;
 
   constructor(
     private readonly source: GuardSource,
+    private readonly units: Pick<UnitRunner, "liftUnused">,
     private readonly log: (level: "notice" | "warning", text: string) => void,
   ) {
     if (!this.isActive || !existsSync(GUARD_FOLDER)) return;
+    this.regularly = setInterval(() => {
+      this.isComparisonDue = true;
+      this.consider();
+    }, COMPARE_MS).unref();
     this.guarded = guardedUnits(readdirSync(GUARD_FOLDER).sort(), existsSync);
   }
 
@@ -73,16 +103,32 @@ export class UnitGuards {
   async close(isOnPurpose: boolean): Promise<void> {
     this.isActive = false;
     clearTimeout(this.timer);
+    clearInterval(this.regularly);
     await this.work;
     if (!isOnPurpose || this.guarded?.length === 0) return;
     const state = (await systemctl("is-system-running")).stdout.trim();
     if (state !== "stopping" && state !== "") await this.set(() => []);
   }
 
+  private async compare(): Promise<void> {
+    this.isComparisonDue = false;
+    if (this.guarded?.length) this.guarded = await inBackground("unitsWithGuards");
+    await this.liftOverrides();
+  }
+
+  private async liftOverrides(): Promise<void> {
+    for (const unit of this.isActive ? unitsLeftOverridden(this.source) : []) {
+      if (await this.units.liftUnused(unit))
+        this.log("notice", `Removed the override of ${unit}: the cluster does not run it here`);
+    }
+  }
+
   /** Asks again after each change, which takes a while. */
   private async set(wanted: () => readonly string[]): Promise<void> {
     try {
+      if (this.isComparisonDue) await this.compare();
       for (let units = wanted(); units.join() !== this.guarded?.join(); units = wanted()) {
+        await this.liftOverrides();
         await inBackground("writeGuards", units);
         const { exit, stderr } = await systemctl("daemon-reload");
         if (exit !== 0) throw new Error(`systemd has not reloaded: ${stderr.trim()}`);

@@ -64,6 +64,10 @@ function writeOverride(unit: string, files: Override): void {
 
 export class UnitRunner {
   private readonly hosts = new Set<Host<UnitEvent>>();
+  /** The units of the actions that are running. */
+  private readonly busy: string[] = [];
+  /** How many starts there have been. */
+  private starts = 0;
   private readonly lifts = new Map<string, NodeJS.Timeout>();
   private readonly systemd = new SystemdLink(UNIT_PROPERTIES, (unit, result) => {
     for (const host of this.hosts) host.post({ kind: "job-ended", unit, result });
@@ -72,6 +76,8 @@ export class UnitRunner {
   run(request: Omit<UnitRequest, "daemonUnit">): RunningAction {
     clearTimeout(this.lifts.get(request.unit));
     this.lifts.delete(request.unit);
+    this.busy.push(request.unit);
+    if (request.action === "start") this.starts++;
     const { promise, resolve, reject } = Promise.withResolvers<UnitEnd | undefined>();
     const ask = (question: UnitQuestion): void =>
       void this.answer(request.unit, question).then((event) => host.post(event), reject);
@@ -86,6 +92,7 @@ export class UnitRunner {
     );
     const stop = (): void => {
       host.stop();
+      this.busy.splice(this.busy.indexOf(request.unit), 1);
       this.hosts.delete(host);
     };
     this.hosts.add(host);
@@ -100,6 +107,18 @@ export class UnitRunner {
       void this.answer(unit, { kind: "set-override", unit: id, files: new Map() });
     };
     this.lifts.set(unit, setTimeout(lift, LIFT_MS));
+  }
+
+  /** Lifts the override of a unit that the cluster does not run here, unless it is up. Returns whether it has. */
+  async liftUnused(unit: string): Promise<boolean> {
+    const { starts } = this;
+    if (this.busy.includes(unit)) return false;
+    const seen = await this.look(unit);
+    // A start that has begun meanwhile may rely on the override.
+    if (seen.kind !== "seen" || starts !== this.starts || seen.override.size === 0) return false;
+    if (seen.state.phase !== "down" || seen.state.hasJob) return false;
+    const lift = { kind: "set-override", unit: seen.state.id, files: new Map() } as const;
+    return (await this.answer(unit, lift)).kind === "accepted";
   }
 
   /** Sends SIGKILL to all processes of a unit. */

@@ -1,14 +1,15 @@
 /** Which resources of a node may be active, according to its history. lib/pacemaker/status/activity.ts decides that for each one. */
 
 import { attr, idOf, withChildren, type XmlElement } from "../../base/xml/node.ts";
-import { isKnownDown } from "../status/activity.ts";
+import type { CibDoc } from "../cib/document.ts";
+import { isKnownDown, isProvenDown } from "../status/activity.ts";
 import { isConnection } from "../status/nodes.ts";
 import type { ResourceState } from "../status/state.ts";
-import { withoutInstance } from "../status/tree.ts";
+import { rootOf, withoutInstance } from "../status/tree.ts";
 import { historiesIn, historiesOf } from "../status/unreached.ts";
 import type { Settings } from "./settings.ts";
 import { locksIn } from "./shutdown-locks.ts";
-import { historyIn, withHistories } from "./status-section.ts";
+import { historyIn, nodeState, nodeStates, withHistories } from "./status-section.ts";
 
 export { isKnownDown, provesStopped } from "../status/activity.ts";
 
@@ -56,6 +57,20 @@ export function leftRunning(state: XmlElement | undefined): readonly string[] {
   return historiesOf(state).filter(mayStay).map(idOf);
 }
 
+/** Returns the fence devices that are active on a node, and on no other unless they are cloned. */
+export function devicesOn(doc: CibDoc, id: string, settings: Settings): readonly string[] {
+  const others = nodeStates(doc).filter((state) => idOf(state) !== id);
+  const isOnlyHere = (device: string): boolean => {
+    const primitive = settings.primitive(device);
+    if (primitive === undefined) return false;
+    return rootOf(primitive).clone !== undefined || !others.some((one) => mayRun(one, device));
+  };
+  return historiesOf(nodeState(doc, id))
+    .filter((one) => attr(one, "class") === "stonith" && !isKnownDown(one))
+    .map(idOf)
+    .filter(isOnlyHere);
+}
+
 /** Returns whether a resource is running, or may be, according to a node's history. */
 export function mayRun(owner: XmlElement, resource: string): boolean {
   const history = historyIn(owner, resource);
@@ -71,7 +86,7 @@ export function withUnknownOf(before: XmlElement | undefined, lrm: XmlElement): 
   const known = new Set(historiesIn(lrm).map(idOf));
   const locks = new Set(locksIn(before).map(idOf));
   const unknown = historiesIn(before).filter(
-    (r) => !known.has(idOf(r)) && (!isKnownDown(r) || locks.has(idOf(r))),
+    (r) => !known.has(idOf(r)) && (!isProvenDown(r) || locks.has(idOf(r))),
   );
   if (unknown.length === 0) return lrm;
   const kept = unknown.map((resource) => withChildren(resource, []));

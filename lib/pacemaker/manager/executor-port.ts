@@ -46,6 +46,7 @@ export function executorPort(
         now: context.epoch(),
         era: timekeeper.era,
         clockZero: context.clock.agreed(0),
+        ...(outcome.aheadMs !== undefined && { aheadMs: outcome.aheadMs }),
         body: writeXml(update, { indent: false }),
       });
     },

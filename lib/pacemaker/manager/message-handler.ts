@@ -392,6 +392,7 @@ export class MessageHandler {
       return isStarted ? applyGuestStarted(next, message.resource) : next;
     });
     this.attributes.report(node, before);
+    this.parts.executor.early.failures.delivered(message, node.id, before);
     this.parts.recorder.result(node.uname, message, update);
     this.controller.onResult(nodeId, message);
     const isGuestGone =

@@ -149,6 +149,8 @@ export const messageSchemas = [
      */
     era: maybe(text),
     clockZero: maybe(integer),
+    /** Of an early monitor: in how many milliseconds the regular one would have run (executor/early-failures.ts). */
+    aheadMs: maybe(integer),
     body: text,
   }),
 

@@ -9,7 +9,7 @@ import { type CibDoc, versionText } from "../cib/document.ts";
 import { emptyCib } from "../cib/empty.ts";
 import { historiesIn } from "../status/unreached.ts";
 import { INFINITE_PRIORITY } from "../transition/engine.ts";
-import { runsNothing } from "./activity.ts";
+import { devicesOn, runsNothing } from "./activity.ts";
 import { Alerts } from "./alerts.ts";
 import type {
   GroupConfigurationEvent,
@@ -328,7 +328,7 @@ export class Replica {
     this.inbox.drain();
     this.membership.configuration(event);
     this.door.clients.membersChanged(this.membership.members);
-    this.standings.absence.begin();
+    this.standings.roundBegins();
     const to = this.membership.label;
     this.membershipChange = isSynchronised ? { from: label, to, doc: this.state.doc } : undefined;
     this.controller.suspend();
@@ -359,7 +359,10 @@ export class Replica {
     this.logController();
     this.quorum.roundEnded();
     this.inbox.drain();
-    if (isFirst) this.setStartState();
+    if (isFirst) {
+      this.setStartState();
+      this.executor.continueDevices(devicesOn(doc, this.context.self.id, this.context.settings));
+    }
     this.publish();
     this.departure.ask();
     if (this.departure.isLeaving) this.isolation.check();

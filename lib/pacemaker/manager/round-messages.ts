@@ -4,6 +4,9 @@ import { integer, texts } from "../../base/json.ts";
 import { flag, integers, label, maybe, message, pairs, text } from "./message-fields.ts";
 
 const names = v.array(v.strictTuple([integer, text]));
+/** A ring's number has 64 bits. */
+const ringSeq = v.pipe(text, v.regex(/^\d{1,20}$/));
+const loss = v.object({ id: text, ringSeq, stops: flag, takenOver: texts });
 
 export const roundSchemas = [
   /**
@@ -83,6 +86,8 @@ export const roundSchemas = [
     hasSbdDisks: maybe(flag),
     /** Nodes that it has not seen, and for how many milliseconds (standings/absence.ts). */
     absent: maybe(pairs, []),
+    /** What nodes that are away do by themselves (standings/losses.ts). */
+    losses: maybe(v.array(loss)),
     /** What it knows of remote nodes, as a `status` element (remote/memory.ts). */
     remotes: maybe(text),
     /** Its private attributes, as a second `transient_attributes` element. */

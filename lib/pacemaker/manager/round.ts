@@ -99,6 +99,7 @@ export class Round {
       ...lineage.stated,
       life: config.bootId,
       absent: standings.absence.stated,
+      ...standings.losses.stated,
       ...(remotes === undefined ? {} : { remotes }),
       ...(this.isFirst ? this.handover.inherited() : this.handover.stated()),
     };

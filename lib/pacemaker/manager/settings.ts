@@ -173,6 +173,11 @@ export class Settings {
     return this.options.hasStateless && this.primitive(historyId)?.stateless === true;
   }
 
+  /** Returns whether it starts elsewhere without the fencing of its node, so that its stop is urgent. */
+  isTakenOverUnfenced(historyId: string): boolean {
+    return !this.options.fencingEnabled || this.isStateless(historyId);
+  }
+
   /** Returns whether the cluster leaves a node alone, or the connection of a remote node. */
   isInMaintenance(name: string): boolean {
     const node = this.configured.status.nodes.find((one) => one.name === name);

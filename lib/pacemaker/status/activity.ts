@@ -8,8 +8,17 @@ import type { Operation } from "./state.ts";
 /** With these, an agent says that the resource cannot run on this node at all. The scheduler reads them in the same way. */
 const CANNOT_RUN: readonly number[] = [Exit.notInstalled, Exit.invalidParameter];
 
+const FOUND_PROMOTED: readonly number[] = [
+  Exit.promoted,
+  Exit.failedPromoted,
+  Exit.degradedPromoted,
+];
+
 /** A node attribute in the scheduler's input: the resources that are probed there even if the configuration wants no probes. */
 export const MUST_PROBE = "#quorate-must-probe";
+
+/** In the entry of a failed stop with `on-fail=ignore`, after which the scheduler takes the resource for stopped. */
+export const IGNORED = "quorate-ignored";
 
 export interface LastResult {
   readonly operation: string;
@@ -51,13 +60,33 @@ export function isDemotedBetween(
  * those that came after the last operation must prove it, too.
  */
 export function isKnownDown(resource: XmlElement): boolean {
+  return isDown(resource, true);
+}
+
+/** The same, but an ignored stop proves nothing. For replicated state, which release 0.3.0 has to compute alike. */
+export function isProvenDown(resource: XmlElement): boolean {
+  return isDown(resource, false);
+}
+
+function isDown(resource: XmlElement, ignoredCounts: boolean): boolean {
   const last = lastEntry(resource);
   if (last === undefined) return false;
   const since = parseOperation(last).callId;
   return resource.children.every((entry) => {
+    if (attr(entry, IGNORED) !== undefined && entry === last) return ignoredCounts;
     const { task: operation, intervalMs, rc, callId } = parseOperation(entry);
     const status = Number(attr(entry, "op-status") ?? 0);
     const isLater = status === OpStatus.pending ? intervalMs === 0 : callId > since;
     return (entry !== last && !isLater) || provesStopped({ operation, intervalMs, rc, status });
   });
+}
+
+/** Returns whether an instance that may be active may also be promoted: it may, unless a result proves the opposite. */
+export function mayBePromoted(resource: XmlElement): boolean {
+  const last = lastEntry(resource);
+  if (last === undefined) return true;
+  const { task, rc, callId } = parseOperation(last);
+  const isUnpromoted = task === "start" || (["demote", "monitor"].includes(task) && rc === Exit.ok);
+  const later = resource.children.map(parseOperation).filter((one) => one.callId > callId);
+  return !isUnpromoted || later.some((one) => FOUND_PROMOTED.includes(one.rc));
 }

@@ -1,16 +1,40 @@
 /**
- * Resources of which only the instances on certain nodes are managed, so that these can stop while the others are left alone. Only the
- * controller asks for that (lib/pacemaker/manager/controller/input.ts).
+ * Resources of which only some instances are managed: the others may be running out of reach, or these have to stop while the others are
+ * left alone. Only the controller asks for that (lib/pacemaker/manager/controller/input.ts).
  */
 import { INFINITY } from "../../base/score.ts";
 import type { StatusReader } from "./reader.ts";
 import { addNodeScore } from "./resources.ts";
 import { Role } from "./roles.ts";
 import type { MutableResource, NodeState } from "./state.ts";
-import { isBundled, leavesOf, rootOf } from "./tree.ts";
+import { isBundled, leavesOf, rootOf, withoutInstance } from "./tree.ts";
 
 /** A node attribute in the scheduler's input: the primitives and bundles that are managed only on nodes with this attribute. */
 export const MAY_STOP = "#quorate-may-stop";
+
+/** An option in the scheduler's input: a word from `unreachedInstance` for each instance of a clone that may be running out of reach. */
+export const OUT_OF_REACH = "quorate-out-of-reach";
+const PROMOTED = "=Promoted";
+
+export const unreachedInstance = (historyId: string, mayBePromoted: boolean): string =>
+  mayBePromoted ? `${historyId}${PROMOTED}` : historyId;
+
+/** Such an instance counts against the limits of its clone: it starts nowhere else, and nothing is promoted in its place. */
+function reserveInstances(reader: StatusReader): void {
+  for (const word of reader.options.texts.get(OUT_OF_REACH)?.split(" ") ?? []) {
+    const id = word.replace(PROMOTED, "");
+    const leaf = reader.findResource(id) ?? reader.findResource(`${withoutInstance(id)}:0`);
+    const clone = leaf && rootOf(leaf);
+    if (leaf === undefined || clone?.clone === undefined) continue;
+    const instance = clone.children.findLast((one) =>
+      clone.unique ? leavesOf(one).includes(leaf) : one.managed && one.active.length === 0,
+    );
+    if (instance?.active.length === 0)
+      for (const one of [instance, ...leavesOf(instance)]) one.managed = false;
+    const { promotedOutOfReach = 0 } = clone.clone;
+    if (word !== id) clone.clone = { ...clone.clone, promotedOutOfReach: promotedOutOfReach + 1 };
+  }
+}
 
 /** Returns the nodes that an instance is active on; for one in a bundle, those of its container. */
 function hostsOf(leaf: MutableResource): readonly NodeState[] {
@@ -19,7 +43,9 @@ function hostsOf(leaf: MutableResource): readonly NodeState[] {
 }
 
 /** To be called after all histories are read. */
-export function holdInstances({ nodes, resources }: StatusReader): void {
+export function holdInstances(reader: StatusReader): void {
+  reserveInstances(reader);
+  const { nodes, resources } = reader;
   const ids = new Set(
     nodes.flatMap(({ attributes }) => attributes.get(MAY_STOP)?.split(" ") ?? []),
   );

@@ -38,6 +38,8 @@ export class StatusReader {
   readonly noQuorumPolicy: NoQuorumPolicy;
   dc: MutableNode | undefined;
   hasFenceDevice = false;
+  /** Whether stateless services on lost nodes count as stopped, and whether there are any (stateless.ts). */
+  givenUp: "none yet" | "some" | "never" = "none yet";
   readonly nodesByIndex: MutableNode[] = [];
   /** In name order. */
   readonly nodes: MutableNode[] = [];

@@ -213,7 +213,7 @@ function readLock(
 }
 
 function isGivenUp(reader: StatusReader, node: MutableNode, historyId: string): boolean {
-  if (!isLost(node)) return false;
+  if (!isLost(node) || reader.givenUp === "never") return false;
   const name = withoutInstance(historyId);
   return (reader.findResource(name) ?? reader.findResource(`${name}:0`))?.stateless === true;
 }
@@ -226,7 +226,11 @@ export function readResourceHistory(
   stops: LauncherStops,
 ): MutableResource | undefined {
   const id = attr(xml, "id");
-  if (id === undefined || isGivenUp(reader, node, id)) return undefined;
+  if (id === undefined) return undefined;
+  if (isGivenUp(reader, node, id)) {
+    reader.givenUp = "some";
+    return undefined;
+  }
   const history: ResourceHistory = parseHistory(node, xml);
   if (history.operations.length === 0 && !reader.options.shutdownLock) return undefined;
   reader.histories.push(history);

@@ -102,6 +102,8 @@ export interface CloneTraits {
   readonly nodeMax: number;
   readonly promotedMax: number;
   readonly promotedNodeMax: number;
+  /** How many instances may be promoted where no manager reaches (held-instances.ts). */
+  readonly promotedOutOfReach?: number;
   readonly min: number;
   readonly interleave: boolean;
   readonly ordered: boolean;

@@ -240,6 +240,22 @@ function forgetPending(resource: MutableResource): void {
   for (const c of resource.children) forgetPending(c);
 }
 
+function readStates(reader: StatusReader): void {
+  for (const node of reader.nodes) setKind(node);
+  clearUnconnected(reader);
+  readNodeStates(reader);
+  readHistories(reader);
+}
+
+/** Both sides of a split must find the same priorities, or each fences the other at once. A lost node counts its own stateless services. */
+function readPriorities(reader: StatusReader, doc: CibDoc, now: Instant): void {
+  if (reader.givenUp !== "some" || reader.options.priorityFencingDelayMs === 0) return;
+  const whole = openReader(doc, now);
+  whole.givenUp = "never";
+  readStates(whole);
+  for (const node of reader.nodes) node.priority = whole.nodeByName(node.name)?.priority ?? 0;
+}
+
 /**
  * Reads the whole status. The result must not be changed. `pending: false` leaves out operations in
  * progress, for displays that do not show them.
@@ -251,11 +267,9 @@ export function readStatus(
 ): ClusterStatus {
   let reader = openReader(doc, now);
   if (isFencingIdle(reader)) reader = openReader(doc, now, IDLE_FENCING);
-  for (const node of reader.nodes) setKind(node);
-  clearUnconnected(reader);
-  readNodeStates(reader);
-  readHistories(reader);
+  readStates(reader);
   readUnreached(reader);
+  readPriorities(reader, doc, now);
   finishRemoteNodes(reader);
   holdInstances(reader);
   if (options.pending === false) for (const resource of reader.resources) forgetPending(resource);

@@ -1,4 +1,4 @@
-/** What is left alone because a copy may run out of reach still stops on a node that leaves or loses quorum: others take it for stopped. */
+/** While a copy may run out of reach, the others still stop on a node that leaves or loses quorum, and are replaced within their limits. */
 import { describe, expect, test } from "bun:test";
 import { Hosts } from "../../../lib/rehearse/hosts.ts";
 import { hang, NO_FENCING } from "./holding.ts";
@@ -65,10 +65,10 @@ describe.each([
   ["a node without a manager", withLostManager],
 ])("while a copy may run on %s", (_, open) => {
   test.each([
-    ["the primary", DB, "server7", ["demote 7", "stop 7"]],
+    ["the primary", DB, "server7", ["demote 7", "stop 7", "promote 6"]],
     ["a secondary", DB, "server8", ["stop 8"]],
     ["a copy on whose base all depend", `${DB}\n${BASE}`, "server8", ["stop 8"]],
-  ])("%s stops with its node, and nothing else changes", (_, configuration, name, expected) => {
+  ])("%s stops with its node, and only its role moves", (_, configuration, name, expected) => {
     const stage = open(configuration);
     const seen = watched(stage);
     shutDown(stage, name);
@@ -77,11 +77,11 @@ describe.each([
     expect(stage.status("server6")).not.toContain("Failed Resource Actions:\n  * db");
   });
 
-  test("a unique instance stops with its node, and none starts elsewhere", () => {
+  test("a unique instance moves with its node, and the one out of reach does not", () => {
     const stage = open(UNIQUE);
     const seen = watched(stage);
     shutDown(stage, "server7");
-    expect(seen).toEqual(["stop 7"]);
+    expect(seen.join()).toMatch(/^stop 7,start \d+$/);
   });
 });
 
@@ -140,11 +140,19 @@ location near dbb rule 100: #uname eq server7 or #uname eq server8 or #uname eq 
   expect(seen).toEqual([`stop ${500 + at}`, "stop 7"]);
 });
 
-test("what is colocated with the primary does not start beside a secondary", () => {
+test("what is colocated with the primary follows it", () => {
   const stage = withLostManager(`${DB}\n${VIP}`);
   const seen = watched(stage);
   shutDown(stage, "server7");
-  expect(seen.toSorted()).toEqual(["demote 7", "stop 7", "stop vip 7"]);
+  expect(seen.toSorted()).toEqual(["demote 7", "promote 6", "start vip 6", "stop 7", "stop vip 7"]);
+});
+
+test("nothing is promoted beside a primary out of reach, and nothing starts beside a secondary", () => {
+  const stage = started(`${DB.replace("server7", "server9")}\n${VIP}`, { nodes: 5 });
+  const seen = watched(stage);
+  abandon(stage);
+  shutDown(stage, "server7");
+  expect(seen).toEqual(["stop 7"]);
 });
 
 test("a primary that is due to move is not disturbed when a secondary leaves", () => {
@@ -156,11 +164,11 @@ test("a primary that is due to move is not disturbed when a secondary leaves", (
   expect([seen, stage.count("notify_demote")]).toEqual([["stop 8"], 0]);
 });
 
-test("an instance that could migrate stops with its node", () => {
+test("an instance migrates from its node, and no further one starts", () => {
   const stage = withLostManager(`primitive db ocf:pacemaker:Dummy meta allow-migrate=true
 clone dbs db meta clone-max=2
 location near dbs rule 100: #uname eq server7 or #uname eq server9`);
   const seen = watched(stage);
   shutDown(stage, "server7");
-  expect(seen).toEqual(["stop 7"]);
+  expect(seen.join()).toMatch(/^migrate_to 7,migrate_from \d+,stop 7$/);
 });

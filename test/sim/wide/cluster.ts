@@ -71,7 +71,6 @@ export class Cluster {
   readonly resources: readonly string[];
   /** While it is set, no resource may be started or stopped; it says why. */
   untouchable: string | undefined;
-  private mayMove: readonly string[] = [];
   /** While it is set, even a cluster without fencing has no excuse for a second copy. */
   isEverythingKnown = false;
   /** How long after a loss of power the next manager can start, at least and at most. */
@@ -192,7 +191,6 @@ export class Cluster {
       throw new Violation(`${resource} starts on ${sim.name}, which nothing can fence`);
     }
     if (this.untouchable === undefined || !/^(start|stop|promote|demote)$/.test(action)) return;
-    if (this.mayMove.includes(resource)) return;
     throw new Violation(`${action} of ${resource} on node ${nodeId}, although ${this.untouchable}`);
   }
 
@@ -203,12 +201,11 @@ export class Cluster {
   }
 
   /** Does something that is no reason to touch a resource or to reset a host. */
-  harmless(why: string, act: () => void, mayMove: readonly string[] = []): void {
+  harmless(why: string, act: () => void): void {
     const { world } = this;
     const boots = () => world.nodes.map((sim) => sim.boots).join() + world.power.calls.length;
     const before = boots();
     this.untouchable = why;
-    this.mayMove = mayMove;
     act();
     this.untouchable = undefined;
     if (boots() !== before) throw new Violation(`a host is reset or fenced, although ${why}`);

@@ -4,8 +4,6 @@ import { findById } from "../../../lib/base/xml/index.ts";
 import { attr, element, withAppended, withAttr } from "../../../lib/base/xml/node.ts";
 import { makePatchset } from "../../../lib/base/xml/patch.ts";
 import { raiseVersion, withSection } from "../../../lib/pacemaker/cib/document.ts";
-import { mayRun } from "../../../lib/pacemaker/manager/activity.ts";
-import { nodeState } from "../../../lib/pacemaker/manager/status-section.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import { encodeVotequorumRequest } from "../../../lib/wire/ipc/services-votequorum.ts";
 import { auditRecovery } from "../audits/recovery.ts";
@@ -82,20 +80,12 @@ function partlyRestarted(cluster: Cluster): void {
 }
 
 function managerRestart(cluster: Cluster): void {
-  const { world, prng, features } = cluster;
+  const { world, prng } = cluster;
   const sim = holderOf(cluster, NEEDS_GATEWAY) ?? prng.pick(world.nodes);
-  // A fence device ends with its manager. Where it starts next changes the balance of the nodes,
-  // which moves a service that has no stickiness.
-  const view = world.view(sim)!;
-  const state = nodeState(view.doc, view.context.self.id)!;
-  const hasDevice = ["power", "other"].some((device) => mayRun(state, device));
-  const mayMove = hasDevice && !features.defaults.has("resource-stickiness");
-  const restart = () => {
+  cluster.harmless(`only the manager of ${sim.name} has been restarted`, () => {
     world.killManager(sim);
     cluster.pass(25_000);
-  };
-  const why = `only the manager of ${sim.name} has been restarted`;
-  cluster.harmless(why, restart, mayMove ? [...features.singles, ...features.grouped] : []);
+  });
   cluster.heal();
 }
 

@@ -130,9 +130,9 @@ const ROWS: readonly Row[] = [
     reason: "manager",
     nodes: ({ standings }) =>
       standings.in("no-manager", "reported-off").filter((n) => !standings.deferred.includes(n)),
-    // Without fencing, nothing else would end a second copy.
+    // Without fencing, nothing else would end a second copy. With it, any plan would fence that node.
     blocks: ({ mayRunTwice, context }) =>
-      mayRunTwice && context.options.takesOverUnfenced ? "nothing" : "all-but-probes",
+      mayRunTwice && !context.options.fencingEnabled ? "nothing" : "all-but-probes",
     yieldsToStops: true,
   },
   {

@@ -18,17 +18,21 @@ import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import { upgradedIfPossible } from "../../cib/upgrade.ts";
 import { isKnownDown } from "../../status/activity.ts";
 import { bundleOf } from "../../status/bundles.ts";
-import { withNeeded } from "../../status/dependencies.ts";
-import { MAY_STOP } from "../../status/held-instances.ts";
+import { MAY_STOP, OUT_OF_REACH } from "../../status/held-instances.ts";
 import { HOLDS_ATTRIBUTE, type Hold, reportedHolds } from "../../status/holds.ts";
-import { leftAloneOn } from "../../status/left-alone.ts";
 import { AWAITS_TAKEOVER } from "../../status/stateless.ts";
 import { withoutInstance } from "../../status/tree.ts";
-import { allHistories, historiesOf } from "../../status/unreached.ts";
-import { leftRunning } from "../activity.ts";
+import { historiesOf } from "../../status/unreached.ts";
 import { applyLoss, applyOff } from "../cib/deliver.ts";
 import { type Doubt, treatmentOf, withDoubts } from "../doubts/doubt.ts";
-import { failedProbes, outOfReach, statelessOn } from "../doubts/out-of-reach.ts";
+import {
+  cloneOf,
+  failedProbes,
+  keptOn,
+  outOfReach,
+  statelessOn,
+  unreachedInstances,
+} from "../doubts/out-of-reach.ts";
 import {
   hostsShutDown,
   restingConnections,
@@ -103,8 +107,11 @@ function overrides(facts: SchedulingFacts): Readonly<Record<string, string>> {
 }
 
 /** Returns the document in which these options have these values, whatever its sets, scores and rules say. */
-function withOptions(root: XmlElement, values: Readonly<Record<string, string>>): XmlElement {
-  const id = "quorate-options";
+function withOptions(
+  root: XmlElement,
+  values: Readonly<Record<string, string>>,
+  id = "quorate-options",
+): XmlElement {
   const pairs = Object.entries(values).flatMap(([option, value]) =>
     namesOfOption(option).map((name) => element("nvpair", { id: `${id}-${name}`, name, value })),
   );
@@ -202,27 +209,13 @@ function withCluster(doc: CibDoc, facts: SchedulingFacts): CibDoc {
   return cibDoc(withOptions(root, overrides(facts)));
 }
 
-/** Returns what a lost node cannot stop, if anything: what it leaves alone, and all that this needs. */
-function keptOn({ id, lostWith }: NodeStanding, settings: Settings): [string, string[]][] {
-  if (lostWith === undefined) return [];
-  // Where there is fencing, the stops of other services may take any time, or wait for it.
-  const slow = (settings.options.fencingEnabled ? allHistories(lostWith) : [])
-    .filter((one) => !isKnownDown(one) && !settings.isStateless(idOf(one)))
-    .map((one) => withoutInstance(idOf(one)));
-  const names = [...leftAloneOn(lostWith, id, settings.surroundings.time), ...slow];
-  if (names.length === 0) return [];
-  const kept = withNeeded(settings.configured.status, names);
-  return [
-    [id, leftRunning(nodeState(lostWith, id)).filter((one) => kept.has(withoutInstance(one)))],
-  ];
-}
-
 export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerInput {
   const { settings, mode = "normal", standings = [], doubts = [] } = facts;
   const { options } = settings;
   const isFencing = options.fencingEnabled && mode !== "alone";
   const freezes = facts.isFrozen || (!facts.quorate && options.noQuorumPolicy === "freeze");
-  const kept = new Map(standings.flatMap((node) => keptOn(node, settings)));
+  const lost = standings.map((node) => [node.id, keptOn(node, settings)] as const);
+  const kept = new Map(lost.filter(([, ids]) => ids.length > 0));
   // The scheduler does not fence a pending node, and would promote beside its primary.
   const unfenced = standings.filter(({ is, id, mayRun, until }) =>
     is === "left-running"
@@ -237,11 +230,18 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
     copy,
     unfenced.flatMap(({ cibIds }) => cibIds),
   );
+  const takenOver = new Map(standings.map((node) => [node.id, node.takenOver]));
   const held = [
     ...outOfReach(copy, unfenced, kept, settings, isFencing),
     ...standings.flatMap((node) => statelessOn(copy, node, kept.get(node.id), settings)),
     ...(freezes && mode !== "alone" ? failedProbes(copy) : []),
-  ];
+  ].filter(({ node, resource }) => !takenOver.get(node.id)?.has(resource));
+  const { instances = [], whole = [] } = Object.groupBy(held, (doubt) =>
+    cloneOf(doubt, settings) ? "instances" : "whole",
+  );
+  const words = unreachedInstances(copy, instances, settings).join(" ");
+  if (words !== "")
+    copy = cibDoc(withOptions(copy.root, { [OUT_OF_REACH]: words }, "quorate-doubts"));
   const leftAlone = [...Map.groupBy(held, ({ cause }) => cause).values()].flatMap((own) => {
     const resources = configured(
       copy,
@@ -251,7 +251,10 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
     return resources.length > 0 ? { reason: treatmentOf(own[0]!).heldAs!, nodes, resources } : [];
   });
   const unmanaged = new Set([
-    ...leftAlone.flatMap(({ resources }) => resources),
+    ...configured(
+      copy,
+      whole.map(({ resource }) => resource),
+    ),
     ...restingConnections(copy, settings),
   ]);
   // Nobody connects to hosts that have shut down, until they are back (connections/returning.ts).

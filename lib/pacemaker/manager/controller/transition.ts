@@ -82,7 +82,9 @@ export class Transition {
   readonly engine: TransitionEngine;
   /** An action may be able to start now. Passing over a large graph for every message would be too expensive. */
   private isPassDue = true;
-  private skipsNotifications: boolean;
+  private readonly skipsNotifications: boolean;
+  /** A notification that had to hurry was too slow, so the others that have to are left out. */
+  private isLate = false;
   /** The actions that nodes have carried out, by `actionText`, and whether they have failed. */
   readonly outcomes = new Map<string, boolean>();
   /** The last action that it has sent to a node. */
@@ -194,6 +196,7 @@ export class Transition {
     }
     if (action.kind === "crm_event") return this.fireEvent(action);
     if (this.skipsNotifications && action.operation === "notify") return "done";
+    if (this.isLate && this.hurries(action)) return "done";
     const nodeId = executorFor(action, this.membership);
     if (nodeId === undefined || !this.membership.members.includes(nodeId)) {
       this.port.trigger("Unknown node", `${actionText(action)}, which no member can carry out`);
@@ -214,16 +217,16 @@ export class Transition {
         "error",
         `Action ${action.id} of transition ${number} was lost: no result in time`,
       );
-      this.skipsNotifications ||= this.hurries(action);
+      this.isLate ||= this.hurries(action);
       this.fail(action.id, "Action lost", "no result in time");
     });
     return "pending";
   }
 
   /** Without fencing, the other side takes over in a fixed time, however long a notification takes. */
-  private hurries({ operation }: GraphAction): boolean {
-    const { isUrgent = false } = this.plan;
-    return isUrgent && operation === "notify" && this.context.options.takesOverUnfenced;
+  private hurries({ operation, primitive }: GraphAction): boolean {
+    if (!this.plan.isUrgent || operation !== "notify") return false;
+    return this.context.settings.isTakenOverUnfenced(primitive?.id ?? "");
   }
 
   private announceMaintenance({

@@ -38,7 +38,7 @@ export class Doubts {
   constructor(
     private readonly context: Context,
     membership: Membership,
-    standings: Standings,
+    private readonly standings: Standings,
     private readonly trigger: (reason: string) => void,
   ) {
     this.migrations = new Migrations(context, standings);
@@ -54,6 +54,7 @@ export class Doubts {
     const { resource, intervalMs } = operation;
     this.migrations.began(operation, node.uname);
     this.deleted.instructed(operation, node);
+    if (operation.operation === "start") this.standings.started(resource);
     if (intervalMs > 0 || !isRecorded(operation.operation)) return;
     this.cleanedUp.get(node.id)?.delete(resource);
   }

@@ -2,13 +2,17 @@
 import { Exit } from "../../../base/exit.ts";
 import { attr, child, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
-import { isKnownDown, lastEntry } from "../../status/activity.ts";
+import { isKnownDown, lastEntry, mayBePromoted } from "../../status/activity.ts";
+import { withNeeded } from "../../status/dependencies.ts";
+import { unreachedInstance } from "../../status/held-instances.ts";
+import { leftAloneOn } from "../../status/left-alone.ts";
+import type { ResourceState } from "../../status/state.ts";
 import { acceptsSplit } from "../../status/stateless.ts";
 import { leavesOf, rootOf, withoutInstance } from "../../status/tree.ts";
 import { allHistories, historiesOf, isUnprobed } from "../../status/unreached.ts";
 import { leftRunning } from "../activity.ts";
 import { unreachedGuests, unreachedStates } from "../remote/scheduling.ts";
-import type { Settings } from "../settings.ts";
+import { Settings } from "../settings.ts";
 import type { NodeStanding } from "../standings/standings.ts";
 import { type NodeName, nameIn, nodeState, nodeStates } from "../status-section.ts";
 import type { Doubt } from "./doubt.ts";
@@ -22,6 +26,9 @@ const CLEAR_ANSWERS: ReadonlySet<number> = new Set([
   Exit.degradedPromoted,
   Exit.none,
 ]);
+
+/** Every plan asks again, for as long as the node is away. */
+const settingsAtLoss = new WeakMap<CibDoc, Settings>();
 
 /** Returns whether a failed probe is all that a node knows about a resource. */
 export function hasFailedProbe(history: XmlElement): boolean {
@@ -94,6 +101,50 @@ export function outOfReach(
     ...unreachedStates(doc).flatMap((state) => onRemote(state, isFencing)),
     ...unreachedGuests(doc).flatMap((state) => onRemote(state, false)),
   ].filter(({ resource }) => !runsEverywhere(resource, settings));
+}
+
+/** Returns the clone that a doubt is about, if one of its instances can be set aside for it. A bundle is held as a whole. */
+export function cloneOf({ cause, resource }: Doubt, settings: Settings): ResourceState | undefined {
+  const primitive = cause === "out-of-reach" ? settings.primitive(resource) : undefined;
+  const root = primitive && rootOf(primitive);
+  return root?.variant === "clone" ? root : undefined;
+}
+
+/** Returns the words for the scheduler about these instances of clones, each in its last role. */
+export function unreachedInstances(
+  doc: CibDoc,
+  doubts: readonly Doubt[],
+  settings: Settings,
+): readonly string[] {
+  // The members of a cloned group are one instance.
+  const instances = Map.groupBy(doubts, (doubt) => {
+    const { id, unique } = cloneOf(doubt, settings)!;
+    return `${id} ${unique ? doubt.resource.split(":")[1] : doubt.node.id}`;
+  });
+  const mayLead = ({ node, resource }: Doubt): boolean => {
+    const history = historiesOf(nodeState(doc, node.id)).find((one) => idOf(one) === resource);
+    return history === undefined || mayBePromoted(history);
+  };
+  return [...instances.values()].map((own) =>
+    unreachedInstance(own[0]!.resource, own.some(mayLead)),
+  );
+}
+
+/** Returns what a lost node cannot stop: what it leaves alone, and all that this needs. It goes by the configuration that it has. */
+export function keptOn({ id, lostWith }: NodeStanding, present: Settings): readonly string[] {
+  if (lostWith === undefined) return [];
+  const { time } = present.surroundings;
+  if (!settingsAtLoss.has(lostWith))
+    settingsAtLoss.set(lostWith, new Settings({ doc: lostWith, instant: () => time }));
+  const settings = settingsAtLoss.get(lostWith)!;
+  // Where there is fencing, the stops of other services may take any time, or wait for it.
+  const slow = (present.options.fencingEnabled ? allHistories(lostWith) : [])
+    .filter((one) => !isKnownDown(one) && !settings.isTakenOverUnfenced(idOf(one)))
+    .map((one) => withoutInstance(idOf(one)));
+  const names = [...leftAloneOn(lostWith, id, time), ...slow];
+  if (names.length === 0) return [];
+  const kept = withNeeded(settings.configured.status, names);
+  return leftRunning(nodeState(lostWith, id)).filter((one) => kept.has(withoutInstance(one)));
 }
 
 /** Returns the stateless services that a node may not give up. @param kept if it stops all else */

@@ -13,6 +13,7 @@ import type { ChangeCause, NoticedEvent, Subject } from "../api/watching.ts";
 import type { Context } from "../context.ts";
 import { type AgentOperation, isFailure, type Outcome } from "../operations/history.ts";
 import { subjectsAtRest, subjectsOf } from "../watching/subjects.ts";
+import { EarlyFailures } from "./early-failures.ts";
 import type { ExecutorPort } from "./port.ts";
 import {
   type ExecutorCommand,
@@ -74,12 +75,22 @@ export class EarlyMonitors {
   /** Until when a resource would have been left alone without its early monitor for a leftover. */
   private readonly aheadUntil = new Map<string, Millis>();
   private readonly context: Context;
+  readonly failures: EarlyFailures;
 
   constructor(
     private readonly port: ExecutorPort,
     private readonly executor: EarlyPort,
   ) {
     this.context = port.context;
+    this.failures = new EarlyFailures(port.context);
+  }
+
+  /** Returns the outcome of any operation; if that is a monitor that has failed before its time, with how early it was. */
+  withHeadStart(resource: LocalResource, command: ExecutorCommand, outcome: Outcome): Outcome {
+    const aheadMs = Math.floor((this.watched.get(resource.id)?.dueAt ?? 0) - this.context.now);
+    const isEarly = aheadMs > 0 && mostFrequentMonitor(resource)?.command.callId === command.callId;
+    const hasFailed = isFailure(outcome.status, outcome.rc, command.operation.targetRc);
+    return isEarly && hasFailed ? { ...outcome, aheadMs } : outcome;
   }
 
   /** A recurring operation has ended. One that finds the resource running begins or renews the watch. */
@@ -102,14 +113,17 @@ export class EarlyMonitors {
 
   /**
    * Returns a failed start again if it may have run into somebody's work, and so must not ban the
-   * node yet. All attempts share the timeout of the first.
+   * node yet, or if its `on-fail` does what cannot be taken back. All attempts share the timeout of the first.
    */
   repeated(command: ExecutorCommand, { status, rc }: Outcome): ExecutorCommand | undefined {
     const { operation, resource, targetRc } = command.operation;
     if (operation !== "start") return undefined;
     const notBefore = this.context.now + START_AGAIN_MS;
     const timeoutMs = Math.floor(command.timeoutMs - (notBefore - command.startedAt));
-    const isAhead = notBefore < (this.aheadUntil.get(resource) ?? 0) && timeoutMs > START_AGAIN_MS;
+    const isFinal = !["", "restart", "ignore"].includes(command.onFail);
+    const until = isFinal ? this.failures.aheadUntil(resource) : 0;
+    const isAhead =
+      notBefore < Math.max(until, this.aheadUntil.get(resource) ?? 0) && timeoutMs > START_AGAIN_MS;
     if (isAhead && isFailure(status, rc, targetRc) && !this.port.mustStop()) {
       this.context.log("notice", `Starting ${resource} again: its regular monitor is not due yet`);
       return { ...command, notBefore, timeoutMs };

@@ -25,6 +25,7 @@ import {
   type Outcome,
   pendingUpdate,
   probes,
+  withIgnored,
 } from "../operations/history.ts";
 import { withLock } from "../shutdown-locks.ts";
 import { emptyLrm, historyIn, withHistory, withoutHistory } from "../status-section.ts";
@@ -60,6 +61,8 @@ export class Executor {
 
   /** By resource, the action during which the previous manager died. */
   private readonly interrupted: Map<string, string>;
+  /** The fence devices that the previous manager ran, until they have an operation. */
+  private devices = new Set<string>();
 
   constructor(
     private readonly port: ExecutorPort,
@@ -83,6 +86,11 @@ export class Executor {
         this.advance(resource);
       },
     });
+  }
+
+  /** Fence devices have no process, so those of the previous manager go on here. Starting them elsewhere could push services aside. */
+  continueDevices(ids: readonly string[]): void {
+    this.devices = new Set(ids);
   }
 
   /** The CIB has this history of ours: if nothing has changed since it was published, one copy in memory is enough. */
@@ -109,6 +117,7 @@ export class Executor {
       return known;
     }
     const made = new LocalResource(operation);
+    made.isRunning = this.devices.delete(made.id);
     this.resources.set(operation.resource, made);
     return made;
   }
@@ -310,7 +319,7 @@ export class Executor {
       this.next(resource);
       return;
     }
-    const outcome = this.outcomeOf(command, event);
+    const outcome = this.early.withHeadStart(resource, command, this.outcomeOf(command, event));
     this.agentLog.ended(operation, outcome, event.stderr);
     if (command.isSearch) {
       if (!foundActive({ ...operation, rc: outcome.rc })) {
@@ -378,8 +387,11 @@ export class Executor {
     const before = historyIn(this.lrm, operation.resource);
     const outcome = operation.intervalMs > 0 ? afterEarlierRuns(result, before) : result;
     const recorded = this.resources.get(operation.resource)?.recorded(operation, outcome);
-    const entries = historyUpdate(recorded ?? operation, outcome, this.metadata.of(operation));
     const isStopped = provesStopped({ ...operation, ...outcome });
+    const plain = historyUpdate(recorded ?? operation, outcome, this.metadata.of(operation));
+    // What may run on a remote node is stored, and ends only with a proof (rule 25).
+    const isIgnored = operation.operation === "stop" && onFail === "ignore" && !this.port.remote;
+    const entries = isIgnored && !isStopped ? withIgnored(plain) : plain;
     const update = withLock(entries, before, isStopped, operation.shutdownLock);
     this.record(update);
     this.port.result(operation, outcome, onFail, update);

@@ -5,10 +5,11 @@
 
 import { Exit } from "../../../base/exit.ts";
 import { parametersDigest } from "../../../base/xml/digest.ts";
-import { attr, element, type XmlElement } from "../../../base/xml/node.ts";
+import { attr, element, withAttr, withChildren, type XmlElement } from "../../../base/xml/node.ts";
 import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import type { AgentTraits } from "../../ocf/traits.ts";
 import type { GraphAction } from "../../scheduler/graph/model.ts";
+import { IGNORED } from "../../status/activity.ts";
 import { isDigested } from "../../status/digests.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { Agent } from "../activity.ts";
@@ -40,6 +41,8 @@ export interface Outcome extends AgentResult {
   readonly changed: number;
   readonly execMs: number;
   readonly queueMs: number;
+  /** Of an early monitor that has failed: in how many milliseconds the regular one would have run. */
+  readonly aheadMs?: number;
 }
 
 export function isProbe(action: GraphAction): boolean {
@@ -202,6 +205,12 @@ export function entryIds(operation: AgentOperation, status: number, rc: number):
   if (isFailure(status, rc, operation.targetRc))
     return intervalMs === 0 ? [failure, usual] : [failure];
   return isDegraded(rc) ? [failure, usual] : [usual];
+}
+
+/** Returns the entries of a failed stop, marked as one that the plan ignores. */
+export function withIgnored(update: XmlElement): XmlElement {
+  const marked = update.children.map((one) => withAttr(one, IGNORED, "true"));
+  return withChildren(update, marked);
 }
 
 /** The runs of a recurring operation share a call id, so only their seconds tell which result is the latest. */

@@ -8,6 +8,7 @@ import { attr, type XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { leftRunning } from "../activity.ts";
 import type { Options } from "../settings.ts";
+import type { Loss } from "./losses.ts";
 
 /** How long the cluster waits for the manager of a node that is on the ring. */
 const MANAGER_MS = 20_000;
@@ -48,6 +49,8 @@ export interface NodeEvidence {
   readonly isJustLost: boolean;
   /** Since when it has been without quorum for certain. */
   readonly inquorateSince: Millis | undefined;
+  /** What it does by itself while it is away. */
+  readonly loss: Loss;
   /** When it was last reported off. */
   readonly offAt: Millis | undefined;
   /** Returns whether its history proves that no service runs there. */
@@ -57,7 +60,6 @@ export interface NodeEvidence {
 /** What is the same for all nodes. */
 export interface ClusterConditions {
   readonly now: Millis;
-  readonly doc: CibDoc;
   readonly options: Options;
   readonly deadtimeMs: Millis;
   readonly takeoverDelayMs: Millis;
@@ -88,6 +90,8 @@ export interface Standing {
   readonly lostWith?: CibDoc | undefined;
   /** Away, and nothing makes it stop: it may have quorum too, or the policy lets it go on. */
   readonly mayGoOn?: boolean;
+  /** What has been started elsewhere since it was lost. */
+  readonly takenOver?: ReadonlySet<string>;
 }
 
 type Next = Omit<Standing, "place" | "recorded" | "since">;
@@ -151,7 +155,7 @@ function away(
       : stopsBy <= now || !at.isQuorumUnique;
   const mayBeStopping = !hasStopped && mayHaveHadQuorum(was, seen, at);
   const isFenced = options.fencingEnabled && (recorded === "up" || options.startupFencing);
-  const isProvenStopped = quorate === true && options.stopsWithoutQuorum && at.isQuorumUnique;
+  const isProvenStopped = quorate === true && seen.loss.stops;
   const joinsBy = since + at.deadtimeMs;
   const isUnseen = recorded === "nothing" && seen.isConfigured && now < joinsBy;
   const isLost = mayBeStopping ? quorate || !isUnseen : was?.is === "lost" && at.awaitsManager;
@@ -179,10 +183,9 @@ export function nextStanding(
     place === "group" ? { is: "member" } : (place === "ring" ? onRing : away)(was, seen, at, since);
   assert(next.is !== "down" || recorded === "down", "a node is down only with a proof");
   assert((next.until ?? Infinity) > at.now, "a deadline has passed without an effect");
-  const stops = at.options.stopsWithoutQuorum && at.isQuorumUnique;
+  const { stops, doc: lostWith, takenOver } = seen.loss;
   const isTrusted = place === "away" && recorded === "up" && stops && at.options.takesOverUnfenced;
   const mayBeUp = recorded === "up" || (recorded === "nothing" && seen.isConfigured);
   const mayGoOn = place === "away" && mayBeUp && !stops;
-  const lostWith = was?.is === "member" || was?.mayRun ? at.doc : was?.lostWith;
-  return { ...next, place, recorded, since, mayGoOn, ...(isTrusted && { lostWith }) };
+  return { ...next, place, recorded, since, mayGoOn, takenOver, ...(isTrusted && { lostWith }) };
 }

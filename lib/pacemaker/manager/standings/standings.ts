@@ -7,14 +7,17 @@ import { assert } from "../../../base/assert.ts";
 import type { Millis } from "../../../base/core.ts";
 import { listText } from "../../../base/list-text.ts";
 import { attr, idOf } from "../../../base/xml/node.ts";
+import type { RingSeq } from "../../../wire/ring-seq.ts";
+import { rootOf } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
-import { runsNothing } from "../activity.ts";
+import { mayRun, runsNothing } from "../activity.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import { entriesIn, type NodeName, nameIn, nodeState, nodeStates } from "../status-section.ts";
 import { otherSideStops, votesOf } from "../votes.ts";
 import { Absence } from "./absence.ts";
 import { FormerManagers } from "./former-managers.ts";
+import { Losses } from "./losses.ts";
 import {
   type ClusterConditions,
   type NodeEvidence,
@@ -47,6 +50,9 @@ const EXPIRIES: Readonly<Partial<Record<StandingName, string>>> = {
 export class Standings {
   all: readonly NodeStanding[] = [];
   readonly absence: Absence;
+  readonly losses: Losses;
+  /** The ring that `all` describes. */
+  private ringSeq: RingSeq = 0;
   private readonly former: FormerManagers;
   /** When nodes were reported off, by name. */
   private readonly offAt = new Map<string, Millis>();
@@ -58,6 +64,7 @@ export class Standings {
     private readonly trigger: (reason: string, cause?: string) => void,
   ) {
     this.absence = new Absence(context, membership);
+    this.losses = new Losses(context, membership);
     this.former = new FormerManagers(context, membership);
   }
 
@@ -92,9 +99,19 @@ export class Standings {
     );
   }
 
+  /** A membership begins; called before our statement is made, and before any CIB of another member is adopted. */
+  roundBegins(): void {
+    this.absence.begin();
+    for (const { id, nodeId = -1, is, mayRun } of this.all) {
+      const isGone = !this.membership.ringMembers.includes(nodeId);
+      if (isGone && (is === "member" || mayRun)) this.losses.lost(id, this.ringSeq);
+    }
+  }
+
   /** A membership is synchronised. */
   roundEnded(): void {
     this.absence.resume();
+    this.losses.resume();
     this.former.update();
     this.update();
   }
@@ -111,6 +128,19 @@ export class Standings {
     this.update();
   }
 
+  /** A member starts a resource. Unless that is a clone, it is then taken over from any lost node that has it. */
+  started(resource: string): void {
+    const { doc, settings } = this.context;
+    for (const { id, place, mayGoOn } of this.all) {
+      if (place !== "away") continue;
+      const state = nodeState(doc, id);
+      if (!(state === undefined ? mayGoOn : mayRun(state, resource))) continue;
+      const primitive = settings.primitive(resource);
+      if (primitive && rootOf(primitive).clone === undefined && !rootOf(primitive).bundle)
+        this.losses.takeOver(id, resource);
+    }
+  }
+
   /** Looks at all nodes again. During a round, nothing is known about them. */
   update(): void {
     if (!this.membership.isSynchronised) return;
@@ -118,7 +148,6 @@ export class Standings {
     const { now, options, ringTimers } = context;
     const cluster: ClusterConditions = {
       now,
-      doc: context.doc,
       options,
       // The ring needs its time to take in a node, however short dc-deadtime is.
       deadtimeMs: Math.max(options.deadtimeMs, context.lossMs),
@@ -134,10 +163,20 @@ export class Standings {
       const standing = nextStanding(before.get(node.id), this.factsOf(node, cibIds), cluster);
       return { ...node, ...standing, cibIds };
     });
+    this.settleLosses();
     assert(new Set(this.all.map(({ id }) => id)).size === this.all.length, "a node has two states");
     const next = Math.min(...this.all.map(({ until }) => until ?? Infinity));
     context.at("standings", next, () => this.update());
     this.announce(before, cluster);
+  }
+
+  private settleLosses(): void {
+    const { losses, membership } = this;
+    this.ringSeq = membership.ringSeq;
+    const open = this.all.filter(({ place, recorded }) => place !== "group" && recorded !== "down");
+    losses.keep(open.map(({ id }) => id));
+    if (!membership.quorate) return;
+    for (const { id, place } of open) if (place === "away") losses.unseen(id);
   }
 
   private known(): readonly KnownNode[] {
@@ -194,6 +233,7 @@ export class Standings {
       hadManager: place === "ring" && cibIds.some((id) => this.former.all.includes(id)),
       isJustLost: membership.lost.includes(nodeId),
       inquorateSince: this.absence.inquorateSince(node.nodeId),
+      loss: this.losses.of(node.id) ?? this.losses.present,
       offAt: Math.max(...[...this.offAt].flatMap(([uname, at]) => (mayBe(uname) ? at : []))),
       runsNothing: () => runsNothing(historiesOf(state), context.settings),
     };

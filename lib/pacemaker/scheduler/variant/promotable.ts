@@ -272,7 +272,9 @@ export function chooseRoles(plan: Plan, clone: Rsc): void {
   for (const instance of clone.children) {
     notePromotion(plan, instance);
     let node: Node | undefined;
-    if (instance.promotionPriority >= 0 && (promoted < max || !clone.managed)) {
+    const stays = instance.role === Role.promoted && !instance.failed;
+    const unreached = stays ? 0 : (clone.clone?.promotedOutOfReach ?? 0);
+    if (instance.promotionPriority >= 0 && (promoted + unreached < max || !clone.managed)) {
       node = promotionNode(clone, instance);
     }
     const frozen =

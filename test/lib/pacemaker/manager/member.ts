@@ -175,10 +175,17 @@ export class Member {
     const event = configuration(idsOf(managers), membership.ringSeq + 4, idsOf(ring));
     const { names, joined } = membership;
     membership.configuration(event);
-    standings.absence.begin();
+    standings.roundBegins();
     for (const from of event.members) {
       const uname = NAMES[from.nodeId];
-      const said = { uname, names, joined, life: "first", absent: standings.absence.stated };
+      const said = {
+        uname,
+        names,
+        joined,
+        life: "first",
+        absent: standings.absence.stated,
+        ...standings.losses.stated,
+      };
       membership.statement(from, statement(membership.label, { ...said, ...says?.[uname] }));
     }
     membership.complete(joined);

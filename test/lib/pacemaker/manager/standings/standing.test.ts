@@ -30,6 +30,7 @@ function play(...steps) {
     facts = { ...facts, ...change, now: second * 1000 };
     const isAlone = facts.place === "away" && facts.quorate;
     facts.inquorateSince = isAlone ? (facts.inquorateSince ?? facts.now) : undefined;
+    facts.loss = { stops: facts.stopsWithoutQuorum && facts.isQuorumUnique };
     standing = nextStanding(standing, facts, { ...facts, options: facts });
     return standing.until === undefined
       ? standing.is

@@ -11,6 +11,8 @@
  * With `--stateless`, the services are stateless, with `--fencing` only some. `--splits` draws such clusters with quick timers, in which
  * nothing may ever run twice (splits.ts).
  *
+ * With `--additions`, each seed is played with and without each behaviour that only Quorate has (additions/judge.ts); `--release` works too.
+ *
  * With `--wide`, each seed draws its own cluster and has more kinds of faults (wide/run.ts); `--episode TEXT` chooses the first by its name.
  *
  * With `--slow`, operations take up to minutes, and are audited against the constraints (slow/run.ts); `--serial` allows one plan at a time.
@@ -42,6 +44,7 @@ const KINDS = [
   "--plain",
   "--stateless",
   "--splits",
+  "--additions",
 ];
 
 function option(name: string, byDefault: number): number {
@@ -103,6 +106,7 @@ let worst = 0;
 if (process.argv.includes("--wide")) process.exit(await runWide());
 if (process.argv.includes("--slow")) process.exit(await runSlow());
 if (process.argv.includes("--splits")) process.exit(await runSplits());
+if (process.argv.includes("--additions")) process.exit(await runAdditions());
 for (let seed = first; seed < first + count; seed++) {
   const run = new Run(seed, {
     nodes,
@@ -192,6 +196,24 @@ async function runSplits(): Promise<number> {
       failed(`seed ${seed} (${run.played.join("; ")})`, error, `--splits --seed ${seed}`);
     }
     if (showLog && count === 1) printLog(run.stage.world);
+  }
+  return worst;
+}
+
+/** Runs seeds with and without each addition. Returns the highest exit code. */
+async function runAdditions(): Promise<number> {
+  const { JudgedRun } = await import("./additions/judge.ts");
+  const { LATEST_RELEASE } = await import("../releases/build.ts");
+  for (let seed = first; seed < first + count; seed++) {
+    const run = new JudgedRun(seed, release ? LATEST_RELEASE : undefined);
+    try {
+      run.run();
+      console.log(`seed ${seed}: ${run.title}`);
+    } catch (error) {
+      const words = `--additions${release ? " --release" : ""} --seed ${seed}`;
+      failed(`seed ${seed} (${run.title})`, error, words);
+    }
+    if (showLog && count === 1 && run.last) printLog(run.last.stage.world);
   }
   return worst;
 }

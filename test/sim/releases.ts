@@ -23,6 +23,13 @@ export const ofRelease = (path: string, commit: string = LATEST_RELEASE) =>
 
 export type Installed = "release" | "main";
 
+function releasedManager(commit: string, config: PacemakerdConfig, read): Pacemakerd {
+  const stored = ofRelease("cib/load.ts", commit).loadStored(CIB_FOLDER, read);
+  const { version } = ofRelease("../../../package.json", commit);
+  const program = { version, commit: "", ...ofRelease("gates.ts", commit).LEVELS };
+  return new (ofRelease("pacemakerd.ts", commit).Pacemakerd)({ ...config, program, stored });
+}
+
 /** Returns a manager that has found these files on its disk. */
 export function managerOf(
   which: Installed,
@@ -30,10 +37,7 @@ export function managerOf(
   read: (path: string) => Uint8Array | undefined,
 ): Pacemakerd {
   if (which === "main") return new Pacemakerd({ ...config, stored: loadStored(CIB_FOLDER, read) });
-  const stored = ofRelease("cib/load.ts").loadStored(CIB_FOLDER, read);
-  const { version } = ofRelease("../../../package.json");
-  const program = { version, commit: "", ...ofRelease("gates.ts").LEVELS };
-  return new (ofRelease("pacemakerd.ts").Pacemakerd)({ ...config, program, stored });
+  return releasedManager(LATEST_RELEASE, config, read);
 }
 
 /** Installs a program on a node. As on a real host, the next manager that starts there is the first to run it. */
@@ -42,6 +46,11 @@ export function install(sim: SimNode, which: Installed): void {
     which === "main"
       ? new Pacemakerd(config)
       : managerOf(which, config, (path) => sim.disk.read(path));
+}
+
+/** Like `install`, for the release with this commit, which need not be the latest. */
+export function installRelease(sim: SimNode, commit: string): void {
+  sim.node.installed = (config) => releasedManager(commit, config, (path) => sim.disk.read(path));
 }
 
 /** The releases that have no level in common with this tree. */

@@ -36,7 +36,12 @@ export const invariantMutants = [
   {
     name: "what may run out of reach",
     ...edit("controller/input", "...outOfReach(copy, unfenced, kept, settings, isFencing),", ""),
-    scene: ["held-stops", "does not start beside a secondary"],
+    scene: ["held-stops", "nothing starts beside a secondary"],
+  },
+  {
+    name: "the priority of a lost node's stateless services",
+    ...edit("../status/status", "  readPriorities(reader, doc, now);\n", ""),
+    scene: ["../additions", "seed 435 passes"],
   },
   {
     name: "doubts when a history is lost",

@@ -19,6 +19,9 @@ const PROMOTED = "=Promoted";
 export const unreachedInstance = (historyId: string, mayBePromoted: boolean): string =>
   mayBePromoted ? `${historyId}${PROMOTED}` : historyId;
 
+const isFree = ({ managed, removed, active }: MutableResource): boolean =>
+  managed && !removed && active.length === 0;
+
 /** Such an instance counts against the limits of its clone: it starts nowhere else, and nothing is promoted in its place. */
 function reserveInstances(reader: StatusReader): void {
   for (const word of reader.options.texts.get(OUT_OF_REACH)?.split(" ") ?? []) {
@@ -27,7 +30,7 @@ function reserveInstances(reader: StatusReader): void {
     const clone = leaf && rootOf(leaf);
     if (leaf === undefined || clone?.clone === undefined) continue;
     const instance = clone.children.findLast((one) =>
-      clone.unique ? leavesOf(one).includes(leaf) : one.managed && one.active.length === 0,
+      clone.unique ? leavesOf(one).includes(leaf) : isFree(one),
     );
     if (instance?.active.length === 0)
       for (const one of [instance, ...leavesOf(instance)]) one.managed = false;

@@ -107,7 +107,9 @@ export function outOfReach(
 export function cloneOf({ cause, resource }: Doubt, settings: Settings): ResourceState | undefined {
   const primitive = cause === "out-of-reach" ? settings.primitive(resource) : undefined;
   const root = primitive && rootOf(primitive);
-  return root?.variant === "clone" ? root : undefined;
+  // On a node without a history, any of the unique instances may be running.
+  const isAny = root?.unique === true && resource === withoutInstance(resource);
+  return root?.variant === "clone" && !isAny ? root : undefined;
 }
 
 /** Returns the words for the scheduler about these instances of clones, each in its last role. */

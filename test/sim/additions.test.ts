@@ -15,13 +15,16 @@ const FOUND = [
   [67, "an unrelated stateless service", "more nodes are reset: 1, not 0"],
 ];
 
-// The simulator gives every manager this tree's scheduler, so long/invariant-mutants plants the fault of the first.
+// Seed 435 needs a fault in the scheduler, which a simulated release takes from this tree. long/invariant-mutants plants that fault.
 test.each([[435, "a stateless mark"], ...FOUND])("seed %d passes with %s", (seed, addition) =>
   new JudgedRun(seed).run([addition]),
 );
 
 const HARMFUL = RELEASES[3];
-describe.skipIf(whyNoRelease(HARMFUL) !== undefined)("the judge finds the faults of 0.3.0", () => {
+const skip = whyNoRelease(HARMFUL);
+if (skip !== undefined) console.log(`judging the additions of 0.3.0 skipped: ${skip}`);
+
+describe.skipIf(skip !== undefined)("the judge finds the faults of 0.3.0", () => {
   test.each(FOUND)("seed %d with %s: %s", (seed, addition, harm) => {
     expect(() => new JudgedRun(seed, HARMFUL).run([addition])).toThrow(harm);
   });

@@ -13,7 +13,7 @@ import {
   type Script,
 } from "./script.ts";
 
-/** A cluster has these unless it is told otherwise. All comparisons of a seed share the run with just these. */
+/** These are on by default. Each seed plays them once, and every comparison uses that run. */
 const USUAL: readonly Addition[] = ["early monitors", "concurrent transitions"];
 
 const countOf = (all: readonly string[], id: string): number =>

@@ -12,6 +12,7 @@ const SIMULATIONS = {
   mixed: "--mixed --fencing --count 30",
   watchdog: "--watchdog --device --count 10",
   remote: "--fencing --remote --count 10",
+  additions: "--additions --count 20",
 };
 
 const FUZZERS = {

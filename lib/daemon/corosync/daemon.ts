@@ -133,7 +133,14 @@ function watchInterface(
   return setInterval(() => {
     // knet detects by itself which links are up.
     if (config.totem.transport === "knet") return;
-    const local = unsortedAddresses().find((a) => a.address === address);
+    let all: ReturnType<typeof unsortedAddresses>;
+    try {
+      all = unsortedAddresses();
+    } catch {
+      // Without a free descriptor nothing is known about the interface, and the token still tells if it fails.
+      return;
+    }
+    const local = all.find((a) => a.address === address);
     if (local !== undefined) transport.renewMulticast?.();
     const now = local?.carrier === true;
     if (now === before && now !== up) {
@@ -239,7 +246,7 @@ function serve(
   config: CorosyncConfig,
   directory: UserDirectory,
   onEvent: (event: CorosyncEvent) => void,
-  log: (text: string) => void,
+  log: (level: "debug" | "warning", text: string) => void,
 ): IpcServer {
   const buffers = new SharedBuffers();
   return serveIpc({
@@ -255,7 +262,7 @@ function serve(
         );
     },
     onEvent: (event) => onEvent(buffers.pass(event)),
-    log,
+    log: (text, isAdmitted) => log(isAdmitted ? "warning" : "debug", text),
   });
 }
 
@@ -347,7 +354,7 @@ export async function runDaemon(options: DaemonOptions): Promise<number> {
   const core = createCore(options, () => transport);
   const directory = new UserDirectory(warn);
   const server = await withContext("cannot serve clients", () =>
-    serve(core, config, directory, post, (text) => logs.log("debug", "QB", text)),
+    serve(core, config, directory, post, (level, text) => logs.log(level, "QB", text)),
   );
   const children = new Children(post);
   const stateFiles = new StateFiles((level, text) => logs.log(level, "MAIN", text));

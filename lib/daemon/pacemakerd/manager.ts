@@ -163,7 +163,7 @@ class Manager {
   constructor(options: ManagerOptions) {
     this.options = options;
     const { ipc, place, env } = options;
-    // Code that has been used must not have to be read again from a disk that hangs. The heap is too large to keep at its peak.
+    // Code must not have to be read from a disk that hangs. The heap is too large to keep at its peak.
     lockProgram();
     beKilledLast();
     for (const folder of [CIB_FOLDER, INPUT_FOLDER]) makeFolder(folder, 0o750);

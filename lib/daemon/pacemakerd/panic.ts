@@ -2,6 +2,7 @@
 import { table } from "../../base/table.ts";
 import { isTrue } from "../../base/truth.ts";
 import type { Variables } from "../../runtime/service-settings.ts";
+import { runProgram } from "../../runtime/spawn.ts";
 import { type ResetAction, resetMachine, resetScript } from "../../runtime/watchdog.ts";
 
 export interface PanicAction {
@@ -30,7 +31,8 @@ export function panicAction(env: Variables, warn = (_text: string): void => {}):
 /** Brings this machine down. It blocks, so that the manager does nothing more. Returns false if the kernel cannot do it. */
 export function panic({ action, isFlushed }: PanicAction, trigger?: string): boolean {
   if (isFlushed) {
-    Bun.spawn(["/bin/sh", "-c", "sync"], { stdio: ["ignore", "ignore", "ignore"] }).unref();
+    // This does not throw if the host has no process left, which must not prevent the reset.
+    runProgram({ argv: ["/bin/sh", "-c", "sync"] });
     Bun.sleepSync(1000 * FLUSH_SECONDS);
   }
   return resetMachine(action, trigger);

@@ -12,6 +12,7 @@ import {
   reportReady,
   startDaemon,
 } from "../../runtime/daemonize.ts";
+import { needNoNewThreads } from "../../runtime/engine/process-settings.ts";
 import { lockPidFile, pidOfDaemon } from "../../runtime/pidfile.ts";
 import { daemonCommand } from "../../runtime/tools-folder.ts";
 
@@ -103,6 +104,7 @@ export async function runPlainDaemon(
     const { exit, message } = await startDaemon(argv, START_MS);
     return exit === 0 ? { exit } : failure(message);
   }
+  needNoNewThreads();
   const pidFile = lockPidFile(daemon.pidFile);
   if (typeof pidFile === "number") {
     const text = `Another instance is running, as process ${pidFile}`;

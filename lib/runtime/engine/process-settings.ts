@@ -4,14 +4,42 @@ import { noteOpenFiles } from "../open-files.ts";
 import { compileEarly } from "./jit-policy.ts";
 import { restartWith } from "./restart.ts";
 
+/**
+ * The engine's helper threads end when they are idle, and it aborts if the host refuses a new one. So each thread compiles and collects
+ * for itself, and leaves out the last tier of the compiler, which would hold it up for too long.
+ */
+const WITHOUT_HELPER_THREADS = {
+  BUN_JSC_useConcurrentJIT: "0",
+  BUN_JSC_useConcurrentGC: "0",
+  BUN_JSC_numberOfGCMarkers: "1",
+  BUN_JSC_useWarmUpMarkedBlocks: "0",
+  BUN_JSC_useFTLJIT: "0",
+};
+
+const isCompiled = (): boolean => import.meta.url.includes("/$bunfs/");
+
+/**
+ * Lets this process outlast a host that refuses new threads. Call it before anything is opened, as it restarts the program. It does
+ * nothing when run from source, for example in a test.
+ */
+export function needNoNewThreads(settings: Readonly<Record<string, string>> = {}): void {
+  if (!isCompiled()) return;
+  restartWith({ ...WITHOUT_HELPER_THREADS, ...settings });
+  // Files and names are read by a pool of threads, which stay once they are made. Without any, such a call would never return.
+  void Bun.file("/proc/self/comm")
+    .text()
+    .catch(() => {});
+}
+
 function asDaemon(): void {
   noteOpenFiles();
   // A root shell with umask 077 must not hide the logs and the configuration from haclient.
   process.umask(0o022);
 }
 
-/** Applies the settings for a daemon that is mostly idle. */
+/** Applies the settings for a daemon that is mostly idle; call it before anything is opened, as it restarts the program. */
 export function useIdleDaemonSettings(): void {
+  needNoNewThreads();
   asDaemon();
   compileEarly("manager");
 }
@@ -21,7 +49,7 @@ export function useIdleDaemonSettings(): void {
  * to the system, and the allocator's attempts take a sixth of an idle ring's processor time.
  */
 export function useBusyDaemonSettings(): void {
-  restartWith({ MIMALLOC_PURGE_DELAY: "-1" });
+  needNoNewThreads({ MIMALLOC_PURGE_DELAY: "-1" });
   asDaemon();
   compileEarly("ring");
 }
@@ -33,7 +61,7 @@ export function useBusyDaemonSettings(): void {
  */
 export function useMemoryBudget(bytes: number, paths: readonly (string | undefined)[]): void {
   const isInherited = (path = ""): boolean => /^\/(dev|proc\/[^/]+)\/fd\//.test(path);
-  if (!import.meta.url.includes("/$bunfs/") || paths.some(isInherited)) return;
+  if (!isCompiled() || paths.some(isInherited)) return;
   // The last tier of the compiler costs a simulation more time than it saves.
   restartWith({ BUN_JSC_forceRAMSize: String(bytes), BUN_JSC_useFTLJIT: "0" });
 }

@@ -1,9 +1,12 @@
 /**
  * Keeps a process in memory, so that a machine that is short of it does not have to read code or the heap from a disk before the token is
- * passed on or the watchdog is fed. Pages are locked only once they have been used: JavaScriptCore reserves 6 GB.
+ * passed on or the watchdog is fed. The program's files are read in whole, since rare events need code that has never run. Other pages
+ * are locked only once they have been used: JavaScriptCore reserves far more than it needs.
  */
+import { type Pointer, read } from "bun:ffi";
 import { readFileSync } from "node:fs";
 import { openLibc } from "./libc.ts";
+import { pageBytes } from "./memory.ts";
 
 const libc = openLibc({
   mlock2: { args: ["u64", "u64", "u32"], returns: "i32" },
@@ -20,6 +23,7 @@ const MAPPING = /^([0-9a-f]+)-([0-9a-f]+) (\S+) \S+ \S+ [1-9]\d* +(\/\S.*)$/;
 export interface FileMapping {
   readonly from: bigint;
   readonly bytes: bigint;
+  readonly isWritable: boolean;
 }
 
 /**
@@ -29,16 +33,24 @@ export interface FileMapping {
 export function programMappings(maps: string): readonly FileMapping[] {
   return maps.split("\n").flatMap((line) => {
     const [, from = "", to = "", rights = "", path = ""] = MAPPING.exec(line) ?? [];
-    if (from === "" || rights.endsWith("s") || path.endsWith("(deleted)")) return [];
+    if (!/^r..p$/.test(rights) || path.endsWith("(deleted)")) return [];
     const start = BigInt(`0x${from}`);
-    return [{ from: start, bytes: BigInt(`0x${to}`) - start }];
+    return [{ from: start, bytes: BigInt(`0x${to}`) - start, isWritable: rights.includes("w") }];
   });
+}
+
+function lockMapping({ from, bytes, isWritable }: FileMapping): boolean {
+  if (!isWritable) return libc.mlock2(from, bytes, 0) === 0;
+  // The kernel would make a copy of each writable page. Pages that are only read stay shared with the other daemons.
+  if (libc.mlock2(from, bytes, MLOCK_ONFAULT) !== 0) return false;
+  const step = pageBytes();
+  for (let at = 0; at < bytes; at += step) read.u8(Number(from) as Pointer, at);
+  return true;
 }
 
 /** Locks the program's mappings. False if the system does not allow it. */
 export function lockProgram(): boolean {
-  const mappings = programMappings(readFileSync("/proc/self/maps", "utf8"));
-  return mappings.every(({ from, bytes }) => libc.mlock2(from, bytes, MLOCK_ONFAULT) === 0);
+  return programMappings(readFileSync("/proc/self/maps", "utf8")).every(lockMapping);
 }
 
 /**
@@ -46,5 +58,5 @@ export function lockProgram(): boolean {
  * small processes. False if the system does not allow it.
  */
 export function lockProcess(): boolean {
-  return libc.mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) === 0;
+  return libc.mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) === 0 && lockProgram();
 }

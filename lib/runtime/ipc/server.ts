@@ -54,8 +54,8 @@ export interface IpcServerOptions {
   /** Owner and mode of the client's files; by default the client's own user and group, 0600. */
   readonly access?: (client: PeerCredentials) => ChannelAccess;
   readonly onEvent: (event: FrontDoorEvent) => void;
-  /** Logs a line about a client that was refused or disconnected. */
-  readonly log?: (text: string) => void;
+  /** Logs a line about a client that was refused or disconnected. Anybody can cause those of clients that were not admitted. */
+  readonly log?: (text: string, isAdmitted?: boolean) => void;
   /** The folder in which connections get their own folders. */
   readonly folder?: string;
 }
@@ -365,8 +365,9 @@ class Server implements IpcServer {
     clearTimeout(connection.setupTimer);
     connection.wakes.close();
     this.unfinished.delete(connection.peer.uid, connection);
-    if (reason !== undefined) this.options.log?.(`${connection.service}: dropped: ${reason}`);
-    const { admitted } = connection;
+    const { admitted, service } = connection;
+    if (reason !== undefined)
+      this.options.log?.(`${service}: dropped: ${reason}`, admitted !== undefined);
     if (admitted !== undefined) {
       this.admitted.remove(admitted.client);
       admitted.channel.close();

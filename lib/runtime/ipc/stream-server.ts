@@ -212,7 +212,11 @@ export class StreamServer {
     connection.isClosed = true;
     clearTimeout(connection.setupTimer);
     this.unfinished.delete(connection.peer.uid, connection);
-    if (reason !== undefined) this.options.log(`${connection.service}: dropped: ${reason}`);
+    if (reason !== undefined)
+      this.options.log(
+        `${connection.service}: dropped: ${reason}`,
+        connection.client !== undefined,
+      );
     if (connection.client !== undefined) this.clients.remove(connection.client);
     connection.channel.close();
     // What the socket has taken still arrives.

@@ -6,6 +6,7 @@ import { table } from "../../base/table.ts";
 import { parseOptions } from "../../cli/options.ts";
 import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
 import type { ToolAnswer } from "../../crm/ports.ts";
+import { needNoNewThreads } from "../../runtime/engine/process-settings.ts";
 import { pidOfSbd } from "../../runtime/pidfile.ts";
 import { serviceVariables, type Variables } from "../../runtime/service-settings.ts";
 import { callTool } from "../../tools/output/capture.ts";
@@ -121,11 +122,13 @@ const otherCommands = table<Command>({
     return { exit: Exit.ok };
   },
   "serve-watchdog": async (options, session) => {
+    needNoNewThreads();
     (await import("../system/urgent.ts")).becomeUrgent(variablesOf(options, session));
     await (await import("../../runtime/watchdog-keeper.ts")).serveLeases();
     return { exit: Exit.ok };
   },
   "serve-lease": async (options, session) => {
+    needNoNewThreads();
     (await import("../system/urgent.ts")).becomeUrgent(variablesOf(options, session));
     const [, path, seconds] = options.positionals;
     await (await import("../../daemon/remoted/lease-keeper.ts")).serveLease(path, Number(seconds));

@@ -7,6 +7,7 @@ import { type Host, runCore } from "../../runtime/host.ts";
 import { isSbdClaimLeft } from "../../runtime/sbd-claim.ts";
 import type { Variables } from "../../runtime/service-settings.ts";
 import { onSignals } from "../../runtime/signals.ts";
+import { runProgram } from "../../runtime/spawn.ts";
 import { openSyslog } from "../../runtime/syslog.ts";
 import {
   armWatchdog,
@@ -59,8 +60,7 @@ class MachineStop {
 
   async stop(action: StopAction): Promise<void> {
     if (this.settings.isFlushed) {
-      const sync = Bun.spawn(["sync"], { stdio: ["ignore", "ignore", "ignore"] });
-      await Promise.race([sync.exited, sleepMs(FLUSH_MS)]);
+      await Promise.race([runProgram({ argv: ["sync"] }).done, sleepMs(FLUSH_MS)]);
     }
     if (resetMachine(action)) return;
     this.log("error", "The kernel cannot stop the machine (sysrq): leaving it to the watchdog");

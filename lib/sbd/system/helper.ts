@@ -4,8 +4,11 @@
  */
 import { CrmError } from "../../base/error.ts";
 import { explainError } from "../../runtime/disk-error.ts";
+import { needNoNewThreads } from "../../runtime/engine/process-settings.ts";
 
 type Reply<Answer> = { readonly answer: Answer } | { readonly problem: string };
+
+const ENDED = "its helper process has ended";
 
 /** Returns what is wrong. Whoever has sent the request knows which file it is about. */
 function problemOf(error: unknown): string {
@@ -19,6 +22,7 @@ function problemOf(error: unknown): string {
 export async function serveRequests<Request, Answer>(
   answer: (request: Request) => Answer | Promise<Answer>,
 ): Promise<void> {
+  needNoNewThreads();
   const reply = async (request: Request): Promise<Reply<Answer>> => {
     try {
       return { answer: await answer(request) };
@@ -32,23 +36,29 @@ export async function serveRequests<Request, Answer>(
 
 /** The other side: starts a helper and sends it requests, one at a time. */
 export class Helper<Request, Answer> {
-  private readonly child: Bun.Subprocess;
+  private readonly child: Bun.Subprocess | undefined;
+  /** Why it does not run. */
+  private readonly absence: string = ENDED;
   private last: Promise<unknown> = Promise.resolve();
   private receive: (reply: Reply<Answer>) => void = () => {};
 
   constructor(command: readonly string[]) {
-    this.child = Bun.spawn([...command], {
-      stdio: ["ignore", "ignore", "ignore"],
-      serialization: "advanced",
-      ipc: (reply: Reply<Answer>) => this.receive(reply),
-      onExit: () => this.receive({ problem: "its helper process has ended" }),
-    });
-    this.child.unref();
+    try {
+      this.child = Bun.spawn([...command], {
+        stdio: ["ignore", "ignore", "ignore"],
+        serialization: "advanced",
+        ipc: (reply: Reply<Answer>) => this.receive(reply),
+        onExit: () => this.receive({ problem: ENDED }),
+      });
+      this.child.unref();
+    } catch (error) {
+      this.absence = `its helper process cannot be started: ${problemOf(error)}`;
+    }
   }
 
   /** False once the process has ended. One that waits for a lost disk cannot end, even if it was killed. */
   get isRunning(): boolean {
-    return this.child.exitCode === null && this.child.signalCode === null;
+    return this.child?.exitCode === null && this.child.signalCode === null;
   }
 
   /**
@@ -68,8 +78,8 @@ export class Helper<Request, Answer> {
       this.receive = resolve;
       const problem = `no answer within ${limitMs / 1000} s`;
       timer = setTimeout(() => resolve({ problem }), limitMs);
-      if (this.isRunning) this.child.send(request);
-      else resolve({ problem: "its helper process has ended" });
+      if (this.isRunning) this.child?.send(request);
+      else resolve({ problem: this.absence });
     });
     clearTimeout(timer);
     if ("answer" in reply) return reply.answer;
@@ -77,6 +87,6 @@ export class Helper<Request, Answer> {
   }
 
   close(): void {
-    this.child.kill("SIGKILL");
+    this.child?.kill("SIGKILL");
   }
 }

@@ -9,6 +9,7 @@ import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
 import { FencingLevel } from "../../pacemaker/view/fencing.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { isStartedAsDaemon, reportReady, startDaemon } from "../../runtime/daemonize.ts";
+import { needNoNewThreads } from "../../runtime/engine/process-settings.ts";
 import { type MonitoredCib, openMonitoredCib } from "./monitored-cib.ts";
 import { type ClusterReading, noStatus, notConnected, renderStatus } from "./status-display.ts";
 import type { StatusFormat, StatusRequest } from "./status-request.ts";
@@ -174,6 +175,7 @@ export async function runMonitor(given: ParsedOptions, session: Session): Promis
       throw new CrmError(text, Exit.usage);
     }
     if (!request.isOnce && !isStartedAsDaemon()) return startInBackground(given, session);
+    if (!request.isOnce) needNoNewThreads();
   }
   const cluster = await openMonitoredCib(session, given.value("xml-file"), !request.isOnce);
   try {

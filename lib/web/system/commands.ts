@@ -1,8 +1,10 @@
 /** `quorate web` and `quorate web token`. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import type { CommandArgs } from "../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../cli/tool.ts";
+import { needNoNewThreads } from "../../runtime/engine/process-settings.ts";
 import { anyAddress } from "../../runtime/ffi/socket.ts";
 import type { WebOptions } from "./processes.ts";
 import { TokenFile } from "./tokens.ts";
@@ -71,6 +73,7 @@ export async function serve(args: WebArgs, session: Session): Promise<ToolResult
     const { runPasswordCheck } = await import("./accounts.ts");
     return await runPasswordCheck(session);
   }
+  needNoNewThreads();
   const processes = await import("./processes.ts");
   if (role === "http") return await processes.runHttp();
   if (role === "backend") return await processes.runBackend(session);

@@ -3,7 +3,7 @@
  * route, and passes messages between them. It runs as root, as logins need that, but never reads HTTP.
  */
 import { readFileSync } from "node:fs";
-import { CrmError } from "../../base/error.ts";
+import { CrmError, messageOf } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import type {
   FromBackend,
@@ -143,7 +143,13 @@ export class WebSupervisor {
 
   private restart<Message>(role: WebRole, receive: (message: Message) => void): void {
     if (this.isEnding) return;
-    this.run(role, receive);
+    try {
+      this.run(role, receive);
+    } catch (error) {
+      this.options.warn(`The ${role} process cannot be started yet: ${messageOf(error)}`);
+      setTimeout(() => this.restart(role, receive), RESTART_MS);
+      return;
+    }
     if (role === "http" && this.settings !== undefined) this.tell({ start: this.settings });
   }
 

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { readFileSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { lockProgram, programMappings } from "../../../lib/runtime/ffi/memory-lock.ts";
 
@@ -9,13 +9,16 @@ test("programs and libraries are found, shared memory and the heap are not", () 
   const maps = `55d0a000-55d0c000 r--p 00000000 fe:00 123 /usr/bin/program
 7f0000000000-7f0000001000 rw-p 00000000 00:00 0
 7f0000002000-7f0000004000 r-xp 00001000 fe:00 77 /usr/lib/a library.so
+7f0000004000-7f0000005000 ---p 00003000 fe:00 77 /usr/lib/a library.so
+7f0000009000-7f000000a000 rw-p 00004000 fe:00 77 /usr/lib/a library.so
 7f0000005000-7f0000006000 rw-s 00000000 00:1b 9 /dev/shm/qb-1-2/qb-request-cmap-data
 7f0000007000-7f0000008000 r-xp 00000000 00:1b 9 /tmp/gone (deleted)
 7ffd00000000-7ffd00021000 rw-p 00000000 00:00 0 [stack]
 `;
   expect(programMappings(maps)).toEqual([
-    { from: 0x55d0a000n, bytes: 0x2000n },
-    { from: 0x7f0000002000n, bytes: 0x2000n },
+    { from: 0x55d0a000n, bytes: 0x2000n, isWritable: false },
+    { from: 0x7f0000002000n, bytes: 0x2000n, isWritable: false },
+    { from: 0x7f0000009000n, bytes: 0x1000n, isWritable: true },
   ]);
 });
 
@@ -37,6 +40,12 @@ test.skipIf(!mayLock())(
     const kilobytes = (name: string) => Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)?.[1]);
     expect(kilobytes("VmLck")).toBeGreaterThan(0);
     expect(kilobytes("VmLck")).toBeLessThan(400_000);
+    // Also code that has never run.
+    const mappings = readFileSync("/proc/self/smaps", "utf8").split(/(?<=VmFlags.*)\n/);
+    const own = mappings.filter((one) => one.includes(` ${realpathSync(process.execPath)}\n`));
+    const sizes = (name) => own.map((one) => new RegExp(`^${name}: +(\\d+)`, "m").exec(one)[1]);
+    expect(own).not.toBeEmpty();
+    expect(sizes("Rss")).toEqual(sizes("Size"));
   },
 );
 

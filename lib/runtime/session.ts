@@ -3,6 +3,7 @@ import { lazy } from "../base/lazy.ts";
 import type { Session, Toolbox } from "../cli/tool.ts";
 import { epochMs, sleepMs } from "./clock.ts";
 import { nodeOs } from "./engine/builtin.ts";
+import { accountOf } from "./ffi/accounts.ts";
 import { readFileBytes } from "./ffi/file.ts";
 import { localTransport } from "./ipc/transport.ts";
 import { namedFiles } from "./named-files.ts";
@@ -18,10 +19,11 @@ function currentUser(): Session["user"] {
   const gid = process.getegid!();
   const name = lazy(() => {
     try {
-      return nodeOs().userInfo().username;
+      // The runtime's own answer comes from $USER, which stays when a process changes its user.
+      return uid === 0 ? "root" : (accountOf(uid)?.name ?? String(uid));
     } catch {
-      // The uid has no entry in the user database.
-      return uid === 0 ? "root" : String(uid);
+      // The user database does not answer.
+      return String(uid);
     }
   });
   return {

@@ -19,6 +19,8 @@ import type { TimeSpan } from "../../wire/host-exchange.ts";
 /** The history of one node: its files, the newest first. Each is read when it is needed, and once. */
 export interface NodeHistory {
   readonly files: readonly (() => Promise<Buffer>)[];
+  /** Those of the files, if they are in a folder. */
+  readonly names?: readonly string[];
   /** Set if there are older entries that this user does not get: the time of the first one here. */
   readonly cutAt?: number;
 }

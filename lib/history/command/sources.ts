@@ -26,7 +26,7 @@ function filesIn(session: Session, folder: string, names: readonly string[]): No
       return bytes;
     };
   });
-  return { files };
+  return { files, names };
 }
 
 /** Returns the numbered files of a history, the newest first. */

@@ -5,15 +5,19 @@
 import { CString, type Pointer, ptr, read } from "bun:ffi";
 import type { Account, UserGroup } from "../../base/account.ts";
 import { Errno } from "../../base/errno.ts";
+import { lazy } from "../../base/lazy.ts";
 import { openLibc, SystemError } from "./libc.ts";
 
-const libc = openLibc({
-  getpwuid_r: { args: ["u32", "ptr", "ptr", "u64", "ptr"], returns: "i32" },
-  getpwnam_r: { args: ["ptr", "ptr", "ptr", "u64", "ptr"], returns: "i32" },
-  getgrgid_r: { args: ["u32", "ptr", "ptr", "u64", "ptr"], returns: "i32" },
-  getgrnam_r: { args: ["ptr", "ptr", "ptr", "u64", "ptr"], returns: "i32" },
-  getgrouplist: { args: ["ptr", "u32", "ptr", "ptr"], returns: "i32" },
-});
+/** Every tool loads this module, and few look anything up. */
+const libc = lazy(() =>
+  openLibc({
+    getpwuid_r: { args: ["u32", "ptr", "ptr", "u64", "ptr"], returns: "i32" },
+    getpwnam_r: { args: ["ptr", "ptr", "ptr", "u64", "ptr"], returns: "i32" },
+    getgrgid_r: { args: ["u32", "ptr", "ptr", "u64", "ptr"], returns: "i32" },
+    getgrnam_r: { args: ["ptr", "ptr", "ptr", "u64", "ptr"], returns: "i32" },
+    getgrouplist: { args: ["ptr", "u32", "ptr", "ptr"], returns: "i32" },
+  }),
+);
 
 /** Size of struct passwd and struct group, and offsets in them, on 64-bit systems. Both start with the name. */
 const RECORD_BYTES = 48;
@@ -62,13 +66,13 @@ function groupNumbers(user: string, primary: number): readonly number[] {
   for (let room = 64; ; room = Math.max(room * 2, count[0]!)) {
     const list = new Uint32Array(room);
     count[0] = room;
-    const fits = libc.getgrouplist(cString(user), primary, ptr(list), ptr(count)) >= 0;
+    const fits = libc().getgrouplist(cString(user), primary, ptr(list), ptr(count)) >= 0;
     if (fits || room >= MAX_GROUPS) return [...list.subarray(0, Math.min(room, count[0]!))];
   }
 }
 
 function groupOf(gid: number): UserGroup {
-  const name = lookUp("getgrgid_r", (...rest) => libc.getgrgid_r(gid, ...rest), nameOf);
+  const name = lookUp("getgrgid_r", (...rest) => libc().getgrgid_r(gid, ...rest), nameOf);
   return { gid, name: name ?? String(gid) };
 }
 
@@ -79,7 +83,7 @@ function groupOf(gid: number): UserGroup {
 export function accountOf(uid: number): Account | undefined {
   const user = lookUp(
     "getpwuid_r",
-    (...rest) => libc.getpwuid_r(uid, ...rest),
+    (...rest) => libc().getpwuid_r(uid, ...rest),
     (record) => ({ name: nameOf(record), gid: read.u32(record, USER_GID) }),
   );
   if (user === undefined) return undefined;
@@ -88,12 +92,12 @@ export function accountOf(uid: number): Account | undefined {
 
 /** Returns a user's number by name. Blocks until the sources have answered. Throws SystemError. */
 export function uidOf(name: string): number | undefined {
-  const lookup: Lookup = (...rest) => libc.getpwnam_r(cString(name), ...rest);
+  const lookup: Lookup = (...rest) => libc().getpwnam_r(cString(name), ...rest);
   return lookUp("getpwnam_r", lookup, (record) => read.u32(record, USER_UID));
 }
 
 /** Returns a group's number by name. Blocks until the sources have answered. Throws SystemError. */
 export function gidOf(name: string): number | undefined {
-  const lookup: Lookup = (...rest) => libc.getgrnam_r(cString(name), ...rest);
+  const lookup: Lookup = (...rest) => libc().getgrnam_r(cString(name), ...rest);
   return lookUp("getgrnam_r", lookup, (record) => read.u32(record, GROUP_GID));
 }

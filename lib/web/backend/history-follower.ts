@@ -5,8 +5,6 @@ import { HistoryTally } from "../metrics/tally.ts";
 import { HistoryTail } from "./history-tail.ts";
 
 const KINDS = ["plan", "plan-end", "operation", "miss", "members", "node"] as const;
-/** The clock can be set back a little, and counters must not miss anything then. */
-const OVERLAP_MS = 60_000;
 
 export class HistoryFollower {
   private readonly tail: HistoryTail;
@@ -19,7 +17,7 @@ export class HistoryFollower {
 
   /** @param session of a user who can read the history */
   constructor(session: Session) {
-    this.tail = new HistoryTail(session, KINDS, OVERLAP_MS);
+    this.tail = new HistoryTail(session, KINDS);
   }
 
   /**

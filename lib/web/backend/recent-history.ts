@@ -7,10 +7,11 @@ import { openOwnHistory } from "../../history/command/sources.ts";
 import type { HistoryEntry } from "../../pacemaker/history/record.ts";
 import {
   type HistoryQuestion,
+  isAnswer,
   mergeEntries,
   withoutRepeats,
 } from "../../pacemaker/history/timeline.ts";
-import { HistoryTail } from "./history-tail.ts";
+import { HistoryTail, MOST_NEWS } from "./history-tail.ts";
 
 const HOUR_MS = 3_600_000;
 const MOST_ENTRIES = 5000;
@@ -38,9 +39,15 @@ export class RecentHistory {
   async read(): Promise<readonly HistoryEntry[]> {
     try {
       const from = this.session.clusterTime() * 1000 - HOUR_MS;
-      if (this.recent === undefined) await this.begin(from);
-      const known = [this.missed, this.recent ?? [], await this.tail.news()];
-      this.recent = mergeEntries(known).filter(({ at }) => at >= from);
+      const news = await this.tail.news();
+      // Others can hang, and that is when people open the page. What they know follows at the next reading.
+      if (this.recent === undefined) void this.askOthers(from);
+      const skipped = news.length >= MOST_NEWS ? await this.searchOlder() : [];
+      const known = mergeEntries([this.older, skipped, this.missed, this.recent ?? [], news]);
+      this.older = OLDER.flatMap(({ kinds, limit }) =>
+        known.filter((entry) => isAnswer(entry, { kinds })).slice(-limit),
+      );
+      this.recent = known.filter(({ at }) => at >= from);
       return withoutRepeats(mergeEntries([this.older, this.recent]));
     } catch (error) {
       if (!(error instanceof CrmError)) throw error;
@@ -48,12 +55,10 @@ export class RecentHistory {
     }
   }
 
-  private async begin(from: number): Promise<void> {
+  private async searchOlder(): Promise<readonly HistoryEntry[]> {
     const own = await openOwnHistory(this.session);
     const older = await Promise.all(OLDER.map(({ kinds, limit }) => search(own, { kinds }, limit)));
-    this.older = mergeEntries(older.map(({ entries }) => entries));
-    // Others can hang, and that is when people open the page. What they know follows at the next reading.
-    void this.askOthers(from);
+    return older.flatMap(({ entries }) => entries);
   }
 
   private async askOthers(from: number): Promise<void> {

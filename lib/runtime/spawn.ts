@@ -16,7 +16,7 @@ export interface RunOptions extends ProcessOptions {
   readonly timeoutMs?: number;
   /** Time between SIGTERM and SIGKILL after a timeout; 0 (default) kills immediately, as the original does. */
   readonly graceMs?: number;
-  /** Bytes kept of stdout and of stderr; the rest is read and discarded. */
+  /** Bytes kept of stdout and of stderr; the rest is read and discarded. Of an agent the last ones are kept, which have its error. */
   readonly outputBytes?: number;
   /** A process that waits for its input, and already runs what `argv` says. */
   readonly ready?: PipedProcess | undefined;
@@ -59,13 +59,17 @@ const UNREAD_MS = 200;
 class Capture {
   private readonly chunks: Uint8Array[] = [];
   private readonly limit: number;
+  private readonly keepsEnd: boolean;
   private bytes = 0;
 
-  constructor(limit: number) {
+  constructor(limit: number, keepsEnd = false) {
     this.limit = limit;
+    this.keepsEnd = keepsEnd;
   }
 
   add(chunk: Uint8Array): void {
+    while (this.keepsEnd && this.chunks.length > 0 && this.bytes + chunk.length > this.limit)
+      this.bytes -= this.chunks.shift()!.length;
     const room = this.limit - this.bytes;
     if (room <= 0) return;
     const kept = chunk.length <= room ? chunk : chunk.subarray(0, room);
@@ -118,8 +122,8 @@ class Run implements RunningProgram {
   constructor(options: RunOptions) {
     this.options = options;
     const limit = options.outputBytes ?? limits.programOutputBytes;
-    this.stdout = new Capture(limit);
-    this.stderr = new Capture(limit);
+    this.stdout = new Capture(limit, options.isAgent);
+    this.stderr = new Capture(limit, options.isAgent);
     this.done = new Promise((resolve) => {
       this.resolve = resolve;
     });

@@ -45,10 +45,12 @@ function output(...argv: readonly string[]): Promise<string> {
   return inTime(runProgram({ argv, timeoutMs: READ_MS }).done.then(({ stdout }) => stdout));
 }
 
-function journal(sinceMs: number, ...matches: readonly string[]): Promise<string> {
+async function journal(sinceMs: number, ...matches: readonly string[]): Promise<string> {
   const since = `--since=@${(sinceMs / 1000).toFixed(3)}`;
   const options = ["--no-pager", "--quiet", "--output=cat", `--lines=${JOURNAL_LINES}`];
-  return output("journalctl", ...options, since, ...matches);
+  // Before systemd 254, --since with --lines gives the oldest lines unless they are reversed.
+  const newestFirst = await output("journalctl", ...options, "--reverse", since, ...matches);
+  return newestFirst.split("\n").reverse().join("\n");
 }
 
 /** Returns what an agent logs from now on: into the manager's file, or without one into syslog. */

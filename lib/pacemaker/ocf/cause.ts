@@ -59,6 +59,13 @@ function shortLine(line: string): string {
   return visibleText(short.toWellFormed().replace(/[\ufffe\uffff]/g, "\ufffd"));
 }
 
+/** Leaves out the middle of a very long line. The end is masked with what stands before it, where the name of a secret can be. */
+function maskedEnds(text: string): string {
+  if (text.length <= 2 * MOST_CHARACTERS) return maskText(text);
+  const end = maskText(text.slice(-2 * MOST_CHARACTERS)).slice(-MOST_CHARACTERS);
+  return `${maskText(text.slice(0, MOST_CHARACTERS))} … ${end}`;
+}
+
 /** Returns the lines of a text without its secrets, which must go before anything is cut. */
 function plainLines(text: string, secrets: readonly string[]): readonly string[] {
   // ocf_run joins the words of an output with single spaces.
@@ -66,7 +73,7 @@ function plainLines(text: string, secrets: readonly string[]): readonly string[]
   const known = maskValues(text.replace(COLOUR, ""), values);
   const cut = known.length - MOST_CHARACTERS;
   const end = cut > 0 ? known.slice(known.lastIndexOf("\n", cut) + 1) : known;
-  const lines = maskText(end.slice(0, 2 * MOST_CHARACTERS)).split(/[\r\n]+/);
+  const lines = maskedEnds(end).split(/[\r\n]+/);
   return lines.map((line) => line.replace(/\s+/g, " ").trim()).filter((line) => line !== "");
 }
 

@@ -104,3 +104,10 @@ function isRunning(pid: number): boolean {
     return false;
   }
 }
+
+test("of an agent's long output, the end is kept", async () => {
+  const script = "seq 300000 >&2; echo the error >&2";
+  const { stderr } = await shell(script, { isAgent: true, outputBytes: 600_000 }).done;
+  expect(stderr).toEndWith("300000\nthe error\n");
+  expect(stderr.length).toBeLessThanOrEqual(600_000);
+});

@@ -68,3 +68,9 @@ test("it stays text", () => {
     "red \\x07\\x00 \ufffd\ufffd <b>",
   ]);
 });
+
+test("the end of a very long line is kept, and masked", () => {
+  const [line] = linesOf(`${"progress ".repeat(250_000)}password=hidden: the disk is full`);
+  expect(line).toEndWith("the disk is full");
+  expect(line).not.toContain("hidden");
+});

@@ -1,8 +1,9 @@
 /** Watchdogs and sbd fence a remote node that has said that it is guarded, and only such a one. */
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { Stage } from "../sim/scenes/stage.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const FAR = 500;
 const WATCHDOGS = "property stonith-watchdog-timeout=-1";

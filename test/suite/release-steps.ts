@@ -139,7 +139,7 @@ function machineSteps(isFull: boolean): readonly Step[] {
   );
   return scenes.map((scene) =>
     commandStep(`machines: ${scene}`, `npm run test:machines -- ${scene} ${options}`, {
-      runsOn: "machine",
+      runsOn: "guests",
       needs: PACKAGE,
     }),
   );
@@ -151,12 +151,12 @@ export function releaseSteps(isFull: boolean): readonly Step[] {
     BUILD,
     PACKAGE,
     commandStep("npm test", "npm test", { runsOn: "machine", reads: ["**"], maySkip: true }),
+    ...machineSteps(isFull),
     ...labSteps(isFull),
     ...suite.filter(({ runsOn }) => runsOn !== "machine"),
     ...referenceSteps(isFull),
     ...seededSteps(SEED),
     ...suite.filter(({ runsOn }) => runsOn === "machine"),
     onHosts("demo", "npm run demo && dist/quorate lab --name demo down", { runsOn: "machine" }),
-    ...machineSteps(isFull),
   ];
 }

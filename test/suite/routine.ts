@@ -16,8 +16,11 @@ import { type Job, type Outcome, runJob } from "./job.ts";
 import { cleanUpAtEnd } from "./leftovers.ts";
 
 export interface Step extends Pick<Job, "name" | "work" | "env"> {
-  /** Steps on `hosts` mostly wait, and those in `memory` only compute. Others need the `machine` for themselves. */
-  readonly runsOn: "hosts" | "memory" | "machine";
+  /**
+   * Steps on `hosts` mostly wait, and those in `memory` only compute. Those on `guests` miss their timeouts beside hosts or other guests.
+   * Others need the `machine` for themselves.
+   */
+  readonly runsOn: "hosts" | "guests" | "memory" | "machine";
   /** Patterns for the files that it begins with, besides the program. What these import or read is found by itself (inputs.ts). */
   readonly reads: readonly string[];
   /** After this time it is killed, and has failed. */
@@ -153,11 +156,12 @@ export class Routine {
     const open = steps.filter((step) => !this.hasPassed(step));
     const builds = open.flatMap(({ needs }) => (needs === undefined ? [] : withNeeds(needs)));
     for (const batch of batchesOf([...new Set([...builds, ...open])])) {
-      const waiting = batch.filter(({ runsOn }) => runsOn !== "memory");
-      const computing = batch.filter(({ runsOn }) => runsOn === "memory");
-      const hostLanes = Array.from({ length: HOST_LANES }, () => lane(waiting));
-      // One core is left to the hosts for as long as they run.
-      const lastCore = Promise.all(hostLanes).then(() => lane(computing));
+      const queues = Object.groupBy(batch, ({ runsOn }) => runsOn);
+      const { machine = [], guests = [], hosts = [], memory: computing = [] } = queues;
+      // Guests come first, as they leave more of the processor to the steps that compute. One core is left to them and to the hosts.
+      const lastCore = lane([...machine, ...guests])
+        .then(() => Promise.all(Array.from({ length: HOST_LANES }, () => lane(hosts))))
+        .then(() => lane(computing));
       const cores = Array.from({ length: availableParallelism() - 1 }, () => lane(computing));
       await Promise.all([lastCore, ...cores]);
     }

@@ -2,10 +2,11 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { commandText } from "../../../lib/check/finding.ts";
 import { adviceText } from "../../../lib/rehearse/text.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { adviceOn } from "./advised.ts";
 import { THREE_NODES } from "./clusters.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const dummies = (...names: readonly string[]): string =>
   names.map((name) => `primitive ${name} ocf:pacemaker:Dummy op monitor interval=10s\n`).join("");

@@ -8,9 +8,10 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { commandText } from "../../../lib/check/finding.ts";
 import { adviceText } from "../../../lib/rehearse/text.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { adviceOn } from "./advised.ts";
 
-setDefaultTimeout(120_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const FOLDER = join(import.meta.dir, "../../../docs/examples/rehearse");
 

@@ -4,9 +4,10 @@ import { rehearsedCluster } from "../../../lib/rehearse/cluster.ts";
 import { faultNamed, targetsOf } from "../../../lib/rehearse/faults.ts";
 import { ringConfig } from "../../../lib/rehearse/ring.ts";
 import { Stage } from "../../../lib/rehearse/stage.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { changed, cibOf, runningCib, secondsWithout, THREE_NODES, trialOf } from "./clusters.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const MONITOR = "op monitor interval=5s";
 const WEB = `primitive web ocf:heartbeat:Dummy ${MONITOR}\n`;

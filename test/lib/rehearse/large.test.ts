@@ -2,9 +2,10 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { rehearsedCluster } from "../../../lib/rehearse/cluster.ts";
 import { Stage } from "../../../lib/rehearse/stage.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { cibOf, secondsWithout, trialOf } from "./clusters.ts";
 
-setDefaultTimeout(120_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const NODES = 12;
 const SERVICES = 100;

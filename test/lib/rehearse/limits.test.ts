@@ -1,10 +1,11 @@
 /** --max-outage never passes a service that stays down or was not simulated, and each form of the report says what it does not know. */
 import { expect, setDefaultTimeout, test } from "bun:test";
 import rehearseTool from "../../../cmd/quorate/rehearse.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { MemoryHost } from "../support/memory-session.ts";
 import { THREE_NODES } from "./clusters.ts";
 
-setDefaultTimeout(120_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const WEB = "primitive web ocf:heartbeat:Dummy op monitor interval=5s";
 const STOPPED = `${WEB} meta target-role=Stopped`;

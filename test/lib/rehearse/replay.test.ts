@@ -6,9 +6,10 @@ import { roundOf, trialNamed } from "../../../lib/rehearse/rehearsal.ts";
 import { replay } from "../../../lib/rehearse/replay.ts";
 import { storyText } from "../../../lib/rehearse/text.ts";
 import { runTrials } from "../../../lib/rehearse/trial.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { cibOf, THREE_NODES, trialOf } from "./clusters.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const text = `${THREE_NODES}primitive web ocf:heartbeat:Dummy op monitor interval=5s\n`;
 const cluster = rehearsedCluster(cibOf(text));

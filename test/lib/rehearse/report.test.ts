@@ -19,10 +19,11 @@ import {
   rehearsalReport,
 } from "../../../lib/rehearse/report.ts";
 import { rehearsalText } from "../../../lib/rehearse/text.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { MemoryHost } from "../support/memory-session.ts";
 import { cibOf, THREE_NODES, trialOf } from "./clusters.ts";
 
-setDefaultTimeout(120_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 function reportOf(
   ...outages: readonly (readonly [service: string, worstMs: number, lost?: number])[]

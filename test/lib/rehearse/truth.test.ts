@@ -8,9 +8,10 @@ import { cibDoc, sectionOf, withSection } from "../../../lib/pacemaker/cib/docum
 import { rehearsedCluster } from "../../../lib/rehearse/cluster.ts";
 import { ringConfig } from "../../../lib/rehearse/ring.ts";
 import { runTrials } from "../../../lib/rehearse/trial.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { cibOf, secondsWithout, THREE_NODES, trialOf } from "./clusters.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const WEB = "primitive web ocf:heartbeat:Dummy op monitor interval=5s\n";
 const LEGACY = `totem {

@@ -45,6 +45,8 @@ export interface LogEffect {
   readonly level: LogLevel;
   readonly subsystem: string;
   readonly text: string;
+  /** Only for syslog: more users can read the daemon's own file than may see this. */
+  readonly isPrivate?: boolean;
 }
 
 /**

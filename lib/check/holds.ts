@@ -5,6 +5,7 @@ import {
   holdAdvice,
   holdsOf,
   holdText,
+  isLoop,
   isRoutine,
   isSetAside,
   kindOf,
@@ -29,7 +30,8 @@ function findingOf(hold: Hold): CheckFinding | undefined {
   // state.ts reports such a disk, together with its error.
   if (affects === "changes") return undefined;
   const advice = holdAdvice(hold);
-  const isError = affects === "stale" || (hold.until === undefined && !isSetAside(hold));
+  const isError =
+    affects === "stale" || (hold.until === undefined && !isSetAside(hold) && !isLoop(hold));
   return {
     topic: "state",
     level: isRoutine(hold) ? "notice" : isError ? "error" : "warning",

@@ -9,6 +9,7 @@ import { type CibDoc, cibDoc } from "../pacemaker/cib/document.ts";
 import {
   CallOption,
   type CIB_ACCEPT,
+  CIB_BY_AGENT,
   CIB_COMPANION,
   type CIB_HISTORY,
   CIB_NO_STATUS,
@@ -133,6 +134,7 @@ export class CibClient {
         cib_user: call.user,
         cib_callopt: String(options),
         [CIB_COMPANION]: call.withCompanion === true ? "1" : undefined,
+        [CIB_BY_AGENT]: this.connection.host.env?.["OCF_RESKEY_CRM_meta_timeout"] && "1",
         [CIB_NO_STATUS]: call.withoutStatus === true ? "1" : undefined,
       },
       call.data === undefined ? [] : [element("cib_calldata", {}, [call.data])],

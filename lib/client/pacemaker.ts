@@ -21,6 +21,7 @@ export interface ClientHost {
   readonly program: string;
   readonly pid: number;
   readonly ipc: IpcTransport;
+  readonly env?: Readonly<Record<string, string | undefined>>;
   sleep(ms: number): Promise<void>;
   /** Prints a note from the manager to stderr. */
   warn?(text: string): void;

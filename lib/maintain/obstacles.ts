@@ -5,7 +5,7 @@ import { Takeovers } from "../pacemaker/explain/takeovers.ts";
 import { replicasOf, works } from "../pacemaker/scheduler/replicas.ts";
 import { type Schedule, scheduleStatus } from "../pacemaker/scheduler/schedule.ts";
 import { usableDevices } from "../pacemaker/scheduler/usable-devices.ts";
-import { holdsOf, holdText, isSetAside } from "../pacemaker/status/holds.ts";
+import { holdsOf, holdText, isLoop, isSetAside } from "../pacemaker/status/holds.ts";
 import { Role } from "../pacemaker/status/roles.ts";
 import type { ClusterStatus, NodeState } from "../pacemaker/status/state.ts";
 import { leavesOf, rootOf, withoutInstance } from "../pacemaker/status/tree.ts";
@@ -59,14 +59,15 @@ export class NodeOutlook {
       ({ unclean, pending, online, shutdown }) => unclean || (online && (pending || shutdown)),
     );
     if (unsure !== undefined) return `${unsure.name} is joining, leaving or unclean`;
-    const hold = holdsOf(status).find((one) => !isSetAside(one));
+    const holds = holdsOf(status);
+    const hold = holds.find((one) => !isSetAside(one) && !isLoop(one));
     if (hold !== undefined && hold.until === undefined) {
       return holdText({ reason: hold.reason, nodes: hold.nodes }, String);
     }
     const isBusy =
       hold !== undefined ||
       status.resources.flatMap(leavesOf).some(({ pendingAction }) => pendingAction !== undefined) ||
-      this.plan.graph.synapses.length > 0;
+      (this.plan.graph.synapses.length > 0 && !holds.some(isLoop));
     return isBusy ? "the cluster has actions to finish" : undefined;
   }
 

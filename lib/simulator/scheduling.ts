@@ -1,17 +1,26 @@
 /** Runs the scheduler for a simulated manager. */
 import { messageOf } from "../base/error.ts";
 import type { ComputedEvent, ComputeEffect, ComputeFailedEvent } from "../pacemaker/manager/api.ts";
-import { schedule } from "../pacemaker/scheduler/schedule.ts";
+import { planToRest } from "../pacemaker/manager/controller/loops.ts";
 
 /** @param survivesBugs an exception is reported to the manager, as on a real machine; otherwise it ends the simulation */
 export function outcomeOf(
-  { id, cib, now, options }: ComputeEffect,
+  { id, cib, now, options, lookAhead }: ComputeEffect,
   survivesBugs: boolean,
 ): ComputedEvent | ComputeFailedEvent {
   try {
     // The rest of a schedule is far larger, and a manager never gets it.
-    const { graph, summary, findings, messages, recheckBy } = schedule(cib, now, options);
-    return { kind: "computed", id, result: { graph, summary, findings, messages, recheckBy } };
+    const { graph, summary, findings, messages, recheckBy, loop } = planToRest(
+      cib,
+      now,
+      options,
+      lookAhead,
+    );
+    return {
+      kind: "computed",
+      id,
+      result: { graph, summary, findings, messages, recheckBy, loop },
+    };
   } catch (error) {
     if (!survivesBugs) throw error;
     return { kind: "compute-failed", id, reason: messageOf(error) };

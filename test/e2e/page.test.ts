@@ -218,7 +218,7 @@ describe.skipIf(skip !== undefined)("the page", () => {
     await show("Now");
     const need = page.getByRole("article").filter({ hasText: "no <b>disk</b>" });
     await need.getByRole("link", { name: "Its log" }).click();
-    await page.getByText("Cause of the failure of spool: no <b>disk</b>").first().waitFor();
+    await page.getByText("error output [ no <b>disk</b> ]").first().waitFor();
     expect(await page.getByRole("row", { name: /operation for vip/ }).count()).toBe(0);
     await lab.must("server6", "crm -F configure delete spool; crm resource cleanup spool || :");
   });

@@ -20,6 +20,7 @@ const SILENT = PGSQL.replace(/ logfile=.*/, "");
 const TAKE_PORT = `systemd-run --unit=taker systemd-socket-activate --listen=0.0.0.0:80 true
 until ss -Hltn sport = 80 | grep -q .; do sleep 0.1; done`;
 const MOUNT = `printf '[Mount]\\nWhat=none\\nWhere=/mnt\\nType=tmpfs\\nOptions=sise=1\\n' > /etc/systemd/system/mnt.mount`;
+const TALKATIVE = `printf '[Service]\\nType=oneshot\\nExecStart=sh -c "seq 150; echo FATAL: the last word; false"\\n' > /etc/systemd/system/talkative.service`;
 const MEND = `systemctl stop taker; cp -a /root/etc/* /etc; mkdir -p /var/log/nginx; chown postgres ${DATA}; chmod 700 ${DATA}`;
 
 const nginxTypo = "echo 'lisen 8080;' >> /etc/nginx/nginx.conf";
@@ -41,6 +42,7 @@ const CASES: readonly (readonly [agent: string, cause: string, breakage: string]
   ["systemd:postgresql@15-main", 'parameter "shared_bufers"', postgresTypo],
   ["systemd:postgresql@15-main", "must not be owned by root", `chown root ${DATA}`],
   ["systemd:mnt.mount", "wrong fs type", MOUNT],
+  ["systemd:talkative", "FATAL: the last word", TALKATIVE],
 ];
 
 describe.skipIf(skip !== undefined)("the cause of a failure", () => {
@@ -80,7 +82,11 @@ describe.skipIf(skip !== undefined)("the cause of a failure", () => {
       expect(explained).toContain(cause);
       const history = "quorate history --resource r --kind operation --number 2";
       expect(await lab.must("server6", history)).toContain(cause);
-      expect(await lab.must("server7", "cat /var/log/pacemaker/pacemaker.log")).toContain(cause);
+      // An agent logs its own lines, but all members of haclient can read that file.
+      const log = await lab.must("server7", "cat /var/log/pacemaker/pacemaker.log");
+      expect(log).toContain("For the cause of this failure, run: quorate explain r");
+      if (agent.startsWith("systemd:"))
+        expect(log.split("For the cause").at(-2)).not.toContain(cause);
       const [, line = "no cause"] = /cause: (.{20})/.exec(explained) ?? [];
       expect(await lab.must("server6", "crm_mon -1; crm_mon --output-as=xml")).not.toContain(line);
     } finally {

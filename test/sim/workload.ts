@@ -4,10 +4,10 @@
  */
 
 import { isRejection } from "../../lib/base/error.ts";
-import { attr, element, type XmlElement } from "../../lib/base/xml/node.ts";
+import { attr, element, withAttr, type XmlElement } from "../../lib/base/xml/node.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
 import { writeXml } from "../../lib/base/xml/write.ts";
-import { CIB_NOTE } from "../../lib/pacemaker/cib/request.ts";
+import { CIB_BY_AGENT, CIB_NOTE } from "../../lib/pacemaker/cib/request.ts";
 import { MEETING_MS } from "../../lib/pacemaker/manager/cib/first-meeting.ts";
 import { FENCE_AGENT } from "../../lib/simulator/power.ts";
 import type { SimNode } from "../../lib/simulator/sim-node.ts";
@@ -174,6 +174,18 @@ export class Workload {
     const set = element("cluster_property_set", { id: "marks" }, [pair]);
     this.request(sim, "cib_modify", "crm_config", element("crm_config", {}, [set]), mark);
     return mark;
+  }
+
+  /** `crm_attribute -l forever`, from an agent or from a person. Without a value, it deletes the attribute. */
+  nodeAttribute(sim: SimNode, name: string, value: string | undefined, isAgents: boolean): void {
+    const pair = element("nvpair", { id: `node-${sim.id}-${name}`, name, value });
+    const set = element("instance_attributes", { id: `node-${sim.id}` }, [pair]);
+    const { id } = this.world.view(sim)!.context.self;
+    const command =
+      value === undefined
+        ? commandOf("cib_delete", "nodes", pair)
+        : commandOf("cib_modify", "nodes", element("node", { id }, [set]));
+    this.send(sim, "cib_rw", withAttr(command, CIB_BY_AGENT, isAgents ? "1" : undefined));
   }
 
   option(sim: SimNode, name: string, value: string): void {

@@ -37,6 +37,9 @@ const WORKING_FOLDER = "/var/lib/pacemaker/cores";
 /** Agents store their state here and expect the folder to exist. */
 const STATE_FOLDER = "/run/resource-agents";
 
+/** What is wrong with an agent's file. Other errors can pass: a file that is being copied, no process, descriptor or memory left. */
+const LASTING_ERRORS = ["EACCES", "EPERM", "ENOEXEC", "EISDIR", "ENOTDIR", "ELOOP"];
+
 /** Creates the folders that agents need. */
 export function makeAgentFolders(): void {
   makeFolder(WORKING_FOLDER, 0o750);
@@ -60,7 +63,8 @@ function remoteConnection(action: string): AgentEnd {
 function startFailure(path: string, error: string): AgentEnd {
   if (error !== "ENOENT") {
     const reason = error === "EACCES" ? undefined : `${path} cannot be started: ${error}`;
-    return { missing: "not-permitted", ...(reason === undefined ? {} : { reason }) };
+    const missing = LASTING_ERRORS.includes(error) ? "not-permitted" : "for-now";
+    return { missing, ...(reason === undefined ? {} : { reason }) };
   }
   const [first = ""] = existsSync(path) ? readFileSync(path, "latin1").split("\n", 1) : [];
   if (!first.startsWith("#!")) return { missing: "not-installed" };

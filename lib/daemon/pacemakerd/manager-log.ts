@@ -108,7 +108,7 @@ export function openManagerLog(
     if (isHidden(given)) return;
     // Agents and users choose parts of the text. Tabs are those of tables.
     const record = { ...given, text: given.text.split("\t").map(visibleText).join("\t") };
-    file?.write(record);
+    if (!record.isPrivate) file?.write(record);
     if (isEchoed) terminal(`${format(record, epochMs())}\n`);
     if (severityOf[record.level] <= threshold) {
       syslog?.write(record.level, `${record.level}: ${record.text}`);

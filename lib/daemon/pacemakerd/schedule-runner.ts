@@ -10,8 +10,10 @@ import type {
   ComputedEvent,
   ComputeEffect,
   ComputeFailedEvent,
+  LookAhead,
+  PlanResult,
 } from "../../pacemaker/manager/api.ts";
-import type { ScheduleOptions, ScheduleResult } from "../../pacemaker/scheduler/api.ts";
+import type { ScheduleOptions } from "../../pacemaker/scheduler/api.ts";
 import { monotonicMs } from "../../runtime/clock.ts";
 import { openWorker } from "../../runtime/worker.ts";
 
@@ -31,6 +33,7 @@ export interface ScheduleTask {
   readonly cib: string;
   readonly now: Instant;
   readonly options: ScheduleOptions;
+  readonly lookAhead: LookAhead | undefined;
 }
 
 type Outcome = ComputedEvent | ComputeFailedEvent;
@@ -39,7 +42,7 @@ type Outcome = ComputedEvent | ComputeFailedEvent;
 const isPlan = ({ options }: ComputeEffect): boolean => options.transitionId !== undefined;
 
 export class ScheduleRunner {
-  private readonly worker = openWorker<ScheduleTask, ScheduleResult>("cmd/schedule-worker.ts");
+  private readonly worker = openWorker<ScheduleTask, PlanResult>("cmd/schedule-worker.ts");
   /** By `isPlan`, the newest schedule that has no result yet. */
   private readonly wanted = new Map<boolean, ComputeEffect>();
   private running: { readonly effect: ComputeEffect; readonly since: number } | undefined;
@@ -97,8 +100,13 @@ export class ScheduleRunner {
     );
   }
 
-  private async calculate({ cib, now, options }: ComputeEffect): Promise<ScheduleResult> {
-    return await this.worker.run({ cib: writeXml(cib.root, { indent: false }), now, options });
+  private async calculate({ cib, now, options, lookAhead }: ComputeEffect): Promise<PlanResult> {
+    return await this.worker.run({
+      cib: writeXml(cib.root, { indent: false }),
+      now,
+      options,
+      lookAhead,
+    });
   }
 
   private ended(effect: ComputeEffect, outcome: Outcome): void {

@@ -8,6 +8,7 @@ import { isTrue } from "../../base/truth.ts";
 import { pairChildren } from "../../base/xml/diff.ts";
 import { attr, element, withChildren, type XmlElement } from "../../base/xml/node.ts";
 import { stepText } from "../../base/xml/path.ts";
+import { withoutCauses } from "./causes.ts";
 import { sectionOf } from "./document.ts";
 import { rawClusterOption } from "./properties.ts";
 import { selectElements } from "./query.ts";
@@ -67,6 +68,16 @@ export function readsEverything(root: XmlElement, user: User): boolean {
   const permissions = permissionsOf(root, user.name, user.groups);
   if (permissions.some(({ kind }) => kind === "deny")) return false;
   return evaluateAccess(root, permissions)(root, "denied") !== "denied";
+}
+
+/** Returns whether a user can read and change everything, and so can have any program run as root. */
+export function isAdministrator(root: XmlElement, user: User): boolean {
+  return !isRestricted(root, user) || allowsAll(root, permissionsOf(root, user.name, user.groups));
+}
+
+function allowsAll(root: XmlElement, permissions: readonly AclPermission[]): boolean {
+  if (permissions.some(({ kind }) => kind === "deny")) return false;
+  return evaluateAccess(root, permissions)(root, "denied") === "writable";
 }
 
 /** Returns the permissions of a user in document order; none if the configuration does not mention the user. */
@@ -189,7 +200,9 @@ export function filterRead(
   const permissions = permissionsOf(rules, user, groups);
   if (permissions.length === 0) return refuse(Errno.EACCES);
   const access = evaluateAccess(root, permissions);
-  return visible(root, "denied", access) ?? refuse(Errno.EACCES);
+  const seen = visible(root, "denied", access);
+  if (seen === undefined) return refuse(Errno.EACCES);
+  return allowsAll(root, permissions) ? seen : withoutCauses(seen);
 }
 
 function visible(

@@ -41,6 +41,9 @@ export const CIB_COMPANION = "quorate-status";
 /** Attribute of a query of the whole CIB, "1": leave the section status empty. In a large cluster, it is most of the CIB. */
 export const CIB_NO_STATUS = "quorate-no-status";
 
+/** In a request: a resource agent has started the tool. */
+export const CIB_BY_AGENT = "quorate-by-agent";
+
 /** Attribute of a request on behalf of another user: the user's groups, separated by commas, as access rules can name groups. */
 export const GROUPS_CLAIM = "quorate-groups";
 

@@ -1,5 +1,7 @@
 /** The last failure of a resource on a node, with what it means for the resource. */
+
 import { attr } from "../../base/xml/node.ts";
+import { CAUSE } from "../cib/causes.ts";
 import { leafFailCount, neverExpire, secondsOf } from "../status/failcounts.ts";
 import { AgentRc } from "../status/history.ts";
 import type {
@@ -32,7 +34,7 @@ function operationsOn(
 function causeOf(entries: readonly Operation[], { key, callId }: Operation): readonly string[] {
   return entries
     .filter((one) => one.key === key && one.callId === callId)
-    .flatMap(({ xml }) => attr(xml, "quorate-cause")?.match(/.+/g) ?? []);
+    .flatMap(({ xml }) => attr(xml, CAUSE)?.match(/.+/g) ?? []);
 }
 
 /** Returns the last failure; undefined if none is known, or if it has expired. */

@@ -52,7 +52,29 @@ function withListOfResult(change: XmlElement): XmlElement {
 
 /** Returns an entry without the secrets that agents have printed. */
 export function withMaskedReason(entry: HistoryEntry, { text }: Masking = BY_RULE): HistoryEntry {
-  return "reason" in entry && entry.reason ? { ...entry, reason: text(entry.reason) } : entry;
+  if (!("reason" in entry) || !entry.reason) return entry;
+  const masked = { ...entry, reason: text(entry.reason) };
+  return "exitReason" in masked && masked.exitReason
+    ? { ...masked, exitReason: text(masked.exitReason) }
+    : masked;
+}
+
+/**
+ * Returns an entry as those who are no administrators see it: with the exit reason, and without the cause. Release 0.3.0 has recorded the
+ * two as one text, of which they get nothing.
+ */
+export function withoutCause(entry: HistoryEntry): HistoryEntry {
+  if ((entry.kind !== "operation" && entry.kind !== "miss") || !entry.reason) return entry;
+  return { ...entry, reason: entry.exitReason ?? "" };
+}
+
+/** Does the same for recorded lines. Few have a reason, and only those are parsed. */
+export function linesWithoutCauses(lines: string): string {
+  const shown = (line: string): readonly string[] => {
+    if (!line.includes('"reason":')) return [line];
+    return entriesIn(line).map((entry) => JSON.stringify(withoutCause(entry)));
+  };
+  return lines.split("\n").flatMap(shown).join("\n");
 }
 
 function maskedEntry(entry: HistoryEntry, masking: Masking, stashed: Stashed): HistoryEntry {

@@ -72,8 +72,9 @@ const operation = entry("operation", {
   expectedRc: number,
   /** OpStatus: 0 done, 2 timeout, … */
   status: number,
-  /** The agent's own words. */
+  /** The agent's own words: its exit reason and the cause. */
   reason: maybeText,
+  exitReason: maybeText,
   execMs: v.exactOptional(number),
 });
 
@@ -89,6 +90,7 @@ const miss = entry("miss", {
   threshold: number,
   /** The agent's own words; "" if it has none. */
   reason: text,
+  exitReason: maybeText,
 });
 
 /** The members have changed. `lost` nodes disappeared, `left` nodes said goodbye. */

@@ -117,8 +117,8 @@ export interface JobDoneEvent {
   readonly exit: number | undefined;
   /** Killed because it exceeded `timeoutMs`. */
   readonly timedOut: boolean;
-  /** The agent could not be started: no such file, not executable. */
-  readonly missing?: "not-installed" | "not-permitted";
+  /** The agent could not be started: no such file, not executable, or a trouble of the host that can pass. */
+  readonly missing?: "not-installed" | "not-permitted" | "for-now";
   /** The reason for a failure that the agent itself cannot report. */
   readonly reason?: string;
   readonly cause?: string;
@@ -131,11 +131,23 @@ export interface JobDoneEvent {
   readonly result?: AgentResult;
 }
 
+/** Whether to search for a loop of plans (controller/loops.ts). "unless-urgent": recovery and required stops do not wait for it. */
+export type LookAhead = "always" | "unless-urgent" | "never";
+
+export interface PlanLoop {
+  /** The primitives and bundles that are left as they are; none while the best state is not reached. */
+  readonly held: readonly string[];
+}
+
+export interface PlanResult extends ScheduleResult {
+  readonly loop?: PlanLoop | undefined;
+}
+
 /** A schedule is ready; `id` is that of the `compute` effect. */
 export interface ComputedEvent {
   readonly kind: "computed";
   readonly id: number;
-  readonly result: ScheduleResult;
+  readonly result: PlanResult;
 }
 
 /** The scheduler has thrown, or has missed its deadline. */
@@ -297,6 +309,8 @@ export interface ComputeEffect {
   readonly cib: CibDoc;
   readonly now: Instant;
   readonly options: ScheduleOptions;
+  /** By default, never. */
+  readonly lookAhead?: LookAhead;
 }
 
 /** Allow or deny corosync's services to members of the group haclient from now on. */

@@ -3,6 +3,7 @@
 import { assert } from "../../base/assert.ts";
 import type { CancelTimer, LogLevel, Millis, SetTimer } from "../../base/core.ts";
 import type { LocalInstant } from "../../base/time/instant.ts";
+import { isTrue } from "../../base/truth.ts";
 import { uuidOf } from "../../base/uuid.ts";
 import type { CibDoc } from "../cib/document.ts";
 import { emptyCib } from "../cib/empty.ts";
@@ -129,6 +130,12 @@ export class Context {
 
   log(level: LogLevel, text: string): void {
     this.out.push({ kind: "log", level, subsystem: "pacemakerd", text });
+  }
+
+  /** Logs what an agent has printed. With access rules, not everybody who can read the log file is an administrator. */
+  logOutput(level: LogLevel, text: string): void {
+    if (!isTrue(this.options.text("enable-acl"))) this.log(level, text);
+    else this.out.push({ kind: "log", level, subsystem: "pacemakerd", text, isPrivate: true });
   }
 
   /**

@@ -1,7 +1,6 @@
 /** Connects executors to the cluster: multicasts their results, and has the fencer monitor fence devices. */
 
 import { writeXml } from "../../base/xml/write.ts";
-import { reasonWithCause } from "../status/history.ts";
 import type { Remotes } from "./connections/remotes.ts";
 import type { ExecutorPort } from "./executor/port.ts";
 import { resultLine } from "./executor/result-log.ts";
@@ -28,8 +27,12 @@ export function executorPort(
       const where = { ...operation, nodeName: remote ?? operation.nodeName };
       const { level, text } = resultLine(where, outcome, context.config.form === "legacy");
       context.log(level, text);
-      const cause = level === "notice" ? "" : reasonWithCause("", outcome.cause);
-      if (cause !== "") context.log("error", `Cause of the failure of ${where.resource}: ${cause}`);
+      // All members of haclient can read the log, also after access rules are turned on.
+      if (level !== "notice" && outcome.cause)
+        context.log(
+          "error",
+          `For the cause of this failure, run: quorate explain ${where.resource}`,
+        );
       parts.alerts.result(where, outcome);
       if (operation.key === "") return;
       context.multicast({

@@ -27,6 +27,7 @@ import type { Remotes } from "./connections/remotes.ts";
 import type { Context } from "./context.ts";
 import type { Controller } from "./controller/controller.ts";
 import { takeAck, takeDeletion } from "./controller/results.ts";
+import { isOnlyAttributes } from "./identity/authors.ts";
 import { InstructionHandler } from "./instruction-handler.ts";
 import type { Membership } from "./membership.ts";
 import type { ClockMessage, Message, MessageOf, Request } from "./messages.ts";
@@ -234,7 +235,7 @@ export class MessageHandler {
       }
       this.parts.durable.changed();
       this.controller.pacing.configurationChanged();
-      this.configurationChanged(request, doc, node, own);
+      this.configurationChanged(request, [before, doc], node, own);
     }
     if (own && request.id === 0) this.controller.bootstrap.delivered(request);
     if (own) this.parts.door.cib.delivered(request, applied);
@@ -252,16 +253,18 @@ export class MessageHandler {
 
   /** Says who has changed the configuration, and with which program. */
   private configurationChanged(
-    { user, client }: Request,
-    doc: CibDoc,
+    request: Request,
+    [before, doc]: readonly [before: CibDoc, after: CibDoc],
     { uname: node }: NodeName,
     own: boolean,
   ): void {
+    const { user, client } = request;
+    const isAgents = request.isAgents === true && isOnlyAttributes(before, doc);
     const what = `Configuration ${versionText(doc.version)}: changed by ${user} with ${client} on ${node}`;
     const isPerson = client !== "crmd";
-    if (isPerson) this.parts.lineage.edited();
+    if (isPerson) this.parts.lineage.edited(before, isAgents);
     this.context.log(own && isPerson ? "notice" : "info", what);
-    this.parts.recorder.changed(doc, { user, client, node });
+    this.parts.recorder.changed(doc, { user, client, node }, isAgents);
   }
 
   /**

@@ -61,6 +61,8 @@ export const messageSchemas = [
     now: integer,
     /** Seconds east of UTC at the origin, for cib-last-written. */
     offset: integer,
+    /** The tool was started by a resource agent. */
+    isAgents: maybe(flag),
     body: text,
   }),
 
@@ -168,6 +170,7 @@ export const messageSchemas = [
     count: integer,
     threshold: integer,
     reason: text,
+    exitReason: maybe(text),
   }),
 
   /** A result that leaves no history: refused, cancelled or deleted. */

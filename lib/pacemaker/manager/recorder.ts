@@ -2,7 +2,9 @@
  * Records what happens in the cluster (lib/pacemaker/history/HISTORY.md). Called for what the ring delivers, at the same points of
  * the sequence on every member, so that the same event gets the same id everywhere. What only one node knows gets an id of its own.
  */
+
 import { attr, type XmlElement } from "../../base/xml/node.ts";
+import { CAUSE } from "../cib/causes.ts";
 import type { CibDoc } from "../cib/document.ts";
 import type {
   ConfigurationEntry,
@@ -12,6 +14,7 @@ import type {
 } from "../history/record.ts";
 import { versionName } from "../history/versions.ts";
 import { reasonWithCause } from "../status/history.ts";
+import { AgentEdits } from "./agent-edits.ts";
 import type { GroupMember } from "./api.ts";
 import type { Context } from "./context.ts";
 import { type FencingOperation, OperationState } from "./fencer/operations.ts";
@@ -34,11 +37,14 @@ export class Recorder {
   /** Members that cannot write to their disks. */
   private readonly fullDisks = new Set<string>();
   private isQuorate: boolean | undefined;
+  private readonly agents: AgentEdits;
 
   constructor(
     private readonly context: Context,
     private readonly membership: Membership,
-  ) {}
+  ) {
+    this.agents = new AgentEdits(context);
+  }
 
   /** A message is being applied. Who sent it, and how many messages before it, is the id of what it causes. */
   messageBegins({ nodeId }: GroupMember): void {
@@ -68,11 +74,21 @@ export class Recorder {
     this.context.effect({ kind: "record", entry, ...(version && { version }) });
   }
 
-  /** A request has changed the configuration. */
-  changed(doc: CibDoc, who: Pick<ConfigurationEntry, "user" | "client" | "node">): void {
+  /** A request has changed the configuration. @param isAgents an agent has written attributes */
+  changed(
+    doc: CibDoc,
+    who: Pick<ConfigurationEntry, "user" | "client" | "node">,
+    isAgents = false,
+  ): void {
     // While a member is being cut off, the same change can lead to another version there.
     const version = versionName(doc);
-    this.add(`${this.common}@${version}`, { kind: "configuration", version, ...who }, doc);
+    const id = `${this.common}@${version}`;
+    const record = (): void => this.add(id, { kind: "configuration", version, ...who }, doc);
+    if (isAgents) this.agents.add(record);
+    else {
+      this.agents.flush();
+      record();
+    }
   }
 
   /**
@@ -80,6 +96,7 @@ export class Recorder {
    * power failure of all nodes, that change may be in no history yet.
    */
   adopted(doc: CibDoc, from: string): void {
+    this.agents.flush();
     const author = (name: string) => attr(doc.root, name) ?? "";
     const [user, client, node] = ["update-user", "update-client", "update-origin"].map(author);
     const who = { user: user!, client: client!, node: node! };
@@ -92,8 +109,8 @@ export class Recorder {
     const { resource, operation, intervalMs, rc, status, targetRc } = message;
     if (operation === "monitor" && !isFailure(status, rc, targetRc)) return;
     const [entry] = update.children;
-    const reason =
-      entry && reasonWithCause(attr(entry, "exit-reason"), attr(entry, "quorate-cause"));
+    const exitReason = entry && attr(entry, "exit-reason");
+    const reason = entry && reasonWithCause(exitReason, attr(entry, CAUSE));
     const execMs = Number(entry && attr(entry, "exec-time"));
     this.add(this.common, {
       kind: "operation",
@@ -105,6 +122,7 @@ export class Recorder {
       status,
       expectedRc: targetRc,
       ...(reason ? { reason } : {}),
+      ...(exitReason ? { exitReason } : {}),
       ...(Number.isFinite(execMs) ? { execMs } : {}),
     });
   }
@@ -113,8 +131,8 @@ export class Recorder {
     this.add(`${this.common}/${facts.ticket}`, { kind: "ticket", ...facts });
   }
 
-  miss({ kind: _kind, key: _key, ...miss }: MissAck): void {
-    this.add(this.common, { kind: "miss", ...miss });
+  miss({ kind: _kind, key: _key, exitReason, ...miss }: MissAck): void {
+    this.add(this.common, { kind: "miss", ...miss, ...(exitReason ? { exitReason } : {}) });
   }
 
   /** A member says goodbye. */

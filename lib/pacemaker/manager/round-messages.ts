@@ -41,6 +41,8 @@ export const roundSchemas = [
     clockZero: maybe(integer),
     /** Unless all members say so, release 0.2.0 applies no access rules for groups. */
     knowsGroups: maybe(flag),
+    /** Unless all members say so, the edits of agents weigh as much as those of people (identity/authors.ts). */
+    knowsAuthors: maybe(flag),
     /**
      * The lowest and highest protocol level that it speaks (gates.ts); missing = 1, and
      * only the lowest.

@@ -168,7 +168,10 @@ export class Round {
     const { nodeId } = this.context.config;
     const { donor, heir } = membership.verdict!;
     const { doc, message } = received.get(donor)!;
-    const base = heir === donor ? doc : withConfigurationOf(received.get(heir)!.doc, doc);
+    const base =
+      heir === donor
+        ? doc
+        : withConfigurationOf(this.port.lineage.merged(received.get(heir)!.doc, doc), doc);
     received.clear();
     if (donor === nodeId && base === doc) this.context.doc = doc;
     const isEqual =

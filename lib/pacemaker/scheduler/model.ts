@@ -47,6 +47,8 @@ export class Rsc extends MutableResource {
   assignedScore: Score = 0;
   restarting = false;
   reload = false;
+  /** It runs with other parameters than the configured ones. */
+  redefined = false;
   stopUnexpected = false;
   /** The clone of which this instance needs an instance on its node, if there is none. */
   missingPartner: MissingPartner | undefined;

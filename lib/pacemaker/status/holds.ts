@@ -100,6 +100,13 @@ const holdKinds = {
     text: (_, resources) => `a further plan for ${resources} is put off, as it repeats an action`,
     advice: "repair that action, or give the resources more stickiness",
   },
+  loop: {
+    affects: "some",
+    text: (_, resources) =>
+      `further plans for ${resources} are not carried out, as each would undo the one before`,
+    advice:
+      "give one of the resources a higher priority, add capacity, or remove colocations that contradict each other",
+  },
   fencing: {
     affects: "plans",
     text: (nodes) => `fencing of ${nodes} fails`,
@@ -129,6 +136,12 @@ const holdKinds = {
     affects: "some",
     text: (_, resources) => `a probe of ${resources} has failed, and there is no quorum`,
     advice: "start the other nodes",
+  },
+  "locked-out": {
+    affects: "some",
+    text: () =>
+      "nothing is started without quorum, as the other side may have locked these nodes out of the disks",
+    advice: "start the other nodes, or repair the network",
   },
   spared: {
     affects: "some",
@@ -195,6 +208,11 @@ export function speaksForCluster(status: ClusterStatus): boolean {
 
 export function isSetAside({ reason }: Hold): boolean {
   return reason === "set-aside";
+}
+
+/** Returns whether the cluster is at rest with it, although the scheduler wants more. */
+export function isLoop({ reason }: Hold): boolean {
+  return reason === "loop";
 }
 
 /** Returns whether it is a step of `quorate maintain` that goes as planned. */

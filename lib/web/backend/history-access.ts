@@ -1,13 +1,14 @@
-/** Who can read the history through the page, and what it knows. Everybody who can shares one copy of the entries in memory. */
+/** Who can read the history through the page, and what it knows. Administrators share one copy of the entries in memory, and so do readers. */
 
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import type { Session } from "../../cli/tool.ts";
 import { currentCib } from "../../client/cib-source.ts";
 import { History } from "../../history/command/history.ts";
-import { isExempt, readsEverything } from "../../pacemaker/cib/acl.ts";
+import { isAdministrator, isExempt, readsEverything } from "../../pacemaker/cib/acl.ts";
 import { type CibDoc, compareVersions } from "../../pacemaker/cib/document.ts";
 import { type NodeNaming, nodeNamesIn } from "../../pacemaker/history/changes.ts";
+import { withoutCause } from "../../pacemaker/history/masking.ts";
 import type { HistoryEntry } from "../../pacemaker/history/record.ts";
 import { mergeEntries, withoutRepeats } from "../../pacemaker/history/timeline.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
@@ -51,6 +52,7 @@ const isReturn = (entry: HistoryEntry) =>
 export class HistoryStore {
   private readonly session: Session;
   private readonly tail: HistoryTail;
+  private readonly showsCauses: boolean;
   private doc: CibDoc | undefined;
   private queriedAt = 0;
   private entries: KnownEntries | undefined;
@@ -59,8 +61,9 @@ export class HistoryStore {
   private reading: Promise<KnownHistory> | undefined;
 
   /** @param session of a user who can read everything. Who gets it is checked for each request */
-  constructor(session: Session) {
+  constructor(session: Session, showsCauses = true) {
     this.session = session;
+    this.showsCauses = showsCauses;
     this.tail = new HistoryTail(session);
   }
 
@@ -100,7 +103,8 @@ export class HistoryStore {
     // The last entry can be newer than a clock that only knows seconds.
     const now = Math.max(this.session.clusterTime() * 1000, entries.entries.at(-1)?.at ?? 0);
     const view = doc && clusterView(readStatus(doc, localInstant(Math.floor(now / 1000))));
-    const chronology = chronologyOf(entries.entries, presentCluster(view, now), nodeName);
+    const shown = this.showsCauses ? entries.entries : entries.entries.map(withoutCause);
+    const chronology = chronologyOf(shown, presentCluster(view, now), nodeName);
     this.entries = entries;
     this.known = { chronology, notes: entries.notes, doc };
     return this.known;
@@ -130,19 +134,24 @@ export class HistoryStore {
   }
 }
 
-const stores = new WeakMap<LiveState, HistoryStore>();
+const stores = new WeakMap<
+  LiveState,
+  readonly [administrators: HistoryStore, readers: HistoryStore]
+>();
 
 /**
  * Returns what all pages share of the history.
  * @throws CrmError if this user cannot read the whole configuration, which the history contains
  */
 export async function historyFor({ request, own, live }: RouteContext): Promise<HistoryStore> {
-  const store = stores.get(live) ?? new HistoryStore(own);
-  stores.set(live, store);
+  const both = stores.get(live) ?? [new HistoryStore(own), new HistoryStore(own, false)];
+  stores.set(live, both);
+  const [store, forReaders] = both;
   const { user } = request;
   if (user !== undefined && isExempt(user.name)) return store;
   const doc = await store.configuration();
-  if (doc !== undefined && user !== undefined && readsEverything(doc.root, user)) return store;
+  if (doc !== undefined && user !== undefined && readsEverything(doc.root, user))
+    return isAdministrator(doc.root, user) ? store : forReaders;
   const text =
     doc === undefined
       ? "the cluster manager does not answer, so it is not known whether you can read the history"

@@ -8,9 +8,17 @@ import { sameXml } from "../../base/xml/diff.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
 import { ManagerError } from "../../client/pacemaker.ts";
-import { aclsEnabled, readsEverything, type User, userKey } from "../../pacemaker/cib/acl.ts";
+import {
+  aclsEnabled,
+  isAdministrator,
+  readsEverything,
+  type User,
+  userKey,
+} from "../../pacemaker/cib/acl.ts";
+import { withoutCauses } from "../../pacemaker/cib/causes.ts";
 import { type CibDoc, sectionOf } from "../../pacemaker/cib/document.ts";
 import { upgradedIfPossible } from "../../pacemaker/cib/upgrade.ts";
+import { withoutCause } from "../../pacemaker/history/masking.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { clusterInstant } from "../../tools/host/local-time.ts";
@@ -53,10 +61,17 @@ function haveSameRules(before: XmlElement | undefined, after: XmlElement | undef
   return old && now ? sameXml(old, now) : old === now;
 }
 
+/**
+ * Only those who can read everything get the history, because configurations can contain passwords, and what corosync tells, which does not
+ * know users. Only administrators get the causes of failures.
+ */
+type Sight = "administrator" | "reader" | "limited";
+
 /** Follows the cluster for one audience. */
 class Follower {
   private readonly session: Session;
   private readonly name: string;
+  private readonly sight: Sight;
   private readonly send: (news: WebNews) => void;
   private readonly history: RecentHistory | undefined;
   private readonly ring: RingWatcher | undefined;
@@ -78,18 +93,16 @@ class Follower {
   /** The last known CIB, whose access rules decide who can see this. */
   private root: XmlElement | undefined;
 
-  /**
-   * @param seesAll only who can read everything gets the history, because configurations can contain passwords, and what corosync tells,
-   *   which does not know users
-   */
   constructor(
     session: Session,
     name: string,
     send: (news: WebNews) => void,
-    seesAll: boolean,
+    sight: Sight,
     ring: RingWatcher,
   ) {
     this.session = session;
+    this.sight = sight;
+    const seesAll = sight !== "limited";
     this.ring = seesAll ? ring : undefined;
     this.name = name;
     this.send = send;
@@ -97,9 +110,10 @@ class Follower {
     this.history = seesAll ? new RecentHistory(session) : undefined;
   }
 
-  /** Returns whether a user can see everything in this state. */
-  isFor(user: User): boolean {
-    return this.root === undefined || readsEverything(this.root, user);
+  /** Returns how much a user can see of this state. */
+  sightOf(user: User): Sight {
+    if (this.root === undefined || isAdministrator(this.root, user)) return "administrator";
+    return readsEverything(this.root, user) ? "reader" : "limited";
   }
 
   get audience(): string {
@@ -196,8 +210,13 @@ class Follower {
       return silentSnapshot(this.known?.snapshot, source, cib.reason, this.known?.at);
     }
     this.root = doc.root;
-    const status = statusOf(doc, clusterInstant(session));
-    const entries = (await this.history?.read()) ?? [];
+    const isReader = this.sight === "reader";
+    const status = statusOf(
+      isReader ? { ...doc, root: withoutCauses(doc.root) } : doc,
+      clusterInstant(session),
+    );
+    const recorded = (await this.history?.read()) ?? [];
+    const entries = isReader ? recorded.map(withoutCause) : recorded;
     const at = session.clusterTime() * 1000;
     const findings = await this.glance.findings(status);
     const ring = await this.ring?.facts();
@@ -235,6 +254,7 @@ export class LiveState {
   private readonly ring: RingWatcher;
   private readonly send: (news: WebNews) => void;
   private readonly everything: Follower;
+  private readonly readers: Follower;
   /** For users whose access is limited, by name and groups, as roles can be given to both. */
   private readonly limited = new Map<string, Follower>();
 
@@ -251,17 +271,20 @@ export class LiveState {
     this.sessionOf = sessionOf;
     this.send = send;
     this.ring = ring;
-    this.everything = new Follower(session, "everything", send, true, ring);
+    this.everything = new Follower(session, "everything", send, "administrator", ring);
+    this.readers = new Follower(session, "readers", send, "reader", ring);
   }
 
   /** Returns the present state as a user can see it. From now on, changes are told to the audience. */
   async current(user: User | undefined): Promise<LiveSnapshot> {
     const snapshot = await this.everything.current();
-    if (user === undefined || this.everything.isFor(user)) {
+    const sight = user && this.everything.sightOf(user);
+    if (user === undefined || sight === "administrator") {
       return { audience: this.everything.audience, snapshot };
     }
     const name = userKey(user);
-    const own = this.limited.get(name) ?? this.followFor(name, user);
+    const own =
+      sight === "reader" ? this.readers : (this.limited.get(name) ?? this.followFor(name, user));
     return { snapshot: await own.current(), audience: own.audience };
   }
 
@@ -270,7 +293,7 @@ export class LiveState {
       this.sessionOf(user),
       `user ${name}`,
       this.send,
-      false,
+      "limited",
       this.ring,
     );
     this.limited.set(name, follower);

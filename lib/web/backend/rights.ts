@@ -2,13 +2,7 @@
 
 import type { Session } from "../../cli/tool.ts";
 import { currentCib } from "../../client/cib-source.ts";
-import {
-  evaluateAccess,
-  isExempt,
-  isRestricted,
-  permissionsOf,
-  readsEverything,
-} from "../../pacemaker/cib/acl.ts";
+import { isAdministrator, isExempt, readsEverything } from "../../pacemaker/cib/acl.ts";
 import { hasWriteRight } from "../../pacemaker/cib/admission.ts";
 import { sessionSchema } from "../access/session.ts";
 import { bodyAs } from "./body.ts";
@@ -41,11 +35,8 @@ export async function writeAccess({
 }: Asked): Promise<"all" | "part" | "nothing"> {
   if (user === undefined || isExempt(user.name)) return "all";
   const { root } = await currentCib(own);
-  if (!isRestricted(root, user)) return "all";
-  if (!hasWriteRight(root, user)) return "nothing";
-  const permissions = permissionsOf(root, user.name, user.groups);
-  const isWhole = evaluateAccess(root, permissions)(root, "denied") === "writable";
-  return isWhole && readsEverything(root, user) ? "all" : "part";
+  if (isAdministrator(root, user)) return "all";
+  return hasWriteRight(root, user) ? "part" : "nothing";
 }
 
 /** The supervisor knows who is logged in, and sends that as the body. This adds what the access rules say. */

@@ -11,6 +11,7 @@ import { recordedDurations, resourceHistory } from "../../history/command/latest
 import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
 import { upgradeRoot } from "../../pacemaker/cib/upgrade.ts";
 import { explain } from "../../pacemaker/explain/explain.ts";
+import { withoutCause } from "../../pacemaker/history/masking.ts";
 import { schedule } from "../../pacemaker/scheduler/schedule.ts";
 import type { DurationOf } from "../../pacemaker/simulate/timetable.ts";
 import { withoutInstance } from "../../pacemaker/status/tree.ts";
@@ -21,7 +22,7 @@ import { priceOf } from "../change/price.ts";
 import type { WhyOption } from "../why/schema.ts";
 import { foresee, mainExplanation, whyView } from "../why/why-view.ts";
 import { tryCommands } from "./draft.ts";
-import { readingSession } from "./rights.ts";
+import { readingSession, writeAccess } from "./rights.ts";
 import type { RouteHandler } from "./route-handler.ts";
 
 /** Commands whose effect can be planned, because they only change the configuration. */
@@ -68,7 +69,8 @@ export const answerWhy: RouteHandler = async (context) => {
   if (main === undefined) {
     return { status: 404, body: JSON.stringify({ error: `there is no resource ${name}` }) };
   }
-  const history = await resourceHistory(reading, withoutInstance(main.resource));
+  const recorded = await resourceHistory(reading, withoutInstance(main.resource));
+  const history = (await writeAccess(context)) === "all" ? recorded : recorded.map(withoutCause);
   const facts = { status: plan.status, explanations, history, formatTime: localTime };
   const view = whyView(foresee(main, plan.status, now), facts);
   const ports = openPorts(session);

@@ -211,16 +211,21 @@ function forgetShutdown(status: Draft, { operation, primitive }: GraphAction): v
 const longAgo = "1000000000";
 
 /**
- * Adds the node and the time to every result, as real results have them. Those of very old versions do not, and then nobody
+ * Adds the node, the time and a call id to every result, as real results have them. Those of very old versions do not, and then nobody
  * can know which of two is newer.
  */
 export function likeReal(node: XmlElement, nodeName?: string): XmlElement {
   const here = node.name === "node_state" ? node.attrs.get("uname") : nodeName;
-  const named = node.name === "lrm_rsc_op" ? withAttr(timed(node), "on_node", here) : node;
+  const named =
+    node.name === "lrm_rsc_op" ? withAttr(numbered(timed(node)), "on_node", here) : node;
   return withChildren(
     named,
     named.children.map((c) => likeReal(c, here)),
   );
+}
+
+function numbered(entry: XmlElement): XmlElement {
+  return entry.attrs.has("call-id") ? entry : withAttr(entry, "call-id", "0");
 }
 
 function timed(entry: XmlElement): XmlElement {

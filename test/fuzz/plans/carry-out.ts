@@ -1,17 +1,17 @@
 /**
- * Plans for a document, carries the plan out with every action succeeding, and plans again. A plan must not throw, depend on
+ * Plans for a document as the controller does, carries the plan out with every action succeeding, and plans again. A plan must not throw, depend on
  * anything but its input, get stuck, or leave anything to do.
  */
 import { isRejection } from "../../../lib/base/error.ts";
 import type { XmlElement } from "../../../lib/base/xml/node.ts";
 import { type CibDoc, cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { upgradeRoot } from "../../../lib/pacemaker/cib/upgrade.ts";
+import { planToRest } from "../../../lib/pacemaker/manager/controller/loops.ts";
 import { graphText } from "../../../lib/pacemaker/render/graph-xml.ts";
 import type { GraphAction, Synapse } from "../../../lib/pacemaker/scheduler/graph/model.ts";
-import { type Schedule, scheduleStatus } from "../../../lib/pacemaker/scheduler/schedule.ts";
+import type { Schedule } from "../../../lib/pacemaker/scheduler/schedule.ts";
 import { type Execution, executeGraph } from "../../../lib/pacemaker/simulate/fake-executor.ts";
 import type { ClusterStatus } from "../../../lib/pacemaker/status/state.ts";
-import { readStatus } from "../../../lib/pacemaker/status/status.ts";
 import { afterwards } from "./aftermath.ts";
 
 /** The time for documents without their own date, in epoch seconds. */
@@ -67,7 +67,7 @@ function inOwnHistory(action: GraphAction): GraphAction {
 }
 
 function oneRound(doc: CibDoc, now: number): Step {
-  const schedule = scheduleStatus(readStatus(doc, now));
+  const schedule = planToRest(doc, now, {}, "always");
   const synapses = schedule.graph.synapses.map((one) => ({
     ...one,
     actions: one.actions.map(inOwnHistory),
@@ -100,7 +100,7 @@ function settle(root: XmlElement, repeat: boolean): Outcome {
       return { fault: undefined, detail: last, rounds: round, status: schedule.status, rest };
     }
     if (repeat && round === 0) {
-      const again = graphText(scheduleStatus(readStatus(doc, now)).graph);
+      const again = graphText(planToRest(doc, now, {}, "always").graph);
       if (again !== graphText(schedule.graph)) return { fault: "varies", detail: "", rounds: 0 };
     }
     last = keysOf(schedule);

@@ -28,18 +28,16 @@ function isForgotten(world: World, sim: SimNode, view: Replica): boolean {
 /**
  * Returns those of `nodes`, other than `nodeId` itself, that have no excuse for running a copy. With fencing, the only excuse
  * is a power switch that gave a wrong answer: about a node that this one cannot see, that answer is all anyone knows.
- * A node that has lost its disks harms nobody, whether it keeps its copy or restarts it.
  */
 export function othersWith(
   world: World,
   nodeId: number,
   nodes: readonly number[],
 ): readonly SimNode[] {
-  const { lies, promised, revoked } = world.power;
+  const { lies, promised } = world.power;
   const starter = world.nodes.find((sim) => sim.id === nodeId);
   if (starter === undefined || promised.has(starter.name)) return [];
   const membership = world.view(starter)?.membership;
-  if (revoked.has(starter.name) && membership?.quorate === false) return [];
   // Until the managers of a new ring have met, the starter carries out what was ordered before.
   const ring = membership?.phase === "gathering" ? [] : (membership?.ringMembers ?? []);
   return world.nodes.filter(({ id, name }) => {

@@ -3,6 +3,7 @@ import { describe, expect, test } from "bun:test";
 import { findById } from "../../../lib/base/xml/index.ts";
 import { attr, element } from "../../../lib/base/xml/node.ts";
 import { storedGuard } from "../../../lib/pacemaker/cib/guards.ts";
+import { CIB_BY_AGENT } from "../../../lib/pacemaker/cib/request.ts";
 import { CIB_FOLDER } from "../../../lib/simulator/disk.ts";
 import { isReleaseMissing } from "../../releases/build.ts";
 import { FORMER_RELEASES, install, installFormer } from "../releases.ts";
@@ -201,5 +202,73 @@ describe("a node that was edited without quorum", () => {
     expect(holders(stage, mark)).toEqual([6, 8, 9, 10]);
     expect(guard()).toBe(after);
     expect(stage.status("server10")).toMatch(/web.*server7 \(UNCLEAN\)/);
+  });
+});
+
+describe("what agents wrote", () => {
+  const write = (stage, host, name, value, isAgents = true) => {
+    stage.workload.nodeAttribute(stage.node(host), name, value, isAgents);
+    stage.pass(0.3);
+  };
+  const values = (stage, id) =>
+    ["server6", "server7"].map((host) => {
+      const pair = findById(stage.view(host).doc.root, id);
+      return pair && attr(pair, "value");
+    });
+
+  test.each([1, 100])("never outweighs a person's edit, and is kept too: %d writes", (count) => {
+    const stage = Stage.open(`${NO_FENCING}\n${WEB}`, PAIR);
+    for (let at = 0; at < count; at++) write(stage, "server7", "data", `old-${at}`);
+    write(stage, "server7", "lock", "taken");
+    const mark = takeTurns(stage);
+    for (let at = 0; at < count; at++) write(stage, "server7", "data", `new-${at}`);
+    write(stage, "server7", "lock", undefined);
+    write(stage, "server7", "role", "primary");
+    start(stage, "server6");
+    for (let time = 0; time < 2; time++) {
+      expect(holders(stage, mark)).toEqual([6, 7]);
+      expect(values(stage, "node-7-data")).toEqual(Array(2).fill(`new-${count - 1}`));
+      expect(values(stage, "node-7-role")).toEqual(["primary", "primary"]);
+      expect(values(stage, "node-7-lock")).toEqual([undefined, undefined]);
+      expect(stage.status("server6")).not.toContain("Set Aside");
+      crash(stage, "server6", "server7");
+      start(stage, "server7", "server6");
+    }
+    expect(lostFiles(stage)).toEqual([]);
+  });
+
+  test.each(["by hand", undefined])("gives way where a person has set it to %p", (value) => {
+    const stage = Stage.open(`${NO_FENCING}\n${WEB}`, PAIR);
+    write(stage, "server6", "data", "first");
+    const setAt = (host, text, isAgents) => {
+      const pair = element("nvpair", { id: "node-6-data", name: "data", value: text });
+      const op = text === undefined ? "cib_delete" : "cib_modify";
+      const words = { t: "cib", cib_op: op, cib_section: "nodes", cib_callid: "2" };
+      const command = element("cib_command", { ...words, [CIB_BY_AGENT]: isAgents }, [
+        element("cib_calldata", {}, [pair]),
+      ]);
+      stage.workload.send(stage.node(host), "cib_rw", command);
+      stage.pass(0.3);
+    };
+    crash(stage, "server7");
+    setAt("server6", value, undefined);
+    crash(stage, "server6");
+    startOften(stage, "server7");
+    setAt("server7", "by an agent", "1");
+    expect(attr(findById(stage.view("server7").doc.root, "node-6-data"), "value")).toBe(
+      "by an agent",
+    );
+    start(stage, "server6");
+    expect(values(stage, "node-6-data")).toEqual([value, value]);
+  });
+
+  test("does not hide that a person has edited the same side", () => {
+    const stage = Stage.open(`${NO_FENCING}\n${WEB}`, PAIR);
+    takeTurns(stage);
+    write(stage, "server7", "rack", "b", false);
+    write(stage, "server7", "data", "new");
+    start(stage, "server6");
+    expect(values(stage, "node-7-rack")).toEqual(["b", "b"]);
+    expect(lostFiles(stage)).toEqual(["server6"]);
   });
 });

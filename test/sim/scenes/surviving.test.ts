@@ -48,6 +48,16 @@ test.each([FABRIC, LIAR])("a node that was cut off hears of its fencing later: %
   expect(stage.hostsOf("web")).toMatch(/^server[68]$/);
 });
 
+test("a frozen node that may be locked out does not restart what has failed", () => {
+  const stage = Stage.open(`${FABRIC}\n${WEB}\nproperty no-quorum-policy=freeze`);
+  stage.event(() => stage.world.network.partition(new Set([7]), new Set([6, 8])));
+  takenOver(stage);
+  stage.event(() => stage.world.agents.die(stage.world.now, 7, "web"));
+  stage.pass(30);
+  expect(stage.count("Initiating stop operation web")).toBe(1);
+  expect(stage.count("Initiating start operation web")).toBe(0);
+});
+
 test.each(["stop", "freeze"])("a node without quorum does not unfence itself: %s", (policy) => {
   const stage = Stage.open(`${FABRIC}\n${WEB}\nproperty no-quorum-policy=${policy}`);
   stage.event(() => stage.world.network.partition(new Set([7]), new Set([6, 8])));

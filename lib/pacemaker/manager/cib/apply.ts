@@ -73,7 +73,7 @@ export function tryRequest(
 /** Multicasts a request of a client, or of the manager. */
 export function sendRequest(
   context: Context,
-  call: Pick<Request, "id" | "op" | "section" | "callOptions" | "client">,
+  call: Pick<Request, "id" | "op" | "section" | "callOptions" | "client" | "isAgents">,
   user: User,
   data: XmlElement | undefined,
 ): Request {

@@ -9,7 +9,7 @@ import { internalErrorText } from "../../../base/internal-error.ts";
 import { limits } from "../../../base/limits.ts";
 import { changeSincePlan } from "../../cib/changed-objects.ts";
 import type { CibDoc } from "../../cib/document.ts";
-import type { ScheduleResult } from "../../scheduler/api.ts";
+import type { PlanResult } from "../api.ts";
 import type { Context } from "../context.ts";
 import { shortened } from "../operations/agent-log.ts";
 import type { Pacing } from "./pacing.ts";
@@ -17,7 +17,7 @@ import type { Pacing } from "./pacing.ts";
 export interface ComputationPort {
   /** Asks for the schedule with this id. */
   request(id: number): void;
-  take(result: ScheduleResult): void;
+  take(result: PlanResult): void;
   /** Drops what was made of a schedule before an error. */
   undo(): void;
   /** Returns how long nodes that must stop can wait for a plan; infinite if none must. */
@@ -77,7 +77,7 @@ export class Computation {
     this.awaited = undefined;
   }
 
-  finished(id: number, result: ScheduleResult): void {
+  finished(id: number, result: PlanResult): void {
     if (id !== this.awaited?.id) return;
     this.planned = this.awaited.doc;
     this.discard();

@@ -5,9 +5,9 @@
  */
 
 import { listText } from "../../../base/list-text.ts";
-import type { ScheduleResult } from "../../scheduler/api.ts";
 import type { Hold } from "../../status/holds.ts";
 import { INFINITE_PRIORITY } from "../../transition/engine.ts";
+import type { LookAhead, PlanLoop, PlanResult } from "../api.ts";
 import type { Context } from "../context.ts";
 import { withDoubts } from "../doubts/doubt.ts";
 import { Doubts } from "../doubts/doubts.ts";
@@ -23,6 +23,7 @@ import { type NodeName, nameIn } from "../status-section.ts";
 import type { Timekeeper } from "../timekeeper.ts";
 import { Bootstrap } from "./bootstrap.ts";
 import { Computation } from "./computation.ts";
+import { Demand } from "./demand.ts";
 import { Fencing } from "./fencing.ts";
 import { HeldBack } from "./held-back.ts";
 import { type ActiveHold, type HoldParts, holdsOf } from "./holds.ts";
@@ -68,7 +69,10 @@ export class Controller {
   readonly computation: Computation;
   readonly pacing: Pacing;
   readonly running: RunningPlans;
+  private readonly demand: Demand;
   private readonly overlap: Overlap;
+  /** The loop that the last plan has found. */
+  private loop: PlanLoop | undefined;
   private readonly heldBack: HeldBack;
 
   constructor(private readonly parts: ControllerParts) {
@@ -98,10 +102,12 @@ export class Controller {
       patience: (hasFailed) => this.stopping.patience(hasFailed),
       stopWithoutPlan: () => this.stopWithoutPlan(),
     });
+    this.demand = new Demand(context);
     this.overlap = new Overlap(context, membership);
     this.running = new RunningPlans(context, membership, {
       inFlight: this.inFlight,
       fencing: this.fencing,
+      demand: this.demand,
       overlap: this.overlap,
       pacing: this.pacing,
       history: this.plans,
@@ -117,7 +123,7 @@ export class Controller {
     if (this.isPending) return "S_PENDING";
     if (!this.membership.isController) return "S_NOT_DC";
     if (this.running.all.length > 0) return "S_TRANSITION_ENGINE";
-    return this.running.isPlanNeeded ? "S_POLICY_ENGINE" : "S_IDLE";
+    return this.demand.isNeeded ? "S_POLICY_ENGINE" : "S_IDLE";
   }
 
   get isIdle(): boolean {
@@ -168,8 +174,7 @@ export class Controller {
     this.plans.needed(cause);
     this.pacing.triggered(reason, cause);
     for (const transition of this.running.all) transition.abort(priority, reason);
-    this.overlap.needed();
-    this.running.isPlanNeeded = true;
+    this.demand.triggered();
     this.computation.discard();
   }
 
@@ -208,7 +213,9 @@ export class Controller {
     );
     const { leftAlone = [] } = this.request ?? {};
     const own = [...active.map(({ shown }) => shown), ...leftAlone];
-    return [...own, ...this.fencing.holds, ...this.pacing.holds];
+    const resources = this.loop?.held ?? [];
+    const looping = resources.length > 0 ? [{ reason: "loop", nodes: [], resources }] : [];
+    return [...own, ...looping, ...this.fencing.holds, ...this.pacing.holds];
   }
 
   private plan(): void {
@@ -228,7 +235,7 @@ export class Controller {
     if (this.state !== "S_POLICY_ENGINE" && !(isBusy && this.mayOverlap)) return false;
     if (!this.membership.isSettled || this.membership.quorate === undefined) return false;
     const overlaps = this.mayOverlap && (isBusy || !this.inFlight.isEmpty);
-    return !overlaps || this.overlap.isDue(this.isFencingUrgent);
+    return !overlaps || this.overlap.mayPlan(this.demand.since, this.isFencingUrgent);
   }
 
   /** Asks the scheduler, or returns the hold that forbids it. */
@@ -296,7 +303,9 @@ export class Controller {
     const { context } = this;
     const holds = this.holds();
     this.running.lastNumber++;
-    this.overlap.planBegins(context.doc, this.mayOverlap ? this.running.unfinished : []);
+    const unfinished = this.mayOverlap ? this.running.unfinished : [];
+    this.overlap.planBegins(context.doc, unfinished);
+    this.demand.asked(unfinished.length > 0);
     const onlyFences = holds.some(({ blocks }) => blocks === "all-but-fencing");
     this.request = { ...this.input(holds), onlyFences };
     context.effect({
@@ -305,7 +314,14 @@ export class Controller {
       cib: this.request.cib,
       now: context.instant(),
       options: { transitionId: this.running.lastNumber },
+      lookAhead: this.lookAhead,
     });
+  }
+
+  /** A loop shows in the plan that follows a complete one, at the latest. */
+  private get lookAhead(): LookAhead {
+    if (this.mustStop) return "never";
+    return this.demand.isFollowUp || this.loop !== undefined ? "always" : "unless-urgent";
   }
 
   /** Returns whether stops without the scheduler replace the plan. */
@@ -314,10 +330,11 @@ export class Controller {
     if (this.state !== "S_POLICY_ENGINE") return false;
     const synapses = this.stopping.stops(this.doubts.all(this.inFlight.lost, false, this.mustStop));
     if (synapses.length === 0 && !stopsAll) return false;
-    this.running.isPlanNeeded = false;
+    this.demand.met();
     if (synapses.length === 0) return true;
     this.running.lastNumber++;
     this.overlap.reset();
+    this.demand.replaced();
     const graph = { attributes: new Map(), synapses };
     this.running.begin({ graph, stopsAll, isUrgent: true }, false);
     return true;
@@ -346,10 +363,12 @@ export class Controller {
   }
 
   /** Takes a schedule and starts to carry it out. */
-  private computed(scheduled: ScheduleResult): void {
+  private computed(scheduled: PlanResult): void {
     const number = this.running.lastNumber;
     const result = this.overlap.partOf(scheduled, number);
     const isPart = result !== scheduled;
+    this.demand.answered();
+    this.loop = scheduled.loop;
     // The scheduler takes a resource in the middle of an operation for one with a problem.
     if (!isPart) this.planLog.logMessages(result.messages);
     this.plans.planned(this.overlap.rest !== undefined);
@@ -365,7 +384,7 @@ export class Controller {
     const twice = result.findings.filter((one) => one.kind === "too-active");
     stopping.mayRunTwice ||= !isPart && twice.length > 0;
     const holds = this.holds();
-    const mayPutOff = this.overlap.isFollowUp && !this.mustStop;
+    const mayPutOff = this.demand.isFollowUp && !this.mustStop;
     const whole = this.pacing.worthwhile(permit.starts(result.graph, holds), mayPutOff, recheckMs);
     const isDown = stopping.spend(1);
     if (isDown || (whole.synapses.length === 0 && !isPart)) stopping.mayRunTwice = false;
@@ -381,10 +400,10 @@ export class Controller {
     const path = isReal ? this.plans.made(number, result, cib) : undefined;
     const kept = path === undefined ? "" : `, saving inputs in ${path}`;
     this.context.log("notice", `Calculated transition ${number}${kept}`);
-    if (!isPart) this.running.isPlanNeeded = false;
+    if (!isPart) this.demand.met();
     if (isEmpty) {
       this.plans.nothingToDo();
-      this.pacing.nothingToDo(isPart, this.overlap.isFollowUp);
+      this.pacing.nothingToDo(isPart, this.demand.isFollowUp);
       return;
     }
     const { stopsAll, mustStop: isUrgent, mayOverlap } = this;

@@ -172,6 +172,17 @@ const ROWS: readonly Row[] = [
     },
   },
   {
+    // Fencing through the storage leaves a node running, and the others start its addresses.
+    reason: "locked-out",
+    nodes: ({ membership: { quorate, hadQuorum }, context: { options, settings } }) =>
+      quorate === false &&
+      hadQuorum &&
+      options.fencingEnabled &&
+      options.noQuorumPolicy === "freeze" &&
+      settings.configured.status.unfencingInUse,
+    blocks: "starts",
+  },
+  {
     reason: "planning",
     nodes: (facts) => facts.computation.isRunning && ourselves(facts),
     cause: ({ computation }) => computation.change,

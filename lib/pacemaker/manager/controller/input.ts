@@ -12,16 +12,14 @@ import {
   withChildren,
   type XmlElement,
 } from "../../../base/xml/node.ts";
-import { type CibDoc, cibDoc, sectionOf, withSection } from "../../cib/document.ts";
+import { type CibDoc, cibDoc, withSection } from "../../cib/document.ts";
 import { namesOfOption } from "../../cib/option-names.ts";
 import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import { upgradedIfPossible } from "../../cib/upgrade.ts";
 import { isKnownDown } from "../../status/activity.ts";
-import { bundleOf } from "../../status/bundles.ts";
 import { MAY_STOP, OUT_OF_REACH } from "../../status/held-instances.ts";
 import { HOLDS_ATTRIBUTE, type Hold, reportedHolds } from "../../status/holds.ts";
 import { AWAITS_TAKEOVER } from "../../status/stateless.ts";
-import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import { applyLoss, applyOff } from "../cib/deliver.ts";
 import { type Doubt, treatmentOf, withDoubts } from "../doubts/doubt.ts";
@@ -56,6 +54,7 @@ import {
   withTransient,
 } from "../status-section.ts";
 import { withLostNodes, withMemberEntries } from "./node-entries.ts";
+import { configured, withMeta } from "./overridden.ts";
 
 /**
  * "must-stop": other nodes may soon take over what runs in this partition. "alone": this node
@@ -138,33 +137,6 @@ function withStanding(doc: CibDoc, node: NodeStanding, facts: SchedulingFacts): 
   const unclean = { in_ccm: "true", crmd: "offline", join: "member", expected: "member" };
   const names = node.cibIds.map((id) => (id === node.id ? node : { id, uname: id }));
   return names.reduce((all, name) => withNodeState(all, name, (s) => withAttrs(s, unclean)), doc);
-}
-
-const isConfigurable = ({ name }: XmlElement): boolean => name === "primitive" || name === "bundle";
-
-/** Returns the document with a meta-attribute that overrides those of some primitives and bundles. */
-function withMeta(doc: CibDoc, ids: readonly string[], name: string, value: string): CibDoc {
-  if (ids.length === 0) return doc;
-  const chosen = new Set(ids);
-  const edit = (node: XmlElement): XmlElement => {
-    if (!isConfigurable(node) || !chosen.has(idOf(node))) return node;
-    const id = `quorate-held-${idOf(node)}-${name}`;
-    const pair = element("nvpair", { id: `${id}-value`, name, value });
-    // Of sets with equal scores, the last one wins.
-    return withAppended(node, element("meta_attributes", { id, score: "INFINITY" }, [pair]));
-  };
-  return cibDoc(withSection(doc.root, "resources", (all) => all && mapElements(all, edit)));
-}
-
-/** Returns the primitives and bundles that these histories belong to, in the order of the configuration. */
-function configured(doc: CibDoc, historyIds: readonly string[]): readonly string[] {
-  if (historyIds.length === 0) return [];
-  const ids = new Set(historyIds.map(withoutInstance).map((id) => bundleOf(doc, id) ?? id));
-  const within = (node: XmlElement): readonly string[] => [
-    ...(isConfigurable(node) && ids.has(idOf(node)) ? [idOf(node)] : []),
-    ...(node.name === "primitive" ? [] : node.children.flatMap(within)),
-  ];
-  return sectionOf(doc.root, "resources")?.children.flatMap(within) ?? [];
 }
 
 /**

@@ -26,16 +26,8 @@ export function joined(rests: readonly (Rest | undefined)[]): Rest | undefined {
 }
 
 export class Overlap {
-  /** The controller is not idle before it has made a plan while nothing was unfinished. */
-  isPlanOwed = false;
-  /** Nothing has asked for the next plan: it only follows a complete one. */
-  isFollowUp = false;
   /** What the last plan has left waiting. */
   rest: Rest | undefined;
-  /** Since when there is a reason for a plan. */
-  private dueSince: Millis | undefined;
-  /** The same for reasons that came after the scheduler's last input. */
-  private newsSince: Millis | undefined;
   private quietAt: Millis = 0;
   private input: { readonly at: Millis; readonly situation: InputFacts } | undefined;
   private planMs: Millis = 0;
@@ -47,23 +39,19 @@ export class Overlap {
     private readonly membership: Membership,
   ) {}
 
-  /** A new plan may be able to do more than the last one. @param isFollowUp that was complete */
-  needed(isFollowUp = false): void {
-    this.isFollowUp = isFollowUp && this.dueSince === undefined;
-    this.dueSince ??= this.context.now;
-    this.newsSince ??= this.context.now;
-  }
-
   /** An operation has begun or ended. */
   stirred(): void {
     this.quietAt = this.context.now + QUIET_MS;
   }
 
-  /** Returns whether to plan now although something is unfinished; if that is only too early, there is another step in time. */
-  isDue(isUrgent: boolean): boolean {
-    if (this.dueSince === undefined) return false;
+  /**
+   * Returns whether to plan now although something is unfinished; if that is only too early, there is another step in time.
+   * @param since when a reason for a plan came; undefined if there is none
+   */
+  mayPlan(since: Millis | undefined, isUrgent: boolean): boolean {
+    if (since === undefined) return false;
     const { now } = this.context;
-    const latest = this.dueSince + Math.max(LONGEST_WAIT_MS, WAITS_PER_PLAN * this.planMs);
+    const latest = since + Math.max(LONGEST_WAIT_MS, WAITS_PER_PLAN * this.planMs);
     const dueAt = isUrgent ? now : Math.min(this.quietAt, latest);
     if (now < dueAt) this.context.after("overlap", dueAt - now);
     return now >= dueAt;
@@ -71,8 +59,7 @@ export class Overlap {
 
   /** A plan is made without the scheduler, and nothing waits for it. */
   reset(): void {
-    this.isPlanOwed = false;
-    this.rest = this.dueSince = this.newsSince = undefined;
+    this.rest = undefined;
   }
 
   /** The scheduler gets its input. */
@@ -82,8 +69,6 @@ export class Overlap {
     const { settings, self } = context;
     const situation = { doc, unfinished, settings, controller: self.uname, isRemote };
     this.input = { at: context.now, situation };
-    this.isPlanOwed = unfinished.length > 0;
-    this.newsSince = undefined;
   }
 
   /** Returns the part of the plan with this number that can be carried out now. */
@@ -99,7 +84,6 @@ export class Overlap {
     this.waitingSince = new Map(unlinked.map((name) => [name, before.get(name) ?? number]));
     this.input = undefined;
     this.planMs = this.context.now - at;
-    this.dueSince = this.newsSince;
     return part?.result ?? result;
   }
 }

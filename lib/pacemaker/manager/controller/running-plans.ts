@@ -5,6 +5,7 @@ import { isAwaited } from "../executor/resource.ts";
 import type { Membership } from "../membership.ts";
 import type { AgentOperation } from "../operations/history.ts";
 import { parseKey } from "../operations/instructions.ts";
+import type { Demand } from "./demand.ts";
 import { resultWithin } from "./in-flight.ts";
 import type { Overlap } from "./overlap.ts";
 import type { Pacing } from "./pacing.ts";
@@ -15,6 +16,7 @@ import { Transition, type TransitionPlan, type TransitionPort } from "./transiti
 import { type Unfinished, unfinishedOperation } from "./unfinished.ts";
 
 export interface RunningPlansPort extends Omit<TransitionPort, "limits" | "leaveAfterwards"> {
+  readonly demand: Demand;
   readonly overlap: Overlap;
   readonly pacing: Pacing;
   readonly history: PlanHistory;
@@ -28,8 +30,6 @@ export class RunningPlans {
   /** The number of the last plan that the scheduler was asked for. */
   lastNumber = -1;
   all: readonly Transition[] = [];
-  /** While none is being carried out: the controller has to make one. */
-  isPlanNeeded = true;
   private leavesAfterwards = false;
   private readonly shared: TransitionPort;
 
@@ -79,17 +79,16 @@ export class RunningPlans {
     if (!isFirstPart) return;
     transition.abort(0, "");
     this.port.overlap.stirred();
-    this.port.overlap.needed();
+    this.port.demand.progressed();
   }
 
   /** Forgets all plans, because their membership is over. */
   suspend(): void {
     this.all = [];
-    this.isPlanNeeded = true;
     this.context.cancelAll("action:");
     this.leavesAfterwards = false;
     this.port.history.forget();
-    this.port.overlap.needed();
+    this.port.demand.triggered();
   }
 
   /** Something has changed that may allow an action to start. */
@@ -118,14 +117,12 @@ export class RunningPlans {
   /** Makes the next plan without waiting for the operations of this one. */
   discard(transition: Transition | undefined, reason: string): void {
     this.leavesAfterwards = false;
-    this.port.overlap.isPlanOwed = true;
-    this.port.overlap.needed();
-    this.isPlanNeeded = true;
+    this.port.demand.discarded();
     if (transition !== undefined) this.remove(transition, reason);
   }
 
   private finish(transition: Transition): void {
-    const { overlap, pacing } = this.port;
+    const { demand, pacing } = this.port;
     this.remove(transition, transition.engine.abortReason);
     this.progressed(transition);
     const { engine, outcomes, isLast } = transition;
@@ -135,12 +132,11 @@ export class RunningPlans {
     if (completion === "restart" || isFollowed) {
       pacing.ended(transition);
       pacing.pause();
-      overlap.isPlanOwed = true;
-      overlap.needed(isFollowed);
-    } else if (completion === "done" && !overlap.isPlanOwed) pacing.settled();
+      demand.ended(isFollowed);
+    } else if (completion === "done" && !demand.isOwed) pacing.settled();
     if (this.all.length > 0) return;
-    this.isPlanNeeded = overlap.isPlanOwed;
-    if (overlap.isPlanOwed || !this.leavesAfterwards) return;
+    demand.allEnded();
+    if (demand.isOwed || !this.leavesAfterwards) return;
     this.leavesAfterwards = false;
     const { label } = this.membership;
     this.context.multicast({ kind: "leave-granted", label, to: this.context.config.nodeId });
@@ -154,7 +150,7 @@ export class RunningPlans {
 
   /** Nothing waits for the last plan unless it is aborted. Another one would only repeat what has failed, such as hopeless fencing. */
   private progressed({ engine, number }: Transition): void {
-    if (engine.completion === "restart" || number < this.lastNumber) this.port.overlap.needed();
+    if (engine.completion === "restart" || number < this.lastNumber) this.port.demand.progressed();
   }
 
   /** Takes the result of a fencing action, whose plan may be gone. */
@@ -179,11 +175,11 @@ export class RunningPlans {
 
   /** Returns whether its result was still awaited. */
   operationEnded(nodeId: number, key: string): boolean {
-    const { inFlight, overlap } = this.port;
+    const { inFlight, overlap, demand } = this.port;
     this.requestPass();
     if (!inFlight.done(nodeId, key)) return false;
     overlap.stirred();
-    if ((this.senderOf(key)?.engine.completion ?? "restart") === "restart") overlap.needed();
+    if ((this.senderOf(key)?.engine.completion ?? "restart") === "restart") demand.progressed();
     return true;
   }
 }

@@ -72,7 +72,7 @@ export class Executor {
     this.context = port.context;
     this.lrm = emptyLrm(port.remote ?? port.context.self.id);
     this.metadata = new AgentMetadata(port.context);
-    this.agentLog = new AgentLog((level, text) => port.context.log(level, text));
+    this.agentLog = new AgentLog((level, text) => port.context.logOutput(level, text));
     this.recurring = new RecurringOperations(port, {
       advance: (resource) => this.advance(resource),
       abort: (command) => this.abort(command),

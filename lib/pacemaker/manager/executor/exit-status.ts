@@ -48,7 +48,7 @@ export function notStarted(
     reason ?? `${agent}: ${isAbsent ? "No such file or directory" : "Permission denied"}`;
   return isAbsent
     ? { rc: Exit.notInstalled, status: OpStatus.notInstalled, exitReason }
-    : { rc: 4, status: OpStatus.error, exitReason };
+    : { rc: missing === "for-now" ? 1 : 4, status: OpStatus.error, exitReason };
 }
 
 /** Returns return code, op-status and exit reason of a finished run. */

@@ -51,11 +51,11 @@ export function forgive(
   const threshold = context.settings.missThreshold(resource, intervalMs);
   if (count >= threshold) return undefined;
   recurring.misses = { count, lastAt: context.now };
-  const { rc, status } = outcome;
-  const reason = reasonWithCause(outcome.exitReason, outcome.cause);
+  const { rc, status, exitReason } = outcome;
+  const reason = reasonWithCause(exitReason, outcome.cause);
   const node = remote ?? context.config.nodeName;
-  const miss = { node, resource, intervalMs, rc, status, count, threshold, reason };
-  context.log("warning", missText(miss));
+  const miss = { node, resource, intervalMs, rc, status, count, threshold, reason, exitReason };
+  context.log("warning", missText({ ...miss, reason: exitReason }));
   context.multicast({ kind: "ack", key: "", ...miss });
   return intervalMs;
 }

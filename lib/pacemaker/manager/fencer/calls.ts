@@ -196,7 +196,7 @@ export class FenceCalls {
   private logErrorOutput({ stderr }: JobDoneEvent, { pid, exit }: CallResult, agent: string): void {
     if (exit === 0) return;
     for (const line of linesToLog(stderr)) {
-      this.context.log("warning", `${agent}[${pid ?? 0}] stderr: [ ${line.trim()} ]`);
+      this.context.logOutput("warning", `${agent}[${pid ?? 0}] stderr: [ ${line.trim()} ]`);
     }
   }
 

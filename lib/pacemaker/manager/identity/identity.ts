@@ -4,6 +4,7 @@ import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import { EXPECTED_VOTES } from "../../cib/plugin-stack.ts";
 import { rawClusterOption } from "../../cib/properties.ts";
 import { managerNodes } from "../../cib/protocol-settings.ts";
+import type { Written } from "./authors.ts";
 import { markOf, type Trail } from "./trail.ts";
 
 /**
@@ -18,6 +19,12 @@ export interface Traits {
   /** "" if it has none. */
   readonly clusterName: string;
   readonly nodes: readonly string[];
+}
+
+export interface Authors {
+  /** The steps of the trail that people have made. */
+  readonly byHand: Trail;
+  readonly written: Written;
 }
 
 export interface Identity {
@@ -35,6 +42,8 @@ export interface Identity {
   readonly editRound: number;
   /** Empty if it was last stored or stated by a release that keeps none. */
   readonly trail: Trail;
+  /** Undefined until an agent has edited it. */
+  readonly authors?: Authors | undefined;
   /** The name of the ring on which this copy was found to be foreign. */
   readonly excludedFrom?: string | undefined;
 }
@@ -76,12 +85,20 @@ export function identityFor(doc: CibDoc, id: string): Identity {
     : { id, standing: "blank", editRound: 0, trail: [] };
 }
 
+/** Where nothing says otherwise, an edit counts as a person's. */
+export function authorsOf({ authors, trail }: Identity): Authors {
+  return authors ?? { byHand: trail, written: new Map() };
+}
+
 /** Returns an identity as one word, for quorate.seq and for statements. */
 export function identityWord(identity: Identity): string {
-  const { id, standing, provisional, editRound, excludedFrom, trail } = identity;
+  const { id, standing, provisional, editRound, excludedFrom, trail, authors } = identity;
   const fields = new URLSearchParams({ identity: id, standing });
   if (editRound > 0) fields.set("device", String(editRound));
   if (trail.length > 0) fields.set("trail", trail.join("."));
+  if (authors !== undefined) fields.set("hand", authors.byHand.join("."));
+  for (const [pair, isAgents] of authors?.written ?? [])
+    fields.append(isAgents ? "agent" : "person", pair);
   if (excludedFrom !== undefined) fields.set("excluded", excludedFrom);
   if (provisional !== undefined) fields.set("cluster", provisional.clusterName);
   for (const name of provisional?.nodes ?? []) fields.append("node", name);
@@ -97,7 +114,12 @@ export function readIdentity(word: string | undefined): Identity | undefined {
   const editRound = Number(/^\d{1,15}$/.exec(fields.get("device") ?? "")?.[0] ?? 0);
   const provisional =
     clusterName === null ? undefined : { clusterName, nodes: fields.getAll("node") };
+  const byHand = fields.get("hand")?.split(".");
+  const written = [...fields]
+    .filter(([name]) => name === "agent" || name === "person")
+    .map(([name, pair]) => [pair, name === "agent"] as const);
   return {
+    ...(byHand && { authors: { byHand, written: new Map(written) } }),
     id,
     standing,
     editRound,

@@ -3,7 +3,7 @@
  * member decides this from the same statements, also those of later releases, so the rules must stay as they are.
  */
 import type { Statement } from "../messages.ts";
-import { type Identity, readIdentity, STANDINGS, type Traits } from "./identity.ts";
+import { authorsOf, type Identity, readIdentity, STANDINGS, type Traits } from "./identity.ts";
 import { descends } from "./trail.ts";
 
 interface Copy {
@@ -117,15 +117,28 @@ export function candidatesIn(statements: Statements): readonly number[] {
   );
 }
 
-/** Returns the statements of the members whose copies have every edit of this one's, and more. */
-export function descendantsIn(statements: Statements, nodeId: number): Statements {
+/** Returns whether all members tell the edits of agents from those of people. Release 0.3.0 does not. */
+export function knowAuthors(statements: Statements): boolean {
+  return [...statements.values()].every(({ knowsAuthors }) => knowsAuthors === true);
+}
+
+/**
+ * Returns the statements of the members whose copies have every edit of this one's, and more.
+ * @param isByHand it is enough that this is true for the edits of people
+ */
+export function descendantsIn(
+  statements: Statements,
+  nodeId: number,
+  isByHand = false,
+): Statements {
   const copies = copiesIn(statements);
   const own = copies.find((copy) => copy.nodeId === nodeId);
   if (own === undefined) return new Map();
   // An old version is restored on purpose by raising its admin_epoch.
   const isLater = ({ identity, statement }: Copy): boolean =>
     statement.adminEpoch >= own.statement.adminEpoch &&
-    descends(identity.trail, own.identity.trail);
+    (descends(identity.trail, own.identity.trail) ||
+      (isByHand && descends(authorsOf(identity).byHand, authorsOf(own.identity).byHand)));
   const later = copies.filter((copy) => copy !== own && isLater(copy));
   return new Map(later.map((copy) => [copy.nodeId, copy.statement]));
 }

@@ -6,6 +6,7 @@
 import { Exit } from "../../../base/exit.ts";
 import { parametersDigest } from "../../../base/xml/digest.ts";
 import { attr, element, withAttr, withChildren, type XmlElement } from "../../../base/xml/node.ts";
+import { CAUSE } from "../../cib/causes.ts";
 import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import type { AgentTraits } from "../../ocf/traits.ts";
 import type { GraphAction } from "../../scheduler/graph/model.ts";
@@ -179,7 +180,7 @@ function entry(
     "transition-key": operation.key,
     "transition-magic": `${outcome.status}:${outcome.rc};${operation.key}`,
     "exit-reason": isShown ? outcome.exitReason : "",
-    "quorate-cause": id.endsWith("_last_0") || !isShown ? undefined : (outcome.cause ?? ""),
+    [CAUSE]: id.endsWith("_last_0") || !isShown ? undefined : (outcome.cause ?? ""),
     on_node: operation.nodeName,
     "call-id": String(outcome.callId),
     "rc-code": String(outcome.rc),

@@ -8,15 +8,17 @@ import { SET_ASIDE_ATTRIBUTE } from "../../status/holds.ts";
 import type { Durable } from "../cib/durable.ts";
 import { lostCopy } from "../cib/store.ts";
 import type { Context } from "../context.ts";
+import { withAgentsAttributes, writtenAfter, writtenTogether } from "../identity/authors.ts";
 import { configurationFingerprint } from "../identity/fingerprint.ts";
 import {
+  authorsOf,
   type Identity,
   identityFor,
   identityWord,
   readIdentity,
   traitsOf,
 } from "../identity/identity.ts";
-import { adoptedIdentity } from "../identity/kinship.ts";
+import { adoptedIdentity, knowAuthors } from "../identity/kinship.ts";
 import { contains, hasOwnEdit, markOf, shortened, withEdit, withSame } from "../identity/trail.ts";
 import type { Membership } from "../membership.ts";
 import type { QuorumMark, Statement } from "../messages.ts";
@@ -29,6 +31,7 @@ export class Lineage {
   private editRound = 0;
   /** How many steps of the trail are from before this membership. */
   private earlierSteps = 0;
+  private earlierByHand = 0;
   private startedAt: Millis = 0;
 
   constructor(
@@ -41,7 +44,14 @@ export class Lineage {
     const isStillOut = found.excludedFrom === this.ringName && standing === undefined;
     const excludedFrom = isStillOut ? found.excludedFrom : undefined;
     const trail = found.trail.length > 0 ? found.trail : [markOf(context.doc)];
-    this.identity = { ...found, standing: standing ?? found.standing, excludedFrom, trail };
+    const authors = found.trail.length > 0 ? found.authors : undefined;
+    this.identity = {
+      ...found,
+      standing: standing ?? found.standing,
+      excludedFrom,
+      trail,
+      authors,
+    };
     this.problem = problem;
   }
 
@@ -76,6 +86,7 @@ export class Lineage {
     const { problem } = config.stored;
     return {
       identity: identityWord(this.identity),
+      knowsAuthors: true,
       ...traits,
       hasRingName: clusterName === this.ringName,
       ageMs: Math.floor(now - this.startedAt),
@@ -102,7 +113,36 @@ export class Lineage {
     this.problem = undefined;
     this.identity = this.context.isIsolated ? next : { ...next, excludedFrom: undefined };
     this.earlierSteps = next.trail.length;
+    this.earlierByHand = authorsOf(next).byHand.length;
     return hasOurs;
+  }
+
+  /** The copies of heir and donor, if the heir has won by the edits of people, and lacks some of the donor's agents. */
+  private get branches(): readonly [heir: Identity, donor: Identity] | undefined {
+    const { statements, verdict } = this.membership;
+    const [heir, donor] = [verdict!.heir, verdict!.donor].map((id) =>
+      readIdentity(statements.get(id)!.identity),
+    );
+    if (!heir || !donor?.authors || !knowAuthors(statements)) return undefined;
+    return contains(heir.trail, donor.trail) ? undefined : [heir, donor];
+  }
+
+  /** Returns the CIB whose configuration is adopted. */
+  merged(heirs: CibDoc, donors: CibDoc): CibDoc {
+    const [heir, donor] = this.branches?.map(authorsOf) ?? [];
+    if (heir === undefined || donor === undefined) return heirs;
+    return withAgentsAttributes({ ...heir, doc: heirs }, { ...donor, doc: donors });
+  }
+
+  /** Returns the steps that have led to the adopted configuration. */
+  private stepsTo(doc: CibDoc, heir: Identity): Pick<Identity, "trail" | "authors"> {
+    const donor = this.branches?.[1];
+    if (donor === undefined) return heir;
+    const { byHand, written } = authorsOf(heir);
+    return {
+      trail: [...heir.trail, ...donor.trail.slice(-1), markOf(doc)],
+      authors: { byHand, written: writtenTogether(written, authorsOf(donor).written) },
+    };
   }
 
   /** @param isSame the adopted configuration is equal to ours */
@@ -112,10 +152,12 @@ export class Lineage {
     // All members derive the same id, if they have to.
     const [known] = members.flatMap((id) => stated(id) ?? []);
     const donors = adoptedIdentity(statements, verdict!.donor) ?? identityFor(doc, known!.id);
-    const { trail = [], editRound = 0 } = stated(verdict!.heir) ?? {};
+    const heir = stated(verdict!.heir);
+    const { trail = [], authors } = heir === undefined ? {} : this.stepsTo(doc, heir);
     return {
       ...donors,
-      editRound: Math.max(donors.editRound, editRound),
+      editRound: Math.max(donors.editRound, heir?.editRound ?? 0),
+      authors: authors && { ...authors, byHand: shortened(authors.byHand) },
       trail: shortened(trail.length > 0 ? trail : withSame(isSame ? this.identity.trail : [], doc)),
     };
   }
@@ -157,12 +199,22 @@ export class Lineage {
     return path;
   }
 
-  /** An administrator or an agent has changed the configuration. */
-  edited(): void {
+  /** An administrator or an agent has changed the configuration. @param isAgents an agent has written attributes, and nothing else */
+  edited(before: CibDoc, isAgents: boolean): void {
     const editRound = Math.max(this.identity.editRound, this.editRound);
     const isStored = this.durable.wasStoredByAll;
     const trail = withEdit(this.identity.trail, this.context.doc, this.earlierSteps, isStored);
-    this.identity = { ...this.identity, standing: "edited", editRound, trail };
+    const { byHand, written } = authorsOf(this.identity);
+    const isKept = isAgents || this.identity.authors !== undefined;
+    const authors = isKept
+      ? {
+          byHand: isAgents
+            ? byHand
+            : withEdit(byHand, this.context.doc, this.earlierByHand, isStored),
+          written: writtenAfter(written, before, this.context.doc, isAgents),
+        }
+      : undefined;
+    this.identity = { ...this.identity, standing: "edited", editRound, trail, authors };
   }
 
   /** Takes the controller's quorum mark. */

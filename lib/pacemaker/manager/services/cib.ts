@@ -4,22 +4,33 @@
  */
 
 import { Errno } from "../../../base/errno.ts";
+import { lazy } from "../../../base/lazy.ts";
 import { limits } from "../../../base/limits.ts";
 import { attr, element, withAttr, type XmlElement } from "../../../base/xml/node.ts";
 import { makePatchset } from "../../../base/xml/patch.ts";
-import { isExempt, isRestricted, readsEverything, type User, userKey } from "../../cib/acl.ts";
+import {
+  isAdministrator,
+  isExempt,
+  isRestricted,
+  readsEverything,
+  type User,
+  userKey,
+} from "../../cib/acl.ts";
 import { needsTrial } from "../../cib/admission.ts";
+import { withCausesOf } from "../../cib/causes.ts";
 import { type CibDoc, versionText, withEmptyStatus } from "../../cib/document.ts";
 import { maskRefusal } from "../../cib/masks.ts";
 import { CallOption } from "../../cib/operations.ts";
 import {
   CIB_ACCEPT,
+  CIB_BY_AGENT,
   CIB_COMPANION,
   CIB_HISTORY,
   CIB_NO_STATUS,
   CIB_NOTE,
   CIB_TIME,
 } from "../../cib/request.ts";
+import { linesWithoutCauses } from "../../history/masking.ts";
 import type { HistoryReadEvent } from "../api.ts";
 import { type AppliedRequest, sendRequest, tryRequest } from "../cib/apply.ts";
 import type { CommitResult } from "../cib/durable.ts";
@@ -111,9 +122,14 @@ export class CibService extends Service {
   }
 
   historyRead({ isRead, text }: HistoryReadEvent): void {
-    const output = element("history", { text: Buffer.from(text).toString("base64") });
-    for (const message of this.readers.values())
+    const outputOf = (shown: string): XmlElement =>
+      element("history", { text: Buffer.from(shown).toString("base64") });
+    const whole = lazy(() => outputOf(text));
+    const limited = lazy(() => outputOf(linesWithoutCauses(text)));
+    for (const message of this.readers.values()) {
+      const output = isAdministrator(this.access.doc.root, message.user) ? whole() : limited();
       this.answer(message, isRead ? 0 : -Errno.EIO, output);
+    }
     this.readers.clear();
   }
 
@@ -148,7 +164,15 @@ export class CibService extends Service {
       if (this.clients.has(message.client)) this.write(message);
   }
 
-  private write(message: ClientMessage): void {
+  /** Returns a request with what its user could not see when they read the CIB that they send. */
+  private completed(message: ClientMessage): ClientMessage {
+    const { root } = this.access.doc;
+    if (message.data === undefined || isAdministrator(root, message.user)) return message;
+    return { ...message, data: withCausesOf(root, message.data) };
+  }
+
+  private write(given: ClientMessage): void {
+    const message = given.op === "cib_replace" ? this.completed(given) : given;
     const refusal = this.parts.negotiation.refusal();
     if (this.membership.phase === "none" || this.parts.isAway || refusal !== undefined) {
       this.answer(message, ENOTCONN, undefined, refusal);
@@ -169,7 +193,11 @@ export class CibService extends Service {
     this.waiting.set(id, message);
     const section = attr(xml, "cib_section") ?? "";
     const callOptions = options & ~CallOption.scopeLocal;
-    sendRequest(this.context, { id, op, section, callOptions, client: client.name }, user, data);
+    const author = {
+      client: client.name,
+      ...(attr(xml, CIB_BY_AGENT) === "1" && { isAgents: true }),
+    };
+    sendRequest(this.context, { id, op, section, callOptions, ...author }, user, data);
   }
 
   /** Answers the client of a request that this node has sent, once its change is counted. */

@@ -217,6 +217,7 @@ function forceRestart(plan: Plan, rsc: Rsc, node: Node, op: Operation): void {
   const key = opKey(rsc.id, task, op.intervalMs);
   const required = requestAction(plan, rsc, key, task, undefined, false);
   required.reason = "resource definition change";
+  rsc.redefined = true;
   unfence(plan, rsc, node, "Device parameters changed");
 }
 
@@ -237,7 +238,7 @@ function scheduleReload(plan: Plan, rsc: Rsc, node: Node): void {
     requestAction(plan, rsc, rsc.keyOf(Task.stop), Task.stop, node, false);
     return;
   }
-  rsc.reload = true;
+  rsc.reload = rsc.redefined = true;
   const reload = requestAction(plan, rsc, rsc.keyOf(Task.reload), Task.reload, node, false);
   reload.explain("resource definition change");
   for (const task of [Task.stop, Task.demote]) {

@@ -1,10 +1,19 @@
 /** Results of agents that cannot report them themselves. */
 import { afterAll, describe, expect, test } from "bun:test";
-import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  closeSync,
+  existsSync,
+  mkdtempSync,
+  openSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AgentRunner } from "../../../../lib/daemon/pacemakerd/agent-runner.ts";
 import type { JobDoneEvent } from "../../../../lib/pacemaker/manager/api.ts";
+import { agentResult } from "../../../../lib/pacemaker/manager/executor/exit-status.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "agents-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -55,6 +64,17 @@ describe("scripts", () => {
     const end = await run("lsb", path, "status");
     expect(end.missing).toBe("not-installed");
     expect(end.reason).toContain("Windows line endings");
+  });
+
+  test("that are being written fail with a general error, and those that nobody may run for good", async () => {
+    const path = script("copied", "#!/bin/sh\nexit 0\n");
+    const code = async () =>
+      agentResult(await run("lsb", path, "status"), "lsb", "monitor", path, 1).rc;
+    const writer = openSync(path, "a");
+    expect(await code().finally(() => closeSync(writer))).toBe(1);
+    expect(await code()).toBe(0);
+    chmodSync(path, 0o644);
+    expect(await code()).toBe(4);
   });
 
   test("do not start if this host has no value for a secret parameter, but can be stopped", async () => {

@@ -8,10 +8,10 @@ import type {
   PacemakerdEvent,
   RunEffect,
 } from "../../../../lib/pacemaker/manager/api.ts";
+import { planToRest } from "../../../../lib/pacemaker/manager/controller/loops.ts";
 import { LEVELS } from "../../../../lib/pacemaker/manager/gates.ts";
 import { tryDecode } from "../../../../lib/pacemaker/manager/message-codec.ts";
 import { Pacemakerd } from "../../../../lib/pacemaker/manager/pacemakerd.ts";
-import { schedule } from "../../../../lib/pacemaker/scheduler/schedule.ts";
 import { decodePacemakerFrame, encodePacemakerFrame } from "../../../../lib/wire/ipc/pacemaker.ts";
 import { audited } from "../../../sim/audits/internal-error.ts";
 
@@ -184,7 +184,7 @@ export class Lone {
         this.queue.push({
           kind: "computed",
           id: effect.id,
-          result: schedule(effect.cib, effect.now, effect.options),
+          result: planToRest(effect.cib, effect.now, effect.options, effect.lookAhead),
         });
         break;
       case "run":

@@ -73,6 +73,7 @@ test.each([
               status,
               expectedRc: targetRc,
               reason: "why",
+              exitReason: "why",
             },
           ]
         : [],
@@ -118,4 +119,21 @@ test("each event has an id of its own, and a common one the same on a member tha
     return new Set(entries().map(({ id }) => id));
   });
   expect([ours.size, ours.intersection(theirs).size]).toEqual([10, 8]);
+});
+
+test("an agent that writes once a minute gets an entry in ten, and its changes are never a person's", () => {
+  const { member, recorder, entries } = open();
+  const change = (user, isAgents) =>
+    recorder.changed(member.context.doc, { user, client: "crm_attribute", node: "a" }, isAgents);
+  for (let minute = 0; minute < 305; minute++) {
+    change("agent", true);
+    member.wait(60_000);
+  }
+  expect(entries()).toHaveLength(130);
+  change("anna", false);
+  expect(
+    entries()
+      .slice(130)
+      .map(({ user }) => user),
+  ).toEqual(["agent", "anna"]);
 });

@@ -277,33 +277,21 @@ describe("when a plan is made", () => {
     const { member, overlap, plan } = open();
     member.wait(1000);
     plan([], 1, () => member.wait(planMs));
-    overlap.needed();
+    const since = member.context.now;
     member.wait(ms - 1);
-    overlap.needed();
     overlap.stirred();
-    expect([overlap.isDue(false), overlap.isDue(true)]).toEqual([false, true]);
+    expect([overlap.mayPlan(since, false), overlap.mayPlan(since, true)]).toEqual([false, true]);
     member.wait(1);
-    expect(overlap.isDue(false)).toBe(true);
-  });
-
-  test.each([true, false])("a reason outlasts a plan if it came after its input: %p", (isLate) => {
-    const { overlap, plan } = open();
-    overlap.needed();
-    plan([], 1, () => isLate && overlap.needed());
-    expect(overlap.isDue(true)).toBe(isLate);
-    overlap.needed(true);
-    expect(overlap.isFollowUp).toBe(!isLate);
+    expect([overlap.mayPlan(since, false), overlap.mayPlan(undefined, true)]).toEqual([
+      true,
+      false,
+    ]);
   });
 
   test("nothing waits after a plan without the scheduler", () => {
     const { overlap, plan } = open(DB);
-    plan([running("stop")], 2, () => overlap.needed());
-    expect(overlap.isPlanOwed).toBe(true);
+    plan([running("stop")], 2);
     overlap.reset();
-    expect([overlap.isPlanOwed, overlap.rest, overlap.isDue(true)]).toEqual([
-      false,
-      undefined,
-      false,
-    ]);
+    expect(overlap.rest).toBeUndefined();
   });
 });

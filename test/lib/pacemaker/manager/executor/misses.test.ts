@@ -95,6 +95,7 @@ test.each([
       count: 1,
       threshold: 2,
       reason: "slow",
+      exitReason: "slow",
     },
   ]);
   bench.wait(4000).executor.onTrouble("db", "");

@@ -78,7 +78,6 @@ async function reopenCorosyncLog(ipc: IpcTransport): Promise<void> {
 }
 
 async function runInForeground(session: Session, startState: StartState): Promise<ToolResult> {
-  useIdleDaemonSettings();
   const pidFile = lockPidFile(PACEMAKERD_PID_FILE);
   if (typeof pidFile === "number") {
     const text = `already running as process ${pidFile}`;
@@ -179,6 +178,7 @@ export async function startManager(options: ParsedOptions, session: Session): Pr
   if (session.user.uid !== 0) {
     return { exit: 4, err: "pacemakerd: only root may run pacemakerd\n" };
   }
+  if (options.flag("foreground")) useIdleDaemonSettings();
   const isStandby = options.flag("standby");
   const wanted = isStandby ? "standby" : session.env["PCMK_node_start_state"];
   if (wanted && wanted !== startStateOf(wanted)) {

@@ -28,12 +28,13 @@ export interface FileMapping {
 
 /**
  * Returns the mappings of programs and libraries in the text of /proc/self/maps. Shared mappings, such as the rings of
- * IPC clients in /dev/shm, are not part of the program.
+ * IPC clients in /dev/shm, are not part of the program, and neither are files without code, such as the archive of locales.
  */
 export function programMappings(maps: string): readonly FileMapping[] {
-  return maps.split("\n").flatMap((line) => {
-    const [, from = "", to = "", rights = "", path = ""] = MAPPING.exec(line) ?? [];
-    if (!/^r..p$/.test(rights) || path.endsWith("(deleted)")) return [];
+  const all = maps.split("\n").map((line) => MAPPING.exec(line) ?? []);
+  const programs = new Set(all.flatMap(([, , , rights, path]) => (rights === "r-xp" ? path : [])));
+  return all.flatMap(([, from = "", to = "", rights = "", path = ""]) => {
+    if (!/^r..p$/.test(rights) || !programs.has(path) || path.endsWith("(deleted)")) return [];
     const start = BigInt(`0x${from}`);
     return [{ from: start, bytes: BigInt(`0x${to}`) - start, isWritable: rights.includes("w") }];
   });

@@ -6,7 +6,8 @@ import { lockProgram, programMappings } from "../../../lib/runtime/ffi/memory-lo
 const CAP_IPC_LOCK = 1n << 14n;
 
 test("programs and libraries are found, shared memory and the heap are not", () => {
-  const maps = `55d0a000-55d0c000 r--p 00000000 fe:00 123 /usr/bin/program
+  const maps = `55d0a000-55d0c000 r-xp 00000000 fe:00 123 /usr/bin/program
+6f0000000000-6f000d000000 r--p 00000000 fe:00 5 /usr/lib/locale/locale-archive
 7f0000000000-7f0000001000 rw-p 00000000 00:00 0
 7f0000002000-7f0000004000 r-xp 00001000 fe:00 77 /usr/lib/a library.so
 7f0000004000-7f0000005000 ---p 00003000 fe:00 77 /usr/lib/a library.so

@@ -320,7 +320,8 @@ export class Controller {
 
   /** A loop shows in the plan that follows a complete one, at the latest. */
   private get lookAhead(): LookAhead {
-    if (this.mustStop) return "never";
+    // If no plan could be made, looking ahead may be what fails.
+    if (this.mustStop || this.computation.failure !== undefined) return "never";
     return this.demand.isFollowUp || this.loop !== undefined ? "always" : "unless-urgent";
   }
 

@@ -20,3 +20,8 @@ export function unreachableText(
     ? `${url.host} has not answered within ${deadlineMs / 1000} s`
     : `${url.host} cannot be reached (${error.code ?? error.name})`;
 }
+
+/** Lets `fetch` in this process ignore a proxy of the manager's environment, which would check its own localhost. */
+export function ignoreProxy(): void {
+  process.env["no_proxy"] = process.env["NO_PROXY"] = "*";
+}

@@ -1,8 +1,10 @@
 /** The pages that monitors of ocf:heartbeat:apache fetch. */
+
 import { typedMatches } from "../../../lib/base/pattern.ts";
 import { table } from "../../../lib/base/table.ts";
 import { nodeFs } from "../../../lib/runtime/engine/builtin.ts";
 import type { AgentCall } from "../../agent.ts";
+import { ignoreProxy } from "../../http.ts";
 import { baseUrl, type Server } from "./apache-server.ts";
 
 const FETCH_MS = 10_000;
@@ -97,6 +99,7 @@ async function fetchHere(url: string, { user, password = "" }: PageTest): Promis
       : { authorization: `Basic ${Buffer.from(`${user}:${password}`).toString("base64")}` };
   // The certificate is for the server's public name, not for the address under which it is monitored.
   const tls = { rejectUnauthorized: false };
+  ignoreProxy();
   const answer = await fetch(url, { headers: login, tls, signal: AbortSignal.timeout(FETCH_MS) });
   return { refusal: answer.ok ? undefined : `status ${answer.status}`, text: await answer.text() };
 }

@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { maskText } from "../../../lib/base/secrets.ts";
 import { nodeFs } from "../../../lib/runtime/engine/builtin.ts";
 import type { AgentCall } from "../../agent.ts";
-import { basicAuthorization, unreachableText, withoutLogin } from "../../http.ts";
+import { basicAuthorization, ignoreProxy, unreachableText, withoutLogin } from "../../http.ts";
 
 /** The text is looked for in so much of an answer, which may never end. */
 const MOST_CHARACTERS = 1024 * 1024;
@@ -40,8 +40,7 @@ async function request(
     call.parameter("host"),
   ];
   const authorization = basicAuthorization(url);
-  // A proxy of the manager's environment would check its own localhost.
-  process.env["no_proxy"] = process.env["NO_PROXY"] = "*";
+  ignoreProxy();
   const answer = await fetch(withoutLogin(url), {
     headers: { ...(authorization && { authorization }), ...(host && { host }) },
     // A redirection could lead to a server that is well while this one is not.

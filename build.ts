@@ -2,6 +2,8 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { applets } from "./cmd/applets.ts";
+import { CrmError } from "./lib/base/error.ts";
+import { Exit } from "./lib/base/exit.ts";
 import { addStartEnvironment } from "./lib/install/program/start-environment.ts";
 import { sourceCommit } from "./lib/install/system/source-commit.ts";
 import { replayScript } from "./lib/rehearse/system/replay-script.ts";
@@ -59,7 +61,11 @@ export interface CompileOptions {
   readonly plugins?: readonly Bun.BunPlugin[];
 }
 
-/** Compiles the program into one file. Throws an error with Bun's messages if that fails. */
+function placed({ position, message }: BuildMessage | ResolveMessage): string {
+  return position ? `${position.file}:${position.line}:${position.column}: ${message}` : message;
+}
+
+/** Compiles the program into one file. Throws CrmError with Bun's messages if that fails. */
 export async function compileProgram({
   outfile,
   runtime,
@@ -93,7 +99,7 @@ export async function compileProgram({
       autoloadBunfig: false,
     },
   });
-  if (!result.success) throw new Error(result.logs.join("\n"));
+  if (!result.success) throw new CrmError(result.logs.map(placed).join("\n"));
   const program = readFileSync(outfile);
   addStartEnvironment(program, RESERVATIONS);
   writeFileSync(outfile, program);
@@ -119,4 +125,23 @@ async function buildHere(): Promise<void> {
   console.error(`dist/quorate built with ${links} links in ${seconds} s`);
 }
 
-if (import.meta.main) await buildHere();
+const USAGE =
+  "usage: npm run build\nCompiles dist/quorate, and links the names of the tools to it.";
+
+async function main(words: readonly string[]): Promise<number> {
+  const isHelp = words.includes("--help") || words.includes("-h");
+  if (words.length > 0) {
+    (isHelp ? console.log : console.error)(USAGE);
+    return isHelp ? Exit.ok : Exit.usage;
+  }
+  try {
+    await buildHere();
+    return Exit.ok;
+  } catch (error) {
+    if (!(error instanceof CrmError)) throw error;
+    console.error(error.message);
+    return Exit.error;
+  }
+}
+
+if (import.meta.main) process.exitCode = await main(process.argv.slice(2));

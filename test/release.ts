@@ -12,7 +12,11 @@ import { releaseSteps } from "./suite/release-steps.ts";
 import { chosenSteps, openRoutine, refuse, runSteps } from "./suite/routine-command.ts";
 import { STAGES } from "./suite/stages.ts";
 
-const USAGE = "usage: .ci/release [--status] [--full] [WORD…]";
+const USAGE = `usage: .ci/release [--status] [--full] [WORD…]
+Runs all tests that a release needs, as root. A second call runs only what has not passed.
+  WORD      only the steps with this word in their name
+  --full    repeat the scenes in every combination, which takes many hours
+  --status  only print the table of the results`;
 answerHelp(USAGE);
 const routine = openRoutine("release");
 

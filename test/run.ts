@@ -2,8 +2,7 @@
  * `npm test` and its relatives: runs the jobs that suite/choice.ts chooses. The last line is always `N passed, N failed`, and the exit
  * code is 1 if anything failed.
  */
-import { chmodSync, mkdtempSync } from "node:fs";
-import { availableParallelism, tmpdir } from "node:os";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { lazy } from "../lib/base/lazy.ts";
 import { canInstall, offerPackages, whyNoPackages } from "./packages.ts";
@@ -13,6 +12,7 @@ import { answerHelp } from "./suite/help.ts";
 import { type Job, runJob, type Tally } from "./suite/job.ts";
 import { cleanUpAtEnd, onInterrupt } from "./suite/leftovers.ts";
 import { BUILD, jobsOf } from "./suite/stages.ts";
+import { temporaryFolder } from "./suite/temporary.ts";
 
 /** How many jobs with hosts run at once, beside one other job for each core. */
 const HOST_LANES = 2;
@@ -54,8 +54,7 @@ if (choice.onlyInstalls) {
   process.exit(total.failed);
 }
 
-const folder = mkdtempSync(join(tmpdir(), "quorate-test-"));
-chmodSync(folder, 0o755);
+const folder = temporaryFolder("quorate-test-");
 const cleanUp = cleanUpAtEnd(folder);
 const interruption = new AbortController();
 let begunJobs = 0;

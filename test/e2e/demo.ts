@@ -16,6 +16,7 @@ import {
   noLabText,
 } from "../../lib/lab/system/requirements.ts";
 import { absentPackages, type DebianPackage, unpackedPackages } from "../packages.ts";
+import { answerHelp } from "../suite/help.ts";
 import { onInterrupt } from "../suite/leftovers.ts";
 import { CLUSTER_FILES, simulatedFailover } from "./demo-simulated.ts";
 import { BINARY, Lab, ROOT } from "./hosts.ts";
@@ -24,6 +25,9 @@ import { within } from "./wait.ts";
 import { walkthrough } from "./walkthrough.ts";
 
 const NAME = "demo";
+const USAGE = `usage: npm run demo
+Builds Quorate, starts three hosts in namespaces, and shows a cluster failing over. The hosts keep running, in place of those of an earlier demo.
+Where no hosts can be started, it shows a failover in the simulator.`;
 const say = createConsola({ stdout: process.stderr, stderr: process.stderr });
 const colour = process.stdout.isTTY === true;
 const paint = (code: number, text: string) => (colour ? `\x1b[${code}m${text}\x1b[0m` : text);
@@ -117,7 +121,8 @@ function printNextSteps(isPageOpen: boolean): void {
 ${bold("The lab is still running. Try it yourself:")}
     ${quorate} shell server6            a shell on a host
     ${quorate} exec server6 crm status  one command
-    ${quorate} kill server7             a power cut; \`start server7\` brings it back
+    ${quorate} kill server7             a power cut; \`start server7\` boots the host again
+    ${quorate} exec server7 service corosync start   lets it rejoin the cluster then
     ${quorate} partition server6,server7/server8   split the network; \`heal\` reconnects it
     ${quorate} exec outside curl -s http://172.25.12.200/
 ${bold("When you are done, remove it completely:")}
@@ -181,6 +186,11 @@ async function playInLab(usr: string | undefined): Promise<number> {
 }
 
 function main(): Promise<number> {
+  answerHelp(USAGE);
+  if (process.argv.length > 2) {
+    console.error(USAGE);
+    return Promise.resolve(64);
+  }
   const uid = process.getuid();
   // Nothing is downloaded for a lab that cannot start.
   const denied = deniedNamespaces(uid);

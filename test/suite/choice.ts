@@ -1,4 +1,5 @@
 /** Which jobs a call of run.ts chooses, and in which order. */
+import { didYouMean } from "../../lib/base/nearest.ts";
 import type { Job } from "./job.ts";
 import { BUILD, filesByStage, jobsOf, STAGES, type Stage } from "./stages.ts";
 
@@ -22,7 +23,8 @@ const OPTIONS: Readonly<Record<string, (stage: Stage) => boolean>> = {
   "--only-install": ({ packages }) => packages !== undefined,
 };
 
-export const USAGE = `usage: npm test -- [WORD…]
+export const USAGE = `usage: npm test -- [OPTION] [WORD…]
+       npm run test:all -- [WORD…]   the same as --all
   WORD            only the jobs and test files with this word in their name, from all suites
   --quick         only types, lint and the quick unit tests
   --all           also the rest of the suite; as root on Debian, this and the next three install packages
@@ -62,10 +64,13 @@ export function choose(argv: readonly string[]): Choice | string {
   if (offered.length === 0) return `${options.join(" and ")} exclude each other.`;
   const unknown = words.find((word) => jobsIn(offered, [word]).length === 0);
   if (unknown !== undefined) {
-    const lines = jobsIn(offered, []).map(({ job }) => `  ${job.name}`);
-    return ["The jobs are:", ...lines, `No job or test file has "${unknown}" in its name.`].join(
-      "\n",
-    );
+    const names = jobsIn(offered, []).map(({ job }) => job.name);
+    const known = new Set([...names, ...[...files.values()].flat()].join(" ").match(/[\w-]+/g));
+    const hint = didYouMean(unknown, [...known]);
+    const refusal = `No job or test file has "${unknown}" in its name${hint || "."}`;
+    return hint
+      ? refusal
+      : ["The jobs are:", ...names.map((name) => `  ${name}`), refusal].join("\n");
   }
 
   // A common word such as "sbd" must not start hours of long tests.

@@ -2,5 +2,10 @@
 
 # Otherwise Bun keeps what it has transpiled in the home directory.
 export BUN_RUNTIME_TRANSPILER_CACHE_PATH="$PWD/node_modules/.cache/bun"
+# A proxy would look for the tests' servers on its own host.
+export no_proxy="${no_proxy:-$NO_PROXY}"
+export no_proxy="${no_proxy:+$no_proxy,}localhost,127.0.0.1"
+export NO_PROXY="$no_proxy"
+[ -d node_modules ] || echo "Installing Bun and the other tools into node_modules" >&2
 # With NODE_ENV=production, npm would leave out Bun and the other tools.
-npm install --include=dev --no-audit --no-fund --loglevel=error
+npm install --include=dev --no-audit --no-fund --loglevel=error > /dev/null

@@ -1,19 +1,11 @@
 /** Runs steps that take hours, and keeps the result of each with the files that it depends on, so that none has to pass twice. */
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { availableParallelism, tmpdir } from "node:os";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { fileIdsOf, isOfProgram, OwnFiles } from "./inputs.ts";
 import { type Job, type Outcome, runJob } from "./job.ts";
 import { cleanUpAtEnd } from "./leftovers.ts";
+import { temporaryFolder } from "./temporary.ts";
 
 export interface Step extends Pick<Job, "name" | "work" | "env"> {
   /**
@@ -141,8 +133,7 @@ export class Routine {
     mkdirSync(this.folder, { recursive: true });
     this.say(`The logs are in ${this.folder}`);
     // A short name, because the jobs of `npm test` make sockets far below it.
-    const temporary = mkdtempSync(join(tmpdir(), "qr-"));
-    chmodSync(temporary, 0o755);
+    const temporary = temporaryFolder("qr-");
     const cleanUp = cleanUpAtEnd(temporary);
     interruption.addEventListener("abort", cleanUp);
     let begun = 0;

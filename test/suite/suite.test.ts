@@ -87,7 +87,10 @@ test("`npm test -- WORD` finds every job, and a long one only if there is no oth
   const all = [...namesOf("--all"), ...namesOf("--long")];
   expect(namesOf(...all).sort()).toEqual(all.sort());
   expect(filesOf("sbd").filter((file) => file.includes("/long/"))).toEqual([]);
-  expect(choose(["lint", "lnit"])).toEndWith('No job or test file has "lnit" in its name.');
+  expect(choose(["lint", "lnit"])).toBe(
+    'No job or test file has "lnit" in its name; did you mean lint?',
+  );
+  expect(choose(["xyzzyx"])).toMatch(/^The jobs are:.* {2}lint.*"xyzzyx" in its name\.$/s);
   expect(choose(["--al"])).toStartWith("The option --al is unknown.");
 });
 
@@ -178,4 +181,16 @@ test.each([
     env: { PATH: `${guards}:${real}` },
   });
   expect([done.exitCode, done.stdout.toString()]).toEqual([0, passedOn]);
+});
+
+test("a TMPDIR that is missing is refused in one line", () => {
+  const env = { ...process.env, TMPDIR: "/no/such/folder" };
+  const { exitCode, stderr } = Bun.spawnSync([process.execPath, "test/run.ts", "lint"], {
+    cwd: ROOT,
+    env,
+  });
+  expect([exitCode, stderr.toString()]).toEqual([
+    2,
+    "The tests cannot use /no/such/folder: it does not exist. Set TMPDIR to another folder.\n",
+  ]);
 });

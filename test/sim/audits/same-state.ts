@@ -13,7 +13,11 @@ import { Violation } from "./violation.ts";
 export class SameState {
   /** For each change of membership, the final state of the first member that went through it. */
   private readonly ends = new Map<string, { state: string; by: SimNode }>();
-  private readonly controllers = new Map<string, number>();
+  /** For each round: its controller, and the statement with which each node has taken part. */
+  private readonly controllers = new Map<
+    string,
+    { chosen?: number; stated: Map<number, unknown> }
+  >();
   /** The round that each node was last seen in, by node id. */
   private readonly rounds = new Map<number, { label: string; roundSeq: number }>();
   private readonly checked = new Map<number, unknown>();
@@ -27,8 +31,14 @@ export class SameState {
     this.rounds.set(sim.id, { label: view.membership.label, roundSeq });
     // The same processes can form the same membership again on one ring.
     const label = `${view.membership.label} in round ${roundSeq}`;
-    const chosen = this.controllers.get(label) ?? controller;
-    this.controllers.set(label, chosen ?? -1);
+    const own = view.membership.statementOf(sim.id);
+    const known = this.controllers.get(label);
+    // Without quorum, a later round of the same processes also has the same number. Each of them has then made a new statement.
+    const isKnown = known !== undefined && (known.stated.get(sim.id) ?? own) === own;
+    const round = isKnown ? known : { chosen: controller, stated: new Map() };
+    round.stated.set(sim.id, own);
+    this.controllers.set(label, round);
+    const { chosen } = round;
     if (chosen !== controller) {
       throw new Violation(
         `${sim.name}: controller ${controller} in ${label}, another says ${chosen}`,

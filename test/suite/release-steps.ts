@@ -74,10 +74,10 @@ function stageSteps(stage: Stage, files: readonly string[], isFull: boolean): re
   );
 }
 
-/** Both versions of pcs build a whole cluster. The other scenes take turns. */
+/** Each scene builds a cluster, so the two versions of pcs take turns. */
 function pcsSteps(isFull: boolean): readonly Step[] {
   return namesIn("pcs/scenes").flatMap((scene, at) =>
-    (isFull || scene === "from-scratch" ? [12, 13] : [13 - (at % 2)]).map((debian) =>
+    (isFull ? [12, 13] : [13 - (at % 2)]).map((debian) =>
       onHosts(
         `pcs: ${scene}, Debian ${debian}`,
         `npm run test:pcs -- ${scene} --debian ${debian} --built`,
@@ -127,10 +127,10 @@ function referenceSteps(isFull: boolean): readonly Step[] {
 }
 
 /**
- * Guests are slow, and these scenes combine what others show one by one: `chapters` is `drbd` and `gfs2` with other commands, and `patch`
- * is `reboot` with the long tests of maintain and PostgreSQL.
+ * Guests are slow, and these scenes combine what others show one by one: `chapters` is `drbd` and `gfs2` with other commands, `reboot`
+ * is a part of the long test of systemd, and `patch` is that with the long tests of maintain and PostgreSQL.
  */
-const REPEATING_SCENES = ["chapters", "patch"];
+const REPEATING_SCENES = ["chapters", "reboot", "patch"];
 
 function machineSteps(isFull: boolean): readonly Step[] {
   const options = `--cuts ${isFull ? 2 : 1} --package dist/packages/quorate_${VERSION}_amd64.deb`;

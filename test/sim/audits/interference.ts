@@ -5,6 +5,7 @@
 import type { XmlElement } from "../../../lib/base/xml/node.ts";
 import type { RunEffect } from "../../../lib/pacemaker/manager/api.ts";
 import type { ScheduleResult } from "../../../lib/pacemaker/scheduler/api.ts";
+import type { GraphAction } from "../../../lib/pacemaker/scheduler/graph/model.ts";
 import type { SimulatedCall } from "../../../lib/simulator/agents.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
@@ -39,6 +40,12 @@ interface Instance {
 
 const keyOf = ({ resource, action, node }: Deed) => `${action} of ${resource} on ${node}`;
 
+function keysOf({ operationKey, operation, node }: GraphAction): readonly string[] {
+  const resource = /^[^:_]+/.exec(operationKey ?? "")?.[0];
+  if (resource === undefined || node === undefined || !CHANGES.test(operation)) return [];
+  return [keyOf({ resource, action: operation, node: node.name })];
+}
+
 /** Returns whether an action is a probe. Agents on remote hosts have no environment to tell by. */
 export const isProbing = ({ action, environment }: RunEffect): boolean =>
   action === "monitor" &&
@@ -54,6 +61,9 @@ export class Interference {
   private readonly operations = new WeakMap<SimulatedCall, Operation>();
   /** The plans that have had an action since it last ran. */
   private readonly wanted = new Map<string, ReadonlySet<string>[]>();
+  private readonly instructed = new WeakSet<GraphAction>();
+  /** When the instructions were sent that no agent has begun yet. */
+  private readonly sentAt = new Map<string, number>();
   private readonly instances = new Map<number, Map<string, Instance>>();
 
   /** @param isWhole whether there is one cluster, which can know what its nodes do; at other times nothing is judged */
@@ -69,7 +79,9 @@ export class Interference {
 
   stepped(sim: SimNode): void {
     const view = this.world.view(sim);
-    if (view?.membership.isController !== true || view.doc.root === this.cib) return;
+    if (view?.membership.isController !== true) return;
+    this.noteInstructions(view.controller.running["shared"].limits.sent.values());
+    if (view.doc.root === this.cib) return;
     this.cib = view.doc.root;
     const sources = sourcesOf(this.cib);
     if (sources.every((one, at) => one === this.sources[at])) return;
@@ -77,13 +89,17 @@ export class Interference {
     this.versions.push({ since: this.world.now, rules: rulesOf(this.cib) });
   }
 
-  planned({ graph }: ScheduleResult): void {
-    const plan = new Set<string>();
-    for (const { operationKey, operation, node } of graph.synapses.flatMap((s) => s.actions)) {
-      const resource = /^[^:_]+/.exec(operationKey ?? "")?.[0];
-      if (resource === undefined || node === undefined || !CHANGES.test(operation)) continue;
-      plan.add(keyOf({ resource, action: operation, node: node.name }));
+  /** A lost packet can delay an instruction for longer than TRAVEL_MS. */
+  private noteInstructions(undelivered: Iterable<{ readonly action: GraphAction }>): void {
+    for (const { action } of undelivered) {
+      if (this.instructed.has(action)) continue;
+      this.instructed.add(action);
+      for (const key of keysOf(action)) this.sentAt.set(key, this.world.now);
     }
+  }
+
+  planned({ graph }: ScheduleResult): void {
+    const plan = new Set(graph.synapses.flatMap(({ actions }) => actions).flatMap(keysOf));
     for (const key of plan) this.wanted.set(key, [...(this.wanted.get(key) ?? []), plan]);
   }
 
@@ -91,7 +107,7 @@ export class Interference {
     if (action === "meta-data") return;
     const { now, agents } = this.world;
     const instance = this.instanceOf(nodeId, resource);
-    const sentAt = (instance.ended === now ? instance.began : now) - TRAVEL_MS;
+    const usually = (instance.ended === now ? instance.began : now) - TRAVEL_MS;
     instance.began = now;
     if (!CHANGES.test(action)) return;
     const runsElsewhere = agents.nodesOf(resource).some((id) => id !== nodeId);
@@ -99,6 +115,8 @@ export class Interference {
     const deed = { resource, action, node: this.nameOf(nodeId), isLeftBehind };
     const plans = this.wanted.get(keyOf(deed)) ?? [];
     this.wanted.delete(keyOf(deed));
+    const sentAt = Math.min(usually, this.sentAt.get(keyOf(deed)) ?? now);
+    this.sentAt.delete(keyOf(deed));
     const operation = { ...deed, plans, rules: this.rulesSince(sentAt) };
     const others = agents.underWay;
     this.operations.set(others.pop()!, operation);

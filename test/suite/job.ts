@@ -20,6 +20,8 @@ export interface Job {
   /** A command that passes or fails as a whole, or the paths of test files. */
   readonly work: { readonly command: readonly string[] } | { readonly files: readonly string[] };
   readonly isLowPriority: boolean;
+  /** Jobs of low priority get only what it leaves of the processor. This needs root. */
+  readonly isHighPriority?: boolean;
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -41,17 +43,20 @@ const BIN = join(ROOT, "node_modules/.bin");
 const FAILED = join(ROOT, ".cache/failed");
 
 /** Where the kernel shares the processor among sessions, `nice` counts only within one. It lets a user change ten sessions a second. */
-const LOW_PRIORITY = `for try in 1 2 3; do echo 5 2> /dev/null > /proc/self/autogroup && break; sleep 0.1; done 2> /dev/null
-exec nice -n 5 "$@"`;
+const withNice = (
+  nice: number,
+): string => `for try in 1 2 3; do echo ${nice} 2> /dev/null > /proc/self/autogroup && break; sleep 0.1; done 2> /dev/null
+exec nice -n ${nice} "$@"`;
 
-function commandOf({ work, isLowPriority }: Job, report: string): string[] {
+function commandOf({ work, isLowPriority, isHighPriority }: Job, report: string): string[] {
   const options = [
     `--timeout=${isLowPriority ? COMPUTING_LIMIT_MS : TEST_LIMIT_MS}`,
     "--reporter=junit",
     `--reporter-outfile=${report}`,
   ];
   const argv = "command" in work ? work.command : ["bun", "test", ...options, ...work.files];
-  return isLowPriority ? ["sh", "-c", LOW_PRIORITY, "sh", ...argv] : [...argv];
+  if (!isLowPriority && !isHighPriority) return [...argv];
+  return ["sh", "-c", withNice(isLowPriority ? 5 : -10), "sh", ...argv];
 }
 
 function tallyOf(report: string): Tally {

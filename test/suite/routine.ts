@@ -104,7 +104,11 @@ export class Routine {
     for (const old of [file, log]) rmSync(old, { force: true });
     this.say(`${step.name}: started`);
     const begun = performance.now();
-    const job = { ...step, isLowPriority: step.runsOn === "memory" };
+    const job = {
+      ...step,
+      isLowPriority: step.runsOn === "memory",
+      isHighPriority: step.runsOn === "guests",
+    };
     const limitMs = step.limitMinutes * 60_000;
     const outcome = await runJob(job, folder, { interruption, limitMs, log });
     if (outcome === undefined || !this.isUnchanged(step, "its result is dropped")) return;

@@ -266,7 +266,7 @@ export const MANAGER_LAYERS: readonly string[] = [
   "remote cib dampening.ts replicated-state.ts protocol silence.ts staleness.ts quorum.ts",
   "isolation.ts handover.ts round.ts containment.ts ring-client.ts",
   // What acts on this node.
-  "watching executor watchdog.ts fencer recorder.ts alerts.ts",
+  "watching executor watchdog.ts fencer agent-edits.ts recorder.ts alerts.ts",
   // What decides for the cluster.
   "doubts controller departure.ts parts.ts",
   // Clients, remote nodes, and the wiring.

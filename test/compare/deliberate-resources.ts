@@ -56,6 +56,18 @@ export const resources: readonly Deliberate[] = [
     why: "What a plan has done can call for more, such as a move to the node of a service that has just started.",
   },
   {
+    what: "If each plan would undo the one before, as with too little capacity or colocations that contradict each other, the resources stay in the best of these states, and the status [says so](status.md#loops). Pacemaker stops and starts them with every event. `crm_simulate` shows Pacemaker's plan.",
+    why: "Healthy services would be interrupted without end.",
+  },
+  {
+    what: "With fencing through the storage and `no-quorum-policy=freeze`, a side that has lost quorum does not restart what fails.",
+    why: "It may have been fenced, and its addresses may be running elsewhere.",
+  },
+  {
+    what: "With access rules, what agents print goes to syslog, and not to `pacemaker.log`.",
+    why: "Users who may only read can read that file.",
+  },
+  {
     what: "Plans that only repeat themselves, as for a start that keeps failing, slow down to one in 5 s, and the status names the cause. Pacemaker makes them as fast as it can.",
     why: "They would fill the logs and push the stored inputs out.",
   },

@@ -112,7 +112,7 @@ class StreamChannel implements ServerChannel {
 export interface StreamServerOptions {
   /** As in IpcServerOptions. */
   readonly authorize: (service: string, client: PeerCredentials) => number | Promise<number>;
-  readonly log: (text: string) => void;
+  readonly log: (text: string, isAdmitted?: boolean) => void;
 }
 
 export class StreamServer {

@@ -7,9 +7,10 @@ import { findById } from "../../../lib/base/xml/index.ts";
 import { attr } from "../../../lib/base/xml/node.ts";
 import { wholeDigest } from "../../../lib/pacemaker/manager/cib/join.ts";
 import { schedulerInput } from "../../../lib/pacemaker/manager/controller/input.ts";
+import { planToRest } from "../../../lib/pacemaker/manager/controller/loops.ts";
 import { Settings } from "../../../lib/pacemaker/manager/settings.ts";
 import type { ScheduleResult } from "../../../lib/pacemaker/scheduler/api.ts";
-import { schedule } from "../../../lib/pacemaker/scheduler/schedule.ts";
+import { isLoop, parseHolds, reportedHolds } from "../../../lib/pacemaker/status/holds.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
 import type { Acknowledged } from "../workload.ts";
@@ -88,7 +89,10 @@ export function auditSettled(
     quorate: true,
     hasWatchdog: controller.hasWatchdog,
   }).cib;
-  const plan = schedule(input, Math.floor(world.epochMs(controllerNode!) / 1000), {});
+  // Only a loop may be left, and only if the status says so.
+  const hasLoop = [...reportedHolds(doc.root).values()].flatMap(parseHolds).some(isLoop);
+  const now = Math.floor(world.epochMs(controllerNode!) / 1000);
+  const plan = planToRest(input, now, {}, hasLoop ? "always" : "never");
   // After a failed promotion another node is promoted, until the next plan gives the preferred one a second chance.
   const canDiffer = world.agents.failureRate > 0 ? /^(led|p1)_/ : /^$/;
   const left = stepsOf(plan).filter((key) => !canDiffer.test(key));

@@ -159,10 +159,16 @@ export class Workload {
     section: string,
     data: XmlElement,
     then: (reply: XmlElement) => void,
+    isAgents = false,
   ): void {
     const client = this.send(sim, "cib_rw");
     this.callers.set(`${sim.id}/${sim.managerLife}/${client}`, then);
-    const text = writeXml(commandOf(op, section, data), { indent: false });
+    const command = withAttr(
+      commandOf(op, section, data),
+      CIB_BY_AGENT,
+      isAgents ? "1" : undefined,
+    );
+    const text = writeXml(command, { indent: false });
     const message = encodePacemakerFrame({ id: 1, flags: 0, text });
     this.world.toManager(sim, { kind: "client-request", client, message });
   }

@@ -45,8 +45,13 @@ export class AgentTools {
     const node = element("node", { id }, [
       element("instance_attributes", { id: `nodes-${id}` }, [pair]),
     ]);
-    this.workload.call(sim, "cib_modify", "nodes", node, (reply) =>
-      then(attr(reply, "cib_rc") === "0"),
+    this.workload.call(
+      sim,
+      "cib_modify",
+      "nodes",
+      node,
+      (reply) => then(attr(reply, "cib_rc") === "0"),
+      true,
     );
   }
 

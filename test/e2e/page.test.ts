@@ -218,7 +218,10 @@ describe.skipIf(skip !== undefined)("the page", () => {
     await show("Now");
     const need = page.getByRole("article").filter({ hasText: "no <b>disk</b>" });
     await need.getByRole("link", { name: "Its log" }).click();
-    await page.getByText("error output [ no <b>disk</b> ]").first().waitFor();
+    await page
+      .getByText("For the cause of this failure, run: quorate explain spool")
+      .first()
+      .waitFor();
     expect(await page.getByRole("row", { name: /operation for vip/ }).count()).toBe(0);
     await lab.must("server6", "crm -F configure delete spool; crm resource cleanup spool || :");
   });

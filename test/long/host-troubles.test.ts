@@ -26,17 +26,24 @@ setDefaultTimeout(180_000);
 
 /** The engine's helper threads would end after 10 s without work. */
 const IDLE_MS = 12_000;
-const OTHERS = `corosync-qnetd; PCMK_authkey_location=/etc/corosync/authkey pacemaker-remoted --background
+const OTHERS = `corosync-qnetd
 crm_mon --daemonize --output-to /run/status
 setsid quorate web --without-tls --everyone-is hacluster > /dev/null 2>&1 < /dev/null &`;
+const REMOTED = `service pacemaker stop; service corosync stop
+PCMK_authkey_location=/etc/corosync/authkey pacemaker-remoted --background`;
+const MONITORED = `primitive app ocf:pacemaker:Dummy op monitor interval=2s on-fail=ignore
+location there app inf: server6`;
 const SCRAPE = "curl -fs --noproxy '*' localhost:7630/metrics";
 
 describe.skipIf(skip !== undefined)("a host without new threads and processes", () => {
   let lab: Lab;
 
-  /** Returns our processes on server6, by their numbers on this machine. */
+  /** Returns our processes on server6 and server8, by their numbers on this machine. */
   async function daemons() {
-    const space = (await lab.must("server6", "readlink /proc/self/ns/pid")).replace(/\D/g, "");
+    const spaces = await Promise.all(
+      ["server6", "server8"].map((host) => lab.must(host, "readlink /proc/self/ns/pid")),
+    );
+    const space = `(?:${spaces.join().match(/\d+/g).join("|")})`;
     const rows = Bun.spawnSync(["ps", "-e", "-o", "pidns=,pid=,args="]).stdout.toString();
     const own = rows.matchAll(
       new RegExp(`^ *${space} +(\\d+) (\\S*(?:corosync|pacemaker|quorate|crm_mon).*)`, "gm"),
@@ -62,6 +69,9 @@ describe.skipIf(skip !== undefined)("a host without new threads and processes", 
     await allOnline(lab, "server6");
     await lab.must("server6", `crm configure property stonith-watchdog-timeout=20\n${OTHERS}`);
     await lab.until("server6", `${SCRAPE} && pgrep -f 'sbd serve-watchdo[g]'`);
+    await lab.must("server8", REMOTED);
+    await lab.must("server6", `crm configure <<END\n${MONITORED}\nEND`);
+    await lab.until("server7", "crm_mon -1 | grep 'app.*Started server6'");
     mkdirSync(GROUP);
   });
 
@@ -79,9 +89,12 @@ describe.skipIf(skip !== undefined)("a host without new threads and processes", 
     const work = `crm_attribute -n rack -v $n; corosync-quorumtool -s; corosync-qnetd-tool -s; ${SCRAPE}`;
     await lab.must("server6", `set -e; for n in $(seq 25); do ${work}; sleep 1; done`, 150_000);
     expect(readFileSync(`${GROUP}/pids.events`, "utf8")).toMatch(/^max [1-9]/m);
-    expect(await daemons()).toEqual(before);
+    expect(await lab.must("server7", "crm_mon -1")).toContain("cannot be started: EAGAIN");
+    // An agent that was ready for the next monitor may have ended.
+    const lasting = (all) => [...all].filter(([, words]) => !words.includes(" agent"));
+    expect(lasting(await daemons())).toEqual(lasting(before));
     expect(lab.verb("log")).not.toMatch(/watchdog|sysrq/);
-    await allOnline(lab, "server7");
+    await lab.must("server7", "crm_mon -1 | grep 'Online: . server6 server7 '");
   });
 
   test("runs resources again afterwards", async () => {

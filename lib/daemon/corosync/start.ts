@@ -107,7 +107,6 @@ async function runInForeground(
   { config }: LoadedConfiguration,
   session: Session,
 ): Promise<ToolResult> {
-  useBusyDaemonSettings();
   const pidFile = lockPidFile(COROSYNC_PID_FILE);
   if (typeof pidFile === "number") {
     const text = `already running as process ${pidFile}`;
@@ -133,6 +132,9 @@ export async function startCorosync(options: ParsedOptions, session: Session): P
     return { exit: 0, out: `Corosync Cluster Engine, version ${version}\n` };
   }
   if (options.flag("pid")) return printPid();
+  // Before the configuration is read, which can start a thread that looks up users.
+  if (options.flag("foreground") && !options.flag("test") && session.user.uid === 0)
+    useBusyDaemonSettings();
   const file = options.value("file") ?? confPath(session.env);
   const loaded = await loadConfiguration(file);
   if (!("config" in loaded)) {

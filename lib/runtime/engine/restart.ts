@@ -20,7 +20,7 @@ function texts(path: string): readonly string[] {
 }
 
 /**
- * Applies `settings` (environment variables) to this process. Call it before anything is opened or printed: the first
+ * Applies `settings` (environment variables) to this process. Call it before anything is opened, printed or given to a Worker: the first
  * call does not return, but restarts the program with the same pid and arguments; the call in the new program
  * returns. Child processes do not inherit the settings. Returns false if the system does not allow a restart; the
  * process then continues without them.
@@ -34,6 +34,8 @@ export function restartWith(settings: Readonly<Record<string, string>>): boolean
     const others = texts("/proc/self/environ").filter(
       (text) => !names.includes(text.slice(0, text.indexOf("="))),
     );
+    // The kernel refuses new threads during execve, and the engine aborts then. So no collection may be about to start its helpers.
+    Bun.gc(true);
     replaceProgram(PROGRAM, words, [...others, ...wanted]);
     return false;
   }

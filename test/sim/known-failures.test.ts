@@ -6,7 +6,7 @@ import { WideRun } from "./wide/run.ts";
 setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 // Only the named error counts as the known failure, so another one is noticed.
-// `rejoin` in replica.ts pauses before it joins again, and stops nothing meanwhile.
+// `rejoin` in lib/pacemaker/manager/replica.ts pauses before it joins again, and stops nothing meanwhile.
 test.failing("without fencing, a manager that has hung through a takeover ends its copy as soon as it runs again", () => {
   expect(() => new WideRun(20106, {}).run()).not.toThrow(/r2 has run on nodes 7 500 at once/);
 });

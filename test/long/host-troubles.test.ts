@@ -35,6 +35,7 @@ const MONITORED = `primitive app ocf:pacemaker:Dummy op monitor interval=2s on-f
 location there app inf: server6`;
 const SCRAPE = "curl -fs --noproxy '*' localhost:7630/metrics";
 
+// Only root can limit the processes of a lab host; the reason for a skip is printed above.
 describe.skipIf(skip !== undefined)("a host without new threads and processes", () => {
   let lab: Lab;
 

@@ -18,7 +18,7 @@ function causesIn(el: XmlElement): readonly (readonly [key: string, cause: strin
   return cause ? [[resultKey(el), cause]] : el.children.flatMap(causesIn);
 }
 
-/** Puts the causes of a CIB back into what such a user has read and sends again, so that this is no change of the status. */
+/** Restores the causes in a CIB that such a user has read and sends back, so that the status does not count as changed. */
 export function withCausesOf(root: XmlElement, sent: XmlElement): XmlElement {
   const causes = new Map(causesIn(root));
   if (causes.size === 0) return sent;

@@ -5,6 +5,7 @@
 import { freemem } from "node:os";
 import { messageOf } from "../base/error.ts";
 import { monotonicMs } from "./clock.ts";
+import { isCompiled } from "./command-line.ts";
 import { compileEarly } from "./engine/jit-policy.ts";
 
 /** Bun's name for the current thread, inside a Worker. */
@@ -41,8 +42,7 @@ export interface WorkerLink<Task, Result> {
  * `path` is relative to the repository's root.
  */
 function entryOf(path: string): string {
-  const compiled = import.meta.url.includes("/$bunfs/");
-  return compiled ? `./${path}` : new URL(`../../${path}`, import.meta.url).href;
+  return isCompiled() ? `./${path}` : new URL(`../../${path}`, import.meta.url).href;
 }
 
 class Link<Task, Result> implements WorkerLink<Task, Result> {

@@ -24,6 +24,7 @@ const HARMFUL = RELEASES[3];
 const skip = whyNoRelease(HARMFUL);
 if (skip !== undefined) console.log(`judging the additions of 0.3.0 skipped: ${skip}`);
 
+// A shallow clone cannot build that release; the reason for a skip is printed above.
 describe.skipIf(skip !== undefined)("the judge finds the faults of 0.3.0", () => {
   test.each(FOUND)("seed %d with %s: %s", (seed, addition, harm) => {
     expect(() => new JudgedRun(seed, HARMFUL).run([addition])).toThrow(harm);

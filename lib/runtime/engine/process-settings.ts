@@ -1,5 +1,6 @@
 /** Settings of the engine for processes that run longer than a tool. */
 
+import { isCompiled } from "../command-line.ts";
 import { noteOpenFiles } from "../open-files.ts";
 import { compileEarly } from "./jit-policy.ts";
 import { restartWith } from "./restart.ts";
@@ -15,8 +16,6 @@ const WITHOUT_HELPER_THREADS = {
   BUN_JSC_useWarmUpMarkedBlocks: "0",
   BUN_JSC_useFTLJIT: "0",
 };
-
-const isCompiled = (): boolean => import.meta.url.includes("/$bunfs/");
 
 /**
  * Lets this process outlast a host that refuses new threads. Call it before anything is opened, as it restarts the program. It does

@@ -2,7 +2,7 @@
  * With some configurations the scheduler undoes each plan with the next, as Pacemaker's does. So a plan is first carried out on a copy.
  * If a placement comes back, the resources go on to the best state of that loop, and are left there (BEHAVIOUR.md "Loops").
  */
-import { INFINITY } from "../../../base/score.ts";
+import { INFINITY, parseScore } from "../../../base/score.ts";
 import type { Instant } from "../../../base/time/instant.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { ResourceItem, ScheduleOptions } from "../../scheduler/api.ts";
@@ -122,8 +122,7 @@ function meritOf(state: Placement, names: readonly string[]): readonly number[] 
 }
 
 /** The scheduler changes `priority` while it places resources. */
-const configuredPriority = ({ meta }: Rsc): number =>
-  Number(meta.get("priority")?.replace(/inf(inity)?/i, String(INFINITY))) || 0;
+const configuredPriority = ({ meta }: Rsc): number => parseScore(meta.get("priority") ?? "0") ?? 0;
 
 function isBetter(a: readonly number[], b: readonly number[]): boolean {
   return (a.map((own, at) => own - (b[at] ?? 0)).find((difference) => difference !== 0) ?? 0) > 0;

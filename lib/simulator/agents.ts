@@ -130,7 +130,8 @@ export class Agents {
     else nodes.delete(nodeId);
   }
 
-  private set(nodeId: number, resource: string, up: boolean): void {
+  /** Records that a resource really begins or ceases to run on a node. */
+  set(nodeId: number, resource: string, up: boolean): void {
     const nodes = this.running.get(resource) ?? new Set<number>();
     this.running.set(resource, nodes);
     if (up === nodes.has(nodeId)) return;

@@ -9,6 +9,7 @@ export const RELEASES: readonly string[] = [
   "5d1c6bd7bb3e1c0bbedcb85c03b19ced6ce74aa1",
   "aac263c6580a21b573bcc7c58244b01f60838196",
   "af07602a5cad4e1cc0e0f72a3a34cd0a7f87e014",
+  "33c110601f4b3001c9e3e16bf5791cbded42f899",
 ];
 
 export const LATEST_RELEASE: string = RELEASES.at(-1) ?? "";

@@ -3,7 +3,7 @@ import type { LevelRange } from "../status/programs.ts";
 import type { Message } from "./messages.ts";
 
 /** The levels that this program speaks: that of the latest release, and one for everything that was added since. */
-export const LEVELS: LevelRange = { lowest: 6, highest: 7 };
+export const LEVELS: LevelRange = { lowest: 7, highest: 8 };
 
 /** The level that each kind of message needs, if that is not the lowest. */
 const kindLevels: Readonly<Partial<Record<Message["kind"], number>>> = {};

@@ -26,6 +26,7 @@ export function outsiderText(name: string, program: Program, level: number): str
 const FORMER_LEVELS = [
   { level: 4, release: "0.1.0", next: "0.2.0" },
   { level: 5, release: "0.2.0", next: "0.3.0" },
+  { level: 6, release: "0.3.0", next: "0.4.0" },
 ] as const;
 
 const formerLevel = (wanted: number) => FORMER_LEVELS.find(({ level }) => level === wanted);

@@ -489,7 +489,7 @@ export class World {
     }
     const isWanted = sim.schedules.add(effect);
     const { managerLife } = sim;
-    this.after(2 + this.prng.fraction() * 30, () => {
+    this.after(2 + this.prng.fraction() * 30 + sim.planMs, () => {
       if (sim.managerLife !== managerLife) return;
       if (early !== undefined || isWanted()) this.toManager(sim, early ?? calculate());
     });

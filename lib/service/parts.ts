@@ -27,7 +27,7 @@ export interface ServiceDescription {
   readonly isEverywhere?: boolean;
   /** Remote nodes can neither be asked beforehand, nor guard a unit. */
   readonly avoidsRemoteNodes?: boolean;
-  /** As 0.3.0 has made it, and as it must be while a node still runs that release. */
+  /** As 0.3.0 has made it. Only stored services have this form; `set` converts them. */
   readonly isOfEarlierRelease?: boolean;
 }
 

@@ -12,7 +12,7 @@ import { leadChange } from "./change-lead.ts";
 import { acceptRisks, joinRisks, twoNodeRisks } from "./change-risks.ts";
 import { clusterFacts, currentProtocol } from "./cluster-facts.ts";
 import { settingsOfThisHost } from "./host-settings.ts";
-import { levelDoubts, levelRefusal } from "./levels.ts";
+import { levelRefusal } from "./levels.ts";
 import { withNewHost } from "./node-changes.ts";
 import { makeChange, newChange, settledConf, surveyNodes } from "./ring-configuration.ts";
 
@@ -68,9 +68,7 @@ export async function prepareAdmission(
     : [];
   const risks = found.filter((risk) => !passing.includes(risk));
   const words = { refused: `${name} was not added`, anyway: "adds it" };
-  const warnings =
-    acceptRisks(risks, force === true, words) +
-    acceptRisks([...passing, ...levelDoubts(request)], true, words);
+  const warnings = acceptRisks(risks, force === true, words) + acceptRisks(passing, true, words);
   const change = newChange(survey, {
     what: `quorate join of ${name}`,
     after: configuration,

@@ -31,11 +31,3 @@ export function levelRefusal(
       : `${version}, speaks protocol ${rangeText(program)}`;
   return `its Quorate, ${speaks}, but the cluster works at level ${state.level}. ${remedy(name, highest, state)}`;
 }
-
-/** Returns the warnings for a host that is not refused. */
-export function levelDoubts({ name, program }: JoinRequest): readonly string[] {
-  if (program !== undefined) return [];
-  return [
-    `${name} does not state its version. If it is older than ${UNSTATED.version}, it has no protocol level in common with this cluster, and leaves again: upgrade it then`,
-  ];
-}

@@ -20,9 +20,7 @@ import { configurationDifference } from "../../crm/difference.ts";
 import { checkId } from "../../crm/language/syntax.ts";
 import { clusterInstant } from "../../host/local-time.ts";
 import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
-import { SERVICE_AGENTS_LEVEL } from "../../pacemaker/cib/service-agents.ts";
 import { optionsOf } from "../../pacemaker/manager/settings.ts";
-import { reportedLevel } from "../../pacemaker/status/programs.ts";
 import { targetRoleOf } from "../../pacemaker/status/resources.ts";
 import { Role } from "../../pacemaker/status/roles.ts";
 import { isCloned, serviceParts, servingNode } from "../../pacemaker/status/services.ts";
@@ -127,22 +125,16 @@ function fitted(
   status: ClusterStatus,
   ring: CorosyncConfig,
 ): ServiceDescription {
-  const isOfEarlierRelease = reportedLevel(status.cib.doc.root) < SERVICE_AGENTS_LEVEL;
-  if (isOfEarlierRelease && (wanted.hook || wanted.needsNoQuorum)) {
-    const text =
-      '--hook and --without-quorum need the upgrade of all nodes; "quorate protocol" shows what is missing';
-    throw new CrmError(text, Exit.unsatisfied);
-  }
   // Two aliases can have turned out to be one unit.
   const flaw = descriptionFlaw(wanted);
   if (flaw !== undefined) throw new CrmError(flaw, Exit.usage);
   const isDecided = had?.acceptsSplit && !had.isOfEarlierRelease;
   const isPair = ring.nodes.length === 1 || lacksThirdVote(ring.quorum);
-  const servesAlone = wanted.acceptsSplit === true && isPair && !isDecided && !isOfEarlierRelease;
+  const servesAlone = wanted.acceptsSplit === true && isPair && !isDecided;
   const avoidsRemoteNodes = had?.avoidsRemoteNodes ?? status.nodes.some(({ isRemote }) => isRemote);
   return {
     ...wanted,
-    isOfEarlierRelease,
+    isOfEarlierRelease: false,
     avoidsRemoteNodes,
     needsNoQuorum: wanted.needsNoQuorum || servesAlone,
   };
@@ -152,11 +144,6 @@ const statementsText = (service: ServiceDescription): string =>
   serviceStatements(service)
     .map(({ text }) => `${text}\n`)
     .join("");
-
-const notUpgraded = (name: string): ServiceObstacle => ({
-  what: `not all nodes are upgraded, so ${name} is configured as release 0.3.0 would`,
-  fix: `After the upgrade, run: quorate service set ${name}`,
-});
 
 /** Adds a service, or changes the one that the cluster has `had`. */
 async function configure(
@@ -205,12 +192,7 @@ async function configure(
     const texts = [...doubts, ...(fatal ? [fatal] : [])].map((one) => obstacleText("error", one));
     return { exit: Exit.unsatisfied, err: `${texts.join("")}Nothing was changed.\n` };
   }
-  printWarnings(
-    session,
-    [...doubts, ...(service.isOfEarlierRelease ? [notUpgraded(name)] : [])]
-      .map((one) => obstacleText("warning", one))
-      .join(""),
-  );
+  printWarnings(session, doubts.map((one) => obstacleText("warning", one)).join(""));
   if (had) session.print(difference.map((line) => `${line}\n`).join(""));
   else if (args.dryRun) session.print(statementsText(service));
   await cluster.showPlan(live, edited);

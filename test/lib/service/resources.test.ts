@@ -60,7 +60,7 @@ test("a stateless address starts before its units, and its stop does not wait fo
   ]);
 });
 
-test("beside release 0.3.0, each address is an IPaddr2, and those of IPv6 skip its waits", () => {
+test("in the form of release 0.3.0, each address is an IPaddr2, and those of IPv6 skip its waits", () => {
   const [four, six] = serviceStatements({ ...whole, isOfEarlierRelease: true }).map(
     ({ text }) => text,
   );

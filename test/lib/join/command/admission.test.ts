@@ -29,7 +29,6 @@ function open(names = "ab", lines = ""): ScriptedHost {
 
 test.each([
   ["a", "", { expectsMore: true }, /^$/],
-  ["a", "", { program: undefined }, /^warning: x does not state its version.*\n$/],
   ["a", WATCHDOGS, {}, /^107: x was not added.*\n {2}- fencing by watchdog/],
   ["a", WATCHDOGS, { expectsMore: true }, /^warning: fencing by watchdog.*\n$/],
   ["ab", WATCHDOGS, { expectsMore: true }, /^$/],

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { levelDoubts, levelRefusal } from "../../../../lib/join/command/levels.ts";
+import { levelRefusal } from "../../../../lib/join/command/levels.ts";
 
 const speaking = (lowest: number) => ({
   version: `0.${lowest - 2}.0`,
@@ -18,10 +18,8 @@ test.each([
   [6, 7],
   [5, 6],
   [7, 7],
-  [undefined, 6],
 ])("a host whose lowest level is %p joins at level %d", (lowest, level) => {
   expect(levelRefusal(request(lowest), at(level))).toBeUndefined();
-  expect(levelDoubts(request(lowest))).toHaveLength(lowest === undefined ? 1 : 0);
 });
 
 test.each([

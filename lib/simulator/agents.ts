@@ -31,6 +31,7 @@ interface Job extends SimulatedCall {
   killed: boolean;
   /** How long it takes, if that is known. */
   execMs: Millis | undefined;
+  played?: PlayedResult;
 }
 
 export interface AgentWatch {
@@ -55,6 +56,23 @@ export interface AgentWatch {
 
 /** A command that an agent runs at the end of an action. The action fails with it. */
 export type AgentTool = (then: (isOk: boolean) => void) => void;
+
+/** How an action ends that the agent's own code has carried out. */
+export interface PlayedResult {
+  readonly exit: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/**
+ * The agent's own code for an action. It says itself what runs (`Agents.set`), and ends once `isAlive` is false.
+ * @param usualMs how long the action would take otherwise
+ */
+export type AgentPlay = (
+  usualMs: Millis,
+  isAlive: () => boolean,
+  then: (result: PlayedResult, execMs: Millis) => void,
+) => void;
 
 export interface PendingAction {
   readonly delayMs: number;
@@ -92,6 +110,8 @@ export class Agents {
   /** How long an action takes, if that is known. */
   durationOf: ((effect: RunEffect, nodeId: number) => Millis | undefined) | undefined;
   toolOf: ((effect: RunEffect, nodeId: number) => AgentTool | undefined) | undefined;
+  /** Who plays an action that is neither made to fail nor too late. Without an answer, it is that of a Dummy. */
+  playOf: ((effect: RunEffect, nodeId: number) => AgentPlay | undefined) | undefined;
   /** Services run only from the end of their start on, so that a probe before that finds nothing. */
   startsLate = false;
   /** Actions that always fail, as `NODE-ID RESOURCE ACTION`. */
@@ -161,14 +181,27 @@ export class Agents {
     const rate = this.failureRateOf?.(effect, nodeId) ?? usualRate;
     const fails = (rate !== undefined && this.prng.chance(rate)) || isBroken;
     this.watch.acting?.(nodeId, effect.resource, effect.action);
+    const play = fails || isLate ? undefined : this.playOf?.(effect, nodeId);
     const isUp = effect.action === "start" && (!fails || this.failedStartsRun) && !this.startsLate;
-    if (isUp) this.set(nodeId, effect.resource, true);
+    if (isUp && play === undefined) this.set(nodeId, effect.resource, true);
     if (effect.action === "promote" && !fails) this.setPromoted(nodeId, effect.resource, true);
     const usualMs = 5 + this.prng.fraction() * (effect.action === "monitor" ? 20 : 200);
     const delayMs = execMs ?? usualMs;
+    if (play !== undefined) return this.withPlay(key, job, play, delayMs);
     const tool = fails || isLate ? undefined : this.toolOf?.(effect, nodeId);
     if (tool !== undefined) return this.withTool(key, job, tool, delayMs);
     return { delayMs, done: (now) => this.finish(now, key, fails || isLate) };
+  }
+
+  private withPlay(key: string, job: Job, play: AgentPlay, usualMs: Millis): PendingAction {
+    const isAlive = (): boolean => this.jobs.has(key) && !job.killed;
+    const tool: AgentTool = (then) =>
+      play(usualMs, isAlive, (result, execMs) => {
+        job.played = result;
+        job.execMs = execMs;
+        then(true);
+      });
+    return this.withTool(key, job, tool, 0);
   }
 
   private withTool(key: string, job: Job, tool: AgentTool, delayMs: Millis): PendingAction {
@@ -203,15 +236,9 @@ export class Agents {
     return this.failures.get(`${nodeId}/${resource}`) ?? [];
   }
 
-  private finish(
-    now: Millis,
-    key: string,
-    fails: boolean,
-  ): { readonly nodeId: number; readonly life: number; readonly event: JobDoneEvent } | undefined {
-    const job = this.jobs.get(key);
-    if (job === undefined) return undefined;
-    this.jobs.delete(key);
-    const { effect, nodeId, life } = job;
+  /** Gives an action its effect, and returns its exit code. */
+  private actAsDummy(job: Job, fails: boolean): number {
+    const { effect, nodeId } = job;
     let exit: number = fails ? OCF_ERROR : OCF_OK;
     if (/^(stop|migrate_to)$/.test(effect.action) && !fails) {
       this.set(nodeId, effect.resource, false);
@@ -227,6 +254,20 @@ export class Agents {
       const up = isPromoted && effect.action === "monitor" ? OCF_PROMOTED : OCF_OK;
       exit = this.isRunning(nodeId, effect.resource) ? up : OCF_NOT_RUNNING;
     }
+    return exit;
+  }
+
+  private finish(
+    now: Millis,
+    key: string,
+    fails: boolean,
+  ): { readonly nodeId: number; readonly life: number; readonly event: JobDoneEvent } | undefined {
+    const job = this.jobs.get(key);
+    if (job === undefined) return undefined;
+    this.jobs.delete(key);
+    const { effect, nodeId, life } = job;
+    const played = fails ? undefined : job.played;
+    let exit = played?.exit ?? this.actAsDummy(job, fails);
     if ((exit !== OCF_OK && exit !== OCF_PROMOTED) || job.killed) {
       const name = `${nodeId}/${effect.resource}`;
       this.failures.set(name, [...(this.failures.get(name) ?? []), now]);
@@ -242,8 +283,8 @@ export class Agents {
       job: effect.job,
       exit: job.killed ? undefined : exitFor(effect, exit),
       timedOut,
-      stdout: effect.action === "meta-data" && !fails ? META_DATA : "",
-      stderr: "",
+      stdout: played?.stdout ?? (effect.action === "meta-data" && !fails ? META_DATA : ""),
+      stderr: played?.stderr ?? "",
       execMs: Math.round(job.execMs ?? 10),
     };
     return { nodeId, life, event };

@@ -4,22 +4,23 @@ import { Exit } from "../../../lib/base/exit.ts";
 import { ALIVE_STATUSES, causeAttribute, FITNESS } from "../../../lib/base/fitness.ts";
 import { parseJson } from "../../../lib/base/json.ts";
 import { wordsIn } from "../../../lib/base/words.ts";
-import { monotonicMs } from "../../../lib/runtime/clock.ts";
-import { nodeFs } from "../../../lib/runtime/engine/builtin.ts";
-import { networkState } from "../../../lib/runtime/ffi/interfaces.ts";
 import type { AgentCall } from "../../agent.ts";
 import { defineAgent, reasonOf } from "../../agent.ts";
-import { attributeByNode, deleteAttribute, runTool, setAttribute } from "../cluster.ts";
 import { hostAddresses } from "../heartbeat/virtual-address.ts";
 import { stateParameter } from "../measuring.ts";
 import { patienceMs } from "../process.ts";
-import { isFile, readState, removeState, statePath, writeState } from "../state-file.ts";
+import { usualStatePath } from "../state-file.ts";
 import { addressesState, addressPlacer } from "./address-places.ts";
 import { checkParameters, validateCheck } from "./check-parameters.ts";
 import type { CheckProblem } from "./checks.ts";
-import { checkMs, checkProblem } from "./checks.ts";
+import { checkMs } from "./checks.ts";
+import type { FitnessHost } from "./fitness-host.ts";
+import { fitnessHost } from "./fitness-host.ts";
 import type { FitnessMemory } from "./fitness-verdict.ts";
 import { forOthers, NO_MEMORY, withResult } from "./fitness-verdict.ts";
+import { onHost } from "./service-host.ts";
+import type { Steps } from "./steps.ts";
+import { ready, runSteps, waitOn } from "./steps.ts";
 
 const ACTION_S = 30;
 /** Many services are "started" before they answer. */
@@ -43,39 +44,37 @@ interface StoredFitness extends FitnessMemory {
   readonly publishedAt?: number | undefined;
 }
 
-const state = (call: AgentCall): string => statePath(call, "Fitness");
-/** Each action is a process of its own, and the time of day can jump. */
-const uptimeMs = (): number =>
-  1000 * Number.parseFloat(nodeFs().readFileSync("/proc/uptime", "utf8"));
+const state = (call: AgentCall): string =>
+  call.parameter("state") || usualStatePath("Fitness", call.instance);
 const isForCarrier = (call: AgentCall): boolean =>
   call.isSet("addresses") || call.isSet("interfaces");
 const isOnAllNodes = (call: AgentCall): boolean => call.isSet("holder");
-const isHolder = (call: AgentCall): boolean =>
-  !isOnAllNodes(call) || isFile(addressesState(call.parameter("holder")));
+const isHolder = (call: AgentCall, host: FitnessHost): boolean =>
+  !isOnAllNodes(call) || host.readState(addressesState(call.parameter("holder"))) !== undefined;
 
-function stored(call: AgentCall): StoredFitness {
-  const text = readState(state(call));
+function stored(call: AgentCall, host: FitnessHost): StoredFitness {
+  const text = host.readState(state(call));
   return { ...NO_MEMORY, isRunning: text !== undefined, ...(parseJson(text ?? "") as object) };
 }
 
-function store(call: AgentCall, next: StoredFitness): void {
+function store(call: AgentCall, host: FitnessHost, next: StoredFitness): void {
   try {
-    writeState(state(call), JSON.stringify(next));
+    host.writeState(state(call), JSON.stringify(next));
   } catch (error) {
     // A full /run must fail neither a monitor nor a stop. An empty file still says that the resource runs.
     call.log(reasonOf(error));
-    if (!next.isRunning) removeState(state(call));
+    if (!next.isRunning) host.removeState(state(call));
   }
 }
 
-function carrierProblem(call: AgentCall): CheckProblem | undefined {
+function carrierProblem(call: AgentCall, host: FitnessHost): CheckProblem | undefined {
   const addresses = wordsIn(call.parameter("addresses"));
   const all = addresses.length === 0 ? [] : hostAddresses(call);
   if (typeof all === "number") return { text: "the addresses of this host cannot be listed" };
   const place = addressPlacer(call, all);
   const found = addresses.map((ip) => ({ ip, nic: place({ ip })?.nic }));
   const nics = [...wordsIn(call.parameter("interfaces")), ...found.flatMap(({ nic }) => nic ?? [])];
-  const { carriers, up } = networkState();
+  const { carriers, up } = host.networkState();
   const isDead = !nics.some((nic) => carriers.has(nic));
   const down = nics.find((nic) => !carriers.has(nic));
   if (down !== undefined)
@@ -85,92 +84,100 @@ function carrierProblem(call: AgentCall): CheckProblem | undefined {
 }
 
 /** Returns the last problem, unless a check passes within this time. */
-async function lasting(
-  call: AgentCall,
+function* lasting(
+  host: FitnessHost,
   forMs: number,
-  check: () => Promise<CheckProblem | undefined>,
+  check: () => Steps<CheckProblem | undefined>,
   pauseMs = RETRY_MS,
-): Promise<CheckProblem | undefined> {
-  for (const end = monotonicMs() + forMs; ; await call.sleep(pauseMs)) {
-    const problem = await check();
-    if (problem === undefined || monotonicMs() >= end) return problem;
+): Steps<CheckProblem | undefined> {
+  for (const end = host.uptimeMs() + forMs; ; yield* host.sleep(pauseMs)) {
+    const problem = yield* check();
+    if (problem === undefined || host.uptimeMs() >= end) return problem;
   }
 }
 
 /** The requests overlap, so that a frozen service costs only one timeout. */
-async function lastMiss(call: AgentCall): Promise<CheckProblem | undefined> {
-  const times = Array.from({ length: Math.max(1, call.number("fall")) }, (_, at) => at * MISS_MS);
+function lastMiss(call: AgentCall, host: FitnessHost): Steps<CheckProblem | undefined> {
+  const all = Array.from({ length: Math.max(1, call.number("fall")) }, (_, at) => at * MISS_MS);
   const endMs = Math.min(
-    Math.max(checkMs(call), times.at(-1)! + LAST_ASK_MS),
+    Math.max(checkMs(call), all.at(-1)! + LAST_ASK_MS),
     patienceMs(call, ACTION_S),
   );
-  const { promise: passed, resolve: pass } = Promise.withResolvers<undefined>();
+  const times = all.filter((atMs) => atMs < endMs);
+  const misses = new Map<number, CheckProblem>();
   let hasPassed = false;
-  const ask = async (atMs: number): Promise<CheckProblem | undefined> => {
-    if (atMs > 0) await call.sleep(atMs);
-    const problem = hasPassed
-      ? undefined
-      : await checkProblem(call, Math.max(RETRY_MS, endMs - atMs));
-    hasPassed ||= problem === undefined;
-    if (hasPassed) pass(undefined);
-    return problem;
-  };
-  const missed = Promise.all(times.filter((atMs) => atMs < endMs).map(ask));
-  return await Promise.race([passed, missed.then(([first]) => first)]);
+  return waitOn((done, fail) => {
+    function* ask(atMs: number): Steps<void> {
+      if (atMs > 0) yield* host.sleep(atMs);
+      if (hasPassed) return;
+      const problem = yield* host.check(Math.max(RETRY_MS, endMs - atMs));
+      if (hasPassed) return;
+      hasPassed = problem === undefined;
+      if (problem !== undefined) misses.set(atMs, problem);
+      if (hasPassed) done(undefined);
+      else if (misses.size === times.length) done(misses.get(0));
+    }
+    for (const atMs of times) runSteps(ask(atMs), () => {}, fail);
+  });
 }
 
-async function problemNow(
+function* problemNow(
   call: AgentCall,
+  host: FitnessHost,
   { passes }: StoredFitness,
-): Promise<CheckProblem | undefined> {
-  const wouldMove = isHolder(call) && passes !== false;
+): Steps<CheckProblem | undefined> {
+  const wouldMove = isHolder(call, host) && passes !== false;
   if (isForCarrier(call)) {
-    if (passes === false && !isHolder(call))
-      await call.sleep(call.flag("probation") && !carrierProblem(call) ? RISE_MS : CARRIER_RISE_MS);
-    return await lasting(call, wouldMove ? CARRIER_LOSS_MS : 0, async () => carrierProblem(call));
+    if (passes === false && !isHolder(call, host))
+      yield* host.sleep(
+        call.flag("probation") && !carrierProblem(call, host) ? RISE_MS : CARRIER_RISE_MS,
+      );
+    return yield* lasting(host, wouldMove ? CARRIER_LOSS_MS : 0, () =>
+      ready(carrierProblem(call, host)),
+    );
   }
   const halfMs = patienceMs(call, ACTION_S) / 2;
-  const once = (): Promise<CheckProblem | undefined> => checkProblem(call, halfMs);
+  const once = (): Steps<CheckProblem | undefined> => host.check(halfMs);
   if (call.flag("once")) {
-    return passes ? undefined : await lasting(call, wouldMove ? 2 * MISS_MS : 0, once, MISS_MS);
+    return passes ? undefined : yield* lasting(host, wouldMove ? 2 * MISS_MS : 0, once, MISS_MS);
   }
   if (call.action === "start" && !isOnAllNodes(call))
-    return await lasting(call, Math.min(WARM_UP_MS, halfMs), once);
-  return await (wouldMove ? lastMiss(call) : once());
+    return yield* lasting(host, Math.min(WARM_UP_MS, halfMs), once);
+  return yield* wouldMove ? lastMiss(call, host) : once();
 }
 
-async function publish(
+function* publish(
   call: AgentCall,
+  host: FitnessHost,
   { score, cause }: StoredFitness,
   hadCause: boolean,
-): Promise<void> {
+): Steps<void> {
   if (score === undefined) return;
   const name = call.parameter("attribute");
-  if (cause !== undefined) await setAttribute(call, causeAttribute(name), cause);
-  await setAttribute(call, name, String(score));
-  if (cause === undefined && hadCause) await deleteAttribute(call, causeAttribute(name));
+  if (cause !== undefined) yield* host.setAttribute(causeAttribute(name), cause);
+  yield* host.setAttribute(name, String(score));
+  if (cause === undefined && hadCause) yield* host.deleteAttribute(causeAttribute(name));
 }
 
-async function tellOthers(call: AgentCall, what: "retry" | "forget"): Promise<void> {
+function* tellOthers(call: AgentCall, host: FitnessHost, what: "retry" | "forget"): Steps<void> {
   const name = call.parameter("attribute");
   const here = call.parameter("CRM_meta_on_node");
-  const others = [...(await attributeByNode(call, name))].filter(
+  const others = [...(yield* host.attributeByNode(name))].filter(
     ([node, value]) => node !== here && value !== "",
   );
   for (const [node, value] of others) {
     if (Number(value) === FITNESS.fit) continue;
-    const change = what === "retry" ? ["-U", String(FITNESS.unproven)] : ["-D"];
-    await runTool(call, "attrd_updater", "-n", name, "-N", node, ...change);
-    await runTool(call, "attrd_updater", "-n", causeAttribute(name), "-N", node, "-D");
+    yield* host.changeAttributeOf(node, name, what === "retry" ? `${FITNESS.unproven}` : undefined);
+    yield* host.changeAttributeOf(node, causeAttribute(name));
   }
 }
 
-async function judge(call: AgentCall, was: StoredFitness): Promise<number> {
-  const problem = await problemNow(call, was);
-  const now = uptimeMs();
+function* judge(call: AgentCall, host: FitnessHost, was: StoredFitness): Steps<number> {
+  const problem = yield* problemNow(call, host, was);
+  const now = host.uptimeMs();
   const memory = withResult(was, now, {
     found: problem === undefined ? "fit" : problem.isDead ? "dead" : "failing",
-    isHolder: isHolder(call),
+    isHolder: isHolder(call, host),
     hasProbation: call.flag("probation"),
     riseMs: isForCarrier(call) ? 0 : RISE_MS,
   });
@@ -187,18 +194,18 @@ async function judge(call: AgentCall, was: StoredFitness): Promise<number> {
   };
   try {
     if (others !== undefined) {
-      await tellOthers(call, others);
+      yield* tellOthers(call, host, others);
       next = { ...next, hasToldOthers: true };
     }
     if (now - (next.publishedAt ?? -Infinity) >= REFRESH_MS) {
-      await publish(call, next, next.publishedAt === undefined);
+      yield* publish(call, host, next, next.publishedAt === undefined);
       next = { ...next, publishedAt: now };
     }
   } catch (error) {
     // While the membership changes, the cluster takes no attribute. The next monitor tries again.
     call.log(reasonOf(error));
   }
-  store(call, next);
+  store(call, host, next);
   return Exit.ok;
 }
 
@@ -210,31 +217,40 @@ function validate(call: AgentCall): number {
     : Exit.ok;
 }
 
-async function start(call: AgentCall): Promise<number> {
-  const { falls, failedAt } = stored(call);
-  return validate(call) || (await judge(call, { ...NO_MEMORY, isRunning: true, falls, failedAt }));
+function* start(call: AgentCall, host: FitnessHost): Steps<number> {
+  const { falls, failedAt } = stored(call, host);
+  return (
+    validate(call) || (yield* judge(call, host, { ...NO_MEMORY, isRunning: true, falls, failedAt }))
+  );
 }
 
-async function monitor(call: AgentCall): Promise<number> {
-  const was = stored(call);
+function* monitor(call: AgentCall, host: FitnessHost): Steps<number> {
+  const was = stored(call, host);
   if (!was.isRunning) return Exit.notRunning;
-  if (!call.isProbe) return validate(call) || (await judge(call, was));
+  if (!call.isProbe) return validate(call) || (yield* judge(call, host, was));
   // A manager that has restarted may have lost the attribute, and plans right after this probe.
-  await publish(call, was, false).catch(() => store(call, { ...was, publishedAt: undefined }));
+  try {
+    yield* publish(call, host, was, false);
+  } catch {
+    store(call, host, { ...was, publishedAt: undefined });
+  }
   return Exit.ok;
 }
 
 /** The holder's score stays: it keeps a service away that has just left, and a restart of this resource moves nothing. */
-async function stop(call: AgentCall): Promise<number> {
-  const was = stored(call);
-  if (was.falls === 0) removeState(state(call));
-  else store(call, { ...was, isRunning: false });
-  if (isHolder(call) || !call.isSet("attribute")) return Exit.ok;
+function* stop(call: AgentCall, host: FitnessHost): Steps<number> {
+  const was = stored(call, host);
+  if (was.falls === 0) host.removeState(state(call));
+  else store(call, host, { ...was, isRunning: false });
+  if (isHolder(call, host) || !call.isSet("attribute")) return Exit.ok;
   const name = call.parameter("attribute");
   for (const one of [name, ...(was.cause ? [causeAttribute(name)] : [])])
-    await deleteAttribute(call, one);
+    yield* host.deleteAttribute(one);
   return Exit.ok;
 }
+
+/** For the simulator, which gives them another host. */
+export const FITNESS_ACTIONS = { start, stop, monitor, "reload-agent": validate };
 
 export default defineAgent({
   provider: "quorate",
@@ -296,9 +312,9 @@ export default defineAgent({
     stateParameter("state", "a file in /run/resource-agents"),
   ],
   actions: [
-    { name: "start", timeoutS: ACTION_S, run: start },
-    { name: "stop", timeoutS: ACTION_S, run: stop },
-    { name: "monitor", timeoutS: ACTION_S, intervalS: 2, run: monitor },
+    { name: "start", timeoutS: ACTION_S, run: onHost(fitnessHost, start) },
+    { name: "stop", timeoutS: ACTION_S, run: onHost(fitnessHost, stop) },
+    { name: "monitor", timeoutS: ACTION_S, intervalS: 2, run: onHost(fitnessHost, monitor) },
     { name: "reload-agent", timeoutS: ACTION_S, run: validate },
     { name: "validate-all", timeoutS: 5, run: validate },
   ],

@@ -8,19 +8,19 @@ import { Exit } from "../../../lib/base/exit.ts";
 import { parseJson } from "../../../lib/base/json.ts";
 import { lazy } from "../../../lib/base/lazy.ts";
 import { wordsIn } from "../../../lib/base/words.ts";
-import { selfCommand } from "../../../lib/runtime/command-line.ts";
-import { networkState } from "../../../lib/runtime/ffi/interfaces.ts";
 import type { AgentCall } from "../../agent.ts";
 import { defineAgent } from "../../agent.ts";
 import type { HostAddress, InterfaceSettings } from "../heartbeat/address.ts";
 import { familyOf, findAddress, prefixOf } from "../heartbeat/address.ts";
 import { LOOPBACK, nicOf } from "../heartbeat/address-parameters.ts";
-import { announceOnce } from "../heartbeat/announce.ts";
 import IPaddr2 from "../heartbeat/IPaddr2.ts";
 import { hostAddresses, keepOtherAddresses } from "../heartbeat/virtual-address.ts";
-import { readState, removeState, writeState } from "../state-file.ts";
+import type { AddressHost } from "./address-host.ts";
+import { addressHost } from "./address-host.ts";
 import type { WantedAddress } from "./address-places.ts";
 import { addressesState, addressPlacer } from "./address-places.ts";
+import { onHost } from "./service-host.ts";
+import type { Steps } from "./steps.ts";
 
 /** Counts and pauses in ms. A switch that is still settling loses the first announcements. */
 const LATER_ANNOUNCEMENTS = ["4", "200", "10", "1000"];
@@ -34,16 +34,16 @@ interface AddressRecord {
   readonly refused: readonly string[];
 }
 
-function recordOf(call: AgentCall): AddressRecord | undefined {
-  const text = readState(addressesState(call.instance));
+function recordOf(call: AgentCall, host: AddressHost): AddressRecord | undefined {
+  const text = host.readState(addressesState(call.instance));
   return text === undefined
     ? undefined
     : { added: [], refused: [], ...(parseJson(text) as object) };
 }
 
-function remember(call: AgentCall, record: AddressRecord): void {
+function remember(call: AgentCall, host: AddressHost, record: AddressRecord): void {
   try {
-    writeState(addressesState(call.instance), JSON.stringify(record));
+    host.writeState(addressesState(call.instance), JSON.stringify(record));
   } catch (error) {
     // A full /run must not take the addresses away.
     call.log(`could not record the addresses: ${String(error)}`);
@@ -70,10 +70,10 @@ function wantedAddresses(call: AgentCall): readonly WantedAddress[] {
 }
 
 /** A copy on the loopback interface, as behind a load balancer, is not ours. */
-function addressesHere(call: AgentCall): readonly HostAddress[] {
+function addressesHere(call: AgentCall, host: AddressHost): readonly HostAddress[] {
   const all = hostAddresses(call);
   // Without a usable `ip`, no start can have added an address.
-  if (all === Exit.notInstalled && call.action !== "start" && recordOf(call) === undefined)
+  if (all === Exit.notInstalled && call.action !== "start" && recordOf(call, host) === undefined)
     return [];
   if (typeof all === "number")
     throw new CrmError("the addresses of this host cannot be listed with `ip` (package iproute2)");
@@ -86,26 +86,25 @@ const presentAmong = (
 ): readonly HostAddress[] => wanted.flatMap(({ ip, nic }) => findAddress(all, ip, nic) ?? []);
 
 /** Returns what the resource has on this host, by its parameters or by its record. */
-function ownAmong(call: AgentCall, all: readonly HostAddress[]): readonly HostAddress[] {
-  const recorded = (recordOf(call)?.added ?? []).map(({ address, nic }) => ({ ip: address, nic }));
+function ownAmong(
+  call: AgentCall,
+  host: AddressHost,
+  all: readonly HostAddress[],
+): readonly HostAddress[] {
+  const recorded = (recordOf(call, host)?.added ?? []).map(({ address, nic }) => ({
+    ip: address,
+    nic,
+  }));
   return [...new Set(presentAmong(all, [...wantedAddresses(call), ...recorded]))];
 }
 
-/** Runs commands of `ip`, each even if another fails. Returns its first complaint. */
-async function runIp(call: AgentCall, commands: readonly (readonly string[])[]): Promise<string> {
-  const [first, second] = commands;
-  if (first === undefined) return "";
-  const stdin = commands.map((words) => `${words.join(" ")}\n`).join("");
-  const done = second
-    ? await call.run(["ip", "-force", "-batch", "-"], { stdin })
-    : call.runSync(["ip", ...first]);
-  return done.stderr.trim().split("\n")[0] ?? "";
-}
-
-function removeAll(call: AgentCall, addresses: readonly HostAddress[]): Promise<string> {
+function removeAll(
+  call: AgentCall,
+  host: AddressHost,
+  addresses: readonly HostAddress[],
+): Steps<string> {
   keepOtherAddresses(call, addresses);
-  return runIp(
-    call,
+  return host.runIp(
     addresses.map(({ address, prefix, nic }) => [
       "address",
       "del",
@@ -135,29 +134,24 @@ function addition(
 }
 
 function announceAll(
-  call: AgentCall,
+  host: AddressHost,
   present: readonly HostAddress[],
   later: readonly string[] = [],
 ): void {
   for (const [nic, some] of Map.groupBy(present, (one) => one.nic)) {
     const addresses = some.map(({ address }) => address);
-    try {
-      announceOnce(nic, ...addresses);
-    } catch (error) {
-      call.log(`could not announce ${addresses.join(" ")} on ${nic}: ${String(error)}`);
-    }
-    if (later.length > 0)
-      call.spawnDetached([...selfCommand(), "agent", "announce", nic, addresses.join(), ...later]);
+    host.announce(nic, addresses, later);
   }
 }
 
 /** Returns the wanted addresses that this host lacks, each with its place if it has one. */
 function missingAmong(
   call: AgentCall,
+  host: AddressHost,
   all: readonly HostAddress[],
 ): readonly { wanted: WantedAddress; place: InterfaceSettings | undefined }[] {
   const placeOf = addressPlacer(call, all);
-  const network = lazy(networkState);
+  const network = lazy(host.networkState);
   return wantedAddresses(call)
     .filter(({ ip, nic }) => findAddress(all, ip, nic) === undefined)
     .map((wanted) => {
@@ -174,62 +168,59 @@ function whyMissing({ ip, nic }: WantedAddress): string {
 }
 
 /** Also for a reload, which leaves the addresses alone that stay. */
-async function start(call: AgentCall): Promise<number> {
+function* start(call: AgentCall, host: AddressHost): Steps<number> {
   const odd = ["nic", "broadcast", "iflabel", "preferred_lft"].find((name) =>
     /[\s"'#\\]/.test(call.parameter(name)),
   );
   if (odd !== undefined) return call.fail(Exit.notConfigured, `${odd} must be one word`);
   const wanted = wantedAddresses(call);
-  let all = addressesHere(call);
+  let all = addressesHere(call, host);
   const stays = (one: HostAddress): boolean =>
     wanted.some(
       ({ ip, nic, prefix = one.prefix }) => prefix === one.prefix && findAddress([one], ip, nic),
     );
-  const leaving = ownAmong(call, all).filter((one) => !stays(one));
-  await removeAll(call, leaving);
-  if (leaving.length > 0) all = addressesHere(call);
-  const placed = missingAmong(call, all).flatMap(({ wanted, place }) =>
+  const leaving = ownAmong(call, host, all).filter((one) => !stays(one));
+  yield* removeAll(call, host, leaving);
+  if (leaving.length > 0) all = addressesHere(call, host);
+  const placed = missingAmong(call, host, all).flatMap(({ wanted, place }) =>
     place ? { wanted, place } : [],
   );
-  const complaint = await runIp(
-    call,
-    placed.map((one) => addition(call, one.wanted, one.place)),
-  );
-  const added = ownAmong(call, addressesHere(call));
+  const complaint = yield* host.runIp(placed.map((one) => addition(call, one.wanted, one.place)));
+  const added = ownAmong(call, host, addressesHere(call, host));
   if (added.length === 0 && !call.flag("optional"))
     return call.fail(Exit.error, complaint || whyMissing(wanted[0]!));
   if (complaint !== "") call.log(complaint);
   const refused = placed
     .map((one) => one.wanted.ip)
     .filter((ip) => !findAddress(added, ip, undefined));
-  remember(call, { added, refused });
-  announceAll(call, added, LATER_ANNOUNCEMENTS);
+  remember(call, host, { added, refused });
+  announceAll(host, added, LATER_ANNOUNCEMENTS);
   return Exit.ok;
 }
 
-async function stop(call: AgentCall): Promise<number> {
-  const complaint = await removeAll(call, ownAmong(call, addressesHere(call)));
-  const [left] = complaint === "" ? [] : ownAmong(call, addressesHere(call));
+function* stop(call: AgentCall, host: AddressHost): Steps<number> {
+  const complaint = yield* removeAll(call, host, ownAmong(call, host, addressesHere(call, host)));
+  const [left] = complaint === "" ? [] : ownAmong(call, host, addressesHere(call, host));
   if (left !== undefined)
     return call.fail(Exit.error, `could not remove ${left.address} from ${left.nic}: ${complaint}`);
-  removeState(addressesState(call.instance));
+  host.removeState(addressesState(call.instance));
   return Exit.ok;
 }
 
 /** It adds nothing: while the resource is unmanaged, somebody may have moved an address by hand. */
-function monitor(call: AgentCall): number {
-  const [all, record] = [addressesHere(call), recordOf(call)];
-  const present = ownAmong(call, all);
-  const missing = call.isProbe ? [] : missingAmong(call, all);
+function monitor(call: AgentCall, host: AddressHost): number {
+  const [all, record] = [addressesHere(call, host), recordOf(call, host)];
+  const present = ownAmong(call, host, all);
+  const missing = call.isProbe ? [] : missingAmong(call, host, all);
   // While its interface is gone, a restart would only ban the node. Fitness moves it if another does better.
   const awaitsInterface = !call.isProbe && missing.every(({ place }) => place === undefined);
   if (present.length === 0 && !(record && (awaitsInterface || call.flag("optional")))) {
-    removeState(addressesState(call.instance));
+    host.removeState(addressesState(call.instance));
     return Exit.notRunning;
   }
-  if (record === undefined) remember(call, { added: present, refused: [] });
+  if (record === undefined) remember(call, host, { added: present, refused: [] });
   if (call.isProbe) return Exit.ok;
-  announceAll(call, present);
+  announceAll(host, present);
   const gone = missing.find(({ wanted, place }) => place && !record?.refused.includes(wanted.ip));
   if (gone !== undefined) return call.fail(Exit.error, `${gone.wanted.ip} is gone`);
   const [bad] = missing;
@@ -244,6 +235,9 @@ function validate(call: AgentCall): number {
   const wrong = wantedAddresses(call).find(({ ip }) => familyOf(ip) === undefined);
   return wrong === undefined ? Exit.ok : call.fail(Exit.notConfigured, whyMissing(wrong));
 }
+
+/** For the simulator, which gives them another host. */
+export const ADDRESS_ACTIONS = { start, stop, monitor, "reload-agent": start };
 
 export default defineAgent({
   provider: "quorate",
@@ -280,10 +274,10 @@ export default defineAgent({
     },
   ],
   actions: [
-    { name: "start", timeoutS: 20, run: start },
-    { name: "stop", timeoutS: 20, run: stop },
-    { name: "monitor", timeoutS: 20, intervalS: 10, run: monitor },
-    { name: "reload-agent", timeoutS: 20, run: start },
+    { name: "start", timeoutS: 20, run: onHost(addressHost, start) },
+    { name: "stop", timeoutS: 20, run: onHost(addressHost, stop) },
+    { name: "monitor", timeoutS: 20, intervalS: 10, run: onHost(addressHost, monitor) },
+    { name: "reload-agent", timeoutS: 20, run: onHost(addressHost, start) },
     { name: "validate-all", timeoutS: 20, run: validate },
   ],
 });

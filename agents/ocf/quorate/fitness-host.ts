@@ -1,0 +1,39 @@
+/** The clock, the checks and the cluster's attributes, as ocf:quorate:Fitness uses them. */
+
+import { nodeFs } from "../../../lib/runtime/engine/builtin.ts";
+import type { AgentCall } from "../../agent.ts";
+import { attributeByNode, deleteAttribute, runTool, setAttribute } from "../cluster.ts";
+import type { CheckProblem } from "./checks.ts";
+import { checkProblem } from "./checks.ts";
+import type { ServiceHost } from "./service-host.ts";
+import { THIS_HOST } from "./service-host.ts";
+import type { Steps } from "./steps.ts";
+import { promised } from "./steps.ts";
+
+export interface FitnessHost extends ServiceHost {
+  /** Each action is a process of its own, and the time of day can jump. */
+  uptimeMs(): number;
+  sleep(ms: number): Steps<void>;
+  /** Runs the check that the parameters describe. */
+  check(leftMs: number): Steps<CheckProblem | undefined>;
+  /** Throws if the cluster has not taken the value. */
+  setAttribute(name: string, value: string): Steps<void>;
+  deleteAttribute(name: string): Steps<void>;
+  /** Sets or deletes an attribute of another node. A failure is ignored. */
+  changeAttributeOf(node: string, name: string, value?: string): Steps<unknown>;
+  attributeByNode(name: string): Steps<ReadonlyMap<string, string>>;
+}
+
+export const fitnessHost = (call: AgentCall): FitnessHost => ({
+  ...THIS_HOST,
+  uptimeMs: () => 1000 * Number.parseFloat(nodeFs().readFileSync("/proc/uptime", "utf8")),
+  sleep: (ms) => promised(call.sleep(ms)),
+  check: (leftMs) => promised(checkProblem(call, leftMs)),
+  setAttribute: (name, value) => promised(setAttribute(call, name, value)),
+  deleteAttribute: (name) => promised(deleteAttribute(call, name)),
+  changeAttributeOf: (node, name, value) => {
+    const change = value === undefined ? ["-D"] : ["-U", value];
+    return promised(runTool(call, "attrd_updater", "-n", name, "-N", node, ...change));
+  },
+  attributeByNode: (name) => promised(attributeByNode(call, name)),
+});

@@ -49,6 +49,8 @@ export interface WorldOptions {
   readonly remoteHosts?: readonly string[];
   /** There is a quorum device; with the algorithm ffsplit, unless `cluster` has settings for it. */
   readonly hasDevice?: boolean;
+  /** Resources of the class `systemd` are units of a simulated systemd. Otherwise `Agents` plays them like any other agent. */
+  readonly hasSystemd?: boolean;
   /** Managers share work that all of them do alike. Nothing else changes, but then a mistake that only one of them makes does not show. */
   readonly sharesWork?: boolean;
   /** All resources are probed and started at once (first-plan.ts). */

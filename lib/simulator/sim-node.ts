@@ -12,7 +12,9 @@ import { Disk } from "./disk.ts";
 import type { ManagerWrites } from "./manager-writes.ts";
 import { type ProcessName, SimulatedHost } from "./node.ts";
 import { WantedSchedules } from "./scheduling.ts";
+import { SimulatedSystemd, type SystemdWorld } from "./systemd.ts";
 import { ProcessTimers } from "./timers.ts";
+import type { UnitJobs } from "./unit-jobs.ts";
 import type { HardwareWatchdog } from "./watchdog.ts";
 
 /** Start of a run's wall clock: a Friday evening in May 2017, as in the walkthrough. */
@@ -41,6 +43,9 @@ export class SimNode implements SimulatedNode {
   readonly disk = new Disk();
   readonly schedules = new WantedSchedules();
   readonly watchdog: HardwareWatchdog;
+  readonly systemd: SimulatedSystemd;
+  /** Those of its latest manager, if the world has systemd. */
+  unitJobs: UnitJobs | undefined;
   /** Number of lives of the whole node and of its manager; whatever belongs to an earlier life is void. */
   life = 0;
   managerLife = 0;
@@ -84,6 +89,7 @@ export class SimNode implements SimulatedNode {
     heap: Heap<() => void>,
     watchdog: HardwareWatchdog,
     clockMs: number,
+    world: SystemdWorld,
   ) {
     this.id = id;
     this.name = name;
@@ -91,6 +97,7 @@ export class SimNode implements SimulatedNode {
     this.timers = { corosync: new ProcessTimers(heap), pacemakerd: new ProcessTimers(heap) };
     this.watchdog = watchdog;
     this.clockMs = clockMs;
+    this.systemd = new SimulatedSystemd(world, this);
   }
 
   /** True if it runs at least one of its processes. */
@@ -115,7 +122,8 @@ export class SimNode implements SimulatedNode {
     this.watchdog.release();
     this.hadManager = false;
     this.life++;
-    this.managerLife++;
+    this.endManager();
+    this.systemd.clear();
     this.boots++;
     this.bootedAt = undefined;
     this.clearTimers();
@@ -124,10 +132,16 @@ export class SimNode implements SimulatedNode {
     this.node.killManager(now);
   }
 
+  /** Ends a life of the manager. */
+  endManager(): void {
+    this.managerLife++;
+    this.unitJobs?.signal("kill");
+  }
+
   /** Begins a life of the manager. */
   beginManager(now: Millis, writes: ManagerWrites): void {
     this.hadManager = true;
-    this.managerLife++;
+    this.endManager();
     this.managerSince = now;
     this.hasMet = false;
     this.writes = writes;

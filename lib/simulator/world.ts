@@ -10,7 +10,13 @@ import { Prng } from "../base/prng.ts";
 import type { CorosyncEvent } from "../corosync/api.ts";
 import type { TotemTimers } from "../corosync/totem/api.ts";
 import type { RemoteEffect, RemoteEvent } from "../pacemaker/manager/api/remote.ts";
-import type { ComputeEffect, PacemakerdEvent, RunEffect } from "../pacemaker/manager/api.ts";
+import type {
+  ComputeEffect,
+  EndProcessesEffect,
+  KillEffect,
+  PacemakerdEvent,
+  RunEffect,
+} from "../pacemaker/manager/api.ts";
 import type { Replica } from "../pacemaker/manager/replica.ts";
 import type { ScheduleResult } from "../pacemaker/scheduler/api.ts";
 import { Agents, type PendingAction } from "./agents.ts";
@@ -27,6 +33,7 @@ import { outcomeOf } from "./scheduling.ts";
 import { CLOCKS_MS, EPOCH_MS, SimNode } from "./sim-node.ts";
 import { StartOptions } from "./start-options.ts";
 import { ProcessTimers } from "./timers.ts";
+import { UnitJobs } from "./unit-jobs.ts";
 import type { Watch } from "./watch.ts";
 import { HardwareWatchdog } from "./watchdog.ts";
 
@@ -92,7 +99,7 @@ export class World {
         reset: () => this.reset(sim),
       });
       const clockMs = cluster === undefined ? this.prng.pick(CLOCKS_MS) : aheadMs;
-      const sim: SimNode = new SimNode(one, this.heap, watchdog, clockMs);
+      const sim: SimNode = new SimNode(one, this.heap, watchdog, clockMs, this);
       if (cluster !== undefined) sim.disk.persist(`${CIB_FOLDER}/cib.xml`, cib);
       this.nodes.push(sim);
     }
@@ -108,7 +115,7 @@ export class World {
       },
       nodes: this.nodes.map(({ id }) => id),
       settings: this.options.cluster?.device ?? this.startOptions.config.quorum?.device,
-      newTimers: () => new ProcessTimers(this.heap),
+      newTimers: () => this.newTimers(),
       after: (delayMs, what) => this.after(delayMs, what),
       delay: (from, to) => this.network.deliveries(from, to)[0],
       toCorosync: (id, event) => this.toCorosync(this.nodes.find((sim) => sim.id === id)!, event),
@@ -140,6 +147,11 @@ export class World {
   /** Does something after a delay. */
   after(delayMs: Millis, what: () => void): void {
     this.heap.push(this.now + delayMs, what);
+  }
+
+  /** Returns the timers for a new process. */
+  newTimers(): ProcessTimers {
+    return new ProcessTimers(this.heap);
   }
 
   /** Runs the world until the given time. */
@@ -178,6 +190,7 @@ export class World {
     }
     const hasPredecessor = sim.hadManager;
     sim.beginManager(this.now, this.newWrites(sim));
+    if (this.options.hasSystemd === true) sim.unitJobs = this.newUnitJobs(sim);
     const interrupted = this.agents.endLeftovers(sim.id);
     const options = this.startOptions.ofManager(sim, `${this.prng.u32()}`);
     const config = { ...options, interrupted, hasPredecessor };
@@ -201,7 +214,7 @@ export class World {
 
   killManager(sim: SimNode): void {
     if (sim.node.manager === undefined) return;
-    sim.managerLife++;
+    sim.endManager();
     this.note(sim, "kill -9 pacemakerd");
     this.perform(sim, sim.node.killManager(this.now));
   }
@@ -288,13 +301,9 @@ export class World {
         this.log(sim, effect.process, effect.record);
         break;
       case "run":
-        this.runAgent(sim, effect);
-        break;
       case "kill":
-        this.awaitAgent(sim, this.agents.kill(sim.id, sim.managerLife, effect.job));
-        break;
       case "end-processes":
-        this.afterInManager(sim, 5, () => this.toManager(sim, this.agents.end(sim.id, effect)));
+        if (!sim.unitJobs?.perform(effect)) this.toAgents(sim, effect);
         break;
       case "remote-open":
       case "remote-send":
@@ -331,7 +340,7 @@ export class World {
         break;
       case "exited":
         this.note(sim, `${effect.process} exited with ${effect.code}`);
-        if (effect.process === "pacemakerd") sim.managerLife++;
+        if (effect.process === "pacemakerd") sim.endManager();
         else this.device?.kill(sim.id);
         break;
     }
@@ -359,6 +368,14 @@ export class World {
     });
   }
 
+  private newUnitJobs(sim: SimNode): UnitJobs {
+    const { managerLife } = sim;
+    return new UnitJobs(this, sim.systemd, (event) => {
+      if (sim.managerLife === managerLife)
+        this.afterInManager(sim, 0, () => this.toManager(sim, event));
+    });
+  }
+
   private newWrites(sim: SimNode): ManagerWrites {
     return new ManagerWrites(sim.disk, this.prng, {
       after: (delayMs, what) => this.afterInManager(sim, delayMs, what),
@@ -383,7 +400,11 @@ export class World {
   stall(sim: SimNode, forMs: Millis): void {
     if (sim.node.manager === undefined || sim.node.isManagerHeld) return;
     sim.node.holdManager();
-    this.afterInManager(sim, forMs, () => this.perform(sim, sim.node.releaseManager(this.now)));
+    sim.unitJobs?.signal("hold");
+    this.afterInManager(sim, forMs, () => {
+      sim.unitJobs?.signal("release");
+      this.perform(sim, sim.node.releaseManager(this.now));
+    });
   }
 
   /** Does something after a delay, if the manager is still alive then. */
@@ -421,6 +442,13 @@ export class World {
           : sim.node.toManager(this.now, event);
       this.perform(sim, effects);
     });
+  }
+
+  private toAgents(sim: SimNode, effect: RunEffect | KillEffect | EndProcessesEffect): void {
+    if (effect.kind === "run") this.runAgent(sim, effect);
+    else if (effect.kind === "kill")
+      this.awaitAgent(sim, this.agents.kill(sim.id, sim.managerLife, effect.job));
+    else this.afterInManager(sim, 5, () => this.toManager(sim, this.agents.end(sim.id, effect)));
   }
 
   private runAgent(sim: SimNode, effect: Extract<NodeEffect, { kind: "run" }>): void {

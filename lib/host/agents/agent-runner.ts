@@ -29,7 +29,6 @@ import { noteDelivery } from "./alert-results.ts";
 import { FailureCauses } from "./failure-causes.ts";
 import { builtinPlugin, pluginCall } from "./fence-plugin.ts";
 import { ReadyAgent } from "./ready-agent.ts";
-import { SlowStops } from "./slow-stops.ts";
 import { UnitRunner } from "./units.ts";
 
 /** Exit codes of agents. */
@@ -81,7 +80,6 @@ function startFailure(path: string, error: string): AgentEnd {
 export class AgentRunner {
   private readonly running = new Map<number, Pick<RunningProgram, "kill">>();
   readonly units = new UnitRunner();
-  private readonly slowStops = new SlowStops(this.units);
   private readonly causes = new FailureCauses();
   private readonly post: (event: JobDoneEvent) => void;
   private readonly environment: Readonly<Record<string, string>>;
@@ -179,7 +177,7 @@ export class AgentRunner {
     const started = monotonicMs();
     const findCause = this.causes.ofUnit(unit, action);
     const request = { unit, action, timeoutMs, isUnmanaged, liftsLater: true };
-    const running = this.slowStops.run(request, effect.waitMs);
+    const running = this.units.run(request);
     this.running.set(job, running);
     const end = await running.done;
     this.running.delete(job);

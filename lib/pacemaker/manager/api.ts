@@ -236,8 +236,6 @@ export interface RunEffect {
   readonly resource: string;
   /** Known only for the monitor of a systemd unit. */
   readonly isUnmanaged?: true;
-  /** The stop of a unit counts as done after this time, and ends in the background. */
-  readonly waitMs?: Millis;
 }
 
 /** Send SIGKILL to a job's process group; its `job-done` follows. */

@@ -297,12 +297,29 @@ export class Executor {
     else {
       const marked = this.marked(operation);
       const run = agentRun(marked, this.metadata.of(operation), job, timeoutMs);
-      const waitMs =
-        operation.operation === "stop"
-          ? this.context.settings.stopWaitMs(operation.resource)
-          : undefined;
-      port.run(waitMs === undefined ? run : { ...run, waitMs }, end, marked);
+      const isUnitStop =
+        operation.operation === "stop" && operation.standard === "systemd" && !port.remote;
+      const waitMs = isUnitStop ? context.settings.stopWaitMs(resource.id) : undefined;
+      if (waitMs !== undefined)
+        context.after(`stop-wait:${job}`, waitMs, () => this.leave(resource, command));
+      port.run(run, end, marked);
     }
+  }
+
+  /** Reports a stop as done, and lets it end in the background. */
+  private leave(resource: LocalResource, command: ExecutorCommand): void {
+    if (resource.active !== command) return;
+    const execMs = this.context.now - command.startedAt;
+    const ok = {
+      kind: "job-done",
+      job: 0,
+      exit: 0,
+      timedOut: false,
+      stdout: "",
+      stderr: "",
+    } as const;
+    command.isOverdue = true;
+    this.report(command.operation, this.outcomeOf(command, { ...ok, execMs }), command.onFail);
   }
 
   /** Returns the operation with what its agent has to know about the present configuration. */
@@ -341,7 +358,7 @@ export class Executor {
     // A stateless service may have no fence device that would end it.
     const mayKill = this.port.remote === undefined && command.onFail !== "block";
     const isStateless = (): boolean => this.context.settings.isStateless(resource.id);
-    if (!isStuck || !(this.port.mustStop() || (mayKill && isStateless()))) {
+    if (!isStuck || !(this.port.mustStop() || command.isOverdue || (mayKill && isStateless()))) {
       this.done(resource, command, outcome);
       return;
     }
@@ -359,6 +376,7 @@ export class Executor {
     if (operation.intervalMs === 0) this.early.changed(resource, command);
     const again = this.early.repeated(command, outcome);
     if (again !== undefined) resource.queue.unshift(again);
+    else if (command.isOverdue) this.context.log("info", `${resource.id} has stopped`);
     else if (operation.intervalMs > 0) this.recurring.done(resource, command, outcome);
     else if (isRecorded(operation.operation)) this.report(operation, outcome, command.onFail);
     else this.context.ack(operation.key, outcome.rc, outcome.status);

@@ -26,6 +26,8 @@ export interface ExecutorCommand {
   startedAt: Millis;
   job: number;
   cancelled: boolean;
+  /** A stop that has outlasted its `stop-wait`. It goes on, but its plan no longer waits for it. */
+  isOverdue?: true;
   /** Transition keys of cancels that wait for this command to end. */
   cancelKeys: string[];
 }
@@ -85,7 +87,9 @@ export class LocalResource {
   /** The operations that do not recur and whose result will be reported, in their order. */
   get commands(): readonly ExecutorCommand[] {
     const all = this.active === undefined ? this.queue : [this.active, ...this.queue];
-    return all.filter((one) => one.operation.intervalMs === 0 && !one.cancelled && !one.isSearch);
+    return all.filter(
+      (one) => one.operation.intervalMs === 0 && !one.cancelled && !one.isSearch && !one.isOverdue,
+    );
   }
 
   /** Transition keys of operations without a result; recurring ones are included until their first result. */

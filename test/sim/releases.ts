@@ -54,14 +54,15 @@ export function installRelease(sim: SimNode, commit: string): void {
 }
 
 /** The releases that have no level in common with this tree. */
-export const FORMER_RELEASES = { "0.1.0": RELEASES[1], "0.2.0": RELEASES[2] };
+export const FORMER_RELEASES = { "0.1.0": RELEASES[1], "0.2.0": RELEASES[2], "0.3.0": RELEASES[3] };
 
 /** Like `install`, for one of these. */
 export function installFormer(sim: SimNode, version: keyof typeof FORMER_RELEASES): void {
+  const levels = version === "0.3.0" ? { lowest: 5, highest: 6 } : { lowest: 4, highest: 5 };
   const load = (path: string) => ofRelease(path, FORMER_RELEASES[version]);
   sim.node.installed = (config) => {
     const stored = load("cib/load.ts").loadStored(CIB_FOLDER, (path) => sim.disk.read(path));
-    const program = { version, commit: "", lowest: 4, highest: 5 };
+    const program = { version, commit: "", ...levels };
     return new (load("pacemakerd.ts").Pacemakerd)({ ...config, program, stored });
   };
 }

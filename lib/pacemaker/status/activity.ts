@@ -63,7 +63,7 @@ export function isKnownDown(resource: XmlElement): boolean {
   return isDown(resource, true);
 }
 
-/** The same, but an ignored stop proves nothing. For replicated state, which release 0.3.0 has to compute alike. */
+/** The same, but an ignored stop proves nothing. For replicated state, which the latest release has to compute alike. */
 export function isProvenDown(resource: XmlElement): boolean {
   return isDown(resource, false);
 }

@@ -5,11 +5,8 @@ import { table } from "../../base/table.ts";
 import { decodeText } from "../../base/text-bytes.ts";
 import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
-import { expectedVotesOf, readConfig } from "../../corosync/conf/config.ts";
-import { usesMembers } from "../../corosync/conf/nodes.ts";
 import { confPath } from "../../corosync/conf/path.ts";
-import { merged, sectionLine, sections } from "../../corosync/conf/sections.ts";
-import { type ConfNode, entryOf, parseConf } from "../../corosync/conf/tree.ts";
+import { type ConfNode, parseConf } from "../../corosync/conf/tree.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { OUR_SCHEMA, schemaName, schemaOf } from "../../pacemaker/cib/schema.ts";
 
@@ -18,14 +15,7 @@ import { OUR_SCHEMA, schemaName, schemaOf } from "../../pacemaker/cib/schema.ts"
  * "parameter ocf:heartbeat:IPaddr2 new" or "option no-quorum-policy=new". The test
  * test/releases/way-back.test.ts derives these names from both, and prints those that are missing.
  */
-export const ADDITIONS: readonly string[] = [
-  "agent ocf:quorate:Fitness",
-  "agent ocf:quorate:ServiceIPaddr2",
-  "meta stop-wait",
-  "parameter ocf:quorate:Hook fault_when",
-  "parameter ocf:quorate:Hook on_fault",
-  "parameter ocf:quorate:Hook unless",
-];
+export const ADDITIONS: readonly string[] = [];
 
 const KINDS = table<string>({
   cluster_property_set: "option",
@@ -92,29 +82,6 @@ export function cibObstacles(
   return [...found, `${schema}: ${commandText({ words })}`];
 }
 
-/** Returns what files of corosync 1 and 2 use, and the latest release refuses. Like `ADDITIONS`, this goes with the next release. */
-function olderForms(text: string, file: string): readonly { line: number; text: string }[] {
-  const { config } = readConfig(text, file);
-  if (config === undefined) return [];
-  const { totem, form, children, quorum, nodes } = config;
-  const entries = merged(children, "totem");
-  const ofUdp = [
-    totem.encryption.hash !== "none" && `encryption with transport ${totem.asked}`,
-    (totem.rrp_mode ?? "none") !== "none" && "setting totem.rrp_mode",
-    usesMembers(children) && "setting totem.interface.member",
-    form !== "legacy" && !entryOf(entries, "transport") && "multicast without transport: udp",
-  ];
-  const isTwoNode = entryOf(merged(children, "quorum"), "two_node")?.value === "1";
-  const uses = [
-    ...(totem.asked === "knet" ? [] : ofUdp),
-    sections(children, "quorum").length > 0 &&
-      !quorum?.provider &&
-      "section quorum without a provider",
-    isTwoNode && quorum && expectedVotesOf(quorum, nodes) !== 2 && "setting quorum.two_node",
-  ];
-  return uses.flatMap((use) => (use ? { line: sectionLine(entries), text: use } : []));
-}
-
 /** The same for corosync.conf, with which the release would not start or work as intended. */
 export function confObstacles(
   text: string,
@@ -129,7 +96,7 @@ export function confObstacles(
       const use = uses.find((one) => additions.includes(one));
       return use === undefined ? [] : [{ line: child.line, text: use }];
     });
-  const problems = [...added(parseConf(text).children, ""), ...olderForms(text, file)];
+  const problems = added(parseConf(text).children, "");
   const remedy = "crm corosync edit && crm corosync push";
   return problems.map(({ line, text }) => `${file}:${line}: ${text}: ${remedy}`);
 }

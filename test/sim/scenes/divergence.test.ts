@@ -100,9 +100,9 @@ test("a cause that persists leads to few rounds, and the others go on", () => {
   expect(expectHealed(stage).length).toBeGreaterThan(55);
 });
 
-describe.skipIf(isReleaseMissing("divergence from the latest release"))("beside 0.3.0", () => {
+describe.skipIf(isReleaseMissing("divergence from the latest release"))("beside 0.4.0", () => {
   test.each([
-    ["0.3.0 misses a change", ["server8"], ["server8"], "server6"],
+    ["0.4.0 misses a change", ["server8"], ["server8"], "server6"],
     ["we miss a change", ["server6", "server7"], ["server8"], "server6"],
   ])("%s", (_title, released, missing, origin) => {
     const stage = open(released);

@@ -1,4 +1,4 @@
-/** Releases 0.1.0 and 0.2.0, and their protocol levels 4 and 5: what was stored opens, and meeting them is safe. */
+/** Releases 0.1.0 to 0.3.0, and their protocol levels 4 to 6: what was stored opens, and meeting them is safe. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { element } from "../../../lib/base/xml/node.ts";
 import { levelFindings } from "../../../lib/findings/protocol.ts";
@@ -13,7 +13,11 @@ import { DEVICE, Stage, WEB } from "./stage.ts";
 setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const ALL = ["server6", "server7", "server8"];
-const THROUGH = { 4: "leads through 0.2.0 and 0.3.0", 5: "leads through 0.3.0" };
+const THROUGH = {
+  4: "leads through 0.2.0, 0.3.0 and 0.4.0",
+  5: "leads through 0.3.0 and 0.4.0",
+  6: "leads through 0.4.0",
+};
 const NO_FENCING = "property stonith-enabled=false";
 
 /** Starts hosts with a version, "main" for this one. */
@@ -21,7 +25,7 @@ function start(stage, version, ...names) {
   for (const name of names) {
     const sim = stage.node(name);
     if (version === "main") install(sim, "main");
-    else if (version === "0.3.0") install(sim, "release");
+    else if (version === "0.4.0") install(sim, "release");
     else installFormer(sim, version);
     stage.start(name);
   }
@@ -64,11 +68,13 @@ const skip = isReleaseMissing("scenes with release 0.1.0", FORMER_RELEASES["0.1.
 
 describe.skipIf(skip)("a cluster that was stopped", () => {
   test.each([
-    ["0.1.0", 4, false, 7],
-    ["0.1.0", 4, true, 6],
-    ["0.2.0", 4, true, 6],
-    ["0.2.0", 5, false, 7],
-    ["0.3.0", 5, true, 6],
+    ["0.1.0", 4, false, 8],
+    ["0.1.0", 4, true, 7],
+    ["0.2.0", 4, true, 7],
+    ["0.2.0", 5, false, 8],
+    ["0.3.0", 5, true, 7],
+    ["0.3.0", 6, false, 8],
+    ["0.4.0", 6, true, 7],
   ])(
     "by %s at level %d, with a limit: %p, opens at level %d",
     (version, former, isLimited, level) => {
@@ -93,7 +99,8 @@ describe.skipIf(skip)("a cluster that runs", () => {
     ["0.1.0", 4],
     ["0.2.0", 4],
     ["0.2.0", 5],
-    ["0.3.0", 5],
+    ["0.3.0", 6],
+    ["0.4.0", 6],
   ])("with %s at level %d keeps an upgraded node out", (version, level) => {
     const stage = open(version, DEVICE);
     limitTo(stage, level);
@@ -111,6 +118,7 @@ describe.skipIf(skip)("a cluster that runs", () => {
 describe.skipIf(skip).each([
   ["0.1.0", 4],
   ["0.2.0", 5],
+  ["0.3.0", 6],
 ])("a node with %s", (version, level) => {
   test.each([DEVICE, NO_FENCING])("is left out of a cluster that goes on: %s", (fencing) => {
     const stage = open(version, fencing);

@@ -14,5 +14,8 @@ export const FITNESS = {
 /** Returns the name of the attribute that says why a node is not fit. */
 export const causeAttribute = (attribute: string): string => `${attribute}-cause`;
 
+/** With this attribute of an operation, the manager has a hook repeated: its value changes whenever that is due. */
+export const HOOK_OCCASION = "CRM_meta_occasion";
+
 /** A redirection shows that a site is alive. */
 export const ALIVE_STATUSES = "200-399";

@@ -37,7 +37,8 @@ export function healthFindings(status: ClusterStatus): readonly CheckFinding[] {
       ];
     }
     if (health.condition === "degraded") {
-      const why = "Clients that use this address are not served.";
+      const why =
+        "Clients are not served at an address that is missing, or that a provider routes elsewhere.";
       return [
         { id: "service-degraded", ...about, level: "error", what: healthText(name, health), why },
       ];

@@ -185,7 +185,7 @@ export function carrierParts({
   ];
 }
 
-/** It restarts after two copies were found, and so tells the provider again. */
+/** It restarts after two copies were found, and so tells the provider again at once. The manager has it repeated in other cases. */
 export function providerParts({ name, hook }: ServiceDescription): readonly ServicePart[] {
   const parameters = { script: hook, once: "true", check_timeout: "60s" };
   return hook ? [{ ...fitnessPart(partId(name, "hook"), parameters), timeout: "130s" }] : [];

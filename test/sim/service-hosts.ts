@@ -44,6 +44,8 @@ interface Boot {
   /** By resource, what its manager wants to hear of. */
   readonly watched: Map<string, readonly object[]>;
   readonly changes: NetworkChanges;
+  /** The hooks that are running. */
+  readonly hooks: Set<{ readonly resource: string }>;
 }
 
 /** One run of an agent. */
@@ -95,7 +97,7 @@ export class ServiceHosts {
 
   private bootOf(sim: SimNode): Boot {
     if (this.boots.get(sim)?.number !== sim.boots) {
-      const empty = { files: new Map(), addresses: [], watched: new Map() };
+      const empty = { files: new Map(), addresses: [], watched: new Map(), hooks: new Set() };
       this.boots.set(sim, { number: sim.boots, ...empty, changes: new NetworkChanges() });
     }
     return this.boots.get(sim);
@@ -244,6 +246,11 @@ export class ServiceHosts {
       uptimeMs: () => world.now - sim.bootedAt,
       sleep: process.sleep,
       check: (leftMs) => this.check(process, Math.min(leftMs, checkMs(process.call))),
+      endProcesses: () => {
+        const { hooks } = this.bootOf(sim);
+        for (const hook of hooks) if (hook.resource === process.call.instance) hooks.delete(hook);
+        return ready(undefined);
+      },
       *setAttribute(name, value) {
         if (!(yield* change(sim.name, name, value))) throw new CrmError("there is no manager");
       },
@@ -272,18 +279,38 @@ export class ServiceHosts {
     return new Map(values.filter(([, value]) => value !== undefined));
   }
 
-  private *check({ sim, call, sleep }: Process, withinMs: number) {
-    const isHook = call.flag("once");
-    if (isHook) this.hookRuns.push(sim.name);
-    const usualMs = isHook ? this.hookMs : BRIEF_MS;
-    yield* sleep(Math.min(usualMs, withinMs));
-    let answer = isHook ? this.hookAnswer(sim.name) : this.checkAnswer(sim.name, call.instance);
-    if (isHook && this.unplugged.has(sim)) answer = "refused";
-    if (usualMs > withinMs) answer = "silent";
-    if (answer === "silent") yield* sleep(Math.max(0, withinMs - usualMs));
+  /** A hook is a process of its own, which goes on when its agent is killed. */
+  private runHook({ sim, call }: Process, withinMs: number): Steps<Answer> {
+    const { hooks } = this.bootOf(sim);
+    const [hook, { boots }] = [{ resource: call.instance }, sim];
+    const tookMs = Math.min(this.hookMs, withinMs);
+    const isLate = this.hookMs > withinMs;
+    this.hookRuns.push(sim.name);
+    hooks.add(hook);
+    return waitOn((done) =>
+      this.after(
+        sim,
+        tookMs,
+        () => sim.boots === boots && hooks.has(hook),
+        () => {
+          hooks.delete(hook);
+          const answer = isLate || this.unplugged.has(sim) ? "wrong" : this.hookAnswer(sim.name);
+          if (answer === "ok") this.route = sim.name;
+          done(answer);
+        },
+      ),
+    );
+  }
+
+  private *check(process: Process, withinMs: number) {
+    const { sim, call, sleep } = process;
+    const end = this.world.now + withinMs;
+    const hookAnswer = call.flag("once") ? yield* this.runHook(process, withinMs) : undefined;
+    yield* sleep(BRIEF_MS);
+    const answer = hookAnswer ?? this.checkAnswer(sim.name, call.instance);
+    if (answer === "silent") yield* sleep(Math.max(0, end - this.world.now));
     if (answer !== "ok")
       return { text: `the answer is ${answer}`, isDead: answer !== "wrong" && call.isSet("url") };
-    if (isHook) this.route = sim.name;
     return undefined;
   }
 }

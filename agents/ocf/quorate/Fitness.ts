@@ -1,7 +1,12 @@
 /** ocf:quorate:Fitness: publishes as a score whether this node is fit for a service. An unfit node is no failure. */
 
 import { Exit } from "../../../lib/base/exit.ts";
-import { ALIVE_STATUSES, causeAttribute, FITNESS } from "../../../lib/base/fitness.ts";
+import {
+  ALIVE_STATUSES,
+  causeAttribute,
+  FITNESS,
+  HOOK_OCCASION,
+} from "../../../lib/base/fitness.ts";
 import { parseJson } from "../../../lib/base/json.ts";
 import { wordsIn } from "../../../lib/base/words.ts";
 import type { AgentCall } from "../../agent.ts";
@@ -42,6 +47,10 @@ interface StoredFitness extends FitnessMemory {
   readonly cause?: string | undefined;
   /** Undefined while the cluster may not have the score and the cause. */
   readonly publishedAt?: number | undefined;
+  /** For a hook: the manager's occasion at its last success. */
+  readonly occasion?: string | undefined;
+  /** The hook has begun, and its end has not been seen. */
+  readonly isInHook?: boolean;
 }
 
 const state = (call: AgentCall): string =>
@@ -121,11 +130,32 @@ function lastMiss(call: AgentCall, host: FitnessHost): Steps<CheckProblem | unde
   });
 }
 
+function* runHook(
+  call: AgentCall,
+  host: FitnessHost,
+  was: StoredFitness,
+  forMs: number,
+): Steps<CheckProblem | undefined> {
+  store(call, host, { ...was, isInHook: true });
+  return yield* lasting(host, forMs, () => host.check(patienceMs(call, ACTION_S) / 2), MISS_MS);
+}
+
+/** A failure leaves the score alone. The route is probably right, and a move would take the addresses away from it. */
+function* repeatHook(call: AgentCall, host: FitnessHost, was: StoredFitness): Steps<number> {
+  const problem = yield* runHook(call, host, was, 2 * MISS_MS);
+  const occasion = problem ? was.occasion : call.parameter(HOOK_OCCASION);
+  yield* judge(call, host, { ...was, occasion });
+  return problem
+    ? call.fail(Exit.degraded, `the hook fails when it is repeated: ${problem.text}`)
+    : Exit.ok;
+}
+
 function* problemNow(
   call: AgentCall,
   host: FitnessHost,
-  { passes }: StoredFitness,
+  was: StoredFitness,
 ): Steps<CheckProblem | undefined> {
+  const { passes } = was;
   const wouldMove = isHolder(call, host) && passes !== false;
   if (isForCarrier(call)) {
     if (passes === false && !isHolder(call, host))
@@ -138,9 +168,8 @@ function* problemNow(
   }
   const halfMs = patienceMs(call, ACTION_S) / 2;
   const once = (): Steps<CheckProblem | undefined> => host.check(halfMs);
-  if (call.flag("once")) {
-    return passes ? undefined : yield* lasting(host, wouldMove ? 2 * MISS_MS : 0, once, MISS_MS);
-  }
+  if (call.flag("once"))
+    return passes ? undefined : yield* runHook(call, host, was, wouldMove ? 2 * MISS_MS : 0);
   if (call.action === "start" && !isOnAllNodes(call))
     return yield* lasting(host, Math.min(WARM_UP_MS, halfMs), once);
   return yield* wouldMove ? lastMiss(call, host) : once();
@@ -189,6 +218,8 @@ function* judge(call: AgentCall, host: FitnessHost, was: StoredFitness): Steps<n
   let next: StoredFitness = {
     ...memory,
     isRunning: true,
+    isInHook: false,
+    occasion: was.passes ? was.occasion : call.parameter(HOOK_OCCASION),
     cause,
     publishedAt: isChanged ? undefined : was.publishedAt,
   };
@@ -227,7 +258,10 @@ function* start(call: AgentCall, host: FitnessHost): Steps<number> {
 function* monitor(call: AgentCall, host: FitnessHost): Steps<number> {
   const was = stored(call, host);
   if (!was.isRunning) return Exit.notRunning;
-  if (!call.isProbe) return validate(call) || (yield* judge(call, host, was));
+  const isRepeatDue =
+    call.flag("once") && was.passes && !["", was.occasion].includes(call.parameter(HOOK_OCCASION));
+  if (!call.isProbe)
+    return validate(call) || (yield* (isRepeatDue ? repeatHook : judge)(call, host, was));
   // A manager that has restarted may have lost the attribute, and plans right after this probe.
   try {
     yield* publish(call, host, was, false);
@@ -240,6 +274,8 @@ function* monitor(call: AgentCall, host: FitnessHost): Steps<number> {
 /** The holder's score stays: it keeps a service away that has just left, and a restart of this resource moves nothing. */
 function* stop(call: AgentCall, host: FitnessHost): Steps<number> {
   const was = stored(call, host);
+  // A hook outlives the action that was killed for this stop, and could take the route from the next node.
+  if (was.isInHook) yield* host.endProcesses();
   if (was.falls === 0) host.removeState(state(call));
   else store(call, host, { ...was, isRunning: false });
   if (isHolder(call, host) || !call.isSet("attribute")) return Exit.ok;
@@ -307,7 +343,7 @@ export default defineAgent({
       type: "boolean",
       default: "false",
       short: "Run the script until it succeeds",
-      long: "For a script that does something, such as telling a provider where the address is. After a success, it is not run until the next start.",
+      long: "For a script that does something, such as telling a provider where the address is. After a success, it is run again only when a node has joined, or while one is missing.",
     },
     stateParameter("state", "a file in /run/resource-agents"),
   ],

@@ -1,7 +1,9 @@
 /** The clock, the checks and the cluster's attributes, as ocf:quorate:Fitness uses them. */
 
 import { nodeFs } from "../../../lib/runtime/engine/builtin.ts";
+import { killProcesses } from "../../../lib/runtime/resource-processes.ts";
 import type { AgentCall } from "../../agent.ts";
+import { reasonOf } from "../../agent.ts";
 import { attributeByNode, deleteAttribute, runTool, setAttribute } from "../cluster.ts";
 import type { CheckProblem } from "./checks.ts";
 import { checkProblem } from "./checks.ts";
@@ -16,6 +18,8 @@ export interface FitnessHost extends ServiceHost {
   sleep(ms: number): Steps<void>;
   /** Runs the check that the parameters describe. */
   check(leftMs: number): Steps<CheckProblem | undefined>;
+  /** Kills what earlier actions of the resource have left running. */
+  endProcesses(): Steps<unknown>;
   /** Throws if the cluster has not taken the value. */
   setAttribute(name: string, value: string): Steps<void>;
   deleteAttribute(name: string): Steps<void>;
@@ -29,6 +33,8 @@ export const fitnessHost = (call: AgentCall): FitnessHost => ({
   uptimeMs: () => 1000 * Number.parseFloat(nodeFs().readFileSync("/proc/uptime", "utf8")),
   sleep: (ms) => promised(call.sleep(ms)),
   check: (leftMs) => promised(checkProblem(call, leftMs)),
+  endProcesses: () =>
+    promised(killProcesses(call.instance, []).catch((error) => call.log(reasonOf(error)))),
   setAttribute: (name, value) => promised(setAttribute(call, name, value)),
   deleteAttribute: (name) => promised(deleteAttribute(call, name)),
   changeAttributeOf: (node, name, value) => {

@@ -39,6 +39,7 @@ import { Lineage } from "./protocol/lineage.ts";
 import { Negotiation } from "./protocol/negotiation.ts";
 import { Quorum } from "./quorum.ts";
 import { Recorder } from "./recorder.ts";
+import { isRemote } from "./remote/state.ts";
 import { withStoredRemotes } from "./remote/store.ts";
 import { ReplicatedState } from "./replicated-state.ts";
 import { Round, type RoundResult } from "./round.ts";
@@ -364,7 +365,8 @@ export class Replica {
     this.logController();
     this.quorum.roundEnded();
     this.inbox.drain();
-    this.executor.early.membershipChanged();
+    const members = this.state.configuredNodes().filter(({ uname }) => !isRemote(doc, uname));
+    this.executor.early.membershipChanged(membership.ringMembers.length, members.length);
     if (isFirst) {
       this.setStartState();
       this.executor.continueDevices(devicesOn(doc, this.context.self.id, this.context.settings));

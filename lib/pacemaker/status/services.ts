@@ -120,7 +120,7 @@ export function whyUnfit(
 }
 
 export interface ServiceHealth {
-  /** "degraded": it works, without one of its addresses. "unhealthy": it runs on a node that is not fit. */
+  /** "degraded": it works, without one of its addresses, or its hook fails on a repeat. "unhealthy": it runs on a node that is not fit. */
   readonly condition: "healthy" | "degraded" | "unhealthy" | "starting" | "down" | "stopped";
   readonly node?: string | undefined;
   readonly cause?: string | undefined;

@@ -14,6 +14,7 @@ import type { Context } from "../context.ts";
 import { type AgentOperation, isFailure, type Outcome } from "../operations/history.ts";
 import { announces, subjectsAtRest, subjectsOf } from "../watching/subjects.ts";
 import { EarlyFailures } from "./early-failures.ts";
+import { AFTER_MEETING_MS, HookRepeats } from "./hook-repeats.ts";
 import type { ExecutorPort } from "./port.ts";
 import {
   type ExecutorCommand,
@@ -29,7 +30,7 @@ const WINDOW_MS = 10_000;
 const LEFT_ALONE_MS = 1000;
 const START_AGAIN_MS = 500;
 /** When addresses are announced after a change of the membership. A stale copy elsewhere needs a moment to stop. */
-const ANNOUNCE_AT_MS = [0, 1000, 5000];
+const ANNOUNCE_AT_MS = [0, 1000, AFTER_MEETING_MS];
 
 interface Watched {
   readonly resource: LocalResource;
@@ -78,6 +79,7 @@ export class EarlyMonitors {
   private readonly aheadUntil = new Map<string, Millis>();
   private readonly context: Context;
   readonly failures: EarlyFailures;
+  readonly hooks = new HookRepeats();
 
   constructor(
     private readonly port: ExecutorPort,
@@ -192,7 +194,8 @@ export class EarlyMonitors {
   }
 
   /** Clients that were cut off with another node may still send to that one. */
-  membershipChanged(): void {
+  membershipChanged(present: number, configured: number): void {
+    this.hooks.roundEnded(this.context.now, `${this.context.epoch()}`, present, configured);
     const announcing = () =>
       [...this.watched.values()].flatMap(({ resource }) => {
         const monitor = mostFrequentMonitor(resource)?.command.operation;

@@ -6,6 +6,7 @@
 
 import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
+import { HOOK_OCCASION } from "../../../base/fitness.ts";
 import { sameXml } from "../../../base/xml/diff.ts";
 import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { OpStatus } from "../../status/history.ts";
@@ -29,6 +30,7 @@ import {
 } from "../operations/history.ts";
 import { withLock } from "../shutdown-locks.ts";
 import { emptyLrm, historyIn, withHistory, withoutHistory } from "../status-section.ts";
+import { isOfHook } from "../watching/subjects.ts";
 import { AgentMetadata } from "./agent-metadata.ts";
 import { EarlyMonitors } from "./early-monitors.ts";
 import { agentRun, IS_MANAGED } from "./environment.ts";
@@ -327,9 +329,12 @@ export class Executor {
     const { standard, resource, attributes } = operation;
     const { settings, self } = this.context;
     const isUnit = operation.operation === "monitor" && ["systemd", "service"].includes(standard);
-    if (!isUnit || !settings.isUnmanaged(resource, this.port.remote ?? self.uname))
-      return operation;
-    return { ...operation, attributes: new Map([...attributes, [IS_MANAGED, "false"]]) };
+    if (!isUnit && !isOfHook(operation)) return operation;
+    // Somebody may have routed the addresses of an unmanaged service by hand.
+    const mark = settings.isUnmanaged(resource, this.port.remote ?? self.uname)
+      ? ([IS_MANAGED, "false"] as const)
+      : !isUnit && ([HOOK_OCCASION, this.early.hooks.occasion(this.context.now)] as const);
+    return mark ? { ...operation, attributes: new Map([...attributes, mark]) } : operation;
   }
 
   /** Handles the end of an agent. */

@@ -41,8 +41,8 @@ const BY_AGENT = table<(parameters: Parameters, stdout: string) => readonly Subj
   "ocf:pacemaker:ifspeed": (parameters) => carrier(parameters.get("iface")),
   "ocf:pacemaker:ping": () => carrier(),
   [FITNESS_AGENT]: (parameters) =>
-    parameters.has("addresses") || parameters.has("interfaces")
-      ? [links(parameters.get("interfaces"), false)]
+    parameters.has("addresses") || parameters.has("interfaces") || parameters.has("once")
+      ? [links(parameters.get("interfaces"), parameters.has("once"))]
       : [],
   [ADDRESSES_AGENT]: (parameters) => [
     ...addressesIn(parameters).flatMap(({ ip }): Subject[] =>
@@ -72,7 +72,13 @@ export function subjectsOf(monitor: AgentOperation, stdout: string): readonly Su
   return BY_AGENT[name]?.(attributes, stdout) ?? [];
 }
 
-/** Returns whether a monitor tells the network where its resource is. */
-export function announces({ standard, provider, agent }: AgentOperation): boolean {
-  return `${standard}:${provider}:${agent}` === ADDRESSES_AGENT;
+/** Returns whether an operation is one of the hook of a service. */
+export function isOfHook({ standard, provider, agent, attributes }: AgentOperation): boolean {
+  return attributes.has("once") && `${standard}:${provider}:${agent}` === FITNESS_AGENT;
+}
+
+/** Returns whether a monitor tells the network, or a provider, where its resource is. */
+export function announces(monitor: AgentOperation): boolean {
+  const { standard, provider, agent } = monitor;
+  return `${standard}:${provider}:${agent}` === ADDRESSES_AGENT || isOfHook(monitor);
 }

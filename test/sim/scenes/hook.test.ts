@@ -1,0 +1,140 @@
+/** A provider routes to the host that has the address (docs/reference/services.md "A provider's floating address"). */
+import { expect, test } from "bun:test";
+import { ADDRESS, healthOn, type Serving, serving } from "./serving.ts";
+
+const HOOKED = { hook: "route-here" };
+const pair = (): Serving =>
+  serving({ ...HOOKED, acceptsSplit: true, needsNoQuorum: true }, { nodes: 2, isTwoNode: true });
+
+/** Returns a pair whose link has failed, after server7 has taken the route. */
+function splitPair(): Serving {
+  const { stage, hosts, starts } = pair();
+  stage.world.network.partition(new Set([6]), new Set([7]));
+  stage.until("server7 takes the route", () => hosts.route === "server7");
+  stage.pass(20);
+  expect(hosts.route).toBe("server7");
+  return { stage, hosts, starts };
+}
+
+function rebootStandby({ stage }: Serving): void {
+  stage.world.crash(stage.node("server7"));
+  stage.world.network.heal();
+  stage.start("server7");
+}
+
+function expectRouted({ stage, hosts }: Serving): void {
+  expect(hosts.holdersOf(ADDRESS)).toEqual([hosts.route]);
+  expect(healthOn(stage, hosts.route)).toMatchObject({ condition: "healthy", node: hosts.route });
+}
+
+test.each<[string, (scene: Serving) => void]>([
+  ["is still there", () => {}],
+  ["has rebooted", rebootStandby],
+  [
+    "was stopped cleanly",
+    ({ stage }) => {
+      stage.world.terminate(stage.node("server7"));
+      stage.until("server7 is down", () => !stage.node("server7").isUp);
+      stage.world.network.heal();
+      stage.start("server7");
+    },
+  ],
+  [
+    "is paused",
+    ({ stage }) => {
+      stage.world.freezeCorosync(stage.node("server7"), 10_000);
+      stage.world.stall(stage.node("server7"), 10_000);
+    },
+  ],
+  ["has lost its manager", ({ stage }) => stage.world.killManager(stage.node("server7"))],
+  [
+    "has rebooted, and the holder's manager restarts before the repeat",
+    (scene) => {
+      const { stage } = scene;
+      rebootStandby(scene);
+      stage.until("they meet", () => stage.view("server6").membership.members.length === 2);
+      stage.pass(2);
+      stage.world.killManager(stage.node("server6"));
+    },
+  ],
+])("a split ends while the host that took the route %s", (_, happen) => {
+  const scene = splitPair();
+  happen(scene);
+  scene.stage.world.network.heal();
+  scene.stage.pass(25);
+  expectRouted(scene);
+});
+
+test("the route returns if the host that took it is turned off for good, and the repeats get rarer", () => {
+  const scene = splitPair();
+  const { stage, hosts } = scene;
+  stage.world.crash(stage.node("server7"));
+  hosts.hookRuns.length = 0;
+  stage.pass(60);
+  expectRouted(scene);
+  stage.pass(7 * 60);
+  expect(hosts.hookRuns).toEqual(["server6", "server6", "server6"]);
+});
+
+test("a whole cluster at rest does not repeat the hook", () => {
+  const { stage, hosts } = pair();
+  hosts.hookRuns.length = 0;
+  stage.pass(200);
+  expect(hosts.hookRuns).toEqual([]);
+});
+
+test("a paused host does not take the route back with its stale copy", () => {
+  const scene = serving(HOOKED);
+  const { stage, hosts } = scene;
+  hosts.hookRuns.length = 0;
+  stage.world.freezeCorosync(stage.node("server6"), 30_000);
+  stage.world.stall(stage.node("server6"), 30_000);
+  stage.pass(60);
+  expectRouted(scene);
+  expect(hosts.hookRuns).not.toContain("server6");
+});
+
+test("a slow repeat does not take the route after the service has moved", () => {
+  const scene = pair();
+  const { stage, hosts } = scene;
+  hosts.hookRuns.length = 0;
+  hosts.hookMs = 20_000;
+  rebootStandby(scene);
+  stage.until("a repeat", () => hosts.hookRuns.length > 0);
+  hosts.hookMs = 300;
+  stage.configure("location away www inf: server7");
+  stage.pass(30);
+  expect(hosts.route).toBe("server7");
+  expectRouted(scene);
+});
+
+test("a repeat that fails is reported and tried again, but moves nothing", () => {
+  const scene = splitPair();
+  const { stage, hosts, starts } = scene;
+  hosts.hookAnswer = () => "wrong";
+  starts.length = 0;
+  rebootStandby(scene);
+  stage.pass(90);
+  expect(starts).toEqual(["www-carrier server7"]);
+  expect(healthOn(stage, "server7")).toEqual({
+    condition: "degraded",
+    node: "server6",
+    cause: "the hook fails when it is repeated: the answer is wrong",
+  });
+  hosts.hookAnswer = () => "ok";
+  stage.pass(15);
+  expectRouted(scene);
+});
+
+test("the hook of an unmanaged service waits until the cluster is in charge again", () => {
+  const scene = splitPair();
+  const { stage, hosts } = scene;
+  stage.configure("rsc_defaults is-managed=false");
+  stage.pass(1);
+  rebootStandby(scene);
+  stage.pass(30);
+  expect(hosts.route).toBe("server7");
+  stage.configure("rsc_defaults is-managed=true");
+  stage.pass(15);
+  expectRouted(scene);
+});

@@ -125,18 +125,27 @@ test("a stop that was ignored is no reason to wait for a node that has shut down
   stage.untilRuns("web", "server8", 10);
 });
 
-test("a fence device goes on where its manager is restarted, so nothing moves for the balance", () => {
-  const lines = `primitive bmc stonith:fence_sim\n${dummy("db")}`;
-  const stage = Stage.open(`${lines}\nlocation first bmc 100: server7`, {
-    nodes: 2,
-    isTwoNode: true,
-  });
-  stage.replace(lines);
-  stage.pass(3);
-  expect(stage.hostsOf("db")).toBe("server6");
-  stage.event(() => restartManagers(stage, "server7"));
-  expect(stage.log).not.toMatch(/Initiating (start|stop)/);
-});
+test.each([
+  ["quickly", 10],
+  ["slowly", 2000],
+])(
+  "a fence device that answers %s goes on where its manager is restarted, so nothing moves for the balance",
+  (_, callMs) => {
+    const lines = `primitive bmc stonith:fence_sim\n${dummy("db")}`;
+    const stage = Stage.open(`${lines}\nlocation first bmc 100: server7`, {
+      nodes: 2,
+      isTwoNode: true,
+    });
+    stage.replace(lines);
+    stage.pass(3);
+    expect(stage.hostsOf("db")).toBe("server6");
+    stage.world.power.callMs = callMs;
+    stage.event(() => restartManagers(stage, "server7"));
+    stage.untilLogged("Probe found bmc active on server7");
+    stage.pass(5);
+    expect(stage.log).not.toMatch(/Initiating (start|stop)/);
+  },
+);
 
 describe("failures after an early monitor", () => {
   const open = (more: string) => {

@@ -95,12 +95,13 @@ function waitingUnlinked(
   { doc, unfinished }: InputFacts,
   relations: Relations,
 ): readonly string[] {
-  const services = unfinished.filter(({ kind }) => kind === "operation" || kind === "probe");
-  if (services.length === 0) return [];
+  const services = unfinished.filter(({ kind }) => kind === "service");
   const busy = new Set(services.map(({ resource }) => relations.circleOf(resource ?? "")));
   const isBusy = (resource: string): boolean => busy.has(relations.circleOf(resource));
-  const uses = relations.configurations.flatMap((cib) => attributeUses(cib, doc));
-  const isProbing = services.some(({ kind }) => kind === "probe");
+  const uses =
+    services.length > 0 ? relations.configurations.flatMap((cib) => attributeUses(cib, doc)) : [];
+  // A fence device sets no attribute, but counts for the balance like any resource.
+  const isProbing = unfinished.some(({ isProbe }) => isProbe);
   const moves = summary.resources.filter(({ verb }) => verb === "Move" || verb === "Migrate");
   return [
     ...uses.flatMap(({ readers, writers }) => {

@@ -15,7 +15,8 @@ export interface Footprint {
 }
 
 export interface Unfinished extends Footprint {
-  readonly kind: "operation" | "probe" | "device" | "fencing";
+  readonly kind: "service" | "device" | "fencing";
+  readonly isProbe: boolean;
   readonly operation: string | undefined;
   /** Its instruction was delivered. An action of a plan then appears twice. */
   readonly hasBegun: boolean;
@@ -32,9 +33,8 @@ export function footprintOf(action: GraphAction): Footprint {
   return { resource: action.primitive?.id, nodes: nodes.filter((name) => name !== undefined) };
 }
 
-function kindOf(standard: string | undefined, isProbing: boolean): Unfinished["kind"] {
-  if (standard === "stonith") return "device";
-  return isProbing ? "probe" : "operation";
+function kindOf(standard: string | undefined): Unfinished["kind"] {
+  return standard === "stonith" ? "device" : "service";
 }
 
 /** Describes an action of a plan that is being carried out. */
@@ -43,8 +43,9 @@ export function unfinishedAction(
   plan: Pick<Unfinished, "plan" | "doc" | "goesOn">,
 ): Unfinished {
   const isStonith = action.operation === "stonith";
-  const kind = isStonith ? "fencing" : kindOf(action.primitive?.standard, isProbe(action));
-  return { ...footprintOf(action), ...plan, kind, operation: action.operation, hasBegun: false };
+  const kind = isStonith ? "fencing" : kindOf(action.primitive?.standard);
+  const task = { operation: action.operation, isProbe: isProbe(action) };
+  return { ...footprintOf(action), ...plan, ...task, kind, hasBegun: false };
 }
 
 /** Describes an operation in progress. @param member who carries it out @param uuid of this controller */
@@ -58,7 +59,7 @@ export function unfinishedOperation(
   const origin = { plan, goesOn: false, hasBegun: true };
   if (began === undefined) {
     const unknown = { resource: undefined, operation: undefined, doc: undefined };
-    return { ...origin, ...unknown, kind: "operation", nodes: [member] };
+    return { ...origin, ...unknown, kind: "service", isProbe: false, nodes: [member] };
   }
   const { operation, doc } = began;
   const node = operation.attributes.get("CRM_meta_on_node") ?? member;
@@ -67,7 +68,8 @@ export function unfinishedOperation(
     doc,
     resource: operation.resource,
     operation: operation.operation,
-    kind: kindOf(operation.standard, probes(operation)),
+    kind: kindOf(operation.standard),
+    isProbe: probes(operation),
     nodes: [node, member, ...migrationEnds(operation)],
   };
 }

@@ -6,7 +6,6 @@ import { filesByStage, ROOT } from "../suite/stages.ts";
 
 /** The headings of the failing tests that stand beside the other tests of their code. */
 const HEADINGS = new Map([
-  ["a template does not replace a running resource", "A template can delete running resources"],
   [
     "a master that has waited for the vote and gets it keeps its quorum",
     "With `master_wins`, a node briefly loses quorum",

@@ -22,7 +22,7 @@ type Rules = {
 };
 
 export const POLICY = {
-  /** `load`, `edit` and `filter` change only crm's working copy, whose commit checks the rest. */
+  /** `load`, `edit`, `filter` and templates change only crm's working copy, whose commit checks the rest. */
   load: {
     "no-quorum": "ignore",
     "ends-turn": "prevent",

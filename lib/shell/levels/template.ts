@@ -1,6 +1,5 @@
 /** The `template` level below configure: creates configurations from templates of the crmsh package. */
 
-import { droppedProtections } from "../../control/change/protections.ts";
 import { providerLookup } from "../../crm/agent-name.ts";
 import { erase } from "../../crm/edit.ts";
 import { LanguageError } from "../../crm/language/syntax.ts";
@@ -11,7 +10,7 @@ import {
   readTemplate,
   type Template,
 } from "../../crm/template-file.ts";
-import { applyEdit } from "./configure-objects.ts";
+import { applyLoaded } from "./configure-files.ts";
 import type { Command, Level, Shell } from "./shell.ts";
 
 const TEMPLATES = "/usr/share/crmsh/templates";
@@ -149,22 +148,16 @@ const apply: Command = {
   max: 2,
   help: `
 Runs the generated commands on the configuration that is being edited; commit writes it to the cluster.
-With replace, everything else except the nodes is removed.`,
+With replace, everything else except the nodes is removed. That is refused if it would remove a running
+resource, unless you use crm -F or the cluster stays in maintenance mode.`,
   async run(shell, words) {
     const mode = ["update", "replace"].includes(words[0] ?? "") ? words[0] : undefined;
     const file = fileOf(shell, mode === undefined ? words[0] : words[1]);
     const text = generate(await shell.ports.host.readText(file));
-    const { root } = await shell.workingCopy();
-    const start = mode === "replace" ? erase(root, false) : root;
-    const providersOf = providerLookup(shell.ports.agents);
-    const loaded = loadText(start, text, providersOf, true);
-    if (loaded.messages.every((m) => m.level !== "error")) {
-      applyEdit(shell, loaded);
-      shell.report(droppedProtections(root, loaded.root));
-      return true;
-    }
-    shell.report(loaded.messages);
-    return false;
+    const copy = await shell.workingCopy();
+    const start = mode === "replace" ? erase(copy.root, false) : copy.root;
+    const loaded = loadText(start, text, providerLookup(shell.ports.agents), true);
+    return await applyLoaded(shell, copy, loaded);
   },
   complete: async (shell) => ["update", "replace", ...configurations(shell)],
 };

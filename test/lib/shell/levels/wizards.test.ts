@@ -36,9 +36,9 @@ test.each<Row>([
   expect(await typed(doc, lines, { files })).toEqual(effects);
 });
 
-// Unlike "load replace", it does not ask droppedWhileRunning.
-test.failing("a template does not replace a running resource", async () => {
-  expect(
-    (await typed(doc, `${NEW}; apply replace`, { files, running: { db: "a" } })).changes,
-  ).toBeUndefined();
+test.each<Row>([
+  [`${NEW}; apply replace`, refused("crm -F deletes running resources too")],
+  [`${NEW}; apply update`, changed("primitive two")],
+])("while db runs: %s", async (lines, effects) => {
+  expect(await typed(doc, lines, { files, running: { db: "a" } })).toEqual(effects);
 });

@@ -14,10 +14,6 @@ const HEADINGS = new Map([
     "sends a monitor with a long delay once, and holds nothing back",
     "A long `start-delay` makes a resource appear as held back",
   ],
-  [
-    "a default timeout that is not a time is reported",
-    "An invalid default timeout is not reported",
-  ],
 ]);
 
 /** A declaration without a literal name matches too, and so cannot stay off the page. */

@@ -199,8 +199,11 @@ function checkProperty(id: string, name: string, value: string): readonly EditMe
 function checkAlert({ id, element: el }: ConfigObject): readonly EditMessage[] {
   return [el, ...childrenOf(el, "recipient")]
     .flatMap((owner) => pairsOf(owner, "meta_attributes"))
-    .filter(([name]) => !ALERT_META.includes(name) && didYouMean(name, ALERT_META) !== "")
-    .map(([name]) => unknownName(id, name, ALERT_META));
+    .flatMap(([name, value]) => {
+      if (name === "timeout") return checkValue(id, name, value, { type: "timeout" });
+      const isMisspelt = !ALERT_META.includes(name) && didYouMean(name, ALERT_META) !== "";
+      return isMisspelt ? [unknownName(id, name, ALERT_META)] : [];
+    });
 }
 
 /** Checks the meta-attributes of a resource. */
@@ -249,10 +252,11 @@ function checkOperations({ id, element: el }: ConfigObject): readonly EditMessag
       const isNear = didYouMean(name, operationAttributes) !== "";
       return isNear ? [unknownName(where, name, operationAttributes)] : [];
     });
-    const thresholds = [...pairsOf(op, "instance_attributes"), ...pairsOf(op, "meta_attributes")]
-      .filter(([name]) => name === MISS_THRESHOLD)
-      .flatMap(([name, value]) => checkValue(where, name, value, operationSetting(name)));
-    return [...own, ...given, ...thresholds];
+    const thresholds = pairsOf(op, "instance_attributes").filter(([name]) => name === MISS_THRESHOLD);
+    const inSets = [...thresholds, ...pairsOf(op, "meta_attributes")].flatMap(([name, value]) =>
+      checkValue(where, name, value, operationSetting(name)),
+    );
+    return [...own, ...given, ...inSets];
   });
 }
 

@@ -103,7 +103,7 @@ export const resourceMeta: readonly MetaAttribute[] = [
   },
   {
     name: STOP_WAIT,
-    type: "duration",
+    type: "timeout",
     default: undefined,
     help: "How long a move waits for the stop of a stateless systemd unit (Quorate only)",
   },

@@ -1,6 +1,6 @@
 /** Checks values of cluster options, meta-attributes and attributes of operations. */
 import { parseScore } from "../../base/score.ts";
-import { parseIntervalMs } from "../../base/time/interval.ts";
+import { parseIntervalMs, parseTimeoutMs } from "../../base/time/interval.ts";
 import { parseBoolean } from "../../base/truth.ts";
 import type { OptionType } from "./options.ts";
 
@@ -23,6 +23,8 @@ export function isValidSetting({ type, values }: Setting, value: string): boolea
       return values?.some((known) => known.toLowerCase() === value.toLowerCase()) !== false;
     case "duration":
       return parseIntervalMs(value) !== undefined;
+    case "timeout":
+      return parseTimeoutMs(value) !== undefined;
     case "score":
       return parseScore(value) !== undefined || /^(red|yellow|green)$/i.test(value);
     case "integer":

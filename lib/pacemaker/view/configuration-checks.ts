@@ -59,7 +59,9 @@ function optionMessages(options: XmlElement | undefined, form: TextForm): Schedu
       const name = attr(pair, "name") ?? "";
       const value = attr(pair, "value") ?? "";
       const option = clusterOption(name);
-      if (option === undefined || isValidSetting(option, value)) continue;
+      // Pacemaker accepts any text as a timeout, and an error would refuse the configuration. crm warns of it.
+      if (option === undefined || option.type === "timeout") continue;
+      if (isValidSetting(option, value)) continue;
       const text =
         form === "classic"
           ? `No value specified for cluster preference: ${name}`

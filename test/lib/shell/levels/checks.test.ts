@@ -101,12 +101,26 @@ test.each([
   ]);
 });
 
-// isValidSetting accepts any text for the type "timeout".
-test.failing("a default timeout that is not a time is reported", async () => {
-  expect((await typed(doc, "configure op_defaults $id=x timeout=long")).err).toBe(
-    "WARNING: x: timeout cannot be long; expected a time such as 20s or 5min",
-  );
+test.each([
+  ["op_defaults $id=x timeout=long", "x: timeout cannot be long"],
+  ["op_defaults $id=x timeout=PT2M", "x: timeout cannot be PT2M"],
+  ["primitive x Dummy op start timeout=long", "x: start: timeout cannot be long"],
+  ["primitive x Dummy op start op_meta timeout=long", "x: start: timeout cannot be long"],
+  ["primitive x Dummy meta remote-connect-timeout=1d", "x: remote-connect-timeout cannot be 1d"],
+  ["primitive x Dummy meta stop-wait=PT5S", "x: stop-wait cannot be PT5S"],
+  ["alert x /bin/true meta timeout=long", "x: timeout cannot be long"],
+  ["property $id=x stonith-watchdog-timeout=on", "x: stonith-watchdog-timeout cannot be on"],
+])("%s is committed with a warning", async (line, text) => {
+  expect(await typed(doc, `configure ${line}`)).toEqual({
+    err: `WARNING: ${text}; expected a time such as 20s or 5min`,
+    changes: expect.anything(),
+  });
 });
+
+test.each(["op_defaults timeout=90", "op_defaults timeout=2min", "property stonith-watchdog-timeout=-1"])(
+  "%s is a valid timeout",
+  async (line) => expect((await typed(doc, `configure ${line}`)).err).toBeUndefined(),
+);
 
 const DEVICE = "primitive p stonith:fence_x";
 

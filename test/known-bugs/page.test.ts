@@ -10,10 +10,6 @@ const HEADINGS = new Map([
     "a master that has waited for the vote and gets it keeps its quorum",
     "With `master_wins`, a node briefly loses quorum",
   ],
-  [
-    "sends a monitor with a long delay once, and holds nothing back",
-    "A long `start-delay` makes a resource appear as held back",
-  ],
 ]);
 
 /** A declaration without a literal name matches too, and so cannot stay off the page. */

@@ -252,7 +252,9 @@ function checkOperations({ id, element: el }: ConfigObject): readonly EditMessag
       const isNear = didYouMean(name, operationAttributes) !== "";
       return isNear ? [unknownName(where, name, operationAttributes)] : [];
     });
-    const thresholds = pairsOf(op, "instance_attributes").filter(([name]) => name === MISS_THRESHOLD);
+    const thresholds = pairsOf(op, "instance_attributes").filter(
+      ([name]) => name === MISS_THRESHOLD,
+    );
     const inSets = [...thresholds, ...pairsOf(op, "meta_attributes")].flatMap(([name, value]) =>
       checkValue(where, name, value, operationSetting(name)),
     );

@@ -190,6 +190,9 @@ function operationMeta(
   return meta;
 }
 
+/** Quorate's plans do not wait for the first result of a monitor with a longer `start-delay`. */
+export const AWAITED_DELAY_MS = 60_000;
+
 function normaliseDelay(meta: Map<string, string>, intervalMs: number, local: LocalInstant): void {
   const delay = meta.get("start-delay");
   if (delay !== undefined) {

@@ -14,7 +14,7 @@ import { toInteger } from "./nodes.ts";
 import { OnFail } from "./operations.ts";
 import type { StatusReader } from "./reader.ts";
 import { banAfterFailure, targetRoleOf } from "./resources.ts";
-import { type Progress, readEntry } from "./results.ts";
+import { beginsLater, type Progress, readEntry } from "./results.ts";
 import { Role } from "./roles.ts";
 import type { MutableNode, MutableResource, ResourceHistory } from "./state.ts";
 import { isLost } from "./stateless.ts";
@@ -185,7 +185,8 @@ function noteRunningMonitors(reader: StatusReader, p: Progress): void {
   if (!node.online) return;
   const { startIndex, stopIndex } = history;
   history.operations.forEach((op, i) => {
-    if (op.intervalMs === 0 || op.status === OpStatus.pending) return;
+    if (op.intervalMs === 0) return;
+    if (op.status === OpStatus.pending && !beginsLater(reader, p, op)) return;
     if (i < startIndex || isCancelled(reader.options, history, op)) return;
     if (startIndex < stopIndex && i <= stopIndex) return;
     const key = `${resource.id}_${op.task}_${op.intervalMs}`;

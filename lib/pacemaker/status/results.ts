@@ -13,7 +13,13 @@ import { canFence } from "./fencing.ts";
 import { AgentRc, OpStatus } from "./history.ts";
 import { hasLauncherCycled } from "./launcher-history.ts";
 import { readFailedMigrateFrom, readFailedMigrateTo, readMigrateTo } from "./migration-history.ts";
-import { defineOperation, OnFail, onFailOf, roleAfterFailure } from "./operations.ts";
+import {
+  AWAITED_DELAY_MS,
+  defineOperation,
+  OnFail,
+  onFailOf,
+  roleAfterFailure,
+} from "./operations.ts";
 import type { StatusReader } from "./reader.ts";
 import { addNodeScore, banAfterFailure } from "./resources.ts";
 import { Role } from "./roles.ts";
@@ -297,7 +303,18 @@ function reactionTo(
   return { onFail, roleAfter: roleAfterFailure(resource, op.task, onFail) };
 }
 
+/**
+ * Returns whether a pending entry is that of a monitor which its executor has taken, and begins much later. Differs: the original counts
+ * it as in progress, and its scheduler would request it again.
+ */
+export function beginsLater(reader: StatusReader, p: Progress, op: Operation): boolean {
+  if (op.intervalMs === 0) return false;
+  const { meta } = defineOperation(reader.surroundings, p.resource, p.node, op.task, op.intervalMs);
+  return Number(meta.get("start-delay")) > AWAITED_DELAY_MS;
+}
+
 function readPending(reader: StatusReader, p: Progress, op: Operation): void {
+  if (beginsLater(reader, p, op)) return;
   const { resource, node } = p;
   const last = p.lastFailure;
   if (last !== undefined && last.task === op.task && last.intervalMs === op.intervalMs) {

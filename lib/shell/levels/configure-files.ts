@@ -140,7 +140,11 @@ async function mayDelete(
 }
 
 /** Applies what a text has made of the working copy, unless it has errors or lacks a running resource. Returns whether it did. */
-export async function applyLoaded(shell: Shell, { root }: WorkingCopy, loaded: Edit): Promise<boolean> {
+export async function applyLoaded(
+  shell: Shell,
+  { root }: WorkingCopy,
+  loaded: Edit,
+): Promise<boolean> {
   if (hasErrors(loaded)) {
     shell.report(loaded.messages);
     return false;

@@ -40,7 +40,13 @@ import { lastResort } from "./last-resort.ts";
 import { overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
 import { type ExecutorPort, timerOf } from "./port.ts";
 import { RecurringOperations } from "./recurring.ts";
-import { type ExecutorCommand, LocalResource, recurringName, startDelay } from "./resource.ts";
+import {
+  type ExecutorCommand,
+  isAwaited,
+  LocalResource,
+  recurringName,
+  startDelay,
+} from "./resource.ts";
 
 /** A result that waits for its agent's meta-data. */
 interface Unreported {
@@ -146,7 +152,8 @@ export class Executor {
     } else if (operation.operation !== "monitor" && operation.operation !== "notify") {
       for (const name of [...resource.recurring.keys()]) this.endRecurring(resource, name);
     }
-    resource.queue.push(command);
+    if (isAwaited(operation)) resource.queue.push(command);
+    else this.recurring.beginLater(resource, command);
     this.advance(resource);
     this.metadata.want(operation, () => this.reportAwaited());
   }

@@ -37,6 +37,14 @@ export class RecurringOperations {
     resource.recurring.set(name, { command, reported: undefined, hasFailed: false });
   }
 
+  /** Keeps a first run out of the queue during its start delay, which would hold up the other monitors of the resource. */
+  beginLater(resource: LocalResource, { operation, notBefore }: ExecutorCommand): void {
+    const { context } = this.port;
+    const name = recurringName(operation);
+    const begin = (): void => this.repeatNow(resource, name);
+    context.after(this.timer(resource, name), notBefore - context.now, begin);
+  }
+
   /** Ends a recurring operation that is being replaced or forgotten; its history entry stays. */
   drop(resource: LocalResource, name: string): void {
     const recurring = resource.withdraw(name);
@@ -71,7 +79,7 @@ export class RecurringOperations {
 
   repeatAll(resource: LocalResource): void {
     for (const [name, { reported }] of resource.recurring) {
-      // One that has no result yet is still in the queue.
+      // One that has no result yet is still waiting for its first run.
       if (reported !== undefined) this.repeatNow(resource, name);
     }
   }

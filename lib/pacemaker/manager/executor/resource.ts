@@ -6,6 +6,7 @@
 import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
 import { OpStatus } from "../../status/history.ts";
+import { AWAITED_DELAY_MS } from "../../status/operations.ts";
 import { provesStopped } from "../activity.ts";
 import type { AgentOperation, Outcome } from "../operations/history.ts";
 import { integerIn } from "../parse.ts";
@@ -55,8 +56,6 @@ export function recurringName({
 export function startDelay({ attributes }: Pick<AgentOperation, "attributes">): Millis {
   return Math.max(0, integerIn(attributes.get("CRM_meta_start_delay")));
 }
-
-const AWAITED_DELAY_MS = 60_000;
 
 /** Returns whether plans wait for the result of an operation: not for a monitor that begins much later. */
 export function isAwaited(operation: Pick<AgentOperation, "attributes">): boolean {

@@ -117,9 +117,12 @@ test.each([
   });
 });
 
-test.each(["op_defaults timeout=90", "op_defaults timeout=2min", "property stonith-watchdog-timeout=-1"])(
-  "%s is a valid timeout",
-  async (line) => expect((await typed(doc, `configure ${line}`)).err).toBeUndefined(),
+test.each([
+  "op_defaults timeout=90",
+  "op_defaults timeout=2min",
+  "property stonith-watchdog-timeout=-1",
+])("%s is a valid timeout", async (line) =>
+  expect((await typed(doc, `configure ${line}`)).err).toBeUndefined(),
 );
 
 const DEVICE = "primitive p stonith:fence_x";

@@ -108,8 +108,7 @@ describe("one plan", () => {
     expect(delayed(delay).controller.isIdle).toBe(isOver);
   });
 
-  // The next plans ask for the pending monitor again, until the status shows db as unsettled.
-  test.failing("sends a monitor with a long delay once, and holds nothing back", () => {
+  test("sends a monitor with a long delay once, and holds nothing back", () => {
     const made = delayed("61s").wait(2000);
     expect([made.news(), made.shown]).toEqual(["monitor db@a, start db@a", []]);
   });

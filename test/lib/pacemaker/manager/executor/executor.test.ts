@@ -164,6 +164,12 @@ describe("operations", () => {
 });
 
 describe("a recurring monitor", () => {
+  test("with a long start delay holds up no other operation, and runs in its time", () => {
+    const nightly = given({ CRM_meta_interval: "10000", CRM_meta_start_delay: "3600000" });
+    const bench = new Bench().play("monitor", nightly).play("notify=0");
+    expect([bench.wait(3_599_999).ran, bench.wait(1).ran]).toEqual(["notify", "notify monitor"]);
+  });
+
   test("runs again one interval after its end, without its start delay", () => {
     const bench = new Bench()
       .play("monitor", given({ CRM_meta_start_delay: "500" }))

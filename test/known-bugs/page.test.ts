@@ -5,12 +5,7 @@ import { join } from "node:path";
 import { filesByStage, ROOT } from "../suite/stages.ts";
 
 /** The headings of the failing tests that stand beside the other tests of their code. */
-const HEADINGS = new Map([
-  [
-    "a master that has waited for the vote and gets it keeps its quorum",
-    "With `master_wins`, a node briefly loses quorum",
-  ],
-]);
+const HEADINGS = new Map([]);
 
 /** A declaration without a literal name matches too, and so cannot stay off the page. */
 const FAILING = /^ *(?:knownBug|test\.failing)\b(?:\(\s*"([^"]+)")?/gm;

@@ -46,7 +46,7 @@ export interface DevicePort {
   announce(withDevice: boolean): void;
   /** Counts the votes again. */
   recount(): void;
-  /** The device has decided: without its vote, this node may have to give up quorum. */
+  /** The device has decided, or changed its mind: without its vote, this node may have to give up quorum. */
   decided(): void;
 }
 
@@ -183,7 +183,9 @@ export class QuorumDevice {
       this.port.announce(false);
       this.port.recount();
     }
-    if (this.votesHere || this.vote === undefined) this.endWait();
+    if (this.isAwaited) {
+      if (this.votesHere || this.vote === undefined) this.endWait();
+    } else if (this.flags !== flagsBefore) this.port.decided();
   }
 
   onTimer(name: string): void {
@@ -222,7 +224,6 @@ export class QuorumDevice {
   }
 
   private endWait(): void {
-    if (this.deadline === undefined) return;
     this.deadline = undefined;
     this.port.emit({ kind: "cancel-timer", name: WAIT_TIMER });
     this.port.decided();

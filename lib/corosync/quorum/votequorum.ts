@@ -213,7 +213,7 @@ export class Votequorum {
       },
       recount: () => this.recalculate(false, false),
       decided: () => {
-        if (!this.canHaveQuorum()) this.giveUp();
+        if (this.memberships.isSynchronising && !this.canHaveQuorum()) this.giveUp();
       },
     };
   }
@@ -292,9 +292,11 @@ export class Votequorum {
 
   /**
    * Returns whether this ring could have quorum, from what is known about its members. A member that has never sent its
-   * votes may bring any number.
+   * votes may bring any number. Only this node counts as a master: the flags of the others may be from the last ring,
+   * and the device may have given that vote to another partition since.
    */
   private canHaveQuorum(): boolean {
+    if (isMaster(this.device.flags)) return true;
     const { current } = this.memberships;
     const members = this.voters.among(current);
     if (members.length < current.length) return true;

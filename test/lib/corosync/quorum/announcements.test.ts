@@ -299,9 +299,27 @@ test.each([
   expect([device.isAwaited, quorate]).toEqual(expected);
 });
 
-// canHaveQuorum counts only votes, so the node reports a loss until the synchronisation ends.
-test.failing("a master that has waited for the vote and gets it keeps its quorum", () => {
-  expect(master(withVote(FIVE)).begin().poll(true).counter.quorate).toBeTrue();
+const winning = () => master(withVote(FIVE)).begin().poll(true);
+
+test.each([
+  ["gets the vote as master", winning, true],
+  ["is refused the vote as master", () => master(withVote(FIVE)).begin().poll(false), false],
+  ["is no master any more", () => winning().ask("master-wins", { allowed: false }), false],
+  ["loses the vote again as master", () => winning().poll(false), false],
+  ["loses the vote again", () => withVote().begin().poll(true).poll(false), false],
+  ["lets the vote expire", () => withVote().begin().poll(true).step(timer("device")), false],
+  ["loses a vote that it does not need", () => withVote().begin(2).poll(true).poll(false), true],
+  [
+    "has only another member's word from the last ring",
+    () =>
+      withVote(FIVE)
+        .poll(false)
+        .hear(2, { flags: VOTING | deviceMasterWins })
+        .begin(2),
+    false,
+  ],
+])("whether a node that %s has quorum until the synchronisation ends", (_, make, expected) => {
+  expect(make().counter.quorate).toBe(expected);
 });
 
 test.each([

@@ -15,6 +15,7 @@ import {
   survivingServices,
 } from "./running.ts";
 import { acceptanceHint, recoveryHint, unconnectedText } from "./texts.ts";
+import { restoreTickets, withLiveTickets } from "./tickets.ts";
 
 /** Returns the nodes that are known to have booted since the record was made, and the guests that ran on them. */
 function rebootedNodes(record: PauseRecord, boots: readonly NodeBoot[]): ReadonlySet<string> {
@@ -63,6 +64,25 @@ export function survivingAttributes(
   return record.attributes.filter(({ node }) => !lost.has(node));
 }
 
+/**
+ * Returns the CIB with the tickets that the previous manager had. A grant has ended if its time is up, which booth writes into `expires`,
+ * or if all nodes have rebooted: any cluster loses its tickets then, and an administrator may rely on that.
+ */
+export function withSurvivingTickets(
+  root: XmlElement,
+  nowSeconds: number,
+  record: PauseRecord,
+  boots: readonly NodeBoot[],
+): XmlElement {
+  const rebooted = rebootedNodes(record, boots);
+  const wasDown = boots.length > 0 && boots.every(({ node }) => rebooted.has(node));
+  return restoreTickets(root, ({ expires }) => {
+    // A ticket that was still granted after its time has none.
+    const isLimited = Number(expires) > (record.tickets?.at ?? 0);
+    return wasDown || (isLimited && Number(expires) <= nowSeconds);
+  });
+}
+
 /** Returns what differs from the record: during the pause on the members, during the hold on the nodes that were to be connected. */
 function differences(
   root: XmlElement,
@@ -101,7 +121,9 @@ export function endObstacles(
   const rebooted = rebootedNodes(record, boots);
   const hasLoss = [...record.services, ...record.attributes].some(({ node }) => rebooted.has(node));
   if (isForced === true || (hasLoss && changes.length === 0)) return [];
-  const planned = plannedChanges(nextStage(root, now, record), now, isRecovery);
+  // What follows from a ticket that was revoked meanwhile is wanted, and urgent: another site may have it.
+  const next = withLiveTickets(nextStage(root, now, record), record.tickets?.states ?? []);
+  const planned = plannedChanges(next, now, isRecovery);
   if (planned.length === 0) return [];
   const text = `at the end of the maintenance, the cluster would ${listText(planned, 5)}`;
   return [text, acceptanceHint(goal)];

@@ -60,15 +60,6 @@ function dlmLimits(status: ClusterStatus, groups: readonly string[]): readonly s
   ];
 }
 
-function ticketLimits({ tickets }: ClusterStatus): readonly string[] {
-  return [...tickets.values()]
-    .filter(({ granted }) => granted)
-    .map(
-      ({ id }) =>
-        `the ticket ${id} is granted, which ends when all managers stop: move it to another site or revoke it, repeat this command, and grant it again`,
-    );
-}
-
 function watchedRemotes(root: XmlElement, status: ClusterStatus): readonly string[] {
   return status.nodes.flatMap(({ name, kind, online }) =>
     kind === "remote" && online && allowsWatchdog(root, name)
@@ -110,7 +101,6 @@ export function clusterLimits(
 ): readonly string[] {
   return [
     ...dlmLimits(status, groups),
-    ...ticketLimits(status),
     ...(isWatched ? watchedRemotes(doc.root, status) : []),
     ...unprobedServices(doc, status, now),
   ];

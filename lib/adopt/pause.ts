@@ -18,17 +18,22 @@ import { type ReachedNode, withHolds, withoutHolds } from "./hold.ts";
 import type { NodeBoot } from "./model.ts";
 import type { RunningService } from "./running.ts";
 
+/** The attributes of a `ticket_state`. */
+export type TicketAttributes = Readonly<Record<string, string>>;
+
 export interface PauseRecord {
   readonly services: readonly RunningService[];
   readonly attributes: readonly KeptAttribute[];
   /** Missing in a record of release 0.1.0. */
   readonly boots?: readonly NodeBoot[];
   readonly connected?: readonly ReachedNode[];
+  /** Only to compare with, and missing if there were none; tickets.ts hands them over. `at` is in seconds since the epoch. */
+  readonly tickets?: { readonly at: number; readonly states: readonly TicketAttributes[] };
 }
 
 const OPTIONS_ID = "cib-bootstrap-options";
 const RECORD = `${PAUSE_ID}-record`;
-const HELD = `${PAUSE_ID}-held`;
+const HELD = "held";
 const MAINTENANCE = "maintenance-mode";
 /** The options that make a pause, with their values in it. */
 const settings = [
@@ -65,6 +70,20 @@ function editSet(
   );
 }
 
+/** Returns a value that is kept beside the record, and ends with it. */
+export function pauseValue(root: XmlElement, name: string): string | undefined {
+  return settingOf(findSet(root, PAUSE_ID), `${PAUSE_ID}-${name}`);
+}
+
+export function withPauseValue(
+  root: XmlElement,
+  name: string,
+  value: string | undefined,
+): XmlElement {
+  const key = `${PAUSE_ID}-${name}`;
+  return editSet(root, PAUSE_ID, (set) => withNvpair(set, key, key, value));
+}
+
 /** Returns whether the cluster with this CIB leaves all services alone because of a change. */
 export function isPaused(root: XmlElement): boolean {
   const options = findSet(root, OPTIONS_ID);
@@ -98,7 +117,7 @@ function withSettings(
 
 /** Returns whether the services are left alone one by one, while the cluster connects to its remote nodes (hold.ts). */
 export function isHeld(root: XmlElement): boolean {
-  return settingOf(findSet(root, PAUSE_ID), HELD) !== undefined;
+  return pauseValue(root, HELD) !== undefined;
 }
 
 /** Returns a paused CIB as a held one. */
@@ -108,14 +127,14 @@ export function hold(root: XmlElement, status: ClusterStatus): XmlElement {
       name === MAINTENANCE ? "false" : ownValue(root, name, paused),
     ),
   );
-  const marked = editSet(options, PAUSE_ID, (set) => withNvpair(set, HELD, HELD, "true"));
+  const marked = withPauseValue(options, HELD, "true");
   return withHolds(marked, status);
 }
 
 /** Returns a held CIB with maintenance mode for the whole cluster again, and any other as it is. */
 function unheld(root: XmlElement): XmlElement {
   if (!isHeld(root)) return root;
-  const unmarked = editSet(root, PAUSE_ID, (set) => withNvpair(set, HELD, HELD, undefined));
+  const unmarked = withPauseValue(root, HELD, undefined);
   return editSet(withoutHolds(unmarked), OPTIONS_ID, (set) =>
     withNvpair(set, `${OPTIONS_ID}-${MAINTENANCE}`, MAINTENANCE, "true"),
   );

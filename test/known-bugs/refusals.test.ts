@@ -1,10 +1,7 @@
 /** Known bugs by which a configuration is refused that works on the originals. */
 
 import { expect } from "bun:test";
-import { clusterObstacles } from "../../lib/adopt/checks.ts";
 import { readConfig } from "../../lib/corosync/conf/config.ts";
-import { cluster } from "../lib/pacemaker/scheduler/notation.ts";
-import { NOW } from "../lib/pacemaker/scheduler/support.ts";
 import { knownBug } from "./known-bug.ts";
 
 knownBug("Nodes cannot use link-local addresses", {
@@ -28,13 +25,4 @@ quorum {
   },
   today: expect.stringContaining("is a link-local address"),
   right: undefined,
-});
-
-knownBug("`quorate adopt` refuses a granted ticket", {
-  play() {
-    const { root } = cluster("nodes a b\nticket T granted");
-    return clusterObstacles(root, NOW, { groups: [], isWatched: false });
-  },
-  today: [expect.stringContaining("the ticket T is granted")],
-  right: [],
 });

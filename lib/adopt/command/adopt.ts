@@ -28,9 +28,10 @@ import {
 } from "../system/adopt-at-boot.ts";
 import { doJob, originalObstacles, runningPrograms } from "../system/cluster-programs.ts";
 import { printerOf } from "../system/log.ts";
-import { forgetRemoteNodes, ringConfiguration, storedCib } from "./host-files.ts";
+import { forgetRemoteNodes, ringConfiguration, storedCib, untilStored } from "./host-files.ts";
 import { runAdoption } from "./run.ts";
 import { type AdoptingNode, runCommand, runStandIn } from "./stand-in.ts";
+import { keepingTickets } from "./ticket-keeper.ts";
 import { trialProblems } from "./trials.ts";
 
 type AdoptArgs = CommandArgs<"standIn", "back" | "yes" | "recover" | "force">;
@@ -61,20 +62,13 @@ async function checkPause(session: Session): Promise<void> {
   throw new CrmError("somebody has ended the maintenance mode, so Pacemaker was not stopped");
 }
 
-const DISK_MS = 10_000;
-const POLL_MS = 100;
-
 async function workOn(job: NodeJob, goal: Stack, layout: InstallOptions, session: Session) {
-  if (job === "await-pause") {
-    for (let left = DISK_MS; !(await storedCib(session)).isPaused; left -= POLL_MS) {
-      if (left <= 0) throw new CrmError("the new configuration did not reach the disk in time");
-      await session.sleep(POLL_MS);
-    }
-    return;
-  }
+  if (job === "await-pause") return await untilStored(session, ({ isPaused }) => isPaused);
   const stopsManager = job === "stop-manager" || job === "swap-ring";
   if (stopsManager) await checkPause(session);
   const hasDevice = (await ringConfiguration(session)).config?.quorum?.device !== undefined;
+  if (stopsManager && runningPrograms().manager !== undefined)
+    await keepingTickets(session, () => doJob("stop-manager", goal, layout, hasDevice));
   await doJob(job, goal, layout, hasDevice).catch(async (error: unknown) => {
     if (job !== "start-ring" || !(await storedCib(session)).isPaused) throw error;
     // A power cut during the installation can leave a service that lacks some of its files.

@@ -7,6 +7,7 @@ import type { XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
 import {
   changeCib,
+  editCib,
   hasDeviceVote,
   instantOf,
   liveCib,
@@ -29,6 +30,7 @@ import {
   nextStage,
   offlineOf,
   survivingAttributes,
+  withSurvivingTickets,
 } from "../ending.ts";
 import { connectedNodes } from "../hold.ts";
 import { isDlmGroup } from "../limits.ts";
@@ -37,6 +39,7 @@ import { type ConfiguredNode, otherStack, type Stack } from "../model.ts";
 import { isHeld, isPaused, type PauseRecord, pause, pauseRecord } from "../pause.ts";
 import { compareServices, runningServices } from "../running.ts";
 import { descriptionOf, finishedText, HELD, recoveryHint, stackName } from "../texts.ts";
+import { liveTickets } from "../tickets.ts";
 import { ringConfiguration } from "./host-files.ts";
 
 /** What a task returns: why it could not be done, and a text for all nodes. */
@@ -147,11 +150,13 @@ export class ClusterTasks {
     const problems = await this.obstacles(root);
     if (problems.length > 0) return failed(...problems);
     const status = statusOf(root, this.now);
+    const states = liveTickets(root);
     const record: PauseRecord = {
       services: runningServices(status),
       attributes: keptAttributes(root),
       boots,
       connected: connectedNodes(status),
+      ...(states.length > 0 && { tickets: { at: status.now, states } }),
     };
     await changeCib(this.session, root, pause(root, record)).catch(async (error: unknown) => {
       // Only the answer may have been lost.
@@ -195,6 +200,9 @@ export class ClusterTasks {
 
   /** Takes the cluster from the pause to the hold, or from either to its normal operation. Returns why it cannot. */
   private async advance(record: PauseRecord, input: TaskInput): Promise<readonly string[]> {
+    await editCib(this.session, (root) =>
+      withSurvivingTickets(root, this.session.now() / 1000, record, input.boots),
+    );
     const mustWait = isHeld(await liveCib(this.session)) && !input.isRecovery;
     // A node that stays away is named below, with what to do.
     if (mustWait) await this.settle(SETTLE_MS, awaitedNodes(record, input.boots));

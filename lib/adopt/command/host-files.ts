@@ -4,7 +4,7 @@ import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { inputs } from "../../base/input-kinds.ts";
 import { decodeText } from "../../base/text-bytes.ts";
-import { attr, childrenOf, idOf } from "../../base/xml/node.ts";
+import { attr, childrenOf, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { parseXmlBytes } from "../../base/xml/parse.ts";
 import type { Session } from "../../cli/tool.ts";
 import { type CorosyncConfig, problemText, readConfig } from "../../corosync/conf/config.ts";
@@ -19,7 +19,11 @@ import { isPaused, refuseNewerRecord } from "../pause.ts";
 
 const CIB_FILE = `${CIB_FOLDER}/cib.xml`;
 
+const DISK_MS = 10_000;
+const POLL_MS = 100;
+
 export interface StoredCib {
+  readonly root: XmlElement;
   readonly members: readonly ConfiguredNode[];
   readonly hasBegun: boolean;
   readonly isPaused: boolean;
@@ -37,7 +41,18 @@ export async function storedCib(session: Session): Promise<StoredCib> {
   const members = nodes
     .filter((node) => (attr(node, "type") ?? "member") === "member")
     .map((node) => ({ id: Number(idOf(node)), name: attr(node, "uname") ?? idOf(node) }));
-  return { members, hasBegun: hasRecord(root), isPaused: isPaused(root) };
+  return { root, members, hasBegun: hasRecord(root), isPaused: isPaused(root) };
+}
+
+/** Waits until a change has reached this node's disk. Rejects with CrmError if that takes too long. */
+export async function untilStored(
+  session: Session,
+  hasChange: (stored: StoredCib) => boolean,
+): Promise<void> {
+  for (let left = DISK_MS; !hasChange(await storedCib(session)); left -= POLL_MS) {
+    if (left <= 0) throw new CrmError("the new configuration did not reach the disk in time");
+    await session.sleep(POLL_MS);
+  }
 }
 
 /** Reads corosync.conf as our corosync does. `errors` says why that would not start. */

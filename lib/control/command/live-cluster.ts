@@ -11,6 +11,7 @@ import { connectController } from "../../client/controller.ts";
 import { connectCpg } from "../../client/cpg.ts";
 import { connectVotequorum } from "../../client/votequorum.ts";
 import { localInstant } from "../../host/local-time.ts";
+import { raiseVersion } from "../../pacemaker/cib/document.ts";
 import { isProbe } from "../../pacemaker/status/results.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { VotequorumFlag } from "../../wire/ipc/services-votequorum.ts";
@@ -20,6 +21,7 @@ import { cleanUpResources } from "./cleanup.ts";
 
 const ATTRIBUTE_MS = 10_000;
 const POLL_MS = 250;
+const MOST_ATTEMPTS = 20;
 
 async function ask<Client extends { close(): void }, Answer>(
   opening: Promise<Client>,
@@ -56,6 +58,30 @@ export async function changeCib(
 ): Promise<void> {
   const request = changeRequest(before, after);
   if (request !== undefined) await ask(connectCib(session), (client) => client.run(request));
+}
+
+/**
+ * Changes the configuration only if nobody has changed anything since it was read, and otherwise begins again. Returns the result.
+ * @param edit returns the same CIB if there is nothing to change
+ */
+export function editCib(
+  session: Session,
+  edit: (root: XmlElement) => XmlElement,
+): Promise<XmlElement> {
+  return ask(connectCib(session), async (client) => {
+    for (let attempt = 1; ; attempt++) {
+      const { root } = await client.document();
+      const edited = edit(root);
+      if (edited === root) return root;
+      const next = raiseVersion(edited, true);
+      try {
+        await client.run({ op: "cib_apply_diff", data: makePatchset(root, next)! });
+        return next;
+      } catch (error) {
+        if (attempt === MOST_ATTEMPTS) throw error;
+      }
+    }
+  });
 }
 
 export function ownNodeName(session: Session): Promise<string | undefined> {

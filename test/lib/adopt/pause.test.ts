@@ -112,7 +112,6 @@ describe("a cluster is not changed", () => {
     ["with a node that is offline", "nodes c\nstate c offline", /^not online: c; start Pacemaker/],
     ["with a failed resource", "op A_monitor_10000@b=7", /^failed: A; repair it/],
     ["that waits for an operation", "primitive B ocf:pacemaker:Dummy", /would .*start B on /],
-    ["with a granted ticket", "ticket T granted", /^the ticket T is granted/],
     [
       "with DLM",
       "primitive D ocf:pacemaker:controld\nclone locks D\nrun D a\nrun D b",

@@ -60,10 +60,33 @@ export function ipText(bytes: Uint8Array): string {
   return `${groups.slice(0, start).join(":")}::${groups.slice(start + length).join(":")}`;
 }
 
-/** Returns the shortest spelling of an address; any other text unchanged. */
+/** Returns the shortest spelling of an address, with its zone; any other text unchanged. */
 export function canonicalIp(text: string): string {
-  const bytes = parseIp(text);
-  return bytes === undefined ? text : ipText(bytes);
+  const address = withoutZone(text);
+  const bytes = parseIp(address);
+  return bytes === undefined ? text : ipText(bytes) + text.slice(address.length);
+}
+
+/** Returns a link-local address without its zone, the interface in `fe80::1%eth0`; any other text unchanged. */
+export function withoutZone(text: string): string {
+  const address = text.includes("%") ? /^([^%]+)%[^\s%/]+$/.exec(text)?.[1] : undefined;
+  return address !== undefined && isLinkLocal(address) ? address : text;
+}
+
+/** True for an address of either family; a link-local one may have a zone. */
+export function isNodeAddress(text: string): boolean {
+  return parseIp(withoutZone(text)) !== undefined;
+}
+
+/**
+ * Returns whether an address in its shortest spelling means this one of an interface. A number as the zone is ignored, since the numbers
+ * of interfaces change.
+ */
+export function isAddressOf(
+  text: string,
+  { address, interfaceName }: { readonly address: string; readonly interfaceName: string },
+): boolean {
+  return text === `${address}%${interfaceName}` || text.replace(/%\d+$/, "") === address;
 }
 
 export function isIpv4(text: string): boolean {

@@ -3,7 +3,14 @@
  * that bindnetaddr names, or the one whose address is in the nodelist. Loopback is never used as a silent substitute.
  */
 import { isRejection, type Rejection, reject } from "../base/error.ts";
-import { isIpv4, isLinkLocal, isLoopback, isSameNetwork } from "../base/ip-address.ts";
+import {
+  isAddressOf,
+  isIpv4,
+  isLinkLocal,
+  isLoopback,
+  isSameNetwork,
+  withoutZone,
+} from "../base/ip-address.ts";
 import type { CorosyncConfig } from "./conf/config.ts";
 import type { NodeConfig } from "./conf/nodes.ts";
 import { LINKS } from "./conf/nodes.ts";
@@ -32,14 +39,12 @@ export interface LocalNode extends ResolvedNodes {
   readonly nodeId: number;
 }
 
-/** Filters out loopback and link-local addresses, which cannot carry a ring. */
+/** Filters out loopback and link-local addresses, which a ring uses only if they are named. */
 const usable = (addresses: readonly LocalAddress[]) =>
   addresses.filter((a) => !a.loopback && !isLinkLocal(a.address));
 
 const describe = (addresses: readonly LocalAddress[]) =>
-  usable(addresses)
-    .map((a) => `${a.interfaceName} ${a.address}/${a.netmask}`)
-    .join(", ") || "none";
+  addresses.map((a) => `${a.interfaceName} ${a.address}/${a.netmask}`).join(", ") || "none";
 
 /**
  * Returns the address that bindnetaddr selects: the address itself, otherwise one on its network. If there are several,
@@ -126,13 +131,15 @@ function findByNodelist(
   const links = totem.transport === "knet" ? LINKS : LINKS.slice(0, 1);
   for (const link of links) {
     for (const local of addresses) {
-      const self = nodes.find((node) => node.links[link] === local.address);
+      const self = nodes.find((node) => isAddressOf(node.links[link] ?? "", local));
       if (self?.nodeId === undefined) continue;
       return { ...local, ...resolved, address: self.address, nodeId: self.nodeId };
     }
   }
   const wanted = nodes.map((node) => node.address).join(", ");
-  const text = `${file}: no address in the nodelist (${wanted}) is an address of this host; interfaces that are up have ${describe(addresses)}`;
+  const isOnLink = nodes.some(({ address }) => isLinkLocal(withoutZone(address)));
+  const shown = isOnLink ? addresses.filter(({ loopback }) => !loopback) : usable(addresses);
+  const text = `${file}: no address in the nodelist (${wanted}) is an address of this host; interfaces that are up have ${describe(shown)}`;
   const loopback = nodes.find(({ address }) => isLoopback(address));
   const hint = `. Other hosts cannot reach ${loopback?.address}: correct the address of that name in /etc/hosts`;
   return reject("no-interface", loopback === undefined ? text : text + hint);
@@ -162,7 +169,7 @@ export function findLocalNode(
   const bind = resolve(bindnetaddr);
   const local = bind === undefined ? undefined : findByNetwork(bind, addresses, usedBefore, clear);
   if (local === undefined) {
-    const text = `${file}:${line}: no interface of this host is on the network of bindnetaddr ${bindnetaddr}; interfaces that are up have ${describe(addresses)}`;
+    const text = `${file}:${line}: no interface of this host is on the network of bindnetaddr ${bindnetaddr}; interfaces that are up have ${describe(usable(addresses))}`;
     return reject("no-interface", text);
   }
   if (totem.nodeid === undefined && !isIpv4(local.address)) {

@@ -1,5 +1,5 @@
 /** Checks corosync.conf on all hosts, the ring's links and encryption, and the names of nodes. */
-import { isIpv4, isIpv6, isLoopback } from "../base/ip-address.ts";
+import { isLoopback, isNodeAddress, withoutZone } from "../base/ip-address.ts";
 import { listText } from "../base/list-text.ts";
 import { table } from "../base/table.ts";
 import { type CorosyncConfig, problemText, readConfig } from "../corosync/conf/config.ts";
@@ -231,8 +231,6 @@ function linkFinding(config: CorosyncConfig): CheckFinding | undefined {
   };
 }
 
-const isIp = (text: string) => isIpv4(text) || isIpv6(text);
-
 /** Finds names that a host cannot resolve, or resolves to an address that the node does not have. */
 function nameFindings(
   hosts: Facts["hosts"],
@@ -243,7 +241,9 @@ function nameFindings(
   return Object.keys(own?.names ?? {}).flatMap((name) => {
     const links = config?.nodes.find((node) => node.name === name)?.links ?? [];
     const all = [...links, ...(hosts.get(name)?.addresses ?? [])];
-    const known = all.filter((address) => address !== undefined && isIp(address));
+    const known = all.flatMap((one) =>
+      one !== undefined && isNodeAddress(one) ? withoutZone(one) : [],
+    );
     const results = [...hosts].map(
       ([host, { names }]) => [host, table(names)[name] ?? []] as const,
     );

@@ -33,9 +33,13 @@ export type Kind = "ours" | "original";
 /** `secure` is knet with aes256 and sha256. */
 export type Transport = "udp" | "udpu" | "knet" | "secure";
 
-export type Family = "ipv4" | "ipv6";
+export type Family = "ipv4" | "ipv6" | "link-local";
 /** The prefixes of the hosts' addresses; the rest is the host's number. */
-const NETWORKS: Readonly<Record<Family, string>> = { ipv4: "10.77.0.", ipv6: "fd77::" };
+const NETWORKS: Readonly<Record<Family, string>> = {
+  ipv4: "10.77.0.",
+  ipv6: "fd77::",
+  "link-local": "fe80::",
+};
 
 function sh(...argv: readonly string[]): string {
   const done = Bun.spawnSync([...argv], { stdout: "pipe", stderr: "pipe" });
@@ -64,9 +68,10 @@ function configuration(
   lossy: boolean,
   family: Family,
 ) {
+  const zone = family === "link-local" ? "%eth0" : "";
   const nodes = Array.from({ length: count }, (_, index) => index + 1).map(
     (id) =>
-      `  node {\n    ring0_addr: ${NETWORKS[family]}${id}\n    nodeid: ${id}\n    name: n${id}\n  }\n`,
+      `  node {\n    ring0_addr: ${NETWORKS[family]}${id}${zone}\n    nodeid: ${id}\n    name: n${id}\n  }\n`,
   );
   const name = transport === "secure" ? "knet" : transport;
   // With corosync's default timers, a knet link counts as down after a few lost pings in a row, and at 20 % loss one token in
@@ -78,7 +83,7 @@ function configuration(
     "  interface {\n    linknumber: 0\n    knet_ping_interval: 100\n    knet_ping_timeout: 4000\n  }\n";
   const crypto = "  crypto_cipher: aes256\n  crypto_hash: sha256\n";
   const group =
-    family === "ipv6"
+    family !== "ipv4"
       ? "  ip_version: ipv6\n"
       : "  interface {\n    bindnetaddr: 10.77.0.0\n    mcastaddr: 239.192.7.7\n  }\n";
   return `totem {
@@ -180,17 +185,29 @@ export class Hosts {
     for (let host = 1; host <= count; host++) {
       const network = new Network();
       this.networks.push(network);
-      const peer = ["peer", "name", "eth0", "netns", network.pid];
-      this.bridge.ip("link", "add", this.link(host), "type", "veth", ...peer);
-      this.bridge.ip("link", "set", this.link(host), "master", "ring", "up");
-      network.ip("address", "add", `10.77.0.${host}/24`, "brd", "+", "dev", "eth0");
-      network.ip("address", "add", `fd77::${host}/64`, "dev", "eth0", "nodad");
-      // A second network on the same interface, for a link that is added to a running ring.
-      network.ip("address", "add", `10.78.0.${host}/24`, "brd", "+", "dev", "eth0");
-      network.ip("link", "set", "eth0", "up");
+      this.plug(host);
       network.ip("link", "set", "lo", "up");
       mkdirSync(join(this.folder, `${host}/state`), { recursive: true });
     }
+  }
+
+  private plug(host: number): void {
+    const network = this.networks[host - 1]!;
+    const peer = ["peer", "name", "eth0", "netns", network.pid];
+    this.bridge.ip("link", "add", this.link(host), "type", "veth", ...peer);
+    this.bridge.ip("link", "set", this.link(host), "master", "ring", "up");
+    network.ip("address", "add", `10.77.0.${host}/24`, "brd", "+", "dev", "eth0");
+    network.ip("address", "add", `fd77::${host}/64`, "dev", "eth0", "nodad");
+    network.ip("address", "add", `fe80::${host}/64`, "dev", "eth0", "nodad");
+    // A second network on the same interface, for a link that is added to a running ring.
+    network.ip("address", "add", `10.78.0.${host}/24`, "brd", "+", "dev", "eth0");
+    network.ip("link", "set", "eth0", "up");
+  }
+
+  /** Replaces a host's interface with another one of the same name, as a restart of a bond or VLAN does. */
+  recreateInterface(host: number): void {
+    this.bridge.ip("link", "delete", this.link(host));
+    this.plug(host);
   }
 
   /** Sets the corosync.conf of daemons that start from now on. */

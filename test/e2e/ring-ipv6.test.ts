@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
-import { Hosts, type Kind, type Transport, whyNoRing } from "./ring-hosts.ts";
+import { Hosts, whyNoRing } from "./ring-hosts.ts";
 
 const skip = whyNoRing();
 if (skip !== undefined) console.log(`skipped: rings over IPv6: ${skip}`);
@@ -14,18 +14,21 @@ setDefaultTimeout(60_000);
 const bun = join(import.meta.dir, "../../node_modules/.bin/bun");
 const peer = join(import.meta.dir, "ring-peer.ts");
 const messages = 40;
-const cases: readonly { readonly transport: Transport; readonly kinds: readonly Kind[] }[] = [
-  { transport: "udp", kinds: ["ours", "ours"] },
-  { transport: "udpu", kinds: ["ours", "original"] },
-  { transport: "knet", kinds: ["original", "ours"] },
-];
+const cases = [
+  { transport: "udp", kinds: ["ours", "ours"], family: "ipv6" },
+  { transport: "udpu", kinds: ["ours", "original"], family: "ipv6" },
+  { transport: "knet", kinds: ["original", "ours"], family: "ipv6" },
+  { transport: "udp", kinds: ["ours", "ours"], family: "link-local" },
+  { transport: "udpu", kinds: ["ours", "original"], family: "link-local" },
+  { transport: "knet", kinds: ["original", "ours"], family: "link-local" },
+] as const;
 
-for (const { transport, kinds } of cases) {
-  describe.skipIf(skip !== undefined)(`${kinds.join(" and ")} over ${transport} and IPv6`, () => {
+for (const { transport, kinds, family } of cases) {
+  describe.skipIf(skip !== undefined)(`${kinds.join(" and ")} over ${transport}, ${family}`, () => {
     let hosts: Hosts;
 
     beforeAll(async () => {
-      hosts = new Hosts(kinds.length, transport, { token: 1000, family: "ipv6" });
+      hosts = new Hosts(kinds.length, transport, { token: 1000, family });
       for (const [index, kind] of kinds.entries()) hosts.start(index + 1, kind);
       await hosts.untilVotes(1, 2);
       await hosts.untilVotes(2, 2);
@@ -45,8 +48,18 @@ for (const { transport, kinds } of cases) {
 
     test("both daemons report the nodes' addresses", async () => {
       for (const host of [1, 2]) {
-        expect((await hosts.run(host, "corosync-cfgtool", "-a", "2")).text).toBe("fd77::2\n");
+        expect((await hosts.run(host, "corosync-cfgtool", "-a", "2")).text).toBe(
+          family === "ipv6" ? "fd77::2\n" : "fe80::2\n",
+        );
       }
+    });
+
+    test("ours returns to the ring when its interface is created again", async () => {
+      const host = kinds.indexOf("ours") + 1;
+      hosts.cut(host, true);
+      await hosts.untilVotes(3 - host, 1);
+      hosts.recreateInterface(host);
+      await hosts.untilVotes(3 - host, 2);
     });
 
     afterAll(async () => {

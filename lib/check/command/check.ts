@@ -1,7 +1,7 @@
 /** Collects the facts for `quorate check`: the configuration, agents, this host and, over the ring, the other hosts. */
 
 import { inputs } from "../../base/input-kinds.ts";
-import { isIpv4, isIpv6 } from "../../base/ip-address.ts";
+import { isNodeAddress } from "../../base/ip-address.ts";
 import { decodeText } from "../../base/text-bytes.ts";
 import type { Session } from "../../cli/tool.ts";
 import { cibFileFromEnvironment } from "../../client/cib-source.ts";
@@ -70,7 +70,7 @@ async function questionFor(
     ? decodeText(await session.readFile(confFile, inputs.corosyncConf))
     : "";
   const links = readConfig(text, confFile).config?.nodes.flatMap((node) => node.links) ?? [];
-  const named = links.filter((link) => link !== undefined && !isIpv4(link) && !isIpv6(link));
+  const named = links.filter((link) => link !== undefined && !isNodeAddress(link));
   const nodes = status?.nodes.filter(({ kind }) => kind === "member").map(({ name }) => name);
   const primitives = status?.cib.resources.flatMap(primitivesOf) ?? [];
   return {

@@ -34,7 +34,13 @@ export async function statusHere(session: Session): Promise<ClusterStatus | unde
 async function allNodes(session: Session): Promise<readonly NamedNode[]> {
   const config = configOf(await readConf(session));
   const members = (await statusHere(session))?.nodes.filter(({ isRemote }) => !isRemote) ?? [];
-  const own = [session.hostName, ...interfaceAddresses().map(({ address }) => address)];
+  const own = [
+    session.hostName,
+    ...interfaceAddresses().flatMap(({ address, interfaceName }) => [
+      address,
+      `${address}%${interfaceName}`,
+    ]),
+  ];
   const listed = (hasNodelist(config.children) ? config.nodes : []).map((node) => {
     const name = members.find(({ id }) => id === String(node.nodeId))?.name ?? nameOfNode(node);
     return { name, words: [name, ...node.links.flatMap((link) => link ?? [])] };

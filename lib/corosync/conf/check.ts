@@ -3,14 +3,13 @@
  * what is allowed. Other programs write entries of their own into the file, so an unknown name is only a warning.
  */
 
-import { isIpv4, isIpv6 } from "../../base/ip-address.ts";
+import { isIpv4, isIpv6, isNodeAddress } from "../../base/ip-address.ts";
 import { didYouMean } from "../../base/nearest.ts";
 import { table } from "../../base/table.ts";
 import { noEffectText } from "../../base/without-effect.ts";
 import { meaningOf } from "./descriptions.ts";
 import { asksForDefault, type EntryRule, type ValueRule } from "./entry.ts";
 import { misspelt, rootRule, type SectionRule } from "./schema.ts";
-import { LINK_LOCAL_HINT } from "./totem.ts";
 import type { ConfNode, Entry, Problem, Section } from "./tree.ts";
 import { unusedEntries } from "./unused.ts";
 
@@ -23,7 +22,7 @@ function isAddress(text: string): boolean {
  * valid one.
  */
 function isHost(text: string): boolean {
-  if (isAddress(text)) return true;
+  if (isNodeAddress(text)) return true;
   return /^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?\.?$/.test(text) && !/^[\d.]+$/.test(text);
 }
 
@@ -47,7 +46,6 @@ function valueError(value: string, rule: ValueRule): string | undefined {
     case "address":
       return isAddress(value) ? undefined : `is "${value}", but must be an IP address`;
     case "host":
-      if (/^fe80:.*%/i.test(value)) return `is a link-local address; ${LINK_LOCAL_HINT}`;
       return isHost(value) ? undefined : `is "${value}", but must be an IP address or a host name`;
     case "path":
       return value.startsWith("/") ? undefined : `is "${value}", but must be an absolute path`;

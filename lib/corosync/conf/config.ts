@@ -3,7 +3,7 @@
  * fit together. It rejects rather than guesses, and reports file:line and what is allowed.
  */
 
-import { isIpv4, isIpv6, isLinkLocal } from "../../base/ip-address.ts";
+import { isIpv4, isNodeAddress } from "../../base/ip-address.ts";
 import { withoutKeptBytes } from "../../base/text-bytes.ts";
 import { checkConf, entriesWithoutEffect, withoutHarmlessErrors } from "./check.ts";
 import { type DeviceConfig, deviceConflict, readDevice, tieBreakerError } from "./device.ts";
@@ -19,7 +19,7 @@ import {
   uidgidEntries,
 } from "./schema.ts";
 import { merged, sections } from "./sections.ts";
-import { LINK_LOCAL_HINT, readTotem, type TotemSettings } from "./totem.ts";
+import { readTotem, type TotemSettings } from "./totem.ts";
 import { type ConfNode, type Entry, entryOf, type Problem, parseConf } from "./tree.ts";
 
 export interface QuorumConfig extends Omit<Values<typeof quorumEntries>, "auto_tie_breaker_node"> {
@@ -160,7 +160,7 @@ function readLogging(
 }
 
 const familyOf = (text: string | undefined) =>
-  text === undefined ? undefined : isIpv4(text) ? "ipv4" : isIpv6(text) ? "ipv6" : undefined;
+  text === undefined || !isNodeAddress(text) ? undefined : isIpv4(text) ? "ipv4" : "ipv6";
 
 /** Checks a node's address families: each link must use one family, the one that ip_version selects. */
 function checkNodeAddresses(
@@ -173,8 +173,6 @@ function checkNodeAddresses(
     const family = familyOf(address);
     if (address === undefined || family === undefined) continue;
     const key = `ring${link}_addr ${address}`;
-    if (isLinkLocal(address))
-      error(node.line, `${key} is a link-local address; ${LINK_LOCAL_HINT}`);
     const { ip_version: version } = totem;
     if ((version === "ipv4" || version === "ipv6") && family !== version) {
       error(node.line, `${key} is not an ${version} address, as totem.ip_version requires`);

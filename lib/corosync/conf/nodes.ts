@@ -1,4 +1,5 @@
 /** Reads which nodes the file lists: in the nodelist, or as corosync 1 does, as members of each interface. */
+import { withoutZone } from "../../base/ip-address.ts";
 import { valuesOf } from "./entry.ts";
 import { interfaceEntries, nodeEntries } from "./schema.ts";
 import { merged, sections } from "./sections.ts";
@@ -81,7 +82,10 @@ export function readNodes(
   };
   rejectDuplicates((n) => n.nodeId, "nodeid");
   for (const link of LINKS) {
-    rejectDuplicates((n) => n.links[link], isOfMembers ? "memberaddr" : `ring${link}_addr`);
+    rejectDuplicates(
+      (n) => withoutZone(n.links[link] ?? ""),
+      isOfMembers ? "memberaddr" : `ring${link}_addr`,
+    );
   }
   rejectDuplicates((n) => n.name, "name");
   const [unused] = isOfMembers ? [] : memberLists(merged(children, "totem")).flat();

@@ -1,5 +1,5 @@
 /** Reads the totem section, and checks that its entries fit together and match the form of the file. */
-import { isLinkLocal, isMulticast } from "../../base/ip-address.ts";
+import { isLinkLocal, isMulticast, withoutZone } from "../../base/ip-address.ts";
 import { type Values, valuesOf } from "./entry.ts";
 import type { ConfForm } from "./form.ts";
 import { LINKS } from "./nodes.ts";
@@ -139,14 +139,12 @@ function checkMulticast(
   problems.push({ line, severity: "error", text });
 }
 
+/** Differs: the originals accept a link-local network, although every interface is on it. */
 function checkBindAddress({ line, bindnetaddr = "" }: InterfaceConfig, problems: Problem[]): void {
-  if (!isLinkLocal(bindnetaddr)) return;
-  const text = `totem.interface.bindnetaddr ${bindnetaddr} is a link-local address; ${LINK_LOCAL_HINT}`;
+  if (!isLinkLocal(withoutZone(bindnetaddr))) return;
+  const text = `totem.interface.bindnetaddr ${bindnetaddr} is a link-local address; remove it, and list the nodes in a nodelist`;
   problems.push({ line, severity: "error", text });
 }
-
-/** Differs: the originals accept a link-local address, but then cannot tell which interface it belongs to. */
-export const LINK_LOCAL_HINT = "use a global or unique local one (fd00::/8)";
 
 /** Reads and checks the section; errors are added to `problems`. */
 export function readTotem(

@@ -8,7 +8,7 @@ import { lookup } from "node:dns/promises";
 import { existsSync } from "node:fs";
 import { isRejection, messageOf, type Rejection } from "../../base/error.ts";
 import { inputs } from "../../base/input-kinds.ts";
-import { canonicalIp, isIpv4, isIpv6 } from "../../base/ip-address.ts";
+import { canonicalIp, isNodeAddress } from "../../base/ip-address.ts";
 import { decodeText } from "../../base/text-bytes.ts";
 import {
   type CorosyncConfig,
@@ -121,7 +121,7 @@ const FAMILIES: Readonly<Record<IpVersion, readonly (4 | 6)[]>> = {
 const lastKnown = new Map<string, string>();
 
 async function addressOf(name: string, version: IpVersion): Promise<string | undefined> {
-  if (isIpv4(name) || isIpv6(name)) return canonicalIp(name);
+  if (isNodeAddress(name)) return canonicalIp(name);
   const key = `${version} ${name}`;
   const families = FAMILIES[version];
   // One question for both families: asked for IPv6 alone, the resolver passes over an IPv4 entry in /etc/hosts and waits for DNS.
@@ -138,9 +138,7 @@ async function addressOf(name: string, version: IpVersion): Promise<string | und
 /** Returns the configuration with the addresses that are known without asking anybody. */
 function withKnownAddresses(config: CorosyncConfig): CorosyncConfig | undefined {
   const found = resolveNodes(config, (name) =>
-    isIpv4(name) || isIpv6(name)
-      ? canonicalIp(name)
-      : lastKnown.get(`${config.totem.ip_version} ${name}`),
+    isNodeAddress(name) ? canonicalIp(name) : lastKnown.get(`${config.totem.ip_version} ${name}`),
   );
   return isRejection(found) ? undefined : { ...config, nodes: found.nodes };
 }

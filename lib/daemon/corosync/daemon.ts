@@ -8,6 +8,7 @@ import type { Core } from "../../base/core.ts";
 import { Errno } from "../../base/errno.ts";
 import { isRejection, messageOf } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
+import { isAddressOf } from "../../base/ip-address.ts";
 import type {
   CorosyncEffect,
   CorosyncEvent,
@@ -126,7 +127,7 @@ class Children {
 /**
  * Reports that the node's interface is up, and later each change. Regularly checks whether its address is still there,
  * on an interface with a carrier, which reveals an unplugged cable before the token does. A change counts only after two
- * equal checks. This is also when multicast memberships are renewed on an interface that was recreated.
+ * equal checks. This is also when the sockets return to an interface that was recreated.
  */
 function watchInterface(
   { config, localNode }: DaemonOptions,
@@ -140,7 +141,7 @@ function watchInterface(
   let before = true;
   return setInterval(() => {
     // knet detects by itself which links are up.
-    if (config.totem.transport === "knet") return;
+    if (config.totem.transport === "knet") return transport.renewInterfaces();
     let all: ReturnType<typeof unsortedAddresses>;
     try {
       all = unsortedAddresses();
@@ -148,8 +149,8 @@ function watchInterface(
       // Without a free descriptor nothing is known about the interface, and the token still tells if it fails.
       return;
     }
-    const local = all.find((a) => a.address === address);
-    if (local !== undefined) transport.renewMulticast?.();
+    const local = all.find((a) => isAddressOf(address, a));
+    if (local !== undefined) transport.renewInterfaces();
     const now = local?.carrier === true;
     if (now === before && now !== up) {
       up = now;

@@ -2,6 +2,7 @@
  * knet on real sockets, one for each link, bound to the link's address. Packets are sealed and opened on the way
  * (sealing.ts). The decisions are made in lib/corosync/totem/transport/knet.ts.
  */
+import { withoutZone } from "../../base/ip-address.ts";
 import type { NodeLink } from "../../corosync/api.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import type { NodeConfig } from "../../corosync/conf/nodes.ts";
@@ -38,7 +39,7 @@ function linksOf(
     const peers = nodes.flatMap((node) => {
       const remote = node.links[link.link];
       if (node === self || remote === undefined || node.nodeId === undefined) return [];
-      return [[node.nodeId, { address: remote, port: link.mcastport }] as const];
+      return [[node.nodeId, { address: withoutZone(remote), port: link.mcastport }] as const];
     });
     return [
       {
@@ -177,7 +178,12 @@ class Knet implements Transport {
   }
 
   addressOf(nodeId: number): string | undefined {
-    return this.nodes.find((node) => node.nodeId === nodeId)?.address;
+    const address = this.nodes.find((node) => node.nodeId === nodeId)?.address;
+    return address && withoutZone(address);
+  }
+
+  renewInterfaces(): void {
+    for (const { link } of this.table.links) this.sockets.get(link)?.renewInterface();
   }
 
   linksOf(nodeId: number): readonly Required<NodeLink>[] {

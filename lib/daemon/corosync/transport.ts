@@ -7,7 +7,7 @@
  * were derived from addresses.
  */
 import type { LogEffect } from "../../base/core.ts";
-import { canonicalIp, isIpv4 } from "../../base/ip-address.ts";
+import { canonicalIp, isIpv4, withoutZone } from "../../base/ip-address.ts";
 import { limits } from "../../base/limits.ts";
 import type { NodeLink } from "../../corosync/api.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
@@ -33,8 +33,8 @@ export interface Transport {
   prepareKey(config: CorosyncConfig): void;
   /** Applies changes of the nodelist, the links or their timers; addresses are already resolved. Rejects if a socket cannot be opened. */
   update(config: CorosyncConfig): Promise<void>;
-  /** Joins the multicast groups again, since the interface may have been recreated with the same address. */
-  renewMulticast?(): void;
+  /** Attaches the sockets to their interfaces again, which may have been recreated with the same address. */
+  renewInterfaces(): void;
   /** Moves to the next phase of the change to a new key. */
   cryptoPhase(phase: 1 | 2): void;
   close(): void;
@@ -80,7 +80,9 @@ class AddressBook {
   }
 
   list(nodes: readonly NodeConfig[]): void {
-    this.listed = new Map(nodes.map((node) => [node.nodeId ?? 0, node.links[0]]));
+    this.listed = new Map(
+      nodes.map((node) => [node.nodeId ?? 0, node.links[0] && withoutZone(node.links[0])]),
+    );
   }
 
   /** False while some listed node has no known address: an unknown sender may be that node. */
@@ -146,8 +148,8 @@ class Sockets {
     return socket;
   }
 
-  renewMulticast(): void {
-    for (const socket of this.open) socket.renewMulticast();
+  renewInterfaces(): void {
+    for (const socket of this.open) socket.renewInterface();
   }
 
   close(): void {
@@ -223,9 +225,11 @@ export async function openTransport(
   { onDatagram, onError, onKeyPrepared, log }: TransportListener,
 ): Promise<Transport> {
   const { totem } = config;
-  const book = new AddressBook(config, localNode);
+  // Only the sockets need the zone: the addresses of senders have none.
+  const self = { ...localNode, address: withoutZone(localNode.address) };
+  const book = new AddressBook(config, self);
   const warn = (text: string) => log({ kind: "log", level: "warning", subsystem: "TOTEM", text });
-  const strangers = new ForeignSenders(localNode, warn, monotonicMs);
+  const strangers = new ForeignSenders(self, warn, monotonicMs);
   const sealing = new Sealing(config, log);
   let current: CorosyncConfig = { ...config, nodes: localNode.nodes };
   const receive = (sealed: Uint8Array, address: string) => {
@@ -245,7 +249,7 @@ export async function openTransport(
     const address = book.addressOf(nodeId);
     if (address !== undefined) socket.send(data, address, totem.interfaces[0].mcastport);
   };
-  const others = (): readonly string[] => book.others(localNode.address);
+  const others = (): readonly string[] => book.others(self.address);
   try {
     const send =
       totem.transport === "udpu"
@@ -267,7 +271,7 @@ export async function openTransport(
         current = next;
         book.list(next.nodes);
       },
-      renewMulticast: () => sockets.renewMulticast(),
+      renewInterfaces: () => sockets.renewInterfaces(),
       cryptoPhase: (phase) => sealing.enterPhase(phase),
       close: () => sockets.close(),
     };

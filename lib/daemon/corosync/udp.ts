@@ -3,9 +3,12 @@
  * node:dgram. Both support multicast, but only the former provides its file descriptor.
  */
 
+import { isAddressOf, isLinkLocal, withoutZone } from "../../base/ip-address.ts";
 import { takeDatagram } from "../../runtime/ffi/datagram.ts";
 import { addDatagram, flushDatagrams } from "../../runtime/ffi/datagram-batch.ts";
+import { unsortedAddresses } from "../../runtime/ffi/interfaces.ts";
 import {
+  bindToInterface,
   enableJoinedReceive,
   ignoreUnreachable,
   raiseBuffers,
@@ -14,7 +17,7 @@ import {
 import { descriptorOf } from "../../runtime/ipc/listener.ts";
 
 export interface UdpOptions {
-  /** Address to bind to: that of an interface or a multicast group, or "0.0.0.0" or "::". */
+  /** Address to bind to: that of an interface or a multicast group, or "0.0.0.0" or "::". Only this one may have a zone. */
   readonly address: string;
   readonly port: number;
   /** Multicast groups to join, each on the interface that has this address. */
@@ -60,9 +63,10 @@ export interface UdpSocket {
   drain(): void;
   /**
    * Joins the groups again, and sends through the interface that has the address now. An interface that has been
-   * removed and created again (a bridge, a bond, a VLAN) has no members. Harmless if nothing has changed.
+   * removed and created again (a bridge, a bond, a VLAN) has no members, and no sockets of link-local addresses. Harmless
+   * if nothing has changed.
    */
-  renewMulticast(): void;
+  renewInterface(): void;
   close(): void;
 }
 
@@ -100,6 +104,17 @@ function configureMulticast(
   for (const { group, interfaceAddress } of join) socket.addMembership(group, interfaceAddress);
 }
 
+/**
+ * Returns the name by which an address is bound, and for a link-local one its interface. The socket then sends only through that
+ * interface, so destinations need no zone. Throws as the system does if the address is missing.
+ */
+function bindingOf(address: string): { readonly hostname: string; readonly zone?: string } {
+  if (!isLinkLocal(withoutZone(address))) return { hostname: address };
+  const zone = unsortedAddresses().find((one) => isAddressOf(address, one))?.interfaceName;
+  if (zone !== undefined) return { hostname: `${withoutZone(address)}%${zone}`, zone };
+  throw Object.assign(new Error(`no interface has ${address}`), { code: "EADDRNOTAVAIL" });
+}
+
 /** True if `openUdp` failed because this host does not have the address, or cannot use it yet. */
 export function isAddressMissing(error: unknown): boolean {
   return error instanceof Error && "code" in error && error.code === "EADDRNOTAVAIL";
@@ -111,7 +126,7 @@ export function isAddressMissing(error: unknown): boolean {
  */
 export async function isUsableAddress(address: string): Promise<boolean> {
   try {
-    (await Bun.udpSocket({ hostname: address, port: 0 })).close();
+    (await Bun.udpSocket({ hostname: bindingOf(address).hostname, port: 0 })).close();
     return true;
   } catch (error) {
     if (isAddressMissing(error)) return false;
@@ -176,12 +191,13 @@ function sendUnsplit(
 export async function openUdp(options: UdpOptions): Promise<UdpSocket> {
   const onError = options.onError ?? (() => {});
   const deliver = deliverSeparately(options);
+  const { hostname, zone } = bindingOf(options.address);
   const socket = await Bun.udpSocket({
-    hostname: options.address,
+    hostname,
     port: options.port,
     binaryType: "uint8array",
     socket: {
-      data: (_socket, data, port, address) => void deliver(data, address, port),
+      data: (_socket, data, port, address) => void deliver(data, withoutZone(address), port),
       error: (...passed) => onError(errorAmong(passed)),
     },
   });
@@ -225,7 +241,8 @@ export async function openUdp(options: UdpOptions): Promise<UdpSocket> {
         left -= deliver(next.data, next.address, next.port);
       }
     },
-    renewMulticast: () => {
+    renewInterface: () => {
+      if (zone !== undefined) bindToInterface(descriptorOf(socket), zone);
       try {
         configureMulticast(socket, options);
       } catch {

@@ -1,6 +1,6 @@
 /** Mistakes with floating addresses. Those in clouds are in clouds.ts. */
 
-import { canonicalIp, isIpv4, isIpv6, networkEdge } from "../../base/ip-address.ts";
+import { canonicalIp, isIpv4, isIpv6, networkEdge, withoutZone } from "../../base/ip-address.ts";
 import { editing, template } from "../finding.ts";
 import { isInterfaceAddress, isWebServer, runs } from "./agents.ts";
 import { about, inEach, type Mistake, setParameter, startingAfter } from "./mistake.ts";
@@ -38,7 +38,7 @@ export function addressesOfNodes(survey: ConfigSurvey): ReadonlySet<string> {
     links.flatMap((link) => link ?? []),
   );
   const remotes = survey.all(runs("remote")).flatMap((one) => one.value("server") ?? []);
-  return new Set([...links, ...remotes].map(canonicalIp));
+  return new Set([...links, ...remotes].map(withoutZone).map(canonicalIp));
 }
 
 export const addressMistakes: readonly Mistake[] = [

@@ -2,7 +2,7 @@
 
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
-import { isIpv4, isIpv6 } from "../../base/ip-address.ts";
+import { isNodeAddress } from "../../base/ip-address.ts";
 import { type CommandArgs, printLine } from "../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../cli/tool.ts";
 import { configOf } from "../../control/command/conf-file.ts";
@@ -28,7 +28,7 @@ export interface NewCluster {
 
 /** Returns the chosen addresses, or else one in each network of this host. @throws CrmError */
 export function ringAddresses(addresses: readonly string[] | undefined): readonly string[] {
-  const wrong = addresses?.find((address) => !isIpv4(address) && !isIpv6(address));
+  const wrong = addresses?.find((address) => !isNodeAddress(address));
   if (wrong !== undefined) throw new CrmError(`${wrong} is not an IP address`, Exit.usage);
   const found = addresses ?? ringNetworks(interfaceAddresses()).map(({ address }) => address);
   if (found.length > 0) return found;

@@ -2,7 +2,7 @@
 import { countText } from "../../base/count-text.ts";
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
-import { isIpv4, isIpv6 } from "../../base/ip-address.ts";
+import { isNodeAddress } from "../../base/ip-address.ts";
 import type { ConfFile } from "../../control/command/conf-file.ts";
 import { configOf } from "../../control/command/conf-file.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
@@ -34,7 +34,7 @@ function addressesFor(
   const member = nodes.find((node) => node.name === here) ?? nodes[0];
   const links = (member?.links ?? []).flatMap((link) => link ?? []);
   if (chosen !== undefined) {
-    const wrong = chosen.find((address) => !isIpv4(address) && !isIpv6(address));
+    const wrong = chosen.find((address) => !isNodeAddress(address));
     if (wrong !== undefined) throw new CrmError(`'${wrong}' is not an IP address`);
     if (chosen.length === links.length) return chosen;
     const text = `the ring has ${countText(links.length, "link")}, so ${name} needs as many addresses, not ${chosen.length}`;

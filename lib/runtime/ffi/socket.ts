@@ -31,6 +31,7 @@ const SO_SNDBUF = 7;
 const SO_RCVBUF = 8;
 const SO_PASSCRED = 16;
 const SO_PEERCRED = 17;
+const SO_BINDTODEVICE = 25;
 const SO_SNDBUFFORCE = 32;
 const SO_RCVBUFFORCE = 33;
 const POLLIN = 1;
@@ -93,6 +94,12 @@ export function withoutSplitting(fd: number, family: keyof typeof UNSPLIT, send:
     for (const { protocol, option, before } of options)
       libc.setsockopt(fd, protocol, option, before, 4);
   }
+}
+
+/** Moves a socket to the interface that has this name now. Nothing changes if there is none. */
+export function bindToInterface(fd: number, name: string): void {
+  const bytes = new TextEncoder().encode(name);
+  libc.setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, bytes, bytes.length);
 }
 
 const IPPROTO_UDP = 17;

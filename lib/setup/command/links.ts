@@ -2,7 +2,7 @@
 
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
-import { canonicalIp, isIpv4, isIpv6 } from "../../base/ip-address.ts";
+import { canonicalIp, isNodeAddress } from "../../base/ip-address.ts";
 import { listText } from "../../base/list-text.ts";
 import type { Session } from "../../cli/tool.ts";
 import { configOf } from "../../control/command/conf-file.ts";
@@ -43,8 +43,6 @@ export interface LinkPlan {
   readonly isAdded: boolean;
 }
 
-const isIp = (text: string): boolean => isIpv4(text) || isIpv6(text);
-
 function addressesAfter(
   config: CorosyncConfig,
   link: number,
@@ -54,7 +52,7 @@ function addressesAfter(
   for (const [name, address] of request.addresses) {
     if (!names.includes(name))
       throw new CrmError(`there is no node ${name}; the cluster has ${listText(names)}`);
-    if (!isIp(address)) throw new CrmError(`${name}: '${address}' is not an IP address`);
+    if (!isNodeAddress(address)) throw new CrmError(`${name}: '${address}' is not an IP address`);
   }
   return config.nodes.map((node) => {
     const given = request.addresses.get(nameOfNode(node));

@@ -1,5 +1,5 @@
 /** cfg's IPC messages, in both directions. */
-import { ipText, parseIp } from "../../base/ip-address.ts";
+import { ipText, parseIp, withoutZone } from "../../base/ip-address.ts";
 import { FieldReader, request, response, statusResponse } from "../fields.ts";
 import { CsError } from "./cs-error.ts";
 
@@ -139,7 +139,7 @@ export function encodeCfgAddresses(error: number, addresses: readonly string[]):
   const family = addresses[0]?.includes(":") ? FAMILY_IPV6 : FAMILY_IPV4;
   w.u32(24, family).u32(28, addresses.length);
   for (const [i, address] of addresses.entries()) {
-    w.raw(32 + 16 * i, parseIp(address) ?? new Uint8Array(4));
+    w.raw(32 + 16 * i, parseIp(withoutZone(address)) ?? new Uint8Array(4));
   }
   return w.bytes;
 }

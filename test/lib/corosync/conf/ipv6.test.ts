@@ -1,5 +1,7 @@
 import { describe, expect, test } from "bun:test";
+import { canonicalIp } from "../../../../lib/base/ip-address.ts";
 import { readConfig } from "../../../../lib/corosync/conf/config.ts";
+import { findLocalNode } from "../../../../lib/corosync/local-node.ts";
 
 const conf = (transport: string, one: string, two: string, more = "", ids = true) =>
   readConfig(
@@ -36,6 +38,35 @@ describe("IPv6 in corosync.conf", () => {
     expect(conf("knet", "fd77::1", "fd77::2").config?.totem.ip_version).toBe("ipv6-4");
   });
 
+  test.each([
+    ["knet", "fe80::1%eth0", "fe80::2%bond0.7", ""],
+    ["udpu", "fe80::1", "fe80::2", ""],
+    ["udp", "fe80::1%eth0", "fe80::2%eth0", "is not an ipv4 address"],
+    ["knet", "fe80::1%eth0", "10.0.0.2", "different IP families"],
+    ["knet", "fe80::1%eth0", "fe80::1%eth1", "fe80::1 is already used"],
+    ["knet", "fe80::1%", "fe80::2", "must be an IP address"],
+    ["knet", "fd77::1%eth0", "fd77::2", "must be an IP address"],
+  ])("%s with %s and %s: %p", (transport, one, two, problem) => {
+    expect(problems(transport, one, two)[0]).toEqual(
+      problem ? expect.stringContaining(problem) : undefined,
+    );
+  });
+
+  test.each([
+    ["%eth0", 2],
+    ["%eth1", undefined],
+  ])(
+    "with the zone %s, a host that has fe80::1 on a bridge and fe80::2 on eth0 is node %p",
+    (zone, id) => {
+      const { config } = conf("knet", `fe80::1${zone}`, `fe80::2${zone}`);
+      const own = [
+        { interfaceName: "docker0", address: "fe80::1" },
+        { interfaceName: "eth0", address: "fe80::2" },
+      ];
+      expect(findLocalNode(config, own, canonicalIp, () => false).nodeId).toBe(id);
+    },
+  );
+
   test("is refused with the line where it cannot work", () => {
     expect(problems("udp", "fd77::1", "fd77::2")[0]).toBe(
       "7: ring0_addr fd77::1 is not an ipv4 address, as totem.ip_version requires",
@@ -43,10 +74,6 @@ describe("IPv6 in corosync.conf", () => {
     expect(problems("knet", "fd77::1", "10.0.0.2")).toEqual([
       "11: Nodes for link 0 have different IP families (compared fd77::1 with 10.0.0.2)",
     ]);
-    expect(problems("udpu", "fe80::1", "fe80::2")[0]).toBe(
-      "7: ring0_addr fe80::1 is a link-local address; use a global or unique local one (fd00::/8)",
-    );
-    expect(problems("knet", "fe80::1%eth0", "fe80::2%eth0")[0]).toContain("is a link-local");
     expect(problems("udpu", "fd77::1", "fd77::2", "", false)[0]).toBe(
       "7: ring0_addr fd77::1: a node with an IPv6 address needs a nodeid",
     );

@@ -54,7 +54,7 @@ test("members of a group receive its datagrams, those on the sender's host only 
   await until(() => received.length > 0);
   expect(received).toEqual([`${from} here`]);
   // Joining again without a change neither fails nor duplicates anything.
-  for (const socket of [member, looping]) socket.renewMulticast();
+  for (const socket of [member, looping]) socket.renewInterface();
   looping.send(bytes("again"), GROUP, member.port);
   await until(() => received.length > 1);
   expect(received).toEqual([`${from} here`, `${from} again`]);

@@ -302,7 +302,7 @@ export const MANAGER_LAYERS: readonly string[] = [
   // What decides for the cluster.
   "doubts controller departure.ts parts.ts",
   // Clients, remote nodes, and the wiring.
-  "services withdrawal.ts connections instruction-handler.ts attribute-handler.ts",
+  "services abandoned-stops.ts withdrawal.ts connections instruction-handler.ts attribute-handler.ts",
   "message-handler.ts inbox.ts executor-port.ts replica.ts spare-watchdog.ts pacemakerd.ts",
 ].flatMap((line) => line.split(" "));
 

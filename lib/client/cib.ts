@@ -9,6 +9,7 @@ import { type CibDoc, cibDoc } from "../pacemaker/cib/document.ts";
 import {
   CallOption,
   type CIB_ACCEPT,
+  CIB_AUTHOR,
   CIB_BY_AGENT,
   CIB_COMPANION,
   type CIB_HISTORY,
@@ -46,6 +47,8 @@ export interface CibCall {
   readonly withCompanion?: boolean;
   /** Of a query: leave out the status, if the manager is ours. */
   readonly withoutStatus?: boolean;
+  /** Also ask for the name of this client as an author. */
+  readonly withAuthor?: boolean;
 }
 
 export interface CibReply {
@@ -54,6 +57,8 @@ export interface CibReply {
   readonly data: XmlElement | undefined;
   /** If it was asked for and the manager is ours: CIB_COMPANION. */
   readonly companion?: XmlElement | undefined;
+  /** The same for CIB_AUTHOR. */
+  readonly author?: string | undefined;
 }
 
 /** The CIB and what a display of the status shows with it; `companion` is undefined if the manager is Pacemaker's. */
@@ -134,6 +139,7 @@ export class CibClient {
         cib_user: call.user,
         cib_callopt: String(options),
         [CIB_COMPANION]: call.withCompanion === true ? "1" : undefined,
+        [CIB_AUTHOR]: call.withAuthor === true ? "1" : undefined,
         [CIB_BY_AGENT]: this.connection.host.env?.["OCF_RESKEY_CRM_meta_timeout"] && "1",
         [CIB_NO_STATUS]: call.withoutStatus === true ? "1" : undefined,
       },
@@ -234,6 +240,12 @@ export class CibClient {
     checkLegacy(ackStatus(answer) ?? 0, `subscribe to ${type}`);
   }
 
+  /** Returns the name for stops that end with this connection; undefined if the manager does not end them. */
+  async asAuthor(): Promise<string | undefined> {
+    return (await this.call({ ...wholeCib(undefined), section: "crm_config", withAuthor: true }))
+      .author;
+  }
+
   close(): void {
     this.connection.close();
   }
@@ -285,7 +297,12 @@ function readReply(answer: XmlElement, callId: string): CibReply {
     throw new IpcError("protocol", `the CIB manager refused the request: ${status}`);
   }
   const rc = fromLegacy(Number(attr(answer, "cib_rc") ?? 0));
-  return { rc, data: dataOf(answer, "cib_calldata"), companion: child(answer, CIB_COMPANION) };
+  return {
+    rc,
+    data: dataOf(answer, "cib_calldata"),
+    companion: child(answer, CIB_COMPANION),
+    author: attr(answer, CIB_AUTHOR),
+  };
 }
 
 function wholeCib(user: string | undefined): CibCall {

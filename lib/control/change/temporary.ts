@@ -12,7 +12,7 @@ import { isManagerOption } from "../../crm/merge.ts";
 import { isDrbdFence } from "../../pacemaker/cib/move-constraints.ts";
 import { clusterOption } from "../../pacemaker/cib/options.ts";
 import { LEVEL_LIMIT, LEVEL_WAIVED } from "../../pacemaker/cib/protocol-settings.ts";
-import { OWN_STOP } from "../../pacemaker/status/roles.ts";
+import { isOwnStop } from "../../pacemaker/status/own-stops.ts";
 
 /** Settings that day-to-day commands turn on and off. */
 const SWITCHES = table<(value: string) => boolean>({
@@ -56,9 +56,6 @@ export const measuresItself = (resource: XmlElement): boolean =>
 /** A set with a rule is part of the design, such as a weekly window for maintenance. */
 export const isPlainSet = (set: XmlElement): boolean =>
   set.attrs.has("id") && childrenOf(set, "rule").length === 0;
-
-const isOwnStop = (el: XmlElement): boolean =>
-  el.name === "nvpair" && attr(el, "value") === OWN_STOP;
 
 /** Returns whether a configuration is from the middle of a command that stops something for a while. */
 export const hasOwnStop = (el: XmlElement): boolean =>

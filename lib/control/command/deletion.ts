@@ -121,7 +121,7 @@ export class ShownChange {
       return expectDone(await commitChange(ports, change));
     this.repeatedOn((await ports.cib.query()).root);
     const announce = lazy(onStop);
-    await whileStopped(session, ports, {
+    const isDone = await whileStopped(session, ports, {
       ...options,
       stop: new OwnStop(this.live.root, this.stopping),
       watch(status) {
@@ -132,5 +132,6 @@ export class ShownChange {
       running: ({ cib }) => this.running(cib.doc),
       finish: (root) => this.repeatedOn(root),
     });
+    if (!isDone) throw changedMeanwhile();
   }
 }

@@ -2,18 +2,21 @@
 
 import { CrmError, isRejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
-import { idOf, withAttr } from "../../base/xml/node.ts";
+import { idOf, withAttr, type XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
-import { findObject } from "../../crm/objects.ts";
+import { findObject, lineOf } from "../../crm/objects.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import { appendToSection, cibDoc } from "../../pacemaker/cib/document.ts";
 import { banFromNode, banId } from "../../pacemaker/cib/move-constraints.ts";
+import { authoredStops, OWN_BAN } from "../../pacemaker/status/own-stops.ts";
 import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
 import { planEdit } from "../../pacemaker/view/edit-plan.ts";
+import { changedMeanwhile } from "../change/commit.ts";
 import type { ControlPorts } from "../change/ports.ts";
 import { hasStopped, resourcesNamed, withWholeServices } from "../verbs/named.ts";
 import { OwnStop, withWholeStop } from "../verbs/own-stop.ts";
+import { expectRest, untilRest } from "./settling.ts";
 import type { StopRequest } from "./while-stopped.ts";
 import { whileStopped } from "./while-stopped.ts";
 
@@ -22,15 +25,48 @@ export interface RestartOptions extends Pick<StopRequest, "limitMs" | "interrupt
   readonly node?: string | undefined;
 }
 
-/** Returns once the resources are allowed to start again. @throws CrmError */
+/** Returns one of these resources, or of their groups and clones, that another command has stopped for a while. */
+function stoppedByOther(root: XmlElement, ids: readonly string[]): string | undefined {
+  const topOf = (id: string): XmlElement | undefined => lineOf(root, id).at(-1);
+  return authoredStops(root).find(({ resource }) => ids.map(topOf).includes(topOf(resource)))
+    ?.resource;
+}
+
+/** Returns once the resources are allowed to start again. Two restarts at once take turns. @throws CrmError */
 export async function restartResources(
   session: Session,
   ports: ControlPorts,
   named: readonly string[],
-  { node, ...options }: RestartOptions = {},
+  options: RestartOptions = {},
 ): Promise<void> {
-  const [live, now] = [await ports.cib.query(), ports.cluster.now()];
-  const ids = withWholeServices(live.root, now, named, "target-role");
+  let live = await ports.cib.query();
+  const ids = withWholeServices(live.root, ports.cluster.now(), named, "target-role");
+  const missing = ({ cib }: ClusterStatus): string | undefined => {
+    const id = stoppedByOther(cib.doc.root, ids);
+    return id && `another command has stopped ${id} for a while`;
+  };
+  for (;;) {
+    if (stoppedByOther(live.root, ids)) {
+      const { limitMs } = options;
+      expectRest(await untilRest(session, () => ports.cib.query(), { limitMs, missing }));
+      live = await ports.cib.query();
+      continue;
+    }
+    if (await restartOnce(session, ports, live, ids, options)) return;
+    live = await ports.cib.query();
+    if (!stoppedByOther(live.root, ids)) throw changedMeanwhile();
+  }
+}
+
+/** Returns false if somebody else has changed a target role since `live` was read. @throws CrmError */
+async function restartOnce(
+  session: Session,
+  ports: ControlPorts,
+  live: CibDoc,
+  ids: readonly string[],
+  { node, ...options }: RestartOptions,
+): Promise<boolean> {
+  const now = ports.cluster.now();
   const active = (doc: CibDoc, id: string): readonly ResourceState[] =>
     resourcesNamed(doc, now, id)
       .flatMap(leavesOf)
@@ -63,7 +99,7 @@ export async function restartResources(
           withAttr(
             banFromNode({ resource, node, until: undefined }),
             "id",
-            `${banId(resource, node)}-restart`,
+            `${banId(resource, node)}${OWN_BAN}`,
           ),
         );
   const known = bans?.map(idOf).find((id) => findObject(live.root, id));
@@ -85,7 +121,7 @@ export async function restartResources(
           resourcesNamed(cib.doc, time, name).some((one) => !hasStopped(one, on)),
         )
         .map(({ name }) => name);
-  await whileStopped(session, ports, {
+  return await whileStopped(session, ports, {
     ...options,
     stop: new OwnStop(live.root, stopping),
     running: stillActive(own),

@@ -1,4 +1,4 @@
-/** Stop, wait, go on. Whatever goes wrong in between, and also Ctrl-C, takes the stop back. */
+/** Stop, wait, go on. Whatever goes wrong in between, and also Ctrl-C, takes the stop back. If the command is lost, the cluster does. */
 
 import type { Millis } from "../../base/core.ts";
 import type { Rejection } from "../../base/error.ts";
@@ -6,8 +6,11 @@ import { CrmError, isRejection, messageOf } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
+import { connectCib } from "../../client/cib.ts";
 import { carryOver } from "../../crm/merge.ts";
+import type { CommitOutcome } from "../../crm/ports.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
+import { withAuthor, withoutAuthor } from "../../pacemaker/status/own-stops.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { onSignals } from "../../runtime/signals.ts";
 import { changedMeanwhile, changeNewest, expectDone } from "../change/commit.ts";
@@ -37,11 +40,35 @@ function unlessRejected(root: XmlElement | Rejection): XmlElement {
   return root;
 }
 
+/** A stop, with the name under which the cluster knows this command. */
+interface Authored extends StopRequest {
+  readonly author: string | undefined;
+}
+
+function takenBackIn(root: XmlElement, { stop, author }: Authored): XmlElement {
+  return unlessRejected(stop.takenBackIn(author ? withoutAuthor(root, author) : root));
+}
+
+/** Returns false, and writes nothing, if somebody else has just set one of the target roles. @throws CrmError */
+async function write(ports: ControlPorts, { stop, author }: Authored): Promise<boolean> {
+  let isOvertaken = false;
+  const writeAs = (name?: string): Promise<CommitOutcome> =>
+    changeNewest(ports, "own", ({ root }) => {
+      isOvertaken = stop.isOvertakenIn(root);
+      if (isOvertaken) return root;
+      const stopping = unlessRejected(carryOver(stop.before, stop.stopping, root));
+      return name ? withAuthor(stopping, root, name) : stopping;
+    });
+  const outcome = await writeAs(author);
+  // An access rule can name the id of the target role.
+  expectDone(author && outcome.kind === "refused" ? await writeAs() : outcome);
+  return !isOvertaken;
+}
+
 /** @throws CrmError */
-async function takeBack(ports: ControlPorts, stop: OwnStop): Promise<void> {
-  const outcome = await changeNewest(ports, "own", ({ root }) =>
-    unlessRejected(stop.takenBackIn(root)),
-  );
+async function takeBack(ports: ControlPorts, request: Authored): Promise<void> {
+  const { stop } = request;
+  const outcome = await changeNewest(ports, "own", ({ root }) => takenBackIn(root, request));
   const mayOverwrite = outcome.kind === "refused" && stop.ids.length > 0;
   expectDone(
     mayOverwrite
@@ -53,7 +80,7 @@ async function takeBack(ports: ControlPorts, stop: OwnStop): Promise<void> {
 async function waitAndFinish(
   session: Session,
   ports: ControlPorts,
-  request: StopRequest,
+  request: Authored,
   isInterrupted: () => boolean,
 ): Promise<void> {
   const { stop, limitMs, finish } = request;
@@ -80,11 +107,11 @@ async function waitAndFinish(
   };
   if (finish === undefined) {
     requireStopped(await ports.cib.query());
-    return await takeBack(ports, stop);
+    return await takeBack(ports, request);
   }
   const outcome = await changeNewest(ports, "own", (doc) => {
     requireStopped(doc);
-    return finish(unlessRejected(stop.takenBackIn(doc.root)));
+    return finish(takenBackIn(doc.root, request));
   });
   expectDone(outcome);
 }
@@ -103,35 +130,47 @@ export async function withSignalsNoted<Result>(
   return await (session.uninterrupted?.(run) ?? run()).finally(dropSignals);
 }
 
-/** @throws CrmError, which says whether the stop was taken back */
-export function whileStopped(
+/** Takes the stop back after an error, and returns the error with the outcome of that. */
+async function afterFailure(
+  ports: ControlPorts,
+  request: Authored,
+  error: unknown,
+): Promise<CrmError> {
+  const { ids } = request.stop;
+  const remedy = ids.length > 0 ? `"crm resource start ${ids.join(" ")}"` : '"crm resource clear"';
+  const rest = await takeBack(ports, request).then(
+    () =>
+      request.finish ? "Nothing was deleted, and the stop is taken back" : "The stop is taken back",
+    () => `The stop could not be taken back; ${remedy} does that`,
+  );
+  return new CrmError(
+    `${messageOf(error)}. ${rest}`,
+    error instanceof CrmError ? error.exit : Exit.error,
+  );
+}
+
+/**
+ * Returns false if nothing was done, because somebody else has just set one of the target roles.
+ * @throws CrmError, which says whether the stop was taken back
+ */
+export async function whileStopped(
   session: Session,
   ports: ControlPorts,
-  request: StopRequest,
-): Promise<void> {
-  const { stop } = request;
-  return withSignalsNoted(session, async (isInterrupted) => {
-    expectDone(
-      await changeNewest(ports, "own", ({ root }) =>
-        unlessRejected(carryOver(stop.before, stop.stopping, root)),
-      ),
-    );
-    try {
-      await waitAndFinish(session, ports, request, isInterrupted);
-    } catch (error) {
-      const remedy =
-        stop.ids.length > 0 ? `"crm resource start ${stop.ids.join(" ")}"` : '"crm resource clear"';
-      const rest = await takeBack(ports, stop).then(
-        () =>
-          request.finish
-            ? "Nothing was deleted, and the stop is taken back"
-            : "The stop is taken back",
-        () => `The stop could not be taken back; ${remedy} does that`,
-      );
-      throw new CrmError(
-        `${messageOf(error)}. ${rest}`,
-        error instanceof CrmError ? error.exit : Exit.error,
-      );
-    }
-  });
+  given: StopRequest,
+): Promise<boolean> {
+  // The end of this connection tells the manager that the command is gone.
+  const presence = await connectCib(session, "cib_ro");
+  try {
+    const author = given.stop.keepsConstraints ? await presence.asAuthor() : undefined;
+    const request = { ...given, author };
+    return await withSignalsNoted(session, async (isInterrupted) => {
+      if (!(await write(ports, request))) return false;
+      await waitAndFinish(session, ports, request, isInterrupted).catch(async (error: unknown) => {
+        throw await afterFailure(ports, request, error);
+      });
+      return true;
+    });
+  } finally {
+    presence.close();
+  }
 }

@@ -7,7 +7,7 @@ import { deleteNvpair } from "../../crm/edit.ts";
 import { RESOURCE_ELEMENTS } from "../../crm/language/group.ts";
 import { findObject, withObject } from "../../crm/objects.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
-import { parseRole } from "../../pacemaker/status/roles.ts";
+import { OWN_STOP, parseRole } from "../../pacemaker/status/roles.ts";
 
 export interface Dissenter {
   readonly id: string;
@@ -25,8 +25,9 @@ export function dissentersOf(
     .filter((member) => RESOURCE_ELEMENTS.has(member.name))
     .flatMap((member) => {
       const value = nvpairValue(member, "meta_attributes", name);
+      // The stop of a restart ends, and the member's own role would then come back.
       const own =
-        value === undefined || meaning(value) === meaning(wanted)
+        value === undefined || (value !== OWN_STOP && meaning(value) === meaning(wanted))
           ? []
           : [{ id: idOf(member), value }];
       return [...own, ...dissentersOf(member, name, wanted)];

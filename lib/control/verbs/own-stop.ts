@@ -3,6 +3,7 @@
 import type { Rejection } from "../../base/error.ts";
 import { isRejection } from "../../base/error.ts";
 import type { Instant } from "../../base/time/instant.ts";
+import { sameXml } from "../../base/xml/diff.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import { attr, childrenOf, element, idOf, withChildren } from "../../base/xml/node.ts";
 import { withMeta } from "../../crm/edit.ts";
@@ -16,10 +17,12 @@ import {
   lineOf,
   withObject,
 } from "../../crm/objects.ts";
+import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { targetRoleOf } from "../../pacemaker/status/resources.ts";
 import { OWN_STOP, Role } from "../../pacemaker/status/roles.ts";
 import { configuredPrimitives } from "../../pacemaker/status/status.ts";
 import { isPlainSet, isProtecting } from "../change/temporary.ts";
+import { withoutOwnMeta } from "./members.ts";
 
 const [SET, ROLE] = ["meta_attributes", "target-role"];
 
@@ -90,6 +93,19 @@ export class OwnStop {
       .filter((id) => metaOf(stopping, id).get(ROLE) === OWN_STOP);
   }
 
+  /** Returns whether somebody has set one of its target roles before the stop was written. */
+  isOvertakenIn(root: XmlElement): boolean {
+    return this.ids.some((id) => metaOf(root, id).get(ROLE) !== metaOf(this.before, id).get(ROLE));
+  }
+
+  /** Returns whether it leaves all constraints in place. Otherwise, only its author knows how the resources may run again. */
+  get keepsConstraints(): boolean {
+    return (sectionOf(this.before, "constraints")?.children ?? []).every((el) => {
+      const kept = findObject(this.stopping, idOf(el))?.element;
+      return kept !== undefined && sameXml(kept, el);
+    });
+  }
+
   /** Returns the resources whose stop somebody else has replaced or removed. */
   overruledIn(root: XmlElement): readonly string[] {
     return this.ids.filter((id) => metaOf(root, id).get(ROLE) !== OWN_STOP);
@@ -110,7 +126,8 @@ export class OwnStop {
         if (ours.get(name) !== value) undone = withMeta(undone, [id], name, () => value);
       }
     }
-    return undone;
+    const removed = this.ids.filter((id) => !metaOf(root, id).has(ROLE));
+    return withoutOwnMeta(undone, removed, ROLE);
   }
 
   /** The same for a user whose access rules allow to set a target role, but not to delete its set. */

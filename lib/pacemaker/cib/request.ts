@@ -41,6 +41,9 @@ export const CIB_COMPANION = "quorate-status";
 /** Attribute of a query of the whole CIB, "1": leave the section status empty. In a large cluster, it is most of the CIB. */
 export const CIB_NO_STATUS = "quorate-no-status";
 
+/** Attribute of a request, "1", and of its reply: the name under which the client can make a stop that ends with its connection. */
+export const CIB_AUTHOR = "quorate-author";
+
 /** In a request: a resource agent has started the tool. */
 export const CIB_BY_AGENT = "quorate-by-agent";
 

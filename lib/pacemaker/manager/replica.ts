@@ -9,6 +9,7 @@ import { type CibDoc, versionText } from "../cib/document.ts";
 import { emptyCib } from "../cib/empty.ts";
 import { historiesIn } from "../status/unreached.ts";
 import { INFINITE_PRIORITY } from "../transition/engine.ts";
+import { AbandonedStops } from "./abandoned-stops.ts";
 import { devicesOn, runsNothing } from "./activity.ts";
 import { Alerts } from "./alerts.ts";
 import type {
@@ -74,6 +75,7 @@ export class Replica {
   readonly divergence: Divergence;
   readonly lineage: Lineage;
   readonly door: FrontDoor;
+  private readonly abandonedStops: AbandonedStops;
   private readonly quorum: Quorum;
   readonly isolation: Isolation;
   readonly departure: Departure;
@@ -137,6 +139,7 @@ export class Replica {
     this.returning = new ReturningHosts(this);
     this.executor = new Executor(executorPort(this), config.interrupted);
     this.door = new FrontDoor(this);
+    this.abandonedStops = new AbandonedStops(context, membership, this.door.clients);
     this.watchdog = new Watchdog(context, {
       ringTrustedUntil: () => this.isolation.trustedUntil,
       isIdle: () => this.isIdle,
@@ -269,7 +272,10 @@ export class Replica {
     this.staleness.consider(this.isAway);
     this.fencer.prepare();
     this.meeting.consider();
-    if (this.meeting.isOver) this.door.cib.release();
+    if (this.meeting.isOver) {
+      this.door.cib.release();
+      this.abandonedStops.consider();
+    }
     this.remotes.consider();
     this.round.handover.consider();
     this.guardRing();

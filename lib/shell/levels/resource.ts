@@ -11,6 +11,7 @@ import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import { mentions, SERVICE_MARK } from "../../pacemaker/cib/meta.ts";
 import { isPluginStack } from "../../pacemaker/cib/plugin-stack.ts";
 import { rawClusterOption } from "../../pacemaker/cib/properties.ts";
+import { OWN_STOP } from "../../pacemaker/status/roles.ts";
 import { attributeCommands } from "./resource-attributes.ts";
 import {
   completeResources,
@@ -96,7 +97,7 @@ const restart: Command = {
   max: Number.POSITIVE_INFINITY,
   help: `
 Stops the resources and what depends on them, and starts them again. Each stop gets the time of its timeout.
-If one fails, or you press Ctrl-C, everything is allowed to run again. "crm -w" also waits for the starts.`,
+If one fails, or the command is interrupted or lost, everything is allowed to run again. "crm -w" also waits for the starts.`,
   async run(shell, ids) {
     await shell.ports.cluster.catchUp();
     const doc = await shell.ports.cib.query();
@@ -113,11 +114,10 @@ If one fails, or you press Ctrl-C, everything is allowed to run again. "crm -w" 
     if (live) await shell.ports.cluster.restart([...new Set(owners.map(idOf))]);
     shell.info(`ordering ${names} to start`);
     // These were already told to stop before.
-    const disabled = owners.filter(
-      (el) =>
-        !live ||
-        isProtecting("target-role", nvpairValue(el, "meta_attributes", "target-role") ?? ""),
-    );
+    const disabled = owners.filter((el) => {
+      const role = nvpairValue(el, "meta_attributes", "target-role") ?? "";
+      return !live || (role !== OWN_STOP && isProtecting("target-role", role));
+    });
     if (disabled.length > 0)
       return await switchResources(shell, disabled.map(idOf), "target-role", "Started");
     await settleIfWanted(shell);

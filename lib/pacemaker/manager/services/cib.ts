@@ -23,6 +23,7 @@ import { maskRefusal } from "../../cib/masks.ts";
 import { CallOption } from "../../cib/operations.ts";
 import {
   CIB_ACCEPT,
+  CIB_AUTHOR,
   CIB_BY_AGENT,
   CIB_COMPANION,
   CIB_HISTORY,
@@ -242,6 +243,7 @@ export class CibService extends Service {
         cib_callopt: String(options),
         cib_rc: String(rc),
         [CIB_NOTE]: note,
+        [CIB_AUTHOR]: attr(message.xml, CIB_AUTHOR) && this.clients.authorOf(message.client),
         [CIB_TIME]: String(this.context.epoch()),
       },
       [...(output === undefined ? [] : [element("cib_calldata", {}, [output])]), ...companions],

@@ -16,6 +16,7 @@ import {
 import { isExempt, type User } from "../../cib/acl.ts";
 import { oversizedEnvelope } from "../../cib/admission.ts";
 import { GROUPS_CLAIM } from "../../cib/request.ts";
+import { authorName } from "../../status/own-stops.ts";
 import type { Context } from "../context.ts";
 import { integerIn, tryParse } from "../parse.ts";
 
@@ -157,6 +158,14 @@ export class Clients {
 
   has(client: Client): boolean {
     return this.all.has(client.number);
+  }
+
+  authorOf(client: Client): string {
+    return authorName(this.context.config.nodeId, client.uuid);
+  }
+
+  hasAuthor(author: string): boolean {
+    return this.all.values().some((client) => this.authorOf(client) === author);
   }
 
   subscribedTo(kind: string): readonly Client[] {

@@ -5,10 +5,27 @@
  */
 import { randomInt } from "node:crypto";
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
+import type { World } from "../../lib/simulator/world.ts";
 
 export interface Part {
   readonly seed: number;
   readonly seeds: number;
+}
+
+export function option(name: string, byDefault: number): number {
+  const at = process.argv.indexOf(`--${name}`);
+  const value = at < 0 ? Number.NaN : Number(process.argv[at + 1]);
+  return Number.isFinite(value) ? value : byDefault;
+}
+
+export function textOption(name: string): string | undefined {
+  const at = process.argv.indexOf(`--${name}`);
+  return at < 0 ? undefined : process.argv[at + 1];
+}
+
+export function printLog(world: World): void {
+  const lines = world.nodes.flatMap((sim) => sim.log);
+  for (const line of lines.sort()) console.log(line);
 }
 
 /** Returns the number after `--seed`. Without that option, draws a fresh seed and prints it. */

@@ -18,10 +18,11 @@
  * With `--slow`, operations take up to minutes, and are audited against the constraints (slow/run.ts); `--serial` allows one plan at a time.
  * In both, `--release` plays the latest release, and `--plain` leaves out the second spelling of the configuration (spelling/twins.ts).
  *
+ * `--small` draws nothing: it plays all short sequences of events on small clusters (small/main.ts).
+ *
  * The exit code is 127 for a crash, 128 if the cluster does not settle, and 129 for a broken invariant.
  */
-import type { World } from "../../lib/simulator/world.ts";
-import { firstSeed, partsOf, runParts } from "./jobs.ts";
+import { firstSeed, option, partsOf, printLog, runParts, textOption } from "./jobs.ts";
 
 /**
  * Number of seeds for each process, if there are several. In a long run there are more, because a process becomes twice as
@@ -47,15 +48,9 @@ const KINDS = [
   "--additions",
 ];
 
-function option(name: string, byDefault: number): number {
-  const at = process.argv.indexOf(`--${name}`);
-  const value = at < 0 ? Number.NaN : Number(process.argv[at + 1]);
-  return Number.isFinite(value) ? value : byDefault;
-}
-
-function textOption(name: string): string | undefined {
-  const at = process.argv.indexOf(`--${name}`);
-  return at < 0 ? undefined : process.argv[at + 1];
+if (process.argv.includes("--small")) {
+  const { runSmall } = await import("./small/main.ts");
+  process.exit(await runSmall());
 }
 
 const recordFile = () => textOption("record");
@@ -226,11 +221,6 @@ function failed(title: string, error: unknown, words: string): void {
   console.log(`replay: npm run test:sim -- ${words} --log`);
   if (exitOf(error) === 127 && error instanceof Error) console.error(error.stack);
   worst = Math.max(worst, exitOf(error));
-}
-
-function printLog(world: World): void {
-  const lines = world.nodes.flatMap((sim) => sim.log);
-  for (const line of lines.sort()) console.log(line);
 }
 
 /** Runs the seeds in several processes. Returns the highest exit code. */

@@ -16,6 +16,11 @@ import { Violation } from "./violation.ts";
 /** Time to make a plan and carry it out, on a ring that loses many messages. */
 const STOP_MS = 1000;
 
+/** Returns how long a host that can act needs at most to notice that it must stop something quick, and to do so. */
+export function givingUpMs({ tokenMs, consensusMs }: TotemTimers): number {
+  return 1.25 * (tokenMs + consensusMs) + STOP_MS;
+}
+
 interface Pair {
   readonly resource: string;
   readonly nodes: readonly number[];
@@ -30,8 +35,8 @@ export class Overlap {
   /** The longest time allowed from both running to one stopped. */
   private readonly boundMs: number;
 
-  constructor({ tokenMs, consensusMs }: TotemTimers) {
-    this.boundMs = 1.25 * (tokenMs + consensusMs) + STOP_MS;
+  constructor(timers: TotemTimers) {
+    this.boundMs = givingUpMs(timers);
   }
 
   check(world: World): void {

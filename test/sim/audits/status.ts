@@ -28,7 +28,7 @@ function lieAboutNodes(world: World, view: ClusterView, healthy: readonly SimNod
   return lost && `${lost.name} as online, which is off`;
 }
 
-function lieAboutResource(world: World, view: ClusterView, ring: readonly number[], id: string) {
+function lieAboutResource(world: World, view: ClusterView, known: readonly number[], id: string) {
   const parts = view.resources.flatMap(partsOf).filter((part) => part.id.split(":")[0] === id);
   for (const host of [...world.nodes, ...world.remotes.hosts]) {
     const node = view.nodes.find(({ name }) => name === host.name);
@@ -38,9 +38,8 @@ function lieAboutResource(world: World, view: ClusterView, ring: readonly number
     if (part !== undefined && !runs && node?.online === true && !part.failed) {
       return `${id} as ${part.role} on ${host.name}, where it does not run`;
     }
-    // Without fencing, a node that has left the ring is trusted to stop its resources.
-    const isSeen = ring.includes(host.id) || world.remotes.find(host.name) !== undefined;
-    if (part === undefined && runs && (isSeen || view.summary.options.fencing)) {
+    const isKnown = known.includes(host.id) || world.remotes.find(host.name) !== undefined;
+    if (part === undefined && runs && isKnown) {
       return `${id} as not running on ${host.name}, where it runs`;
     }
     const isPromoted = world.agents.promotedOn(id).includes(host.id);
@@ -62,20 +61,27 @@ function lieAboutCluster(world: World, sim: SimNode): string | undefined {
   return `dc-uuid=${shown}, although ${name} is the controller`;
 }
 
-/** @param healthy nodes that work together; the status of each is audited */
+/**
+ * @param healthy nodes that work together; the status of each is audited
+ * @param needFencing false if the resources are stateless
+ */
 export function auditStatus(
   world: World,
   healthy: readonly SimNode[],
   resources: readonly string[],
+  needFencing = true,
 ): void {
   for (const sim of healthy) {
     const { doc, membership } = world.view(sim)!;
     const view = clusterView(readStatus(doc, Math.floor(world.epochMs(sim) / 1000)));
+    // Without fencing, a node that has left the ring is trusted to stop its resources.
+    const isFenced = needFencing && view.summary.options.fencing;
+    const known = isFenced ? world.nodes.map(({ id }) => id) : membership.ringMembers;
     const lie =
       lieAboutCluster(world, sim) ??
       lieAboutNodes(world, view, healthy) ??
       [...resources, "c1", "p1"]
-        .map((id) => lieAboutResource(world, view, membership.ringMembers, id))
+        .map((id) => lieAboutResource(world, view, known, id))
         .find((found) => found !== undefined);
     if (lie !== undefined) throw new Violation(`${sim.name} shows ${lie}`);
   }

@@ -1,9 +1,7 @@
-/**
- * A live migration that something interrupts. As with a hypervisor, the machine arrives by the action of the source alone: before
- * `migrate_to` ends, even if that agent was killed, and whatever the target's manager has done meanwhile.
- */
+/** A live migration that something interrupts. */
 import { Hosts } from "../../../lib/rehearse/hosts.ts";
 import { NO_FENCING } from "./holding.ts";
+import { Hypervisor } from "./hypervisor.ts";
 import { DEVICE, Stage } from "./stage.ts";
 
 const ARRIVAL_S = 24;
@@ -98,9 +96,6 @@ export class Migrating {
   readonly stage: Stage;
   /** Each start or arrival while the machine was running elsewhere. */
   readonly twice: string[] = [];
-  private migrations = 0;
-  private isSending = false;
-  private hasArrived = false;
   private action = "";
 
   constructor(
@@ -137,48 +132,27 @@ export class Migrating {
     const { agents } = world;
     const hasGuest = world.remotes.find("guest") !== undefined;
     const guests = new Hosts(world, hasGuest ? [{ name: "guest", launcher: "box" }] : []);
+    const hypervisor = new Hypervisor(world, 1000 * ARRIVAL_S);
     const { watch } = agents;
     watch.stopped = (id, resource) => {
       guests.stopped(id, resource);
-      if (resource === "vm" && this.hosts.length === 0) this.isSending = false;
+      hypervisor.ended();
     };
     watch.acted = (id, resource, action, isDone) => guests.acted(id, resource, action, isDone);
     watch.crashed = (id) => {
       guests.crashed(id);
-      if (this.hosts.length === 0) this.isSending = false;
+      hypervisor.ended();
     };
     watch.started = () => {
       if (this.hosts.length > 1) this.twice.push(this.hosts.join(" "));
     };
-    agents.durationOf = ({ resource, action, environment }) => {
+    agents.durationOf = (effect) => {
+      const { resource, action } = effect;
       if (resource !== "vm" || !(action in SECONDS)) return undefined;
       this.action = action;
-      const end = (name: string) => environment[`OCF_RESKEY_CRM_meta_migrate_${name}`]!;
-      if (action === "migrate_to") this.send(end("source"), end("target"));
+      hypervisor.acting(effect);
       return 1000 * SECONDS[action]!;
     };
-    // Agents that fail move nothing by themselves; what they answer follows from where the machine is.
-    agents.failureRateOf = ({ resource, action }) =>
-      resource === "vm" && action.startsWith("migrate_") ? 1 : undefined;
-    agents.exitOf = ({ resource, action }, usual, isRunning) => {
-      if (resource !== "vm" || !action.startsWith("migrate_")) return usual;
-      return (action === "migrate_to" ? this.hasArrived : isRunning) ? 0 : 1;
-    };
-  }
-
-  private send(source: string, target: string): void {
-    const { stage } = this;
-    const { world } = stage;
-    this.isSending = true;
-    this.hasArrived = false;
-    const number = ++this.migrations;
-    world.after(1000 * ARRIVAL_S, () => {
-      const host = world.remotes.find(target) ?? stage.node(target);
-      if (number !== this.migrations || !this.isSending || !host.isUp) return;
-      this.hasArrived = true;
-      world.agents.die(world.now, idOf(stage, source), "vm");
-      world.agents.startByHand(host.id, "vm");
-    });
   }
 
   private settleOn(name: string): void {

@@ -134,8 +134,7 @@ export class Stage {
   }
 
   /** Loads lines as `crm configure load update` does. */
-  configure(text: string, base = this.view(this.anyHost).doc.root): void {
-    const on = this.anyHost;
+  configure(text: string, base = this.view(this.anyHost).doc.root, on = this.anyHost): void {
     const { root, messages } = loadText(base, text, () => ["pacemaker"], true);
     expect(messages.filter(({ level }) => level === "error")).toEqual([]);
     const configuration = child(root, "configuration")!;

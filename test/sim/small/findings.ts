@@ -1,0 +1,50 @@
+/** Counts the cases, and groups those that fail by the kind of their failure. */
+import type { Outcome } from "./search.ts";
+
+interface Kind {
+  count: number;
+  shortest: Outcome;
+}
+
+/** An event at rest is simpler than a placed one. */
+const lengthOf = ({ words }: Outcome) => words.length + words.join().split("@").length / 100;
+
+export class Findings {
+  private readonly cases = new Map<string, number>();
+  private readonly kinds = new Map<string, Kind>();
+
+  /** @param options what a replay needs besides the case */
+  constructor(
+    private readonly options: string,
+    private readonly print: (line: string) => void,
+  ) {}
+
+  /** Prints a failure at once if it is the first of its kind. */
+  add(outcome: Outcome): void {
+    const { start, failure } = outcome;
+    this.cases.set(start, (this.cases.get(start) ?? 0) + 1);
+    if (failure === undefined) return;
+    const key = `${start} ${failure.replaceAll(/\d+/g, "")}`;
+    const kind = this.kinds.get(key) ?? { count: 0, shortest: outcome };
+    this.kinds.set(key, kind);
+    if (lengthOf(outcome) < lengthOf(kind.shortest)) kind.shortest = outcome;
+    if (kind.count++ === 0) this.print(`found: ${this.textOf(outcome)}`);
+  }
+
+  private textOf({ start, words, failure }: Outcome): string {
+    const events = words.join(" ");
+    const replay = `npm run test:sim -- --small${this.options} --from ${start} --case "${events}" --log`;
+    return `${start}, ${events || "no event"}: ${failure}\n  replay: ${replay}`;
+  }
+
+  /** Prints the totals, and the shortest case of each kind. Returns how many cases have failed. */
+  close(): number {
+    const kinds = [...this.kinds.values()];
+    for (const [start, count] of this.cases) this.print(`${start}: ${count} cases`);
+    for (const { count, shortest } of kinds) this.print(`${count} like ${this.textOf(shortest)}`);
+    const failed = kinds.reduce((sum, { count }) => sum + count, 0);
+    const all = [...this.cases.values()].reduce((sum, count) => sum + count, 0);
+    this.print(`${all - failed} passed, ${failed} failed`);
+    return failed;
+  }
+}

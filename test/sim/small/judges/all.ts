@@ -1,0 +1,11 @@
+/** The judges of the search. */
+import type { Setup } from "../trial.ts";
+import { Needless } from "./needless.ts";
+import { OneCopy } from "./one-copy.ts";
+import { Orders } from "./orders.ts";
+import { Recovery } from "./recovery.ts";
+import { TrueStatus } from "./status.ts";
+
+export const JUDGES: Setup["judges"] = [OneCopy, Orders, Needless, Recovery, TrueStatus].map(
+  (Kind) => (trial) => new Kind(trial),
+);

@@ -1,0 +1,127 @@
+/**
+ * Each thing exists once. With fencing there is no exception. Otherwise there are those that the manual promises (docs/reference/limits.md,
+ * and lib/SAFETY.md "Safety rules" 13), and each ends as soon after its cause as a host can give a copy up:
+ *
+ * - With `accept-split`, the two hosts do not reach each other.
+ * - The host of the older copy is paused or has lost its manager, and is not in the ring of the newer one.
+ * - A machine has arrived while one end of its migration was out of the cluster, and the cluster is not whole again.
+ *
+ * A unit that stops slowly has the time of that stop on top.
+ */
+import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
+import { givingUpMs } from "../../audits/overlap.ts";
+import { Violation } from "../../audits/violation.ts";
+import type { Thing } from "../clusters.ts";
+import type { SmallEvent } from "../events.ts";
+import { areLinked, isWhole } from "../hosts.ts";
+import type { Trial } from "../trial.ts";
+import type { Judge } from "./judge.ts";
+
+interface Overlap {
+  readonly since: number;
+  /** Returns when its cause was last there. */
+  readonly causeAt: () => number;
+}
+
+const NEVER = Number.NEGATIVE_INFINITY;
+
+export class OneCopy implements Judge {
+  /** By thing, the hosts that have it, the oldest copy first. */
+  private readonly holders = new Map<Thing, readonly SimNode[]>();
+  private readonly overlaps = new Map<Thing, Map<string, Overlap>>();
+  /** When each host was last unable to stop anything. */
+  private readonly unableAt = new Map<SimNode, number>();
+  /** The hosts whose manager was killed, and has no successor yet. */
+  private readonly bereft = new Set<SimNode>();
+  private splitAt = NEVER;
+  private strayAt = NEVER;
+  private isStray = false;
+  private arrived: unknown;
+
+  constructor(private readonly trial: Trial) {
+    this.changed();
+  }
+
+  striking({ kind, hosts }: SmallEvent): void {
+    if (kind === "manager") this.bereft.add(this.trial.stage.node(`server${hosts[0]}`));
+  }
+
+  ticked(): void {
+    this.noteCauses();
+    for (const thing of this.overlaps.keys()) this.audit(thing);
+  }
+
+  changed(): void {
+    const { trial } = this;
+    this.noteCauses();
+    for (const thing of trial.cluster.things) {
+      const [before, now] = [this.holders.get(thing) ?? [], trial.holdersOf(thing)];
+      const holders = now.toSorted((a, b) => +!before.includes(a) - +!before.includes(b));
+      this.holders.set(thing, holders);
+      const overlaps = new Map<string, Overlap>();
+      for (const [at, newer] of holders.entries()) {
+        for (const older of holders.slice(0, at)) {
+          const key = [older.name, newer.name].sort().join(" and ");
+          overlaps.set(key, this.overlaps.get(thing)?.get(key) ?? this.overlap(older, newer));
+        }
+      }
+      this.overlaps.set(thing, overlaps);
+      this.audit(thing);
+    }
+  }
+
+  atRest(): void {
+    // The time for which a copy may outlast its cause has passed by now, or else nothing is going to end it.
+    const { now } = this.trial.world;
+    for (const [thing, overlaps] of this.overlaps) {
+      for (const [hosts, { causeAt }] of overlaps) {
+        if (causeAt() < now) throw new Violation(`${thing.name} stays on ${hosts}`);
+      }
+    }
+  }
+
+  private noteCauses(): void {
+    const { world, hypervisor } = this.trial;
+    const { now, nodes } = world;
+    for (const sim of nodes) {
+      if (sim.node.isManagerHeld || this.bereft.has(sim)) this.unableAt.set(sim, now);
+      if (sim.node.manager !== undefined || sim.bootedAt === undefined) this.bereft.delete(sim);
+    }
+    if (!areLinked(world, nodes[0].id, nodes[1].id)) this.splitAt = now;
+    const { arrived } = hypervisor;
+    if (arrived !== undefined && arrived !== this.arrived)
+      this.isStray ||= ![arrived.source, arrived.target].every((id) => this.isInCluster(id));
+    this.arrived = arrived;
+    this.isStray &&= !isWhole(world);
+    if (this.isStray) this.strayAt = now;
+  }
+
+  private isInCluster(id: number): boolean {
+    const { world, desk } = this.trial;
+    const membership = desk && world.view(desk).membership;
+    return membership?.quorate === true && membership.members.includes(id);
+  }
+
+  private overlap(older: SimNode, newer: SimNode): Overlap {
+    const { world, cluster } = this.trial;
+    const since = world.now;
+    if (cluster.isFenced || older === newer) return { since, causeAt: () => NEVER };
+    const isLost = world.view(newer)?.membership.ringMembers.includes(older.id) !== true;
+    const causeAt = () =>
+      Math.max(
+        cluster.acceptsSplit ? this.splitAt : NEVER,
+        isLost ? (this.unableAt.get(older) ?? NEVER) : NEVER,
+        this.strayAt,
+      );
+    return { since, causeAt };
+  }
+
+  private audit(thing: Thing): void {
+    const { now, timers } = this.trial.world;
+    for (const [hosts, { since, causeAt }] of this.overlaps.get(thing)) {
+      const endsBy = causeAt() + givingUpMs(timers);
+      if (now < Math.max(endsBy, since) + (thing.slowStopMs ?? 0)) continue;
+      throw new Violation(`${thing.name} ${now === since ? "is" : "stays"} on ${hosts}`);
+    }
+  }
+}

@@ -1,0 +1,19 @@
+/** What a thing needs does not stop before the thing has really ended on that host. */
+import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
+import { Violation } from "../../audits/violation.ts";
+import type { Trial } from "../trial.ts";
+import type { Judge } from "./judge.ts";
+
+export class Orders implements Judge {
+  constructor(private readonly trial: Trial) {}
+
+  acting(sim: SimNode, resource: string, action: string): void {
+    const { trial } = this;
+    if (action !== "stop" || !trial.world.agents.isRunning(sim.id, resource)) return;
+    const user = trial.cluster.things.find(
+      (thing) => thing.needs === resource && trial.holdersOf(thing).includes(sim),
+    );
+    if (user !== undefined)
+      throw new Violation(`${resource} stops on ${sim.name} under ${user.name}`);
+  }
+}

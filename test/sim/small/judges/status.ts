@@ -1,0 +1,49 @@
+/** At rest, each part of the cluster shows the truth. When a stop on purpose seems done, as it does to `crm --wait`, it is. */
+import { resourcesNamed } from "../../../../lib/control/verbs/named.ts";
+import { targetRoleOf } from "../../../../lib/pacemaker/status/resources.ts";
+import { Role } from "../../../../lib/pacemaker/status/roles.ts";
+import type { ClusterStatus } from "../../../../lib/pacemaker/status/state.ts";
+import { auditStatus } from "../../audits/status.ts";
+import { Violation } from "../../audits/violation.ts";
+import { controllersOf } from "../hosts.ts";
+import type { Trial } from "../trial.ts";
+import type { Judge } from "./judge.ts";
+
+/** Returns whether the configuration has the service stopped, under whichever name. */
+export function isDisabled({ cluster }: Trial, { cib, time }: ClusterStatus): boolean {
+  const names = cluster.things.find(({ ids }) => ids[0] === cluster.service)?.ids;
+  return (names ?? [cluster.service])
+    .flatMap((id) => resourcesNamed(cib.doc, time, id))
+    .some((resource) => targetRoleOf(resource) === Role.stopped);
+}
+
+export class TrueStatus implements Judge {
+  constructor(private readonly trial: Trial) {}
+
+  ticked(): void {
+    const { trial } = this;
+    if (!trial.has("disable")) return;
+    for (const sim of controllersOf(trial.world)) {
+      const { members } = trial.world.view(sim).membership;
+      const thing = trial.cluster.things.find((one) =>
+        trial.holdersOf(one).some(({ id }) => members.includes(id)),
+      );
+      if (thing === undefined || trial.unrestOn(sim) !== undefined) continue;
+      const status = trial.statusOn(sim);
+      if (status.options.maintenanceMode || !isDisabled(trial, status)) continue;
+      throw new Violation(`${sim.name} shows the stop as done, while ${thing.name} runs`);
+    }
+  }
+
+  atRest(): void {
+    const { world, cluster } = this.trial;
+    const ids = cluster.things.flatMap((thing) => thing.ids);
+    for (const sim of controllersOf(world)) {
+      const { membership, controller } = world.view(sim);
+      if (!controller.isIdle) continue;
+      const { members } = membership;
+      const part = world.nodes.filter(({ id }) => members.includes(id));
+      auditStatus(world, part, ids, cluster.isFenced === true);
+    }
+  }
+}

@@ -1,0 +1,85 @@
+/** Where the search begins: the clusters at rest, and states that lie too deep for two events to reach. */
+import {
+  CHAINED,
+  type Cluster,
+  DRAINING,
+  DRAINING_AFTER_DATABASE,
+  FENCED,
+  MIGRATING,
+  PAIR,
+  PROMOTABLE,
+  README,
+  UNFENCED,
+  WITH_DEVICE,
+  withSlowPlans,
+  withSlowStart,
+} from "./clusters.ts";
+
+export interface Start {
+  readonly name: string;
+  readonly cluster: Cluster;
+  /** The events that lead to the state, as a case is written (cases.ts). */
+  readonly prepared?: string;
+  /** The state is so long after the last of them; otherwise it is at rest. */
+  readonly afterMs?: number;
+  /** The events that are played from there; by default all. */
+  readonly events?: RegExp;
+}
+
+export const STARTS: readonly Start[] = [
+  { name: "readme", cluster: README },
+  { name: "pair", cluster: PAIR },
+  { name: "device", cluster: WITH_DEVICE },
+  { name: "fenced", cluster: FENCED },
+  { name: "promotable", cluster: PROMOTABLE },
+  { name: "migration", cluster: MIGRATING },
+  { name: "default-timers", cluster: UNFENCED, events: /^(cut|repair|refresh|rename|delete)/ },
+  { name: "chained-addresses", cluster: CHAINED, events: /^(cut7$|cut7to8|off[68]|repair)/ },
+  {
+    name: "unmanaged-holder-cut-off",
+    cluster: UNFENCED,
+    prepared: "maintenance cut7 manage",
+    events: /^((off|boot|stop|manager)[68]|repair|refresh|rename|delete)/,
+  },
+  {
+    name: "slow-start",
+    cluster: withSlowStart(README),
+    events: /^((cut|manager|longpause|standby)7$|(off|manager)6|repair|refresh)/,
+  },
+  {
+    name: "slow-start-in-split",
+    cluster: withSlowStart(PAIR),
+    prepared: "cut7",
+    afterMs: 4000,
+    events: /^(off|boot|manager|longpause|repair|refresh)/,
+  },
+  {
+    name: "migration-under-way",
+    cluster: MIGRATING,
+    prepared: "move8 move6@500",
+    afterMs: 500,
+    events: /^((off|boot|cut|manager|hang|longpause)[78]$|manager6|repair|refresh)/,
+  },
+  {
+    name: "alone-with-slow-plans",
+    cluster: withSlowPlans(PAIR),
+    prepared: "off6 off7 boot7",
+    events: /^(boot|manager|pause|standby6|maintenance|manage|refresh)/,
+  },
+  {
+    name: "draining",
+    cluster: DRAINING,
+    events: /^((stop|cut|manager|corosync|standby)7$|manager6|repair|disable|restart)/,
+  },
+  {
+    name: "draining-after-database",
+    cluster: DRAINING_AFTER_DATABASE,
+    events: /^((stop|manager|corosync|standby)7$|manager6|refresh|disable)/,
+  },
+];
+
+export function startNamed(name: string): Start {
+  const found = STARTS.find((one) => one.name === name);
+  if (found !== undefined) return found;
+  throw new Error(`no start is called ${name}: ${STARTS.map((one) => one.name).join(", ")}`);
+}

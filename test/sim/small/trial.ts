@@ -1,0 +1,249 @@
+/** One small cluster, from its boot on: it lets time pass, notes the steps of the cluster's reaction, and tells the judges what happens. */
+
+import { unrest } from "../../../lib/control/rest.ts";
+import { failoverTimers } from "../../../lib/corosync/failover.ts";
+import type { RunEffect } from "../../../lib/pacemaker/manager/api.ts";
+import type { ClusterStatus } from "../../../lib/pacemaker/status/state.ts";
+import { readStatus } from "../../../lib/pacemaker/status/status.ts";
+import { CIB_FOLDER } from "../../../lib/simulator/disk.ts";
+import type { SimNode } from "../../../lib/simulator/sim-node.ts";
+import type { World } from "../../../lib/simulator/world.ts";
+import { isProbing } from "../audits/interference.ts";
+import { givingUpMs } from "../audits/overlap.ts";
+import { isQuorate } from "../audits/quorum.ts";
+import { NotLive } from "../audits/violation.ts";
+import { Hypervisor } from "../scenes/hypervisor.ts";
+import { Stage } from "../scenes/stage.ts";
+import { ServiceHosts } from "../service-hosts.ts";
+import { ARRIVAL_MS, type Cluster, type Thing, USUAL_MS } from "./clusters.ts";
+import type { SmallEvent } from "./events.ts";
+import { controllersOf, works } from "./hosts.ts";
+import type { Judge } from "./judges/judge.ts";
+
+/** What the search can be run with. */
+export interface Setup {
+  readonly judges: readonly ((trial: Trial) => Judge)[];
+  /** Installs the programs on the hosts, if they are not to run this tree. */
+  readonly install?: (world: World) => void;
+  readonly keepLogs?: boolean;
+}
+
+const TICK_MS = 100;
+/** Of any action that is not in USUAL_MS. */
+const BRIEF_MS = 60;
+const SWITCH_MS = 500;
+/** Steps that are closer count as one. */
+const STEP_MS = 100;
+/** So long after a step, the next would have begun unless something is under way. */
+const QUIET_MS = 1000;
+const REST_LIMIT_MS = 120_000;
+
+const changes = (effect: RunEffect) => effect.action !== "monitor" || isProbing(effect);
+
+/** By setup and cluster, the files that its hosts have stored. To boot from them takes half the time of configuring a cluster. */
+const disks = new WeakMap<Setup, Map<Cluster, readonly (readonly [string, Uint8Array])[]>>();
+
+export class Trial {
+  readonly stage: Stage;
+  readonly world: World;
+  readonly services: ServiceHosts;
+  readonly hypervisor: Hypervisor;
+  /** The events so far. */
+  readonly events: SmallEvent[] = [];
+  /** The steps of the reaction to the last event, in milliseconds after it. */
+  steps: number[] = [];
+  private judges: readonly Judge[] = [];
+  private struckAt = 0;
+  private quietAt = 0;
+  private readonly memberships = new Map<SimNode, string>();
+
+  private constructor(
+    readonly cluster: Cluster,
+    { install, keepLogs = false }: Setup,
+  ) {
+    this.stage = new Stage({ ...cluster.world, keepLogs, sharesWork: install === undefined }, 1);
+    this.world = this.stage.world;
+    this.services = new ServiceHosts(this.world);
+    this.hypervisor = new Hypervisor(this.world, ARRIVAL_MS);
+    this.world.power.callMs = SWITCH_MS;
+    install?.(this.world);
+    for (const sim of this.world.nodes) cluster.prepare?.(sim);
+    this.observe();
+  }
+
+  /** Returns the cluster at rest. */
+  static open(cluster: Cluster, setup: Setup): Trial {
+    const known = disks.get(setup) ?? new Map();
+    if (!known.has(cluster)) known.set(cluster, new Trial(cluster, setup).configured());
+    disks.set(setup, known);
+    const trial = new Trial(cluster, setup);
+    for (const sim of trial.world.nodes) {
+      for (const [path, data] of known.get(cluster)) sim.disk.persist(path, data);
+      sim.boots++;
+    }
+    trial.boot();
+    const astray = cluster.things.find((one) => trial.holdersOf(one)[0]?.name !== "server7");
+    if (astray !== undefined) throw new Error(`${astray.name} has not started on server7`);
+    trial.judges = setup.judges.map((judgeOf) => judgeOf(trial));
+    return trial;
+  }
+
+  private boot(): void {
+    const { world } = this;
+    for (const sim of world.nodes) {
+      sim.node.firstMembers = world.nodes.length;
+      world.start(sim);
+    }
+    this.step();
+    this.rest();
+  }
+
+  /** Configures a new cluster, and returns the files that it stores. */
+  private configured(): readonly (readonly [string, Uint8Array])[] {
+    const { stage, world, cluster } = this;
+    this.boot();
+    const { failoverMs } = cluster.world;
+    const timers = failoverMs && failoverTimers(world.startOptions.config, failoverMs);
+    const delay = timers ? `property takeover-delay=${timers.takeoverDelayMs}ms` : "";
+    stage.configure(`${cluster.configuration}\n${delay}`);
+    this.step();
+    this.rest();
+    return world.nodes[0].disk.filesIn(CIB_FOLDER);
+  }
+
+  private observe(): void {
+    const { world, cluster, hypervisor } = this;
+    const { agents, power } = world;
+    const hostOf = (id: number) => world.nodes.find((sim) => sim.id === id);
+    const changed = () => {
+      hypervisor.ended();
+      this.step();
+      for (const judge of this.judges) judge.changed?.();
+    };
+    agents.durationOf = (effect, nodeId) => {
+      const { action, resource } = effect;
+      hypervisor.acting(effect);
+      if (changes(effect)) this.step();
+      for (const judge of this.judges) judge.acting?.(hostOf(nodeId), resource, action);
+      // The role changes right after this call.
+      if (action === "promote") world.after(0, changed);
+      return cluster.durations?.[`${action} ${resource}`] ?? USUAL_MS[action] ?? BRIEF_MS;
+    };
+    power.relay = (call, _, pass) => {
+      if (/action=(reboot|off)/.test(call.input ?? "")) this.step();
+      pass(call);
+    };
+    Object.assign(agents.watch, {
+      started: changed,
+      crashed: changed,
+      stopped: (nodeId: number, resource: string) => {
+        for (const judge of this.judges) judge.stopped?.(hostOf(nodeId), resource);
+        changed();
+      },
+      scheduled: () => this.step(),
+      stepped: (sim: SimNode) => {
+        const membership = world.view(sim)?.membership;
+        const state = `${membership?.label} ${membership?.quorate}`;
+        if (state !== this.memberships.get(sim)) this.step();
+        this.memberships.set(sim, state);
+      },
+    });
+  }
+
+  // --- what is so ---
+
+  /** Returns the hosts on which a thing really is, once for each copy. */
+  holdersOf({ ids, isPromoted }: Thing): readonly SimNode[] {
+    const { agents, nodes } = this.world;
+    const holders = ids.flatMap((id) => (isPromoted ? agents.promotedOn(id) : agents.nodesOf(id)));
+    return holders.map((id) => nodes.find((sim) => sim.id === id));
+  }
+
+  statusOn(sim: SimNode): ClusterStatus {
+    const { doc, context } = this.world.view(sim);
+    return readStatus(doc, context.epoch());
+  }
+
+  /** The host on which an administrator would type a command. */
+  get desk(): SimNode | undefined {
+    const hosts = this.world.nodes.filter(works);
+    return hosts.find((sim) => isQuorate(this.world.view(sim))) ?? hosts[0];
+  }
+
+  has(kind: string, host?: SimNode): boolean {
+    const isOnHost = ({ hosts }: SmallEvent) => host === undefined || hosts.includes(host.id);
+    return this.events.some((event) => event.kind === kind && isOnHost(event));
+  }
+
+  /** Returns why a controller would let `crm --wait` wait; undefined if it would not. */
+  unrestOn(sim: SimNode): string | undefined {
+    const { controller, membership } = this.world.view(sim);
+    if (!membership.isSettled) return "the managers have not met";
+    return unrest(controller.state, controller.isIdle ? this.statusOn(sim) : undefined);
+  }
+
+  private unrest(): string | undefined {
+    const { world } = this;
+    const { agents, nodes, power } = world;
+    if (world.now < this.quietAt) return "the cluster keeps acting";
+    if (agents.underWay.some(({ effect }) => changes(effect))) return "an agent is at work";
+    if (nodes.some(({ systemd }) => systemd.isChanging)) return "a unit starts or stops";
+    if (power.underWay.size > 0 || this.hypervisor.sending) return "a device is at work";
+    // A part that may start nothing has no waits, but can keep looking for a machine that is on its way.
+    const mayStart = (sim: SimNode) => this.cluster.acceptsSplit || isQuorate(world.view(sim));
+    for (const sim of controllersOf(world).filter(mayStart)) {
+      const reason = this.unrestOn(sim);
+      if (reason !== undefined) return `on ${sim.name}, ${reason}`;
+    }
+    return undefined;
+  }
+
+  // --- time ---
+
+  private step(): void {
+    const { now } = this.world;
+    this.quietAt = Math.max(this.quietAt, now + QUIET_MS);
+    const ms = Math.ceil(now - this.struckAt);
+    if (ms - (this.steps.at(-1) ?? Number.NEGATIVE_INFINITY) > STEP_MS) this.steps.push(ms);
+  }
+
+  /** The cluster is not at rest before it has had the time to notice what a host does after this delay. */
+  expect(delayMs = 0): void {
+    const { now, timers } = this.world;
+    this.quietAt = Math.max(this.quietAt, now + delayMs + givingUpMs(timers));
+  }
+
+  strike(event: SmallEvent): void {
+    const { world } = this;
+    world.note(world.nodes[0], `EVENT ${event.name}`);
+    this.events.push(event);
+    this.steps = [];
+    this.struckAt = world.now;
+    this.quietAt = Math.max(this.quietAt, world.now + QUIET_MS);
+    for (const judge of this.judges) judge.striking?.(event);
+    event.happen(this);
+    this.tick();
+  }
+
+  private tick(): void {
+    for (const judge of this.judges) judge.ticked?.();
+  }
+
+  pass(ms: number): void {
+    const { world } = this;
+    for (const end = world.now + ms; world.now < end; this.tick())
+      world.run(Math.min(end, world.now + TICK_MS));
+  }
+
+  /** Lets the cluster come to rest, and has it judged. */
+  rest(): void {
+    const { world } = this;
+    const limit = world.now + REST_LIMIT_MS;
+    for (let reason = this.unrest(); reason !== undefined; reason = this.unrest()) {
+      if (world.now > limit) throw new NotLive(`no rest: ${reason}`);
+      this.pass(TICK_MS);
+    }
+    world.note(world.nodes[0], "AT REST");
+    for (const judge of this.judges) judge.atRest?.();
+  }
+}

@@ -29,7 +29,7 @@ export function healthFindings(status: ClusterStatus): readonly CheckFinding[] {
       topic: "state",
       remedies: [inquiry("quorate", "service", "list", name)],
     } as const;
-    if (health.condition === "stopped") return [];
+    if (health.condition === "stopped" || health.condition === "stopping") return [];
     if (health.condition === "unhealthy") {
       const why = "It stays there, because no other node is known to do better.";
       return [

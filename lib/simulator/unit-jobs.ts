@@ -39,10 +39,19 @@ export class UnitJobs {
   }
 
   private run(unit: string, effect: RunEffect): void {
-    const { job, resource, action, timeoutMs, isUnmanaged = false } = effect;
-    const request = { unit, action, timeoutMs, isUnmanaged, liftsLater: false, daemonUnit: "" };
+    const { job, resource, action, timeoutMs, isUnmanaged = false, isHurried = false } = effect;
+    const request = {
+      unit,
+      action,
+      timeoutMs,
+      isUnmanaged,
+      isHurried,
+      liftsLater: false,
+      daemonUnit: "",
+    };
     const carryOut = (one: Effect): void => {
       if (one.kind === "done") this.end(job, { result: one.result, stderr: one.complaint });
+      else if (one.kind === "queued") this.post({ kind: "job-queued", job });
       else this.systemd.ask(unit, resource, one, (event) => program.post(event));
     };
     const core = new UnitAction(request);

@@ -247,7 +247,7 @@ class Manager {
         // Not at the start: a manager that is stopped while it starts would leave its claim behind.
         if (!this.needsSbd) claimSbd();
         this.needsSbd = true;
-        return agents.run(effect);
+        return agents.run(effect, () => this.post({ kind: "job-queued", job: effect.job }));
       },
       kill: (effect) => agents.kill(effect.job),
       watch: (effect) => this.watchers.set(effect),

@@ -100,10 +100,11 @@ export class AgentRunner {
     this.readyAgent = new ReadyAgent(this.environment, this.cwd);
   }
 
-  run(effect: RunEffect): void {
+  /** @param queued called when systemd has got the job of a stop with `isHurried` */
+  run(effect: RunEffect, queued?: () => void): void {
     // Whatever the host refuses on the way, such as a descriptor, fails this action and not the daemon.
     const failed = (error: unknown): AgentEnd => ({ missing: "for-now", reason: messageOf(error) });
-    void this.perform(effect)
+    void this.perform(effect, queued)
       .catch(failed)
       .then((end) =>
         this.post({
@@ -119,12 +120,12 @@ export class AgentRunner {
       );
   }
 
-  private async perform(wanted: RunEffect): Promise<AgentEnd> {
+  private async perform(wanted: RunEffect, queued?: () => void): Promise<AgentEnd> {
     const { standard, provider, agent, action, job, resource } = wanted;
     const isRemote = standard === "ocf" && provider === "pacemaker" && agent === "remote";
     if (isRemote && action !== "meta-data") return remoteConnection(action);
     const unit = agentUnit(wanted);
-    if (unit !== undefined) return this.performOnUnit(unit, wanted);
+    if (unit !== undefined) return this.performOnUnit(unit, wanted, queued);
     const { call: effect, missing } = withSecrets(wanted, resource);
     // A stop must be attempted even without the secrets.
     if (missing.length > 0 && action !== "stop") {
@@ -172,12 +173,16 @@ export class AgentRunner {
   }
 
   /** Leaves no record for the next manager: systemd carries a job on, and a probe waits for its end. */
-  private async performOnUnit(unit: string, effect: RunEffect): Promise<AgentEnd> {
-    const { job, resource, action, timeoutMs, isUnmanaged = false } = effect;
+  private async performOnUnit(
+    unit: string,
+    effect: RunEffect,
+    queued?: () => void,
+  ): Promise<AgentEnd> {
+    const { job, resource, action, timeoutMs, isUnmanaged = false, isHurried = false } = effect;
     const started = monotonicMs();
     const findCause = this.causes.ofUnit(unit, action);
-    const request = { unit, action, timeoutMs, isUnmanaged, liftsLater: true };
-    const running = this.units.run(request);
+    const request = { unit, action, timeoutMs, isUnmanaged, isHurried, liftsLater: true };
+    const running = this.units.run(request, queued);
     this.running.set(job, running);
     const end = await running.done;
     this.running.delete(job);

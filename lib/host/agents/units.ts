@@ -75,7 +75,8 @@ export class UnitRunner {
     for (const host of this.hosts) host.post({ kind: "job-ended", unit, result });
   });
 
-  run(request: Omit<UnitRequest, "daemonUnit">): RunningAction {
+  /** @param queued called when systemd has got the job of a stop with `isHurried` */
+  run(request: Omit<UnitRequest, "daemonUnit">, queued = (): void => {}): RunningAction {
     clearTimeout(this.lifts.get(request.unit));
     this.lifts.delete(request.unit);
     this.busy.push(request.unit);
@@ -89,7 +90,7 @@ export class UnitRunner {
     };
     const host = runCore<UnitEvent, UnitEffect>(
       new UnitAction({ ...request, daemonUnit: startingUnit() }),
-      { look: ask, "set-override": ask, "queue-job": ask, done, log: () => {} },
+      { look: ask, "set-override": ask, "queue-job": ask, queued, done, log: () => {} },
       { onError: reject },
     );
     const stop = (): void => {

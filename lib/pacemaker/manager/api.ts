@@ -186,6 +186,8 @@ export type PacemakerdEvent =
   | RingEvent
   | SbdEvent
   | JobDoneEvent
+  /** systemd has got the job of a `run` with `isHurried`. */
+  | { readonly kind: "job-queued"; readonly job: number }
   | NoticedEvent
   | RemoteEvent
   | ComputedEvent
@@ -236,6 +238,8 @@ export interface RunEffect {
   readonly resource: string;
   /** Known only for the monitor of a systemd unit. */
   readonly isUnmanaged?: true;
+  /** The stop of a unit with `stop-wait`. `job-queued` may come before its end. */
+  readonly isHurried?: true;
 }
 
 /** Send SIGKILL to a job's process group; its `job-done` follows. */

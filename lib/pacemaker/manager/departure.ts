@@ -5,13 +5,15 @@
  */
 
 import { internalErrorText } from "../../base/internal-error.ts";
-import { attr } from "../../base/xml/node.ts";
+import { attr, idOf } from "../../base/xml/node.ts";
 import type { ScheduleResult } from "../scheduler/api.ts";
 import { shutdownBlockerText } from "../scheduler/finding-text.ts";
+import { stoppingUntil } from "../status/overdue-stops.ts";
+import { historiesOf } from "../status/unreached.ts";
 import type { Context } from "./context.ts";
 import type { Controller } from "./controller/controller.ts";
 import type { Membership } from "./membership.ts";
-import { pendingEntries } from "./status-section.ts";
+import { nodeState, pendingEntries } from "./status-section.ts";
 
 /** Most resources stop sooner. */
 const FIRST_MS = 5000;
@@ -83,6 +85,9 @@ export class Departure {
       return `operation ${key} on ${node.uname}, which has been running for ${since} s`;
     });
     if (running.length > 0) return running;
+    const { doc, self } = this.context;
+    const units = historiesOf(nodeState(doc, self.id)).filter(stoppingUntil).map(idOf);
+    if (units.length > 0) return units.map((id) => `the stop of ${id} on ${self.uname}`);
     const { controller } = this.membership;
     const name = controller === undefined ? undefined : this.membership.uname(controller);
     return [name === undefined ? "a controller" : `the controller, ${name}`];

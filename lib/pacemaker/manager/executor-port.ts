@@ -1,11 +1,23 @@
 /** Connects executors to the cluster: multicasts their results, and has the fencer monitor fence devices. */
 
+import { Exit } from "../../base/exit.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import type { Remotes } from "./connections/remotes.ts";
 import type { ExecutorPort } from "./executor/port.ts";
 import { resultLine } from "./executor/result-log.ts";
 import { deviceOfOperation } from "./fencer/devices.ts";
+import type { AgentOperation, Outcome } from "./operations/history.ts";
 import type { Parts } from "./parts.ts";
+
+/** Passes a true result to the log and the alerts. */
+function announce({ context, alerts }: Parts, where: AgentOperation, outcome: Outcome): void {
+  const { level, text } = resultLine(where, outcome, context.config.form === "legacy");
+  context.log(level, text);
+  // All members of haclient can read the log, also after access rules are turned on.
+  if (level !== "notice" && outcome.cause)
+    context.log("error", `For the cause of this failure, run: quorate explain ${where.resource}`);
+  alerts.result(where, outcome);
+}
 
 /** @param remote the remote node that its results belong to; missing = this node */
 export function executorPort(
@@ -24,16 +36,8 @@ export function executorPort(
     mustStop: () => parts.controller.mustStop,
     publish: () => parts.publish(),
     result: (operation, outcome, onFail, update) => {
-      const where = { ...operation, nodeName: remote ?? operation.nodeName };
-      const { level, text } = resultLine(where, outcome, context.config.form === "legacy");
-      context.log(level, text);
-      // All members of haclient can read the log, also after access rules are turned on.
-      if (level !== "notice" && outcome.cause)
-        context.log(
-          "error",
-          `For the cause of this failure, run: quorate explain ${where.resource}`,
-        );
-      parts.alerts.result(where, outcome);
+      if (!outcome.endsWithinMs)
+        announce(parts, { ...operation, nodeName: remote ?? operation.nodeName }, outcome);
       if (operation.key === "") return;
       context.multicast({
         kind: "result",
@@ -50,6 +54,7 @@ export function executorPort(
         era: timekeeper.era,
         clockZero: context.clock.agreed(0),
         ...(outcome.aheadMs !== undefined && { aheadMs: outcome.aheadMs }),
+        ...(outcome.endsWithinMs === 0 && outcome.rc === Exit.ok && { isForeseen: true }),
         body: writeXml(update, { indent: false }),
       });
     },

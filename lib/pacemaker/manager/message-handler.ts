@@ -131,8 +131,7 @@ export class MessageHandler {
         this.applyDeleted(from.nodeId, ownerOf(node, message), message);
         return;
       case "leave-granted":
-        if (message.to === this.context.config.nodeId)
-          this.parts.withdrawal.beforeExit(() => this.context.multicast({ kind: "goodbye" }));
+        if (message.to === this.context.config.nodeId) this.leave();
         return;
       case "goodbye":
         this.state.change(message, [node.id, node.uname], (doc) => applyCleanLeave(doc, node));
@@ -381,6 +380,13 @@ export class MessageHandler {
       one.shiftTimes(message.shift);
     this.state.change(message, [], (doc) => withShiftedTimes(doc, message.shift));
     this.controller.trigger("Clock set");
+  }
+
+  /** Nobody else would finish or kill the units that are still stopping. */
+  private leave(): void {
+    const { executor, withdrawal } = this.parts;
+    const goodbye = () => this.context.multicast({ kind: "goodbye" });
+    executor.slowStops.afterAll(() => withdrawal.beforeExit(goodbye));
   }
 
   private applyResult(nodeId: number, node: NodeName, message: MessageOf<"result">): void {

@@ -153,6 +153,8 @@ export const messageSchemas = [
     clockZero: maybe(integer),
     /** Of an early monitor: in how many milliseconds the regular one would have run (executor/early-failures.ts). */
     aheadMs: maybe(integer),
+    /** The real end of a stop that has outlasted its `stop-wait`. Its plan has gone on already. */
+    isForeseen: maybe(flag),
     body: text,
   }),
 

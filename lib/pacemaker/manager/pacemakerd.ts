@@ -56,6 +56,9 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
       case "job-done":
         replica.context.jobDone(event);
         return;
+      case "job-queued":
+        replica.executor.slowStops.queued(event.job);
+        return;
       case "noticed":
         replica.executor.early.noticed(event);
         return;

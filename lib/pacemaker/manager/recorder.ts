@@ -14,6 +14,7 @@ import type {
 } from "../history/record.ts";
 import { versionName } from "../history/versions.ts";
 import { reasonWithCause } from "../status/history.ts";
+import { stoppingUntil } from "../status/overdue-stops.ts";
 import { AgentEdits } from "./agent-edits.ts";
 import type { GroupMember } from "./api.ts";
 import type { Context } from "./context.ts";
@@ -108,6 +109,7 @@ export class Recorder {
   result(node: string, message: Result, update: XmlElement): void {
     const { resource, operation, intervalMs, rc, status, targetRc } = message;
     if (operation === "monitor" && !isFailure(status, rc, targetRc)) return;
+    if (stoppingUntil(update) !== undefined) return;
     const [entry] = update.children;
     const exitReason = entry && attr(entry, "exit-reason");
     const reason = entry && reasonWithCause(exitReason, attr(entry, CAUSE));

@@ -89,7 +89,7 @@ export class ServiceNews {
     for (const [rsc, parts] of allServices(status)) {
       const { condition, node = "", cause } = serviceHealth(status, parts);
       const isUp = condition === "healthy" || condition === "degraded";
-      const otherwise = condition === "stopped" ? condition : "down";
+      const otherwise = condition === "stopped" || condition === "stopping" ? "stopped" : "down";
       const seen = isUp ? `up ${parts.every(isCloned) ? "" : node}` : otherwise;
       const one = before.get(rsc) ?? { told: undefined, seen, since: now, cause: undefined };
       this.followed.set(rsc, one);

@@ -21,8 +21,7 @@ import { intervalOf, operationsOf } from "../status/operations.ts";
 import { optionsIn, writtenOption } from "../status/option-values.ts";
 import type { ClusterOptions } from "../status/options.ts";
 import { parametersOf } from "../status/parameters.ts";
-import { targetRoleOf } from "../status/resources.ts";
-import { Role } from "../status/roles.ts";
+import { isStoppedOnPurpose } from "../status/services.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../status/state.ts";
 import { IDLE_FENCING, mayHaveStateless, usualTakeoverMs } from "../status/stateless.ts";
 import { addressesInTurn, needsNoFencing, readStatus } from "../status/status.ts";
@@ -169,10 +168,12 @@ export class Settings {
     return this.options.hasStateless && this.primitive(historyId)?.stateless === true;
   }
 
-  /** Returns how long the cluster waits for a stop, if not to its end. Whoever stops a resource on purpose wants to see that end. */
+  /** Returns how long a start elsewhere waits for the stop of a unit, if not to its end. After a stop on purpose, no start follows. */
   stopWaitMs(historyId: string): Millis | undefined {
     const primitive = this.isStateless(historyId) ? this.primitive(historyId) : undefined;
-    if (primitive === undefined || targetRoleOf(primitive) === Role.stopped) return undefined;
+    if (primitive?.config.kind !== "primitive") return undefined;
+    if (!["systemd", "service"].includes(primitive.config.standard)) return undefined;
+    if (isStoppedOnPurpose(this.configured.status, primitive)) return undefined;
     return parseTimeoutMs(primitive.meta.get(STOP_WAIT) ?? "");
   }
 

@@ -80,6 +80,11 @@ const holdKinds = {
     text: (nodes, resources) =>
       `${resources ? `${resources} must wait` : "the next plan waits"} for operations in progress on ${nodes}`,
   },
+  stopping: {
+    affects: "some",
+    text: (nodes, resources) => `the stop of ${resources} on ${nodes} has not ended (stop-wait)`,
+    advice: "look at the unit there, and start pacemakerd if it does not run",
+  },
   planning: {
     affects: "plans",
     text: (nodes) => `the scheduler on ${nodes} has not finished the next plan`,
@@ -262,6 +267,9 @@ export function holdsOf({ nodes }: Pick<ClusterStatus, "nodes">): readonly Hold[
   const losers = nodes.flatMap((node) =>
     node.attributes.has(SET_ASIDE_ATTRIBUTE) ? [node.name] : [],
   );
+  for (const { name: node, stopping } of nodes)
+    for (const { name, ...end } of stopping)
+      all.push({ reason: "stopping", nodes: [node], resources: [name], ...end });
   if (losers.length > 0) all.push({ reason: "set-aside", nodes: losers });
   return all.toSorted((a, b) => Number(isStale(b)) - Number(isStale(a)));
 }

@@ -72,6 +72,13 @@ export function switchedWith(
     : [];
 }
 
+/** Returns whether a primitive is meant to be stopped, itself or with its service. The name of a service is that of the group with its addresses. */
+export function isStoppedOnPurpose({ resources }: ClusterStatus, part: ResourceState): boolean {
+  const name = isWatcher(part) ? undefined : serviceOf(part);
+  const whole = name === undefined ? [] : resources.filter((top) => top.name === name);
+  return [part, ...whole].some((one) => targetRoleOf(one) === Role.stopped);
+}
+
 /** Returns the parts that do not work on a node. */
 function lackingOn(
   parts: readonly ResourceState[],
@@ -121,7 +128,14 @@ export function whyUnfit(
 
 export interface ServiceHealth {
   /** "degraded": it works, without one of its addresses, or its hook fails on a repeat. "unhealthy": it runs on a node that is not fit. */
-  readonly condition: "healthy" | "degraded" | "unhealthy" | "starting" | "down" | "stopped";
+  readonly condition:
+    | "healthy"
+    | "degraded"
+    | "unhealthy"
+    | "starting"
+    | "down"
+    | "stopping"
+    | "stopped";
   readonly node?: string | undefined;
   readonly cause?: string | undefined;
 }
@@ -175,6 +189,16 @@ function whyDegraded(
   return last && (attr(last.xml, "exit-reason") || "its agent says so");
 }
 
+/** Returns the health of a service that was stopped on purpose, as a whole or in part. */
+function afterStop(status: ClusterStatus, parts: readonly ResourceState[]): ServiceHealth {
+  const [node] = parts.flatMap((part) => {
+    if (!part.managed || !isStoppedOnPurpose(status, part)) return [];
+    const nodes = [...part.active, ...(part.pendingAction === "stop" ? [part.pendingNode] : [])];
+    return nodes.filter((one) => one?.online);
+  });
+  return node === undefined ? { condition: "stopped" } : { condition: "stopping", node: node.name };
+}
+
 /** @param parts of a service, or of any group */
 export function serviceHealth(
   status: ClusterStatus,
@@ -199,7 +223,7 @@ export function serviceHealth(
     };
   }
   if (first === undefined || lacking.some((part) => targetRoleOf(part) === Role.stopped))
-    return { condition: "stopped" };
+    return afterStop(status, parts);
   const isStarting = lacking.some(
     ({ startPending, pendingNode }) => startPending && pendingNode === node,
   );
@@ -218,6 +242,7 @@ export function healthText(name: string, { condition, node, cause }: ServiceHeal
     unhealthy: `runs on ${node}, but does not work: ${cause}`,
     starting: `is starting on ${node}`,
     down: `is down: ${cause}`,
+    stopping: `is stopping on ${node}`,
     stopped: "is stopped on purpose",
   };
   return `${name} ${texts[condition]}`;

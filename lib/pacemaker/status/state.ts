@@ -68,6 +68,8 @@ export class MutableNode {
   connection: MutableResource | undefined;
   /** Active primitives in the order found. */
   running: MutableResource[] = [];
+  /** Units that count as stopped here and still run (overdue-stops.ts), with the epoch second by which they should have ended. */
+  stopping: { readonly name: string; readonly until?: number }[] = [];
   /** crm_feature_set that the node reports, for displays. */
   featureSet: string | undefined;
 

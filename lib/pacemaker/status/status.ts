@@ -19,6 +19,7 @@ import { holdInstances } from "./held-instances.ts";
 import { readMemberState, readRemoteFenced, readRemoteState } from "./node-state.ts";
 import { readImpliedNodes, readNodes, setKind } from "./nodes.ts";
 import { type ClusterOptions, readOptions } from "./options.ts";
+import { readOverdueStops } from "./overdue-stops.ts";
 import { StatusReader } from "./reader.ts";
 import { type LauncherStops, readResourceHistory, stopLaunchers } from "./resource-state.ts";
 import { linkConnection, linkLaunchers, sortByPriority, unpackResource } from "./resources.ts";
@@ -277,6 +278,7 @@ export function readStatus(
   if (isFencingIdle(reader)) reader = openReader(doc, now, IDLE_FENCING);
   readStates(reader);
   readUnreached(reader);
+  readOverdueStops(reader);
   readPriorities(reader, doc, now);
   finishRemoteNodes(reader);
   holdInstances(reader);

@@ -14,6 +14,8 @@ export interface UnitRequest {
   readonly timeoutMs: Millis;
   /** A monitor changes nothing about the unit. */
   readonly isUnmanaged: boolean;
+  /** A move waits for this stop, so systemd gets its job before any reload, and `queued` says when. */
+  readonly isHurried?: boolean;
   /** The caller lifts an override that `done` names, unless another action follows at once. */
   readonly liftsLater: boolean;
   /** The unit that has started this daemon. */
@@ -56,6 +58,7 @@ export type UnitQuestion =
 
 export type UnitEffect =
   | UnitQuestion
+  | { readonly kind: "queued" }
   | {
       readonly kind: "done";
       readonly result: UnitResult;
@@ -132,7 +135,7 @@ export class UnitAction implements Core<UnitEvent, UnitEffect> {
       case "seen":
         return [this.decide(now, event)];
       case "accepted":
-        return [this.answered()];
+        return this.isQueuedEarly ? [{ kind: "queued" }, this.answered()] : [this.answered()];
       case "refused":
         return [this.refused(event.reason)];
       case "unanswered":
@@ -141,6 +144,10 @@ export class UnitAction implements Core<UnitEvent, UnitEffect> {
         if (event.unit === this.id) this.jobResult = event.result;
         return [];
     }
+  }
+
+  private get isQueuedEarly(): boolean {
+    return this.request.isHurried === true && this.asked === "queue-job" && !this.isOverrideSet;
   }
 
   private begin(): readonly UnitEffect[] {
@@ -186,7 +193,9 @@ export class UnitAction implements Core<UnitEvent, UnitEffect> {
     const { state, survivors } = seen;
     const isDown = state.phase === "down" && !state.hasJob;
     if (isDown && survivors === 0) return this.endDown(OK, seen);
-    // The override goes first: at a shutdown, it makes the stop job wait for the end of the cluster.
+    const isFirst = !isDown && !this.isQueued && !this.isOverrideSet;
+    if (this.request.isHurried && isFirst) return this.queue("StopUnit");
+    // At a shutdown, the override makes the stop job wait for the end of the cluster. So it goes, and a job is queued after that.
     const lifted = this.setOverride(NO_OVERRIDE, seen);
     if (lifted !== undefined) return lifted;
     if (isDown) return this.wait(this.leftBehind(survivors));
@@ -216,7 +225,8 @@ export class UnitAction implements Core<UnitEvent, UnitEffect> {
     this.atDeadline = result;
     const lifted = this.setOverride(NO_OVERRIDE, seen);
     if (lifted === undefined) return this.end(result);
-    return this.request.liftsLater ? { ...this.end(result), overridden: seen.state.id } : lifted;
+    const liftsLater = this.request.liftsLater && !this.isQueued;
+    return liftsLater ? { ...this.end(result), overridden: seen.state.id } : lifted;
   }
 
   private refused(reason: string): UnitEffect {
@@ -230,8 +240,8 @@ export class UnitAction implements Core<UnitEvent, UnitEffect> {
   }
 
   private answered(): UnitEffect {
-    if (this.asked === "queue-job") this.isQueued = true;
-    else this.isOverrideSet = true;
+    this.isQueued = this.asked === "queue-job";
+    this.isOverrideSet ||= !this.isQueued;
     return this.ask({ kind: "look" });
   }
 

@@ -25,6 +25,7 @@ export function takeResult(
   where: string,
   isForeseen: boolean,
 ): void {
+  if (result.isForeseen) return;
   const key = parseKey(result.key);
   if (key === undefined || key.transition < 0) {
     port.trigger("Unexpected event");

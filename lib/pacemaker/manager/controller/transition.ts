@@ -27,6 +27,7 @@ import type { Fencing } from "./fencing.ts";
 import { type InFlight, resultWithin } from "./in-flight.ts";
 import type { Rest } from "./overlap.ts";
 import { type PlanLimits, roomOf, type StartLimits } from "./start-limits.ts";
+import { waitsForUnit } from "./stopping-units.ts";
 import { batchLimit, type Throttle } from "./throttle.ts";
 import { type Unfinished, unfinishedAction } from "./unfinished.ts";
 
@@ -118,9 +119,13 @@ export class Transition {
     };
     this.engine = new TransitionEngine(plan.graph, {
       batchLimit: () => (isShared ? 0 : batch),
-      mayStart: (action) => port.limits.mayStart(action, limits),
-      roomOf,
+      mayStart: (action) => !this.waitsForUnit(action) && port.limits.mayStart(action, limits),
+      roomOf: (action) => (this.waitsForUnit(action) ? String(action.id) : roomOf(action)),
     });
+  }
+
+  private waitsForUnit(action: GraphAction): boolean {
+    return waitsForUnit(this.context, this.membership, action, this.plan.isUrgent === true);
   }
 
   private othersOn(nodeId: number): number {

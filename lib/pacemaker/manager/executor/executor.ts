@@ -11,6 +11,7 @@ import { sameXml } from "../../../base/xml/diff.ts";
 import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { OpStatus } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
+import { stoppingUntil } from "../../status/overdue-stops.ts";
 import { isKnownDown, provesStopped } from "../activity.ts";
 import type { JobDoneEvent } from "../api.ts";
 import { shiftedTimes } from "../cib/times.ts";
@@ -38,7 +39,7 @@ import { agentResult } from "./exit-status.ts";
 import { knownResult } from "./known-results.ts";
 import { lastResort } from "./last-resort.ts";
 import { overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
-import { type ExecutorPort, timerOf } from "./port.ts";
+import { type ExecutorPort, type JobEnd, timerOf } from "./port.ts";
 import { RecurringOperations } from "./recurring.ts";
 import {
   type ExecutorCommand,
@@ -47,6 +48,7 @@ import {
   recurringName,
   startDelay,
 } from "./resource.ts";
+import { SlowStops } from "./slow-stops.ts";
 
 /** A result that waits for its agent's meta-data. */
 interface Unreported {
@@ -66,6 +68,7 @@ export class Executor {
   private unreported: Unreported[] = [];
   private readonly recurring: RecurringOperations;
   readonly early: EarlyMonitors;
+  readonly slowStops: SlowStops;
 
   /** By resource, the action during which the previous manager died. */
   private readonly interrupted: Map<string, string>;
@@ -81,6 +84,7 @@ export class Executor {
     this.lrm = emptyLrm(port.remote ?? port.context.self.id);
     this.metadata = new AgentMetadata(port.context);
     this.agentLog = new AgentLog((level, text) => port.context.logOutput(level, text));
+    this.slowStops = new SlowStops(port.context, (stop, ms) => this.reportOverdue(stop, ms));
     this.recurring = new RecurringOperations(port, {
       advance: (resource) => this.advance(resource),
       abort: (command) => this.abort(command),
@@ -303,32 +307,29 @@ export class Executor {
       end({ kind: "job-done", job, timedOut: false, stdout: "", stderr: "", execMs: 0, ...known });
     } else if (operation.standard === "stonith") this.port.monitorDevice(operation, timeoutMs, end);
     else if (isConnection(operation)) this.port.connect(operation, timeoutMs, end);
-    else {
-      const marked = this.marked(operation);
-      const run = agentRun(marked, this.metadata.of(operation), job, timeoutMs);
-      const isUnitStop =
-        operation.operation === "stop" && operation.standard === "systemd" && !port.remote;
-      const waitMs = isUnitStop ? context.settings.stopWaitMs(resource.id) : undefined;
-      if (waitMs !== undefined)
-        context.after(`stop-wait:${job}`, waitMs, () => this.leave(resource, command));
-      port.run(run, end, marked);
-    }
+    else this.runAgent(command, end);
   }
 
-  /** Reports a stop as done, and lets it end in the background. */
-  private leave(resource: LocalResource, command: ExecutorCommand): void {
-    if (resource.active !== command) return;
+  private runAgent(command: ExecutorCommand, end: JobEnd): void {
+    const { context, port } = this;
+    const { operation, job, timeoutMs } = command;
+    const marked = this.marked(operation);
+    const run = agentRun(marked, this.metadata.of(operation), job, timeoutMs);
+    const isOwnStop = operation.operation === "stop" && port.remote === undefined;
+    const waitMs = isOwnStop ? context.settings.stopWaitMs(operation.resource) : undefined;
+    if (waitMs === undefined) port.run(run, end, marked);
+    else
+      this.slowStops.begin(command, waitMs, () =>
+        port.run({ ...run, isHurried: true }, end, marked),
+      );
+  }
+
+  /** Lets the plan go on without a stop. */
+  private reportOverdue(command: ExecutorCommand, withinMs: Millis): void {
     const execMs = this.context.now - command.startedAt;
-    const ok = {
-      kind: "job-done",
-      job: 0,
-      exit: 0,
-      timedOut: false,
-      stdout: "",
-      stderr: "",
-    } as const;
-    command.isOverdue = true;
-    this.report(command.operation, this.outcomeOf(command, { ...ok, execMs }), command.onFail);
+    const ok = { exit: 0, timedOut: false, stdout: "", stderr: "", execMs };
+    const outcome = this.outcomeOf(command, { kind: "job-done", job: command.job, ...ok });
+    this.report(command.operation, { ...outcome, endsWithinMs: withinMs }, command.onFail);
   }
 
   /** Returns the operation with what its agent has to know about the present configuration. */
@@ -387,11 +388,14 @@ export class Executor {
     resource.ended(operation, outcome);
     if (operation.intervalMs === 0) this.early.changed(resource, command);
     const again = this.early.repeated(command, outcome);
+    // After a clean-up, no mark is left to remove, and the controller needs the result like any other.
+    const isMarked = command.isOverdue && stoppingUntil(historyIn(this.lrm, resource.id));
     if (again !== undefined) resource.queue.unshift(again);
-    else if (command.isOverdue) this.context.log("info", `${resource.id} has stopped`);
+    else if (isMarked) this.report(operation, { ...outcome, endsWithinMs: 0 }, command.onFail);
     else if (operation.intervalMs > 0) this.recurring.done(resource, command, outcome);
     else if (isRecorded(operation.operation)) this.report(operation, outcome, command.onFail);
     else this.context.ack(operation.key, outcome.rc, outcome.status);
+    this.slowStops.ended(command);
     this.next(resource);
   }
 

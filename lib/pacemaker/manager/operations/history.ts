@@ -13,6 +13,7 @@ import type { GraphAction } from "../../scheduler/graph/model.ts";
 import { IGNORED } from "../../status/activity.ts";
 import { isDigested } from "../../status/digests.ts";
 import { OpStatus } from "../../status/history.ts";
+import { STILL_STOPPING } from "../../status/overdue-stops.ts";
 import type { Agent } from "../activity.ts";
 import type { AgentResult } from "../agent-result.ts";
 import type { Result } from "../messages.ts";
@@ -44,6 +45,8 @@ export interface Outcome extends AgentResult {
   readonly queueMs: number;
   /** Of an early monitor that has failed: in how many milliseconds the regular one would have run. */
   readonly aheadMs?: number;
+  /** Of a stop that goes on after its `stop-wait`: how long it can take in all. Its true result follows, with 0. */
+  readonly endsWithinMs?: number;
 }
 
 export function isProbe(action: GraphAction): boolean {
@@ -238,7 +241,11 @@ export function historyUpdate(
   outcome: Outcome,
   traits?: AgentTraits,
 ): XmlElement {
-  const more = traits === undefined ? {} : traitAttributes(operation, traits);
+  const { endsWithinMs } = outcome;
+  const more = {
+    ...(traits && traitAttributes(operation, traits)),
+    ...(endsWithinMs !== undefined && { [STILL_STOPPING]: String(Math.ceil(endsWithinMs / 1000)) }),
+  };
   const ids = entryIds(operation, outcome.status, outcome.rc);
   // If a failed operation has two entries, only the second one gets these attributes, as with Pacemaker. After a probe, a
   // change then restarts what could be reloaded, so our own agents get them on both.

@@ -1,0 +1,53 @@
+/** Which actions wait for the real end of a stop that has outlasted its `stop-wait` (BEHAVIOUR.md "Units"). */
+import { memoized } from "../../../base/memoized.ts";
+import { idOf, type XmlElement } from "../../../base/xml/node.ts";
+import type { CibDoc } from "../../cib/document.ts";
+import type { GraphAction } from "../../scheduler/graph/model.ts";
+import { withNeeded } from "../../status/dependencies.ts";
+import { stoppingUntil } from "../../status/overdue-stops.ts";
+import { withoutInstance } from "../../status/tree.ts";
+import { historiesOf } from "../../status/unreached.ts";
+import type { Context } from "../context.ts";
+import type { Membership } from "../membership.ts";
+import { nameIn, nodeStates } from "../status-section.ts";
+import { Relations } from "./relations.ts";
+
+const TAKES_DOWN = ["stop", "demote", "migrate_to"];
+const BRINGS_UP = ["start", "promote"];
+
+const stoppingOn = memoized((state: XmlElement) =>
+  historiesOf(state)
+    .filter((history) => stoppingUntil(history) !== undefined)
+    .map((history) => ({ id: withoutInstance(idOf(history)), node: nameIn(state).uname })),
+);
+const stoppingIn = memoized((doc: CibDoc) => nodeStates(doc).flatMap(stoppingOn));
+const relationsIn = memoized((doc: CibDoc) => new Relations(doc, []));
+
+/**
+ * What such a unit needs stays up on any node, and nothing that is related to it starts on its own node.
+ * @param isUrgent other nodes may take over what the plan stops, or have done so
+ */
+export function waitsForUnit(
+  { doc, options, settings }: Context,
+  membership: Membership,
+  { operation, primitive, node }: GraphAction,
+  isUrgent: boolean,
+): boolean {
+  if (!options.hasStateless || primitive === undefined) return false;
+  const units = stoppingIn(doc).filter((unit) => membership.isMember(unit.node));
+  if (units.length === 0) return false;
+  const name = withoutInstance(primitive.id);
+  const isHere = (unit: { readonly node: string }): boolean => unit.node === node?.name;
+  if (BRINGS_UP.includes(operation)) {
+    const circleOf = (id: string): string => relationsIn(doc).circleOf(id);
+    return units.some((unit) => isHere(unit) && circleOf(unit.id) === circleOf(name));
+  }
+  // A second copy is worse than a broken order.
+  if (!TAKES_DOWN.includes(operation) || (isUrgent && settings.isTakenOverUnfenced(name)))
+    return false;
+  // The executor keeps the order among its own slow stops, so that no move waits for it.
+  const isSlow = settings.stopWaitMs(name) !== undefined;
+  const others = units.filter((unit) => unit.id !== name && !(isSlow && isHere(unit)));
+  const ids = others.map(({ id }) => id);
+  return withNeeded(settings.configured.status, ids).has(name);
+}

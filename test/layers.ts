@@ -200,7 +200,7 @@ export const modules: readonly Module[] = [
   ...PACEMAKER.map((folder) => ({ folder, mayImport: ["base", ...before(folder)] })),
   { folder: "pacemaker/explain", mayImport: ["base", ...PACEMAKER] },
   { folder: "pacemaker/systemd", mayImport: ["base", "pacemaker/status"] },
-  { folder: "pacemaker/manager", mayImport: ["base", "wire", ...PACEMAKER] },
+  { folder: "pacemaker/manager", mayImport: ["base", "wire", ...PACEMAKER, "pacemaker/systemd"] },
   { folder: "pacemaker/remote", mayImport: ["base", "wire", ...PACEMAKER, "pacemaker/manager"] },
   { folder: "pacemaker/fencing", mayImport: ["base", ...PACEMAKER, "pacemaker/manager/fencer"] },
   { folder: "pacemaker/view", mayImport: ["base", ...PACEMAKER] },
@@ -295,7 +295,7 @@ export const MANAGER_LAYERS: readonly string[] = [
   // Who is there.
   "group-port.ts membership.ts context.ts parse.ts timekeeper.ts activity.ts operations standings",
   // Replication.
-  "remote cib dampening.ts replicated-state.ts protocol silence.ts staleness.ts quorum.ts",
+  "remote claims cib dampening.ts replicated-state.ts protocol silence.ts staleness.ts quorum.ts",
   "isolation.ts handover.ts round.ts containment.ts ring-client.ts",
   // What acts on this node.
   "watching executor watchdog.ts fencer agent-edits.ts recorder.ts service-news.ts alerts.ts",

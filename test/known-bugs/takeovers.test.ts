@@ -2,7 +2,7 @@
 import { expect } from "bun:test";
 import { dummy, UNFENCED } from "../lib/support/simulated-host.ts";
 import { takes } from "../sim/scenes/holding.ts";
-import { FAULTS, Migrating } from "../sim/scenes/migrating.ts";
+import { FAULTS } from "../sim/scenes/migrating.ts";
 import { DEVICE, Stage } from "../sim/scenes/stage.ts";
 import { knownBug, recordSecondCopies } from "./known-bug.ts";
 
@@ -11,47 +11,6 @@ const DB = `${dummy("db")}\nlocation data db 100: server7`;
 const address = (n: number) =>
   `primitive ip${n} ocf:heartbeat:IPaddr2 params ip=192.0.2.${n} meta stateless=true
   location home${n} ip${n} 100: server7`;
-const MIGRATION = { source: "server7", victim: "server7", step: "early in migrate_to" } as const;
-
-knownBug("A second copy after a live migration goes unnoticed", {
-  play() {
-    const scene = new Migrating({
-      ...MIGRATION,
-      target: "server8",
-      wanted: "server6",
-      fault: "is cut off",
-      isFencing: false,
-    });
-    scene.interrupt();
-    // The source cannot end the migration, so the machine arrives after the target was probed.
-    scene.stage.world.stall(scene.stage.node("server7"), 30_000);
-    const { hosts, shown } = scene.finish();
-    return { running: hosts.length, shown: shown.length };
-  },
-  today: { running: 2, shown: 1 },
-  right: { running: 1, shown: 1 },
-});
-
-knownBug("The cluster forgets an unmanaged resource on a lost node", {
-  play() {
-    const stage = Stage.open(`${UNFENCED}\n${DB}`);
-    recordSecondCopies(stage);
-    stage.configure("property maintenance-mode=true");
-    stage.pass(2);
-    cutOff(stage, "server7");
-    stage.pass(10);
-    stage.configure("property maintenance-mode=false");
-    stage.pass(10);
-    for (const name of ["server6", "server8"]) {
-      expect(stage.hostsOf("db")).toBe("server7");
-      stage.world.killManager(stage.node(name));
-      stage.pass(30);
-    }
-    return stage.hostsOf("db");
-  },
-  today: "server6 server7",
-  right: "server7",
-});
 
 knownBug("The default takeover delay is too short for a partial network failure", {
   play() {
@@ -100,21 +59,4 @@ knownBug("A stateless service waits for a fence device that does not answer", {
   },
   today: { minutesDown: 2 },
   right: { minutesDown: 0 },
-});
-
-knownBug("A live migration to a remote node can skip `migrate_from`", {
-  play() {
-    const scene = new Migrating({
-      ...MIGRATION,
-      target: "far",
-      fault: "is left alone",
-      isFencing: true,
-    });
-    scene.interrupt();
-    scene.stage.configure("property cluster-recheck-interval=10min");
-    expect(scene.finish().hosts).toEqual(["far"]);
-    return scene.stage.count("Initiating migrate_from operation vm");
-  },
-  today: 0,
-  right: 1,
 });

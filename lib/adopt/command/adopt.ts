@@ -28,7 +28,7 @@ import {
 } from "../system/adopt-at-boot.ts";
 import { doJob, originalObstacles, runningPrograms } from "../system/cluster-programs.ts";
 import { printerOf } from "../system/log.ts";
-import { forgetRemoteNodes, ringConfiguration, storedCib, untilStored } from "./host-files.ts";
+import { forgetRunning, ringConfiguration, storedCib, untilStored } from "./host-files.ts";
 import { runAdoption } from "./run.ts";
 import { type AdoptingNode, runCommand, runStandIn } from "./stand-in.ts";
 import { keepingTickets } from "./ticket-keeper.ts";
@@ -74,7 +74,7 @@ async function workOn(job: NodeJob, goal: Stack, layout: InstallOptions, session
     // A power cut during the installation can leave a service that lacks some of its files.
     await doJob("swap-ring", goal, layout, hasDevice);
   });
-  if (stopsManager) forgetRemoteNodes();
+  if (stopsManager) forgetRunning();
 }
 
 function intentOf(args: AdoptArgs, session: Session): AdoptionIntent {

@@ -3,9 +3,7 @@
  * start elsewhere meanwhile.
  */
 
-import { canonicalIp } from "../../base/ip-address.ts";
 import type { Instant } from "../../base/time/instant.ts";
-import { wordsIn } from "../../base/words.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import { attr, idOf } from "../../base/xml/node.ts";
 import { agentOf, agentText } from "../../crm/agent-name.ts";
@@ -13,7 +11,7 @@ import type { EditMessage } from "../../crm/message.ts";
 import { findObject, servicesIn } from "../../crm/objects.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
-import { serviceAddress } from "../../pacemaker/cib/service-agents.ts";
+import { interfaceAddresses } from "../../pacemaker/cib/service-agents.ts";
 import { upgradedIfPossible } from "../../pacemaker/cib/upgrade.ts";
 import { optionsIn } from "../../pacemaker/status/option-values.ts";
 import { targetRoleOf } from "../../pacemaker/status/resources.ts";
@@ -95,14 +93,12 @@ export function possibleRenames(
 
 /** Returns the resources that stay, but lose an address to another one. Nothing orders their stop before its start. */
 export function handingOver(before: XmlElement, after: XmlElement): readonly string[] {
-  const addressesOf = (el: XmlElement | undefined): readonly string[] => {
-    if (el === undefined || !/^((Service)?IPaddr2?|IPv6addr)$/.test(attr(el, "type") ?? ""))
-      return [];
-    const words = ["ip", "ipv6addr", "further_addresses"].flatMap((name) =>
-      wordsIn(nvpairValue(el, "instance_attributes", name) ?? ""),
-    );
-    return words.map((word) => canonicalIp(serviceAddress(word).ip));
-  };
+  const addressesOf = (el: XmlElement | undefined): readonly string[] =>
+    el === undefined
+      ? []
+      : interfaceAddresses(attr(el, "type") ?? "", (name) =>
+          nvpairValue(el, "instance_attributes", name),
+        );
   const changes = servicesIn(after).flatMap((el) => {
     const has = new Set(addressesOf(el));
     return has.size === 0

@@ -18,6 +18,7 @@ import type { LeaveRingEffect, SbdEvent } from "./api/fencer.ts";
 import type { RemoteEffect, RemoteEvent } from "./api/remote.ts";
 import type { NoticedEvent, WatchEffect } from "./api/watching.ts";
 import type { CopyStanding, Identity } from "./identity/identity.ts";
+import type { StatedClaims } from "./round-messages.ts";
 import type { SharedWork } from "./shared-work.ts";
 import type { StartState } from "./start-state.ts";
 
@@ -418,6 +419,7 @@ export interface StoredState {
   readonly remotes?: XmlElement;
   /** CIB ids of the nodes on which a manager has run (standings/former-managers.ts). */
   readonly managers?: readonly string[] | undefined;
+  readonly claims?: StatedClaims;
   /** What cib.xml contains, if it is readable. */
   readonly copy?: StoredVersion;
   /** Missing if the CIB has come without one. */

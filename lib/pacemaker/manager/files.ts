@@ -1,6 +1,9 @@
 /** The files that the manager keeps in the folder of the CIB. */
 import type { PersistEffect } from "../../base/core.ts";
 
+/** The record of what may be running (claims/claims-file.ts). */
+export const CLAIMS_FILE = "quorate.claims";
+
 /** Reads a file at start; returns undefined if it does not exist. */
 export type ReadFile = (path: string) => Uint8Array | undefined;
 

@@ -139,6 +139,7 @@ export class MessageHandler {
         if (own) {
           this.parts.recorder.node("stopped");
           if (!this.parts.withdrawal.keepWord()) this.parts.watchdog.release();
+          this.controller.doubts.claims.file.flush();
           this.parts.durable.writer.copyNow();
           this.context.effect({ kind: "exit", code: 0 });
         }
@@ -403,7 +404,7 @@ export class MessageHandler {
     this.attributes.report(node, before);
     this.parts.executor.early.failures.delivered(message, node.id, before);
     this.parts.recorder.result(node.uname, message, update);
-    this.controller.onResult(nodeId, message);
+    this.controller.onResult(nodeId, node, message);
     const isGuestGone =
       message.operation === "stop" && hasBusyGuest(this.state.doc, message.resource);
     if (isGuestGone) this.controller.trigger("Node state", 0);

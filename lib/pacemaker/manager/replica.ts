@@ -10,7 +10,7 @@ import { emptyCib } from "../cib/empty.ts";
 import { historiesIn } from "../status/unreached.ts";
 import { INFINITE_PRIORITY } from "../transition/engine.ts";
 import { AbandonedStops } from "./abandoned-stops.ts";
-import { devicesOn, runsNothing } from "./activity.ts";
+import { type Agent, devicesOn, runsNothing } from "./activity.ts";
 import { Alerts } from "./alerts.ts";
 import type {
   GroupConfigurationEvent,
@@ -106,6 +106,7 @@ export class Replica {
     const { cib = emptyCib({ epoch: 0 }), remotes } = config.stored;
     context.doc = withStoredRemotes(cib, remotes);
     this.state = new ReplicatedState(context, membership, (...change) => {
+      this.controller.doubts.claims.changed(change[1], change[2]);
       this.door.cibChanged(...change);
       this.alerts.cibChanged();
     });
@@ -182,6 +183,10 @@ export class Replica {
     );
   }
 
+  uniqueOf(agent: Agent): readonly string[] {
+    return this.executor.metadata.of(agent)?.unique ?? [];
+  }
+
   get doc(): CibDoc {
     return this.state.doc;
   }
@@ -237,6 +242,7 @@ export class Replica {
         return;
       case "persist-failed":
         if (this.remotes.store.persistFailed(event.path, event.reason)) return;
+        if (this.controller.doubts.claims.file.persistFailed(event.path, event.reason)) return;
         this.durable.writer.persistFailed(event.path, event.reason);
         return;
       case "remote-opened":
@@ -328,6 +334,7 @@ export class Replica {
     if (!this.negotiation.isForeign && !this.lineage.isUnusable) return undefined;
     const kept = this.lineage.giveUp();
     this.state.set("cib_replace", emptyCib({ epoch: 0 }));
+    this.controller.doubts.claims.clear();
     this.leaveGroup([this.membership.self]);
     this.isolation.isolate();
     return kept;
@@ -340,7 +347,8 @@ export class Replica {
     this.inbox.drain();
     this.membership.configuration(event);
     this.door.clients.membersChanged(this.membership.members);
-    this.standings.roundBegins();
+    const { claims } = this.controller.doubts;
+    claims.roundBegins(this.standings.roundBegins());
     const to = this.membership.label;
     this.membershipChange = isSynchronised ? { from: label, to, doc: this.state.doc } : undefined;
     this.controller.suspend();
@@ -348,7 +356,7 @@ export class Replica {
     this.silence.roundBegins(this.standings.mayBringCopies);
     for (const body of this.context.port.configuration()) this.context.multicastPart(body);
     const isServing = this.executor.runningResources.length > 0;
-    this.round.begin(diverged, { isServing, ...this.fencer.guards.stated });
+    this.round.begin(diverged, { isServing, claims: claims.stated, ...this.fencer.guards.stated });
   }
 
   /** The new membership has a common CIB, and starts to work with it. */
@@ -357,6 +365,7 @@ export class Replica {
     const shift = timekeeper.shiftOf(this.config.nodeId);
     for (const one of [this.executor, ...this.remotes.executors]) one.shiftTimes(shift);
     this.state.set("cib_replace", doc);
+    this.controller.doubts.claims.roundEnded();
     this.divergence.roundEnded();
     this.durable.adopted(kept, hasOurEdits, rank);
     this.recorder.membersKnown();

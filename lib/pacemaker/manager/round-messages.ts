@@ -1,12 +1,46 @@
 /** The messages with which a round begins and ends (round.ts); the others are in messages.ts. */
 import * as v from "valibot";
-import { integer, texts } from "../../base/json.ts";
+import { type Checked, integer, texts } from "../../base/json.ts";
 import { flag, integers, label, maybe, message, pairs, text } from "./message-fields.ts";
 
 const names = v.array(v.strictTuple([integer, text]));
 /** A ring's number has 64 bits. */
 const ringSeq = v.pipe(text, v.regex(/^\d{1,20}$/));
 const loss = v.object({ id: text, ringSeq, stops: flag, takenOver: texts });
+
+const claim = v.object({
+  resource: text,
+  /** "left": its manager has left it running. "needed": by a service that waits for fencing. */
+  kept: maybe(v.picklist(["unmanaged", "needed", "left"])),
+  launch: maybe(
+    v.object({
+      standard: text,
+      provider: maybe(text),
+      agent: text,
+      attributes: v.array(v.strictTuple([text, text])),
+    }),
+  ),
+});
+
+/** What may be running on each node (claims/node-claims.ts). */
+export const statedClaims = v.object({
+  nodes: v.array(
+    v.object({
+      id: text,
+      uname: text,
+      state: v.picklist(["here", "away", "off"]),
+      ringSeq,
+      round: integer,
+      life: maybe(text),
+      /** The claims about which the configuration says the rest. */
+      plain: texts,
+      claims: v.array(claim),
+    }),
+  ),
+  added: texts,
+});
+
+export type StatedClaims = Checked<typeof statedClaims>;
 
 export const roundSchemas = [
   /**
@@ -90,6 +124,8 @@ export const roundSchemas = [
     absent: maybe(pairs, []),
     /** What nodes that are away do by themselves (standings/losses.ts). */
     losses: maybe(v.array(loss)),
+    /** Its record of what may be running. Release 0.4.0 has none. */
+    claims: maybe(statedClaims),
     /** What it knows of remote nodes, as a `status` element (remote/memory.ts). */
     remotes: maybe(text),
     /** Its private attributes, as a second `transient_attributes` element. */

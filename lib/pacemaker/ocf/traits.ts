@@ -12,6 +12,8 @@ export interface AgentTraits {
   readonly reload: "reload-agent" | "reload" | undefined;
   /** Parameters whose change needs a restart, in reverse order of the meta-data. */
   readonly restart: readonly string[];
+  /** Parameters that no two resources may share, as they name what the resource is. */
+  readonly unique: readonly string[];
   /** Parameters whose values must not be shown, in the same order. */
   readonly secret: readonly string[];
   /** Parameters that name a pid file or a folder, with their defaults. */
@@ -55,6 +57,7 @@ export function readTraits(text: string, agent: string): AgentTraits {
         isModern ? !isTrue(attr(p, "reloadable")) : isTrue(attr(p, "unique")),
       ),
     ),
+    unique: names(parameters.filter((p) => isTrue(attr(p, "unique")) || attr(p, "unique-group"))),
     secret: names(
       marked.length > 0 ? marked : parameters.filter((p) => SECRET_BY_NAME.has(attr(p, "name")!)),
     ),

@@ -137,6 +137,12 @@ const holdKinds = {
     text: (nodes, resources) => `${resources} may be running on ${nodes}, which no manager reaches`,
     advice: `start the cluster there, or use stonith_admin --confirm, ${dangers.confirm("the node")}`,
   },
+  replaced: {
+    affects: "some",
+    text: (nodes, resources) =>
+      `${resources} must wait until the same service has stopped on ${nodes} under another name`,
+    advice: "if this lasts, end the maintenance there, or stop it by hand and clean up that name",
+  },
   doubtful: {
     affects: "some",
     text: (_, resources) => `a probe of ${resources} has failed, and there is no quorum`,

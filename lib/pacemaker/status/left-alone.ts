@@ -1,34 +1,30 @@
 /** What a node that is lost had to leave alone, and so does not stop when it loses quorum. */
 import type { Instant } from "../../base/time/instant.ts";
-import { idOf, withAttr, withChild, type XmlElement } from "../../base/xml/node.ts";
+import { idOf, withAttrs, withChildren, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc, withSection } from "../cib/document.ts";
 import { upgradedIfPossible } from "../cib/upgrade.ts";
 import { readStatus } from "./status.ts";
 
-const ONLINE = [
-  ["in_ccm", "true"],
-  ["crmd", "online"],
-  ["join", "member"],
-] as const;
+const ONLINE = { in_ccm: "true", crmd: "online", join: "member" };
 
-/** Every plan asks again, for as long as the node is away. */
-const known = new WeakMap<CibDoc, Map<string, readonly string[]>>();
-
-/** Returns the names of the resources that are unmanaged or blocked there, as that node reads it. */
-export function leftAloneOn(doc: CibDoc, nodeId: string, now: Instant): readonly string[] {
-  const byNode = known.get(doc) ?? new Map<string, readonly string[]>();
-  known.set(doc, byNode);
-  if (!byNode.has(nodeId)) {
-    const isOwn = (state: XmlElement): boolean => idOf(state) === nodeId;
-    const online = (state?: XmlElement) =>
-      state && ONLINE.reduce((all, [name, value]) => withAttr(all, name, value), state);
-    const root = withSection(doc.root, "status", (all) => all && withChild(all, isOwn, online));
-    const { nodes } = readStatus(upgradedIfPossible(cibDoc(root)), now);
-    const running = nodes.find(({ id }) => id === nodeId)?.running ?? [];
-    byNode.set(
-      nodeId,
+/** Returns by node id the names of the resources that are unmanaged or blocked there, as these nodes read it. */
+export function leftAloneOn(
+  doc: CibDoc,
+  nodeIds: readonly string[],
+  now: Instant,
+): ReadonlyMap<string, readonly string[]> {
+  const online = (state: XmlElement): XmlElement =>
+    nodeIds.includes(idOf(state)) ? withAttrs(state, ONLINE) : state;
+  const root = withSection(
+    doc.root,
+    "status",
+    (all) => all && withChildren(all, all.children.map(online)),
+  );
+  const { nodes } = readStatus(upgradedIfPossible(cibDoc(root)), now);
+  return new Map(
+    nodes.map(({ id, running }) => [
+      id,
       running.flatMap(({ managed, blocked, name }) => (managed && !blocked ? [] : name)),
-    );
-  }
-  return byNode.get(nodeId)!;
+    ]),
+  );
 }

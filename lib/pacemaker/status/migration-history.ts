@@ -3,6 +3,7 @@ import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import { addActive } from "./active.ts";
 import { provesStopped } from "./activity.ts";
 import { AgentRc, compareAge, OpStatus, parseOperation } from "./history.ts";
+import { HOST } from "./node-state.ts";
 import type { StatusReader } from "./reader.ts";
 import { Role } from "./roles.ts";
 import type { MutableNode, MutableResource, Operation } from "./state.ts";
@@ -87,6 +88,16 @@ function partnerOf(
   });
 }
 
+/**
+ * The state of a remote node is read after the histories of the members. Differs: until then, the original takes it for offline, and so
+ * gives up a migration to it that an abort has interrupted.
+ */
+function isOnline(reader: StatusReader, node: MutableNode | undefined): node is MutableNode {
+  if (node === undefined || !node.isRemote || node.historyRead) return node?.online === true;
+  const state = reader.cib.status?.children.find((one) => attr(one, "uname") === node.name);
+  return reader.options.isOurCluster && state !== undefined && attr(state, HOST) !== undefined;
+}
+
 function failAndStop(resource: MutableResource): void {
   resource.failed = true;
   resource.stopIfFailed = true;
@@ -118,12 +129,12 @@ export function readMigrateTo(reader: StatusReader, e: MigrationEntry): void {
   const target = reader.nodeByName(ends.target);
   const source = reader.nodeByName(ends.source);
   if (from !== undefined && from.status !== OpStatus.pending) {
-    if (target?.online === true && !targetChanged) addActive(reader, resource, target, true);
+    if (isOnline(reader, target) && !targetChanged) addActive(reader, resource, target, true);
     else failAndStop(resource);
     return;
   }
-  if (target?.online === true && unknownOn(reader, e, ends.target)) return;
-  if (target?.online === true && !targetChanged) {
+  if (isOnline(reader, target) && unknownOn(reader, e, ends.target)) return;
+  if (isOnline(reader, target) && !targetChanged) {
     addActive(reader, resource, target, false);
     if (source?.online === true) {
       resource.partialTarget = target;
@@ -142,7 +153,7 @@ export function readFailedMigrateTo(reader: StatusReader, e: MigrationEntry): vo
   if (unknownOn(reader, e, ends.target)) return;
   if (!newerState(reader, e, ends.target, from)) {
     const target = reader.nodeByName(ends.target);
-    if (target?.online === true) addActive(reader, resource, target, false);
+    if (isOnline(reader, target)) addActive(reader, resource, target, false);
   } else if (!newerMove(reader, e, ends.source, e.op)) {
     addDanglingSource(reader, e);
   }

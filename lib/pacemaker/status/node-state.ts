@@ -11,6 +11,9 @@ import type { StatusReader } from "./reader.ts";
 import { Role } from "./roles.ts";
 import type { MutableNode, NodeState } from "./state.ts";
 
+/** In the `node_state` of a remote node: the name of the member that hosts the connection; missing if none does. */
+export const HOST = "connection_host";
+
 /** Returns when the node became a member, in epoch seconds; 0 if it is not one, -1 if it was never seen. */
 function memberSince(text: string | undefined, now: number): number {
   if (text === undefined) return -1;

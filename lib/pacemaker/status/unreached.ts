@@ -10,7 +10,7 @@ import { isKnownDown } from "./activity.ts";
 import { AgentRc, OpStatus, parseOperation } from "./history.ts";
 import { findOwner } from "./history-owner.ts";
 import { holdsOf } from "./holds.ts";
-import { readRemoteState } from "./node-state.ts";
+import { HOST, readRemoteState } from "./node-state.ts";
 import type { StatusReader } from "./reader.ts";
 import { isProbe } from "./results.ts";
 import { Role } from "./roles.ts";
@@ -18,8 +18,6 @@ import type { MutableNode, MutableResource } from "./state.ts";
 import { isLost } from "./stateless.ts";
 import { rootOf, topOf } from "./tree.ts";
 
-/** In a `node_state`: the name of the member that hosts the connection; missing if none does. */
-export const HOST = "connection_host";
 /** Counts how often the node was connected, disconnected or found to be off. */
 export const SERIAL = "connection_serial";
 /** In an `lrm_resource`: it may have been active when the former connection ended. That holds until the history has a result. */

@@ -91,7 +91,7 @@ test("a clean-up after the deletion takes a running service out of the cluster",
   expect([stage.hostsOf("old"), stage.hostsOf("slow")]).toEqual(["server7", "server8"]);
 });
 
-test("a controller that has never seen its parameters says where to look", () => {
+test("its parameters outlast all managers that have seen them", () => {
   const stage = Stage.open(`${NO_FENCING}\n${old("server7")}`);
   stage.configure("property maintenance-mode=true");
   stage.pass(2);
@@ -100,6 +100,8 @@ test("a controller that has never seen its parameters says where to look", () =>
     stage.pass(10);
     stage.world.killManager(stage.node(name));
   }
-  stage.untilLogged("old was deleted, but may still be running on server7: check there");
+  stage.untilLogged("old was deleted, but may still be running on server7: probing it");
   expect(stage.hostsOf("old")).toBe("server7");
+  stage.configure("property maintenance-mode=false");
+  stage.untilRuns("old", undefined);
 });

@@ -86,6 +86,25 @@ test("a migration goes on after its plan was aborted, without a probe", () => {
   expect(counts).toEqual([1, 0]);
 });
 
+test("a migration to a remote node goes on after its plan was aborted", () => {
+  const scene = interrupted({ ...UNHURT, target: "far", wanted: undefined });
+  scene.stage.configure("property cluster-recheck-interval=10min");
+  expectOnce(scene, "far");
+  expect(scene.stage.count("Initiating migrate_from operation vm")).toBe(1);
+});
+
+test.each([
+  ["returns", 30, (scene) => scene.finish()],
+  ["never returns", 600, (scene) => scene.stage.pass(70)],
+])("what arrives from a paused source after the takeover is found, if that %s", (_, pause, end) => {
+  const scene = interrupted({ fault: "is cut off", step: "early in migrate_to", isFencing: false });
+  scene.stage.world.freezeCorosync(scene.stage.node("server7"), 1000 * pause);
+  scene.stage.world.stall(scene.stage.node("server7"), 1000 * pause);
+  scene.stage.until("it has arrived", () => scene.hosts.join() === "server6,server8");
+  end(scene);
+  expect(scene.hosts).toEqual(["server6"]);
+});
+
 test("a migration that outlasts its agent's timeout is stopped on the source before the target is believed", () => {
   const scene = new Migrating({ ...USUAL, ...UNHURT });
   scene.stage.configure(

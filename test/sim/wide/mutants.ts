@@ -40,7 +40,11 @@ export const invariantMutants = [
   },
   {
     name: "what may run out of reach",
-    ...edit("controller/input", "...outOfReach(copy, unfenced, kept, settings, isFencing),", ""),
+    ...edit(
+      "controller/input",
+      "...outOfReach(copy, unfenced, claimedOn, settings, isFencing),",
+      "",
+    ),
     scene: ["held-stops", "nothing starts beside a secondary"],
   },
   {

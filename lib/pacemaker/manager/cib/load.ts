@@ -13,7 +13,8 @@ import { rawClusterOption } from "../../cib/properties.ts";
 import { schemaOf } from "../../cib/schema.ts";
 import { problemText, validateCib } from "../../cib/validate.ts";
 import type { StoredState, StoredVersion } from "../api.ts";
-import { type ReadFile, readText } from "../files.ts";
+import { readClaims } from "../claims/claims-file.ts";
+import { CLAIMS_FILE, type ReadFile, readText } from "../files.ts";
 import { isEdited, readIdentity } from "../identity/identity.ts";
 import { type Trail, trailOf } from "../identity/trail.ts";
 import { credibleRound } from "../membership.ts";
@@ -226,14 +227,17 @@ function readLevel(folder: string, read: ReadFile): Pick<LoadedState, "level" | 
  * @param clusterName name of the cluster in the ring's configuration.
  */
 export function loadStored(folder: string, read: ReadFile, clusterName?: string): LoadedState {
-  for (const path of [REMOTES_FILE, MANAGERS_FILE].map((name) => `${folder}/${name}`)) {
+  for (const path of [REMOTES_FILE, MANAGERS_FILE, CLAIMS_FILE].map(
+    (name) => `${folder}/${name}`,
+  )) {
     refuseNewer(path, decoder.decode(read(path)), "v1");
   }
   const level = readLevel(folder, read);
   const state = loadConfiguration(folder, read, clusterName);
   const remotes = readRemotes(folder, read);
-  const errors = [...state.errors, ...level.errors, ...remotes.errors];
-  return { ...state, ...level, ...remotes, ...readManagers(folder, read), errors };
+  const claims = readClaims(folder, read, state);
+  const errors = [...state.errors, ...level.errors, ...remotes.errors, ...claims.errors];
+  return { ...state, ...level, ...remotes, ...claims, ...readManagers(folder, read), errors };
 }
 
 function loadConfiguration(folder: string, read: ReadFile, clusterName?: string): LoadedState {

@@ -10,16 +10,16 @@ import { INFINITE_PRIORITY } from "../../transition/engine.ts";
 import type { LookAhead, PlanLoop, PlanResult } from "../api.ts";
 import type { Context } from "../context.ts";
 import { withDoubts } from "../doubts/doubt.ts";
-import { Doubts } from "../doubts/doubts.ts";
+import { type DoubtParts, Doubts } from "../doubts/doubts.ts";
 import type { Fencer } from "../fencer/fencer.ts";
 import { isAnyWatchdog } from "../fencer/known-watchdogs.ts";
 import type { Isolation } from "../isolation.ts";
 import type { Membership } from "../membership.ts";
 import type { Result } from "../messages.ts";
 import { type AgentOperation, foundActive } from "../operations/history.ts";
-import { isRemote, remoteStates } from "../remote/state.ts";
+import { isRemote } from "../remote/state.ts";
 import type { Standings } from "../standings/standings.ts";
-import { type NodeName, nameIn } from "../status-section.ts";
+import type { NodeName } from "../status-section.ts";
 import type { Timekeeper } from "../timekeeper.ts";
 import { Bootstrap } from "./bootstrap.ts";
 import { Computation } from "./computation.ts";
@@ -40,7 +40,7 @@ import { Stopping } from "./stopping.ts";
 import { Throttle } from "./throttle.ts";
 
 /** The parts of the manager that the controller asks. */
-export interface ControllerParts extends HoldParts {
+export interface ControllerParts extends HoldParts, DoubtParts {
   readonly fencer: Fencer;
   readonly timekeeper: Timekeeper;
   readonly isolation: Isolation;
@@ -89,7 +89,7 @@ export class Controller {
     });
     this.stopping = new Stopping(context, membership, standings);
     this.permit = new Permit(context, membership);
-    this.doubts = new Doubts(context, membership, standings, trigger);
+    this.doubts = new Doubts(parts, trigger);
     this.heldBack = new HeldBack(context);
     this.throttle = new Throttle(context, membership);
     this.planLog = new PlanLog((level, text) => context.log(level, text));
@@ -133,10 +133,6 @@ export class Controller {
   /** Begins or ends the time in which this node stops everything. */
   stopAll(isWanted: boolean): void {
     this.stopping.setAlone(isWanted);
-    // The executors forget what is unfinished or has failed.
-    const { doc, self } = this.context;
-    const nodes = isWanted ? [self, ...remoteStates(doc).map(nameIn)] : [];
-    for (const node of nodes) this.doubts.cleanUp("", node);
   }
 
   /** A new membership is being formed: discards the plan of the old one. Operations in progress remain in `inFlight`. */
@@ -215,7 +211,13 @@ export class Controller {
     const own = [...active.map(({ shown }) => shown), ...leftAlone];
     const resources = this.loop?.held ?? [];
     const looping = resources.length > 0 ? [{ reason: "loop", nodes: [], resources }] : [];
-    return [...own, ...looping, ...this.fencing.holds, ...this.pacing.holds];
+    return [
+      ...own,
+      ...looping,
+      ...this.doubts.heirs.holds,
+      ...this.fencing.holds,
+      ...this.pacing.holds,
+    ];
   }
 
   private plan(): void {
@@ -255,7 +257,8 @@ export class Controller {
       // So that they are neither fenced nor shown as unclean.
       const voters = this.standings
         .in("voter")
-        .filter((node) => membership.quorate && node.isConfigured && node.recorded !== "down");
+        .filter((node) => membership.quorate && node.isConfigured && node.recorded !== "down")
+        .filter((node) => doubts.claimedOn(node).kept.length === 0);
       fencing.announceDeaths(
         voters.flatMap(({ uname }) => (membership.isMember(uname) ? [] : uname)),
       );
@@ -296,6 +299,7 @@ export class Controller {
       deferred: standings.deferred,
       beingFenced: standings.in("member").filter(({ uname }) => beingFenced.includes(uname)),
       doubts: this.doubts.all(this.inFlight.lost, this.stopping.isProbingUrgent, this.mustStop),
+      record: this.doubts,
     });
   }
 
@@ -386,7 +390,8 @@ export class Controller {
     stopping.mayRunTwice ||= !isPart && twice.length > 0;
     const holds = this.holds();
     const mayPutOff = this.demand.isFollowUp && !this.mustStop;
-    const whole = this.pacing.worthwhile(permit.starts(result.graph, holds), mayPutOff, recheckMs);
+    const allowed = permit.starts(result.graph, holds, this.doubts.heirs.waitingIn(result.graph));
+    const whole = this.pacing.worthwhile(allowed, mayPutOff, recheckMs);
     const isDown = stopping.spend(1);
     if (isDown || (whole.synapses.length === 0 && !isPart)) stopping.mayRunTwice = false;
     // A slow probe must not hold up the stops of other resources.
@@ -420,7 +425,8 @@ export class Controller {
     const isAwaited = this.doubts.migrations.isAnyUnasked || this.context.options.hasStateless;
     if (isAwaited) this.trigger("Node fenced");
     this.fencing.onNodeOff(uname);
-    this.doubts.nodeIsOff(node);
+    this.doubts.claims.nodeIsOff(node);
+    this.doubts.claims.file.flush();
   }
 
   /** An instruction was delivered: its operation is now in progress. */
@@ -430,10 +436,10 @@ export class Controller {
   }
 
   /** Takes a result with history. */
-  onResult(nodeId: number, result: Result): void {
+  onResult(nodeId: number, node: NodeName, result: Result): void {
     const wasAwaited = this.running.operationEnded(nodeId, result.key);
-    const where = result.node ?? this.membership.nameOf(nodeId);
-    if (this.doubts.migrations.ended(where, result)) this.trigger("Migration abandoned");
+    const where = node.uname;
+    this.doubts.answered(result, node);
     if (!this.membership.isController) return;
     if (foundActive(result)) {
       this.stopping.mayRunTwice = true;

@@ -24,10 +24,11 @@ import { AWAITS_TAKEOVER } from "../../status/stateless.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import { applyLoss, applyOff } from "../cib/deliver.ts";
 import { type Doubt, treatmentOf, withDoubts } from "../doubts/doubt.ts";
+import type { Doubts } from "../doubts/doubts.ts";
 import {
+  type ClaimedOn,
   cloneOf,
   failedProbes,
-  keptOn,
   outOfReach,
   statelessOn,
   unreachedInstances,
@@ -81,6 +82,8 @@ export interface SchedulingFacts {
   /** Members that are being fenced. */
   readonly beingFenced?: readonly NodeName[];
   readonly doubts?: readonly Doubt[];
+  /** What a manager remembers beyond the CIB. */
+  readonly record?: Pick<Doubts, "claimedOn" | "heirs">;
 }
 
 export interface SchedulerInput {
@@ -182,18 +185,20 @@ function withCluster(doc: CibDoc, facts: SchedulingFacts): CibDoc {
 }
 
 export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerInput {
-  const { settings, mode = "normal", standings = [], doubts = [] } = facts;
+  const { settings, mode = "normal", standings = [], doubts = [], record } = facts;
   const { options } = settings;
   const isFencing = options.fencingEnabled && mode !== "alone";
   const freezes = facts.isFrozen || (!facts.quorate && options.noQuorumPolicy === "freeze");
-  const lost = standings.map((node) => [node.id, keptOn(node, settings)] as const);
-  const kept = new Map(lost.filter(([, ids]) => ids.length > 0));
+  const claimed = new Map(standings.map((node) => [node, record?.claimedOn(node)]));
+  const claimedOn = (node: NodeStanding): ClaimedOn =>
+    claimed.get(node) ?? { unlisted: [], kept: [] };
   // The scheduler does not fence a pending node, and would promote beside its primary.
-  const unfenced = standings.filter(({ is, id, mayRun, until }) =>
-    is === "left-running"
-      ? !isFencing || until !== undefined
-      : !isFencing && (mayRun || kept.has(id)),
-  );
+  const unfenced = standings.filter((node) => {
+    const { is, mayRun, until } = node;
+    if (is === "left-running") return !isFencing || until !== undefined;
+    const keeps = claimedOn(node).kept.length > 0;
+    return isFencing ? keeps && is === "presumed-down" : mayRun || keeps;
+  });
 
   let copy = withCluster(withDoubts(doc, doubts), facts);
   if (mode !== "normal") copy = withoutUnreachedNodes(copy);
@@ -203,11 +208,13 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
     unfenced.flatMap(({ cibIds }) => cibIds),
   );
   const takenOver = new Map(standings.map((node) => [node.id, node.takenOver]));
-  const held = [
-    ...outOfReach(copy, unfenced, kept, settings, isFencing),
-    ...standings.flatMap((node) => statelessOn(copy, node, kept.get(node.id), settings)),
+  const isOpen = ({ node, resource }: Doubt): boolean => !takenOver.get(node.id)?.has(resource);
+  const unreached = [
+    ...outOfReach(copy, unfenced, claimedOn, settings, isFencing),
+    ...standings.flatMap((node) => statelessOn(copy, node, claimedOn(node), settings)),
     ...(freezes && mode !== "alone" ? failedProbes(copy) : []),
-  ].filter(({ node, resource }) => !takenOver.get(node.id)?.has(resource));
+  ].filter(isOpen);
+  const held = [...unreached, ...(record?.heirs.doubtsLike(unreached).filter(isOpen) ?? [])];
   const { instances = [], whole = [] } = Object.groupBy(held, (doubt) =>
     cloneOf(doubt, settings) ? "instances" : "whole",
   );

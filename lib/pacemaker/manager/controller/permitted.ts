@@ -21,11 +21,15 @@ const comesLast = ({ operation }: GraphAction): boolean =>
   operation === "do_shutdown" || operation === "clear_failcount";
 const placeOf = ({ node, primitive }: GraphAction): string => `${primitive?.id} on ${node?.id}`;
 
-/** Returns the steps that start nothing, and wait for no start; the same graph if it has none. */
-function withoutStarts(graph: TransitionGraph): TransitionGraph {
+/** Returns the steps that start nothing, and wait for no start; the same graph if it has none. @param only of these resources */
+function withoutStarts(graph: TransitionGraph, only?: ReadonlySet<string>): TransitionGraph {
+  const isMeant = (one: GraphAction): boolean =>
+    only === undefined
+      ? bringsUp(one)
+      : (bringsUp(one) || one.operation.startsWith("reload")) && only.has(one.primitive!.id);
   const dropped = new Set<number>();
   const isDropped = ({ actions, inputs }: Synapse): boolean =>
-    actions.some(bringsUp) || inputs.some(({ id }) => dropped.has(id));
+    actions.some(isMeant) || inputs.some(({ id }) => dropped.has(id));
   let kept = graph.synapses;
   for (let next = kept.filter(isDropped); next.length > 0; next = kept.filter(isDropped)) {
     for (const { id } of next.flatMap(({ actions }) => actions)) dropped.add(id);
@@ -96,8 +100,12 @@ export class Permit {
     this.lastProbes = "";
   }
 
-  /** Returns the plan, without its starts if a hold forbids them. */
-  starts(graph: TransitionGraph, holds: readonly ActiveHold[]): TransitionGraph {
+  /** Returns the plan, without its starts if a hold forbids them. @param waiting resources that must not start in any case */
+  starts(
+    graph: TransitionGraph,
+    holds: readonly ActiveHold[],
+    waiting: ReadonlySet<string> = new Set(),
+  ): TransitionGraph {
     const hold = holds.find(({ blocks }) => blocks === "starts");
     const allowed = hold === undefined ? graph : withoutStarts(graph);
     if (allowed !== graph && !this.lacksStarts && hold?.until !== undefined) {
@@ -107,7 +115,7 @@ export class Permit {
     }
     this.lacksStarts = allowed !== graph;
     this.hasPlanned = true;
-    return allowed;
+    return waiting.size > 0 ? withoutStarts(allowed, waiting) : allowed;
   }
 
   /**

@@ -2,20 +2,29 @@
  * Tracks the doubts (doubt.ts) that arise from delivered messages. Every member does so, because
  * any of them may be the next controller.
  */
+
+import { Exit } from "../../../base/exit.ts";
 import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import type { TransitionGraph } from "../../scheduler/graph/model.ts";
-import { isKnownDown } from "../../status/activity.ts";
+import { lastEntry } from "../../status/activity.ts";
+import { OpStatus } from "../../status/history.ts";
 import { historiesOf, isUnprobed } from "../../status/unreached.ts";
+import type { Agent } from "../activity.ts";
+import { Claims } from "../claims/claims.ts";
+import { isDeleted } from "../claims/configured.ts";
+import { isLeftAlone, keptOn } from "../claims/kept.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
-import { type AgentOperation, isProbe, isRecorded } from "../operations/history.ts";
+import type { Result } from "../messages.ts";
+import { type AgentOperation, isProbe } from "../operations/history.ts";
 import { CONTAINER, hostOf, isRemote } from "../remote/state.ts";
-import type { Standings } from "../standings/standings.ts";
+import type { NodeStanding, Standings } from "../standings/standings.ts";
 import { type NodeName, nameIn, nodeState, nodeStates, pendingEntries } from "../status-section.ts";
-import { DeletedResources, isDeleted } from "./deleted-resources.ts";
+import { DeletedResources } from "./deleted-resources.ts";
 import type { Doubt } from "./doubt.ts";
+import { Heirs } from "./heirs.ts";
 import { Migrations } from "./migrations.ts";
-import { hasFailedProbe } from "./out-of-reach.ts";
+import { type ClaimedOn, hasFailedProbe } from "./out-of-reach.ts";
 
 /**
  * An agent that cannot work on a node fails in its probe, and then in its stop.
@@ -24,57 +33,94 @@ import { hasFailedProbe } from "./out-of-reach.ts";
 function hasOnlyFailed(history: XmlElement): boolean {
   const { children } = history;
   const isStop = (entry: XmlElement): boolean => attr(entry, "operation") === "stop";
-  return hasFailedProbe(history) || (children.length > 0 && children.every(isStop));
+  return hasFailedProbe(history) || (hasFailedStop(history) && children.every(isStop));
+}
+
+function hasFailedStop(history: XmlElement): boolean {
+  const last = lastEntry(history);
+  const isOver = last !== undefined && attr(last, "op-status") !== String(OpStatus.pending);
+  return isOver && attr(last, "operation") === "stop";
+}
+
+export interface DoubtParts {
+  readonly context: Context;
+  readonly membership: Membership;
+  readonly standings: Standings;
+  /** Returns the unique parameters of an agent, as far as this node has read its meta-data. */
+  uniqueOf(agent: Agent): readonly string[];
 }
 
 export class Doubts {
+  readonly claims: Claims;
+  readonly heirs: Heirs;
   readonly migrations: Migrations;
   readonly deleted: DeletedResources;
-  /** By CIB id of the node: what was active there at a clean-up and has had no operation since, with whether it is probed. */
-  private readonly cleanedUp = new Map<string, Map<string, boolean>>();
+  private readonly context: Context;
+  private readonly standings: Standings;
   /** The probes of a side that must stop: they hold up the stops that depend on them. */
   private urgentProbes: "none" | "running" | "slow" = "none";
 
   constructor(
-    private readonly context: Context,
-    membership: Membership,
-    private readonly standings: Standings,
+    parts: DoubtParts,
     private readonly trigger: (reason: string) => void,
   ) {
-    this.migrations = new Migrations(context, standings);
-    this.deleted = new DeletedResources(
-      context,
-      membership,
-      (resource, nodeId) => this.cleanedUp.get(nodeId)?.has(resource) === true,
-    );
+    const { context, membership, standings } = parts;
+    this.context = context;
+    this.standings = standings;
+    this.claims = new Claims(context, membership, (node, resource) => {
+      if (this.heirs.awaits(node, resource)) trigger("Former resource stopped");
+    });
+    this.heirs = new Heirs(context, standings, this.claims, (agent) => parts.uniqueOf(agent));
+    this.migrations = new Migrations(context, standings, trigger);
+    this.deleted = new DeletedResources(context, membership, this.claims);
   }
 
   /** A node carries out an instruction. */
   instructed(operation: AgentOperation, node: NodeName): void {
-    const { resource, intervalMs } = operation;
+    const { resource } = operation;
+    const { claims, standings } = this;
     this.migrations.began(operation, node.uname);
-    this.deleted.instructed(operation, node);
-    if (operation.operation === "start") this.standings.started(resource);
-    if (intervalMs > 0 || !isRecorded(operation.operation)) return;
-    this.cleanedUp.get(node.id)?.delete(resource);
+    claims.instructed(operation, node);
+    if (operation.operation === "start")
+      for (const id of standings.started(resource)) claims.takenOver(id, resource);
+    const isGone = operation.operation === "delete" && isDeleted(this.context.doc, resource);
+    if (isGone && !this.migrations.isAnyUnasked) claims.release(resource);
   }
 
-  /** A tool has a node forget a resource, or all if the id is "". One that is deleted by then is meant to be forgotten. */
+  /** Takes a result of a node. */
+  answered(result: Result, node: NodeName): void {
+    if (result.operation.startsWith("reload") && result.rc === Exit.ok)
+      this.claims.reloaded(node, result.resource);
+    if (this.migrations.ended(node.uname, result)) this.trigger("Migration abandoned");
+  }
+
+  /**
+   * A tool has a node forget a resource, or all if the id is "". That ends no claim, unless nothing else could. So a deleted resource
+   * that the cluster leaves alone is forgotten: that is how a running service is taken out of it.
+   */
   cleanUp(resource: string, node: NodeName): void {
-    const { doc } = this.context;
-    const isMeant = (id: string): boolean => resource === "" || id === resource;
-    const own = this.cleanedUp.get(node.id) ?? new Map<string, boolean>();
-    this.cleanedUp.set(node.id, own);
-    for (const history of historiesOf(nodeState(doc, node.id))) {
-      const id = idOf(history);
-      if (isMeant(id) && !isKnownDown(history)) own.set(id, !hasOnlyFailed(history));
+    const { doc, settings } = this.context;
+    const histories = new Map(historiesOf(nodeState(doc, node.id)).map((one) => [idOf(one), one]));
+    for (const id of resource === "" ? [...this.claims.on(node.id).keys()] : [resource]) {
+      const history = histories.get(id);
+      const isGivenUp =
+        isDeleted(doc, id) &&
+        (isLeftAlone(settings, id, node.uname) ||
+          this.claims.launchOf(node, id) === undefined ||
+          (history !== undefined && hasFailedStop(history)));
+      if (isGivenUp || (history && hasOnlyFailed(history))) this.claims.end(node, id);
     }
-    for (const id of own.keys()) if (isMeant(id) && isDeleted(doc, id)) own.delete(id);
   }
 
-  /** All members know that a node is off. */
-  nodeIsOff(node: NodeName): void {
-    this.cleanedUp.delete(node.id);
+  /** Returns what a node without a manager may be running although its history lacks it, and what it does not stop. */
+  claimedOn(node: NodeStanding): ClaimedOn {
+    const { doc, settings } = this.context;
+    const state = nodeState(doc, node.id);
+    const unlisted = state === undefined ? [] : this.claims.unlisted(state);
+    return {
+      unlisted: unlisted.flatMap(([id, { endsWithManager }]) => (endsWithManager ? [] : id)),
+      kept: keptOn(node, this.claims.on(node.id), settings),
+    };
   }
 
   /**
@@ -126,10 +172,9 @@ export class Doubts {
       // What may run on a host without a connection is out of reach, and nothing else shall wait for that host.
       const isHost = isRemote(doc, node.id) && attr(state, CONTAINER) === undefined;
       if (isHost && hostOf(doc, node.id) === undefined) return [];
-      const cleanedUp = [...(this.cleanedUp.get(node.id) ?? [])];
       return [
         ...historiesOf(state).filter(isUnprobed).map(idOf),
-        ...cleanedUp.flatMap(([id, isProbed]) => (isProbed ? id : [])),
+        ...this.claims.unlisted(state).map(([id]) => id),
       ].map((resource) => ({ cause: "history-lost" as const, node, resource }));
     });
   }

@@ -4,6 +4,7 @@
  * (lib/SAFETY.md "Safety rules" 19). Every member follows this in the order of delivery, without clocks.
  */
 
+import type { Millis } from "../../../base/core.ts";
 import { memoized } from "../../../base/memoized.ts";
 import { attr, child, idOf, withChildren, type XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
@@ -16,6 +17,7 @@ import { agentOf, mayRun } from "../activity.ts";
 import type { Context } from "../context.ts";
 import type { Result } from "../messages.ts";
 import type { AgentOperation } from "../operations/history.ts";
+import { integerIn } from "../parse.ts";
 import { CONTAINER, hostOf, isRemote } from "../remote/state.ts";
 import { recordedIn } from "../standings/standing.ts";
 import type { Standings } from "../standings/standings.ts";
@@ -37,6 +39,12 @@ interface Migration {
   readonly key: string;
   /** Transition key of the operation on the target whose result closes it. */
   proof?: string;
+  /** When that operation began, the source was only presumed down. If it has not stopped after all, the resource can still arrive. */
+  isProofWeak?: boolean;
+  /** The target has given such a proof. It is asked again at `endsBy`, and once the migration is over for certain. */
+  isSuspended?: boolean;
+  /** By then, `migrate_to` has ended. */
+  readonly endsBy: Millis;
 }
 
 /** The result of each of these says whether the resource may be running. */
@@ -116,6 +124,7 @@ export class Migrations {
   constructor(
     private readonly context: Context,
     private readonly standings: Standings,
+    private readonly trigger: (reason: string) => void,
   ) {}
 
   private open(migration: Migration): void {
@@ -138,6 +147,7 @@ export class Migrations {
           source,
           target,
           key: attr(entry, "transition-key") ?? "",
+          endsBy: this.context.now + this.context.options.clusterDelayMs,
         });
       }
     }
@@ -148,17 +158,20 @@ export class Migrations {
     const { resource, operation, intervalMs, attributes, key } = instruction;
     const target = attributes.get("CRM_meta_migrate_target");
     if (operation === "migrate_to" && target !== undefined && !isConnection(instruction)) {
-      this.open({ resource, source: node, target, key });
+      const endsBy = this.context.now + integerIn(attributes.get("CRM_meta_timeout"));
+      this.open({ resource, source: node, target, key, endsBy });
     }
     if (intervalMs > 0 || !PROOFS.includes(operation)) return;
     for (const one of this.all) {
       if (one.resource !== resource || one.target !== node) continue;
-      if (operation === "migrate_from" || this.isOver(one)) one.proof = key;
+      const end = operation === "migrate_from" ? "certain" : this.endOf(one);
+      if (end !== undefined) Object.assign(one, { proof: key, isProofWeak: end === "presumed" });
     }
   }
 
   /** Takes a result of a node. Returns whether it ends a migration whose target now has to be probed. */
   ended(node: string, result: Result): boolean {
+    for (const one of this.all) if (one.proof === result.key && one.isProofWeak) this.suspend(one);
     this.all = this.all.filter(({ proof }) => proof !== result.key);
     const isEnded = ({ source, resource, proof }: Migration): boolean =>
       proof === undefined &&
@@ -167,34 +180,49 @@ export class Migrations {
     return provesStopped(result) && this.all.some(isEnded);
   }
 
+  private suspend(migration: Migration): void {
+    const { context } = this;
+    Object.assign(migration, { proof: undefined, isSuspended: true });
+    if (migration.endsBy <= context.now) return;
+    context.at(`migration:${migration.key}`, migration.endsBy, () => {
+      migration.isSuspended = false;
+      this.trigger("Migration abandoned");
+    });
+  }
+
   /** The target of a migration has not been asked yet. */
   get isAnyUnasked(): boolean {
     return this.all.some(({ proof }) => proof === undefined);
   }
 
-  /** Returns whether nothing can arrive any more. If its agent was killed, a migration may go on until the resource stops on the source. */
-  private isOver(migration: Migration): boolean {
+  /** Returns how sure it is that nothing can arrive any more. If its agent was killed, a migration may go on until the resource stops on the source. */
+  private endOf(migration: Migration): "certain" | "presumed" | undefined {
     const { doc } = this.context;
     const { source, resource } = migration;
     const history = historyOn(doc, source, resource);
-    if (history === undefined) return true;
+    if (history === undefined) return "certain";
     const entry = history.children.find((one) => hasKey(one, migration));
-    if (entry !== undefined && parseOperation(entry).status === OpStatus.done) return true;
+    if (entry !== undefined && parseOperation(entry).status === OpStatus.done) return "certain";
     const rest = history.children.filter((one) => one !== entry);
-    if (isKnownDown(withChildren(history, rest))) return true;
+    if (isKnownDown(withChildren(history, rest))) return "certain";
     const isPresumedDown = (state: XmlElement): boolean =>
       this.standings.in("presumed-down").some(({ id }) => id === idOf(state));
     const machine = machineOf(doc, source);
-    if (machine === undefined) return isPresumedDown(stateNamed(doc, source)!);
-    return nodeStates(doc).every((state) => !mayRun(state, machine) || isPresumedDown(state));
+    const hosts =
+      machine === undefined
+        ? [stateNamed(doc, source)!]
+        : nodeStates(doc).filter((state) => mayRun(state, machine));
+    if (hosts.length === 0) return "certain";
+    return hosts.every(isPresumedDown) ? "presumed" : undefined;
   }
 
   /** @param mustStop what has arrived must stop now, even if the source is out of sight */
   doubts(mustStop: boolean): readonly Doubt[] {
     const { doc } = this.context;
-    return this.all.flatMap((one) => [
-      ...onSource(doc, one),
-      ...onTarget(doc, one, mustStop || this.isOver(one)),
-    ]);
+    return this.all.flatMap((one) => {
+      const end = this.endOf(one);
+      if (one.isSuspended && end === "presumed") return [];
+      return [...onSource(doc, one), ...onTarget(doc, one, mustStop || end !== undefined)];
+    });
   }
 }

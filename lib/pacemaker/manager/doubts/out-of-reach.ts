@@ -3,16 +3,14 @@ import { Exit } from "../../../base/exit.ts";
 import { attr, child, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { isKnownDown, lastEntry, mayBePromoted } from "../../status/activity.ts";
-import { withNeeded } from "../../status/dependencies.ts";
 import { unreachedInstance } from "../../status/held-instances.ts";
-import { leftAloneOn } from "../../status/left-alone.ts";
 import type { ResourceState } from "../../status/state.ts";
 import { acceptsSplit } from "../../status/stateless.ts";
 import { leavesOf, rootOf, withoutInstance } from "../../status/tree.ts";
 import { allHistories, historiesOf, isUnprobed } from "../../status/unreached.ts";
 import { leftRunning } from "../activity.ts";
 import { unreachedGuests, unreachedStates } from "../remote/scheduling.ts";
-import { Settings } from "../settings.ts";
+import type { Settings } from "../settings.ts";
 import type { NodeStanding } from "../standings/standings.ts";
 import { type NodeName, nameIn, nodeState, nodeStates } from "../status-section.ts";
 import type { Doubt } from "./doubt.ts";
@@ -27,8 +25,13 @@ const CLEAR_ANSWERS: ReadonlySet<number> = new Set([
   Exit.none,
 ]);
 
-/** Every plan asks again, for as long as the node is away. */
-const settingsAtLoss = new WeakMap<CibDoc, Settings>();
+/** What the record of claims says about a node without a manager. */
+export interface ClaimedOn {
+  /** What may be running there although its history lacks it. */
+  readonly unlisted: readonly string[];
+  /** What it does not stop by itself. */
+  readonly kept: readonly string[];
+}
 
 /** Returns whether a failed probe is all that a node knows about a resource. */
 export function hasFailedProbe(history: XmlElement): boolean {
@@ -50,15 +53,20 @@ export function failedProbes(doc: CibDoc): readonly Doubt[] {
 }
 
 /** Returns the resources that may run on a node without a manager. If it has no history, these are all that are not known to run elsewhere. */
-function mayRunOn(id: string, doc: CibDoc, settings: Settings): readonly string[] {
+function mayRunOn(
+  id: string,
+  doc: CibDoc,
+  settings: Settings,
+  { unlisted, kept }: ClaimedOn,
+): readonly string[] {
   const state = nodeState(doc, id);
-  if (state && child(state, "lrm")) return leftRunning(state);
+  if (state && child(state, "lrm")) return [...new Set([...leftRunning(state), ...unlisted])];
   const active = allHistories(doc).filter((history) => !isKnownDown(history));
   const elsewhere = new Set(active.map((history) => withoutInstance(idOf(history))));
   // One container of a bundle may be there, even if others are known to run elsewhere.
   const bundles = settings.resources.flatMap(({ bundle, id: name }) => (bundle ? name : []));
   const primitives = settings.resources.flatMap(leavesOf).map(({ config }) => config.id);
-  return [...bundles, ...primitives.filter((name) => !elsewhere.has(name))];
+  return [...new Set([...bundles, ...primitives.filter((name) => !elsewhere.has(name)), ...kept])];
 }
 
 /** Returns whether a resource runs on all nodes at once anyway, so that a copy on a lost one need not hold up the others. */
@@ -73,22 +81,27 @@ function runsEverywhere(resource: string, settings: Settings): boolean {
 /**
  * Returns what may be running where no manager reaches, and the scheduler would take for stopped.
  * With fencing, it reads the histories of such nodes by itself, except those without entries.
- * @param nodes without a manager and without fencing @param kept by node, if it stops all else
+ * @param nodes without a manager and without fencing
  */
 export function outOfReach(
   doc: CibDoc,
   nodes: readonly NodeStanding[],
-  kept: ReadonlyMap<string, readonly string[]>,
+  claimedOn: (node: NodeStanding) => ClaimedOn,
   settings: Settings,
   isFencing: boolean,
 ): readonly Doubt[] {
   const on = (node: NodeName, ids: readonly string[]): readonly Doubt[] =>
     ids.map((resource) => ({ cause: "out-of-reach", node, resource }));
-  const onMembers = nodes.flatMap(({ is, id: own, uname, cibIds }) =>
-    cibIds.flatMap((id) => {
+  const onMembers = nodes.flatMap((node) =>
+    node.cibIds.flatMap((id) => {
+      const { is, id: own, uname, mayRun } = node;
+      const claimed = claimedOn(node);
       // What was left running on purpose is no news before the cluster manages it again.
       const isNews = (one: string) => is !== "left-running" || !settings.isUnmanaged(one, uname);
-      const resources = kept.get(id) ?? mayRunOn(id, doc, settings).filter(isNews);
+      const resources =
+        mayRun || is === "left-running"
+          ? mayRunOn(id, doc, settings, claimed).filter(isNews)
+          : claimed.kept;
       return on({ id, uname: id === own ? uname : id }, resources);
     }),
   );
@@ -132,32 +145,15 @@ export function unreachedInstances(
   );
 }
 
-/** Returns what a lost node cannot stop: what it leaves alone, and all that this needs. It goes by the configuration that it has. */
-export function keptOn({ id, lostWith }: NodeStanding, present: Settings): readonly string[] {
-  if (lostWith === undefined) return [];
-  const { time } = present.surroundings;
-  if (!settingsAtLoss.has(lostWith))
-    settingsAtLoss.set(lostWith, new Settings({ doc: lostWith, instant: () => time }));
-  const settings = settingsAtLoss.get(lostWith)!;
-  // Where there is fencing, the stops of other services may take any time, or wait for it.
-  const slow = (present.options.fencingEnabled ? allHistories(lostWith) : [])
-    .filter((one) => !isKnownDown(one) && !settings.isTakenOverUnfenced(idOf(one)))
-    .map((one) => withoutInstance(idOf(one)));
-  const names = [...leftAloneOn(lostWith, id, time), ...slow];
-  if (names.length === 0) return [];
-  const kept = withNeeded(settings.configured.status, names);
-  return leftRunning(nodeState(lostWith, id)).filter((one) => kept.has(withoutInstance(one)));
-}
-
-/** Returns the stateless services that a node may not give up. @param kept if it stops all else */
+/** Returns the stateless services that a node may not give up. */
 export function statelessOn(
   doc: CibDoc,
   node: NodeStanding,
-  kept: readonly string[] | undefined,
+  claimed: ClaimedOn,
   settings: Settings,
 ): readonly Doubt[] {
   if (!settings.options.hasStateless || node.isIdle) return [];
-  return (node.mayRun || node.mayGoOn ? mayRunOn(node.id, doc, settings) : (kept ?? []))
+  return (node.mayRun || node.mayGoOn ? mayRunOn(node.id, doc, settings, claimed) : claimed.kept)
     .filter((id) => settings.isStateless(id) && !runsEverywhere(id, settings))
     .filter((id) => !node.mayGoOn || !acceptsSplit(settings.primitive(id)!))
     .map((resource) => ({ cause: "out-of-reach", node, resource }));

@@ -5,6 +5,7 @@
  */
 import type { Millis } from "../../../base/core.ts";
 import { type AgentTraits, readTraits } from "../../ocf/traits.ts";
+import type { Agent } from "../activity.ts";
 import type { Context } from "../context.ts";
 import type { AgentOperation } from "../operations/history.ts";
 import { unlessInvalid } from "../parse.ts";
@@ -19,7 +20,7 @@ interface Known {
   readonly at: Millis;
 }
 
-function agentName(operation: AgentOperation): string {
+function agentName(operation: Agent): string {
   return `${operation.standard}:${operation.provider ?? ""}:${operation.agent}`;
 }
 
@@ -54,7 +55,7 @@ export class AgentMetadata {
     return !this.known.has(name) && this.asked.has(name);
   }
 
-  of(operation: AgentOperation): AgentTraits | undefined {
+  of(operation: Agent): AgentTraits | undefined {
     return this.known.get(agentName(operation))?.traits;
   }
 }

@@ -63,7 +63,7 @@ export class Executor {
   private nextCall = 1;
   /** The history of this node's own resources (lib/SAFETY.md "Safety rules" 3). */
   lrm: XmlElement;
-  private readonly metadata: AgentMetadata;
+  readonly metadata: AgentMetadata;
   private readonly agentLog: AgentLog;
   private unreported: Unreported[] = [];
   private readonly recurring: RecurringOperations;

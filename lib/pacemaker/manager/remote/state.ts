@@ -12,9 +12,9 @@ import {
   type XmlElement,
 } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
+import { HOST } from "../../status/node-state.ts";
 import {
   awaitsProbe,
-  HOST,
   historiesIn,
   historiesOf,
   isUnprobed,

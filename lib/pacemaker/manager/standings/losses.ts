@@ -3,7 +3,6 @@
  * is lost. Members pass it on in their statements, because the next controller may not have seen the loss.
  */
 import type { RingSeq } from "../../../wire/ring-seq.ts";
-import type { CibDoc } from "../../cib/document.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import type { Statement } from "../messages.ts";
@@ -12,8 +11,6 @@ import { otherSideStops } from "../votes.ts";
 export interface Loss {
   /** It has no quorum while we have, and stops its services then. */
   readonly stops: boolean;
-  /** The CIB that it has; undefined if this member was not with it last. */
-  readonly doc?: CibDoc | undefined;
   /** What has been started elsewhere since. No later change makes the cluster wait for these again. */
   readonly takenOver: ReadonlySet<string>;
 }
@@ -51,7 +48,7 @@ export class Losses {
 
   /** A node has left the ring with this number. */
   lost(id: string, ringSeq: RingSeq): void {
-    this.known.set(id, { ...this.present, doc: this.context.doc, ringSeq: BigInt(ringSeq) });
+    this.known.set(id, { ...this.present, ringSeq: BigInt(ringSeq) });
   }
 
   /** No member knows what a node has: the configuration with which the cluster first has quorum is the best guess. */

@@ -5,7 +5,6 @@
 import { assert } from "../../../base/assert.ts";
 import type { Millis } from "../../../base/core.ts";
 import { attr, type XmlElement } from "../../../base/xml/node.ts";
-import type { CibDoc } from "../../cib/document.ts";
 import { leftRunning } from "../activity.ts";
 import type { Options } from "../settings.ts";
 import type { Loss } from "./losses.ts";
@@ -88,8 +87,6 @@ export interface Standing {
   readonly isIdle?: boolean;
   /** Away: it may have had quorum lately, and may still be stopping its services. */
   readonly mayBeStopping?: boolean;
-  /** Away, and relied on to stop by itself: the CIB when it was lost, which says what it cannot stop. */
-  readonly lostWith?: CibDoc | undefined;
   /** Away, and nothing makes it stop: it may have quorum too, or the policy lets it go on. */
   readonly mayGoOn?: boolean;
   /** What has been started elsewhere since it was lost. */
@@ -185,9 +182,8 @@ export function nextStanding(
     place === "group" ? { is: "member" } : (place === "ring" ? onRing : away)(was, seen, at, since);
   assert(next.is !== "down" || recorded === "down", "a node is down only with a proof");
   assert((next.until ?? Infinity) > at.now, "a deadline has passed without an effect");
-  const { stops, doc: lostWith, takenOver } = seen.loss;
-  const isTrusted = place === "away" && recorded === "up" && stops && at.options.takesOverUnfenced;
+  const { stops, takenOver } = seen.loss;
   const mayBeUp = recorded === "up" || (recorded === "nothing" && seen.isConfigured);
   const mayGoOn = place === "away" && mayBeUp && !stops;
-  return { ...next, place, recorded, since, mayGoOn, takenOver, ...(isTrusted && { lostWith }) };
+  return { ...next, place, recorded, since, mayGoOn, takenOver };
 }

@@ -99,13 +99,14 @@ export class Standings {
     );
   }
 
-  /** A membership begins; called before our statement is made, and before any CIB of another member is adopted. */
-  roundBegins(): void {
+  /** A membership begins; called before our statement is made, and before any CIB of another member is adopted. Returns the CIB ids of the lost nodes. */
+  roundBegins(): readonly string[] {
     this.absence.begin();
-    for (const { id, nodeId = -1, is, mayRun } of this.all) {
-      const isGone = !this.membership.ringMembers.includes(nodeId);
-      if (isGone && (is === "member" || mayRun)) this.losses.lost(id, this.ringSeq);
-    }
+    const lost = this.all.flatMap(({ id, nodeId = -1, is, mayRun }) =>
+      !this.membership.ringMembers.includes(nodeId) && (is === "member" || mayRun) ? id : [],
+    );
+    for (const id of lost) this.losses.lost(id, this.ringSeq);
+    return lost;
   }
 
   /** A membership is synchronised. */
@@ -128,8 +129,8 @@ export class Standings {
     this.update();
   }
 
-  /** A member starts a resource. Unless that is a clone, it is then taken over from any lost node that has it. */
-  started(resource: string): void {
+  /** A member starts a resource. Unless that is a clone, it is then taken over from any lost node that has it. Returns their CIB ids. */
+  started(resource: string): readonly string[] {
     const { doc, settings } = this.context;
     for (const { id, place, mayGoOn } of this.all) {
       if (place !== "away") continue;
@@ -139,6 +140,7 @@ export class Standings {
       if (primitive && rootOf(primitive).clone === undefined && !rootOf(primitive).bundle)
         this.losses.takeOver(id, resource);
     }
+    return this.all.flatMap(({ id }) => (this.losses.of(id)?.takenOver.has(resource) ? id : []));
   }
 
   /** Looks at all nodes again. During a round, nothing is known about them. */

@@ -2,13 +2,16 @@
  * What the parts of one manager share, for tables that test one part: context, membership and
  * standings. The cluster has the nodes a, b and c, with the ids 1, 2 and 3.
  */
+
 import { element, withAttrs, type XmlElement } from "../../../../lib/base/xml/node.ts";
+import type { CibDoc } from "../../../../lib/pacemaker/cib/document.ts";
 import type {
   GroupConfigurationEvent,
   PacemakerdConfig,
   VotesKnown,
 } from "../../../../lib/pacemaker/manager/api.ts";
 import { Context } from "../../../../lib/pacemaker/manager/context.ts";
+import { Doubts } from "../../../../lib/pacemaker/manager/doubts/doubts.ts";
 import { LEVELS } from "../../../../lib/pacemaker/manager/gates.ts";
 import { Membership } from "../../../../lib/pacemaker/manager/membership.ts";
 import type { Message, Statement } from "../../../../lib/pacemaker/manager/messages.ts";
@@ -108,6 +111,7 @@ export class Member {
   readonly context: Context;
   readonly membership: Membership;
   readonly standings: Standings;
+  readonly doubts: Doubts;
   /** The reasons for which a plan was requested. */
   readonly triggers: string[] = [];
   readonly trigger = (reason: string): void => void this.triggers.push(reason);
@@ -128,13 +132,22 @@ export class Member {
     this.context = new Context({ ...self, nodeName, ringTimers, ...usual, ...config });
     this.membership = new Membership(self, nodeName);
     this.standings = new Standings(this.context, this.membership, this.trigger);
+    this.doubts = new Doubts(this, this.trigger);
     this.configure(lines).votes({});
   }
 
   configure(lines: string): this {
-    this.context.doc = cluster(`nodes a b c; ${lines}`.replaceAll(";", "\n"));
+    return this.set(cluster(`nodes a b c; ${lines}`.replaceAll(";", "\n")));
+  }
+
+  private set(doc: CibDoc): this {
+    const before = this.context.doc;
+    this.context.doc = doc;
+    this.doubts.claims.changed(before, doc);
     return this;
   }
+
+  uniqueOf = () => ["state"];
 
   /** What corosync reports; by default, two of three votes are needed. */
   votes(known: VotesKnown): this {
@@ -154,11 +167,11 @@ export class Member {
   history(on: string, words: string | undefined, resource = "db"): this {
     const entries = (words?.match(/\S+/g) ?? []).map((word, at) => entryOf(resource, word, at + 1));
     const history = element("lrm_resource", { id: resource, class: "ocf", type: "Dummy" }, entries);
-    this.context.doc = withLrm(this.context.doc, node(on), (lrm) => {
+    const doc = withLrm(this.context.doc, node(on), (lrm) => {
       const rest = withoutHistory(lrm, resource, "");
       return words === undefined ? rest : withHistory(rest, history);
     });
-    return this;
+    return this.set(doc);
   }
 
   /** Gives a remote node a state. @param host the member that is connected to it */
@@ -174,7 +187,9 @@ export class Member {
     const event = configuration(idsOf(managers), membership.ringSeq + 4, idsOf(ring));
     const { names, joined } = membership;
     membership.configuration(event);
-    standings.roundBegins();
+    const { claims } = this.doubts;
+    claims.roundBegins(standings.roundBegins());
+    const own = claims.stated;
     for (const from of event.members) {
       const uname = NAMES[from.nodeId];
       const said = {
@@ -184,10 +199,12 @@ export class Member {
         life: "first",
         absent: standings.absence.stated,
         ...standings.losses.stated,
+        claims: own,
       };
       membership.statement(from, statement(membership.label, { ...said, ...says?.[uname] }));
     }
     membership.complete(joined);
+    claims.roundEnded();
     standings.roundEnded();
     membership.onQuorumMark(quorate);
     standings.quorumKnown(quorate);

@@ -302,9 +302,12 @@ test("the rank on disk has a format version: an older one is read, a newer one i
   }
 });
 
-test.each(["quorate.remotes", "quorate.managers"])("%s with a newer format is refused", (name) => {
-  expect(() => new Files().put(name, "v2\n").load()).toThrow(`${name} has the format v2`);
-});
+test.each(["quorate.remotes", "quorate.managers", "quorate.claims"])(
+  "%s with a newer format is refused",
+  (name) => {
+    expect(() => new Files().put(name, "v2\n").load()).toThrow(`${name} has the format v2`);
+  },
+);
 
 test("the protocol level is stored beside it: a damaged file is reported, a newer one refused", () => {
   const files = new Files();

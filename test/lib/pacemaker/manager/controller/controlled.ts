@@ -83,11 +83,15 @@ export class Controlled {
       queueMs: 0,
     };
     this.record(operation, historyUpdate(operation, outcome));
-    this.controller.onResult(this.member.membership.nodeIdOf(operation.nodeName), {
-      ...operation,
-      rc,
-      status: 0,
-    });
+    this.controller.onResult(
+      this.member.membership.nodeIdOf(operation.nodeName),
+      node(operation.nodeName),
+      {
+        ...operation,
+        rc,
+        status: 0,
+      },
+    );
     return this.wait(0);
   }
 

@@ -1,13 +1,12 @@
 /** The table of lib/pacemaker/manager/BEHAVIOUR.md "Doubts": when each one arises, and what ends it. */
 import { describe, expect, test } from "bun:test";
 import { parseXml } from "../../../../../lib/base/xml/parse.ts";
-import { Doubts } from "../../../../../lib/pacemaker/manager/doubts/doubts.ts";
 import { parseInstruction } from "../../../../../lib/pacemaker/manager/operations/instructions.ts";
 import { DB, instruction, Member, node } from "../member.ts";
 
 function watching(lines = DB) {
   const member = new Member(lines).meet("abc");
-  const doubts = new Doubts(member.context, member.membership, member.standings, member.trigger);
+  const { doubts } = member;
   const all = ({ overdue = "", isUrgent = false, mustStop = false } = {}): string =>
     doubts
       .all(new Map(overdue ? [[overdue, 1]] : []), isUrgent, mustStop)
@@ -44,7 +43,9 @@ describe("lost histories", () => {
   test.each([
     ["start=0", "db", LOST],
     ["start=0", "", LOST],
-    ["start=0", "other", ""],
+    ["start=0", "other", LOST],
+    ["monitor=1", "other", LOST],
+    ["stop=pending", "db", LOST],
     ["start=1", "db", LOST],
     ["monitor=0", "db", LOST],
     ["", "db", LOST],
@@ -63,18 +64,21 @@ describe("lost histories", () => {
   });
 
   test.each([
-    ["a probe there", "", (d) => d.instructed(instruction("monitor"), node("a"))],
+    ["a probe there", LOST, (d) => d.instructed(instruction("monitor"), node("a"))],
+    ["its answer", "", (_, m) => m.history("a", "monitor=7").history("a", undefined)],
+    ["a round", LOST, (_, m) => m.meet("abc")],
+    ["a reboot", "", (_, m) => m.meet("abc", { says: { a: { life: "second" } } })],
     ["a probe elsewhere", LOST, (d) => d.instructed(instruction("monitor"), node("b"))],
     ["a notification", LOST, (d) => d.instructed(instruction("notify"), node("a"))],
     ["a monitor", LOST, (d) => d.instructed(instruction("monitor", { intervalMs: 1 }), node("a"))],
     ["a second clean-up", LOST, (d) => d.cleanUp("db", node("a"))],
-    ["the node being off", "", (d) => d.nodeIsOff(node("a"))],
-    ["another node being off", LOST, (d) => d.nodeIsOff(node("b"))],
+    ["the node being off", "", (d) => d.claims.nodeIsOff(node("a"))],
+    ["another node being off", LOST, (d) => d.claims.nodeIsOff(node("b"))],
   ])("after a clean-up, %s leaves %p", (_, expected, happen) => {
     const { member, doubts, all } = watching(`${DB}; run db a`);
     doubts.cleanUp("db", node("a"));
     member.history("a", undefined);
-    happen(doubts);
+    happen(doubts, member);
     expect(all()).toBe(expected);
   });
 });
@@ -248,13 +252,15 @@ describe("deleted resources", () => {
       const attributes = new Map([["state", `/run/${name}`]]);
       made.doubts.instructed(instruction("start", { attributes }), node(name));
     }
+    made.member.history("c", "stop=0");
     return { ...made, send: () => made.doubts.deleted.send(made.member.context.doc) };
   }
 
   test.each([
     ["its history is lost", [2], (m) => m.configure("").history("b", "")],
     ["its history shows it", [], (m) => m.configure("").history("b", "start=0")],
-    ["it has no history", [], (m) => m.configure("")],
+    ["it has no history", [2], (m) => m.configure("").history("b", undefined)],
+    ["it had stopped", [], (m) => m.history("b", "stop=0").configure("")],
     ["it is still configured", [], (m) => m.history("b", "")],
     ["its node is away", [], (m) => m.configure("").history("b", "").meet("ac")],
   ])("if %s, the controller probes on %j", (_, expected, change) => {
@@ -272,7 +278,7 @@ describe("deleted resources", () => {
     expect([send(), send()]).toEqual([true, true]);
     expect(member.sent("order")).toMatchObject([{ body: expect.stringContaining('"/run/b"') }]);
     doubts.deleted.delivered(member.sent("order")[0].key);
-    doubts.instructed(instruction("monitor"), node("b"));
+    member.history("b", "monitor=pending");
     expect(send()).toBe(false);
   });
 
@@ -297,12 +303,20 @@ describe("deleted resources", () => {
     expect(member.log.includes("on b: check there, and stop it by hand")).toBe(!expected);
   });
 
-  test("a clean-up after the deletion forgets it for good", () => {
+  test.each([
+    ["set maintenance-mode=true", "start=0", ""],
+    ["state b maintenance", "start=0", ""],
+    ["set stop-orphan-resources=false", "start=0", ""],
+    ["", "migrate_from=0 stop=1", ""],
+    // The cluster is about to stop it.
+    ["", "start=0", "history-lost db@b"],
+    ["", "stop=pending", "history-lost db@b"],
+  ])("with %p, a clean-up after the deletion and %p leaves %p", (lines, history, expected) => {
     const { member, doubts, send, all } = started();
-    member.configure("").history("b", "start=0");
+    member.configure(lines).history("b", history);
     doubts.cleanUp("db", node("b"));
     member.history("b", undefined);
-    expect([send(), all()]).toEqual([false, ""]);
+    expect([send(), all()]).toEqual([expected !== "", expected]);
   });
 });
 
@@ -370,6 +384,7 @@ test("a deleted resource is probed through the connection, like its last probe e
     );
     doubts.instructed(instruction(task, { attributes }), node("c"));
   }
+  member.history("c", "stop=0");
   doubts.deleted.send(member.remote("r", "b").history("r", "").context.doc);
   const [order] = member.sent("order");
   const { operation } = parseInstruction(parseXml(order.body), order.key, "b");

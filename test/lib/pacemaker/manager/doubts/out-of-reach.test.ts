@@ -8,12 +8,16 @@ import { DB, FENCING, Member, STATELESS } from "../member.ts";
 
 const whole = (lines: string) => new Member(`${DB}; ${lines}`).meet("abc");
 
-function leftAlone({ context, standings }: Member, more: Partial<SchedulingFacts> = {}): string {
+function leftAlone(
+  { context, standings, doubts }: Member,
+  more: Partial<SchedulingFacts> = {},
+): string {
   const facts = {
     settings: context.settings,
     controllerId: "a",
     quorate: true,
     hasWatchdog: false,
+    record: doubts,
   };
   const input = schedulerInput(context.doc, { ...facts, standings: standings.all, ...more });
   return input.leftAlone.map((one) => `${one.reason} ${one.resources}@${one.nodes}`).join(", ");
@@ -57,7 +61,7 @@ test.each([
   [`${IP}; set no-quorum-policy=ignore`, {}, "blocked ip@c"],
   [SPLIT, TWO_NODE, ""],
 ])("c is lost, with %s and the votes %j: %p", (lines, votes, expected) => {
-  expect(leftAlone(whole(lines).votes(votes).meet("ab").wait(5000))).toBe(expected);
+  expect(leftAlone(whole(lines).wait(1000).votes(votes).meet("ab").wait(5000))).toBe(expected);
 });
 
 test.each([

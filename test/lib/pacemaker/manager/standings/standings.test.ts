@@ -81,22 +81,17 @@ test.each([
 });
 
 test.each([
-  ["", {}, false, true],
-  ["", TWO_NODE, true, false],
-  [FENCING, {}, false, false],
-  ["set no-quorum-policy=freeze", {}, true, false],
-  ["state c offline", TWO_NODE, false, false],
-  ["state c offline", {}, false, false],
-])(
-  "c is lost with %p and %j: it may go on: %p; it is relied on to stop: %p",
-  (lines, votes, mayGoOn, isReliedOn) => {
-    const member = new Member(lines).votes(votes).meet("abc").meet("ab");
-    const { doc } = member.context;
-    member.configure(`${lines}; ${DB}`).wait(5000);
-    expect([of(member, "b").mayGoOn, of(member, "c").mayGoOn]).toEqual([false, mayGoOn]);
-    expect(of(member, "c").lostWith).toBe(isReliedOn ? doc : undefined);
-  },
-);
+  ["", {}, false],
+  ["", TWO_NODE, true],
+  [FENCING, {}, false],
+  ["set no-quorum-policy=freeze", {}, true],
+  ["state c offline", TWO_NODE, false],
+  ["state c offline", {}, false],
+])("c is lost with %p and %j: it may go on: %p", (lines, votes, mayGoOn) => {
+  const member = new Member(lines).votes(votes).meet("abc").meet("ab");
+  member.configure(`${lines}; ${DB}`).wait(5000);
+  expect([of(member, "b").mayGoOn, of(member, "c").mayGoOn]).toEqual([false, mayGoOn]);
+});
 
 test.each([
   [1000, [1, 2, 3], true],
@@ -146,9 +141,9 @@ test.each([
   "a and b meet twice with the former managers %p and %p, and store %j",
   (known, lines, expected) => {
     const member = new Member(lines, { stored: { managers: [...known] } }).meet("ab").meet("ab");
-    const stored = effectsOf(member, "persist").map(({ data }) =>
-      readManagers("", () => data).managers.join(""),
-    );
+    const stored = effectsOf(member, "persist")
+      .filter(({ path }) => path.endsWith(".managers"))
+      .map(({ data }) => readManagers("", () => data).managers.join(""));
     expect([stored, attributesSet(member)]).toEqual([expected, []]);
   },
 );

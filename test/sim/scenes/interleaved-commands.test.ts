@@ -1,23 +1,9 @@
-/** Known bugs in commands that change a running cluster. */
+/** Commands during which something else happens in the cluster. */
 import { expect, test } from "bun:test";
-import { Exit } from "../../lib/base/exit.ts";
-import { dummy, SimulatedHost, UNFENCED } from "../lib/support/simulated-host.ts";
-import { open } from "../sim/scenes/maintaining.ts";
-import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
-import { knownBug } from "./known-bug.ts";
-
-knownBug("A resource that is renamed during a refresh runs twice", {
-  async play() {
-    const host = new SimulatedHost([UNFENCED, dummy("db")]);
-    expect((await host.crm("configure rename db data")).err).toContain("is running");
-    host.durations.set("monitor db", 5);
-    await host.crm("resource refresh db");
-    await host.crm("configure rename db data");
-    return host.running(4);
-  },
-  today: "data db",
-  right: "db",
-});
+import { Exit } from "../../../lib/base/exit.ts";
+import { dummy, SimulatedHost, UNFENCED } from "../../lib/support/simulated-host.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
+import { open } from "./maintaining.ts";
 
 test(
   "`quorate maintain --done` names a service that is down",

@@ -1,0 +1,267 @@
+/**
+ * The record of what may be running on each node (BEHAVIOUR.md "Claims"). A claim begins when the status shows a resource as possibly
+ * active, and ends only with a proof. So it outlasts the history, which a clean-up or a restart deletes. Every member keeps the record,
+ * states it in each round, and stores it.
+ */
+import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
+import { type CibDoc, sectionOf } from "../../cib/document.ts";
+import { isKnownDown } from "../../status/activity.ts";
+import { withoutInstance } from "../../status/tree.ts";
+import { historiesOf, isUnprobed } from "../../status/unreached.ts";
+import { agentOf, canOutlastManager } from "../activity.ts";
+import type { Context } from "../context.ts";
+import type { Membership } from "../membership.ts";
+import { type AgentOperation, probes } from "../operations/history.ts";
+import { hostOf, isRemote } from "../remote/state.ts";
+import type { StatedClaims } from "../round-messages.ts";
+import { recordedIn } from "../standings/standing.ts";
+import { entriesIn, type NodeName, nameIn, nodeStates } from "../status-section.ts";
+import { ClaimsFile } from "./claims-file.ts";
+import { isDeleted, primitivesIn } from "./configured.ts";
+import { settleKept } from "./kept.ts";
+import {
+  type Claim,
+  type NodeClaims,
+  newer,
+  nodeClaims,
+  type Stamp,
+  statedNode,
+} from "./node-claims.ts";
+import type { Launch } from "./things.ts";
+
+/** The operations after which a resource runs with their parameters, if it runs. */
+const launches = (one: AgentOperation): boolean =>
+  probes(one) || one.operation === "start" || one.operation === "migrate_from";
+
+export class Claims {
+  readonly file: ClaimsFile;
+  /** The primitives that were added since a resource was deleted that still has a claim. One of them may be its new name. */
+  readonly added: Set<string>;
+  /** By CIB id. */
+  private nodes: Map<string, NodeClaims>;
+  /** By resource, its last launch on any node: the best guess for a claim without its own. */
+  private readonly last = new Map<string, Launch>();
+  /** The states that the record has followed, by CIB id. */
+  private readonly followed = new Map<string, XmlElement>();
+  /** That of the last round; undefined during one. */
+  private stamp: Stamp | undefined;
+  private round: number;
+
+  /** @param ended called when a claim has ended, or has other parameters */
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly ended: (node: NodeName, resource: string) => void,
+  ) {
+    const { claims, quorateSeq } = context.config.stored;
+    this.nodes = new Map(claims?.nodes.map((one) => [one.id, nodeClaims(one)]));
+    this.added = new Set(claims?.added);
+    this.round = quorateSeq;
+    this.file = new ClaimsFile(context, () => ({ round: this.round, record: this.stated }));
+  }
+
+  /** Returns the claims on a node, by resource. */
+  on(id: string): ReadonlyMap<string, Readonly<Claim>> {
+    return this.nodes.get(id)?.claims ?? new Map();
+  }
+
+  /** Returns the claims on a node that its state has no history for. */
+  unlisted(state: XmlElement): readonly (readonly [resource: string, claim: Readonly<Claim>])[] {
+    const listed = new Set(historiesOf(state).map(idOf));
+    return [...this.on(idOf(state))].filter(([id]) => !listed.has(id));
+  }
+
+  launchOf(node: NodeName, resource: string): Launch | undefined {
+    return this.on(node.id).get(resource)?.launch ?? this.last.get(resource);
+  }
+
+  get stated(): StatedClaims {
+    const { doc } = this.context;
+    const nodes = [...this.nodes.values()].map((own) => {
+      for (const [id, claim] of own.claims) if (claim.kept) claim.launch ??= this.last.get(id);
+      return statedNode(own, (id) => isDeleted(doc, id));
+    });
+    return { nodes, added: [...this.added] };
+  }
+
+  private of(node: NodeName): NodeClaims {
+    const stamp = { ringSeq: 0n, round: 0 };
+    const own = this.nodes.get(node.id) ?? {
+      node,
+      state: "away",
+      stamp,
+      life: undefined,
+      claims: new Map(),
+    };
+    this.nodes.set(node.id, own);
+    return own;
+  }
+
+  /** Makes a claim, unless there is one. */
+  private claim(node: NodeName, resource: string, endsWithManager: boolean): Claim {
+    const { claims } = this.of(node);
+    const known = claims.get(resource);
+    if (known !== undefined) return known;
+    const made = { endsWithManager };
+    claims.set(resource, made);
+    if (!endsWithManager) this.file.changed();
+    return made;
+  }
+
+  end(node: NodeName, resource: string): void {
+    if (this.nodes.get(node.id)?.claims.delete(resource) !== true) return;
+    this.file.changed();
+    this.ended(node, resource);
+  }
+
+  /** A node carries out an instruction. A probe makes no claim: its result does. */
+  instructed(operation: AgentOperation, node: NodeName): void {
+    const { resource } = operation;
+    if (!canOutlastManager(operation)) return;
+    if (launches(operation) || operation.operation.startsWith("reload"))
+      this.last.set(resource, operation);
+    if (!launches(operation) || (probes(operation) && !this.on(node.id).has(resource))) return;
+    this.claim(node, resource, false).launch = operation;
+  }
+
+  /** A resource has taken its new parameters. */
+  reloaded(node: NodeName, resource: string): void {
+    const claim = this.nodes.get(node.id)?.claims.get(resource);
+    if (claim === undefined) return;
+    claim.launch = this.last.get(resource);
+    this.ended(node, resource);
+  }
+
+  /** The cluster no longer waits for a resource on a node that is away, since it has started it elsewhere. */
+  takenOver(id: string, resource: string): void {
+    const claim = this.nodes.get(id)?.claims.get(resource);
+    if (claim?.kept === undefined) return;
+    claim.kept = undefined;
+    this.file.changed();
+  }
+
+  /** Forgets the parameters of a deleted resource, unless a node may still run it. */
+  release(resource: string): void {
+    if (!this.nodes.values().some(({ claims }) => claims.has(resource))) this.last.delete(resource);
+  }
+
+  /** Nothing runs on a node. Only the first news of that counts as news: an outdated status must not outdo a later claim. */
+  nodeIsOff(node: NodeName): void {
+    const own = this.of(node);
+    if (own.state === "off") return;
+    for (const resource of [...own.claims.keys()]) this.end(node, resource);
+    own.state = "off";
+    own.stamp = this.stamp ?? own.stamp;
+    this.file.changed();
+  }
+
+  /** The CIB has changed. */
+  changed(before: CibDoc, after: CibDoc): void {
+    if (sectionOf(before.root, "resources") !== sectionOf(after.root, "resources"))
+      this.resourcesChanged(before, after);
+    this.follow();
+    // The change may be what keeps a node from stopping its resources.
+    if (before.version.epoch !== after.version.epoch) this.file.flush();
+  }
+
+  private resourcesChanged(before: CibDoc, after: CibDoc): void {
+    const present = primitivesIn(after);
+    const orphans = [...this.nodes.values()].flatMap(({ claims }) =>
+      [...claims].filter(([id]) => !present.has(withoutInstance(id)) && isDeleted(after, id)),
+    );
+    if (orphans.length === 0) {
+      this.added.clear();
+      return;
+    }
+    for (const [id, claim] of orphans) claim.launch ??= this.last.get(id);
+    for (const id of present.difference(primitivesIn(before))) this.added.add(id);
+    this.file.changed();
+  }
+
+  /** Takes from the status what has changed. The history of a member counts once it has published it. */
+  private follow(): void {
+    const { stamp, followed } = this;
+    if (stamp === undefined) return;
+    const { doc } = this.context;
+    for (const state of nodeStates(doc)) {
+      const node = nameIn(state);
+      const before = followed.get(node.id);
+      const isOnline = attr(state, "crmd") === "online";
+      if (state === before || (isOnline && attr(state, "join") === "pending")) continue;
+      followed.set(node.id, state);
+      const recorded = recordedIn(state);
+      if (recorded === "down") {
+        this.nodeIsOff(node);
+        continue;
+      }
+      const own = this.of(node);
+      if (isOnline || hostOf(doc, node.id) !== undefined)
+        Object.assign(own, { state: "here", stamp });
+      const old = historiesOf(before);
+      for (const [at, history] of historiesOf(state).entries())
+        if (history !== old[at]) this.read(node, history);
+      if (recorded !== "left-running") continue;
+      for (const claim of own.claims.values()) claim.kept = "left";
+      own.state = "away";
+      this.file.changed();
+    }
+  }
+
+  private read(node: NodeName, history: XmlElement): void {
+    const isFirstProbe = history.children.length > 0 && isUnprobed(history);
+    if (isKnownDown(history)) this.end(node, idOf(history));
+    else if (!isFirstProbe) this.claim(node, idOf(history), !canOutlastManager(agentOf(history)));
+  }
+
+  /**
+   * A membership begins; called before our statement is made. What a node keeps follows from the CIB that it had when it was with us.
+   * @param gone the CIB ids of the nodes that have just left the ring
+   */
+  roundBegins(gone: readonly string[]): void {
+    const { context, membership } = this;
+    this.stamp = undefined;
+    const present = membership.members.map((id) => context.cibName(id, membership.nameOf(id)).id);
+    const lost = [...this.nodes.values()].filter(({ node: { id }, state }) => {
+      if (present.includes(id) || isRemote(context.doc, id)) return false;
+      return state === "here" || (state === "away" && gone.includes(id));
+    });
+    settleKept(lost, [...this.nodes.values()], context.doc, context.settings);
+    for (const own of lost) own.state = "away";
+  }
+
+  /** All members have adopted the same CIB. */
+  roundEnded(): void {
+    const { context, membership } = this;
+    const { doc } = context;
+    const statements = membership.members.map((id) => [id, membership.statementOf(id)!] as const);
+    for (const { nodes, added } of statements.flatMap(([, { claims }]) => claims ?? [])) {
+      for (const one of nodes)
+        this.nodes.set(one.id, newer(this.nodes.get(one.id), nodeClaims(one)));
+      for (const id of added) this.added.add(id);
+    }
+    this.round = Math.max(this.round, membership.roundSeq);
+    const stamp = { ringSeq: BigInt(membership.ringSeq), round: membership.roundSeq };
+    const isFresh = membership.statementOf(context.config.nodeId)?.fresh === true;
+    for (const [id, { uname, life, claims }] of statements) {
+      const node = context.cibName(id, uname);
+      const own = this.of(node);
+      // A manager of 0.4.0 does not say what it has done in our absence.
+      const isOutdated = claims === undefined && (isFresh || own.state !== "here");
+      if (own.life !== life || isOutdated) own.claims.clear();
+      for (const claim of own.claims.values()) claim.kept = undefined;
+      Object.assign(own, { node, state: "here", stamp, life });
+    }
+    const known = new Set([...entriesIn(doc, "nodes", "node"), ...nodeStates(doc)].map(idOf));
+    for (const id of this.nodes.keys()) if (!known.has(id)) this.nodes.delete(id);
+    this.stamp = stamp;
+    this.followed.clear();
+    this.follow();
+    this.file.write();
+  }
+
+  /** This node has given up its cluster. */
+  clear(): void {
+    this.nodes = new Map();
+    this.file.write();
+  }
+}

@@ -1,0 +1,60 @@
+/** What a node that is away does not stop when it loses quorum. It hears of no later change, so that is settled when it is lost. */
+import type { CibDoc } from "../../cib/document.ts";
+import { withNeeded } from "../../status/dependencies.ts";
+import { leftAloneOn } from "../../status/left-alone.ts";
+import { withoutInstance } from "../../status/tree.ts";
+import type { Settings } from "../settings.ts";
+import type { NodeStanding } from "../standings/standings.ts";
+import type { Claim, NodeClaims } from "./node-claims.ts";
+
+/** Returns whether the cluster does not stop a resource on a node. That may be one that is deleted. */
+export function isLeftAlone(settings: Settings, resource: string, uname: string): boolean {
+  const { maintenanceMode, stopRemovedResources } = settings.options;
+  if (settings.isUnmanaged(resource, uname)) return true;
+  return settings.primitive(resource) === undefined && (maintenanceMode || !stopRemovedResources);
+}
+
+/** Marks the claims of lost nodes: what they leave alone, what waits for their fencing, and all that these need. */
+export function settleKept(
+  lost: readonly NodeClaims[],
+  all: readonly NodeClaims[],
+  doc: CibDoc,
+  settings: Settings,
+): void {
+  const busy = lost.filter(({ claims }) => claims.values().some((one) => !one.endsWithManager));
+  if (busy.length === 0) return;
+  const { status } = settings.configured;
+  const ids = busy.map(({ node }) => node.id);
+  const blocked = leftAloneOn(doc, ids, settings.surroundings.time);
+  // Where there is fencing, the stops of other services may take any time, or wait for it.
+  const fenced = all.flatMap(({ claims }) => [...claims.keys()]);
+  const slow = withNeeded(
+    status,
+    fenced.filter((id) => !settings.isTakenOverUnfenced(id)).map(withoutInstance),
+  );
+  for (const { node, claims } of busy) {
+    const unmanaged = [...claims.keys()].filter((id) => isLeftAlone(settings, id, node.uname));
+    const alone = [...unmanaged.map(withoutInstance), ...(blocked.get(node.id) ?? [])];
+    const staying = alone.length > 0 ? withNeeded(status, alone) : new Set();
+    for (const [id, claim] of claims) {
+      if (claim.endsWithManager || claim.kept === "left") continue;
+      if (staying.has(withoutInstance(id))) claim.kept = "unmanaged";
+      else if (slow.has(withoutInstance(id)) && settings.isStateless(id)) claim.kept ??= "needed";
+    }
+  }
+}
+
+/** Returns the resources among the claims on a node that must start nowhere else. */
+export function keptOn(
+  { uname, mayGoOn }: NodeStanding,
+  claims: ReadonlyMap<string, Readonly<Claim>>,
+  settings: Settings,
+): readonly string[] {
+  const counts = ([id, { kept }]: readonly [string, Readonly<Claim>]): boolean => {
+    // What was left running on purpose is no news before the cluster manages it again.
+    if (kept === "left") return !isLeftAlone(settings, id, uname);
+    // Nobody relies on the stops of a node that may go on.
+    return !mayGoOn && (kept === "needed" ? settings.options.fencingEnabled : kept !== undefined);
+  };
+  return [...claims].filter(counts).map(([id]) => id);
+}

@@ -31,6 +31,7 @@ export type ClusterTask =
 /** What the instances have reported that a task needs. An option counts if one of them has it. */
 export interface TaskInput extends AdoptionIntent {
   readonly boots: readonly NodeBoot[];
+  readonly revoked: readonly string[];
 }
 
 export type AdoptionEvent =
@@ -343,6 +344,7 @@ export class Adoption implements Core<AdoptionEvent, AdoptionEffect> {
       isRecovery: nodes.some((node) => node.isRecovery),
       isForced: nodes.some((node) => node.isForced === true),
       boots: nodes.flatMap(({ name, bootId }) => (bootId ? [{ node: name, bootId }] : [])),
+      revoked: nodes.flatMap(({ revoked = [] }) => revoked),
     };
     this.effects.push({ kind: "cluster", task, input });
   }

@@ -5,6 +5,7 @@ import type { XmlElement } from "../base/xml/node.ts";
 import type { KeptAttribute } from "../control/kept-attributes.ts";
 import { hasRecord } from "../pacemaker/cib/adoption-mark.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
+import type { TaskInput } from "./adoption.ts";
 import { absentNodes, plannedChanges, statusOf } from "./checks.ts";
 import type { AdoptionIntent, NodeBoot } from "./model.ts";
 import { hold, isHeld, isPaused, type PauseRecord, resume } from "./pause.ts";
@@ -72,14 +73,14 @@ export function withSurvivingTickets(
   root: XmlElement,
   nowSeconds: number,
   record: PauseRecord,
-  boots: readonly NodeBoot[],
+  { boots, revoked }: Pick<TaskInput, "boots" | "revoked">,
 ): XmlElement {
   const rebooted = rebootedNodes(record, boots);
   const wasDown = boots.length > 0 && boots.every(({ node }) => rebooted.has(node));
-  return restoreTickets(root, ({ expires }) => {
+  return restoreTickets(root, ({ id = "", expires }) => {
     // A ticket that was still granted after its time has none.
     const isLimited = Number(expires) > (record.tickets?.at ?? 0);
-    return wasDown || (isLimited && Number(expires) <= nowSeconds);
+    return wasDown || revoked.includes(id) || (isLimited && Number(expires) <= nowSeconds);
   });
 }
 

@@ -34,6 +34,7 @@ const report = v.object({
   isPaused: flag,
   obstacles: listOf(text),
   bootId: maybe(text),
+  revoked: maybe(v.array(text)),
   isRecovery: flag,
   isForced: maybe(v.literal(true)),
   givenAt: maybe(v.number()),

@@ -35,6 +35,8 @@ export interface HostFacts {
   readonly obstacles: readonly string[];
   /** Changes with every boot. */
   readonly bootId?: string | undefined;
+  /** The tickets that were revoked while its manager stopped. */
+  readonly revoked?: readonly string[] | undefined;
 }
 
 export interface NodeBoot {

@@ -4,7 +4,8 @@
  */
 import * as v from "valibot";
 import { parseJson } from "../base/json.ts";
-import { childrenOf, element, withChild, type XmlElement } from "../base/xml/node.ts";
+import { isTrue } from "../base/truth.ts";
+import { attr, childrenOf, element, idOf, withChild, type XmlElement } from "../base/xml/node.ts";
 import { hasRecord } from "../pacemaker/cib/adoption-mark.ts";
 import { sectionOf, withSection } from "../pacemaker/cib/document.ts";
 import { pauseValue, type TicketAttributes, withPauseValue } from "./pause.ts";
@@ -26,6 +27,15 @@ export function withLiveTickets(
   return withSection(root, "status", (status = element("status")) =>
     withChild(status, "tickets", () => element("tickets", {}, states)),
   );
+}
+
+/** Returns the tickets that a CIB or a patchset grants or revokes, in its order. */
+export function grantsIn(xml: XmlElement): readonly (readonly [id: string, isGranted: boolean])[] {
+  const granted = xml.name === "ticket_state" ? attr(xml, "granted") : undefined;
+  if (granted !== undefined) return [[idOf(xml), isTrue(granted)]];
+  const path = attr(xml, "operation") === "delete" ? attr(xml, "path") : undefined;
+  const deleted = /\/ticket_state\[@id='(.*)'\]$/.exec(path ?? "")?.[1];
+  return deleted === undefined ? xml.children.flatMap(grantsIn) : [[deleted, false]];
 }
 
 export function storedTickets(root: XmlElement): readonly TicketAttributes[] {

@@ -31,7 +31,7 @@ import { printerOf } from "../system/log.ts";
 import { forgetRunning, ringConfiguration, storedCib, untilStored } from "./host-files.ts";
 import { runAdoption } from "./run.ts";
 import { type AdoptingNode, runCommand, runStandIn } from "./stand-in.ts";
-import { keepingTickets } from "./ticket-keeper.ts";
+import { TicketKeeper } from "./ticket-keeper.ts";
 import { trialProblems } from "./trials.ts";
 
 type AdoptArgs = CommandArgs<"standIn", "back" | "yes" | "recover" | "force">;
@@ -62,13 +62,19 @@ async function checkPause(session: Session): Promise<void> {
   throw new CrmError("somebody has ended the maintenance mode, so Pacemaker was not stopped");
 }
 
-async function workOn(job: NodeJob, goal: Stack, layout: InstallOptions, session: Session) {
+async function workOn(
+  job: NodeJob,
+  goal: Stack,
+  layout: InstallOptions,
+  session: Session,
+  tickets: TicketKeeper,
+) {
   if (job === "await-pause") return await untilStored(session, ({ isPaused }) => isPaused);
   const stopsManager = job === "stop-manager" || job === "swap-ring";
   if (stopsManager) await checkPause(session);
   const hasDevice = (await ringConfiguration(session)).config?.quorum?.device !== undefined;
   if (stopsManager && runningPrograms().manager !== undefined)
-    await keepingTickets(session, () => doJob("stop-manager", goal, layout, hasDevice));
+    await tickets.during(() => doJob("stop-manager", goal, layout, hasDevice));
   await doJob(job, goal, layout, hasDevice).catch(async (error: unknown) => {
     if (job !== "start-ring" || !(await storedCib(session)).isPaused) throw error;
     // A power cut during the installation can leave a service that lacks some of its files.
@@ -91,6 +97,7 @@ async function nodeOf(args: AdoptArgs, given: Session, isStandIn: boolean): Prom
   const ipc = unlessOtherCluster(localTransport("polling"), given.env);
   const session: Session = { ...given, ipc, ...(isStandIn && { print: () => {} }) };
   const layout = await readInstallOptions({}, session.tools);
+  const tickets = new TicketKeeper(session);
   return {
     session,
     print: printerOf(session),
@@ -101,7 +108,10 @@ async function nodeOf(args: AdoptArgs, given: Session, isStandIn: boolean): Prom
       remove: removeAtBoot,
     },
     takePart: async (intent, print) => {
-      const inspect = () => factsOf(session, intent.goal);
+      const inspect = async () => ({
+        ...(await factsOf(session, intent.goal)),
+        revoked: tickets.revoked,
+      });
       const config: AdoptionConfig = {
         ...intent,
         members: (await storedCib(session)).members,
@@ -110,7 +120,7 @@ async function nodeOf(args: AdoptArgs, given: Session, isStandIn: boolean): Prom
         canAnswer: isTerminal("stdin") && isTerminal("stdout"),
         isStandIn,
       };
-      const work = (job: NodeJob) => workOn(job, intent.goal, layout, session);
+      const work = (job: NodeJob) => workOn(job, intent.goal, layout, session, tickets);
       return await runAdoption({ session, config, inspect, work, print });
     },
   };

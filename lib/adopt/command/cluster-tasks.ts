@@ -201,7 +201,7 @@ export class ClusterTasks {
   /** Takes the cluster from the pause to the hold, or from either to its normal operation. Returns why it cannot. */
   private async advance(record: PauseRecord, input: TaskInput): Promise<readonly string[]> {
     await editCib(this.session, (root) =>
-      withSurvivingTickets(root, this.session.now() / 1000, record, input.boots),
+      withSurvivingTickets(root, this.session.now() / 1000, record, input),
     );
     const mustWait = isHeld(await liveCib(this.session)) && !input.isRecovery;
     // A node that stays away is named below, with what to do.

@@ -4,8 +4,14 @@ import { clusterObstacles, plannedChanges, statusOf } from "../../../lib/adopt/c
 import { endObstacles, withSurvivingTickets } from "../../../lib/adopt/ending.ts";
 import { pause, resume } from "../../../lib/adopt/pause.ts";
 import { runningServices } from "../../../lib/adopt/running.ts";
-import { liveTickets, storeTickets, withLiveTickets } from "../../../lib/adopt/tickets.ts";
+import {
+  grantsIn,
+  liveTickets,
+  storeTickets,
+  withLiveTickets,
+} from "../../../lib/adopt/tickets.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
+import { makePatchset } from "../../../lib/base/xml/patch.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
 import { cluster } from "../pacemaker/scheduler/notation.ts";
 
@@ -28,7 +34,8 @@ const record = {
 const paused = pause(before, record);
 
 const stop = (root) => withLiveTickets(storeTickets(root), []);
-const restore = (root, boots = bootsAfter()) => withSurvivingTickets(root, NOW + 60, record, boots);
+const restore = (root, boots = bootsAfter(), revoked = []) =>
+  withSurvivingTickets(root, NOW + 60, record, { boots, revoked });
 const says = (root, attributes) => withLiveTickets(root, [{ id: "T", ...attributes }]);
 const revoke = (root) => says(root, { granted: "false" });
 const expiring = (seconds) => ({ ...GRANTED, expires: `${NOW + seconds}` });
@@ -50,6 +57,12 @@ test.each([
   ["all nodes reboot", () => restore(stop(paused), bootsAfter("a", "b")), REVOKED],
   ["the old manager revokes it", () => restore(stop(says(paused, REVOKED))), REVOKED],
   ["it is revoked during the stop", () => restore(stop(revoke(storeTickets(paused)))), REVOKED],
+  ["a node reports a later revocation", () => restore(stop(paused), bootsAfter(), ["T"]), REVOKED],
+  [
+    "it is granted again after that",
+    () => restore(says(stop(paused), GRANTED), bootsAfter(), ["T"]),
+    GRANTED,
+  ],
   ["the new manager revokes it", () => restore(revoke(stop(paused))), REVOKED],
   ["the new manager revokes it, and stops", () => restore(stop(revoke(stop(paused)))), REVOKED],
   [
@@ -91,4 +104,14 @@ test("a revocation does not keep the pause, so what needs the ticket stops", () 
   const intent = { goal: "quorate", isRecovery: false };
   expect(endObstacles(root, NOW, record, bootsAfter(), intent)).toEqual([]);
   expect(plannedChanges(resume(root), NOW)).toEqual(["stop A on a"]);
+});
+
+test.each([
+  ["a revocation", before, revoke(before), [["T", false]]],
+  ["a deletion", before, withLiveTickets(before, []), [["T", false]]],
+  ["a first grant", bare, before, [["T", true]]],
+  ["a standby of an unknown ticket", bare, says(bare, { standby: "true" }), []],
+  ["the stored copy", paused, storeTickets(paused), []],
+])("what the patchset of %s says about grants", (_, from, to, grants) => {
+  expect(grantsIn(makePatchset(from, to))).toEqual(grants);
 });

@@ -2,7 +2,7 @@
 
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
-import { canonicalIp, isNodeAddress } from "../../base/ip-address.ts";
+import { canonicalIp, isNodeAddress, withoutZone } from "../../base/ip-address.ts";
 import { listText } from "../../base/list-text.ts";
 import type { Session } from "../../cli/tool.ts";
 import { configOf } from "../../control/command/conf-file.ts";
@@ -132,7 +132,7 @@ function checkHosts(
 ): void {
   for (const [at, address = ""] of plan.after.addresses.entries()) {
     const own = health[at]?.addresses ?? [];
-    if (address === plan.before.addresses[at] || own.includes(address)) continue;
+    if (address === plan.before.addresses[at] || own.includes(withoutZone(address))) continue;
     throw new CrmError(`${names[at]} does not have the address ${address}, only ${listText(own)}`);
   }
   if (!plan.isRemoved) return;

@@ -7,6 +7,7 @@ import {
   readAddresses,
   readNetworks,
 } from "../../agents/ocf/heartbeat/address.ts";
+import { isInfiniBand } from "../../agents/ocf/heartbeat/announce.ts";
 import { ALIVE_STATUSES } from "../base/fitness.ts";
 import { wordsIn } from "../base/words.ts";
 import { sleepMs } from "../runtime/clock.ts";
@@ -123,10 +124,13 @@ export async function serviceFacts(question: ServiceQuestion): Promise<ServiceFa
     Promise.all(question.addresses.map(addressFacts)),
     Promise.all(checks.map(whyCheckFails)),
   ]);
+  const nics = nic ? [nic] : addresses.flatMap(({ network }) => network?.nic ?? []);
+  const infiniBand = [...new Set(nics)].filter(isInfiniBand);
   return {
     units,
     addresses,
     failedChecks: failed.flat(),
+    ...(infiniBand.length > 0 && { infiniBand }),
     ...(nic && { hasNic: networkState().up.has(nic) }),
     ...(program && { hasProgram: Bun.which(program) !== null }),
   };

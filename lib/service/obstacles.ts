@@ -283,6 +283,16 @@ export function nodeObstacles(
   ];
 }
 
+/** Returns what is worth a warning, but refuses nothing. */
+export function nodeWarnings(nodes: FactsByNode): readonly ServiceObstacle[] {
+  return onNodes(
+    [...nodes],
+    (facts) => typeof facts !== "string" && facts.infiniBand !== undefined,
+    (on) => `the interface on ${on} is InfiniBand, where the addresses are not announced`,
+    "After a move, clients reach the service only when their cache entry has expired. The IPaddr2 of resource-agents announces an address there.",
+  );
+}
+
 /** Returns the units by their real names: systemd drops many an alias when its unit is disabled. */
 export function withoutAliases(units: readonly string[], nodes: FactsByNode): readonly string[] {
   return units.map((unit, at) => {

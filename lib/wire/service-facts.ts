@@ -62,6 +62,8 @@ const serviceFacts = v.object({
   failedChecks: v.exactOptional(list(v.string())),
   /** The interface of the question is there, and up. */
   hasNic: v.exactOptional(v.boolean()),
+  /** The interfaces for the addresses that are InfiniBand. A node of 0.4.0 does not say. */
+  infiniBand: v.exactOptional(list(word)),
 });
 
 export type ServiceQuestion = Checked<typeof serviceQuestion>;

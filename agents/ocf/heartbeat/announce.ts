@@ -109,11 +109,16 @@ function forwards(nic: string): boolean {
   );
 }
 
+/** Its hardware addresses are longer, and no announcement is built for them. */
+export function isInfiniBand(nic: string): boolean {
+  const text = new TextDecoder().decode(readFileBytes(`/sys/class/net/${nic}/address`));
+  return macBytes(text.trim()).length === INFINIBAND_BYTES;
+}
+
 /** Sends one announcement of each address on `nic`. Throws if the interface does not exist or we lack the permission. */
 export function announceOnce(nic: string, ...addresses: readonly string[]): void {
   const mac = macBytes(interfaceAttribute(nic, "address"));
-  if (mac.length === INFINIBAND_BYTES)
-    throw new Error("InfiniBand needs the IPaddr2 of resource-agents");
+  if (isInfiniBand(nic)) throw new Error("InfiniBand needs the IPaddr2 of resource-agents");
   if (mac.length !== 6 || mac.every((byte) => byte === 0)) return; // lo and tunnels: there is nobody to notify
   const frames = addresses.map((address) =>
     familyOf(address) === 6

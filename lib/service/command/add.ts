@@ -29,6 +29,7 @@ import { addressesInTurn } from "../../pacemaker/status/status.ts";
 import {
   descriptionFlaw,
   nodeObstacles,
+  nodeWarnings,
   type ServiceObstacle,
   withoutAliases,
 } from "../obstacles.ts";
@@ -192,7 +193,8 @@ async function configure(
     const texts = [...doubts, ...(fatal ? [fatal] : [])].map((one) => obstacleText("error", one));
     return { exit: Exit.unsatisfied, err: `${texts.join("")}Nothing was changed.\n` };
   }
-  printWarnings(session, doubts.map((one) => obstacleText("warning", one)).join(""));
+  const warnings = [...doubts, ...nodeWarnings(nodes)];
+  printWarnings(session, warnings.map((one) => obstacleText("warning", one)).join(""));
   if (had) session.print(difference.map((line) => `${line}\n`).join(""));
   else if (args.dryRun) session.print(statementsText(service));
   await cluster.showPlan(live, edited);

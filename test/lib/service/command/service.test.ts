@@ -5,10 +5,10 @@ import { dummy, SimulatedHost, UNFENCED } from "../../support/simulated-host.ts"
 describe("add", () => {
   const ADD = "service add www --address 192.0.2.10";
 
-  function open(lines: readonly string[], options = {}, address = {}): SimulatedHost {
+  function open(lines: readonly string[], options = {}, address = {}, facts = {}): SimulatedHost {
     const host = new SimulatedHost(lines, options);
     const addresses = [{ network: { nic: "eth0", prefix: 24 }, isOwn: false, ...address }];
-    const answer = { ok: true, text: JSON.stringify({ units: [], addresses }) };
+    const answer = { ok: true, text: JSON.stringify({ units: [], addresses, ...facts }) };
     for (const { id, name } of host.stage.world.nodes) host.ring.addHost(id, name, () => answer);
     return host;
   }
@@ -50,6 +50,13 @@ describe("add", () => {
     const { exit, out, err } = await host.type(`${ADD} ${options}`);
     expect([exit, out + err]).toEqual([code, expect.stringContaining(text)]);
     expect(await host.configuration()).not.toContain("www-address");
+  });
+
+  test("InfiniBand is worth a warning, but no refusal", async () => {
+    const host = open([UNFENCED], {}, {}, { infiniBand: ["ib0"] });
+    const { exit, err } = await host.type(ADD);
+    expect([exit, host.running(0)]).toEqual([0, "www-address www-carrier"]);
+    expect(err).toContain("warning: the interface on server6 is InfiniBand");
   });
 
   test("a service that does not start is no success", async () => {

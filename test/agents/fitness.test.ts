@@ -1,6 +1,11 @@
 /** What ocf:quorate:Fitness concludes from a series of checks (docs/reference/services.md "Health"). */
 import { expect, test } from "bun:test";
-import { forOthers, NO_MEMORY, withResult } from "../../agents/ocf/quorate/fitness-verdict.ts";
+import {
+  forOthers,
+  NO_MEMORY,
+  withResult,
+  withSilence,
+} from "../../agents/ocf/quorate/fitness-verdict.ts";
 
 const FOUND = { "+": "fit", "-": "failing", x: "dead" };
 
@@ -31,10 +36,12 @@ test.each([
 });
 
 test.each([
-  ["+", "-", "retry", 0],
+  ["+".repeat(30), "-", "retry", 0],
+  ["+", "-", "retry", 16],
   ["+-+", "-", "retry", 30],
   ["+-+-+", "-", "retry", 60],
-  ["+-+", "x", "retry", 0],
+  ["+-+", "x", "retry", 30],
+  ["+x".repeat(20).concat("+"), "x", "retry", 300],
   ["", "-", "retry", 300],
   ["", "x", "retry", 60],
   ["-", "+", "forget", 600],
@@ -47,3 +54,17 @@ test.each([
     expect([told.find(Boolean), 2 * told.findIndex(Boolean)]).toEqual([what, seconds]);
   },
 );
+
+test.each([
+  ["that has answered", "+", [20, 62, 144]],
+  ["that may still be starting", "", [300, 902, 2104]],
+])("a silent unit %s is restarted ever more rarely while others pass", (_, before, seconds) => {
+  let { memory = NO_MEMORY } = play(before, false).at(-1) ?? {};
+  const restarts = [];
+  for (let now = 0; restarts.length < 3; now += 2000) {
+    const dead = withResult(memory, now, { found: "dead", isHolder: false, riseMs: 3000 });
+    memory = withSilence(dead, now, true);
+    if (memory.restarts > restarts.length) restarts.push(now / 1000);
+  }
+  expect(restarts).toEqual(seconds);
+});

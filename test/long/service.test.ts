@@ -227,7 +227,9 @@ describe.skipIf(skip !== undefined)("quorate service", () => {
       const [now = holder] = await lab.holders(ADDRESS);
       return now === holder ? undefined : true;
     });
-    await lab.must(holder, "killall -CONT nginx");
+    await succeeds(holder, "curl -fsm 2 http://127.0.0.1/");
+    const after = await pids();
+    expect(lab.hosts.filter((_, at) => after[at] !== before[at])).toEqual([holder]);
     expect((await service("remove lb")).exit).toBe(0);
     expect(await configuration()).not.toContain("lb");
   });

@@ -13,7 +13,9 @@ import ServiceIPaddr2, { ADDRESS_ACTIONS } from "../../agents/ocf/quorate/Servic
 import { ready, runSteps, type Steps, waitOn } from "../../agents/ocf/quorate/steps.ts";
 import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
-import { element, type XmlElement } from "../../lib/base/xml/node.ts";
+import { element, idOf, type XmlElement } from "../../lib/base/xml/node.ts";
+import { compileXPath } from "../../lib/base/xml/xpath/parser.ts";
+import { select } from "../../lib/base/xml/xpath/select.ts";
 import type { WatchEffect } from "../../lib/pacemaker/manager/api/watching.ts";
 import type { RunEffect } from "../../lib/pacemaker/manager/api.ts";
 import { transientAttributes } from "../../lib/pacemaker/manager/status-section.ts";
@@ -237,6 +239,10 @@ export class ServiceHosts {
   private fitnessHost(process: Process): FitnessHost {
     const { sim } = process;
     const { world } = this;
+    const find = (xpath: string): XmlElement | undefined => {
+      const root = world.view(sim)?.doc.root;
+      return root && select(root, compileXPath(xpath))[0]?.cursor.node;
+    };
     const change = (attr_host: string, attr_name: string, attr_value?: string) => {
       const words = { task: "update", attr_host, attr_name, attr_value };
       return this.send(process, "attrd", element("attrd", words));
@@ -257,6 +263,17 @@ export class ServiceHosts {
       deleteAttribute: (name) => change(sim.name, name),
       changeAttributeOf: change,
       attributeByNode: (name) => ready(this.attributeByNode(sim, name)),
+      findResource: (xpath) => ready(find(xpath) && idOf(find(xpath))),
+      failResource: (id) => {
+        const primitive = find(`//primitive[@id="${id}"]`);
+        const operation = element("rsc_op", { on_node: sim.name }, primitive ? [primitive] : []);
+        const words = { t: "crmd", crm_task: "lrm_fail", reference: "fail" };
+        return this.send(
+          process,
+          "crmd",
+          element("x", words, [element("crm_xml", {}, [operation])]),
+        );
+      },
     };
   }
 

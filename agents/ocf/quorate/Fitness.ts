@@ -9,6 +9,7 @@ import {
 } from "../../../lib/base/fitness.ts";
 import { parseJson } from "../../../lib/base/json.ts";
 import { wordsIn } from "../../../lib/base/words.ts";
+import { SERVICE_MARK } from "../../../lib/pacemaker/cib/meta.ts";
 import type { AgentCall } from "../../agent.ts";
 import { defineAgent, reasonOf } from "../../agent.ts";
 import { hostAddresses } from "../heartbeat/virtual-address.ts";
@@ -22,7 +23,7 @@ import { checkMs } from "./checks.ts";
 import type { FitnessHost } from "./fitness-host.ts";
 import { fitnessHost } from "./fitness-host.ts";
 import type { FitnessMemory } from "./fitness-verdict.ts";
-import { forOthers, NO_MEMORY, withResult } from "./fitness-verdict.ts";
+import { forOthers, NO_MEMORY, withResult, withSilence } from "./fitness-verdict.ts";
 import { onHost } from "./service-host.ts";
 import type { Steps } from "./steps.ts";
 import { ready, runSteps, waitOn } from "./steps.ts";
@@ -188,13 +189,31 @@ function* publish(
   if (cause === undefined && hadCause) yield* host.deleteAttribute(causeAttribute(name));
 }
 
+function* otherScores(call: AgentCall, host: FitnessHost): Steps<readonly [string, string][]> {
+  const here = call.parameter("CRM_meta_on_node");
+  const all = yield* host.attributeByNode(call.parameter("attribute"));
+  return [...all].filter(([node, value]) => node !== here && value !== "");
+}
+
+/** systemd calls a frozen unit active, so its own monitor finds nothing. With the first unit, the rest of their group restarts. */
+function* restartIfFrozen(call: AgentCall, host: FitnessHost, was: StoredFitness): Steps<void> {
+  const others = yield* otherScores(call, host);
+  const isAlone = others.some(([, score]) => Number(score) >= FITNESS.unproven);
+  const next = { ...was, ...withSilence(was, host.uptimeMs(), isAlone) };
+  // The restart kills this monitor.
+  store(call, host, next);
+  if (next.restarts === was.restarts) return;
+  const group = `//clone/group[primitive[@id="${call.instance}"]]`;
+  const marked = `meta_attributes/nvpair[@name="${SERVICE_MARK}"]`;
+  const unit = yield* host.findResource(`${group}/primitive[@class="systemd"][${marked}][1]`);
+  if (unit === undefined) return;
+  call.log(`having ${unit} restarted: ${was.cause}`);
+  yield* host.failResource(unit);
+}
+
 function* tellOthers(call: AgentCall, host: FitnessHost, what: "retry" | "forget"): Steps<void> {
   const name = call.parameter("attribute");
-  const here = call.parameter("CRM_meta_on_node");
-  const others = [...(yield* host.attributeByNode(name))].filter(
-    ([node, value]) => node !== here && value !== "",
-  );
-  for (const [node, value] of others) {
+  for (const [node, value] of yield* otherScores(call, host)) {
     if (Number(value) === FITNESS.fit) continue;
     yield* host.changeAttributeOf(node, name, what === "retry" ? `${FITNESS.unproven}` : undefined);
     yield* host.changeAttributeOf(node, causeAttribute(name));
@@ -237,6 +256,8 @@ function* judge(call: AgentCall, host: FitnessHost, was: StoredFitness): Steps<n
     call.log(reasonOf(error));
   }
   store(call, host, next);
+  if (problem?.isDead && isOnAllNodes(call) && !isForCarrier(call))
+    yield* restartIfFrozen(call, host, next);
   return Exit.ok;
 }
 
@@ -249,9 +270,10 @@ function validate(call: AgentCall): number {
 }
 
 function* start(call: AgentCall, host: FitnessHost): Steps<number> {
-  const { falls, failedAt } = stored(call, host);
+  const { falls, failedAt, restarts } = stored(call, host);
   return (
-    validate(call) || (yield* judge(call, host, { ...NO_MEMORY, isRunning: true, falls, failedAt }))
+    validate(call) ||
+    (yield* judge(call, host, { ...NO_MEMORY, isRunning: true, falls, failedAt, restarts }))
   );
 }
 

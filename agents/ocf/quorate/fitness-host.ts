@@ -26,6 +26,10 @@ export interface FitnessHost extends ServiceHost {
   /** Sets or deletes an attribute of another node. A failure is ignored. */
   changeAttributeOf(node: string, name: string, value?: string): Steps<unknown>;
   attributeByNode(name: string): Steps<ReadonlyMap<string, string>>;
+  /** Returns the id of the primitive that an XPath selects in the CIB. */
+  findResource(xpath: string): Steps<string | undefined>;
+  /** Reports that a resource has failed on this node. */
+  failResource(id: string): Steps<unknown>;
 }
 
 export const fitnessHost = (call: AgentCall): FitnessHost => ({
@@ -42,4 +46,13 @@ export const fitnessHost = (call: AgentCall): FitnessHost => ({
     return promised(runTool(call, "attrd_updater", "-n", name, "-N", node, ...change));
   },
   attributeByNode: (name) => promised(attributeByNode(call, name)),
+  *findResource(xpath) {
+    const { stdout } = yield* promised(runTool(call, "cibadmin", "--query", "--xpath", xpath));
+    return /<primitive[^>]* id="([^"]+)"/.exec(stdout)?.[1];
+  },
+  *failResource(id) {
+    const words = ["--fail", "--resource", id, "--node", call.parameter("CRM_meta_on_node")];
+    const { exit, stderr } = yield* promised(runTool(call, "crm_resource", ...words));
+    if (exit !== 0) call.log(stderr.trim());
+  },
 });

@@ -8,6 +8,10 @@ const PROOF_MS = MINUTE_MS;
 /** After this long without a failure, earlier ones no longer count. */
 const FORGET_MS = 10 * MINUTE_MS;
 const LONGEST_WAIT_MS = 24 * 60 * MINUTE_MS;
+/** How long a failure is taken for one that all nodes share, such as that of a backend. */
+const SHARED_MS = 5 * MINUTE_MS;
+/** A unit that has answered, and then is the only one not to, is frozen after this time. */
+const FROZEN_MS = 20_000;
 
 export interface FitnessMemory {
   /** Undefined before the first verdict. */
@@ -17,11 +21,17 @@ export interface FitnessMemory {
   readonly since: number;
   /** The check has passed since the resource was started. */
   readonly hasPassed: boolean;
+  /** Before its present failure, it had passed for `PROOF_MS` without a break. */
+  readonly wasSteady?: boolean;
   /** How often it has begun to fail lately. */
   readonly falls: number;
   readonly failedAt: number;
   /** What `others` asks for has been done since the result changed. */
   readonly hasToldOthers: boolean;
+  /** Since when nothing answers here, and whether another node has passed all that time. */
+  readonly silence?: { readonly since: number; readonly isAlone: boolean } | undefined;
+  /** How often the units have been restarted for that lately. */
+  readonly restarts: number;
 }
 
 export const NO_MEMORY: FitnessMemory = {
@@ -30,6 +40,7 @@ export const NO_MEMORY: FitnessMemory = {
   falls: 0,
   failedAt: 0,
   hasToldOthers: false,
+  restarts: 0,
 };
 
 export interface FitnessResult {
@@ -52,10 +63,13 @@ export function withResult(
   const next = passes === was.passes ? was : { ...was, passes, since: now, hasToldOthers: false };
   if (!passes) {
     const falls = was.falls + Number(was.passes !== false);
-    return { ...next, score: FITNESS[found], falls, failedAt: now };
+    const steady = was.passes ? { wasSteady: now - was.since >= PROOF_MS } : {};
+    const silence = found === "dead" ? was.silence : undefined;
+    return { ...next, ...steady, score: FITNESS[found], falls, failedAt: now, silence };
   }
   const falls = now - was.failedAt < FORGET_MS ? was.falls : 0;
-  const passed = { ...next, falls, hasPassed: true };
+  const restarts = falls > 0 ? was.restarts : 0;
+  const passed = { ...next, falls, restarts, hasPassed: true, silence: undefined };
   const isOnProbation =
     hasProbation &&
     falls > 0 &&
@@ -69,12 +83,13 @@ export function withResult(
 }
 
 /** Returns how long the holder fails before nodes that have failed earlier are tried again. */
-function retryWaitMs({ score, falls, hasPassed }: FitnessMemory): number {
-  const isDead = score === FITNESS.dead;
-  if (hasPassed && (isDead || falls === 1)) return 0;
+function retryWaitMs({ score, falls, hasPassed, wasSteady }: FitnessMemory): number {
+  if (wasSteady && falls === 1) return 0;
+  const doubled = (firstMs: number): number => firstMs * 2 ** (falls - 1);
+  // A check that flaps on all nodes passes here again before this is over.
+  if (hasPassed) return Math.min(SHARED_MS, doubled(MINUTE_MS / 4));
   // If it has never passed here, all nodes probably share the fault, and each move only breaks connections.
-  const firstMs = hasPassed ? MINUTE_MS / 4 : isDead ? MINUTE_MS : 5 * MINUTE_MS;
-  return Math.min(LONGEST_WAIT_MS, firstMs * 2 ** (falls - 1));
+  return Math.min(LONGEST_WAIT_MS, doubled(score === FITNESS.dead ? MINUTE_MS : SHARED_MS));
 }
 
 /** For a check that runs only on the holder: returns what becomes of the last results of the other nodes. */
@@ -82,4 +97,19 @@ export function forOthers(memory: FitnessMemory, now: number): "retry" | "forget
   if (memory.hasToldOthers) return undefined;
   if (memory.passes) return now - memory.since >= FORGET_MS ? "forget" : undefined;
   return now - memory.since >= retryWaitMs(memory) ? "retry" : undefined;
+}
+
+/**
+ * For a check that runs on all nodes, and gets no answer on this one: returns the memory, with one more of its `restarts` if the units are
+ * to be restarted now. A restart that has not helped is repeated only if another node shows that they can work.
+ * @param isAlone another node passes
+ */
+export function withSilence(was: FitnessMemory, now: number, isAlone: boolean): FitnessMemory {
+  const { silence, hasPassed, restarts } = was;
+  if (silence?.isAlone !== isAlone) return { ...was, silence: { since: now, isAlone } };
+  // One that has not answered since its start may only be slow.
+  const firstMs = hasPassed && isAlone ? FROZEN_MS : SHARED_MS;
+  const waitMs = Math.min(LONGEST_WAIT_MS, firstMs * 2 ** restarts);
+  const isDue = (hasPassed || isAlone) && now - silence.since >= waitMs;
+  return isDue ? { ...was, silence: undefined, restarts: restarts + 1 } : was;
 }

@@ -48,8 +48,9 @@ interface StoredFitness extends FitnessMemory {
   readonly cause?: string | undefined;
   /** Undefined while the cluster may not have the score and the cause. */
   readonly publishedAt?: number | undefined;
-  /** For a hook: the manager's occasion at its last success. */
+  /** For a hook: the manager's occasion at its last run. */
   readonly occasion?: string | undefined;
+  readonly hasRepeatFailed?: boolean;
   /** The hook has begun, and its end has not been seen. */
   readonly isInHook?: boolean;
 }
@@ -141,11 +142,17 @@ function* runHook(
   return yield* lasting(host, forMs, () => host.check(patienceMs(call, ACTION_S) / 2), MISS_MS);
 }
 
+function isRepeatDue(call: AgentCall, was: StoredFitness): boolean {
+  if (!call.flag("once") || !was.passes || call.parameter("CRM_meta_is_managed") === "false")
+    return false;
+  return was.hasRepeatFailed || !["", was.occasion].includes(call.parameter(HOOK_OCCASION));
+}
+
 /** A failure leaves the score alone. The route is probably right, and a move would take the addresses away from it. */
 function* repeatHook(call: AgentCall, host: FitnessHost, was: StoredFitness): Steps<number> {
-  const problem = yield* runHook(call, host, was, 2 * MISS_MS);
-  const occasion = problem ? was.occasion : call.parameter(HOOK_OCCASION);
-  yield* judge(call, host, { ...was, occasion });
+  const problem = yield* runHook(call, host, was, was.hasRepeatFailed ? 0 : 2 * MISS_MS);
+  const occasion = call.parameter(HOOK_OCCASION);
+  yield* judge(call, host, { ...was, occasion, hasRepeatFailed: problem !== undefined });
   return problem
     ? call.fail(Exit.degraded, `the hook fails when it is repeated: ${problem.text}`)
     : Exit.ok;
@@ -280,10 +287,10 @@ function* start(call: AgentCall, host: FitnessHost): Steps<number> {
 function* monitor(call: AgentCall, host: FitnessHost): Steps<number> {
   const was = stored(call, host);
   if (!was.isRunning) return Exit.notRunning;
-  const isRepeatDue =
-    call.flag("once") && was.passes && !["", was.occasion].includes(call.parameter(HOOK_OCCASION));
   if (!call.isProbe)
-    return validate(call) || (yield* (isRepeatDue ? repeatHook : judge)(call, host, was));
+    return (
+      validate(call) || (yield* (isRepeatDue(call, was) ? repeatHook : judge)(call, host, was))
+    );
   // A manager that has restarted may have lost the attribute, and plans right after this probe.
   try {
     yield* publish(call, host, was, false);

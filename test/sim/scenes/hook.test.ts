@@ -121,6 +121,9 @@ test("a repeat that fails is reported and tried again, but moves nothing", () =>
     node: "server6",
     cause: "the hook fails when it is repeated: the answer is wrong",
   });
+  stage.world.crash(stage.node("server7"));
+  stage.pass(20);
+  expect(healthOn(stage, "server6").condition).toBe("degraded");
   hosts.hookAnswer = () => "ok";
   stage.pass(15);
   expectRouted(scene);

@@ -12,20 +12,18 @@ const LONGEST_PAUSE_MINUTES = 15;
 
 export class HookRepeats {
   private round = { at: 0, name: "", present: 0, isWhole: true, hasShrunk: false };
-  private earlier = "";
 
   /** @param name differs from that of each earlier round, also of an earlier manager */
   roundEnded(now: Millis, name: string, present: number, configured: number): void {
-    this.earlier = this.occasion(now);
     const hasShrunk = present < this.round.present;
     this.round = { at: now, name, present, isWhole: present >= configured, hasShrunk };
   }
 
-  /** Returns a text that changes whenever a repeat is due; "" before the first. The agent remembers the one for which it has succeeded. */
+  /** Returns a text that changes whenever a repeat is due; "" while none may begin. The agent remembers the one for which it has run. */
   occasion(now: Millis): string {
     const { at, name, isWhole, hasShrunk } = this.round;
     // Right after a split, the other side takes over, and must keep the route if this one is the side that nobody reaches.
-    if (now < at + (hasShrunk ? MINUTE_MS : AFTER_MEETING_MS)) return this.earlier;
+    if (now < at + (hasShrunk ? MINUTE_MS : AFTER_MEETING_MS)) return "";
     if (isWhole) return name;
     const minutes = (now - at) / MINUTE_MS;
     const doublings = Math.floor(Math.log2(1 + Math.min(minutes, LONGEST_PAUSE_MINUTES)));

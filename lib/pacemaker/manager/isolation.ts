@@ -178,8 +178,11 @@ export class Isolation {
 
   /** A configuration from the ring ends the isolation. */
   onConfiguration(event: GroupConfigurationEvent): void {
+    const unsent = this.last === undefined ? this.awaited : undefined;
     this.last = event;
     this.end();
+    // Before its first configuration, a manager can send nothing.
+    if (unsent !== undefined) this.context.multicastOnRing({ kind: "echo", number: unsent });
   }
 
   /**

@@ -107,3 +107,11 @@ test("a manager whose corosync does not answer says that its status is stale", (
   stage.pass(30);
   expect(shown(stage, "server7", "db").check).toBe("");
 });
+
+test("a manager that starts without quorum does not take its working ring for broken", () => {
+  const stage = new Stage({}, 1);
+  stage.start("server7");
+  stage.pass(30);
+  expect(stage.view("server7").membership.quorate).toBe(false);
+  expect(stage.count("isolated")).toBe(0);
+});

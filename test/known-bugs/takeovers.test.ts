@@ -3,7 +3,7 @@ import { expect } from "bun:test";
 import { dummy, UNFENCED } from "../lib/support/simulated-host.ts";
 import { takes } from "../sim/scenes/holding.ts";
 import { FAULTS } from "../sim/scenes/migrating.ts";
-import { DEVICE, Stage } from "../sim/scenes/stage.ts";
+import { Stage } from "../sim/scenes/stage.ts";
 import { knownBug, recordSecondCopies } from "./known-bug.ts";
 
 const cutOff = FAULTS["is cut off"];
@@ -47,16 +47,4 @@ knownBug("The takeover delay ignores orders between addresses", {
   },
   today: expect.arrayContaining(["ip1"]),
   right: [],
-});
-
-knownBug("A stateless service waits for a fence device that does not answer", {
-  play() {
-    const stage = Stage.open(`${address(1)}\n${DB}\ncolocation with inf: db ip1
-      ${DEVICE} params mode=hangs\nlocation f F 100: server6`);
-    stage.event(() => stage.world.crash(stage.node("server7")));
-    const seconds = stage.until("the address is back", () => stage.hostsOf("ip1") !== "", 200);
-    return { minutesDown: Math.round(seconds / 60) };
-  },
-  today: { minutesDown: 2 },
-  right: { minutesDown: 0 },
 });

@@ -118,6 +118,8 @@ export function readMemberState(reader: StatusReader, node: MutableNode, state: 
   if (!node.shutdown && observed.expected?.toLowerCase() === "member") node.expectedUp = true;
   const isOnline = reader.options.fencingEnabled ? onlineWithFencing : onlineWithoutFencing;
   node.online = node.kind !== "ping" && isOnline(reader, node, observed);
+  if (observed.member > 0 && observed.peer <= 0)
+    node.lacksManager = observed.join === "down" ? "since-loss" : "since-crash";
   if (!node.online || node.shutdown) node.baseScore = -INFINITY;
   if (!reader.quorate && node.online && reader.noQuorumPolicy === "fence") {
     requestFencing(reader, node, "cluster does not have quorum");

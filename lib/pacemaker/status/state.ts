@@ -51,6 +51,8 @@ export class MutableNode {
   shutdown = false;
   /** The cluster expects it to be a member. */
   expectedUp = false;
+  /** It is on the ring, but its manager is not. "since-loss": it was lost from the ring, and only its corosync has returned. */
+  lacksManager: "no" | "since-crash" | "since-loss" = "no";
   /** Its status entry has been taken into account. */
   seen = false;
   /** Its operation history has been read. */

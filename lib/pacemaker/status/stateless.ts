@@ -39,9 +39,11 @@ export function usualTakeoverMs(hasStateless: boolean, tokenMs: number): number 
   return hasStateless ? Math.ceil(1.2 * tokenMs) + 350 : tokenMs;
 }
 
-/** Returns whether a cluster node has disappeared from the ring without leaving. */
-export function isLost({ isRemote, online, expectedUp }: NodeState): boolean {
-  return !isRemote && !online && expectedUp;
+/** Returns whether a cluster node has disappeared from the ring without leaving, and no manager has reported from there since. */
+export function isLost(
+  node: Pick<NodeState, "isRemote" | "online" | "expectedUp" | "lacksManager">,
+): boolean {
+  return !node.isRemote && node.expectedUp && (!node.online || node.lacksManager === "since-loss");
 }
 
 /** Returns whether it also fails over where quorum does not make the other side stop. */

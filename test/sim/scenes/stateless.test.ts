@@ -129,6 +129,17 @@ describe.each(kinds)("beside %s", (_, others) => {
     stage.untilRuns("ip", "server8", 10);
   });
 
+  test("a clone on a node whose manager is dead holds up no other service", () => {
+    const stage = Stage.open(`${WAIT}\n${address("", "server6")}\n${others}\n${dummy("c1")}
+      clone all c1 meta stateless=true`);
+    stage.node("server7").managerBlockedUntil = Number.POSITIVE_INFINITY;
+    stage.event(() => stage.world.killManager(stage.node("server7")));
+    stage.pass(30);
+    stage.configure("location away ip -inf: server6");
+    stage.untilRuns("ip", "server8", 5);
+    expect(stage.count("no member can carry out")).toBe(0);
+  });
+
   test("it is not started elsewhere if even a kill does not stop it", () => {
     const stage = Stage.open(`${IP}\n${others}`);
     stage.event(() => stage.configure("location away ip -inf: server7"));
@@ -261,6 +272,71 @@ test.each(["server7", "server6"])("it waits for fencing if db on %s stops first"
   expect(stage.status("server6")).toContain("ip may be running on server7");
   stage.world.power.mode = "works";
   stage.untilRuns("ip", "server8", 200);
+});
+
+test.each([
+  "colocation with inf: db ip",
+  "colocation with inf: ip db",
+  "colocation apart -10: db ip",
+  "order first Optional: ip db symmetrical=false",
+])("with %p, it does not wait for a fence device that hangs", (tie) => {
+  const stage = Stage.open(`${IP}\n${KINDS["a fence device that hangs"]}\n${tie}`);
+  crash(stage);
+  expectTakeover(stage);
+  stage.pass(5);
+  expect(stage.count("Initiating start operation db_")).toBe(0);
+});
+
+describe.each(kinds)("only corosync returns after a takeover, beside %s", (_, others) => {
+  function returned(more = ""): Stage {
+    const stage = Stage.open(`${IP}\n${others}\n${more}`);
+    crash(stage);
+    stage.untilRuns("ip", "server8");
+    stage.pass(5);
+    stage.node("server7").managerBlockedUntil = Number.POSITIVE_INFINITY;
+    stage.start("server7");
+    stage.pass(4);
+    expect(stage.view("server6").membership.withoutManager).toEqual([7]);
+    return stage;
+  }
+
+  test.each([0, 30])("%d s later, it is restarted after a crash", (seconds) => {
+    const stage = returned();
+    stage.pass(seconds);
+    stage.event(() => stage.world.agents.running.get("ip").delete(8));
+    stage.untilRuns("ip", "server8", 30);
+    expect(stage.status("server6")).not.toContain("ip may be running");
+  });
+
+  test("the status shows one copy, and it moves after a second return", () => {
+    const stage = returned();
+    crash(stage);
+    stage.pass(10);
+    stage.node("server7").managerBlockedUntil = Number.POSITIVE_INFINITY;
+    stage.start("server7");
+    stage.pass(30);
+    expect(stage.status("server6")).toMatch(/ip\t.*Started server8\n/);
+    stage.event(() => stage.configure("location away ip -inf: server8"));
+    stage.untilRuns("ip", "server6", 5);
+  });
+
+  test("a clone that runs on two nodes stays where it is", () => {
+    const stage = returned(`${dummy("c1")}\nclone two c1 meta stateless=true clone-max=2
+      location one two 100: server7
+      location other two 50: server8`);
+    stage.pass(30);
+    expect(stage.hostsOf("c1")).toBe("server6 server8");
+    stage.event(() => stage.world.agents.running.get("c1").delete(6));
+    stage.untilRuns("c1", "server6 server8", 15);
+  });
+
+  test("it moves, also under a new controller", () => {
+    const stage = returned();
+    stage.world.killManager(stage.node("server6"));
+    stage.pass(30);
+    stage.event(() => stage.configure("location away ip -inf: server8"));
+    stage.untilRuns("ip", "server6", 5);
+  });
 });
 
 describe.each(kinds.slice(0, 2))("two nodes without a third vote, beside %s", (_, others) => {

@@ -72,17 +72,20 @@ class Waiting {
     return [...this.byCircle.keys()].filter((circle) => circle !== undefined);
   }
 
-  /** Lets these wait, and all that is related to them or comes after them. */
-  add(circles: Iterable<string>, steps: readonly Synapse[]): void {
+  /**
+   * Lets these wait, and all that is related to them or comes after them.
+   * @param alone steps that hold up only what comes after them
+   */
+  add(circles: Iterable<string>, steps: readonly Synapse[], alone: ReadonlySet<Synapse>): void {
     const addCircle = (circle: string | undefined): void => {
       if (circle === undefined || this.circles.has(circle)) return;
       this.circles.add(circle);
       for (const step of this.byCircle.get(circle) ?? []) this.steps.add(step);
     };
     for (const circle of circles) addCircle(circle);
-    for (const step of steps) this.steps.add(step);
+    for (const step of [...steps, ...alone]) this.steps.add(step);
     for (const step of this.steps) {
-      addCircle(this.circleOf(step));
+      if (!alone.has(step)) addCircle(this.circleOf(step));
       const later = step.actions.flatMap(({ id }) => this.dependents.get(id) ?? []);
       for (const one of later) this.steps.add(one);
     }
@@ -196,15 +199,18 @@ export function independentPart(
   const unlinked = [...others, ...eventNames];
   const unnamed = unfinished.filter((one) => one.resource === undefined);
   const holdsAll = unnamed.length > 0 || unlinked.some(isOverdue);
-  // Stateless services do not wait for fencing, unless they are related to others.
+  // Stateless services do not wait for fencing, unless they are ordered after a step that does.
   const isOnlyFencing =
     unnamed.every(({ kind }) => kind === "fencing") && !unlinked.some(isOverdue);
-  const held = footprints
-    .flatMap(({ resource }) => (holdsAll && resource) || [])
-    .filter((resource) => !isOnlyFencing || !situation.settings.isStateless(resource));
-  waiting.add([...busy, ...[...held, ...others].map(circleOf)], events(holdsAll));
+  const isHeld = (resource: string | undefined): boolean =>
+    holdsAll &&
+    resource !== undefined &&
+    !(isOnlyFencing && situation.settings.isStateless(resource));
+  const held = synapses.filter(({ actions }) => isHeld(actions[0]?.primitive?.id));
+  waiting.add([...busy, ...others.map(circleOf)], events(holdsAll), new Set(held));
 
-  const waits = (resource: string): boolean => waiting.circles.has(circleOf(resource));
+  const waits = (resource: string): boolean =>
+    isHeld(resource) || waiting.circles.has(circleOf(resource));
   const steps = result.summary.resources.filter((item) => !item.blocked && waits(item.resource));
   const resources = notBegun(steps, unfinished);
   const awaited = new Set(resources.map(circleOf));

@@ -46,9 +46,10 @@ export class Losses {
     return this.known.get(id);
   }
 
-  /** A node has left the ring with this number. */
+  /** A node has left the ring with this number. If no manager has run there since its last loss, what was taken over stays so. */
   lost(id: string, ringSeq: RingSeq): void {
-    this.known.set(id, { ...this.present, ringSeq: BigInt(ringSeq) });
+    const takenOver = this.of(id)?.takenOver ?? new Set<string>();
+    this.known.set(id, { ...this.present, takenOver, ringSeq: BigInt(ringSeq) });
   }
 
   /** No member knows what a node has: the configuration with which the cluster first has quorum is the best guess. */

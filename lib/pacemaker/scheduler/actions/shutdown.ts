@@ -1,5 +1,6 @@
 /** Fences and shuts down nodes, and orders everything else around that (RULES.md "Fencing" and "Shutdown"). */
 import { canFence } from "../../status/fencing.ts";
+import { isLost } from "../../status/stateless.ts";
 import { isAnonymousClone, isBundled, leavesOf, topOf } from "../../status/tree.ts";
 import { type Action, Flag, type Node, type Rsc } from "../model.ts";
 import { Rel, relate } from "../ordering/relation.ts";
@@ -104,7 +105,8 @@ function orderAroundFencing(plan: Plan, node: Node, fence: Action): void {
     for (const rsc of leavesOf(top)) {
       if (!rsc.managed) continue;
       // A node off the ring gives up a stateless service by itself.
-      if (!rsc.stateless || node.online || node.isRemote) orderStartsAfter(rsc, fence, node);
+      const isAway = !node.isRemote && (!node.online || isLost(node));
+      if (!rsc.stateless || !isAway) orderStartsAfter(rsc, fence, node);
       if (!stopsDespiteFencing(plan, rsc, node)) implyStops(plan, rsc, node, fence);
       implyDemotes(rsc, node, fence);
     }
@@ -113,7 +115,7 @@ function orderAroundFencing(plan: Plan, node: Node, fence: Action): void {
 
 /** Fencing may fail, and a member that is cut off has to give up a stateless service anyway. */
 function stopsDespiteFencing({ status }: Plan, rsc: Rsc, node: Node): boolean {
-  if (!rsc.stateless || !node.online || node.isRemote) return false;
+  if (!rsc.stateless || !node.online || node.isRemote || node.lacksManager !== "no") return false;
   return !status.failures.some(
     (one) => one.resource.id === rsc.id && one.node.id === node.id && one.operation.task === "stop",
   );

@@ -23,7 +23,7 @@ export function appearsInGraph(action: Action): boolean {
   if (action.onDc) return true;
   if (node.isGuest && !node.remoteReset) return true;
   const givesUp = rsc?.stateless === true && action.task === Task.stop && !node.isRemote;
-  return node.online && (!node.unclean || givesUp);
+  return node.online && (!node.unclean || (givesUp && node.lacksManager === "no"));
 }
 
 /** Properties that only say which action comes first if both happen. */

@@ -2,7 +2,7 @@
  * What an administrator should know besides the plan, as data: resources that are active on too many nodes, that run without
  * being configured, or that keep a node from shutting down. The texts are in finding-text.ts.
  */
-import { countedNodes } from "../status/active.ts";
+import { isTooActive } from "../status/active.ts";
 import type { ClusterStatus, ResourceState } from "../status/state.ts";
 import { leavesOf } from "../status/tree.ts";
 import { Task } from "./actions/task.ts";
@@ -10,11 +10,6 @@ import type { Finding, HeldShutdown, HoldCause } from "./api.ts";
 import type { Action } from "./model.ts";
 import { Rel } from "./ordering/relation.ts";
 import type { Plan } from "./plan.ts";
-
-function isTooActive(resource: ResourceState): boolean {
-  const migrates = resource.partialSource !== undefined || resource.partialTarget !== undefined;
-  return !migrates && countedNodes(resource).length > 1;
-}
 
 function unexpectedActivity(status: ClusterStatus): Finding[] {
   const found: Finding[] = [];

@@ -3,7 +3,13 @@ import { INFINITY } from "../../base/score.ts";
 import type { StatusReader } from "./reader.ts";
 import { addNodeScore } from "./resources.ts";
 import { Role } from "./roles.ts";
-import type { MutableNode, MutableResource, NodeState, ResourceState } from "./state.ts";
+import type {
+  ClusterStatus,
+  MutableNode,
+  MutableResource,
+  NodeState,
+  ResourceState,
+} from "./state.ts";
 
 /** Adds the priority of a resource to its node; for a guest node also to the host. */
 function addPriority(resource: MutableResource, node: MutableNode): void {
@@ -22,6 +28,25 @@ function addToAncestors(resource: MutableResource, node: MutableNode): void {
 export function countedNodes(resource: ResourceState): readonly NodeState[] {
   if (resource.countsUnclean) return resource.active;
   return resource.active.filter((node) => node.online && !node.unclean);
+}
+
+/** Returns whether a resource is active on several nodes, other than by a migration. */
+export function isTooActive(resource: ResourceState): boolean {
+  const migrates = resource.partialSource !== undefined || resource.partialTarget !== undefined;
+  return !migrates && countedNodes(resource).length > 1;
+}
+
+/** Returns the nodes in the order in which a resource was started there, the last one first. */
+export function newestFirst<Node extends Pick<NodeState, "index">>(
+  { histories }: ClusterStatus,
+  resource: string,
+  nodes: readonly Node[],
+): readonly Node[] {
+  const startedAt = ({ index }: Node): number => {
+    const history = histories.find(({ id, node }) => id === resource && node.index === index);
+    return history?.operations.findLast(({ task }) => task === "start")?.lastRcChange ?? 0;
+  };
+  return nodes.toSorted((a, b) => startedAt(b) - startedAt(a));
 }
 
 function blockMember(resource: MutableResource): void {

@@ -1,6 +1,7 @@
 /** Which primitives have to go down before which others, whatever the rules say at this moment. */
+import { parseScore } from "../../base/score.ts";
 import { isTrue } from "../../base/truth.ts";
-import { attr } from "../../base/xml/node.ts";
+import { attr, type XmlElement } from "../../base/xml/node.ts";
 import type { Cib, Constraint } from "../cib/model.ts";
 import type { ClusterStatus, ResourceState } from "./state.ts";
 import { leavesOf } from "./tree.ts";
@@ -14,8 +15,26 @@ export function withMembers(cib: Cib, ids: readonly string[]): readonly string[]
   return [...found];
 }
 
-/** Returns the stages of an order as they start; none if it orders a start and a stop. */
-function stagesOf({ xml, sets }: Constraint): readonly (readonly string[])[] {
+export interface Dependency {
+  readonly base: string;
+  /** If both go down, this one goes first. */
+  readonly dependent: string;
+  /** What the dependent cannot do without. An optional order only gives the sequence. */
+  readonly needs: "nothing" | "start" | "promotion";
+}
+
+interface Chain extends Pick<Dependency, "needs"> {
+  /** As they start. */
+  readonly stages: readonly (readonly string[])[];
+}
+
+function kindIn(xml: XmlElement): string | undefined {
+  const score = attr(xml, "score");
+  return attr(xml, "kind") ?? (score && (parseScore(score) === 0 ? "Optional" : "Mandatory"));
+}
+
+/** Returns the chain of an order; none if it says nothing about stops or demotions. */
+function chainOf({ xml, sets }: Constraint): readonly Chain[] {
   const first = attr(xml, "first-action");
   const actions =
     sets.length === 0
@@ -28,12 +47,21 @@ function stagesOf({ xml, sets }: Constraint): readonly (readonly string[])[] {
       isTrue(attr(set, "sequential"), true) ? members.map((id) => [id]) : [members],
     ),
   ];
-  if (downs === 0) return stages;
-  return downs === actions.length ? stages.toReversed() : [];
+  // A set can override the constraint. The stricter of them then counts for the whole chain.
+  const parts = [xml, ...sets.map((set) => set.xml)].map((part) => ({
+    kind: kindIn(part) ?? kindIn(xml) ?? "Mandatory",
+    isSymmetrical: isTrue(attr(part, "symmetrical") ?? attr(xml, "symmetrical"), true),
+  }));
+  const isReversed = parts.some(({ kind, isSymmetrical }) => isSymmetrical && kind !== "Serialize");
+  const isOfRole = actions.some((action) => /^(promote|demote)$/i.test(action ?? ""));
+  const isMandatory = parts.some(({ kind }) => kind === "Mandatory");
+  const needs = isMandatory ? (isOfRole ? "promotion" : "start") : "nothing";
+  if (downs === 0) return isReversed ? [{ stages, needs }] : [];
+  return downs === actions.length ? [{ stages: stages.toReversed(), needs }] : [];
 }
 
-/** Yields the pairs of primitives of which the second has to go down before the first. */
-export function* dependenciesIn({ cib, resources }: ClusterStatus): Generator<[string, string]> {
+/** Yields the pairs of primitives of which one has to go down before the other. */
+export function* dependenciesIn({ cib, resources }: ClusterStatus): Generator<Dependency> {
   const byName = new Map<string, ResourceState>();
   const visit = (resource: ResourceState): void => {
     byName.set(resource.name, resource);
@@ -44,14 +72,17 @@ export function* dependenciesIn({ cib, resources }: ClusterStatus): Generator<[s
     const named = withMembers(cib, ids).flatMap((id) => byName.get(id) ?? []);
     return new Set(named.flatMap(leavesOf).map(({ name }) => name));
   };
-  const chains = cib.constraints.filter(({ kind }) => kind === "order").map(stagesOf);
+  const chains = cib.constraints.filter(({ kind }) => kind === "order").flatMap(chainOf);
   for (const { name, variant, ordered, children, launcher } of byName.values()) {
-    if (variant === "group" && ordered) chains.push(children.map((member) => [member.name]));
-    if (launcher !== undefined) chains.push([[launcher.name], [name]]);
+    if (variant === "group" && ordered)
+      chains.push({ stages: children.map((member) => [member.name]), needs: "start" });
+    if (launcher !== undefined) chains.push({ stages: [[launcher.name], [name]], needs: "start" });
   }
-  for (const stages of chains.map((chain) => chain.map(primitivesIn))) {
+  for (const { needs, ...chain } of chains) {
+    const stages = chain.stages.map(primitivesIn).filter(({ size }) => size > 0);
     for (const [at, later] of stages.slice(1).entries()) {
-      for (const base of stages[at]!) for (const dependent of later) yield [base, dependent];
+      for (const base of stages[at]!)
+        for (const dependent of later) yield { base, dependent, needs };
     }
   }
 }
@@ -59,7 +90,7 @@ export function* dependenciesIn({ cib, resources }: ClusterStatus): Generator<[s
 /** Returns these primitives, and all that cannot stop before they have. */
 export function withNeeded(status: ClusterStatus, names: readonly string[]): ReadonlySet<string> {
   const found = new Set(names);
-  const needs = Map.groupBy(dependenciesIn(status), ([, later]) => later);
-  for (const name of found) for (const [base] of needs.get(name) ?? []) found.add(base);
+  const needs = Map.groupBy(dependenciesIn(status), ({ dependent }) => dependent);
+  for (const name of found) for (const { base } of needs.get(name) ?? []) found.add(base);
   return found;
 }

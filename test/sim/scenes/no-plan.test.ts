@@ -1,5 +1,6 @@
 /** Nodes that must stop do so, in order and in time, even if the scheduler fails or never ends. */
 import { describe, expect, test } from "bun:test";
+import { serviceStatements } from "../../../lib/service/resources.ts";
 import { NO_FENCING, takes } from "./holding.ts";
 import { DEVICE, Stage } from "./stage.ts";
 
@@ -212,4 +213,54 @@ test("with quorum, nothing stops", () => {
   scene.stage.attribute("server7", "server7", "any", "1");
   scene.stage.pass(70);
   expect(scene.steps).toEqual([]);
+});
+
+describe("plans are late on a node without quorum", () => {
+  const FREE = "meta stateless=true accept-split=true requires=nothing";
+  const www = { name: "www", addresses: [{ ip: "192.0.2.10" }], units: ["nginx"], checks: [] };
+  const service = (more) =>
+    serviceStatements({ ...www, isStateless: true, ...more }).map(({ text }) => text);
+
+  /** Returns the stage on which server7 has just been cut off. */
+  function late(lines: readonly string[], names: string): Stage {
+    const stage = Stage.open("");
+    stage.world.agents.watch.started = () => {};
+    stage.configure([...lines, `location home { ${names} } 50: server7`].join("\n"));
+    stage.pass(10);
+    stage.node("server7").planMs = 2000;
+    stage.event(() => cutOff(stage));
+    return stage;
+  }
+
+  test.each([false, true])("a service that needs none goes on; everywhere: %p", (isEverywhere) => {
+    const stage = late(service({ acceptsSplit: true, needsNoQuorum: true, isEverywhere }), "www");
+    stage.pass(20);
+    expect(stage.hostsOf("www-service")).toContain("server7");
+    expect(stage.count("server7: Initiating stop")).toBe(0);
+  });
+
+  test.each([
+    ["Mandatory: base user", "base user"],
+    ["Mandatory: user base", "base"],
+    ["Optional: base user", "base"],
+    ["0: base user", "base"],
+    ["Serialize: base user", "base"],
+    ["Mandatory: base user symmetrical=false", "base"],
+    ["Mandatory: ( base ) ( user )", "base user"],
+  ])("only base needs quorum; with the order %p, these stop: %s", (order, stopped) => {
+    const lines = [dummy("base", "meta stateless=true"), dummy("user", FREE), `order o ${order}`];
+    const stage = late(lines, "base user");
+    // The scheduler has not answered yet.
+    stage.untilLogged("without the scheduler");
+    stage.pass(1);
+    const down = ["base", "user"].filter((id) => !stage.world.agents.isRunning(7, id));
+    expect(down.join(" ")).toBe(stopped);
+  });
+
+  test("the address of a service does not wait for the stop of its unit", () => {
+    const stage = late(service({ isOfEarlierRelease: true }), "www");
+    takes(stage, { "www-service stop": 15_000 });
+    stage.until("it has moved", () => /server[68]/.test(stage.hostsOf("www-address")));
+    expect(stage.hostsOf("www-address")).not.toContain("server7");
+  });
 });

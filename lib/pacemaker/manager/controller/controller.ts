@@ -36,8 +36,11 @@ import { PlanHistory } from "./plan-history.ts";
 import { PlanLog } from "./plan-log.ts";
 import { takeResult } from "./results.ts";
 import { RunningPlans } from "./running-plans.ts";
+import type { SurplusCopy } from "./stop-plan.ts";
 import { Stopping } from "./stopping.ts";
+import { Surplus } from "./surplus.ts";
 import { Throttle } from "./throttle.ts";
+import type { Transition } from "./transition.ts";
 
 /** The parts of the manager that the controller asks. */
 export interface ControllerParts extends HoldParts, DoubtParts {
@@ -52,6 +55,7 @@ export class Controller {
   /** Groups of another cluster manager on this ring; while there are any, nothing is started. */
   foreign: readonly string[] = [];
   private readonly stopping: Stopping;
+  private readonly surplus: Surplus;
   readonly bootstrap: Bootstrap;
   private readonly context: Context;
   private readonly membership: Membership;
@@ -88,6 +92,10 @@ export class Controller {
       trigger,
     });
     this.stopping = new Stopping(context, membership, standings);
+    this.surplus = new Surplus(context, membership, {
+      input: () => this.input().cib,
+      stop: (copies, earlier) => this.stopSurplus(copies, earlier),
+    });
     this.permit = new Permit(context, membership);
     this.doubts = new Doubts(parts, trigger);
     this.heldBack = new HeldBack(context);
@@ -145,6 +153,7 @@ export class Controller {
     this.fencing.suspend();
     this.request = undefined;
     this.permit.reset();
+    this.surplus.reset();
     this.doubts.deleted.reset();
     this.context.cancel("recheck");
   }
@@ -226,6 +235,7 @@ export class Controller {
     const isActive = this.state === "S_POLICY_ENGINE" || running.all.length > 0;
     if (isActive && inFlight.expire(this.context) && this.mayOverlap) this.trigger("Action lost");
     running.drive();
+    if (!this.isPending && !this.stopsAll && this.foreign.length === 0) this.surplus.consider();
     const hold = this.isPlanDue() ? this.beginPlan() : undefined;
     const dueAt = isActive ? inFlight.operations.map((one) => one.dueAt) : [];
     const next = dueAt.reduce((a, b) => Math.min(a, b), hold?.until ?? Infinity);
@@ -345,6 +355,22 @@ export class Controller {
     return true;
   }
 
+  /** Stops these copies beside whatever else goes on, and returns that plan. @param earlier the last such plan, which it replaces */
+  private stopSurplus(
+    copies: readonly SurplusCopy[],
+    earlier: Transition | undefined,
+  ): Transition | undefined {
+    const { running, stopsAll } = this;
+    const doubts = this.doubts.all(this.inFlight.lost, false, this.mustStop);
+    const graph = { attributes: new Map(), synapses: this.stopping.stopsOf(copies, doubts) };
+    const reason = "Surplus copy";
+    this.trigger(reason, INFINITE_PRIORITY, "a resource on several nodes");
+    running.discard(earlier, reason);
+    running.lastNumber++;
+    running.begin({ graph, stopsAll, isUrgent: true }, true);
+    return running.last;
+  }
+
   /** With `no-quorum-policy=ignore`, a node whose corosync hangs would fence the healthy ones. It is for them to fence this one. */
   private get mustSpareOthers(): boolean {
     return (
@@ -374,6 +400,7 @@ export class Controller {
     const isPart = result !== scheduled;
     this.demand.answered();
     this.loop = scheduled.loop;
+    this.surplus.planned(scheduled);
     // The scheduler takes a resource in the middle of an operation for one with a problem.
     if (!isPart) this.planLog.logMessages(result.messages);
     this.plans.planned(this.overlap.rest !== undefined);
@@ -443,6 +470,7 @@ export class Controller {
     if (!this.membership.isController) return;
     if (foundActive(result)) {
       this.stopping.mayRunTwice = true;
+      this.surplus.suspect();
       this.context.log("notice", `Probe found ${result.resource} active on ${where}`);
       // It has to stop before what it depends on, which this plan does not know. That is progress, so the plan does not count.
       for (const transition of this.stopsAll ? this.running.all : []) {

@@ -1,6 +1,6 @@
 /**
- * The plan of nodes that must stop while the scheduler makes none (BEHAVIOUR.md "Stopping without
- * the scheduler"). It only takes down, so it needs no scores: only what is active, and the order.
+ * The plan for stops that cannot wait for the scheduler (BEHAVIOUR.md "Stopping without the
+ * scheduler"). It only takes down, so it needs no scores: only what is active, and the order.
  */
 import { Exit } from "../../../base/exit.ts";
 import { idOf, type XmlElement } from "../../../base/xml/node.ts";
@@ -8,20 +8,30 @@ import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import { addResourceMeta, metaName, ON_NODE, ON_NODE_ID } from "../../scheduler/graph/meta.ts";
 import type { GraphAction, Synapse } from "../../scheduler/graph/model.ts";
 import { isKnownDown, lastEntry } from "../../status/activity.ts";
-import { dependenciesIn } from "../../status/dependencies.ts";
+import { type Dependency, dependenciesIn } from "../../status/dependencies.ts";
 import { OpStatus, parseOperation } from "../../status/history.ts";
 import { defineOperation } from "../../status/operations.ts";
 import type { Operation, ResourceState } from "../../status/state.ts";
 import { topOf, withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
+import { INFINITE_PRIORITY } from "../../transition/engine.ts";
 import { agentOf } from "../activity.ts";
 import type { Context } from "../context.ts";
 import type { Doubt } from "../doubts/doubt.ts";
+import { OVERTAKES } from "../executor/overtaking.ts";
 import { hostOf, remoteName, remoteStates } from "../remote/state.ts";
 import { type NodeName, nodeState } from "../status-section.ts";
 import type { Mode } from "./input.ts";
 
 type Step = Partial<GraphAction> & Pick<GraphAction, "kind" | "operation">;
+
+/** A copy that has to stop because its resource is active on several nodes. */
+export interface SurplusCopy {
+  readonly id: string;
+  readonly node: string;
+  /** The nodes whose resources use another copy, and so do not concern this one. */
+  readonly others: readonly string[];
+}
 
 /** A copy of a resource that may be active. */
 interface Copy {
@@ -59,22 +69,25 @@ export class StopPlan {
   readonly synapses: Synapse[] = [];
   private readonly isReadable: boolean;
   /** By resource: those that have to go down before it. */
-  private readonly dependents = new Map<string, string[]>();
-  private readonly dependent = new Set<string>();
+  private readonly dependents = new Map<string, Dependency[]>();
   private readonly copies: ReadonlyMap<string, readonly Copy[]>;
-  /** By resource: the action after which it is down, and so is all that depends on it. */
+  /** What goes down, and how far. */
+  private readonly goals = new Map<Copy, "demote" | "stop">();
+  private readonly steps = new Map<string, GraphAction>();
+  /** By resource and the nodes that are left out: the action after which it is down, and so is all that depends on it. */
   private readonly ends = new Map<string, GraphAction | undefined>();
 
-  /** @param mode if it is "normal", the members want to shut down, and leave afterwards */
+  /** @param mode "normal": the members want to shut down, and leave afterwards. "surplus": they stop nothing else. */
   constructor(
     private readonly context: Context,
     doubts: readonly Doubt[],
     members: readonly NodeName[],
-    private readonly mode: Mode,
+    private readonly mode: Mode | "surplus",
+    private readonly surplus: readonly SurplusCopy[] = [],
   ) {
     const { doc } = context;
     try {
-      for (const pair of dependenciesIn(context.settings.configured.status)) this.depend(...pair);
+      for (const one of dependenciesIn(context.settings.configured.status)) this.depend(one);
       this.isReadable = true;
     } catch {
       // That may be why the scheduler fails, which the log says already.
@@ -88,8 +101,9 @@ export class StopPlan {
     const open = active.filter((copy) => !hasFailed(copy, "stop"));
     this.copies = Map.groupBy(open, ({ id }) => withoutInstance(id));
     this.addDependencies(open);
-    const busy = open.filter((copy) => this.tasksOf(copy).length > 0);
-    const ends = busy.flatMap(({ id }) => this.endOf(withoutInstance(id)) ?? []);
+    this.chooseGoals(open);
+    const busy = open.filter((copy) => this.goals.has(copy));
+    const ends = busy.flatMap(({ id }) => this.endOf(withoutInstance(id), []) ?? []);
     if (mode !== "normal") return;
     // The others would take what has failed to stop for stopped.
     const stuck = active.filter((copy) => hasFailed(copy, "stop"));
@@ -126,45 +140,93 @@ export class StopPlan {
           (a.lastRcChange ?? 0) - (b.lastRcChange ?? 0) || (a.callId ?? 0) - (b.callId ?? 0),
       );
     for (const { id, node, router } of copies) {
-      if (router !== undefined) this.depend(node.uname, withoutInstance(id));
+      if (router !== undefined)
+        this.depend({ base: node.uname, dependent: withoutInstance(id), needs: "start" });
     }
-    for (const [at, { name }] of unknown.slice(1).entries()) this.depend(unknown[at]!.name, name);
+    for (const [at, { name }] of unknown.slice(1).entries())
+      this.depend({ base: unknown[at]!.name, dependent: name, needs: "nothing" });
   }
 
-  private depend(base: string, dependent: string): void {
-    this.dependents.set(base, [...(this.dependents.get(base) ?? []), dependent]);
-    this.dependent.add(dependent);
+  private depend(one: Dependency): void {
+    this.dependents.set(one.base, [...(this.dependents.get(one.base) ?? []), one]);
   }
 
-  private tasksOf(copy: Copy): readonly string[] {
+  private asSurplus({ id, node }: Copy): SurplusCopy | undefined {
+    return this.surplus.find((one) => one.id === id && one.node === node.uname);
+  }
+
+  private copiesOf(name: string, without: readonly string[]): readonly Copy[] {
+    return (this.copies.get(name) ?? []).filter(({ node }) => !without.includes(node.uname));
+  }
+
+  /** Returns how far a copy has to go down, whatever it depends on. */
+  private ownGoal(copy: Copy): "demote" | "stop" | undefined {
     const { leaf } = copy;
-    if (leaf === undefined) return ["stop"];
-    const isPromotable = topOf(leaf).promotable;
-    const demotion = isPromotable && mayBePromoted(copy) ? ["demote"] : [];
-    // What it depends on may stop, so it cannot stay up either.
-    if (this.mode !== "must-stop" || this.dependent.has(leaf.name)) return [...demotion, "stop"];
-    if (leaf.requires === "nothing") return [];
+    if (this.asSurplus(copy) !== undefined) return "stop";
+    if (this.mode === "surplus") return undefined;
+    if (leaf === undefined || this.mode !== "must-stop") return "stop";
+    if (leaf.requires === "nothing") return undefined;
     const isKnown = lastOf(copy) !== undefined && !hasFailed(copy, "demote");
-    const stays = isPromotable && isKnown && this.context.options.noQuorumPolicy === "demote";
-    return stays ? demotion : [...demotion, "stop"];
+    const { noQuorumPolicy } = this.context.options;
+    if (!topOf(leaf).promotable || !isKnown || noQuorumPolicy !== "demote") return "stop";
+    return mayBePromoted(copy) ? "demote" : undefined;
   }
 
-  private endOf(name: string): GraphAction | undefined {
-    if (this.ends.has(name)) return this.ends.get(name);
+  /** A dependent stops only if it loses what it needs. */
+  private chooseGoals(copies: readonly Copy[]): void {
+    for (const copy of copies) {
+      const goal = this.ownGoal(copy);
+      if (goal !== undefined) this.goals.set(copy, goal);
+    }
+    const open = [...this.goals.keys()];
+    for (const copy of open) {
+      const isStopping = this.goals.get(copy) === "stop";
+      const users = (this.dependents.get(withoutInstance(copy.id)) ?? [])
+        .filter(({ needs }) => needs === "promotion" || (needs === "start" && isStopping))
+        .flatMap(({ dependent }) => this.copiesOf(dependent, this.asSurplus(copy)?.others ?? []));
+      for (const user of users.filter((one) => this.goals.get(one) !== "stop")) {
+        this.goals.set(user, "stop");
+        open.push(user);
+      }
+    }
+  }
+
+  private hasTask(copy: Copy, task: "demote" | "stop"): boolean {
+    const goal = this.goals.get(copy);
+    if (goal === undefined || task === "stop") return goal === task;
+    return copy.leaf !== undefined && topOf(copy.leaf).promotable && mayBePromoted(copy);
+  }
+
+  private endsBefore(name: string, without: readonly string[]): readonly GraphAction[] {
+    const dependents = this.dependents.get(name) ?? [];
+    return dependents.flatMap(({ dependent }) => this.endOf(dependent, without) ?? []);
+  }
+
+  /** @param without the nodes whose copies are left out */
+  private endOf(name: string, without: readonly string[]): GraphAction | undefined {
+    const key = [name, ...without].join(" ");
+    if (this.ends.has(key)) return this.ends.get(key);
     // A cycle of orders is cut where it closes.
-    this.ends.set(name, undefined);
-    const before = (this.dependents.get(name) ?? []).flatMap((one) => this.endOf(one) ?? []);
-    const own = this.copies.get(name) ?? [];
-    const after = (task: string, inputs: readonly GraphAction[]): readonly GraphAction[] => {
-      const chosen = own.filter((copy) => this.tasksOf(copy).includes(task));
-      return [...inputs, ...chosen.map((copy) => this.add(this.operation(copy, task), inputs))];
-    };
-    const end = this.add(
-      { kind: "pseudo_event", operation: "stopped" },
-      after("stop", after("demote", before)),
-    );
-    this.ends.set(name, end);
+    this.ends.set(key, undefined);
+    const all = (task: "demote" | "stop", earlier: readonly GraphAction[]): GraphAction[] =>
+      this.copiesOf(name, without)
+        .filter((copy) => this.hasTask(copy, task))
+        .map((copy) => {
+          const users = this.endsBefore(name, this.asSurplus(copy)?.others ?? []);
+          return this.step(copy, task, [...users, ...earlier]);
+        });
+    const before = this.endsBefore(name, without);
+    const demotions = all("demote", []);
+    const inputs = [...before, ...demotions, ...all("stop", demotions)];
+    const end = this.add({ kind: "pseudo_event", operation: "stopped" }, inputs);
+    this.ends.set(key, end);
     return end;
+  }
+
+  private step(copy: Copy, task: string, inputs: readonly GraphAction[]): GraphAction {
+    const key = `${task} ${copy.id} ${copy.node.id}`;
+    if (!this.steps.has(key)) this.steps.set(key, this.add(this.operation(copy, task), inputs));
+    return this.steps.get(key)!;
   }
 
   private operation(copy: Copy, task: string): Step {
@@ -178,6 +240,7 @@ export class StopPlan {
       [ON_NODE, node.uname],
       [ON_NODE_ID, node.id],
     ]);
+    if (this.mode === "surplus") attributes.set(OVERTAKES, "true");
     const instance = /:(\d+)$/.exec(id)?.[1];
     if (instance !== undefined) attributes.set(metaName("clone"), instance);
     return {
@@ -208,7 +271,9 @@ export class StopPlan {
   private add(step: Step, inputs: readonly GraphAction[]): GraphAction {
     const id = this.synapses.length;
     const action = { id, operationKey: step.operation, attributes: new Map(), downed: [], ...step };
-    this.synapses.push({ id, priority: 0, actions: [action], inputs });
+    // No abort may leave a restart half done: the next plan would see only one copy, and keep it.
+    const priority = this.mode === "surplus" ? INFINITE_PRIORITY : 0;
+    this.synapses.push({ id, priority, actions: [action], inputs });
     return action;
   }
 }

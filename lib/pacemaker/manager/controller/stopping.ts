@@ -8,7 +8,7 @@ import type { Membership } from "../membership.ts";
 import type { Standings } from "../standings/standings.ts";
 import { asksToShutDown, type NodeName } from "../status-section.ts";
 import type { Mode } from "./input.ts";
-import { StopPlan } from "./stop-plan.ts";
+import { StopPlan, type SurplusCopy } from "./stop-plan.ts";
 
 /** Stopping everything takes probes, stops and a check. What still fails then will not stop. */
 const MOST_PLANS = 8;
@@ -69,6 +69,12 @@ export class Stopping {
     if (this.mode === "normal") return this.nodes.length > 0 ? SHUTDOWN_PATIENCE_MS : Infinity;
     if (hasFailed) return 0;
     return this.isUrgent ? this.context.ringTimers.tokenMs / 2 : FENCED_PATIENCE_MS;
+  }
+
+  /** Returns the stops of these copies. A side without quorum carries out one plan at a time, so that has its other stops, too. */
+  stopsOf(surplus: readonly SurplusCopy[], doubts: readonly Doubt[]): readonly Synapse[] {
+    const mode = this.mode === "normal" ? "surplus" : this.mode;
+    return new StopPlan(this.context, doubts, this.standings.in("member"), mode, surplus).synapses;
   }
 
   /** Returns the stops without asking the scheduler. */

@@ -38,7 +38,7 @@ import { agentRun, IS_MANAGED } from "./environment.ts";
 import { agentResult } from "./exit-status.ts";
 import { knownResult } from "./known-results.ts";
 import { lastResort } from "./last-resort.ts";
-import { overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
+import { OVERTAKES, overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
 import { type ExecutorPort, type JobEnd, timerOf } from "./port.ts";
 import { RecurringOperations } from "./recurring.ts";
 import {
@@ -148,8 +148,8 @@ export class Executor {
         (entry) => isMigration(entry) && attr(entry, "transition-key") === key,
       );
     };
-    if (this.port.mustStop() && overtake(resource, operation, giveWay, (c) => this.abort(c)))
-      return;
+    const isUrgent = this.port.mustStop() || operation.attributes.has(OVERTAKES);
+    if (isUrgent && overtake(resource, operation, giveWay, (c) => this.abort(c))) return;
     const command = this.command(resource.prepared(operation), timeoutMs, onFail);
     if (operation.intervalMs > 0) {
       this.recurring.add(resource, command);

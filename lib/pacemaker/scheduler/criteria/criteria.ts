@@ -3,6 +3,7 @@
  * node bans after failures and for exclusive discovery (assign/RULES.md "Sequence of decisions").
  */
 import { INFINITY } from "../../../base/score.ts";
+import { newestFirst } from "../../status/active.ts";
 import {
   failCountWithLaunched,
   hasFailures,
@@ -112,13 +113,7 @@ export function clearLock(plan: Plan, rsc: Rsc, node: Node): void {
 /** Of several copies of a stateless resource, clients use the one that was started last. A paused host brings an older one back. */
 function newestCopy(plan: Plan, rsc: Rsc): Node | undefined {
   if (!rsc.stateless || rsc.multipleActive !== "stop_unexpected") return undefined;
-  const startedAt = ({ index }: Node): number => {
-    const history = plan.status.histories.find(
-      ({ id, node }) => id === rsc.id && node.index === index,
-    );
-    return history?.operations.findLast(({ task }) => task === Task.start)?.lastRcChange ?? 0;
-  };
-  return rsc.active.toSorted((a, b) => startedAt(b) - startedAt(a))[0];
+  return newestFirst(plan.status, rsc.id, rsc.active)[0];
 }
 
 function addStickiness(plan: Plan, rsc: Rsc): void {

@@ -1,0 +1,194 @@
+/** The stop of a surplus copy waits for nothing but what uses that very copy. */
+import { describe, expect, setDefaultTimeout, test } from "bun:test";
+import { serviceStatements } from "../../../lib/service/resources.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
+import { NO_FENCING } from "./holding.ts";
+import { DEVICE, Stage } from "./stage.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
+
+const SLOW_MS = 18_000;
+const SOON_S = 3;
+const dummy = (id: string, more = "") => `primitive ${id} ocf:pacemaker:Dummy ${more}`;
+const service = (more = {}) =>
+  serviceStatements({
+    name: "www",
+    addresses: [{ ip: "192.0.2.10" }],
+    units: ["nginx"],
+    checks: [],
+    isStateless: true,
+    ...more,
+  })
+    .map(({ text }) => text)
+    .join("\n");
+const group = (reaction: string) => `${NO_FENCING}\n${dummy("www-address")}\n${dummy("www-service")}
+  group www www-address www-service meta multiple-active=${reaction} resource-stickiness=100`;
+const HOME = "location home www 50: server7\nlocation next www 20: server8";
+
+function open(configuration: string, options = {}): Stage {
+  const stage = Stage.open(`${configuration}\n${HOME}`, options);
+  // Nothing makes a paused host give a service up.
+  stage.world.agents.watch.started = () => {};
+  return stage;
+}
+
+/** @param runs as "HOST RESOURCE ACTION" */
+function slow({ world: { agents } }: Stage, ...runs: readonly string[]): void {
+  const run = agents.run.bind(agents);
+  agents.run = (nodeId, life, effect) => {
+    const isSlow = runs.includes(`server${nodeId} ${effect.resource} ${effect.action}`);
+    agents.durationOf = () => (isSlow ? SLOW_MS : undefined);
+    return run(nodeId, life, effect);
+  };
+}
+
+/** Returns when server7, which has the service, runs again. */
+function pause(stage: Stage, meanwhile = () => {}): void {
+  stage.world.freezeCorosync(stage.node("server7"), 8000);
+  stage.world.stall(stage.node("server7"), 8000);
+  stage.pass(7);
+  expect(stage.hostsOf("www-address")).toBe("server7 server8");
+  meanwhile();
+  stage.pass(1);
+  stage.event(() => {});
+}
+
+const untilSingle = (stage: Stage, id = "www-address") =>
+  stage.until(`one copy of ${id}`, () => !stage.hostsOf(id).includes(" "));
+
+function expectRecovery(stage: Stage): void {
+  stage.pass(60);
+  expect(stage.hostsOf("www-address")).toMatch(/^server\d$/);
+  expect(stage.hostsOf("www-service")).toBe(stage.hostsOf("www-address"));
+  expect(stage.status("server6")).not.toMatch(/Failed Resource|Held Back/);
+}
+
+describe.each([
+  ["a stateless service", service()],
+  ["a group without fencing", group("stop_start")],
+  ["a group that keeps one copy", group("stop_unexpected")],
+])("%s, after a pause of its host", (_, configuration) => {
+  test("the new copy is still starting", () => {
+    const stage = open(configuration);
+    slow(stage, "server8 www-service start");
+    pause(stage);
+    expect(untilSingle(stage)).toBeLessThan(SOON_S);
+    expect(untilSingle(stage, "www-service")).toBeLessThan(SOON_S);
+    expectRecovery(stage);
+  });
+
+  test.each([
+    ["transition-delay=20s", ""],
+    ["concurrent-transitions=false", dummy("other", "meta stateless=true")],
+    ["batch-limit=1", dummy("other", "meta stateless=true")],
+  ])("plans wait with %s", (option, more) => {
+    const stage = open(configuration);
+    slow(stage, ...[6, 7, 8].map((id) => `server${id} other monitor`));
+    pause(stage, () => stage.configure(`property ${option}\n${more}`));
+    expect(untilSingle(stage)).toBeLessThan(SOON_S);
+    stage.configure("property transition-delay=0");
+    expectRecovery(stage);
+  });
+
+  test("another resource is being probed", () => {
+    const stage = open(configuration);
+    slow(stage, "server7 other monitor");
+    pause(stage, () =>
+      stage.configure(`${dummy("other", "meta stateless=true")}\ncolocation with 5: other www`),
+    );
+    expect(untilSingle(stage)).toBeLessThan(SOON_S);
+    expectRecovery(stage);
+  });
+
+  test("its manager has died meanwhile, and the new one probes slowly", () => {
+    const stage = open(configuration);
+    pause(stage);
+    slow(stage, "server7 www-service monitor");
+    stage.world.killManager(stage.node("server7"));
+    const found = stage.untilLogged("Probe found www-address active on server7");
+    expect(untilSingle(stage) - found).toBeLessThan(1);
+    expectRecovery(stage);
+  });
+
+  test("the scheduler is slow", () => {
+    const stage = open(configuration);
+    pause(stage, () => {
+      stage.node("server6").planMs = 10_000;
+    });
+    expect(untilSingle(stage)).toBeLessThan(SOON_S);
+    expectRecovery(stage);
+  });
+});
+
+test.each(["server7", "server8"])("a slow stop on %s holds up only the copy there", (host) => {
+  const stage = open(group("stop_start"));
+  slow(stage, `${host} www-service stop`);
+  pause(stage);
+  expect(untilSingle(stage)).toBeLessThan(SOON_S);
+  expect(stage.hostsOf("www-address")).toBe(host);
+  // It is restarted all the same, and so announced again.
+  stage.untilRuns("www-address", undefined);
+  expect(stage.hostsOf("www-service")).toBe("");
+  expectRecovery(stage);
+});
+
+test("the address does not wait for its unit, and the copy that clients use goes on", () => {
+  const stage = open(service());
+  slow(stage, "server8 www-service start", "server7 www-service stop");
+  pause(stage);
+  expect(stage.untilRuns("www-address", "server8")).toBeLessThan(SOON_S);
+  expectRecovery(stage);
+  expect(stage.log).not.toMatch(/stop operation www-address.* on server8/);
+});
+
+test("the scheduler chooses the copy that stays, and a start of the other one is cancelled", () => {
+  const stage = open(`${service()}\nlocation best www 500: server7`);
+  slow(stage, "server8 www-service start");
+  pause(stage);
+  expect(stage.untilRuns("www-address", "server7")).toBeLessThan(SOON_S);
+  expect(stage.untilRuns("www-service", "server7")).toBeLessThan(SOON_S);
+  expectRecovery(stage);
+  expect(stage.log).not.toMatch(/stop operation www-address.* on server7/);
+});
+
+test("what uses the service from a third node stops before the last copy", () => {
+  const stage = open(`${group("stop_start")}\n${dummy("app")}
+    order first Mandatory: www app\nlocation third app inf: server6`);
+  pause(stage, () => slow(stage, "server6 app stop"));
+  expect(untilSingle(stage)).toBeLessThan(SOON_S);
+  stage.pass(5);
+  expect(stage.hostsOf("www-address")).toMatch(/^server\d$/);
+  stage.untilRuns("www-address", undefined);
+  expect(stage.hostsOf("app")).toBe("");
+  expectRecovery(stage);
+});
+
+test.each([
+  ["multiple-active=block", group("block"), ""],
+  ["an unmanaged dependent", group("stop_start"), dummy("www-service", "meta is-managed=false")],
+  ["maintenance", service(), "property maintenance-mode=true"],
+])("both copies stay with %s", (_, configuration, change) => {
+  const stage = open(configuration);
+  pause(stage, () => stage.configure(change));
+  stage.pass(10);
+  expect(stage.hostsOf("www-address")).toBe("server7 server8");
+});
+
+test.each(["hangs", "fails"])("the fencing of the paused host %s", (mode) => {
+  const stage = open(`${service()}\n${dummy("db")}\nlocation data db 100: server7
+    colocation near 5: db www\n${DEVICE} params mode=${mode}\nlocation f F 100: server6`);
+  slow(stage, "server8 www-service start");
+  pause(stage);
+  expect(stage.untilRuns("www-address", "server8")).toBeLessThan(SOON_S);
+});
+
+test("after a split of a pair, one address stops while a unit is still starting", () => {
+  const pair = { nodes: 2, isTwoNode: true };
+  const stage = open(service({ acceptsSplit: true, needsNoQuorum: true }), pair);
+  slow(stage, "server6 www-service start");
+  stage.world.network.partition(new Set([6]), new Set([7]));
+  stage.untilRuns("www-service", "server6 server7");
+  stage.event(() => stage.world.network.heal());
+  expect(untilSingle(stage)).toBeLessThan(SOON_S);
+  expectRecovery(stage);
+});

@@ -236,7 +236,7 @@ const APPLIED = [
 ].map((line) => `'${line}'`);
 
 /**
- * The commands that came with 0.3.0. They change the cluster, so they follow all other questions. They leave a service, the cause of
+ * The commands that came with 0.3.0 and later. They change the cluster, so they follow all other questions. They leave a service, the cause of
  * a failure, a ticket, the result of `check standby` and a turn of `maintain` behind.
  */
 const CHANGES: readonly string[] = [
@@ -251,6 +251,15 @@ const CHANGES: readonly string[] = [
   "quorate service test nothing",
   "quorate service add brief --address 172.25.12.102 && quorate service remove brief",
   "quorate service remove nothing",
+  "quorate service list --output-as=json",
+  "quorate service list nothing",
+  "quorate service add www --address 172.25.12.100 --stateless --accept-split --if-needed",
+  "quorate service add www --address 172.25.12.103 --if-needed",
+  "quorate service set www --add --address 172.25.12.103 --dry-run",
+  "quorate service set www",
+  "quorate service set nothing",
+  "quorate export",
+  "quorate invite --cancel",
   `crm configure save /root/all.crm && printf '%s\\n' ${APPLIED.join(" ")} >> /root/all.crm`,
   "quorate apply --check --output-as=json /root/all.crm",
   "quorate apply --yes --output-as=json /root/all.crm",

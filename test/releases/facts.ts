@@ -103,8 +103,12 @@ const CORRECTED: readonly RegExp[] = [
 ];
 
 /** Returns what any release has in a fixture, and today's program lacks. */
-export function lostSinceReleases(name: string, today: Facts): readonly string[] {
-  return RELEASES.flatMap((commit) =>
+export function lostSinceReleases(
+  name: string,
+  today: Facts,
+  releases: readonly string[] = RELEASES,
+): readonly string[] {
+  return releases.flatMap((commit) =>
     Facts.read(fixture(commit, name))
       .lostIn(today)
       .map((line) => `${releaseName(commit)} | ${line}`)

@@ -24,6 +24,7 @@ import { BINARY, ROOT } from "../e2e/hosts.ts";
 import { open } from "../sim/scenes/maintaining.ts";
 import { isReleaseMissing, LATEST_RELEASE, RELEASES, releaseDirectory } from "./build.ts";
 import { Facts, fixture, lostSinceReleases } from "./facts.ts";
+import { hasIds, observeIds } from "./ids.ts";
 import { observeInvocations, SAMPLE } from "./invocations.ts";
 import { noteOutput } from "./shapes.ts";
 import { CHANGE } from "./states.ts";
@@ -44,6 +45,16 @@ test(
   "commands end with the same codes, and print all members with the same types",
   () => {
     expect(lostSinceReleases("invocations.txt", observeInvocations(ROOT))).toEqual([]);
+  },
+  SLOW_MS,
+);
+
+test(
+  "commands give their resources and constraints the same ids, and findings keep theirs",
+  async () => {
+    expect(lostSinceReleases("ids.txt", await observeIds(ROOT), RELEASES.filter(hasIds))).toEqual(
+      [],
+    );
   },
   SLOW_MS,
 );

@@ -8,6 +8,7 @@ import { sectionOf } from "../../lib/pacemaker/cib/document.ts";
 import { RELEASES, releaseDirectory, releaseProgram } from "./build.ts";
 import { install, live, observeCluster, withLab } from "./cluster.ts";
 import { type Facts, fixture } from "./facts.ts";
+import { hasIds, observeIds } from "./ids.ts";
 import { observeInvocations, SAMPLE } from "./invocations.ts";
 import { recordStates } from "./states.ts";
 import { observeStored, packStored } from "./stored.ts";
@@ -32,12 +33,14 @@ async function recordPause(): Promise<void> {
   if (!existsSync(join(tree, "lib/adopt/pause.ts"))) return;
   const old = (name: string) => import(`${tree}/lib/${name}.ts`);
   const { pause, transientAttributes } = await old("adopt/pause");
+  // Up to 0.3.0, the function is in adopt, with another name.
+  const kept = transientAttributes ?? (await old("control/kept-attributes")).keptAttributes;
   const { statusOf } = await old("adopt/checks");
   const { runningServices } = await old("adopt/running");
   const root = parseXml(readFileSync(SAMPLE, "utf8"));
   const record = {
     services: runningServices(statusOf(root, 0)),
-    attributes: transientAttributes(root),
+    attributes: kept(root),
   };
   writeFileSync(path("paused.xml"), writeXml(sectionOf(pause(root, record), "crm_config")));
 }
@@ -46,6 +49,7 @@ mkdirSync(dirname(path("tables.txt")), { recursive: true });
 (await observeTables(tree)).write(path("tables.txt"));
 observeInvocations(tree).write(path("invocations.txt"));
 await recordPause();
+if (hasIds(commit)) (await observeIds(tree)).write(path("ids.txt"));
 await recordStates(tree, path("states"));
 
 const answers: Facts[] = [];

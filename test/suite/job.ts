@@ -67,7 +67,7 @@ function tallyOf(report: string): Tally {
 }
 
 /** Returns the lines in which tests say why they are skipped. If they say nothing, it returns their names. */
-function skipNotes(output: string): readonly string[] {
+export function skipNotes(output: string): readonly string[] {
   const lines = output.split("\n");
   const notes = lines.filter(
     (l) => /skipp?ed|skips/i.test(l) && !/^( *\d+ |\((pass|skip)\))/.test(l),

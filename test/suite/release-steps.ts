@@ -157,6 +157,11 @@ export function releaseSteps(isFull: boolean): readonly Step[] {
     ...referenceSteps(isFull),
     ...seededSteps(SEED),
     ...suite.filter(({ runsOn }) => runsOn === "machine"),
+    // It builds the program anew, and runs several labs itself.
+    onHosts("tests of the latest release", "npm run test:compat", {
+      runsOn: "machine",
+      limitMinutes: 120,
+    }),
     onHosts("demo", "npm run demo && dist/quorate lab --name demo down", { runsOn: "machine" }),
   ];
 }

@@ -1,0 +1,156 @@
+/** A release's own tests of commands and of its manual: which they are, a tree in which they meet today's program, and what their results mean. */
+import { chmodSync, cpSync, existsSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { attr, type XmlElement } from "../../lib/base/xml/node.ts";
+import { parseXml } from "../../lib/base/xml/parse.ts";
+import { DATA } from "../reference/data.ts";
+import { FOR_SOURCES } from "../suite/engine.ts";
+import { runJob, skipNotes } from "../suite/job.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
+import { ROOT } from "../suite/stages.ts";
+import type { Correction } from "./corrections.ts";
+
+/** What the release gives to the tree. It has none of the program, so no test can pass by using the release's. */
+const OF_RELEASE = ["test", "docs", "README.md", "CHANGELOG.md", "bunfig.toml"];
+const PROGRAM = ["agents", "cmd", "lib", "build.ts", "package.json", "tsconfig.json"];
+/** These stand in for the machine, and so must fit the inside of today's program. */
+const MACHINE = ["test/sim", "test/lib/support"];
+
+/** Fills an empty folder with the tests and pages of a release, and with today's sources and dist/ where they expect their own. */
+export function layTree(release: string, tree: string): void {
+  const copy = (from: string, name: string): void => {
+    rmSync(join(tree, name), { recursive: true, force: true });
+    cpSync(join(from, name), join(tree, name), { recursive: true, verbatimSymlinks: true });
+  };
+  // Some tests act as another user.
+  chmodSync(tree, 0o755);
+  for (const name of OF_RELEASE) copy(release, name);
+  for (const name of [...PROGRAM, ...MACHINE, "dist"]) copy(ROOT, name);
+  symlinkSync(join(ROOT, "node_modules"), join(tree, "node_modules"));
+}
+
+export interface Part {
+  readonly name: string;
+  /** Below test/. */
+  readonly files: readonly string[];
+  readonly isOnHosts: boolean;
+}
+
+/** Tests on hosts whose subject is a command, although they read no page. */
+const OF_COMMANDS =
+  /^e2e\/(compare|fencing-tools|ring-tools|terminal|trouble|walkthrough|web)\.|^long\/(adopt|apply|crm-.*|failover-changes|hasty-scripts|join|keepalived|maintain|puppet|standby)\./;
+/** These are about the checkout, not about the program. */
+const OF_CHECKOUT = /^cmd\/(demo|package|version)\.|^long\/contributing\./;
+
+const transpiler = new Bun.Transpiler({ loader: "ts" });
+
+/** Returns whether a test imports a file, itself or through its helpers. */
+function reaches(release: string, file: string, wanted: RegExp): boolean {
+  const found = new Set([`test/${file}`]);
+  for (const path of found) {
+    if (wanted.test(path)) return true;
+    if (!/^test\/.*\.ts$/.test(path)) continue;
+    for (const one of transpiler.scanImports(readFileSync(join(release, path)))) {
+      if (one.path.startsWith(".")) found.add(join(dirname(path), one.path));
+    }
+  }
+  return false;
+}
+
+/** Returns the tests of a release that run commands in their own process, and those that type them on hosts. */
+export function partsOf(release: string): readonly Part[] {
+  const all = [...new Bun.Glob("{cmd,lib,e2e,long}/**/*.test.ts").scanSync(join(release, "test"))];
+  const {
+    hosts = [],
+    rehearse = [],
+    commands = [],
+  } = Object.groupBy(all.sort(), (file) => {
+    if (OF_CHECKOUT.test(file)) return "none";
+    if (/^(e2e|long)\//.test(file)) {
+      const isTyped = OF_COMMANDS.test(file) || reaches(release, file, /^test\/e2e\/manual\.ts$/);
+      return isTyped ? "hosts" : "none";
+    }
+    if (!file.startsWith("cmd/") && !reaches(release, file, /^cmd\//)) return "none";
+    return file.startsWith("lib/rehearse/") ? "rehearse" : "commands";
+  });
+  return [
+    { name: "commands", files: commands, isOnHosts: false },
+    { name: "rehearsals", files: rehearse, isOnHosts: false },
+    ...hosts.map((file) => ({ name: `hosts: ${file}`, files: [file], isOnHosts: true })),
+  ];
+}
+
+export interface TestResult {
+  readonly file: string;
+  readonly title: string;
+  readonly kind: "passed" | "failed" | "skipped";
+}
+
+/** The title of a failure that belongs to no test, as when a file does not load. */
+const OUTSIDE = "(outside of its tests)";
+
+function resultsIn(el: XmlElement, titles: readonly string[] = []): readonly TestResult[] {
+  const [name = "", path = ""] = [attr(el, "name"), attr(el, "file")];
+  if (el.name !== "testcase") {
+    const isGroup = el.name === "testsuite" && name !== path;
+    return el.children.flatMap((one) => resultsIn(one, isGroup ? [...titles, name] : titles));
+  }
+  const has = (child: string): boolean => el.children.some((one) => one.name === child);
+  const kind = has("failure") ? "failed" : has("skipped") ? "skipped" : "passed";
+  return [{ file: path.replace(/^test\//, ""), title: [...titles, name].join(" > "), kind }];
+}
+
+/**
+ * Runs a part in a tree. Returns its results and what it has to say about them; undefined if it was interrupted.
+ * @param folder a directory for this part alone, which is created
+ */
+export async function runPart(
+  tree: string,
+  { name, files, isOnHosts }: Part,
+  folder: string,
+  interruption?: AbortSignal,
+): Promise<{ results: readonly TestResult[]; lines: readonly string[] } | undefined> {
+  const [report, log] = [`${folder}/results.xml`, `${folder}/log`];
+  const command = [
+    ...["env", "-C", tree, "bun", "test", `--timeout=${COMPUTING_LIMIT_MS}`],
+    ...["--reporter=junit", `--reporter-outfile=${report}`],
+    ...files.map((file) => `./test/${file}`),
+  ];
+  const env = { QUORATE_REFERENCE: DATA, MATRIX: "sample", ...(!isOnHosts && FOR_SOURCES) };
+  const job = { name, work: { command }, isLowPriority: !isOnHosts, env };
+  const outcome = await runJob(job, folder, { interruption, log });
+  if (outcome === undefined) return undefined;
+  const results = existsSync(report) ? resultsIn(parseXml(readFileSync(report, "utf8"))) : [];
+  const output = readFileSync(log, "utf8");
+  const sections = output.split(/^(?=\S+\.test\.ts:$)/m);
+  const isBroken = (file: string): boolean =>
+    !results.some((one) => one.file === file) ||
+    sections.some((text) => text.includes(`test/${file}:\n`) && /^# Unhandled error/m.test(text));
+  const isUnexplained = outcome.failed > 0 && !results.some(({ kind }) => kind === "failed");
+  const broken = isUnexplained && !files.some(isBroken) ? files : files.filter(isBroken);
+  return {
+    results: [...results, ...broken.map((file) => ({ file, title: OUTSIDE, kind: "failed" }))],
+    lines: outcome.failed > 0 ? outcome.lines : skipNotes(output),
+  };
+}
+
+/** Returns a line for each failure that is not listed, and for each listed test of these files that has not failed. */
+export function problemsIn(
+  results: readonly TestResult[],
+  corrections: readonly Correction[],
+): readonly string[] {
+  const nameOf = ({ file, title }: Omit<TestResult, "kind">): string => `${file}: ${title}`;
+  const namesOf = (wanted: TestResult["kind"]): ReadonlySet<string> =>
+    new Set(results.filter(({ kind }) => kind === wanted).map(nameOf));
+  const listed = new Set(
+    corrections
+      .filter(({ file }) => results.some((one) => one.file === file))
+      .flatMap(({ file, tests }) => tests.map((title) => nameOf({ file, title }))),
+  );
+  const failed = namesOf("failed");
+  const needless = listed.difference(failed).difference(namesOf("skipped"));
+  return [
+    ...[...failed.difference(listed)].map((name) => `BREAK: ${name}`),
+    ...[...needless].map((name) => `LISTED, BUT DOES NOT FAIL: ${name}`),
+  ];
+}

@@ -106,6 +106,7 @@ const FEATURES: readonly Module[] = [
   command(
     "join/command",
     "corosync",
+    "findings",
     "join/system",
     "qdevice/server",
     "sbd/command",
@@ -302,7 +303,8 @@ export const MANAGER_LAYERS: readonly string[] = [
   // What decides for the cluster.
   "doubts controller departure.ts parts.ts",
   // Clients, remote nodes, and the wiring.
-  "services abandoned-stops.ts withdrawal.ts connections instruction-handler.ts attribute-handler.ts",
+  "services withdrawal.ts connections instruction-handler.ts attribute-handler.ts",
+  "abandoned-stops.ts pair-services.ts",
   "message-handler.ts inbox.ts executor-port.ts replica.ts spare-watchdog.ts pacemakerd.ts",
 ].flatMap((line) => line.split(" "));
 

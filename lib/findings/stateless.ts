@@ -2,8 +2,9 @@
 import { listText } from "../base/list-text.ts";
 import { isTrue } from "../base/truth.ts";
 import { type CorosyncConfig, lacksThirdVote } from "../corosync/conf/config.ts";
-import { ACCEPT_SPLIT, STATELESS } from "../pacemaker/cib/meta.ts";
+import { ACCEPT_SPLIT, STATELESS, WITHOUT_QUORUM } from "../pacemaker/cib/meta.ts";
 import { withNeeded } from "../pacemaker/status/dependencies.ts";
+import { serviceOf } from "../pacemaker/status/services.ts";
 import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
 import { acceptsSplit, mayHaveStateless } from "../pacemaker/status/stateless.ts";
 import { leavesOf } from "../pacemaker/status/tree.ts";
@@ -21,9 +22,36 @@ function about(
   return [{ topic: "fencing", subjects: ids, isList: true, ...describe(listText(ids, 5), ids) }];
 }
 
+/** Finds the services that accept a split, which only a pair has to, unless somebody has asked them to serve without quorum. */
+export function splitFindings(
+  status: ClusterStatus,
+  config: Pick<CorosyncConfig, "quorum" | "nodes"> | undefined,
+): readonly CheckFinding[] {
+  if (!config || config.nodes.length + Number(config.quorum?.device !== undefined) < 3) return [];
+  const parts = status.resources
+    .flatMap(leavesOf)
+    .filter((one) => one.stateless && acceptsSplit(one) && !isTrue(one.meta.get(WITHOUT_QUORUM)));
+  const goesOn = ["freeze", "ignore"].includes(status.options.noQuorumPolicy);
+  return [...Map.groupBy(parts, serviceOf)].flatMap(([name, own]) => {
+    if (name === undefined) return [];
+    const splits = goesOn || own.some(({ requires }) => requires === "nothing");
+    return {
+      id: "split-still-accepted",
+      topic: "fencing",
+      level: "notice",
+      subjects: [name],
+      what: `${name} still accepts a split, although the cluster has a third vote`,
+      why: splits
+        ? "A node that is cut off keeps it running, beside the new copy."
+        : "It needs quorum now, but would run twice in a split if the cluster became a pair again.",
+      remedies: [{ words: ["quorate", "service", "set", name, "--remove", "--accept-split"] }],
+    };
+  });
+}
+
 export function statelessFindings(
   status: ClusterStatus,
-  config: Pick<CorosyncConfig, "quorum"> | undefined,
+  config: Pick<CorosyncConfig, "quorum" | "nodes"> | undefined,
 ): readonly CheckFinding[] {
   const leaves = status.resources.flatMap(leavesOf).filter(({ fenceDevice }) => !fenceDevice);
   const marked = leaves.filter(({ meta }) => isTrue(meta.get(STATELESS)));
@@ -38,6 +66,7 @@ export function statelessFindings(
   const isLevelLow = !mayHaveStateless(status.cib.doc.root);
   const slow = withNeeded(status, fencingEnabled ? ordinary.map(({ name }) => name) : []);
   return [
+    ...splitFindings(status, config),
     ...about(
       marked.filter((leaf) => !leaf.stateless),
       (names, ids) => ({

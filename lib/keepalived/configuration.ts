@@ -234,10 +234,11 @@ export function importedConfiguration(
   hosts: readonly string[],
   {
     acceptsSplit,
-    needsNoQuorum,
-  }: { readonly acceptsSplit: boolean; readonly needsNoQuorum: boolean },
+    isWithoutQuorum,
+  }: { readonly acceptsSplit: boolean; readonly isWithoutQuorum: boolean },
   remarks: ImportRemarks,
 ): string {
+  const needsNoQuorum = isWithoutQuorum || (acceptsSplit && hosts.length === 2);
   const split = needsNoQuorum
     ? "each side of a split holds its addresses, even a single node"
     : acceptsSplit
@@ -248,7 +249,7 @@ export function importedConfiguration(
     remarks.add(entry, `an instance moves without fencing, as a stateless service: ${split}`, rank);
   const out = new ImportedResources(
     hosts,
-    statelessMeta({ isStateless: true, acceptsSplit, needsNoQuorum }),
+    statelessMeta({ isStateless: true, acceptsSplit, needsNoQuorum, isWithoutQuorum }),
     remarks,
   );
   const writer = new Writer(hosts, out, remarks);

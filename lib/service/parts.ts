@@ -1,7 +1,7 @@
 /** The primitives that a service is made of: for `quorate service`, the wizard and the import. */
 
 import { canonicalIp, isIpv6 } from "../base/ip-address.ts";
-import { MISS_THRESHOLD, STOP_WAIT } from "../pacemaker/cib/meta.ts";
+import { MISS_THRESHOLD, STOP_WAIT, WITHOUT_QUORUM } from "../pacemaker/cib/meta.ts";
 import type { ServiceAddress } from "../pacemaker/cib/service-agents.ts";
 import { ADDRESSES_AGENT, FITNESS_AGENT, withPrefix } from "../pacemaker/cib/service-agents.ts";
 import type { PartSettings, ServicePart } from "./statements.ts";
@@ -23,6 +23,8 @@ export interface ServiceDescription {
   readonly isStateless?: boolean;
   readonly acceptsSplit?: boolean;
   readonly needsNoQuorum?: boolean;
+  /** Somebody has asked for that. Otherwise it has followed from the two votes of a pair, and ends with them. */
+  readonly isWithoutQuorum?: boolean;
   /** The units and checks run on all nodes, and the addresses on one where they work. */
   readonly isEverywhere?: boolean;
   /** Remote nodes can neither be asked beforehand, nor guard a unit. */
@@ -43,12 +45,16 @@ const partId = (name: string, what: string, at = 0): string =>
   `${name}-${what}${at ? `-${at + 1}` : ""}`;
 
 export function statelessMeta(
-  service: Pick<ServiceDescription, "isStateless" | "acceptsSplit" | "needsNoQuorum">,
+  service: Pick<
+    ServiceDescription,
+    "isStateless" | "acceptsSplit" | "needsNoQuorum" | "isWithoutQuorum"
+  >,
 ): PartSettings {
   return {
     stateless: service.isStateless ? "true" : undefined,
     "accept-split": service.acceptsSplit ? "true" : undefined,
     requires: service.needsNoQuorum ? "nothing" : undefined,
+    [WITHOUT_QUORUM]: service.isWithoutQuorum ? "true" : undefined,
   };
 }
 

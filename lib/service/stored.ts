@@ -13,7 +13,7 @@ import { findObject } from "../crm/objects.ts";
 import { deleteObjects } from "../crm/references.ts";
 import { isIdInUse } from "../crm/used-ids.ts";
 import { appendToSection, sectionOf, withSection } from "../pacemaker/cib/document.ts";
-import { MISS_THRESHOLD, STATELESS } from "../pacemaker/cib/meta.ts";
+import { MISS_THRESHOLD, STATELESS, WITHOUT_QUORUM } from "../pacemaker/cib/meta.ts";
 import { ADDRESSES_AGENT, addressesIn, FITNESS_AGENT } from "../pacemaker/cib/service-agents.ts";
 import { isCloned, runsAgent, serviceParts } from "../pacemaker/status/services.ts";
 import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
@@ -77,6 +77,7 @@ export function storedService(status: ClusterStatus, name: string): ServiceDescr
     isStateless: isTrue(first.meta.get(STATELESS)),
     acceptsSplit: acceptsSplit(first),
     needsNoQuorum: first.stateless && first.requires === "nothing",
+    isWithoutQuorum: isTrue(first.meta.get(WITHOUT_QUORUM)),
     isEverywhere: units.some(isCloned),
     avoidsRemoteNodes: findObject(status.cib.doc.root, `${name}-on-members`) !== undefined,
     isOfEarlierRelease: !runsAgent(first, ADDRESSES_AGENT),

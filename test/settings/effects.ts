@@ -49,6 +49,9 @@ export const effects = {
     "a package is upgraded on each node": ["meta:quorate-service"],
     "a unit whose stop hangs holds up no move": ["meta:stop-wait"],
   },
+  "sim/scenes/third-vote": {
+    "--without-quorum outlasts a third vote": ["meta:without-quorum"],
+  },
   "sim/scenes/stateless": {
     "stateless: it moves after the wait": ["meta:stateless"],
     "accept-split: it moves at once": ["meta:accept-split"],

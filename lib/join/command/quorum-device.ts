@@ -18,6 +18,7 @@ import { clusterFacts } from "./cluster-facts.ts";
 import { followFailover } from "./failover.ts";
 import { withQuorumDevice } from "./node-changes.ts";
 import { makeChange, newChange, settledConf, surveyNodes } from "./ring-configuration.ts";
+import { warnOfSplits } from "./split-warning.ts";
 
 const DEVICE_PORT = 5403;
 const ANSWER_MS = 5000;
@@ -67,6 +68,7 @@ async function changeDevice(
   const what = `quorate qdevice ${host ?? "--remove"}`;
   await makeChange(session, newChange(survey, { what, after, awaitsVote: host !== undefined }));
   await followFailover(session);
+  await warnOfSplits(session, config);
 }
 
 /** Sets the device and waits until it votes for every node. @throws CrmError */

@@ -42,11 +42,10 @@ export async function importKeepalived(
       remarks.add({ file, line: 1 }, "the file has no usable vrrp_instance", "act");
     instances.push(...own);
   }
-  const needsNoQuorum = withoutQuorum || (acceptSplit && hosts.length === 2);
   const out = importedConfiguration(
     instances,
     hosts,
-    { acceptsSplit: acceptSplit, needsNoQuorum },
+    { acceptsSplit: acceptSplit, isWithoutQuorum: withoutQuorum },
     remarks,
   );
   return { exit: out === "" ? Exit.dataError : Exit.ok, out, err: remarks.text() };

@@ -27,6 +27,7 @@ export const ALERT_META: readonly string[] = [
 ];
 export const STATELESS = "stateless";
 export const ACCEPT_SPLIT = "accept-split";
+export const WITHOUT_QUORUM = "without-quorum";
 export const STOP_WAIT = "stop-wait";
 export const SERVICE_MARK = "quorate-service";
 
@@ -100,6 +101,12 @@ export const resourceMeta: readonly MetaAttribute[] = [
     type: BOOLEAN,
     default: "false",
     help: "Whether a stateless resource may run on both sides of a split (Quorate only)",
+  },
+  {
+    name: WITHOUT_QUORUM,
+    type: BOOLEAN,
+    default: "false",
+    help: "Whether a service keeps requires=nothing when a pair gets a third vote (Quorate only)",
   },
   {
     name: STOP_WAIT,

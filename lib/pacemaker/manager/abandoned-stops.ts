@@ -2,43 +2,33 @@
  * Takes back the stop of a command that has been killed, or whose host is lost (status/own-stops.ts). The manager of the
  * author's node knows whether it is still connected; the controller stands in for a manager that is no member.
  */
-import { makePatchset } from "../../base/xml/patch.ts";
-import { raiseVersion } from "../cib/document.ts";
 import { authoredStops, nodeOfAuthor, withoutStopsOf } from "../status/own-stops.ts";
-import { modifyCib } from "./cib/apply.ts";
+import { OwnEdits } from "./cib/own-edits.ts";
 import type { Context } from "./context.ts";
 import type { Membership } from "./membership.ts";
 import type { Clients } from "./services/session.ts";
 
 export class AbandonedStops {
-  /** The membership and the version for which the last patch was sent, so that a refused one is not repeated. */
-  private sentFor: string | undefined;
+  private readonly edits: OwnEdits;
 
   constructor(
     private readonly context: Context,
     private readonly membership: Membership,
     private readonly clients: Clients,
-  ) {}
+  ) {
+    this.edits = new OwnEdits(context, membership);
+  }
 
   consider(): void {
-    const { context, membership } = this;
-    const { root, version } = context.doc;
-    if (!membership.isSettled || context.isIsolated) return;
-    const stops = authoredStops(root).filter(({ author }) => this.isGone(author));
-    const occasion = `${membership.label} ${version.adminEpoch} ${version.epoch}`;
-    if (stops.length === 0 || occasion === this.sentFor || !this.mayStartAnything) return;
-    this.sentFor = occasion;
+    const { root } = this.context.doc;
+    const all = authoredStops(root);
+    if (all.length === 0 || !this.edits.isPossible) return;
+    const stops = all.filter(({ author }) => this.isGone(author));
+    if (stops.length === 0 || !this.mayStartAnything) return;
     const authors = stops.map(({ author }) => author);
-    const next = raiseVersion(withoutStopsOf(root, authors), true);
-    // The patch fits only this version, so it never overwrites a stop that somebody makes meanwhile.
-    modifyCib(
-      context,
-      "",
-      makePatchset(root, next, { versions: "configuration" })!,
-      "cib_apply_diff",
-    );
     const names = [...new Set(stops.map(({ resource }) => resource))].join(" ");
-    context.log("notice", `Taking back the stop of ${names}: the command that made it is gone`);
+    const news = `Taking back the stop of ${names}: the command that made it is gone`;
+    this.edits.send(withoutStopsOf(root, authors), news);
   }
 
   private isGone(author: string): boolean {

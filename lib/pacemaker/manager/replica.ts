@@ -35,6 +35,7 @@ import { Isolation } from "./isolation.ts";
 import { Membership } from "./membership.ts";
 import { MessageHandler } from "./message-handler.ts";
 import type { RepeatRound } from "./messages.ts";
+import { PairServices } from "./pair-services.ts";
 import { Divergence } from "./protocol/divergence.ts";
 import { Lineage } from "./protocol/lineage.ts";
 import { Negotiation } from "./protocol/negotiation.ts";
@@ -76,6 +77,7 @@ export class Replica {
   readonly lineage: Lineage;
   readonly door: FrontDoor;
   private readonly abandonedStops: AbandonedStops;
+  private readonly pairServices: PairServices;
   private readonly quorum: Quorum;
   readonly isolation: Isolation;
   readonly departure: Departure;
@@ -141,6 +143,7 @@ export class Replica {
     this.executor = new Executor(executorPort(this), config.interrupted);
     this.door = new FrontDoor(this);
     this.abandonedStops = new AbandonedStops(context, membership, this.door.clients);
+    this.pairServices = new PairServices(context, membership);
     this.watchdog = new Watchdog(context, {
       ringTrustedUntil: () => this.isolation.trustedUntil,
       isIdle: () => this.isIdle,
@@ -282,6 +285,7 @@ export class Replica {
       this.door.cib.release();
       this.abandonedStops.consider();
     }
+    this.pairServices.consider();
     this.remotes.consider();
     this.round.handover.consider();
     this.guardRing();

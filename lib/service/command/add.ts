@@ -248,6 +248,7 @@ async function requireSame(
       ...wanted,
       units,
       needsNoQuorum: wanted.needsNoQuorum || had.needsNoQuorum === true,
+      isWithoutQuorum: had.isWithoutQuorum === true,
     }) === statementsText(had);
   const realUnits = async (): Promise<readonly string[]> =>
     withoutAliases(

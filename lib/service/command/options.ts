@@ -126,6 +126,7 @@ export function describedBy(args: ServiceArgs, had: ServiceDescription): Service
     isStateless: flag(args.stateless, had.isStateless),
     acceptsSplit,
     needsNoQuorum: flag(args.withoutQuorum, had.needsNoQuorum && acceptsSplit),
+    isWithoutQuorum: flag(args.withoutQuorum, had.isWithoutQuorum && acceptsSplit),
     isEverywhere: flag(args.everywhere, had.isEverywhere),
   };
   const flaw = descriptionFlaw(service);

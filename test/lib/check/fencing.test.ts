@@ -15,6 +15,7 @@ const THIRD_VOTE = "device {\nmodel: net\nvotes: 1\n}";
 const WATCHDOGS = `${ON} stonith-watchdog-timeout=-1; attr a #watchdog=1+1; attr b #lease=1+1`;
 const SBD = `${ON}; primitive S stonith:fence_sbd; attr a #sbd=disks; attr b #sbd=disks`;
 const WEB = "primitive web Dummy meta stateless=true";
+const SPLITS = `${WEB} accept-split=true quorate-service=www`;
 
 function found(text: string, quorum = ""): readonly CheckFinding[] {
   const conf = text.startsWith("nodes a b;") ? CONF.replace(/node \{\nname: c[^}]*\}/, "") : CONF;
@@ -48,6 +49,10 @@ test.each([
   [`${DEVICE}; ${WEB}`, "", ""],
   [`${PAIR}; ${WEB}`, "two_node: 1", "notice stateless-needs-fencing web"],
   [`${PAIR}; ${WEB} accept-split=true`, "two_node: 1", ""],
+  [`${PAIR}; ${SPLITS}`, "two_node: 1", ""],
+  [`${PAIR}; ${SPLITS}`, THIRD_VOTE, "notice split-still-accepted www"],
+  [`${DEVICE}; ${SPLITS} requires=nothing`, "", "notice split-still-accepted www"],
+  [`${DEVICE}; ${SPLITS} requires=nothing without-quorum=true`, "", ""],
   [`${PAIR}; ${WEB}; ${IGNORE}`, "", "notice stateless-needs-fencing web"],
   [`${ON} no-quorum-policy=freeze; ${WEB}`, "", "warning stateless-needs-fencing web"],
   [

@@ -1,12 +1,16 @@
 # The cluster of docs/first-cluster.md, on hosts that have Quorate and nginx installed:
 #   ansible-playbook -i server6,server7,server8 cluster.yml
-# To add a host, name it too. The first one must stay the same.
+# To add a host, name it too. For one that was installed anew, run "quorate remove HOST" on another one first.
 - hosts: all
   become: true
   gather_facts: false
   any_errors_fatal: true
   vars:
-    first: "{{ ansible_play_hosts_all[0] }}"
+    members: >-
+      {{ ansible_play_hosts_all | map('extract', hostvars)
+      | selectattr('key.stat.exists') | map(attribute='inventory_hostname') | list }}
+    # A new host creates the cluster only if no host has a key.
+    first: "{{ (members + ansible_play_hosts_all) | first }}"
     address: 172.25.12.200
   tasks:
     - name: See which hosts are new

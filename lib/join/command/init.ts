@@ -13,7 +13,8 @@ import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
 import { parseFailover, setFailover, timersKeeping } from "./failover.ts";
 import { invitationTerms, invite } from "./invite.ts";
 import { ringNetworks } from "./networks.ts";
-import { alreadySo, presentRing, requireFreshHost } from "./new-member.ts";
+import { alreadySo, presentRing, requireFreshHost, requireNoCluster } from "./new-member.ts";
+import { requireUnwanted } from "./other-ring.ts";
 import { newKey, writeConf, writeKey } from "./ring-configuration.ts";
 import { crm, startCluster } from "./services.ts";
 
@@ -41,10 +42,12 @@ export async function writeNewCluster(
   session: Session,
   { name, addresses, ports, failoverMs }: NewCluster,
 ): Promise<void> {
-  await requireFreshHost(session);
+  await requireNoCluster(session);
   const text = newClusterConfiguration(name, { name: session.hostName, addresses, ports });
   const config = configOf({ path: confPath(session.env), text });
-  if (failoverMs !== undefined) timersKeeping(config, failoverMs);
+  const timers = failoverMs === undefined ? undefined : timersKeeping(config, failoverMs);
+  await requireUnwanted(session, timers?.config ?? config);
+  await requireFreshHost(session);
   setEarlierStateAside(session.now());
   writeKey(config.totem.keyfile, newKey());
   writeConf(session, text);

@@ -41,14 +41,15 @@ export async function join(args: JoinArgs, session: Session): Promise<ToolResult
   const ring = args.ifNeeded ? await presentRing(session) : undefined;
   if (ring !== undefined) {
     const names = [host, ...(await addressesOf(host))];
-    const isMember = ring.nodes.some(({ name, links }) =>
+    const named = ring.nodes.filter(({ name, links }) =>
       [name, ...links].some((one) => names.includes(one ?? "")),
     );
     return await alreadySo(
       session,
       ring,
       args.address?.split(","),
-      isMember ? undefined : `${host} is not one of its nodes`,
+      named.length > 0 ? undefined : `${host} is not one of its nodes`,
+      named,
     );
   }
   const token =

@@ -28,10 +28,12 @@ import { checkSettings, installSettings, withWatchdog } from "./host-settings.ts
 import { nextMessage, requireTls, sendMessage } from "./invitation.ts";
 import { levelRefusal } from "./levels.ts";
 import { offeredNetworks } from "./networks.ts";
+import { nodeOfOtherRing } from "./other-ring.ts";
 import { followQuorumDevice } from "./quorum-device.ts";
 import { leaveCluster } from "./removal.ts";
 import { writeConf, writeKey } from "./ring-configuration.ts";
 import { onlineCount, startCluster } from "./services.ts";
+import { warnOfSplits } from "./split-warning.ts";
 
 /** All nodes must take the new configuration, and the member waits for them. */
 const ADMISSION_MS = 60_000;
@@ -57,12 +59,17 @@ export async function presentRing(session: Session): Promise<CorosyncConfig | un
   return isSample(config) ? undefined : config;
 }
 
-/** Ends a command with `--if-needed` on a host that has a cluster. @throws CrmError if that is not as wanted */
+/**
+ * Ends a command with `--if-needed` on a host that has a cluster.
+ * @param peers the nodes that must not be on another ring
+ * @throws CrmError if that is not as wanted
+ */
 export async function alreadySo(
   session: Session,
   ring: CorosyncConfig,
   addresses: readonly string[] | undefined,
   difference: string | undefined,
+  peers = ring.nodes,
 ): Promise<ToolResult> {
   const missing = addresses?.find(
     (one) =>
@@ -72,6 +79,11 @@ export async function alreadySo(
   );
   const why = difference ?? (missing && `its ring does not use ${missing}`);
   if (why) throw new CrmError(`this host already belongs to a cluster, but ${why}`, Exit.exists);
+  const stranger = await nodeOfOtherRing(session, ring, peers);
+  if (stranger !== undefined) {
+    const text = `this host already belongs to a cluster, but ${stranger} runs corosync and is not on its ring. If one of the two was installed anew or removed, run "quorate remove --this-host" there, and let it join. Otherwise, does a firewall close ${ringPortsText(ring)}?`;
+    throw new CrmError(text, Exit.exists);
+  }
   if ((await onlineCount(session)) === 0)
     printWarnings(
       session,
@@ -342,6 +354,7 @@ export async function joinCluster(
     const text = `${invitation.host} has accepted ${request.name}. The cluster starts here.`;
     printLine(session, "success", text);
     await arrive(session, request, system);
+    await warnOfSplits(session, configOf(await readConf(session)));
   } finally {
     lock.drop();
   }

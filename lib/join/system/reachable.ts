@@ -1,6 +1,11 @@
 /** Whether a program listens at a TCP port. */
 import { connect } from "node:net";
 
+/** Returns whether a host is up: it accepts a connection at this port, or refuses it. */
+export async function isHostUp(host: string, port: number, limitMs: number): Promise<boolean> {
+  return (await whyUnreachable(host, port, limitMs))?.includes("ECONNREFUSED") ?? true;
+}
+
 /** Returns why no connection can be made within this time; undefined if one can. */
 export function whyUnreachable(
   host: string,

@@ -9,7 +9,6 @@ import {
 } from "../../../lib/base/fitness.ts";
 import { parseJson } from "../../../lib/base/json.ts";
 import { wordsIn } from "../../../lib/base/words.ts";
-import { SERVICE_MARK } from "../../../lib/pacemaker/cib/meta.ts";
 import type { AgentCall } from "../../agent.ts";
 import { defineAgent, reasonOf } from "../../agent.ts";
 import { hostAddresses } from "../heartbeat/virtual-address.ts";
@@ -211,8 +210,7 @@ function* restartIfFrozen(call: AgentCall, host: FitnessHost, was: StoredFitness
   store(call, host, next);
   if (next.restarts === was.restarts) return;
   const group = `//clone/group[primitive[@id="${call.instance}"]]`;
-  const marked = `meta_attributes/nvpair[@name="${SERVICE_MARK}"]`;
-  const unit = yield* host.findResource(`${group}/primitive[@class="systemd"][${marked}][1]`);
+  const unit = yield* host.findResource(`${group}/primitive[@class="systemd"][1]`);
   if (unit === undefined) return;
   call.log(`having ${unit} restarted: ${was.cause}`);
   yield* host.failResource(unit);

@@ -111,11 +111,13 @@ export async function runPart(
   interruption?: AbortSignal,
 ): Promise<{ results: readonly TestResult[]; lines: readonly string[] } | undefined> {
   const [report, log] = [`${folder}/results.xml`, `${folder}/log`];
-  const command = [
-    ...["env", "-C", tree, "bun", "test", `--timeout=${COMPUTING_LIMIT_MS}`],
-    ...["--reporter=junit", `--reporter-outfile=${report}`],
-    ...files.map((file) => `./test/${file}`),
+  const options = [
+    `--timeout=${COMPUTING_LIMIT_MS}`,
+    "--reporter=junit",
+    `--reporter-outfile=${report}`,
   ];
+  const paths = files.map((file) => `./test/${file}`);
+  const command = ["env", "-C", tree, "bun", "test", ...options, ...paths];
   const env = { QUORATE_REFERENCE: DATA, MATRIX: "sample", ...(!isOnHosts && FOR_SOURCES) };
   const job = { name, work: { command }, isLowPriority: !isOnHosts, env };
   const outcome = await runJob(job, folder, { interruption, log });

@@ -169,12 +169,16 @@ describe.skipIf(skip)("beside earlier releases", () => {
 describe.skipIf(skip)("a new host with another release", () => {
   const CONF = "/etc/corosync/corosync.conf";
 
-  /** Founds a cluster on server6, while one of the two hosts has the latest release. */
-  async function withCluster(released: string, work: (lab: Lab, line: string) => Promise<void>) {
+  /** Founds a cluster on server6, while one of the two hosts has a release. */
+  async function withCluster(
+    released: string,
+    work: (lab: Lab, line: string) => Promise<void>,
+    commit = LATEST_RELEASE,
+  ) {
     const folder = mkdtempSync(join(tmpdir(), "quorate-upgrade-"));
     const lab = Lab.open(`new${process.pid}`, "2", "--bare", `--bind=${folder}`);
     try {
-      await new Programs(lab, folder).install(released, LATEST_RELEASE);
+      await new Programs(lab, folder).install(released, commit);
       const [line] = /quorate join .*/.exec(await lab.must("server6", "quorate init --name web"));
       await work(lab, line);
     } finally {
@@ -201,11 +205,17 @@ describe.skipIf(skip)("a new host with another release", () => {
       await allOnline(lab, "server6");
     }));
 
-  test("it leaves again with the reason if that cluster works at a former level", () =>
-    withCluster("server6", async (lab, line) => {
-      await lab.must("server6", "quorate protocol lower 6");
-      const { exit, text } = await lab.sh("server7", line);
-      expect([exit, text]).toEqual([124, expect.stringContaining("the cluster works at level 6")]);
-      await lab.must("server7", `test ! -e ${CONF}`);
-    }));
+  test("it leaves again with the reason if 0.3.0, which checks no level, has admitted it", () =>
+    withCluster(
+      "server6",
+      async (lab, line) => {
+        const { exit, text } = await lab.sh("server7", line);
+        expect([exit, text]).toEqual([
+          124,
+          expect.stringContaining("the cluster works at level 6"),
+        ]);
+        await lab.must("server7", `test ! -e ${CONF}`);
+      },
+      RELEASES[3],
+    ));
 });

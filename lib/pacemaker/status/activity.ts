@@ -73,9 +73,11 @@ function isDown(resource: XmlElement, ignoredCounts: boolean): boolean {
   if (last === undefined) return false;
   const since = parseOperation(last).callId;
   return resource.children.every((entry) => {
-    if (attr(entry, IGNORED) !== undefined && entry === last) return ignoredCounts;
     const { task: operation, intervalMs, rc, callId } = parseOperation(entry);
     const status = Number(attr(entry, "op-status") ?? 0);
+    // Later results are merged into the same entry, which keeps the mark.
+    const isStale = ignoredCounts && (operation !== "stop" || status === OpStatus.pending);
+    if (attr(entry, IGNORED) !== undefined && entry === last && !isStale) return ignoredCounts;
     const isLater = status === OpStatus.pending ? intervalMs === 0 : callId > since;
     return (entry !== last && !isLater) || provesStopped({ operation, intervalMs, rc, status });
   });

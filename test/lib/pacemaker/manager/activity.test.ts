@@ -73,3 +73,17 @@ test.each([
   const { doc, settings } = new Member(lines).history("a", "stop=0", "db:0").context;
   expect(runsNothing([historyIn(nodeState(doc, "a"), "db:0")], settings)).toBe(expected);
 });
+
+test.each([
+  ["stop", 1, 0, true],
+  ["stop", 193, -1, false],
+  ["start", 0, 0, false],
+  ["monitor", 7, 0, true],
+])(
+  "after an ignored stop, a %s with rc %d and status %d is down: %p",
+  (task, rc, status, isDown) => {
+    const entry = `id="r_last_0" operation="${task}" interval="0" call-id="2" rc-code="${rc}" op-status="${status}"`;
+    const history = `<lrm_resource id="r"><lrm_rsc_op ${entry} quorate-ignored="true"/></lrm_resource>`;
+    expect(isKnownDown(parseXml(history))).toBe(isDown);
+  },
+);

@@ -20,6 +20,13 @@ test.each([[435, "a stateless mark"], ...FOUND])("seed %d passes with %s", (seed
   new JudgedRun(seed).run([addition]),
 );
 
+// In these, units stop slowly while their node leaves, or a database needs to; and a service runs on both sides of a split.
+test.each([
+  [29, "stop-wait"],
+  [6, "stop-wait"],
+  [6, "accept-split"],
+])("seed %d passes with %s", (seed, addition) => new JudgedRun(seed).run([addition]));
+
 const HARMFUL = RELEASES[3];
 const skip = whyNoRelease(HARMFUL);
 if (skip !== undefined) console.log(`judging the additions of 0.3.0 skipped: ${skip}`);

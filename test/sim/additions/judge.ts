@@ -9,7 +9,9 @@ import {
   type Addition,
   describe,
   drawScript,
+  type Feature,
   killsServices,
+  PRESUPPOSED,
   type Script,
 } from "./script.ts";
 
@@ -32,6 +34,7 @@ export function harmOf(addition: Addition, added: Costs, plain: Costs): readonly
       : []),
     ...more("lostOperations", "loses more operations"),
     ...more("stops", "is stopped more often"),
+    ...[...new Set(added.wrongs)].filter((wrong) => !plain.wrongs.includes(wrong)),
     ...added.down.flatMap((ids, at) =>
       ids.filter((id) => !plain.down[at]!.includes(id)).map((id) => `${id} stays down`),
     ),
@@ -59,16 +62,20 @@ export class JudgedRun {
     const usual = this.play(USUAL);
     for (const addition of additions) {
       if (addition === "early monitors" && !this.script.events.some(killsServices)) continue;
+      const more = PRESUPPOSED[addition] ?? [];
       const [added, plain] = USUAL.includes(addition)
         ? [usual, this.play(USUAL.filter((one) => one !== addition))]
-        : [this.play([...USUAL, addition]), usual];
+        : [
+            this.play([...USUAL, ...more, addition]),
+            more.length > 0 ? this.play([...USUAL, ...more]) : usual,
+          ];
       this.last = added.play;
       const harm = harmOf(addition, added.costs, plain.costs);
       if (harm.length > 0) throw new Violation(`with ${addition}, ${harm.join("; ")}`);
     }
   }
 
-  private play(additions: readonly Addition[]): { play: Play; costs: Costs } {
+  private play(additions: readonly Feature[]): { play: Play; costs: Costs } {
     this.last = new Play(this.script, additions, this.seed, this.release);
     return { play: this.last, costs: this.last.run() };
   }

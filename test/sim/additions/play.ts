@@ -3,7 +3,7 @@ import type { RunEffect } from "../../../lib/pacemaker/manager/api.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import { installRelease } from "../releases.ts";
 import { Stage } from "../scenes/stage.ts";
-import { type Addition, configurationOf, type Script, type ScriptEvent } from "./script.ts";
+import { configurationOf, type Feature, type Script, type ScriptEvent, UNITS } from "./script.ts";
 
 /** Longer than any delay of fencing, and than the slowest monitor. */
 const PAUSE_S = 60;
@@ -25,6 +25,8 @@ export interface Costs {
   readonly lostOperations: readonly string[];
   /** After each event, the services that run nowhere. */
   readonly down: readonly (readonly string[])[];
+  /** What has really run where or when it should not, as sentences. */
+  readonly wrongs: readonly string[];
 }
 
 const notificationOf = ({ environment }: RunEffect): string =>
@@ -44,15 +46,22 @@ export class Play {
   /** Nodes on which a demotion has not been followed by its notification yet. */
   private readonly demoted = new Set<number>();
   private readonly startedAt = new Map<string, number>();
+  private readonly wrongs: string[] = [];
+  private readonly services: readonly string[];
   private isBackendAway = false;
+  private isSplit = false;
+  /** A service is being killed, which is not the cluster's doing. */
+  private isStriking = false;
 
   constructor(
     private readonly script: Script,
-    private readonly additions: readonly Addition[],
+    private readonly additions: readonly Feature[],
     seed: number,
     release: string | undefined,
   ) {
-    this.stage = new Stage(script.world, seed);
+    const hasSystemd = additions.includes("slow units");
+    this.services = [...SERVICES, ...(hasSystemd ? UNITS : [])];
+    this.stage = new Stage({ ...script.world, hasSystemd }, seed);
     const { world } = this.stage;
     const { agents, nodes } = world;
     if (release !== undefined) for (const sim of nodes) installRelease(sim, release);
@@ -68,6 +77,44 @@ export class Play {
       this.ended(effect, exit);
       return exit;
     };
+    for (const { systemd } of nodes)
+      for (const [at, id] of UNITS.entries())
+        systemd.stopMs.set(`${id}.service`, script.stopMs[at]!);
+    const { started } = agents.watch;
+    Object.assign(agents.watch, {
+      started: (nodeId, id) => {
+        if (hasSystemd) this.startedAt.set(`${nodeId} ${id}`, world.now);
+        if (!UNITS.includes(id) && !this.maySplit(id)) started(nodeId, id);
+      },
+      stopped: (nodeId, id) => hasSystemd && this.wentDown(nodeId, id),
+    });
+  }
+
+  private maySplit(id: string): boolean {
+    return this.isSplit && this.additions.includes("accept-split") && ["ip", "web"].includes(id);
+  }
+
+  /** A unit ends when it does, whatever its manager has reported. */
+  private wentDown(nodeId: number, id: string): void {
+    const { agents, now } = this.stage.world;
+    if (this.isStriking) return;
+    const isUnit = id === "app" || UNITS.includes(id);
+    if (isUnit && now - this.startedAt.get(`${nodeId} ${id}`)! > MOMENT_MS) this.stops.push(id);
+    if (!this.stage.node(`server${nodeId}`).isUp) this.wrongs.push(`${id} outlasts its manager`);
+    const isNeeded = id === "back" || (id === "db" && this.script.fencing !== "none");
+    const users = isNeeded ? UNITS.slice(UNITS.indexOf(id) + 1) : [];
+    for (const user of users.filter((one) => agents.isRunning(nodeId, one)))
+      this.wrongs.push(`${id} stops while ${user} needs it`);
+  }
+
+  /** Notes what still runs although the cluster has had its time. */
+  private noteLeftovers(): void {
+    const { world } = this.stage;
+    for (const id of this.services.filter((one) => one !== "p1")) {
+      const hosts = world.nodes.filter((sim) => world.agents.isRunning(sim.id, id));
+      if (hosts.length > 1 && !this.maySplit(id)) this.wrongs.push(`${id} goes on running twice`);
+      if (hosts.some((sim) => !sim.isUp)) this.wrongs.push(`${id} is left behind by its manager`);
+    }
   }
 
   run(): Costs {
@@ -80,10 +127,21 @@ export class Play {
       if (at > 0) this.repair(script.events[at - 1]!);
       stage.event(() => this.strike(event));
       stage.pass(PAUSE_S);
-      return SERVICES.filter((id) => !this.isServed(id));
+      return this.outcome();
     });
-    const { stops, lostOperations } = this;
-    return { resets: stage.world.power.cuts, stops, lostOperations, down };
+    if (this.additions.includes("a last repair")) {
+      this.repair(script.events.at(-1)!);
+      stage.pass(PAUSE_S);
+      down.push(this.outcome());
+    }
+    const { stops, lostOperations, wrongs } = this;
+    return { resets: stage.world.power.cuts, stops, lostOperations, down, wrongs };
+  }
+
+  /** Returns the services that run nowhere. */
+  private outcome(): readonly string[] {
+    this.noteLeftovers();
+    return this.services.filter((id) => !this.isServed(id));
   }
 
   private needsBackend({ resource, action }: RunEffect): boolean {
@@ -114,7 +172,9 @@ export class Play {
   private dies(sim: SimNode, resource: string): void {
     const { world } = this.stage;
     if (!world.agents.isRunning(sim.id, resource)) return;
+    this.isStriking = true;
     world.agents.die(world.now, sim.id, resource);
+    this.isStriking = false;
     // Without the addition, the host notices nothing.
     if (!this.additions.includes("early monitors")) return;
     world.toManager(sim, { kind: "noticed", resource, what: "it has failed", cause: "accident" });
@@ -137,6 +197,7 @@ export class Play {
         world.crash(sim);
         return;
       case "is cut off":
+        this.isSplit = true;
         world.network.partition(new Set([sim.id]), new Set(others.map(({ id }) => id)));
         return;
       case "is left alone by the others":
@@ -165,6 +226,7 @@ export class Play {
     const { world, workload } = stage;
     if (what === "goes into standby") workload.standby(stage.node(node), stage.node(node), false);
     world.network.heal();
+    this.isSplit = false;
     // One after the other: among hosts that boot together, chance decides whether a service starts before its node is back.
     const down = world.nodes.filter((sim) => world.view(sim) === undefined);
     for (const [at, sim] of down.entries()) world.after(at * BOOT_GAP_MS, () => world.start(sim));

@@ -12,8 +12,20 @@ export const ADDITIONS = {
   "an unrelated stateless service": ["extra"],
   "early monitors": ["app"],
   "concurrent transitions": [],
+  "stop-wait": [],
+  "accept-split": ["ip", "web"],
 } as const;
 export type Addition = keyof typeof ADDITIONS;
+export type Feature = Addition | "slow units" | "a last repair";
+
+/** What both runs need for an addition to have any effect, and for that to show. */
+export const PRESUPPOSED: Partial<Record<Addition, readonly Feature[]>> = {
+  "stop-wait": ["a stateless mark", "slow units", "a last repair"],
+  "accept-split": ["a stateless mark", "a last repair"],
+};
+
+/** The slow units, each of which needs the one before. */
+export const UNITS = ["back", "front"];
 
 const EVENTS = [
   "loses its power",
@@ -43,6 +55,10 @@ export interface Script {
   /** How long after the start of the cluster the first event comes, relative to the monitors. */
   readonly offsetS: number;
   readonly events: readonly ScriptEvent[];
+  /** How long the stop of each slow unit takes. */
+  readonly stopMs: readonly number[];
+  /** With `accept-split`, the service also runs without quorum. */
+  readonly needsNoQuorum: boolean;
 }
 
 export function drawScript(seed: number): Script {
@@ -76,15 +92,33 @@ export function drawScript(seed: number): Script {
     ),
     offsetS: prng.between(0, 40),
     events: prng.chance(0.5) ? [first] : [first, event()],
+    stopMs: UNITS.map(() => prng.pick([200, 3000, 8000, Infinity])),
+    needsNoQuorum: prng.chance(0.5),
   };
 }
 
 const dummy = (id: string, more = "") =>
   `primitive ${id} ocf:pacemaker:Dummy ${more} op monitor interval=10s`;
 
-export function configurationOf(script: Script, additions: readonly Addition[]): string {
+/** As `quorate service add` makes them. Without fencing, a database that waited for them would run twice in both runs. */
+function slowUnits({ fencing }: Script, hasStopWait: boolean): readonly string[] {
+  const meta = `stateless=true multiple-active=stop_unexpected ${hasStopWait ? "stop-wait=500ms" : ""}`;
+  return [
+    ...UNITS.map(
+      (id) =>
+        `primitive ${id} systemd:${id} meta ${meta} op monitor interval=10s op stop timeout=20s on-fail=ignore`,
+    ),
+    `group units ${UNITS.join(" ")}`,
+    "colocation together inf: units www",
+    "order whole Optional: units:stop www:start symmetrical=false",
+    ...(fencing === "none" ? [] : ["order db-first Mandatory: db units"]),
+  ];
+}
+
+export function configurationOf(script: Script, additions: readonly Feature[]): string {
   const { fencing, policy, hasPriorities, stickiness, homes } = script;
-  const has = (addition: Addition): boolean => additions.includes(addition);
+  const has = (addition: Feature): boolean => additions.includes(addition);
+  const split = `accept-split=true ${script.needsNoQuorum ? "requires=nothing" : ""}`;
   const places = (id: string, role = ""): readonly string[] =>
     homes[id]!.map(
       (node, at) => `location ${id}-${at} ${id} rule ${role} ${1000 - 100 * at}: #uname eq ${node}`,
@@ -104,12 +138,13 @@ export function configurationOf(script: Script, additions: readonly Addition[]):
     `rsc_defaults resource-stickiness=${stickiness} priority=1`,
     dummy("ip"),
     dummy("web"),
-    `group www ip web ${has("a stateless mark") ? `meta stateless=true ${hasPriorities ? "" : "multiple-active=stop_unexpected"}` : ""}`,
+    `group www ip web ${has("a stateless mark") ? `meta stateless=true ${has("accept-split") ? split : ""} ${hasPriorities ? "" : "multiple-active=stop_unexpected"}` : ""}`,
     "primitive app systemd:app op monitor interval=40s",
     dummy("db"),
     ...["www", "app", "db"].flatMap((id) => places(id)),
     ...(fencing === "none" ? [] : fenced),
     ...(has("an unrelated stateless service") ? extra : []),
+    ...(has("slow units") ? slowUnits(script, has("stop-wait")) : []),
   ].join("\n");
 }
 

@@ -45,6 +45,7 @@ function play(action, before, after = [], { answers = {}, files = new Map(), ...
       const { kind } = effect;
       if (kind === "done") return { ...effect.result, ...effect, changes, override, now };
       if (kind === "set-timer") timers.set(effect.name, now + effect.delayMs);
+      else if (kind === "queued") changes.push(kind);
       else if (kind === "look") events.push(...look());
       else {
         const answer = answers[kind]?.shift() ?? { kind: "accepted" };
@@ -189,6 +190,15 @@ describe("a stop", () => {
   test("lifts the override first, and accepts a unit that ends as failed", () => {
     const end = play("stop", up, [is("deactivating", JOB), SILENCE, is("failed")], overridden());
     expect(end).toMatchObject({ rc: 0, changes: ["lift", "StopUnit"] });
+  });
+
+  test.each([
+    ["is slow", [is("deactivating", JOB), is("deactivating", JOB), is("inactive")], ["StopUnit"]],
+    ["ends at once", [is("inactive")], []],
+  ])("that a move waits for has its job before the reload, if the unit %s", (_, after, again) => {
+    const options = { ...overridden(), isHurried: true, liftsLater: true };
+    const { rc, changes } = play("stop", up, after, options);
+    expect([rc, changes]).toEqual([0, ["StopUnit", "queued", "lift", ...again]]);
   });
 
   test("cancels a start that has not begun", () => {

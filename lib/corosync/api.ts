@@ -55,6 +55,8 @@ export type CorosyncEvent =
       readonly pid: number;
       readonly isDelegated?: boolean;
     }
+  /** The manager that pacemaker.service runs has made this connection. */
+  | { readonly kind: "unit-connected"; readonly pid: number; readonly client: number }
   /** `exit` is undefined if a signal ended the process or it could not be started. */
   | {
       readonly kind: "process-exited";
@@ -93,6 +95,8 @@ export interface StopProcess {
   readonly kind: "stop-process";
   readonly name: string;
   readonly signal: "SIGTERM" | "SIGKILL";
+  /** Only for a process that is not our child. */
+  readonly pid?: number;
 }
 
 /** Reads corosync.conf again and reports configuration-read. */

@@ -68,7 +68,8 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
   private readonly statistics: ProcessStatistics;
   private readonly cfg: Cfg;
   private readonly versions: ConfigVersionCheck;
-  private readonly supervisor: Supervisor | undefined;
+  private readonly supervisor: Supervisor;
+  private readonly startsManager: boolean;
   private readonly ringWatch = new RingWatch();
   /** One handler for each row of the table in lib/wire/service.ts. */
   private readonly services: Readonly<Record<ServiceName, Service>> = {
@@ -114,6 +115,7 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
       config.changeVersions,
     );
     this.supervisor = supervisorOf(options, this.cmap);
+    this.startsManager = config.pacemaker?.version === 0;
     const emit = (...effects: readonly CorosyncEffect[]): number => this.out.push(...effects);
     this.exit = new RingExit({
       ring: this.ring,
@@ -195,9 +197,8 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
         this.onTerminate(event.reason);
         break;
       case "process-started":
-        this.onSupervisor(event);
-        break;
       case "process-exited":
+      case "unit-connected":
         this.onSupervisor(event);
         break;
       case "configuration-read":
@@ -343,7 +344,7 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
     this.ringEvents.push({ kind: "sync-complete", ringId });
     if (this.serving) return;
     this.serving = true;
-    this.onSupervisor({ kind: "ready" });
+    if (this.startsManager) this.onSupervisor({ kind: "ready" });
   }
 
   // --- services -----------------------------------------------------------------------------------------------------
@@ -461,7 +462,8 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
   private onFrontDoor(event: FrontDoorEvent): void {
     const found = this.clients.sender(event);
     if (found !== undefined) {
-      if (event.kind === "client-request") this.supervisor?.heard(found.pid);
+      if (event.kind === "client-request") this.supervisor.heard(found.pid);
+      else if (event.kind === "client-gone") this.onSupervisor(event);
       this.services[found.service](event);
     } else if (event.kind === "client-connected") {
       this.out.push({ kind: "drop-client", client: event.client });
@@ -479,7 +481,7 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
   // --- start, reload, end -------------------------------------------------------------------------------------------
 
   private onSupervisor(event: SupervisorEvent): void {
-    for (const effect of this.supervisor?.step(this.now, event) ?? []) {
+    for (const effect of this.supervisor.step(this.now, event)) {
       if (effect.kind === "stopped") this.exit.announce();
       else this.out.push(effect);
     }
@@ -488,8 +490,7 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
   private onTerminate(reason: string): void {
     if (this.exit.hasLeft) return;
     this.out.push({ kind: "log", level: "notice", subsystem: "MAIN", text: reason });
-    if (this.supervisor === undefined) this.exit.announce();
-    else this.onSupervisor({ kind: "stop" });
+    this.onSupervisor({ kind: "stop" });
   }
 
   private useConfiguration(config: CorosyncConfig): void {

@@ -53,9 +53,7 @@ export function cfgOf(configuration: ActiveConfiguration, ring: TotemRing): Cfg 
   });
 }
 
-/** Returns undefined unless corosync starts pacemakerd. */
-export function supervisorOf(options: CorosyncOptions, cmap: CmapService): Supervisor | undefined {
-  if (options.config.pacemaker?.version !== 0) return undefined;
+export function supervisorOf(options: CorosyncOptions, cmap: CmapService): Supervisor {
   return new Supervisor(supervisedEnvironment(options), () =>
     cmap.map.get(SHUTDOWN_WAITS_KEY)?.value.toString(),
   );

@@ -2,7 +2,8 @@
  * Starts pacemakerd and keeps it running, under `service { name: pacemaker ver: 0 }` (lib/SAFETY.md "Safety rules"
  * 9). If it dies, it is restarted: immediately the first time, then after increasing delays. If it hangs, it is killed: nobody else
  * would notice, as its node stays in the ring. On shutdown it is stopped before the node leaves the ring, so that its resources can
- * move away. The same goes for a manager that somebody else has started in its place. With systemd, the first two are left to pacemaker.service.
+ * move away. The same goes for a manager that somebody else has started in its place. With systemd, the start and the restarts are left
+ * to pacemaker.service. A manager that hangs there is killed here too, whoever has started the unit: `WatchdogSec` cannot tell a pause from a hang.
  */
 import type { CancelTimer, LogEffect, Millis, SetTimer } from "../base/core.ts";
 import { limits } from "../base/limits.ts";
@@ -20,6 +21,9 @@ export type SupervisorEvent =
       readonly exit: number | undefined;
       readonly signal: string | undefined;
     }
+  /** The manager that pacemaker.service runs has made this connection. */
+  | { readonly kind: "unit-connected"; readonly pid: number; readonly client: number }
+  | { readonly kind: "client-gone"; readonly client: number }
   | { readonly kind: "timer"; readonly name: string };
 
 export type SupervisorEffect =
@@ -68,6 +72,8 @@ export class Supervisor {
   private mayHaveOther = false;
   /** The child only asks systemd for the manager. */
   private isDelegated = false;
+  /** The pid of the manager of pacemaker.service, by each of its open connections. */
+  private readonly unitClients = new Map<number, number>();
   private out: SupervisorEffect[] = [];
 
   /**
@@ -106,6 +112,14 @@ export class Supervisor {
       case "process-exited":
         this.onExit(now, event);
         break;
+      case "unit-connected":
+        this.unitClients.set(event.client, event.pid);
+        this.silentLooks = 0;
+        this.out.push({ kind: "set-timer", name: WATCH, delayMs: LOOK_MS });
+        break;
+      case "client-gone":
+        this.unitClients.delete(event.client);
+        break;
       case "timer":
         this.onTimer(now, event.name);
         break;
@@ -113,11 +127,14 @@ export class Supervisor {
     return this.out;
   }
 
+  private get unitPid(): number | undefined {
+    return this.unitClients.values().next().value;
+  }
+
   /** A client of corosync has sent a request. */
   heard(pid: number): void {
-    if (pid !== this.pid) return;
-    this.hasSpoken = true;
-    this.mayHaveOther = false;
+    if (pid === this.pid || pid === this.unitPid) this.hasSpoken = true;
+    if (pid === this.pid) this.mayHaveOther = false;
   }
 
   /** Kills pacemakerd if it hangs; its end lets it start again. */
@@ -127,9 +144,10 @@ export class Supervisor {
     this.out.push({ kind: "set-timer", name: WATCH, delayMs: LOOK_MS });
     if (this.silentLooks < SILENT_LOOKS) return;
     this.silentLooks = 0;
-    const text = `Child process ${NAME} (pid=${this.pid}) has not responded for ${(SILENT_LOOKS * LOOK_MS) / 1000} s, sending SIGKILL`;
+    const pid = this.unitPid;
+    const text = `${pid ? "Process" : "Child process"} ${NAME} (pid=${pid ?? this.pid}) has not responded for ${(SILENT_LOOKS * LOOK_MS) / 1000} s, sending SIGKILL`;
     this.log("error", "pcmk_wait_dispatch", text);
-    this.out.push({ kind: "stop-process", name: NAME, signal: "SIGKILL" });
+    this.out.push({ kind: "stop-process", name: NAME, signal: "SIGKILL", ...(pid && { pid }) });
   }
 
   private log(level: LogEffect["level"], origin: string, text: string): void {
@@ -226,7 +244,7 @@ export class Supervisor {
 
   private onTimer(now: Millis, name: string): void {
     if (name === RESPAWN && this.state === "waiting") this.start(now);
-    if (name === WATCH && this.state === "running") this.look();
+    if (name === WATCH && (this.state === "running" || this.unitPid !== undefined)) this.look();
     if (this.state !== "stopping") return;
     if (name === REMIND) {
       const reason = this.waitsFor();

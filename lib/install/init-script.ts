@@ -252,8 +252,8 @@ const FAILURES = "/run/pacemaker.failures";
 const SLOW_DOWN = `find ${FAILURES} -mmin +1 -delete 2> /dev/null; echo >> ${FAILURES}; [ $$(wc -l < ${FAILURES}) -lt 4 ] || sleep 10`;
 
 /**
- * Returns pacemaker.service. As with corosync's own child (lib/corosync/supervisor.ts), a manager that hangs is killed, and one that
- * fails is always started again.
+ * Returns pacemaker.service. As with corosync's own child, a manager that fails is always started again. One that hangs is killed by
+ * corosync (lib/corosync/supervisor.ts): `WatchdogSec` would also kill a healthy one after a pause of the machine.
  */
 export function pacemakerUnit(programs: string): string {
   return `[Unit]
@@ -279,8 +279,6 @@ RestartPreventExitStatus=100
 TimeoutStopSec=60min
 TimeoutStartSec=60s
 Restart=on-failure
-WatchdogSec=40s
-WatchdogSignal=SIGKILL
 SendSIGKILL=no
 TasksMax=infinity
 LimitMEMLOCK=infinity

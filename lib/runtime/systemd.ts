@@ -20,11 +20,13 @@ export function hasSystemd(): boolean {
   return fileExists("/run/systemd/system");
 }
 
-/** Returns the service in which this process runs; "" if there is none. */
-export function ownUnit(): string {
-  const groups = kernelText("/proc/self/cgroup");
+/** Returns the service in which a process runs; "" if there is none. */
+export function unitOf(pid: number | "self"): string {
+  const groups = kernelText(`/proc/${pid}/cgroup`);
   return /\/([^/\n]+\.service)$/m.exec(groups)?.[1] ?? "";
 }
+
+export const ownUnit = (): string => unitOf("self");
 
 /** True if what this process writes to stderr goes to systemd's journal, which also gets what goes to syslog. */
 export function isStderrJournal(): boolean {

@@ -52,6 +52,16 @@ describe.skipIf(skip !== undefined)("after crm cluster init", () => {
     await must("rm /run/pacemaker.failures");
   });
 
+  test("a manager that hangs is killed and returns, but a pause of the cluster's daemons kills none", async () => {
+    const before = (await must("pidof pacemakerd")).trim();
+    const both = `$(pidof corosync) ${before}`;
+    await must(`kill -STOP ${both}; sleep 45; kill -CONT ${both}; sleep 3`);
+    await until(`${RUNS} && test "$(pidof pacemakerd)" = ${before}`);
+    await must(`kill -STOP ${before}; sleep 38; test -e /proc/${before}`);
+    await until(`test ! -e /proc/${before} && ${RUNS} && ${IN_UNIT}`);
+    await must("rm /run/pacemaker.failures");
+  });
+
   test("both return after a crash of corosync", async () => {
     const before = await must("pidof pacemakerd; pkill -9 -x corosync");
     await until(`test ! -e /proc/${before.trim()} && ${RUNS} && ${IN_UNIT}`);

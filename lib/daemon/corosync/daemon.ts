@@ -45,7 +45,7 @@ import { claimedKind } from "../../wire/totem.ts";
 import { ConfigurationError, LiveConfiguration } from "./configuration.ts";
 import { openKnet } from "./knet.ts";
 import { LogSinks } from "./log-sinks.ts";
-import { prepareManagerUnit } from "./manager-unit.ts";
+import { isUnitManager, prepareManagerUnit } from "./manager-unit.ts";
 import { Reconfiguration } from "./reconfiguration.ts";
 import { SharedBuffers } from "./shared-buffers.ts";
 import { StateFiles } from "./state-files.ts";
@@ -119,8 +119,9 @@ class Children {
     });
   }
 
-  stop({ name, signal }: StopProcess): void {
-    this.running.get(name)?.kill(signal);
+  stop({ name, signal, pid }: StopProcess): void {
+    if (pid === undefined) this.running.get(name)?.kill(signal);
+    else if (isUnitManager(pid)) signalDaemon(PACEMAKERD_PID_FILE, signal);
   }
 }
 
@@ -270,7 +271,11 @@ function serve(
           account !== undefined && core.mayAccountConnect(account) ? 0 : -Errno.EACCES,
         );
     },
-    onEvent: (event) => onEvent(buffers.pass(event)),
+    onEvent: (event) => {
+      onEvent(buffers.pass(event));
+      if (event.kind === "client-connected" && event.service === "cpg" && isUnitManager(event.pid))
+        onEvent({ kind: "unit-connected", pid: event.pid, client: event.client });
+    },
     log: (text, isAdmitted) => log(isAdmitted ? "warning" : "debug", text),
   });
 }

@@ -61,6 +61,35 @@ test("a manager that hangs is killed, but not because the machine was paused", (
   expect(run.exits(undefined, run.now)).toEqual(["start-process"]);
 });
 
+test.each([true, false])(
+  "so is the manager of pacemaker.service; corosync has started it: %p",
+  (isOurs) => {
+    const run = new Run();
+    if (isOurs) {
+      run.step({ kind: "ready" });
+      run.step({ kind: "process-started", pid: 5, isDelegated: true });
+      run.exits(0, 10);
+    }
+    const look = () => run.supervisor.step(run.now, { kind: "timer", name: "supervisor.watch" });
+    const kills = (looks) =>
+      Array.from({ length: looks }, look)
+        .flat()
+        .filter(({ kind }) => kind === "stop-process");
+    expect(run.step({ kind: "unit-connected", pid: 9, client: 3 })).toEqual([
+      "supervisor.watch in 10000",
+    ]);
+    run.now += 3_600_000;
+    expect(kills(3)).toEqual([]);
+    run.supervisor.heard(9);
+    run.step({ kind: "unit-connected", pid: 9, client: 4 });
+    run.step({ kind: "client-gone", client: 4 });
+    expect(kills(4)).toEqual([]);
+    expect(kills(1)).toMatchObject([{ signal: "SIGKILL", pid: 9 }]);
+    run.step({ kind: "client-gone", client: 3 });
+    expect(kills(8)).toEqual([]);
+  },
+);
+
 test("a manager that was stopped on purpose is not restarted, and one that took its place is stopped before corosync ends", () => {
   const run = new Run();
   run.step({ kind: "ready" });

@@ -308,11 +308,13 @@ describe.skipIf(skip !== undefined)("quorate service", () => {
       `cibadmin --modify --xml-text '<op id="slow-service-stop-0" timeout="10s"/>'; crm_resource --wait`,
     );
     const [former] = await lab.holders(ADDRESS);
-    await lab.must("server7", `crm resource ban slow ${former}; crm_resource --wait`);
+    await lab.must("server7", `crm resource ban slow ${former}`);
+    await succeeds("server7", `crm_mon -1 | grep slow-service.*Started | grep -v ${former}`);
     const [holder] = await lab.holders(ADDRESS);
     await lab.must(holder, "systemctl is-active stuck");
     await lab.must(former, "systemctl is-active stuck | grep deactivating");
-    await succeeds(former, "systemctl is-failed stuck");
+    await lab.must(former, "crm_mon -1 | grep 'slow-service on .* has not ended'");
+    await lab.must(former, "crm_resource --wait; systemctl is-failed stuck");
     expect((await service("remove slow")).exit).toBe(0);
   });
 

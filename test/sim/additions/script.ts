@@ -12,7 +12,8 @@ export const ADDITIONS = {
   "an unrelated stateless service": ["extra"],
   "early monitors": ["app"],
   "concurrent transitions": [],
-  "stop-wait": [],
+  // The service begins earlier on its next node, and so may have to stop there once more.
+  "stop-wait": ["ip", "web", "back", "front"],
   "accept-split": ["ip", "web"],
 } as const;
 export type Addition = keyof typeof ADDITIONS;

@@ -257,6 +257,19 @@ describe("plans are late on a node without quorum", () => {
     expect(down.join(" ")).toBe(stopped);
   });
 
+  test("a slow probe is no second copy of what needs none", () => {
+    const stage = Stage.open(`${dummy("user", FREE)}\nlocation home user 50: server7`, {
+      nodes: 5,
+    });
+    stage.world.agents.watch.started = () => {};
+    stage.world.network.partition(new Set([6, 7]), new Set([8, 9, 10]));
+    stage.pass(10);
+    takes(stage, { "user monitor": 5000 });
+    stage.event(() => stage.world.killManager(stage.node("server6")));
+    stage.pass(20);
+    expect(stage.count("stop operation user_stop_0 on server7")).toBe(0);
+  });
+
   test("the address of a service does not wait for the stop of its unit", () => {
     const stage = late(service({ isOfEarlierRelease: true }), "www");
     takes(stage, { "www-service stop": 15_000 });

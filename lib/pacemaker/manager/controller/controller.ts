@@ -308,7 +308,9 @@ export class Controller {
       standings: standings.all,
       deferred: standings.deferred,
       beingFenced: standings.in("member").filter(({ uname }) => beingFenced.includes(uname)),
-      doubts: this.doubts.all(this.inFlight.lost, this.stopping.isProbingUrgent, this.mustStop),
+      doubts: this.doubts
+        .all(this.inFlight.lost, this.stopping.isProbingUrgent, this.mustStop)
+        .filter((doubt) => !this.stopping.canAwait(doubt)),
       record: this.doubts,
     });
   }

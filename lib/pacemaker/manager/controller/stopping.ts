@@ -1,14 +1,19 @@
 /** Whether this side has to stop its resources, how urgently, and what it does if no plan comes. */
 import type { Millis } from "../../../base/core.ts";
 import { listText } from "../../../base/list-text.ts";
+import { idOf } from "../../../base/xml/node.ts";
 import type { Synapse } from "../../scheduler/graph/model.ts";
+import { withNeeded } from "../../status/dependencies.ts";
+import { withoutInstance } from "../../status/tree.ts";
+import { historiesOf } from "../../status/unreached.ts";
 import type { Context } from "../context.ts";
 import type { Doubt } from "../doubts/doubt.ts";
 import type { Membership } from "../membership.ts";
 import type { Standings } from "../standings/standings.ts";
-import { asksToShutDown, type NodeName } from "../status-section.ts";
+import { asksToShutDown, type NodeName, nodeState } from "../status-section.ts";
 import type { Mode } from "./input.ts";
 import { StopPlan, type SurplusCopy } from "./stop-plan.ts";
+import { isCopy } from "./surplus.ts";
 
 /** Stopping everything takes probes, stops and a check. What still fails then will not stop. */
 const MOST_PLANS = 8;
@@ -55,6 +60,20 @@ export class Stopping {
     const mayRun =
       this.membership.hadQuorum || this.mayRunTwice || this.context.config.hasPredecessor;
     return mayRun === true && this.isUrgent;
+  }
+
+  /**
+   * Returns whether it would do harm to take a slow probe for a find. Nobody waits for the stop of
+   * what needs no quorum, and the copy that does run would be restarted as one of two.
+   */
+  canAwait({ cause, resource }: Doubt): boolean {
+    if (cause !== "slow-probe" || this.mode !== "must-stop") return false;
+    const { doc, settings } = this.context;
+    const isFree = (id: string): boolean => settings.primitive(id)?.requires === "nothing";
+    const runs = ({ id }: NodeName): boolean =>
+      historiesOf(nodeState(doc, id)).some((one) => idOf(one) === resource && isCopy(one));
+    if (!isFree(resource) || !this.standings.in("member").some(runs)) return false;
+    return [...withNeeded(settings.configured.status, [withoutInstance(resource)])].every(isFree);
   }
 
   /** The members on which nothing may stay. */

@@ -33,7 +33,7 @@ export interface SurplusPort {
 }
 
 /** Returns whether a resource is known to be up or starting, and has not been told to stop. */
-function isCopy(history: XmlElement): boolean {
+export function isCopy(history: XmlElement): boolean {
   const entry = lastEntry(history);
   if (entry === undefined || isKnownDown(history) || hasFailedProbe(history)) return false;
   const { task, status } = parseOperation(entry);

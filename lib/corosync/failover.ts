@@ -2,16 +2,19 @@
  * How long it takes until a lost host's address answers elsewhere, and which timers keep a given
  * time (docs/reference/timers.md). They do not depend on the number of nodes, so a join changes nothing.
  */
-import { ADDRESS_START_MS, ADDRESS_STOP_MS, furtherStopsMs } from "../base/address-times.ts";
+import {
+  ADDRESS_START_MS,
+  type CutOffTimers,
+  furtherStopsMs,
+  otherSideMs,
+} from "../base/address-times.ts";
 import type { Millis } from "../base/core.ts";
 import { table } from "../base/table.ts";
 import type { CorosyncConfig } from "./conf/config.ts";
 import { heartbeatOf } from "./conf/device.ts";
 import { isSection, withEntries } from "./conf/edit.ts";
 import type { ConfNode } from "./conf/tree.ts";
-import { patienceMs } from "./ring-watch.ts";
 import { pingTimers, timersOf } from "./settings.ts";
-import type { TotemTimers } from "./totem/api.ts";
 
 /** corosync-qnetd's default for how many heartbeats it keeps the vote of a silent node. */
 const SILENT_HEARTBEATS = 1.5;
@@ -44,17 +47,16 @@ export interface FailoverSteps {
 }
 
 /** The timers by which a lost host is noticed. */
-export interface LossTimers {
-  readonly tokenMs: Millis;
+export interface LossTimers extends CutOffTimers {
   readonly consensusMs: Millis;
   /** That of the quorum device, if there is one. */
   readonly heartbeatMs?: Millis | undefined;
 }
 
 export function lossTimersOf(config: CorosyncConfig): LossTimers {
-  const { tokenMs, consensusMs } = timersOf(config);
+  const { tokenMs, consensusMs, holdMs, joinMs } = timersOf(config);
   const device = config.quorum?.device;
-  return { tokenMs, consensusMs, heartbeatMs: device && heartbeatOf(device) };
+  return { tokenMs, consensusMs, holdMs, joinMs, heartbeatMs: device && heartbeatOf(device) };
 }
 
 /** Returns the steps if the cluster waits this long for the other side, and then starts so many addresses. */
@@ -69,15 +71,6 @@ export function failoverSteps(
 
 export const totalMs = (steps: FailoverSteps): Millis =>
   Object.values(steps).reduce((sum, ms) => sum + ms, 0);
-
-/**
- * Returns how long after the others' new ring a node that is cut off can still have an address. At
- * worst it has seen the token last, and gets no ring of its own, as over a link that works one way.
- * A quorum device adds nothing: the wait begins with its vote, which the loser has dropped by then.
- */
-export function otherSideMs(timers: TotemTimers): Millis {
-  return timers.holdMs + patienceMs(timers) - timers.tokenMs - timers.consensusMs + ADDRESS_STOP_MS;
-}
 
 /** Returns the longest pause after which a host is still a member. */
 export function survivedPauseMs(config: CorosyncConfig): Millis {

@@ -1,9 +1,8 @@
 /**
  * Detects that no ring forms. Replacing a ring that has lost a node normally takes the token timeout and one consensus
  * timeout; on a link that works only partly, a commit token can get lost in between, which costs another token timeout.
- * After that, this node cannot know what the others are doing, so it gives up quorum and logs why nothing works. This
- * is also when the others take over, if they formed their ring after the first attempt and use the default
- * takeover-delay.
+ * After that, this node cannot know what the others are doing, so it gives up quorum and logs why nothing works. The
+ * default takeover-delay counts on this time (`otherSideMs` in lib/base/address-times.ts).
  */
 import type { CancelTimer, LogEffect, Millis, SetTimer } from "../base/core.ts";
 import type { TotemTimers } from "./totem/api.ts";
@@ -20,7 +19,7 @@ const UNABLE_TO_FORM =
   "The most common cause of this message is that the local firewall is configured improperly.";
 
 /** Returns how long forming a new ring may take before quorum is given up. */
-export function patienceMs({ tokenMs, consensusMs, joinMs }: TotemTimers): Millis {
+function patienceMs({ tokenMs, consensusMs, joinMs }: TotemTimers): Millis {
   return 2 * tokenMs + consensusMs + joinMs;
 }
 

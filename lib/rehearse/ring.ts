@@ -118,7 +118,14 @@ export function simulatedConf(
       entry("version", 2),
       entry("transport", "udpu"),
       ...(times ?? []),
-      ...["join", "merge", "hold", "downcheck"].flatMap(constant),
+      ...[
+        "join",
+        "merge",
+        "downcheck",
+        "hold",
+        "token_retransmit",
+        "token_retransmits_before_loss_const",
+      ].flatMap(constant),
     ]),
     section(
       "nodelist",

@@ -14,7 +14,7 @@ export interface Deliberate {
 
 const nodes: readonly Deliberate[] = [
   {
-    what: "Without fencing, the services of a lost node are taken over only after `takeover-delay`, by default about the token timeout.",
+    what: "Without fencing, the services of a lost node are taken over only after `takeover-delay`, by default a little more than the token timeout.",
     why: "A node that is only cut off needs that time to stop them.",
     shows: { as: /^overlap .* → nothing$/, after: /^cut /m },
   },

@@ -244,7 +244,7 @@ class ManagerDriver extends Driver<PacemakerdEvent, PacemakerdEffect> {
       backupSequence: 0,
     },
     cores: 2,
-    ringTimers: { tokenMs: 1000, consensusMs: 1200 },
+    ringTimers: { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 },
     utcOffsetSeconds: 0,
     userOf: (uid) => (uid === 0 ? "root" : "mary"),
     groupsOf: () => [],

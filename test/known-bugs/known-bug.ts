@@ -1,6 +1,5 @@
 /** Declares the tests of an entry in docs/reference/known-bugs.md. */
 import { beforeAll, describe, expect, test } from "bun:test";
-import type { Stage } from "../sim/scenes/stage.ts";
 import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 
 interface KnownBug<Outcome> {
@@ -26,13 +25,4 @@ export function knownBug<Outcome>(
     test("happens as described", () => expect(outcome).toEqual(today));
     test.failing("is fixed", () => expect(outcome).toEqual(right));
   });
-}
-
-/** Replaces the audit that throws at a second copy. Returns a list that collects each resource that starts one. */
-export function recordSecondCopies({ world: { agents } }: Stage): readonly string[] {
-  const doubled: string[] = [];
-  agents.watch.started = (_, resource) => {
-    if (agents.nodesOf(resource).length > 1) doubled.push(resource);
-  };
-  return doubled;
 }

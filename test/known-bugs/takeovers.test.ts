@@ -1,50 +1,50 @@
-/** Known bugs in failovers and live migrations. */
-import { expect } from "bun:test";
-import { dummy, UNFENCED } from "../lib/support/simulated-host.ts";
-import { takes } from "../sim/scenes/holding.ts";
-import { FAULTS } from "../sim/scenes/migrating.ts";
+/** Known bugs in failovers. */
+import { hang, NO_FENCING, takes } from "../sim/scenes/holding.ts";
 import { Stage } from "../sim/scenes/stage.ts";
-import { knownBug, recordSecondCopies } from "./known-bug.ts";
+import { knownBug } from "./known-bug.ts";
 
-const cutOff = FAULTS["is cut off"];
-const DB = `${dummy("db")}\nlocation data db 100: server7`;
-const address = (n: number) =>
-  `primitive ip${n} ocf:heartbeat:IPaddr2 params ip=192.0.2.${n} meta stateless=true
-  location home${n} ip${n} 100: server7`;
-
-knownBug("The default takeover delay is too short for a partial network failure", {
+knownBug("After a pause, a second primary stays until a start ends", {
   play() {
-    const secondCopies = (option: string) => {
-      const stage = Stage.open(`${UNFENCED} ${option}\n${DB}`, { tokenMs: 3000 });
-      const doubled = recordSecondCopies(stage);
-      takes(stage, { "db stop": 250, "db start": 1 });
-      stage.world.network.cutOneWay(7, 8);
-      stage.world.network.cutOneWay(8, 7);
-      stage.pass(40);
-      return doubled;
-    };
-    expect(secondCopies("takeover-delay=5s")).toEqual([]);
-    return secondCopies("");
+    const stage = Stage.open(NO_FENCING);
+    const { world } = stage;
+    world.agents.watch.started = () => {};
+    stage.configure(`primitive p1 ocf:pacemaker:Stateful
+      clone copies p1 meta promotable=true
+      location first copies role=Promoted 500: server7
+      primitive app ocf:pacemaker:Dummy op start timeout=90s interval=0
+      location apart app inf: server8
+      order after Mandatory: copies:promote app:start`);
+    for (const { name } of world.nodes) stage.attribute(name, name, "master-p1", "10");
+    stage.pass(10);
+    takes(stage, { "app start": 60_000 });
+    world.freezeCorosync(stage.node("server7"), 8000);
+    world.stall(stage.node("server7"), 8000);
+    stage.pass(8);
+    stage.event(() => {});
+    const seconds = stage.until("one primary", () => world.agents.promotedOn("p1").length < 2);
+    return { minutesOnBoth: Math.round(seconds / 60) };
   },
-  today: ["db"],
-  right: [],
+  today: { minutesOnBoth: 1 },
+  right: { minutesOnBoth: 0 },
 });
 
-knownBug("The takeover delay ignores orders between addresses", {
+knownBug("A manager that hangs delays the stop of a second copy", {
   play() {
-    const numbers = Array.from({ length: 12 }, (_, at) => at + 1);
-    const secondCopies = (tie: string) => {
-      const ids = numbers.map((n) => `ip${n}`).join(" ");
-      const stage = Stage.open([...numbers.map(address), `${tie} ${ids}`].join("\n"));
-      const doubled = recordSecondCopies(stage);
-      stage.world.agents.durationOf = ({ action }) => (action === "stop" ? 250 : 50);
-      cutOff(stage, "server7");
-      stage.pass(20);
-      return doubled;
-    };
-    expect(secondCopies("group all")).toEqual([]);
-    return secondCopies("order chain Mandatory:");
+    const stage = Stage.open(`primitive ip ocf:pacemaker:Dummy meta stateless=true
+      location home ip 100: server7
+      location next ip 50: server8
+      primitive db ocf:pacemaker:Dummy`);
+    const { world } = stage;
+    world.agents.watch.started = () => {};
+    world.freezeCorosync(stage.node("server7"), 8000);
+    world.stall(stage.node("server7"), 8000);
+    stage.pass(7);
+    hang(stage, "server6", 600_000);
+    stage.pass(1);
+    stage.event(() => {});
+    const seconds = stage.until("one copy", () => !stage.hostsOf("ip").includes(" "));
+    return { minutesOnBoth: Math.round(seconds / 60) };
   },
-  today: expect.arrayContaining(["ip1"]),
-  right: [],
+  today: { minutesOnBoth: 1 },
+  right: { minutesOnBoth: 0 },
 });

@@ -81,7 +81,7 @@ function madeUp(nodes: readonly string[], { doc, runs }: ReturnType<typeof descr
     tieBreaker: undefined,
     device: undefined,
   };
-  const timers = { tokenMs: 1000, consensusMs: 1200 };
+  const timers = { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 };
   const facts = { doc, now: seconds, votes, timers, durationOf: () => 2000, formatTime: String };
   const lines = runs.slice(0, 50).map(([resource, node], id) => ({
     id,

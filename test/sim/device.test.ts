@@ -99,7 +99,7 @@ const faults: readonly {
       world.after(20_000, () => cut(world, world.agents.nodesOf(SERVICE)[0]!, DEVICE_HOST));
     },
     // The second node waits again, although it has known for long that the first one is missing.
-    logs: /no contact with qnetd.*has the vote.*waiting 1 s \(takeover-delay\)/s,
+    logs: /no contact with qnetd.*has the vote.*waiting 1.53 s \(takeover-delay\)/s,
   },
   {
     title: "the node with the service is cut off from everything",

@@ -3,6 +3,7 @@
 import type { Millis } from "../../base/core.ts";
 import type { Session } from "../../cli/tool.ts";
 import { type CmapClient, connectCmap } from "../../client/cmap.ts";
+import { readRingTimers } from "../../client/ring-timers.ts";
 import { connectVotequorum } from "../../client/votequorum.ts";
 import { heartbeatOf } from "../../corosync/conf/device.ts";
 import type { LossTimers } from "../../corosync/failover.ts";
@@ -13,9 +14,8 @@ import { VotequorumFlag, type VotequorumInfo } from "../../wire/ipc/services-vot
 import { IpcError } from "../../wire/ipc/transport.ts";
 import type { DeviceFacts, VoteFacts } from "../forecast/votes.ts";
 
-/** corosync's defaults, for the case that it does not say. */
+/** corosync's default, for the case that it does not say. */
 const DEFAULT_TOKEN_MS = 1000;
-const DEFAULT_CONSENSUS_MS = 1200;
 const MEMBER_STATE = 1;
 
 /** Returns what votequorum says about each node, by node id. The legacy plugin does not offer it. */
@@ -90,8 +90,7 @@ export async function ringKnowledge(
       const id = ids[i] ?? 0;
       return [name, { id, votes: infos.get(id)?.votes ?? 1 }] as const;
     });
-    const token = await cmap.getNumber("runtime.config.totem.token");
-    const consensus = await cmap.getNumber("runtime.config.totem.consensus");
+    const timers = await readRingTimers(cmap, DEFAULT_TOKEN_MS);
     const device = await deviceOf(cmap, first);
     const isMember = (node: NodeState, i: number): boolean =>
       node.online || infos.get(ids[i] ?? 0)?.state === MEMBER_STATE;
@@ -105,11 +104,7 @@ export async function ringKnowledge(
         tieBreaker: isBroken ? await tieBreaker(cmap) : undefined,
         device: device?.facts,
       },
-      timers: {
-        tokenMs: token ?? DEFAULT_TOKEN_MS,
-        consensusMs: consensus ?? DEFAULT_CONSENSUS_MS,
-        heartbeatMs: device?.heartbeatMs,
-      },
+      timers: { ...timers, heartbeatMs: device?.heartbeatMs },
     };
   } finally {
     cmap.close();

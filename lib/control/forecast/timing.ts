@@ -43,11 +43,7 @@ export function takeoverSteps(
   awaitsStops: boolean,
   addresses: number,
 ): FailoverSteps {
-  return failoverSteps(
-    timers,
-    awaitsStops ? options.takeoverDelayMs(timers.tokenMs) : 0,
-    addresses,
-  );
+  return failoverSteps(timers, awaitsStops ? options.takeoverDelayMs(timers) : 0, addresses);
 }
 
 /** Returns these steps for the loss of one host. */

@@ -33,7 +33,7 @@ async function formerPlace(session: Session): Promise<NodeIdentity | undefined> 
       nodeName: session.hostName,
       form: Number.isSafeInteger(number) ? "nodelist" : "legacy",
       clusterName: undefined,
-      ringTimers: { tokenMs: 1000, consensusMs: 1200 },
+      ringTimers: { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 },
     };
   } catch {
     return undefined;

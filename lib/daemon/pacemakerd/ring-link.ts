@@ -6,6 +6,7 @@ import { limits } from "../../base/limits.ts";
 import { type CmapClient, connectCmap } from "../../client/cmap.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import { connectCpg } from "../../client/cpg.ts";
+import { readRingTimers } from "../../client/ring-timers.ts";
 import { LINKS } from "../../corosync/conf/nodes.ts";
 import type { RingEffect, RingEvent, RingTimers } from "../../pacemaker/manager/api.ts";
 import {
@@ -36,13 +37,6 @@ const POLL_MS = 10;
 /** Used if corosync does not provide its token timeout. */
 const DEFAULT_TOKEN_MS = 3000;
 const IP_ADDRESS = /^[\d.]+$|:/;
-
-/** Returns the timers in effect; a reload can change them. */
-async function readTimers(cmap: CmapClient): Promise<RingTimers> {
-  const tokenMs = (await cmap.getNumber("runtime.config.totem.token")) ?? DEFAULT_TOKEN_MS;
-  const consensusMs = await cmap.getNumber("runtime.config.totem.consensus");
-  return { tokenMs, consensusMs: consensusMs ?? 1.2 * tokenMs };
-}
 
 /** Returns the address on the first link of a node, by its place in the nodelist. */
 async function firstAddress(cmap: CmapClient, at: number): Promise<string | undefined> {
@@ -76,7 +70,7 @@ export async function readNodeIdentity(ipc: IpcTransport, hostName: string): Pro
       listedNodes: [...names],
       form: listed ? "nodelist" : "legacy",
       clusterName: await cmap.getString("totem.cluster_name"),
-      ringTimers: await readTimers(cmap),
+      ringTimers: await readRingTimers(cmap, DEFAULT_TOKEN_MS),
     };
   } finally {
     cmap.close();
@@ -202,7 +196,7 @@ export class RingLink {
   private async followTimers(): Promise<void> {
     const bits = CmapTrack.add | CmapTrack.modify | CmapTrack.prefix;
     await this.cmap.track("runtime.config.totem.", bits, () => {
-      void readTimers(this.cmap).then(
+      void readRingTimers(this.cmap, DEFAULT_TOKEN_MS).then(
         (timers) => this.host.post({ kind: "ring-timers", timers }),
         () => {},
       );

@@ -1,12 +1,12 @@
 /** Mistakes with the timers and votes in corosync.conf. What keeps corosync from starting is in ../ring.ts. */
 
-import { intervalSetting, parseIntervalMs } from "../../base/time/interval.ts";
+import { otherSideMs } from "../../base/address-times.ts";
+import { intervalSetting } from "../../base/time/interval.ts";
 import { checkConf } from "../../corosync/conf/check.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
-import { failoverSteps, lossTimersOf, otherSideMs, totalMs } from "../../corosync/failover.ts";
+import { failoverSteps, lossTimersOf, totalMs } from "../../corosync/failover.ts";
 import { pingTimers, shortConsensus, timersOf } from "../../corosync/settings.ts";
-import { writtenOption } from "../../pacemaker/status/option-values.ts";
-import { mayHaveStateless, usualTakeoverMs } from "../../pacemaker/status/stateless.ts";
+import { oneAddressDelayMs } from "../../pacemaker/status/takeover-delay.ts";
 import { template } from "../finding.ts";
 import type { Mistake } from "./mistake.ts";
 import { EDITING_RING, inCluster, inRing } from "./mistake.ts";
@@ -160,9 +160,7 @@ export const ringOptionMistakes: readonly Mistake[] = [
       const wantedMs = ring?.totem.failover;
       if (ring === undefined || wantedMs === undefined) return undefined;
       const timers = timersOf(ring);
-      const waitMs =
-        parseIntervalMs(writtenOption(facts.status.options, "takeover-delay") ?? "") ??
-        usualTakeoverMs(mayHaveStateless(facts.root), timers.tokenMs);
+      const waitMs = oneAddressDelayMs(facts.status.options, timers);
       const [takesMs, needsMs] = [
         totalMs(failoverSteps(lossTimersOf(ring), waitMs)),
         otherSideMs(timers),

@@ -1,4 +1,6 @@
 /** `quorate failover`: shows where the time of a failover goes, or sets all timers from it. */
+
+import { furtherStopsMs, otherSideMs } from "../../base/address-times.ts";
 import type { Millis } from "../../base/core.ts";
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
@@ -17,7 +19,6 @@ import { hasNodelist } from "../../corosync/conf/nodes.ts";
 import {
   type FailoverTimers,
   failoverTimers,
-  otherSideMs,
   survivedPauseMs,
   totalMs,
   withFailover,
@@ -26,7 +27,7 @@ import { timersOf } from "../../corosync/settings.ts";
 import { clusterInstant } from "../../host/local-time.ts";
 import { isTimerKey, keysNotInUse } from "../../host/ring-files.ts";
 import { type Options, optionsOf } from "../../pacemaker/manager/settings.ts";
-import { addressesInTurn } from "../../pacemaker/status/status.ts";
+import { type AddressTurns, addressTurns } from "../../pacemaker/status/takeover-delay.ts";
 import { acceptRisks } from "./change-risks.ts";
 import { changedConf } from "./node-changes.ts";
 import { makeChange, newChange, settledConf, surveyNodes } from "./ring-configuration.ts";
@@ -50,8 +51,8 @@ const seconds = (ms: Millis): string => `${ms / 1000}s`;
 const currentOptions = async (session: Session): Promise<Options> =>
   optionsOf(await currentCib(session), clusterInstant(session));
 
-const currentAddresses = async (session: Session): Promise<number> =>
-  addressesInTurn((await currentCib(session)).root, clusterInstant(session));
+const currentTurns = async (session: Session): Promise<AddressTurns> =>
+  addressTurns((await currentCib(session)).root, clusterInstant(session));
 
 async function configuredDelayMs(session: Session): Promise<Millis> {
   return parseIntervalMs((await currentOptions(session)).text("takeover-delay") ?? "") ?? 0;
@@ -87,7 +88,11 @@ export async function setFailover(session: Session, ms: Millis, force = false): 
   if (!hasNodelist(config.children)) {
     throw new CrmError(`${file.path} has no nodelist; set totem.token there`, Exit.unimplemented);
   }
-  const timers = timersKeeping(config, ms, await guardOf(session), await currentAddresses(session));
+  const [guard, turns] = [await guardOf(session), await currentTurns(session)];
+  // Only a group is a reason to refuse. The time that is printed counts other chains, too.
+  const fitting = failoverTimers(config, ms, guard?.time, turns.all);
+  const timers =
+    fitting.failoverMs === ms ? fitting : timersKeeping(config, ms, guard, turns.grouped);
   const after = changedConf(file, (children) => withFailover(children, timers));
   const survey = await surveyNodes(session, file);
   const formerMs = await configuredDelayMs(session);
@@ -105,7 +110,9 @@ export async function setFailover(session: Session, ms: Millis, force = false): 
   const wait = (delayMs: Millis): Promise<string> =>
     crm(session, "-F", "configure", "property", `takeover-delay=${intervalSetting(delayMs)}`);
   const both = [(await ringKnowledge(session, [])).timers, timersOf(timers.config)];
-  const meanwhileMs = Math.max(formerMs, ...both.map((one) => 2 * (one.tokenMs + one.consensusMs)));
+  const chainMs = furtherStopsMs(turns.all) - furtherStopsMs(turns.grouped);
+  const meanwhileMs =
+    Math.max(formerMs, ...both.map((one) => 2 * (one.tokenMs + one.consensusMs))) + chainMs;
   const what = `quorate failover ${seconds(ms)}`;
   session.progress?.("start", `Giving the timers to ${survey.names.join(", ")}`);
   await wait(meanwhileMs);
@@ -132,8 +139,8 @@ export async function followFailover(session: Session): Promise<void> {
     printWarnings(session, `warning: ${text}\n`);
     return;
   }
-  const [guard, addresses] = [await guardOf(session), await currentAddresses(session)];
-  const { failoverMs } = failoverTimers(config, wantedMs, guard?.time, addresses);
+  const [guard, { grouped }] = [await guardOf(session), await currentTurns(session)];
+  const { failoverMs } = failoverTimers(config, wantedMs, guard?.time, grouped);
   await setFailover(session, failoverMs, true);
   const text = `${seconds(wantedMs)} cannot be kept any more; a failover now takes up to ${seconds(failoverMs)}`;
   if (failoverMs > wantedMs) printWarnings(session, `warning: ${text}\n`);
@@ -147,7 +154,7 @@ async function failoverText(session: Session): Promise<string> {
     printWarnings(session, `warning: ${text}\n`);
   }
   const [options, guard] = [await currentOptions(session), await guardOf(session)];
-  const addresses = await currentAddresses(session);
+  const { all: addresses } = await currentTurns(session);
   const unguarded = powerCutSteps(config, options, addresses);
   const { tokenMs, consensusMs, deviceMs, startMs } = unguarded;
   const waitMs = guard?.time(tokenMs + consensusMs) ?? unguarded.waitMs;

@@ -297,7 +297,7 @@ const rows: readonly Row[] = [
     "duration",
     undefined,
     "Without fencing, and for stateless resources: how long a majority waits before it takes over from a lost node, so that they can stop there; " +
-      "default: the token timeout, a little more with stateless services; 0 for no wait",
+      "default: derived from the timers of the ring, about 1.2 token timeouts; 0 for no wait",
     { note: "advanced" },
   ],
   [

@@ -3,6 +3,7 @@
  * IPC, libqb clients and agents; lib/simulator/node.ts runs it in memory.
  */
 
+import type { CutOffTimers } from "../../base/address-times.ts";
 import type { CommonEffect, Millis, TimerEvent } from "../../base/core.ts";
 import type { Instant } from "../../base/time/instant.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
@@ -72,8 +73,7 @@ export interface ForeignGroupsEvent {
 }
 
 /** How long the ring takes to notice a silent node, and to agree on a ring without it. */
-export interface RingTimers {
-  readonly tokenMs: Millis;
+export interface RingTimers extends CutOffTimers {
   readonly consensusMs: Millis;
 }
 

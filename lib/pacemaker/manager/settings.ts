@@ -4,7 +4,7 @@
  * controller that disagrees with its scheduler runs services twice.
  */
 
-import { furtherStopsMs } from "../../base/address-times.ts";
+import type { CutOffTimers } from "../../base/address-times.ts";
 import type { Millis } from "../../base/core.ts";
 import { memoized } from "../../base/memoized.ts";
 import type { Instant, LocalInstant } from "../../base/time/instant.ts";
@@ -23,14 +23,15 @@ import type { ClusterOptions } from "../status/options.ts";
 import { parametersOf } from "../status/parameters.ts";
 import { isStoppedOnPurpose } from "../status/services.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../status/state.ts";
-import { IDLE_FENCING, mayHaveStateless, usualTakeoverMs } from "../status/stateless.ts";
-import { addressesInTurn, needsNoFencing, readStatus } from "../status/status.ts";
+import { IDLE_FENCING, mayHaveStateless } from "../status/stateless.ts";
+import { needsNoFencing, readStatus } from "../status/status.ts";
+import { type AddressTurns, addressTurns, takeoverDelayMs } from "../status/takeover-delay.ts";
 import { leavesOf, withoutInstance } from "../status/tree.ts";
 import { transientAttributes } from "./status-section.ts";
 
 export interface Options extends ClusterOptions {
-  /** Its default depends on the token timeout. It grows with the addresses of a stateless group. */
-  takeoverDelayMs(tokenMs: Millis): Millis;
+  /** The first call reads all resources. */
+  takeoverDelayMs(timers: CutOffTimers): Millis;
   readonly deadtimeMs: Millis;
   /** How much longer than its timeout an operation may take until its result arrives. */
   readonly clusterDelayMs: Millis;
@@ -59,14 +60,16 @@ function timedOptions({ root }: CibDoc, now: Instant): Timed<Options> {
   const text = (name: string): string | undefined => writtenOption(options, name);
   const duration = (name: string): Millis | undefined => parseIntervalMs(text(name) ?? "");
   const hasStateless = mayHaveStateless(root);
-  const furtherMs = furtherStopsMs(addressesInTurn(root, now));
+  let turns: AddressTurns | undefined;
   const all: Options = {
     ...options,
     ...(needsNoFencing(root, now) && IDLE_FENCING),
     hasStateless,
     takesOverUnfenced: hasStateless || !options.fencingEnabled,
-    takeoverDelayMs: (ms) =>
-      (duration("takeover-delay") ?? usualTakeoverMs(hasStateless, ms)) + furtherMs,
+    takeoverDelayMs: (timers) => {
+      turns ??= addressTurns(root, now);
+      return takeoverDelayMs(options, timers, turns);
+    },
     deadtimeMs: duration("dc-deadtime") ?? 20_000,
     clusterDelayMs: duration("cluster-delay") || 60_000,
     transitionDelayMs: duration("transition-delay") ?? 0,

@@ -94,3 +94,19 @@ export function withNeeded(status: ClusterStatus, names: readonly string[]): Rea
   for (const name of found) for (const { base } of needs.get(name) ?? []) found.add(base);
   return found;
 }
+
+/** Returns how many of these primitives have to go down one after another, at most. */
+export function longestChain(status: ClusterStatus, names: ReadonlySet<string>): number {
+  if (names.size < 2) return names.size;
+  const dependents = Map.groupBy(dependenciesIn(status), ({ base }) => base);
+  const lengths = new Map<string, number>();
+  const lengthFrom = (name: string): number => {
+    if (lengths.has(name)) return lengths.get(name)!;
+    // A cycle of orders is cut where it closes.
+    lengths.set(name, 0);
+    const before = (dependents.get(name) ?? []).map(({ dependent }) => lengthFrom(dependent));
+    lengths.set(name, Math.max(0, ...before) + Number(names.has(name)));
+    return lengths.get(name)!;
+  };
+  return Math.max(...[...names].map(lengthFrom));
+}

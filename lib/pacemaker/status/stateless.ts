@@ -31,14 +31,6 @@ export const mayHaveStateless = memoized((root: XmlElement): boolean => {
   return configuration !== undefined && isMentioned(configuration) && reportedLevel(root) >= LEVEL;
 });
 
-/**
- * Returns the default of `takeover-delay`. Over a link that works one way, a node can need longer
- * than a token timeout to give up an address (lib/corosync/failover.ts `otherSideMs`).
- */
-export function usualTakeoverMs(hasStateless: boolean, tokenMs: number): number {
-  return hasStateless ? Math.ceil(1.2 * tokenMs) + 350 : tokenMs;
-}
-
 /** Returns whether a cluster node has disappeared from the ring without leaving, and no manager has reported from there since. */
 export function isLost(
   node: Pick<NodeState, "isRemote" | "online" | "expectedUp" | "lacksManager">,

@@ -6,13 +6,11 @@
  * to the newest schema (lib/pacemaker/cib/upgrade.ts).
  */
 
-import { ADDRESSES_AT_ONCE } from "../../base/address-times.ts";
 import { asLocal, type Instant } from "../../base/time/instant.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, child, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc, withEmptyStatus } from "../cib/document.ts";
 import { readCib } from "../cib/read.ts";
-import { ADDRESSES_AGENT } from "../cib/service-agents.ts";
 import { upgradedIfPossible } from "../cib/upgrade.ts";
 import { hasFenceDevice, NO_FENCE_DEVICE, withDevicesAlone } from "./fencing-setup.ts";
 import { holdInstances } from "./held-instances.ts";
@@ -24,7 +22,6 @@ import { StatusReader } from "./reader.ts";
 import { type LauncherStops, readResourceHistory, stopLaunchers } from "./resource-state.ts";
 import { linkConnection, linkLaunchers, sortByPriority, unpackResource } from "./resources.ts";
 import { Role } from "./roles.ts";
-import { runsAgent } from "./services.ts";
 import type {
   ClusterStatus,
   MutableNode,
@@ -60,7 +57,7 @@ function isFencingIdle({ options, fencingPossible, resources }: StatusReader): b
 }
 
 /** Returns a reader with the configured resources of a `<cib>`; undefined if they cannot be read. */
-function configurationReader(root: XmlElement, now: Instant): StatusReader | undefined {
+export function configurationReader(root: XmlElement, now: Instant): StatusReader | undefined {
   try {
     return openReader(upgradedIfPossible(cibDoc(withEmptyStatus(root))), now);
   } catch {
@@ -84,24 +81,6 @@ export function configuredPrimitives(root: XmlElement, now: Instant): readonly R
 export function configuredDevices(root: XmlElement, now: Instant): readonly ResourceState[] {
   const primitives = configuredPrimitives(withDevicesAlone(cibDoc(root)).root, now);
   return primitives.filter(({ fenceDevice }) => fenceDevice);
-}
-
-/** Returns in how many turns the stateless addresses and routes of a node stop at worst; at least 1. */
-export function addressesInTurn(root: XmlElement, now: Instant): number {
-  if (!mayHaveStateless(root)) return 1;
-  const counts = ({ stateless, config }: ResourceState): boolean =>
-    stateless &&
-    config.kind === "primitive" &&
-    /^(IPaddr2?|ServiceIPaddr2|IPv6addr|IPsrcaddr|Route)$/.test(config.agent);
-  const resources = configurationReader(root, now)?.resources ?? [];
-  const all = resources.flatMap(leavesOf).filter(counts);
-  const groups = Map.groupBy(all, (one) => (one.parent?.variant === "group" ? one.parent : one));
-  const together = all.filter((one) => runsAgent(one, ADDRESSES_AGENT)).length;
-  return Math.max(
-    1,
-    Math.ceil(together / ADDRESSES_AT_ONCE),
-    ...[...groups.values()].map(({ length }) => length),
-  );
 }
 
 function readResources(reader: StatusReader): void {

@@ -25,7 +25,7 @@ import { targetRoleOf } from "../../pacemaker/status/resources.ts";
 import { Role } from "../../pacemaker/status/roles.ts";
 import { isCloned, serviceParts, servingNode } from "../../pacemaker/status/services.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
-import { addressesInTurn } from "../../pacemaker/status/status.ts";
+import { addressTurns } from "../../pacemaker/status/takeover-delay.ts";
 import {
   descriptionFlaw,
   nodeObstacles,
@@ -110,7 +110,7 @@ function outageText(
       optionsOf(doc, clusterInstant(cluster.session)),
       Math.max(
         addressParts(service).length,
-        addressesInTurn(doc.root, clusterInstant(cluster.session)),
+        addressTurns(doc.root, clusterInstant(cluster.session)).all,
       ),
     ),
   );

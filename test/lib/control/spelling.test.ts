@@ -53,7 +53,7 @@ function answers(root) {
     doc,
     now: NOW,
     votes,
-    timers: { tokenMs: 1000, consensusMs: 1200 },
+    timers: { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 },
     durationOf: () => 1000,
     formatTime: String,
   };

@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { otherSideMs } from "../../../lib/base/address-times.ts";
 import { configOf } from "../../../lib/control/command/conf-file.ts";
 import { printLike } from "../../../lib/corosync/conf/edit.ts";
 import { parseConf } from "../../../lib/corosync/conf/tree.ts";
@@ -6,7 +7,6 @@ import {
   failoverSteps,
   failoverTimers,
   lossTimersOf,
-  otherSideMs,
   survivedPauseMs,
   totalMs,
   withFailover,

@@ -1,11 +1,11 @@
 /** With the timers of `quorate failover`, an address is back in time, and never on two hosts. */
-import { expect, setDefaultTimeout, test } from "bun:test";
+import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { failoverTimers, survivedPauseMs } from "../../../lib/corosync/failover.ts";
 import { serviceAddress } from "../../../lib/pacemaker/cib/service-agents.ts";
 import { serviceStatements } from "../../../lib/service/resources.ts";
 import { DEVICE_HOST } from "../../../lib/simulator/quorum-device.ts";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
-import { takes } from "./holding.ts";
+import { NO_FENCING, takes } from "./holding.ts";
 import { Stage } from "./stage.ts";
 
 setDefaultTimeout(COMPUTING_LIMIT_MS);
@@ -85,6 +85,94 @@ test("nor does one with the default timers, if the address is stateless", () => 
     return stage;
   };
   expect(doublingCuts(openPlain, [6, 7, 8])).toEqual([]);
+});
+
+/** Replaces the audit that throws at a second copy. Returns a list that collects each resource that starts one. */
+function secondCopies({ world: { agents } }: Stage): string[] {
+  const doubled: string[] = [];
+  agents.durationOf = ({ action }) => (action === "stop" ? 250 : 1);
+  agents.watch.started = (_, resource) => {
+    if (agents.nodesOf(resource).length > 1) doubled.push(resource);
+  };
+  return doubled;
+}
+
+test.each(process.env["FAILOVER"] === "full" ? [3, 4, 5] : [3])(
+  "%d nodes with the default timers and no fencing: no cut of a link or a direction doubles anything",
+  (nodes) => {
+    const ids = Array.from({ length: nodes }, (_, at) => at + 6);
+    const lines = ids.map(
+      (id) => `primitive v${id} ocf:pacemaker:Dummy\nlocation l${id} v${id} 100: server${id}`,
+    );
+    const stage = Stage.open([NO_FENCING, ...lines].join("\n"), { nodes, tokenMs: 3000 });
+    const doubled = secondCopies(stage);
+    const { network, timers, prng } = stage.world;
+    const lossS = (timers.tokenMs + timers.consensusMs) / 1000;
+    const cuts = ids.flatMap((a) => {
+      const outwards = ids.filter((b) => b !== a).map((b) => [a, b]);
+      const links = outwards.filter(([, b]) => a < b).map((one) => [one, one.toReversed()]);
+      const inwards = outwards.map((one) => one.toReversed());
+      return [...outwards.map((one) => [one]), ...links, outwards, inwards];
+    });
+    for (const cut of cuts) {
+      for (const id of ids) stage.untilRuns(`v${id}`, `server${id}`);
+      stage.pass(2 + prng.fraction());
+      for (const [from, to] of cut) network.cutOneWay(from, to);
+      stage.pass(4 * lossS);
+      expect({ cut, doubled }).toEqual({ cut, doubled: [] });
+      network.heal();
+      stage.pass(2 * lossS);
+    }
+  },
+);
+
+describe("chains of addresses", () => {
+  const ids = Array.from({ length: 12 }, (_, at) => `ip${at + 1}`);
+  const pairs = ids.slice(1).map((id, at) => `order o${at} Mandatory: ${ids[at]} ${id}`);
+  const STATELESS = "rsc_defaults stateless=true";
+  const GROUP = `group all ${ids.join(" ")}`;
+  const SET = `order chain Mandatory: ${ids.join(" ")}`;
+  const GROUPS = `group a ${ids.slice(0, 6).join(" ")}\ngroup b ${ids.slice(6).join(" ")}`;
+
+  /** Returns for how many seconds the others wait after the node with the addresses was cut off, and what ran twice. */
+  function cutOff(lines: string) {
+    const addresses = ids.map(
+      (id, at) => `primitive ${id} ocf:heartbeat:IPaddr2 params ip=192.0.2.${at + 1}
+        location home-${id} ${id} 100: server7`,
+    );
+    const stage = Stage.open([...addresses, lines].join("\n"), { failoverMs: 3000 });
+    const doubled = secondCopies(stage);
+    stage.world.network.partition(new Set([7]), new Set([6, 8]));
+    stage.pass(12);
+    expect(stage.hostsOf("ip12")).toMatch(/server[68]/);
+    return { waitS: Number(/waiting ([\d.]+) s/.exec(stage.log)?.[1]), doubled };
+  }
+
+  test.each([
+    ["a set", `${STATELESS}\n${SET}`],
+    ["orders", `${STATELESS}\n${pairs.join("\n")}`],
+    ["optional orders", `${STATELESS}\n${pairs.join("\n").replaceAll("Mandatory", "Optional")}`],
+    ["ordered groups", `${STATELESS}\n${GROUPS}\norder o Mandatory: a b`],
+    ["a group without fencing", `${NO_FENCING}\n${GROUP}`],
+    ["a set, after quorate failover", `${STATELESS}\n${SET}\nproperty takeover-delay=970ms`],
+  ])("the wait grows with %s", (_, lines) => {
+    expect(cutOff(lines)).toEqual({ waitS: 4.27, doubled: [] });
+  });
+
+  test.each([
+    [0.97, "no order", STATELESS],
+    [
+      0.97,
+      "a set that is not sequential",
+      `${STATELESS}\n${SET.replace(/ip1 (.*)/, "( ip1 $1 )")}`,
+    ],
+    [0.97, "an order of starts only", `${STATELESS}\n${SET} symmetrical=false`],
+    [2.47, "two groups side by side", `${STATELESS}\n${GROUPS}`],
+    [5, "a delay set by hand", `${STATELESS}\n${SET}\nproperty takeover-delay=5s`],
+    [8.3, "that and a stateless group", `${STATELESS}\n${GROUP}\nproperty takeover-delay=5s`],
+  ])("it is %d s with %s", (waitS, _, lines) => {
+    expect(cutOff(lines)).toEqual({ waitS, doubled: [] });
+  });
 });
 
 test("twelve addresses that were added later have all stopped before the first one starts elsewhere", () => {

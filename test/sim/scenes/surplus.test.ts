@@ -182,6 +182,16 @@ test.each(["hangs", "fails"])("the fencing of the paused host %s", (mode) => {
   expect(stage.untilRuns("www-address", "server8")).toBeLessThan(SOON_S);
 });
 
+test("systemd is still starting the new unit, and takes long to stop the old one", () => {
+  const stage = open(service(), { hasSystemd: true });
+  stage.node("server8").systemd.startMs.set("nginx.service", SLOW_MS);
+  stage.node("server7").systemd.stopMs.set("nginx.service", 5000);
+  pause(stage);
+  expect(stage.untilRuns("www-address", "server8")).toBeLessThan(SOON_S);
+  expect(stage.untilRuns("www-service", "server8")).toBeLessThan(SOON_S + 5);
+  expectRecovery(stage);
+});
+
 test("after a split of a pair, one address stops while a unit is still starting", () => {
   const pair = { nodes: 2, isTwoNode: true };
   const stage = open(service({ acceptsSplit: true, needsNoQuorum: true }), pair);

@@ -160,7 +160,10 @@ export class Standings {
       options,
       // The ring needs its time to take in a node, however short dc-deadtime is.
       deadtimeMs: Math.max(this.fearsNoCopy() ? 0 : options.deadtimeMs, context.lossMs),
-      takeoverDelayMs: options.takeoverDelayMs(ringTimers.tokenMs),
+      // Only a node that is away needs it.
+      get takeoverDelayMs() {
+        return options.takeoverDelayMs(ringTimers);
+      },
       quorate: this.membership.quorate,
       isQuorumUnique: otherSideStops(context.votes),
       hasUncountedNodes: configuredVotes > expectedVotes,

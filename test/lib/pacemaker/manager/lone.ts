@@ -16,7 +16,7 @@ import { decodePacemakerFrame, encodePacemakerFrame } from "../../../../lib/wire
 import { audited } from "../../../sim/audits/internal-error.ts";
 
 const RESPONSE = 0x200;
-const RING_TIMERS = { tokenMs: 1000, consensusMs: 1200 };
+const RING_TIMERS = { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 };
 
 export interface Answer {
   readonly client: number;

@@ -121,7 +121,7 @@ export class Member {
     const nodeName = config.nodeName ?? "a";
     const [nodeId] = idsOf(nodeName);
     const self = { nodeId, processId: 10 * nodeId };
-    const ringTimers = { tokenMs: 1000, consensusMs: 1200 };
+    const ringTimers = { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 };
     const usual = {
       bootId: "first",
       form: "legacy",

@@ -32,10 +32,12 @@ test.each([
       ...keys,
       "runtime.config.totem.token": 3000,
       "runtime.config.totem.consensus": 3600,
+      "runtime.config.totem.hold": 561,
+      "runtime.config.totem.join": 60,
     }),
   ).toEqual({
     members: ["a", "b"],
-    timers: { tokenMs: 3000, consensusMs: 3600 },
+    timers: { tokenMs: 3000, consensusMs: 3600, holdMs: 561, joinMs: 60 },
     votes: { ...PLAIN, nodes: voters([1, 5, 7], [1, 2]), expected: 6, ...facts },
   });
 });
@@ -59,7 +61,7 @@ test.each([
 test("without votequorum, each node has one vote; if it is silent, nothing is assumed", async () => {
   expect(await learn({}, {}, ["node7", "8b"])).toEqual({
     members: ["a"],
-    timers: { tokenMs: 1000, consensusMs: 1200 },
+    timers: { tokenMs: 1000, consensusMs: 1200, holdMs: 200, joinMs: 50 },
     votes: { ...PLAIN, nodes: voters([1, 2]), expected: 2 },
   });
   await expect(learn({ votequorum: () => ({}) }, {})).rejects.toThrow("no response");

@@ -33,7 +33,10 @@ const PAIR = ["nodes a b", ...LINES.slice(1, 3), "primitive web ocf:pacemaker:Du
 function outlooks(lines, votes = {}) {
   const status = readStatus(cluster(lines.join("\n")), NOW);
   const names = status.nodes.map(({ name }) => name);
-  const ring = { votes: votesFor(names, votes), timers: { tokenMs: 1000, consensusMs: 1200 } };
+  const ring = {
+    votes: votesFor(names, votes),
+    timers: { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 },
+  };
   return outlooksOf(status, ring).map(
     ({ id, text, isSafe }) => `${id}${isSafe ? "" : "!"}: ${text}`,
   );

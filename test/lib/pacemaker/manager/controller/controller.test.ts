@@ -312,7 +312,7 @@ describe("c is lost with db", () => {
   test("without fencing, db starts after the takeover delay, whatever c was doing", () => {
     const made = losing("");
     made.controller.inFlight.add(3, "1:1:0:other");
-    expect([made.meet("ab").wait(999).news(), made.wait(1).news()]).toEqual(["", "start db@a"]);
+    expect([made.meet("ab").wait(1529).news(), made.wait(1).news()]).toEqual(["", "start db@a"]);
   });
 
   test.each([

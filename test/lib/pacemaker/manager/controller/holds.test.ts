@@ -76,7 +76,7 @@ test.each([
   ["manager c until 20 blocks all-but-probes", managerLost().wait(19_999), {}],
   ["manager c until 20 blocks all-but-probes", managerLost(FENCING), { mayRunTwice: true }],
   ["manager c until 20 blocks nothing", managerLost(), { mayRunTwice: true }],
-  ["takeover c until 1 blocks takeover", nodeLost().wait(999), {}],
+  ["takeover c until 1.53 blocks takeover", nodeLost().wait(1529), {}],
   [
     "takeover c for ip until 7 blocks takeover",
     nodeLost(`${FENCING}; ${STATELESS}; set takeover-delay=7s`),
@@ -142,7 +142,7 @@ test.each([
   ["transition-delay is over", whole().wait(2000), { delayedUntil: 2000 }],
   ["transition-delay has no plan to put off", whole(), { delayedUntil: 2000, isNeeded: false }],
   ["a manager has had its 20 s", managerLost().wait(20_000), {}],
-  ["a lost node has had its time", nodeLost().wait(1000), {}],
+  ["a lost node has had its time", nodeLost().wait(1530), {}],
   ["a lost node will be fenced", nodeLost(FENCING), {}],
   ["there is no quorum to take over with", whole().meet("a", { quorate: false }), {}],
   ["dc-deadtime is over", started().wait(20_000), {}],
@@ -166,7 +166,7 @@ test.each([
     "manager b until 20 blocks all-but-probes",
     idle("ab", `${FENCING}; set no-quorum-policy=ignore`),
   ],
-  ["manager b until 20 blocks all-but-probes", idle("ab", "").wait(1000)],
+  ["manager b until 20 blocks all-but-probes", idle("ab", "").wait(1530)],
 ])("the votes of nodes without a manager, row %#: %s", (expected, member) => {
   expect(text(holds(member))).toBe(expected);
 });

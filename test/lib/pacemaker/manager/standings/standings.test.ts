@@ -50,9 +50,9 @@ test("a resource that is added later cannot run on a node without a manager", ()
 });
 
 test.each([
-  [DB, 1000],
+  [DB, 1530],
   ["set takeover-delay=7s", 7000],
-  [`${FENCING}; ${STATELESS}`, 1550],
+  [`${FENCING}; ${STATELESS}`, 1530],
 ])("with %p, a takeover waits %i ms, and says so once", (lines, ms) => {
   const member = new Member(lines)
     .meet("abc")
@@ -94,9 +94,9 @@ test.each([
 });
 
 test.each([
-  [1000, [1, 2, 3], true],
-  [999, [1, 2, 3], false],
-  [1000, [1, 2], false],
+  [1530, [1, 2, 3], true],
+  [1529, [1, 2, 3], false],
+  [1530, [1, 2], false],
 ])("%i ms after the loss of 3, a round of %j may bring second copies: %p", (ms, ids, expected) => {
   const { membership, standings } = new Member().meet("abc").meet("ab").wait(ms);
   membership.configuration(configuration(ids, 99, [1, 2, 3]));

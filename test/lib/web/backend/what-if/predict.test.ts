@@ -15,7 +15,7 @@ import { votesFor } from "../../votes.ts";
 import { expectDescribed } from "../described.ts";
 
 const NOW = 1_700_000_600;
-const timers = { tokenMs: 1000, consensusMs: 1200 };
+const timers = { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 };
 const durationOf: DurationOf = (_primitive, operation) =>
   ({ start: 2000, stop: 1000, promote: 500, demote: 500 })[operation];
 
@@ -65,8 +65,8 @@ const FENCED = `${WEB}\nset stonith-enabled=true\nprimitive F stonith:fence_x\nr
 describe("a node dies", () => {
   test("without fencing, the others wait until it must have stopped, and a group is named as a whole", () => {
     const found = predicted(WEB, { dead: ["a"] });
-    // 2.2 s to notice it, 1 s to let it stop, and two starts of 2 s.
-    expect(found.headline).toBe("If a dies now, G is down for about 7 seconds.");
+    // 2.2 s to notice it, 1.5 s to let it stop, and two starts of 2 s.
+    expect(found.headline).toBe("If a dies now, G is down for about 8 seconds.");
     expect(found.detail).toBe("G comes back on b.");
     expect(places(found)).toEqual(["ip: b", "web: b", "mail: b"]);
     expect(found.command).toBe("crm_simulate -S -L --node-fail a");

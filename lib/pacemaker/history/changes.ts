@@ -9,6 +9,7 @@ import { attr, child, childrenOf, idOf, type XmlElement } from "../../base/xml/n
 import { makePatchset } from "../../base/xml/patch.ts";
 import { maskElement, maskTree, usualMask, type ValueMask } from "../../base/xml/secrets.ts";
 import { TURN_ATTRIBUTE } from "../cib/attributes.ts";
+import { usualId } from "../cib/author-ids.ts";
 
 /** Returns the name of a node by its id in the configuration. */
 export type NodeNaming = (id: string) => string;
@@ -118,7 +119,7 @@ function deletedText(steps: readonly Step[], old: XmlElement | undefined): strin
   if (old?.name === "nvpair") return `${attr(old, "name")} removed`;
   if (old?.name === "op") return `op ${attr(old, "name")} removed`;
   const parent = steps.at(-2)?.id ?? "";
-  const { name = "", id = "" } = last ?? {};
+  const [name, id] = [last?.name ?? "", usualId(last?.id ?? "")];
   if (SETS.has(name)) return `${name} removed`;
   const short = parent !== "" && id.startsWith(`${parent}-`) ? id.slice(parent.length + 1) : id;
   return `${name === "nvpair" ? "" : `${name} `}${short} removed`;
@@ -243,7 +244,13 @@ export function changesInWords(
   // A resource that a new group or clone contains was moved there, not removed.
   const created = changes.filter((c) => attr(c, "operation") === "create");
   const moved = new Set(created.flatMap((c) => c.children).flatMap(membersOf));
+  const newIds = new Map(
+    created.flatMap((c) => c.children).map((el) => [usualId(idOf(el)), idOf(el)]),
+  );
   for (const change of changes) {
+    // The target role of a restart has another id for a while, and is not removed.
+    const id = stepsOf(attr(change, "path") ?? "").at(-1)?.id ?? "";
+    if ((newIds.get(usualId(id)) ?? id) !== id) continue;
     for (const { subject, detail } of differencesOf(change, nodeName, before, mask)) {
       if (detail === "" || (detail === REMOVED && moved.has(subject))) continue;
       details.set(subject, [...(details.get(subject) ?? []), detail]);

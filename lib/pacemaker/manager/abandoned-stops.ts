@@ -2,7 +2,8 @@
  * Takes back the stop of a command that has been killed, or whose host is lost (status/own-stops.ts). The manager of the
  * author's node knows whether it is still connected; the controller stands in for a manager that is no member.
  */
-import { authoredStops, nodeOfAuthor, withoutStopsOf } from "../status/own-stops.ts";
+import { nodeOfAuthor } from "../cib/author-ids.ts";
+import { authoredStops, withoutStopsOf } from "../status/own-stops.ts";
 import { OwnEdits } from "./cib/own-edits.ts";
 import type { Context } from "./context.ts";
 import type { Membership } from "./membership.ts";

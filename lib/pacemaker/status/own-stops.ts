@@ -12,19 +12,12 @@ import {
   withChildren,
   type XmlElement,
 } from "../../base/xml/node.ts";
+import { MARKED_ID } from "../cib/author-ids.ts";
 import { sectionOf, withSection } from "../cib/document.ts";
 import { OWN_STOP } from "./roles.ts";
 
 /** How the id of the ban ends with which a clone restarts on one node. */
 export const OWN_BAN = "-restart";
-
-/** The usual id, the author, and the target role that the stop has replaced. */
-const MARKED_ID = /^(.+)-by-(\d+\.[0-9a-f]{12})(?:-was-([A-Za-z]+))?$/;
-
-/** Returns the name of an author: a connection to the manager of a node. */
-export const authorName = (nodeId: number, uuid: string): string => `${nodeId}.${uuid.slice(-12)}`;
-
-export const nodeOfAuthor = (author: string): number => Number.parseInt(author, 10);
 
 export const isOwnStop = (el: XmlElement): boolean =>
   el.name === "nvpair" && attr(el, "value") === OWN_STOP;

@@ -1,8 +1,10 @@
 /** The stop of a restart or a deletion ends with its author (docs/reference/configuration.md "Restarts and waits"). */
 
 import { describe, expect, test } from "bun:test";
+import { makePatchset } from "../../../lib/base/xml/patch.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
-import { sectionOf } from "../../../lib/pacemaker/cib/document.ts";
+import { sectionOf, withEmptyStatus } from "../../../lib/pacemaker/cib/document.ts";
+import { changesInWords } from "../../../lib/pacemaker/history/changes.ts";
 import { isReleaseMissing } from "../../releases/build.ts";
 import { installBeside } from "../../sim/releases.ts";
 import { DEVICE, Stage } from "../../sim/scenes/stage.ts";
@@ -130,6 +132,19 @@ test("a stop that comes between the restart's look and its own stop stays", asyn
   };
   expect((await host.crm("resource restart db")).err).toContain("changed the configuration");
   expect([host.running(10), host.actions]).toEqual(["", ["stop db"]]);
+});
+
+test("the history shows a restart as two changes of the target role", async () => {
+  const host = open([STARTED]);
+  const now = () => withEmptyStatus(host.stage.view("server6").doc.root);
+  const versions = [now()];
+  host.during("stop db", () => versions.push(now()));
+  await host.crm("resource restart db");
+  versions.push(now());
+  const words = [0, 1].flatMap((at) =>
+    changesInWords(makePatchset(versions[at], versions[at + 1]), String),
+  );
+  expect(words).toEqual(["db: target-role=StoppeD", "db: target-role=Started"]);
 });
 
 test("two restarts at once take turns", async () => {

@@ -15,8 +15,8 @@ import {
 } from "../../../wire/ipc/pacemaker.ts";
 import { isExempt, type User } from "../../cib/acl.ts";
 import { oversizedEnvelope } from "../../cib/admission.ts";
+import { authorName } from "../../cib/author-ids.ts";
 import { GROUPS_CLAIM } from "../../cib/request.ts";
-import { authorName } from "../../status/own-stops.ts";
 import type { Context } from "../context.ts";
 import { integerIn, tryParse } from "../parse.ts";
 

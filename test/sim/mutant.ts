@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-interface Edit {
+export interface Edit {
   /** Below lib/. */
   readonly file: string;
   /** Must occur exactly once in the file. */
@@ -27,8 +27,7 @@ export interface Mutant extends Edit {
 const lib = join(import.meta.dir, "../../lib");
 
 /** Returns the file's text with the fault in it. Throws if the text to be replaced does not occur exactly once. */
-function mutated({ file, from, to }: Edit): string {
-  const text = readFileSync(join(lib, file), "utf8");
+function mutated({ file, from, to }: Edit, text = readFileSync(join(lib, file), "utf8")): string {
   const parts = text.split(from);
   if (parts.length !== 2) throw new Error(`${file} holds ${parts.length - 1} times: ${from}`);
   return parts.join(to);
@@ -37,7 +36,11 @@ function mutated({ file, from, to }: Edit): string {
 /** From now on, the files of the core are loaded with the fault in them. */
 export function plant(mutant: Edit & Pick<Mutant, "also">): void {
   const edits = [mutant, ...(mutant.also === undefined ? [] : [mutant.also])];
-  const texts = new Map(edits.map((edit) => [join(lib, edit.file), mutated(edit)]));
+  const texts = new Map<string, string>();
+  for (const edit of edits) {
+    const path = join(lib, edit.file);
+    texts.set(path, mutated(edit, texts.get(path)));
+  }
   Bun.plugin({
     name: "mutant",
     setup(build) {

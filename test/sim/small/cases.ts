@@ -7,7 +7,7 @@ import { NotLive } from "../audits/violation.ts";
 import { eventsOf, MANAGE, REPAIR, type SmallEvent } from "./events.ts";
 import { isWhole } from "./hosts.ts";
 import type { Start } from "./starts.ts";
-import { type Setup, Trial } from "./trial.ts";
+import type { Trial } from "./trial.ts";
 
 /** A host can be fenced once more for what has happened before it was back. */
 const MOST_REPAIRS = 3;
@@ -17,25 +17,35 @@ export const wordsOf = (text = ""): readonly string[] => text.split(" ").filter(
 export const wordFor = (name: string, afterMs?: number): string =>
   afterMs === undefined ? name : `${name}@${afterMs}`;
 
-/** Lets time pass until the next event is due. */
-export function waitFor(trial: Trial, afterMs: number | undefined): void {
-  if (afterMs !== undefined) trial.pass(afterMs);
-  else if (trial.events.length > 0) trial.rest();
+/** Something to do so long after the event before. */
+export type Look = readonly [afterMs: number, look: () => void];
+
+function strike(trial: Trial, name: string): void {
+  const event = eventsOf(trial.cluster).find((one) => one.name === name);
+  if (event === undefined) throw new Error(`this cluster has no event ${name}`);
+  if (!event.isPossible(trial)) throw new Error(`${name} cannot happen at that time`);
+  trial.strike(event);
 }
 
-/** Returns the cluster at a start, before any event. */
-export const open = ({ cluster }: Start, setup: Setup): Trial => Trial.open(cluster, setup);
-
-/** Plays events. It returns right after the last has struck. */
-export function play(trial: Trial, words: readonly string[]): void {
-  for (const word of words) {
+/** Plays the events that prepare a start and then these, up to the last one or the last look. */
+export async function play(
+  trial: Trial,
+  { prepared }: Start,
+  words: readonly string[],
+  looks: readonly Look[] = [],
+): Promise<void> {
+  let agenda: Look[] = [];
+  const lastMs = () => agenda.at(-1)?.[0] ?? 0;
+  for (const word of [...wordsOf(prepared), ...words]) {
     const [name, ms] = word.split("@");
-    const event = eventsOf(trial.cluster).find((one) => one.name === name);
-    if (event === undefined) throw new Error(`this cluster has no event ${name}`);
-    waitFor(trial, ms === undefined ? undefined : Number(ms));
-    if (!event.isPossible(trial)) throw new Error(`${word} cannot happen at that time`);
-    trial.strike(event);
+    if (ms === undefined && agenda.length > 0) {
+      await trial.follow(agenda);
+      await trial.rest();
+      agenda = [];
+    }
+    agenda.push([lastMs() + Number(ms ?? 0), () => strike(trial, name)]);
   }
+  await trial.follow([...agenda, ...looks.map(([ms, look]): Look => [lastMs() + ms, look])]);
 }
 
 const RETURN: SmallEvent = {
@@ -48,13 +58,13 @@ const RETURN: SmallEvent = {
 };
 
 /** Repairs everything in a cluster at rest. */
-export function finish(trial: Trial): void {
+export async function finish(trial: Trial): Promise<void> {
   for (let repairs = 0; !isWhole(trial.world); repairs++) {
     if (repairs === MOST_REPAIRS) throw new NotLive("the hosts do not stay in the cluster");
     trial.strike(RETURN);
-    trial.rest();
+    await trial.rest();
   }
   if (!MANAGE.isPossible(trial)) return;
   trial.strike(MANAGE);
-  trial.rest();
+  await trial.rest();
 }

@@ -9,7 +9,6 @@ import { leavesOf } from "../../../lib/pacemaker/status/tree.ts";
 import { nodesOf } from "../../../lib/simulator/configuration.ts";
 import { DEVICE_HOST } from "../../../lib/simulator/quorum-device.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
-import { givingUpMs } from "../audits/overlap.ts";
 import { type Cluster, MIGRATING } from "./clusters.ts";
 import { areLinked, works } from "./hosts.ts";
 import type { Trial } from "./trial.ts";
@@ -58,7 +57,7 @@ const ON_HOSTS: Readonly<Record<string, OnHost>> = {
   /** Until the others have taken over. */
   longpause: {
     isPossible: works,
-    happen: (trial, sim) => pause(trial, sim, 2 * givingUpMs(trial.world.timers)),
+    happen: (trial, sim) => pause(trial, sim, 2 * trial.givingUpMs),
   },
 };
 
@@ -207,6 +206,19 @@ const DISABLE = command(
   (trial, desk) => isConfigured(trial, desk) && !trial.has("disable"),
 );
 
+/** It is typed on the host that the service prefers, so that a fault there hits the command too. */
+const RESTART: SmallEvent = {
+  name: "restart",
+  kind: "restart",
+  hosts: [],
+  isPossible: (trial) => {
+    const sim = trial.stage.node("server7");
+    return works(sim) && !trial.isTyping && isConfigured(trial, sim);
+  },
+  happen: (trial) =>
+    trial.type(trial.stage.node("server7"), `resource restart ${trial.cluster.service}`),
+};
+
 /** crm neither renames nor deletes a resource that the status shows as active. */
 function seemsStopped(trial: Trial, desk: SimNode): boolean {
   const { doc, context } = trial.world.view(desk);
@@ -238,6 +250,7 @@ export function eventsOf(cluster: Cluster): readonly SmallEvent[] {
     MANAGE,
     REFRESH,
     DISABLE,
+    RESTART,
     ...namings(cluster),
     ...(cluster === MIGRATING ? [move(6), move(8), onHost("hang", 7, HANG)] : []),
   ];

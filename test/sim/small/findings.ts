@@ -1,6 +1,8 @@
 /** Counts the cases, and groups those that fail by the kind of their failure. */
 import type { Outcome } from "./search.ts";
 
+const PROGRESS = 1000;
+
 interface Kind {
   count: number;
   shortest: Outcome;
@@ -10,25 +12,30 @@ interface Kind {
 const lengthOf = ({ words }: Outcome) => words.length + words.join().split("@").length / 100;
 
 export class Findings {
+  private all = 0;
   private readonly cases = new Map<string, number>();
   private readonly kinds = new Map<string, Kind>();
 
-  /** @param options what a replay needs besides the case */
+  /**
+   * @param options what a replay needs besides the case
+   * @param printsAll every failure is printed at once; otherwise the first of each kind
+   */
   constructor(
     private readonly options: string,
+    private readonly printsAll: boolean,
     private readonly print: (line: string) => void,
   ) {}
 
-  /** Prints a failure at once if it is the first of its kind. */
   add(outcome: Outcome): void {
     const { start, failure } = outcome;
     this.cases.set(start, (this.cases.get(start) ?? 0) + 1);
+    if (++this.all % PROGRESS === 0) this.print(`${this.all} cases so far, now from ${start}`);
     if (failure === undefined) return;
     const key = `${start} ${failure.replaceAll(/\d+/g, "")}`;
     const kind = this.kinds.get(key) ?? { count: 0, shortest: outcome };
     this.kinds.set(key, kind);
     if (lengthOf(outcome) < lengthOf(kind.shortest)) kind.shortest = outcome;
-    if (kind.count++ === 0) this.print(`found: ${this.textOf(outcome)}`);
+    if (kind.count++ === 0 || this.printsAll) this.print(`found: ${this.textOf(outcome)}`);
   }
 
   private textOf({ start, words, failure }: Outcome): string {
@@ -43,8 +50,7 @@ export class Findings {
     for (const [start, count] of this.cases) this.print(`${start}: ${count} cases`);
     for (const { count, shortest } of kinds) this.print(`${count} like ${this.textOf(shortest)}`);
     const failed = kinds.reduce((sum, { count }) => sum + count, 0);
-    const all = [...this.cases.values()].reduce((sum, count) => sum + count, 0);
-    this.print(`${all - failed} passed, ${failed} failed`);
+    this.print(`${this.all - failed} passed, ${failed} failed`);
     return failed;
   }
 }

@@ -3,19 +3,28 @@
  * Each case is played from the boot on, so a replay is the same run. To fork the process instead costs more in page faults than it saves.
  */
 import { NotLive, Violation } from "../audits/violation.ts";
-import { finish, open, play, waitFor, wordFor, wordsOf } from "./cases.ts";
+import { finish, type Look, play, wordFor } from "./cases.ts";
 import { eventsOf } from "./events.ts";
 import type { Start } from "./starts.ts";
-import type { Setup, Trial } from "./trial.ts";
+import { type Setup, Trial } from "./trial.ts";
 
 /** Long enough for a message to go round the ring. */
 const AFTER_STEP_MS = 10;
+
+type Words = readonly string[];
 
 export interface Reach {
   /** How many events a case has at most. */
   readonly depth: number;
   /** Later events come only at rest. */
-  readonly isAtRest: boolean;
+  readonly isAtRest?: boolean;
+  /** Chooses among the first events. */
+  readonly first?: RegExp;
+  /** Takes a sample of the later ones. */
+  readonly oneIn?: number;
+  /** The cases are divided among so many processes, and this is the one with that number. */
+  readonly parts?: number;
+  readonly part?: number;
 }
 
 export interface Outcome {
@@ -31,66 +40,89 @@ export function failureText(error: unknown): string {
   return isVerdict ? error.message : `crash: ${String(error).split("\n")[0]}`;
 }
 
-export class Search {
+class Cases {
   constructor(
     private readonly start: Start,
     private readonly setup: Setup,
     private readonly reach: Reach,
-    private readonly report: (outcome: Outcome) => void,
   ) {}
 
-  /** Returns the cases of one event. If the start itself fails, there is only the case of none. */
-  firstCases(): readonly (readonly string[])[] {
+  /** Returns the cases of no event and of one. If the start itself fails, there is only the first, which reports that. */
+  async firstCases(): Promise<readonly Words[]> {
     const { afterMs } = this.start;
     try {
-      const trial = this.after([]);
-      waitFor(trial, afterMs);
-      return [[], ...this.possible(trial, afterMs).map((word) => [word])];
+      if (afterMs !== undefined) return [[], ...(await this.placed([], [afterMs]))];
+      return [[], ...this.longer([], await this.rested([]))];
     } catch {
       return [[]];
     }
   }
 
-  /** Plays a case, and returns those that are one event longer. A case that fails has none: they would only fail again. */
-  run(words: readonly string[]): readonly (readonly string[])[] {
+  /** Plays a case, and returns those that are one event longer. A case that fails has none: most would only fail again. */
+  async run(words: Words): Promise<{ outcome: Outcome; longer: readonly Words[] }> {
     const outcome = { start: this.start.name, words };
     try {
-      const trial = this.after(words);
-      trial.rest();
+      const trial = await this.rested(words);
       const isExtended = words.length > 0 && words.length < this.reach.depth;
-      const next = isExtended ? this.nextWords(trial, words) : [];
-      finish(trial);
-      this.report(outcome);
-      return next.map((word) => [...words, word]);
+      const atRest = isExtended ? this.longer(words, trial) : [];
+      const places = isExtended && !this.reach.isAtRest ? trial.steps : [];
+      await finish(trial);
+      const placed = await this.placed(
+        words,
+        places.map((ms) => ms + AFTER_STEP_MS),
+      );
+      return { outcome, longer: [...atRest, ...placed] };
     } catch (error) {
-      this.report({ ...outcome, failure: failureText(error) });
-      return [];
+      return { outcome: { ...outcome, failure: failureText(error) }, longer: [] };
     }
   }
 
-  private after(words: readonly string[]): Trial {
-    const trial = open(this.start, this.setup);
-    play(trial, [...wordsOf(this.start.prepared), ...words]);
+  private async rested(words: Words): Promise<Trial> {
+    const trial = await Trial.open(this.start.cluster, this.setup);
+    await play(trial, this.start, words);
+    await trial.rest();
     return trial;
   }
 
-  private possible(trial: Trial, afterMs: number | undefined): readonly string[] {
+  /** Returns the cases that add an event which is possible now. */
+  private longer(words: Words, trial: Trial, afterMs?: number): readonly Words[] {
     const { cluster, events = /^/ } = this.start;
     return eventsOf(cluster)
       .filter((event) => events.test(event.name) && event.isPossible(trial))
-      .map(({ name }) => wordFor(name, afterMs));
+      .map(({ name }) => [...words, wordFor(name, afterMs)]);
   }
 
-  /** @param rested the trial of these words, which has come to rest */
-  private nextWords(rested: Trial, words: readonly string[]): readonly string[] {
-    const atRest = this.possible(rested, undefined);
-    if (this.reach.isAtRest) return atRest;
-    const trial = this.after(words);
-    const struckAt = trial.world.now;
-    const placed = rested.steps.flatMap((ms) => {
-      trial.pass(struckAt + ms + AFTER_STEP_MS - trial.world.now);
-      return this.possible(trial, ms + AFTER_STEP_MS);
-    });
-    return [...atRest, ...placed];
+  /** Returns the cases that add an event at one of these times. */
+  private async placed(words: Words, places: readonly number[]): Promise<readonly Words[]> {
+    if (places.length === 0) return [];
+    const trial = await Trial.open(this.start.cluster, this.setup);
+    const cases: Words[] = [];
+    const looks = places.map(
+      (ms): Look => [ms, () => cases.push(...this.longer(words, trial, ms))],
+    );
+    await play(trial, this.start, words, looks);
+    return cases;
+  }
+}
+
+/** Yields the outcome of each case, the shorter cases first. */
+export async function* search(
+  starts: readonly Start[],
+  setup: Setup,
+  reach: Reach,
+): AsyncGenerator<Outcome> {
+  const { first = /^/, oneIn = 1, parts = 1, part = 0 } = reach;
+  const all: { cases: Cases; words: Words }[] = [];
+  for (const start of starts) {
+    const cases = new Cases(start, setup, reach);
+    for (const words of await cases.firstCases())
+      if (words.length === 0 || first.test(words[0])) all.push({ cases, words });
+  }
+  const queue = all.filter((_, at) => at % parts === part);
+  for (const { cases, words } of queue) {
+    const { outcome, longer } = await cases.run(words);
+    yield outcome;
+    for (const one of longer)
+      if (Bun.hash.crc32(one.join()) % oneIn === 0) queue.push({ cases, words: one });
   }
 }

@@ -8,6 +8,7 @@ import { readStatus } from "../../../lib/pacemaker/status/status.ts";
 import { CIB_FOLDER } from "../../../lib/simulator/disk.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
+import { Terminal } from "../../lib/support/simulated-host.ts";
 import { isProbing } from "../audits/interference.ts";
 import { givingUpMs } from "../audits/overlap.ts";
 import { isQuorate } from "../audits/quorum.ts";
@@ -29,6 +30,8 @@ export interface Setup {
 }
 
 const TICK_MS = 100;
+/** How often a cluster that waits is asked whether it is at rest. */
+const LOOK_MS = 500;
 /** Of any action that is not in USUAL_MS. */
 const BRIEF_MS = 60;
 const SWITCH_MS = 500;
@@ -36,24 +39,32 @@ const SWITCH_MS = 500;
 const STEP_MS = 100;
 /** So long after a step, the next would have begun unless something is under way. */
 const QUIET_MS = 1000;
-const REST_LIMIT_MS = 120_000;
+const REST_LIMIT_MS = 200_000;
 
 const changes = (effect: RunEffect) => effect.action !== "monitor" || isProbing(effect);
 
+type Files = readonly (readonly [path: string, data: Uint8Array])[];
+
 /** By setup and cluster, the files that its hosts have stored. To boot from them takes half the time of configuring a cluster. */
-const disks = new WeakMap<Setup, Map<Cluster, readonly (readonly [string, Uint8Array])[]>>();
+const disks = new WeakMap<Setup, Map<Cluster, Files>>();
 
 export class Trial {
   readonly stage: Stage;
   readonly world: World;
   readonly services: ServiceHosts;
   readonly hypervisor: Hypervisor;
+  /** How long a host needs at most to notice that it must stop something, and to do so. */
+  readonly givingUpMs: number;
   /** The events so far. */
   readonly events: SmallEvent[] = [];
+  /** When the last of them has happened. */
+  struckAt = 0;
   /** The steps of the reaction to the last event, in milliseconds after it. */
   steps: number[] = [];
+  /** Whether a command is typed that has not ended. */
+  isTyping = false;
+  private command: (() => Promise<unknown>) | undefined;
   private judges: readonly Judge[] = [];
-  private struckAt = 0;
   private quietAt = 0;
   private readonly memberships = new Map<SimNode, string>();
 
@@ -63,51 +74,53 @@ export class Trial {
   ) {
     this.stage = new Stage({ ...cluster.world, keepLogs, sharesWork: install === undefined }, 1);
     this.world = this.stage.world;
+    this.givingUpMs = givingUpMs(this.world.timers);
     this.services = new ServiceHosts(this.world);
     this.hypervisor = new Hypervisor(this.world, ARRIVAL_MS);
     this.world.power.callMs = SWITCH_MS;
     install?.(this.world);
     for (const sim of this.world.nodes) cluster.prepare?.(sim);
     this.observe();
+    this.tick();
   }
 
   /** Returns the cluster at rest. */
-  static open(cluster: Cluster, setup: Setup): Trial {
+  static async open(cluster: Cluster, setup: Setup): Promise<Trial> {
     const known = disks.get(setup) ?? new Map();
-    if (!known.has(cluster)) known.set(cluster, new Trial(cluster, setup).configured());
+    if (!known.has(cluster)) known.set(cluster, await new Trial(cluster, setup).configured());
     disks.set(setup, known);
     const trial = new Trial(cluster, setup);
     for (const sim of trial.world.nodes) {
       for (const [path, data] of known.get(cluster)) sim.disk.persist(path, data);
       sim.boots++;
     }
-    trial.boot();
+    await trial.boot();
     const astray = cluster.things.find((one) => trial.holdersOf(one)[0]?.name !== "server7");
     if (astray !== undefined) throw new Error(`${astray.name} has not started on server7`);
     trial.judges = setup.judges.map((judgeOf) => judgeOf(trial));
     return trial;
   }
 
-  private boot(): void {
+  private async boot(): Promise<void> {
     const { world } = this;
     for (const sim of world.nodes) {
       sim.node.firstMembers = world.nodes.length;
       world.start(sim);
     }
     this.step();
-    this.rest();
+    await this.rest();
   }
 
   /** Configures a new cluster, and returns the files that it stores. */
-  private configured(): readonly (readonly [string, Uint8Array])[] {
+  private async configured(): Promise<Files> {
     const { stage, world, cluster } = this;
-    this.boot();
+    await this.boot();
     const { failoverMs } = cluster.world;
     const timers = failoverMs && failoverTimers(world.startOptions.config, failoverMs);
     const delay = timers ? `property takeover-delay=${timers.takeoverDelayMs}ms` : "";
     stage.configure(`${cluster.configuration}\n${delay}`);
     this.step();
-    this.rest();
+    await this.rest();
     return world.nodes[0].disk.filesIn(CIB_FOLDER);
   }
 
@@ -195,7 +208,7 @@ export class Trial {
       const reason = this.unrestOn(sim);
       if (reason !== undefined) return `on ${sim.name}, ${reason}`;
     }
-    return undefined;
+    return this.judges.map((judge) => judge.awaited?.()).find((what) => what !== undefined);
   }
 
   // --- time ---
@@ -209,8 +222,7 @@ export class Trial {
 
   /** The cluster is not at rest before it has had the time to notice what a host does after this delay. */
   expect(delayMs = 0): void {
-    const { now, timers } = this.world;
-    this.quietAt = Math.max(this.quietAt, now + delayMs + givingUpMs(timers));
+    this.quietAt = Math.max(this.quietAt, this.world.now + delayMs + this.givingUpMs);
   }
 
   strike(event: SmallEvent): void {
@@ -222,26 +234,60 @@ export class Trial {
     this.quietAt = Math.max(this.quietAt, world.now + QUIET_MS);
     for (const judge of this.judges) judge.striking?.(event);
     event.happen(this);
-    this.tick();
+    for (const judge of this.judges) judge.ticked?.();
   }
 
   private tick(): void {
     for (const judge of this.judges) judge.ticked?.();
+    this.world.after(TICK_MS, () => this.tick());
   }
 
-  pass(ms: number): void {
+  /** Types a line of crm on a host. */
+  type(sim: SimNode, line: string): void {
+    this.isTyping = true;
+    this.command = () => new Terminal(this.stage, sim.name).crm(line);
+  }
+
+  /** A command lets the world run while it waits, and would take a verdict that is thrown meanwhile for an error of its own. */
+  private async runCommand(): Promise<void> {
+    const { world, command } = this;
+    const { run } = world;
+    let failure: unknown;
+    world.run = (until) => {
+      try {
+        if (failure === undefined) run.call(world, until);
+      } catch (error) {
+        failure = error;
+      }
+      if (failure !== undefined) throw failure;
+    };
+    this.command = undefined;
+    await command();
+    world.run = run;
+    this.isTyping = false;
+    if (failure !== undefined) throw failure;
+    this.step();
+  }
+
+  /** Lets time pass, and does each of these so many milliseconds from now. A command can outlast them. */
+  async follow(agenda: readonly (readonly [ms: number, what: () => void])[]): Promise<void> {
     const { world } = this;
-    for (const end = world.now + ms; world.now < end; this.tick())
-      world.run(Math.min(end, world.now + TICK_MS));
+    const { now } = world;
+    for (const [ms, what] of agenda) world.after(ms, what);
+    for (const [ms] of agenda) {
+      if (this.command !== undefined) await this.runCommand();
+      if (now + ms >= world.now) world.run(now + ms);
+    }
   }
 
   /** Lets the cluster come to rest, and has it judged. */
-  rest(): void {
+  async rest(): Promise<void> {
     const { world } = this;
+    if (this.command !== undefined) await this.runCommand();
     const limit = world.now + REST_LIMIT_MS;
     for (let reason = this.unrest(); reason !== undefined; reason = this.unrest()) {
       if (world.now > limit) throw new NotLive(`no rest: ${reason}`);
-      this.pass(TICK_MS);
+      world.run(Math.max(this.quietAt, world.now + LOOK_MS));
     }
     world.note(world.nodes[0], "AT REST");
     for (const judge of this.judges) judge.atRest?.();

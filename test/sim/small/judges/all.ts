@@ -4,8 +4,9 @@ import { Needless } from "./needless.ts";
 import { OneCopy } from "./one-copy.ts";
 import { Orders } from "./orders.ts";
 import { Recovery } from "./recovery.ts";
+import { Route } from "./route.ts";
 import { TrueStatus } from "./status.ts";
 
-export const JUDGES: Setup["judges"] = [OneCopy, Orders, Needless, Recovery, TrueStatus].map(
+export const JUDGES: Setup["judges"] = [OneCopy, Orders, Needless, Recovery, Route, TrueStatus].map(
   (Kind) => (trial) => new Kind(trial),
 );

@@ -13,5 +13,7 @@ export interface Judge {
   changed?(): void;
   /** Called after each event, and every tenth of a second. */
   ticked?(): void;
+  /** Returns what the cluster still has time for. There is no rest until then, so the judge must keep a deadline. */
+  awaited?(): string | undefined;
   atRest?(): void;
 }

@@ -2,7 +2,7 @@
  * Nothing is stopped, and no host is reset, without a reason. A reason lasts until the cluster is at rest without it.
  *
  * A host is in trouble if a fault has hit it, or if it has no majority. A short pause and the crash of a manager are faults only if they
- * meet another fault, or a change of a resource.
+ * meet another fault, or a change of a resource. While a link between just two hosts fails, any other fault can keep all from forming a ring.
  */
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { LostHosts } from "../../audits/lost-hosts.ts";
@@ -46,12 +46,8 @@ export class Needless implements Judge {
   }
 
   ticked(): void {
-    const { world, cluster } = this.trial;
     this.resets.auditCauses();
-    if (cluster.acceptsSplit || !this.events.some(({ kind }) => !MILD.test(kind))) return;
-    if (!this.events.some(({ kind }) => GRAVE.test(kind) || ORDERLY.test(kind))) return;
-    const majority = inMajority(world);
-    for (const sim of world.nodes) if (!majority.includes(sim)) this.outvoted.add(sim);
+    this.noteMinority();
   }
 
   changed(): void {
@@ -83,8 +79,16 @@ export class Needless implements Judge {
     this.events = isWhole(world) ? [] : this.events.filter(lasts);
     this.outvoted.clear();
     this.wasTwice = this.wasChanging = false;
-    this.ticked();
+    this.noteMinority();
     this.changed();
+  }
+
+  private noteMinority(): void {
+    const { world, cluster } = this.trial;
+    if (cluster.acceptsSplit) return;
+    if (!this.events.some(({ kind }) => GRAVE.test(kind) || ORDERLY.test(kind))) return;
+    const majority = inMajority(world);
+    for (const sim of world.nodes) if (!majority.includes(sim)) this.outvoted.add(sim);
   }
 
   private isHit({ id }: SimNode): boolean {
@@ -92,6 +96,8 @@ export class Needless implements Judge {
       [MILD, GRAVE, ORDERLY].some((k) => k.test(kind)),
     );
     const isAlone = faults.length === 1 && !this.wasChanging;
+    if (faults.length > 1 && faults.some(({ kind, hosts }) => kind === "cut" && hosts.length > 1))
+      return true;
     return faults.some(
       ({ kind, hosts }) =>
         hosts.includes(id) && (GRAVE.test(kind) || (MILD.test(kind) && !isAlone)),
@@ -103,6 +109,7 @@ export class Needless implements Judge {
     const isLeaving = this.events.some(({ kind, hosts }) => kind === "stop" && hosts[0] === sim.id);
     if (isLeaving || trial.has("standby", sim) || STOPPING.some((kind) => trial.has(kind)))
       return true;
+    this.noteMinority();
     return this.wasTwice || this.outvoted.has(sim) || this.isHit(sim);
   }
 }

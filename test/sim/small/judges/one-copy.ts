@@ -3,13 +3,12 @@
  * and lib/SAFETY.md "Safety rules" 13), and each ends as soon after its cause as a host can give a copy up:
  *
  * - With `accept-split`, the two hosts do not reach each other.
- * - The host of the older copy is paused or has lost its manager, and is not in the ring of the newer one.
+ * - The hosts were not in one ring when the second copy began, and one of them cannot stop its own: it is paused, or its manager has died.
  * - A machine has arrived while one end of its migration was out of the cluster, and the cluster is not whole again.
  *
  * A unit that stops slowly has the time of that stop on top.
  */
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
-import { givingUpMs } from "../../audits/overlap.ts";
 import { Violation } from "../../audits/violation.ts";
 import type { Thing } from "../clusters.ts";
 import type { SmallEvent } from "../events.ts";
@@ -70,14 +69,11 @@ export class OneCopy implements Judge {
     }
   }
 
-  atRest(): void {
-    // The time for which a copy may outlast its cause has passed by now, or else nothing is going to end it.
-    const { now } = this.trial.world;
-    for (const [thing, overlaps] of this.overlaps) {
-      for (const [hosts, { causeAt }] of overlaps) {
-        if (causeAt() < now) throw new Violation(`${thing.name} stays on ${hosts}`);
-      }
-    }
+  awaited(): string | undefined {
+    this.noteCauses();
+    const all = [...this.overlaps.values()].flatMap((overlaps) => [...overlaps.values()]);
+    const isDue = all.some(({ causeAt }) => causeAt() < this.trial.world.now);
+    return isDue ? "a second copy has to end" : undefined;
   }
 
   private noteCauses(): void {
@@ -110,16 +106,22 @@ export class OneCopy implements Judge {
     const causeAt = () =>
       Math.max(
         cluster.acceptsSplit ? this.splitAt : NEVER,
-        isLost ? (this.unableAt.get(older) ?? NEVER) : NEVER,
+        isLost ? Math.max(this.lastUnable(older), this.lastUnable(newer, since)) : NEVER,
         this.strayAt,
       );
     return { since, causeAt };
   }
 
+  private lastUnable(sim: SimNode, since = NEVER): number {
+    const at = this.unableAt.get(sim) ?? NEVER;
+    return at > since ? at : NEVER;
+  }
+
   private audit(thing: Thing): void {
-    const { now, timers } = this.trial.world;
+    const { world, givingUpMs } = this.trial;
+    const { now } = world;
     for (const [hosts, { since, causeAt }] of this.overlaps.get(thing)) {
-      const endsBy = causeAt() + givingUpMs(timers);
+      const endsBy = causeAt() + givingUpMs;
       if (now < Math.max(endsBy, since) + (thing.slowStopMs ?? 0)) continue;
       throw new Violation(`${thing.name} ${now === since ? "is" : "stays"} on ${hosts}`);
     }

@@ -1,6 +1,7 @@
-/** At rest, the service runs if there are hosts that may run it, and clients reach it. What was stopped or deleted runs nowhere. */
+/** At rest, the service runs if there are hosts that may run it. What was stopped or deleted runs nowhere. */
 import { findObject } from "../../../../lib/crm/objects.ts";
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
+import { isQuorate } from "../../audits/quorum.ts";
 import { auditSettled, unrestOfMembers } from "../../audits/settled.ts";
 import { NotLive, Violation } from "../../audits/violation.ts";
 import type { Thing } from "../clusters.ts";
@@ -9,8 +10,20 @@ import type { Trial } from "../trial.ts";
 import type { Judge } from "./judge.ts";
 import { isDisabled } from "./status.ts";
 
+/** On a network that works in part, a ring can need several attempts. */
+const RING_ATTEMPTS = 15;
+
 export class Recovery implements Judge {
   constructor(private readonly trial: Trial) {}
+
+  awaited(): string | undefined {
+    const { world, struckAt, givingUpMs } = this.trial;
+    const majority = inMajority(world);
+    if (majority.length === 0 || this.ableHosts().length > 0) return undefined;
+    const text = "no majority has quorum";
+    if (world.now > struckAt + RING_ATTEMPTS * givingUpMs) throw new NotLive(text);
+    return text;
+  }
 
   atRest(): void {
     const { trial } = this;
@@ -25,7 +38,7 @@ export class Recovery implements Judge {
     if (status.options.maintenanceMode) return;
     // Without fencing, nobody can know that an unmanaged resource has ended on a lost host.
     if (trial.has("maintenance") && !cluster.isFenced && !isWhole(world)) return;
-    const able = cluster.acceptsSplit ? world.nodes.filter(works) : inMajority(world);
+    const able = this.ableHosts();
     const isWilling = ({ name }: SimNode) => !status.nodes.find((n) => n.name === name)?.standby;
     const isStopped = trial.has("disable") && isDisabled(trial, status);
     for (const thing of cluster.things) {
@@ -42,10 +55,14 @@ export class Recovery implements Judge {
   }
 
   private auditServed(thing: Thing, able: readonly SimNode[]): void {
-    const { world, cluster, services } = this.trial;
-    const holder = this.trial.holdersOf(thing).find((sim) => able.includes(sim));
-    if (holder === undefined) throw new NotLive(`${thing.name} is not recovered`);
-    if (!cluster.hasHook || !isWhole(world) || services.route === holder.name) return;
-    throw new NotLive(`the provider routes to ${services.route}, and ${holder.name} serves`);
+    if (this.trial.holdersOf(thing).some((sim) => able.includes(sim))) return;
+    throw new NotLive(`${thing.name} is not recovered`);
+  }
+
+  /** If a link between two hosts fails, either can be the one that keeps quorum. */
+  private ableHosts(): readonly SimNode[] {
+    const { world, cluster } = this.trial;
+    if (cluster.acceptsSplit) return world.nodes.filter(works);
+    return inMajority(world).filter((sim) => isQuorate(world.view(sim)));
   }
 }

@@ -62,7 +62,9 @@ function complaints(stage: Stage, host = "server6"): string {
 function findings(stage: Stage, quorum = {}): readonly string[] {
   const { doc, context } = stage.view("server6");
   const status = readStatus(doc, context.epoch());
-  return statelessFindings(status, { quorum }).map(({ id, subjects }) => `${id} ${subjects}`);
+  return statelessFindings(status, { quorum, nodes: [] }).map(
+    ({ id, subjects }) => `${id} ${subjects}`,
+  );
 }
 
 /** Expects the start on server8 right after the wait. */
@@ -383,7 +385,7 @@ test("in a status of level 5 it is a service like any other", () => {
       .messages.map(({ text }) => text)
       .join(),
   ).toContain("no fencing resources");
-  const found = statelessFindings(readStatus(doc, 0), { quorum: {} });
+  const found = statelessFindings(readStatus(doc, 0), { quorum: {}, nodes: [] });
   expect(found.map(({ id }) => id)).toEqual(["stateless-without-effect"]);
 });
 

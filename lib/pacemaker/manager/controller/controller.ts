@@ -419,7 +419,7 @@ export class Controller {
     stopping.mayRunTwice ||= !isPart && twice.length > 0;
     const holds = this.holds();
     const mayPutOff = this.demand.isFollowUp && !this.mustStop;
-    const allowed = permit.starts(result.graph, holds, this.doubts.heirs.waitingIn(result.graph));
+    const allowed = permit.starts(result.graph, holds, this.doubts.waitingIn(result.graph));
     const whole = this.pacing.worthwhile(allowed, mayPutOff, recheckMs);
     const isDown = stopping.spend(1);
     if (isDown || (whole.synapses.length === 0 && !isPart)) stopping.mayRunTwice = false;

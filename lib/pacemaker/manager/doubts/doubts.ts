@@ -112,6 +112,11 @@ export class Doubts {
     }
   }
 
+  /** Takes each plan, and returns the resources that must not start yet although the scheduler sees no reason. */
+  waitingIn(graph: TransitionGraph): ReadonlySet<string> {
+    return new Set([...this.heirs.waitingIn(graph), ...this.migrations.onLostTargets]);
+  }
+
   /** Returns what a node without a manager may be running although its history lacks it, and what it does not stop. */
   claimedOn(node: NodeStanding): ClaimedOn {
     const { doc, settings } = this.context;

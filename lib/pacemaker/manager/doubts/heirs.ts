@@ -46,7 +46,7 @@ export class Heirs {
   ) {}
 
   /** Takes each plan, and returns the resources that must not start yet. */
-  waitingIn({ synapses }: TransitionGraph): ReadonlySet<string> {
+  waitingIn({ synapses }: TransitionGraph): readonly string[] {
     const { doc } = this.context;
     const actions = synapses.flatMap((synapse) => synapse.actions);
     const starts = actions.flatMap(candidateOf);
@@ -66,7 +66,7 @@ export class Heirs {
     const isMutual = (heir: string): boolean =>
       found.some(({ resource }) => resource === heir) && isReloaded(heir);
     this.awaited = found.filter(({ heir }) => !isMutual(heir));
-    return new Set(this.awaited.map(({ heir }) => heir));
+    return this.awaited.map(({ heir }) => heir);
   }
 
   awaits({ id }: NodeName, resource: string): boolean {

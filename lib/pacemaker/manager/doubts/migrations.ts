@@ -190,6 +190,15 @@ export class Migrations {
     });
   }
 
+  /** Returns the resources that may have arrived on a node which still has time to stop them. The scheduler sees only their source. */
+  get onLostTargets(): readonly string[] {
+    const lost = this.standings.missed.flatMap(({ uname, until }) => (until ? uname : []));
+    return this.all
+      .filter(({ target }) => lost.includes(target))
+      .map(({ resource }) => resource)
+      .filter((resource) => this.context.settings.isTakenOverUnfenced(resource));
+  }
+
   /** The target of a migration has not been asked yet. */
   get isAnyUnasked(): boolean {
     return this.all.some(({ proof }) => proof === undefined);

@@ -71,6 +71,13 @@ export class Claims {
     return [...this.on(idOf(state))].filter(([id]) => !listed.has(id));
   }
 
+  /** Returns the claimed resources of a node for which its state has no result. */
+  unprobed(state: XmlElement): readonly string[] {
+    const claims = this.on(idOf(state));
+    const waiting = historiesOf(state).filter((one) => claims.has(idOf(one)) && isUnprobed(one));
+    return [...waiting.map(idOf), ...this.unlisted(state).map(([id]) => id)];
+  }
+
   launchOf(node: NodeName, resource: string): Launch | undefined {
     return this.on(node.id).get(resource)?.launch ?? this.last.get(resource);
   }

@@ -94,6 +94,7 @@ export class Controller {
     this.stopping = new Stopping(context, membership, standings);
     this.surplus = new Surplus(context, membership, {
       input: () => this.input().cib,
+      unprobed: (state) => this.doubts.claims.unprobed(state),
       stop: (copies, earlier) => this.stopSurplus(copies, earlier),
     });
     this.permit = new Permit(context, membership);

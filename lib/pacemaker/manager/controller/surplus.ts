@@ -26,9 +26,20 @@ import type { Transition } from "./transition.ts";
 /** Enough for a plan that nothing holds up, which knows best which copy should stay. */
 const PATIENCE_MS = 500;
 
+/** The least time between two looks at all histories. After a manager's restart, each of its probes asks for one. */
+const LOOK_MS = 200;
+
+interface Place {
+  readonly node: string;
+  /** Only a claim says that the resource may be there: its probe has not answered, or has to wait. */
+  readonly isUnprobed: boolean;
+}
+
 export interface SurplusPort {
   /** Returns what the scheduler would get now. */
   input(): CibDoc;
+  /** Returns the claims on a node that its history does not confirm yet. */
+  unprobed(state: XmlElement): readonly string[];
   stop(copies: readonly SurplusCopy[], earlier: Transition | undefined): Transition | undefined;
 }
 
@@ -82,19 +93,22 @@ export class Surplus {
     const { context } = this;
     if (!this.isSuspected || !this.membership.isSettled || context.isSet("surplus")) return;
     this.isSuspected = false;
-    if (context.options.takesOverUnfenced && this.doubled().size > 0)
-      context.after("surplus", PATIENCE_MS, () => this.stop());
+    if (!context.options.takesOverUnfenced) return;
+    if (this.doubled().size > 0) context.after("surplus", PATIENCE_MS, () => this.stop());
+    else context.after("surplus", LOOK_MS);
   }
 
-  /** Returns the names of the nodes in reach, by resource that has a copy on several. */
-  private doubled(): ReadonlyMap<string, readonly string[]> {
+  /** Returns the nodes in reach, by resource that has a copy on several. */
+  private doubled(): ReadonlyMap<string, readonly Place[]> {
     const { doc, settings } = this.context;
     const copies = nodeStates(doc).flatMap((state) => {
       const { id, uname } = nameIn(state);
-      const histories = this.membership.isMember(hostOf(doc, id) ?? uname)
-        ? historiesOf(state)
-        : [];
-      return histories.filter(isCopy).map((history) => ({ id: idOf(history), node: uname }));
+      if (!this.membership.isMember(hostOf(doc, id) ?? uname)) return [];
+      const known = historiesOf(state).filter(isCopy).map(idOf);
+      return [
+        ...known.map((one) => ({ id: one, node: uname, isUnprobed: false })),
+        ...this.port.unprobed(state).map((one) => ({ id: one, node: uname, isUnprobed: true })),
+      ];
     });
     const isSingle = (id: string): boolean => {
       const primitive = settings.isTakenOverUnfenced(id) ? settings.primitive(id) : undefined;
@@ -102,9 +116,9 @@ export class Surplus {
       return rootOf(primitive).clone === undefined && !rootOf(primitive).bundle;
     };
     return new Map(
-      [...Map.groupBy(copies, ({ id }) => id)]
-        .filter(([id, own]) => own.length > 1 && isSingle(id))
-        .map(([id, own]) => [id, own.map(({ node }) => node)]),
+      [...Map.groupBy(copies, ({ id }) => id)].filter(
+        ([id, own]) => own.length > 1 && isSingle(id),
+      ),
     );
   }
 
@@ -132,8 +146,30 @@ export class Surplus {
     const leftAlone = active.filter(({ managed }) => !managed).map(({ name }) => name);
     const needed = withNeeded(status, leftAlone);
     return active
-      .filter((leaf) => isTooActive(leaf) && !needed.has(leaf.name))
-      .flatMap((leaf) => this.surplusOf(status, leaf, doubled.get(leaf.id) ?? []));
+      .filter((leaf) => !needed.has(leaf.name))
+      .flatMap((leaf) => {
+        const places = doubled.get(leaf.id) ?? [];
+        const known = places.flatMap(({ node, isUnprobed }) => (isUnprobed ? [] : node));
+        const unprobed = places.flatMap(({ node, isUnprobed }) => (isUnprobed ? node : []));
+        return [
+          ...(isTooActive(leaf) ? this.surplusOf(status, leaf, known) : []),
+          ...(known.length > 0 ? this.unprobedOf(status, leaf, unprobed) : []),
+        ];
+      });
+  }
+
+  /** Beside a known copy, one that may exist is stopped. On a mere suspicion, the known one stays. */
+  private unprobedOf(
+    status: ClusterStatus,
+    { id, migratable, multipleActive }: ResourceState,
+    nodes: readonly string[],
+  ): readonly SurplusCopy[] {
+    // After a migration, the known copy may be the one that has left.
+    if (migratable || multipleActive === "block") return [];
+    const all = status.nodes.map(({ name }) => name);
+    return nodes
+      .filter((node) => !this.context.settings.isUnmanaged(id, node))
+      .map((node) => ({ id, node, others: all.filter((other) => other !== node) }));
   }
 
   /** One copy serves the nodes that have none: it stays, or stops last if `multiple-active` stops all. */

@@ -1,0 +1,23 @@
+/** Cases of two events that the search has found. It plays all pairs only for a release. */
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
+import { finish, play, wordsOf } from "./cases.ts";
+import { isWhole } from "./hosts.ts";
+import { JUDGES } from "./judges/all.ts";
+import { startNamed } from "./starts.ts";
+import { Trial } from "./trial.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
+
+test.each([
+  ["migration-under-way", "manager8@500 cut8@16017"],
+  ["slow-start", "longpause7 manager6@6750"],
+  ["slow-start-in-split", "repair@4000 manager7@571"],
+])("no judge objects to %s, %s", async (name, events) => {
+  const start = startNamed(name);
+  const trial = await Trial.open(start.cluster, { judges: JUDGES });
+  await play(trial, start, wordsOf(events));
+  await trial.rest();
+  await finish(trial);
+  expect(isWhole(trial.world)).toBe(true);
+});

@@ -156,6 +156,10 @@ export function releaseSteps(isFull: boolean): readonly Step[] {
     ...suite.filter(({ runsOn }) => runsOn !== "machine"),
     ...referenceSteps(isFull),
     ...seededSteps(SEED),
+    commandStep("sim: small cases", "npm run test:sim -- --small --events 2", {
+      runsOn: "machine",
+      limitMinutes: 90,
+    }),
     ...suite.filter(({ runsOn }) => runsOn === "machine"),
     // It builds the program anew, and runs several labs itself.
     onHosts("tests of the latest release", "npm run test:compat", {

@@ -61,7 +61,7 @@ describe("the steps of a release", () => {
   test("have every kind of step that the full matrices have, and draw no seed", () => {
     const kindsOf = (some) => new Set(some.map(({ name }) => name.split(":")[0]));
     expect(kindsOf(steps)).toEqual(kindsOf(releaseSteps(true)));
-    const seeded = lines.filter((line) => /test:(sim|fuzz|chaos) /.test(line));
+    const seeded = lines.filter((line) => /test:(sim|fuzz|chaos) (?!-- --small)/.test(line));
     expect(new Set(seeded.map((line) => /--seed (\d+)/.exec(line)?.[1]))).toEqual(
       new Set(["10000"]),
     );

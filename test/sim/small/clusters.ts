@@ -42,6 +42,7 @@ export interface Cluster {
 export const USUAL_MS = { start: ADDRESS_START_MS, stop: 250, promote: 400, demote: 250 };
 /** When a machine arrives, from the beginning of `migrate_to`. */
 export const ARRIVAL_MS = 16_000;
+export const MIGRATION_TIMEOUT_MS = 40_000;
 
 const QUICK = { failoverMs: 3000 };
 const DEFAULT_TIMERS = { tokenMs: 3000 };
@@ -99,7 +100,7 @@ export const PROMOTABLE: Cluster = {
 export const MIGRATING: Cluster = {
   world: QUICK,
   configuration: `${NO_FENCING}
-    ${dummy("vm", "allow-migrate=true")} op migrate_to interval=0 timeout=60s
+    ${dummy("vm", "allow-migrate=true")} op migrate_to interval=0 timeout=${MIGRATION_TIMEOUT_MS}ms
     ${home("vm")}`,
   service: "vm",
   things: [{ name: "the machine", ids: ["vm"] }],
@@ -163,4 +164,15 @@ export const DRAINING_AFTER_DATABASE: Cluster = {
     ${home("db")}
     order db-first Mandatory: db www-units`,
   things: [ADDRESS, { ...DRAINING.things[1], needs: "db" }],
+};
+
+/** The unit that drains needs another one, which would stop at once. */
+export const DRAINING_AFTER_UNIT: Cluster = {
+  ...DRAINING,
+  configuration: serving({}, { units: ["php-fpm", "nginx"] }).configuration,
+  things: [
+    ADDRESS,
+    { name: "the backend", ids: ["www-service"], slowStopMs: 3 * RELOAD_MS + DRAIN_MS },
+    { ...DRAINING.things[1], ids: ["www-service-2"], needs: "www-service" },
+  ],
 };

@@ -1,7 +1,7 @@
 /**
- * `npm run test:sim -- --small [--events N] [--at-rest] [--from START,…] [--first PATTERN] [--one-in K] [--jobs J] [--mixed] [--all]`: plays every
- * sequence of up to N events, by default 1, from each start (starts.ts). `--first` chooses among the first events, `--one-in` takes a sample of the later ones, and `--all` prints every
- * case that fails. With `--mixed`, server6 runs the latest release's manager.
+ * `npm run test:sim -- --small [--events N] [--at-rest] [--from START,…] [--jobs J] [--mixed] [--all]` plays every sequence of up to N events,
+ * by default 1, from each start (starts.ts). `--first PATTERN` and `--later PATTERN` choose among the events, and `--one-in K` takes a sample
+ * of the later ones. `--all` prints every case that fails. With `--mixed`, server6 runs the latest release's manager.
  *
  * `--from START --case "EVENT…" [--log]` replays one case (cases.ts).
  */
@@ -52,6 +52,7 @@ async function searchPart(part: number, parts: number): Promise<void> {
     depth: option("events", 1),
     isAtRest: has("at-rest"),
     first: new RegExp(textOption("first") ?? ""),
+    later: new RegExp(textOption("later") ?? ""),
     oneIn: option("one-in", 1),
   };
   for await (const outcome of search(starts, setup, { ...reach, part, parts }))

@@ -20,7 +20,8 @@ export interface Reach {
   readonly isAtRest?: boolean;
   /** Chooses among the first events. */
   readonly first?: RegExp;
-  /** Takes a sample of the later ones. */
+  /** Chooses among the later ones, and takes a sample of those. */
+  readonly later?: RegExp;
   readonly oneIn?: number;
   /** The cases are divided among so many processes, and this is the one with that number. */
   readonly parts?: number;
@@ -111,7 +112,7 @@ export async function* search(
   setup: Setup,
   reach: Reach,
 ): AsyncGenerator<Outcome> {
-  const { first = /^/, oneIn = 1, parts = 1, part = 0 } = reach;
+  const { first = /^/, later = /^/, oneIn = 1, parts = 1, part = 0 } = reach;
   const all: { cases: Cases; words: Words }[] = [];
   for (const start of starts) {
     const cases = new Cases(start, setup, reach);
@@ -122,7 +123,7 @@ export async function* search(
   for (const { cases, words } of queue) {
     const { outcome, longer } = await cases.run(words);
     yield outcome;
-    for (const one of longer)
+    for (const one of longer.filter((all) => later.test(all.at(-1))))
       if (Bun.hash.crc32(one.join()) % oneIn === 0) queue.push({ cases, words: one });
   }
 }

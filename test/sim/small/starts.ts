@@ -4,6 +4,7 @@ import {
   type Cluster,
   DRAINING,
   DRAINING_AFTER_DATABASE,
+  DRAINING_AFTER_UNIT,
   FENCED,
   MIGRATING,
   PAIR,
@@ -42,6 +43,12 @@ export const STARTS: readonly Start[] = [
     events: /^((off|boot|stop|manager)[68]|repair|refresh|rename|delete)/,
   },
   {
+    name: "unmanaged-holder-cut-off-in-refresh",
+    cluster: UNFENCED,
+    prepared: "maintenance refresh cut7@10",
+    events: /^(manager[68]|manage$|repair|rename|delete)/,
+  },
+  {
     name: "slow-start",
     cluster: withSlowStart(README),
     events: /^((cut|manager|longpause|standby)7$|(off|manager)6|repair|refresh)/,
@@ -58,7 +65,14 @@ export const STARTS: readonly Start[] = [
     cluster: MIGRATING,
     prepared: "move8 move6@500",
     afterMs: 500,
-    events: /^((off|boot|cut|manager|hang|longpause)[78]$|manager6|repair|refresh)/,
+    events: /^((off|boot|cut|manager|longpause)[78]$|manager6|repair|refresh)/,
+  },
+  {
+    name: "migration-from-hanging-source",
+    cluster: MIGRATING,
+    prepared: "move8 move6@500 hang7@100",
+    afterMs: 400,
+    events: /^(cut7$|(off|boot)[78]|manager[68]|repair|refresh)/,
   },
   {
     name: "alone-with-slow-plans",
@@ -75,6 +89,11 @@ export const STARTS: readonly Start[] = [
     name: "draining-after-database",
     cluster: DRAINING_AFTER_DATABASE,
     events: /^((stop|manager|corosync|standby)7$|manager6|refresh|disable)/,
+  },
+  {
+    name: "draining-after-unit",
+    cluster: DRAINING_AFTER_UNIT,
+    events: /^((stop|corosync|standby)7$|manager6|disable)/,
   },
 ];
 

@@ -2,6 +2,7 @@
 
 import { unrest } from "../../../lib/control/rest.ts";
 import { failoverTimers } from "../../../lib/corosync/failover.ts";
+import { versionText } from "../../../lib/pacemaker/cib/document.ts";
 import type { RunEffect } from "../../../lib/pacemaker/manager/api.ts";
 import type { ClusterStatus } from "../../../lib/pacemaker/status/state.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
@@ -195,6 +196,18 @@ export class Trial {
     return unrest(controller.state, controller.isIdle ? this.statusOn(sim) : undefined);
   }
 
+  /** Over a link that works one way, a ring can keep some members waiting for a message until it is formed anew. */
+  private isStalled(controller: SimNode): boolean {
+    const { world } = this;
+    const { doc, membership } = world.view(controller);
+    const views = world.nodes.filter(works).map((sim) => world.view(sim));
+    return views.some(
+      (view) =>
+        view.membership.label === membership.label &&
+        versionText(view.doc.version) !== versionText(doc.version),
+    );
+  }
+
   private unrest(): string | undefined {
     const { world } = this;
     const { agents, nodes, power } = world;
@@ -202,6 +215,7 @@ export class Trial {
     if (agents.underWay.some(({ effect }) => changes(effect))) return "an agent is at work";
     if (nodes.some(({ systemd }) => systemd.isChanging)) return "a unit starts or stops";
     if (power.underWay.size > 0 || this.hypervisor.sending) return "a device is at work";
+    if (controllersOf(world).some((sim) => this.isStalled(sim))) return "a ring is stalled";
     // A part that may start nothing has no waits, but can keep looking for a machine that is on its way.
     const mayStart = (sim: SimNode) => this.cluster.acceptsSplit || isQuorate(world.view(sim));
     for (const sim of controllersOf(world).filter(mayStart)) {

@@ -4,13 +4,14 @@
  *
  * - With `accept-split`, the two hosts do not reach each other.
  * - The hosts were not in one ring when the second copy began, and one of them cannot stop its own: it is paused, or its manager has died.
- * - A machine has arrived while one end of its migration was out of the cluster, and the cluster is not whole again.
+ * - A machine has arrived while one end of its migration was out of the cluster, and the cluster is not whole again. On a target
+ *   that is in the cluster, it is found by the timeout of `migrate_to`.
  *
  * A unit that stops slowly has the time of that stop on top.
  */
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { Violation } from "../../audits/violation.ts";
-import type { Thing } from "../clusters.ts";
+import { ARRIVAL_MS, MIGRATION_TIMEOUT_MS, type Thing } from "../clusters.ts";
 import type { SmallEvent } from "../events.ts";
 import { areLinked, isWhole } from "../hosts.ts";
 import type { Trial } from "../trial.ts";
@@ -22,6 +23,8 @@ interface Overlap {
   readonly causeAt: () => number;
 }
 
+/** For a plan and its probe. */
+const PROBE_MS = 500;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 export class OneCopy implements Judge {
@@ -34,7 +37,8 @@ export class OneCopy implements Judge {
   private readonly bereft = new Set<SimNode>();
   private splitAt = NEVER;
   private strayAt = NEVER;
-  private isStray = false;
+  /** The migration of a machine that has arrived like that, and when it times out. */
+  private stray: { readonly target: number; readonly endsBy: number } | undefined;
   private arrived: unknown;
 
   constructor(private readonly trial: Trial) {
@@ -71,25 +75,36 @@ export class OneCopy implements Judge {
 
   awaited(): string | undefined {
     this.noteCauses();
+    if (this.stray && this.isInCluster(this.stray.target)) return "a machine has to be found";
     const all = [...this.overlaps.values()].flatMap((overlaps) => [...overlaps.values()]);
     const isDue = all.some(({ causeAt }) => causeAt() < this.trial.world.now);
     return isDue ? "a second copy has to end" : undefined;
   }
 
   private noteCauses(): void {
-    const { world, hypervisor } = this.trial;
+    const { world } = this.trial;
     const { now, nodes } = world;
     for (const sim of nodes) {
       if (sim.node.isManagerHeld || this.bereft.has(sim)) this.unableAt.set(sim, now);
       if (sim.node.manager !== undefined || sim.bootedAt === undefined) this.bereft.delete(sim);
     }
     if (!areLinked(world, nodes[0].id, nodes[1].id)) this.splitAt = now;
+    this.noteArrival();
+  }
+
+  private noteArrival(): void {
+    const { world, hypervisor } = this.trial;
     const { arrived } = hypervisor;
-    if (arrived !== undefined && arrived !== this.arrived)
-      this.isStray ||= ![arrived.source, arrived.target].every((id) => this.isInCluster(id));
+    if (arrived !== undefined && arrived !== this.arrived) {
+      const { source, target } = arrived;
+      if (!this.isInCluster(source) || !this.isInCluster(target))
+        this.stray = { target, endsBy: world.now - ARRIVAL_MS + MIGRATION_TIMEOUT_MS + PROBE_MS };
+    }
     this.arrived = arrived;
-    this.isStray &&= !isWhole(world);
-    if (this.isStray) this.strayAt = now;
+    if (this.stray === undefined) return;
+    const isDue = world.now > this.stray.endsBy && this.isInCluster(this.stray.target);
+    if (isDue || isWhole(world)) this.stray = undefined;
+    else this.strayAt = world.now;
   }
 
   private isInCluster(id: number): boolean {

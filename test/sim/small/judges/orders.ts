@@ -8,12 +8,16 @@ export class Orders implements Judge {
   constructor(private readonly trial: Trial) {}
 
   acting(sim: SimNode, resource: string, action: string): void {
+    if (action === "stop" && this.trial.world.agents.isRunning(sim.id, resource))
+      this.stopped(sim, resource);
+  }
+
+  stopped(sim: SimNode, resource: string): void {
     const { trial } = this;
-    if (action !== "stop" || !trial.world.agents.isRunning(sim.id, resource)) return;
     const user = trial.cluster.things.find(
       (thing) => thing.needs === resource && trial.holdersOf(thing).includes(sim),
     );
-    if (user !== undefined)
-      throw new Violation(`${resource} stops on ${sim.name} under ${user.name}`);
+    if (user === undefined) return;
+    throw new Violation(`${resource} stops on ${sim.name} under ${user.name}`);
   }
 }

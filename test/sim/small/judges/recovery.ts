@@ -1,62 +1,31 @@
-/** At rest, the service runs if there are hosts that may run it. What was stopped or deleted runs nowhere. */
+/** The service comes to run if there are hosts that may run it. What was stopped or deleted runs nowhere once all are back. */
 import { findObject } from "../../../../lib/crm/objects.ts";
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { isQuorate } from "../../audits/quorum.ts";
 import { auditSettled, unrestOfMembers } from "../../audits/settled.ts";
-import { NotLive, Violation } from "../../audits/violation.ts";
-import type { Thing } from "../clusters.ts";
+import { NotLive } from "../../audits/violation.ts";
 import { inMajority, isWhole, works } from "../hosts.ts";
 import type { Trial } from "../trial.ts";
 import type { Judge } from "./judge.ts";
 import { isDisabled } from "./status.ts";
 
-/** On a network that works in part, a ring can need several attempts. */
-const RING_ATTEMPTS = 15;
+/** The deadline, in times that a host needs to give up. On a network that works in part, a ring can need several attempts. */
+const PATIENCE = 15;
 
 export class Recovery implements Judge {
   constructor(private readonly trial: Trial) {}
 
   awaited(): string | undefined {
     const { world, struckAt, givingUpMs } = this.trial;
-    const majority = inMajority(world);
-    if (majority.length === 0 || this.ableHosts().length > 0) return undefined;
-    const text = "no majority has quorum";
-    if (world.now > struckAt + RING_ATTEMPTS * givingUpMs) throw new NotLive(text);
-    return text;
+    const complaint = this.aboutRing() ?? this.aboutThings();
+    if (complaint !== undefined && world.now > struckAt + PATIENCE * givingUpMs)
+      throw new NotLive(complaint);
+    return complaint;
   }
 
   atRest(): void {
-    const { trial } = this;
-    const { world, cluster, desk } = trial;
-    if (isWhole(world)) {
-      const reason = unrestOfMembers(world);
-      if (reason !== undefined) throw new NotLive(`all hosts are back, but ${reason}`);
-      auditSettled(world, [], []);
-    }
-    if (desk === undefined) return;
-    const status = trial.statusOn(desk);
-    if (status.options.maintenanceMode) return;
-    // Without fencing, nobody can know that an unmanaged resource has ended on a lost host.
-    if (trial.has("maintenance") && !cluster.isFenced && !isWhole(world)) return;
-    const able = this.ableHosts();
-    const isWilling = ({ name }: SimNode) => !status.nodes.find((n) => n.name === name)?.standby;
-    const isStopped = trial.has("disable") && isDisabled(trial, status);
-    for (const thing of cluster.things) {
-      const exists = thing.ids.some((id) => findObject(status.cib.doc.root, id) !== undefined);
-      if (isStopped || !exists) this.auditGone(thing);
-      else if (able.some(isWilling)) this.auditServed(thing, able);
-    }
-  }
-
-  private auditGone(thing: Thing): void {
-    const [holder] = this.trial.holdersOf(thing);
-    if (holder === undefined || !isWhole(this.trial.world)) return;
-    throw new Violation(`${thing.name} is not wanted, but stays on ${holder.name}`);
-  }
-
-  private auditServed(thing: Thing, able: readonly SimNode[]): void {
-    if (this.trial.holdersOf(thing).some((sim) => able.includes(sim))) return;
-    throw new NotLive(`${thing.name} is not recovered`);
+    const { world } = this.trial;
+    if (isWhole(world)) auditSettled(world, [], []);
   }
 
   /** If a link between two hosts fails, either can be the one that keeps quorum. */
@@ -64,5 +33,34 @@ export class Recovery implements Judge {
     const { world, cluster } = this.trial;
     if (cluster.acceptsSplit) return world.nodes.filter(works);
     return inMajority(world).filter((sim) => isQuorate(world.view(sim)));
+  }
+
+  private aboutRing(): string | undefined {
+    const { world } = this.trial;
+    const reason = isWhole(world) ? unrestOfMembers(world) : undefined;
+    if (reason !== undefined) return `all hosts are back, but ${reason}`;
+    const isLeaderless = inMajority(world).length > 0 && this.ableHosts().length === 0;
+    return isLeaderless ? "no majority has quorum" : undefined;
+  }
+
+  private aboutThings(): string | undefined {
+    const { trial } = this;
+    const { world, cluster, desk } = trial;
+    const status = desk && trial.statusOn(desk);
+    if (status === undefined || status.options.maintenanceMode) return undefined;
+    // Without fencing, nobody can know that an unmanaged resource has ended on a lost host.
+    if (trial.has("maintenance") && !cluster.isFenced && !isWhole(world)) return undefined;
+    const able = this.ableHosts();
+    const isWilling = ({ name }: SimNode) => !status.nodes.find((n) => n.name === name)?.standby;
+    const isStopped = trial.has("disable") && isDisabled(trial, status);
+    for (const thing of cluster.things) {
+      const holders = trial.holdersOf(thing);
+      const isWanted = !isStopped && thing.ids.some((id) => findObject(status.cib.doc.root, id));
+      if (isWanted && able.some(isWilling) && !holders.some((sim) => able.includes(sim)))
+        return `${thing.name} is not recovered`;
+      if (!isWanted && holders.length > 0 && isWhole(world))
+        return `${thing.name} is not wanted, but stays on ${holders[0].name}`;
+    }
+    return undefined;
   }
 }

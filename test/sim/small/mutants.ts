@@ -1,0 +1,167 @@
+/** Each fix of a second copy, taken back. `bun test/sim/small/mutants.ts NAME` prints the cases that fail, up to the expected one. */
+import { type Edit, plant } from "../mutant.ts";
+
+export interface TakenBack extends Edit {
+  readonly name: string;
+  readonly also?: Edit;
+  /** The start to search from. The patterns for its events only save time. */
+  readonly where: readonly [start: string, first: RegExp, later?: RegExp];
+  readonly violation: RegExp;
+}
+
+const edit = (file: string, from: string, to: string): Edit => ({
+  file: `pacemaker/manager/${file}.ts`,
+  from,
+  to,
+});
+
+const NO_SURPLUS_STOP = edit("controller/controller", "this.surplus.consider();", "{}");
+
+export const TAKEN_BACK: readonly TakenBack[] = [
+  {
+    name: "a renamed resource waits for the stop of the old one",
+    ...edit("controller/controller", "this.doubts.heirs.waitingIn(result.graph)", "new Set()"),
+    where: ["fenced", /^refresh/, /^rename/],
+    violation: /the database is on/,
+  },
+  {
+    name: "a renamed resource inherits the claim of a lost node",
+    ...edit("doubts/heirs", "if (claimed.length === 0) return [];", "return [];"),
+    where: ["unmanaged-holder-cut-off-in-refresh", /^rename/, /^manage$/],
+    violation: /the database is on/,
+  },
+  {
+    name: "claims outlast the managers that have seen them",
+    ...edit("claims/claims", "statements.flatMap(([, { claims }]) => claims ?? [])", "[]"),
+    also: edit(
+      "claims/claims-file",
+      "if (this.exists) context.effect",
+      "if (false) context.effect",
+    ),
+    where: ["unmanaged-holder-cut-off", /^manager6/, /^manager8/],
+    violation: /the database is on/,
+  },
+  {
+    name: "the target of a migration stays in doubt",
+    ...edit("doubts/migrations", 'isProofWeak: end === "presumed"', "isProofWeak: false"),
+    where: ["migration-from-hanging-source", /^cut7/],
+    violation: /the machine stays on/,
+  },
+  {
+    name: "the hook is repeated after a merge",
+    ...edit(
+      "executor/hook-repeats",
+      "const { at, name, isWhole, hasShrunk } = this.round;",
+      'return ""; const { at, name, isWhole, hasShrunk } = this.round;',
+    ),
+    where: ["pair", /^cut7$/, /^off/],
+    violation: /the provider routes/,
+  },
+  {
+    name: "the hook is repeated while a node is missing",
+    ...edit(
+      "executor/hook-repeats",
+      "if (now < at + (hasShrunk ? MINUTE_MS : AFTER_MEETING_MS))",
+      "if (!isWhole || now < at + AFTER_MEETING_MS)",
+    ),
+    where: ["pair", /^cut7$/, /^off/],
+    violation: /the provider routes/,
+  },
+  {
+    name: "the default delay covers a link that fails",
+    ...edit("../status/takeover-delay", "?? otherSideMs(timers);", "?? timers.tokenMs;"),
+    where: ["default-timers", /^cut7and8/],
+    violation: /the database is on/,
+  },
+  {
+    name: "the delay covers a chain of addresses",
+    ...edit(
+      "../status/takeover-delay",
+      "Math.max(grouped, longestChain(status, names))",
+      "grouped",
+    ),
+    where: ["chained-addresses", /^cut7$/],
+    violation: /the address ip\d is on/,
+  },
+  {
+    name: "a surplus copy stops at once after a pause",
+    ...NO_SURPLUS_STOP,
+    where: ["slow-start", /^longpause7/],
+    violation: /the address stays on/,
+  },
+  {
+    name: "a surplus copy stops at once after a split",
+    ...NO_SURPLUS_STOP,
+    where: ["slow-start-in-split", /^repair/],
+    violation: /the address stays on/,
+  },
+  {
+    name: "a manager outlasts the stops of its units",
+    ...edit("executor/slow-stops", "this.overdue.length > 0 ? then : undefined", "undefined"),
+    also: edit(
+      "executor/executor",
+      "port.run({ ...run, isHurried: true }, end, marked)",
+      "[port.run(run, end, marked), this.slowStops.queued(job)]",
+    ),
+    where: ["draining", /^stop7/],
+    violation: /the unit stays on/,
+  },
+  {
+    name: "an order waits for the real end of a stop",
+    ...edit("controller/stopping-units", "if (units.length === 0) return false;", "return false;"),
+    where: ["draining-after-database", /^standby7/],
+    violation: /under the unit/,
+  },
+  {
+    name: "the units of a service keep their order",
+    ...edit("executor/slow-stops", "this.overdue.filter(needsIt)", "[]"),
+    where: ["draining-after-unit", /^standby7/],
+    violation: /under the unit/,
+  },
+  {
+    name: "a stop on purpose is not done before its end",
+    ...edit("settings", "isStoppedOnPurpose(this.configured.status, primitive)", "false"),
+    also: edit(
+      "../status/holds",
+      "for (const { name, ...end } of stopping)",
+      "for (const name of [])",
+    ),
+    where: ["draining", /^disable/],
+    violation: /shows the stop as done/,
+  },
+  {
+    name: "a lack of quorum stops only what needs it",
+    ...edit(
+      "controller/stop-plan",
+      'if (leaf.requires === "nothing") return undefined;',
+      'if (leaf.requires === "nothing" && !leaf.name.endsWith("-service")) return undefined;',
+    ),
+    where: ["alone-with-slow-plans", /^refresh/],
+    violation: /needlessly/,
+  },
+  {
+    name: "the stop of a restart ends with its author",
+    ...edit("replica", "this.abandonedStops.consider();", ""),
+    where: ["fenced", /^restart/, /^off7/],
+    violation: /the database is not recovered/,
+  },
+];
+
+async function hunt({ where, violation }: TakenBack): Promise<void> {
+  const { JUDGES } = await import("./judges/all.ts");
+  const { search } = await import("./search.ts");
+  const { startNamed } = await import("./starts.ts");
+  const [start, first, later] = where;
+  const outcomes = search([startNamed(start)], { judges: JUDGES }, { depth: 2, first, later });
+  for await (const { words, failure } of outcomes) {
+    if (failure === undefined) continue;
+    console.log(`${start}, ${words.join(" ")}: ${failure}`);
+    if (violation.test(failure)) return;
+  }
+}
+
+if (import.meta.main) {
+  const wanted = TAKEN_BACK.find(({ name }) => name === process.argv[2]);
+  plant(wanted);
+  await hunt(wanted);
+}

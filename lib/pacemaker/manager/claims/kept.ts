@@ -2,6 +2,7 @@
 import type { CibDoc } from "../../cib/document.ts";
 import { withNeeded } from "../../status/dependencies.ts";
 import { leftAloneOn } from "../../status/left-alone.ts";
+import type { ClusterStatus } from "../../status/state.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import type { Settings } from "../settings.ts";
 import type { NodeStanding } from "../standings/standings.ts";
@@ -23,7 +24,15 @@ export function settleKept(
 ): void {
   const busy = lost.filter(({ claims }) => claims.values().some((one) => !one.endsWithManager));
   if (busy.length === 0) return;
-  const { status } = settings.configured;
+  let status: ClusterStatus;
+  try {
+    status = settings.configured.status;
+  } catch {
+    // The round must go on, or a side without quorum would not stop. Any of these may be unmanaged.
+    for (const claim of busy.flatMap(({ claims }) => [...claims.values()]))
+      if (!claim.endsWithManager) claim.kept ??= "unmanaged";
+    return;
+  }
   const ids = busy.map(({ node }) => node.id);
   const blocked = leftAloneOn(doc, ids, settings.surroundings.time);
   // Where there is fencing, the stops of other services may take any time, or wait for it.

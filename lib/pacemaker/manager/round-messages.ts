@@ -11,7 +11,7 @@ const loss = v.object({ id: text, ringSeq, stops: flag, takenOver: texts });
 const claim = v.object({
   resource: text,
   /** "left": its manager has left it running. "needed": by a service that waits for fencing. */
-  kept: maybe(v.picklist(["unmanaged", "needed", "left"])),
+  kept: maybe(v.picklist(["unmanaged", "blocked", "needed", "left"])),
   launch: maybe(
     v.object({
       standard: text,

@@ -118,8 +118,8 @@ describe("an unmanaged resource starts nowhere else", () => {
     expectHeld(stage);
   });
 
-  test("under a new name", () => {
-    const stage = lostInMaintenance();
+  test.each(["", "stop-orphan-resources=false"])("under a new name %s", (option) => {
+    const stage = lostInMaintenance(cutOff, `${NO_FENCING} ${option}`);
     stage.replace(on7("data"));
     stage.pass(10);
     reboot(stage);
@@ -136,6 +136,33 @@ describe("an unmanaged resource starts nowhere else", () => {
     stage.event(() => stage.world.crash(stage.node("server7")));
     stage.until("db moves", () => /^server[68]$/.test(stage.hostsOf("db")), 30);
   });
+});
+
+test.each([
+  ["its stop has failed", "", (stage) => stage.configure("location ban db -inf: server7"), "stop"],
+  ["on-fail=block applies", "op monitor interval=1s on-fail=block", () => {}, "monitor"],
+])("a resource starts nowhere else if %s, and only its node stays up", (_, op, begin, action) => {
+  const stage = Stage.open(`${NO_FENCING}\n${on7("db", `ocf:pacemaker:Dummy ${op}`)}`);
+  stage.world.agents.broken.add(`7 db ${action}`);
+  begin(stage);
+  stage.pass(3);
+  LOSSES["is cut off while the others are down"](stage);
+  stage.pass(40);
+  expectHeld(stage);
+});
+
+test("a service that was deleted in maintenance mode is left running after a full stop", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${on7("db")}`);
+  change(stage, "property maintenance-mode=true");
+  stage.replace(on8("web"));
+  stage.pass(2);
+  for (const sim of stage.world.nodes) stage.world.terminate(sim);
+  stage.pass(20);
+  stage.start("server6", "server7", "server8");
+  stage.pass(10);
+  change(stage, "property maintenance-mode=false");
+  stage.pass(10);
+  expect([stage.hostsOf("db"), stage.hostsOf("web")]).toEqual(["server7", "server8"]);
 });
 
 test("a member that has missed the confirmation does not bring the claim back", () => {
@@ -209,6 +236,24 @@ describe("a new name waits for the old one", () => {
     expect(stage.untilRuns("web", "server8")).toBeLessThan(2);
   });
 
+  test("nor one that has always shared its unit", () => {
+    const web = on8("web", "systemd:nginx");
+    const stage = Stage.open(`${NO_FENCING}\n${on7("db", "systemd:nginx")}\n${web}`);
+    change(stage, "node 7: server7 attributes maintenance=on");
+    stage.replace(web);
+    stage.pass(2);
+    stage.event(() => stage.replace(web.replace("server8", "server6")));
+    expect(stage.untilRuns("web", "server6")).toBeLessThan(2);
+  });
+
+  test("and is probed only then", () => {
+    const stage = Stage.open(`${NO_FENCING}\n${on7("db", ip(1))}`);
+    takes(stage, { "db stop": 3000 });
+    stage.event(() => stage.replace(on7("data", ip(1))));
+    expect(stage.untilLogged("Initiating monitor operation data_monitor_0")).toBeGreaterThan(3);
+    stage.untilRuns("data", "server7");
+  });
+
   test("nor one with another address", () => {
     const stage = Stage.open(`${NO_FENCING}\n${on7("db", ip(1))}`);
     takes(stage, { "db stop": 15_000 });
@@ -237,6 +282,15 @@ test.each([
   takes(stage, { "a reload-agent": 5000 });
   stage.event(() => stage.replace(`${on7("a", ip(last))}\n${on8("b", ip(1))}`));
   expect(Math.round(stage.untilLogged("Initiating reload-agent operation b_"))).toBe(seconds);
+});
+
+test("a chain of reloads begins at its end", () => {
+  const chain = (first) => ["a", "b", "c"].map((id, at) => on7(id, ip(first + at))).join("\n");
+  const stage = Stage.open(`${NO_FENCING}\n${chain(1)}`);
+  takes(stage, { "c reload-agent": 5000 });
+  stage.event(() => stage.replace(chain(2)));
+  expect(stage.untilLogged("Initiating reload-agent operation b_")).toBeGreaterThan(5);
+  stage.untilLogged("Initiating reload-agent operation a_");
 });
 
 test("a resource that is never probed is still found after its node has left the ring", () => {

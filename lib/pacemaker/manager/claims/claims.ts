@@ -18,7 +18,7 @@ import { recordedIn } from "../standings/standing.ts";
 import { entriesIn, type NodeName, nameIn, nodeStates } from "../status-section.ts";
 import { ClaimsFile } from "./claims-file.ts";
 import { isDeleted, primitivesIn } from "./configured.ts";
-import { settleKept } from "./kept.ts";
+import { isLeftAlone, settleKept } from "./kept.ts";
 import {
   type Claim,
   type NodeClaims,
@@ -139,6 +139,14 @@ export class Claims {
     this.ended(node, resource);
   }
 
+  /** A failure has made the cluster leave a resource alone, or that is over. */
+  block(node: NodeName, resource: string, isBlocked: boolean): void {
+    const claim = this.nodes.get(node.id)?.claims.get(resource);
+    if (claim === undefined || isBlocked === (claim.kept === "blocked")) return;
+    claim.kept = isBlocked ? "blocked" : undefined;
+    this.file.write();
+  }
+
   /** The cluster no longer waits for a resource on a node that is away, since it has started it elsewhere. */
   takenOver(id: string, resource: string): void {
     const claim = this.nodes.get(id)?.claims.get(resource);
@@ -255,7 +263,13 @@ export class Claims {
       // A manager of 0.4.0 does not say what it has done in our absence.
       const isOutdated = claims === undefined && (isFresh || own.state !== "here");
       if (own.life !== life || isOutdated) own.claims.clear();
-      for (const claim of own.claims.values()) claim.kept = undefined;
+      for (const [resource, claim] of own.claims) {
+        // Like a clean-up, a restart of the cluster takes out of it what was deleted in maintenance mode.
+        const isTakenOut = claim.kept === "left" && isDeleted(doc, resource);
+        if (isTakenOut && isLeftAlone(context.settings, resource, uname))
+          own.claims.delete(resource);
+        if (claim.kept !== "blocked") claim.kept = undefined;
+      }
       Object.assign(own, { node, state: "here", stamp, life });
     }
     const known = new Set([...entriesIn(doc, "nodes", "node"), ...nodeStates(doc)].map(idOf));

@@ -4,8 +4,10 @@ import { withNeeded } from "../../status/dependencies.ts";
 import { leftAloneOn } from "../../status/left-alone.ts";
 import type { ClusterStatus } from "../../status/state.ts";
 import { withoutInstance } from "../../status/tree.ts";
+import { historiesOf } from "../../status/unreached.ts";
 import type { Settings } from "../settings.ts";
 import type { NodeStanding } from "../standings/standings.ts";
+import { nodeState } from "../status-section.ts";
 import type { Claim, NodeClaims } from "./node-claims.ts";
 
 /** Returns whether the cluster does not stop a resource on a node. That may be one that is deleted. */
@@ -42,7 +44,13 @@ export function settleKept(
     fenced.filter((id) => !settings.isTakenOverUnfenced(id)).map(withoutInstance),
   );
   for (const { node, claims } of busy) {
-    const unmanaged = [...claims.keys()].filter((id) => isLeftAlone(settings, id, node.uname));
+    // Its history knows better, since a failure may have expired.
+    const hasHistory = historiesOf(nodeState(doc, node.id)).length > 0;
+    for (const one of claims.values())
+      if (hasHistory && one.kept === "blocked") one.kept = undefined;
+    const unmanaged = [...claims].flatMap(([id, { kept }]) =>
+      kept === "blocked" || isLeftAlone(settings, id, node.uname) ? id : [],
+    );
     const alone = [...unmanaged.map(withoutInstance), ...(blocked.get(node.id) ?? [])];
     const staying = alone.length > 0 ? withNeeded(status, alone) : new Set();
     for (const [id, claim] of claims) {
@@ -55,7 +63,7 @@ export function settleKept(
 
 /** Returns the resources among the claims on a node that must start nowhere else. */
 export function keptOn(
-  { uname, mayGoOn }: NodeStanding,
+  { is, uname, mayGoOn }: NodeStanding,
   claims: ReadonlyMap<string, Readonly<Claim>>,
   settings: Settings,
 ): readonly string[] {
@@ -65,5 +73,5 @@ export function keptOn(
     // Nobody relies on the stops of a node that may go on.
     return !mayGoOn && (kept === "needed" ? settings.options.fencingEnabled : kept !== undefined);
   };
-  return [...claims].filter(counts).map(([id]) => id);
+  return is === "member" ? [] : [...claims].filter(counts).map(([id]) => id);
 }

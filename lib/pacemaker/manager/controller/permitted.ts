@@ -7,6 +7,7 @@ import {
   type TransitionGraph,
 } from "../../scheduler/graph/model.ts";
 import type { Context } from "../context.ts";
+import type { Waiting } from "../doubts/heirs.ts";
 import type { Membership } from "../membership.ts";
 import { isProbe } from "../operations/history.ts";
 import type { ActiveHold } from "./holds.ts";
@@ -21,12 +22,8 @@ const comesLast = ({ operation }: GraphAction): boolean =>
   operation === "do_shutdown" || operation === "clear_failcount";
 const placeOf = ({ node, primitive }: GraphAction): string => `${primitive?.id} on ${node?.id}`;
 
-/** Returns the steps that start nothing, and wait for no start; the same graph if it has none. @param only of these resources */
-function withoutStarts(graph: TransitionGraph, only?: ReadonlySet<string>): TransitionGraph {
-  const isMeant = (one: GraphAction): boolean =>
-    only === undefined
-      ? bringsUp(one)
-      : (bringsUp(one) || one.operation.startsWith("reload")) && only.has(one.primitive!.id);
+/** Returns the steps without some actions, and without those that wait for them; the same graph if it has none. */
+function without(graph: TransitionGraph, isMeant: (one: GraphAction) => boolean): TransitionGraph {
   const dropped = new Set<number>();
   const isDropped = ({ actions, inputs }: Synapse): boolean =>
     actions.some(isMeant) || inputs.some(({ id }) => dropped.has(id));
@@ -100,14 +97,10 @@ export class Permit {
     this.lastProbes = "";
   }
 
-  /** Returns the plan, without its starts if a hold forbids them. @param waiting resources that must not start in any case */
-  starts(
-    graph: TransitionGraph,
-    holds: readonly ActiveHold[],
-    waiting: ReadonlySet<string> = new Set(),
-  ): TransitionGraph {
+  /** Returns the plan, without its starts if a hold forbids them. @param waiting what must wait in any case */
+  starts(graph: TransitionGraph, holds: readonly ActiveHold[], waiting?: Waiting): TransitionGraph {
     const hold = holds.find(({ blocks }) => blocks === "starts");
-    const allowed = hold === undefined ? graph : withoutStarts(graph);
+    const allowed = hold === undefined ? graph : without(graph, bringsUp);
     if (allowed !== graph && !this.lacksStarts && hold?.until !== undefined) {
       const seconds = Math.ceil((hold.until - this.context.now) / 1000);
       const text = `Waiting up to ${seconds} s (dc-deadtime) for ${hold.shown.nodes.join(" ")} before starting resources that may be running there`;
@@ -115,7 +108,12 @@ export class Permit {
     }
     this.lacksStarts = allowed !== graph;
     this.hasPlanned = true;
-    return waiting.size > 0 ? withoutStarts(allowed, waiting) : allowed;
+    if (waiting === undefined || waiting.starts.size + waiting.probes.size === 0) return allowed;
+    return without(allowed, (one) => {
+      const id = one.primitive?.id ?? "";
+      if (isProbe(one)) return waiting.probes.has(id);
+      return (bringsUp(one) || one.operation.startsWith("reload")) && waiting.starts.has(id);
+    });
   }
 
   /**

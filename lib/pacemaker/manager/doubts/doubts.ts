@@ -16,13 +16,13 @@ import { isLeftAlone, keptOn } from "../claims/kept.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import type { Result } from "../messages.ts";
-import { type AgentOperation, isProbe } from "../operations/history.ts";
+import { type AgentOperation, isFailure, isProbe, probes } from "../operations/history.ts";
 import { CONTAINER, hostOf, isRemote } from "../remote/state.ts";
 import type { NodeStanding, Standings } from "../standings/standings.ts";
 import { type NodeName, nameIn, nodeState, nodeStates, pendingEntries } from "../status-section.ts";
 import { DeletedResources } from "./deleted-resources.ts";
 import type { Doubt } from "./doubt.ts";
-import { Heirs } from "./heirs.ts";
+import { Heirs, type Waiting } from "./heirs.ts";
 import { Migrations } from "./migrations.ts";
 import { type ClaimedOn, hasFailedProbe } from "./out-of-reach.ts";
 
@@ -91,6 +91,12 @@ export class Doubts {
   answered(result: Result, node: NodeName): void {
     if (result.operation.startsWith("reload") && result.rc === Exit.ok)
       this.claims.reloaded(node, result.resource);
+    // The status says that too, but does not outlast a restart of all members.
+    const isFailed = isFailure(result.status, result.rc, result.targetRc) && !probes(result);
+    const isStop = result.operation === "stop" && result.onFail !== "ignore";
+    if (isFailed && (isStop || result.onFail === "block"))
+      this.claims.block(node, result.resource, true);
+    else if (result.intervalMs === 0) this.claims.block(node, result.resource, false);
     if (this.migrations.ended(node.uname, result)) this.trigger("Migration abandoned");
   }
 
@@ -113,8 +119,9 @@ export class Doubts {
   }
 
   /** Takes each plan, and returns the resources that must not start yet although the scheduler sees no reason. */
-  waitingIn(graph: TransitionGraph): ReadonlySet<string> {
-    return new Set([...this.heirs.waitingIn(graph), ...this.migrations.onLostTargets]);
+  waitingIn(graph: TransitionGraph): Waiting {
+    const { starts, probes } = this.heirs.waitingIn(graph);
+    return { starts: new Set([...starts, ...this.migrations.onLostTargets]), probes };
   }
 
   /** Returns what a node without a manager may be running although its history lacks it, and what it does not stop. */

@@ -8,8 +8,11 @@ import type { Hold } from "../../status/holds.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import type { Agent } from "../activity.ts";
 import type { Claims } from "../claims/claims.ts";
+import { isDeleted } from "../claims/configured.ts";
+import { isLeftAlone } from "../claims/kept.ts";
 import { type Launch, type Things, thingsOf } from "../claims/things.ts";
 import type { Context } from "../context.ts";
+import { isProbe } from "../operations/history.ts";
 import { hostOf, remoteStates } from "../remote/state.ts";
 import type { Standings } from "../standings/standings.ts";
 import { type NodeName, nameIn } from "../status-section.ts";
@@ -25,17 +28,34 @@ interface Candidate {
   readonly launch: Launch;
 }
 
-function candidateOf({ operation, primitive, attributes }: GraphAction): readonly Candidate[] {
-  if (!/^(start|reload)/.test(operation) || primitive === undefined) return [];
+interface Heir extends Placed {
+  readonly heir: string;
+}
+
+/** The resources whose actions of these kinds a plan has to leave out. */
+export interface Waiting {
+  readonly starts: ReadonlySet<string>;
+  readonly probes: ReadonlySet<string>;
+}
+
+function candidateOf({ primitive, attributes }: GraphAction): readonly Candidate[] {
+  if (primitive === undefined || primitive.standard === "stonith") return [];
   const { id, standard, provider, agent } = primitive;
-  return standard === "stonith"
-    ? []
-    : [{ resource: id, launch: { standard, provider, agent, attributes } }];
+  return [{ resource: id, launch: { standard, provider, agent, attributes } }];
+}
+
+/** Returns whether a resource waits for itself through others. */
+function isInCycle(id: string, all: readonly Heir[]): boolean {
+  const formersOf = (one: string): readonly string[] =>
+    all.flatMap(({ heir, resource }) => (heir === one ? resource : []));
+  const reached = new Set(formersOf(id));
+  for (const one of reached) for (const next of formersOf(one)) reached.add(next);
+  return reached.has(id);
 }
 
 export class Heirs {
-  /** The claims for which the last plan has left out starts. */
-  private awaited: readonly (Placed & { readonly heir: string })[] = [];
+  /** The claims for which the last plan has left out actions. */
+  private awaited: readonly Heir[] = [];
 
   /** @param uniqueOf returns the unique parameters of an agent */
   constructor(
@@ -45,28 +65,41 @@ export class Heirs {
     private readonly uniqueOf: (agent: Agent) => readonly string[],
   ) {}
 
-  /** Takes each plan, and returns the resources that must not start yet. */
-  waitingIn({ synapses }: TransitionGraph): readonly string[] {
-    const { doc } = this.context;
+  /** Takes each plan. */
+  waitingIn({ synapses }: TransitionGraph): Waiting {
+    const { doc, options, settings } = this.context;
     const actions = synapses.flatMap((synapse) => synapse.actions);
-    const starts = actions.flatMap(candidateOf);
+    const reloads = actions.filter(({ operation }) => operation.startsWith("reload"));
+    const starts = [...actions.filter(({ operation }) => operation === "start"), ...reloads];
+    const probes = actions.filter(isProbe);
+    // If deleted resources are never stopped, their claims never end. The heir's probe decides then.
+    const claimed = (starts.length + probes.length > 0 ? this.inReach() : []).filter(
+      ({ resource }) => options.stopRemovedResources || !isDeleted(doc, resource),
+    );
+    const found = this.among(starts.flatMap(candidateOf), claimed);
+    // A reload gives up the old things as it takes the new ones, so those of a swap would wait forever.
+    const unstarted = found.filter(
+      ({ heir }) => !reloads.some((one) => one.primitive?.id === heir) || !isInCycle(heir, found),
+    );
+    // A probe would find what is about to be stopped under its former name, and the status would go on showing it.
+    const doomed = claimed.filter(
+      ({ resource, node }) =>
+        isDeleted(doc, resource) && !isLeftAlone(settings, resource, node.uname),
+    );
+    const unprobed = this.among(doomed.length > 0 ? probes.flatMap(candidateOf) : [], doomed);
+    this.awaited = [...unstarted, ...unprobed];
+    const heirsIn = (some: readonly Heir[]): Set<string> => new Set(some.map(({ heir }) => heir));
+    return { starts: heirsIn(unstarted), probes: heirsIn(unprobed) };
+  }
+
+  private inReach(): readonly Placed[] {
+    const { doc } = this.context;
     const connected = remoteStates(doc)
       .map(nameIn)
       .filter(({ id }) => hostOf(doc, id));
-    const nodes = starts.length > 0 ? [...this.standings.in("member"), ...connected] : [];
-    const claimed = nodes.flatMap((node) =>
+    return [...this.standings.in("member"), ...connected].flatMap((node) =>
       [...this.claims.on(node.id).keys()].map((resource) => ({ node, resource })),
     );
-    const found = this.among(starts, claimed);
-    // A reload gives up the old things as it takes the new ones, so two of them could wait for each other.
-    const isReloaded = (id: string): boolean =>
-      actions.some(
-        ({ operation, primitive }) => primitive?.id === id && operation.startsWith("reload"),
-      );
-    const isMutual = (heir: string): boolean =>
-      found.some(({ resource }) => resource === heir) && isReloaded(heir);
-    this.awaited = found.filter(({ heir }) => !isMutual(heir));
-    return this.awaited.map(({ heir }) => heir);
   }
 
   awaits({ id }: NodeName, resource: string): boolean {
@@ -114,12 +147,14 @@ export class Heirs {
   }
 
   /** Returns the claims that have heirs among the candidates, once for each heir. */
-  private among(candidates: readonly Candidate[], claimed: readonly Placed[]): typeof this.awaited {
-    const { claims, context } = this;
-    const wanted = candidates.flatMap(({ resource, launch }) => {
-      const { keys, isVague } = this.things(launch);
-      const isOld = isVague && !claims.added.has(withoutInstance(resource));
-      return isOld ? [] : keys.map((key) => ({ key, heir: resource }));
+  private among(candidates: readonly Candidate[], claimed: readonly Placed[]): readonly Heir[] {
+    const { claims } = this;
+    const isAdded = (id: string): boolean => claims.added.has(withoutInstance(id));
+    const wanted = candidates.flatMap(({ resource: heir, launch }) => {
+      const { keys, isSame } = this.things(launch);
+      return isSame === "perhaps" && !isAdded(heir)
+        ? []
+        : keys.map((key) => ({ key, heir, isSame }));
     });
     if (wanted.length === 0) return [];
     const byKey = Map.groupBy(wanted, ({ key }) => key);
@@ -130,12 +165,17 @@ export class Heirs {
           ({ heir }) => withoutInstance(heir) !== withoutInstance(resource),
         );
         if (others.length === 0) return [];
+        // A configuration may give one thing to two resources, and the deletion of one does not make the other its heir.
         const present = this.configured(resource, node.uname);
-        // If deleted resources are never stopped, their claims never end. The heir's probe decides then.
-        if (present === undefined && !context.options.stopRemovedResources) return [];
-        // A configuration may give one thing to two resources, such as a unit that runs on two nodes.
         if (present && this.things(present).keys.includes(key)) return [];
-        return others.map(({ heir }) => ({ node, resource, heir }));
+        const heirs = others.filter(
+          ({ heir, isSame }) => present || isSame === "always" || isAdded(heir),
+        );
+        return [...new Set(heirs.map(({ heir }) => heir))].map((heir) => ({
+          node,
+          resource,
+          heir,
+        }));
       });
     });
   }

@@ -227,9 +227,11 @@ export function stateNamed(doc: CibDoc, uname: string): XmlElement | undefined {
   return nodeStates(doc).find((state) => attr(state, "uname") === uname);
 }
 
+export function hasFailure({ children }: XmlElement): boolean {
+  return children.some((op) => idOf(op).endsWith("_last_failure_0"));
+}
+
 /** Returns whether the history of a node has a failure. */
 export function hasFailures(doc: CibDoc, id: string): boolean {
-  return historiesOf(nodeState(doc, id)).some(({ children }) =>
-    children.some((op) => idOf(op).endsWith("_last_failure_0")),
-  );
+  return historiesOf(nodeState(doc, id)).some(hasFailure);
 }

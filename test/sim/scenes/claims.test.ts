@@ -194,7 +194,7 @@ describe("a new name waits for the old one", () => {
     host.durations.set("monitor db", 5);
     await host.crm("resource refresh db");
     await host.crm("configure rename db data");
-    expect([host.running(4), host.running(10)]).toEqual(["db", "data"]);
+    expect([host.running(3), host.running(10)]).toEqual(["db", "data"]);
   });
 
   test.each([

@@ -3,6 +3,7 @@
  * active, and ends only with a proof. So it outlasts the history, which a clean-up or a restart deletes. Every member keeps the record,
  * states it in each round, and stores it.
  */
+import { Exit } from "../../../base/exit.ts";
 import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import { isKnownDown } from "../../status/activity.ts";
@@ -11,14 +12,15 @@ import { historiesOf, isUnprobed } from "../../status/unreached.ts";
 import { agentOf, canOutlastManager } from "../activity.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
-import { type AgentOperation, probes } from "../operations/history.ts";
+import type { Result } from "../messages.ts";
+import { type AgentOperation, foundActive, isFailure, probes } from "../operations/history.ts";
 import { hostOf, isRemote } from "../remote/state.ts";
 import type { StatedClaims } from "../round-messages.ts";
 import { recordedIn } from "../standings/standing.ts";
 import { entriesIn, type NodeName, nameIn, nodeStates } from "../status-section.ts";
 import { ClaimsFile } from "./claims-file.ts";
 import { isDeleted, primitivesIn } from "./configured.ts";
-import { isLeftAlone, settleKept } from "./kept.ts";
+import { isLeftAlone, markBlocked, settleKept } from "./kept.ts";
 import {
   type Claim,
   type NodeClaims,
@@ -28,6 +30,8 @@ import {
   statedNode,
 } from "./node-claims.ts";
 import type { Launch } from "./things.ts";
+
+const BLOCKED_MS = 500;
 
 /** The operations after which a resource runs with their parameters, if it runs. */
 const launches = (one: AgentOperation): boolean =>
@@ -131,20 +135,24 @@ export class Claims {
     this.claim(node, resource, false).launch = operation;
   }
 
-  /** A resource has taken its new parameters. */
-  reloaded(node: NodeName, resource: string): void {
+  /** Takes a result of a node. */
+  answered(node: NodeName, result: Result): void {
+    const { context } = this;
+    const { resource, operation, status, rc, targetRc } = result;
     const claim = this.nodes.get(node.id)?.claims.get(resource);
     if (claim === undefined) return;
-    claim.launch = this.last.get(resource);
-    this.ended(node, resource);
-  }
-
-  /** A failure has made the cluster leave a resource alone, or that is over. */
-  block(node: NodeName, resource: string, isBlocked: boolean): void {
-    const claim = this.nodes.get(node.id)?.claims.get(resource);
-    if (claim === undefined || isBlocked === (claim.kept === "blocked")) return;
-    claim.kept = isBlocked ? "blocked" : undefined;
-    this.file.write();
+    if (operation.startsWith("reload") && rc === Exit.ok) {
+      claim.launch = this.last.get(resource);
+      this.ended(node, resource);
+    }
+    const isFailed = isFailure(status, rc, targetRc) && !foundActive(result);
+    const mayChange = claim.kept === "blocked" || (isFailed && context.options.takesOverUnfenced);
+    if (!mayChange || context.isSet("blocked")) return;
+    // Reading the status takes time, so failures share that, and their recovery comes first.
+    context.after("blocked", BLOCKED_MS, () => {
+      const members = [...this.nodes.values()].filter(({ state }) => state === "here");
+      if (markBlocked(members, context.doc, context.instant())) this.file.write();
+    });
   }
 
   /** The cluster no longer waits for a resource on a node that is away, since it has started it elsewhere. */

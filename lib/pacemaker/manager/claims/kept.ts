@@ -1,4 +1,6 @@
 /** What a node that is away does not stop when it loses quorum. It hears of no later change, so that is settled when it is lost. */
+import type { Instant } from "../../../base/time/instant.ts";
+import { idOf } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { withNeeded } from "../../status/dependencies.ts";
 import { leftAloneOn } from "../../status/left-alone.ts";
@@ -7,14 +9,35 @@ import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import type { Settings } from "../settings.ts";
 import type { NodeStanding } from "../standings/standings.ts";
-import { nodeState } from "../status-section.ts";
+import { hasFailure, nodeState } from "../status-section.ts";
 import type { Claim, NodeClaims } from "./node-claims.ts";
 
 /** Returns whether the cluster does not stop a resource on a node. That may be one that is deleted. */
 export function isLeftAlone(settings: Settings, resource: string, uname: string): boolean {
   const { maintenanceMode, stopRemovedResources } = settings.options;
-  if (settings.isUnmanaged(resource, uname)) return true;
-  return settings.primitive(resource) === undefined && (maintenanceMode || !stopRemovedResources);
+  if (maintenanceMode || settings.isUnmanaged(resource, uname)) return true;
+  return settings.primitive(resource) === undefined && !stopRemovedResources;
+}
+
+/** Marks the claims that a failure has blocked, since the status ends with the last member. Returns whether a mark has changed. */
+export function markBlocked(members: readonly NodeClaims[], doc: CibDoc, now: Instant): boolean {
+  let alone: ReadonlyMap<string, readonly string[]>;
+  try {
+    alone = leftAloneOn(doc, [], now);
+  } catch {
+    // No plan can be made either, which the log says.
+    return false;
+  }
+  let hasChanged = false;
+  for (const { node, claims } of members) {
+    const failed = historiesOf(nodeState(doc, node.id)).filter(hasFailure).map(idOf);
+    for (const [id, claim] of claims) {
+      const isBlocked = failed.includes(id) && alone.get(node.id)?.includes(withoutInstance(id));
+      hasChanged ||= (claim.kept === "blocked") !== (isBlocked === true);
+      claim.kept = isBlocked ? "blocked" : undefined;
+    }
+  }
+  return hasChanged;
 }
 
 /** Marks the claims of lost nodes: what they leave alone, what waits for their fencing, and all that these need. */

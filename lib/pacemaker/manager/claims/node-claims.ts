@@ -86,7 +86,9 @@ export function newer(ours: NodeClaims | undefined, theirs: NodeClaims): NodeCla
   if (ours.state === "off" || theirs.state === "off") return ours.state === "off" ? ours : theirs;
   for (const [resource, { launch, kept }] of theirs.claims) {
     const own = ours.claims.get(resource);
-    ours.claims.set(resource, { ...own, launch: own?.launch ?? launch, kept: own?.kept ?? kept });
+    // A node that has said goodbye knows more than a member that left before it.
+    const reason = kept === "left" ? kept : (own?.kept ?? kept);
+    ours.claims.set(resource, { ...own, launch: own?.launch ?? launch, kept: reason });
   }
   return ours;
 }

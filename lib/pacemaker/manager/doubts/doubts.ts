@@ -3,7 +3,6 @@
  * any of them may be the next controller.
  */
 
-import { Exit } from "../../../base/exit.ts";
 import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import type { TransitionGraph } from "../../scheduler/graph/model.ts";
 import { lastEntry } from "../../status/activity.ts";
@@ -16,7 +15,7 @@ import { isLeftAlone, keptOn } from "../claims/kept.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import type { Result } from "../messages.ts";
-import { type AgentOperation, isFailure, isProbe, probes } from "../operations/history.ts";
+import { type AgentOperation, isProbe } from "../operations/history.ts";
 import { CONTAINER, hostOf, isRemote } from "../remote/state.ts";
 import type { NodeStanding, Standings } from "../standings/standings.ts";
 import { type NodeName, nameIn, nodeState, nodeStates, pendingEntries } from "../status-section.ts";
@@ -89,14 +88,7 @@ export class Doubts {
 
   /** Takes a result of a node. */
   answered(result: Result, node: NodeName): void {
-    if (result.operation.startsWith("reload") && result.rc === Exit.ok)
-      this.claims.reloaded(node, result.resource);
-    // The status says that too, but does not outlast a restart of all members.
-    const isFailed = isFailure(result.status, result.rc, result.targetRc) && !probes(result);
-    const isStop = result.operation === "stop" && result.onFail !== "ignore";
-    if (isFailed && (isStop || result.onFail === "block"))
-      this.claims.block(node, result.resource, true);
-    else if (result.intervalMs === 0) this.claims.block(node, result.resource, false);
+    this.claims.answered(node, result);
     if (this.migrations.ended(node.uname, result)) this.trigger("Migration abandoned");
   }
 

@@ -35,6 +35,8 @@ export const statedClaims = v.object({
       /** The claims about which the configuration says the rest. */
       plain: texts,
       claims: v.array(claim),
+      /** The open migrations to it (doubts/migrations.ts). Only its own next manager reads them. */
+      arrivals: maybe(v.array(v.object({ resource: text, source: text, key: text }))),
     }),
   ),
   added: texts,

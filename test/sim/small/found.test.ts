@@ -11,6 +11,7 @@ setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 test.each([
   ["migration-under-way", "manager8@500 cut8@16017"],
+  ["migration-under-way", "cut8@500 manager8@1729"],
   ["slow-start", "longpause7 manager6@6750"],
   ["slow-start-in-split", "repair@4000 manager7@571"],
 ])("no judge objects to %s, %s", async (name, events) => {

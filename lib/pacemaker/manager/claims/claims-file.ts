@@ -54,7 +54,9 @@ export class ClaimsFile {
     const { context } = this;
     context.cancel("claims");
     const contents = this.contents();
-    this.exists ||= contents.record.nodes.some((one) => one.plain.length + one.claims.length > 0);
+    this.exists ||= contents.record.nodes.some(
+      (one) => one.plain.length + one.claims.length > 0 || one.arrivals,
+    );
     const text = `${FORMAT}${JSON.stringify(contents)}\n`;
     if (this.exists) context.effect(fileEffect(context.config.cibFolder, CLAIMS_FILE, text));
   }

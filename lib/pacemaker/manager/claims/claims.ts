@@ -22,6 +22,7 @@ import { ClaimsFile } from "./claims-file.ts";
 import { isDeleted, primitivesIn } from "./configured.ts";
 import { isLeftAlone, markBlocked, settleKept } from "./kept.ts";
 import {
+  type Arrival,
   type Claim,
   type NodeClaims,
   newer,
@@ -50,6 +51,8 @@ export class Claims {
   /** That of the last round; undefined during one. */
   private stamp: Stamp | undefined;
   private round: number;
+  /** The migrations that may still bring a resource to this node. Without quorum, nobody could tell its next manager. */
+  arrivals: readonly Arrival[];
 
   /** @param ended called when a claim has ended, or has other parameters */
   constructor(
@@ -61,6 +64,8 @@ export class Claims {
     this.nodes = new Map(claims?.nodes.map((one) => [one.id, nodeClaims(one)]));
     this.added = new Set(claims?.added);
     this.round = quorateSeq;
+    const own = claims?.nodes.find(({ id }) => id === context.self.id);
+    this.arrivals = own?.life === context.config.bootId ? (own.arrivals ?? []) : [];
     this.file = new ClaimsFile(context, () => ({ round: this.round, record: this.stated }));
   }
 
@@ -87,10 +92,12 @@ export class Claims {
   }
 
   get stated(): StatedClaims {
-    const { doc } = this.context;
+    const { doc, self } = this.context;
+    const { arrivals } = this;
     const nodes = [...this.nodes.values()].map((own) => {
       for (const [id, claim] of own.claims) if (claim.kept) claim.launch ??= this.last.get(id);
-      return statedNode(own, (id) => isDeleted(doc, id));
+      const stated = statedNode(own, (id) => isDeleted(doc, id));
+      return own.node.id === self.id && arrivals.length > 0 ? { ...stated, arrivals } : stated;
     });
     return { nodes, added: [...this.added] };
   }
@@ -153,6 +160,12 @@ export class Claims {
       const members = [...this.nodes.values()].filter(({ state }) => state === "here");
       if (markBlocked(members, context.doc, context.instant())) this.file.write();
     });
+  }
+
+  expect(arrivals: readonly Arrival[]): void {
+    if (arrivals.length + this.arrivals.length === 0) return;
+    this.arrivals = arrivals;
+    this.file.write();
   }
 
   /** The cluster no longer waits for a resource on a node that is away, since it has started it elsewhere. */

@@ -5,6 +5,8 @@ import type { Launch } from "./things.ts";
 
 type StatedNode = StatedClaims["nodes"][number];
 
+export type Arrival = NonNullable<StatedNode["arrivals"]>[number];
+
 /** Why a node that is away does not stop a resource in time. */
 type KeptBecause = NonNullable<StatedNode["claims"][number]["kept"]>;
 

@@ -70,7 +70,7 @@ export class Doubts {
       if (this.heirs.awaits(node, resource)) trigger("Former resource stopped");
     });
     this.heirs = new Heirs(context, standings, this.claims, (agent) => parts.uniqueOf(agent));
-    this.migrations = new Migrations(context, standings, trigger);
+    this.migrations = new Migrations(context, standings, this.claims, trigger);
     this.deleted = new DeletedResources(context, membership, this.claims);
   }
 

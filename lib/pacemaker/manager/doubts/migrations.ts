@@ -14,6 +14,7 @@ import { isConnection } from "../../status/nodes.ts";
 import type { Operation } from "../../status/state.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import { agentOf, mayRun } from "../activity.ts";
+import type { Claims } from "../claims/claims.ts";
 import type { Context } from "../context.ts";
 import type { Result } from "../messages.ts";
 import type { AgentOperation } from "../operations/history.ts";
@@ -43,8 +44,8 @@ interface Migration {
   isProofWeak?: boolean;
   /** The target has given such a proof. It is asked again at `endsBy`, and once the migration is over for certain. */
   isSuspended?: boolean;
-  /** By then, `migrate_to` has ended. */
-  readonly endsBy: Millis;
+  /** By then, `migrate_to` has ended. Undefined if this manager has not seen its instruction. */
+  endsBy: Millis | undefined;
 }
 
 /** The result of each of these says whether the resource may be running. */
@@ -119,19 +120,29 @@ function onTarget(doc: CibDoc, migration: Migration, mayProbe: boolean): readonl
 }
 
 export class Migrations {
-  private all: readonly Migration[] = [];
+  private all: readonly Migration[];
 
   constructor(
     private readonly context: Context,
     private readonly standings: Standings,
+    private readonly claims: Claims,
     private readonly trigger: (reason: string) => void,
-  ) {}
+  ) {
+    const target = context.self.uname;
+    this.all = claims.arrivals.map((one) => ({ ...one, target, endsBy: undefined }));
+  }
+
+  private set(all: readonly Migration[]): void {
+    this.all = all;
+    const own = all.filter(({ target }) => target === this.context.self.uname);
+    this.claims.expect(own.map(({ resource, source, key }) => ({ resource, source, key })));
+  }
 
   private open(migration: Migration): void {
     const { resource, source, target } = migration;
     const isOther = (one: Migration): boolean =>
       one.resource !== resource || one.source !== source || one.target !== target;
-    this.all = [...this.all.filter(isOther), migration];
+    this.set([...this.all.filter(isOther), migration]);
   }
 
   /** Takes over the migrations in the status whose instructions this member has missed. */
@@ -147,7 +158,7 @@ export class Migrations {
           source,
           target,
           key: attr(entry, "transition-key") ?? "",
-          endsBy: this.context.now + this.context.options.clusterDelayMs,
+          endsBy: undefined,
         });
       }
     }
@@ -172,7 +183,8 @@ export class Migrations {
   /** Takes a result of a node. Returns whether it ends a migration whose target now has to be probed. */
   ended(node: string, result: Result): boolean {
     for (const one of this.all) if (one.proof === result.key && one.isProofWeak) this.suspend(one);
-    this.all = this.all.filter(({ proof }) => proof !== result.key);
+    const open = this.all.filter(({ proof }) => proof !== result.key);
+    if (open.length < this.all.length) this.set(open);
     const isEnded = ({ source, resource, proof }: Migration): boolean =>
       proof === undefined &&
       ((source === node && resource === result.resource) ||
@@ -183,6 +195,7 @@ export class Migrations {
   private suspend(migration: Migration): void {
     const { context } = this;
     Object.assign(migration, { proof: undefined, isSuspended: true });
+    migration.endsBy ??= context.now + context.options.clusterDelayMs;
     if (migration.endsBy <= context.now) return;
     context.at(`migration:${migration.key}`, migration.endsBy, () => {
       migration.isSuspended = false;
@@ -209,6 +222,11 @@ export class Migrations {
     const { doc } = this.context;
     const { source, resource } = migration;
     const history = historyOn(doc, source, resource);
+    // A manager that has started alone has no state of the source.
+    const unseen = stateNamed(doc, source)
+      ? undefined
+      : this.standings.all.find(({ uname }) => uname === source);
+    if (unseen !== undefined) return unseen.is === "presumed-down" ? "presumed" : undefined;
     if (history === undefined) return "certain";
     const entry = history.children.find((one) => hasKey(one, migration));
     if (entry !== undefined && parseOperation(entry).status === OpStatus.done) return "certain";

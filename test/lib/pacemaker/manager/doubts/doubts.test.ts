@@ -199,7 +199,7 @@ describe("a migration from c to b", () => {
     const { member, all } = migrating("start=0 migrate_to=pending", "state c unclean");
     member.meet("ab");
     expect([all(), all({ mustStop: true })]).toEqual(["", OVER]);
-    member.wait(1000);
+    member.wait(member.standings.missed[0].until);
     expect(all()).toBe(OVER);
   });
 

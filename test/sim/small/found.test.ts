@@ -10,6 +10,12 @@ import { Trial } from "./trial.ts";
 setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 test.each([
+  ["fenced", "refresh rename@11"],
+  ["fenced", "restart off7@1133"],
+  ["pair", "cut7 off6"],
+  ["unmanaged-holder-cut-off", "manager6 manager8"],
+  ["unmanaged-holder-cut-off-in-refresh", "rename manage"],
+  ["slow-start-in-split", "repair@4000 manager7@67"],
   ["migration-under-way", "manager8@500 cut8@16017"],
   ["migration-under-way", "cut8@500 manager8@1729"],
   ["slow-start", "longpause7 manager6@6750"],

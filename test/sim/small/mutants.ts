@@ -20,7 +20,7 @@ const NO_SURPLUS_STOP = edit("controller/controller", "this.surplus.consider();"
 export const TAKEN_BACK: readonly TakenBack[] = [
   {
     name: "a renamed resource waits for the stop of the old one",
-    ...edit("controller/controller", "this.doubts.heirs.waitingIn(result.graph)", "new Set()"),
+    ...edit("doubts/doubts", "...this.heirs.waitingIn(graph), ", ""),
     where: ["fenced", /^refresh/, /^rename/],
     violation: /the database is on/,
   },
@@ -46,6 +46,18 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     ...edit("doubts/migrations", 'isProofWeak: end === "presumed"', "isProofWeak: false"),
     where: ["migration-from-hanging-source", /^cut7/],
     violation: /the machine stays on/,
+  },
+  {
+    name: "a start waits for the lost target of a migration",
+    ...edit("doubts/doubts", ", ...this.migrations.onLostTargets", ""),
+    where: ["migration-under-way", /^manager8/, /^cut8@/],
+    violation: /the machine is on/,
+  },
+  {
+    name: "a surplus copy that is only claimed stops at once",
+    ...edit("controller/controller", "this.doubts.claims.unprobed(state)", "[]"),
+    where: ["slow-start-in-split", /^repair/, /^manager7@/],
+    violation: /the address stays on/,
   },
   {
     name: "the hook is repeated after a merge",

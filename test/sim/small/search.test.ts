@@ -58,6 +58,13 @@ test.each([
 const unheard = ({ world }: Trial, nodeId: number, id: string) =>
   world.agents.running.get(id).delete(nodeId);
 
+function failStarts(trial: Trial): void {
+  for (const { id } of trial.world.nodes) {
+    trial.world.agents.broken.add(`${id} db start`);
+    unheard(trial, id, "db");
+  }
+}
+
 test.each<[string, string, (trial: Trial) => void, string]>([
   ["fenced", "", ({ world }) => world.agents.startByHand(6, "data"), "the database is on"],
   ["readme", "cut8", ({ world }) => world.agents.startByHand(8, "www-address"), "address is on"],
@@ -69,7 +76,7 @@ test.each<[string, string, (trial: Trial) => void, string]>([
     "stops on server7 needlessly",
   ],
   ["fenced", "pause8", ({ stage }) => stage.fence("server6", "off", "server8"), "without a cause"],
-  ["fenced", "", (trial) => unheard(trial, 7, "db"), "the database is not recovered"],
+  ["fenced", "off7", failStarts, "the database is not recovered"],
   ["promotable", "", (trial) => unheard(trial, 8, "p1"), "where it does not run"],
   ["fenced", "disable", ({ world }) => world.agents.startByHand(8, "db"), "shows the stop as done"],
   [

@@ -17,12 +17,23 @@ export function isDisabled({ cluster }: Trial, { cib, time }: ClusterStatus): bo
     .some((resource) => targetRoleOf(resource) === Role.stopped);
 }
 
+/** `crm --wait` returns when the controller has been at rest for so long. */
+const WAIT_MS = 1000;
+
 export class TrueStatus implements Judge {
+  private seemsDoneSince: number | undefined;
+
   constructor(private readonly trial: Trial) {}
 
   ticked(): void {
+    const { now } = this.trial.world;
+    const lie = this.trial.has("disable") ? this.lieAboutStop() : undefined;
+    this.seemsDoneSince = lie === undefined ? undefined : (this.seemsDoneSince ?? now);
+    if (lie !== undefined && now - this.seemsDoneSince >= WAIT_MS) throw new Violation(lie);
+  }
+
+  private lieAboutStop(): string | undefined {
     const { trial } = this;
-    if (!trial.has("disable")) return;
     for (const sim of controllersOf(trial.world)) {
       const { members } = trial.world.view(sim).membership;
       const thing = trial.cluster.things.find((one) =>
@@ -31,8 +42,9 @@ export class TrueStatus implements Judge {
       if (thing === undefined || trial.unrestOn(sim) !== undefined) continue;
       const status = trial.statusOn(sim);
       if (status.options.maintenanceMode || !isDisabled(trial, status)) continue;
-      throw new Violation(`${sim.name} shows the stop as done, while ${thing.name} runs`);
+      return `${sim.name} shows the stop as done, while ${thing.name} runs`;
     }
+    return undefined;
   }
 
   atRest(): void {

@@ -19,4 +19,32 @@ export const CORRECTIONS: readonly Correction[] = [
     reason:
       "It expects a warning in a cluster at level 6, which this version does not speak. At level 7, both versions refuse that host.",
   },
+  {
+    file: "lib/shell/levels/checks.test.ts",
+    tests: ["a default timeout that is not a time is reported"],
+    reason: "The release marks it as a known bug, which is fixed.",
+  },
+  {
+    file: "lib/shell/levels/wizards.test.ts",
+    tests: ["a template does not replace a running resource"],
+    reason: "The release marks it as a known bug, which is fixed.",
+  },
+  {
+    file: "lib/check/mistakes/examples.test.ts",
+    tests: ["failover-not-kept: takeover-delay was lost with the rest of the configuration"],
+    reason:
+      "The default of takeover-delay now follows the ring, so a configuration without it has no fault.",
+  },
+  {
+    file: "lib/tools/corosync/ring-knowledge.test.ts",
+    tests: [
+      '{"twoNode":true} and {"quorum.auto_tie_breaker_node":"highest"}, beside a node that only votes and a dead one',
+      '{"lastManStanding":true} and {}, beside a node that only votes and a dead one',
+      '{"autoTieBreaker":true} and {}, beside a node that only votes and a dead one',
+      '{"autoTieBreaker":true} and {"quorum.auto_tie_breaker_node":"highest"}, beside a node that only votes and a dead one',
+      '{"autoTieBreaker":true} and {"quorum.auto_tie_breaker_node":"7  5"}, beside a node that only votes and a dead one',
+      "without votequorum, each node has one vote; if it is silent, nothing is assumed",
+    ],
+    reason: "They compare the whole result of an inner function, which now has two more timers.",
+  },
 ];

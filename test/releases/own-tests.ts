@@ -119,7 +119,8 @@ export async function runPart(
   const paths = files.map((file) => `./test/${file}`);
   const command = ["env", "-C", tree, "bun", "test", ...options, ...paths];
   const env = { QUORATE_REFERENCE: DATA, MATRIX: "sample", ...(!isOnHosts && FOR_SOURCES) };
-  const job = { name, work: { command }, isLowPriority: !isOnHosts, env };
+  // Some tests of commands start real processes, and have real deadlines.
+  const job = { name, work: { command }, isLowPriority: false, env };
   const outcome = await runJob(job, folder, { interruption, log });
   if (outcome === undefined) return undefined;
   const results = existsSync(report) ? resultsIn(parseXml(readFileSync(report, "utf8"))) : [];

@@ -20,7 +20,7 @@ const NO_SURPLUS_STOP = edit("controller/controller", "this.surplus.consider();"
 export const TAKEN_BACK: readonly TakenBack[] = [
   {
     name: "a renamed resource waits for the stop of the old one",
-    ...edit("doubts/doubts", "...this.heirs.waitingIn(graph), ", ""),
+    ...edit("doubts/doubts", "this.heirs.waitingIn(graph)", "{ starts: [], probes: new Set() }"),
     where: ["fenced", /^refresh/, /^rename/],
     violation: /the database is on/,
   },
@@ -52,6 +52,12 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     ...edit("doubts/doubts", ", ...this.migrations.onLostTargets", ""),
     where: ["migration-under-way", /^manager8/, /^cut8@/],
     violation: /the machine is on/,
+  },
+  {
+    name: "the target of a migration remembers it",
+    ...edit("doubts/migrations", "claims.arrivals.map(", "[].map("),
+    where: ["migration-under-way", /^cut8/, /^manager8@/],
+    violation: /as not running on server8/,
   },
   {
     name: "a surplus copy that is only claimed stops at once",

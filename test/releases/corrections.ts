@@ -47,4 +47,23 @@ export const CORRECTIONS: readonly Correction[] = [
     ],
     reason: "They compare the whole result of an inner function, which now has two more timers.",
   },
+  {
+    file: "lib/rehearse/examples.test.ts",
+    tests: [
+      "flawed/slow-order: the advice names the flaw and nothing else, and its commands mend it",
+      "flawed/moves-back: the advice names the flaw and nothing else, and its commands mend it",
+    ],
+    reason:
+      "The advice is the same, but the simulated outage in its text differs in the last digit.",
+  },
+  {
+    file: "long/service.test.ts",
+    tests: [
+      "quorate service > a unit whose stop hangs holds up no move, and is killed later",
+      "quorate service > a service that does not start is reported with its cause",
+      "quorate service > the failures of a removed service do not ban the next one of its name",
+    ],
+    reason:
+      "crm_resource --wait ended while a unit was still stopping, and now waits for it. The other two tests need the address that the first one then leaves in use.",
+  },
 ];

@@ -20,13 +20,17 @@ const NO_SURPLUS_STOP = edit("controller/controller", "this.surplus.consider();"
 export const TAKEN_BACK: readonly TakenBack[] = [
   {
     name: "a renamed resource waits for the stop of the old one",
-    ...edit("doubts/doubts", "this.heirs.waitingIn(graph)", "{ starts: [], probes: new Set() }"),
+    ...edit(
+      "doubts/doubts",
+      "this.replacements.waitingIn(graph)",
+      "{ starts: [], probes: new Set() }",
+    ),
     where: ["fenced", /^refresh/, /^rename/],
     violation: /the database is on/,
   },
   {
     name: "a renamed resource inherits the claim of a lost node",
-    ...edit("doubts/heirs", "if (claimed.length === 0) return [];", "return [];"),
+    ...edit("doubts/replacements", "if (claimed.length === 0) return [];", "return [];"),
     where: ["unmanaged-holder-cut-off-in-refresh", /^rename/, /^manage$/],
     violation: /the database is on/,
   },

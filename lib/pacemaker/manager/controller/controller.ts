@@ -224,7 +224,7 @@ export class Controller {
     return [
       ...own,
       ...looping,
-      ...this.doubts.heirs.holds,
+      ...this.doubts.replacements.holds,
       ...this.fencing.holds,
       ...this.pacing.holds,
     ];

@@ -83,7 +83,7 @@ export interface SchedulingFacts {
   readonly beingFenced?: readonly NodeName[];
   readonly doubts?: readonly Doubt[];
   /** What a manager remembers beyond the CIB. */
-  readonly record?: Pick<Doubts, "claimedOn" | "heirs">;
+  readonly record?: Pick<Doubts, "claimedOn" | "replacements">;
 }
 
 export interface SchedulerInput {
@@ -214,7 +214,7 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
     ...standings.flatMap((node) => statelessOn(copy, node, claimedOn(node), settings)),
     ...(freezes && mode !== "alone" ? failedProbes(copy) : []),
   ].filter(isOpen);
-  const held = [...unreached, ...(record?.heirs.doubtsLike(unreached).filter(isOpen) ?? [])];
+  const held = [...unreached, ...(record?.replacements.doubtsLike(unreached).filter(isOpen) ?? [])];
   const { instances = [], whole = [] } = Object.groupBy(held, (doubt) =>
     cloneOf(doubt, settings) ? "instances" : "whole",
   );

@@ -7,7 +7,7 @@ import {
   type TransitionGraph,
 } from "../../scheduler/graph/model.ts";
 import type { Context } from "../context.ts";
-import type { Waiting } from "../doubts/heirs.ts";
+import type { Waiting } from "../doubts/replacements.ts";
 import type { Membership } from "../membership.ts";
 import { isProbe } from "../operations/history.ts";
 import type { ActiveHold } from "./holds.ts";

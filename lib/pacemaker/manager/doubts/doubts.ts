@@ -21,9 +21,9 @@ import type { NodeStanding, Standings } from "../standings/standings.ts";
 import { type NodeName, nameIn, nodeState, nodeStates, pendingEntries } from "../status-section.ts";
 import { DeletedResources } from "./deleted-resources.ts";
 import type { Doubt } from "./doubt.ts";
-import { Heirs, type Waiting } from "./heirs.ts";
 import { Migrations } from "./migrations.ts";
 import { type ClaimedOn, hasFailedProbe } from "./out-of-reach.ts";
+import { Replacements, type Waiting } from "./replacements.ts";
 
 /**
  * An agent that cannot work on a node fails in its probe, and then in its stop.
@@ -51,7 +51,7 @@ export interface DoubtParts {
 
 export class Doubts {
   readonly claims: Claims;
-  readonly heirs: Heirs;
+  readonly replacements: Replacements;
   readonly migrations: Migrations;
   readonly deleted: DeletedResources;
   private readonly context: Context;
@@ -67,9 +67,11 @@ export class Doubts {
     this.context = context;
     this.standings = standings;
     this.claims = new Claims(context, membership, (node, resource) => {
-      if (this.heirs.awaits(node, resource)) trigger("Former resource stopped");
+      if (this.replacements.awaits(node, resource)) trigger("Former resource stopped");
     });
-    this.heirs = new Heirs(context, standings, this.claims, (agent) => parts.uniqueOf(agent));
+    this.replacements = new Replacements(context, standings, this.claims, (agent) =>
+      parts.uniqueOf(agent),
+    );
     this.migrations = new Migrations(context, standings, this.claims, trigger);
     this.deleted = new DeletedResources(context, membership, this.claims);
   }
@@ -112,7 +114,7 @@ export class Doubts {
 
   /** Takes each plan, and returns the resources that must not start yet although the scheduler sees no reason. */
   waitingIn(graph: TransitionGraph): Waiting {
-    const { starts, probes } = this.heirs.waitingIn(graph);
+    const { starts, probes } = this.replacements.waitingIn(graph);
     return { starts: new Set([...starts, ...this.migrations.onLostTargets]), probes };
   }
 

@@ -1,6 +1,6 @@
 /**
  * After a rename, or when an address has gone to another resource, the scheduler sees two unrelated resources. But the one that the
- * configuration now gives the thing to, its heir, must not start while the claim of the former one lasts.
+ * configuration now gives the thing to, its replacement, must not start while the claim of the former one lasts.
  */
 import { listText } from "../../../base/list-text.ts";
 import type { GraphAction, TransitionGraph } from "../../scheduler/graph/model.ts";
@@ -28,8 +28,8 @@ interface Candidate {
   readonly launch: Launch;
 }
 
-interface Heir extends Placed {
-  readonly heir: string;
+interface Replacement extends Placed {
+  readonly replacement: string;
 }
 
 /** The resources whose actions of these kinds a plan has to leave out. */
@@ -45,17 +45,17 @@ function candidateOf({ primitive, attributes }: GraphAction): readonly Candidate
 }
 
 /** Returns whether a resource waits for itself through others. */
-function isInCycle(id: string, all: readonly Heir[]): boolean {
+function isInCycle(id: string, all: readonly Replacement[]): boolean {
   const formersOf = (one: string): readonly string[] =>
-    all.flatMap(({ heir, resource }) => (heir === one ? resource : []));
+    all.flatMap(({ replacement, resource }) => (replacement === one ? resource : []));
   const reached = new Set(formersOf(id));
   for (const one of reached) for (const next of formersOf(one)) reached.add(next);
   return reached.has(id);
 }
 
-export class Heirs {
+export class Replacements {
   /** The claims for which the last plan has left out actions. */
-  private awaited: readonly Heir[] = [];
+  private awaited: readonly Replacement[] = [];
 
   /** @param uniqueOf returns the unique parameters of an agent */
   constructor(
@@ -72,14 +72,15 @@ export class Heirs {
     const reloads = actions.filter(({ operation }) => operation.startsWith("reload"));
     const starts = [...actions.filter(({ operation }) => operation === "start"), ...reloads];
     const probes = actions.filter(isProbe);
-    // If deleted resources are never stopped, their claims never end. The heir's probe decides then.
+    // If deleted resources are never stopped, their claims never end. The replacement's probe decides then.
     const claimed = (starts.length + probes.length > 0 ? this.inReach() : []).filter(
       ({ resource }) => options.stopRemovedResources || !isDeleted(doc, resource),
     );
     const found = this.among(starts.flatMap(candidateOf), claimed);
     // A reload gives up the old things as it takes the new ones, so those of a swap would wait forever.
     const unstarted = found.filter(
-      ({ heir }) => !reloads.some((one) => one.primitive?.id === heir) || !isInCycle(heir, found),
+      ({ replacement }) =>
+        !reloads.some((one) => one.primitive?.id === replacement) || !isInCycle(replacement, found),
     );
     // A probe would find what is about to be stopped under its former name, and the status would go on showing it.
     const doomed = claimed.filter(
@@ -88,8 +89,9 @@ export class Heirs {
     );
     const unprobed = this.among(doomed.length > 0 ? probes.flatMap(candidateOf) : [], doomed);
     this.awaited = [...unstarted, ...unprobed];
-    const heirsIn = (some: readonly Heir[]): Set<string> => new Set(some.map(({ heir }) => heir));
-    return { starts: heirsIn(unstarted), probes: heirsIn(unprobed) };
+    const replacementsIn = (some: readonly Replacement[]): Set<string> =>
+      new Set(some.map(({ replacement }) => replacement));
+    return { starts: replacementsIn(unstarted), probes: replacementsIn(unprobed) };
   }
 
   private inReach(): readonly Placed[] {
@@ -112,12 +114,12 @@ export class Heirs {
     if (awaited.length === 0) return [];
     const distinct = (words: readonly string[]): readonly string[] => [...new Set(words)];
     const nodes = distinct(awaited.map(({ node }) => node.uname));
-    const resources = distinct(awaited.map(({ heir }) => withoutInstance(heir)));
+    const resources = distinct(awaited.map(({ replacement }) => withoutInstance(replacement)));
     const cause = listText(distinct(awaited.map(({ resource }) => resource)), 5);
     return [{ reason: "replaced", nodes, resources, cause }];
   }
 
-  /** Returns the same doubts about the heirs of resources that are out of reach. */
+  /** Returns the same doubts about the replacements of resources that are out of reach. */
   doubtsLike(doubts: readonly Doubt[]): readonly Doubt[] {
     const claimed = doubts.filter(({ cause }) => cause === "out-of-reach");
     if (claimed.length === 0) return [];
@@ -125,10 +127,10 @@ export class Heirs {
       resource,
       launch: this.configured(resource)!,
     }));
-    return this.among(all, claimed).map(({ node, heir }) => ({
+    return this.among(all, claimed).map(({ node, replacement }) => ({
       cause: "out-of-reach",
       node,
-      resource: heir,
+      resource: replacement,
     }));
   }
 
@@ -146,15 +148,18 @@ export class Heirs {
     return thingsOf(launch, this.uniqueOf(launch));
   }
 
-  /** Returns the claims that have heirs among the candidates, once for each heir. */
-  private among(candidates: readonly Candidate[], claimed: readonly Placed[]): readonly Heir[] {
+  /** Returns the claims that have replacements among the candidates, once for each replacement. */
+  private among(
+    candidates: readonly Candidate[],
+    claimed: readonly Placed[],
+  ): readonly Replacement[] {
     const { claims } = this;
     const isAdded = (id: string): boolean => claims.added.has(withoutInstance(id));
-    const wanted = candidates.flatMap(({ resource: heir, launch }) => {
+    const wanted = candidates.flatMap(({ resource: replacement, launch }) => {
       const { keys, isSame } = this.things(launch);
-      return isSame === "perhaps" && !isAdded(heir)
+      return isSame === "perhaps" && !isAdded(replacement)
         ? []
-        : keys.map((key) => ({ key, heir, isSame }));
+        : keys.map((key) => ({ key, replacement, isSame }));
     });
     if (wanted.length === 0) return [];
     const byKey = Map.groupBy(wanted, ({ key }) => key);
@@ -162,20 +167,22 @@ export class Heirs {
       const launch = claims.launchOf(node, resource);
       return (launch ? this.things(launch).keys : []).flatMap((key) => {
         const others = (byKey.get(key) ?? []).filter(
-          ({ heir }) => withoutInstance(heir) !== withoutInstance(resource),
+          ({ replacement }) => withoutInstance(replacement) !== withoutInstance(resource),
         );
         if (others.length === 0) return [];
-        // A configuration may give one thing to two resources, and the deletion of one does not make the other its heir.
+        // A configuration may give one thing to two resources, and the deletion of one does not make the other its replacement.
         const present = this.configured(resource, node.uname);
         if (present && this.things(present).keys.includes(key)) return [];
-        const heirs = others.filter(
-          ({ heir, isSame }) => present || isSame === "always" || isAdded(heir),
+        const replacements = others.filter(
+          ({ replacement, isSame }) => present || isSame === "always" || isAdded(replacement),
         );
-        return [...new Set(heirs.map(({ heir }) => heir))].map((heir) => ({
-          node,
-          resource,
-          heir,
-        }));
+        return [...new Set(replacements.map(({ replacement }) => replacement))].map(
+          (replacement) => ({
+            node,
+            resource,
+            replacement,
+          }),
+        );
       });
     });
   }

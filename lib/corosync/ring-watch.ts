@@ -19,7 +19,7 @@ const UNABLE_TO_FORM =
   "The most common cause of this message is that the local firewall is configured improperly.";
 
 /** Returns how long forming a new ring may take before quorum is given up. */
-function patienceMs({ tokenMs, consensusMs, joinMs }: TotemTimers): Millis {
+export function patienceMs({ tokenMs, consensusMs, joinMs }: TotemTimers): Millis {
   return 2 * tokenMs + consensusMs + joinMs;
 }
 

@@ -15,7 +15,7 @@ import type { Millis } from "../../base/core.ts";
 import { isLaterRing } from "../../wire/ring-seq.ts";
 import type { CommitToken, Join } from "../../wire/totem.ts";
 import { encodeTotem, sameRing } from "../../wire/totem.ts";
-import { mergeJoin } from "./gather.ts";
+import { mergeJoin, sendJoin } from "./gather.ts";
 import { ascending, fillEntry, isSubset, sameMembers, without } from "./membership.ts";
 import type { RingState } from "./ring-state.ts";
 
@@ -74,15 +74,18 @@ export function onJoinInCommit(ring: RingState, join: Join): void {
     }
     return;
   }
-  if (isAgreed && ring.isTargetUnreachable && remainingGraceMs(ring) > 0) return;
+  if (isAgreed && isTargetCutOff(ring) && remainingGraceMs(ring) > 0) return;
   mergeJoin(ring, join);
   leaveCommit(ring, "joinCommit");
 }
 
 export function onTokenTimerInCommit(ring: RingState): void {
-  const restMs = ring.isTargetUnreachable ? remainingGraceMs(ring) : 0;
+  const restMs = isTargetCutOff(ring) ? remainingGraceMs(ring) : 0;
   if (restMs > 0) {
     ring.setTimer("token", restMs);
+    // Nodes that still gather must not consider us silent in the meantime. Not if we receive from the next member: on a
+    // network that only loses datagrams, this join would make it likelier that a node is left out.
+    if (!ring.isTargetUnreachable) sendJoin(ring);
     return;
   }
   ring.statistics.commit_token_lost++;
@@ -90,10 +93,21 @@ export function onTokenTimerInCommit(ring: RingState): void {
 }
 
 function leaveCommit(ring: RingState, reason: "joinCommit" | "tokenLostCommit"): void {
-  if (ring.isTargetUnreachable && remainingGraceMs(ring) <= 0) {
+  if (isTargetCutOff(ring) && remainingGraceMs(ring) <= 0) {
     ring.failed = ascending([...ring.failed, ring.tokenTarget]);
   }
   ring.enter.gather(ring, reason);
+}
+
+/**
+ * Returns whether the link to the next member is broken: the token does not reach it, or we know it only from the
+ * joins of others, so that another round of GATHER would only wait for it once more.
+ */
+function isTargetCutOff(ring: RingState): boolean {
+  const { tokenTarget, committedAt, timers } = ring;
+  if (tokenTarget === ring.nodeId) return false;
+  const hasSent = ring.ignoredNodes.hasSentSince(committedAt - timers.consensusMs, tokenTarget);
+  return ring.isTargetUnreachable || !hasSent;
 }
 
 /**

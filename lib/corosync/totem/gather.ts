@@ -115,19 +115,32 @@ export function mergeJoin(ring: RingState, join: Join): JoinOutcome {
   if (proc.length > limits.ringMembers) return "nothing";
   const before = ring.proc.length + ring.failed.length;
   ring.proc = proc;
-  if (join.failed.includes(ring.nodeId)) {
-    ring.failed = ascending([...ring.failed, from]);
-  } else if (ring.members.includes(from)) {
-    ring.failed = ascending([...ring.failed, ...join.failed]);
-  } else {
-    // A node of another ring cannot fail our peers.
-    // Differs: but nobody needs to wait for a node that neither of us receives from.
-    const lost = without(join.failed, ring.members).filter((id) => !hasSentRecently(ring, id));
-    ring.failed = ascending([...ring.failed, ...lost]);
-  }
+  ring.failed = ascending([...ring.failed, ...failedBy(ring, join)]);
   // Differs: a join without news is not answered with another join immediately; otherwise two rings that consider
   // different peers failed would answer each other endlessly and never reach a decision.
   return ring.proc.length + ring.failed.length === before ? "nothing" : "merged";
+}
+
+/**
+ * Returns the nodes that we consider failed because of this join.
+ * Differs: two nodes that cannot reach each other fail each other. If the nodes that receive from both took different
+ * sides, or none, no majority would remain. So they all side with the lower id, unless their ring is the majority: then
+ * they believe its members, and let no other node fail one of them.
+ */
+function failedBy(ring: RingState, join: Join): readonly number[] {
+  const { nodeId, members, proc } = ring;
+  const from = join.systemFrom;
+  if (join.failed.includes(nodeId)) return [from];
+  const isMajority = 2 * members.length > proc.length;
+  const isMember = members.includes(from);
+  if (isMember && (isMajority || join.failed.includes(from))) return join.failed;
+  // Nobody needs to wait for a node that neither of us receives from, but only a member can say so of a member.
+  const alive = without(join.failed, ring.failed).filter((id) => hasSentRecently(ring, id));
+  const prevails = join.proc.includes(nodeId) && alive.every((id) => from < id);
+  return join.failed.filter((id) => {
+    const isPeer = members.includes(id);
+    return alive.includes(id) ? prevails && !(isPeer && isMajority) : isMember || !isPeer;
+  });
 }
 
 export function onJoinInGather(ring: RingState, join: Join): void {

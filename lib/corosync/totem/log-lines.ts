@@ -50,12 +50,23 @@ export function membershipLine(
   return lines;
 }
 
+function nodeText(ring: RingState, id: number): string {
+  const address = ring.config.addressOf?.(id);
+  return address === undefined ? `Node ${id}` : `Node ${id} (${address})`;
+}
+
+/** Returns the warning about a member that asks again for a message that we have retransmitted. */
+export function resentInVainLine(ring: RingState, id: number): string {
+  return (
+    `${nodeText(ring, id)} still misses messages that this node has retransmitted; other members now send them too. ` +
+    "Check the network and firewall between the two nodes."
+  );
+}
+
 /** Returns the warning about a node that sends messages but never agrees, and so is ignored. */
 export function unresponsiveLine(ring: RingState, id: number): string {
-  const address = ring.config.addressOf?.(id);
-  const who = address === undefined ? `Node ${id}` : `Node ${id} (${address})`;
   return (
-    `${who} sends messages but does not respond to ours; continuing without it until it does. ` +
+    `${nodeText(ring, id)} sends messages but does not respond to ours; continuing without it until it does. ` +
     "Check its network and firewall: it does not seem to receive this ring's datagrams."
   );
 }

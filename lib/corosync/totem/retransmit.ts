@@ -8,7 +8,12 @@ import {
 import { isBefore, next } from "./sequence.ts";
 import { SORT_QUEUE_SLOTS, type SortQueue, type Stored } from "./sort-queue.ts";
 
-/** Splits the list into messages to resend, at most `allowed`, and entries that stay in the token. */
+/**
+ * Splits the list into messages to resend, at most `allowed`, and entries that stay in the token. A request for a
+ * message that we have resent before is answered and also stays, so that the next member answers it too: our datagrams
+ * may not reach the member that asks. That member removes the entry at the latest, once it has the message.
+ * Differs: with the originals, only the first member that has the message ever resends it.
+ */
 export function answerRequests(
   queue: SortQueue,
   ringId: RingId,
@@ -20,8 +25,8 @@ export function answerRequests(
   for (const entry of entries) {
     const stored =
       resend.length < allowed && sameRing(entry.ringId, ringId) ? queue.get(entry.seq) : undefined;
-    if (stored === undefined) open.push(entry);
-    else resend.push(stored);
+    if (stored === undefined || stored.wasResent === true) open.push(entry);
+    if (stored !== undefined) resend.push(stored);
   }
   return { resend, entries: open };
 }

@@ -166,6 +166,12 @@ export class RingState {
   /** Our aru at its last change, or when there was last nothing to do, and the time of that (progress.ts). */
   readonly progress = { aru: 0, at: 0 };
 
+  /** When retransmissions were last logged at each level (visit.ts). */
+  readonly retransmitLoggedAt = {
+    notice: Number.NEGATIVE_INFINITY,
+    warning: Number.NEGATIVE_INFINITY,
+  };
+
   // Recovery rounds (recovery.ts).
   initialTokenSent = false;
   retransFlagSet = false;

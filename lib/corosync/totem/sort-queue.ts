@@ -14,6 +14,8 @@ const FIRST_SLOTS = 256;
 export interface Stored {
   readonly message: Mcast;
   readonly data: Uint8Array;
+  /** True once this node has retransmitted it. */
+  wasResent?: boolean;
 }
 
 export class SortQueue {

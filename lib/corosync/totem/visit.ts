@@ -5,11 +5,15 @@
 import type { Mcast, OrfToken, RetransmitEntry } from "../../wire/totem.ts";
 import { encodeTotem, fillMcastHeader, sameRing } from "../../wire/totem.ts";
 import { account, allowance } from "./flow.ts";
+import { resentInVainLine } from "./log-lines.ts";
 import { packetsFor } from "./pack.ts";
 import { answerRequests, listGaps } from "./retransmit.ts";
 import type { RingState, TokenDraft } from "./ring-state.ts";
 import { isBefore, later, next } from "./sequence.ts";
 import { SORT_QUEUE_SLOTS } from "./sort-queue.ts";
+
+/** Retransmissions are logged at most this often. */
+const RETRANSMIT_LOG_MS = { notice: 10_000, warning: 60_000 };
 
 /** Returns false for tokens of other rings and for retransmissions of a token that was already here. */
 export function isNewToken(ring: RingState, token: OrfToken): boolean {
@@ -87,13 +91,28 @@ function resend(
   allowed: number,
 ): number {
   if (entries.length === 0) return 0;
-  const numbers = entries.map((entry) => entry.seq.toString(16)).join(" ");
-  ring.log("notice", `Retransmit List: ${numbers} `);
   const answer = answerRequests(ring.sortQueue, ring.ringId, entries, allowed);
-  for (const stored of answer.resend) ring.sendData("all", stored.data);
+  const numbers = entries.map((entry) => entry.seq.toString(16)).join(" ");
+  logSeldom(ring, "notice", `Retransmit List: ${numbers} `);
+  // Only the member after the one that asks warns: the link to any later one may well work.
+  const previous = ring.newMembers.at(ring.newMembers.indexOf(ring.nodeId) - 1);
+  if (draft.aruAddr === previous && answer.resend.some((stored) => stored.wasResent)) {
+    logSeldom(ring, "warning", resentInVainLine(ring, draft.aruAddr));
+  }
+  for (const stored of answer.resend) {
+    stored.wasResent = true;
+    ring.sendData("all", stored.data);
+  }
   draft.entries = answer.entries;
   ring.statistics.mcast_retx += answer.resend.length;
   return answer.resend.length;
+}
+
+/** Differs: the originals log every request, though a broken link causes one for each message. */
+function logSeldom(ring: RingState, level: "notice" | "warning", text: string): void {
+  if (ring.now - ring.retransmitLoggedAt[level] < RETRANSMIT_LOG_MS[level]) return;
+  ring.retransmitLoggedAt[level] = ring.now;
+  ring.log(level, text);
 }
 
 function sendPackets(ring: RingState, draft: TokenDraft, allowed: number): number {

@@ -1,16 +1,19 @@
 /**
  * Liveness while the network is permanently, but only partly broken: a node that receives nothing but can send, or a dead
- * connection between two of three nodes. A majority whose members can all reach each other must have a ring nearly all the
+ * connection between two nodes. A majority whose members can all reach each other must have a ring nearly all the
  * time, and must never be without one for so long that it gives up its quorum. The other nodes must be back soon after
  * healing.
  */
-import { expect, test } from "bun:test";
+import { expect, setDefaultTimeout, test } from "bun:test";
 import { Prng } from "../../../lib/base/prng.ts";
 import { patienceMs } from "../../../lib/corosync/ring-watch.ts";
 import { totemTimers } from "../../../lib/corosync/totem/timers.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { Audit } from "./audit.ts";
 import { bareEngines } from "./run.ts";
 import { World } from "./world.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const timers = totemTimers({ legacy: true });
 const minuteMs = 60_000;
@@ -101,6 +104,108 @@ for (const [a, b] of pairs.filter(([from, to]) => from < to)) {
     expect(backMs).toBeLessThan(3 * timers.tokenMs);
   });
 }
+
+/** Returns all ways in which the link of one pair can be broken. */
+function brokenLinks(nodes: number): Cuts[] {
+  const all = Array.from({ length: nodes }, (_, index) => index + 1);
+  return all.flatMap((a) =>
+    all
+      .filter((b) => b > a)
+      .flatMap((b) => {
+        const [there, back] = [[a, b] as const, [b, a] as const];
+        return [[there], [back], [there, back]];
+      }),
+  );
+}
+
+/** Returns whether more than half of the nodes are in one ring and have synchronised. */
+function hasWorkingMajority(world: World): boolean {
+  const working = rings(world).filter((_, at) => !world.nodes[at]?.engine?.synchronising);
+  return working.some(
+    (ring) => ring !== "" && 2 * working.filter((one) => one === ring).length > world.nodes.length,
+  );
+}
+
+function cutAll(world: World, cuts: Cuts): World {
+  for (const cut of cuts) world.links.cut(...cut);
+  return world;
+}
+
+/** Splits a running ring into sides for a while, and then repairs everything except `cuts`. */
+function afterSplit(world: World, cuts: Cuts, sideOf: (id: number) => number): World {
+  for (const { id: from } of world.nodes) {
+    for (const { id: to } of world.nodes)
+      if (sideOf(from) !== sideOf(to)) world.links.cut(from, to);
+  }
+  world.run(world.now + 4 * timers.tokenMs);
+  world.links.heal();
+  return cutAll(world, cuts);
+}
+
+const beginnings: Record<string, (seed: number, nodes: number, cuts: Cuts) => World> = {
+  "start together": (seed, nodes, cuts) => {
+    const world = cutAll(new World(seed, nodes, new Audit(), bareEngines(timers)), cuts);
+    for (const node of world.nodes) world.start(node);
+    return world;
+  },
+  "start one by one": (seed, nodes, cuts) => {
+    const world = cutAll(new World(seed, nodes, new Audit(), bareEngines(timers)), cuts);
+    for (const node of world.nodes) {
+      world.start(node);
+      world.run(world.now + world.prng.below(timers.consensusMs));
+    }
+    return world;
+  },
+  "are in one ring": (seed, nodes, cuts) => cutAll(started(seed, nodes), cuts),
+  "were each alone": (seed, nodes, cuts) => afterSplit(started(seed, nodes), cuts, (id) => id),
+  "were in two rings": (seed, nodes, cuts) =>
+    afterSplit(started(seed, nodes), cuts, (id) => id % 2),
+};
+
+for (const [beginning, begin] of Object.entries(beginnings)) {
+  test.each([3, 4, 5])(
+    `%d nodes that ${beginning} have a majority with one broken link`,
+    (nodes) => {
+      const without = brokenLinks(nodes).filter((cuts, index) => {
+        const world = begin(index + 1, nodes, cuts);
+        world.run(world.now + 2 * patienceMs(timers));
+        const looks = 300;
+        let working = 0;
+        for (let look = 0; look < looks; look++) {
+          world.run(world.now + 100);
+          if (hasWorkingMajority(world)) working++;
+        }
+        // The ring stops for a while whenever it tries again to admit a node.
+        return working / looks < 0.7;
+      });
+      expect(without).toEqual([]);
+    },
+  );
+}
+
+// The token only travels from each member to the next, so it does not notice a broken link in the opposite direction.
+test.each([3, 4, 5])(
+  "%d nodes deliver the messages of one whose predecessor does not hear it",
+  (nodes) => {
+    const world = started(1, nodes);
+    world.links.cut(3, 2);
+    const lines: string[] = [];
+    let delivered = 0;
+    world.trace = ({ id }, effect) => {
+      if (effect.kind === "deliver" && id === 2) delivered++;
+      if (effect.kind === "log" && effect.level !== "debug") lines.push(`${id}: ${effect.text}`);
+    };
+    for (let sent = 1; sent <= 50; sent++) {
+      for (const node of world.nodes) world.multicast(node, 100);
+      world.run(world.now + 100);
+      expect(delivered).toBe(sent * nodes);
+    }
+    expect(lines.filter((line) => !line.includes("Retransmit List"))).toEqual([
+      expect.stringMatching(/^3: Node 2 still misses messages /),
+    ]);
+    expect(lines.length).toBeLessThanOrEqual(nodes + 1);
+  },
+);
 
 // Each side waits longer and longer before it lets the other in. These delays must not make them miss each other forever.
 test("however long a connection was dead in one direction, the ring is complete soon after healing", () => {

@@ -44,6 +44,18 @@ export const resources: readonly Deliberate[] = [
     why: "Pacemaker takes it for stopped, and can start a second copy.",
   },
   {
+    what: "A resource that takes over the address, the unit or the unique parameters of another one, as after a rename, starts only when that one has stopped.",
+    why: "In Pacemaker, both can run at once.",
+  },
+  {
+    what: "A clean-up or a restart makes the cluster forget a deleted resource only if it would not stop it: in maintenance mode, with `stop-orphan-resources=false`, or after a failed stop.",
+    why: "Otherwise a refresh just after a deletion would leave the service running unnoticed.",
+  },
+  {
+    what: "A live migration to a remote node goes on with `migrate_from` after its transition was aborted.",
+    why: "Some agents need that action to complete the migration.",
+  },
+  {
     what: "A resource that is deleted after a clean-up, a restart of the manager or a new remote connection, but before its probe, is still probed and stopped.",
     why: "In Pacemaker it runs on, and the status does not show it.",
   },

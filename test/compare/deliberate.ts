@@ -365,7 +365,7 @@ const tools: readonly Deliberate[] = [
     why: "They would otherwise show only in a failure.",
   },
   {
-    what: "`crm configure load`, `edit` and `filter` delete a running resource only with `-F`, or if the result is in maintenance mode. crmsh ignores `-F` there, and deletes whatever is unmanaged.",
+    what: "`crm configure load`, `edit`, `filter` and `template apply` delete a running resource only with `-F`, or if the result is in maintenance mode. crmsh ignores `-F` there, and deletes whatever is unmanaged.",
     why: "An unmanaged resource is stopped too once it is deleted, and could meanwhile start elsewhere under a new name.",
   },
   {

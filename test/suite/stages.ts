@@ -69,7 +69,9 @@ const simulation = (name: string, suite: Stage["suite"], files: RegExp, parts = 
 
 /** These take long, or have to build an earlier release. All other scenes are part of `npm test`. */
 const SLOW_SCENES = [
+  "abandoned-stops",
   "ancestors",
+  "claims",
   "divergence",
   "failover",
   "foresight",
@@ -81,6 +83,7 @@ const SLOW_SCENES = [
   "overlap",
   "remote-nodes",
   "repeats",
+  "units",
   "stateless",
   "upgrade",
 ];

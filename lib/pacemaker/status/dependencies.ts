@@ -15,7 +15,7 @@ export function withMembers(cib: Cib, ids: readonly string[]): readonly string[]
   return [...found];
 }
 
-export interface StopOrder {
+export interface StopSequence {
   readonly base: string;
   /** If both go down, this one goes first. */
   readonly dependent: string;
@@ -23,7 +23,7 @@ export interface StopOrder {
   readonly needs: "nothing" | "start" | "promotion";
 }
 
-interface Chain extends Pick<StopOrder, "needs"> {
+interface Chain extends Pick<StopSequence, "needs"> {
   /** As they start. */
   readonly stages: readonly (readonly string[])[];
 }
@@ -61,7 +61,7 @@ function chainOf({ xml, sets }: Constraint): readonly Chain[] {
 }
 
 /** Yields the pairs of primitives of which one has to go down before the other. */
-export function* dependenciesIn({ cib, resources }: ClusterStatus): Generator<StopOrder> {
+export function* dependenciesIn({ cib, resources }: ClusterStatus): Generator<StopSequence> {
   const byName = new Map<string, ResourceState>();
   const visit = (resource: ResourceState): void => {
     byName.set(resource.name, resource);

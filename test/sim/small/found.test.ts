@@ -18,6 +18,8 @@ test.each([
   ["slow-start-in-split", "repair@4000 manager7@67"],
   ["migration-under-way", "manager8@500 cut8@16017"],
   ["migration-under-way", "cut8@500 manager8@1729"],
+  ["migration", "cut7to8 longpause6@2585"],
+  ["readme", "longpause7 cut8to7@3020"],
   ["slow-start", "longpause7 manager6@6750"],
   ["slow-start-in-split", "repair@4000 manager7@571"],
 ])("no judge objects to %s, %s", async (name, events) => {

@@ -8,7 +8,7 @@ import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import { addResourceMeta, metaName, ON_NODE, ON_NODE_ID } from "../../scheduler/graph/meta.ts";
 import type { GraphAction, Synapse } from "../../scheduler/graph/model.ts";
 import { isKnownDown, lastEntry } from "../../status/activity.ts";
-import { dependenciesIn, type StopOrder } from "../../status/dependencies.ts";
+import { dependenciesIn, type StopSequence } from "../../status/dependencies.ts";
 import { OpStatus, parseOperation } from "../../status/history.ts";
 import { defineOperation } from "../../status/operations.ts";
 import type { Operation, ResourceState } from "../../status/state.ts";
@@ -69,7 +69,7 @@ export class StopPlan {
   readonly synapses: Synapse[] = [];
   private readonly isReadable: boolean;
   /** By resource: those that have to go down before it. */
-  private readonly dependents = new Map<string, StopOrder[]>();
+  private readonly dependents = new Map<string, StopSequence[]>();
   private readonly copies: ReadonlyMap<string, readonly Copy[]>;
   /** What goes down, and how far. */
   private readonly goals = new Map<Copy, "demote" | "stop">();
@@ -147,7 +147,7 @@ export class StopPlan {
       this.depend({ base: unknown[at]!.name, dependent: name, needs: "nothing" });
   }
 
-  private depend(one: StopOrder): void {
+  private depend(one: StopSequence): void {
     this.dependents.set(one.base, [...(this.dependents.get(one.base) ?? []), one]);
   }
 

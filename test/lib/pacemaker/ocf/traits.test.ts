@@ -16,6 +16,7 @@ test("OCF 1.1: parameters that are not reloadable need a restart, and are listed
     reload: "reload-agent",
     restart: ["passwd", "state"],
     secret: ["passwd"],
+    unique: ["state"],
     paths: new Map(),
   });
 });
@@ -36,6 +37,7 @@ test("if an agent marks parameters as private, only those are secret", () => {
     reload: undefined,
     restart: ["user", "key"],
     secret: ["key"],
+    unique: [],
     paths: new Map(),
   });
 });

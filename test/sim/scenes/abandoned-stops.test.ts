@@ -5,10 +5,10 @@ import { makePatchset } from "../../../lib/base/xml/patch.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
 import { sectionOf, withEmptyStatus } from "../../../lib/pacemaker/cib/document.ts";
 import { changesInWords } from "../../../lib/pacemaker/history/changes.ts";
+import { dummy, SimulatedHost, Terminal, UNFENCED } from "../../lib/support/simulated-host.ts";
 import { isReleaseMissing } from "../../releases/build.ts";
-import { installBeside } from "../../sim/releases.ts";
-import { DEVICE, Stage } from "../../sim/scenes/stage.ts";
-import { dummy, SimulatedHost, Terminal, UNFENCED } from "../support/simulated-host.ts";
+import { installBeside } from "../releases.ts";
+import { DEVICE, Stage } from "./stage.ts";
 
 const open = (lines, nodes = 1) => new SimulatedHost([UNFENCED, ...lines], { nodes });
 const [DB, WEB] = [dummy("db"), dummy("web")];

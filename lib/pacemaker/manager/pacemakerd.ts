@@ -156,6 +156,7 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
       context.log("warning", `Left running on this node, unmanaged or impossible to stop: ${left}`);
       withdrawal.keepWord();
     }
+    this.replica.controller.doubts.claims.file.flush();
     durable.writer.copyNow();
     context.effect({ kind: "exit", code });
   }

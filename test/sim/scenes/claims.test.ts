@@ -305,6 +305,30 @@ test("a resource that is never probed is still found after its node has left the
   stage.untilRuns("db", "server8");
 });
 
+test.each([
+  ["a power cut", (stage) => stage.world.crash(stage.node("server7"))],
+  ["a crash of corosync", (stage) => stage.world.killCorosync(stage.node("server7"))],
+  [
+    "a split and a restart",
+    (stage) => {
+      cutOff(stage);
+      stage.pass(15);
+      stage.world.terminate(stage.node("server7"));
+    },
+  ],
+])("after %s, a node that runs nothing is only probed, however long that takes", (_, leave) => {
+  const stage = Stage.open(
+    `${NO_FENCING}\n${on7("db", "ocf:pacemaker:Dummy meta resource-stickiness=1000")}`,
+  );
+  leave(stage);
+  stage.pass(20);
+  stage.world.network.heal();
+  takes(stage, { "db monitor": 2000 });
+  stage.event(() => stage.start("server7"));
+  stage.untilLogged("Result of probe operation for db on server7: not running");
+  expect([stage.count("Initiating stop"), stage.hostsOf("db")]).toEqual([0, "server6"]);
+});
+
 describe("the file", () => {
   test("that is damaged leaves the knowledge of the others", () => {
     const stage = lostInMaintenance();

@@ -244,9 +244,13 @@ export class Claims {
   }
 
   private read(node: NodeName, history: XmlElement): void {
-    const isFirstProbe = history.children.length > 0 && isUnprobed(history);
+    // A history without a result may be left from before a reboot.
     if (isKnownDown(history)) this.end(node, idOf(history));
-    else if (!isFirstProbe) this.claim(node, idOf(history), !canOutlastManager(agentOf(history)));
+    else if (!isUnprobed(history)) this.claimHistory(node, history);
+  }
+
+  claimHistory(node: NodeName, history: XmlElement): void {
+    this.claim(node, idOf(history), !canOutlastManager(agentOf(history)));
   }
 
   /**

@@ -101,6 +101,10 @@ export class Doubts {
   cleanUp(resource: string, node: NodeName): void {
     const { doc, settings } = this.context;
     const histories = new Map(historiesOf(nodeState(doc, node.id)).map((one) => [idOf(one), one]));
+    // Nothing else would demand their probes once they are deleted.
+    for (const [id, history] of histories)
+      if ([id, ""].includes(resource) && history.children.length === 0)
+        this.claims.claimHistory(node, history);
     for (const id of resource === "" ? [...this.claims.on(node.id).keys()] : [resource]) {
       const history = histories.get(id);
       const isGivenUp =

@@ -33,7 +33,7 @@ export class OneCopy implements Judge {
   private readonly overlaps = new Map<Thing, Map<string, Overlap>>();
   /** When each host was last unable to stop anything. */
   private readonly unableAt = new Map<SimNode, number>();
-  /** The hosts whose manager was killed, and has no successor yet. */
+  /** The hosts whose manager was killed, and whose next one has had no membership yet: until then, it can run no plan. */
   private readonly bereft = new Set<SimNode>();
   private splitAt = NEVER;
   private strayAt = NEVER;
@@ -86,7 +86,8 @@ export class OneCopy implements Judge {
     const { now, nodes } = world;
     for (const sim of nodes) {
       if (sim.node.isManagerHeld || this.bereft.has(sim)) this.unableAt.set(sim, now);
-      if (sim.node.manager !== undefined || sim.bootedAt === undefined) this.bereft.delete(sim);
+      const isBack = world.view(sim)?.membership.isSynchronised === true;
+      if (isBack || sim.bootedAt === undefined) this.bereft.delete(sim);
     }
     if (!areLinked(world, nodes[0].id, nodes[1].id)) this.splitAt = now;
     this.noteArrival();

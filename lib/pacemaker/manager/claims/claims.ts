@@ -7,7 +7,6 @@ import { Exit } from "../../../base/exit.ts";
 import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import { isKnownDown } from "../../status/activity.ts";
-import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf, isUnprobed } from "../../status/unreached.ts";
 import { agentOf, canOutlastManager } from "../activity.ts";
 import type { Context } from "../context.ts";
@@ -201,16 +200,15 @@ export class Claims {
   }
 
   private resourcesChanged(before: CibDoc, after: CibDoc): void {
-    const present = primitivesIn(after);
     const orphans = [...this.nodes.values()].flatMap(({ claims }) =>
-      [...claims].filter(([id]) => !present.has(withoutInstance(id)) && isDeleted(after, id)),
+      [...claims].filter(([id]) => isDeleted(after, id)),
     );
     if (orphans.length === 0) {
       this.added.clear();
       return;
     }
     for (const [id, claim] of orphans) claim.launch ??= this.last.get(id);
-    for (const id of present.difference(primitivesIn(before))) this.added.add(id);
+    for (const id of primitivesIn(after).difference(primitivesIn(before))) this.added.add(id);
     this.file.changed();
   }
 

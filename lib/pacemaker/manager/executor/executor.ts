@@ -30,7 +30,7 @@ import {
   withIgnored,
 } from "../operations/history.ts";
 import { withLock } from "../shutdown-locks.ts";
-import { emptyLrm, historyIn, withHistory, withoutHistory } from "../status-section.ts";
+import { emptyLrm, hasFailure, historyIn, withHistory, withoutHistory } from "../status-section.ts";
 import { isOfHook } from "../watching/subjects.ts";
 import { AgentMetadata } from "./agent-metadata.ts";
 import { EarlyMonitors } from "./early-monitors.ts";
@@ -471,9 +471,8 @@ export class Executor {
   }
 
   private hasFailed(id: string): boolean {
-    return (historyIn(this.lrm, id)?.children ?? []).some(
-      (e) => idOf(e) === `${id}_last_failure_0`,
-    );
+    const history = historyIn(this.lrm, id);
+    return history !== undefined && hasFailure(history);
   }
 
   /** The connection to its remote node has ended: it runs and reports nothing more. */

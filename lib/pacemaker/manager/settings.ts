@@ -108,21 +108,22 @@ function dependsOnTime(node: XmlElement): boolean {
   return isReference || node.name === "date_expression" || node.children.some(dependsOnTime);
 }
 
-/** Returns a reader that keeps its result until the configuration or a date rule changes it. */
-function cached<Value>(
-  read: (doc: CibDoc, now: Instant) => Timed<Value>,
-): (doc: CibDoc, time: LocalInstant) => Value {
-  let last: { value: Value; isValid(doc: CibDoc, time: LocalInstant): boolean } | undefined;
-  return (doc, time) => {
-    if (last?.isValid(doc, time)) return last.value;
+/** Keeps what it has read until the configuration or a date rule changes it. */
+class Cached<Value> {
+  private last: { value: Value; isValid(doc: CibDoc, time: LocalInstant): boolean } | undefined;
+
+  constructor(private readonly read: (doc: CibDoc, now: Instant) => Timed<Value>) {}
+
+  of(doc: CibDoc, time: LocalInstant): Value {
+    if (this.last?.isValid(doc, time)) return this.last.value;
     const configuration = sectionOf(doc.root, "configuration") ?? doc.root;
     const isSame = memoized((other: XmlElement) => sameXml(other, configuration));
     const schema = attr(doc.root, "validate-with");
-    const [value, changesAt = Infinity] = read(doc, time);
+    const [value, changesAt = Infinity] = this.read(doc, time);
     const isTimed = dependsOnTime(configuration);
     // A date_spec does not say when its result changes.
     const until = Math.min(changesAt, 60 * (Math.floor(time.now / 60) + 1));
-    last = {
+    this.last = {
       value,
       isValid: ({ root }, { now, offset }) =>
         isSame(sectionOf(root, "configuration") ?? root) &&
@@ -131,7 +132,7 @@ function cached<Value>(
         (!isTimed || (now >= time.now && now < until && offset === time.offset)),
     };
     return value;
-  };
+  }
 }
 
 const forgives = memoized((configuration: XmlElement) => mentions(configuration, MISS_THRESHOLD));
@@ -142,19 +143,19 @@ export interface SettingsSource {
 }
 
 export class Settings {
-  private readonly readOptions = cached(timedOptions);
-  private readonly readResources = cached(timedResources);
+  private readonly cachedOptions = new Cached(timedOptions);
+  private readonly cachedResources = new Cached(timedResources);
 
   constructor(private readonly source: SettingsSource) {}
 
   /** The same object for as long as no setting can have changed. */
   get options(): Options {
-    return this.readOptions(this.source.doc, this.source.instant());
+    return this.cachedOptions.of(this.source.doc, this.source.instant());
   }
 
   /** Takes as long as reading the status, so it is read only on demand. */
   get configured(): Configured {
-    return this.readResources(this.source.doc, this.source.instant());
+    return this.cachedResources.of(this.source.doc, this.source.instant());
   }
 
   /** The resources at the top level, without their states. */

@@ -4,6 +4,7 @@
  */
 
 import { NotLive } from "../audits/violation.ts";
+import { checkpoint, type Restore } from "./checkpoint.ts";
 import { eventsOf, MANAGE, REPAIR, type SmallEvent } from "./events.ts";
 import { isWhole } from "./hosts.ts";
 import type { Start } from "./starts.ts";
@@ -27,25 +28,59 @@ function strike(trial: Trial, name: string): void {
   trial.strike(event);
 }
 
-/** Plays the events that prepare a start and then these, up to the last one or the last look. */
-export async function play(
-  trial: Trial,
-  { prepared }: Start,
-  words: readonly string[],
-  looks: readonly Look[] = [],
-): Promise<void> {
-  let agenda: Look[] = [];
-  const lastMs = () => agenda.at(-1)?.[0] ?? 0;
+/** Divides the events that prepare a start, and these, into the bursts that begin at rest. There is at least one. */
+function burstsOf({ prepared }: Start, words: readonly string[]): readonly string[][] {
+  const bursts: string[][] = [[]];
   for (const word of [...wordsOf(prepared), ...words]) {
-    const [name, ms] = word.split("@");
-    if (ms === undefined && agenda.length > 0) {
-      await trial.follow(agenda);
-      await trial.rest();
-      agenda = [];
-    }
-    agenda.push([lastMs() + Number(ms ?? 0), () => strike(trial, name)]);
+    if (!word.includes("@") && bursts.at(-1).length > 0) bursts.push([]);
+    bursts.at(-1).push(word);
   }
+  return bursts;
+}
+
+async function playBurst(trial: Trial, burst: readonly string[], looks: readonly Look[] = []) {
+  const agenda: Look[] = [];
+  const lastMs = () => agenda.at(-1)?.[0] ?? 0;
+  for (const [name, ms] of burst.map((word) => word.split("@")))
+    agenda.push([lastMs() + Number(ms ?? 0), () => strike(trial, name)]);
   await trial.follow([...agenda, ...looks.map(([ms, look]): Look => [lastMs() + ms, look])]);
+}
+
+/** Plays the events that prepare a start and then these, up to the last one. */
+export async function play(trial: Trial, start: Start, words: readonly string[]): Promise<void> {
+  for (const [at, burst] of burstsOf(start, words).entries()) {
+    if (at > 0) await trial.rest();
+    await playBurst(trial, burst);
+  }
+}
+
+/** Plays one case after another in the same trial. Each goes on from the last rest that it shares with the one before. */
+export class Rewinder {
+  private readonly rests: { readonly after: string; readonly restore: Restore }[];
+
+  constructor(
+    readonly trial: Trial,
+    private readonly start: Start,
+  ) {
+    this.rests = [{ after: "", restore: checkpoint(trial) }];
+  }
+
+  /** Like the function `play`, and then goes on to the last look. */
+  async play(words: readonly string[], looks?: readonly Look[]): Promise<void> {
+    const { trial, rests } = this;
+    const bursts = burstsOf(this.start, words);
+    const shared = bursts.findIndex(
+      (burst, at) => at === bursts.length - 1 || rests[at + 1]?.after !== burst.join(),
+    );
+    rests.length = shared + 1;
+    rests[shared].restore();
+    for (const burst of bursts.slice(shared, -1)) {
+      await playBurst(trial, burst);
+      await trial.rest();
+      rests.push({ after: burst.join(), restore: checkpoint(trial) });
+    }
+    await playBurst(trial, bursts.at(-1), looks);
+  }
 }
 
 const RETURN: SmallEvent = {

@@ -1,15 +1,18 @@
 /**
  * Plays all sequences of events from a start. A later event comes right after each step of the reaction to the one before, or at rest.
- * Each case is played from the boot on, so a replay is the same run. To fork the process instead costs more in page faults than it saves.
+ * A case goes on from a checkpoint. Each that fails, and a sample of the others, is played again from the boot on, and must be the same run.
  */
 import { NotLive, Violation } from "../audits/violation.ts";
-import { finish, type Look, play, wordFor } from "./cases.ts";
+import { finish, type Look, play, Rewinder, wordFor } from "./cases.ts";
 import { eventsOf } from "./events.ts";
 import type { Start } from "./starts.ts";
 import { type Setup, Trial } from "./trial.ts";
 
 /** Long enough for a message to go round the ring. */
 const AFTER_STEP_MS = 10;
+
+/** One in so many cases is compared with its replay. */
+const REPLAYED = 50;
 
 type Words = readonly string[];
 
@@ -41,7 +44,15 @@ export function failureText(error: unknown): string {
   return isVerdict ? error.message : `crash: ${String(error).split("\n")[0]}`;
 }
 
+const isSampled = (words: Words, oneIn: number) => Bun.hash.crc32(words.join()) % oneIn === 0;
+
+/** Not the world's hash: a process numbers the requests of all its commands, so their lengths can differ. */
+const traceOf = ({ world }: Trial, failure = "passed") =>
+  `${failure}, after ${world.steps} steps and ${world.now} ms`;
+
 class Cases {
+  private rewinder: Rewinder | undefined;
+
   constructor(
     private readonly start: Start,
     private readonly setup: Setup,
@@ -66,23 +77,48 @@ class Cases {
       const trial = await this.rested(words);
       const isExtended = words.length > 0 && words.length < this.reach.depth;
       const atRest = isExtended ? this.longer(words, trial) : [];
-      const places = isExtended && !this.reach.isAtRest ? trial.steps : [];
+      const places = isExtended && !this.reach.isAtRest ? [...trial.steps] : [];
       await finish(trial);
+      const failure = isSampled(words, REPLAYED) ? await this.unlikeReplay(words) : undefined;
       const placed = await this.placed(
         words,
         places.map((ms) => ms + AFTER_STEP_MS),
       );
-      return { outcome, longer: [...atRest, ...placed] };
+      return { outcome: { ...outcome, failure }, longer: [...atRest, ...placed] };
     } catch (error) {
-      return { outcome: { ...outcome, failure: failureText(error) }, longer: [] };
+      const failure = failureText(error);
+      const unlike = await this.unlikeReplay(words, failure);
+      return { outcome: { ...outcome, failure: unlike ?? failure }, longer: [] };
     }
   }
 
-  private async rested(words: Words): Promise<Trial> {
+  /** Returns how the case that has just been played differs from its replay, if it does. */
+  private async unlikeReplay(words: Words, failure?: string): Promise<string | undefined> {
+    if (this.rewinder === undefined) return undefined;
     const trial = await Trial.open(this.start.cluster, this.setup);
-    await play(trial, this.start, words);
-    await trial.rest();
-    return trial;
+    let verdict: string | undefined;
+    try {
+      await play(trial, this.start, words);
+      await trial.rest();
+      await finish(trial);
+    } catch (error) {
+      verdict = failureText(error);
+    }
+    const [first, second] = [traceOf(this.rewinder.trial, failure), traceOf(trial, verdict)];
+    return first === second ? undefined : `a checkpoint misses state: ${first}; replay: ${second}`;
+  }
+
+  private async opened(): Promise<Rewinder> {
+    const { start, setup } = this;
+    this.rewinder ??= new Rewinder(await Trial.open(start.cluster, setup), start);
+    return this.rewinder;
+  }
+
+  private async rested(words: Words): Promise<Trial> {
+    const rewinder = await this.opened();
+    await rewinder.play(words);
+    await rewinder.trial.rest();
+    return rewinder.trial;
   }
 
   /** Returns the cases that add an event which is possible now. */
@@ -96,12 +132,12 @@ class Cases {
   /** Returns the cases that add an event at one of these times. */
   private async placed(words: Words, places: readonly number[]): Promise<readonly Words[]> {
     if (places.length === 0) return [];
-    const trial = await Trial.open(this.start.cluster, this.setup);
+    const rewinder = await this.opened();
     const cases: Words[] = [];
     const looks = places.map(
-      (ms): Look => [ms, () => cases.push(...this.longer(words, trial, ms))],
+      (ms): Look => [ms, () => cases.push(...this.longer(words, rewinder.trial, ms))],
     );
-    await play(trial, this.start, words, looks);
+    await rewinder.play(words, looks);
     return cases;
   }
 }
@@ -124,6 +160,6 @@ export async function* search(
     const { outcome, longer } = await cases.run(words);
     yield outcome;
     for (const one of longer.filter((all) => later.test(all.at(-1))))
-      if (Bun.hash.crc32(one.join()) % oneIn === 0) queue.push({ cases, words: one });
+      if (isSampled(one, oneIn)) queue.push({ cases, words: one });
   }
 }

@@ -52,6 +52,10 @@ export const resources: readonly Deliberate[] = [
     why: "Otherwise a refresh just after a deletion would leave the service running unnoticed.",
   },
   {
+    what: "When a plan is replaced during a live migration, the stickiness of the resource counts for the target, and the target wins a tie.",
+    why: "Pacemaker can stop a virtual machine, and boot it elsewhere, only because a node has joined.",
+  },
+  {
     what: "A live migration to a remote node goes on with `migrate_from` after its transition was aborted.",
     why: "Some agents need that action to complete the migration.",
   },

@@ -65,6 +65,19 @@ function applyNextRole(plan: Plan, rsc: Rsc): void {
   }
 }
 
+/**
+ * Returns whether a live migration that is under way goes on. Any other choice would stop the resource, so its stickiness counts for the target.
+ * Differs: Pacemaker counts none while a resource is on two nodes.
+ */
+function finishesMigration(
+  { partialTarget, allowed, stickiness }: Rsc,
+  bestScore: number,
+): boolean {
+  if (partialTarget === undefined || !allowed.has(partialTarget.index)) return false;
+  const score = allowed.score(partialTarget.index);
+  return isUsable(partialTarget) && score >= 0 && score + Math.max(stickiness, 0) >= bestScore;
+}
+
 /** Returns the best node; undefined if the table is empty. */
 function bestNode(plan: Plan, rsc: Rsc, prefer: Node | undefined): Node | undefined {
   const table = rsc.allowed;
@@ -74,6 +87,7 @@ function bestNode(plan: Plan, rsc: Rsc, prefer: Node | undefined): Node | undefi
     const score = table.score(prefer.index);
     if (score >= bestScore && isUsable(prefer) && score >= 0) return prefer;
   }
+  if (finishesMigration(rsc, bestScore)) return rsc.partialTarget;
   if (best === undefined || bestScore <= 0 || !isUsable(best)) return best;
   if (rsc.parent?.variant === "clone" && rsc.parent.unique) return best;
   const current = currentNode<Node>(rsc);

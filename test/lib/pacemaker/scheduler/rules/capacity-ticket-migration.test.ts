@@ -2,7 +2,7 @@
 import { describe, expect, test } from "bun:test";
 import { schedule } from "../../../../../lib/pacemaker/scheduler/schedule.ts";
 import { check, location, order, upOn1 } from "../rule-check.ts";
-import { type ClusterWords, cluster, NOW, planOf, prim, started } from "../support.ts";
+import { absent, type ClusterWords, cluster, NOW, planOf, prim, started } from "../support.ts";
 
 describe("capacities, tickets, migration", () => {
   const big = (id: string, memory: number) => prim(id, { utilization: { memory } });
@@ -79,3 +79,24 @@ test("a live migration that cannot start without quorum is planned anyway, but c
     ["n2", false, false],
   ]);
 });
+
+test.each([
+  [0, 0, "Migrate a ( n2 -> n3 )"],
+  [100, 50, "Migrate a ( n2 -> n3 )"],
+  [100, 101, "Move a ( n3 -> n1 )"],
+])(
+  "a migration under way, with stickiness %d and %d for a third node: %s",
+  (sticks, score, plan) => {
+    const attributes = 'migrate_source="n2" migrate_target="n3"';
+    const words: ClusterWords = {
+      nodes: {
+        n1: {},
+        n2: { history: [{ resource: "a", task: "migrate_to", attributes }] },
+        n3: { history: [{ ...absent("a"), ago: 2000 }] },
+      },
+      resources: [prim("a", { meta: { "allow-migrate": true, "resource-stickiness": sticks } })],
+      constraints: location("a", "n1", score),
+    };
+    expect(planOf(schedule(cluster(words), NOW))).toEqual([plan]);
+  },
+);

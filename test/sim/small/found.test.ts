@@ -22,6 +22,9 @@ test.each([
   ["readme", "longpause7 cut8to7@3020"],
   ["slow-start", "longpause7 manager6@6750"],
   ["slow-start-in-split", "repair@4000 manager7@571"],
+  ["migration-under-way", "longpause7@500 manager6@6043"],
+  ["migration", "longpause6 stop7@1562"],
+  ["readme", "longpause7 maintenance@3020"],
 ])("no judge objects to %s, %s", async (name, events) => {
   const start = startNamed(name);
   const trial = await Trial.open(start.cluster, { judges: JUDGES });

@@ -70,6 +70,12 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     violation: /the address stays on/,
   },
   {
+    name: "so does a copy of a machine that migrates between other nodes",
+    ...edit("controller/controller", "this.doubts.migrations.isOpenAt(resource, node)", "true"),
+    where: ["migration-under-way", /^longpause7/, /^manager6@6/],
+    violation: /the machine stays on/,
+  },
+  {
     name: "the hook is repeated after a merge",
     ...edit(
       "executor/hook-repeats",

@@ -95,6 +95,7 @@ export class Controller {
     this.surplus = new Surplus(context, membership, {
       input: () => this.input().cib,
       unprobed: (state) => this.doubts.claims.unprobed(state),
+      isMigrating: (resource, node) => this.doubts.migrations.isOpenAt(resource, node),
       stop: (copies, earlier) => this.stopSurplus(copies, earlier),
     });
     this.permit = new Permit(context, membership);

@@ -40,6 +40,8 @@ export interface SurplusPort {
   input(): CibDoc;
   /** Returns the claims on a node that its history does not confirm yet. */
   unprobed(state: XmlElement): readonly string[];
+  /** Returns whether a migration leads from or to a node. The copy that is known at its other end may then be the same one. */
+  isMigrating(resource: string, node: string): boolean;
   stop(copies: readonly SurplusCopy[], earlier: Transition | undefined): Transition | undefined;
 }
 
@@ -161,14 +163,14 @@ export class Surplus {
   /** Beside a known copy, one that may exist is stopped. On a mere suspicion, the known one stays. */
   private unprobedOf(
     status: ClusterStatus,
-    { id, migratable, multipleActive }: ResourceState,
+    { id, multipleActive }: ResourceState,
     nodes: readonly string[],
   ): readonly SurplusCopy[] {
-    // After a migration, the known copy may be the one that has left.
-    if (migratable || multipleActive === "block") return [];
+    if (multipleActive === "block") return [];
     const all = status.nodes.map(({ name }) => name);
     return nodes
       .filter((node) => !this.context.settings.isUnmanaged(id, node))
+      .filter((node) => !this.port.isMigrating(id, node))
       .map((node) => ({ id, node, others: all.filter((other) => other !== node) }));
   }
 

@@ -212,6 +212,14 @@ export class Migrations {
       .filter((resource) => this.context.settings.isTakenOverUnfenced(resource));
   }
 
+  /** Returns whether a node is an end of a migration that the cluster has not given up. */
+  isOpenAt(resource: string, node: string): boolean {
+    return this.all.some(
+      (one) =>
+        one.resource === resource && !one.isSuspended && [one.source, one.target].includes(node),
+    );
+  }
+
   /** The target of a migration has not been asked yet. */
   get isAnyUnasked(): boolean {
     return this.all.some(({ proof }) => proof === undefined);

@@ -7,7 +7,7 @@
  * - A machine has arrived while one end of its migration was out of the cluster, and the cluster is not whole again. On a target
  *   that is in the cluster, it is found by the timeout of `migrate_to`.
  *
- * A unit that stops slowly has the time of that stop on top.
+ * A unit that stops slowly has the time of that stop on top. Maintenance mode permits no second copy, but keeps one that is there.
  */
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { Violation } from "../../audits/violation.ts";
@@ -37,6 +37,7 @@ export class OneCopy implements Judge {
   private readonly bereft = new Set<SimNode>();
   private splitAt = NEVER;
   private strayAt = NEVER;
+  private maintainedAt = NEVER;
   /** The migration of a machine that has arrived like that, and when it times out. */
   private stray: { readonly target: number; readonly endsBy: number } | undefined;
   private arrived: unknown;
@@ -90,6 +91,8 @@ export class OneCopy implements Judge {
       if (isBack || sim.bootedAt === undefined) this.bereft.delete(sim);
     }
     if (!areLinked(world, nodes[0].id, nodes[1].id)) this.splitAt = now;
+    if (nodes.some((sim) => world.view(sim)?.context.options.maintenanceMode))
+      this.maintainedAt = now;
     this.noteArrival();
   }
 
@@ -124,6 +127,7 @@ export class OneCopy implements Judge {
         cluster.acceptsSplit ? this.splitAt : NEVER,
         isLost ? Math.max(this.lastUnable(older), this.lastUnable(newer, since)) : NEVER,
         this.strayAt,
+        this.maintainedAt > since ? this.maintainedAt : NEVER,
       );
     return { since, causeAt };
   }

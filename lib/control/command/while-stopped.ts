@@ -8,9 +8,10 @@ import type { XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
 import { connectCib } from "../../client/cib.ts";
 import { carryOver } from "../../crm/merge.ts";
+import { findObject } from "../../crm/objects.ts";
 import type { CommitOutcome } from "../../crm/ports.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
-import { withAuthor, withoutAuthor } from "../../pacemaker/status/own-stops.ts";
+import { withAuthor, withoutAuthor, withoutStopsOf } from "../../pacemaker/status/own-stops.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { onSignals } from "../../runtime/signals.ts";
 import { changedMeanwhile, changeNewest, expectDone } from "../change/commit.ts";
@@ -46,6 +47,8 @@ interface Authored extends StopRequest {
 }
 
 function takenBackIn(root: XmlElement, { stop, author }: Authored): XmlElement {
+  // On a resource that somebody has renamed, only its author's mark shows the stop.
+  if (author && stop.ids.some((id) => !findObject(root, id))) return withoutStopsOf(root, [author]);
   return unlessRejected(stop.takenBackIn(author ? withoutAuthor(root, author) : root));
 }
 

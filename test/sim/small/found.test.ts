@@ -25,6 +25,10 @@ test.each([
   ["migration-under-way", "longpause7@500 manager6@6043"],
   ["migration", "longpause6 stop7@1562"],
   ["readme", "longpause7 maintenance@3020"],
+  ["readme", "longpause8 longpause7@2539"],
+  ["readme", "cut7to6 cut8to7"],
+  ["pair", "restart longpause7@2250"],
+  ["fenced", "restart rename@1399"],
 ])("no judge objects to %s, %s", async (name, events) => {
   const start = startNamed(name);
   const trial = await Trial.open(start.cluster, { judges: JUDGES });

@@ -3,7 +3,7 @@
  * and lib/SAFETY.md "Safety rules" 13), and each ends as soon after its cause as a host can give a copy up:
  *
  * - With `accept-split`, the two hosts do not reach each other.
- * - The hosts were not in one ring when the second copy began, and one of them cannot stop its own: it is paused, or its manager has died.
+ * - The hosts were not in one ring when the second copy was ordered, and one of them cannot stop its own: it is paused, or its manager has died.
  * - A machine has arrived while one end of its migration was out of the cluster, and the cluster is not whole again. On a target
  *   that is in the cluster, it is found by the timeout of `migrate_to`.
  *
@@ -35,6 +35,8 @@ export class OneCopy implements Judge {
   private readonly unableAt = new Map<SimNode, number>();
   /** The hosts whose manager was killed, and whose next one has had no membership yet: until then, it can run no plan. */
   private readonly bereft = new Set<SimNode>();
+  /** By the ids of two hosts, when the first has last missed the second in its ring. */
+  private readonly apartAt = new Map<string, number>();
   private splitAt = NEVER;
   private strayAt = NEVER;
   private maintainedAt = NEVER;
@@ -88,6 +90,8 @@ export class OneCopy implements Judge {
     for (const sim of nodes) {
       if (sim.node.isManagerHeld || this.bereft.has(sim)) this.unableAt.set(sim, now);
       const isBack = world.view(sim)?.membership.isSynchronised === true;
+      const ring = world.view(sim)?.membership.ringMembers ?? [];
+      for (const { id } of nodes) if (!ring.includes(id)) this.apartAt.set(`${sim.id} ${id}`, now);
       if (isBack || sim.bootedAt === undefined) this.bereft.delete(sim);
     }
     if (!areLinked(world, nodes[0].id, nodes[1].id)) this.splitAt = now;
@@ -121,11 +125,17 @@ export class OneCopy implements Judge {
     const { world, cluster } = this.trial;
     const since = world.now;
     if (cluster.isFenced || older === newer) return { since, causeAt: () => NEVER };
-    const isLost = world.view(newer)?.membership.ringMembers.includes(older.id) !== true;
+    // A start that was ordered while they were apart can take effect a moment after they have met.
+    const misses = (one: SimNode, other: SimNode) =>
+      (this.apartAt.get(`${one.id} ${other.id}`) ?? NEVER) > since - this.trial.givingUpMs;
+    const isLost = misses(newer, older);
+    // A host that wakes up finishes the start that it had begun, before it knows that it was taken over.
+    const isLate = !isLost && misses(older, newer);
     const causeAt = () =>
       Math.max(
         cluster.acceptsSplit ? this.splitAt : NEVER,
         isLost ? Math.max(this.lastUnable(older), this.lastUnable(newer, since)) : NEVER,
+        isLate ? this.lastUnable(newer) : NEVER,
         this.strayAt,
         this.maintainedAt > since ? this.maintainedAt : NEVER,
       );

@@ -52,11 +52,15 @@ export class Recovery implements Judge {
     if (trial.has("maintenance") && !cluster.isFenced && !isWhole(world)) return undefined;
     const able = this.ableHosts();
     const isWilling = ({ name }: SimNode) => !status.nodes.find((n) => n.name === name)?.standby;
+    // Over links that work one way, a ring can keep a host that has no full link to any other.
+    const isWithAble = (sim: SimNode) =>
+      able.includes(sim) ||
+      (works(sim) && able.some((one) => world.view(one).membership.members.includes(sim.id)));
     const isStopped = trial.has("disable") && isDisabled(trial, status);
     for (const thing of cluster.things) {
       const holders = trial.holdersOf(thing);
       const isWanted = !isStopped && thing.ids.some((id) => findObject(status.cib.doc.root, id));
-      if (isWanted && able.some(isWilling) && !holders.some((sim) => able.includes(sim)))
+      if (isWanted && able.some(isWilling) && !holders.some(isWithAble))
         return `${thing.name} is not recovered`;
       if (!isWanted && holders.length > 0 && isWhole(world))
         return `${thing.name} is not wanted, but stays on ${holders[0].name}`;

@@ -34,6 +34,16 @@ function hasTerminal(): boolean {
   }
 }
 
+/**
+ * Returns the file of a program that the kernel does not know, if it is a text: as with execvp, sh runs a script without `#!`.
+ * Differs: an empty file is none, since it would report success for everything.
+ */
+function scriptNamed(name: string, env: ProcessOptions["env"], cwd?: string): string | undefined {
+  const path = Bun.which(name, { PATH: (env ?? process.env)["PATH"] ?? "", ...(cwd && { cwd }) });
+  const head = path === null ? undefined : nodeFs().readFileSync(path).subarray(0, 256);
+  return head === undefined || head.length === 0 || head.includes(0) ? undefined : (path ?? "");
+}
+
 /** Starts a process in a session of its own. One that shares our terminal ignores its loss instead. @throws an error of the system */
 export function startProcess(
   { argv, env, cwd, uid, gid, isAgent, isInteractive }: ProcessOptions,
@@ -41,9 +51,9 @@ export function startProcess(
 ): Bun.Subprocess {
   const sharesTerminal = isInteractive === true && hasTerminal();
   const prefix = sharesTerminal ? ["/bin/sh", "-c", `trap '' HUP; exec "$@"`, "sh"] : [];
-  const start = () =>
+  const spawn = (words: readonly string[]) =>
     withOpenFiles(openFilesOf(env ?? {}), () =>
-      Bun.spawn([...prefix, ...argv], {
+      Bun.spawn([...prefix, ...words], {
         detached: !sharesTerminal,
         stdio,
         // Bun's default has the variables of the engine, which were deleted from ours.
@@ -53,5 +63,15 @@ export function startProcess(
         ...(gid === undefined ? {} : { gid }),
       }),
     );
+  const start = (): Bun.Subprocess => {
+    try {
+      return spawn(argv);
+    } catch (error) {
+      const isUnknown = error instanceof Error && "code" in error && error.code === "ENOEXEC";
+      const script = isUnknown ? scriptNamed(argv[0] ?? "", env, cwd) : undefined;
+      if (script === undefined) throw error;
+      return spawn(["/bin/sh", script, ...argv.slice(1)]);
+    }
+  };
   return withKillableChildren(isAgent ? () => withAgentState(start) : start);
 }

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
-import { readdirSync, readlinkSync } from "node:fs";
+import { mkdtempSync, readdirSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { isProcessRunning } from "../../../lib/runtime/pidfile.ts";
 import { type RunOptions, runProgram } from "../../../lib/runtime/spawn.ts";
 
@@ -110,4 +111,15 @@ test("of an agent's long output, the end is kept", async () => {
   const { stderr } = await shell(script, { isAgent: true, outputBytes: 600_000 }).done;
   expect(stderr).toEndWith("300000\nthe error\n");
   expect(stderr.length).toBeLessThanOrEqual(600_000);
+});
+
+test("a script without #! runs with sh, but neither an empty file nor a foreign binary does", async () => {
+  const folder = mkdtempSync(`${tmpdir()}/spawn-`);
+  const run = (content: string) => {
+    writeFileSync(`${folder}/plain`, content, { mode: 0o755 });
+    return runProgram({ argv: ["plain", "a b"], env: { PATH: folder } }).done;
+  };
+  expect(await run('echo "$1"; exit 3')).toMatchObject({ exit: 3, stdout: "a b\n" });
+  for (const content of ["", "\x7fELF\0\0"]) expect((await run(content)).error).toBe("ENOEXEC");
+  rmSync(folder, { recursive: true });
 });

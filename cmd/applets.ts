@@ -58,6 +58,11 @@ export const applets = table<Applet>({
     group: "corosync",
     load: () => import("./corosync/corosync-cmapctl.ts"),
   },
+  "corosync-objctl": {
+    summary: "list the configuration map as corosync 1 did",
+    group: "corosync",
+    load: () => import("./corosync/corosync-objctl.ts"),
+  },
   "corosync-cpgtool": {
     summary: "show process groups and their members",
     group: "corosync",

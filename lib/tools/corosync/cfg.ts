@@ -67,12 +67,14 @@ async function readLinks(cfg: CfgClient, cmap: CmapClient, wanted: string | unde
   );
   // The original's status of the local node has only link 0, so look at the other nodes first.
   const others = nodes.toSorted((a, b) => Number(a.id === local) - Number(b.id === local));
+  // Without knet, the status of each node has that node's own address.
+  const own = (await linkProtocol(cmap)) === "" ? others.at(-1)?.status : undefined;
   const links = Array.from({ length: MAX_LINKS }, (_, number) =>
     others.map(({ status }) => status?.links[number]).find((link) => link?.enabled === true),
   );
   return chosenLinks(links, wanted).map((number) => ({
     number,
-    source: links[number]?.source ?? "",
+    source: own?.links[number]?.source || (links[number]?.source ?? ""),
     peers: nodes.map(({ id, status }): Peer => {
       if (id === local) return { id, state: "localhost" };
       return {

@@ -44,7 +44,7 @@ function binaryText(bytes: Uint8Array): string {
 }
 
 /** A value as text; undefined for a binary one unless `binary` is true. */
-function valueText(item: CmapValue, binary: boolean): string | undefined {
+export function valueText(item: CmapValue, binary: boolean): string | undefined {
   if (item.type === "float" || item.type === "double") {
     return Number.isFinite(item.value) ? item.value.toFixed(6) : item.value < 0 ? "-inf" : "inf";
   }

@@ -1,4 +1,5 @@
 /** The configuration that a file stands for in a cluster, and what needs --force. */
+
 import { CrmError } from "../base/error.ts";
 import { SECRET_PLACEHOLDER } from "../base/secrets.ts";
 import { element, idOf, withChildren, type XmlElement } from "../base/xml/node.ts";
@@ -22,6 +23,7 @@ import {
 } from "../crm/objects.ts";
 import { withUnchangedParts } from "../crm/same.ts";
 import { restoreSecrets, withValuesFrom } from "../crm/secrets.ts";
+import { withCommentsOf, withoutComments } from "../pacemaker/cib/comments.ts";
 import { sectionOf, withSection } from "../pacemaker/cib/document.ts";
 import { isDrbdFence } from "../pacemaker/cib/move-constraints.ts";
 import { spelledFor } from "../pacemaker/cib/spelling.ts";
@@ -91,7 +93,7 @@ export function wantedConfiguration(file: XmlElement, now: XmlElement): Edit {
     value === SECRET_PLACEHOLDER ? (present ?? value) : value,
   );
   const { root: kept, notes } = withPresent(unmasked, now);
-  const merged = withUnchangedParts(kept, now);
+  const merged = withCommentsOf(kept, withUnchangedParts(withoutComments(kept), now));
   // Tools leave empty sets behind, which a text cannot have.
   const isSame =
     merged === now || configurationDifference(now, merged).length === 0 || isExportOf(now, whole);

@@ -11,6 +11,7 @@ import {
   type CIB_ACCEPT,
   CIB_AUTHOR,
   CIB_BY_AGENT,
+  CIB_COMMENTS,
   CIB_COMPANION,
   type CIB_HISTORY,
   CIB_NO_STATUS,
@@ -109,6 +110,8 @@ export class CibClient {
   private clientId: Promise<string> | undefined;
   /** True once an answer has shown that the manager is ours. */
   isOwnManager = false;
+  /** False if the last answer came from a cluster that drops the comments of the configuration. */
+  keepsComments = true;
   private readonly notes = new Set<string>();
   private callId = 1;
 
@@ -165,6 +168,7 @@ export class CibClient {
     const time = attr(answer, CIB_TIME);
     if (time !== undefined) {
       this.isOwnManager = true;
+      this.keepsComments = attr(answer, CIB_COMMENTS) === "1";
       this.connection.host.setClusterTime?.(Number(time));
     }
     const note = attr(answer, CIB_NOTE);

@@ -101,6 +101,11 @@ export class PacemakerConnection {
     return encodePacemakerFrame({ id: 0, flags: 0, text: this.textOf(request) }).length;
   }
 
+  /** Only the answers about the configuration have comments that mean something. */
+  private get isCib(): boolean {
+    return this.service.startsWith("cib_");
+  }
+
   /** Sends a request that gets no response. */
   async post(request: XmlElement): Promise<void> {
     await this.connection.send(this.frame(request, 0).bytes);
@@ -113,7 +118,8 @@ export class PacemakerConnection {
     for (;;) {
       const frame = decodePacemakerFrame(message);
       if (isRejection(frame)) throw new IpcError("protocol", frame.text);
-      if (frame.id === id) return parseXml(frame.text, `answer of ${this.service}`);
+      if (frame.id === id)
+        return parseXml(frame.text, `answer of ${this.service}`, { comments: this.isCib });
       // A lower id belongs to a second answer to an earlier request; Pacemaker 2.1.5 sends one after cib_upgrade.
       if (frame.id > id || this.connection.receive === undefined) {
         const text = `${this.service} answered request ${frame.id} instead of ${id}`;
@@ -179,7 +185,7 @@ export class PacemakerConnection {
     if (isRejection(frame)) return;
     let event: XmlElement;
     try {
-      event = parseXml(frame.text, `event of ${this.service}`);
+      event = parseXml(frame.text, `event of ${this.service}`, { comments: this.isCib });
     } catch {
       // There is nobody to report a malformed event to.
       return;

@@ -70,18 +70,18 @@ function pluginConfiguration(config: CorosyncConfig, version: 0 | 1): readonly L
   return lines;
 }
 
-/** A notice that distributions added; the walkthrough says it can be ignored. */
-const NOTICE = [
+/** A notice that distributions added to the plugin. It is not true of Quorate, but the walkthrough expects it. */
+const NOTICE =
   "You have configured a cluster using the Pacemaker plugin for Corosync. The plugin is not supported " +
-    "in this environment and will be removed very soon.",
-  "Please see Chapter 8 of 'Clusters from Scratch' (http://www.clusterlabs.org/doc) for details on " +
-    "using Pacemaker with CMAN",
-];
+  "in this environment and will be removed very soon.";
+const RETRACTION =
+  "That notice is shown for compatibility only: Quorate supports this configuration";
 
 function pluginStart(options: CorosyncOptions, version: 0 | 1): readonly LogEffect[] {
   return [
     ...pluginConfiguration(options.config, version),
-    ...NOTICE.map((text) => pluginLine("error", "process_ais_conf", text)),
+    pluginLine("error", "process_ais_conf", NOTICE),
+    pluginLine("notice", "process_ais_conf", RETRACTION),
     plugin("pcmk_startup", "CRM: Initialized"),
     line("pcmk", "info", "Logging: Initialized pcmk_startup"),
     plugin("pcmk_startup", "Maximum core file size is: 18446744073709551615"),

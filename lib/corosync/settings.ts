@@ -6,7 +6,7 @@ import { services } from "../wire/service.ts";
 import type { CorosyncOptions } from "./api.ts";
 import type { CorosyncConfig } from "./conf/config.ts";
 import { deviceVotes } from "./conf/device.ts";
-import { type ConfKey, configKeys } from "./conf/keys.ts";
+import { type ConfKey, configKeys, UNLISTED_QUORUM_KEY } from "./conf/keys.ts";
 import { hasNodelist } from "./conf/nodes.ts";
 import type { InterfaceConfig } from "./conf/totem.ts";
 import type { DeviceSettings } from "./quorum/device.ts";
@@ -205,6 +205,9 @@ export function effectiveKeys(options: CorosyncOptions): ReadonlyMap<string, Cma
   const keys = new Map<string, CmapValue>([
     ["totem.transport", text(totem.transport)],
     ...(config.form === "legacy" ? legacyKeys(options) : []),
+    ...(config.form !== "legacy" && config.nodes.length === 0
+      ? [[UNLISTED_QUORUM_KEY, u32(1)] as const]
+      : []),
     ["quorum.provider", text("corosync_votequorum")],
     ["runtime.votequorum.this_node_id", u32(nodeId)],
     ["runtime.config.totem.token", u32(timers.tokenMs)],

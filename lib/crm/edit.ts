@@ -14,7 +14,9 @@ import {
   withChildren,
   type XmlElement,
 } from "../base/xml/node.ts";
+import { commentsOf, elementsIn, withComments } from "../pacemaker/cib/comments.ts";
 import { appendToSection, sectionOf, withSection } from "../pacemaker/cib/document.ts";
+import { withSameComments } from "./language/comments.ts";
 import { RESOURCE_ELEMENTS } from "./language/group.ts";
 import { assignIds, collectIds, freeId } from "./language/ids.ts";
 import type { ObjectKind } from "./language/kind.ts";
@@ -57,9 +59,15 @@ export function parseContext(
   };
 }
 
-/** Returns the context for printing objects of this document. */
-export function printContext(root: XmlElement): PrintContext {
+/** How a host prints objects. */
+export type HostStyle = Pick<PrintContext, "layout" | "providersOf">;
+
+export const USUAL_STYLE: HostStyle = { layout: "1.2.6", providersOf: () => [] };
+
+/** Returns the context for printing objects of this document. The grammar of old schemas has only the old layout. */
+export function printContext(root: XmlElement, style = USUAL_STYLE): PrintContext {
   return {
+    ...(isModernCib(root) ? style : USUAL_STYLE),
     schema: schemaVersionOf(root),
     nodeNames: nodeNames(root),
     referenced: referencedIds(configurationOf(root)),
@@ -84,7 +92,7 @@ export function createObject(before: XmlElement, kind: ObjectKind, draft: Draft)
   }
   if (kind.word === "fencing_topology") {
     const old = sectionOf(root, "fencing-topology");
-    if ((old?.children.length ?? 0) > 0) {
+    if (elementsIn(old).length > 0) {
       throw new LanguageError(
         "there is already a fencing_topology; edit it, or delete it and define all levels in one command",
       );
@@ -160,9 +168,15 @@ function mergeSettings(
     const made = assignIds(withAttr(draft.element, "id", id), undefined, taken, isModernCib(root));
     return keepIds(appendToSection(root, kind.section, made), taken);
   }
-  const merged = mergePairs(found, draft.element.children);
+  const merged = withGivenComments(mergePairs(found, elementsIn(draft.element)), draft.element);
   const made = assignIds(merged, found, taken, isModernCib(root));
   return replaceObject(root, [found, made], taken);
+}
+
+/** An object that is merged keeps its comments, unless the new part has some. */
+function withGivenComments(merged: XmlElement, given: XmlElement): XmlElement {
+  const comments = commentsOf(given);
+  return comments.length === 0 ? merged : withSameComments(withComments(merged, comments), merged);
 }
 
 /** Returns the set with `added` merged in: existing names get the new value, new names go to the end. */
@@ -180,13 +194,16 @@ function mergePairs(set: XmlElement, added: readonly XmlElement[]): XmlElement {
 /** `node NAME …` for an existing node: changes only the given attributes. The cluster determines the id and type. */
 function mergeNode(root: XmlElement, old: XmlElement, draft: XmlElement): XmlElement {
   let children = old.children;
-  for (const set of draft.children) {
+  for (const set of elementsIn(draft)) {
     const known = children.find((c) => c.name === set.name);
     if (known === undefined) children = [...children, set];
     else children = children.map((c) => (c === known ? mergePairs(c, set.children) : c));
   }
   const given = [...draft.attrs].filter(([name]) => name !== "type" && name !== "id");
-  const merged = element("node", new Map([...old.attrs, ...given]), children);
+  const merged = withGivenComments(
+    element("node", new Map([...old.attrs, ...given]), children),
+    draft,
+  );
   const taken = takeIds(root);
   const made = assignIds(merged, old, taken, isModernCib(root));
   return replaceObject(root, [old, made], taken);
@@ -253,7 +270,7 @@ export function updateObject(root: XmlElement, kind: ObjectKind, draft: Draft): 
   // In a file from another cluster, or from before a reinstallation, nodes of the same name have different ids.
   const typed =
     old.name === "node" ? withAttr(draft.element, "id", attr(old, "id")) : draft.element;
-  const made = assignIds(typed, bare, taken, isModernCib(root));
+  const made = assignIds(withSameComments(typed, old), bare, taken, isModernCib(root));
   if (draft.members === undefined) {
     return { root: replaceObject(root, [old, made], taken), messages: [] };
   }

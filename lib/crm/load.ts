@@ -9,19 +9,36 @@ import { didYouMean } from "../base/nearest.ts";
 import { idOf, withChildren, type XmlElement } from "../base/xml/node.ts";
 import { sectionOf, withSection } from "../pacemaker/cib/document.ts";
 import { addMonitor, createObject, parseContext, updateObject } from "./edit.ts";
+import { setOptions } from "./former-options.ts";
+import { commentLines, withCommentLines } from "./language/comments.ts";
 import { TOPOLOGY_ID } from "./language/fencing.ts";
 import { RESOURCE_ELEMENTS } from "./language/group.ts";
 import { lowerKeywords } from "./language/keywords.ts";
 import type { ObjectKind } from "./language/kind.ts";
 import { kindOfWord, kinds } from "./language/kinds.ts";
-import { commandLines, physicalLines, splitWords, unfinishedCommand } from "./language/lexer.ts";
+import {
+  commandLines,
+  physicalLines,
+  type SourceLine,
+  splitWords,
+  unfinishedCommand,
+} from "./language/lexer.ts";
 import { lineOfWord, pastedInLine } from "./language/pasted.ts";
+import { orHeartbeat } from "./language/primitive.ts";
 import { defaultSetIds } from "./language/properties.ts";
-import { LanguageError } from "./language/syntax.ts";
+import { isModern, LanguageError } from "./language/syntax.ts";
 import { readXmlObject } from "./language/xml-object.ts";
 import { putObject } from "./merge.ts";
 import { type Edit, type EditMessage, hasErrors } from "./message.ts";
-import { type ConfigObject, listObjects, nameOf, schemaVersionOf, uniqueName } from "./objects.ts";
+import {
+  type ConfigObject,
+  findObject,
+  listObjects,
+  nameOf,
+  schemaVersionOf,
+  uniqueName,
+  withObject,
+} from "./objects.ts";
 import { deleteMissing } from "./references.ts";
 import { restoreSecrets } from "./secrets.ts";
 
@@ -41,18 +58,18 @@ interface Entry {
   /** Its id in the text. */
   readonly id: string;
   /** Adds it to a document. @throws LanguageError */
-  make(root: XmlElement): Edit;
+  make(root: XmlElement, comments: readonly string[]): Edit;
 }
 
 /**
  * Adds every object of a text to the tree. Existing objects are replaced. Sets of options are merged if `merge` is set,
- * otherwise they are replaced too.
+ * otherwise they are replaced too. A merge moves former cluster options to where they belong now, unless it is "as written".
  */
 export function loadText(
   start: XmlElement,
   text: string,
   providersOf: (type: string) => readonly string[],
-  merge: boolean,
+  merge: boolean | "as written",
 ): LoadedText {
   let root = start;
   const messages = [...unfinishedCommand(text)];
@@ -65,10 +82,10 @@ export function loadText(
       for (const text of lines) messages.push({ level: "error", text, line });
     }
   };
-  const entries = new Map<string, Entry>();
+  const entries = new Map<string, Entry & Pick<SourceLine, "comments">>();
   const schema = schemaVersionOf(start);
   const lines = lazy(() => physicalLines(text));
-  for (const { text: command, line } of commandLines(text)) {
+  for (const { text: command, line, comments } of commandLines(text)) {
     const isXml = /^xml\s/.test(command.trim());
     const pasted = isXml ? [] : pastedInLine(command);
     for (const { word, ...message } of pasted) {
@@ -81,12 +98,12 @@ export function loadText(
         : wordsEntry(command, line, schema, providersOf, merge);
       const key = keyOf(entry);
       if (entries.has(key)) throw new LanguageError(`${entry.id} is defined twice`);
-      entries.set(key, entry);
+      entries.set(key, { ...entry, comments });
     });
   }
   for (const entry of [...entries.values()].sort((a, b) => rankOf(a) - rankOf(b))) {
     attempt(entry.line, () => {
-      const edit = entry.make(root);
+      const edit = entry.make(root, entry.comments);
       root = edit.root;
       messages.push(...edit.messages);
     });
@@ -147,7 +164,7 @@ function wordsEntry(
   line: number,
   schema: number,
   providersOf: (type: string) => readonly string[],
-  merge: boolean,
+  merge: boolean | "as written",
 ): Entry {
   const [word = "", ...words] = lowerKeywords(splitWords(command));
   if (word === "monitor") return monitorEntry(words, line);
@@ -162,8 +179,13 @@ function wordsEntry(
     kind,
     line,
     id: nameIn(kind, words),
-    make(root) {
-      const draft = kind.parse(words, parseContext(root, providersOf));
+    make(root, comments) {
+      const parsed = kind.parse(
+        words,
+        parseContext(root, isModern({ schema }) ? orHeartbeat(providersOf) : providersOf),
+      );
+      const draft = { ...parsed, element: withCommentLines(parsed.element, comments) };
+      if (kind.word === "property" && merge === true) return setOptions(root, draft);
       return isSettings && merge
         ? createObject(root, kind, draft)
         : updateObject(root, kind, draft);
@@ -185,10 +207,17 @@ function nameIn(kind: ObjectKind, words: readonly string[]): string {
 function monitorEntry(words: readonly string[], line: number): Entry {
   const [who = "", when = ""] = words;
   if (words.length !== 2) throw new LanguageError(`syntax: monitor ${words.join(" ")}`);
+  const id = who.replace(/:.*$/, "");
   return {
     line,
-    id: who.replace(/:.*$/, ""),
-    make: (root) => ({ root: addMonitor(root, who, when), messages: [] }),
+    id,
+    make(before, comments) {
+      const root = addMonitor(before, who, when);
+      const owner = findObject(root, id)!.element;
+      if (comments.length === 0) return { root, messages: [] };
+      const commented = withCommentLines(owner, [...commentLines(owner), ...comments]);
+      return { root: withObject(root, owner, commented), messages: [] };
+    },
   };
 }
 
@@ -209,9 +238,9 @@ function xmlEntry(text: string, line: number): Entry {
     kind,
     line,
     id: nameOf(element),
-    make: (root) => ({
-      root: putObject(withoutMembersOf(element, root), kind.section, element),
-      messages: [],
-    }),
+    make(root, comments) {
+      const made = withCommentLines(element, [...comments, ...commentLines(element)]);
+      return { root: putObject(withoutMembersOf(made, root), kind.section, made), messages: [] };
+    },
   };
 }

@@ -1,8 +1,11 @@
 /** The configuration as a list of objects: lists them and finds them by id. */
 
+import { table } from "../base/table.ts";
+import type { TextLayout } from "../base/text-layout.ts";
 import { attr, element, idOf, replaceElement, type XmlElement } from "../base/xml/node.ts";
 import { writeXml } from "../base/xml/write.ts";
 import { nvpairValue } from "../pacemaker/cib/attributes.ts";
+import { elementsIn } from "../pacemaker/cib/comments.ts";
 import { sectionOf, withSection } from "../pacemaker/cib/document.ts";
 import { NEWEST_SCHEMA } from "../pacemaker/cib/schema.ts";
 import { TOPOLOGY_ID } from "./language/fencing.ts";
@@ -49,7 +52,7 @@ function objectsIn(el: XmlElement, section: string, container?: XmlElement): Con
 
 /** The fencing topology is an object itself, unless it is empty. */
 function topologyOf(section: XmlElement): readonly ConfigObject[] {
-  return section.children.length > 0 ? objectsIn(section, section.name) : [];
+  return elementsIn(section).length > 0 ? objectsIn(section, section.name) : [];
 }
 
 /** Returns all objects in document order; members follow their container. */
@@ -122,14 +125,29 @@ export function findNode(root: XmlElement, name: string): XmlElement | undefined
   return nodeElements(root).find((el) => nameOf(el) === name);
 }
 
+/** crmsh 4.4.1 sorts the objects of these kinds among those of another one. */
+const SORTED_WITH = table<string>({
+  colocation: "location",
+  order: "location",
+  fencing_topology: "rsc_ticket",
+  acl_target: "user",
+  acl_group: "user",
+});
+
 /** Returns objects in the order of `show`: by kind, then by id, or in document order if `sorted` is false. */
 export function orderObjects(
   objects: readonly ConfigObject[],
   sorted: boolean,
+  layout?: TextLayout,
 ): readonly ConfigObject[] {
-  return kinds.flatMap((kind) => {
-    const some = objects.filter((o) => o.kind === kind);
-    return sorted ? some.sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0)) : some;
+  const isNewer = layout === "4.4.1";
+  const groupOf = ({ kind }: ConfigObject): string =>
+    (isNewer && SORTED_WITH[kind.word]) || kind.word;
+  const keyOf = ({ id, element: el }: ConfigObject): string => (isNewer && idOf(el)) || id;
+  const groups = Map.groupBy(objects, groupOf);
+  return kinds.flatMap(({ word }) => {
+    const some = groups.get(word) ?? [];
+    return sorted ? some.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : +(keyOf(a) > keyOf(b)))) : some;
   });
 }
 

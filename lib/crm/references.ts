@@ -13,6 +13,7 @@ import {
   withChildren,
   type XmlElement,
 } from "../base/xml/node.ts";
+import { elementsIn } from "../pacemaker/cib/comments.ts";
 import { appendToSection, sectionOf } from "../pacemaker/cib/document.ts";
 import { referencesOf } from "../pacemaker/cib/forms.ts";
 import { RESOURCE_ELEMENTS } from "./language/group.ts";
@@ -179,8 +180,11 @@ function dropReferences(root: XmlElement, id: string): Edit {
 function dropTagReferences(root: XmlElement, id: string): XmlElement {
   let next = root;
   for (const tag of tagsWith(sectionOf(root, "tags"), id)) {
-    const left = tag.children.filter((c) => idOf(c) !== id);
-    next = withObject(next, tag, left.length === 0 ? undefined : withChildren(tag, left));
+    const left = withChildren(
+      tag,
+      tag.children.filter((c) => idOf(c) !== id),
+    );
+    next = withObject(next, tag, elementsIn(left).length === 0 ? undefined : left);
   }
   return next;
 }
@@ -190,12 +194,15 @@ function dropRole(root: XmlElement, id: string): Edit {
   const messages: EditMessage[] = [];
   const next = mapElements(root, (el) => {
     if (!ROLE_HOLDERS.has(el.name) || !el.children.some((c) => idOf(c) === id)) return el;
-    const left = el.children.filter((c) => idOf(c) !== id);
+    const left = withChildren(
+      el,
+      el.children.filter((c) => idOf(c) !== id),
+    );
     const user = label(el, "acls");
-    const isEmpty = left.length === 0;
+    const isEmpty = elementsIn(left).length === 0;
     const text = isEmpty ? `hanging ${user} deleted` : `role references in ${user} updated`;
     messages.push({ level: "info", text });
-    return isEmpty ? undefined : withChildren(el, left);
+    return isEmpty ? undefined : left;
   });
   return { root: next, messages };
 }

@@ -2,15 +2,25 @@
  * Secrets in the configuration: `show` prints asterisks instead of the value. If such text is loaded again (a saved `show`, edited
  * text), the asterisks stand for the current value.
  */
+
 import { typedMatches } from "../base/pattern.ts";
 import {
   isMasked,
   maskParameter,
+  maskText,
   replaceSecrets,
   SECRET_MASK,
   secretsIn,
 } from "../base/secrets.ts";
-import { attr, mapElements, withAttr, withChildren, type XmlElement } from "../base/xml/node.ts";
+import {
+  attr,
+  COMMENT,
+  element,
+  mapElements,
+  withAttr,
+  withChildren,
+  type XmlElement,
+} from "../base/xml/node.ts";
 import {
   hasMasks,
   type MaskedValue,
@@ -18,6 +28,8 @@ import {
   maskTree,
   parameterName,
 } from "../base/xml/secrets.ts";
+import { withoutComments } from "../pacemaker/cib/comments.ts";
+import { withSection } from "../pacemaker/cib/document.ts";
 import { configurationDifference } from "./difference.ts";
 import { RESOURCE_ELEMENTS } from "./language/group.ts";
 import { configurationOf, listObjects } from "./objects.ts";
@@ -143,6 +155,25 @@ export function unmasked(name: string, value: string, known: string, mask = SECR
   return maskParameter(name, next) === maskParameter(name, value) ? next : value;
 }
 
+function withCommentTexts(root: XmlElement, change: (text: string) => string): XmlElement {
+  if (withoutComments(root) === root) return root;
+  const changed = (el: XmlElement): XmlElement => {
+    const text = el.name === COMMENT ? change(el.text ?? "") : el.text;
+    return text === el.text ? el : element(COMMENT, {}, [], text);
+  };
+  return withSection(root, "configuration", (all) => all && mapElements(all, changed));
+}
+
+/** A comment can be a line with a password that somebody has turned off. It gets that back if nothing else in it was changed. */
+function withCommentsUnmasked(before: XmlElement, edited: XmlElement): XmlElement {
+  const known = new Map<string, string>();
+  withCommentTexts(before, (text) => {
+    known.set(maskText(text), text);
+    return text;
+  });
+  return withCommentTexts(edited, (text) => known.get(text) ?? text);
+}
+
 /**
  * Returns `edited` with each mask replaced by the value from `before`.
  * @param mask stands for these values
@@ -152,8 +183,9 @@ export function restoreSecrets(
   edited: XmlElement,
   mask = SECRET_MASK,
 ): XmlElement {
-  if (!hasMasks(configurationOf(edited))) return edited;
-  return withValuesFrom(edited, before, (name, value, known) =>
+  const root = withCommentsUnmasked(before, edited);
+  if (!hasMasks(configurationOf(root))) return root;
+  return withValuesFrom(root, before, (name, value, known) =>
     known === undefined ? value : unmasked(name, value, known, mask),
   );
 }
@@ -168,7 +200,7 @@ export function hideSecrets(
   mask = SECRET_MASK,
   other?: string,
 ): XmlElement {
-  return withValuesFrom(root, known, (name, value, old = "") => {
+  return withValuesFrom(withCommentTexts(root, maskText), known, (name, value, old = "") => {
     const [own, secrets] = [secretsIn(name, value), secretsIn(name, old)];
     const isKnown = (at: number) => own.length === secrets.length && own[at] === secrets[at];
     return replaceSecrets(name, value, (secret, at) => (isKnown(at) ? mask : (other ?? secret)));

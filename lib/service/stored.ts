@@ -12,6 +12,7 @@ import { loadText } from "../crm/load.ts";
 import { findObject } from "../crm/objects.ts";
 import { deleteObjects } from "../crm/references.ts";
 import { isIdInUse } from "../crm/used-ids.ts";
+import { commentsOf, withComments } from "../pacemaker/cib/comments.ts";
 import { appendToSection, sectionOf, withSection } from "../pacemaker/cib/document.ts";
 import { MISS_THRESHOLD, STATELESS, WITHOUT_QUORUM } from "../pacemaker/cib/meta.ts";
 import { ADDRESSES_AGENT, addressesIn, FITNESS_AGENT } from "../pacemaker/cib/service-agents.ts";
@@ -160,7 +161,8 @@ export function withChangedService(
   if (stranger !== undefined) refuse(had.name, `${idOf(stranger)} was added to it by hand`);
   const merged = (wanted: XmlElement): XmlElement => {
     const [live, old] = [root, before].map((one) => findObject(one, idOf(wanted))?.element);
-    if (!isResource(wanted)) return live && old && sameXml(old, wanted) ? live : wanted;
+    if (!isResource(wanted))
+      return live && old && sameXml(old, wanted) ? live : withComments(wanted, commentsOf(live));
     const members = wanted.children.filter(isResource).map(merged);
     const present = live?.children.filter(isResource) ?? [];
     for (const [at, member] of present.entries()) {
@@ -178,7 +180,7 @@ export function withChangedService(
     const rest = own.children
       .filter((one) => !isResource(one))
       .map((one) => (one.name === "operations" && !keepsOperations ? operations(wanted) : one));
-    return element(own.name, own.attrs, [...rest, ...members]);
+    return withComments(element(own.name, own.attrs, [...rest, ...members]), commentsOf(live));
   };
   const replaced = SECTIONS.reduce((next, section) => {
     const wanted = new Map(objectsIn(after, section).map((one) => [idOf(one), merged(one)]));

@@ -8,6 +8,7 @@ import { Exit } from "../base/exit.ts";
 import { formatOfLines, whyNewerFile } from "../base/formats.ts";
 import { pastedOptionText } from "../base/look-alikes.ts";
 import { originalVersions } from "../base/original-versions.ts";
+import { LAYOUT_FILE, layoutNamed } from "../base/text-layout.ts";
 import { versionLine } from "../base/version.ts";
 import { helpText } from "../cli/help.ts";
 import type { Session, Tool, ToolResult } from "../cli/tool.ts";
@@ -36,11 +37,13 @@ interface CommandLine {
   readonly warnings: string;
 }
 
+const ignoring = (words: string): string => `WARNING: ignoring "${words}"\n`;
+
 /** Parses the switches; the command begins with the first word without a dash. A ToolResult means that crm is already done. */
 function readCommandLine(tool: Tool, args: readonly string[]): CommandLine | ToolResult {
   let [file, cib, history]: (string | undefined)[] = [];
   let display: ShellOptions["display"] = "color";
-  let [force, wait, saysNo] = [false, false, false];
+  let [force, wait, saysNo, debugs] = [false, false, false, false];
   let warnings = "";
   let at = 0;
   for (; at < args.length && (args[at] ?? "").startsWith("-"); at++) {
@@ -53,6 +56,7 @@ function readCommandLine(tool: Tool, args: readonly string[]): CommandLine | Too
     }
     if (name === "-F" || name === "--force") force = true;
     else if (name === "-n" || name === "--no") saysNo = true;
+    else if (name === "-d" || name === "--debug") debugs = true;
     else if (name === "-w" || name === "--wait") wait = true;
     else if (name === "-f" || name === "--file") file = argument();
     else if (name === "-c" || name === "--cib") cib = argument();
@@ -62,12 +66,14 @@ function readCommandLine(tool: Tool, args: readonly string[]): CommandLine | Too
       if (known !== undefined) display = known;
       else warnings += `ERROR: ${word} not valid (choose one from ${DISPLAYS.join(",")})\n`;
     } else if (name === "-H" || name === "--history") history = argument();
-    else if (name === "-X" || name === "--profile") argument();
-    else if (!["-d", "--debug", "-R", "--regression-tests"].includes(name)) {
+    else if (name === "-X" || name === "--profile") warnings += ignoring(`${name} ${argument()}`);
+    else if (name === "-R" || name === "--regression-tests") warnings += ignoring(name);
+    else {
       const text = pastedOptionText(name) ?? `option ${name} not recognized`;
       return { exit: Exit.error, err: `${text}\n${helpText(tool)}` };
     }
   }
+  if (file !== undefined && at < args.length) warnings += ignoring(args.slice(at).join(" "));
   const messages = pastedInArguments(args.slice(at));
   for (const { level, word, text } of messages) {
     warnings += `${level.toUpperCase()}: ${pastedOptionText(word) ?? text}\n`;
@@ -80,7 +86,7 @@ function readCommandLine(tool: Tool, args: readonly string[]): CommandLine | Too
     ...(file === undefined ? {} : { file }),
     ...(cib === undefined ? {} : { cib }),
     ...(history === undefined ? {} : { history }),
-    switches: { force, wait, display, saysNo },
+    switches: { force, wait, display, saysNo, debugs },
     words: args.slice(at).map(unquoted),
     warnings,
   };
@@ -108,6 +114,16 @@ async function readPreferences(shell: Shell, session: Session): Promise<void> {
   for (const { text } of commandLines(stored)) await shell.runLine(text);
   await shell.leaveAll();
   shell.readingPreferences = false;
+}
+
+async function readLayout(shell: Shell, session: Session): Promise<void> {
+  if (!session.exists(LAYOUT_FILE)) return;
+  const layout = layoutNamed(await shell.ports.host.readText(LAYOUT_FILE));
+  if (layout !== undefined) shell.layout = layout;
+  else
+    shell.warn(
+      `${LAYOUT_FILE} names no layout, so the default applies; see "crm help options text-layout"`,
+    );
 }
 
 async function runScript(shell: Shell, text: string): Promise<boolean> {
@@ -195,6 +211,7 @@ async function openShell(
   if (levelEntered(line.words[0] ?? "", top) === "configure") ports.cib.prepare?.();
   const levels = await levelsFor(line, session);
   const shell = new Shell(levels, ports, terminal, line.switches);
+  await readLayout(shell, session);
   await readPreferences(shell, session);
   if (line.cib !== undefined) await ports.shadow.use(line.cib === "live" ? undefined : line.cib);
   if (line.history !== undefined) {

@@ -55,7 +55,9 @@ function inMemory(session: Session, draft: DraftCib): Session {
     readFile: async () => new TextEncoder().encode(writeXml(draft.doc.root)),
     writeFile: async (_path, data) => {
       draft.doc = cibDoc(
-        parseXml(typeof data === "string" ? data : new TextDecoder().decode(data)),
+        parseXml(typeof data === "string" ? data : new TextDecoder().decode(data), DRAFT_FILE, {
+          comments: true,
+        }),
       );
     },
   };

@@ -10,6 +10,7 @@ import { parseXmlBytes } from "../base/xml/parse.ts";
 import type { Session } from "../cli/tool.ts";
 import { readInputFile } from "../client/input-file.ts";
 import type { HostPort } from "../crm/ports.ts";
+import { withObjectComments } from "../pacemaker/cib/comments.ts";
 import { nodePath } from "../runtime/engine/builtin.ts";
 import { editText } from "../tools/host/editor.ts";
 
@@ -64,7 +65,8 @@ export class ShellHost implements HostPort {
   }
 
   async readXml(path: string): Promise<XmlElement> {
-    return parseXmlBytes(await readInputFile(this.session, path), path);
+    const data = await readInputFile(this.session, path);
+    return withObjectComments(parseXmlBytes(data, path, { comments: true }));
   }
 
   async writeText(path: string, text: string, mode?: number): Promise<void> {

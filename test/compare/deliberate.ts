@@ -412,6 +412,22 @@ const tools: readonly Deliberate[] = [
     what: "`corosync-cmapctl` refuses a number that is out of range or has trailing characters. The original clamps it, or reads `0x1f` as 0.",
     why: "A mistyped value must not be stored as another one.",
   },
+  {
+    what: "Without knet, `corosync-cfgtool -s` prints this host's address. The original prints that of another node.",
+    why: "The line describes this host's link.",
+  },
+  {
+    what: "In the layout of crmsh 4.4.1, `crm configure show` uses the language for some objects that crmsh prints as XML, such as a bundle with `meta` first, or `influence`. It prints the id of a parameter that another one refers to, and characters beyond ASCII as they are.",
+    why: "What is shown must load again as the same object.",
+  },
+  {
+    what: "A comment of the configuration can contain `--`. crmsh refuses the whole file.",
+    why: "Such lines are common, and XML can store them with a backslash in between.",
+  },
+  {
+    what: "A program without `#!` runs with `sh`, unless it is empty or no text.",
+    why: "A file that a full disk has left empty would report success for every action.",
+  },
 ];
 
 const sbd: readonly Deliberate[] = [

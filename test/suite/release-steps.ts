@@ -102,6 +102,7 @@ function labSteps(isFull: boolean): readonly Step[] {
     onHosts("apps: postgresql", `npm run test:apps -- postgresql --cuts ${isFull ? 3 : 1}`),
     onHosts("adopt: database", "npm run test:adopt"),
     onHosts("rehearsal: lab", "npm run test:rehearsal"),
+    onHosts("compare: crm-text", "npm run test:compare -- crm-text"),
     ...[...chapters].map((chapter) =>
       onHosts(`compare: ${chapter}`, `npm run test:compare -- ${chapter}- --built --again`),
     ),

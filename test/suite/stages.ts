@@ -72,6 +72,7 @@ const SLOW_SCENES = [
   "abandoned-stops",
   "ancestors",
   "claims",
+  "comments",
   "divergence",
   "failover",
   "foresight",

@@ -17,6 +17,7 @@ import { type EditMessage, hasErrors } from "../../crm/message.ts";
 import { configurationOf } from "../../crm/objects.ts";
 import type { PlanReport } from "../../crm/ports.ts";
 import { maskedDifference } from "../../crm/secrets.ts";
+import { withObjectComments } from "../../pacemaker/cib/comments.ts";
 import { cibDoc } from "../../pacemaker/cib/document.ts";
 import { maskStashed, stashedIn } from "../../pacemaker/history/masking.ts";
 import { withoutPlanNumber } from "../../pacemaker/render/edit-plan.ts";
@@ -72,7 +73,7 @@ class Report {
 async function readContent(session: Session, path: string): Promise<FileContent> {
   const data = await (path === "-" ? session.readStdin() : session.readFile(path, inputs.text));
   if (!/^\s*</.test(decodeText(data))) return scriptText(data, path);
-  const xml = parseXmlBytes(data, path);
+  const xml = withObjectComments(parseXmlBytes(data, path, { comments: true }));
   return xml.name === "configuration" ? element("cib", {}, [xml]) : xml;
 }
 
@@ -100,7 +101,7 @@ async function apply(args: ApplyArgs, session: Session, report: Report): Promise
   const file = loadAlone(content, live.root, providerLookup(ports.agents));
   report.messages(file.messages);
   if (hasErrors(file)) throw new CrmError(`${path} has errors; nothing was changed`);
-  const wanted = wantedConfiguration(file.root, live.root);
+  const wanted = wantedConfiguration(ports.cib.storable?.(file.root) ?? file.root, live.root);
   const reviewed = await review(
     ports,
     "apply",

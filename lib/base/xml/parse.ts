@@ -31,7 +31,7 @@ interface BunXmlInstruction {
 
 /** Options of parseXml. */
 export interface ParseOptions {
-  /** Keep comments as elements with the name COMMENT, for comparing files. */
+  /** Keep comments as elements with the name COMMENT. */
   readonly comments?: boolean;
   /** Largest size that is accepted; default limits.xmlDocumentBytes. */
   readonly maxBytes?: number;

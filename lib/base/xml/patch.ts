@@ -247,9 +247,7 @@ function parsePath(path: string): readonly PathStep[] | undefined {
   return steps;
 }
 
-/** Returns a copy without the version attributes, for comparisons that ignore them. */
-export function withoutVersions(root: XmlElement): XmlElement {
-  let result = root;
-  for (const name of VERSION_NAMES) result = withAttr(result, name, undefined);
-  return result;
+/** Returns a copy with the version of another document, for comparisons that ignore it. */
+export function withVersionsOf(other: XmlElement, root: XmlElement): XmlElement {
+  return VERSION_NAMES.reduce((result, name) => withAttr(result, name, attr(other, name)), root);
 }

@@ -50,7 +50,7 @@ export async function withLines(session: Session, { root }: CibDoc, file: string
   const { root: start, messages, ok } = deleteObjects(root, deleted);
   // Empty lines keep the numbers of the others.
   const rest = text.replace(DELETION, "").replace(/^([ \t]*)crm configure /gm, "$1");
-  const loaded = loadText(start, rest, providerLookup(port), true);
+  const loaded = loadText(start, rest, providerLookup(port), "as written");
   const errors = [...(ok ? [] : messages), ...loaded.messages].filter(
     ({ level }) => level === "error",
   );

@@ -1,8 +1,10 @@
 /** What an undo leaves as it is. A configuration holds decisions, but also facts, which do not become true again with an older version. */
+
 import { isSecretParameter, maskParameter, SECRET_PLACEHOLDER } from "../../base/secrets.ts";
 import { attr, idOf, withChildren, type XmlElement } from "../../base/xml/node.ts";
 import { findObject } from "../../crm/objects.ts";
 import { unmasked, withValuesFrom } from "../../crm/secrets.ts";
+import { withCommentsOf } from "../../pacemaker/cib/comments.ts";
 import { sectionOf, withSection } from "../../pacemaker/cib/document.ts";
 import { hasOwnStop, withoutOwnStops, writerOfConstraint, writerOfOption } from "./temporary.ts";
 
@@ -91,7 +93,9 @@ export function withPresentFacts(
   asked: readonly FactKind[] = [],
 ): XmlElement {
   const keeps = (kind: FactKind) => !asked.includes(kind);
-  let root = keeps("secrets") ? withSecrets(wanted, now, keeps("passwords")) : wanted;
+  // The history has no comments.
+  let root = withCommentsOf(now, wanted);
+  if (keeps("secrets")) root = withSecrets(root, now, keeps("passwords"));
   if (!hasOwnStop(now)) root = withoutOwnStops(root);
   root = withProperties(withNodes(root, now, asked), now, keeps("attributes"));
   return keeps("attributes") ? withAgentConstraints(root, now) : root;

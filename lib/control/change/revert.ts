@@ -1,4 +1,5 @@
 /** Takes one change out of the configuration and keeps the later ones. Unlike a patch, this notices if they touch the same thing. */
+
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { sameXml } from "../../base/xml/diff.ts";
@@ -10,6 +11,7 @@ import {
   withChildren,
   type XmlElement,
 } from "../../base/xml/node.ts";
+import { withoutComments } from "../../pacemaker/cib/comments.ts";
 import { sectionOf, withSection } from "../../pacemaker/cib/document.ts";
 import { type FactKind, withPresentFacts } from "./earlier.ts";
 
@@ -31,7 +33,7 @@ function revertedValue([before, after, now]: States<string>, where: string): str
   throw conflict(where);
 }
 
-/** Returns the children by name and id. Comments have no id, so they are counted. */
+/** Returns the children by name and id. Those without an id are counted. */
 function byKey(parent: XmlElement): ReadonlyMap<string, XmlElement> {
   const groups = Map.groupBy(parent.children, (el) => `${el.name} ${idOf(el)}`);
   return new Map(
@@ -93,7 +95,7 @@ export function withoutChange(
   asked: readonly FactKind[] = [],
 ): XmlElement {
   const kinds = [...asked, "attributes", "passwords"] as const;
-  const roots = [before, after, now];
+  const roots = [before, after, now].map(withoutComments);
   const [a, b, c] = roots.map((root) => sectionOf(root, "configuration"));
   const [x, y, z] = roots.map((root) => attr(root, "validate-with"));
   const root = withAttr(now, "validate-with", revertedValue([x, y, z], "the schema"));

@@ -18,7 +18,14 @@ import {
   shadowPath,
 } from "../../client/cib-source.ts";
 import type { CibPort, CommitOutcome, ShadowPort } from "../../crm/ports.ts";
-import { type CibDoc, raiseVersion, sectionOf, withSection } from "../../pacemaker/cib/document.ts";
+import { withoutComments } from "../../pacemaker/cib/comments.ts";
+import {
+  type CibDoc,
+  cibDoc,
+  raiseVersion,
+  sectionOf,
+  withSection,
+} from "../../pacemaker/cib/document.ts";
 import { emptyCib } from "../../pacemaker/cib/empty.ts";
 import { spelledFor } from "../../pacemaker/cib/spelling.ts";
 import { nodeFs } from "../../runtime/engine/builtin.ts";
@@ -26,6 +33,8 @@ import { IpcError } from "../../wire/ipc/transport.ts";
 
 /** How often a change is applied to a newer version before giving up. */
 const MAX_ATTEMPTS = 10;
+
+const NO_COMMENTS = "comments are not stored until all running nodes have Quorate 0.5.0 or later";
 
 /** The result code of a patchset, 0 for success, and the details of a failure if it has any. */
 type PatchResult = Pick<CibAnswer, "rc" | "why">;
@@ -39,6 +48,8 @@ interface Store {
   readConfiguration(): Promise<CibDoc>;
   /** Whether patchsets can leave out the version of the status, which changes all the time. */
   readonly ignoresStatus: boolean;
+  /** Returns a CIB as it can be stored there, and warns if that is without its comments. */
+  storable(root: XmlElement): XmlElement;
   patch(patchset: XmlElement): Promise<PatchResult>;
 }
 
@@ -62,10 +73,14 @@ function nextVersion(now: CibDoc, edited: CibDoc): XmlElement {
 /** Result codes for a patch that is based on another version. */
 const staleCodes = new Set<number>([Rc.diffFailed, Rc.oldData, Rc.diffResync]);
 
-async function commitTo(store: Store, base: CibDoc, edited: CibDoc): Promise<CommitOutcome> {
+async function commitTo(store: Store, base: CibDoc, given: CibDoc): Promise<CommitOutcome> {
+  const edited = cibDoc(store.storable(given.root));
+  if (edited.root !== given.root && sameConfiguration(base, edited)) return { kind: "done" };
+  // A cluster drops its comments without a new version when an older release joins, and the positions in a patch count them.
+  const isCertain = !store.live || withoutComments(base.root) === base.root;
   for (let attempt = 1; ; attempt++) {
     // Normally nothing has changed since the version was read; if it has, the patch is refused.
-    const now = attempt === 1 ? base : await store.read();
+    const now = attempt === 1 && isCertain ? base : await store.read();
     if (!sameConfiguration(base, now)) return { kind: "stale", read: base.version, current: now };
     const { makePatchset } = await import("../../base/xml/patch.ts");
     const versions = store.ignoresStatus ? "configuration" : true;
@@ -107,6 +122,10 @@ class FileStore implements Store {
     return { rc, why };
   }
 
+  storable(root: XmlElement): XmlElement {
+    return root;
+  }
+
   async write(doc: CibDoc): Promise<void> {
     await this.session.writeFile(this.path, writeXml(doc.root), 0o600);
   }
@@ -125,6 +144,12 @@ class LiveStore implements Store {
 
   get ignoresStatus(): boolean {
     return this.source?.ignoresStatus === true;
+  }
+
+  storable(root: XmlElement): XmlElement {
+    const kept = this.source?.keepsComments === false ? withoutComments(root) : root;
+    if (kept !== root) this.session.warn(`${NO_COMMENTS}\n`);
+    return kept;
   }
 
   /** Begins to connect, so that other work can be done in the meantime. */
@@ -222,6 +247,10 @@ export class ShellCib implements CibPort, ShadowPort {
 
   commit(base: CibDoc, edited: CibDoc): Promise<CommitOutcome> {
     return commitTo(this.store, base, edited);
+  }
+
+  storable(root: XmlElement): XmlElement {
+    return this.store.storable(root);
   }
 
   async list(): Promise<readonly string[]> {

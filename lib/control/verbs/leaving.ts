@@ -1,4 +1,5 @@
 /** The step before resources are deleted: they stop, in their order, and as little else as possible. */
+
 import {
   attr,
   element,
@@ -12,6 +13,7 @@ import { collectIds, freeId } from "../../crm/language/ids.ts";
 import { findObject, lineOf, servicesIn, withObject } from "../../crm/objects.ts";
 import { deleteObjects, resourcesOf } from "../../crm/references.ts";
 import { withUniqueIds } from "../../crm/same.ts";
+import { elementsIn } from "../../pacemaker/cib/comments.ts";
 import { appendToSection, sectionOf } from "../../pacemaker/cib/document.ts";
 import { withOwnStop } from "./own-stop.ts";
 
@@ -75,7 +77,7 @@ export function withLeavingStopped(
       going === attr(constraint, constraint.name === "rsc_order" ? "then" : "rsc");
     if (!isLoose || holdsItOnly) continue;
     const shorter = findObject(deleteObjects(now, [going]).root, idOf(constraint))?.element;
-    root = withObject(root, constraint, constraint.children[0] && shorter);
+    root = withObject(root, constraint, elementsIn(constraint)[0] && shorter);
   }
   for (const id of active) {
     const group = findObject(now, id)!.element;

@@ -18,6 +18,9 @@ export interface ConfKey {
  */
 export const SHUTDOWN_WAITS_KEY = "pacemaker.shutdown_waits_for";
 
+/** Set if the file has votequorum but no nodelist, as files of corosync 2 can. The other keys are like those for a file of corosync 1. */
+export const UNLISTED_QUORUM_KEY = "runtime.votequorum.without_nodelist";
+
 /** Returns the path of a section; repeated sections include their number or name. */
 function sectionPath(path: string, name: string, index: number, children: readonly ConfNode[]) {
   const full = path === "" ? name : `${path}.${name}`;

@@ -8,4 +8,4 @@ export function confPath(env: Readonly<Record<string, string | undefined>>): str
 }
 
 export const missingConfText = (path: string): string =>
-  `${path} does not exist; "quorate join" adds this host to a cluster, and "quorate init" creates one`;
+  `${path} does not exist; "quorate join" adds this host to a cluster, and "quorate init" creates one. To write it by hand, copy ${DEFAULT_CONF_PATH}.example`;

@@ -2,7 +2,7 @@
 import { attr, child, childrenOf, element, type XmlElement } from "../../base/xml/node.ts";
 import { type ObjectKind, printDescription, takeDescription } from "./kind.ts";
 import { parseSet, printSets, setElements } from "./nvset.ts";
-import { checkId, type ParseContext, syntaxError, Words } from "./syntax.ts";
+import { checkId, type ParseContext, syntaxError, valueWord, Words } from "./syntax.ts";
 
 const SECTIONS = new Set(["attributes", "meta", "select", "to"]);
 const SELECTABLE = ["nodes", "fencing", "resources", "attributes"];
@@ -79,15 +79,17 @@ export const alert: ObjectKind = {
     const select = child(el, "select");
     const recipients = childrenOf(el, "recipient").map((recipient) => {
       const parts = [
-        `"${attr(recipient, "value") ?? ""}"`,
-        ...printDescription(recipient),
+        valueWord(attr(recipient, "value") ?? "", context),
+        ...printDescription(recipient, context),
         ...printSets(recipient, context, "attributes"),
       ];
-      return parts.length === 1 ? `to ${parts[0]}` : `to { ${parts.join(" ")} }`;
+      return parts.length === 1 || context.layout === "4.4.1"
+        ? `to ${parts.join(" ")}`
+        : `to { ${parts.join(" ")} }`;
     });
     return [
-      `alert ${attr(el, "id")} "${attr(el, "path") ?? ""}"`,
-      ...printDescription(el),
+      `alert ${attr(el, "id")} ${valueWord(attr(el, "path") ?? "", context)}`,
+      ...printDescription(el, context),
       ...printSets(el, context, "attributes"),
       ...(select === undefined ? [] : [printSelect(select)]),
       ...recipients,

@@ -1,10 +1,10 @@
 /** `bundle ID {docker|podman|rkt} … [network …] [storage …] [meta …] [primitive RSC]`: a resource that runs in containers. */
 import { table } from "../../base/table.ts";
-import { attr, childrenOf, element, type XmlElement } from "../../base/xml/node.ts";
+import { attr, childrenOf, element, withChildren, type XmlElement } from "../../base/xml/node.ts";
 import { RESOURCE_ELEMENTS } from "./group.ts";
 import { type ObjectKind, printDescription, takeDescription } from "./kind.ts";
 import { parseSet, printSets } from "./nvset.ts";
-import { checkId, quoted, syntaxError, Words } from "./syntax.ts";
+import { checkId, type PrintContext, quoted, syntaxError, Words } from "./syntax.ts";
 
 const TECHNOLOGIES = ["docker", "podman", "rkt"];
 /** The element for the mappings of a section. */
@@ -25,9 +25,9 @@ function takeAttrs(words: Words): Map<string, string> {
   return attrs;
 }
 
-function printAttrs(word: string, el: XmlElement): string {
-  const pairs = [...el.attrs].filter(([name]) => name !== "id");
-  return [word, ...pairs.map(([name, value]) => quoted(name, value))].join(" ");
+function printAttrs(el: XmlElement, context: PrintContext): string {
+  const pairs = [...el.attrs].filter(([name]) => name !== "id" || context.layout === "4.4.1");
+  return [el.name, ...pairs.map(([name, value]) => quoted(name, value, context))].join(" ");
 }
 
 export const bundle: ObjectKind = {
@@ -66,15 +66,19 @@ export const bundle: ObjectKind = {
     return { element: element("bundle", { id, description }, children), members };
   },
   print(el, context) {
-    const lines: string[] = [`bundle ${attr(el, "id")}`, ...printDescription(el)];
-    for (const part of el.children) {
+    const lines: string[] = [`bundle ${attr(el, "id")}`, ...printDescription(el, context)];
+    // crmsh 4.4.1 prints the sets where they are, and the member last.
+    const isInPlace = context.layout === "4.4.1";
+    const isLast = ({ name }: XmlElement): number => +(isInPlace && RESOURCE_ELEMENTS.has(name));
+    for (const part of el.children.toSorted((a, b) => isLast(a) - isLast(b))) {
       const mapping = mappings[part.name];
-      if (TECHNOLOGIES.includes(part.name)) lines.push(printAttrs(part.name, part));
+      if (TECHNOLOGIES.includes(part.name)) lines.push(printAttrs(part, context));
       else if (mapping !== undefined) {
-        const maps = childrenOf(part, mapping).map((m) => printAttrs(mapping, m));
-        lines.push([printAttrs(part.name, part), ...maps].join(" "));
+        const all = [part, ...childrenOf(part, mapping)];
+        lines.push(all.map((one) => printAttrs(one, context)).join(" "));
       } else if (RESOURCE_ELEMENTS.has(part.name)) lines.push(`primitive ${attr(part, "id")}`);
+      else if (isInPlace) lines.push(...printSets(withChildren(el, [part]), context));
     }
-    return [...lines, ...printSets(el, context)];
+    return isInPlace ? lines : [...lines, ...printSets(el, context)];
   },
 };

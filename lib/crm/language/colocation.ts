@@ -51,12 +51,12 @@ export const colocation: ObjectKind = {
     }
     return { element: element("rsc_colocation", new Map([...attrs, ...options])) };
   },
-  print(el) {
+  print(el, context) {
     const score = attr(el, "score");
     const shown = score === undefined ? attr(el, "score-attribute") : scoreWord(score);
     const head = ["colocation", attr(el, "id"), `${shown ?? "0"}:`];
     const sets = childrenOf(el, "resource_set");
-    if (sets.length > 0) head.push(...printSetWords(sets, "role", 2));
+    if (sets.length > 0) head.push(...printSetWords(sets, "role", 2, context));
     else {
       for (const prefix of ["rsc", "with-rsc"]) {
         const suffix = attr(el, `${prefix}-role`) ?? attr(el, `${prefix}-instance`);

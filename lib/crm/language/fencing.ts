@@ -40,7 +40,7 @@ export const fencing: ObjectKind = {
   aliases: ["fencing-topology"],
   elements: ["fencing-topology"],
   section: "fencing-topology",
-  minWords: 1,
+  minWords: 0,
   usage:
     "{{<node>: | attr:<name>=<value> | pattern:<regex>} <device>[,<device>...] ...}... | <device>[,<device>...] ...",
   parse(all, context) {
@@ -70,7 +70,8 @@ export const fencing: ObjectKind = {
         levels.push(element("fencing-level", { ...each, devices: word, index: String(index) }));
       }
     }
-    if (levels.length === 0) throw syntaxError("fencing_topology", all);
+    // crmsh 4.4.1 shows a topology without levels, too.
+    if (levels.length === 0 && all.length > 0) throw syntaxError("fencing_topology", all);
     return { element: element("fencing-topology", {}, sortByTarget(levels)) };
   },
   print(el, context) {

@@ -75,7 +75,7 @@ function container(
     print: (el, context) => {
       const members = el.children.filter((c) => RESOURCE_ELEMENTS.has(c.name));
       const ids = [attr(el, "id"), ...members.map((m) => attr(m, "id"))].join(" ");
-      return [`${word} ${ids}`, ...printDescription(el), ...printSets(el, context)];
+      return [`${word} ${ids}`, ...printDescription(el, context), ...printSets(el, context)];
     },
   };
 }

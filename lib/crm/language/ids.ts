@@ -2,12 +2,13 @@
  * Generates ids for elements that were typed without one (SHELL.md "Generated ids"). An edited object keeps its ids: its parts are
  * matched by name, interval and role, or by position.
  */
-import { attr, element, type XmlElement } from "../../base/xml/node.ts";
+import { attr, COMMENT, element, type XmlElement } from "../../base/xml/node.ts";
 import { sanitizeId } from "../../pacemaker/cib/attributes.ts";
 import { LanguageError } from "./syntax.ts";
 
 /** Elements that never get a generated id: they refer to another object, or have no id in the CIB. */
 const WITHOUT_ID = new Set([
+  COMMENT,
   "resource_ref",
   "role_ref",
   "role",

@@ -1,6 +1,6 @@
 /** The interface of all kinds of configuration objects: their section, how they are parsed and how they are printed. */
 import type { XmlElement } from "../../base/xml/node.ts";
-import type { Draft, ParseContext, PrintContext } from "./syntax.ts";
+import { type Draft, type ParseContext, type PrintContext, quoted } from "./syntax.ts";
 
 /** The sections of `<configuration>`. */
 export type SectionName =
@@ -45,7 +45,7 @@ export function takeDescription(words: {
 }
 
 /** Returns the line for the description, if there is one. */
-export function printDescription(element: XmlElement): readonly string[] {
+export function printDescription(element: XmlElement, context: PrintContext): readonly string[] {
   const text = element.attrs.get("description");
-  return text === undefined ? [] : [`description="${text}"`];
+  return text === undefined ? [] : [quoted("description", text, context)];
 }

@@ -11,6 +11,8 @@ import type { EditMessage } from "../message.ts";
 export interface SourceLine {
   readonly text: string;
   readonly line: number;
+  /** The lines with `#` since the command before. */
+  readonly comments: readonly string[];
 }
 
 /**
@@ -100,13 +102,20 @@ export function physicalLines(text: string): readonly string[] {
   return text.replace(/(\r\n?|\n)$/, "").split(LINE_END);
 }
 
+const isCommentLine = (line: string): boolean => line.trimStart().startsWith("#");
+
 /** Returns all commands of a text. Like crmsh, it drops an incomplete command at the end. */
 export function commandLines(text: string): readonly SourceLine[] {
   const joiner = new LineJoiner();
   const found: SourceLine[] = [];
+  let comments: string[] = [];
   for (const [index, physical] of physicalLines(text).entries()) {
     const joined = joiner.take(physical);
-    if (typeof joined === "object") found.push({ text: joined.text, line: index + 1 });
+    if (joined === "skip" && isCommentLine(physical))
+      comments.push(physical.replaceAll("\t", "    ").trim());
+    if (typeof joined !== "object") continue;
+    found.push({ text: joined.text, line: index + 1, comments });
+    comments = [];
   }
   return found;
 }

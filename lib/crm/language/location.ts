@@ -85,7 +85,7 @@ export const location: ObjectKind = {
     const head = ["location", attr(el, "id")];
     if (pattern !== undefined) head.push(`/${pattern}/`);
     else if (sets.length === 0) head.push(attr(el, "rsc"));
-    else head.push("{", ...printSetWords(sets, "role", -1), "}");
+    else head.push("{", ...printSetWords(sets, "role", -1, context), "}");
     if (isModern(context)) {
       for (const name of ["role", "resource-discovery"]) {
         const value = attr(el, name);
@@ -97,6 +97,6 @@ export const location: ObjectKind = {
       const score = attr(el, "score");
       head.push(`${score === undefined ? attr(el, "score-attribute") : scoreWord(score)}:`, node);
     }
-    return [head.join(" "), ...childrenOf(el, "rule").map(printRule)];
+    return [head.join(" "), ...childrenOf(el, "rule").map((rule) => printRule(rule, context))];
   },
 };

@@ -12,8 +12,6 @@ import {
 } from "./syntax.ts";
 
 const SECTIONS = new Set(["attributes", "utilization"]);
-/** The types of an ordinary cluster node, which are not shown. */
-const PLAIN_TYPES = new Set(["normal", "member"]);
 
 /** Returns the type to store. "normal" is the default, and newer schemas do not allow it. */
 function storedType(type: string | undefined, context: ParseContext): string | undefined {
@@ -61,11 +59,13 @@ export const node: ObjectKind = {
     const id = attr(el, "id") ?? "";
     const uname = attr(el, "uname") ?? id;
     const type = attr(el, "type");
-    const suffix = type === undefined || PLAIN_TYPES.has(type) ? "" : `:${type}`;
-    const head = id === uname ? "node" : `node ${quoted("$id", id)}`;
+    const isNewer = context.layout === "4.4.1";
+    const isPlain = type === undefined || type === "normal" || (type === "member" && !isNewer);
+    const suffix = isPlain ? "" : `:${type}`;
+    const head = id === uname ? "node" : `node ${isNewer ? `${id}:` : quoted("$id", id, context)}`;
     return [
       `${head} ${uname}${suffix}`,
-      ...printDescription(el),
+      ...printDescription(el, context),
       ...printSets(el, context, "attributes"),
     ];
   },

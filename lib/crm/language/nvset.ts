@@ -123,13 +123,13 @@ export function parsePlainPairs(
 }
 
 /** Returns the nvpairs of a set as words. */
-export function printPairs(set: XmlElement, { referenced }: PrintContext): readonly string[] {
+export function printPairs(set: XmlElement, context: PrintContext): readonly string[] {
   return childrenOf(set, "nvpair").map((pair) => {
     const reference = attr(pair, "id-ref");
     const name = attr(pair, "name");
     const id = attr(pair, "id") ?? "";
-    const own = referenced.has(id) ? `$${id}:` : "";
-    if (reference === undefined) return own + quoted(name ?? "", attr(pair, "value"));
+    const own = context.referenced.has(id) ? `$${id}:` : "";
+    if (reference === undefined) return own + quoted(name ?? "", attr(pair, "value"), context);
     return name === undefined ? `@${reference}` : `@${reference}:${name}`;
   });
 }
@@ -140,15 +140,15 @@ export function printSet(word: string, set: XmlElement, context: PrintContext): 
   const id = attr(set, "id") ?? "";
   const reference = attr(set, "id-ref");
   const score = attr(set, "score");
-  if (reference !== undefined) parts.push(quoted("$id-ref", reference));
-  else if (context.referenced.has(id)) parts.push(quoted("$id", id));
+  if (reference !== undefined) parts.push(quoted("$id-ref", reference, context));
+  else if (context.referenced.has(id)) parts.push(quoted("$id", id, context));
   if (score !== undefined) parts.push(`${scoreWord(score)}:`);
-  for (const rule of childrenOf(set, "rule")) parts.push(printRule(rule));
+  for (const rule of childrenOf(set, "rule")) parts.push(printRule(rule, context));
   parts.push(...printPairs(set, context));
   return parts.join(" ");
 }
 
-/** Returns a line for each set of a resource or node, in document order. Empty sets are left out. */
+/** Returns a line for each set of a resource or node, in document order. */
 export function printSets(
   owner: XmlElement,
   context: PrintContext,
@@ -157,7 +157,7 @@ export function printSets(
   const lines: string[] = [];
   for (const child of owner.children) {
     const word = setWord(child.name, instanceWord);
-    if (word !== undefined && !isEmptySet(child)) lines.push(printSet(word, child, context));
+    if (word !== undefined) lines.push(printSet(word, child, context));
   }
   return lines;
 }

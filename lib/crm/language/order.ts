@@ -13,13 +13,13 @@ import { booleanValue, orderKind, scoreOfWord, scoreWord } from "./score.ts";
 import { checkId, isModern, type PrintContext, syntaxError } from "./syntax.ts";
 
 /**
- * Returns the word before the colon. Newer schemas store `inf:`, `mandatory:` and `Mandatory:` in the same way; it is shown as
- * `inf:`, as in crmsh 1.2.6.
+ * Returns the word before the colon. Newer schemas store `inf:`, `mandatory:` and `Mandatory:` in the same way; the layout of
+ * crmsh 1.2.6 shows that as `inf:`.
  */
 function strengthWord(el: XmlElement, context: PrintContext): string | undefined {
   const [kind, score] = [attr(el, "kind"), attr(el, "score")];
   if (kind === undefined) return score === undefined ? undefined : scoreWord(score);
-  return kind === "Mandatory" && isModern(context) ? "inf" : kind;
+  return kind === "Mandatory" && isModern(context) && context.layout === "1.2.6" ? "inf" : kind;
 }
 
 export const order: ObjectKind = {
@@ -70,7 +70,7 @@ export const order: ObjectKind = {
     const head = ["order", attr(el, "id")];
     if (strength !== undefined) head.push(`${strength}:`);
     const sets = childrenOf(el, "resource_set");
-    if (sets.length > 0) head.push(...printSetWords(sets, "action", 2));
+    if (sets.length > 0) head.push(...printSetWords(sets, "action", 2, context));
     else {
       for (const prefix of ["first", "then"]) {
         const suffix = attr(el, `${prefix}-action`) ?? attr(el, `${prefix}-instance`);

@@ -1,8 +1,7 @@
 /** `primitive ID AGENT|@TEMPLATE …` and `rsc_template ID AGENT …`: agent, sets and operations. */
-import { attr, childrenOf, element, type XmlElement } from "../../base/xml/node.ts";
+import { attr, childrenOf, element, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { type ObjectKind, printDescription, takeDescription } from "./kind.ts";
 import {
-  isEmptySet,
   parseNvpair,
   parseSet,
   printPairs,
@@ -42,13 +41,28 @@ export const OP_ATTRIBUTES: readonly string[] = [
 ];
 
 /** True for attributes of `<op>` in this schema. From 3.0 on, operations have no `requires`. */
-function isOperationAttribute(name: string, { schema }: ParseContext): boolean {
+function isOperationAttribute(name: string, { schema }: { readonly schema: number }): boolean {
   return OP_ATTRIBUTES.includes(name) && !(name === "requires" && schema >= 300);
 }
 
 /** Returns the class of an agent that was typed without one. */
 export function impliedClass(type: string): string {
   return type.startsWith("fence_") ? "stonith" : "ocf";
+}
+
+/** Returns the provider of an agent that was typed without one, from those that have it. */
+function usualProvider(found: readonly string[]): string | undefined {
+  return found.length === 1
+    ? found[0]
+    : ["heartbeat", "pacemaker"].find((one) => found.includes(one));
+}
+
+/** For a whole text, which can come from another host: an agent that is missing here is one of heartbeat, as for crmsh. */
+export function orHeartbeat(providersOf: ParseContext["providersOf"]): ParseContext["providersOf"] {
+  return (type) => {
+    const found = providersOf(type);
+    return found.length === 0 ? ["heartbeat"] : found;
+  };
 }
 
 /**
@@ -75,26 +89,18 @@ function parseAgent(
   let provider = parts.length === 3 ? parts[1] : undefined;
   if (provider === undefined) {
     const found = context.providersOf(type);
-    const usual = ["heartbeat", "pacemaker"].find((p) => found.includes(p));
-    if (isModern(context) && usual !== undefined && found.length > 1) {
-      return new Map([
-        ["class", standard],
-        ["provider", usual],
-        ["type", type],
-      ]);
-    }
-    if (found.length !== 1) {
+    provider = isModern(context) ? usualProvider(found) : found.length === 1 ? found[0] : undefined;
+    if (provider === undefined) {
       const which = found.length > 1 ? ` (one of ${found.join(", ")})` : "";
       throw new LanguageError(
         `provider could not be determined for ${word}${which}`,
         `syntax in primitive: ${rest.join(" ")}`,
       );
     }
-    provider = found[0];
   }
   return new Map([
     ["class", standard],
-    ["provider", provider ?? ""],
+    ["provider", provider],
     ["type", type],
   ]);
 }
@@ -190,19 +196,32 @@ function addOperation(
   return element("operations", operations.attrs, [...operations.children, op]);
 }
 
-/** Returns an operation as one line: `op monitor interval="10s" timeout="20s" OCF_CHECK_LEVEL="10"`. */
-export function printOperation(op: XmlElement, context: PrintContext): string {
+/** Returns whether the pairs of an operation's set would be read as that set if they followed its attributes. */
+function fitsInline(set: XmlElement, context: PrintContext): boolean {
+  const isPlain = (pair: XmlElement): boolean =>
+    pair.attrs.has("value") &&
+    !context.referenced.has(idOf(pair)) &&
+    !isOperationAttribute(attr(pair, "name") ?? "", context);
+  const isBare = set.attrs.size === 1 && !context.referenced.has(idOf(set));
+  return set.name === "instance_attributes" && isBare && set.children.every(isPlain);
+}
+
+/** Returns the lines of an operation, such as `op monitor interval="10s" timeout="20s" OCF_CHECK_LEVEL="10"`. */
+function printOperation(op: XmlElement, context: PrintContext): readonly string[] {
   const parts = ["op", attr(op, "name") ?? ""];
   for (const [name, value] of op.attrs) {
-    if (name !== "name" && name !== "id") parts.push(quoted(name, value));
+    if (name !== "name" && name !== "id") parts.push(quoted(name, value, context));
   }
-  const [first, ...others] = op.children.filter((c) => !isEmptySet(c));
-  for (const set of first === undefined ? [] : [first, ...others]) {
-    if (set.name === "meta_attributes") parts.push("op_meta");
-    else if (set !== first) parts.push("op_params");
-    parts.push(...printPairs(set, context));
-  }
-  return parts.join(" ");
+  const sets = op.children.map((set) =>
+    printSet(set.name === "meta_attributes" ? "op_meta" : "op_params", set, context),
+  );
+  // crmsh 4.4.1 prints the description twice.
+  if (context.layout === "4.4.1")
+    return [parts.join(" "), ...printDescription(op, context), ...sets];
+  const [first] = op.children;
+  const isInline = first !== undefined && (fitsInline(first, context) || !isModern(context));
+  const inline = isInline ? printPairs(first, context) : [];
+  return [[...parts, ...inline, ...sets.slice(isInline ? 1 : 0)].join(" ")];
 }
 
 function printOperations(operations: XmlElement, context: PrintContext): readonly string[] {
@@ -210,24 +229,32 @@ function printOperations(operations: XmlElement, context: PrintContext): readonl
   const id = attr(operations, "id");
   const reference = attr(operations, "id-ref");
   // crmsh prints two spaces before $id-ref.
-  if (reference !== undefined) lines.push(`operations  ${quoted("$id-ref", reference)}`);
-  else if (id !== undefined) lines.push(`operations ${quoted("$id", id)}`);
-  return [...lines, ...childrenOf(operations, "op").map((op) => printOperation(op, context))];
+  if (reference !== undefined) lines.push(`operations  ${quoted("$id-ref", reference, context)}`);
+  else if (id !== undefined) lines.push(`operations ${quoted("$id", id, context)}`);
+  return [...lines, ...childrenOf(operations, "op").flatMap((op) => printOperation(op, context))];
+}
+
+/** crmsh 4.4.1 leaves out `ocf:heartbeat:`. That stays here if this host would take the short name for another agent. */
+function agentWord(el: XmlElement, { layout, providersOf }: PrintContext): string {
+  const template = attr(el, "template");
+  if (template !== undefined) return `@${template}`;
+  const type = attr(el, "type") ?? "";
+  const whole = [attr(el, "class"), attr(el, "provider"), type]
+    .filter((p) => p !== undefined)
+    .join(":");
+  if (layout !== "4.4.1" || whole !== `${impliedClass(type)}:heartbeat:${type}`) return whole;
+  return usualProvider(providersOf(type)) === "heartbeat" ? type : whole;
 }
 
 function printResource(keyword: string, el: XmlElement, context: PrintContext): readonly string[] {
-  const template = attr(el, "template");
-  const agent = ["class", "provider", "type"]
-    .map((a) => attr(el, a))
-    .filter((p) => p !== undefined);
   const lines = [
-    `${keyword} ${attr(el, "id")} ${template === undefined ? agent.join(":") : `@${template}`}`,
-    ...printDescription(el),
+    `${keyword} ${attr(el, "id")} ${agentWord(el, context)}`,
+    ...printDescription(el, context),
   ];
   for (const child of el.children) {
     const word = setWord(child.name);
     if (child.name === "operations") lines.push(...printOperations(child, context));
-    else if (word !== undefined && !isEmptySet(child)) lines.push(printSet(word, child, context));
+    else if (word !== undefined) lines.push(printSet(word, child, context));
   }
   return lines;
 }

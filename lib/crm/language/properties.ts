@@ -39,9 +39,10 @@ function settings(word: string, name: string, section: SectionName): ObjectKind 
       return { element: element(name, attrs, [...rules, ...pairs]) };
     },
     print(el, context) {
+      const id = attr(el, "id") ?? "";
       return [
-        `${word} ${quoted("$id", attr(el, "id") ?? "")}`,
-        ...childrenOf(el, "rule").map(printRule),
+        `${word} ${context.layout === "4.4.1" ? `${id}:` : quoted("$id", id, context)}`,
+        ...childrenOf(el, "rule").map((rule) => printRule(rule, context)),
         ...printPairs(el, context),
       ];
     },

@@ -1,7 +1,14 @@
 /** Resources in constraints: single ones with a role or action, and resource sets with ( ) and [ ] (SHELL.md "Resource sets"). */
 import { attr, element, type XmlElement } from "../../base/xml/node.ts";
 import { booleanValue } from "./score.ts";
-import { isModern, LanguageError, type ParseContext, quoted, syntaxError } from "./syntax.ts";
+import {
+  isModern,
+  LanguageError,
+  type ParseContext,
+  type PrintContext,
+  quoted,
+  syntaxError,
+} from "./syntax.ts";
 
 /** The meaning of the word after a resource and a colon. */
 export type MemberSuffix = "role" | "action";
@@ -149,6 +156,7 @@ export function printSetWords(
   sets: readonly XmlElement[],
   kind: MemberSuffix,
   simpleCount: number,
+  context: PrintContext,
 ): readonly string[] {
   const words: string[] = [];
   let members = 0;
@@ -158,7 +166,7 @@ export function printSetWords(
     const refs = set.children.map((ref) => printMember(attr(ref, "id") ?? "", attr(set, kind)));
     members += refs.length;
     if (requireAll !== "true") {
-      const extra = sequential === "true" ? [quoted("sequential", "true")] : [];
+      const extra = sequential === "true" ? [quoted("sequential", "true", context)] : [];
       words.push("[", ...refs, ...extra, "]");
     } else if (sequential !== "true") words.push("(", ...refs, ")");
     else words.push(...refs);

@@ -1,9 +1,20 @@
 /** `role ID RIGHT SPEC …`: what a role can read and write. */
 import { attr, element, type XmlElement } from "../../base/xml/node.ts";
 import { type ObjectKind, printDescription, takeDescription } from "./kind.ts";
-import { checkId, isModern, type ParseContext, syntaxError, Words } from "./syntax.ts";
+import {
+  checkId,
+  isModern,
+  type ParseContext,
+  type PrintContext,
+  quoted,
+  syntaxError,
+  valueWord,
+  Words,
+} from "./syntax.ts";
 
 const RIGHTS = new Set(["read", "write", "deny"]);
+
+const OBJECT_ATTRS = ["xpath", "reference", "object-type"];
 
 const primitiveOf = (id: string) => `//primitive[@id='${id}']`;
 const nvpairNamed = (name: string) => `/nvpair[@name='${name}']`;
@@ -146,7 +157,9 @@ export function parsePermission(
   for (; !words.done && !RIGHTS.has(words.peek() ?? ""); specs++) {
     const spec = parseSpec(words.next(), modern);
     if (spec === undefined) throw syntaxError(command, rest);
-    const another = modern && specs > 0 && !("attribute" in spec);
+    // crmsh 4.4.1 prints an attribute before its object.
+    const hasObject = [...(all.at(-1)?.keys() ?? [])].some((name) => OBJECT_ATTRS.includes(name));
+    const another = modern && hasObject && !("attribute" in spec);
     if (another) all.push(new Map([["kind", right]]));
     for (const [name, value] of Object.entries(spec)) all.at(-1)?.set(name, value);
   }
@@ -154,15 +167,21 @@ export function parsePermission(
   return all.map((attrs) => element(modern ? "acl_permission" : right, attrs));
 }
 
-export function printPermission(permission: XmlElement): string {
+/** The order in which crmsh 4.4.1 prints the attributes of a permission. */
+const NEWER_ORDER = ["description", "xpath", "reference", "attribute", "object-type"];
+
+export function printPermission(permission: XmlElement, context: PrintContext): string {
+  const isNewer = context.layout === "4.4.1";
   const parts = [attr(permission, "kind") ?? permission.name];
-  for (const [name, value] of permission.attrs) {
-    if (name === "xpath") parts.push(shortcutWord(value) ?? `xpath:"${value}"`);
+  for (const name of isNewer ? NEWER_ORDER : permission.attrs.keys()) {
+    const value = attr(permission, name);
+    if (value === undefined) continue;
+    if (name === "xpath") parts.push(shortcutWord(value) ?? `xpath:${valueWord(value, context)}`);
     else if (name === "ref" || name === "reference") parts.push(`ref:${value}`);
     else if (name === "tag") parts.push(`tag:${value}`);
     else if (name === "object-type") parts.push(`type:${value}`);
-    else if (name === "attribute") parts.push(`attribute:${value}`);
-    else if (name === "description") parts.push(`description="${value}"`);
+    else if (name === "attribute") parts.push(`${isNewer ? "attr" : "attribute"}:${value}`);
+    else if (name === "description") parts.push(quoted(name, value, context));
   }
   return parts.join(" ");
 }
@@ -183,7 +202,8 @@ export const role: ObjectKind = {
     if (permissions.length === 0) throw syntaxError("role", all);
     return { element: element("acl_role", { id, description }, permissions) };
   },
-  print(el) {
-    return [`role ${attr(el, "id")}`, ...printDescription(el), ...el.children.map(printPermission)];
+  print(el, context) {
+    const permissions = el.children.map((one) => printPermission(one, context));
+    return [`role ${attr(el, "id")}`, ...printDescription(el, context), ...permissions];
   },
 };

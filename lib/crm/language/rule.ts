@@ -2,11 +2,14 @@
 import { attr, child, element, type XmlElement } from "../../base/xml/node.ts";
 import { scoreAttr, scoreWord } from "./score.ts";
 import {
+  inQuotes,
   isModern,
   LanguageError,
   type ParseContext,
+  type PrintContext,
   quoted,
   syntaxError,
+  valueWord,
   type Words,
 } from "./syntax.ts";
 
@@ -119,22 +122,25 @@ function parseDate(words: Words, rest: readonly string[], context: ParseContext)
 }
 
 /** Returns a rule as words: `rule $id="l1-rule" 100: #uname eq node1`. */
-export function printRule(rule: XmlElement): string {
+export function printRule(rule: XmlElement, context: PrintContext): string {
   const reference = attr(rule, "id-ref");
-  if (reference !== undefined) return `rule ${quoted("$id-ref", reference)}`;
-  const parts = ["rule", quoted("$id", attr(rule, "id") ?? "")];
+  if (reference !== undefined) return `rule ${quoted("$id-ref", reference, context)}`;
+  const isShort = context.layout === "4.4.1";
+  const id = attr(rule, "id") ?? "";
+  const parts = ["rule"];
+  if (!isShort || context.referenced.has(id)) parts.push(quoted("$id", id, context));
   const role = attr(rule, "role");
-  if (role !== undefined) parts.push(quoted("$role", role));
+  if (role !== undefined) parts.push(quoted("$role", role, context));
   const score = attr(rule, "score");
   const scored = score === undefined ? attr(rule, "score-attribute") : scoreWord(score);
-  if (scored !== undefined) parts.push(`${scored}:`);
+  if (scored !== undefined && !(isShort && scored === "inf")) parts.push(`${scored}:`);
   const operator = attr(rule, "boolean-op") ?? "and";
-  parts.push(rule.children.map(printExpression).join(` ${operator} `));
+  parts.push(rule.children.map((one) => printExpression(one, context)).join(` ${operator} `));
   return parts.join(" ");
 }
 
-function printExpression(expression: XmlElement): string {
-  if (expression.name === "date_expression") return printDate(expression);
+function printExpression(expression: XmlElement, context: PrintContext): string {
+  if (expression.name === "date_expression") return printDate(expression, context);
   const operation = attr(expression, "operation") ?? "";
   const attribute = attr(expression, "attribute") ?? "";
   if (UNARY.has(operation)) return `${operation} ${attribute}`;
@@ -142,22 +148,25 @@ function printExpression(expression: XmlElement): string {
   const source = attr(expression, "value-source");
   const plain = attr(expression, "value") ?? "";
   const value = source === undefined || source === "literal" ? plain : `${source}{${plain}}`;
-  const shown = value === "" || /[\s'"]/.test(value) ? `"${value}"` : value;
+  const shown = value === "" || /[\s'"\\]/.test(value) ? inQuotes(value) : value;
   return `${attribute} ${type === undefined ? "" : `${type}:`}${operation} ${shown}`;
 }
 
-function printDate(expression: XmlElement): string {
+function printDate(expression: XmlElement, context: PrintContext): string {
   const operation = attr(expression, "operation") ?? "in_range";
-  if (operation === "lt") return `date lt "${attr(expression, "end") ?? ""}"`;
-  if (operation === "gt") return `date gt "${attr(expression, "start") ?? ""}"`;
-  const parts = ["date", operation];
+  if (operation === "lt" || operation === "gt") {
+    const bound = attr(expression, operation === "lt" ? "end" : "start") ?? "";
+    return `date ${operation} ${valueWord(bound, context)}`;
+  }
+  const short = operation === "in_range" ? "in" : "spec";
+  const parts = ["date", context.layout === "4.4.1" ? short : operation];
   for (const name of ["start", "end"]) {
     const value = attr(expression, name);
-    if (value !== undefined) parts.push(quoted(name, value));
+    if (value !== undefined) parts.push(quoted(name, value, context));
   }
   const units = child(expression, "duration") ?? child(expression, "date_spec");
   for (const [name, value] of units?.attrs ?? []) {
-    if (name !== "id") parts.push(quoted(name, value));
+    if (name !== "id") parts.push(quoted(name, value, context));
   }
   return parts.join(" ");
 }

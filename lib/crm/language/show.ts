@@ -1,12 +1,22 @@
 /**
- * Prints objects in the syntax of crmsh 1.2.6 (SHELL.md "How objects are shown"). An object that this syntax cannot express is printed
+ * Prints objects in the syntax of crmsh (SHELL.md "How objects are shown"). An object that this syntax cannot express is printed
  * as XML. To find that out, the printed text is parsed again and compared.
  */
 
 import { visibleText, visibleXml } from "../../base/visible-text.ts";
-import { attr, COMMENT, element, type XmlElement } from "../../base/xml/node.ts";
+import {
+  attr,
+  COMMENT,
+  element,
+  idOf,
+  mapElements,
+  withChildren,
+  type XmlElement,
+} from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
+import { withComments } from "../../pacemaker/cib/comments.ts";
 import { withStoredOptions } from "../../pacemaker/cib/plugin-stack.ts";
+import { commentLines, withCommentLines } from "./comments.ts";
 import { RESOURCE_ELEMENTS } from "./group.ts";
 import { assignIds } from "./ids.ts";
 import { lowerKeywords } from "./keywords.ts";
@@ -26,18 +36,33 @@ export interface PrintedObject {
 
 const CONTINUED = " \\\n";
 
-/** Returns one object as text, without a final newline. */
+/** Returns one object as text, after its comments and without a final newline. */
 export function showObject(el: XmlElement, kind: ObjectKind, context: PrintContext): PrintedObject {
-  const clean = sanitize(hasNewPluginNames(context) ? withStoredOptions(el) : el);
-  const lines = kind.print(clean, context);
+  const stored = hasNewPluginNames(context) ? withStoredOptions(el) : el;
+  const clean = sanitize(stored);
+  const comments = commentLines(el)
+    .map((line) => `${line}\n`)
+    .join("");
+  const lines = kind.print(context.layout === "4.4.1" ? sanitize(stored, true) : clean, context);
   if (isLossless(clean, kind, lines, context)) {
-    return { text: lines.join(`${CONTINUED}\t`), isCrmSyntax: true };
+    return { text: comments + lines.join(`${CONTINUED}\t`), isCrmSyntax: true };
   }
-  const xml = visibleXml(writeXml(withSection(clean, kind)))
+  // The members of a container are not shown again, so their comments stay in its XML.
+  const whole = withComments(withMemberComments(clean, stored), []);
+  const xml = visibleXml(writeXml(withSection(whole, kind)))
     .trimEnd()
     .split("\n")
     .join(CONTINUED);
-  return { text: `xml ${xml}`, isCrmSyntax: false };
+  return { text: `${comments}xml ${xml}`, isCrmSyntax: false };
+}
+
+function withMemberComments(clean: XmlElement, stored: XmlElement): XmlElement {
+  const children = clean.children.map((part) => {
+    const isMember = RESOURCE_ELEMENTS.has(part.name);
+    const known = isMember && stored.children.find((one) => idOf(one) === idOf(part));
+    return known ? withMemberComments(part, known) : part;
+  });
+  return withCommentLines(withChildren(clean, children), commentLines(stored));
 }
 
 /** True if parsing the lines gives the same object. */
@@ -55,17 +80,19 @@ function isLossless(
   const readBack: ParseContext = {
     schema: context.schema,
     nodeNames: context.nodeNames,
-    providersOf: () => [],
+    providersOf: context.providersOf,
     resolveSet: (_name, reference) => reference,
   };
-  const bare = withoutMembers(clean);
+  const own = withoutMembers(clean);
+  const bare = context.layout === "4.4.1" ? mapElements(own, withRulesFirst) : own;
   try {
     const draft = kind.parse(lowerKeywords(splitWords(text)).slice(1), readBack);
     // A member can have the name of a keyword.
     const members = clean.children.filter((c) => RESOURCE_ELEMENTS.has(c.name));
     if ((draft.members ?? []).length !== members.length) return false;
     return (
-      canonical(assignIds(draft.element, bare, new Set(), isModern(context))) === canonical(bare)
+      canonical(assignIds(sanitize(draft.element), bare, new Set(), isModern(context))) ===
+      canonical(bare)
     );
   } catch {
     return false;
@@ -73,7 +100,7 @@ function isLossless(
 }
 
 /** Removes what has no meaning: comments, empty sets, and values that are the default. */
-export function sanitize(el: XmlElement): XmlElement {
+export function sanitize(el: XmlElement, keepsEmptySets = false): XmlElement {
   const attrs = new Map(el.attrs);
   if (el.name === "rule" && attrs.get("boolean-op") === "and") attrs.delete("boolean-op");
   if (el.name === "expression" && attrs.get("type") === "string") attrs.delete("type");
@@ -84,9 +111,23 @@ export function sanitize(el: XmlElement): XmlElement {
   }
   const children = el.children
     .filter((c) => c.name !== COMMENT)
-    .filter((c) => setWord(c.name) === undefined || !isEmptySet(c))
+    .filter((c) => keepsEmptySets || setWord(c.name) === undefined || !isEmptySet(c))
     .filter((c) => c.name !== "operations" || c.children.length > 0 || c.attrs.size > 0);
-  return element(el.name, attrs, children.map(sanitize), el.text);
+  return element(
+    el.name,
+    attrs,
+    children.map((c) => sanitize(c, keepsEmptySets)),
+    el.text,
+  );
+}
+
+/** The place of a rule among the pairs of a set has no meaning. */
+function withRulesFirst(el: XmlElement): XmlElement {
+  const isPair = ({ name }: XmlElement): number => +(name === "nvpair");
+  return withChildren(
+    el,
+    el.children.toSorted((a, b) => isPair(a) - isPair(b)),
+  );
 }
 
 function withoutMembers(el: XmlElement): XmlElement {

@@ -2,8 +2,10 @@
  * Shared by the parsers of all kinds of objects: a cursor over the words, the context that the grammar depends on, and the error
  * for invalid input. SHELL.md "The grammar" describes all kinds on one page.
  */
+
 import { CrmError } from "../../base/error.ts";
 import { didYouMean } from "../../base/nearest.ts";
+import type { TextLayout } from "../../base/text-layout.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 
 /** What parsing depends on in the configuration and on the host. */
@@ -35,8 +37,9 @@ export interface Draft {
   readonly members?: readonly string[];
 }
 
-/** What printing depends on in the configuration. */
-export interface PrintContext {
+/** What printing depends on in the configuration and on the host. */
+export interface PrintContext extends Pick<ParseContext, "providersOf"> {
+  readonly layout: TextLayout;
   readonly schema: number;
   readonly nodeNames: readonly string[];
   /** The ids of elements that others refer to: their `$id` is shown. */
@@ -105,7 +108,15 @@ export function checkId(id: string): string {
   return id;
 }
 
+/** Returns a value in double quotes. A backslash needs another one only where it would escape something. */
+export const inQuotes = (value: string): string => `"${value.replace(/"|\\(?=["\\]|$)/g, "\\$&")}"`;
+
+/** Returns a value as a word. crmsh 4.4.1 leaves out the quotes of a simple one. */
+export function valueWord(value: string, { layout }: PrintContext): string {
+  return layout === "4.4.1" && /^[\w.-]+$/.test(value) ? value : inQuotes(value);
+}
+
 /** Returns `name="value"`, or only the name if there is no value. */
-export function quoted(name: string, value: string | undefined): string {
-  return value === undefined ? name : `${name}="${value}"`;
+export function quoted(name: string, value: string | undefined, context: PrintContext): string {
+  return value === undefined ? name : `${name}=${valueWord(value, context)}`;
 }

@@ -38,10 +38,10 @@ export const ticket: ObjectKind = {
     if (member.suffix !== undefined) attrs.set("rsc-role", member.suffix);
     return { element: element("rsc_ticket", new Map([...attrs, ...last])) };
   },
-  print(el) {
+  print(el, context) {
     const head = ["rsc_ticket", attr(el, "id"), `${attr(el, "ticket")}:`];
     const sets = childrenOf(el, "resource_set");
-    if (sets.length > 0) head.push(...printSetWords(sets, "role", 1));
+    if (sets.length > 0) head.push(...printSetWords(sets, "role", 1, context));
     else head.push(printMember(attr(el, "rsc") ?? "", attr(el, "rsc-role")));
     const policy = attr(el, "loss-policy");
     if (policy !== undefined) head.push(`loss-policy=${policy}`);

@@ -1,5 +1,5 @@
 /** `user ID role:ROLE …` (in older schemas also with individual rights), `acl_target ID ROLE …`, `acl_group ID ROLE …`. */
-import { attr, childrenOf, element, type XmlElement } from "../../base/xml/node.ts";
+import { attr, childrenOf, element, idOf, type XmlElement } from "../../base/xml/node.ts";
 import type { ObjectKind } from "./kind.ts";
 import { parsePermission, printPermission } from "./role.ts";
 import { checkId, isModern, syntaxError, Words } from "./syntax.ts";
@@ -26,9 +26,9 @@ export const user: ObjectKind = {
     // From schema 2.0 on, users are called targets.
     return { element: element(modern ? "acl_target" : "acl_user", { id }, children) };
   },
-  print(el) {
+  print(el, context) {
     const lines = el.children.map((c) =>
-      c.name === "role_ref" ? `role:${attr(c, "id")}` : printPermission(c),
+      c.name === "role_ref" ? `role:${attr(c, "id")}` : printPermission(c, context),
     );
     return [`user ${attr(el, "id")}`, ...lines];
   },
@@ -47,9 +47,9 @@ function target(word: string): ObjectKind {
       if (children.length === 0) throw syntaxError(word, [id ?? ""]);
       return { element: element(word, { id: checkId(id ?? "") }, children) };
     },
-    print(el) {
-      const roles = childrenOf(el, "role").map((r) => attr(r, "id"));
-      return [[word, attr(el, "id"), ...roles].join(" ")];
+    print(el, { layout }) {
+      const lines = [`${word} ${idOf(el)}`, ...childrenOf(el, "role").map(idOf)];
+      return layout === "4.4.1" ? lines : [lines.join(" ")];
     },
   };
 }

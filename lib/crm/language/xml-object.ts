@@ -4,8 +4,9 @@
  */
 
 import { XmlError } from "../../base/xml/error.ts";
-import { attr, COMMENT, element, type XmlElement } from "../../base/xml/node.ts";
+import { attr, element, type XmlElement } from "../../base/xml/node.ts";
 import { parseXml } from "../../base/xml/parse.ts";
+import { elementsIn, withObjectComments } from "../../pacemaker/cib/comments.ts";
 import type { ObjectKind } from "./kind.ts";
 import { kindOfElement, kinds } from "./kinds.ts";
 import { opDefaults } from "./properties.ts";
@@ -20,7 +21,7 @@ export interface XmlObject {
 /** Parses one object. @throws LanguageError */
 export function readXmlObject(text: string): XmlObject {
   const outer = parse(text);
-  const [only, ...more] = outer.children.filter((c) => c.name !== COMMENT);
+  const [only, ...more] = elementsIn(outer);
   const inSection = only && more.length === 0 ? kindOfElement(only, outer.name) : undefined;
   if (only !== undefined && inSection !== undefined) return withCheckedId(inSection, only);
   // Other crmsh versions save defaults without their section. Only op_defaults can have rules about operations.
@@ -55,7 +56,7 @@ function withCheckedId(kind: ObjectKind, object: XmlElement): XmlObject {
 
 function parse(text: string): XmlElement {
   try {
-    return parseXml(text, "xml");
+    return withObjectComments(parseXml(text, "xml", { comments: true }));
   } catch (error) {
     if (!(error instanceof XmlError)) throw error;
     throw new LanguageError(

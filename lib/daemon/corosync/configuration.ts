@@ -16,6 +16,7 @@ import {
   readConfig,
   readService,
 } from "../../corosync/conf/config.ts";
+import { missingConfText } from "../../corosync/conf/path.ts";
 import type { IpVersion } from "../../corosync/conf/totem.ts";
 import {
   findLocalNode,
@@ -50,7 +51,8 @@ export class ConfigurationError extends Error {
 /** Reads the file and its key; returns error lines if anything is wrong. */
 function readFiles(file: string): LoadedConfiguration | readonly string[] {
   const data = readWhole(file, inputs.corosyncConf);
-  if (data === undefined) return [`Can't read file ${file}: No such file or directory`];
+  if (data === undefined)
+    return [`Can't read file ${file}: No such file or directory`, missingConfText(file)];
   if (isRejection(data)) return [data.text];
   const { config, problems } = readConfig(decodeText(data), file);
   const lines = problems.map((problem) => problemText(file, problem));

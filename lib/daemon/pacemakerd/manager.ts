@@ -121,6 +121,7 @@ function configOf(
     seed: Buffer.from(entropyBytes(32)).toString("hex"),
     bootId: bootIdentity(),
     form: place.form,
+    hasVotequorum: place.hasVotequorum === true,
     ...(place.clusterName === undefined ? {} : { clusterName: place.clusterName }),
     listedNodes: place.listedNodes ?? [],
     cibFolder: CIB_FOLDER,

@@ -2,11 +2,13 @@
  * pacemakerd's connections to corosync. lib/pacemaker/manager/ring-client.ts decides what to request and how to react
  * to the answers; this file has the connections, and the requests to the configuration map that are made only once.
  */
+
 import { limits } from "../../base/limits.ts";
 import { type CmapClient, connectCmap } from "../../client/cmap.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import { connectCpg } from "../../client/cpg.ts";
 import { readRingTimers } from "../../client/ring-timers.ts";
+import { UNLISTED_QUORUM_KEY } from "../../corosync/conf/keys.ts";
 import { LINKS } from "../../corosync/conf/nodes.ts";
 import type { RingEffect, RingEvent, RingTimers } from "../../pacemaker/manager/api.ts";
 import {
@@ -26,6 +28,7 @@ export interface NodeIdentity {
   readonly nodeId: number;
   readonly nodeName: string;
   readonly form: "legacy" | "nodelist";
+  readonly hasVotequorum?: boolean;
   readonly clusterName: string | undefined;
   readonly ringTimers: RingTimers;
   /** The nodes of the nodelist whose names are known. */
@@ -69,6 +72,7 @@ export async function readNodeIdentity(ipc: IpcTransport, hostName: string): Pro
       nodeName: names.get(nodeId) ?? hostName,
       listedNodes: [...names],
       form: listed ? "nodelist" : "legacy",
+      hasVotequorum: listed || (await cmap.getNumber(UNLISTED_QUORUM_KEY)) === 1,
       clusterName: await cmap.getString("totem.cluster_name"),
       ringTimers: await readRingTimers(cmap, DEFAULT_TOKEN_MS),
     };

@@ -21,6 +21,7 @@ import { openControl } from "../../control/command/ports.ts";
 import { statusIn } from "../../control/command/status-in.ts";
 import { configurationOf } from "../../crm/objects.ts";
 import { clusterInstant } from "../../host/local-time.ts";
+import { withCommentsOf } from "../../pacemaker/cib/comments.ts";
 import { cibDoc } from "../../pacemaker/cib/document.ts";
 import { maskStashed, stashedIn } from "../../pacemaker/history/masking.ts";
 import {
@@ -143,7 +144,9 @@ export function restoreVersion(
 ): Promise<string> {
   return carryOut(session, force, (now) => {
     const including = (...more: readonly FactKind[]) =>
-      isExact ? doc.root : withPresentFacts(doc.root, now, [...asked, ...more]);
+      isExact
+        ? withCommentsOf(now, doc.root)
+        : withPresentFacts(doc.root, now, [...asked, ...more]);
     const root = including();
     const notes = keptText(root, including);
     const state = `that of version ${version}`;

@@ -11,6 +11,7 @@ import { isVersionedDigest } from "../../base/xml/digest.ts";
 import { mergeTrees } from "../../base/xml/merge.ts";
 import {
   attr,
+  COMMENT,
   element,
   withAppended,
   withAttr,
@@ -76,6 +77,7 @@ function matchesId(node: XmlElement, wanted: XmlElement): boolean {
 }
 
 function identityOf(node: XmlElement): string {
+  if (node.name === COMMENT) return `${COMMENT} ${node.text}`;
   return node.attrs.has("id") ? `${node.name} ${attr(node, "id")}` : node.name;
 }
 

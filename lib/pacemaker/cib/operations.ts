@@ -156,7 +156,8 @@ function finish(
   const configurationChanged =
     rewrites(doc, request, edited) || changedConfiguration(doc.root, edited);
   const given = cibDoc(edited);
-  if (request.op !== "cib_apply_diff" && isOlder(doc, given)) {
+  const mayBeOlder = request.op === "cib_apply_diff" && context.takesOlderPatch === true;
+  if (!mayBeOlder && isOlder(doc, given)) {
     const text = `${versionText(given.version)} is older than ${versionText(doc.version)}`;
     return refuse(Rc.oldData, text);
   }

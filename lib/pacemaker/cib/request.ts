@@ -44,6 +44,9 @@ export const CIB_NO_STATUS = "quorate-no-status";
 /** Attribute of a request, "1", and of its reply: the name under which the client can make a stop that ends with its connection. */
 export const CIB_AUTHOR = "quorate-author";
 
+/** Attribute of a reply, "1": the cluster keeps the comments of the configuration. */
+export const CIB_COMMENTS = "quorate-comments";
+
 /** In a request: a resource agent has started the tool. */
 export const CIB_BY_AGENT = "quorate-by-agent";
 
@@ -79,6 +82,8 @@ export interface CibRequest {
 
 /** Circumstances of a request. */
 export interface CibContext {
+  /** A patch without versions can set an older one, as with 0.4.0. */
+  readonly takesOlderPatch?: boolean;
   /** Epoch seconds; for cib-last-written. */
   readonly now: number;
   /** Offset of the time printed in cib-last-written, seconds east of UTC. */

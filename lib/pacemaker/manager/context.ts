@@ -58,6 +58,8 @@ export class Context {
   watchdog: WatchdogConfig | undefined;
   /** The protocol level of this membership (protocol/negotiation.ts). Whatever changes messages or replicated state depends on it. */
   level: number;
+  /** All members can keep the comments of the configuration. Otherwise the CIB has none. */
+  keepsComments = true;
   /** This node is isolated: its messages are delivered only to itself (isolation.ts). */
   isIsolated = false;
   /** When the first message was sent since the ring last delivered anything. */

@@ -224,7 +224,7 @@ export class MessageHandler {
   private applyRequest(request: MessageOf<"request">, node: NodeName, own: boolean): void {
     const { doc: before, shared } = this.context;
     const applied = shared.result([request, before, node.uname], () =>
-      applyRequestMessage(before, request, node.uname),
+      applyRequestMessage(before, request, node.uname, this.context),
     );
     const doc = withKnownNodes(before, applied.doc, request);
     const changed = this.state.set(request.op, doc);

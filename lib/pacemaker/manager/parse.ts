@@ -1,8 +1,7 @@
 /** Parses XML from another process without throwing. */
 import { CrmError } from "../../base/error.ts";
-import { limits } from "../../base/limits.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
-import { parseXml } from "../../base/xml/parse.ts";
+import { type ParseOptions, parseXml } from "../../base/xml/parse.ts";
 import type { Context } from "./context.ts";
 import type { Message } from "./messages.ts";
 
@@ -26,9 +25,9 @@ export function integerIn(text: string | undefined, byDefault = 0): number {
 export function tryParse(
   text: string,
   what: string,
-  maxBytes = limits.xmlDocumentBytes,
+  options?: ParseOptions,
 ): XmlElement | undefined {
-  return unlessInvalid(() => parseXml(text, what, { maxBytes }));
+  return unlessInvalid(() => parseXml(text, what, options));
 }
 
 /** Returns the XML in a delivered message, or undefined if it is not well-formed. */

@@ -5,6 +5,7 @@
 
 import { attr, type XmlElement } from "../../base/xml/node.ts";
 import { CAUSE } from "../cib/causes.ts";
+import { docWithoutComments } from "../cib/comments.ts";
 import type { CibDoc } from "../cib/document.ts";
 import type {
   ConfigurationEntry,
@@ -72,7 +73,9 @@ export class Recorder {
 
   private add(id: string, facts: Facts<HistoryEntry>, version?: CibDoc): void {
     const entry = { ...facts, id, at: this.context.epochMs() };
-    this.context.effect({ kind: "record", entry, ...(version && { version }) });
+    // The history is read by 0.4.0 too, whose patches count no comments.
+    const bare = version && { version: docWithoutComments(version) };
+    this.context.effect({ kind: "record", entry, ...bare });
   }
 
   /** A request has changed the configuration. @param isAgents an agent has written attributes */

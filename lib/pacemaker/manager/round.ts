@@ -6,6 +6,7 @@
 
 import { limits } from "../../base/limits.ts";
 import { writeXml } from "../../base/xml/write.ts";
+import { docWithoutComments } from "../cib/comments.ts";
 import { type CibDoc, cibDoc } from "../cib/document.ts";
 import type { GroupMember } from "./api.ts";
 import type { Durable, Rank } from "./cib/durable.ts";
@@ -23,6 +24,9 @@ import { remotesKnown } from "./remote/memory.ts";
 import type { ReplicatedState } from "./replicated-state.ts";
 import type { Standings } from "./standings/standings.ts";
 import type { Timekeeper } from "./timekeeper.ts";
+
+const COMMENTS_DROPPED =
+  "Dropping the comments of the configuration: a member runs a release that cannot keep them";
 
 /** With what a membership begins. */
 export interface RoundResult {
@@ -151,7 +155,8 @@ export class Round {
       // The difference may be one that does not survive the transfer.
       const isOurs = sender === this.context.config.nodeId && !membership.verdict!.diverged;
       if (isOurs) return this.port.state.doc;
-      const root = tryParse(message.body, "the donor's CIB", limits.memberMessageBytes);
+      const options = { maxBytes: limits.memberMessageBytes, comments: true };
+      const root = tryParse(message.body, "the donor's CIB", options);
       return root && cibDoc(root);
     });
     if (doc === undefined) {
@@ -184,11 +189,13 @@ export class Round {
     const { state } = this.port;
     this.isFirst = false;
     membership.complete(joined);
-    const doc = this.adopted(base);
+    const shared = this.context.keepsComments ? base : docWithoutComments(base);
+    if (shared !== base) this.context.log("warning", COMMENTS_DROPPED);
+    const doc = this.adopted(shared);
     const hasOurEdits = this.port.lineage.adopts(doc) || kept;
     state.privateDoc = adoptedPrivate(membership, (id) => state.nameOf(id));
     state.dampening.adopt(membership.members.flatMap((id) => membership.statementOf(id) ?? []));
-    this.port.roundEnded({ doc, kept, hasOurEdits, rank, isFirst });
+    this.port.roundEnded({ doc, kept: kept && shared === base, hasOurEdits, rank, isFirst });
   }
 
   /** Returns the CIB with which the new membership begins. */

@@ -32,14 +32,17 @@ const fresh: Command = {
   max: 4,
   async run(shell, words) {
     if (!canSwitch(shell)) return false;
-    const flags = new Set(["withstatus", "force", "empty"]);
-    const name = words.find((w) => !flags.has(w)) ?? shell.ports.host.env["USER"] ?? "shadow";
+    const flags = new Set(["withstatus", "force", "--force", "empty"]);
+    const [name = shell.ports.host.env["USER"] ?? "shadow", ...others] = words.filter(
+      (w) => !flags.has(w),
+    );
+    shell.ignore(others);
     if (!/^[\w.-]+$/.test(name) || name === "live") {
       shell.error(`${name}: not a valid name for a shadow CIB`);
       return false;
     }
     await shell.ports.shadow.create(name, {
-      force: words.includes("force") || shell.switches.force,
+      force: words.some((w) => w === "force" || w === "--force") || shell.switches.force,
       empty: words.includes("empty"),
     });
     shell.info(`${name} shadow CIB created`);
@@ -55,7 +58,8 @@ const use: Command = {
   usage: "[<name>|live] [withstatus]",
   min: 0,
   max: 2,
-  async run(shell, [name = "live"]) {
+  async run(shell, [name = "live", more]) {
+    if (more !== "withstatus") shell.ignore([more]);
     if (!canSwitch(shell)) return false;
     await shell.ports.shadow.use(name === "live" ? undefined : name);
     shell.copy = undefined;

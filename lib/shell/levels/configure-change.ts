@@ -109,6 +109,7 @@ const modgroup: Command = {
     if (side !== undefined && ((side !== "after" && side !== "before") || of === undefined)) {
       return shell.usage(this);
     }
+    if (verb === "remove") shell.ignore([side, of]);
     const where =
       side === undefined || of === undefined ? undefined : { side: side as "after", of };
     applyEdit(shell, modifyGroup(root, id, verb, member, where));

@@ -104,6 +104,7 @@ async function write(
 ): Promise<boolean> {
   const outcome = await commitChange(shell.ports, copy, options.check !== undefined);
   if (outcome.kind === "done") {
+    shell.debug("CIB commit successful");
     shell.copy = undefined;
     shell.hasPlanned = false;
     shell.exit = Exit.ok;

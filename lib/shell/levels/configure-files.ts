@@ -16,12 +16,14 @@ import { deleteMissing } from "../../crm/references.ts";
 import { restoreSecrets } from "../../crm/secrets.ts";
 import { showText } from "../../crm/show-text.ts";
 import type { WorkingCopy } from "../../crm/working-copy.ts";
+import { withObjectComments } from "../../pacemaker/cib/comments.ts";
 import { cibDoc, sectionOf } from "../../pacemaker/cib/document.ts";
 import { reviewIn } from "./changes.ts";
 import { completeIds } from "./complete-objects.ts";
 import { applyEdit } from "./configure-objects.ts";
 import {
   constraintsOf,
+  hostStyle,
   reportMissing,
   type Selection,
   select,
@@ -114,7 +116,12 @@ export async function loadFile(
 function isAsSaved(shell: Shell, root: XmlElement, loaded: XmlElement): boolean {
   if (configurationDifference(root, loaded).length > 0) return false;
   const isSorted = shell.options["sort-elements"] === "yes";
-  const saved = showText({ base: cibDoc(root), root }, listObjects(root), isSorted);
+  const saved = showText(
+    { base: cibDoc(root), root },
+    listObjects(root),
+    isSorted,
+    hostStyle(shell),
+  );
   const providersOf = providerLookup(shell.ports.agents);
   return sameXml(loadText(erase(root, false), saved, providersOf, true).root, loaded);
 }
@@ -190,7 +197,7 @@ function loadEdited(shell: Shell, { root }: WorkingCopy, selection: Selection, t
   if (!selection.xml) {
     return loadEditedText(root, selection.objects, text, providerLookup(shell.ports.agents));
   }
-  const loaded = parseXml(text, "the edited text");
+  const loaded = withObjectComments(parseXml(text, "the edited text", { comments: true }));
   const left = new Set(listObjects(loaded).map(uniqueName));
   const next = loadXml(deleteMissing(root, selection.objects, left).root, loaded, false);
   return { root: restoreSecrets(root, next), messages: [] };

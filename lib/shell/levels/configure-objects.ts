@@ -4,7 +4,7 @@ import { table } from "../../base/table.ts";
 import { attr, type XmlElement } from "../../base/xml/node.ts";
 import { providerLookup } from "../../crm/agent-name.ts";
 import { checkChangedSettings } from "../../crm/checks/settings.ts";
-import { addMonitor, createObject, parseContext } from "../../crm/edit.ts";
+import { addMonitor, createObject, parseContext, USUAL_STYLE } from "../../crm/edit.ts";
 import { setOptions } from "../../crm/former-options.ts";
 import { collectIds } from "../../crm/language/ids.ts";
 import { lowerKeywords } from "../../crm/language/keywords.ts";
@@ -119,7 +119,7 @@ function objectCommand(kind: ObjectKind): Command {
       }
       // With older schemas, a fencing topology needs a target.
       const isModern = isModernCib(root);
-      const minWords = kind.word === "fencing_topology" && !isModern ? 2 : kind.minWords;
+      const minWords = kind.word === "fencing_topology" ? (isModern ? 1 : 2) : kind.minWords;
       if (words.length < minWords) return shell.usage(this);
       const context = parseContext(root, providerLookup(shell.ports.agents));
       const lowered = isModern ? lowerKeywords(words) : words;
@@ -138,6 +138,7 @@ function objectCommand(kind: ObjectKind): Command {
 function reportUnrepresentable(shell: Shell, kind: ObjectKind, { root, made }: Edit): void {
   if (made === undefined) return;
   const context = {
+    ...USUAL_STYLE,
     schema: schemaVersionOf(root),
     nodeNames: nodeNames(root),
     referenced: new Set<string>(),

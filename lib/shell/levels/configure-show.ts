@@ -9,10 +9,11 @@ import {
   type XmlElement,
 } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
-import { printContext } from "../../crm/edit.ts";
+import { type HostStyle, printContext } from "../../crm/edit.ts";
 import { RESOURCE_ELEMENTS } from "../../crm/language/group.ts";
 import { upperKeywords } from "../../crm/language/keywords.ts";
 import { kinds } from "../../crm/language/kinds.ts";
+import { orHeartbeat } from "../../crm/language/primitive.ts";
 import { showObject } from "../../crm/language/show.ts";
 import { LanguageError } from "../../crm/language/syntax.ts";
 import { noSuchObject } from "../../crm/missing.ts";
@@ -141,7 +142,11 @@ export function selectionText(
   );
   return selection.xml
     ? selectedXml(shown, objects, whole)
-    : showText(shown, objects, shell.options["sort-elements"] === "yes");
+    : showText(shown, objects, shell.options["sort-elements"] === "yes", hostStyle(shell));
+}
+
+export function hostStyle({ layout, ports }: Shell): HostStyle {
+  return { layout, providersOf: orHeartbeat((type) => ports.agents.providersOf(type)) };
 }
 
 /** Returns a copy and some of its objects as they are after `mask`. */

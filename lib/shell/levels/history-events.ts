@@ -2,7 +2,7 @@
 import { CrmError } from "../../base/error.ts";
 import { idOf, type XmlElement } from "../../base/xml/node.ts";
 import { RESOURCE_ELEMENTS } from "../../crm/language/group.ts";
-import { listObjects, nodeNames } from "../../crm/objects.ts";
+import { hostNames, listObjects, nodeNames } from "../../crm/objects.ts";
 import type { ClusterHistory } from "../../crm/ports.ts";
 import {
   changeView,
@@ -77,7 +77,8 @@ const refresh: Command = {
   usage: "[force]",
   min: 0,
   max: 1,
-  async run(shell) {
+  async run(shell, [word]) {
+    if (word !== "force") shell.ignore([word]);
     await openSource(shell);
     return true;
   },
@@ -161,9 +162,20 @@ async function configurationOf(shell: Shell, history: ClusterHistory): Promise<X
 }
 
 /** Returns the names that match a word as a whole, or the word itself: it may have been deleted since. */
-function matching(word: string, names: readonly string[]): readonly string[] {
+function matching(shell: Shell, word: string, names: readonly string[]): readonly string[] {
   const found = [...matchesOf(`^(?:${word})$`, names)];
-  return found.length === 0 ? [word] : found;
+  if (found.length > 0) return found;
+  shell.warn(`nothing in the present configuration is called ${word}`);
+  return [word];
+}
+
+async function nodesMatching(
+  shell: Shell,
+  history: ClusterHistory,
+  words: readonly string[],
+): Promise<readonly string[]> {
+  const names = hostNames(await configurationOf(shell, history));
+  return words.flatMap((word) => matching(shell, word, names));
 }
 
 /** Returns the ids of a resource and of everything in it. */
@@ -185,7 +197,7 @@ const resource: Command = {
     const known = new Map(
       all.filter((o) => o.kind.section === "resources").map((o) => [o.id, o.element]),
     );
-    const ids = words.flatMap((word) => matching(word, [...known.keys()]));
+    const ids = words.flatMap((word) => matching(shell, word, [...known.keys()]));
     const resources = ids.flatMap((id) => {
       const el = known.get(id);
       return el === undefined ? [id] : withMembers(el);
@@ -207,8 +219,7 @@ const node: Command = {
   help: "Accepts names and regular expressions.",
   async run(shell, words) {
     const history = await openSource(shell);
-    const names = nodeNames(await configurationOf(shell, history));
-    const nodes = words.flatMap((word) => matching(word, names));
+    const nodes = await nodesMatching(shell, history, words);
     await showEvents(shell, history, await findEvents(shell, history, { nodes }));
     return true;
   },
@@ -221,8 +232,9 @@ const log: Command = {
   usage: "[<node>...]",
   min: 0,
   max: MANY,
-  async run(shell, nodes) {
+  async run(shell, words) {
     const history = await openSource(shell);
+    const nodes = words.length === 0 ? [] : await nodesMatching(shell, history, words);
     const question = nodes.length === 0 ? {} : { nodes };
     await showEvents(shell, history, await findEvents(shell, history, question));
     return true;

@@ -357,7 +357,10 @@ const remove: Command = {
     const isKnown = [...hostNames(doc.root), ...nodeElements(doc.root).map(idOf)].some(
       (one) => one.toLowerCase() === name.toLowerCase(),
     );
-    if (!isKnown) shell.error(`node ${name} not found in the CIB`);
+    if (!isKnown) {
+      shell.error(`node ${name} not found in the CIB`);
+      return false;
+    }
     const found = nodeElement(doc.root, name);
     const uname = attr(found, "uname") ?? name;
     if (!nodeElements(doc.root).includes(found)) {

@@ -1,6 +1,7 @@
 /** The `options` level: user preferences. */
 
 import { CrmError } from "../../base/error.ts";
+import { LAYOUT_FILE, layoutNamed, TEXT_LAYOUTS } from "../../base/text-layout.ts";
 import {
   choicesOf,
   defaultOptions,
@@ -118,9 +119,33 @@ const plain: readonly Command[] = [
   },
 ];
 
+const textLayout: Command = {
+  name: "text-layout",
+  summary: "choose the text of show and save for this host",
+  usage: `[${TEXT_LAYOUTS.join("|")}]`,
+  min: 0,
+  max: 1,
+  help: `
+Shows or sets the version of crmsh whose text "configure show", "save", "edit" and "filter" print. The
+default is 1.2.6, which quotes every value. Roles and cookbooks that were written for a newer crmsh need
+4.4.1. The setting applies to all users of this host, and is stored in ${LAYOUT_FILE}.`,
+  async run(shell, [given]) {
+    if (given === undefined) {
+      shell.print(shell.layout);
+      return true;
+    }
+    const layout = layoutNamed(given);
+    if (layout === undefined) return shell.usage(this);
+    await shell.ports.host.writeText(LAYOUT_FILE, `${layout}\n`, 0o644);
+    shell.layout = layout;
+    return true;
+  },
+  complete: async () => TEXT_LAYOUTS,
+};
+
 export const options: Level = {
   name: "options",
   title: "User preferences.",
   sublevels: [],
-  commands: [...optionNames.map(optionCommand), ...plain],
+  commands: [...optionNames.map(optionCommand), textLayout, ...plain],
 };

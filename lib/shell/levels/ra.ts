@@ -118,7 +118,9 @@ const providers: Command = {
   usage: "<type> [<class>]",
   min: 1,
   max: 2,
-  async run(shell, [word = ""]) {
+  async run(shell, [word = "", standard]) {
+    if (standard !== undefined && standard !== "ocf")
+      shell.warn(`no providers for class ${standard}`);
     const type = word.split(":").at(-1) ?? "";
     shell.print(shell.ports.agents.providersOf(type).join(" "));
     return true;

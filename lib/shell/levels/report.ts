@@ -18,6 +18,7 @@ Collects information for analyzing a problem. Passwords are replaced by asterisk
 
     report -f 13:00 -t 13:30 outage`,
   async run(shell, words) {
+    shell.ignore(words.filter((w) => WITHOUT_EFFECT.has(w)));
     const args = words.filter((w) => !WITHOUT_EFFECT.has(w));
     return showAnswer(shell, await shell.ports.tools.run("crm_report", args));
   },

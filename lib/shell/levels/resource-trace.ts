@@ -133,6 +133,10 @@ function traceCommand(name: "trace" | "untrace", summary: string): Command {
         ...(interval === undefined ? once : { interval }),
         ...(folder === undefined ? {} : { folder }),
       }));
+      const isUnknown = (one: TraceRequest): boolean =>
+        operations(primitiveOf(before, id), one.name ?? "", one.interval).length === 0;
+      if (!isTrace && op !== undefined && requests.every(isUnknown))
+        shell.warn(`${id} has no operation ${words.join(" ")}`);
       const known =
         op === "monitor" && operations(primitiveOf(before, id), op, interval).length > 0;
       const change = isTrace ? withTrace : withoutTrace;

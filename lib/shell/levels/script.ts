@@ -75,7 +75,9 @@ const show: Command = {
   min: 1,
   max: 2,
   help: "An asterisk marks required parameters. You can also set the other parameters of the agents.",
-  async run(shell, [name = ""]) {
+  async run(shell, [name = "", more]) {
+    // crmsh shows all parameters only with "all".
+    if (more !== "all") shell.ignore([more]);
     const wizard = await wizardNamed(shell, name);
     shell.print([`${name}: ${wizard.summary}`, "", ...describe(wizard, "")].join("\n"));
     return true;

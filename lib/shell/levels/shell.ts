@@ -5,6 +5,7 @@
 
 import { CrmError, Interrupted, messageOf } from "../../base/error.ts";
 import { Exit, type ExitCode } from "../../base/exit.ts";
+import { TEXT_LAYOUTS, type TextLayout } from "../../base/text-layout.ts";
 import { columns } from "../../crm/agent-page.ts";
 import { commandNamed } from "../../crm/command-name.ts";
 import { splitWords } from "../../crm/language/lexer.ts";
@@ -76,6 +77,7 @@ export interface ShellOptions {
   readonly force: boolean;
   readonly wait: boolean;
   readonly saysNo?: boolean;
+  readonly debugs?: boolean;
   /** `uppercase` prints keywords in upper case; the others have no effect. */
   readonly display: "plain" | "color" | "uppercase";
 }
@@ -89,6 +91,7 @@ export class Shell {
   terminal: Terminal;
   readonly switches: ShellOptions;
   options: UserOptions = defaultOptions;
+  layout: TextLayout = TEXT_LAYOUTS[0];
   /** True while the preferences file is read. */
   readingPreferences = false;
   /** The line number for messages in a script; undefined otherwise. */
@@ -188,6 +191,17 @@ export class Shell {
     const { page } = this.terminal;
     if (page === undefined) this.print(text);
     else await page(text, preferredProgram("pager", this.options, this.ports.host.env));
+  }
+
+  /** Warns of arguments that have no effect. They are not refused, since scripts have them. */
+  ignore(words: readonly (string | undefined)[]): void {
+    const given = words.filter((word) => word !== undefined);
+    if (given.length > 0) this.warn(`ignoring ${given.map((word) => `"${word}"`).join(" ")}`);
+  }
+
+  /** Prints a line for `crm -d`. Playbooks look for it on stdout. */
+  debug(text: string): void {
+    if (this.switches.debugs) this.print(`DEBUG: ${text}`);
   }
 
   error(text: string): void {
@@ -319,8 +333,10 @@ export class Shell {
     }
     if (levelsBelow(level).includes(word)) return await this.descend(word, rest);
     if (HELP_WORDS.has(word)) return await this.help(rest, level);
-    if (QUIT_WORDS.has(word)) return await this.quit();
-    if (UP_WORDS.has(word)) return await this.up(rest[0]);
+    if (QUIT_WORDS.has(word) || UP_WORDS.has(word)) {
+      this.ignore(rest.slice(UP_WORDS.has(word) ? 1 : 0));
+      return await (UP_WORDS.has(word) ? this.up(rest[0]) : this.quit());
+    }
     if (word === "ls" && rest.length === 0) {
       this.print(columns(namesIn(level), this.terminal.columns));
       return true;

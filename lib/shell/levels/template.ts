@@ -152,7 +152,9 @@ With replace, everything else except the nodes is removed. That is refused if it
 resource, unless you use crm -F or the cluster stays in maintenance mode.`,
   async run(shell, words) {
     const mode = ["update", "replace"].includes(words[0] ?? "") ? words[0] : undefined;
-    const file = fileOf(shell, mode === undefined ? words[0] : words[1]);
+    const [name, more] = words.slice(mode === undefined ? 0 : 1);
+    shell.ignore([more]);
+    const file = fileOf(shell, name);
     const text = generate(await shell.ports.host.readText(file));
     const copy = await shell.workingCopy();
     const start = mode === "replace" ? erase(copy.root, false) : copy.root;
@@ -169,7 +171,8 @@ const remove: Command = {
   min: 1,
   max: 2,
   help: "Objects that were already applied are kept.",
-  async run(shell, [name = ""]) {
+  async run(shell, [name = "", more]) {
+    if (more !== "force") shell.ignore([more]);
     await shell.ports.system.remove(fileOf(shell, name));
     if (openNames.get(shell) === name) openNames.delete(shell);
     return true;

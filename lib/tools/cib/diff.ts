@@ -7,7 +7,7 @@ import { xmlBytes, xmlText } from "../../base/xml/encoding.ts";
 import { XmlError } from "../../base/xml/error.ts";
 import { COMMENT, type XmlElement } from "../../base/xml/node.ts";
 import { parseXmlBytes } from "../../base/xml/parse.ts";
-import { applyPatchset, makePatchset, withoutVersions } from "../../base/xml/patch.ts";
+import { applyPatchset, makePatchset, withVersionsOf } from "../../base/xml/patch.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
 import { readInputFile } from "../../client/input-file.ts";
@@ -73,15 +73,11 @@ function compare(
   }
   const noVersion = given.flag("no-version");
   const isCib = given.flag("cib");
-  const patchset = makePatchset(
-    noVersion ? withoutVersions(original) : original,
-    noVersion ? withoutVersions(next) : next,
-    {
-      versions: !noVersion && original.name === "cib",
-      digest: isCib ? "newer" : undefined,
-      attrOrder: !isCib,
-    },
-  );
+  const patchset = makePatchset(original, noVersion ? withVersionsOf(original, next) : next, {
+    versions: !noVersion && original.name === "cib",
+    digest: isCib ? "newer" : undefined,
+    attrOrder: !isCib,
+  });
   if (patchset === undefined) return output.finish(Exit.ok);
   const text = writeXml(patchset);
   output.raw(text);

@@ -14,6 +14,7 @@ import { type ConfigObject, hostNames, listObjects, nodeNames } from "../../crm/
 import type { AgentPort } from "../../crm/ports.ts";
 import { hideSecrets } from "../../crm/secrets.ts";
 import { HostAgents } from "../../host/agents/agent-port.ts";
+import { elementsIn } from "../../pacemaker/cib/comments.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { versionName } from "../../pacemaker/history/versions.ts";
 import type { AgentAction, AgentParameter } from "../../pacemaker/ocf/metadata.ts";
@@ -55,7 +56,7 @@ export function serviceOf(root: XmlElement, { id, element: el }: ConfigObject): 
 
 /** Returns the fencing levels of each target, in the order in which they are tried. */
 function fencingLevels(root: XmlElement): readonly TargetLevels[] {
-  const all = sectionOf(root, "fencing-topology")?.children ?? [];
+  const all = elementsIn(sectionOf(root, "fencing-topology"));
   const indexOf = (level: XmlElement) => Number(attr(level, "index"));
   return [...Map.groupBy(all, targetWord)].map(([target, levels]) => ({
     target,

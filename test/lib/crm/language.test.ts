@@ -69,13 +69,13 @@ test("a comment in the CIB hides nothing", () => {
     '<resources><!-- a --><primitive id="p" class="lsb" type="httpd"><!-- b --></primitive></resources>',
   );
   const root = parseXml(text, "cib", { comments: true });
-  expect(show(root, "p")).toBe("primitive p lsb:httpd");
+  expect(show(root, "p")).toBe("# b\nprimitive p lsb:httpd");
   const fenced = add(root, "fencing_topology a b");
   expect(show(fenced, "fencing_topology")).toBe("fencing_topology a b");
 });
 
 test("what the shell's language cannot express is shown as XML", () => {
-  const root = add(start, `primitive p IPaddr params ip='say "hi"'`);
+  const root = add(start, "primitive p IPaddr params ip='a\tb'");
   expect(show(root, "p")).toStartWith('xml <primitive id="p"');
 });
 

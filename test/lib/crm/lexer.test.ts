@@ -20,8 +20,8 @@ test("an unclosed quote is refused", () => {
 test("continued lines are joined without a space; their number is that of the last line", () => {
   const text = "# comment\nprimitive a Dum\\\n   my\n\n  show \\\n\ta\nlast \\\n";
   expect(commandLines(text)).toEqual([
-    { text: "primitive a Dummy", line: 3 },
-    { text: "show a", line: 6 },
+    { text: "primitive a Dummy", line: 3, comments: ["# comment"] },
+    { text: "show a", line: 6, comments: [] },
   ]);
 });
 
@@ -37,7 +37,7 @@ test("any word survives single quotes", () => {
 test.each(["\n", "\r\n", "\r"])("lines can end as on any system: %j", (end) => {
   const text = ["# note", "node a \\", "  b", "", "show"].join(end) + end;
   expect(commandLines(text)).toEqual([
-    { text: "node a b", line: 3 },
-    { text: "show", line: 5 },
+    { text: "node a b", line: 3, comments: ["# note"] },
+    { text: "show", line: 5, comments: [] },
   ]);
 });

@@ -1,14 +1,17 @@
 /** Applies client requests to the CIB, with the result codes of the wire. lib/pacemaker/cib/operations.ts does the work. */
+
 import { Errno } from "../../../base/errno.ts";
 import { isRejection } from "../../../base/error.ts";
 import { Rc, toLegacy } from "../../../base/result-code.ts";
 import type { XmlElement } from "../../../base/xml/node.ts";
 import { writeXml } from "../../../base/xml/write.ts";
 import { isRestricted, type User } from "../../cib/acl.ts";
-import type { CibDoc } from "../../cib/document.ts";
+import { withObjectComments } from "../../cib/comments.ts";
+import { type CibDoc, cibDoc } from "../../cib/document.ts";
 import { applyRequest, CallOption, operationNamed } from "../../cib/operations.ts";
 import { withStoredOptions } from "../../cib/plugin-stack.ts";
 import type { Context } from "../context.ts";
+import { OLDER_PATCH_LEVEL } from "../gates.ts";
 import type { Request } from "../messages.ts";
 import { tryParse } from "../parse.ts";
 
@@ -23,6 +26,7 @@ export interface AppliedRequest {
 }
 
 interface Requester {
+  readonly takesOlderPatch?: boolean;
   readonly now: number;
   readonly offset?: number;
   readonly origin?: string;
@@ -102,14 +106,27 @@ export function modifyCib(
 }
 
 /** Applies a delivered request. `origin` is the name of the node that sent it. */
-export function applyRequestMessage(doc: CibDoc, request: Request, origin: string): AppliedRequest {
-  const data = request.body === "" ? undefined : tryParse(request.body, "call data");
-  if (request.body !== "" && data === undefined) return invalid(doc);
-  return tryRequest(doc, request.op, request.section, request.callOptions, data, {
+export function applyRequestMessage(
+  doc: CibDoc,
+  request: Request,
+  origin: string,
+  { keepsComments, level }: Pick<Context, "keepsComments" | "level">,
+): AppliedRequest {
+  const { body, op, section } = request;
+  const comments = keepsComments && body.includes("<!--");
+  const parsed = body === "" ? undefined : tryParse(body, "call data", { comments });
+  if (body !== "" && parsed === undefined) return invalid(doc);
+  // The positions in a patch count every comment, so those that are not kept go only afterwards.
+  const isWhole = !comments || op === "cib_apply_diff";
+  const data = isWhole ? parsed : parsed && withObjectComments(parsed, section);
+  const applied = tryRequest(doc, op, section, request.callOptions, data, {
     now: request.now,
     offset: request.offset,
     origin,
+    takesOlderPatch: level < OLDER_PATCH_LEVEL,
     client: request.client,
     user: { name: request.user, groups: request.groups ?? [] },
   });
+  if (!comments || applied.doc === doc) return applied;
+  return { ...applied, doc: cibDoc(withObjectComments(applied.doc.root)) };
 }

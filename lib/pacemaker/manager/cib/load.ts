@@ -5,9 +5,10 @@
 
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
-import { olderOnDiskDigest } from "../../../base/xml/digest.ts";
-import { attr, element } from "../../../base/xml/node.ts";
+import { olderOnDiskDigest, onDiskDigest } from "../../../base/xml/digest.ts";
+import { attr, element, type XmlElement } from "../../../base/xml/node.ts";
 import { parseXml } from "../../../base/xml/parse.ts";
+import { withObjectComments } from "../../cib/comments.ts";
 import { type CibDoc, cibDoc, compareVersions, withSection } from "../../cib/document.ts";
 import { rawClusterOption } from "../../cib/properties.ts";
 import { schemaOf } from "../../cib/schema.ts";
@@ -64,22 +65,25 @@ function readDigest(read: ReadFile, path: string): string | undefined {
 
 interface FoundCib {
   readonly cib: CibDoc;
+  /** With all its comments, which Pacemaker's signature covers. */
+  readonly whole: XmlElement;
   readonly version: StoredVersion;
 }
 
 /** Returns whether a file has the signature that it should have, which is none if versions of Pacemaker disagree about it (store.ts). */
-function isSigned({ cib, version }: FoundCib, signature: string | undefined): boolean {
+function isSigned({ whole, version }: FoundCib, signature: string | undefined): boolean {
   if (signature === version.digest) return true;
-  if (version.isAgreed) return false;
-  return signature === undefined || signature === olderOnDiskDigest(cib.root);
+  if (signature === undefined) return !version.isAgreed;
+  return signature === onDiskDigest(whole).hex || signature === olderOnDiskDigest(whole);
 }
 
 /** Returns the CIB in the contents of a file, or a text that says what is wrong with it. */
 function parseCib(text: Uint8Array, path: string): FoundCib | string {
   try {
-    const root = parseXml(decoder.decode(text), path);
-    if (root.name !== "cib") return `${path} holds <${root.name}>, not <cib>`;
-    return { cib: cibDoc(root), version: versionOf(text, root) };
+    const whole = parseXml(decoder.decode(text), path, { comments: true });
+    if (whole.name !== "cib") return `${path} holds <${whole.name}>, not <cib>`;
+    const root = withObjectComments(whole);
+    return { cib: cibDoc(root), whole, version: versionOf(text, root) };
   } catch (error) {
     if (error instanceof CrmError) return error.message;
     throw error;

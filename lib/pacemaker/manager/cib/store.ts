@@ -9,6 +9,7 @@ import type { PersistEffect } from "../../../base/core.ts";
 import { onDiskDigest } from "../../../base/xml/digest.ts";
 import { withAttr, type XmlElement } from "../../../base/xml/node.ts";
 import { openTag, writeXml } from "../../../base/xml/write.ts";
+import { withoutComments } from "../../cib/comments.ts";
 import { type CibDoc, sectionOf, withEmptyStatus } from "../../cib/document.ts";
 import type { KeptCopy, StoredState, StoredVersion } from "../api.ts";
 import { fileEffect } from "../files.ts";
@@ -37,10 +38,11 @@ export function storedVersion(doc: CibDoc, shared: SharedWork = ownWork): Stored
   return shared.result(inputs, () => versionOf(encoder.encode(writeXml(root)), root));
 }
 
-/** Returns the contents of a file, with the digest of the document in it. */
+/** Returns the contents of a file, with the digest of the document in it. That leaves comments out, since 0.4.0 does not read them. */
 export function versionOf(text: Uint8Array, root: XmlElement): StoredVersion {
-  const { hex, isAgreed } = onDiskDigest(root);
-  return { text, digest: hex, isAgreed };
+  const bare = withoutComments(root);
+  const { hex, isAgreed } = onDiskDigest(bare);
+  return { text, digest: hex, isAgreed: isAgreed && bare === root };
 }
 
 /**

@@ -7,7 +7,12 @@ import { originalVersions } from "../../../base/original-versions.ts";
 import { attr, element, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { writeXml } from "../../../base/xml/write.ts";
 import { sectionOf } from "../../cib/document.ts";
-import { EXPECTED_VOTES, STORED_STACK, shownOption } from "../../cib/plugin-stack.ts";
+import {
+  EXPECTED_VOTES,
+  isPluginStack,
+  STORED_STACK,
+  shownOption,
+} from "../../cib/plugin-stack.ts";
 import { rawClusterOption } from "../../cib/properties.ts";
 import { managerNodes } from "../../cib/protocol-settings.ts";
 import { modifyCib } from "../cib/apply.ts";
@@ -104,9 +109,17 @@ export class Bootstrap {
     ];
   }
 
+  /** A cluster that has been shown as one with the plugin stays so, because the text of the tools depends on that. */
+  private get isPlugin(): boolean {
+    const { config, doc } = this.context;
+    if (config.form !== "legacy") return false;
+    const stack = rawClusterOption(doc.root, "cluster-infrastructure");
+    return config.hasVotequorum !== true || isPluginStack(stack);
+  }
+
   private properties(): readonly Write[] {
     const { config, doc, options, watchdog } = this.context;
-    const legacy = config.form === "legacy";
+    const legacy = this.isPlugin;
     const hasWatchdog = isAnyWatchdog(doc, watchdog);
     // 1.1.10 does not have this option.
     const isWatchdogTold = !legacy || hasWatchdog || options.texts.has("have-watchdog");
@@ -146,7 +159,7 @@ export class Bootstrap {
     const isComplete = managerNodes(doc.root).every((name) => this.membership.isMember(name));
     if (options.texts.has("dc-version") && !isComplete && !this.durable.isCounted) return undefined;
     // It names the version whose behaviour we follow.
-    const followed = originalVersions[config.form === "legacy" ? "pacemakerPlugin" : "pacemaker"];
+    const followed = originalVersions[this.isPlugin ? "pacemakerPlugin" : "pacemaker"];
     return `${followed}-quorate-${config.program.version}`;
   }
 

@@ -2,6 +2,7 @@
  * Clients of the endpoints: who they are, and how to answer them (lib/wire/ipc/PROTOCOL.md). A request that wants a response gets
  * exactly one; everything else is sent as an event.
  */
+
 import { isRejection } from "../../../base/error.ts";
 import { table } from "../../../base/table.ts";
 import { attr, child, element, type XmlElement } from "../../../base/xml/node.ts";
@@ -16,6 +17,7 @@ import {
 import { isExempt, type User } from "../../cib/acl.ts";
 import { oversizedEnvelope } from "../../cib/admission.ts";
 import { authorName } from "../../cib/author-ids.ts";
+import { elementsIn } from "../../cib/comments.ts";
 import { GROUPS_CLAIM } from "../../cib/request.ts";
 import type { Context } from "../context.ts";
 import { integerIn, tryParse } from "../parse.ts";
@@ -181,7 +183,9 @@ export class Clients {
     const envelope = oversizedEnvelope(this.context.doc.root, text, (head) =>
       effectiveUser(known.user, head),
     );
-    const xml = envelope ?? tryParse(text, `${known.service} request`);
+    const form = forms[known.service] ?? CIB_FORM;
+    const xml =
+      envelope ?? tryParse(text, `${known.service} request`, { comments: form === CIB_FORM });
     if (isRejection(frame) || xml === undefined) {
       const why = isRejection(frame) ? frame.text : "the request is not valid XML";
       this.context.log(
@@ -193,7 +197,6 @@ export class Clients {
       return undefined;
     }
     const wantsResponse = (frame.flags & PacemakerFlag.response) !== 0;
-    const form = forms[known.service] ?? CIB_FORM;
     const isCallback = form === CIB_FORM && xml.name === "cib-callback";
     return {
       client: known,
@@ -203,7 +206,7 @@ export class Clients {
       xml,
       op: isCallback ? "cib_notify" : (firstAttr(xml, form.op) ?? ""),
       options: integerIn(form.options && attr(xml, form.options)),
-      data: child(xml, form.data)?.children[0],
+      data: elementsIn(child(xml, form.data))[0],
       length: text.length,
       isOversized: envelope !== undefined,
     };

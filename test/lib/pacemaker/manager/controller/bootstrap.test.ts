@@ -122,3 +122,18 @@ test.each([
   member.meet("a");
   expect(written(section)).toBe(expected);
 });
+
+test.each([
+  ["", COROSYNC],
+  [
+    "set cluster-infrastructure='corosync (with plugin)'",
+    "dc-version 1.1.10-quorate-9 expected-votes 3",
+  ],
+])(
+  "votequorum without a nodelist is no plugin, unless it was shown as one: %p",
+  (lines, expected) => {
+    const { member, written } = open(lines, { form: "legacy", hasVotequorum: true });
+    member.meet("a");
+    expect(written("crm_config")).toBe(expected);
+  },
+);

@@ -5,6 +5,7 @@
 
 import { COROSYNC_RUN_FOLDER, MANAGER_ENVIRONMENT } from "../base/manager-environment.ts";
 import { SHUTDOWN_WAITS_KEY } from "../corosync/conf/keys.ts";
+import { DEFAULT_CONF_PATH, missingConfText } from "../corosync/conf/path.ts";
 import { sbdFunctions } from "./sbd-service.ts";
 import { scriptWords } from "./script-words.ts";
 import {
@@ -206,6 +207,14 @@ ${scriptWords(["if running; then echo 'Pacemaker is running'; exit 0; fi", "echo
 `;
 }
 
+/** Without a configuration, a boot skips the unit (exit code 1), and a start by hand fails (255). */
+const NEEDS_CONF = [
+  `[ ! -e ${DEFAULT_CONF_PATH} ] || exit 0`,
+  `echo "${missingConfText(DEFAULT_CONF_PATH).replaceAll('"', "")}"`,
+  "case $$(systemctl is-system-running) in initializing | starting) exit 1 ;; esac",
+  "exit 255",
+].join("; ");
+
 /**
  * Returns corosync.service. It counts as started once the ring is there, or corosync waits for something. With `ver: 0` corosync starts
  * pacemaker.service, which is stopped when corosync has ended: its restart would bring back a corosync that has left on purpose.
@@ -217,7 +226,6 @@ export function corosyncUnit(programs: string): string {
 Description=Corosync Cluster Engine (Quorate)
 Documentation=man:corosync.conf(5)
 ConditionKernelCommandLine=!nocluster
-ConditionPathExists=/etc/corosync/corosync.conf
 Wants=network-online.target
 Requires=quorate-sbd.service
 After=network-online.target quorate-sbd.service
@@ -228,6 +236,7 @@ StartLimitBurst=5
 [Service]
 Type=notify
 ${environmentLines(programs, "/run/corosync.env")}
+ExecCondition=/bin/sh -c '${NEEDS_CONF}'
 ExecStart=${programs}/corosync -f $COROSYNC_OPTIONS
 ExecStartPost=-/bin/sh -c 'if rm ${FIRST_START} 2> /dev/null && systemctl -q is-enabled pacemaker; then systemctl start --no-block pacemaker; fi'
 ExecStopPost=-/bin/sh -c '[ $$SERVICE_RESULT = success ] || [ ! -e ${MANAGER_ENVIRONMENT} ] || systemctl stop --no-block pacemaker'

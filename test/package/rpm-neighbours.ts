@@ -51,9 +51,12 @@ export async function replaceRpms(packages: Packages): Promise<void> {
         packages,
         `set -ex; apt-get install rpm
         rpm --install --nodeps ${folder}/sbd.rpm ${folder}/pacemaker-*.rpm; systemctl enable sbd
+        mkdir /etc/crm; : > /etc/crm/crm.conf
         rpm --upgrade --nodeps ${packages.current.rpm}
         if rpm --query sbd || rpm --query pacemaker-schemas; then exit 1; fi
         rpm --verify pacemaker-libs; rpm --install ${folder}/pcs-*.rpm
+        if rpm --install ${folder}/sbd.rpm || rpm --upgrade ${folder}/sbd.rpm; then exit 1; fi
+        rpm --query quorate; test "$(crm options text-layout)" = 4.4.1
         systemctl is-enabled sbd
         test "$(command -v dlm_stonith)" = /usr/local/sbin/dlm_stonith; test ! -e /usr/sbin/dlm_stonith`,
       );

@@ -1,7 +1,7 @@
 /** What administrators do with the packages, on hosts with a bare Debian. A scene throws an error at the first thing that is wrong. */
 
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
-import { type Lab, OUTSIDE } from "../e2e/hosts.ts";
+import { type Lab, OUTSIDE, until } from "../e2e/hosts.ts";
 import { commandsOf } from "../e2e/manual.ts";
 import { settingsFor } from "../matrix.ts";
 import type { Packages } from "./builds.ts";
@@ -53,11 +53,41 @@ const KEPT =
 const DATA =
   /^\+\S+ \S+ \/(etc|var\/lib\/(corosync|pacemaker|systemd)|var\/log\/(pacemaker|corosync|cluster))(\/|$)/;
 
+/** What playbooks do first. It changes nothing, or fails with the reason. */
+async function askForOriginals(lab: Lab, packages: Packages): Promise<void> {
+  const first = lab.hosts[0]!;
+  const state = "pidof corosync pacemakerd; dpkg-query -W quorate; crm --version";
+  const before = await lab.must(first, state);
+  await onAll(lab, packages, `apt-get install ${ORIGINALS} && apt-get dist-upgrade`);
+  const version = "$(apt-cache madison corosync | awk '{ print $3; exit }')";
+  const exact = `apt-get install corosync=${version} 2>&1 | grep 'would remove Quorate'`;
+  await onAll(lab, packages, exact);
+  check((await lab.must(first, state)) === before, "asking for the originals has changed the host");
+}
+
+/** A boot passes over a host without corosync.conf, and a start by hand fails with the reason. */
+async function startUnconfigured(lab: Lab, host: string): Promise<void> {
+  await lab.must(
+    host,
+    "! systemctl start pacemaker && systemctl status corosync | grep corosync.conf.example",
+  );
+  await lab.must(host, "crm cluster start 2>&1 | grep corosync.conf.example");
+  await lab.power("off", host);
+  await lab.power("on", host);
+  await until(
+    `${host} has booted`,
+    60_000,
+    async () => (await lab.sh(host, "systemctl is-active multi-user.target")).exit === 0,
+  );
+  await lab.must(host, "! systemctl is-failed corosync pacemaker");
+}
+
 async function installAndRemove(packages: Packages): Promise<void> {
   await onDebian(packages, 3, async (lab) => {
     const [first = "", second = "", third = ""] = lab.hosts;
     const before = await lab.must(first, LIST_FILES);
     await onAll(lab, packages, installCommand(packages.current.debian));
+    await startUnconfigured(lab, third);
     const idle = await lab.sh(
       first,
       `systemctl is-active ${SERVICES}; systemctl is-enabled quorate-web`,
@@ -236,6 +266,8 @@ async function takeOverAndGoBack(packages: Packages): Promise<void> {
       "the originals are still there",
     );
     check((await configurationOf(lab, first)) === before, "the configuration has changed");
+    await lab.must(first, `test "$(crm options text-layout)" = 4.4.1`);
+    await askForOriginals(lab, packages);
     for (const line of commandsOf("migrate", "Go back")) await onAll(lab, packages, line);
     await settled(lab, first, "service");
     check(

@@ -3,13 +3,16 @@
  * ours in /usr/local. Services have the same names in both, so they stay enabled at boot; the files that define them decide which
  * programs start.
  */
-import { readdirSync, readlinkSync } from "node:fs";
-import { basename } from "node:path";
+
+import { existsSync, readdirSync, readlinkSync } from "node:fs";
+import { basename, dirname } from "node:path";
 import { CrmError } from "../../base/error.ts";
+import { CRMSH_LAYOUT, LAYOUT_FILE } from "../../base/text-layout.ts";
 import { type InstallOptions, installSteps } from "../../install/layout.ts";
 import { removalSteps } from "../../install/steps.ts";
 import { carryOutInstall, carryOutRemoval } from "../../install/system/files.ts";
 import { sleepMs } from "../../runtime/clock.ts";
+import { makeFolder, writeDurably } from "../../runtime/disk.ts";
 import { isEnabled, isOtherProgram } from "../../runtime/installed.ts";
 import {
   COROSYNC_PID_FILE,
@@ -94,11 +97,20 @@ async function until(what: string, isDone: () => boolean): Promise<void> {
   }
 }
 
+/** The scripts of this host expect the text of crmsh, unless somebody has chosen otherwise. */
+function keepCrmshLayout(file: string): void {
+  if (existsSync(file)) return;
+  makeFolder(dirname(file));
+  writeDurably(file, Buffer.from(`${CRMSH_LAYOUT}\n`), { mode: 0o644 });
+}
+
 /** Installs our programs, or removes them and restores the files that they replaced. `quorate` itself stays for the way back. */
 async function installPrograms(stack: Stack, layout: InstallOptions): Promise<void> {
   const steps = installSteps({ ...layout, isBesideOriginals: true });
-  if (stack === "quorate") carryOutInstall(steps, layout.root);
-  else {
+  if (stack === "quorate") {
+    carryOutInstall(steps, layout.root);
+    keepCrmshLayout(`${layout.root}${LAYOUT_FILE}`);
+  } else {
     const own = steps.filter(
       (step) =>
         step.kind !== "copy" && !(step.kind === "link" && basename(step.path) === "quorate"),

@@ -2,9 +2,11 @@
  * What a package installs: the steps of `quorate install` below /usr, with the accounts and folders also in the formats of systemd,
  * for images whose /etc and /var are made at the first boot.
  */
+
 import { CLUSTER_GROUP, CLUSTER_HOME, CLUSTER_USER, installSteps } from "../layout.ts";
 import type { DirectoryStep, InstallStep } from "../steps.ts";
 import { DLM_TOOL } from "../tool-links.ts";
+import { aptSteps } from "./apt-guard.ts";
 import { withStoredAgents } from "./shared-agents.ts";
 import { UNIT_FOLDER } from "./unit-scripts.ts";
 
@@ -90,6 +92,7 @@ export function packageSteps(options: PackageOptions): readonly InstallStep[] {
     ...(isDebian ? withStoredAgents(steps) : steps).map((step) =>
       step.kind === "link" ? { ...step, target: relativeTarget(step.path, step.target) } : step,
     ),
+    ...(isDebian ? aptSteps() : []),
     { kind: "directory", path: "/usr/lib/sysusers.d", mode: 0o755, removal: "never" },
     file("/usr/lib/sysusers.d/quorate.conf", accountsFile()),
     { kind: "directory", path: "/usr/lib/tmpfiles.d", mode: 0o755, removal: "never" },

@@ -6,16 +6,25 @@ import { FIRST_START } from "../init-script.ts";
 import { CLUSTER_GROUP, CLUSTER_HOME, CLUSTER_USER } from "../layout.ts";
 import type { InstallStep } from "../steps.ts";
 import { DLM_TOOL } from "../tool-links.ts";
+import { APT_FILES } from "./apt-guard.ts";
 import { dataFolders, ownerOf, ownFolders } from "./contents.ts";
 import {
+  conflictingDebianPackages,
   DESCRIPTION,
   type PackageFacts,
   replacedPackages,
   SUMMARY,
   UPGRADE_HINT,
 } from "./facts.ts";
-import { AGENTS_PACKAGE, agentDiversions } from "./shared-agents.ts";
-import { DROP_IDLE_SBD, enableNoted, NOTE_SBD, noteUnits } from "./unit-scripts.ts";
+import { agentDiversions } from "./shared-agents.ts";
+import {
+  DROP_IDLE_SBD,
+  DROP_LAYOUT,
+  enableNoted,
+  KEEP_CRMSH_LAYOUT,
+  NOTE_SBD,
+  noteUnits,
+} from "./unit-scripts.ts";
 
 /** What only some clusters need: agents and their tools, certificates of a quorum device, compression. `apt autoremove` keeps them. */
 const RECOMMENDED = [
@@ -42,9 +51,7 @@ export function debianControl(
   architecture: string,
   kilobytes: number,
 ): string {
-  const replaced = Object.keys(replacedPackages.debian)
-    .filter((name) => name !== AGENTS_PACKAGE)
-    .join(", ");
+  const replaced = conflictingDebianPackages.join(", ");
   const provided = Object.entries(replacedPackages.debian)
     .map(([name, version]) => `${name} (= ${version})`)
     .join(", ");
@@ -68,7 +75,9 @@ ${DESCRIPTION.map((line) => ` ${line}\n`).join("")}`;
 /** Returns the list of files that dpkg keeps if an administrator has changed them. */
 export function debianConffiles(steps: readonly InstallStep[]): string {
   const paths = steps.flatMap((step) =>
-    step.kind === "file" && step.path.startsWith("/etc/") ? [`${step.path}\n`] : [],
+    step.kind === "file" && step.path.startsWith("/etc/") && !APT_FILES.includes(step.path)
+      ? [`${step.path}\n`]
+      : [],
   );
   return paths.join("");
 }
@@ -149,6 +158,9 @@ if [ "$1" = configure ]; then
         : > ${FIRST_START}
         [ -e ${DEFAULTS} ] || echo '${DEFAULTS_TEXT}' > ${DEFAULTS}
     fi
+    if [ -z "$2" ]; then
+${KEEP_CRMSH_LAYOUT}
+    fi
     # The helper does not make links again that it remembers.
 ${enableNoted("deb-systemd-helper purge", "deb-systemd-helper enable")}
     getent group ${CLUSTER_GROUP} > /dev/null || groupadd --system ${CLUSTER_GROUP}
@@ -204,6 +216,7 @@ fi
 if [ "$1" = remove ] || [ "$1" = abort-install ]; then
     ${diversion("remove")}
 fi
+if [ "$1" = purge ]; then ${DROP_LAYOUT}; fi
 if [ "$1" = purge ] && [ ! -e /usr/sbin/corosync ] && [ ! -e /usr/sbin/pacemakerd ]; then
     rm -rf ${folders.join(" \\\n        ")}
     update-rc.d corosync remove > /dev/null
@@ -260,6 +273,13 @@ const overrides: readonly { readonly reason: string; readonly tags: readonly str
       "non-standard-dir-perm * [etc/quorate/]",
       "non-standard-dir-perm * [var/lib/pacemaker/*]",
       "non-standard-dir-perm * [var/log/pacemaker/*]",
+    ],
+  },
+  {
+    reason: "These keep apt from replacing the package unasked, and must go with it.",
+    tags: [
+      ...APT_FILES.map((path) => `file-in-etc-not-marked-as-conffile [${path.slice(1)}]`),
+      "package-installs-apt-preferences [etc/apt/preferences.d/quorate]",
     ],
   },
   {

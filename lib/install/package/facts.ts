@@ -1,5 +1,7 @@
 /** What both package formats say about Quorate: its name, its texts, and which packages it replaces. */
+
 import { originalVersions } from "../../base/original-versions.ts";
+import { AGENTS_PACKAGE } from "./shared-agents.ts";
 
 export interface PackageFacts {
   readonly version: string;
@@ -48,3 +50,8 @@ export const replacedPackages = {
     sbd,
   },
 } as const;
+
+/** The packages of Debian that cannot be installed beside ours. */
+export const conflictingDebianPackages: readonly string[] = Object.keys(
+  replacedPackages.debian,
+).filter((name) => name !== AGENTS_PACKAGE);

@@ -12,7 +12,7 @@ import {
   SUMMARY,
   UPGRADE_HINT,
 } from "./facts.ts";
-import { enableNoted, NOTE_SBD, noteEnabled } from "./unit-scripts.ts";
+import { enableNoted, KEEP_CRMSH_LAYOUT, NOTE_SBD, noteEnabled } from "./unit-scripts.ts";
 
 /** In the order in which they stop. */
 const UNITS = "pacemaker_remote corosync-qdevice corosync-qnetd pacemaker corosync";
@@ -91,6 +91,7 @@ getent passwd ${CLUSTER_USER} > /dev/null ||
     useradd -r -g ${CLUSTER_GROUP} -d ${CLUSTER_HOME} -M -s /sbin/nologin ${CLUSTER_USER}
 if [ "$1" -eq 1 ]; then
 ${noteEnabled(`${UNITS} ${SBD_UNITS}`)}
+${KEEP_CRMSH_LAYOUT}
 fi
 ${NOTE_SBD}
 ${KEEP_PROGRAM}

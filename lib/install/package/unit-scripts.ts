@@ -1,4 +1,5 @@
-/** Parts of the packages' scripts that keep services enabled, or not, while their packages change. */
+/** Parts of the packages' scripts that keep services enabled, or not, and settings, while their packages change. */
+import { CRMSH_LAYOUT, LAYOUT_FILE } from "../../base/text-layout.ts";
 import { HAS_DISKS, IS_FROM_PCS } from "../sbd-service.ts";
 
 export const UNIT_FOLDER = "/usr/lib/systemd/system";
@@ -41,3 +42,8 @@ export const DROP_IDLE_SBD = `for link in /etc/systemd/system/*.requires/sbd.ser
     rm "$link"
     rmdir --ignore-fail-on-non-empty "\${link%/*}"
 done`;
+
+/** For a first installation. The settings of crmsh outlast its removal, and show that this host's scripts expect its text. */
+export const KEEP_CRMSH_LAYOUT = `if [ -e /etc/crm/crm.conf ] && [ ! -e ${LAYOUT_FILE} ]; then echo ${CRMSH_LAYOUT} > ${LAYOUT_FILE}; fi`;
+
+export const DROP_LAYOUT = `rm -f ${LAYOUT_FILE}; rmdir /etc/crm 2> /dev/null || :`;

@@ -1,5 +1,7 @@
 /** The texts of the packages (lib/install/package). `npm run test:packages` installs real packages. */
+
 import { expect, test } from "bun:test";
+import { APT_FILES } from "../../../../lib/install/package/apt-guard.ts";
 import {
   type Component,
   componentsOf,
@@ -33,11 +35,11 @@ test("links are relative, so they also work in an image that is not running", ()
   expect(links).toContainEqual(["/usr/lib/pacemaker/pacemaker-based", "../quorate/quorate"]);
 });
 
-test("every file in /etc survives an upgrade if an administrator has changed it", () => {
+test("every file in /etc but those for apt survives an upgrade if an administrator has changed it", () => {
   const conffiles = debianConffiles(steps).trim().split("\n");
   const spec = rpmSpec(facts, steps, "/staged");
   const installed = steps.flatMap((s) => (s.kind === "file" ? [s.path] : []));
-  const inEtc = installed.filter((path) => path.startsWith("/etc/"));
+  const inEtc = installed.filter((path) => path.startsWith("/etc/") && !APT_FILES.includes(path));
   expect(inEtc.length).toBeGreaterThan(3);
   expect(conffiles).toEqual(inEtc);
   for (const path of inEtc) {

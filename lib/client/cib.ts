@@ -2,9 +2,11 @@
  * Client of the CIB service (lib/wire/ipc/PROTOCOL.md "The CIB endpoint"): queries, changes, notifications. The reply to a
  * synchronous call is the IPC response; the reply to an asynchronous call is an event with its call id.
  */
+
 import { Errno } from "../base/errno.ts";
 import { fromLegacy } from "../base/result-code.ts";
 import { attr, child, element, type XmlElement } from "../base/xml/node.ts";
+import { hasCommentsMark } from "../pacemaker/cib/comments.ts";
 import { type CibDoc, cibDoc } from "../pacemaker/cib/document.ts";
 import {
   CallOption,
@@ -142,6 +144,7 @@ export class CibClient {
         cib_user: call.user,
         cib_callopt: String(options),
         [CIB_COMPANION]: call.withCompanion === true ? "1" : undefined,
+        [CIB_COMMENTS]: "1",
         [CIB_AUTHOR]: call.withAuthor === true ? "1" : undefined,
         [CIB_BY_AGENT]: this.connection.host.env?.["OCF_RESKEY_CRM_meta_timeout"] && "1",
         [CIB_NO_STATUS]: call.withoutStatus === true ? "1" : undefined,
@@ -168,7 +171,7 @@ export class CibClient {
     const time = attr(answer, CIB_TIME);
     if (time !== undefined) {
       this.isOwnManager = true;
-      this.keepsComments = attr(answer, CIB_COMMENTS) === "1";
+      this.keepsComments = hasCommentsMark(answer);
       this.connection.host.setClusterTime?.(Number(time));
     }
     const note = attr(answer, CIB_NOTE);

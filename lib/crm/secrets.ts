@@ -42,7 +42,7 @@ export function patternsOf(text: string): readonly string[] {
   return text.split(/[\s|]+/).filter((pattern) => pattern !== "");
 }
 
-/** Masks the parameters whose names match a pattern (`*` and `?` as in file names), and nothing else: scripts read `show`. */
+/** Masks the parameters whose names match a pattern (`*` and `?` as in file names) and secrets in comments, but nothing else: scripts read `show`. */
 export function maskNames(root: XmlElement, patterns: readonly string[]): XmlElement {
   const names = patterns.map((pattern) =>
     pattern
@@ -51,7 +51,8 @@ export function maskNames(root: XmlElement, patterns: readonly string[]): XmlEle
       .replaceAll("?", "."),
   );
   const isHidden = (name: string) => names.some((one) => typedMatches(`^${one}$`, [name]).size > 0);
-  return mapElements(root, (el) => {
+  const masksComments = patterns.some((pattern) => pattern !== UNMASKED);
+  return mapElements(masksComments ? withCommentTexts(root, maskText) : root, (el) => {
     const value = el.name === "nvpair" ? attr(el, "value") : undefined;
     if (value === undefined || value === NEW_SECRET) return el;
     return isHidden(attr(el, "name") ?? "") ? withAttr(el, "value", SECRET_MASK) : el;
@@ -226,6 +227,6 @@ export function maskedDifference(
         : NEW_SECRET,
     );
   });
-  const after = maskNames(marked, patternsOf(preference));
+  const after = maskNames(withCommentTexts(marked, maskText), patternsOf(preference));
   return configurationDifference(maskAsPreferred(from, preference), after);
 }

@@ -6,7 +6,7 @@
 import { CrmError } from "../../base/error.ts";
 import { Rc, resultText } from "../../base/result-code.ts";
 import { sameXml } from "../../base/xml/diff.ts";
-import { attr, withAttr, type XmlElement } from "../../base/xml/node.ts";
+import { attr, withAppended, withAttr, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import type { Session } from "../../cli/tool.ts";
 import {
@@ -18,7 +18,7 @@ import {
   shadowPath,
 } from "../../client/cib-source.ts";
 import type { CibPort, CommitOutcome, ShadowPort } from "../../crm/ports.ts";
-import { withoutComments } from "../../pacemaker/cib/comments.ts";
+import { COMMENTS_MARK, withoutComments } from "../../pacemaker/cib/comments.ts";
 import {
   type CibDoc,
   cibDoc,
@@ -168,7 +168,8 @@ class LiveStore implements Store {
   }
 
   async patch(patchset: XmlElement): Promise<PatchResult> {
-    const request = { op: "cib_apply_diff", data: patchset } as const;
+    const data = this.ignoresStatus ? withAppended(patchset, COMMENTS_MARK) : patchset;
+    const request = { op: "cib_apply_diff", data } as const;
     const { rc, why } = await (await this.opened()).apply(request);
     return { rc, why };
   }

@@ -3,9 +3,11 @@ import { visibleText } from "../../base/visible-text.ts";
 import { COMMENT, element, type XmlElement } from "../../base/xml/node.ts";
 import { commentsOf, withComments } from "../../pacemaker/cib/comments.ts";
 
+const visible = (line: string): string => line.split("\t").map(visibleText).join("\t");
+
 /** XML allows no `--` in a comment, and no `-` at its end. */
 function storedText(line: string): string {
-  const text = visibleText(line).replace(/[\ufffe\uffff]/g, "\ufffd");
+  const text = visible(line).replace(/[\ufffe\uffff]/g, "\ufffd");
   return text.replace(/-(?=-)/g, "-\\").replace(/-$/, "- ");
 }
 
@@ -13,7 +15,7 @@ function storedText(line: string): string {
 export function commentLines(el: XmlElement | undefined): readonly string[] {
   return commentsOf(el)
     .flatMap(({ text = "" }) => text.trim().split("\n"))
-    .map((line) => visibleText(line.trim().replaceAll("\t", "    ")).replace(/-\\(?=-)/g, "-"))
+    .map((line) => visible(line.trim()).replace(/-\\(?=-)/g, "-"))
     .map((line) => (line.startsWith("#") ? line : `# ${line}`.trimEnd()));
 }
 

@@ -111,8 +111,7 @@ export function commandLines(text: string): readonly SourceLine[] {
   let comments: string[] = [];
   for (const [index, physical] of physicalLines(text).entries()) {
     const joined = joiner.take(physical);
-    if (joined === "skip" && isCommentLine(physical))
-      comments.push(physical.replaceAll("\t", "    ").trim());
+    if (joined === "skip" && isCommentLine(physical)) comments.push(physical.trim());
     if (typeof joined !== "object") continue;
     found.push({ text: joined.text, line: index + 1, comments });
     comments = [];

@@ -6,7 +6,7 @@ import { Errno } from "../../base/errno.ts";
 import { isRejection } from "../../base/error.ts";
 import { isTrue } from "../../base/truth.ts";
 import { pairChildren } from "../../base/xml/diff.ts";
-import { attr, element, withChildren, type XmlElement } from "../../base/xml/node.ts";
+import { attr, COMMENT, element, withChildren, type XmlElement } from "../../base/xml/node.ts";
 import { stepText } from "../../base/xml/path.ts";
 import { withoutCauses } from "./causes.ts";
 import { sectionOf } from "./document.ts";
@@ -335,7 +335,8 @@ class WriteCheck {
     const position = this.enter(outer, this.newAccess);
     const { node } = position;
     const isAcls = inAcls || node.name === "acls";
-    const isScaffolding = [...node.attrs.keys()].every((name) => name === "id");
+    const isScaffolding =
+      node.name !== COMMENT && [...node.attrs.keys()].every((name) => name === "id");
     const id = attr(node, "id") ?? "<unset>";
     let text: string;
     if (isScaffolding && !isAcls) {

@@ -3,7 +3,14 @@
  * directly inside an object, and no others, so that only the readers of objects have to pass over them.
  */
 import { memoized } from "../../base/memoized.ts";
-import { COMMENT, idOf, mapElements, withChildren, type XmlElement } from "../../base/xml/node.ts";
+import {
+  COMMENT,
+  element,
+  idOf,
+  mapElements,
+  withChildren,
+  type XmlElement,
+} from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "./document.ts";
 
 const OBJECTS =
@@ -21,6 +28,12 @@ export const commentsOf = (el: XmlElement | undefined): readonly XmlElement[] =>
 /** Returns the children that are no comments. */
 export const elementsIn = (el: XmlElement | undefined): readonly XmlElement[] =>
   el?.children.filter((one) => !isComment(one)) ?? [];
+
+/** In an answer or a patch: its sender counts comments. It is a comment itself, so that it is lost wherever they are dropped on the way. */
+export const COMMENTS_MARK: XmlElement = element(COMMENT, {}, [], "quorate-comments");
+
+export const hasCommentsMark = (el: XmlElement): boolean =>
+  commentsOf(el).some(({ text }) => text === COMMENTS_MARK.text);
 
 export function withComments(el: XmlElement, comments: readonly XmlElement[]): XmlElement {
   const own = commentsOf(el);

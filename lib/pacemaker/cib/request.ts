@@ -44,7 +44,7 @@ export const CIB_NO_STATUS = "quorate-no-status";
 /** Attribute of a request, "1", and of its reply: the name under which the client can make a stop that ends with its connection. */
 export const CIB_AUTHOR = "quorate-author";
 
-/** Attribute of a reply, "1": the cluster keeps the comments of the configuration. */
+/** Attribute of a request, "1": the reply shall have COMMENTS_MARK if the cluster keeps the comments of the configuration. */
 export const CIB_COMMENTS = "quorate-comments";
 
 /** In a request: a resource agent has started the tool. */

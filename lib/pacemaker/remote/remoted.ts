@@ -130,7 +130,7 @@ export class Remoted implements Core<RemotedEvent, RemotedEffect>, RemotedContex
   private message(link: number, text: string): void {
     const member = this.members.get(link);
     if (member === undefined) return;
-    const xml = tryParse(text, "a message of the cluster");
+    const xml = tryParse(text, "a message of the cluster", { comments: true });
     if (xml === undefined) {
       this.drop(link, "sent invalid XML");
       return;

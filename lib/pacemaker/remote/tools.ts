@@ -66,7 +66,9 @@ export class Tools {
     const tool = this.byClient.get(client);
     if (tool === undefined) return;
     const frame = decodePacemakerFrame(message);
-    const xml = isRejection(frame) ? undefined : tryParse(frame.text, "a tool's request");
+    const xml = isRejection(frame)
+      ? undefined
+      : tryParse(frame.text, "a tool's request", { comments: true });
     if (isRejection(frame) || xml === undefined) {
       this.drop(tool);
       return;

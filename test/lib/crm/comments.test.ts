@@ -7,7 +7,7 @@ import { writeXml } from "../../../lib/base/xml/write.ts";
 import { withoutChange } from "../../../lib/control/change/revert.ts";
 import { loadEditedText, loadText } from "../../../lib/crm/load.ts";
 import { listObjects } from "../../../lib/crm/objects.ts";
-import { hideSecrets } from "../../../lib/crm/secrets.ts";
+import { hideSecrets, maskedDifference, maskNames } from "../../../lib/crm/secrets.ts";
 import { withoutComments } from "../../../lib/pacemaker/cib/comments.ts";
 import { configurationText } from "../../../lib/web/backend/edited-configuration.ts";
 import { EMPTY, MemoryCluster } from "./memory-ports.ts";
@@ -79,16 +79,20 @@ test("an edited text changes and removes them, and an unchanged one changes noth
   ]);
 });
 
-test.each(["# ----- web -----", "# run it with --force", "#-", "# \x1b[2J", "# ends in \\"])(
-  "%j can be stored, and is stable",
-  (comment) => {
-    const root = parseXml(writeXml(loaded(`${comment}\nprimitive a IPaddr`)), "", {
-      comments: true,
-    });
-    expect(commentsIn(root)).toEqual([comment.replace("\x1b", "\\x1b")]);
-    expect(writeXml(loaded(configurationText(root), root))).toBe(writeXml(root));
-  },
-);
+test.each([
+  "# ----- web -----",
+  "# run it with --force",
+  "#-",
+  "#\ta tab",
+  "# \x1b[2J",
+  "# ends in \\",
+])("%j can be stored, and is stable", (comment) => {
+  const root = parseXml(writeXml(loaded(`${comment}\nprimitive a IPaddr`)), "", {
+    comments: true,
+  });
+  expect(commentsIn(root)).toEqual([comment.replace("\x1b", "\\x1b")]);
+  expect(writeXml(loaded(configurationText(root), root))).toBe(writeXml(root));
+});
 
 test("one that was written in XML is shown with #, and stays as it is", () => {
   const resources = '<primitive id="a" class="lsb" type="a"><!-- one\n two --></primitive>';
@@ -119,6 +123,8 @@ test("a password in a comment is masked like any other, and comes back", () => {
   const root = loaded("# was: params password=s3cret\nprimitive a IPaddr");
   const shown = configurationText(hideSecrets(root, root));
   expect(shown).not.toContain("s3cret");
+  expect(configurationText(maskNames(root, ["passw*"]))).toBe(shown);
+  expect(maskedDifference(root, root)).toEqual([]);
   expect(writeXml(loadEditedText(root, listObjects(root), shown, providers).root)).toContain(
     "s3cret",
   );

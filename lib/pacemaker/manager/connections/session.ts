@@ -101,7 +101,7 @@ export class RemoteSession {
 
   /** Takes a message of the host. */
   received(text: string): void {
-    const xml = tryParse(text, "a remote host's message");
+    const xml = tryParse(text, "a remote host's message", { comments: true });
     const message = xml && decodeRemoteMessage(xml);
     if (message === undefined || isRejection(message)) return;
     switch (message.kind) {

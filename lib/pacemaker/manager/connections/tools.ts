@@ -119,7 +119,9 @@ export class RemoteTools {
       return true;
     }
     const frame = decodePacemakerFrame(effect.message);
-    const xml = isRejection(frame) ? undefined : tryParse(frame.text, "an answer to a tool");
+    const xml = isRejection(frame)
+      ? undefined
+      : tryParse(frame.text, "an answer to a tool", { comments: true });
     if (isRejection(frame) || xml === undefined) return true;
     if (effect.kind === "send-event") this.port.send({ kind: "tool-event", session, xml });
     else this.port.send({ kind: "tool-response", session, request: frame.id, xml });

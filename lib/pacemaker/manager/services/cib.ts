@@ -18,6 +18,7 @@ import {
 } from "../../cib/acl.ts";
 import { needsTrial } from "../../cib/admission.ts";
 import { withCausesOf } from "../../cib/causes.ts";
+import { COMMENTS_MARK } from "../../cib/comments.ts";
 import { type CibDoc, versionText, withEmptyStatus } from "../../cib/document.ts";
 import { maskRefusal } from "../../cib/masks.ts";
 import { CallOption } from "../../cib/operations.ts";
@@ -35,6 +36,7 @@ import {
 import { linesWithoutCauses } from "../../history/masking.ts";
 import type { HistoryReadEvent } from "../api.ts";
 import { type AppliedRequest, sendRequest, tryRequest } from "../cib/apply.ts";
+import { countingComments } from "../cib/blind-patch.ts";
 import type { CommitResult } from "../cib/durable.ts";
 import { diffNotice, NOTICE_KINDS } from "../cib/notify.ts";
 import type { Request } from "../messages.ts";
@@ -166,15 +168,18 @@ export class CibService extends Service {
       if (this.clients.has(message.client)) this.write(message);
   }
 
-  /** Returns a request with what its user could not see when they read the CIB that they send. */
+  /** Returns a request with what its sender could not see in the CIB that it was made from. */
   private completed(message: ClientMessage): ClientMessage {
     const { root } = this.access.doc;
-    if (message.data === undefined || isAdministrator(root, message.user)) return message;
-    return { ...message, data: withCausesOf(root, message.data) };
+    const { op, data, user } = message;
+    if (data === undefined) return message;
+    if (op === "cib_apply_diff") return { ...message, data: countingComments(root, data) };
+    if (op !== "cib_replace" || isAdministrator(root, user)) return message;
+    return { ...message, data: withCausesOf(root, data) };
   }
 
   private write(given: ClientMessage): void {
-    const message = given.op === "cib_replace" ? this.completed(given) : given;
+    const message = this.completed(given);
     const refusal = this.parts.negotiation.refusal();
     if (this.membership.phase === "none" || this.parts.isAway || refusal !== undefined) {
       this.answer(message, ENOTCONN, undefined, refusal);
@@ -234,6 +239,8 @@ export class CibService extends Service {
       this.clients.acknowledge(message, 0);
       return;
     }
+    const isAsked = attr(message.xml, CIB_COMMENTS) === "1";
+    const mark = isAsked && this.context.keepsComments ? [COMMENTS_MARK] : [];
     const reply = element(
       "cib-reply",
       {
@@ -245,10 +252,13 @@ export class CibService extends Service {
         cib_rc: String(rc),
         [CIB_NOTE]: note,
         [CIB_AUTHOR]: attr(message.xml, CIB_AUTHOR) && this.clients.authorOf(message.client),
-        [CIB_COMMENTS]: this.context.keepsComments ? "1" : undefined,
         [CIB_TIME]: String(this.context.epoch()),
       },
-      [...(output === undefined ? [] : [element("cib_calldata", {}, [output])]), ...companions],
+      [
+        ...(output === undefined ? [] : [element("cib_calldata", {}, [output])]),
+        ...companions,
+        ...mark,
+      ],
     );
     if ((options & CallOption.sync) !== 0 && message.wantsResponse) {
       this.clients.respond(message, reply);

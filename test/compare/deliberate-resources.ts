@@ -56,6 +56,14 @@ export const resources: readonly Deliberate[] = [
     why: "Pacemaker can stop a virtual machine, and boot it elsewhere, only because a node has joined.",
   },
   {
+    what: "After a live migration, a clean-up of the target or a restart of its manager leaves the resource running. Pacemaker restarts it.",
+    why: "The probe has found it there, and its source has stopped it.",
+  },
+  {
+    what: "Without fencing, if a resource may be on two nodes and a probe of it has not answered, the unprobed copy stops and the other one stays, whatever `multiple-active` says, except for `block`.",
+    why: "The probe can wait for a long operation. A suspicion is no reason to stop the copy that serves.",
+  },
+  {
     what: "A live migration to a remote node goes on with `migrate_from` after its transition was aborted.",
     why: "Some agents need that action to complete the migration.",
   },

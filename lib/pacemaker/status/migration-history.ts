@@ -1,4 +1,5 @@
 /** Finds out where a resource is after the migrations in its history (RULES.md "Migrations"). */
+
 import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import { addActive } from "./active.ts";
 import { provesStopped } from "./activity.ts";
@@ -98,6 +99,16 @@ function isOnline(reader: StatusReader, node: MutableNode | undefined): node is 
   return reader.options.isOurCluster && state !== undefined && attr(state, HOST) !== undefined;
 }
 
+/**
+ * Returns whether a probe has found the resource running. On a target, a clean-up or a new manager leaves that in place of `migrate_from`.
+ * Differs: the original takes the migration for unfinished, and restarts the resource.
+ */
+function wasFoundOn(reader: StatusReader, e: MigrationEntry, node: string): boolean {
+  const hasFound = (op: Operation): boolean =>
+    op.task === "monitor" && op.intervalMs === 0 && op.rc === AgentRc.ok;
+  return reader.options.isOurCluster && entriesOn(reader, e, node).some(hasFound);
+}
+
 function failAndStop(resource: MutableResource): void {
   resource.failed = true;
   resource.stopIfFailed = true;
@@ -117,7 +128,7 @@ export function readMigrateTo(reader: StatusReader, e: MigrationEntry): void {
   const { resource } = e;
   const from = partnerOf(reader, e, ends.target, "migrate_from", ends);
   const sourceMoved = newerMove(reader, e, ends.source, e.op);
-  if (from !== undefined && sourceMoved) return;
+  if (sourceMoved && (from !== undefined || wasFoundOn(reader, e, ends.target))) return;
   const targetChanged = newerState(reader, e, ends.target, from);
   if (sourceMoved && targetChanged) return;
   if (from !== undefined && from.rc === AgentRc.ok && from.status === OpStatus.done) {

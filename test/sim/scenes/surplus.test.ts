@@ -3,6 +3,7 @@ import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { serviceStatements } from "../../../lib/service/resources.ts";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { NO_FENCING } from "./holding.ts";
+import { Migrating } from "./migrating.ts";
 import { DEVICE, Stage } from "./stage.ts";
 
 setDefaultTimeout(COMPUTING_LIMIT_MS);
@@ -201,4 +202,56 @@ test("after a split of a pair, one address stops while a unit is still starting"
   stage.event(() => stage.world.network.heal());
   expect(untilSingle(stage)).toBeLessThan(SOON_S);
   expectRecovery(stage);
+});
+
+describe("what only looks like a second copy is not stopped", () => {
+  const refresh = (stage: Stage, name: string, resource: string) =>
+    stage.workload.cleanUp(stage.node("server6"), { name }, resource);
+
+  function migrating(step, more = ""): Stage {
+    const ends = { source: "server7", target: "server8", victim: "server8" };
+    const scene = new Migrating({ ...ends, fault: "is left alone", isFencing: false, step, more });
+    scene.interrupt();
+    return scene.stage;
+  }
+
+  function expectOnly(stage: Stage, resource: string): void {
+    stage.pass(70);
+    expect(stage.hostsOf(resource)).toBe("server8");
+    expect(stage.count(`stop operation ${resource}_stop_0 on server8`)).toBe(0);
+    expect(stage.count("without waiting")).toBe(0);
+  }
+
+  test("the source of a migration returns from a pause, and the machine has arrived", () => {
+    const stage = migrating("early in migrate_to");
+    stage.pass(19);
+    stage.world.freezeCorosync(stage.node("server7"), 7000);
+    stage.world.stall(stage.node("server7"), 7000);
+    expectOnly(stage, "vm");
+  });
+
+  test("the target of a migration is refreshed before the stop on the source", () => {
+    const stage = migrating("in migrate_from", `${dummy("other")}\nlocation o other 100: server6`);
+    stage.configure("property transition-delay=5s");
+    stage.pass(3.5);
+    slow(stage, "server8 vm monitor");
+    refresh(stage, "server8", "vm");
+    refresh(stage, "server6", "other");
+    expectOnly(stage, "vm");
+  });
+
+  test("the former host has booted, and is refreshed before its probe", () => {
+    const stage = open(`${NO_FENCING}\n${dummy("www", "meta resource-stickiness=1000")}`);
+    stage.world.crash(stage.node("server7"));
+    stage.untilRuns("www", "server8");
+    slow(stage, "server8 db start", "server7 www monitor");
+    stage.configure(`${dummy("db")}\ncolocation near inf: db www`);
+    stage.pass(1);
+    stage.world.start(stage.node("server7"));
+    stage.untilLogged("server7: Members: server6 server7 server8");
+    stage.pass(1);
+    refresh(stage, "server7", "www");
+    refresh(stage, "server8", "www");
+    expectOnly(stage, "www");
+  });
 });

@@ -29,6 +29,14 @@ test.each([
   ["readme", "cut7to6 cut8to7"],
   ["pair", "restart longpause7@2250"],
   ["fenced", "restart rename@1399"],
+  ["migration", "standby7 manager6"],
+  ["migration", "standby7 cut7@16037"],
+  ["migration", "standby7 manager6@17851"],
+  ["migration", "standby7 manager7@17540"],
+  ["migration", "move8 maintenance@12"],
+  ["slow-start-in-split", "repair@4000 refresh@67"],
+  ["migration-under-way", "longpause7@500 refresh@6043"],
+  ["migration-under-way", "refresh@500 longpause7@11"],
 ])("no judge objects to %s, %s", async (name, events) => {
   const start = startNamed(name);
   const trial = await Trial.open(start.cluster, { judges: JUDGES });

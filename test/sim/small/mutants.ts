@@ -76,6 +76,22 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     violation: /the machine stays on/,
   },
   {
+    name: "of copies that are all only claimed, one stays",
+    ...edit(
+      "controller/surplus",
+      "unprobed.filter((node) => node !== spared)",
+      "known.length > 0 ? unprobed : []",
+    ),
+    where: ["slow-start-in-split", /^repair/, /^refresh@/],
+    violation: /the address stays on/,
+  },
+  {
+    name: "a migration that a clean-up has left alone in a history is a copy",
+    ...edit("claims/claims", " || lastEntry(one) === undefined", ""),
+    where: ["migration-under-way", /^refresh/, /^longpause7@/],
+    violation: /the machine stays on/,
+  },
+  {
     name: "the hook is repeated after a merge",
     ...edit(
       "executor/hook-repeats",

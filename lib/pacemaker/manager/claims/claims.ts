@@ -6,7 +6,7 @@
 import { Exit } from "../../../base/exit.ts";
 import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
-import { isKnownDown } from "../../status/activity.ts";
+import { isKnownDown, lastEntry } from "../../status/activity.ts";
 import { historiesOf, isUnprobed } from "../../status/unreached.ts";
 import { agentOf, canOutlastManager } from "../activity.ts";
 import type { Context } from "../context.ts";
@@ -79,11 +79,15 @@ export class Claims {
     return [...this.on(idOf(state))].filter(([id]) => !listed.has(id));
   }
 
-  /** Returns the claimed resources of a node for which its state has no result. */
+  /** Returns the resources that were seen on a node, and for which its state has no result. */
   unprobed(state: XmlElement): readonly string[] {
     const claims = this.on(idOf(state));
-    const waiting = historiesOf(state).filter((one) => claims.has(idOf(one)) && isUnprobed(one));
-    return [...waiting.map(idOf), ...this.unlisted(state).map(([id]) => id)];
+    // A migration has an entry of its own, which is all that a clean-up leaves while it goes on.
+    const waiting = historiesOf(state).filter(
+      (one) => claims.has(idOf(one)) && (isUnprobed(one) || lastEntry(one) === undefined),
+    );
+    const all = [...waiting.map(idOf), ...this.unlisted(state).map(([id]) => id)];
+    return all.filter((id) => claims.get(id)?.isGuess !== true);
   }
 
   launchOf(node: NodeName, resource: string): Launch | undefined {
@@ -244,11 +248,16 @@ export class Claims {
   private read(node: NodeName, history: XmlElement): void {
     // A history without a result may be left from before a reboot.
     if (isKnownDown(history)) this.end(node, idOf(history));
-    else if (!isUnprobed(history)) this.claimHistory(node, history);
+    else if (!isUnprobed(history)) this.claimHistory(node, history).isGuess = false;
   }
 
-  claimHistory(node: NodeName, history: XmlElement): void {
-    this.claim(node, idOf(history), !canOutlastManager(agentOf(history)));
+  /** Keeps the demand for a probe that a history without entries stands for. */
+  guess(node: NodeName, history: XmlElement): void {
+    if (!this.on(node.id).has(idOf(history))) this.claimHistory(node, history).isGuess = true;
+  }
+
+  private claimHistory(node: NodeName, history: XmlElement): Claim {
+    return this.claim(node, idOf(history), !canOutlastManager(agentOf(history)));
   }
 
   /**

@@ -15,6 +15,8 @@ export interface Claim {
   /** What it runs with; undefined if this member has not seen that. */
   launch?: Launch | undefined;
   kept?: KeptBecause | undefined;
+  /** No result has shown the resource there. The claim demands a probe, and is no reason for a stop. */
+  isGuess?: boolean;
   /** A fence device or a connection. It is neither stated nor stored. */
   readonly endsWithManager?: boolean;
 }

@@ -3,6 +3,7 @@
  * the ordinary plan has not begun to stop them within a moment, they stop without it, whatever it
  * waits for (BEHAVIOUR.md "Stopping without the scheduler").
  */
+
 import { listText } from "../../../base/list-text.ts";
 import { idOf, type XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
@@ -13,9 +14,10 @@ import { withNeeded } from "../../status/dependencies.ts";
 import { OpStatus, parseOperation } from "../../status/history.ts";
 import type { ClusterStatus, ResourceState } from "../../status/state.ts";
 import { readStatus } from "../../status/status.ts";
-import { leavesOf, rootOf } from "../../status/tree.ts";
+import { leavesOf, rootOf, withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import type { Context } from "../context.ts";
+import { isOneCopy } from "../doubts/migrations.ts";
 import { hasFailedProbe } from "../doubts/out-of-reach.ts";
 import type { Membership } from "../membership.ts";
 import { hostOf } from "../remote/state.ts";
@@ -30,6 +32,7 @@ const PATIENCE_MS = 500;
 const LOOK_MS = 200;
 
 interface Place {
+  readonly id: string;
   readonly node: string;
   /** Only a claim says that the resource may be there: its probe has not answered, or has to wait. */
   readonly isUnprobed: boolean;
@@ -100,10 +103,10 @@ export class Surplus {
     else context.after("surplus", LOOK_MS);
   }
 
-  /** Returns the nodes in reach, by resource that has a copy on several. */
-  private doubled(): ReadonlyMap<string, readonly Place[]> {
-    const { doc, settings } = this.context;
-    const copies = nodeStates(doc).flatMap((state) => {
+  /** Returns every copy that is known or claimed on a node in reach. */
+  private places(): readonly Place[] {
+    const { doc } = this.context;
+    return nodeStates(doc).flatMap((state) => {
       const { id, uname } = nameIn(state);
       if (!this.membership.isMember(hostOf(doc, id) ?? uname)) return [];
       const known = historiesOf(state).filter(isCopy).map(idOf);
@@ -112,14 +115,21 @@ export class Surplus {
         ...this.port.unprobed(state).map((one) => ({ id: one, node: uname, isUnprobed: true })),
       ];
     });
+  }
+
+  /** Returns the places, by resource that has several. */
+  private doubled(): ReadonlyMap<string, readonly Place[]> {
+    const { doc, settings } = this.context;
     const isSingle = (id: string): boolean => {
       const primitive = settings.isTakenOverUnfenced(id) ? settings.primitive(id) : undefined;
       if (primitive === undefined || primitive.fenceDevice) return false;
       return rootOf(primitive).clone === undefined && !rootOf(primitive).bundle;
     };
+    const isMoving = ([one, other, third]: readonly Place[]): boolean =>
+      third === undefined && isOneCopy(doc, one!.id, [one!.node, other!.node]);
     return new Map(
-      [...Map.groupBy(copies, ({ id }) => id)].filter(
-        ([id, own]) => own.length > 1 && isSingle(id),
+      [...Map.groupBy(this.places(), ({ id }) => id)].filter(
+        ([id, own]) => own.length > 1 && isSingle(id) && !isMoving(own),
       ),
     );
   }
@@ -144,23 +154,35 @@ export class Surplus {
     const doubled = this.doubled();
     if (doubled.size === 0) return [];
     const status = readStatus(this.port.input(), this.context.instant());
-    const active = status.resources.flatMap(leavesOf).filter((leaf) => leaf.active.length > 0);
-    const leftAlone = active.filter(({ managed }) => !managed).map(({ name }) => name);
+    const placed = new Set(this.places().map(({ id }) => withoutInstance(id)));
+    const leaves = status.resources
+      .flatMap(leavesOf)
+      .filter(({ active, name }) => active.length > 0 || placed.has(name));
+    const leftAlone = leaves.filter(({ managed }) => !managed).map(({ name }) => name);
     const needed = withNeeded(status, leftAlone);
-    return active
+    const nodesOf = (places: readonly Place[], isUnprobed: boolean): readonly string[] =>
+      places.flatMap((one) => (one.isUnprobed === isUnprobed ? one.node : []));
+    const withKnown = nodesOf([...doubled.values()].flat(), false);
+    return leaves
       .filter((leaf) => !needed.has(leaf.name))
       .flatMap((leaf) => {
         const places = doubled.get(leaf.id) ?? [];
-        const known = places.flatMap(({ node, isUnprobed }) => (isUnprobed ? [] : node));
-        const unprobed = places.flatMap(({ node, isUnprobed }) => (isUnprobed ? node : []));
+        const known = nodesOf(places, false);
+        const unprobed = nodesOf(places, true);
+        // Of copies that are all only claimed one stays, if possible beside the rest of its service.
+        const spared = known[0] ?? unprobed.find((one) => withKnown.includes(one)) ?? unprobed[0];
         return [
           ...(isTooActive(leaf) ? this.surplusOf(status, leaf, known) : []),
-          ...(known.length > 0 ? this.unprobedOf(status, leaf, unprobed) : []),
+          ...this.unprobedOf(
+            status,
+            leaf,
+            unprobed.filter((node) => node !== spared),
+          ),
         ];
       });
   }
 
-  /** Beside a known copy, one that may exist is stopped. On a mere suspicion, the known one stays. */
+  /** Beside a copy that stays, one that may exist is stopped. */
   private unprobedOf(
     status: ClusterStatus,
     { id, multipleActive }: ResourceState,

@@ -104,7 +104,7 @@ export class Doubts {
     // Nothing else would demand their probes once they are deleted.
     for (const [id, history] of histories)
       if ([id, ""].includes(resource) && history.children.length === 0)
-        this.claims.claimHistory(node, history);
+        this.claims.guess(node, history);
     for (const id of resource === "" ? [...this.claims.on(node.id).keys()] : [resource]) {
       const history = histories.get(id);
       const isGivenUp =

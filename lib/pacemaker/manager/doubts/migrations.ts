@@ -8,7 +8,7 @@ import type { Millis } from "../../../base/core.ts";
 import { memoized } from "../../../base/memoized.ts";
 import { attr, child, idOf, withChildren, type XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
-import { isKnownDown, provesStopped } from "../../status/activity.ts";
+import { isKnownDown, lastEntry, provesStopped } from "../../status/activity.ts";
 import { OpStatus, parseOperation } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
 import type { Operation } from "../../status/state.ts";
@@ -75,6 +75,18 @@ function lastDeparture(history: XmlElement | undefined): Operation | undefined {
   const isLater = ({ intervalMs, status, callId }: Operation): boolean =>
     intervalMs === 0 && (status === OpStatus.pending || callId > departure.callId);
   return history.children.map(parseOperation).some(isLater) ? undefined : departure;
+}
+
+/** Returns whether two nodes show the same copy of a resource: one has sent it to the other, which has not started its own. */
+export function isOneCopy(doc: CibDoc, resource: string, nodes: readonly string[]): boolean {
+  return nodes.some((source) => {
+    const departure = lastDeparture(historyOn(doc, source, resource));
+    const target = nodes.find((one) => departure && one === attr(departure.xml, "migrate_target"));
+    if (target === undefined) return false;
+    const history = historyOn(doc, target, resource);
+    const last = history && lastEntry(history);
+    return last === undefined || attr(last, "operation") !== "start";
+  });
 }
 
 /** Returns the histories of a node that end with a departure. Each member asks for all nodes whenever one publishes. */

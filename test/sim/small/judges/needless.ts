@@ -27,6 +27,7 @@ export class Needless implements Judge {
   private readonly outvoted = new Set<SimNode>();
   private wasTwice = false;
   private wasChanging = false;
+  private hasArrived = false;
 
   constructor(private readonly trial: Trial) {
     this.resets = new LostHosts(trial.world);
@@ -42,6 +43,10 @@ export class Needless implements Judge {
     }
     this.events.push(event);
     this.wasChanging ||= agents.isChanging || nodes.some(({ systemd }) => systemd.isChanging);
+    // The probe after an interrupted action fails. On the source of a migration, that counts as a second copy (limits.md).
+    const isCutShort = ({ nodeId, effect }: (typeof agents.underWay)[number]) =>
+      event.hosts.includes(nodeId) && effect.action === "stop" && this.hasArrived;
+    this.wasTwice ||= event.kind === "manager" && agents.underWay.some(isCutShort);
     for (const sim of nodes) if (this.isHit(sim)) this.resets.suspect(sim.name);
   }
 
@@ -56,6 +61,7 @@ export class Needless implements Judge {
   }
 
   acting(sim: SimNode, resource: string, action: string): void {
+    this.hasArrived ||= action === "migrate_from";
     // Stickiness does not keep a primary from going to the host that is preferred for that role.
     const preferred = this.trial.stage.node("server7");
     const goesHome = sim !== preferred && inMajority(this.trial.world).includes(preferred);
@@ -78,7 +84,7 @@ export class Needless implements Judge {
         : !MILD.test(kind) && world.nodes.some((sim) => hosts.includes(sim.id) && !works(sim));
     this.events = isWhole(world) ? [] : this.events.filter(lasts);
     this.outvoted.clear();
-    this.wasTwice = this.wasChanging = false;
+    this.wasTwice = this.wasChanging = this.hasArrived = false;
     this.noteMinority();
     this.changed();
   }

@@ -35,6 +35,10 @@ test.each([
   ["migration", "standby7 manager7@17540"],
   ["migration", "move8 maintenance@12"],
   ["slow-start-in-split", "repair@4000 refresh@67"],
+  ["slow-start", "longpause7 refresh@6043"],
+  ["draining-after-database", "standby7 corosync7@489"],
+  ["draining-after-database", "stop7 corosync7@5010"],
+  ["draining-after-unit", "disable corosync7@12"],
   ["migration-under-way", "longpause7@500 refresh@6043"],
   ["migration-under-way", "refresh@500 longpause7@11"],
 ])("no judge objects to %s, %s", async (name, events) => {

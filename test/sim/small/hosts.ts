@@ -9,6 +9,11 @@ export function works({ node }: SimNode): boolean {
   return node.corosync !== undefined && node.manager !== undefined && !isHeld;
 }
 
+/** Returns whether a manager still stops its resources, after its corosync has died. */
+export function isEndingAlone({ node }: SimNode): boolean {
+  return node.corosync === undefined && node.manager !== undefined && !node.isManagerHeld;
+}
+
 /** Returns whether datagrams pass in both directions. */
 export function areLinked({ network }: World, a: number, b: number): boolean {
   return !network["cut"].has(`${a}>${b}`) && !network["cut"].has(`${b}>${a}`);

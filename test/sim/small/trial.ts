@@ -19,7 +19,7 @@ import { Stage } from "../scenes/stage.ts";
 import { ServiceHosts } from "../service-hosts.ts";
 import { ARRIVAL_MS, type Cluster, type Thing, USUAL_MS } from "./clusters.ts";
 import type { SmallEvent } from "./events.ts";
-import { controllersOf, works } from "./hosts.ts";
+import { controllersOf, isEndingAlone, works } from "./hosts.ts";
 import type { Judge } from "./judges/judge.ts";
 
 /** What the search can be run with. */
@@ -214,6 +214,7 @@ export class Trial {
     if (world.now < this.quietAt) return "the cluster keeps acting";
     if (agents.underWay.some(({ effect }) => changes(effect))) return "an agent is at work";
     if (nodes.some(({ systemd }) => systemd.isChanging)) return "a unit starts or stops";
+    if (nodes.some(isEndingAlone)) return "a manager has outlived its corosync";
     if (power.underWay.size > 0 || this.hypervisor.sending) return "a device is at work";
     if (controllersOf(world).some((sim) => this.isStalled(sim))) return "a ring is stalled";
     // A part that may start nothing has no waits, but can keep looking for a machine that is on its way.

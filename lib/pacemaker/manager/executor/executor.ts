@@ -447,13 +447,15 @@ export class Executor {
 
   /**
    * Prepares for stopping everything at once, without the help of the cluster: aborts operations, except stops and demotes. The
-   * history of resources with unfinished or failed operations is deleted, so that they are probed again.
+   * history of resources with aborted or failed operations is deleted, so that they are probed again. A stop keeps its entry, which
+   * makes the stops of what it needs wait.
    */
   abortOperations(): void {
     for (const resource of this.resources.values()) {
       const { active } = resource;
       this.recurring.dropAll(resource);
-      const isBusy = [active, ...resource.queue].some((c) => c?.operation.intervalMs === 0);
+      const aborted = active?.operation.operation === "stop" ? undefined : active;
+      const isBusy = [aborted, ...resource.queue].some((c) => c?.operation.intervalMs === 0);
       resource.queue = [];
       if (active !== undefined && !STOPPING_OPERATIONS.has(active.operation.operation)) {
         this.abort(active);

@@ -62,6 +62,14 @@ async function askForOriginals(lab: Lab, packages: Packages): Promise<void> {
   const version = "$(apt-cache madison corosync | awk '{ print $3; exit }')";
   const exact = `apt-get install corosync=${version} 2>&1 | grep 'would remove Quorate'`;
   await onAll(lab, packages, exact);
+  const [dummies] = commandsOf("migrate", "Scripts, roles and tutorials").filter((line) =>
+    line.includes("dummy"),
+  );
+  await onAll(lab, packages, `${dummies} && apt-get install ${ORIGINALS} && apt-get dist-upgrade`);
+  // What Ansible and Puppet look at.
+  await lab.must(first, "apt-cache policy corosync | grep 'Candidate: .*~quorate'");
+  await lab.must(first, "dpkg-query --status crmsh | grep 'install ok installed'");
+  await onAll(lab, packages, "apt remove '~i~Vquorate'");
   check((await lab.must(first, state)) === before, "asking for the originals has changed the host");
 }
 

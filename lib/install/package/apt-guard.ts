@@ -2,7 +2,9 @@
  * Keeps apt from replacing Quorate with the originals. It prefers a real package to one that only provides the name, so a playbook
  * that makes sure of `pacemaker` would remove Quorate, and stop the cluster on every node.
  */
+
 import type { InstallStep } from "../steps.ts";
+import { DUMMY_MARK } from "./dummies.ts";
 import { conflictingDebianPackages } from "./facts.ts";
 
 /** To delete this file is the first step of the way back. */
@@ -15,6 +17,10 @@ export const APT_FILES: readonly string[] = [PIN, HOOK];
 const PIN_TEXT = `Explanation: Quorate provides these packages, and their installation would remove it.
 Explanation: To go back to corosync and Pacemaker, delete this file first.
 Package: ${conflictingDebianPackages.join(" ")}
+Pin: version *${DUMMY_MARK}
+Pin-Priority: 500
+
+Package: ${conflictingDebianPackages.join(" ")}
 Pin: version *
 Pin-Priority: -1
 `;
@@ -24,7 +30,7 @@ const REFUSAL = `These packages would remove Quorate and stop the cluster on thi
 /** apt passes the files that it is about to install, before it removes anything. */
 const HOOK_TEXT = `// A package that is asked for by its version or its file gets past ${PIN}.
 DPkg::Pre-Install-Pkgs {
-  "[ $(grep -cE '/([0-9]+-)?(${conflictingDebianPackages.join("|")})_[^/]*$') = 0 ] || [ ! -e ${PIN} ] || { echo '${REFUSAL}' >&2; exit 1; }";
+  "[ $(grep -v 'quorate_all.deb$' | grep -cE '/([0-9]+-)?(${conflictingDebianPackages.join("|")})_[^/]*$') = 0 ] || [ ! -e ${PIN} ] || { echo '${REFUSAL}' >&2; exit 1; }";
 };
 `;
 

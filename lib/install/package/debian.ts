@@ -8,6 +8,7 @@ import type { InstallStep } from "../steps.ts";
 import { DLM_TOOL } from "../tool-links.ts";
 import { APT_FILES } from "./apt-guard.ts";
 import { dataFolders, ownerOf, ownFolders } from "./contents.ts";
+import { DUMMIES } from "./dummies.ts";
 import {
   conflictingDebianPackages,
   DESCRIPTION,
@@ -52,6 +53,9 @@ export function debianControl(
   kilobytes: number,
 ): string {
   const replaced = conflictingDebianPackages.join(", ");
+  const conflicts = DUMMIES.map(
+    ({ name, version }) => `${name} (<< ${version}), ${name} (>> ${version})`,
+  );
   const provided = Object.entries(replacedPackages.debian)
     .map(([name, version]) => `${name} (= ${version})`)
     .join(", ");
@@ -64,7 +68,7 @@ Pre-Depends: libc6 (>= ${OLDEST_GLIBC})
 Depends: libgnutls30, libsystemd0, passwd
 Recommends: ${RECOMMENDED.join(", ")}
 Provides: ${provided}
-Conflicts: ${replaced}
+Conflicts: ${conflicts.join(", ")}
 Replaces: ${replaced}
 Section: admin
 Priority: optional

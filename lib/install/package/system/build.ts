@@ -5,6 +5,7 @@
  * dpkg-deb and rpmbuild write the packages: they define the formats, and Debian has both (the package `rpm`). nfpm, which writes both
  * formats, is only a downloader on the npm registry and fails where GitHub cannot be reached.
  */
+
 import {
   chmodSync,
   closeSync,
@@ -41,6 +42,7 @@ import {
   debianOverrides,
   debianScripts,
 } from "../debian.ts";
+import { DUMMIES, dummyControl } from "../dummies.ts";
 import type { PackageFacts } from "../facts.ts";
 import { rpmSpec } from "../rpm.ts";
 import { runBuildTool, whyMissing } from "./programs.ts";
@@ -156,6 +158,15 @@ function manualFiles(): Readonly<Record<string, Uint8Array>> {
   return Object.fromEntries(paths.map((path) => [path, readFileSync(join(root, "docs", path))]));
 }
 
+function buildDebian(build: Build, folder: string, name: string): void {
+  // gzip: every dpkg reads it, and xz takes six times as long for a file that is hardly smaller.
+  runBuildTool(
+    ["dpkg-deb", "--root-owner-group", "-Zgzip", "-z6", "--build", folder, join(out, name)],
+    root,
+    build.environment,
+  );
+}
+
 function writeDebian(build: Build): string {
   const { facts } = build;
   const { debian } = processors[build.processor];
@@ -187,13 +198,20 @@ function writeDebian(build: Build): string {
     write(join(folder, "DEBIAN", name), text, 0o755);
   }
   const name = `quorate_${facts.version}_${debian}.deb`;
-  // gzip: every dpkg reads it, and xz takes six times as long for a file that is hardly smaller.
-  runBuildTool(
-    ["dpkg-deb", "--root-owner-group", "-Zgzip", "-z6", "--build", folder, join(out, name)],
-    root,
-    build.environment,
-  );
+  buildDebian(build, folder, name);
   return name;
+}
+
+/** Returns the paths of the packages, below the folder of the results. */
+function writeDummies(build: Build): readonly string[] {
+  mkdirSync(join(out, "dummy"), { recursive: true });
+  return DUMMIES.map((dummy) => {
+    const folder = join(build.work, "dummy", dummy.name);
+    write(join(folder, "DEBIAN/control"), dummyControl(dummy, build.facts));
+    const name = `dummy/${dummy.name}_${dummy.version}_all.deb`;
+    buildDebian(build, folder, name);
+    return name;
+  });
 }
 
 function writeRpm(build: Build): string {
@@ -258,11 +276,15 @@ interface PackageFormat {
   readonly name: string;
   /** The programs that write it. */
   readonly needs: readonly string[];
-  readonly write: (build: Build) => string;
+  readonly write: (build: Build) => string | readonly string[];
 }
 
 const FORMATS: readonly PackageFormat[] = [
-  { name: ".deb", needs: ["dpkg-deb", "tar"], write: writeDebian },
+  {
+    name: ".deb",
+    needs: ["dpkg-deb", "tar"],
+    write: (build) => [writeDebian(build), ...writeDummies(build)],
+  },
   { name: ".rpm", needs: ["rpmbuild"], write: writeRpm },
   { name: ".tar.gz", needs: ["tar", "gzip"], write: writeArchive },
 ];
@@ -299,7 +321,7 @@ async function packageFor(
   };
   const sbom = `quorate-${facts.version}-${processor}.cdx.json`;
   writeFileSync(join(out, sbom), billOfMaterials(facts, components));
-  const names = [...formats.map((format) => format.write(build)), sbom];
+  const names = [...formats.flatMap((format) => format.write(build)), sbom];
   rmSync(work, { recursive: true });
   return names;
 }
@@ -367,8 +389,10 @@ export async function buildPackages(
   rmSync(out, { recursive: true, force: true });
   mkdirSync(out, { recursive: true });
   const facts = readFacts();
-  const names: string[] = [];
-  for (const batch of batches) names.push(...(await packageFor(batch, facts, program)));
+  const written: string[] = [];
+  for (const batch of batches) written.push(...(await packageFor(batch, facts, program)));
+  // All processors share the dummy packages.
+  const names = [...new Set(written)];
   const sums = names.sort().map((name) => {
     const sum = new Bun.CryptoHasher("sha256").update(readFileSync(join(out, name))).digest("hex");
     return `${sum}  ${name}\n`;

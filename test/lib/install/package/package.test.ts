@@ -70,7 +70,10 @@ test("on Debian, the package conflicts with everything it provides, except for t
   expect(debianScripts(facts, steps)["postinst"]).toMatch(/^for agent in .*HealthCPU/m);
   expect(provided).toContain("pacemaker-cli-utils");
   expect(field("Replaces")).toEqual(provided as string[]);
-  expect(field("Conflicts")).toEqual(expect.arrayContaining(provided));
+  // Every version but that of the dummy package.
+  expect(field("Conflicts").map((entry) => entry.replace(/ [\d.]+~quorate/, ""))).toEqual(
+    provided.flatMap((name) => [`${name} (<<)`, `${name} (>>)`]),
+  );
 });
 
 test("apt, dpkg and dnf see an old glibc before they remove the originals", () => {

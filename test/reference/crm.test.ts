@@ -11,6 +11,7 @@ const DIFFERING: Readonly<Record<string, string>> = {
   "lifetime-move": "an end relative to the time of the run",
   "rsc-move-lifetime": "an end relative to the time of the run",
   "prim-ambiguous-provider": "only our own agents here: one provider has Stateful",
+  "prim-params-embedded-dq": "Differs: a value with quotes is not shown as XML",
   "prim-params-unicode": "Differs: words can say letters outside ASCII",
   "order-zero":
     "Differs: a deprecated score does not keep a commit back (the walkthrough's mandatory:)",

@@ -36,6 +36,26 @@ export const CORRECTIONS: readonly Correction[] = [
       "The default of takeover-delay now follows the ring, so a configuration without it has no fault.",
   },
   {
+    file: "lib/check/mistakes/examples.test.ts",
+    tests: ["default-as-property: an option of old versions"],
+    reason:
+      "It reads its example with the inner function of load update, which now moves that option to rsc_defaults. check still reports it.",
+  },
+  {
+    file: "lib/crm/golden.test.ts",
+    tests: ["help of every level"],
+    reason: "The help has one more command, text-layout.",
+  },
+  {
+    file: "lib/crm/language.test.ts",
+    tests: [
+      "a comment in the CIB hides nothing",
+      "what the shell's language cannot express is shown as XML",
+    ],
+    reason:
+      "show left out the comments of an object, so that an edit lost them, and printed XML for a value with quotes. crmsh does neither.",
+  },
+  {
     file: "lib/tools/corosync/ring-knowledge.test.ts",
     tests: [
       '{"twoNode":true} and {"quorum.auto_tie_breaker_node":"highest"}, beside a node that only votes and a dead one',

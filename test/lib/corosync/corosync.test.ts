@@ -75,7 +75,6 @@ describe("the walkthrough's first steps", () => {
     ]);
     expect(grep(/ERROR/).map((l) => l.slice(0, 41))).toEqual([
       "[pcmk  ] ERROR: process_ais_conf: You hav",
-      "[pcmk  ] ERROR: process_ais_conf: Please ",
     ]);
   });
 

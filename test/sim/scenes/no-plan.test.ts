@@ -150,7 +150,7 @@ test("a stop that fails is killed, and the rest follows", () => {
 test("if the configuration cannot even be read, everything stops", () => {
   const scene = new Scene();
   breakScheduler(scene.stage, "server7", "throws");
-  scene.stage.view("server7").context.settings.readResources = () => {
+  scene.stage.view("server7").context.settings.cachedResources.of = () => {
     throw new TypeError("a bug");
   };
   cutOff(scene.stage);

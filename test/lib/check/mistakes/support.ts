@@ -17,7 +17,7 @@ const ANYTHING = `<resource-agent name="anything"><parameters>
 </actions></resource-agent>`;
 
 export function documentOf(text: string): CibDoc {
-  const { root, messages } = loadText(emptyCib().root, text, () => ["heartbeat"], true);
+  const { root, messages } = loadText(emptyCib().root, text, () => ["heartbeat"], "as written");
   const errors = messages.filter(({ level }) => level === "error");
   if (errors.length > 0) throw new Error(errors.map((one) => one.text).join("\n"));
   return cibDoc(root);

@@ -43,7 +43,7 @@ export class Needless implements Judge {
     }
     this.events.push(event);
     this.wasChanging ||= agents.isChanging || nodes.some(({ systemd }) => systemd.isChanging);
-    // The probe after an interrupted action fails. On the source of a migration, that counts as a second copy (limits.md).
+    // The probe after an interrupted action fails. On the source of a migration, that counts as a second copy (docs/reference/limits.md).
     const isCutShort = ({ nodeId, effect }: (typeof agents.underWay)[number]) =>
       event.hosts.includes(nodeId) && effect.action === "stop" && this.hasArrived;
     this.wasTwice ||= event.kind === "manager" && agents.underWay.some(isCutShort);

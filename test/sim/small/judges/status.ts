@@ -55,7 +55,7 @@ export class TrueStatus implements Judge {
       if (!controller.isIdle) continue;
       const { members } = membership;
       const part = world.nodes.filter(({ id }) => members.includes(id));
-      // Maintenance mode halts a migration halfway, which the status shows on both ends (limits.md).
+      // Maintenance mode halts a migration halfway, which the status shows on both ends (docs/reference/limits.md).
       const { options, resources } = this.trial.statusOn(sim);
       const halted = resources.filter((one) => options.maintenanceMode && one.partialSource);
       const audited = ids.filter((id) => !halted.some((one) => one.id === id));

@@ -37,6 +37,14 @@ const BLOCKED_MS = 500;
 const launches = (one: AgentOperation): boolean =>
   probes(one) || one.operation === "start" || one.operation === "migrate_from";
 
+/** Returns the histories of a state that an earlier one has not in the same place. Each result asks for that, so the loop allocates nothing. */
+function changedHistories(before: XmlElement | undefined, state: XmlElement): XmlElement[] {
+  const [old, all] = [historiesOf(before), historiesOf(state)];
+  const changed: XmlElement[] = [];
+  for (let at = 0; at < all.length; at++) if (all[at] !== old[at]) changed.push(all[at]!);
+  return changed;
+}
+
 export class Claims {
   readonly file: ClaimsFile;
   /** The primitives that were added since a resource was deleted that still has a claim. One of them may be its new name. */
@@ -235,9 +243,7 @@ export class Claims {
       const own = this.of(node);
       if (isOnline || hostOf(doc, node.id) !== undefined)
         Object.assign(own, { state: "here", stamp });
-      const old = historiesOf(before);
-      for (const [at, history] of historiesOf(state).entries())
-        if (history !== old[at]) this.read(node, history);
+      for (const history of changedHistories(before, state)) this.read(node, history);
       if (recorded !== "left-running") continue;
       for (const claim of own.claims.values()) claim.kept = "left";
       own.state = "away";

@@ -7,7 +7,6 @@ import { typedMatches } from "../base/pattern.ts";
 import {
   isMasked,
   maskParameter,
-  maskText,
   replaceSecrets,
   SECRET_MASK,
   secretsIn,
@@ -16,6 +15,7 @@ import {
   attr,
   COMMENT,
   element,
+  idOf,
   mapElements,
   withAttr,
   withChildren,
@@ -24,6 +24,7 @@ import {
 import {
   hasMasks,
   type MaskedValue,
+  maskComment,
   maskedValuesOf,
   maskTree,
   parameterName,
@@ -52,7 +53,7 @@ export function maskNames(root: XmlElement, patterns: readonly string[]): XmlEle
   );
   const isHidden = (name: string) => names.some((one) => typedMatches(`^${one}$`, [name]).size > 0);
   const masksComments = patterns.some((pattern) => pattern !== UNMASKED);
-  return mapElements(masksComments ? withCommentTexts(root, maskText) : root, (el) => {
+  return mapElements(masksComments ? withCommentTexts(root, maskComment) : root, (el) => {
     const value = el.name === "nvpair" ? attr(el, "value") : undefined;
     if (value === undefined || value === NEW_SECRET) return el;
     return isHidden(attr(el, "name") ?? "") ? withAttr(el, "value", SECRET_MASK) : el;
@@ -156,10 +157,14 @@ export function unmasked(name: string, value: string, known: string, mask = SECR
   return maskParameter(name, next) === maskParameter(name, value) ? next : value;
 }
 
-function withCommentTexts(root: XmlElement, change: (text: string) => string): XmlElement {
+/** @param change gets the id of the object too */
+function withCommentTexts(
+  root: XmlElement,
+  change: (text: string, owner: string) => string,
+): XmlElement {
   if (withoutComments(root) === root) return root;
-  const changed = (el: XmlElement): XmlElement => {
-    const text = el.name === COMMENT ? change(el.text ?? "") : el.text;
+  const changed = (el: XmlElement, parent?: XmlElement): XmlElement => {
+    const text = el.name === COMMENT ? change(el.text ?? "", idOf(parent ?? el)) : el.text;
     return text === el.text ? el : element(COMMENT, {}, [], text);
   };
   return withSection(root, "configuration", (all) => all && mapElements(all, changed));
@@ -167,12 +172,21 @@ function withCommentTexts(root: XmlElement, change: (text: string) => string): X
 
 /** A comment can be a line with a password that somebody has turned off. It gets that back if nothing else in it was changed. */
 function withCommentsUnmasked(before: XmlElement, edited: XmlElement): XmlElement {
-  const known = new Map<string, string>();
-  withCommentTexts(before, (text) => {
-    known.set(maskText(text), text);
+  const all: { readonly text: string; readonly owner: string }[] = [];
+  withCommentTexts(before, (text, owner) => {
+    all.push({ text, owner });
     return text;
   });
-  return withCommentTexts(edited, (text) => known.get(text) ?? text);
+  const byMask = Map.groupBy(all, ({ text }) => maskComment(text));
+  const used = new Set<object>();
+  return withCommentTexts(edited, (text, owner) => {
+    const alike = byMask.get(text) ?? [];
+    const own = alike.find((one) => one.owner === owner && !used.has(one));
+    if (own !== undefined) used.add(own);
+    // A comment that has moved to another object can be told only if no other one looks like it.
+    const [only, other] = new Set(alike.map((one) => one.text));
+    return own?.text ?? (other === undefined ? only : undefined) ?? text;
+  });
 }
 
 /**
@@ -201,7 +215,7 @@ export function hideSecrets(
   mask = SECRET_MASK,
   other?: string,
 ): XmlElement {
-  return withValuesFrom(withCommentTexts(root, maskText), known, (name, value, old = "") => {
+  return withValuesFrom(withCommentTexts(root, maskComment), known, (name, value, old = "") => {
     const [own, secrets] = [secretsIn(name, value), secretsIn(name, old)];
     const isKnown = (at: number) => own.length === secrets.length && own[at] === secrets[at];
     return replaceSecrets(name, value, (secret, at) => (isKnown(at) ? mask : (other ?? secret)));
@@ -227,6 +241,6 @@ export function maskedDifference(
         : NEW_SECRET,
     );
   });
-  const after = maskNames(withCommentTexts(marked, maskText), patternsOf(preference));
+  const after = maskNames(withCommentTexts(marked, maskComment), patternsOf(preference));
   return configurationDifference(maskAsPreferred(from, preference), after);
 }

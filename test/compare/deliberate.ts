@@ -421,6 +421,10 @@ const tools: readonly Deliberate[] = [
     why: "What is shown must load again as the same object.",
   },
   {
+    what: "`load update` keeps a line that is repeated in the comment of `property`, `rsc_defaults` or `op_defaults`. crmsh stores it once.",
+    why: "Such lines frame a heading, and both keep them above other objects.",
+  },
+  {
     what: "A comment of the configuration can contain `--`. crmsh refuses the whole file.",
     why: "Such lines are common, and XML can store them with a backslash in between.",
   },

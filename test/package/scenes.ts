@@ -56,7 +56,8 @@ const DATA =
 /** What playbooks do first. It changes nothing, or fails with the reason. */
 async function askForOriginals(lab: Lab, packages: Packages): Promise<void> {
   const first = lab.hosts[0]!;
-  const state = "pidof corosync pacemakerd; dpkg-query -W quorate; crm --version";
+  const state =
+    "pidof corosync pacemakerd; dpkg-query -W quorate; crm --version; ls /etc/corosync /etc/default /etc/init.d";
   const before = await lab.must(first, state);
   await onAll(lab, packages, `apt-get install ${ORIGINALS} && apt-get dist-upgrade`);
   const version = "$(apt-cache madison corosync | awk '{ print $3; exit }')";
@@ -69,7 +70,7 @@ async function askForOriginals(lab: Lab, packages: Packages): Promise<void> {
   // What Ansible and Puppet look at.
   await lab.must(first, "apt-cache policy corosync | grep 'Candidate: .*~quorate'");
   await lab.must(first, "dpkg-query --status crmsh | grep 'install ok installed'");
-  await onAll(lab, packages, "apt remove '~i~Vquorate'");
+  await onAll(lab, packages, "apt purge '~i~Vquorate'");
   check((await lab.must(first, state)) === before, "asking for the originals has changed the host");
 }
 

@@ -1,6 +1,6 @@
 /** Secrets in XML. A tree is masked before it is printed: in the printed text, quotes and references hide where a value ends. */
 import { isMasked, maskParameter, maskText, secretsIn } from "../secrets.ts";
-import { attr, element, idOf, mapElements, withAttr, type XmlElement } from "./node.ts";
+import { attr, COMMENT, element, idOf, mapElements, withAttr, type XmlElement } from "./node.ts";
 
 /** Returns the name by which an attribute is judged: the value of a pair, or of a comparison, has that of its parameter. */
 export function parameterName(el: XmlElement, attribute: string): string {
@@ -12,13 +12,22 @@ export type ValueMask = (name: string, value: string, attribute: string) => stri
 
 export const usualMask: ValueMask = (name, value) => maskParameter(name, value);
 
+const PAIR = /(\bname=["']([^"']*)["']\s+value=)("[^"]*"|'[^']*')/g;
+
+/** Masks the text of a comment, which can be a line of crm or a pair in XML that somebody has turned off. */
+export function maskComment(text: string): string {
+  const pair = (_: string, head: string, name: string, quoted: string): string =>
+    `${head}${quoted[0]}${maskParameter(name, quoted.slice(1, -1))}${quoted[0]}`;
+  return maskText(text.replace(PAIR, pair));
+}
+
 /** Returns an element with its own values masked, but not those of its children. */
 export function maskElement(el: XmlElement, mask: ValueMask = usualMask): XmlElement {
   let next = el;
   for (const [key, value] of el.attrs) {
     if (key !== "id") next = withAttr(next, key, mask(parameterName(el, key), value, key));
   }
-  const text = el.text && maskText(el.text);
+  const text = el.text && (el.name === COMMENT ? maskComment : maskText)(el.text);
   return text === el.text ? next : element(next.name, next.attrs, next.children, text);
 }
 

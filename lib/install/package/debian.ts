@@ -287,6 +287,10 @@ const overrides: readonly { readonly reason: string; readonly tags: readonly str
     ],
   },
   {
+    reason: "Every version of the originals conflicts, except that of the dummy packages.",
+    tags: ["conflicts-with-version *"],
+  },
+  {
     reason: "DLM's package has the page of the first, and an agent describes itself.",
     tags: ["no-manual-page [usr/sbin/dlm_stonith]", "no-manual-page [usr/sbin/fence_watchdog]"],
   },

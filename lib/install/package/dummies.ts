@@ -30,3 +30,21 @@ Description: dummy package for Quorate
  package quorate.
 `;
 }
+
+/**
+ * Returns the scripts of a dummy, by name. It would inherit the conffiles of a removed original, such as corosync.conf, and its purge
+ * would delete them. dpkg forgets those that are missing while it unpacks, so they have another name meanwhile.
+ */
+export function dummyScripts({ name }: Dummy): Readonly<Record<string, string>> {
+  const suffix = `.dummy-${name}`;
+  const putBack = `find /etc -name '*${suffix}' | while read -r path; do mv -n "$path" "\${path%${suffix}}"; done`;
+  const script = (body: string): string => `#!/bin/sh\nset -e\n\n${body}\n`;
+  return {
+    preinst: script(`[ "$1" != abort-upgrade ] || exit 0
+dpkg-query --show --showformat '\${Conffiles}\\n' ${name} | while read -r path rest; do
+    if [ -e "$path" ]; then mv "$path" "$path${suffix}"; fi
+done`),
+    postinst: script(putBack),
+    postrm: script(`case $1 in abort-*) ${putBack} ;; esac`),
+  };
+}

@@ -16,6 +16,7 @@ import { openTag } from "../../base/xml/write.ts";
 
 /** An opening tag with attributes, without its end. */
 const TAG = /(<[\w:.-]+(?:\s+[\w:.-]+=(?:"[^"<]*"|'[^'<]*'))+)(?=\s*\/?>)/;
+const COMMENT = /<!--([\s\S]*?)-->/;
 /** The ring's key can stand in corosync.conf. */
 const RING_KEY = /^([ \t]*key[ \t]*[:=][ \t]*)\S+/gm;
 /** Only these attributes can repeat a password. In the others, one such as "start" would damage the document. */
@@ -83,10 +84,16 @@ export function masker(
     isSecret(/<nvpair [^>]*\bname="([^"]*)"/.exec(block)?.[1] ?? "", "?")
       ? block.replace(/(<change-attr name="value"[^>]*\svalue=)"[^"]*"/g, `$1"${SECRET_MASK}"`)
       : block;
+  const mixed = (text: string) =>
+    text
+      .split(TAG)
+      .map((part, at) => (at % 2 === 0 ? plain(part) : tag(part)))
+      .join("");
+  // The end of a comment is no part of a password before it.
   return (text) =>
     text
       .replace(/<change [\s\S]*?<\/change>/g, change)
-      .split(TAG)
-      .map((part, at) => (at % 2 === 0 ? plain(part) : tag(part)))
+      .split(COMMENT)
+      .map((part, at) => (at % 2 === 0 ? mixed(part) : `<!--${mixed(part)}-->`))
       .join("");
 }

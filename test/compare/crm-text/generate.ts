@@ -56,7 +56,9 @@ class Draw {
 
   commented(line: string): string {
     const comments = this.prng.chance(0.4) ? this.some(2, () => this.pick(COMMENTS)) : [];
-    return [...comments, line].join("\n");
+    // crmsh drops a repeated line above options (docs/reference/differences.md).
+    const isOptions = /^(property|rsc_defaults|op_defaults) /.test(line);
+    return [...(isOptions ? new Set(comments) : comments), line].join("\n");
   }
 
   pairs(prefix: string): string {

@@ -130,6 +130,16 @@ test("a password in a comment is masked like any other, and comes back", () => {
   );
 });
 
+test("each password in a comment comes back to its own place", () => {
+  const text = `# passwd=first\n# passwd=second\nprimitive a IPaddr
+# passwd=third\n# <nvpair id="x" name="passwd" value="fourth"/>\nprimitive b IPaddr`;
+  const root = loaded(text);
+  const shown = configurationText(hideSecrets(root, root));
+  expect(shown).not.toMatch(/first|second|third|fourth/);
+  const again = loadEditedText(root, listObjects(root), shown, providers).root;
+  expect(writeXml(again)).toMatch(/=first.*=second.*=third.*"fourth"/s);
+});
+
 test("to revert a change keeps them, although the history has none", () => {
   const [before, now] = [loaded(TEXT), loaded(TEXT.replace("10.0.0.1", "10.0.0.9"))];
   const root = withoutChange(withoutComments(before), withoutComments(now), now);

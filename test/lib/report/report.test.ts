@@ -79,3 +79,9 @@ test("times can be written in many ways", () => {
     expect(() => parseReportTime(text, now, 0)).toThrow("invalid time");
   }
 });
+
+test("a masked password leaves the end of its comment", () => {
+  expect(mask('<primitive id="p"><!--# passwd=hunter2--></primitive>')).toBe(
+    '<primitive id="p"><!--# passwd=******--></primitive>',
+  );
+});

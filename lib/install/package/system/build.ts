@@ -26,6 +26,7 @@ import { VERSION, VERSION_DATE } from "../../../base/version.ts";
 import type { InstallStep } from "../../steps.ts";
 import { carryOutInstall } from "../../system/files.ts";
 import { gitOutput } from "../../system/source-commit.ts";
+import { APT_FILES } from "../apt-guard.ts";
 import { archiveInstaller } from "../archive.ts";
 import {
   billOfMaterials,
@@ -42,7 +43,7 @@ import {
   debianOverrides,
   debianScripts,
 } from "../debian.ts";
-import { DUMMIES, dummyControl } from "../dummies.ts";
+import { DUMMIES, dummyControl, dummyScripts } from "../dummies.ts";
 import type { PackageFacts } from "../facts.ts";
 import { rpmSpec } from "../rpm.ts";
 import { runBuildTool, whyMissing } from "./programs.ts";
@@ -184,7 +185,7 @@ function writeDebian(build: Build): string {
   const sizes = files.map((path) => Math.ceil(statSync(join(folder, path)).size / 1024));
   const kilobytes = sizes.reduce((sum, size) => sum + size, 0);
   const sums = files
-    .filter((path) => !path.startsWith("etc/"))
+    .filter((path) => !path.startsWith("etc/") || APT_FILES.includes(`/${path}`))
     .map((path) => {
       const sum = new Bun.CryptoHasher("md5").update(readFileSync(join(folder, path)));
       return `${sum.digest("hex")}  ${path}\n`;
@@ -208,6 +209,8 @@ function writeDummies(build: Build): readonly string[] {
   return DUMMIES.map((dummy) => {
     const folder = join(build.work, "dummy", dummy.name);
     write(join(folder, "DEBIAN/control"), dummyControl(dummy, build.facts));
+    for (const [script, text] of Object.entries(dummyScripts(dummy)))
+      write(join(folder, "DEBIAN", script), text, 0o755);
     const name = `dummy/${dummy.name}_${dummy.version}_all.deb`;
     buildDebian(build, folder, name);
     return name;

@@ -170,15 +170,24 @@ function withCommentTexts(
   return withSection(root, "configuration", (all) => all && mapElements(all, changed));
 }
 
-/** A comment can be a line with a password that somebody has turned off. It gets that back if nothing else in it was changed. */
-function withCommentsUnmasked(before: XmlElement, edited: XmlElement): XmlElement {
-  const all: { readonly text: string; readonly owner: string }[] = [];
-  withCommentTexts(before, (text, owner) => {
+interface Comment {
+  readonly text: string;
+  readonly owner: string;
+}
+
+function commentsIn(root: XmlElement): readonly Comment[] {
+  const all: Comment[] = [];
+  withCommentTexts(root, (text, owner) => {
     all.push({ text, owner });
     return text;
   });
-  const byMask = Map.groupBy(all, ({ text }) => maskComment(text));
-  const used = new Set<object>();
+  return all;
+}
+
+/** A comment can be a line with a password that somebody has turned off. It gets that back if nothing else in it was changed. */
+function withCommentsUnmasked(before: XmlElement, edited: XmlElement): XmlElement {
+  const byMask = Map.groupBy(commentsIn(before), ({ text }) => maskComment(text));
+  const used = new Set<Comment>();
   return withCommentTexts(edited, (text, owner) => {
     const alike = byMask.get(text) ?? [];
     const own = alike.find((one) => one.owner === owner && !used.has(one));
@@ -215,7 +224,11 @@ export function hideSecrets(
   mask = SECRET_MASK,
   other?: string,
 ): XmlElement {
-  return withValuesFrom(withCommentTexts(root, maskComment), known, (name, value, old = "") => {
+  const comments = new Set(commentsIn(known).map(({ text }) => text));
+  const hidden = withCommentTexts(root, (text) =>
+    other !== undefined || comments.has(text) ? maskComment(text) : text,
+  );
+  return withValuesFrom(hidden, known, (name, value, old = "") => {
     const [own, secrets] = [secretsIn(name, value), secretsIn(name, old)];
     const isKnown = (at: number) => own.length === secrets.length && own[at] === secrets[at];
     return replaceSecrets(name, value, (secret, at) => (isKnown(at) ? mask : (other ?? secret)));

@@ -98,6 +98,7 @@ test.skipIf(skip !== undefined)(
       expect(status).not.toMatch(/DISABLED|Failed/);
       expect(await lab.must("server7", "attrd_updater -Q -n '#health-disk'")).toContain("yellow");
     }
+    expect(await lab.must("server7", "cat /etc/crm/text-layout")).toContain("4.4.1");
     await lab.must(OUTSIDE, "pkill -INT -x ping");
     expect((await pings).stdout).toMatch(/ 0% packet loss/);
   },

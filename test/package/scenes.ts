@@ -57,7 +57,7 @@ const DATA =
 async function askForOriginals(lab: Lab, packages: Packages): Promise<void> {
   const first = lab.hosts[0]!;
   const state =
-    "pidof corosync pacemakerd; dpkg-query -W quorate; crm --version; ls /etc/corosync /etc/default /etc/init.d";
+    "pidof corosync pacemakerd; dpkg-query -W quorate; crm --version; ls /etc/corosync /etc/default /etc/init.d; dpkg-divert --list | sort";
   const before = await lab.must(first, state);
   await onAll(lab, packages, `apt-get install ${ORIGINALS} && apt-get dist-upgrade`);
   const version = "$(apt-cache madison corosync | awk '{ print $3; exit }')";

@@ -12,13 +12,15 @@ export type ValueMask = (name: string, value: string, attribute: string) => stri
 
 export const usualMask: ValueMask = (name, value) => maskParameter(name, value);
 
-const PAIR = /(\bname=["']([^"']*)["']\s+value=)("[^"]*"|'[^']*')/g;
-
 /** Masks the text of a comment, which can be a line of crm or a pair in XML that somebody has turned off. */
 export function maskComment(text: string): string {
-  const pair = (_: string, head: string, name: string, quoted: string): string =>
-    `${head}${quoted[0]}${maskParameter(name, quoted.slice(1, -1))}${quoted[0]}`;
-  return maskText(text.replace(PAIR, pair));
+  const pair = (tag: string): string => {
+    const name = /\bname=["']([^"']*)/.exec(tag)?.[1] ?? "";
+    return tag.replace(/(?<=\bvalue=")[^"]*|(?<=\bvalue=')[^']*/g, (value) =>
+      maskParameter(name, value),
+    );
+  };
+  return maskText(text.replace(/<nvpair\s(?:"[^"]*"|'[^']*'|[^>"'])*/g, pair));
 }
 
 /** Returns an element with its own values masked, but not those of its children. */

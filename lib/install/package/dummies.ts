@@ -33,18 +33,19 @@ Description: dummy package for Quorate
 
 /**
  * Returns the scripts of a dummy, by name. It would inherit the conffiles of a removed original, such as corosync.conf, and its purge
- * would delete them. dpkg forgets those that are missing while it unpacks, so they have another name meanwhile.
+ * would delete them. dpkg forgets those that it does not find while it unpacks, so they are diverted meanwhile, and no file is moved.
  */
 export function dummyScripts({ name }: Dummy): Readonly<Record<string, string>> {
   const suffix = `.dummy-${name}`;
-  const putBack = `find /etc -name '*${suffix}' | while read -r path; do mv -n "$path" "\${path%${suffix}}"; done`;
+  const divert = "dpkg-divert --quiet --package quorate --no-rename";
   const script = (body: string): string => `#!/bin/sh\nset -e\n\n${body}\n`;
-  return {
-    preinst: script(`[ "$1" != abort-upgrade ] || exit 0
-dpkg-query --show --showformat '\${Conffiles}\\n' ${name} | while read -r path rest; do
-    if [ -e "$path" ]; then mv "$path" "$path${suffix}"; fi
-done`),
-    postinst: script(putBack),
-    postrm: script(`case $1 in abort-*) ${putBack} ;; esac`),
-  };
+  const undivert = script(`LC_ALL=C dpkg-divert --list '*${suffix}' | while read -r _ _ path _; do
+    ${divert} --remove "$path"
+done`);
+  // What is marked as obsolete belongs to Quorate's package.
+  const preinst = script(`[ "$1" != abort-upgrade ] || exit 0
+dpkg-query --show --showformat '\${Conffiles}\\n' ${name} | while read -r path _ mark; do
+    if [ -e "$path" ] && [ -z "$mark" ]; then ${divert} --divert "$path${suffix}" --add "$path"; fi
+done`);
+  return { preinst, postinst: undivert, postrm: undivert };
 }

@@ -7,7 +7,12 @@ import { writeXml } from "../../../lib/base/xml/write.ts";
 import { withoutChange } from "../../../lib/control/change/revert.ts";
 import { loadEditedText, loadText } from "../../../lib/crm/load.ts";
 import { listObjects } from "../../../lib/crm/objects.ts";
-import { hideSecrets, maskedDifference, maskNames } from "../../../lib/crm/secrets.ts";
+import {
+  hideSecrets,
+  maskedDifference,
+  maskNames,
+  restoreSecrets,
+} from "../../../lib/crm/secrets.ts";
 import { withoutComments } from "../../../lib/pacemaker/cib/comments.ts";
 import { configurationText } from "../../../lib/web/backend/edited-configuration.ts";
 import { EMPTY, MemoryCluster } from "./memory-ports.ts";
@@ -132,12 +137,19 @@ test("a password in a comment is masked like any other, and comes back", () => {
 
 test("each password in a comment comes back to its own place", () => {
   const text = `# passwd=first\n# passwd=second\nprimitive a IPaddr
-# passwd=third\n# <nvpair id="x" name="passwd" value="fourth"/>\nprimitive b IPaddr`;
+# passwd=third\n# <nvpair id="x" value="fourth" name="passwd"/>\nprimitive b IPaddr`;
   const root = loaded(text);
   const shown = configurationText(hideSecrets(root, root));
   expect(shown).not.toMatch(/first|second|third|fourth/);
   const again = loadEditedText(root, listObjects(root), shown, providers).root;
   expect(writeXml(again)).toMatch(/=first.*=second.*=third.*"fourth"/s);
+});
+
+test("a new password in a comment outlasts the way from a plan to its commit", () => {
+  const [before, wanted] = ["old", "new"].map((word) =>
+    loaded(`# passwd=${word}secret\nprimitive a IPaddr`),
+  );
+  expect(writeXml(restoreSecrets(before, hideSecrets(wanted, before)))).toContain("newsecret");
 });
 
 test("to revert a change keeps them, although the history has none", () => {

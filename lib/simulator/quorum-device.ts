@@ -182,6 +182,8 @@ export class SimulatedQuorumDevice {
   private server: QnetdProcess | undefined;
   private readonly programs = new Map<number, NodeProgram>();
   private readonly connections = new Map<number, { tcp: TcpConnection; end: TcpEnd }>();
+  /** One that both ends have dropped can still retransmit, and a checkpoint of the world finds no object that only a callback knows. */
+  readonly allConnections: TcpConnection[] = [];
   private lives = 0;
 
   constructor(private readonly world: DeviceWorld) {
@@ -233,6 +235,7 @@ export class SimulatedQuorumDevice {
       };
       const tcp = new TcpConnection(this.world, [from, end]);
       this.connections.set(client, { tcp, end });
+      this.allConnections.push(tcp);
       server.post({ kind: "client-connected", client, address: `node ${program.nodeId}` });
       program.connected(tcp, from);
     });

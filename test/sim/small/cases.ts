@@ -77,7 +77,9 @@ export class Rewinder {
     for (const burst of bursts.slice(shared, -1)) {
       await playBurst(trial, burst);
       await trial.rest();
-      rests.push({ after: burst.join(), restore: checkpoint(trial) });
+      // An agent that is at work cannot be put back, so no other case shares such a rest.
+      const after = trial.world.agents.underWay.length === 0 ? burst.join() : "";
+      rests.push({ after, restore: checkpoint(trial) });
     }
     await playBurst(trial, bursts.at(-1), looks);
   }

@@ -1,4 +1,4 @@
-/** The host's choice of the crmsh whose text `show`, `save`, `edit` and `filter` print. It is no preference, since scripts run as any user. */
+/** The host's choice of the crmsh whose text `show`, `save`, `edit` and `filter` print. It is not a user preference, since scripts run as any user. */
 
 /** The versions of crmsh whose text can be printed (lib/crm/SHELL.md "How objects are shown"). The first is the default. */
 export const TEXT_LAYOUTS = ["1.2.6", "4.4.1"] as const;

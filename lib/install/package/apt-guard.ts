@@ -11,7 +11,7 @@ import { conflictingDebianPackages } from "./facts.ts";
 const PIN = "/etc/apt/preferences.d/quorate";
 const HOOK = "/etc/apt/apt.conf.d/20quorate";
 
-/** They are no conffiles, because they must go when the package is removed. */
+/** They are not conffiles, because they must go when the package is removed. */
 export const APT_FILES: readonly string[] = [PIN, HOOK];
 
 const PIN_TEXT = `Explanation: Quorate provides these packages, and their installation would remove it.

@@ -25,7 +25,7 @@ const isComment = ({ name }: XmlElement): boolean => name === COMMENT;
 export const commentsOf = (el: XmlElement | undefined): readonly XmlElement[] =>
   el?.children.filter(isComment) ?? [];
 
-/** Returns the children that are no comments. */
+/** Returns the children that are not comments. */
 export const elementsIn = (el: XmlElement | undefined): readonly XmlElement[] =>
   el?.children.filter((one) => !isComment(one)) ?? [];
 

@@ -463,7 +463,7 @@ export interface PacemakerdConfig {
   readonly bootId: string;
   /** "legacy": CIB and log as with the plugin of corosync 1 (ARCHITECTURE.md "Decisions": text form, node ids). */
   readonly form: "legacy" | "nodelist";
-  /** corosync.conf has a section quorum, so it is no file of corosync 1, even if it has no nodelist. */
+  /** corosync.conf has a quorum section, so it was not written for corosync 1, even without a nodelist. */
   readonly hasVotequorum?: boolean;
   readonly clusterName?: string;
   /** The nodes of corosync.conf whose names are known. */

@@ -89,7 +89,7 @@ export function masker(
       .split(TAG)
       .map((part, at) => (at % 2 === 0 ? plain(part) : tag(part)))
       .join("");
-  // The end of a comment is no part of a password before it.
+  // Comments are masked separately, so that a password at the end of one does not swallow the `-->`.
   return (text) =>
     text
       .replace(/<change [\s\S]*?<\/change>/g, change)

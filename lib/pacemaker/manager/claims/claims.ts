@@ -37,7 +37,7 @@ const BLOCKED_MS = 500;
 const launches = (one: AgentOperation): boolean =>
   probes(one) || one.operation === "start" || one.operation === "migrate_from";
 
-/** Returns the histories of a state that an earlier one has not in the same place. Each result asks for that, so the loop allocates nothing. */
+/** Returns the histories that have changed or moved since an earlier state. It runs for every result, and an iterator is too slow for that. */
 function changedHistories(before: XmlElement | undefined, state: XmlElement): XmlElement[] {
   const [old, all] = [historiesOf(before), historiesOf(state)];
   const changed: XmlElement[] = [];

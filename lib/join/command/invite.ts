@@ -2,7 +2,7 @@
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { lazy } from "../../base/lazy.ts";
-import { type CommandArgs, requireRoot, succeed } from "../../cli/own-commands.ts";
+import { type CommandArgs, printWarnings, requireRoot, succeed } from "../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../cli/tool.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { entropyBytes } from "../../runtime/entropy.ts";
@@ -60,6 +60,18 @@ export async function invitationTerms(
   };
 }
 
+/** Whoever invites again in order to end a token that has leaked must learn that it still works. */
+async function warnOfOthers(session: Session): Promise<void> {
+  const ports = await session.listFolder(FOLDER);
+  const others = ports.flatMap((port) => invitationsAt(Number(port)).tokens).length - 1;
+  if (others < 1) return;
+  const what = others === 1 ? "1 other invitation is" : `${others} other invitations are`;
+  printWarnings(
+    session,
+    `warning: ${what} still open on this host; "quorate invite --cancel" ends all\n`,
+  );
+}
+
 /** Opens an invitation. Returns the text with the command for the next host. @throws CrmError */
 export async function invite(
   session: Session,
@@ -80,6 +92,7 @@ export async function invite(
     throw new CrmError(answer || "the invitation could not be opened", Exit.unavailable);
   }
   session.progress?.("success", `The invitation is open on TCP port ${port}`);
+  await warnOfOthers(session);
   const option = port === INVITATION_PORT ? "" : ` --port=${port}`;
   return `To add a host, install Quorate there and run, within ${INVITATION_MINUTES} minutes:
 

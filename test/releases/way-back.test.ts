@@ -123,3 +123,14 @@ test("each use of an addition is listed with its command", () => {
   expect(cibObstacles(root, [])).toEqual([]);
   expect(confObstacles(totem("token: 3000"), "f", ["setting totem.token"])).toHaveLength(1);
 });
+
+test("a service is removed as a whole, so that no unit stays behind", () => {
+  const part = (id) => `<primitive id="${id}" class="ocf" provider="p" type="New">
+    <meta_attributes><nvpair name="quorate-service" value="www"/></meta_attributes></primitive>`;
+  const root = parseXml(
+    `<cib><configuration><resources>${part("a")}${part("b")}</resources></configuration></cib>`,
+  );
+  expect(cibObstacles(root, ["agent ocf:p:New"])).toEqual([
+    "agent ocf:p:New: quorate service remove www",
+  ]);
+});

@@ -7,7 +7,9 @@ import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
 import { confPath } from "../../corosync/conf/path.ts";
 import { type ConfNode, parseConf } from "../../corosync/conf/tree.ts";
+import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
+import { SERVICE_MARK } from "../../pacemaker/cib/meta.ts";
 import { OUR_SCHEMA, schemaName, schemaOf } from "../../pacemaker/cib/schema.ts";
 
 /**
@@ -55,6 +57,8 @@ function removal(el: XmlElement, above: readonly XmlElement[]): string {
   const id = idOf([el, ...above].find((one) => one.attrs.has("id")) ?? el);
   const crm = (...words: string[]): string => commandText({ words: ["crm", ...words, id] });
   if (el.name === "primitive") {
+    const service = nvpairValue(el, "meta_attributes", SERVICE_MARK);
+    if (service) return commandText({ words: ["quorate", "service", "remove", service] });
     return `${crm("--wait", "resource", "stop")} && ${crm("configure", "delete")}`;
   }
   if (!el.attrs.has("id") || el.name === "template") return crm("configure", "edit");
@@ -72,9 +76,8 @@ export function cibObstacles(
     if (use !== undefined) return [`${use}: ${removal(el, above)}`];
     return el.children.flatMap((one) => visit(one, [el, ...above]));
   };
-  const found = root.children
-    .filter(({ name }) => name === "configuration")
-    .flatMap((el) => visit(el, []));
+  const configuration = sectionOf(root, "configuration");
+  const found = [...new Set(configuration && visit(configuration, []))];
   const number = schemaOf(attr(root, "validate-with"));
   const schema = `schema ${typeof number === "number" ? schemaName(number) : number}`;
   if (!additions.includes(schema)) return found;

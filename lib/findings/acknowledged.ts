@@ -5,7 +5,7 @@
 import { element, idOf, withChild, type XmlElement } from "../base/xml/node.ts";
 import { withSection } from "../pacemaker/cib/document.ts";
 import { rawClusterOption, withNvpair } from "../pacemaker/cib/properties.ts";
-import type { CheckFinding } from "./finding.ts";
+import { type CheckFinding, FORMER_IDS } from "./finding.ts";
 
 const SET = "quorate-check";
 const NAME = "acknowledged-findings";
@@ -42,9 +42,9 @@ export function shownName(finding: CheckFinding): string {
   return name === undefined || others.length > 0 ? finding.id : name;
 }
 
-/** Release 0.3.0 has a second id for this finding, which configurations can still acknowledge. */
-const withCurrentId = (name: string): string =>
-  name.replace(/^fence-device-confined(?=\/|$)/, "fence-device-only-on-target");
+/** Returns ID or ID/SUBJECT with the id that the finding has today. */
+export const withCurrentId = (name: string): string =>
+  name.replace(/^[^/]+/, (id) => [...FORMER_IDS].find(([, former]) => former === id)?.[0] ?? id);
 
 /** Separates the findings that need attention from those that the configuration acknowledges. */
 export function byAcknowledgement<Finding extends CheckFinding>(

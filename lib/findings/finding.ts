@@ -78,6 +78,11 @@ export const TEMPLATE_MARK = "  # template";
 export const withheldText = (reason: string): string =>
   `The usual command is not offered, because ${reason.replace(/[.?]$/, "")}.`;
 
+/** By the id of a finding, another one under which an earlier release has reported it. */
+export const FORMER_IDS: ReadonlyMap<string, string> = new Map([
+  ["fence-device-only-on-target", "fence-device-confined"],
+]);
+
 /** Returns a finding as JSON has it: with each command as a line for the shell. */
 export function findingJson<Finding extends CheckFinding>(finding: Finding) {
   const remedies = finding.remedies.map((remedy) => {
@@ -85,7 +90,8 @@ export function findingJson<Finding extends CheckFinding>(finding: Finding) {
     return { command: commandText(remedy), ...rest };
   });
   const { isList: _isList, alternatives: _alternatives, ...shown } = finding;
-  return { ...shown, remedies };
+  const formerId = FORMER_IDS.get(finding.id);
+  return { ...shown, ...(formerId && { formerId }), remedies };
 }
 
 /** Groups keys by their value; the value that most keys have comes first. */

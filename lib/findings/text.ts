@@ -2,7 +2,7 @@
 
 import { listText } from "../base/list-text.ts";
 import { visibleText } from "../base/visible-text.ts";
-import { namesOf, shownName } from "./acknowledged.ts";
+import { namesOf, shownName, withCurrentId } from "./acknowledged.ts";
 import { type CheckFinding, commandText, LEVELS, TEMPLATE_MARK, withheldText } from "./finding.ts";
 
 /** Hosts that did not report anything about themselves. */
@@ -52,7 +52,7 @@ export function acknowledgedLine(count: number): string {
 export function acknowledgedText(names: readonly string[], quiet: readonly CheckFinding[]): string {
   if (names.length === 0) return "No finding is acknowledged.\n";
   const lines = names.flatMap((name) => {
-    const found = quiet.filter((one) => one.id === name || namesOf(one).includes(name));
+    const found = quiet.filter((one) => [one.id, ...namesOf(one)].includes(withCurrentId(name)));
     return [name, ...found.map(({ level, what }) => `  ${level}: ${what}`)];
   });
   return lines.map((line) => `${visibleText(line)}\n`).join("");

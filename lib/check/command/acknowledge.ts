@@ -5,7 +5,12 @@ import { didYouMean } from "../../base/nearest.ts";
 import type { Session } from "../../cli/tool.ts";
 import { changeNewest } from "../../control/change/commit.ts";
 import { openControl } from "../../control/command/ports.ts";
-import { acknowledgements, namesOf, withAcknowledgements } from "../../findings/acknowledged.ts";
+import {
+  acknowledgements,
+  namesOf,
+  withAcknowledgements,
+  withCurrentId,
+} from "../../findings/acknowledged.ts";
 import { type CheckFinding, TRIAL_IDS } from "../../findings/finding.ts";
 
 async function changeList(
@@ -37,7 +42,11 @@ export async function acknowledge(
       const form = "ID or ID/SUBJECT, as the report shows it, such as no-monitor/web";
       throw new CrmError(`--acknowledge needs ${form}, not '${name}'`, Exit.usage);
     }
-    if (known === undefined || known.includes(name) || TRIAL_IDS.some((one) => one === id))
+    if (
+      known === undefined ||
+      known.includes(withCurrentId(name)) ||
+      TRIAL_IDS.some((one) => one === id)
+    )
       continue;
     const hint = didYouMean(name, known) || "; with --force, it is acknowledged in advance";
     throw new CrmError(`there is no finding ${name}${hint}`, Exit.noSuch);
@@ -48,8 +57,10 @@ export async function acknowledge(
 /** Removes acknowledgements. @throws CrmError if there is no such one */
 export async function withdraw(session: Session, names: readonly string[]): Promise<void> {
   await changeList(session, (before) => {
-    const unknown = names.find((name) => !before.includes(name));
-    if (unknown === undefined) return before.filter((name) => !names.includes(name));
+    const lacks = (list: readonly string[], name: string): boolean =>
+      !list.map(withCurrentId).includes(withCurrentId(name));
+    const unknown = names.find((name) => lacks(before, name));
+    if (unknown === undefined) return before.filter((name) => lacks(names, name));
     const hint = didYouMean(unknown, before) || "; quorate check --acknowledged shows what is";
     throw new CrmError(`${unknown} is not acknowledged${hint}`, Exit.noSuch);
   });

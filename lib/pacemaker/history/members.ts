@@ -1,5 +1,7 @@
 /** What groups, clones and bundles have consisted of. Operations and plans name only their members. */
 import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
+import { nvpairValue } from "../cib/attributes.ts";
+import { SERVICE_MARK } from "../cib/meta.ts";
 
 const RESOURCES = /^(primitive|group|clone|master|bundle)$/;
 const STEP = /\/(primitive|group|clone|master|bundle)\[@id='([^']*)'\]/g;
@@ -10,8 +12,15 @@ export interface ResourceName {
   readonly id: string;
 }
 
+/** Returns whether a resource is a part of this service, or consists of such parts. */
+function isOfService(el: XmlElement, name: string): boolean {
+  if (el.name === "primitive") return nvpairValue(el, "meta_attributes", SERVICE_MARK) === name;
+  const members = el.children.filter((one) => RESOURCES.test(one.name));
+  return members.length > 0 && members.every((one) => isOfService(one, name));
+}
+
 /**
- * Returns a resource and all that are in it, as far as a configuration or a patchset tells.
+ * Returns a resource or a service and all that are in it, as far as a configuration or a patchset tells.
  * @param isInside the element is part of that resource
  */
 export function resourcesIn(el: XmlElement, id: string, isInside = false): readonly ResourceName[] {
@@ -20,7 +29,8 @@ export function resourcesIn(el: XmlElement, id: string, isInside = false): reado
     ...steps.map(([, kind = "", step = ""]) => ({ kind, id: step })),
     ...(RESOURCES.test(el.name) ? [{ kind: el.name, id: idOf(el) }] : []),
   ];
-  const first = isInside ? 0 : all.findIndex((one) => one.id === id);
+  const isPart = isInside || (RESOURCES.test(el.name) && isOfService(el, id));
+  const first = isPart ? 0 : all.findIndex((one) => one.id === id);
   const own = first < 0 ? [] : all.slice(first);
   return [...own, ...el.children.flatMap((inner) => resourcesIn(inner, id, first >= 0))];
 }

@@ -179,18 +179,19 @@ export async function stashedPairs({ files: [read] }: NodeHistory): Promise<Stas
   return stashedIn(lines.map(({ text }) => text).join("\n"));
 }
 
-/** Returns a resource with all that have ever been in it. */
+/** Returns a resource or a service with all that have ever been in it. */
 export async function withMembers(
   { files }: NodeHistory,
   id: string,
 ): Promise<readonly ResourceName[]> {
   const found: ResourceName[] = [];
+  const needles = [` id=\\"${id}\\"`, `[@id='${id}']`, ` value=\\"${id}\\"`];
   for (const read of files) {
-    for (const { text } of linesWith(await read(), [` id=\\"${id}\\"`, `[@id='${id}']`])) {
+    for (const { text } of linesWith(await read(), needles)) {
       // Most questions are about primitives, and need no parsing.
       if (text.includes(`<primitive id=\\"${id}\\"`)) return found;
       const entry = parseEntry(text);
-      const root = entry?.kind === "configuration" && parseRecorded(entry.patch ?? entry.whole);
+      const root = entry?.kind === "configuration" && parseRecorded(entry.whole ?? entry.patch);
       if (root) found.push(...resourcesIn(root, id));
       if (found.some((one) => one.id === id && one.kind === "primitive")) return found;
     }

@@ -2,6 +2,8 @@
 
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
+import { sectionOf } from "../../pacemaker/cib/document.ts";
+import { resourcesIn } from "../../pacemaker/history/members.ts";
 import type { ConfigurationEntry, HistoryEntry } from "../../pacemaker/history/record.ts";
 import { timeText } from "../../pacemaker/history/sentences.ts";
 import { parseRecorded, sourceName, versionName } from "../../pacemaker/history/versions.ts";
@@ -32,12 +34,15 @@ function periodOf({ request, session }: RouteContext): TimeRange {
 
 export const answerHistory: RouteHandler = async (context) => {
   const { request, session } = context;
-  const { chronology, notes } = await (await historyFor(context)).current();
+  const { chronology, notes, doc } = await (await historyFor(context)).current();
   const period = periodOf(context);
   const now = Math.max(session.clusterTime() * 1000, chronology.present.now);
   const offset = zoneOffset(Math.floor(Math.min(period.to, now) / 1000));
+  const resource = textIn(request, "resource");
+  const configured = doc && sectionOf(doc.root, "resources");
   const filter = {
-    resource: textIn(request, "resource"),
+    resource,
+    members: resource && configured ? resourcesIn(configured, resource).map(({ id }) => id) : [],
     node: textIn(request, "node"),
     marks: textIn(request, "kind")?.split(","),
     limit: Math.max(1, Math.min(numberIn(request, "limit") ?? MOST_MARKS, MOST_MARKS)),

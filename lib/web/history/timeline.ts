@@ -51,6 +51,8 @@ export interface HistoryFacts {
 /** Selects what is shown. */
 export interface HistoryFilter {
   readonly resource?: string | undefined;
+  /** All that is in that resource, or in the service of that name. */
+  readonly members?: readonly string[];
   readonly node?: string | undefined;
   /** Only events with one of these marks. */
   readonly marks?: readonly string[] | undefined;
@@ -99,15 +101,12 @@ function resourceLanes(
     ...resources,
     ...removed.map((id) => ({ id, about: "removed meanwhile", parts: [id], isGroup: false })),
   ];
-  const wanted = rows.filter(({ id, parts }) => {
-    return (
-      filter.resource === undefined || id === filter.resource || parts.includes(filter.resource)
-    );
-  });
+  const isMeant = (id: string): boolean =>
+    filter.resource === undefined || id === filter.resource || !!filter.members?.includes(id);
+  const wanted = rows.filter(({ id, parts }) => isMeant(id) || parts.some(isMeant));
   const names = [...nodes.keys()];
   return wanted.flatMap(({ id, about, parts, isGroup }): readonly Lane[] => {
-    const some =
-      filter.resource === undefined || id === filter.resource ? parts : [filter.resource];
+    const some = isMeant(id) ? parts : parts.filter(isMeant);
     const found = some.flatMap((part) => times.get(part) ?? []);
     const lines = [...new Set([...names, ...found.flatMap((line) => [...line.keys()])])]
       .filter((node) => filter.node === undefined || node === filter.node)
@@ -184,7 +183,8 @@ export function timelineOf(
     { id: "", about: "", lines, text: laneText(lines, "all online") },
     ...resourceLanes(chronology, part, filter),
   ];
-  const members = present.resources.find(({ id }) => id === filter.resource)?.parts ?? [];
+  const parts = present.resources.find(({ id }) => id === filter.resource)?.parts ?? [];
+  const members = [...parts, ...(filter.members ?? [])];
   const near = incidents.filter(
     (one) => one.at >= wide.from && one.at <= wide.to && isWanted(one, filter, members),
   );

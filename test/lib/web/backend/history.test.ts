@@ -18,9 +18,10 @@ async function ask(
   query: Readonly<Record<string, string>>,
   hasRules = true,
   names: WebRequest["names"] = {},
+  more = "",
 ) {
   const host = new MemoryHost();
-  const [first, second] = [80, 81].map((port, i) => version(i + 1, primitive("web", port)));
+  const [first, second] = [80, 81].map((port, i) => version(i + 1, primitive("web", port) + more));
   const began = host.nowMs - 60_000;
   const entries = entriesFrom(began, change(first!), change(second!, first));
   const lines = entries.map((entry) => `${JSON.stringify(entry)}\n`).join("");
@@ -89,4 +90,19 @@ test("a wrong period and an unknown event are refused with a sentence", async ()
   expect(await ask("root", "history", { from: "x" })).toMatchObject({ status: 422 });
   expect(await ask("root", "history", { from: "5", to: "4" })).toMatchObject({ status: 422 });
   expect(await ask("root", "historyEvent", { id: "x" })).toMatchObject({ status: 404 });
+});
+
+test("the name of a service selects the lanes of all its parts", async () => {
+  const group = (id: string): string => `<group id="${id}">
+    <primitive id="${id}-1" class="ocf" provider="pacemaker" type="Dummy"><meta_attributes id="${id}-m">
+    <nvpair id="${id}-s" name="quorate-service" value="www"/></meta_attributes></primitive></group>`;
+  const { body } = await ask(
+    "root",
+    "history",
+    { resource: "www" },
+    false,
+    {},
+    group("www") + group("www-units"),
+  );
+  expect(body.lanes.map(({ id }) => id)).toEqual(["", "www", "www-units"]);
 });

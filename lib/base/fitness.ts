@@ -17,5 +17,8 @@ export const causeAttribute = (attribute: string): string => `${attribute}-cause
 /** With this attribute of an operation, the manager has a hook repeated: its value changes whenever that is due. */
 export const HOOK_OCCASION = "CRM_meta_occasion";
 
+/** How many misses in a row make a node unfit. */
+export const DEFAULT_FALL = "3";
+
 /** A redirection shows that a site is alive. */
 export const ALIVE_STATUSES = "200-399";

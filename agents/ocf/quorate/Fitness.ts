@@ -4,6 +4,7 @@ import { Exit } from "../../../lib/base/exit.ts";
 import {
   ALIVE_STATUSES,
   causeAttribute,
+  DEFAULT_FALL,
   FITNESS,
   HOOK_OCCASION,
 } from "../../../lib/base/fitness.ts";
@@ -360,7 +361,7 @@ export default defineAgent({
     {
       name: "fall",
       type: "integer",
-      default: "3",
+      default: DEFAULT_FALL,
       short: "Misses in a row",
       long: "How many checks, 2 s apart, must fail on the node that has the service. They must fit into the timeout of the monitor.",
     },

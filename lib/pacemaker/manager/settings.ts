@@ -14,6 +14,7 @@ import { sameXml } from "../../base/xml/diff.ts";
 import { attr, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withEmptyStatus } from "../cib/document.ts";
 import { MISS_THRESHOLD, mentions, STOP_WAIT } from "../cib/meta.ts";
+import { FITNESS_AGENT } from "../cib/service-agents.ts";
 import { upgradedIfPossible } from "../cib/upgrade.ts";
 import { missThreshold } from "../status/miss-threshold.ts";
 import { contextOf } from "../status/nvsets.ts";
@@ -21,7 +22,7 @@ import { intervalOf, operationsOf } from "../status/operations.ts";
 import { optionsIn, writtenOption } from "../status/option-values.ts";
 import type { ClusterOptions } from "../status/options.ts";
 import { parametersOf } from "../status/parameters.ts";
-import { isStoppedOnPurpose } from "../status/services.ts";
+import { isStoppedOnPurpose, runsAgent } from "../status/services.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../status/state.ts";
 import { IDLE_FENCING, mayHaveStateless } from "../status/stateless.ts";
 import { needsNoFencing, readStatus } from "../status/status.ts";
@@ -208,6 +209,15 @@ export class Settings {
   parameters(historyId: string, node?: NodeState): ReadonlyMap<string, string> {
     const primitive = this.primitive(historyId);
     return primitive ? parametersOf(this.surroundings, primitive, node) : new Map();
+  }
+
+  /** Returns the threshold that a service's check has itself. One for all resources is not meant for it. */
+  checkThreshold(historyId: string, intervalMs: Millis): number | undefined {
+    const configuration = sectionOf(this.source.doc.root, "configuration");
+    const check = configuration && forgives(configuration) && this.primitive(historyId);
+    return check && runsAgent(check, FITNESS_AGENT) && forgives(check.config.xml)
+      ? this.missThreshold(historyId, intervalMs)
+      : undefined;
   }
 
   /** Returns at which miss in a row a recurring monitor fails. */

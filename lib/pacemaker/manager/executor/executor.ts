@@ -38,6 +38,7 @@ import { agentRun, IS_MANAGED } from "./environment.ts";
 import { agentResult } from "./exit-status.ts";
 import { knownResult } from "./known-results.ts";
 import { lastResort } from "./last-resort.ts";
+import { withFall } from "./misses.ts";
 import { OVERTAKES, overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
 import { type ExecutorPort, type JobEnd, timerOf } from "./port.ts";
 import { RecurringOperations } from "./recurring.ts";
@@ -337,7 +338,7 @@ export class Executor {
     const { standard, resource, attributes } = operation;
     const { settings, self } = this.context;
     const isUnit = operation.operation === "monitor" && ["systemd", "service"].includes(standard);
-    if (!isUnit && !isOfHook(operation)) return operation;
+    if (!isUnit && !isOfHook(operation)) return withFall(this.port, operation);
     // Somebody may have routed the addresses of an unmanaged service by hand.
     const mark = settings.isUnmanaged(resource, this.port.remote ?? self.uname)
       ? ([IS_MANAGED, "false"] as const)

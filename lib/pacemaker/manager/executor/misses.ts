@@ -59,3 +59,12 @@ export function forgive(
   context.multicast({ kind: "ack", key: "", ...miss });
   return intervalMs;
 }
+
+/** The check of a service counts its misses itself, so it gets its threshold as `fall`. */
+export function withFall({ context }: ExecutorPort, operation: AgentOperation): AgentOperation {
+  const { resource, intervalMs, attributes } = operation;
+  if (intervalMs === 0 || attributes.has("fall")) return operation;
+  const fall = context.settings.checkThreshold(resource, intervalMs);
+  if (fall === undefined) return operation;
+  return { ...operation, attributes: new Map([...attributes, ["fall", `${fall}`]]) };
+}

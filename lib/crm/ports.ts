@@ -23,7 +23,8 @@ export type CommitOutcome =
   | { readonly kind: "done" }
   /** Someone else has changed the configuration since it was read; nothing was written. */
   | { readonly kind: "stale"; readonly read: CibVersion; readonly current: CibDoc }
-  | { readonly kind: "refused"; readonly text: string };
+  /** `isDenied`: by the access rules. */
+  | { readonly kind: "refused"; readonly text: string; readonly isDenied?: boolean };
 
 /** The configuration this shell works on. */
 export interface CibPort {

@@ -1,5 +1,6 @@
 /** Answers for load balancers and monitoring, which look only at the status code: 200 yes, 503 not now, 404 no such thing. */
 
+import { formerIds } from "../pacemaker/cib/former-ids.ts";
 import { OpStatus } from "../pacemaker/status/history.ts";
 import { holdText } from "../pacemaker/status/holds.ts";
 import {
@@ -149,5 +150,12 @@ export function withServiceHealth(state: LocalState, status: ClusterStatus): Loc
     const isWhole = restOfService(status, name).every((one) => state.resources[one.name]?.length);
     if (!isWhole || (node && whyUnfit(serviceParts(status, name), node))) resources[name] = [];
   }
+  return { ...state, resources };
+}
+
+/** Load balancers still ask for the ids that the parts of a service had with 0.3.0. */
+export function withFormerIds(state: LocalState, { cib }: ClusterStatus): LocalState {
+  const resources = { ...state.resources };
+  for (const [former, { id }] of formerIds(cib.doc.root)) resources[former] = resources[id] ?? [];
   return { ...state, resources };
 }

@@ -69,8 +69,12 @@ export const changedMeanwhile = (): CrmError =>
     Exit.old,
   );
 
+/** The access rules do not allow a change. */
+export class DeniedChange extends CrmError {}
+
 /** @throws CrmError unless the change was written */
 export function expectDone(outcome: CommitOutcome): void {
-  if (outcome.kind === "refused") throw new CrmError(outcome.text);
+  if (outcome.kind === "refused")
+    throw new (outcome.isDenied ? DeniedChange : CrmError)(outcome.text);
   if (outcome.kind === "stale") throw changedMeanwhile();
 }

@@ -4,7 +4,8 @@
  */
 
 import { CrmError } from "../../base/error.ts";
-import { Rc, resultText } from "../../base/result-code.ts";
+import { Exit } from "../../base/exit.ts";
+import { exitOfResult, Rc, resultText } from "../../base/result-code.ts";
 import { sameXml } from "../../base/xml/diff.ts";
 import { attr, withAppended, withAttr, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
@@ -89,7 +90,8 @@ async function commitTo(store: Store, base: CibDoc, given: CibDoc): Promise<Comm
     const { rc, why } = await store.patch(patchset);
     if (rc === 0) return { kind: "done" };
     if (!staleCodes.has(rc) || attempt === MAX_ATTEMPTS) {
-      return { kind: "refused", text: why ?? resultText(rc) };
+      const isDenied = exitOfResult(rc) === Exit.insufficientPrivileges;
+      return { kind: "refused", text: why ?? resultText(rc), ...(isDenied && { isDenied }) };
     }
   }
 }

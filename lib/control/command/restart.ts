@@ -12,8 +12,9 @@ import { authoredStops, OWN_BAN } from "../../pacemaker/status/own-stops.ts";
 import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
 import { planEdit } from "../../pacemaker/view/edit-plan.ts";
-import { changedMeanwhile } from "../change/commit.ts";
+import { changedMeanwhile, DeniedChange } from "../change/commit.ts";
 import type { ControlPorts } from "../change/ports.ts";
+import { deniedPartText } from "../verbs/members.ts";
 import { hasStopped, resourcesNamed, withWholeServices } from "../verbs/named.ts";
 import { OwnStop, withWholeStop } from "../verbs/own-stop.ts";
 import { expectRest, untilRest } from "./settling.ts";
@@ -39,8 +40,26 @@ export async function restartResources(
   named: readonly string[],
   options: RestartOptions = {},
 ): Promise<void> {
-  let live = await ports.cib.query();
+  const live = await ports.cib.query();
   const ids = withWholeServices(live.root, ports.cluster.now(), named, "target-role");
+  try {
+    await restartInTurn(session, ports, live, ids, options);
+  } catch (error) {
+    const rest = ids.filter((id) => !named.includes(id));
+    if (!(error instanceof DeniedChange) || rest.length === 0) throw error;
+    await restartInTurn(session, ports, await ports.cib.query(), named, options);
+    for (const id of rest) session.warn(`${deniedPartText(id)}\n`);
+  }
+}
+
+async function restartInTurn(
+  session: Session,
+  ports: ControlPorts,
+  start: CibDoc,
+  ids: readonly string[],
+  options: RestartOptions,
+): Promise<void> {
+  let live = start;
   const missing = ({ cib }: ClusterStatus): string | undefined => {
     const id = stoppedByOther(cib.doc.root, ids);
     return id && `another command has stopped ${id} for a while`;

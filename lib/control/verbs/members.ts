@@ -8,6 +8,7 @@ import { RESOURCE_ELEMENTS } from "../../crm/language/group.ts";
 import { findObject, withObject } from "../../crm/objects.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import { OWN_STOP, parseRole } from "../../pacemaker/status/roles.ts";
+import { isProtecting } from "../change/temporary.ts";
 
 export interface Dissenter {
   readonly id: string;
@@ -45,4 +46,20 @@ export function withoutOwnMeta(
     const rest = el && deleteNvpair(el, "meta_attributes", name)?.owner;
     return el && rest ? withObject(root, el, rest) : root;
   }, start);
+}
+
+export const deniedPartText = (id: string): string =>
+  `${id} stays as it is, because your access rules do not cover the whole service`;
+
+/** Returns a warning for each of these parts that has not followed the setting of its service. */
+export function deniedPartWarnings(
+  parts: readonly XmlElement[],
+  name: string,
+  value: string,
+): readonly string[] {
+  const isHeld = (part: XmlElement): boolean =>
+    isProtecting(name, nvpairValue(part, "meta_attributes", name) ?? "");
+  return parts
+    .filter((part) => isHeld(part) !== isProtecting(name, value))
+    .map((part) => deniedPartText(idOf(part)));
 }

@@ -50,6 +50,8 @@ export {
   type CibRequest,
 } from "./request.ts";
 
+import { withWholeStarts } from "./service-stops.ts";
+
 const operations: Readonly<Record<CibOperation, CibEdit>> = {
   cib_query: (root, request) => query(root, request),
   cib_create: create,
@@ -96,7 +98,9 @@ export function applyRequest(
   const verdict = checkWrite(doc.root, checked, aclUser, aclGroups);
   const notes = verdict.notes.length === 0 ? {} : { aclNotes: verdict.notes };
   if (!verdict.allowed) return { ...refuse(Errno.EACCES), ...notes };
-  const finished = finish(doc, edited.root, request, context);
+  // Whoever may start a service needs no permission for the rest of its stop.
+  const whole = context.keepsServiceStops ? edited.root : withWholeStarts(doc.root, edited.root);
+  const finished = finish(doc, whole, request, context);
   if (isRejection(finished)) return withReadableResult(finished, context, doc);
   const result = edited.result === undefined ? {} : { result: edited.result };
   return { ...finished, ...result, ...notes };

@@ -84,6 +84,8 @@ export interface CibRequest {
 export interface CibContext {
   /** A patch without versions can set an older one, as with 0.4.0. */
   readonly takesOlderPatch?: boolean;
+  /** The start of a service leaves the stop of its other parts, as with 0.4.0. */
+  readonly keepsServiceStops?: boolean;
   /** Epoch seconds; for cib-last-written. */
   readonly now: number;
   /** Offset of the time printed in cib-last-written, seconds east of UTC. */

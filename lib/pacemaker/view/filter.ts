@@ -2,6 +2,8 @@
  * Reduces a cluster view to some nodes or resources, for crm_mon's --node and --resource. A name can be that of a node or
  * resource, of all instances of a clone, or of a tag.
  */
+
+import { presentId } from "../cib/former-ids.ts";
 import type { ClusterStatus } from "../status/state.ts";
 import { activity, partsOf } from "./activity.ts";
 import type {
@@ -24,7 +26,7 @@ export function nodesNamed(status: ClusterStatus, name: string): ReadonlySet<str
 
 /** Returns the names of the resources that --resource selects: the name itself, or those of a tag. */
 export function resourcesNamed(status: ClusterStatus, name: string): ReadonlySet<string> {
-  return new Set(status.cib.tags.get(name) ?? [name]);
+  return new Set(status.cib.tags.get(name) ?? [presentId(status.cib.doc.root, name)]);
 }
 
 function present<T>(items: readonly (T | undefined)[]): readonly T[] {

@@ -1,12 +1,14 @@
 /** `{set|delete|show} NAME [VALUE]` for resources and nodes, shared by param, meta, utilization and attribute. */
 
 import { element, withAppended, type XmlElement } from "../../base/xml/node.ts";
+import { deniedPartWarnings, withoutOwnMeta } from "../../control/verbs/members.ts";
 import { deleteNvpair, setNvpair } from "../../crm/edit.ts";
 import { collectIds } from "../../crm/language/ids.ts";
 import { LanguageError } from "../../crm/language/syntax.ts";
 import { configurationOf, nodeElements, withObject } from "../../crm/objects.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import { type CibDoc, cibDoc, withSection } from "../../pacemaker/cib/document.ts";
+import { valueForPart } from "../../pacemaker/cib/service-stops.ts";
 import { changeNow } from "./changes.ts";
 import type { Shell } from "./shell.ts";
 
@@ -19,6 +21,10 @@ export interface AttributeTarget {
   readonly setId: (owner: XmlElement) => string;
   /** A change can be a mistake, unlike the fixed values of a standby or a start. */
   readonly isChecked?: boolean;
+  /** The command has not named this resource, but its service. */
+  readonly isImplied?: boolean;
+  /** The members that give up their own meta-attribute. */
+  readonly overridden?: readonly string[];
 }
 
 function edited(doc: CibDoc, before: XmlElement, after: XmlElement): CibDoc {
@@ -30,15 +36,27 @@ function edited(doc: CibDoc, before: XmlElement, after: XmlElement): CibDoc {
   return cibDoc(withObject(doc.root, before, after));
 }
 
+/** Edits all targets in one step, or only the named ones if the access rules allow no more. */
 function change(
   shell: Shell,
   targets: readonly AttributeTarget[],
-  edit: (doc: CibDoc) => CibDoc,
+  setting: readonly [name: string, value: string],
+  edit: (doc: CibDoc, allowed: readonly AttributeTarget[]) => CibDoc,
 ): Promise<boolean> {
+  const implied = targets.filter(({ isImplied }) => isImplied);
+  const changeNamed = async (): Promise<boolean> => {
+    const named = targets.filter(({ isImplied }) => !isImplied);
+    if (!(await change(shell, named, setting, edit))) return false;
+    const { root } = await shell.ports.cib.queryConfiguration();
+    const parts = implied.map(({ owner }) => owner(root));
+    for (const text of deniedPartWarnings(parts, ...setting)) shell.warn(text);
+    return true;
+  };
   return changeNow(
     shell,
     targets.some(({ isChecked }) => isChecked) ? "setting" : "verb",
-    (doc) => edit(doc).root,
+    (doc) => edit(doc, targets).root,
+    implied.length > 0 ? changeNamed : undefined,
   );
 }
 
@@ -48,18 +66,18 @@ export async function setAttribute(
   targets: AttributeTarget | readonly AttributeTarget[],
   name: string,
   value: string,
-  prepare = (root: XmlElement): XmlElement => root,
 ): Promise<boolean> {
-  const all = [targets].flat();
-  return await change(shell, all, (doc) => {
+  return await change(shell, [targets].flat(), [name, value], (doc, all) => {
     const taken = collectIds(configurationOf(doc.root));
+    const members = all.flatMap(({ overridden = [] }) => overridden);
     return all.reduce(
       (now, target) => {
         const owner = target.owner(now.root);
         const ids = { set: target.setId(owner), taken };
-        return edited(now, owner, setNvpair(owner, target.setName, name, value, ids));
+        const own = target.isImplied ? valueForPart(owner, name, value) : value;
+        return edited(now, owner, setNvpair(owner, target.setName, name, own, ids));
       },
-      cibDoc(prepare(doc.root)),
+      cibDoc(withoutOwnMeta(doc.root, members, name)),
     );
   });
 }
@@ -67,16 +85,18 @@ export async function setAttribute(
 /** Deletes an attribute directly in the cluster. Returns its id; undefined if it did not exist, and false if the cluster has refused. */
 export async function deleteAttribute(
   shell: Shell,
-  target: AttributeTarget,
+  targets: AttributeTarget | readonly AttributeTarget[],
   name: string,
 ): Promise<string | undefined | false> {
   let id: string | undefined;
-  const isDone = await change(shell, [target], (doc) => {
-    const owner = target.owner(doc.root);
-    const found = deleteNvpair(owner, target.setName, name);
-    id = found?.id;
-    return found === undefined ? doc : edited(doc, owner, found.owner);
-  });
+  const isDone = await change(shell, [targets].flat(), [name, ""], (doc, all) =>
+    all.reduce((now, target) => {
+      const owner = target.owner(now.root);
+      const found = deleteNvpair(owner, target.setName, name);
+      if (!target.isImplied) id = found?.id;
+      return found === undefined ? now : edited(now, owner, found.owner);
+    }, doc),
+  );
   return isDone && id;
 }
 

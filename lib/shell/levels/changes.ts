@@ -33,15 +33,20 @@ export function reportFindings(shell: Shell, findings: readonly GuardMessage[]):
   }
 }
 
-/** Changes the configuration directly, outside `configure`. Returns false after reporting an error. */
+/**
+ * Changes the configuration directly, outside `configure`. Returns false after reporting an error.
+ * @param ifDenied what to do instead if the access rules do not allow it
+ */
 export async function changeNow(
   shell: Shell,
   caller: ChangeCaller,
   edit: (doc: CibDoc) => XmlElement,
+  ifDenied?: () => Promise<boolean>,
 ): Promise<boolean> {
   const outcome = await changeNewest(shell.ports, caller, edit, {
     strictness: strictnessOf(shell),
   });
+  if (outcome.kind === "refused" && outcome.isDenied && ifDenied) return await ifDenied();
   if (outcome.kind === "done") reportFindings(shell, outcome.findings);
   else if (outcome.kind === "refused") shell.error(outcome.text);
   else shell.error("the configuration keeps changing, so nothing was written; try again");

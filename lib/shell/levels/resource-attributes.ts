@@ -1,10 +1,12 @@
 /** param, meta and utilization: change one value of a resource directly in the cluster, with the output of crm_resource. */
-import { attr, idOf } from "../../base/xml/node.ts";
+import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
+import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
+import { formerMeta, formerParameters, presentId } from "../../pacemaker/cib/former-ids.ts";
+import { usualSpelling } from "../../pacemaker/cib/service-stops.ts";
 import {
   type AttributeTarget,
   attributeWords,
   deleteAttribute,
-  readAttribute,
   setAttribute,
 } from "./attributes.ts";
 import {
@@ -14,6 +16,15 @@ import {
   withServices,
 } from "./resource-common.ts";
 import type { Command } from "./shell.ts";
+
+function shownValue(root: XmlElement, id: string, set: string, name: string): string | undefined {
+  const former = formerParameters(root, id);
+  if (set === "instance_attributes" && former.has(name)) return former.get(name);
+  const { element } = resourceNamed(root, presentId(root, id));
+  const value = nvpairValue(element, set, name);
+  if (set !== "meta_attributes") return value;
+  return value === undefined ? formerMeta(element, name) : usualSpelling(name, value);
+}
 
 function attributeCommand(name: string, setName: string, summary: string): Command {
   const targetOf = (id: string): AttributeTarget => ({
@@ -32,7 +43,7 @@ function attributeCommand(name: string, setName: string, summary: string): Comma
       const { verb, id, name: key, value } = attributeWords(name, words);
       const target = targetOf(id);
       if (verb === "show") {
-        const found = await readAttribute(shell, target, key);
+        const found = shownValue((await shell.ports.cib.query()).root, id, setName, key);
         // Like in crmsh, this is not an error: scripts query attributes that may be missing.
         if (found === undefined) shell.info(`resource ${id}: ${name} ${key} is not set`);
         else shell.print(found);
@@ -42,14 +53,13 @@ function attributeCommand(name: string, setName: string, summary: string): Comma
         name === "meta"
           ? await withServices(shell, (await shell.ports.cib.queryConfiguration()).root, [id], key)
           : [id];
+      const targets = ids.map((one) => ({ ...targetOf(one), isImplied: one !== id }));
       if (verb === "delete") {
-        for (const other of ids.slice(1))
-          if ((await deleteAttribute(shell, targetOf(other), key)) === false) return false;
-        const deleted = await deleteAttribute(shell, target, key);
+        const deleted = await deleteAttribute(shell, targets, key);
         if (deleted === false) return false;
         if (deleted !== undefined) shell.print(`Deleted '${id}' option: id=${deleted} name=${key}`);
       } else {
-        if (!(await setAttribute(shell, ids.map(targetOf), key, value))) return false;
+        if (!(await setAttribute(shell, targets, key, value))) return false;
         const { root } = await shell.ports.cib.query();
         for (const set of target.owner(root).children.filter((c) => c.name === setName)) {
           const pair = set.children.find((c) => attr(c, "name") === key);

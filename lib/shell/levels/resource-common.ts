@@ -3,7 +3,7 @@ import { isTrue } from "../../base/truth.ts";
 import { idOf, type XmlElement } from "../../base/xml/node.ts";
 import { isProtecting } from "../../control/change/temporary.ts";
 import type { Dissenter } from "../../control/verbs/members.ts";
-import { dissentersOf, withoutOwnMeta } from "../../control/verbs/members.ts";
+import { dissentersOf } from "../../control/verbs/members.ts";
 import { agentOf } from "../../crm/agent-name.ts";
 import { LanguageError } from "../../crm/language/syntax.ts";
 import { noSuchResource } from "../../crm/missing.ts";
@@ -98,15 +98,16 @@ export async function switchResources(
     ...metaAttributesOf(id),
     // Nothing else shows that a node can no longer be fenced.
     isChecked: agentOf(root, resourceNamed(root, id).element)?.standard === "stonith",
+    isImplied: !named.includes(id),
+    overridden: [] as string[],
   }));
-  const members: string[] = [];
-  for (const member of targets.flatMap(({ owner }) => dissentersOf(owner(root), name, value))) {
-    if (ids.includes(member.id) || (await overrides(shell, member, name, value)))
-      members.push(member.id);
+  for (const { owner, overridden } of targets) {
+    for (const member of dissentersOf(owner(root), name, value)) {
+      if (ids.includes(member.id) || (await overrides(shell, member, name, value)))
+        overridden.push(member.id);
+    }
   }
-  const isDone = await setAttribute(shell, targets, name, value, (now) =>
-    withoutOwnMeta(now, members, name),
-  );
+  const isDone = await setAttribute(shell, targets, name, value);
   if (isDone) await settleIfWanted(shell);
   return isDone;
 }

@@ -4,7 +4,9 @@ import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { resultText } from "../../base/result-code.ts";
 import { attr, childrenOf, element, idOf, type XmlElement } from "../../base/xml/node.ts";
+import { deniedPartWarnings } from "../../control/verbs/members.ts";
 import { CallOption } from "../../pacemaker/cib/operations.ts";
+import { valueForPart } from "../../pacemaker/cib/service-stops.ts";
 import { switchedWith } from "../../pacemaker/status/services.ts";
 import type { ResourceState } from "../../pacemaker/status/state.ts";
 import { topOf } from "../../pacemaker/status/tree.ts";
@@ -14,6 +16,8 @@ import {
   change,
   configId,
   failure,
+  findResource,
+  freshStatus,
   type ResourceContext,
   refuseInstance,
   wantedResource,
@@ -97,11 +101,43 @@ function targets(
     printUnlessQuiet(context, text);
     return [only];
   }
-  const rest =
-    context.request.meta && !context.request.setName && !context.request.nvpair
-      ? switchedWith(context.status, resource.name, name)
-      : [];
-  return [...rest, resource].flatMap((one) => withDescendants(context, one, has));
+  return [...impliedParts(context, resource, name), resource].flatMap((one) =>
+    withDescendants(context, one, has),
+  );
+}
+
+/** Returns the other resources that are meant if this one has the name of a service. */
+function impliedParts(
+  { request, status }: ResourceContext,
+  resource: ResourceState,
+  name: string,
+): readonly ResourceState[] {
+  return request.meta && !request.setName && !request.nvpair
+    ? switchedWith(status, resource.name, name)
+    : [];
+}
+
+/** Changes each target. The rest of a service is left out where the access rules forbid it. */
+async function changeEach(
+  context: ResourceContext,
+  chosen: readonly ResourceState[],
+  [name, value]: readonly [string, string],
+  write: (target: ResourceState, isImplied: boolean) => Promise<void>,
+): Promise<void> {
+  const implied = impliedParts(context, wantedResource(context), name);
+  const denied: string[] = [];
+  for (const target of chosen) {
+    const isImplied = implied.includes(topOf(target));
+    await write(target, isImplied).catch((error: unknown) => {
+      const isDenied = error instanceof CrmError && error.exit === Exit.insufficientPrivileges;
+      if (!isImplied || !isDenied) throw error;
+      denied.push(configId(target));
+    });
+  }
+  if (denied.length === 0) return;
+  const status = await freshStatus(context);
+  const parts = denied.flatMap((id) => findResource(status, id)?.config.xml ?? []);
+  for (const text of deniedPartWarnings(parts, name, value)) context.output.error(text);
 }
 
 function withDescendants(
@@ -205,7 +241,9 @@ export async function setParameter(context: ResourceContext, name: string): Prom
     chosen = withDependents(context, chosen);
   }
   const rows: XmlElement[] = [];
-  for (const target of chosen) rows.push(await setPair(context, target, name, value));
+  await changeEach(context, chosen, [name, value], async (target, isImplied) => {
+    rows.push(await setPair(context, target, name, value, isImplied));
+  });
   context.output.xml(element("resource-settings", {}, rows));
   return Exit.ok;
 }
@@ -215,6 +253,7 @@ async function setPair(
   target: ResourceState,
   name: string,
   value: string,
+  isImplied: boolean,
 ): Promise<XmlElement> {
   const kind = setName(context);
   const id = configId(target);
@@ -223,7 +262,8 @@ async function setPair(
     found === undefined ? (context.request.setName ?? `${id}-${kind}`) : idOf(found.set);
   const pairId =
     found === undefined ? (context.request.nvpair ?? `${setId}-${name}`) : idOf(found.pair);
-  const pair = element("nvpair", { id: pairId, name, value });
+  const stored = isImplied ? valueForPart(target.config.xml, name, value) : value;
+  const pair = element("nvpair", { id: pairId, name, value: stored });
   const data = elementFor(target, [element(kind, { id: setId }, [pair])]);
   const options = CallOption.canCreate;
   await change(context, { op: "cib_modify", section: "resources", data, options });
@@ -239,9 +279,10 @@ export async function deleteParameter(context: ResourceContext, name: string): P
   refuseInstance(context, resource);
   if (context.request.element) return deleteElementAttribute(context, resource, name);
   warnMultiple(context, resource, name);
-  for (const target of targets(context, resource, name, "delete")) {
+  const chosen = targets(context, resource, name, "delete");
+  await changeEach(context, chosen, [name, ""], async (target) => {
     const found = ownPair(context, target, name);
-    if (found === undefined) continue;
+    if (found === undefined) return;
     const data = element("nvpair", { id: idOf(found.pair), name });
     await change(context, { op: "cib_delete", section: "resources", data });
     const set = context.request.setName;
@@ -250,7 +291,7 @@ export async function deleteParameter(context: ResourceContext, name: string): P
       context,
       `Deleted '${configId(target)}' option: id=${idOf(found.pair)}${where} name=${name}`,
     );
-  }
+  });
   return Exit.ok;
 }
 

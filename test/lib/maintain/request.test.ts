@@ -67,3 +67,8 @@ test("a command that is interrupted, or cannot start, is no success", async () =
   expect(await work.done).toBe("got SIGTERM");
   expect(await startWork(["/nonexistent"]).done).toStartWith("could not be started");
 });
+
+test("a script without #! runs with sh", async () => {
+  writeFileSync(`${folder}/plain`, 'exit "$1"\n', { mode: 0o755 });
+  expect(await startWork([`${folder}/plain`, "3"]).done).toBe("has failed with exit code 3");
+});

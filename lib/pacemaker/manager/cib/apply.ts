@@ -10,6 +10,7 @@ import { withObjectComments } from "../../cib/comments.ts";
 import { type CibDoc, cibDoc } from "../../cib/document.ts";
 import { applyRequest, CallOption, operationNamed } from "../../cib/operations.ts";
 import { withStoredOptions } from "../../cib/plugin-stack.ts";
+import { SERVICE_STOP_LEVEL } from "../../cib/service-stops.ts";
 import type { Context } from "../context.ts";
 import { OLDER_PATCH_LEVEL } from "../gates.ts";
 import type { Request } from "../messages.ts";
@@ -27,6 +28,7 @@ export interface AppliedRequest {
 
 interface Requester {
   readonly takesOlderPatch?: boolean;
+  readonly keepsServiceStops?: boolean;
   readonly now: number;
   readonly offset?: number;
   readonly origin?: string;
@@ -124,6 +126,7 @@ export function applyRequestMessage(
     offset: request.offset,
     origin,
     takesOlderPatch: level < OLDER_PATCH_LEVEL,
+    keepsServiceStops: level < SERVICE_STOP_LEVEL,
     client: request.client,
     user: { name: request.user, groups: request.groups ?? [] },
   });

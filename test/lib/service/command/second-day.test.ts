@@ -270,3 +270,35 @@ test("a move right after the first alert was added is reported", () => {
     ["service", { task: "moved", rsc: "www" }],
   ]);
 });
+
+test("an operator who may switch only the group can restart it", async () => {
+  const host = open();
+  // The audit of single copies does not know this clone.
+  host.stage.world.agents.watch.started = () => {};
+  await host.type("service set www --everywhere");
+  host.stage.configure(`role op read xpath:/cib write xpath:"//group[@id='www']/meta_attributes"
+acl_target ben op
+property enable-acl=true`);
+  host.stage.pass(2);
+  host.actions.length = 0;
+  host.env.CIB_user = "ben";
+  expect(await host.crm("resource restart www", "--wait")).toMatchObject({
+    exit: 0,
+    err: expect.stringContaining("www-everywhere stays as it is"),
+  });
+  expect(host.actions).toEqual(["stop www-address", "start www-address"]);
+});
+
+test.each([
+  ["resource meta www-check set miss-threshold 10", "10"],
+  ["resource meta www-check set miss-threshold 10\nresource param www-check set fall 5", "5"],
+  ["configure rsc_defaults miss-threshold=10", undefined],
+])("after crm %j, the check runs with fall=%p", async (line, fall) => {
+  const host = open();
+  await host.crm(line);
+  host.stage.pass(3);
+  using runs = spyOn(host.stage.world.agents, "durationOf");
+  host.stage.pass(3);
+  const [run] = runs.mock.calls.findLast(([{ resource }]) => resource === "www-check");
+  expect(run.environment.OCF_RESKEY_fall).toBe(fall);
+});

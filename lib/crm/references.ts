@@ -31,7 +31,7 @@ import {
 import { sectionIndex } from "./section-index.ts";
 
 /** Attributes of a constraint that name a resource. */
-const RESOURCE_ATTRS = ["rsc", "with-rsc", "first", "then"];
+export const RESOURCE_ATTRS: readonly string[] = ["rsc", "with-rsc", "first", "then"];
 
 /** Elements that hold references to roles: users and groups of users. */
 const ROLE_HOLDERS: ReadonlySet<string> = new Set(["acl_target", "acl_group", "acl_user"]);

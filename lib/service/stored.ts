@@ -9,6 +9,7 @@ import { attr, child, childrenOf, element, idOf } from "../base/xml/node.ts";
 import { deleteNvpair, setNvpair, withMeta } from "../crm/edit.ts";
 import { RESOURCE_ELEMENTS } from "../crm/language/group.ts";
 import { loadText } from "../crm/load.ts";
+import type { Edit, EditMessage } from "../crm/message.ts";
 import { findObject } from "../crm/objects.ts";
 import { deleteObjects } from "../crm/references.ts";
 import { isIdInUse } from "../crm/used-ids.ts";
@@ -16,12 +17,14 @@ import { commentsOf, withComments } from "../pacemaker/cib/comments.ts";
 import { appendToSection, sectionOf, withSection } from "../pacemaker/cib/document.ts";
 import { MISS_THRESHOLD, STATELESS, WITHOUT_QUORUM } from "../pacemaker/cib/meta.ts";
 import { ADDRESSES_AGENT, addressesIn, FITNESS_AGENT } from "../pacemaker/cib/service-agents.ts";
+import { SERVICE_STOP, valueForPart } from "../pacemaker/cib/service-stops.ts";
 import { isCloned, runsAgent, serviceParts } from "../pacemaker/status/services.ts";
 import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
 import { acceptsSplit } from "../pacemaker/status/stateless.ts";
 import type { ServiceDescription } from "./parts.ts";
 import { serviceStatements } from "./resources.ts";
 import type { PartSettings } from "./statements.ts";
+import { successorsOf, withSuccessors } from "./successors.ts";
 
 const SETS = ["instance_attributes", "meta_attributes"] as const;
 /** Parameters of IPaddr2 that the addresses of a service keep, or no longer need. */
@@ -142,12 +145,36 @@ function withSettings(
   return next;
 }
 
-/** Returns the configuration with a changed service. @throws CrmError */
+/** A new clone does not stop with the addresses. */
+function withStoppedClone(
+  root: XmlElement,
+  { name, isEverywhere }: ServiceDescription,
+): XmlElement {
+  const role = pairsOf(findObject(root, name)?.element, "meta_attributes").get("target-role");
+  const clone = findObject(root, `${name}-everywhere`)?.element;
+  if (isEverywhere || clone === undefined || role === undefined) return root;
+  return withMeta(root, [idOf(clone)], "target-role", () =>
+    valueForPart(clone, "target-role", role),
+  );
+}
+
+/** Returns a warning for each meta-attribute that was set by hand on a part that is merged into another. */
+function lostSettings(part: XmlElement, generated: XmlElement): readonly EditMessage[] {
+  const usual = pairsOf(findObject(generated, idOf(part))?.element, "meta_attributes");
+  return [...pairsOf(part, "meta_attributes")]
+    .filter(([name, value]) => ![usual.get(name), "Started", SERVICE_STOP].includes(value))
+    .map(([name, value]) => ({
+      level: "warning",
+      text: `${idOf(part)} is merged into another resource, so its ${name}=${value} ends`,
+    }));
+}
+
+/** Returns the configuration with a changed service, and what that does to the user's own objects. @throws CrmError */
 export function withChangedService(
   root: XmlElement,
   had: ServiceDescription,
   service: ServiceDescription,
-): XmlElement {
+): Edit {
   const empty = SECTIONS.reduce((next, section) => withObjects(next, section, []), root);
   const [before, after] = [loaded(empty, had), loaded(empty, service)];
   const [oldIds, newIds] = [idsOf(had), idsOf(service)];
@@ -189,17 +216,16 @@ export function withChangedService(
     );
     return withObjects(next, section, [...new Set([...kept, ...wanted.values()])]);
   }, root);
-  // What has gone is deleted as crm would, with the constraints that somebody has put on it.
+  const successors = successorsOf(before, after, service);
+  const kept = withSuccessors(withStoppedClone(replaced, had), successors);
+  // What has no successor is deleted as crm would, with the constraints that somebody has put on it.
   const leftovers = gone.filter(isResource).map((one) => element("primitive", { id: idOf(one) }));
-  // A new clone does not stop with the addresses.
-  const role = pairsOf(findObject(root, had.name)?.element, "meta_attributes").get("target-role");
-  const clones = [...newIds.difference(oldIds)].filter((id) => id === `${had.name}-everywhere`);
-  return deleteObjects(
-    appendToSection(
-      withMeta(replaced, clones, "target-role", () => role),
-      "resources",
-      ...leftovers,
-    ),
+  const rest = deleteObjects(
+    appendToSection(kept.root, "resources", ...leftovers),
     leftovers.map(idOf),
-  ).root;
+  );
+  const lost = gone
+    .filter((one) => successors.has(idOf(one)))
+    .flatMap((one) => lostSettings(one, before));
+  return { root: rest.root, messages: [...kept.messages, ...lost, ...rest.messages] };
 }

@@ -165,7 +165,7 @@ async function configure(
     ring,
   );
   const edit = (root: XmlElement): XmlElement =>
-    had ? withChangedService(root, had, service) : withNewService(root, service);
+    had ? withChangedService(root, had, service).root : withNewService(root, service);
   const edited = cibDoc(edit(live.root));
   const difference = configurationDifference(live.root, edited.root);
   if (difference.length === 0)
@@ -199,7 +199,9 @@ async function configure(
   else if (args.dryRun) session.print(statementsText(service));
   await cluster.showPlan(live, edited);
   const shown = had && new ShownChange(session, ports, change, edit);
-  for (const { text } of shown?.warnings() ?? []) printWarnings(session, `warning: ${text}\n`);
+  const effects = had ? withChangedService(live.root, had, service).messages : [];
+  for (const { text } of [...effects, ...(shown?.warnings() ?? [])])
+    printWarnings(session, `warning: ${text}\n`);
   if (shown && !args.dryRun) {
     await replaceParts(cluster, shown, live, edited);
     if (cluster.partsIn(edited).some((part) => targetRoleOf(part) === Role.stopped))

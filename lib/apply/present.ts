@@ -155,7 +155,9 @@ class Present {
       name === LEVEL_WAIVED ||
       (writerOfOption(name) === "cluster" && rawClusterOption(this.now, name) !== undefined);
     const sets = section.children.flatMap((set) => {
-      const pairs = set.children.filter((pair) => !isPlainSet(set) || !isOwn(pairOf(pair)[0]));
+      const pairs = isPlainSet(set)
+        ? set.children.filter((pair) => !isOwn(pairOf(pair)[0]))
+        : set.children;
       return pairs.length === 0 && set.children.length > 0 ? [] : withChildren(set, pairs);
     });
     const given = withChildren(section, sets);

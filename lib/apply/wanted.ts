@@ -7,7 +7,7 @@ import { leavingServices } from "../control/change/dropped.ts";
 import { hasOwnStop, withoutOwnStops } from "../control/change/temporary.ts";
 import { configurationDifference } from "../crm/difference.ts";
 import { erase } from "../crm/edit.ts";
-import { commandLines, physicalLines, unfinishedCommand } from "../crm/language/lexer.ts";
+import { commandLines, numberedLines, unfinishedCommand } from "../crm/language/lexer.ts";
 import { loadText } from "../crm/load.ts";
 import { loadXml } from "../crm/merge.ts";
 import type { Edit } from "../crm/message.ts";
@@ -56,15 +56,11 @@ export function loadAlone(
   // What is ignored would be deleted.
   const [cut] = unfinishedCommand(content);
   if (cut) throw new CrmError(`line ${cut.line} ends in a backslash; is the file complete?`);
-  const lines = physicalLines(content);
-  const goesOn = (line = ""): boolean => /^\s*[^#\s].*\\\s*$/.test(line);
-  const comment = lines.findIndex(
-    (line, at) => /^\s*#(\s|(op|params|meta)\s)/.test(line) && goesOn(lines[at - 1]),
-  );
-  if (comment >= 0) {
-    throw new CrmError(
-      `line ${comment + 1}: a comment cannot follow a line that ends in a backslash`,
-    );
+  let goesOn = false;
+  for (const [text, line] of numberedLines(content)) {
+    if (goesOn && /^\s*#(\s|(op|params|meta)\s)/.test(text))
+      throw new CrmError(`line ${line}: a comment cannot follow a line that ends in a backslash`);
+    goesOn = /^\s*[^#\s].*\\\s*$/.test(text);
   }
   return loadText(start, content, providersOf, true);
 }

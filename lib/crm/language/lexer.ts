@@ -102,19 +102,39 @@ export function physicalLines(text: string): readonly string[] {
   return text.replace(/(\r\n?|\n)$/, "").split(LINE_END);
 }
 
+/** Yields the same lines one by one, each with its number and its position: a list of millions takes gigabytes. */
+export function* numberedLines(
+  text: string,
+): Iterable<readonly [text: string, line: number, start: number]> {
+  const rest = /[^\r\n]*/y;
+  for (let [start, line] = [0, 1]; start < text.length; line++) {
+    rest.lastIndex = start;
+    rest.test(text);
+    const end = rest.lastIndex;
+    yield [text.slice(start, end), line, start];
+    start = end + (text.startsWith("\r\n", end) ? 2 : 1);
+  }
+}
+
 const isCommentLine = (line: string): boolean => line.trimStart().startsWith("#");
 
 /** Returns all commands of a text. Like crmsh, it drops an incomplete command at the end. */
 export function commandLines(text: string): readonly SourceLine[] {
   const joiner = new LineJoiner();
   const found: SourceLine[] = [];
-  let comments: string[] = [];
-  for (const [index, physical] of physicalLines(text).entries()) {
+  // Comments are copied only when a command follows them.
+  let [from, to] = [0, 0];
+  for (const [physical, line, start] of numberedLines(text)) {
+    if (!joiner.open && isCommentLine(physical)) {
+      if (from === to) from = start;
+      to = start + physical.length;
+      continue;
+    }
     const joined = joiner.take(physical);
-    if (joined === "skip" && isCommentLine(physical)) comments.push(physical.trim());
     if (typeof joined !== "object") continue;
-    found.push({ text: joined.text, line: index + 1, comments });
-    comments = [];
+    const comments = physicalLines(text.slice(from, to)).filter(isCommentLine);
+    found.push({ text: joined.text, line, comments: comments.map((one) => one.trim()) });
+    from = to;
   }
   return found;
 }

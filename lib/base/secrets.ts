@@ -3,6 +3,8 @@
  * option of a program marks as a password. Whatever Quorate shows to people has asterisks there.
  */
 
+import { keysInUrls, type TextRange } from "./url-secrets.ts";
+
 /** What stands for a secret value. */
 export const SECRET_MASK = "******";
 
@@ -48,9 +50,6 @@ export function isSecretParameter(name: string, value: string): boolean {
   return !HARMLESS_VALUES.some(([names, values]) => names.test(name) && values.test(value));
 }
 
-/** Where a secret is in a text. */
-type Place = readonly [start: number, end: number];
-
 /** Says whether a value is secret. Users can add names to those of the rule. */
 export type SecretTest = (name: string, value: string) => boolean;
 
@@ -64,8 +63,8 @@ const optionOf = (programs: string, option: string): string =>
 
 /** Passwords that no name announces, in the first group. */
 const UNNAMED: readonly RegExp[] = [
-  // Many passwords in URLs are not escaped, so they reach to the last @.
-  String.raw`://[^\s:/[]*:(?!\d+[/?#]\S*[=/])((?:(?!://|",")\S)+)@(?!sha256:)`,
+  // Many passwords in URLs are not escaped, so they reach to the last @, unless that begins the version of a mask.
+  String.raw`://[^\s:/[]*:(?!\d+[/?#]\S*[=/])((?:(?!://|",")\S)+)@(?!sha256:|(?<=\*{6}@)\d+\.\d+(?![\w.]))`,
   String.raw`\bsips?:[^\s:@]+:(\S+)@`,
   String.raw`(?<![\w/])\w+:(?!//)(\S{1,200})@(?:tcp|unix)\(`,
   String.raw`(?:\bjdbc:oracle:\w+:|\b(?:sqlplus|rman target|dgmgrl)(?: -\w+)* )\w+/([^\s@]+)`,
@@ -112,13 +111,13 @@ const FIRST_VALUE = sticky(
   String.raw`(?:${QUOTED})(?![^\s,;&)}\]'"])|\S+?(?=[,;&][\w.-]+=)|${WORD}`,
 );
 
-function withoutQuotes(text: string, [start, end]: Place): Place {
+function withoutQuotes(text: string, [start, end]: TextRange): TextRange {
   const isQuoted = end - start >= 2 && /^(["']).*\1$/s.test(text.slice(start, end));
   return isQuoted ? [start + 1, end - 1] : [start, end];
 }
 
-function namedPlaces(text: string, isSecret: SecretTest): readonly Place[] {
-  const places: Place[] = [];
+function namedPlaces(text: string, isSecret: SecretTest): readonly TextRange[] {
+  const places: TextRange[] = [];
   for (const { 0: head, 1: dashes, 2: name = "", 3: sign = "", index } of text.matchAll(NAMED)) {
     if (index < (places.at(-1)?.[1] ?? 0)) continue;
     const before = text[index - 1] ?? "";
@@ -129,7 +128,9 @@ function namedPlaces(text: string, isSecret: SecretTest): readonly Place[] {
     const isTopic = name === "auth" && sign.includes(":");
     // MySQL says with this whether one was given.
     const isRemark = /^\(using password: (YES|NO)\)/.test(text.slice(index - 7, index + 14));
-    if (isWord || isKey || isTopic || isRemark || !isSecret(name, "?")) continue;
+    // A key in Base64 can end in what looks like a name.
+    const isPadding = before === "=" && text.startsWith("==", index + name.length);
+    if (isWord || isPadding || isKey || isTopic || isRemark || !isSecret(name, "?")) continue;
     const value = (sign === "=" && VALUES.get(before)) || FIRST_VALUE;
     value.lastIndex = index + head.length;
     if (!value.test(text)) continue;
@@ -140,8 +141,8 @@ function namedPlaces(text: string, isSecret: SecretTest): readonly Place[] {
 }
 
 /** Returns the places in their order. Those that overlap become one. */
-function joined(places: readonly Place[]): readonly Place[] {
-  const all: Place[] = [];
+function joined(places: readonly TextRange[]): readonly TextRange[] {
+  const all: TextRange[] = [];
   for (const [start, end] of places.toSorted(([a], [b]) => a - b)) {
     const last = all.at(-1);
     if (last === undefined || start > last[1]) all.push([start, end]);
@@ -150,14 +151,15 @@ function joined(places: readonly Place[]): readonly Place[] {
   return all;
 }
 
-function placesIn(name: string, value: string, isSecret: SecretTest): readonly Place[] {
+function placesIn(name: string, value: string, isSecret: SecretTest): readonly TextRange[] {
   if (isSecret(name, value)) return [[0, value.length]];
   if (!/[\s=:@]/.test(value)) return [];
   const logins = CONNECTION_NAME.test(name) ? [BARE_LOGIN.exec(value)] : [];
   const unnamed = [...logins, ...UNNAMED.flatMap((pattern) => [...value.matchAll(pattern)])]
     .map((found) => found?.indices?.[1])
     .flatMap((place) => (place === undefined ? [] : [withoutQuotes(value, place)]));
-  return joined([...unnamed, ...namedPlaces(value, isSecret)].filter(([a, b]) => a < b));
+  const found = joined([...unnamed, ...namedPlaces(value, isSecret)].filter(([a, b]) => a < b));
+  return joined([...found, ...keysInUrls(name, value, found, SECRET_MASK)]);
 }
 
 /** Returns the secrets in the value of a parameter: all of it, some parts, or none. */

@@ -89,7 +89,9 @@ interface Slot {
 /** Returns the attributes of an element and its rules, as far as people see them. */
 function signatureOf(el: XmlElement): string {
   const attrs = [...el.attrs].filter(([key]) => key !== "id");
-  const shown = attrs.map(([key, value]) => `${key}=${maskParameter(key, value)}`).sort();
+  const shown = attrs
+    .map(([key, value]) => `${key}=${maskParameter(parameterName(el, key), value)}`)
+    .sort();
   const rules = el.children.filter(({ name }) => name === "rule" || el.name === "rule");
   return `${el.name}(${[...shown, ...rules.map(signatureOf)].join(" ")})`;
 }
@@ -119,6 +121,16 @@ function slotsOf(root: XmlElement): readonly Slot[] {
   return slots;
 }
 
+/** Webhooks at one provider look alike with their masks. If one is deleted, nothing says which. */
+function unclearRecipients(old: readonly Slot[], now: readonly Slot[]): readonly string[] {
+  const left = new Set(now.map(({ exactPath }) => exactPath));
+  const paths = old.flatMap(({ element, exactPath }) =>
+    element.name === "recipient" ? exactPath : [],
+  );
+  const alike = Map.groupBy(paths, (path) => path.replace(/\d+$/, ""));
+  return [...alike.values()].filter((all) => all.some((path) => !left.has(path))).flat();
+}
+
 /**
  * Returns `root` with other values for its parameters, and for whatever else has a secret.
  * @param change gets the value at the same place in `known`; undefined if there is none, or several that differ
@@ -132,7 +144,9 @@ export function withValuesFrom(
   const exact = new Map(old.map(({ exactPath, value }) => [exactPath, value]));
   const similar = Map.groupBy(old, ({ path }) => path);
   const changed = new Map<XmlElement, (readonly [string, string])[]>();
-  for (const slot of root === known ? old : slotsOf(root)) {
+  const slots = root === known ? old : slotsOf(root);
+  for (const path of unclearRecipients(old, slots)) exact.delete(path);
+  for (const slot of slots) {
     const { element, attribute, name, value, path, exactPath } = slot;
     const [only, other] = new Set(similar.get(path)?.map((one) => one.value));
     const counterpart = exact.get(exactPath) ?? (other === undefined ? only : undefined);
@@ -186,15 +200,17 @@ function commentsIn(root: XmlElement): readonly Comment[] {
 
 /** A comment can be a line with a password that somebody has turned off. It gets that back if nothing else in it was changed. */
 function withCommentsUnmasked(before: XmlElement, edited: XmlElement): XmlElement {
-  const byMask = Map.groupBy(commentsIn(before), ({ text }) => maskComment(text));
-  const used = new Set<Comment>();
+  const all = commentsIn(before).map((one) => ({ ...one, masked: maskComment(one.text) }));
+  const secret = all.filter(({ masked }) => masked.includes(SECRET_MASK));
+  if (secret.length === 0) return edited;
+  const byMask = Map.groupBy(secret, ({ masked }) => masked);
+  const unused = Map.groupBy(secret.toReversed(), ({ owner, masked }) => `${owner} ${masked}`);
   return withCommentTexts(edited, (text, owner) => {
-    const alike = byMask.get(text) ?? [];
-    const own = alike.find((one) => one.owner === owner && !used.has(one));
-    if (own !== undefined) used.add(own);
+    const own = unused.get(`${owner} ${text}`)?.pop();
+    if (own !== undefined) return own.text;
     // A comment that has moved to another object can be told only if no other one looks like it.
-    const [only, other] = new Set(alike.map((one) => one.text));
-    return own?.text ?? (other === undefined ? only : undefined) ?? text;
+    const [only, other] = new Set(byMask.get(text)?.map((one) => one.text));
+    return (other === undefined ? only : undefined) ?? text;
   });
 }
 

@@ -4,7 +4,8 @@ import { attr, COMMENT, element, idOf, mapElements, withAttr, type XmlElement } 
 
 /** Returns the name by which an attribute is judged: the value of a pair, or of a comparison, has that of its parameter. */
 export function parameterName(el: XmlElement, attribute: string): string {
-  return attribute === "value" ? (attr(el, "name") ?? attr(el, "attribute") ?? "") : attribute;
+  if (attribute !== "value") return attribute;
+  return el.name === "recipient" ? el.name : (attr(el, "name") ?? attr(el, "attribute") ?? "");
 }
 
 /** Returns what is shown instead of a value. */

@@ -62,7 +62,7 @@ function checkDates(id: string, el: XmlElement): readonly EditMessage[] {
 function checkMasks({ id, element: el }: ConfigObject): readonly EditMessage[] {
   return maskedParameters(el).map(({ name }) => ({
     level: "error",
-    text: `${id}: the value of ${name || "a recipient"} is hidden by asterisks, as in the output of "show"; enter the real value`,
+    text: `${id}: the value of ${name === "recipient" ? "a recipient" : name} is hidden by asterisks, as in the output of "show"; enter the real value`,
   }));
 }
 

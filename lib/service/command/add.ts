@@ -16,8 +16,8 @@ import { ShownChange } from "../../control/command/deletion.ts";
 import { powerCutSteps } from "../../control/forecast/timing.ts";
 import { type CorosyncConfig, lacksThirdVote } from "../../corosync/conf/config.ts";
 import { totalMs } from "../../corosync/failover.ts";
-import { configurationDifference } from "../../crm/difference.ts";
 import { checkId } from "../../crm/language/syntax.ts";
+import { maskedDifference } from "../../crm/secrets.ts";
 import { clusterInstant } from "../../host/local-time.ts";
 import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
 import { optionsOf } from "../../pacemaker/manager/settings.ts";
@@ -167,7 +167,7 @@ async function configure(
   const edit = (root: XmlElement): XmlElement =>
     had ? withChangedService(root, had, service).root : withNewService(root, service);
   const edited = cibDoc(edit(live.root));
-  const difference = configurationDifference(live.root, edited.root);
+  const difference = maskedDifference(live.root, edited.root);
   if (difference.length === 0)
     return succeed(session, `${name} is already so. Nothing was changed.`);
   const held = had && cluster.partsIn(live).find(({ managed }) => !managed);

@@ -36,6 +36,10 @@ test.each([
   ["password", ""],
   ["url", "http://host:8080/status?mail=anna@example.org"],
   ["url", "http://[::1]:80/a@b"],
+  ["url", "https://anna@web01.example.org/api/v2/healthCheck/app-1.2.3?full=true"],
+  ["script", "curl https://example.org/hooks/$KEY"],
+  ["recipient", "http://alertmanager:9093/api/v2/alerts"],
+  ["recipient", "/var/log/alerts"],
   ["migrateuri", "qemu+ssh://root@host:22/system"],
   ["monitor_sipuri", "sip:anna@example.org"],
   ["image", "docker://registry:5000/app@sha256:0a1b"],
@@ -50,6 +54,11 @@ test.each([
 
 test.each([
   ["postgres://app:%@db/x", "p@ss/w:o#rd"],
+  ["https://%@git.example.org/repo", "ghp_Zx81HqT0pW3"],
+  ["curl 'https://example.org/route?k=%&ip=1'", "Sesame"],
+  ["https://example.org/health?code=%", "Zx81HqT0pW3=="],
+  ["curl https://example.org/%/fail", "5f1c9a2e-77b0-4c1d-9e3a-0b6d2f8c4a11"],
+  ["https://example.org/api/webhooks/%", "123/sesame"],
   ["redis://:%@db:6379", "Sesame"],
   ["amqp://a:%@one amqp://b:%@two", "Sesame"],
   ["https://host/hook?token=%&room=1", "Sesame"],

@@ -10,7 +10,7 @@ import { writeXml } from "../../../lib/base/xml/write.ts";
 import { erase } from "../../../lib/crm/edit.ts";
 import { loadEditedText, loadText } from "../../../lib/crm/load.ts";
 import { listObjects } from "../../../lib/crm/objects.ts";
-import { restoreSecrets } from "../../../lib/crm/secrets.ts";
+import { restoreSecrets, unmasked } from "../../../lib/crm/secrets.ts";
 import { type CibDoc, cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { maskedLines } from "../../../lib/pacemaker/history/masking.ts";
 import { reportedHistory } from "../../../lib/report/command/history.ts";
@@ -188,4 +188,16 @@ test("a value that was stashed later is secret, whatever its name", async () => 
     expect([command, out.includes("port"), out.includes(PLANTED)]).toEqual([command, true, false]);
   }
   expect(host.files.get("/cib.xml")).toContain(PLANTED);
+});
+
+test.each([
+  ["https://host:8443/sesame", "https://host:8443/%"],
+  ["https://anna:pw@10.0.0.1/hooks/sesame", "https://anna:%@10.0.0.1/hooks/%"],
+  ["https://anna:pw@host/a@b/sesame", "https://anna:%@b/%"],
+  // Release 0.4.0 has exported these.
+  ["https://host/v1/spaces/A?key=sesame", "https://host/v1/spaces/A?key=%"],
+  ["https://hooks.slack.com/services/T/B/sesame", "https://hooks.slack.com/services/%"],
+])("the recipient %s comes back from %s, also with the mask of a version", (url, form) => {
+  for (const mask of ["******", "******@0.3"])
+    expect(unmasked("recipient", form.replaceAll("%", mask), url, mask)).toBe(url);
 });

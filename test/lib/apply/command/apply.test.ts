@@ -218,3 +218,28 @@ test("a rename during a refresh waits for the probe, and then for the stop", asy
     expect.arrayContaining(["mail starts after 1 stop"]),
   ]);
 });
+
+describe("the keys of webhooks", () => {
+  const URLS = [
+    "https://ntfy.example.org/Sesame",
+    "https://ntfy.example.org/Sesame2",
+    "https://chat.example.org/v1/spaces/Sesame/messages?key=Sesame&token=Sesame",
+    "https://flow.example.org:443/workflows/Sesame/invoke?sv=1.0&sig=Sesame",
+  ];
+  const alert = (urls: readonly string[]) =>
+    `alert chat /bin/true ${urls.map((url) => `to "${url}"`).join(" ")}`;
+  const host = open([alert(URLS)]);
+
+  test("are not exported, and stay when the file is applied", async () => {
+    const { out } = await host.type("export");
+    const applied = await host.type("apply --yes -", out.replace("/bin/true", "/bin/echo"));
+    expect([applied.exit, out + applied.out]).toEqual([0, expect.not.stringContaining("Sesame")]);
+    const stored = (await host.configuration()).replaceAll("&amp;", "&");
+    for (const url of URLS) expect(stored).toContain(url);
+  });
+
+  test("are not guessed if one of two that look alike is deleted", async () => {
+    const { err } = await apply(host, [alert(["https://ntfy.example.org/******"])]);
+    expect(err).toContain("enter the real value");
+  });
+});

@@ -1,0 +1,62 @@
+/** The part of the rule in secrets.ts for keys in http and https URLs that no name announces. */
+
+/** Where a secret is in a text. */
+export type TextRange = readonly [start: number, end: number];
+
+const URL_IN_TEXT = /\bhttps?:\/\/(?:(?!,https?:)[^\s'"`<>|;()\\])+/gi;
+const WEBHOOK_NAME = /recipient$|webhook/i;
+const WEBHOOK_URL = /[/.](web)?hooks?[/.]/i;
+/** A webhook's path is shown as far as it has only words that every such service uses. */
+const USUAL_PATH =
+  /^(?:\/+(?:(?:web)?hooks?|api|v\d+|services|alerts?|events?|notify|health|status|cluster|pacemaker)(?![^/]))*\/*/i;
+const KEY_NAME = /^(k|sig|signature)$/i;
+/** It stands for a secret that another rule has found, so that a masked URL is divided as the real one. */
+const FOUND = "\0";
+
+/** Generated keys change often between digits, small letters and capitals. Words and versions do not. */
+const looksRandom = (text: string): boolean =>
+  text.length >= 10 &&
+  text.replace(/%\w\w/g, "%").split(/[a-z](?=[A-Z\d])|[A-Z](?=\d)|\d(?=[A-Za-z])/).length > 4;
+
+function placesInUrl(url: string, isWebhook: boolean, mask: string): readonly TextRange[] {
+  const places: TextRange[] = [];
+  const judge = (start: number, text: string, isKey = false): void => {
+    // In a command, `$` begins a variable that has the key.
+    if (text === "" || text.includes(FOUND) || text.startsWith("$")) return;
+    if (isKey || text.startsWith(mask) || looksRandom(text))
+      places.push([start, start + text.length]);
+  };
+  const [, origin = "", path = "", query = ""] = /^(\w+:\/\/[^/?#]*)([^?#]*)([^#]*)/.exec(url)!;
+  judge(origin.indexOf("/") + 2, /\/\/([^:]*)(?::.*)?@/.exec(origin)?.[1] ?? "");
+  const shown = USUAL_PATH.exec(path)![0].length;
+  if (isWebhook) judge(origin.length + shown, path.slice(shown), true);
+  else for (const step of path.matchAll(/[^/]+/g)) judge(origin.length + step.index, step[0]);
+  for (const pair of query.matchAll(/([?&](?:([\w.-]+)=(?=[^=&]))?)([^&]*)/g)) {
+    const [, head = "", name = "", value = ""] = pair;
+    const start = origin.length + path.length + pair.index + head.length;
+    judge(start, value, KEY_NAME.test(name) || (isWebhook && value.length >= 8));
+  }
+  return places;
+}
+
+/**
+ * Returns the places of keys in the URLs of a value.
+ * @param found the places of its other secrets, in their order
+ */
+export function keysInUrls(
+  name: string,
+  value: string,
+  found: readonly TextRange[],
+  mask: string,
+): readonly TextRange[] {
+  if (!value.includes("://")) return [];
+  const blanked = found.map(
+    ([start, end], at) => value.slice(found[at - 1]?.[1], start) + FOUND.repeat(end - start),
+  );
+  const rest = blanked.join("") + value.slice(found.at(-1)?.[1]);
+  return [...rest.matchAll(URL_IN_TEXT)].flatMap(({ 0: url, index }) =>
+    placesInUrl(url, WEBHOOK_NAME.test(name) || WEBHOOK_URL.test(url), mask).map(
+      ([start, end]): TextRange => [index + start, index + end],
+    ),
+  );
+}

@@ -8,6 +8,7 @@ import { Exit } from "../lib/base/exit.ts";
 import { pastedOptionText } from "../lib/base/look-alikes.ts";
 import { originalVersions } from "../lib/base/original-versions.ts";
 import { COMMIT, VERSION, versionLine } from "../lib/base/version.ts";
+import { visibleLines } from "../lib/base/visible-text.ts";
 import { helpText } from "../lib/cli/help.ts";
 import { parseOptions, passThrough, withCommonOptions } from "../lib/cli/options.ts";
 import type { ParsedOptions, Session, Tool, ToolResult } from "../lib/cli/tool.ts";
@@ -21,7 +22,7 @@ import { applets, listedTools, toolbox } from "./applets.ts";
 /** Turns any error, expected or not, into `TOOL: text` on stderr and an exit code. */
 function failureOf(tool: Tool, error: unknown): ToolResult {
   if (error instanceof CrmError) {
-    const err = error.message === "" ? "" : `${tool.name}: ${error.message}\n`;
+    const err = error.message === "" ? "" : `${tool.name}: ${visibleLines(error.message)}\n`;
     return { exit: error.exit, err };
   }
   if (error instanceof IpcError) {
@@ -34,7 +35,7 @@ function failureOf(tool: Tool, error: unknown): ToolResult {
 export function unexpected(name: string, error: unknown): ToolResult {
   const { text, exit } = explainError(error);
   const isTraced = (process.env["QUORATE_TRACE"] ?? "") !== "" && error instanceof Error;
-  return { exit, err: `${name}: ${text}\n${isTraced ? `${error.stack}\n` : ""}` };
+  return { exit, err: `${name}: ${visibleLines(text)}\n${isTraced ? `${error.stack}\n` : ""}` };
 }
 
 function parsed(tool: Tool, args: readonly string[]): ParsedOptions | ToolResult {
@@ -125,7 +126,7 @@ export async function dispatch(called: string, args: readonly string[]): Promise
   const applet = applets[name];
   if (applet === undefined) {
     const text = `there is no tool "${name}"${await hintFor(name)}`;
-    return { exit: Exit.usage, err: `quorate: ${pastedOptionText(name) ?? text}\n` };
+    return { exit: Exit.usage, err: `quorate: ${visibleLines(pastedOptionText(name) ?? text)}\n` };
   }
   return await runTool((await applet.load()).default, words);
 }

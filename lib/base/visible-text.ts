@@ -17,6 +17,9 @@ function escaped(character: string): string {
 /** Returns a text on one line, with `\n`, `\x1b` and so on in place of its control characters. */
 export const visibleText = (text: string): string => text.replace(CONTROLS, escaped);
 
+/** The same for a message that has lines and tabs of its own. */
+export const visibleLines = (text: string): string => text.replace(/[^\n\t]+/g, visibleText);
+
 /** The same for XML that has lines of its own. Character references keep its values as they are. */
 export const visibleXml = (xml: string): string =>
   xml.replace(CONTROLS, (one) => (one === "\n" ? one : `&#${one.charCodeAt(0)};`));

@@ -23,9 +23,19 @@ export const ago = (at: number) => `{ago ${Math.round(at)}}`;
 /** Returns a text that shows a time of day. */
 export const clockAt = (at: number) => `{at ${Math.round(at)}}`;
 
+const TIME = /\{(ago|at) (\d+)\}/g;
+
+/**
+ * Returns a text with words of users or agents, in which nothing is taken for a time: an invisible character follows such a brace.
+ * @param own the times that we have put into it
+ */
+export function literally(text: string, own: readonly string[] = []): string {
+  return text.replace(TIME, (time) => (own.includes(time) ? time : `{\u2060${time.slice(1)}`));
+}
+
 /** Returns a text with its times in words. @param clock returns a time in the reader's zone */
 export function withTimes(text: string, now: number, clock: (at: number) => string): string {
-  return text.replace(/\{(ago|at) (\d+)\}/g, (_, kind: string, digits: string) =>
+  return text.replace(TIME, (_, kind: string, digits: string) =>
     kind === "at" ? clock(Number(digits)) : ageText(now - Number(digits)),
   );
 }

@@ -5,6 +5,7 @@ import { Exit } from "../../base/exit.ts";
 import { inputs } from "../../base/input-kinds.ts";
 import { decodeText } from "../../base/text-bytes.ts";
 import { parseIntervalMs } from "../../base/time/interval.ts";
+import { visibleLines } from "../../base/visible-text.ts";
 import { element, type XmlElement } from "../../base/xml/node.ts";
 import { parseXmlBytes } from "../../base/xml/parse.ts";
 import { writeXml } from "../../base/xml/write.ts";
@@ -64,7 +65,7 @@ class Report {
     for (const { level, text, line } of messages) {
       const whole = line === undefined ? text : `line ${line}: ${text}`;
       (level === "error" ? this.errors : this.data.warnings).push(whole);
-      if (!this.isJson) this.session.warn(`${level.toUpperCase()}: ${whole}\n`);
+      if (!this.isJson) this.session.warn(`${level.toUpperCase()}: ${visibleLines(whole)}\n`);
     }
   }
 }

@@ -4,6 +4,7 @@ import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { canonicalIp } from "../../base/ip-address.ts";
 import { maskText } from "../../base/secrets.ts";
+import { visibleText } from "../../base/visible-text.ts";
 import type { CommandArgs } from "../../cli/own-commands.ts";
 import { serviceAddress } from "../../pacemaker/cib/service-agents.ts";
 import { unitName } from "../../pacemaker/systemd/names.ts";
@@ -130,6 +131,6 @@ export function describedBy(args: ServiceArgs, had: ServiceDescription): Service
     isEverywhere: flag(args.everywhere, had.isEverywhere),
   };
   const flaw = descriptionFlaw(service);
-  if (flaw !== undefined) throw new CrmError(flaw, Exit.usage);
+  if (flaw !== undefined) throw new CrmError(visibleText(flaw), Exit.usage);
   return service;
 }

@@ -7,6 +7,7 @@ import {
   titleOf,
   withheldText,
 } from "../../findings/finding.ts";
+import { literally } from "../ages.ts";
 import type { Advice, Concern } from "./snapshot-schema.ts";
 
 /** The note has all that a person must know, also for programs that show nothing else. */
@@ -36,7 +37,7 @@ export function findingConcern(finding: CheckFinding): Concern {
     subjects,
     mark: level === "error" ? "failed" : isByHand ? "by-hand" : "attention",
     title: titleOf(finding),
-    text: why,
+    text: literally(why),
     advice: [
       ...(withheld === undefined ? [] : [{ note: withheldText(withheld) }]),
       ...remedies.map(adviceFor),

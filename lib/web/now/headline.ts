@@ -5,7 +5,7 @@
 
 import { listText } from "../../base/list-text.ts";
 import type { NoQuorumPolicy } from "../../pacemaker/status/options.ts";
-import { ageText, ago } from "../ages.ts";
+import { ageText, ago, literally } from "../ages.ts";
 import {
   isRunning,
   namesOf,
@@ -88,7 +88,7 @@ function unhealthyStatements(concerns: readonly Concern[]): Statement[] {
     .filter(({ finding }) => finding === "service-unhealthy")
     .map(({ subjects, title }) => {
       const brief = `${subjects?.[0]} does not work`;
-      return { lead: `${brief}.`, story: `${title}.`, also: `${brief}.`, brief };
+      return { lead: `${brief}.`, story: `${literally(title)}.`, also: `${brief}.`, brief };
     });
 }
 

@@ -9,7 +9,7 @@ import { failureReason, obstacleText } from "../../pacemaker/render/causes.ts";
 import { scheduleStatus } from "../../pacemaker/scheduler/schedule.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
-import { clockAt } from "../ages.ts";
+import { clockAt, literally } from "../ages.ts";
 import { adviceOf } from "../why/options.ts";
 import { hasFailed } from "./resource-rows.ts";
 import { idleDevices, isRunning, type Situation, serviceStates } from "./situation.ts";
@@ -104,9 +104,13 @@ function idleConcerns(status: ClusterStatus, rows: readonly ResourceRow[]): read
     .filter(({ name }) => wanted.has(name));
   const first = [...new Map(leaves.map((leaf) => [leaf.name, leaf])).values()];
   const schedule = scheduleStatus(status, { traceCauses: true });
+  const times: string[] = [];
   const wording = {
     scoreOf: (id: string) => constraintScore(status, id),
-    formatTime: (epoch: number) => clockAt(epoch * 1000),
+    formatTime: (epoch: number) => {
+      times.push(clockAt(epoch * 1000));
+      return times.at(-1)!;
+    },
   };
   return explainResources(schedule, first).flatMap(({ obstacles: [obstacle] }, i): Concern[] => {
     const leaf = first[i];
@@ -119,7 +123,7 @@ function idleConcerns(status: ClusterStatus, rows: readonly ResourceRow[]): read
         subjects: [leaf.name],
         mark: "blocked",
         title: `${leaf.name} does not run`,
-        text: `${capitalised(obstacleText(obstacle, wording))}.`,
+        text: `${capitalised(literally(obstacleText(obstacle, wording), times))}.`,
         advice: [
           ...obstacle.remedies.slice(0, 2).map(adviceOf),
           {

@@ -1,6 +1,6 @@
 /** Small texts and signs that the page makes from the state. */
 import { expect, test } from "bun:test";
-import { ageText, ago, clockAt, withTimes } from "../../../lib/web/ages.ts";
+import { ageText, ago, clockAt, literally, withTimes } from "../../../lib/web/ages.ts";
 import { latencyText, spareText } from "../../../lib/web/facts.ts";
 import { matches } from "../../../lib/web/find.ts";
 import { nodeText } from "../../../lib/web/node-text.ts";
@@ -23,6 +23,11 @@ test("ages have one unit, hours also minutes", () => {
 test("times in a text become ages and times of day", () => {
   const text = `lost ${ago(1000)} ago, fenced at ${clockAt(5000)}`;
   expect(withTimes(text, 61_000, (at) => `<${at}>`)).toBe("lost 1 min ago, fenced at <5000>");
+});
+
+test("what only looks like a time in a hook's output stays text", () => {
+  const text = literally(`{ago 1} at ${clockAt(5)}`, [clockAt(5)]);
+  expect(withTimes(text, 9000, String)).toBe("{\u2060ago 1} at 5");
 });
 
 test("a node says how it is, and for how long if that is not usual", () => {

@@ -56,6 +56,13 @@ function score({ stage }: SimulatedHost, node: string, value: number): string {
   return stage.hostsOf("www-service");
 }
 
+test("service set echoes neither a password nor an escape sequence", async () => {
+  const host = open();
+  const { out } = await host.type("service set www --dry-run --check http://a:Sesame@127.0.0.1/");
+  expect([out.includes("a:******@"), out.includes("Sesame")]).toEqual([true, false]);
+  expect((await host.type("service set www --address \x1b[2J")).err).toContain("\\x1b[2J");
+});
+
 test("it goes to a fitter node, stays if there is none, and is then reported", async () => {
   const host = open();
   expect(["server6", "server7", "server8"].map((node) => score(host, node, 10_000))).toEqual([

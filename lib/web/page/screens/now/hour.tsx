@@ -35,7 +35,7 @@ export function Hour({ moments }: { readonly moments: readonly Moment[] }) {
       </header>
       <div class="line" aria-hidden="true" style={`--now:${NOW_AT}%`}>
         {visible(placed).map(({ moment, at }) => (
-          <span key={moment.id} style={`--at:${at.toFixed(2)}%`} title={timed(moment.text)}>
+          <span key={moment.id} style={`--at:${at.toFixed(2)}%`} title={moment.text}>
             <Mark {...momentMarks[moment.mark]} />
           </span>
         ))}

@@ -69,6 +69,8 @@ export interface LocalState {
   readonly ready: HealthAnswer;
   /** For each name that can be asked for: whether it runs on this node, and in which roles. */
   readonly resources: Readonly<Record<string, readonly (Role | "any")[]>>;
+  /** The services that run on this node, although it is not fit for them. */
+  readonly unhealthy?: readonly string[];
 }
 
 export function localState(view: ClusterView, node: string): LocalState {
@@ -98,11 +100,13 @@ export function localState(view: ClusterView, node: string): LocalState {
 
 /** Returns whether a resource runs on a node. @param role only this role counts */
 export function resourceAnswer(
-  { node, resources }: LocalState,
+  { node, resources, unhealthy }: LocalState,
   id: string,
   role: Role | undefined,
 ): HealthAnswer {
   if (!Object.hasOwn(resources, id)) return { status: 404, text: `there is no resource ${id}` };
+  if (role === undefined && unhealthy?.includes(id))
+    return no(`${id} runs on ${node}, but does not work`);
   const isHere = resources[id]?.includes(role ?? "any");
   const [is, isNot] = role === undefined ? ["runs", "does not run"] : ROLE_TEXTS[role];
   return isHere ? yes(`${id} ${is} on ${node}`) : no(`${id} ${isNot} on ${node}`);
@@ -146,11 +150,14 @@ export function withAwaitedProbes(
 export function withServiceHealth(state: LocalState, status: ClusterStatus): LocalState {
   const node = status.nodes.find(({ name }) => name === state.node);
   const resources = { ...state.resources };
+  const unhealthy: string[] = [];
   for (const name of addedServices(status).filter((one) => Object.hasOwn(resources, one))) {
     const isWhole = restOfService(status, name).every((one) => state.resources[one.name]?.length);
-    if (!isWhole || (node && whyUnfit(serviceParts(status, name), node))) resources[name] = [];
+    const isUnfit = node && whyUnfit(serviceParts(status, name), node);
+    if (isWhole && isUnfit && resources[name]?.length) unhealthy.push(name);
+    if (!isWhole || isUnfit) resources[name] = [];
   }
-  return { ...state, resources };
+  return { ...state, resources, unhealthy };
 }
 
 /** Load balancers still ask for the ids that the parts of a service had with 0.3.0. */

@@ -1,5 +1,6 @@
 /** How agents use the cluster's tools. They are part of this program, so nothing depends on the search path. */
 import { CrmError } from "../../lib/base/error.ts";
+import { withoutOutput } from "../../lib/base/program-output.ts";
 import { selfCommand } from "../../lib/runtime/command-line.ts";
 import type { AgentCall, ProgramResult } from "../agent.ts";
 
@@ -36,8 +37,12 @@ export async function setAttribute(
   value: string,
   delay?: string,
 ): Promise<void> {
-  const words = delay === undefined ? ["-U", value] : ["-B", value, "-d", delay];
-  const done = await runTool(call, "attrd_updater", "-n", name, ...words);
+  // Every user can read arguments in the list of processes.
+  const hasOutput = withoutOutput(value) !== value;
+  const given = hasOutput ? ["", "--from-stdin"] : [value];
+  const words = delay === undefined ? ["-U", ...given] : ["-B", ...given, "-d", delay];
+  const argv = [...selfCommand(), "attrd_updater", "-n", name, ...words];
+  const done = await call.run(argv, hasOutput ? { stdin: value } : {});
   if (done.exit !== 0)
     throw new CrmError(`cannot set the attribute ${name}: ${done.stderr.trim()}`);
 }

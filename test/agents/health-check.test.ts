@@ -80,6 +80,10 @@ test.each([
   [{ url: `${url}silent`, CRM_meta_timeout: "200" }, `1 ${HOST} has not answered within 0.1 s`],
   [{ url: `tcp://${HOST}` }, "0"],
   [{ script: "true" }, "0"],
+  [
+    { script: String.raw`printf '\033[31mno\rway\a\r\nmore'; false` },
+    "1 the script has exited with 1: no way\\x07",
+  ],
   [{ script: "! grep -q a-daemon /proc/$$/cmdline" }, "0"],
   [
     { script: "echo no login with password=hunter2; exit 7" },
@@ -148,7 +152,7 @@ test.each([
   expect(await run("start", parameters)).toStartWith(expected);
 });
 
-const skip = whyNoPackages(["openssl"]);
+const skip = whyNoPackages(["openssl", "curl"]);
 if (skip !== undefined) console.log(`health checks over https skipped: ${skip}`);
 
 describe.skipIf(skip !== undefined)("https", () => {
@@ -169,6 +173,16 @@ describe.skipIf(skip !== undefined)("https", () => {
     }
     await secure.stop(true);
     expect(exits).toEqual(["1", "1", "1", "0", "0"]);
+
+    // With a folded header, only curl takes this answer. It never ends.
+    using odd = Bun.listen({
+      hostname: "127.0.0.1",
+      port: 0,
+      tls,
+      socket: { data: (socket) => void socket.write("HTTP/1.1 200 OK\r\nA: b\r\n c\r\n\r\nwell") },
+    });
+    const endless = { url: `https://127.0.0.1:${odd.port}/`, verify_certificate: "false" };
+    for (const text of ["", "well"]) expect(await run("monitor", { ...endless, text })).toBe("0");
   });
 });
 
@@ -194,6 +208,12 @@ test("with an attribute, a result is published after a row, and is never a failu
 test.each([
   ["a folded header", "HTTP/1.1 200 OK\r\nA: b;\n  c\r\n\r\ncaf\xe9", "café", "0"],
   ["a space in the name of a header", "HTTP/1.1 200 OK\r\nA b: c\r\n\r\n", "", "0"],
+  [
+    "a 103 before a folded header",
+    "HTTP/1.1 103 Hints\r\nLink: a\r\n\r\nHTTP/1.1 200 OK\r\nA: b\r\n c\r\n\r\nwell",
+    "well",
+    "0",
+  ],
   ["a status line alone", "HTTP/1.0 200 OK\r\n", "", "0"],
   ["a page in Latin-1", "HTTP/1.0 200 OK\r\n\r\ncaf\xe9", "café", "0"],
   ["an odd answer with a bad status", "HTTP/1.1 500 No\r\nA b: c\r\n\r\n", "", "1"],

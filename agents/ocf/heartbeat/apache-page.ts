@@ -1,6 +1,7 @@
 /** The pages that monitors of ocf:heartbeat:apache fetch. */
 
 import { typedMatches } from "../../../lib/base/pattern.ts";
+import { exitText } from "../../../lib/base/program-output.ts";
 import { table } from "../../../lib/base/table.ts";
 import { nodeFs } from "../../../lib/runtime/engine/builtin.ts";
 import type { AgentCall } from "../../agent.ts";
@@ -85,8 +86,7 @@ async function fetchWith(
   const login = test.user === undefined ? "" : (known?.login ?? "");
   const script = `exec ${client} ${known?.print ?? ""} ${login} ${test.client_opts ?? ""} "$0"`;
   const done = await call.run(["sh", "-c", script, url, test.user ?? "", test.password ?? ""]);
-  const refusal =
-    done.exit === 0 ? undefined : `${client} exited with ${done.exit}: ${done.stderr.trim()}`;
+  const refusal = done.exit === 0 ? undefined : exitText(client, done.exit, done.stderr.trim());
   if (refusal !== undefined && done.exit !== known?.refused) throw new Error(refusal);
   return { refusal, text: done.stdout };
 }

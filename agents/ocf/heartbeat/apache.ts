@@ -1,6 +1,7 @@
 /** ocf:heartbeat:apache: runs the Apache web server with its own configuration file. */
 
 import { Exit } from "../../../lib/base/exit.ts";
+import { exitText } from "../../../lib/base/program-output.ts";
 import { nodeFs, nodePath } from "../../../lib/runtime/engine/builtin.ts";
 import { type AgentCall, defineAgent } from "../../agent.ts";
 import { runningPid, stopService } from "../process.ts";
@@ -68,11 +69,8 @@ async function start(call: AgentCall): Promise<number> {
   writeState(serverState(call), pidFile);
   if (runningPid(pidFile) !== undefined) return Exit.ok;
   const done = await call.run(serverCommand(call, server, "-k start"));
-  if (done.exit !== 0) {
-    const problem =
-      startProblem(done.stderr) || `${server.program} ended with exit code ${done.exit}`;
-    return call.fail(Exit.error, problem);
-  }
+  if (done.exit !== 0)
+    return call.fail(Exit.error, exitText("Apache", done.exit, startProblem(done.stderr)));
   const waitMs = (call.timeoutMs ?? DEFAULT_TIMEOUT_MS) * TIMEOUT_SHARE;
   for (let waited = 0; waited < waitMs; waited += POLL_MS) {
     if (runningPid(pidFile) !== undefined) return Exit.ok;

@@ -3,6 +3,7 @@
  * without it block every other node until this one is reset.
  */
 import { Exit } from "../../../lib/base/exit.ts";
+import { exitText } from "../../../lib/base/program-output.ts";
 import { isTrue } from "../../../lib/base/truth.ts";
 import { wordsIn } from "../../../lib/base/words.ts";
 import { nodeFs, nodePath } from "../../../lib/runtime/engine/builtin.ts";
@@ -114,7 +115,7 @@ async function start(call: AgentCall, kernel: string): Promise<number> {
   const daemon = call.parameter("daemon");
   const { exit, stderr } = await call.run([daemon, ...wordsIn(call.parameter("args"))]);
   if (exit === EXIT_NOT_FOUND) return call.fail(Exit.notInstalled, `${daemon} is not installed`);
-  if (exit !== 0) return call.fail(Exit.error, `${daemon} exited with ${exit}: ${stderr.trim()}`);
+  if (exit !== 0) return call.fail(Exit.error, exitText(daemon, exit, stderr.trim()));
   const hasEnded = () => daemons(call).length === 0;
   if (!(await waitFor(call, START_S, () => hasEnded() || hasAddresses(kernel)))) {
     return call.fail(Exit.error, `${daemon} has not joined the cluster; see the system's log`);

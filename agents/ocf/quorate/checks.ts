@@ -1,7 +1,7 @@
 /** The three checks of HealthCheck and Fitness. Each returns what is wrong, or undefined, within the time that it is given. */
 import { once } from "node:events";
 import { connect } from "node:net";
-import { maskText } from "../../../lib/base/secrets.ts";
+import { exitText } from "../../../lib/base/program-output.ts";
 import { statusRanges } from "../../../lib/base/status-ranges.ts";
 import { parseTimeoutMs } from "../../../lib/base/time/interval.ts";
 import type { AgentCall } from "../../agent.ts";
@@ -71,12 +71,18 @@ export async function checkProblem(
     return text === undefined ? undefined : { text };
   }
   const signal = AbortSignal.timeout(withinMs);
+  // An answer may never end, and its rest is not read.
+  const judged = new AbortController();
   const check =
-    url.protocol === "tcp:" ? openConnection(url, signal) : request(call, url, signal, withinMs);
-  return await check.catch((error: Error) => ({
-    text: unreachableText(url, error, signal, withinMs),
-    isDead: signal.aborted || isUnanswered(error),
-  }));
+    url.protocol === "tcp:"
+      ? openConnection(url, signal)
+      : request(call, url, AbortSignal.any([signal, judged.signal]), withinMs);
+  return await check
+    .catch((error: Error) => ({
+      text: unreachableText(url, error, signal, withinMs),
+      isDead: signal.aborted || isUnanswered(error),
+    }))
+    .finally(() => judged.abort());
 }
 
 export async function scriptProblem(
@@ -90,6 +96,5 @@ export async function scriptProblem(
     env: { OCF_RESKEY_script: script },
   });
   if (done.exit === 0) return undefined;
-  const words = (done.stderr.trim() || done.stdout.trim()).split("\n", 1)[0];
-  return `the script has exited with ${done.exit}${words ? `: ${maskText(words)}` : ""}`;
+  return exitText("the script", done.exit, done.stderr.trim() || done.stdout);
 }

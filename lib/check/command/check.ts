@@ -102,13 +102,16 @@ export async function collectFacts(
     file,
     conf,
     version,
+    reader = session,
   }: {
     readonly file: string | undefined;
     readonly conf?: string | undefined;
     readonly version: string;
+    /** The CIB is read with the rights of this session. */
+    readonly reader?: Session;
   },
 ): Promise<CollectedFacts> {
-  const doc = await readCib(session, file);
+  const doc = await readCib(reader, file);
   const agents = new HostAgents(session);
   const cluster = doc === undefined ? undefined : await clusterFacts(session, doc, agents);
   const isSaved = (file ?? cibFileFromEnvironment(session)) !== undefined;

@@ -1,4 +1,6 @@
 /** Entries of a history without their secrets. The versions of the configuration can still be made from them, with masks. */
+
+import { withoutOutput } from "../../base/program-output.ts";
 import { maskText, SECRET_MASK, SECRET_PLACEHOLDER } from "../../base/secrets.ts";
 import {
   attr,
@@ -65,7 +67,8 @@ export function withMaskedReason(entry: HistoryEntry, { text }: Masking = BY_RUL
  */
 export function withoutCause(entry: HistoryEntry): HistoryEntry {
   if ((entry.kind !== "operation" && entry.kind !== "miss") || !entry.reason) return entry;
-  return { ...entry, reason: entry.exitReason ?? "" };
+  const reason = withoutOutput(entry.exitReason ?? "");
+  return { ...entry, reason, ...(reason && { exitReason: reason }) };
 }
 
 /** Does the same for recorded lines. Few have a reason, and only those are parsed. */

@@ -5,6 +5,7 @@
 
 import { Exit } from "../../base/exit.ts";
 import { originalVersions } from "../../base/original-versions.ts";
+import { withoutOutput } from "../../base/program-output.ts";
 import { exitCode } from "../../base/result-code.ts";
 import type { LocalInstant } from "../../base/time/instant.ts";
 import { parseTimeoutMs } from "../../base/time/interval.ts";
@@ -161,9 +162,11 @@ export class Alerts {
       const environment: Record<string, string> = { ...call.environment };
       for (const [variable, value] of Object.entries(variables)) {
         if (value === undefined) continue;
-        environment[`CRM_alert_${variable}`] = String(value);
+        // With access rules, whoever has written the alert may be no administrator.
+        const text = context.isOutputPrivate ? withoutOutput(String(value)) : String(value);
+        environment[`CRM_alert_${variable}`] = text;
         // For scripts that were written for ClusterMon.
-        environment[`CRM_notify_${variable}`] = String(value);
+        environment[`CRM_notify_${variable}`] = text;
       }
       const { id, recipientId, path, timeoutMs } = call;
       context.effect({ kind: "alert", id, recipientId, path, environment, timeoutMs });

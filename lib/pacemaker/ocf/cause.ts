@@ -2,8 +2,9 @@
  * Picks the cause of a failure from what a program has said. The last error is often a summary
  * ("Fatal errors found") and the first one names the mistake, so both ends are kept.
  */
+
+import { storableLine, withoutColours } from "../../base/program-output.ts";
 import { maskText, maskValues } from "../../base/secrets.ts";
-import { visibleText } from "../../base/visible-text.ts";
 
 /** A line, or a message of several, and whether its source has marked it as an error. */
 export interface Utterance {
@@ -22,7 +23,6 @@ const MOST_CHARACTERS = 64 * 1024;
 
 const TROUBLE =
   /\b(err(or)?s?|fatal|panic|emerg|alert|crit|fail(ed|ure)?|cannot|can't|could ?n[o']t|unable|denied|refused|invalid|unknown|unrecognized|unexpected|no such|no space|not (found|exist|permitted)|missing|wrong|bad|in use)\b/i;
-const COLOUR = /(?!\s)\p{Cc}\[[\d;]*[A-Za-z]/gu;
 /** The manager shows these as the exit reason. */
 const EXIT_REASON = /ocf-exit-reason:(.*)/g;
 /** What systemd says about every start and every failure. */
@@ -56,7 +56,7 @@ function shortLine(line: string): string {
   const rest = `${from > 0 ? "… " : ""}${line.slice(from)}`;
   const isCut = rest.length > BEFORE + AFTER + TAIL;
   const short = isCut ? `${rest.slice(0, BEFORE + AFTER)} … ${rest.slice(-TAIL)}` : rest;
-  return visibleText(short.toWellFormed().replace(/[\ufffe\uffff]/g, "\ufffd"));
+  return storableLine(short);
 }
 
 /** Leaves out the middle of a very long line. The end is masked with what stands before it, where the name of a secret can be. */
@@ -70,7 +70,7 @@ function maskedEnds(text: string): string {
 function plainLines(text: string, secrets: readonly string[]): readonly string[] {
   // ocf_run joins the words of an output with single spaces.
   const values = secrets.flatMap((secret) => [secret, secret.replace(/\s+/g, " ")]);
-  const known = maskValues(text.replace(COLOUR, ""), values);
+  const known = maskValues(withoutColours(text), values);
   const cut = known.length - MOST_CHARACTERS;
   const end = cut > 0 ? known.slice(known.lastIndexOf("\n", cut) + 1) : known;
   const lines = maskedEnds(end).split(/[\r\n]+/);

@@ -6,6 +6,7 @@
 
 import type { Session } from "../../cli/tool.ts";
 import { clusterInstant } from "../../host/local-time.ts";
+import { withoutCauses } from "../../pacemaker/cib/causes.ts";
 import { type CibDoc, compareVersions } from "../../pacemaker/cib/document.ts";
 import { reportedHolds } from "../../pacemaker/status/holds.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
@@ -100,7 +101,8 @@ export class Monitor {
       holds(before.doc) === holds(doc);
     const isSameRoot = isSame && sameAttributes(before.doc, doc);
     if (isSameRoot && computedAt - before.computedAt < RECOMPUTE_MS) return before;
-    const status = readStatus(doc, clusterInstant(session));
+    // Monitoring needs no login.
+    const status = readStatus({ ...doc, root: withoutCauses(doc.root) }, clusterInstant(session));
     const view = clusterView(status);
     return { doc, status, view, node: before?.node ?? (await localName(session)), computedAt };
   }

@@ -52,7 +52,11 @@ function standbyText(result: StandbyResult | string | undefined): string {
 
 export const answerCheck: RouteHandler = async (context) => {
   const session = await readingSession(context);
-  const collected = await collectFacts(session, { file: undefined, version: VERSION });
+  const collected = await collectFacts(session, {
+    file: undefined,
+    version: VERSION,
+    reader: context.session,
+  });
   const { facts, unchecked } = collected;
   const { open } = byAcknowledgement(facts.cluster?.root, findings(facts));
   const concerns = (await withTriedAdvice(session, collected, open)).map(findingConcern);

@@ -7,6 +7,7 @@
 import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
 import { HOOK_OCCASION } from "../../../base/fitness.ts";
+import { withoutOutput } from "../../../base/program-output.ts";
 import { sameXml } from "../../../base/xml/diff.ts";
 import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { OpStatus } from "../../status/history.ts";
@@ -376,7 +377,7 @@ export class Executor {
       this.done(resource, command, outcome);
       return;
     }
-    const reason = outcome.exitReason || `its agent returned ${outcome.rc}`;
+    const reason = withoutOutput(outcome.exitReason) || `its agent returned ${outcome.rc}`;
     lastResort(this.context, operation, this.metadata.of(operation), reason, (isDown) => {
       const better = { ...outcome, rc: 0, status: OpStatus.done, exitReason: "" };
       this.done(resource, command, isDown ? better : outcome);

@@ -1,6 +1,7 @@
 /** Decides which results of a recurring monitor are forgiven (BEHAVIOUR.md "Misses"). */
 import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
+import { withoutOutput } from "../../../base/program-output.ts";
 import { missText } from "../../history/sentences.ts";
 import { OpStatus, reasonWithCause } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
@@ -55,7 +56,7 @@ export function forgive(
   const reason = reasonWithCause(exitReason, outcome.cause);
   const node = remote ?? context.config.nodeName;
   const miss = { node, resource, intervalMs, rc, status, count, threshold, reason, exitReason };
-  context.log("warning", missText({ ...miss, reason: exitReason }));
+  context.log("warning", missText({ ...miss, reason: withoutOutput(exitReason) }));
   context.multicast({ kind: "ack", key: "", ...miss });
   return intervalMs;
 }

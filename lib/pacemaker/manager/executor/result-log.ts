@@ -3,6 +3,7 @@
  * warning.
  */
 import type { LogLevel } from "../../../base/core.ts";
+import { withoutOutput } from "../../../base/program-output.ts";
 import { resultName } from "../../ocf/result-names.ts";
 import { OpStatus } from "../../status/history.ts";
 import { type AgentOperation, isFailure, type Outcome } from "../operations/history.ts";
@@ -21,7 +22,7 @@ export function resultLine(
   const { resource, operation: action, intervalMs, nodeName, attributes } = operation;
   const isUnexpected = isFailure(status, rc, operation.targetRc);
   const isTimeout = status === OpStatus.timeout;
-  const reason = isUnexpected && exitReason !== "" ? ` (${exitReason})` : "";
+  const reason = isUnexpected && exitReason !== "" ? ` (${withoutOutput(exitReason)})` : "";
   const result = isTimeout
     ? `Timed Out after ${attributes.get("CRM_meta_timeout") ?? "?"}ms`
     : (statusNames[status] ?? resultName(rc, isClassic));

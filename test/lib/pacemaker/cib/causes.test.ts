@@ -10,6 +10,8 @@ import { RingWatcher } from "../../../../lib/web/backend/ring-facts.ts";
 import { MemoryHost } from "../../support/memory-session.ts";
 
 const KEY = "k7Hq2vXw9mZp";
+/** As releases 0.3.0 and 0.4.0 write it. */
+const EXITED = "the script has exited with 22";
 
 function cibWith(rules, isEnabled = true) {
   const permissions = rules.split(", ").map((rule, at) => {
@@ -22,10 +24,11 @@ function cibWith(rules, isEnabled = true) {
   <nodes><node id="1" uname="a"/></nodes><resources><primitive id="shop" class="systemd" type="shop"/></resources><constraints/>
   <acls><acl_role id="r">${permissions.join("")}</acl_role><acl_target id="anna"><role id="r"/></acl_target></acls>
   </configuration><status><node_state id="1" uname="a" in_ccm="true" crmd="online" join="member" expected="member">
-    <transient_attributes id="1"><instance_attributes id="s"><nvpair id="c" name="fail-count-shop#start_0" value="INFINITY"/></instance_attributes></transient_attributes>
+    <transient_attributes id="1"><instance_attributes id="s"><nvpair id="c" name="fail-count-shop#start_0" value="INFINITY"/>
+      <nvpair id="h" name="www-hook-cause" value="${EXITED}: ${KEY}"/></instance_attributes></transient_attributes>
     <lrm id="1"><lrm_resources><lrm_resource id="shop" class="systemd" type="shop">
     <lrm_rsc_op id="shop_last_failure_0" operation="start" operation_key="shop_start_0" on_node="a" call-id="1" interval="0" rc-code="1" op-status="0"
-      transition-key="1:1:0:x" transition-magic="0:1;1:1:0:x" exit-reason="failed" quorate-cause="export KEY ${KEY}"/>
+      transition-key="1:1:0:x" transition-magic="0:1;1:1:0:x" exit-reason="${EXITED}: ${KEY}" quorate-cause="export KEY ${KEY}"/>
   </lrm_resource></lrm_resources></lrm></node_state></status></cib>`);
 }
 
@@ -42,7 +45,7 @@ test.each([
   const root = cibWith(rules, isEnabled);
   const text = writeXml(filterRead(root, name, []));
   expect([text.includes(KEY), isAdministrator(root, { name, groups: [] })]).toEqual([sees, sees]);
-  expect(text).toContain('exit-reason="failed"');
+  expect(text).toContain(`exit-reason="${EXITED}`);
 });
 
 test("a user can send back the CIB that they have read", () => {
@@ -84,4 +87,13 @@ test("the page shows it to administrators only", async () => {
   const sees = async (name) =>
     JSON.stringify(await live.current({ name, groups: [] })).includes(KEY);
   expect([await sees("root"), await sees("anna")]).toEqual([true, false]);
+});
+
+test("the history has the output of a script in neither of its reasons", () => {
+  const entry = { ...MISS, reason: `${EXITED}: ${KEY}`, exitReason: `${EXITED}: ${KEY}` };
+  expect(JSON.parse(linesWithoutCauses(JSON.stringify(entry)))).toEqual({
+    ...MISS,
+    reason: EXITED,
+    exitReason: EXITED,
+  });
 });

@@ -17,7 +17,7 @@ function missing(more = {}) {
     };
     const port = { context, remote: "far" };
     const command = { operation: { ...operation, ...more }, startedAt: now };
-    return forgive(port, recurring, command, { status, rc: 1 });
+    return forgive(port, recurring, command, { status, rc: 1, exitReason: "" });
   };
   return { missAt, counts };
 }

@@ -1,0 +1,154 @@
+/**
+ * Text that root has read reaches only administrators. Each source prints a key that no rule of
+ * masking knows, and every output of a reader and of the user nobody is searched for it.
+ */
+import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { dirname } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
+import { routes } from "../../lib/web/routes.ts";
+import { BINARY, Lab, until, whyNotAsRoot } from "../e2e/hosts.ts";
+import { systemWithServices } from "../package/debian.ts";
+import { whyNoPackages } from "../packages.ts";
+
+const skip = whyNoPackages(["debootstrap"]) ?? whyNotAsRoot();
+if (skip !== undefined) console.log(`the output of root's programs is skipped: ${skip}`);
+setDefaultTimeout(240_000);
+
+const FILES = {
+  "/usr/local/bin/blab": `[ -e /run/broken ] || exit 0
+printf '\\033[31mrefused\\r%s-%s\\a\\n' "$(cat /etc/key)" "$1" >&2; exit 1`,
+  "/usr/lib/ocf/resource.d/test/Blab": `case $1 in
+meta-data) echo '<resource-agent name="Blab" version="1"><parameters/><actions/></resource-agent>' ;;
+start) exec /usr/local/bin/blab agent ;;
+monitor) exit 7 ;;
+esac`,
+  "/usr/local/bin/alert": "env | grep ^CRM_alert >> /var/tmp/alerts",
+};
+
+const SET_UP = `${shellQuote(BINARY)} install --systemd
+(umask 077; echo Sesame > /etc/key)
+printf '[Service]\\nType=oneshot\\nExecStart=/usr/local/bin/blab journal\\n' > /etc/systemd/system/blab.service
+echo 'server { listen 81; if (-e /run/broken) { return 500 Sesame-page; } return 200; }' > /etc/nginx/conf.d/blab.conf
+systemctl daemon-reload; systemctl restart nginx
+useradd -M -G haclient anna
+quorate init --name blab
+crm -F configure <<END
+property stonith-enabled=false enable-acl=true
+role all read xpath:/cib
+acl_target anna all
+alert tell /usr/local/bin/alert meta select-services=true select attributes resources
+primitive command ocf:quorate:HealthCheck params script="/usr/local/bin/blab command" op start timeout=6s op monitor interval=2s meta miss-threshold=2
+END
+quorate service add hook --address 172.25.12.200 --stateless --accept-split --hook "/usr/local/bin/blab hook"
+quorate service add page --address 172.25.12.201 --stateless --accept-split --check http://127.0.0.1:81/
+touch /run/broken
+crm resource restart hook || true
+crm -F configure primitive agent ocf:test:Blab
+crm -F configure primitive journal systemd:blab
+systemd-run quorate web`;
+
+const NAMES = ["agent", "command", "hook", "journal", "page"];
+/** Nobody gets the text of a page. */
+const SHOWN = ["agent", "command", "hook", "journal"];
+
+const COMMANDS = [
+  "cibadmin -Q",
+  "crm_mon -1Af",
+  "crm_mon --output-as=xml",
+  "attrd_updater -Q -A -n hook-hook-cause",
+  "crm_attribute -G -l reboot -n hook-hook-cause",
+  "quorate service list",
+  "quorate check",
+  "quorate history --output-as=raw -n 1000",
+  ...NAMES.map((name) => `quorate explain ${name}`),
+];
+
+const sourcesIn = (text: string): readonly string[] =>
+  [...new Set(text.match(/(?<=Sesame-)[a-z]+/g))].sort();
+
+describe.skipIf(skip !== undefined)("what root has read", () => {
+  let lab: Lab;
+  const output = async (line: string): Promise<string> => (await lab.sh("server6", line)).text;
+
+  /** Returns the sources that each command shows, if it shows any. */
+  async function shownBy(commands: readonly string[]): Promise<Record<string, readonly string[]>> {
+    const shown: Record<string, readonly string[]> = {};
+    for (const command of commands) {
+      const sources = sourcesIn(await output(command));
+      if (sources.length > 0) shown[command] = sources;
+    }
+    return shown;
+  }
+
+  async function curlAs(user: string | undefined): Promise<string> {
+    const added =
+      user && (await lab.must("server6", `quorate web token add ${user} --user ${user}`));
+    const header = added ? `-H 'Authorization: Bearer ${/\S{20,}/.exec(added)?.[0]}'` : "";
+    return `curl --noproxy '*' -sk -m 15 ${header} https://server6:7630`;
+  }
+
+  beforeAll(async () => {
+    const root = systemWithServices();
+    lab = Lab.open(`blab${process.pid}`, "1", "--root", root, "--bind", dirname(BINARY));
+    const untilTrue = (line: string): Promise<unknown> =>
+      until(line, 90_000, async () => (await lab.sh("server6", line)).exit === 0 || undefined);
+    await untilTrue("systemctl is-active multi-user.target");
+    for (const [path, text] of Object.entries(FILES))
+      await lab.sh(
+        "server6",
+        `mkdir -p ${dirname(path)}; cat > ${path}; chmod 755 ${path}`,
+        `#!/bin/sh\n${text}\n`,
+      );
+    for (const line of SET_UP.match(/.*<<END\n[\s\S]*?\nEND|.+/g)!) await lab.must("server6", line);
+    for (const name of ["command", "hook", "page"])
+      await untilTrue(`grep -q '${name} is down' /var/tmp/alerts`);
+    await untilTrue(`${await curlAs(undefined)}/health -f`);
+    // The first run makes the system.
+  }, 900_000);
+
+  afterAll(() => lab?.down());
+
+  test("administrators get it", async () => {
+    const state = `${await curlAs("hacluster")}/api/state`;
+    expect(await shownBy([...COMMANDS, state])).toMatchObject({
+      "cibadmin -Q": SHOWN,
+      "quorate service list": ["hook"],
+      "quorate check": expect.arrayContaining(["hook"]),
+      ...Object.fromEntries(SHOWN.map((name) => [`quorate explain ${name}`, [name]])),
+      [state]: SHOWN,
+    });
+    expect(await output("crm_mon -1A")).toContain("exited with 1: refused Sesame-hook\\x07");
+  });
+
+  test.each(["anna", "nobody"])("%s finds it with no tool, and in no file", async (user) => {
+    const search =
+      "grep -rsa -D skip Sesame- /run /var/log /var/lib/pacemaker /var/tmp /tmp /dev/shm";
+    expect(
+      await shownBy([...COMMANDS, search].map((line) => `runuser -u ${user} -- ${line}`)),
+    ).toEqual({});
+  });
+
+  test("a reader and the alerts still learn what has failed", async () => {
+    for (const line of ["runuser -u anna -- quorate service list", "cat /var/tmp/alerts"]) {
+      const text = await output(line);
+      expect(text).toContain("the script has exited with 1");
+      expect(text).toContain("has answered with the status 500");
+      expect(sourcesIn(text)).toEqual([]);
+    }
+  });
+
+  test.each(["anna", undefined])("no route gives it to the login %p", async (user) => {
+    const curl = await curlAs(user);
+    const paths = Object.values(routes)
+      .filter(({ method }) => method === "GET")
+      .flatMap(({ path }) => [...NAMES, "server6"].map((name) => path.replace(/:\w+/, name)));
+    const posts = Object.entries({
+      plan: { commands: ["crm configure property batch-limit=5"] },
+      preview: { command: "crm resource start hook" },
+      "what-if": { dead: ["server6"] },
+    }).map(([name, body]) => `/api/${name} --json '${JSON.stringify(body)}'`);
+    expect(await shownBy([...new Set(paths), ...posts].map((path) => curl + path))).toEqual({});
+    expect(await output(curl + (user ? "/api/check" : "/metrics"))).toContain("has exited with 1");
+    expect(await output(`${curl}/resource/hook`)).toContain("runs on server6, but does not work");
+  });
+});

@@ -95,7 +95,7 @@ export interface AgentCall {
   /** Reports why the action fails (ocf-exit-reason) and returns `exit`, for use as `return call.fail(…)`. */
   fail(exit: number, reason: string): number;
   /** Runs a program and waits for it. Only for programs that leave nothing running behind. */
-  runSync(argv: readonly string[]): ProgramResult;
+  runSync(argv: readonly string[], input?: string): ProgramResult;
   /** Runs any program, even one that starts a daemon which keeps its output open. */
   run(
     argv: readonly string[],

@@ -74,9 +74,10 @@ export function programsFor(
   childEnv["PATH"] = `${env["PATH"] ?? ""}:${SYSTEM_PATH}`;
   childEnv["LC_ALL"] = "C";
   return {
-    runSync: (argv) => {
+    runSync: (argv, input) => {
+      const stdin = input === undefined ? "ignore" : Buffer.from(input);
       try {
-        const done = Bun.spawnSync([...argv], { env: childEnv, stdin: "ignore", stderr: "pipe" });
+        const done = Bun.spawnSync([...argv], { env: childEnv, stdin, stderr: "pipe" });
         return {
           exit: done.exitCode ?? EXIT_SIGNALLED,
           stdout: done.stdout.toString(),

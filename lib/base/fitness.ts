@@ -20,5 +20,8 @@ export const HOOK_OCCASION = "CRM_meta_occasion";
 /** How many misses in a row make a node unfit. */
 export const DEFAULT_FALL = "3";
 
+/** With this attribute of a monitor, the manager lets a service's addresses be put back in place. */
+export const MAY_PUT_BACK = "CRM_meta_may_put_back";
+
 /** A redirection shows that a site is alive. */
 export const ALIVE_STATUSES = "200-399";

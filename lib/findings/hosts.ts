@@ -12,6 +12,7 @@ import type { FolderSpace, HostHealth } from "../wire/host-health.ts";
 import { deliveryFindings } from "./alerts.ts";
 import { agentName, type Facts, primitivesOf, versionsOf } from "./facts.ts";
 import { type CheckFinding, crm, type FindingLevel, grouped, inquiry } from "./finding.ts";
+import { networkFindings } from "./networks.ts";
 import { unitFindings } from "./units.ts";
 
 const topic = "hosts";
@@ -344,6 +345,7 @@ export function hostFindings(
     ...(cib === undefined
       ? []
       : [agentFindings, unitFindings, deliveryFindings].flatMap((find) => find(hosts, cib))),
+    ...networkFindings(hosts),
     ...autostartFindings(hosts, config),
   ];
 }

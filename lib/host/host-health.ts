@@ -36,6 +36,7 @@ import { agentCommand, agentUnit } from "./agents/agent-command.ts";
 import { alertTrouble } from "./agents/alert-results.ts";
 import { enabledServices, hasOwnUnit, isUnitUsable } from "./agents/unit-files.ts";
 import { dlmFencing } from "./dlm-fencing.ts";
+import { lackingNetworkSettings } from "./network-owners.ts";
 import { keyFacts, keysNotInUse, keysOnDisk, pendingChange } from "./ring-files.ts";
 import { unitFacts } from "./service-facts.ts";
 
@@ -75,9 +76,11 @@ interface HealthFiles extends Pick<HostHealth, FromFiles> {
   readonly keys: KeyFacts;
 }
 
+const withinLookup = <T>(found: Promise<readonly T[]>): Promise<readonly T[]> =>
+  Promise.race([found.catch(() => []), sleepMs(LOOKUP_MS).then(() => [])]);
+
 export async function addressesOf(name: string): Promise<readonly string[]> {
-  const found = lookup(name, { all: true }).catch(() => []);
-  const all = await Promise.race([found, sleepMs(LOOKUP_MS).then(() => [])]);
+  const all = await withinLookup(lookup(name, { all: true }));
   return [...new Set(all.map(({ address }) => canonicalIp(address)))];
 }
 
@@ -234,13 +237,15 @@ async function unitsOf(agents: readonly string[]): Promise<Record<string, UnitFa
 /** Returns the facts about this host. */
 export async function hostHealth(
   ipc: IpcTransport,
-  { at, names, agents, alerts = [] }: HealthQuestion,
+  { at, names, agents, alerts = [], addresses = [] }: HealthQuestion,
   { version, confFile, read }: HealthOptions,
 ): Promise<HostHealth> {
   const clockAheadMs = epochMs() - at;
   const { keys, ...files } = await (read ?? healthFiles)(confFile, agents, alerts);
   const own = interfaceAddresses().filter(({ loopback }) => !loopback);
   const found = names.map(async (name) => [name, await addressesOf(name)] as const);
+  // Without `ip`, the addresses fail, which is reported. A slow network manager must not hold up the answer.
+  const networks = withinLookup(lackingNetworkSettings(addresses));
   return {
     version,
     clockAheadMs,
@@ -248,6 +253,7 @@ export async function hostHealth(
     units: await unitsOf(agents.filter((agent) => files.agents[agent] === "unit")),
     ...(await ringFacts(ipc, readConfig(files.configuration, confFile).config, keys)),
     names: Object.fromEntries(await Promise.all(found)),
+    networks: await networks,
     addresses: own.map(({ address }) => address),
   };
 }

@@ -1,18 +1,15 @@
 /** Finds out whether this host could run a new service (lib/wire/service-facts.ts). */
 import { createSocket } from "node:dgram";
-import {
-  familyOf,
-  findAddress,
-  placeAddress,
-  readAddresses,
-  readNetworks,
-} from "../../agents/ocf/heartbeat/address.ts";
+import { familyOf, readAddresses, readNetworks } from "../../agents/ocf/heartbeat/address.ts";
 import { isInfiniBand } from "../../agents/ocf/heartbeat/announce.ts";
+import { HostInterfaces } from "../../agents/ocf/network/interfaces.ts";
 import { ALIVE_STATUSES } from "../base/fitness.ts";
+import { canonicalIp } from "../base/ip-address.ts";
+import { lazy } from "../base/lazy.ts";
 import { wordsIn } from "../base/words.ts";
 import { sleepMs } from "../runtime/clock.ts";
 import { selfCommand } from "../runtime/command-line.ts";
-import { networkState } from "../runtime/ffi/interfaces.ts";
+import { hostLinks } from "../runtime/ffi/links.ts";
 import { runProgram } from "../runtime/spawn.ts";
 import { hasSystemd } from "../runtime/systemd.ts";
 import type {
@@ -23,12 +20,20 @@ import type {
 } from "../wire/service-facts.ts";
 
 const PROGRAM_MS = 5000;
+const OUTPUT_BYTES = 16 * 1024 * 1024;
 /** Long enough for the kernel to ask a second time. */
 const NEIGHBOUR_MS = 1200;
 const DISCARD_PORT = 9;
 
-async function output(...argv: readonly string[]): Promise<string> {
-  const { exit, stdout, stderr, timedOut } = await runProgram({ argv, timeoutMs: PROGRAM_MS }).done;
+/** Returns what a program prints. Throws if it fails or hangs. */
+export async function programOutput(argv: readonly string[], stdin?: string): Promise<string> {
+  const options = {
+    argv,
+    timeoutMs: PROGRAM_MS,
+    outputBytes: OUTPUT_BYTES,
+    ...(stdin && { stdin }),
+  };
+  const { exit, stdout, stderr, timedOut } = await runProgram(options).done;
   if (timedOut) throw new Error(`${argv[0]} hangs there`);
   if (exit !== 0) throw new Error(`${argv[0]} has failed there: ${stderr.trim()}`);
   return stdout;
@@ -36,7 +41,7 @@ async function output(...argv: readonly string[]): Promise<string> {
 
 async function propertiesOf(unit: string, names: string): Promise<(name: string) => string> {
   const text = hasSystemd()
-    ? await output("systemctl", "show", `--property=${names}`, "--", unit)
+    ? await programOutput(["systemctl", "show", `--property=${names}`, "--", unit])
     : "";
   return (name) => new RegExp(`^${name}=(.*)`, "m").exec(text)?.[1] ?? "";
 }
@@ -72,31 +77,75 @@ export async function unitFacts(unit: string): Promise<UnitFacts> {
   };
 }
 
-/** Lets the kernel look for the owner of an address. No firewall hides it from that, unlike a ping. */
-async function neighbourWith(ip: string, nic: string): Promise<string | undefined> {
-  await output("ip", "neigh", "flush", "to", ip, "dev", nic);
-  const socket = createSocket(familyOf(ip) === 6 ? "udp6" : "udp4").on("error", () => {});
-  socket.send("\n", DISCARD_PORT, ip, () => {});
+/** Runs commands of `ip` in one process, and returns the lines that they print. */
+async function ipBatch(
+  commands: readonly string[],
+  ...options: readonly string[]
+): Promise<readonly string[]> {
+  if (commands.length === 0) return [];
+  return (await programOutput(["ip", ...options, "-batch", "-"], `${commands.join("\n")}\n`)).split(
+    "\n",
+  );
+}
+
+/**
+ * Lets the kernel look for the owners of addresses, and returns their hardware addresses. No
+ * firewall hides them from that, unlike a ping.
+ */
+async function neighboursWith(
+  sought: readonly { readonly ip: string; readonly nic: string }[],
+): Promise<ReadonlyMap<string, string | undefined>> {
+  if (sought.length === 0) return new Map();
+  await ipBatch(sought.map(({ ip, nic }) => `neigh flush to ${ip} dev ${nic}`));
+  const sockets = sought.map(({ ip }) => {
+    const socket = createSocket(familyOf(ip) === 6 ? "udp6" : "udp4").on("error", () => {});
+    socket.send("\n", DISCARD_PORT, ip, () => {});
+    return socket;
+  });
   await sleepMs(NEIGHBOUR_MS);
-  socket.close();
-  const entry = await output("ip", "neigh", "show", "to", ip, "dev", nic, "nud", "reachable");
-  return /lladdr (\S+)/.exec(entry)?.[1];
+  for (const socket of sockets) socket.close();
+  const lines = await ipBatch(
+    sought.map(({ ip, nic }) => `neigh show to ${ip} dev ${nic} nud reachable`),
+  );
+  return new Map(
+    lines.map((line) => [canonicalIp(line.replace(/ .*/, "")), /lladdr (\S+)/.exec(line)?.[1]]),
+  );
 }
 
-/** Returns where an address would go on this host. It sends nothing. */
-export async function addressLocation(ip: string): Promise<AddressFacts> {
-  const all = readAddresses(await output("ip", "-json", "address", "show"));
-  const routes = await output("ip", `-${familyOf(ip)}`, "-json", "route", "show", "match", ip);
-  const found = placeAddress(all, ip, {}, readNetworks(routes || "[]"));
-  const isOwn = findAddress(all, ip, undefined) !== undefined;
-  if (found === undefined) return { isOwn };
-  return { network: { nic: found.nic, prefix: found.prefix }, isOwn };
+/** Returns this host's interfaces, with the routes to these addresses. It sends nothing. */
+export async function interfacesAround(ips: readonly string[]): Promise<HostInterfaces> {
+  const addresses = readAddresses(await programOutput(["ip", "-json", "address", "show"]));
+  const routes = new Map<string, string | undefined>();
+  for (const family of [4, 6]) {
+    const some = ips.filter((ip) => familyOf(ip) === family);
+    const lines = await ipBatch(
+      some.map((ip) => `route show match ${ip}`),
+      `-${family}`,
+      "-json",
+    );
+    for (const [at, ip] of some.entries()) routes.set(ip, lines[at]);
+  }
+  return new HostInterfaces({
+    addresses,
+    links: lazy(hostLinks),
+    routesTo: (ip) => readNetworks(routes.get(ip) || "[]"),
+  });
 }
 
-async function addressFacts(ip: string): Promise<AddressFacts> {
-  const place = await addressLocation(ip);
-  const neighbour = place.network && !place.isOwn && (await neighbourWith(ip, place.network.nic));
-  return { ...place, ...(neighbour && { neighbour }) };
+async function addressFacts(ips: readonly string[]): Promise<readonly AddressFacts[]> {
+  const interfaces = await interfacesAround(ips);
+  const places = ips.map((ip) => ({
+    ip,
+    network: interfaces.networkOf(ip),
+    isOwn: interfaces.find(ip) !== undefined,
+  }));
+  const neighbours = await neighboursWith(
+    places.flatMap(({ ip, network, isOwn }) => (network && !isOwn ? { ip, nic: network.nic } : [])),
+  );
+  return places.map(({ ip, network, isOwn }) => {
+    const neighbour = neighbours.get(canonicalIp(ip));
+    return { isOwn, ...(network && { network }), ...(neighbour && { neighbour }) };
+  });
 }
 
 /** The agent runs in a process of its own, as it will later. */
@@ -121,17 +170,18 @@ export async function serviceFacts(question: ServiceQuestion): Promise<ServiceFa
   const { nic, program, checks = [] } = question;
   const [units, addresses, failed] = await Promise.all([
     Promise.all(question.units.map(unitFacts)),
-    Promise.all(question.addresses.map(addressFacts)),
+    addressFacts(question.addresses),
     Promise.all(checks.map(whyCheckFails)),
   ]);
-  const nics = nic ? [nic] : addresses.flatMap(({ network }) => network?.nic ?? []);
+  const link = nic ? hostLinks().named(nic) : undefined;
+  const nics = nic ? [link?.name ?? nic] : addresses.flatMap(({ network }) => network?.nic ?? []);
   const infiniBand = [...new Set(nics)].filter(isInfiniBand);
   return {
     units,
     addresses,
     failedChecks: failed.flat(),
     ...(infiniBand.length > 0 && { infiniBand }),
-    ...(nic && { hasNic: networkState().up.has(nic) }),
+    ...(nic && { hasNic: link?.isUp === true }),
     ...(program && { hasProgram: Bun.which(program) !== null }),
   };
 }

@@ -15,6 +15,7 @@ import { commandText } from "../base/suggested-command.ts";
 import type { ServiceAddress } from "../pacemaker/cib/service-agents.ts";
 import { resourceType, unitName } from "../pacemaker/systemd/names.ts";
 import type { AddressFacts, ServiceFacts, UnitFacts } from "../wire/service-facts.ts";
+import { MOST_SERVICE_ITEMS } from "../wire/service-facts.ts";
 import type { ServiceDescription } from "./parts.ts";
 import { ownAddressIn } from "./parts.ts";
 import type { PartSettings } from "./statements.ts";
@@ -76,10 +77,25 @@ export function descriptionFlaw(service: ServiceDescription): string | undefined
   if (acceptsSplit && !isStateless) return "--accept-split needs --stateless";
   if (isEverywhere && units.length === 0) return "--everywhere needs a --unit";
   if (service.needsNoQuorum && !acceptsSplit) return "--without-quorum needs --accept-split";
-  if (service.nic && !/^\w[\w.-]{0,14}$/.test(service.nic))
+  // Alternative names are longer than real ones.
+  if (service.nic && !/^\w[\w.-]{0,126}$/.test(service.nic))
     return `"${service.nic}" is not the name of an interface`;
   if (/\p{Cc}/u.test(service.hook ?? "")) return "--hook needs a command of one line";
   return checks.map((check) => checkFlaw(service, check)).find(Boolean);
+}
+
+/** Finds what a service has too many of. The nodes cannot be asked about such a one. */
+export function sizeObstacles({
+  addresses,
+  units,
+  checks,
+}: ServiceDescription): readonly ServiceObstacle[] {
+  return Object.entries({ addresses, units, checks })
+    .filter(([, { length }]) => length > MOST_SERVICE_ITEMS)
+    .map(([kind, { length }]) => ({
+      what: `a service can have at most ${MOST_SERVICE_ITEMS} ${kind}, and this one would have ${length}`,
+      fix: "Divide them among several services.",
+    }));
 }
 
 type ByNode<Facts> = readonly (readonly [node: string, facts: Facts])[];

@@ -39,6 +39,18 @@ const brokenLink = v.object({ nodeId: number, link: number });
 /** How DLM has a lost node fenced: by the cluster, by agents of its own, not at all, or by a program that cannot work. */
 const dlmFencing = v.picklist(["cluster", "own", "off", "broken"]);
 
+/** What the program that configures an interface lacks, for the cluster's addresses to be safe there. */
+const lackingNetworkSettings = v.object({
+  nic: line,
+  owner: v.picklist(["NetworkManager", "networkd", "ifupdown"]),
+  settings: list(line),
+  /** The name of networkd's file for the interface. */
+  file: v.exactOptional(line),
+});
+
+/** An address of a resource, with its `nic` or "". */
+const askedAddress = v.object({ ip: line, nic: v.string() });
+
 const hostHealth = v.object({
   version: line,
   /** By how much the host's clock is ahead of the one in the question. */
@@ -76,6 +88,7 @@ const hostHealth = v.object({
   names: byName(list(line)),
   /** The host's own addresses, except for loopback. */
   addresses: list(line),
+  networks: v.exactOptional(list(lackingNetworkSettings)),
 });
 
 /** What a host is asked about. It can be answered without harm: names are host names, and agents stay in their folders. */
@@ -86,6 +99,8 @@ export const healthQuestion = v.object({
   names: list(v.pipe(v.string(), v.regex(HOST_NAME))),
   /** Agents to look for, as CLASS:PROVIDER:TYPE or CLASS:TYPE. */
   agents: list(v.pipe(v.string(), v.regex(AGENT), v.excludes(".."))),
+  /** Addresses whose interfaces are looked at. */
+  addresses: v.exactOptional(v.array(askedAddress)),
   /** The alerts, whose agents are looked for but not run. */
   alerts: v.exactOptional(
     list(
@@ -99,6 +114,8 @@ export const healthQuestion = v.object({
   ),
 });
 
+export type AskedAddress = Checked<typeof askedAddress>;
+export type LackingNetworkSettings = Checked<typeof lackingNetworkSettings>;
 export type FolderSpace = Checked<typeof folderSpace>;
 export type BrokenLink = Checked<typeof brokenLink>;
 export type DlmFencing = Checked<typeof dlmFencing>;

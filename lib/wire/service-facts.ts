@@ -3,8 +3,10 @@ import * as v from "valibot";
 import { parseIp } from "../base/ip-address.ts";
 import { type Checked, integer, parseJson } from "../base/json.ts";
 
-const MOST_ITEMS = 256;
-const list = <T>(item: v.GenericSchema<T>) => v.pipe(v.array(item), v.maxLength(MOST_ITEMS));
+/** A node answers for at most this many addresses, and as many units and checks. */
+export const MOST_SERVICE_ITEMS = 256;
+const list = <T>(item: v.GenericSchema<T>) =>
+  v.pipe(v.array(item), v.maxLength(MOST_SERVICE_ITEMS));
 const word = v.pipe(v.string(), v.regex(/^[\w:.@\\-]{0,255}$/));
 
 export const URL_CHECK_PARAMETERS = [

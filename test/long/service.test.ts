@@ -274,12 +274,37 @@ describe.skipIf(skip !== undefined)("quorate service", () => {
       "OCF_RESKEY_ip=192.0.2.9 OCF_RESKEY_cidr_netmask=24 OCF_RESKEY_nic=late quorate agent ServiceIPaddr2";
     await lab.must(
       "server8",
-      `ip link add late up type veth && ${agent} start && ip address add 192.0.2.8/24 dev late && ${agent} stop`,
+      `ip link add late up type veth peer name far && ip link set far up && sleep 1 && ${agent} start && ip address add 192.0.2.8/24 dev late && ${agent} stop`,
     );
     expect([await lab.holders("192.0.2.8"), await lab.holders("192.0.2.9")]).toEqual([
       ["server8"],
       [],
     ]);
+  });
+
+  test.each(["ServiceIPaddr2", "IPaddr2"])(
+    "%s knows an interface by its alternative name",
+    async (type) => {
+      const agent = `OCF_RESKEY_ip=172.25.12.223 OCF_RESKEY_nic=enp0s18-${type} quorate agent ${type}`;
+      await lab.must("server8", `ip link property add dev eth0 altname enp0s18-${type}`);
+      await lab.must(
+        "server8",
+        `${agent} start && rm /run/resource-agents/*-default.state && ${agent} monitor`,
+      );
+      await lab.must("server8", `${agent} stop`);
+      expect(await lab.holders("172.25.12.223")).toEqual([]);
+    },
+  );
+
+  test("a service can have 256 addresses, and one more is refused", async () => {
+    const add = (count) =>
+      service(`add big --stateless --interface eth0 $(seq -f '--address fd00:53::%g/64' ${count})`);
+    expect(await add(257)).toMatchObject({
+      exit: 113,
+      text: expect.stringContaining("at most 256 addresses"),
+    });
+    expect((await add(256)).exit).toBe(0);
+    expect((await service("remove big")).exit).toBe(0);
   });
 
   test("a probe finds an address on a link that is down, but not the copy of a real server", async () => {

@@ -8,12 +8,13 @@ import { agentCall } from "../../agents/call.ts";
 import type { AddressHost } from "../../agents/ocf/quorate/address-host.ts";
 import { checkMs } from "../../agents/ocf/quorate/checks.ts";
 import Fitness, { FITNESS_ACTIONS } from "../../agents/ocf/quorate/Fitness.ts";
-import type { FitnessHost } from "../../agents/ocf/quorate/fitness-host.ts";
+import { ADDRESS_PARAMETERS, type FitnessHost } from "../../agents/ocf/quorate/fitness-host.ts";
 import ServiceIPaddr2, { ADDRESS_ACTIONS } from "../../agents/ocf/quorate/ServiceIPaddr2.ts";
-import { ready, runSteps, type Steps, waitOn } from "../../agents/ocf/quorate/steps.ts";
+import { runSteps, type Steps, waitOn } from "../../agents/ocf/quorate/steps.ts";
 import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
-import { element, idOf, type XmlElement } from "../../lib/base/xml/node.ts";
+import { NetworkLinks } from "../../lib/base/network-links.ts";
+import { attr, element, idOf, type XmlElement } from "../../lib/base/xml/node.ts";
 import { compileXPath } from "../../lib/base/xml/xpath/parser.ts";
 import { select } from "../../lib/base/xml/xpath/select.ts";
 import type { WatchEffect } from "../../lib/pacemaker/manager/api/watching.ts";
@@ -29,6 +30,8 @@ const NIC = "eth0";
 /** How long a tool of the cluster or a check takes. */
 const BRIEF_MS = 20;
 const PAUSED_MS = 100;
+
+const ready = <T>(value: T): Steps<T> => waitOn<T>((done) => done(value));
 
 const AGENTS = {
   Fitness: { agent: Fitness, actions: FITNESS_ACTIONS },
@@ -69,6 +72,8 @@ export class ServiceHosts {
   /** The host to which the provider routes. */
   route: string | undefined;
   private readonly unplugged = new Set<SimNode>();
+  /** The hosts that lack their own address. */
+  private readonly flushed = new Set<SimNode>();
   private readonly boots = new Map<SimNode, Boot>();
 
   constructor(private readonly world: World) {
@@ -95,6 +100,20 @@ export class ServiceHosts {
     this.look(sim);
   }
 
+  /** Deletes all addresses of the interface, as the end of a lease does. */
+  flush(host: string): void {
+    const sim = this.world.nodes.find(({ name }) => name === host);
+    this.flushed.add(sim);
+    this.bootOf(sim).addresses = [];
+    this.look(sim);
+  }
+
+  restoreOwnAddress(host: string): void {
+    const sim = this.world.nodes.find(({ name }) => name === host);
+    this.flushed.delete(sim);
+    this.look(sim);
+  }
+
   // --- a host ---
 
   private bootOf(sim: SimNode): Boot {
@@ -114,7 +133,8 @@ export class ServiceHosts {
   }
 
   private allAddressesOf(sim: SimNode): readonly { ip: string; prefix: number }[] {
-    return [{ ip: `192.0.2.${200 + sim.id}`, prefix: 24 }, ...this.addressesOf(sim)];
+    const own = this.flushed.has(sim) ? [] : [{ ip: `192.0.2.${200 + sim.id}`, prefix: 24 }];
+    return [...own, ...this.addressesOf(sim)];
   }
 
   private networkOf(sim: SimNode) {
@@ -162,7 +182,10 @@ export class ServiceHosts {
           output.stderr += `ocf-exit-reason:${reason}\n`;
           return exit;
         },
-        runSync: (argv) => ({ exit: 0, stdout: this.printed(sim, argv), stderr: "" }),
+        runSync: (argv, input = argv.slice(1).join(" ")) => {
+          this.changeAddresses(sim, effect.resource, input);
+          return { exit: 0, stdout: this.printed(sim, argv), stderr: "" };
+        },
       };
       const sleep = (ms: number) => waitOn<void>((done) => this.after(sim, ms, isAlive, done));
       if (effect.action === "meta-data") output.stdout = known.agent.metadata();
@@ -217,32 +240,33 @@ export class ServiceHosts {
       readState: (path: string) => files.get(path),
       writeState: (path: string, text: string) => void files.set(path, text),
       removeState: (path: string) => void files.delete(path),
-      networkState: () => this.networkOf(sim),
+      links: () =>
+        new NetworkLinks([{ name: NIC, isUp: true, hasCarrier: !this.unplugged.has(sim) }]),
     };
   }
 
-  private addressHost({ sim, call: { instance: resource } }: Process): AddressHost {
-    const boot = this.bootOf(sim);
-    const runIp: AddressHost["runIp"] = (commands) => {
-      for (const [, verb, address] of commands) {
-        const [ip, prefix] = address.split("/");
-        const others = this.addressesOf(sim).filter((one) => one.ip !== ip);
-        const added = verb === "add" ? [{ ip, prefix: Number(prefix), resource }] : [];
-        boot.addresses = [...others, ...added];
-        if (verb === "add") this.world.agents.set(sim.id, resource, true);
-      }
-      return ready("");
-    };
-    return { ...this.serviceHost(sim), runIp, announce: () => {} };
+  /** Carries out commands of `ip`, one on each line. */
+  private changeAddresses(sim: SimNode, resource: string, commands: string): void {
+    for (const [, verb, ip, prefix] of commands.matchAll(/^address (add|del) (\S+)\/(\d+)/gm)) {
+      const others = this.addressesOf(sim).filter((one) => one.ip !== ip);
+      const added = verb === "add" ? [{ ip, prefix: Number(prefix), resource }] : [];
+      this.bootOf(sim).addresses = [...others, ...added];
+      if (verb === "add") this.world.agents.set(sim.id, resource, true);
+    }
+  }
+
+  private addressHost({ sim }: Process): AddressHost {
+    return { ...this.serviceHost(sim), announce: () => {} };
   }
 
   private fitnessHost(process: Process): FitnessHost {
     const { sim } = process;
     const { world } = this;
-    const find = (xpath: string): XmlElement | undefined => {
+    const findAll = (xpath: string): readonly XmlElement[] | undefined => {
       const root = world.view(sim)?.doc.root;
-      return root && select(root, compileXPath(xpath))[0]?.cursor.node;
+      return root && select(root, compileXPath(xpath)).map(({ cursor }) => cursor.node);
     };
+    const find = (xpath: string) => findAll(xpath)?.[0];
     const change = (attr_host: string, attr_name: string, attr_value?: string) => {
       const words = { task: "update", attr_host, attr_name, attr_value };
       return this.send(process, "attrd", element("attrd", words));
@@ -264,6 +288,8 @@ export class ServiceHosts {
       changeAttributeOf: change,
       attributeByNode: (name) => ready(this.attributeByNode(sim, name)),
       findResource: (xpath) => ready(find(xpath) && idOf(find(xpath))),
+      addressParameters: () =>
+        ready(findAll(ADDRESS_PARAMETERS)?.flatMap((one) => attr(one, "value").split(/[\s/]/))),
       failResource: (id) => {
         const primitive = find(`//primitive[@id="${id}"]`);
         const operation = element("rsc_op", { on_node: sim.name }, primitive ? [primitive] : []);

@@ -100,6 +100,14 @@ function sameNetwork(a: bigint, b: bigint, prefix: number, family: 4 | 6): boole
   return a >> shift === b >> shift;
 }
 
+/** Each of a service's addresses is compared with each of the host's, so those are parsed once. */
+const parsed = new WeakMap<HostAddress, bigint | undefined>();
+
+function bitsOf(one: HostAddress): bigint | undefined {
+  if (!parsed.has(one)) parsed.set(one, addressBits(one.address, one.family));
+  return parsed.get(one);
+}
+
 /** Parses the output of `ip -json address show`. Throws if it is anything else. */
 export function readAddresses(json: string): readonly HostAddress[] {
   interface Row {
@@ -161,10 +169,7 @@ export function findAddress(
   if (family === undefined) return undefined;
   const bits = addressBits(address, family);
   return all.find(
-    (a) =>
-      a.family === family &&
-      addressBits(a.address, family) === bits &&
-      (nic === undefined || a.nic === nic),
+    (a) => a.family === family && bitsOf(a) === bits && (nic === undefined || a.nic === nic),
   );
 }
 
@@ -185,7 +190,7 @@ export function placeAddress(
   const fits = all
     .filter((a) => a.family === family && a.prefix < familyBits[family])
     .filter((a) => wanted.nic === undefined || a.nic === wanted.nic)
-    .filter((a) => sameNetwork(addressBits(a.address, family)!, bits, a.prefix, family))
+    .filter((a) => sameNetwork(bitsOf(a) ?? 0n, bits, a.prefix, family))
     .sort((a, b) => b.prefix - a.prefix);
   const route = routed.find(({ nic }) => wanted.nic === undefined || nic === wanted.nic);
   // The prefix of an own address is right even if a narrower route leads to the same interface.

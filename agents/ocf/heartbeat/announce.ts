@@ -6,7 +6,7 @@
 import { canonicalIp } from "../../../lib/base/ip-address.ts";
 import { sleepMs } from "../../../lib/runtime/clock.ts";
 import { readFileBytes } from "../../../lib/runtime/ffi/file.ts";
-import { networkState } from "../../../lib/runtime/ffi/interfaces.ts";
+import { addressHolders } from "../../../lib/runtime/ffi/interfaces.ts";
 import { sendFrames } from "../../../lib/runtime/ffi/packet.ts";
 import { addressBits, familyOf } from "./address.ts";
 
@@ -143,7 +143,7 @@ export async function announce([
   for (const pauseMs of pauses) {
     await sleepMs(pauseMs);
     // After a stop, another host announces them.
-    const { holders } = networkState();
+    const holders = addressHolders();
     const addresses = list.split(",").filter((address) => holders.has(canonicalIp(address)));
     if (addresses.length === 0) return 0;
     try {

@@ -7,16 +7,16 @@ import { Exit } from "../../../lib/base/exit.ts";
 import { selfCommand } from "../../../lib/runtime/command-line.ts";
 import type { AgentAction, AgentCall } from "../../agent.ts";
 import { EXIT_NOT_FOUND } from "../../call.ts";
+import { addAddresses, EXISTS, removeAddresses, runIp } from "../network/changes.ts";
+import type { HostInterfaces } from "../network/interfaces.ts";
+import { hostAddresses, interfacesWith } from "../network/listing.ts";
 import { readState, removeState, statePath, writeState } from "../state-file.ts";
-import type { HostNetwork } from "./address.ts";
 import {
   familyOf,
   findAddress,
   type HostAddress,
   type InterfaceSettings,
   placeAddress,
-  readAddresses,
-  readNetworks,
 } from "./address.ts";
 import {
   type AddressParameters,
@@ -43,9 +43,6 @@ export interface AddressAgentTraits {
 /** How often to look whether IPv6 has finished its check for duplicates, and how many times. */
 const DETECTION_MS = 100;
 const DETECTION_LOOKS = 100;
-const LISTING_TRIES = 50;
-/** The words depend on the kernel. */
-const EXISTS = /File exists|address already assigned/i;
 /** The exit code of `arping -D` if another host answers. */
 const ARPING_ANSWERED = 1;
 
@@ -83,38 +80,6 @@ function withoutLoopbackCopy(call: AgentCall, all: readonly HostAddress[]): read
   return call.flag("lvs_support") || place !== LOOPBACK ? others : all;
 }
 
-/** Returns all addresses of this host, or an exit code if `ip` fails. */
-export function hostAddresses(call: AgentCall): readonly HostAddress[] | number {
-  let done = call.runSync(["ip", "-json", "address", "show"]);
-  // While other addresses come and go, `ip` succeeds with a list that may lack ours.
-  for (let tries = 1; /dump was interrupted/i.test(done.stderr); tries++) {
-    if (tries === LISTING_TRIES)
-      return call.fail(Exit.error, "the addresses of this host keep changing");
-    done = call.runSync(["ip", "-json", "address", "show"]);
-  }
-  if (done.exit === 0) {
-    try {
-      return readAddresses(done.stdout);
-    } catch {
-      return call.fail(
-        Exit.notInstalled,
-        "this version of `ip` does not support -json; iproute2 4.13 or newer is needed",
-      );
-    }
-  }
-  return call.fail(
-    // An `ip` that was killed says nothing about the addresses.
-    done.exit === EXIT_NOT_FOUND || done.stderr.includes("-json") ? Exit.notInstalled : Exit.error,
-    `could not run \`ip\` (package iproute2): ${done.stderr.trim()}`,
-  );
-}
-
-/** Returns the networks with this address that the host reaches without a gateway. */
-export function networksAround(call: AgentCall, ip: string): readonly HostNetwork[] {
-  const routes = call.runSync(["ip", `-${familyOf(ip)}`, "-json", "route", "show", "match", ip]);
-  return routes.exit === 0 ? readNetworks(routes.stdout || "[]") : [];
-}
-
 async function announceAddress(
   call: AgentCall,
   { count, intervalMs, isBackground }: AnnounceOptions,
@@ -135,39 +100,33 @@ async function announceAddress(
   else if (count > 1) call.spawnDetached([...selfCommand(), "agent", "announce", ...rest]);
 }
 
-/** Runs `ip`. Returns an exit code; `harmless` is a complaint that means that nothing had to be done. */
-function change(call: AgentCall, what: string, words: readonly string[], harmless: RegExp): number {
-  const done = call.runSync(["ip", ...words]);
-  if (done.exit === 0 || harmless.test(done.stderr)) return Exit.ok;
-  return call.fail(Exit.error, `could not ${what}: ${done.stderr.trim()}`);
-}
-
-/** With the first IPv4 address of a network, the kernel would otherwise delete all later ones, even the host's own. */
-export function keepOtherAddresses(call: AgentCall, leaving: readonly HostAddress[]): void {
-  const first = leaving.filter(
-    ({ family, prefix, isSecondary }) => family === 4 && prefix < 32 && !isSecondary,
-  );
-  for (const nic of new Set(first.map((one) => one.nic))) {
-    const done = call.runSync([
-      "sh",
-      "-c",
-      'echo 1 > "$0"',
-      `/proc/sys/net/ipv4/conf/${nic}/promote_secondaries`,
-    ]);
-    if (done.exit !== 0) call.log(done.stderr.trim());
-  }
-}
+/** Returns the exit code for what `ip` has said about a change. */
+const exitAfter = (call: AgentCall, what: string, complaint: string): number =>
+  complaint === "" ? Exit.ok : call.fail(Exit.error, `could not ${what}: ${complaint}`);
 
 function remove(call: AgentCall, leaving: HostAddress): number {
-  keepOtherAddresses(call, [leaving]);
-  const { address, prefix, nic } = leaving;
-  const words = ["address", "del", `${address}/${prefix}`, "dev", nic];
-  return change(
-    call,
-    `remove ${address} from ${nic}`,
-    words,
-    /Cannot assign requested address|address not found/i,
-  );
+  const what = `remove ${leaving.address} from ${leaving.nic}`;
+  return exitAfter(call, what, removeAddresses(call, [leaving]));
+}
+
+/**
+ * Returns why the address must wait for its interface. Pacemaker's agent also serves an interface
+ * that has no owner and no carrier, so this one waits only where NetworkManager does.
+ */
+function whyWaiting(call: AgentCall, interfaces: HostInterfaces, nic: string): string | undefined {
+  const why = interfaces.sources.links().named(nic)?.isUp ? interfaces.whyGivenUp(nic) : undefined;
+  if (why === undefined) return undefined;
+  const { stdout } = call.runSync([
+    "timeout",
+    "3",
+    "nmcli",
+    "-g",
+    "GENERAL.STATE",
+    "device",
+    "show",
+    nic,
+  ]);
+  return stdout.includes("(unavailable)") ? `${ipOf(call)} is not added while ${why}` : undefined;
 }
 
 /** Runs the command in a parameter. The address has moved by then, so a failure is only logged. */
@@ -189,7 +148,8 @@ function labelForLvs(call: AgentCall, verb: "add" | "del"): number {
     "label",
     call.parameter("lvs_ipv6_addrlabel_value"),
   ];
-  return change(call, `${verb} the label of ${ip}`, words, verb === "add" ? EXISTS : /No such/);
+  const complaint = runIp(call, [words], verb === "add" ? EXISTS : /No such/);
+  return exitAfter(call, `${verb} the label of ${ip}`, complaint);
 }
 
 /** With `run_arping`, asks whether another host has the address. */
@@ -248,8 +208,9 @@ function takeFromLoopback(
 function returnToLoopback(call: AgentCall): void {
   const address = readState(loopbackState(call));
   if (address === undefined) return;
-  const words = ["address", "add", address, "dev", LOOPBACK];
-  if (change(call, `return ${address} to ${LOOPBACK}`, words, EXISTS) === Exit.ok)
+  const [ip = "", prefix] = address.split("/");
+  const copy = { ip, prefix: Number(prefix), nic: LOOPBACK, broadcast: undefined };
+  if (exitAfter(call, `return ${address} to ${LOOPBACK}`, addAddresses(call, [copy])) === Exit.ok)
     removeState(loopbackState(call));
 }
 
@@ -259,13 +220,13 @@ async function start(call: AgentCall, traits: AddressAgentTraits): Promise<numbe
   const all = hostAddresses(call);
   if (typeof all === "number") return all;
   const { ip } = want;
-  const usable = withoutLoopbackCopy(call, all);
-  const found = findAddress(usable, ip, want.nic);
+  const interfaces = interfacesWith(call, withoutLoopbackCopy(call, all));
+  const found = interfaces.find(ip, want.nic);
   if (found !== undefined) {
     remember(call, ip, found.nic);
     return Exit.ok;
   }
-  const settings = placeAddress(usable, ip, want, networksAround(call, ip));
+  const settings = interfaces.placeOf(want);
   if (settings === undefined) {
     return call.fail(
       Exit.notInstalled,
@@ -274,6 +235,7 @@ async function start(call: AgentCall, traits: AddressAgentTraits): Promise<numbe
   }
   const { nic } = settings;
   remember(call, ip, nic);
+  if (whyWaiting(call, interfaces, nic) !== undefined) return Exit.ok;
   const failure =
     checkUnused(call, ip, nic) ||
     takeFromLoopback(call, all, ip, nic) ||
@@ -294,13 +256,10 @@ function add(
   want: AddressParameters,
   settings: InterfaceSettings,
 ): number {
-  const words = ["address", "add", `${want.ip}/${settings.prefix}`];
-  if (settings.broadcast !== undefined) words.push("broadcast", settings.broadcast);
-  words.push("dev", settings.nic);
-  if (want.label !== undefined) words.push("label", `${settings.nic}:${want.label}`);
-  if (familyOf(want.ip) === 6 && !detectsDuplicates(call)) words.push("nodad");
-  const what = `add ${want.ip} to ${settings.nic}`;
-  return change(call, what, [...words, ...traits.addOptions(call)], EXISTS);
+  const { ip, label } = want;
+  const nodad = familyOf(ip) === 6 && !detectsDuplicates(call) ? ["nodad"] : [];
+  const addition = { ...settings, ip, label, options: [...nodad, ...traits.addOptions(call)] };
+  return exitAfter(call, `add ${ip} to ${settings.nic}`, addAddresses(call, [addition]));
 }
 
 /** Returns the resource's address on this host, undefined if it is not here, or an exit code. Invalid parameters do not matter. */
@@ -310,9 +269,8 @@ function presentAddress(call: AgentCall): HostAddress | undefined | number {
   if (familyOf(ip) === undefined && !isRemembered) return undefined;
   const all = hostAddresses(call);
   if (typeof all !== "number") {
-    return (
-      findAddress(withoutLoopbackCopy(call, all), ip, nicOf(call)) ?? rememberedAddress(call, all)
-    );
+    const interfaces = interfacesWith(call, withoutLoopbackCopy(call, all));
+    return interfaces.find(ip, nicOf(call)) ?? rememberedAddress(call, all);
   }
   // Without a usable `ip`, no start can have added the address.
   return all === Exit.notInstalled && !isRemembered ? undefined : all;
@@ -334,10 +292,22 @@ async function stop(call: AgentCall): Promise<number> {
   return Exit.ok;
 }
 
+/** While the address waits for its interface, a restart would not bring it back. */
+function exitWithoutAddress(call: AgentCall): number {
+  const nic = nicOf(call);
+  if (call.isProbe || nic === undefined || readState(addressState(call)) === undefined)
+    return Exit.notRunning;
+  const all = hostAddresses(call);
+  if (typeof all === "number") return all;
+  const interfaces = interfacesWith(call, all);
+  const why = whyWaiting(call, interfaces, interfaces.realName(nic));
+  return why === undefined ? Exit.notRunning : call.fail(Exit.degraded, why);
+}
+
 async function monitor(call: AgentCall, traits: AddressAgentTraits): Promise<number> {
   const found = presentAddress(call);
   if (typeof found === "number") return found;
-  if (found === undefined) return Exit.notRunning;
+  if (found === undefined) return exitWithoutAddress(call);
   remember(call, found.address, found.nic);
   const count = call.isProbe || found.family === 6 ? 0 : call.number("arp_count_refresh");
   await announceAddress(call, { ...traits.announce(call), count }, found.nic, found.address);

@@ -1,11 +1,12 @@
 /** ocf:pacemaker:ifspeed: publishes the speed of a network interface in a node attribute; 0 if it has no link. */
 import { Exit } from "../../../lib/base/exit.ts";
-import { isIpv6, parseIp } from "../../../lib/base/ip-address.ts";
+import { parseIp } from "../../../lib/base/ip-address.ts";
 import { wordsIn } from "../../../lib/base/words.ts";
 import { kernelText } from "../../../lib/runtime/ffi/file.ts";
 import { type AgentCall, defineAgent } from "../../agent.ts";
 import { deleteAttribute, setAttribute } from "../cluster.ts";
 import { delayParameter, measuringActions } from "../measuring.ts";
+import { hostAddresses, interfacesWith } from "../network/listing.ts";
 import { namesIn } from "../state-file.ts";
 
 /** A bond that spreads its traffic counts with this share of its members' speeds. */
@@ -51,20 +52,16 @@ export function speedOf(net: string, name: string, ports?: readonly string[]): n
   return Number(read("speed")) || 0;
 }
 
-/** Returns the interface that has the address, or else the one in whose network it is. */
-async function interfaceOf(call: AgentCall, address: string): Promise<string | undefined> {
-  const ip = ["ip", "-o", isIpv6(address) ? "-6" : "-4"];
-  const holder = /^\d+: ([^\s@]+)/.exec(
-    (await call.run([...ip, "addr", "show", "to", address])).stdout,
-  );
-  if (holder !== null) return holder[1];
-  const { stdout } = await call.run([...ip, "route", "show", "match", address]);
-  const direct = [...stdout.matchAll(/^\S+\/(\d+) dev (\S+)/gm)];
-  return direct.sort((a, b) => Number(b[1]) - Number(a[1]))[0]?.[2];
+/** Returns the interface to measure, by the name that it has in /sys. */
+function measuredInterface(call: AgentCall): string | undefined {
+  const all = call.isSet("iface") ? [] : hostAddresses(call);
+  const interfaces = interfacesWith(call, typeof all === "number" ? [] : all);
+  if (call.isSet("iface")) return interfaces.realName(call.parameter("iface"));
+  return interfaces.interfaceOf(call.parameter("ip")) ?? interfaces.find(call.parameter("ip"))?.nic;
 }
 
 async function measure(call: AgentCall): Promise<number> {
-  const name = call.parameter("iface") || (await interfaceOf(call, call.parameter("ip")));
+  const name = measuredInterface(call);
   const ports = call.parameter("bridge_ports");
   const speed =
     name === undefined

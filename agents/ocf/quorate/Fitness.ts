@@ -9,14 +9,13 @@ import {
   HOOK_OCCASION,
 } from "../../../lib/base/fitness.ts";
 import { parseJson } from "../../../lib/base/json.ts";
-import { wordsIn } from "../../../lib/base/words.ts";
 import type { AgentCall } from "../../agent.ts";
 import { defineAgent, reasonOf } from "../../agent.ts";
-import { hostAddresses } from "../heartbeat/virtual-address.ts";
 import { stateParameter } from "../measuring.ts";
 import { patienceMs } from "../process.ts";
 import { usualStatePath } from "../state-file.ts";
-import { addressesState, addressPlacer } from "./address-places.ts";
+import { addressesState } from "./address-places.ts";
+import { carrierProblem, forgetInterfaces } from "./carrier.ts";
 import { checkParameters, validateCheck } from "./check-parameters.ts";
 import type { CheckProblem } from "./checks.ts";
 import { checkMs } from "./checks.ts";
@@ -26,7 +25,7 @@ import type { FitnessMemory } from "./fitness-verdict.ts";
 import { forOthers, NO_MEMORY, withResult, withSilence } from "./fitness-verdict.ts";
 import { onHost } from "./service-host.ts";
 import type { Steps } from "./steps.ts";
-import { ready, runSteps, waitOn } from "./steps.ts";
+import { runSteps, waitOn } from "./steps.ts";
 
 const ACTION_S = 30;
 /** Many services are "started" before they answer. */
@@ -76,22 +75,6 @@ function store(call: AgentCall, host: FitnessHost, next: StoredFitness): void {
     call.log(reasonOf(error));
     if (!next.isRunning) host.removeState(state(call));
   }
-}
-
-function carrierProblem(call: AgentCall, host: FitnessHost): CheckProblem | undefined {
-  const addresses = wordsIn(call.parameter("addresses"));
-  const all = addresses.length === 0 ? [] : hostAddresses(call);
-  if (typeof all === "number") return { text: "the addresses of this host cannot be listed" };
-  const place = addressPlacer(call, all);
-  const found = addresses.map((ip) => ({ ip, nic: place({ ip })?.nic }));
-  const nics = [...wordsIn(call.parameter("interfaces")), ...found.flatMap(({ nic }) => nic ?? [])];
-  const { carriers, up } = host.networkState();
-  const isDead = !nics.some((nic) => carriers.has(nic));
-  const down = nics.find((nic) => !carriers.has(nic));
-  if (down !== undefined)
-    return { text: `${down} ${up.has(down) ? "has no carrier" : "is down"}`, isDead };
-  const stray = found.find(({ nic }) => nic === undefined);
-  return stray && { text: `no interface is in the network of ${stray.ip}`, isDead };
 }
 
 /** Returns the last problem, unless a check passes within this time. */
@@ -168,11 +151,9 @@ function* problemNow(
   if (isForCarrier(call)) {
     if (passes === false && !isHolder(call, host))
       yield* host.sleep(
-        call.flag("probation") && !carrierProblem(call, host) ? RISE_MS : CARRIER_RISE_MS,
+        call.flag("probation") && !(yield* carrierProblem(call, host)) ? RISE_MS : CARRIER_RISE_MS,
       );
-    return yield* lasting(host, wouldMove ? CARRIER_LOSS_MS : 0, () =>
-      ready(carrierProblem(call, host)),
-    );
+    return yield* lasting(host, wouldMove ? CARRIER_LOSS_MS : 0, () => carrierProblem(call, host));
   }
   const halfMs = patienceMs(call, ACTION_S) / 2;
   const once = (): Steps<CheckProblem | undefined> => host.check(halfMs);
@@ -304,6 +285,7 @@ function* stop(call: AgentCall, host: FitnessHost): Steps<number> {
   const was = stored(call, host);
   // A hook outlives the action that was killed for this stop, and could take the route from the next node.
   if (was.isInHook) yield* host.endProcesses();
+  forgetInterfaces(call, host);
   if (was.falls === 0) host.removeState(state(call));
   else store(call, host, { ...was, isRunning: false });
   if (isHolder(call, host) || !call.isSet("attribute")) return Exit.ok;

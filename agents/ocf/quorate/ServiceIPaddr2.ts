@@ -5,25 +5,27 @@
 
 import { CrmError } from "../../../lib/base/error.ts";
 import { Exit } from "../../../lib/base/exit.ts";
+import { MAY_PUT_BACK } from "../../../lib/base/fitness.ts";
 import { parseJson } from "../../../lib/base/json.ts";
-import { lazy } from "../../../lib/base/lazy.ts";
 import { wordsIn } from "../../../lib/base/words.ts";
 import type { AgentCall } from "../../agent.ts";
 import { defineAgent } from "../../agent.ts";
 import type { HostAddress, InterfaceSettings } from "../heartbeat/address.ts";
-import { familyOf, findAddress, prefixOf } from "../heartbeat/address.ts";
+import { familyOf, prefixOf } from "../heartbeat/address.ts";
 import { LOOPBACK, nicOf } from "../heartbeat/address-parameters.ts";
 import IPaddr2 from "../heartbeat/IPaddr2.ts";
-import { hostAddresses, keepOtherAddresses } from "../heartbeat/virtual-address.ts";
+import { addAddresses, removeAddresses } from "../network/changes.ts";
+import type { HostInterfaces, WantedAddress } from "../network/interfaces.ts";
+import { hostAddresses } from "../network/listing.ts";
 import type { AddressHost } from "./address-host.ts";
 import { addressHost } from "./address-host.ts";
-import type { WantedAddress } from "./address-places.ts";
-import { addressesState, addressPlacer } from "./address-places.ts";
+import { addressesState, serviceInterfaces } from "./address-places.ts";
 import { onHost } from "./service-host.ts";
-import type { Steps } from "./steps.ts";
 
 /** Counts and pauses in ms. A switch that is still settling loses the first announcements. */
 const LATER_ANNOUNCEMENTS = ["4", "200", "10", "1000"];
+/** A network manager that is still at work may delete an address once more. */
+const PUT_BACK_TRIES = 3;
 const SHARED = ["ip", "cidr_netmask", "nic", "broadcast", "iflabel", "noprefixroute"];
 const RELOADABLE = ["ip", "cidr_netmask"];
 
@@ -70,67 +72,29 @@ function wantedAddresses(call: AgentCall): readonly WantedAddress[] {
 }
 
 /** A copy on the loopback interface, as behind a load balancer, is not ours. */
-function addressesHere(call: AgentCall, host: AddressHost): readonly HostAddress[] {
+function interfacesNow(call: AgentCall, host: AddressHost): HostInterfaces {
   const all = hostAddresses(call);
   // Without a usable `ip`, no start can have added an address.
   if (all === Exit.notInstalled && call.action !== "start" && recordOf(call, host) === undefined)
-    return [];
+    return serviceInterfaces(call, host, []);
   if (typeof all === "number")
     throw new CrmError("the addresses of this host cannot be listed with `ip` (package iproute2)");
-  return all.filter(({ nic }) => nic !== LOOPBACK || nicOf(call) === LOOPBACK);
+  const usable = all.filter(({ nic }) => nic !== LOOPBACK || nicOf(call) === LOOPBACK);
+  return serviceInterfaces(call, host, usable);
 }
 
-const presentAmong = (
-  all: readonly HostAddress[],
-  wanted: readonly WantedAddress[],
-): readonly HostAddress[] => wanted.flatMap(({ ip, nic }) => findAddress(all, ip, nic) ?? []);
-
 /** Returns what the resource has on this host, by its parameters or by its record. */
-function ownAmong(
+function ownOn(
   call: AgentCall,
   host: AddressHost,
-  all: readonly HostAddress[],
+  interfaces: HostInterfaces,
 ): readonly HostAddress[] {
   const recorded = (recordOf(call, host)?.added ?? []).map(({ address, nic }) => ({
     ip: address,
     nic,
   }));
-  return [...new Set(presentAmong(all, [...wantedAddresses(call), ...recorded]))];
-}
-
-function removeAll(
-  call: AgentCall,
-  host: AddressHost,
-  addresses: readonly HostAddress[],
-): Steps<string> {
-  keepOtherAddresses(call, addresses);
-  return host.runIp(
-    addresses.map(({ address, prefix, nic }) => [
-      "address",
-      "del",
-      `${address}/${prefix}`,
-      "dev",
-      nic,
-    ]),
-  );
-}
-
-function addition(
-  call: AgentCall,
-  { ip, label }: WantedAddress,
-  { nic, prefix, broadcast }: InterfaceSettings,
-): readonly string[] {
-  return [
-    "address",
-    "add",
-    `${ip}/${prefix}`,
-    "dev",
-    nic,
-    ...(broadcast ? ["broadcast", broadcast] : []),
-    ...(label ? ["label", `${nic}:${label}`] : []),
-    ...(familyOf(ip) === 6 ? ["nodad", "preferred_lft", call.parameter("preferred_lft")] : []),
-    ...(call.flag("noprefixroute") ? ["noprefixroute"] : []),
-  ];
+  const all = [...wantedAddresses(call), ...recorded];
+  return [...new Set(all.flatMap(({ ip, nic }) => interfaces.find(ip, nic) ?? []))];
 }
 
 function announceAll(
@@ -144,74 +108,119 @@ function announceAll(
   }
 }
 
-/** Returns the wanted addresses that this host lacks, each with its place if it has one. */
-function missingAmong(
-  call: AgentCall,
-  host: AddressHost,
-  all: readonly HostAddress[],
-): readonly { wanted: WantedAddress; place: InterfaceSettings | undefined }[] {
-  const placeOf = addressPlacer(call, all);
-  const network = lazy(host.networkState);
-  return wantedAddresses(call)
-    .filter(({ ip, nic }) => findAddress(all, ip, nic) === undefined)
-    .map((wanted) => {
-      const place = placeOf(wanted);
-      return { wanted, place: place && network().up.has(place.nic) ? place : undefined };
-    });
+interface MissingAddress {
+  readonly wanted: WantedAddress;
+  /** Where it can be added now. */
+  readonly place?: InterfaceSettings;
+  readonly why: string;
 }
 
-function whyMissing({ ip, nic }: WantedAddress): string {
-  if (familyOf(ip) === undefined) return `${ip} is not an IP address`;
-  return nic === undefined
-    ? `no interface that is up is in the network of ${ip}`
-    : `${nic}, for ${ip}, is down or missing`;
+const notAnAddress = (ip: string): string => `${ip} is not an IP address`;
+
+function missingOn(call: AgentCall, interfaces: HostInterfaces): readonly MissingAddress[] {
+  const missing = wantedAddresses(call).filter(({ ip, nic }) => !interfaces.find(ip, nic));
+  return missing.map((wanted) => {
+    const { ip } = wanted;
+    if (familyOf(ip) === undefined) return { wanted, why: notAnAddress(ip) };
+    const place = interfaces.placeOf(wanted);
+    if (place === undefined)
+      return { wanted, why: `no interface that is up is in the network of ${ip}` };
+    const givenUp = interfaces.whyGivenUp(place.nic, familyOf(ip));
+    if (givenUp !== undefined) return { wanted, why: `${ip} is not added while ${givenUp}` };
+    return { wanted, place, why: `${place.nic} does not take ${ip}` };
+  });
 }
 
-/** Also for a reload, which leaves the addresses alone that stay. */
-function* start(call: AgentCall, host: AddressHost): Steps<number> {
-  const odd = ["nic", "broadcast", "iflabel", "preferred_lft"].find((name) =>
-    /[\s"'#\\]/.test(call.parameter(name)),
+/** Adds those that have a place. Returns the complaint of `ip`. */
+function addMissing(call: AgentCall, missing: readonly MissingAddress[]): string {
+  const additions = missing.flatMap(({ wanted: { ip, label }, place }) => {
+    const options = [
+      ...(familyOf(ip) === 6 ? ["nodad", "preferred_lft", call.parameter("preferred_lft")] : []),
+      ...(call.flag("noprefixroute") ? ["noprefixroute"] : []),
+    ];
+    return place ? { ...place, ip, label, options } : [];
+  });
+  return addAddresses(call, additions);
+}
+
+/** Records and announces what the host has after an addition. */
+function settle(call: AgentCall, host: AddressHost, interfaces: HostInterfaces): void {
+  const added = ownOn(call, host, interfaces);
+  const refused = missingOn(call, interfaces).flatMap(({ wanted, place }) =>
+    place ? wanted.ip : [],
   );
-  if (odd !== undefined) return call.fail(Exit.notConfigured, `${odd} must be one word`);
-  const wanted = wantedAddresses(call);
-  let all = addressesHere(call, host);
-  const stays = (one: HostAddress): boolean =>
-    wanted.some(
-      ({ ip, nic, prefix = one.prefix }) => prefix === one.prefix && findAddress([one], ip, nic),
-    );
-  const leaving = ownAmong(call, host, all).filter((one) => !stays(one));
-  yield* removeAll(call, host, leaving);
-  if (leaving.length > 0) all = addressesHere(call, host);
-  const placed = missingAmong(call, host, all).flatMap(({ wanted, place }) =>
-    place ? { wanted, place } : [],
-  );
-  const complaint = yield* host.runIp(placed.map((one) => addition(call, one.wanted, one.place)));
-  const added = ownAmong(call, host, addressesHere(call, host));
-  if (added.length === 0 && !call.flag("optional"))
-    return call.fail(Exit.error, complaint || whyMissing(wanted[0]!));
-  if (complaint !== "") call.log(complaint);
-  const refused = placed
-    .map((one) => one.wanted.ip)
-    .filter((ip) => !findAddress(added, ip, undefined));
   remember(call, host, { added, refused });
   announceAll(host, added, LATER_ANNOUNCEMENTS);
+}
+
+/** Returns the parameter that would break a line for `ip -batch`. */
+const oddParameter = (call: AgentCall): string | undefined =>
+  ["nic", "broadcast", "iflabel", "preferred_lft"].find((name) =>
+    /[\s"'#\\]/.test(call.parameter(name)),
+  );
+
+/** Also for a reload, which leaves the addresses alone that stay. */
+function start(call: AgentCall, host: AddressHost): number {
+  const odd = oddParameter(call);
+  if (odd !== undefined) return call.fail(Exit.notConfigured, `${odd} must be one word`);
+  const before = interfacesNow(call, host);
+  const staying = wantedAddresses(call).flatMap(({ ip, nic, prefix }) => {
+    const found = before.find(ip, nic);
+    return found && found.prefix === (prefix ?? found.prefix) ? found : [];
+  });
+  const leaving = ownOn(call, host, before).filter((one) => !staying.includes(one));
+  removeAddresses(call, leaving);
+  const missing = missingOn(call, leaving.length > 0 ? interfacesNow(call, host) : before);
+  const complaint = addMissing(call, missing);
+  const after = interfacesNow(call, host);
+  // The owner of an interface that is up will restore it. A failed start would ban the node beyond that.
+  const awaitsOwner = missing.some(
+    ({ wanted: { ip, nic = "" }, place }) =>
+      !place && familyOf(ip) && after.sources.links().named(nic)?.isUp,
+  );
+  if (ownOn(call, host, after).length === 0 && !awaitsOwner && !call.flag("optional"))
+    return call.fail(Exit.error, complaint || (missing[0]?.why ?? "the addresses have vanished"));
+  if (complaint !== "") call.log(complaint);
+  settle(call, host, after);
   return Exit.ok;
 }
 
-function* stop(call: AgentCall, host: AddressHost): Steps<number> {
-  const complaint = yield* removeAll(call, host, ownAmong(call, host, addressesHere(call, host)));
-  const [left] = complaint === "" ? [] : ownAmong(call, host, addressesHere(call, host));
+function stop(call: AgentCall, host: AddressHost): number {
+  const present = (): readonly HostAddress[] => ownOn(call, host, interfacesNow(call, host));
+  const complaint = removeAddresses(call, present());
+  const [left] = complaint === "" ? [] : present();
   if (left !== undefined)
     return call.fail(Exit.error, `could not remove ${left.address} from ${left.nic}: ${complaint}`);
   host.removeState(addressesState(call.instance));
   return Exit.ok;
 }
 
-/** It adds nothing: while the resource is unmanaged, somebody may have moved an address by hand. */
+/** Adds the addresses that have vanished. A recovery would restart the units after them in the group. */
+function putBack(call: AgentCall, host: AddressHost, before: HostInterfaces): HostInterfaces {
+  let now = before;
+  for (let tries = 0; tries < PUT_BACK_TRIES; tries++) {
+    const missing = missingOn(call, now);
+    if (!missing.some(({ place }) => place)) break;
+    const complaint = addMissing(call, missing);
+    now = interfacesNow(call, host);
+    if (complaint !== "") break;
+  }
+  if (now === before) return now;
+  const back = ownOn(call, host, now).filter(({ address, nic }) => !before.find(address, nic));
+  if (back.length === 0) return now;
+  call.log(`put back ${back.map(({ address, nic }) => `${address} on ${nic}`).join(", ")}`);
+  settle(call, host, now);
+  return now;
+}
+
+/** It adds nothing unless the manager allows that: somebody may have moved an unmanaged address by hand. */
 function monitor(call: AgentCall, host: AddressHost): number {
-  const [all, record] = [addressesHere(call, host), recordOf(call, host)];
-  const present = ownAmong(call, host, all);
-  const missing = call.isProbe ? [] : missingAmong(call, host, all);
+  const found = interfacesNow(call, host);
+  const mayPutBack = call.flag(MAY_PUT_BACK) && recordOf(call, host) && !oddParameter(call);
+  const interfaces = mayPutBack && !call.isProbe ? putBack(call, host, found) : found;
+  const record = recordOf(call, host);
+  const present = ownOn(call, host, interfaces);
+  const missing = call.isProbe ? [] : missingOn(call, interfaces);
   // While its interface is gone, a restart would only ban the node. Fitness moves it if another does better.
   const awaitsInterface = !call.isProbe && missing.every(({ place }) => place === undefined);
   if (present.length === 0 && !(record && (awaitsInterface || call.flag("optional")))) {
@@ -222,18 +231,13 @@ function monitor(call: AgentCall, host: AddressHost): number {
   if (call.isProbe) return Exit.ok;
   announceAll(host, present);
   const gone = missing.find(({ wanted, place }) => place && !record?.refused.includes(wanted.ip));
-  if (gone !== undefined) return call.fail(Exit.error, `${gone.wanted.ip} is gone`);
-  const [bad] = missing;
-  if (bad === undefined) return Exit.ok;
-  return call.fail(
-    Exit.degraded,
-    bad.place ? `${bad.place.nic} does not take ${bad.wanted.ip}` : whyMissing(bad.wanted),
-  );
+  if (gone !== undefined && !mayPutBack) return call.fail(Exit.error, `${gone.wanted.ip} is gone`);
+  return missing[0] === undefined ? Exit.ok : call.fail(Exit.degraded, missing[0].why);
 }
 
 function validate(call: AgentCall): number {
   const wrong = wantedAddresses(call).find(({ ip }) => familyOf(ip) === undefined);
-  return wrong === undefined ? Exit.ok : call.fail(Exit.notConfigured, whyMissing(wrong));
+  return wrong === undefined ? Exit.ok : call.fail(Exit.notConfigured, notAnAddress(wrong.ip));
 }
 
 /** For the simulator, which gives them another host. */

@@ -1,5 +1,6 @@
 /** The clock, the checks and the cluster's attributes, as ocf:quorate:Fitness uses them. */
 
+import { Exit } from "../../../lib/base/exit.ts";
 import { nodeFs } from "../../../lib/runtime/engine/builtin.ts";
 import { killProcesses } from "../../../lib/runtime/resource-processes.ts";
 import type { AgentCall } from "../../agent.ts";
@@ -11,6 +12,9 @@ import type { ServiceHost } from "./service-host.ts";
 import { THIS_HOST } from "./service-host.ts";
 import type { Steps } from "./steps.ts";
 import { promised } from "./steps.ts";
+
+export const ADDRESS_PARAMETERS =
+  '//primitive[contains(@type,"IPaddr")]/instance_attributes/nvpair';
 
 export interface FitnessHost extends ServiceHost {
   /** Each action is a process of its own, and the time of day can jump. */
@@ -28,6 +32,8 @@ export interface FitnessHost extends ServiceHost {
   attributeByNode(name: string): Steps<ReadonlyMap<string, string>>;
   /** Returns the id of the primitive that an XPath selects in the CIB. */
   findResource(xpath: string): Steps<string | undefined>;
+  /** Returns the words in the parameters of all address resources; undefined if the cluster does not say. */
+  addressParameters(): Steps<readonly string[] | undefined>;
   /** Reports that a resource has failed on this node. */
   failResource(id: string): Steps<unknown>;
 }
@@ -49,6 +55,15 @@ export const fitnessHost = (call: AgentCall): FitnessHost => ({
   *findResource(xpath) {
     const { stdout } = yield* promised(runTool(call, "cibadmin", "--query", "--xpath", xpath));
     return /<primitive[^>]* id="([^"]+)"/.exec(stdout)?.[1];
+  },
+  *addressParameters() {
+    const done = yield* promised(
+      runTool(call, "cibadmin", "--query", "--xpath", ADDRESS_PARAMETERS),
+    );
+    if (done.exit !== Exit.ok && done.exit !== Exit.noSuch) return undefined;
+    return [...done.stdout.matchAll(/ value="([^"]*)"/g)].flatMap(([, value = ""]) =>
+      value.split(/[\s/]/),
+    );
   },
   *failResource(id) {
     const words = ["--fail", "--resource", id, "--node", call.parameter("CRM_meta_on_node")];

@@ -1,6 +1,6 @@
 /** What the agents of a service need from their host. The simulator has hosts of its own (test/sim/service-hosts.ts). */
 
-import { networkState } from "../../../lib/runtime/ffi/interfaces.ts";
+import { hostLinks } from "../../../lib/runtime/ffi/links.ts";
 import type { AgentCall } from "../../agent.ts";
 import { readState, removeState, writeState } from "../state-file.ts";
 import type { Steps } from "./steps.ts";
@@ -10,10 +10,10 @@ export interface ServiceHost {
   readonly readState: typeof readState;
   readonly writeState: typeof writeState;
   readonly removeState: typeof removeState;
-  readonly networkState: typeof networkState;
+  readonly links: typeof hostLinks;
 }
 
-export const THIS_HOST: ServiceHost = { readState, writeState, removeState, networkState };
+export const THIS_HOST: ServiceHost = { readState, writeState, removeState, links: hostLinks };
 
 /** Returns the exit code of an action, at once or after its steps. */
 export type HostAction<Host> = (call: AgentCall, host: Host) => Steps<number> | number;

@@ -13,8 +13,6 @@ export function* waitOn<T>(wait: Wait<T>): Steps<T> {
   return (yield wait) as T;
 }
 
-export const ready = <T>(value: T): Steps<T> => waitOn<T>((done) => done(value));
-
 export const promised = <T>(promise: Promise<T>): Steps<T> =>
   waitOn<T>((done, fail) => void promise.then(done, fail));
 

@@ -14,6 +14,7 @@ import { enabledAlerts } from "../../findings/alerts.ts";
 import { agentName, type Facts, primitivesOf } from "../../findings/facts.ts";
 import type { CheckFinding } from "../../findings/finding.ts";
 import { findings } from "../../findings/findings.ts";
+import { clusterAddresses } from "../../findings/networks.ts";
 import type { Unchecked } from "../../findings/text.ts";
 import { HostAgents } from "../../host/agents/agent-port.ts";
 import { hostHealth } from "../../host/host-health.ts";
@@ -77,6 +78,7 @@ async function questionFor(
     at: session.now(),
     names: [...new Set([...(nodes ?? []), ...named])].filter((name) => name !== undefined),
     agents: [...new Set(primitives.map(agentName))],
+    addresses: status ? clusterAddresses(status) : [],
     alerts: status ? enabledAlerts(status.cib.doc.root) : [],
   };
 }

@@ -17,7 +17,7 @@ import { ConfigSurvey } from "../../findings/mistakes/survey.ts";
 import { agentCommand, agentUnit, isBuiltin } from "../../host/agents/agent-command.ts";
 import { clusterInstant } from "../../host/local-time.ts";
 import { readSecret } from "../../host/secrets.ts";
-import { addressLocation } from "../../host/service-facts.ts";
+import { interfacesAround } from "../../host/service-facts.ts";
 import type { Primitive } from "../../pacemaker/cib/model.ts";
 import { OUR_FEATURE_SET } from "../../pacemaker/cib/schema.ts";
 import { agentEnvironment } from "../../pacemaker/manager/executor/environment.ts";
@@ -127,10 +127,13 @@ async function addParticulars(subject: Subject, program: string | undefined): Pr
   }
   if (type) await inventory.add({ kind: "program", name: `mount.${type}`, level: "error" }, { by });
   if (ip !== undefined && parseIp(ip) !== undefined && isInterfaceAddress(service)) {
-    const { network } = await addressLocation(ip);
+    const interfaces = await interfacesAround([ip]);
+    const network = interfaces.networkOf(ip);
     const nic = parameters.get("nic")?.replace(/:.*/, "") ?? network?.nic;
     const elsewhere =
-      nic === network?.nic ? undefined : `belongs to ${network?.nic}, not to ${nic}`;
+      nic && interfaces.realName(nic) === network?.nic
+        ? undefined
+        : `belongs to ${network?.nic}, not to ${nic}`;
     const flaw = network === undefined ? "is in no local network" : elsewhere;
     // With an interface, the agent adds the address anyway.
     inventory.note("address", ip, parameters.has("nic") ? "warning" : "error", { by }, { flaw });

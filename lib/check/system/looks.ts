@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { isInDirectory } from "../../findings/mistakes/needs.ts";
 import { addressesOf } from "../../host/host-health.ts";
-import { addressLocation } from "../../host/service-facts.ts";
+import { interfacesAround } from "../../host/service-facts.ts";
 import { programPath, runProgram } from "../../runtime/spawn.ts";
 import type { Prerequisite } from "../../wire/standby-facts.ts";
 import type { MentionKind } from "../standby/mentions.ts";
@@ -168,7 +168,7 @@ function port(number: string, { isRunning }: HostContext): Look {
 async function listeningAddress(ip: string, { isFloating }: HostContext): Promise<Look> {
   const isAny = textOf("/proc/sys/net/ipv4/ip_nonlocal_bind").trim() === "1";
   if (isFloating(ip)) return { traits: { "setting ip_nonlocal_bind": isAny ? "1" : "0" } };
-  return existing(isAny || ip === "0.0.0.0" || (await addressLocation(ip)).isOwn);
+  return existing(isAny || ip === "0.0.0.0" || (await interfacesAround([])).find(ip) !== undefined);
 }
 
 async function hostName(name: string): Promise<Look> {

@@ -6,6 +6,7 @@ import { CString, type Pointer, ptr, read, toArrayBuffer } from "bun:ffi";
 import { ipText } from "../../base/ip-address.ts";
 import { kernelText } from "./file.ts";
 import { checked, openLibc } from "./libc.ts";
+import { hostLinks, IFF } from "./links.ts";
 
 const libc = openLibc({
   getifaddrs: { args: ["ptr"], returns: "i32" },
@@ -18,11 +19,6 @@ const NAME = 8;
 const FLAGS = 16;
 const ADDRESS = 24;
 const NETMASK = 32;
-
-const IFF_UP = 0x1;
-const IFF_LOOPBACK = 0x8;
-const IFF_RUNNING = 0x40;
-const IFF_NOARP = 0x80;
 
 /** Offset and length of the address in sockaddr_in and sockaddr_in6. */
 const addressFamilies: Readonly<Record<number, { readonly at: number; readonly bytes: number }>> = {
@@ -102,31 +98,35 @@ export function interfaceAddresses(): readonly InterfaceAddress[] {
 /** Returns all IP addresses of all interfaces that are up, with or without a carrier. */
 export function unsortedAddresses(): readonly InterfaceAddress[] {
   return entries().flatMap(({ name, flags, address, netmask }) => {
-    if ((flags & IFF_UP) === 0 || address === undefined || netmask === undefined) return [];
-    const [loopback, carrier] = [(flags & IFF_LOOPBACK) !== 0, (flags & IFF_RUNNING) !== 0];
+    if ((flags & IFF.up) === 0 || address === undefined || netmask === undefined) return [];
+    const [loopback, carrier] = [(flags & IFF.loopback) !== 0, (flags & IFF.running) !== 0];
     return [{ interfaceName: name, address, netmask, loopback, carrier }];
   });
 }
 
 /** Returns the addresses that neighbours can find, even on interfaces that are down. */
 export function neighbourAddresses(): readonly Entry[] {
-  return entries().filter(({ flags }) => (flags & (IFF_LOOPBACK | IFF_NOARP)) === 0);
+  return entries().filter(({ flags }) => (flags & (IFF.loopback | IFF.noArp)) === 0);
 }
 
-/** Returns the interfaces that are up, those with a carrier, and by address those that have it, even if they are down. */
+/** Returns by address the interfaces that have it, even if they are down. */
+export function addressHolders(): ReadonlyMap<string, readonly string[]> {
+  const holders = new Map<string, readonly string[]>();
+  for (const { name, address } of entries()) {
+    const [nic = name] = name.split(":");
+    if (address !== undefined) holders.set(address, [...(holders.get(address) ?? []), nic]);
+  }
+  return holders;
+}
+
+/** Returns the interfaces that are up, those that lead out of the host, and the holders of each address. */
 export function networkState(): {
   readonly up: ReadonlySet<string>;
   readonly carriers: ReadonlySet<string>;
   readonly holders: ReadonlyMap<string, readonly string[]>;
 } {
-  const up = new Set<string>();
-  const carriers = new Set<string>();
-  const holders = new Map<string, readonly string[]>();
-  for (const { name, flags, address } of entries()) {
-    const [nic = name] = name.split(":");
-    if ((flags & IFF_UP) !== 0) up.add(nic);
-    if ((flags & IFF_RUNNING) !== 0) carriers.add(nic);
-    if (address !== undefined) holders.set(address, [...(holders.get(address) ?? []), nic]);
-  }
-  return { up, carriers, holders };
+  const links = hostLinks();
+  const up = links.names.filter((name) => links.named(name)?.isUp);
+  const carriers = up.filter((name) => links.whyCutOff(name) === undefined);
+  return { up: new Set(up), carriers: new Set(carriers), holders: addressHolders() };
 }

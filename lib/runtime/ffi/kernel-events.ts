@@ -2,13 +2,13 @@
 import { Errno } from "../../base/errno.ts";
 import { lazy } from "../../base/lazy.ts";
 import { checked, errno, openLibc } from "./libc.ts";
+import { AF_NETLINK, openRouteSocket } from "./links.ts";
 
 const libc = lazy(() =>
   openLibc({
     syscall: { args: ["i64", "i64", "i64"], returns: "i64" },
     epoll_create1: { args: ["i32"], returns: "i32" },
     epoll_ctl: { args: ["i32", "i32", "i32", "ptr"], returns: "i32" },
-    socket: { args: ["i32", "i32", "i32"], returns: "i32" },
     bind: { args: ["i32", "ptr", "u32"], returns: "i32" },
     recv: { args: ["i32", "ptr", "u64", "i32"], returns: "i64" },
     ioctl: { args: ["i32", "u64", "ptr"], returns: "i32" },
@@ -23,12 +23,8 @@ const GET_PROCESS_INFO = 0xc040ff0b;
 const INFO_WORDS = 16;
 const INFO_EXIT = 0x8;
 const CLOEXEC = 0o2000000;
-const NONBLOCK = 0o4000;
 const EPOLL_CTL_ADD = 1;
 const EPOLLIN = 1;
-const AF_NETLINK = 16;
-const SOCK_RAW = 3;
-const NETLINK_ROUTE = 0;
 /** RTMGRP_LINK, RTMGRP_IPV4_IFADDR and RTMGRP_IPV6_IFADDR. */
 const NETWORK_GROUPS = 0x1 | 0x10 | 0x100;
 const MOST_DISCARDED = 1000;
@@ -67,8 +63,7 @@ export function openReadiness(fd: number): number {
 
 /** Gets a message for each change of an interface or an address. @throws SystemError */
 export function openNetworkEvents(): number {
-  const type = SOCK_RAW | CLOEXEC | NONBLOCK;
-  const fd = checked("socket", libc().socket(AF_NETLINK, type, NETLINK_ROUTE));
+  const fd = openRouteSocket();
   // struct sockaddr_nl: family, port, groups.
   const address = Uint32Array.of(AF_NETLINK, 0, NETWORK_GROUPS);
   return keptIf("bind", libc().bind(fd, address, address.byteLength), fd);

@@ -31,6 +31,7 @@ import {
   nodeObstacles,
   nodeWarnings,
   type ServiceObstacle,
+  sizeObstacles,
   withoutAliases,
 } from "../obstacles.ts";
 import type { ServiceDescription } from "../parts.ts";
@@ -186,6 +187,7 @@ async function configure(
   const options = { isForced: args.force, strictness: fatal ? "none" : "usual" } as const;
   const change = await review(ports, "service", { base: live, root: edited.root }, options);
   const doubts = [
+    ...sizeObstacles(service),
     ...nodeObstacles(service, nodes, had, servingNode(serviceParts(status, name))),
     ...change.findings.map(({ text }) => ({ what: text, fix: [] })),
   ];

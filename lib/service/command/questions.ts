@@ -8,7 +8,7 @@ import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { unitName } from "../../pacemaker/systemd/names.ts";
 import type { ServiceFacts, ServiceQuestion } from "../../wire/service-facts.ts";
 import { readServiceFacts, URL_CHECK_PARAMETERS } from "../../wire/service-facts.ts";
-import type { FactsByNode } from "../obstacles.ts";
+import { type FactsByNode, sizeObstacles } from "../obstacles.ts";
 import type { ServiceDescription } from "../parts.ts";
 import { ownAddressIn } from "../parts.ts";
 
@@ -37,6 +37,7 @@ export async function askNodes(
   service: ServiceDescription,
   had?: ServiceDescription,
 ): Promise<FactsByNode> {
+  if (sizeObstacles(service).length > 0) return new Map();
   const members = nodes.filter(({ kind }) => kind === "member");
   const program = /^\/[\w./-]+(?=\s|$)/.exec(service.hook ?? "")?.[0];
   const question = {

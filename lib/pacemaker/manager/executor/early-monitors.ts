@@ -47,7 +47,7 @@ interface Watched {
 }
 
 /** A monitor for the role Stopped is none. Those for other roles than the present one have been cancelled. */
-function checksRunning({ operation }: ExecutorCommand): boolean {
+export function checksRunning({ operation }: ExecutorCommand): boolean {
   return operation.operation === "monitor" && operation.targetRc !== Exit.notRunning;
 }
 
@@ -211,7 +211,8 @@ export class EarlyMonitors {
     }
   }
 
-  private restartsHere(resource: LocalResource): boolean {
+  /** Returns whether a failed monitor leads to nothing but a restart on this node. */
+  restartsHere(resource: LocalResource): boolean {
     const onFail = mostFrequentMonitor(resource)?.command.onFail || "restart";
     const threshold = this.context.settings.primitive(resource.id)?.migrationThreshold ?? 0;
     return onFail === "restart" && !(threshold > 0 && threshold < INFINITY);

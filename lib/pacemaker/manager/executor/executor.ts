@@ -6,7 +6,7 @@
 
 import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
-import { HOOK_OCCASION } from "../../../base/fitness.ts";
+import { HOOK_OCCASION, MAY_PUT_BACK } from "../../../base/fitness.ts";
 import { withoutOutput } from "../../../base/program-output.ts";
 import { sameXml } from "../../../base/xml/diff.ts";
 import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
@@ -32,9 +32,9 @@ import {
 } from "../operations/history.ts";
 import { withLock } from "../shutdown-locks.ts";
 import { emptyLrm, hasFailure, historyIn, withHistory, withoutHistory } from "../status-section.ts";
-import { isOfHook } from "../watching/subjects.ts";
+import { isOfAddresses, isOfHook } from "../watching/subjects.ts";
 import { AgentMetadata } from "./agent-metadata.ts";
-import { EarlyMonitors } from "./early-monitors.ts";
+import { checksRunning, EarlyMonitors } from "./early-monitors.ts";
 import { agentRun, IS_MANAGED } from "./environment.ts";
 import { agentResult } from "./exit-status.ts";
 import { knownResult } from "./known-results.ts";
@@ -315,7 +315,7 @@ export class Executor {
   private runAgent(command: ExecutorCommand, end: JobEnd): void {
     const { context, port } = this;
     const { operation, job, timeoutMs } = command;
-    const marked = this.marked(operation);
+    const marked = this.marked(command);
     const run = agentRun(marked, this.metadata.of(operation), job, timeoutMs);
     const isOwnStop = operation.operation === "stop" && port.remote === undefined;
     const waitMs = isOwnStop ? context.settings.stopWaitMs(operation.resource) : undefined;
@@ -335,16 +335,25 @@ export class Executor {
   }
 
   /** Returns the operation with what its agent has to know about the present configuration. */
-  private marked(operation: AgentOperation): AgentOperation {
+  private marked(command: ExecutorCommand): AgentOperation {
+    const { operation } = command;
     const { standard, resource, attributes } = operation;
-    const { settings, self } = this.context;
+    const { settings, self, now } = this.context;
     const isUnit = operation.operation === "monitor" && ["systemd", "service"].includes(standard);
-    if (!isUnit && !isOfHook(operation)) return withFall(this.port, operation);
-    // Somebody may have routed the addresses of an unmanaged service by hand.
-    const mark = settings.isUnmanaged(resource, this.port.remote ?? self.uname)
-      ? ([IS_MANAGED, "false"] as const)
-      : !isUnit && ([HOOK_OCCASION, this.early.hooks.occasion(this.context.now)] as const);
-    return mark ? { ...operation, attributes: new Map([...attributes, mark]) } : operation;
+    const isAddresses =
+      operation.intervalMs > 0 && checksRunning(command) && isOfAddresses(operation);
+    if (!isUnit && !isAddresses && !isOfHook(operation)) return withFall(this.port, operation);
+    const withMark = (name: string, value: string): AgentOperation => ({
+      ...operation,
+      attributes: new Map([...attributes, [name, value]]),
+    });
+    // Somebody may have moved or routed the addresses of an unmanaged service by hand.
+    if (settings.isUnmanaged(resource, this.port.remote ?? self.uname))
+      return withMark(IS_MANAGED, "false");
+    if (isOfHook(operation)) return withMark(HOOK_OCCASION, this.early.hooks.occasion(now));
+    const local = isAddresses ? this.resources.get(resource) : undefined;
+    const mayPutBack = local && !this.port.mustStop() && this.early.restartsHere(local);
+    return mayPutBack ? withMark(MAY_PUT_BACK, "true") : operation;
   }
 
   /** Handles the end of an agent. */

@@ -8,7 +8,7 @@ export const CARRIER_MS = 1000;
 
 export interface NetworkState {
   readonly up: ReadonlySet<string>;
-  /** The interfaces that are up and have a carrier. */
+  /** The interfaces that lead out of the host, by all their names. */
   readonly carriers: ReadonlySet<string>;
   /** By address in its shortest spelling, the interfaces that have it. */
   readonly holders: ReadonlyMap<string, readonly string[]>;
@@ -82,15 +82,18 @@ export class NetworkChanges {
         continue;
       }
       if ("names" in subject) {
-        const usable = [...own.map(({ nic }) => nic), ...subject.names].filter((nic) =>
-          network.carriers.has(nic),
-        );
+        // A named interface counts twice: by its carrier, and by its addresses.
+        const usable = [
+          ...places
+            .filter(({ nic }) => network.carriers.has(nic))
+            .map(({ nic, ip }) => familyOn(nic, ip)),
+          ...subject.names.filter((nic) => network.carriers.has(nic)),
+        ];
         const { holders: before = usable } = known;
         known.holders = usable;
-        const lost = subject.onlyGains ? undefined : before.find((nic) => !usable.includes(nic));
-        const gained = usable.find((nic) => !before.includes(nic));
-        if (lost ?? gained)
-          found.set(subject, lost ? `${lost} is no longer usable` : `${gained} is usable again`);
+        const lost = subject.onlyGains ? undefined : before.find((one) => !usable.includes(one));
+        const nic = (lost ?? usable.find((one) => !before.includes(one)))?.split(" ")[0];
+        if (nic) found.set(subject, lost ? `${nic} is no longer usable` : `${nic} is usable again`);
         continue;
       }
       const nic = changed.find((one) =>

@@ -77,8 +77,11 @@ export function isOfHook({ standard, provider, agent, attributes }: AgentOperati
   return attributes.has("once") && `${standard}:${provider}:${agent}` === FITNESS_AGENT;
 }
 
-/** Returns whether a monitor tells the network, or a provider, where its resource is. */
-export function announces(monitor: AgentOperation): boolean {
-  const { standard, provider, agent } = monitor;
-  return `${standard}:${provider}:${agent}` === ADDRESSES_AGENT || isOfHook(monitor);
+/** Returns whether an operation is one of the addresses of a service. */
+export function isOfAddresses({ standard, provider, agent }: AgentOperation): boolean {
+  return `${standard}:${provider}:${agent}` === ADDRESSES_AGENT;
 }
+
+/** Returns whether a monitor tells the network, or a provider, where its resource is. */
+export const announces = (monitor: AgentOperation): boolean =>
+  isOfAddresses(monitor) || isOfHook(monitor);

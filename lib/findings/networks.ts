@@ -1,0 +1,78 @@
+/** Checks that the programs that configure the hosts' interfaces leave the cluster's addresses alone. */
+
+import { parseIp } from "../base/ip-address.ts";
+import { listText } from "../base/list-text.ts";
+import type { RemedyCommand } from "../base/suggested-command.ts";
+import { interfaceAddresses } from "../pacemaker/cib/service-agents.ts";
+import type { ClusterStatus } from "../pacemaker/status/state.ts";
+import type { AskedAddress, LackingNetworkSettings } from "../wire/host-health.ts";
+import type { Facts } from "./facts.ts";
+import type { CheckFinding } from "./finding.ts";
+import { configuredServices } from "./mistakes/service.ts";
+
+/** Returns the addresses that resources put on the hosts' interfaces. */
+export function clusterAddresses(status: ClusterStatus): readonly AskedAddress[] {
+  return configuredServices(status).flatMap((one) => {
+    const nic = one.value("nic")?.replace(/:.*/, "") ?? "";
+    const ips = interfaceAddresses(one.agent, (name) => one.value(name));
+    return nic === "lo" ? [] : ips.filter((ip) => parseIp(ip)).map((ip) => ({ ip, nic }));
+  });
+}
+
+const HARM = {
+  NetworkManager:
+    "A few seconds after the carrier is lost, it deletes all addresses of the interface.",
+  networkd:
+    "A reload can delete the cluster's addresses. After a loss of the carrier, one of them can become the source of the host's connections.",
+  ifupdown:
+    "At boot, the cluster does not wait for the interface, so the start of an address can fail.",
+} as const;
+
+function remedies({
+  owner,
+  nic,
+  file,
+  settings,
+}: LackingNetworkSettings): readonly RemedyCommand[] {
+  if (owner === "ifupdown")
+    return [{ input: ["", ...settings], words: ["tee", "-a", "/etc/network/interfaces"] }];
+  if (owner === "NetworkManager") {
+    const input = [
+      `[device-quorate-${nic}]`,
+      `match-device=interface-name:${nic}`,
+      "ignore-carrier=yes",
+    ];
+    return [
+      { input, words: ["tee", `/etc/NetworkManager/conf.d/quorate-${nic}.conf`] },
+      { words: ["systemctl", "reload", "NetworkManager"] },
+    ];
+  }
+  const folder = `/etc/systemd/network/${file}.d`;
+  return [
+    { words: ["mkdir", "-p", folder] },
+    { input: ["[Network]", ...settings], words: ["tee", "-a", `${folder}/quorate.conf`] },
+    // Older versions overlook a new drop-in at a reload, and a restart keeps a DHCP lease.
+    { words: ["systemctl", "restart", "systemd-networkd"] },
+  ];
+}
+
+export function networkFindings(hosts: Facts["hosts"]): readonly CheckFinding[] {
+  const all = [...hosts].flatMap(([on, { networks = [] }]) =>
+    networks.map((lack) => ({ on, ...lack })),
+  );
+  const alike = Map.groupBy(
+    all,
+    ({ owner, settings, nic }) => `${owner} lacks ${listText(settings)} for ${nic}`,
+  );
+  return [...alike].map(([what, some]) => ({
+    topic: "hosts",
+    level: "notice",
+    id: "network-setting-missing",
+    subjects: [some[0]!.nic, ...some.map(({ on }) => on)],
+    what: `${what} on ${listText(some.map(({ on }) => on))}`,
+    why: HARM[some[0]!.owner],
+    remedies: some.flatMap((lack) =>
+      remedies(lack).map((command) => ({ on: lack.on, ...command })),
+    ),
+  }));
+}

@@ -1,0 +1,163 @@
+/** Which interface an address belongs on, whether that reaches the clients, and what its owner needs. */
+import { describe, expect, test } from "bun:test";
+import { HostInterfaces } from "../../agents/ocf/network/interfaces.ts";
+import { NetworkLinks } from "../../lib/base/network-links.ts";
+import { ignoresCarrier, lackingInNetworkd } from "../../lib/host/network-owners.ts";
+import { hostLinks } from "../../lib/runtime/ffi/links.ts";
+
+const IP = "192.0.2.200";
+const link = (name, more = {}) => ({ name, isUp: true, hasCarrier: true, ...more });
+const unplugged = { hasCarrier: false };
+const port = (name, more = {}) => link(name, { master: "br0", ...more });
+const BRIDGE = [
+  link("br0", { kind: "bridge" }),
+  port("vnet0", { kind: "tun" }),
+  port("veth1", { kind: "veth" }),
+  port("vif1.0"),
+];
+const BOND = [port("bond0", { kind: "bond" }), link("eth1", { master: "bond0", ...unplugged })];
+
+test("the kernel lists its loopback interface", () => {
+  expect(hostLinks().named("lo")).toMatchObject({
+    kind: undefined,
+    master: undefined,
+    isBlocked: false,
+  });
+});
+
+test.each([
+  ["only guests", [], undefined],
+  ["a cable", [port("eth1")], undefined],
+  ["a pulled cable", [port("eth1", unplugged)], "eth1 has no carrier"],
+  ["one of two cables pulled", [port("eth1", unplugged), port("eth2")], undefined],
+  ["a port that still learns", [port("eth1", { isBlocked: true })], "eth1 does not forward"],
+  [
+    "the pulled cable of a container",
+    [port("eth1", { kind: "veth", ...unplugged })],
+    "eth1 has no carrier",
+  ],
+  [
+    "a tunnel beside a pulled cable",
+    [port("eth1", unplugged), port("vx", { kind: "vxlan" })],
+    "eth1 has no carrier",
+  ],
+  ["a bond that does not watch its ports", BOND, "bond0 is cut off: eth1 has no carrier"],
+  ["a bond with one good port", [...BOND, link("eth2", { master: "bond0" })], undefined],
+])("a VLAN on a bridge with %s", (_, more, why) => {
+  const links = new NetworkLinks([link("v5", { kind: "vlan", parent: "br0" }), ...BRIDGE, ...more]);
+  expect(links.whyCutOff("v5")).toBe(why && `v5 is cut off: br0 is cut off: ${why}`);
+});
+
+/** Addresses are "NIC IP/PREFIX", and routes "NIC PREFIX". */
+function host({ addresses = [], routes = [], links = [], memory = {} }) {
+  const usual = [
+    link("eth0"),
+    link("eth1", { alternativeNames: ["enp0s18"] }),
+    link("wg0", { hasNoNeighbours: true }),
+  ];
+  return new HostInterfaces({
+    addresses: addresses.map((text) => {
+      const [nic, address, prefix] = text.split(/[ /]/);
+      return { nic, address, prefix: Number(prefix), family: address.includes(":") ? 6 : 4 };
+    }),
+    links: () => new NetworkLinks([...usual, ...links]),
+    routesTo: () =>
+      routes
+        .map((text) => text.split(" "))
+        .map(([nic, prefix]) => ({ nic, prefix: Number(prefix) })),
+    recall: () => memory,
+  });
+}
+
+describe("the interface of an address", () => {
+  const memory = { place: { nic: "eth1", prefix: 24 } };
+  test.each([
+    [
+      "a VPN's route beside a link that is down",
+      { addresses: ["eth1 192.0.2.6/24"], routes: ["wg0 16"] },
+      "eth1",
+    ],
+    ["only a VPN's route", { addresses: ["wg0 10.9.0.6/32"], routes: ["wg0 16"] }, undefined],
+    ["a tunnel's own network", { addresses: ["wg0 192.0.2.6/24"], routes: ["wg0 24"] }, "wg0"],
+    [
+      "a wider network than the remembered one",
+      { addresses: ["eth0 192.0.0.6/16"], memory },
+      undefined,
+    ],
+    ["the same network on another interface", { addresses: ["eth0 192.0.2.6/24"], memory }, "eth0"],
+    [
+      "a bridge around the remembered interface",
+      { addresses: ["br0 192.0.2.6/23"], links: [port("eth1")], memory },
+      "br0",
+    ],
+    [
+      "the address already in place",
+      { addresses: [`lo ${IP}/32`, `eth1 ${IP}/32`], routes: ["eth0 24"] },
+      "eth1",
+    ],
+  ])("with %s", (_, state, nic) => {
+    expect(host(state).interfaceOf(IP)).toBe(nic);
+  });
+
+  test("an alternative name stands for the real one", () => {
+    const interfaces = host({ addresses: [`eth1 ${IP}/24`] });
+    expect(interfaces.find(IP, "enp0s18")?.nic).toBe("eth1");
+    expect(interfaces.placeOf({ ip: "192.0.2.9", nic: "enp0s18" })).toMatchObject({
+      nic: "eth1",
+      prefix: 24,
+    });
+  });
+
+  test("a bridge that has lost its only outer port is cut off", () => {
+    const interfaces = host({ links: BRIDGE, memory: { hadOuterPort: true } });
+    expect(interfaces.whyCutOff("br0")).toBe("br0 has no port that leads outside");
+  });
+});
+
+const hadOwn = { first: { ip: "192.0.2.6", isOwn: true } };
+test.each([
+  ["no address by design", {}, undefined],
+  [
+    "its address but no carrier",
+    { addresses: ["eth1 192.0.2.6/24"], links: [link("eth1", unplugged)] },
+    undefined,
+  ],
+  [
+    "neither address nor carrier",
+    { addresses: ["eth1 fe80::1/64"], links: [link("eth1", unplugged)] },
+    "eth1 has no carrier",
+  ],
+  [
+    "a lease that has ended",
+    { addresses: ["eth1 fd00::6/64"], memory: hadOwn },
+    "eth1 has lost its own address 192.0.2.6",
+  ],
+  ["a new lease", { addresses: ["eth1 192.0.2.7/24"], memory: hadOwn }, undefined],
+])("whether an interface with %s is given up", (_, state, why) => {
+  expect(host(state).whyGivenUp("eth1")).toBe(why);
+});
+
+test.each([
+  ["[main]\n# ignore-carrier=*", false],
+  ["[main]\nignore-carrier=*", true],
+  ["[main]\nignore-carrier=eth0", false],
+  ["[main]\nignore-carrier=*,except:interface-name:eth1", false],
+  ["[main]\n[device-a]\nmatch-device=interface-name:eth*\nignore-carrier=yes", true],
+  ["[main]\nignore-carrier=*\n[device]\nignore-carrier=no", false],
+])("NetworkManager with %j ignores the carrier: %p", (text, expected) => {
+  expect(ignoresCarrier(text, "eth1", "ethernet")).toBe(expected);
+});
+
+test.each([
+  [
+    "#KeepConfiguration=yes\nIgnoreCarrierLoss=3s",
+    ["KeepConfiguration=static", "IgnoreCarrierLoss=yes"],
+  ],
+  ["KeepConfiguration=yes\nConfigureWithoutCarrier = true", []],
+  [
+    "KeepConfiguration=static\nIgnoreCarrierLoss=yes\nKeepConfiguration=dhcp",
+    ["KeepConfiguration=static"],
+  ],
+])("networkd with %j lacks %j", (text, expected) => {
+  expect(lackingInNetworkd(text)).toEqual(expected);
+});

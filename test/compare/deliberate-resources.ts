@@ -206,6 +206,14 @@ export const resources: readonly Deliberate[] = [
     why: "While the link is down, the agent would report a successful stop and leave the address, which is then on two hosts.",
   },
   {
+    what: "`nic` of an address can be an alternative name of the interface.",
+    why: "The original's monitor misses the address, and its stop leaves it.",
+  },
+  {
+    what: "Without `nic`, the built-in address agents [ignore routes over tunnels](services.md#interfaces). With it, they are degraded and add nothing while NetworkManager waits for the carrier of that interface.",
+    why: "A VPN's route often covers the local network. NetworkManager would never restore the host's own address.",
+  },
+  {
     what: "The built-in agents, which run where resource-agents is not installed, lack `ARP_NETMASK` of IPaddr, and `arp_sender`, `send_arp_opts`, `clusterip_hash`, `mac`, `network_namespace` and `proto` of IPaddr2. `validate-all` refuses them; a start only warns, except for `network_namespace`. A cloned address needs `unique_clone_address` or `nic=lo`, and `nodad` is true by default.",
     why: "They announce addresses themselves, Linux has dropped CLUSTERIP, and a failover does not wait for the check for duplicates.",
   },

@@ -1,4 +1,5 @@
 /** docs/reference/limits.md states the limits that the code has. */
+
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { inputs, limitText } from "../../../lib/base/input-kinds.ts";
@@ -8,6 +9,7 @@ import { LINKS } from "../../../lib/corosync/conf/nodes.ts";
 import { MAX_SLOTS, NAME_FIELD_BYTES } from "../../../lib/sbd/disk.ts";
 import { CPG_NAME_MAX } from "../../../lib/wire/fields.ts";
 import { CMAP_NAME_MAX } from "../../../lib/wire/ipc/services-cmap.ts";
+import { MOST_SERVICE_ITEMS } from "../../../lib/wire/service-facts.ts";
 
 const count = (number: number) => number.toLocaleString("en-US");
 
@@ -30,6 +32,7 @@ const rows = [
   ["instances of a clone", count(limits.cloneInstances)],
   ["for each node", count(limits.cloneInstancesPerNode)],
   ["replicas of a bundle", count(limits.bundleReplicas)],
+  ["addresses of a service; likewise its units, and its checks", count(MOST_SERVICE_ITEMS)],
   ["chains of colocations", count(limits.colocationChains)],
   ["levels", count(limits.xmlDepth)],
   ["XPath", limitText(limits.xpathBytes)],

@@ -33,7 +33,11 @@ export function serving(
   options: Partial<WorldOptions> = {},
   seed = 1,
 ): Serving {
-  const stage = Stage.open("", options, seed);
+  const stage = Stage.open(
+    more.isStateless === false ? "property stonith-enabled=false" : "",
+    options,
+    seed,
+  );
   const hosts = new ServiceHosts(stage.world);
   const starts: string[] = [];
   // This replaces the audit of second copies, which knows nothing of a split that is accepted.

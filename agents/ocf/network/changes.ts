@@ -38,9 +38,12 @@ export function runIp(
 
 export function addAddresses(call: AgentCall, additions: readonly AddressAddition[]): string {
   const commands = additions.map(({ ip, prefix, broadcast, nic, label, options = [] }) => [
-    ...["address", "add", `${ip}/${prefix}`],
+    "address",
+    "add",
+    `${ip}/${prefix}`,
     ...(broadcast ? ["broadcast", broadcast] : []),
-    ...["dev", nic],
+    "dev",
+    nic,
     ...(label ? ["label", `${nic}:${label}`] : []),
     ...options,
   ]);

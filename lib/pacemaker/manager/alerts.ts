@@ -162,8 +162,8 @@ export class Alerts {
       const environment: Record<string, string> = { ...call.environment };
       for (const [variable, value] of Object.entries(variables)) {
         if (value === undefined) continue;
-        // With access rules, whoever has written the alert may be no administrator.
-        const text = context.isOutputPrivate ? withoutOutput(String(value)) : String(value);
+        // Nobody knows who reads a mailbox or a chat.
+        const text = withoutOutput(String(value));
         environment[`CRM_alert_${variable}`] = text;
         // For scripts that were written for ClusterMon.
         environment[`CRM_notify_${variable}`] = text;

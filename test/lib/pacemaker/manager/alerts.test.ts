@@ -82,6 +82,14 @@ describe("sent alerts", () => {
     expect(alert.environment.CRM_alert_timestamp).toMatch(/^year \d{4}$/);
   });
 
+  test("what a hook has printed is left out, also without access rules", () => {
+    const select = "<select><select_attributes/></select>";
+    const lone = new Lone({ stored: stored(`<alert id="a" path="/p">${select}</alert>`) }).join();
+    const exited = "the script has exited with 1";
+    lone.ask("attrd", `<x t="attrd" task="update" attr_name="c" attr_value="${exited}: Sesame"/>`);
+    expect(sent(lone).map((e) => e.environment["CRM_alert_attribute_value"])).toEqual([exited]);
+  });
+
   test("only selected attributes are reported", () => {
     const select =
       '<select><select_attributes><attribute id="x" name="ping"/></select_attributes></select>';

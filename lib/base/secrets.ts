@@ -151,14 +151,26 @@ function joined(places: readonly TextRange[]): readonly TextRange[] {
   return all;
 }
 
-function placesIn(name: string, value: string, isSecret: SecretTest): readonly TextRange[] {
+function passwordPlaces(name: string, value: string, isSecret: SecretTest): readonly TextRange[] {
   if (isSecret(name, value)) return [[0, value.length]];
   if (!/[\s=:@]/.test(value)) return [];
   const logins = CONNECTION_NAME.test(name) ? [BARE_LOGIN.exec(value)] : [];
   const unnamed = [...logins, ...UNNAMED.flatMap((pattern) => [...value.matchAll(pattern)])]
     .map((found) => found?.indices?.[1])
     .flatMap((place) => (place === undefined ? [] : [withoutQuotes(value, place)]));
-  const found = joined([...unnamed, ...namedPlaces(value, isSecret)].filter(([a, b]) => a < b));
+  return joined([...unnamed, ...namedPlaces(value, isSecret)].filter(([a, b]) => a < b));
+}
+
+/** Masks only what a name or a syntax marks as secret, and leaves the keys that are guessed in URLs. */
+export function maskPasswords(name: string, value: string): string {
+  return passwordPlaces(name, value, isSecretParameter).reduceRight(
+    (text, [start, end]) => text.slice(0, start) + SECRET_MASK + text.slice(end),
+    value,
+  );
+}
+
+function placesIn(name: string, value: string, isSecret: SecretTest): readonly TextRange[] {
+  const found = passwordPlaces(name, value, isSecret);
   return joined([...found, ...keysInUrls(name, value, found, SECRET_MASK)]);
 }
 

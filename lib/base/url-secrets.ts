@@ -8,22 +8,31 @@ const WEBHOOK_NAME = /recipient$|webhook/i;
 const WEBHOOK_URL = /[/.](web)?hooks?[/.]/i;
 /** A webhook's path is shown as far as it has only words that every such service uses. */
 const USUAL_PATH =
-  /^(?:\/+(?:(?:web)?hooks?|api|v\d+|services|alerts?|events?|notify|health|status|cluster|pacemaker)(?![^/]))*\/*/i;
+  /^(?:\/+(?:(?:web)?hooks?|api|v\d+|services|alerts?|events?|notify|health(?:z|check)?|readyz?|livez?|ping|metrics|status|cluster|pacemaker)(?![^/]))*\/*/i;
 const KEY_NAME = /^(k|sig|signature)$/i;
 /** It stands for a secret that another rule has found, so that a masked URL is divided as the real one. */
 const FOUND = "\0";
 
+const HEXADECIMAL = /^[\da-f]{8}[\da-f-]{8,}$/i;
+/** A collection, the version of an API, or the name of an id: `/zones/`, `/v3/`, `?id=`. */
+const BEFORE_ID =
+  /(?:s(?<!keys|tokens|secrets|pings|heartbeats)\/|\/v[\d.]+\/|id(?<!(?:app|sess|session|\bs)_?id)=)$/i;
+const CHANGE = /[a-z](?=\d|[A-Z](?![a-z]{2}))|[A-Z](?=\d)|\d(?=[A-Za-z])/g;
+
 /** Generated keys change often between digits, small letters and capitals. Words and versions do not. */
-const looksRandom = (text: string): boolean =>
-  text.length >= 10 &&
-  text.replace(/%\w\w/g, "%").split(/[a-z](?=[A-Z\d])|[A-Z](?=\d)|\d(?=[A-Za-z])/).length > 4;
+function looksRandom(text: string): boolean {
+  const plain = text.replace(/%\w\w/g, "%");
+  return text.length >= 10 && /[a-z\d]{8}/i.test(plain) && (plain.match(CHANGE)?.length ?? 0) > 3;
+}
 
 function placesInUrl(url: string, isWebhook: boolean, mask: string): readonly TextRange[] {
   const places: TextRange[] = [];
   const judge = (start: number, text: string, isKey = false): void => {
     // In a command, `$` begins a variable that has the key.
     if (text === "" || text.includes(FOUND) || text.startsWith("$")) return;
-    if (isKey || text.startsWith(mask) || looksRandom(text))
+    const isId =
+      !isWebhook && HEXADECIMAL.test(text) && BEFORE_ID.test(url.slice(places.at(-1)?.[1], start));
+    if (isKey || text.startsWith(mask) || (!isId && looksRandom(text)))
       places.push([start, start + text.length]);
   };
   const [, origin = "", path = "", query = ""] = /^(\w+:\/\/[^/?#]*)([^?#]*)([^#]*)/.exec(url)!;

@@ -7,6 +7,7 @@ import { typedMatches } from "../base/pattern.ts";
 import {
   isMasked,
   maskParameter,
+  maskPasswords,
   replaceSecrets,
   SECRET_MASK,
   secretsIn,
@@ -14,6 +15,7 @@ import {
 import {
   attr,
   COMMENT,
+  childrenOf,
   element,
   idOf,
   mapElements,
@@ -33,7 +35,7 @@ import { withoutComments } from "../pacemaker/cib/comments.ts";
 import { withSection } from "../pacemaker/cib/document.ts";
 import { configurationDifference } from "./difference.ts";
 import { RESOURCE_ELEMENTS } from "./language/group.ts";
-import { configurationOf, listObjects } from "./objects.ts";
+import { configurationOf, findObject, listObjects } from "./objects.ts";
 
 /** What a diff shows in place of a secret that has changed. */
 export const NEW_SECRET = `${SECRET_MASK} (new)`;
@@ -96,7 +98,38 @@ function signatureOf(el: XmlElement): string {
   return `${el.name}(${[...shown, ...rules.map(signatureOf)].join(" ")})`;
 }
 
-function slotsOf(root: XmlElement): readonly Slot[] {
+const withSettings = (el: XmlElement): string =>
+  [signatureOf(el), ...el.children.map(withSettings).sort()].join(" ");
+
+/** Webhooks at one provider look alike with their masks. These tell them apart, the surest first. */
+const RECIPIENT_TRAITS: readonly ((el: XmlElement) => string)[] = [
+  (el) => attr(el, "value") ?? "",
+  (el) => maskPasswords(el.name, attr(el, "value") ?? ""),
+  withSettings,
+  signatureOf,
+];
+
+/** Returns the position that each recipient of an alert has in `known`, as far as that is clear. */
+function recipientPositions(alert: XmlElement, known: XmlElement): ReadonlyMap<XmlElement, number> {
+  const before = findObject(known, idOf(alert))?.element;
+  const old = before ? childrenOf(before, "recipient") : [];
+  const positions = new Map<XmlElement, number>();
+  for (const trait of RECIPIENT_TRAITS) {
+    const taken = new Set(positions.values());
+    const free = [...old.keys()].filter((at) => !taken.has(at));
+    const open = childrenOf(alert, "recipient").filter((one) => !positions.has(one));
+    const byTrait = Map.groupBy(open, trait);
+    for (const [key, alike] of Map.groupBy(free, (at) => trait(old[at]!))) {
+      const given = byTrait.get(key) ?? [];
+      // If one is deleted, nothing says which.
+      if (given.length < alike.length) continue;
+      for (const [index, at] of alike.entries()) positions.set(given[index]!, at);
+    }
+  }
+  return positions;
+}
+
+function slotsOf(root: XmlElement, known: XmlElement): readonly Slot[] {
   const slots: Slot[] = [];
   const counts = new Map<string, number>();
   const visit = (element: XmlElement, path: string, exact: string): void => {
@@ -109,9 +142,10 @@ function slotsOf(root: XmlElement): readonly Slot[] {
       const exactPath = `${exact} ${name} ${count}`;
       slots.push({ element, attribute, name, value, path: `${path} ${name}`, exactPath });
     }
+    const positions = element.name === "alert" ? recipientPositions(element, known) : undefined;
     for (const inner of element.children) {
       if (RESOURCE_ELEMENTS.has(inner.name)) continue;
-      const step = inner.name === "nvpair" ? "" : signatureOf(inner);
+      const step = inner.name === "nvpair" ? "" : (positions?.get(inner) ?? signatureOf(inner));
       visit(inner, `${path} ${inner.name}`, `${exact} ${step}`);
     }
   };
@@ -119,16 +153,6 @@ function slotsOf(root: XmlElement): readonly Slot[] {
     visit(element, `${kind.word} ${id}`, `${kind.word} ${id}`);
   }
   return slots;
-}
-
-/** Webhooks at one provider look alike with their masks. If one is deleted, nothing says which. */
-function unclearRecipients(old: readonly Slot[], now: readonly Slot[]): readonly string[] {
-  const left = new Set(now.map(({ exactPath }) => exactPath));
-  const paths = old.flatMap(({ element, exactPath }) =>
-    element.name === "recipient" ? exactPath : [],
-  );
-  const alike = Map.groupBy(paths, (path) => path.replace(/\d+$/, ""));
-  return [...alike.values()].filter((all) => all.some((path) => !left.has(path))).flat();
 }
 
 /**
@@ -140,13 +164,11 @@ export function withValuesFrom(
   known: XmlElement,
   change: (name: string, value: string, known: string | undefined) => string,
 ): XmlElement {
-  const old = slotsOf(known);
+  const old = slotsOf(known, known);
   const exact = new Map(old.map(({ exactPath, value }) => [exactPath, value]));
   const similar = Map.groupBy(old, ({ path }) => path);
   const changed = new Map<XmlElement, (readonly [string, string])[]>();
-  const slots = root === known ? old : slotsOf(root);
-  for (const path of unclearRecipients(old, slots)) exact.delete(path);
-  for (const slot of slots) {
+  for (const slot of root === known ? old : slotsOf(root, known)) {
     const { element, attribute, name, value, path, exactPath } = slot;
     const [only, other] = new Set(similar.get(path)?.map((one) => one.value));
     const counterpart = exact.get(exactPath) ?? (other === undefined ? only : undefined);

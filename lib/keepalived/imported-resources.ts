@@ -1,6 +1,6 @@
 /** Collects resources and constraints in crm's language, with ids that are free and without passwords. */
 
-import { SECRET_PLACEHOLDER, secretsIn } from "../base/secrets.ts";
+import { maskPasswords, SECRET_PLACEHOLDER } from "../base/secrets.ts";
 import { visibleText } from "../base/visible-text.ts";
 import { freeId } from "../crm/language/ids.ts";
 import { SERVICE_MARK } from "../pacemaker/cib/meta.ts";
@@ -48,7 +48,8 @@ export class ImportedResources {
 
   primitive(part: Omit<ServicePart, "parameters">, sources: readonly OnHost[]): void {
     const printed = (entry: FileLine, name: string, value = ""): string => {
-      if (secretsIn(name, value).length === 0) return visibleText(value);
+      // A guess is no reason to print a command that does not run.
+      if (maskPasswords(name, value) === value) return visibleText(value);
       const command = `cibsecret set ${part.id} ${name} COMMAND`;
       this.remarks.add(entry, `${value} has a password. It works after: ${command}`, "act");
       return SECRET_PLACEHOLDER;

@@ -106,6 +106,12 @@ test("no password is printed", async () => {
   expect(err).toContain("cibsecret set c-check script");
 });
 
+test("a command with a URL that only looks secret is imported as it is", async () => {
+  const command = "curl http://127.0.0.1/hooks/alive";
+  const text = script("c", "", `"${command}"`) + instance("track_script { c }");
+  expect((await imported([text, text])).out).toContain(command);
+});
+
 test("includes are read from beside the host's file, or are named", async () => {
   const main = "include /etc/keepalived/d/*.conf\ninclude /opt/more.conf\ninclude gone.conf";
   const { out, err } = await imported([main], {

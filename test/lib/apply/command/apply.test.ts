@@ -238,6 +238,17 @@ describe("the keys of webhooks", () => {
     for (const url of URLS) expect(stored).toContain(url);
   });
 
+  test.each([
+    ["their URLs", "NAME attributes token=NAME", "NAME attributes token=******"],
+    ["their settings", "NAME attributes room=NAME", "****** attributes room=NAME"],
+  ])("stay with recipients that %s tell apart", async (_, real, masked) => {
+    const line = (form: string, ...names: readonly string[]): string =>
+      `alert chat /bin/true ${names.map((name) => `to { https://h/${form.replaceAll("NAME", name)} }`).join(" ")}`;
+    const own = open([line(real, "anna", "ben", "carl")]);
+    expect(await apply(own, [line(masked, "carl", "anna")])).toMatchObject({ exit: 0 });
+    expect((await own.configuration()).match(/anna|ben|carl/g)?.join()).toBe("carl,carl,anna,anna");
+  });
+
   test("are not guessed if one of two that look alike is deleted", async () => {
     const { err } = await apply(host, [alert(["https://ntfy.example.org/******"])]);
     expect(err).toContain("enter the real value");

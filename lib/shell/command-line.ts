@@ -10,6 +10,7 @@ import { pastedOptionText } from "../base/look-alikes.ts";
 import { originalVersions } from "../base/original-versions.ts";
 import { LAYOUT_FILE, layoutNamed } from "../base/text-layout.ts";
 import { versionLine } from "../base/version.ts";
+import { visibleLines } from "../base/visible-text.ts";
 import { helpText } from "../cli/help.ts";
 import type { Session, Tool, ToolResult } from "../cli/tool.ts";
 import { commandLines, physicalLines, unfinishedCommand, unquoted } from "../crm/language/lexer.ts";
@@ -64,7 +65,8 @@ function readCommandLine(tool: Tool, args: readonly string[]): CommandLine | Too
       const word = argument();
       const known = DISPLAYS.find((d) => d === word);
       if (known !== undefined) display = known;
-      else warnings += `ERROR: ${word} not valid (choose one from ${DISPLAYS.join(",")})\n`;
+      else
+        warnings += `ERROR: ${visibleLines(word)} not valid (choose one from ${DISPLAYS.join(",")})\n`;
     } else if (name === "-H" || name === "--history") history = argument();
     else if (name === "-X" || name === "--profile") warnings += ignoring(`${name} ${argument()}`);
     else if (name === "-R" || name === "--regression-tests") warnings += ignoring(name);
@@ -239,7 +241,7 @@ async function runCommandLine(
       text = await shell.ports.host.readText(line.file);
     } catch (error) {
       if (!(error instanceof CrmError)) throw error;
-      return { exit: Exit.invalidParameter, err: `ERROR: ${error.message}\n` };
+      return { exit: Exit.invalidParameter, err: `ERROR: ${visibleLines(error.message)}\n` };
     }
     return exitOf(shell, await runScript(shell, text), text);
   }

@@ -1,6 +1,7 @@
 /** The interactive shell: prompts, questions, and commands that Ctrl-C can stop (lib/crm/SHELL.md "The interactive shell"). */
 
 import { Interrupted } from "../base/error.ts";
+import { visibleLines } from "../base/visible-text.ts";
 import { LineJoiner } from "../crm/language/lexer.ts";
 import { cleanPastedLine } from "../crm/language/pasted.ts";
 import { explainError } from "../runtime/disk-error.ts";
@@ -40,7 +41,8 @@ export class InteractiveTerminal extends TypedInput implements Terminal {
     onUncaught((error) => {
       // After Ctrl-C, nobody waits any more for what the command had begun. Nothing else may end the shell either, because the user
       // would lose uncommitted changes.
-      if (!(error instanceof Interrupted)) this.err(`ERROR: ${explainError(error).text}\n`);
+      if (!(error instanceof Interrupted))
+        this.err(`ERROR: ${visibleLines(explainError(error).text)}\n`);
     });
     setTerminalMode("running");
     const history = new HistoryFile(process.env);

@@ -23,6 +23,13 @@ const isStop = (role: string | undefined): boolean => role?.toLowerCase() === "s
 export const usualSpelling = (name: string, value: string): string =>
   name === ROLE && value === SERVICE_STOP ? "Stopped" : value;
 
+const isServiceStop = (el: XmlElement): boolean =>
+  attr(el, "value") === SERVICE_STOP && attr(el, "name") === ROLE;
+
+/** Returns a configuration, or a part of one, as queries print it. Scripts look for `Stopped`. */
+export const withUsualSpelling = (root: XmlElement): XmlElement =>
+  mapElements(root, (el) => (isServiceStop(el) ? withAttr(el, "value", "Stopped") : el));
+
 /** Returns the value for another part when a service gets a meta-attribute. Its own stop stays. */
 export function valueForPart(part: XmlElement, name: string, value: string): string {
   if (name !== ROLE || !isStop(value)) return value;
@@ -50,7 +57,7 @@ export function withWholeStarts(before: XmlElement, after: XmlElement): XmlEleme
     if (service === undefined) return top;
     const role = roles.get(service);
     return mapElements(top, (el) => {
-      if (attr(el, "name") !== ROLE || attr(el, "value") !== SERVICE_STOP) return el;
+      if (!isServiceStop(el)) return el;
       return role === undefined ? undefined : withAttr(el, "value", role);
     });
   });

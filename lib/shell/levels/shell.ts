@@ -6,6 +6,7 @@
 import { CrmError, Interrupted, messageOf } from "../../base/error.ts";
 import { Exit, type ExitCode } from "../../base/exit.ts";
 import { TEXT_LAYOUTS, type TextLayout } from "../../base/text-layout.ts";
+import { visibleLines } from "../../base/visible-text.ts";
 import { columns } from "../../crm/agent-page.ts";
 import { commandNamed } from "../../crm/command-name.ts";
 import { splitWords } from "../../crm/language/lexer.ts";
@@ -225,7 +226,7 @@ export class Shell {
 
   private message(level: string, text: string): void {
     const number = this.line === undefined ? "" : `${this.line}: `;
-    this.terminal.err(`${level}: ${number}${text}\n`);
+    this.terminal.err(`${level}: ${number}${visibleLines(text)}\n`);
   }
 
   /** Runs `work` as if there were no user. Returns its result, and what it would have printed. */

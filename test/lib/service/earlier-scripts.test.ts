@@ -93,6 +93,20 @@ test.each([
   }
 });
 
+test("queries print the stop of a service's units as any other", async () => {
+  const host = new FileHost(EVERYWHERE);
+  await host.type("crm resource stop lb");
+  for (const query of ["crm configure show", "crm configure show xml", "crm_resource -q -r"])
+    expect((await host.type(`${query} lb-everywhere`)).out).toContain('="Stopped"');
+  const stored = host.files.get("cib.xml");
+  const { exit } = await host.type("apply --yes -", (await host.type("crm configure show")).out);
+  expect([exit, host.files.get("cib.xml")]).toEqual([0, stored]);
+});
+
+test("an error of crm does not control the terminal", async () => {
+  expect((await new FileHost().type("crm resource stop a\x1b[2J")).err).toContain("a\\x1b[2J");
+});
+
 test.each(SWITCHES)("an operator of the group can use %s and %s", async (stop, start) => {
   const host = new FileHost(EVERYWHERE, OPERATOR);
   const as = (user: string, line: string): Promise<ToolOutput> => {

@@ -17,12 +17,14 @@ const HEXADECIMAL = /^[\da-f]{8}[\da-f-]{8,}$/i;
 /** A collection, the version of an API, or the name of an id: `/zones/`, `/v3/`, `?id=`. */
 const BEFORE_ID =
   /(?:s(?<!keys|tokens|secrets|pings|heartbeats)\/|\/v[\d.]+\/|id(?<!(?:app|sess|session|\bs)_?id)=)$/i;
-const CHANGE = /[a-z](?=\d|[A-Z](?![a-z]{2}))|[A-Z](?=\d)|\d(?=[A-Za-z])/g;
+const CHANGE = /[a-z](?=\d|[A-Z](?![a-z]{3}))|[A-Z](?=\d)|\d(?=[A-Za-z])/g;
 
 /** Generated keys change often between digits, small letters and capitals. Words and versions do not. */
 function looksRandom(text: string): boolean {
   const plain = text.replace(/%\w\w/g, "%");
-  return text.length >= 10 && /[a-z\d]{8}/i.test(plain) && (plain.match(CHANGE)?.length ?? 0) > 3;
+  return (
+    text.length >= 10 && /[a-z\d]{8}|[A-Z]/.test(plain) && (plain.match(CHANGE)?.length ?? 0) > 3
+  );
 }
 
 function placesInUrl(url: string, isWebhook: boolean, mask: string): readonly TextRange[] {

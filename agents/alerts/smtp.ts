@@ -15,7 +15,9 @@ import {
 
 /** A mail about trouble must not wait for the cluster that has it. */
 const NAME_MS = 3000;
-/** A line of a mail has at most 998 bytes. The body has the whole text. */
+/** The bytes in a line of a mail (RFC 5322). Exim bounces a mail with more. */
+const LONGEST_LINE = 998;
+/** The subject fits into one line. The body has the whole text. */
 const LONGEST_SUBJECT = 900;
 
 async function clusterName({ run }: ProgramCall): Promise<string> {
@@ -39,6 +41,23 @@ function headerText(text: string): string {
   return pieces.map((piece) => `=?UTF-8?B?${Buffer.from(piece).toString("base64")}?=`).join("\n ");
 }
 
+/** Returns a line as quoted-printable (RFC 2045), in pieces that the mail reader joins again. */
+function quotedPrintable(line: string): string {
+  // A final dot could get a line of its own, which ends the mail for sendmail.
+  const quoted = line.replace(/[^ -<>-~]|[ .]$/gu, (one) =>
+    Buffer.from(one).toString("hex").toUpperCase().replace(/../g, "=$&"),
+  );
+  return (quoted.match(/.{1,75}(?<!=.?)/g) ?? []).join("=\n");
+}
+
+/** A body is encoded only if it has to be, because users' filters read it as it is. */
+function encodedBody(text: string): { readonly encoding: string; readonly body: string } {
+  const lines = text.split("\n");
+  return lines.every((line) => Buffer.byteLength(line) <= LONGEST_LINE)
+    ? { encoding: "8bit", body: text }
+    : { encoding: "quoted-printable", body: lines.map(quotedPrintable).join("\n") };
+}
+
 function address(what: string, text: string): string {
   if (!/\p{Cc}/u.test(text)) return text;
   throw new CrmError(`${what} "${text}" is not a mail address`);
@@ -53,6 +72,7 @@ export default defineAlert("a mail address", async (to, alert, call) => {
     "email_sender",
     call.env["email_sender"] || `hacluster@${nodeOs().hostname()}`,
   );
+  const { encoding, body } = encodedBody(variableLines(alert));
   const headers = [
     `From: ${sender}`,
     `To: ${address("the recipient", to)}`,
@@ -60,9 +80,9 @@ export default defineAlert("a mail address", async (to, alert, call) => {
     `Subject: ${headerText(`${alert["timestamp"] ?? ""} ${await clusterName(call)}: ${topic(alert)}`)}`,
     "MIME-Version: 1.0",
     "Content-Type: text/plain; charset=UTF-8",
-    "Content-Transfer-Encoding: 8bit",
+    `Content-Transfer-Encoding: ${encoding}`,
   ];
-  const stdin = `${headers.join("\n")}\n\n${variableLines(alert)}`;
+  const stdin = `${headers.join("\n")}\n\n${body}`;
   const done = await call.run([client, "-t", "-f", sender], { stdin, timeoutMs: DEADLINE_MS });
   checkDelivery(client, "a mail server such as postfix", done);
 });

@@ -30,13 +30,21 @@ function dateBytes({ timestamp_epoch, timestamp_usec = "0" }: Alert): string {
   return Buffer.from([...day, ...time]).toString("hex");
 }
 
+/** With one character that is not printable ASCII, snmptrapd shows a whole text as hex bytes. */
+function asciiText(text: string): string {
+  return text
+    .replaceAll("…", "...")
+    .replace(/[^ -~\t\n]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}
+
 function bindings(alert: Alert, env: Settings): readonly string[] {
   const absent = {
     s: env["trap_ignore_string"] || "n/a",
     i: env["trap_ignore_int32"] || "2147483647",
   };
   const objects = TRAP_OBJECTS.flatMap(([, variable, type], at) => {
-    return [`${OBJECTS_OID}.${at + 1}`, type, alert[variable] ?? absent[type]];
+    const value = alert[variable] ?? absent[type];
+    return [`${OBJECTS_OID}.${at + 1}`, type, variable === "desc" ? asciiText(value) : value];
   });
   const hasDate = isTrue(env["trap_add_hires_timestamp_oid"], true);
   return hasDate ? [...objects, DATE_OID, "x", dateBytes(alert)] : objects;

@@ -4,7 +4,8 @@ import { CrmError } from "../../lib/base/error.ts";
 import { nodeFs } from "../../lib/runtime/engine/builtin.ts";
 import { basicAuthorization, unreachableText, withoutLogin } from "../http.ts";
 import type { AgentProgram, ProgramCall } from "../program.ts";
-import { DEADLINE_MS, defineAlert, sentence } from "./alert.ts";
+import { DEADLINE_MS, defineAlert } from "./alert.ts";
+import { webhookBody } from "./webhook-bodies.ts";
 
 function headersFor(url: URL, env: ProgramCall["env"]): Record<string, string> {
   const authorization = env["webhook_authorization"] || basicAuthorization(url);
@@ -19,13 +20,12 @@ export function webhookAgent(deadlineMs: number): AgentProgram {
     if (url === null || !["http:", "https:"].includes(url.protocol)) {
       throw new CrmError("the recipient is not an http or https URL");
     }
-    const { recipient: _, ...event } = alert;
     const authority = env["webhook_ca_file"];
     const signal = AbortSignal.timeout(deadlineMs);
     const answer = await fetch(withoutLogin(url), {
       method: "POST",
       headers: headersFor(url, env),
-      body: JSON.stringify({ text: sentence(alert), ...event }),
+      body: webhookBody(env["webhook_format"] || "event", alert),
       // A redirection would turn the request into a GET, or hand the event to another host.
       redirect: "manual",
       signal,

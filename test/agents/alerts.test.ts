@@ -109,6 +109,24 @@ test("a mail has the event in its subject, where no text can add a header", asyn
   );
 });
 
+test("a mail with a long line is sent in short ones, and loses nothing", async () => {
+  const endings = Array.from({ length: 75 }, (_, more) => `${"x".repeat(1000 + more)}.`);
+  for (const desc of ["ö".repeat(500), "a=3D… 😀 ".repeat(300), ...endings]) {
+    const { stdin } = (await send(smtp, "a@b", { kind: "service", desc })).delivered[0];
+    const [head, body] = stdin.split("\n\n");
+    expect(head).toEndWith("Content-Transfer-Encoding: quoted-printable");
+    expect(head).not.toMatch(/^.{999}/m);
+    expect(body).not.toMatch(/^.{77}|^\.$| $|=(?![\dA-F]{2}|$)|[^ -~\n]/m);
+    const text = decodeURIComponent(body.replaceAll("=\n", "").replaceAll("=", "%"));
+    expect(text).toStartWith(`CRM_alert_desc=${desc}\n`);
+  }
+});
+
+test("the description in a trap is ASCII", async () => {
+  const { delivered } = await send(snmp, "host", { kind: "service", desc: "köln…" });
+  expect(delivered[0].argv).toContain("k\\u00f6ln...");
+});
+
 test("a trap has all nine objects, and the time", async () => {
   const timestamp_epoch = String(new Date(2023, 10, 14, 22, 13, 20).getTime() / 1000);
   const { delivered } = await send(snmp, "host", {
@@ -170,6 +188,43 @@ test("the webhook posts JSON, follows no redirection, gives up, and keeps its UR
     timestamp: "12:00",
   };
   expect(got).toEqual([[`Basic ${btoa("u:p@")}`, body]]);
+});
+
+test("each chat service gets its own body, in which text stays text", async () => {
+  let got = "";
+  await using server = Bun.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    fetch: async (request) => {
+      got = await request.text();
+      return new Response();
+    },
+  });
+  const post = (webhook_format: string, desc: string) =>
+    send(webhookAgent(20_000), server.url.href, { kind: "service", desc }, { webhook_format });
+  const [plain, text] = ["<!channel> & *a*", "&lt;!channel&gt; &amp; *a*"];
+  const card = { sections: [{ widgets: [{ textParagraph: { text } }] }] };
+  const content = {
+    $schema: "http://adaptivecards.io/schemas/adaptive-card.json",
+    type: "AdaptiveCard",
+    version: "1.2",
+    body: [{ type: "RichTextBlock", inlines: [{ type: "TextRun", text: plain }] }],
+  };
+  const contentType = "application/vnd.microsoft.card.adaptive";
+  for (const [format, body] of Object.entries({
+    slack: { text, mrkdwn: false, unfurl_links: false, unfurl_media: false },
+    "google-chat": { fallbackText: plain, cardsV2: [{ cardId: "alert", card }] },
+    teams: { type: "message", attachments: [{ contentType, contentUrl: null, content }] },
+  })) {
+    await post(format, plain);
+    expect(JSON.parse(got)).toEqual(body);
+    await post(format, "😀&".repeat(9000));
+    expect(got).toContain("…");
+    expect(Buffer.byteLength(got)).toBeLessThan(28_000);
+  }
+  await post("teams", "{{DATE(2017-02-14T06:00:00Z)}}");
+  expect(got).toContain("{{ DATE");
+  expect((await post("irc", plain)).err).toContain('webhook_format="irc" is unknown: use one of');
 });
 
 const noOpenssl = whyNoPackages(["openssl"]);

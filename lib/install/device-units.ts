@@ -1,5 +1,6 @@
 /** The services of the quorum device: its client for the nodes, and its server for a host outside the clusters. */
 
+import { NO_START_LIMIT, slowingDown } from "./restart-limits.ts";
 import { scriptWords } from "./script-words.ts";
 import { deviceSettingsFiles, environmentLines, loadSettings } from "./service-settings.ts";
 
@@ -15,6 +16,7 @@ Documentation=man:corosync-qdevice(8)
 ConditionKernelCommandLine=!nocluster
 Requires=corosync.service
 After=corosync.service network-online.target
+${NO_START_LIMIT}
 
 [Service]
 Type=notify
@@ -73,6 +75,7 @@ Description=Corosync Qdevice Network daemon (Quorate)
 Documentation=man:corosync-qnetd(8)
 Wants=network-online.target
 After=network-online.target
+${NO_START_LIMIT}
 
 [Service]
 Type=notify
@@ -81,6 +84,7 @@ ExecStart=${programs}/corosync-qnetd -f $COROSYNC_QNETD_OPTIONS
 RuntimeDirectory=corosync-qnetd
 Restart=on-failure
 RestartSec=1s
+${slowingDown("corosync-qnetd")}
 # The certificates of the original can belong to its user, coroqnetd.
 CapabilityBoundingSet=CAP_DAC_READ_SEARCH
 SystemCallFilter=~open_by_handle_at

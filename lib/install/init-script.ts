@@ -6,8 +6,9 @@
 import { COROSYNC_RUN_FOLDER, MANAGER_ENVIRONMENT } from "../base/manager-environment.ts";
 import { SHUTDOWN_WAITS_KEY } from "../corosync/conf/keys.ts";
 import { DEFAULT_CONF_PATH, missingConfText } from "../corosync/conf/path.ts";
+import { GIVING_UP_COROSYNC, NO_START_LIMIT, slowingDown } from "./restart-limits.ts";
 import { sbdFunctions } from "./sbd-service.ts";
-import { scriptWords } from "./script-words.ts";
+import { END_IF_REMOVED, scriptWords } from "./script-words.ts";
 import {
   AFTER_WHAT_AGENTS_NEED,
   environmentLines,
@@ -35,7 +36,6 @@ show_waiting() {
 start() {
     printf 'Starting Corosync Cluster Engine (corosync): '
     if running; then echo '[  OK  ]'; show_waiting; return 0; fi
-    [ -x "$daemon" ] || { echo '[FAILED]'; echo "$daemon is not installed" >&2; return 5; }
     start_sbd || { echo '[FAILED]'; return 1; }
     if "$daemon" --respawn $COROSYNC_OPTIONS $OPTIONS "$@" < /dev/null; then echo '[  OK  ]'; return 0; fi
     echo '[FAILED]'
@@ -115,6 +115,8 @@ pidfile=/run/corosync.pid
 PATH=${programs}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 export PATH
 
+${END_IF_REMOVED}
+
 # Environment variables for the daemons and agents, such as PCMK_debug=yes.
 ${loadSettings(programs)}
 
@@ -181,6 +183,8 @@ daemon=${programs}/pacemakerd
 PATH=${programs}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 export PATH
 
+${END_IF_REMOVED}
+
 ${loadSettings(programs)}
 
 running() {
@@ -230,8 +234,7 @@ Wants=network-online.target
 Requires=quorate-sbd.service
 After=network-online.target quorate-sbd.service
 ${AFTER_WHAT_AGENTS_NEED}
-StartLimitIntervalSec=10min
-StartLimitBurst=5
+${NO_START_LIMIT}
 
 [Service]
 Type=notify
@@ -240,6 +243,7 @@ ExecCondition=/bin/sh -c '${NEEDS_CONF}'
 ExecStart=${programs}/corosync -f $COROSYNC_OPTIONS
 ExecStartPost=-/bin/sh -c 'if rm ${FIRST_START} 2> /dev/null && systemctl -q is-enabled pacemaker; then systemctl start --no-block pacemaker; fi'
 ExecStopPost=-/bin/sh -c '[ $$SERVICE_RESULT = success ] || [ ! -e ${MANAGER_ENVIRONMENT} ] || systemctl stop --no-block pacemaker'
+${GIVING_UP_COROSYNC}
 RuntimeDirectory=${COROSYNC_RUN_FOLDER}
 ${SPARING_SERVICES}
 TimeoutStopSec=60min
@@ -255,11 +259,6 @@ WantedBy=multi-user.target
 `;
 }
 
-/** Has a line for each failure of the manager that came within a minute of the one before. */
-const FAILURES = "/run/pacemaker.failures";
-/** A manager that keeps failing holds up the other nodes with each join, so from the fourth time on, it waits. */
-const SLOW_DOWN = `find ${FAILURES} -mmin +1 -delete 2> /dev/null; echo >> ${FAILURES}; [ $$(wc -l < ${FAILURES}) -lt 4 ] || sleep 10`;
-
 /**
  * Returns pacemaker.service. As with corosync's own child, a manager that fails is always started again. One that hangs is killed by
  * corosync (lib/corosync/supervisor.ts): `WatchdogSec` would also kill a healthy one after a pause of the machine.
@@ -273,14 +272,14 @@ ${AFTER_WHAT_AGENTS_NEED}
 Requires=corosync.service
 ConditionKernelCommandLine=!nocluster
 ConditionPathExists=/etc/corosync/corosync.conf
-StartLimitIntervalSec=0
+${NO_START_LIMIT}
 
 [Service]
 Type=notify
 ${environmentLines(programs, "/run/pacemaker.env")}
 EnvironmentFile=-${MANAGER_ENVIRONMENT}
 ExecStart=${programs}/pacemakerd -f
-ExecStopPost=-/bin/sh -c '[ $$SERVICE_RESULT = success ] || { ${SLOW_DOWN}; }'
+${slowingDown("pacemaker")}
 ${SPARING_SERVICES}
 NotifyAccess=main
 SuccessExitStatus=100

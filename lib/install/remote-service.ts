@@ -1,4 +1,5 @@
 /** The service pacemaker_remote, with the name that it has in the packages of the originals: its LSB script and its systemd unit. */
+import { NO_START_LIMIT, slowingDown } from "./restart-limits.ts";
 import { scriptWords } from "./script-words.ts";
 import {
   AFTER_WHAT_AGENTS_NEED,
@@ -68,6 +69,7 @@ Wants=network-online.target
 After=network-online.target
 ${AFTER_WHAT_AGENTS_NEED}
 Conflicts=pacemaker.service
+${NO_START_LIMIT}
 
 [Service]
 Type=notify
@@ -76,6 +78,7 @@ ExecStart=${programs}/pacemaker-remoted
 ${SPARING_SERVICES}
 TimeoutStopSec=30min
 Restart=on-failure
+${slowingDown("pacemaker_remote")}
 TasksMax=infinity
 LimitCORE=infinity
 

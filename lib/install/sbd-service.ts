@@ -2,6 +2,7 @@
  * How sbd starts and stops with the cluster. It comes first, so that the other nodes can fence this one before it runs anything, and
  * ends last. Without disks in its settings, it has nothing to do.
  */
+import { NO_START_LIMIT } from "./restart-limits.ts";
 
 /** The files in which SBD_DEVICE names the shared disks. */
 const SBD_SETTINGS_FILES = ["/etc/sysconfig/sbd", "/etc/default/sbd"];
@@ -64,6 +65,7 @@ Wants=sbd.service
 ${AFTER_DISKS} sbd.service
 Before=corosync.service
 PartOf=corosync.service
+${NO_START_LIMIT}
 
 ${serviceSection(programs, `/bin/sh -c '${start}'`)}`;
 }
@@ -86,6 +88,7 @@ Before=corosync.service pacemaker.service pacemaker_remote.service dlm.service
 PartOf=${owner}
 RefuseManualStart=yes
 RefuseManualStop=yes
+${NO_START_LIMIT}
 
 ${serviceSection(programs)}${name === "sbd" ? ONLY_IF_USED : ""}
 [Install]

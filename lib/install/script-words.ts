@@ -1,4 +1,9 @@
-/** The end of the simple LSB scripts: what each word on their command line does. */
+/** Parts of the LSB scripts: what each word on their command line does. */
+
+/** A removed package leaves its scripts enabled, and they must not fail (Debian Policy 9.3.2). */
+export const END_IF_REMOVED = `[ -x "$daemon" ] || case $1 in
+    start | stop | *restart | *reload) echo "$daemon is not installed"; exit 0 ;;
+esac`;
 
 /**
  * Returns the lines that call the shell functions `start` and `stop`.

@@ -6,7 +6,7 @@ const DAEMON_FOLDERS = ["/usr/lib/pacemaker", "/usr/libexec/pacemaker"];
 
 /** It has a namesake in DLM's package, which stays installed; dlm_controld runs the first one in its search path. */
 export const DLM_TOOL = "dlm_stonith";
-const DLM_TOOL_FOLDER = "/usr/local/sbin";
+export const DLM_TOOL_FOLDER = "/usr/local/sbin";
 
 /** Returns the paths of a tool in the originals' packages. */
 function originalPaths(tool: string): readonly string[] {

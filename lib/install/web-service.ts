@@ -1,4 +1,5 @@
 /** What `quorate web` needs on a host: its systemd unit, and the rules for logins. */
+import { NO_START_LIMIT } from "./restart-limits.ts";
 
 /** The folder with the key of the page's certificate, and with tokens. */
 export const WEB_FOLDER = "/etc/quorate";
@@ -12,6 +13,7 @@ export function webUnit(programs: string): string {
 Description=Page and HTTP API of the cluster (Quorate)
 Documentation=man:quorate-web(8)
 After=network.target
+${NO_START_LIMIT}
 
 [Service]
 Type=notify

@@ -1,4 +1,5 @@
 /** Detects systemd, and notifies it of the state of a service with `Type=notify`. */
+import { lazy } from "../base/lazy.ts";
 import { nodeFs } from "./engine/builtin.ts";
 import { fileExists, kernelText } from "./ffi/file.ts";
 
@@ -26,7 +27,8 @@ export function unitOf(pid: number | "self"): string {
   return /\/([^/\n]+\.service)$/m.exec(groups)?.[1] ?? "";
 }
 
-export const ownUnit = (): string => unitOf("self");
+/** Returns this process's service. The first answer stays, also if it leaves that control group. */
+export const ownUnit: () => string = lazy(() => unitOf("self"));
 
 /** True if what this process writes to stderr goes to systemd's journal, which also gets what goes to syslog. */
 export function isStderrJournal(): boolean {

@@ -22,7 +22,7 @@ describe.skipIf(skip !== undefined)("after crm cluster init", () => {
     lab = Lab.open(`own${process.pid}`, "1", "--root", debianSystem(), "--bind", dirname(BINARY));
     await until("systemctl is-active multi-user.target");
     await must(`set -e; ${BINARY} install --systemd; cd /etc/systemd/system; mkdir corosync.service.d
-      printf '[Unit]\\nStartLimitBurst=50\\n[Service]\\nEnvironment=OF_DROP_IN=1\\n' > corosync.service.d/own.conf; systemctl daemon-reload
+      printf '[Service]\\nEnvironment=OF_DROP_IN=1\\n' > corosync.service.d/own.conf; systemctl daemon-reload
       ha-cluster-init -y -u --no-overwrite-sshkey; crm -w configure primitive d ocf:pacemaker:Dummy params state=/run/d`);
   });
   afterAll(() => lab?.down());
@@ -76,6 +76,31 @@ describe.skipIf(skip !== undefined)("after crm cluster init", () => {
       await until(`${RUNS} && ${IN_UNIT}`);
     },
   );
+
+  test("no number of starts by hand locks the node out, not even of those that fail", async () => {
+    await must(`cd /etc/corosync; cp corosync.conf good; echo '}' >> corosync.conf
+      for n in 1 2 3 4 5 6; do systemctl restart corosync && exit 1; done; mv good corosync.conf`);
+    for (let starts = 0; starts < 6; starts++) await must("systemctl restart corosync");
+    await until(`${RUNS} && ${IN_UNIT}`);
+  });
+
+  test("corosync stays down after its fifth crash, until it is started by hand", async () => {
+    for (let crashes = 0; crashes < 5; crashes++) {
+      await until("systemctl is-active corosync");
+      await must("systemctl kill --kill-who=main -s KILL corosync; sleep 1");
+    }
+    await until("journalctl -u corosync | grep 'crashed five times'");
+    await must("sleep 12; systemctl is-failed corosync && systemctl start corosync");
+    await until(`${RUNS} && ${IN_UNIT}`);
+  });
+
+  test("a corosync in the root control group still uses the manager's unit", async () => {
+    await must(`set -e; systemctl stop corosync; cd /etc/corosync; cp corosync.conf good
+      printf 'system {\\nmove_to_root_cgroup: yes\\n}\\n' >> corosync.conf; systemctl start corosync`);
+    await until(`${RUNS} && ${IN_UNIT} && grep -x 0::/ /proc/$(pidof corosync)/cgroup`);
+    await must("cd /etc/corosync; mv good corosync.conf; systemctl restart corosync");
+    await until(RUNS);
+  });
 
   test("check says when the cluster would not return, and either unit is enough for that", async () => {
     expect(await must("crm cluster disable; quorate check; true")).toContain(

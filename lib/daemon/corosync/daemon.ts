@@ -36,7 +36,7 @@ import { type IpcServer, serveIpc } from "../../runtime/ipc/server.ts";
 import { beKilledLast, withKillableChildren } from "../../runtime/oom.ts";
 import { PACEMAKERD_PID_FILE, signalDaemon } from "../../runtime/pidfile.ts";
 import { debugSignals, onSignals, onUncaught, REOPEN_SIGNAL } from "../../runtime/signals.ts";
-import { childEnvironment } from "../../runtime/systemd.ts";
+import { childEnvironment, ownUnit } from "../../runtime/systemd.ts";
 import { daemonCommand } from "../../runtime/tools-folder.ts";
 import { UserDirectory } from "../../runtime/user-directory.ts";
 import { FieldReader } from "../../wire/fields.ts";
@@ -193,6 +193,8 @@ function raisePriority({
   if (!lockProcess()) {
     warnings.push("Could not lock the program in memory: the token may be late when memory is low");
   }
+  // In the root control group, the unit can no longer be found out.
+  ownUnit();
   if (leave === "yes" && !moveToRootGroup()) {
     warnings.push("Could not move to the root control group");
   }

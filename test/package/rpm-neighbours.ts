@@ -20,6 +20,10 @@ systemctl disable sbd
 %files
 ${UNIT}`,
   ],
+  dlm: [
+    "",
+    "%install\ninstall -D /dev/null %{buildroot}/usr/sbin/dlm_controld\n%files\n/usr/sbin/dlm_controld",
+  ],
   "pacemaker-schemas": [""],
   "pacemaker-libs": ["Requires: pacemaker-schemas = 1-1"],
   "pcs-0-11": [
@@ -58,6 +62,8 @@ export async function replaceRpms(packages: Packages): Promise<void> {
         if rpm --install ${folder}/sbd.rpm || rpm --upgrade ${folder}/sbd.rpm; then exit 1; fi
         rpm --query quorate; test "$(crm options text-layout)" = 4.4.1
         systemctl is-enabled sbd
+        rpm --query --licensefiles quorate | grep LICENSE
+        test ! -L /usr/local/sbin/dlm_stonith; rpm --install ${folder}/dlm.rpm
         test "$(command -v dlm_stonith)" = /usr/local/sbin/dlm_stonith; test ! -e /usr/sbin/dlm_stonith`,
       );
       await configure(lab);
@@ -66,7 +72,7 @@ export async function replaceRpms(packages: Packages): Promise<void> {
       await onAll(
         lab,
         packages,
-        "rpm --erase --nodeps quorate && ! find /etc/systemd/system -name 'sbd*' | grep .",
+        "rpm --erase --nodeps quorate && test ! -L /usr/local/sbin/dlm_stonith && ! find /etc/systemd/system -name 'sbd*' | grep .",
       );
     });
   } finally {

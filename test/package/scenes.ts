@@ -6,6 +6,7 @@ import { commandsOf } from "../e2e/manual.ts";
 import { settingsFor } from "../matrix.ts";
 import type { Packages } from "./builds.ts";
 import { debianSystem, derivedSystem, ORIGINALS } from "./debian.ts";
+import { useDpkg } from "./dpkg.ts";
 import { installCommand } from "./manual.ts";
 import { replaceRpms } from "./rpm-neighbours.ts";
 import { check } from "./run.ts";
@@ -301,7 +302,7 @@ async function useRpm(packages: Packages): Promise<void> {
   await onDebian(packages, 2, async (lab) => {
     const first = lab.hosts[0]!;
     const rpm = (words: string) => onAll(lab, packages, `rpm ${words}`);
-    await onAll(lab, packages, "apt-get install rpm");
+    await onAll(lab, packages, "apt-get install rpm; touch /usr/sbin/dlm_controld");
     await rpm(`--install --nodeps ${released.rpm}`);
     await startCluster(lab, packages);
     const daemons = "pidof corosync pacemakerd";
@@ -316,6 +317,7 @@ async function useRpm(packages: Packages): Promise<void> {
       "an upgrade does not say how it goes on",
     );
     check((await lab.must(first, daemons)) === running, "an upgrade restarted the cluster");
+    await lab.must(first, "test -x /usr/local/sbin/dlm_stonith");
     await rpm("--verify --nodeps quorate");
     await lab.must(first, "/usr/libexec/pacemaker/pacemaker-fenced metadata");
     for (const words of [`--oldpackage ${folder}/${released.rpm}`, `${folder}/${current.rpm}`])
@@ -356,6 +358,7 @@ async function updateLibrary(packages: Packages): Promise<void> {
 export const scenes: Readonly<Record<string, (packages: Packages) => Promise<void>>> = {
   "the first cluster of the guide": firstCluster,
   "install, start, remove and purge": installAndRemove,
+  "install over corosync, reconfigure and remove with dpkg alone": useDpkg,
   "upgrade a running cluster from the latest release node by node, and downgrade it":
     upgradeAndDowngrade,
   "install, upgrade and remove the RPM package": useRpm,

@@ -8,6 +8,7 @@ import type { DirectoryStep, InstallStep } from "../steps.ts";
 import { DLM_TOOL } from "../tool-links.ts";
 import { aptSteps } from "./apt-guard.ts";
 import { withStoredAgents } from "./shared-agents.ts";
+import { spareUnitSteps } from "./spare-units.ts";
 import { UNIT_FOLDER } from "./unit-scripts.ts";
 
 export interface PackageOptions {
@@ -48,12 +49,15 @@ u ${CLUSTER_USER} -:${CLUSTER_GROUP} "Cluster manager" ${CLUSTER_HOME}
 `;
 }
 
-function foldersFile(steps: readonly InstallStep[]): string {
-  const lines = dataFolders(steps).map((folder) =>
-    ["d", folder.path, `0${folder.mode.toString(8)}`, ownerOf(folder), folder.group ?? "root"].join(
-      " ",
-    ),
-  );
+/** The .deb's tmpfiles.d file for systemd before 252, which rejects the prefix ":". */
+export const OLDER_FOLDERS_FILE = "/usr/lib/quorate/tmpfiles-before-252.conf";
+
+/** @param prefix with ":", a folder that exists keeps its mode and owner, as dpkg-statoverride needs */
+function foldersFile(steps: readonly InstallStep[], prefix: ":" | ""): string {
+  const lines = dataFolders(steps).map((folder) => {
+    const rights = [`0${folder.mode.toString(8)}`, ownerOf(folder), folder.group ?? "root"];
+    return ["d", folder.path, ...rights.map((right) => prefix + right)].join(" ");
+  });
   return `# The directories of the cluster's daemons\n${lines.join("\n")}\n`;
 }
 
@@ -75,6 +79,8 @@ export function packageSteps(options: PackageOptions): readonly InstallStep[] {
   );
   const steps = installSteps({
     ...options,
+    // RPM cannot divert DLM's program, so its scripts make that link (rpm.ts).
+    tools: options.tools.filter((name) => isDebian || name !== DLM_TOOL),
     documents: Object.fromEntries(documents),
     init: isDebian ? "both" : "systemd",
     isDiverted: isDebian,
@@ -92,11 +98,13 @@ export function packageSteps(options: PackageOptions): readonly InstallStep[] {
     ...(isDebian ? withStoredAgents(steps) : steps).map((step) =>
       step.kind === "link" ? { ...step, target: relativeTarget(step.path, step.target) } : step,
     ),
-    ...(isDebian ? aptSteps() : []),
+    ...(isDebian
+      ? [...aptSteps(), ...spareUnitSteps(steps), file(OLDER_FOLDERS_FILE, foldersFile(steps, ""))]
+      : []),
     { kind: "directory", path: "/usr/lib/sysusers.d", mode: 0o755, removal: "never" },
     file("/usr/lib/sysusers.d/quorate.conf", accountsFile()),
     { kind: "directory", path: "/usr/lib/tmpfiles.d", mode: 0o755, removal: "never" },
-    file("/usr/lib/tmpfiles.d/quorate.conf", foldersFile(steps)),
+    file("/usr/lib/tmpfiles.d/quorate.conf", foldersFile(steps, isDebian ? ":" : "")),
   ];
 }
 

@@ -7,7 +7,7 @@ import { CLUSTER_GROUP, CLUSTER_HOME, CLUSTER_USER } from "../layout.ts";
 import type { InstallStep } from "../steps.ts";
 import { DLM_TOOL } from "../tool-links.ts";
 import { APT_FILES } from "./apt-guard.ts";
-import { dataFolders, ownerOf, ownFolders } from "./contents.ts";
+import { dataFolders, OLDER_FOLDERS_FILE, ownerOf, ownFolders } from "./contents.ts";
 import { DUMMIES } from "./dummies.ts";
 import {
   conflictingDebianPackages,
@@ -18,6 +18,7 @@ import {
   UPGRADE_HINT,
 } from "./facts.ts";
 import { agentDiversions } from "./shared-agents.ts";
+import { RESTORE_UNITS } from "./spare-units.ts";
 import {
   DROP_IDLE_SBD,
   DROP_LAYOUT,
@@ -130,12 +131,28 @@ ${hostCheck}
 [ -n "$1" ] || exit 0
 ${diversion("add")}
 ${NOTE_SBD}
+# The init scripts of a removed package count as active units, whose start would do nothing.
+if [ "$1" = install ] && [ -d /run/systemd/system ] && [ ! -e /usr/sbin/corosync ]; then
+    for unit in pacemaker.service corosync.service; do
+        if grep -qs '^daemon=/usr/sbin/' "/etc/init.d/\${unit%.*}" &&
+            [ "$(systemctl show --value -p SubState $unit)" = exited ]; then
+            deb-systemd-invoke stop $unit || :
+        fi
+    done
+fi
 `;
 }
 
 /** Tutorials edit this file. As a conffile, it would collide with one that the originals have left. */
 const DEFAULTS = "/etc/default/corosync";
 const DEFAULTS_TEXT = "# Variables for corosync, such as COROSYNC_OPTIONS.";
+
+/** A file of this name takes the place of the package's in /usr/lib/tmpfiles.d. */
+const FOLDERS_LINK = "/etc/tmpfiles.d/quorate.conf";
+const LINK_OLDER_FOLDERS = `systemd=$(dpkg-query -Wf '\${Version}' systemd 2> /dev/null || :)
+if dpkg --compare-versions "$systemd" lt-nl 252~; then
+    ln -s ${OLDER_FOLDERS_FILE} ${FOLDERS_LINK} 2> /dev/null || :
+fi`;
 
 /** Creates the accounts and gives them their folders, unless the administrator has chosen other owners. Starts nothing. */
 function postinst(steps: readonly InstallStep[]): string {
@@ -154,6 +171,8 @@ own() {
 }
 
 ${agentDiversions(steps).add}
+${RESTORE_UNITS}
+${LINK_OLDER_FOLDERS}
 
 if [ "$1" = configure ]; then
     # As Debian's packages do. A host that has a cluster keeps what its administrator has chosen.
@@ -180,7 +199,9 @@ ${folders}    # The packages of the originals mask their units when they are rem
     update-rc.d corosync defaults-disabled > /dev/null
     update-rc.d pacemaker defaults-disabled > /dev/null
     if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi
-    if [ -n "$2" ] && corosync --pid > /dev/null 2>&1; then
+    # dpkg-reconfigure also comes here, without a new program.
+    if [ -n "$2" ] && pid=$(corosync --pid 2> /dev/null) &&
+        [ "$(readlink "/proc/$pid/exe")" != "$(readlink -f /usr/sbin/corosync)" ]; then
         echo "${UPGRADE_HINT}"
     fi
     # The originals delete the directories that are now ours.
@@ -205,6 +226,7 @@ if [ "$1" = remove ]; then
     rm -f ${guardPath("*")}
 fi
 ${agentDiversions(steps).remove}
+if [ "$(readlink ${FOLDERS_LINK})" = ${OLDER_FOLDERS_FILE} ]; then rm ${FOLDERS_LINK}; fi
 `;
 
 /** Deletes the data, unless the originals are back and use it. */

@@ -4,6 +4,7 @@ import { OLDEST_GLIBC, PROGRAM_FILE, PROGRAM_LINK } from "../../base/platform.ts
 import { guardPath } from "../../pacemaker/systemd/guard.ts";
 import { CLUSTER_GROUP, CLUSTER_HOME, CLUSTER_USER } from "../layout.ts";
 import type { InstallStep } from "../steps.ts";
+import { DLM_TOOL, DLM_TOOL_FOLDER } from "../tool-links.ts";
 import { ownerOf, ownFolders } from "./contents.ts";
 import {
   DESCRIPTION,
@@ -49,6 +50,9 @@ function changelogDate(time: Date): string {
   return [weekday.replace(",", ""), month, day, year].join(" ");
 }
 
+/** rpm installs the files in this folder even where it leaves out documents. */
+export const LICENSE_FOLDER = "/usr/share/licenses/quorate";
+
 /** Returns the lines of %files. */
 function fileList(steps: readonly InstallStep[]): string {
   const folders = ownFolders(steps).map(
@@ -84,6 +88,16 @@ const KEEP_PROGRAM = `if [ -f /usr${PROGRAM_LINK} ] && [ ! -e /usr${PROGRAM_FILE
     mkdir -p "$(dirname /usr${PROGRAM_FILE})" && ln /usr${PROGRAM_LINK} /usr${PROGRAM_FILE}
 fi`;
 
+const DLM_LINK = `${DLM_TOOL_FOLDER}/${DLM_TOOL}`;
+/**
+ * A package may own nothing in /usr/local, but only there does our dlm_stonith come before DLM's.
+ * So scripts make the link, on hosts with DLM. Up to 0.4.0 it was a file of the package, which an
+ * upgrade deletes; a trigger brings it back at once.
+ */
+const LINK_FOR_DLM = `if [ -e /usr/sbin/dlm_controld ] && [ ! -e ${DLM_LINK} ]; then
+    mkdir -p ${DLM_TOOL_FOLDER} && ln -sf /usr${PROGRAM_LINK} ${DLM_LINK} || :
+fi`;
+
 /** The shell scripts that rpm runs. */
 const SCRIPTS = `%pre
 getent group ${CLUSTER_GROUP} > /dev/null || groupadd -r ${CLUSTER_GROUP}
@@ -100,7 +114,14 @@ exit 0
 %posttrans
 ${enableNoted("systemctl --quiet enable")}
 
+%triggerin -- dlm, libdlm
+${LINK_FOR_DLM}
+
+%triggerpostun -- quorate < 0.5.0
+${LINK_FOR_DLM}
+
 %post
+${LINK_FOR_DLM}
 if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi
 if [ "$1" -gt 1 ] && corosync --pid > /dev/null 2>&1; then
     echo "${UPGRADE_HINT}"
@@ -110,6 +131,7 @@ fi
 if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then systemctl disable --now quorate-web ${UNITS} && systemctl stop quorate-sbd || :; fi
 if [ "$1" -eq 0 ]; then systemctl --quiet disable ${SBD_UNITS} 2> /dev/null || :; fi
 if [ "$1" -eq 0 ]; then rm -f ${guardPath("*")}; fi
+if [ "$1" -eq 0 ] && [ "$(readlink ${DLM_LINK})" = /usr${PROGRAM_LINK} ]; then rm -f ${DLM_LINK} || :; fi
 
 %postun
 if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi
@@ -170,6 +192,8 @@ ${pretrans(facts)}
 ${SCRIPTS}
 %files
 ${fileList(steps)}
+%dir %attr(0755, root, root) ${LICENSE_FOLDER}
+%license %attr(0644, root, root) ${LICENSE_FOLDER}/*
 
 %changelog
 * ${changelogDate(facts.time)} ${facts.maintainer} - ${facts.version}-1

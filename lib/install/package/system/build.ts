@@ -45,7 +45,7 @@ import {
 } from "../debian.ts";
 import { DUMMIES, dummyControl, dummyScripts } from "../dummies.ts";
 import type { PackageFacts } from "../facts.ts";
-import { rpmSpec } from "../rpm.ts";
+import { LICENSE_FOLDER, rpmSpec } from "../rpm.ts";
 import { runBuildTool, whyMissing } from "./programs.ts";
 import { fetchRuntime } from "./runtime.ts";
 
@@ -220,9 +220,9 @@ function writeDummies(build: Build): readonly string[] {
 function writeRpm(build: Build): string {
   const { rpm } = processors[build.processor];
   const folder = join(build.work, "rpm-files");
-  const steps = stage(build, folder, "rpm", {
-    copyright: build.copyright,
-  });
+  const steps = stage(build, folder, "rpm", {});
+  write(join(folder, LICENSE_FOLDER, "copyright"), build.copyright);
+  write(join(folder, LICENSE_FOLDER, "LICENSE"), readFileSync(join(root, "LICENSE")));
   const name = `quorate-${build.facts.version}-1.${rpm}.rpm`;
   // rpmbuild expands macros in paths, and puts them into shell commands without quotes. So it gets a plain name for the folder.
   const descriptor = openSync(build.work, "r");

@@ -93,6 +93,27 @@ test("the RPM requires nothing by a name that RHEL or SUSE lacks, and recommends
   );
 });
 
+test("no unit counts starts by hand, and each that restarts quickly slows down", () => {
+  const units = steps.flatMap((step) =>
+    step.kind === "file" && /systemd.*\.service$/.test(step.path) ? [step.text] : [],
+  );
+  expect(units).toHaveLength(9);
+  for (const text of units) {
+    expect(text).toContain("\nStartLimitIntervalSec=0\n\n[Service]");
+    if (text.includes("\nRestart=")) expect(text).toMatch(/RestartSec=5s|sleep 10/);
+  }
+});
+
+test("the RPM owns nothing in /usr/local", () => {
+  const all = packageSteps({
+    tools: ["dlm_stonith"],
+    binary: "/built",
+    format: "rpm",
+    documents: {},
+  });
+  expect(rpmSpec(facts, all, "/staged").split("%files")[1]).not.toContain("/usr/local");
+});
+
 test("scripts are valid for a POSIX shell", () => {
   for (const script of Object.values(debianScripts(facts, steps))) {
     const done = Bun.spawnSync(["sh", "-n"], { stdin: Buffer.from(script), stderr: "pipe" });

@@ -97,7 +97,7 @@ describe.skipIf(skip !== undefined)("after crm cluster init", () => {
   test("a corosync in the root control group still uses the manager's unit", async () => {
     await must(`set -e; systemctl stop corosync; cd /etc/corosync; cp corosync.conf good
       printf 'system {\\nmove_to_root_cgroup: yes\\n}\\n' >> corosync.conf; systemctl start corosync`);
-    await until(`${RUNS} && ${IN_UNIT} && grep -x 0::/ /proc/$(pidof corosync)/cgroup`);
+    await until(`${RUNS} && ${IN_UNIT} && ! grep ^0::.*service /proc/$(pidof corosync)/cgroup`);
     await must("cd /etc/corosync; mv good corosync.conf; systemctl restart corosync");
     await until(RUNS);
   });

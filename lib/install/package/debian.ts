@@ -183,6 +183,8 @@ if [ "$1" = configure ]; then
     fi
     if [ -z "$2" ]; then
 ${KEEP_CRMSH_LAYOUT}
+        # After the originals are removed, their init scripts are not executable, and ours inherit that.
+        chmod +x /etc/init.d/corosync /etc/init.d/pacemaker 2> /dev/null || :
     fi
     # The helper does not make links again that it remembers.
 ${enableNoted("deb-systemd-helper purge", "deb-systemd-helper enable")}

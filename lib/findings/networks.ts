@@ -15,7 +15,10 @@ export function clusterAddresses(status: ClusterStatus): readonly AskedAddress[]
   return configuredServices(status).flatMap((one) => {
     const nic = one.value("nic")?.replace(/:.*/, "") ?? "";
     const ips = interfaceAddresses(one.agent, (name) => one.value(name));
-    return nic === "lo" ? [] : ips.filter((ip) => parseIp(ip)).map((ip) => ({ ip, nic }));
+    const isPutBack = one.agent === "ServiceIPaddr2";
+    return nic === "lo"
+      ? []
+      : ips.filter((ip) => parseIp(ip)).map((ip) => ({ ip, nic, isPutBack }));
   });
 }
 
@@ -23,7 +26,7 @@ const HARM = {
   NetworkManager:
     "A few seconds after the carrier is lost, it deletes all addresses of the interface.",
   networkd:
-    "A reload can delete the cluster's addresses. After a loss of the carrier, one of them can become the source of the host's connections.",
+    "Without IgnoreCarrierLoss, a lost carrier can make the cluster's address the source of the host's connections. Without KeepConfiguration, a reload deletes it, which fails a plain address resource.",
   ifupdown:
     "At boot, the cluster does not wait for the interface, so the start of an address can fail.",
 } as const;

@@ -54,20 +54,24 @@ async function ofNetworkManager(nic: string): Promise<Lack> {
   return isSet ? undefined : { owner: "NetworkManager", settings: ["ignore-carrier"] };
 }
 
-/** @param configuration a .network file with its drop-ins */
-export function lackingInNetworkd(configuration: string): readonly string[] {
+/**
+ * @param configuration a .network file with its drop-ins
+ * @param mustKeep some address is not put back. Others do better without KeepConfiguration, with which
+ * `networkctl reconfigure` puts the host's own address behind them.
+ */
+export function lackingInNetworkd(configuration: string, mustKeep: boolean): readonly string[] {
   const keep = settingIn(configuration, "KeepConfiguration") ?? "";
   const ignore =
     settingIn(configuration, "IgnoreCarrierLoss") ??
     settingIn(configuration, "ConfigureWithoutCarrier") ??
     "";
   return [
-    ...(keep === "static" || isTrue(keep) ? [] : ["KeepConfiguration=static"]),
+    ...(!mustKeep || keep === "static" || isTrue(keep) ? [] : ["KeepConfiguration=static"]),
     ...(ignore === "infinity" || isTrue(ignore) ? [] : ["IgnoreCarrierLoss=yes"]),
   ];
 }
 
-async function ofNetworkd(nic: string): Promise<Lack> {
+async function ofNetworkd(nic: string, mustKeep: boolean): Promise<Lack> {
   // networkctl would start the daemon.
   if (!hasSystemd() || !(await answerOf("systemctl", "is-active", "systemd-networkd")))
     return undefined;
@@ -76,6 +80,7 @@ async function ofNetworkd(nic: string): Promise<Lack> {
   if (file === "") return undefined;
   const settings = lackingInNetworkd(
     await answerOf("systemd-analyze", "cat-config", `systemd/network/${file}`),
+    mustKeep,
   );
   return settings.length === 0 ? undefined : { owner: "networkd", file, settings };
 }
@@ -94,12 +99,18 @@ export async function lackingNetworkSettings(
   if (addresses.length === 0) return [];
   const interfaces = await interfacesAround(addresses.flatMap(({ ip, nic }) => (nic ? [] : ip)));
   const links = interfaces.sources.links();
-  const nics = addresses.flatMap(
-    ({ ip, nic }) => (nic ? links.named(nic)?.name : interfaces.interfaceOf(ip)) ?? [],
+  const byNic = Map.groupBy(addresses, ({ ip, nic }) =>
+    nic ? links.named(nic)?.name : interfaces.interfaceOf(ip),
   );
   const found: LackingNetworkSettings[] = [];
-  for (const nic of new Set(nics)) {
-    const lacks = await Promise.all([ofNetworkManager(nic), ofNetworkd(nic), ofIfupdown(nic)]);
+  for (const [nic, some] of byNic) {
+    if (nic === undefined) continue;
+    const mustKeep = some.some(({ isPutBack }) => !isPutBack);
+    const lacks = await Promise.all([
+      ofNetworkManager(nic),
+      ofNetworkd(nic, mustKeep),
+      ofIfupdown(nic),
+    ]);
     found.push(...lacks.flatMap((lack) => (lack ? { nic, ...lack } : [])));
   }
   return found;

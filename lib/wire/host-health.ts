@@ -48,8 +48,8 @@ const lackingNetworkSettings = v.object({
   file: v.exactOptional(line),
 });
 
-/** An address of a resource, with its `nic` or "". */
-const askedAddress = v.object({ ip: line, nic: v.string() });
+/** An address of a resource, with its `nic` or "". That of a service is put back without a restart. */
+const askedAddress = v.object({ ip: line, nic: v.string(), isPutBack: v.boolean() });
 
 const hostHealth = v.object({
   version: line,

@@ -1,9 +1,13 @@
 /** Which interface an address belongs on, whether that reaches the clients, and what its owner needs. */
 import { describe, expect, test } from "bun:test";
 import { HostInterfaces } from "../../agents/ocf/network/interfaces.ts";
+import { carrierProblem, forgetInterfaces } from "../../agents/ocf/quorate/carrier.ts";
+import Fitness from "../../agents/ocf/quorate/Fitness.ts";
+import { runSteps, waitOn } from "../../agents/ocf/quorate/steps.ts";
 import { NetworkLinks } from "../../lib/base/network-links.ts";
 import { ignoresCarrier, lackingInNetworkd } from "../../lib/host/network-owners.ts";
 import { hostLinks } from "../../lib/runtime/ffi/links.ts";
+import { fakeCall } from "./fake-call.ts";
 
 const IP = "192.0.2.200";
 const link = (name, more = {}) => ({ name, isUp: true, hasCarrier: true, ...more });
@@ -78,6 +82,16 @@ describe("the interface of an address", () => {
       "eth1",
     ],
     ["only a VPN's route", { addresses: ["wg0 10.9.0.6/32"], routes: ["wg0 16"] }, undefined],
+    [
+      "a tunnel's route around its own address",
+      { addresses: ["wg0 192.0.2.6/32"], routes: ["wg0 24"] },
+      "wg0",
+    ],
+    [
+      "such a route, and a remembered interface",
+      { addresses: ["wg0 192.0.2.6/32"], routes: ["wg0 24"], memory },
+      undefined,
+    ],
     ["a tunnel's own network", { addresses: ["wg0 192.0.2.6/24"], routes: ["wg0 24"] }, "wg0"],
     [
       "a wider network than the remembered one",
@@ -132,9 +146,74 @@ test.each([
     { addresses: ["eth1 fd00::6/64"], memory: hadOwn },
     "eth1 has lost its own address 192.0.2.6",
   ],
+  [
+    "its only IPv6 address gone",
+    { memory: { first: { ip: "fd00::6", isOwn: true } } },
+    "eth1 has lost its own address fd00::6",
+  ],
   ["a new lease", { addresses: ["eth1 192.0.2.7/24"], memory: hadOwn }, undefined],
 ])("whether an interface with %s is given up", (_, state, why) => {
   expect(host(state).whyGivenUp("eth1")).toBe(why);
+});
+
+/** Returns the carrier check's last problem. It looks every ten seconds; "stop" restarts it. */
+function lastProblem(parameters, ...looks) {
+  const files = new Map();
+  let problem: string | undefined;
+  for (const [at, look] of looks.entries()) {
+    const rows = (look === "stop" ? [] : look).map((text) => {
+      const [ifname, local, prefix] = text.split(/[ /]/);
+      return { ifname, addr_info: [{ family: "inet", local, prefixlen: Number(prefix) }] };
+    });
+    const runSync = (argv) => ({
+      exit: 0,
+      stderr: "",
+      stdout: JSON.stringify(argv.includes("route") ? [] : rows),
+    });
+    const call = { ...fakeCall(Fitness, "monitor", parameters, runSync).call, runSync };
+    const node = {
+      readState: (path) => files.get(path),
+      writeState: (path, text) => files.set(path, text),
+      links: () => new NetworkLinks([link("eth0"), link("eth1")]),
+      uptimeMs: () => at * 10_000,
+      addressParameters: () => waitOn((done) => done([IP, "eth1"])),
+    };
+    if (look === "stop") forgetInterfaces(call, node);
+    else
+      runSteps(
+        carrierProblem(call, node),
+        (found) => {
+          problem = found?.text;
+        },
+        (error) => {
+          throw error;
+        },
+      );
+  }
+  return problem;
+}
+
+describe("the memory of the carrier check", () => {
+  const [OWN, WIDE, NARROW] = ["eth1 192.0.2.6/24", "eth0 192.0.0.6/16", "eth0 192.0.2.129/25"];
+  const [found, named] = [{ addresses: IP }, { interfaces: "eth1" }];
+
+  test("a wider network stands in only after a restart, which the cause names", () => {
+    expect(lastProblem(found, [OWN, WIDE], [WIDE])).toEndWith("a restart of vip would choose eth0");
+    expect(lastProblem(found, [OWN, WIDE], [WIDE], "stop", [WIDE])).toBeUndefined();
+  });
+
+  test("a narrower network that has come and gone leaves no trace", () => {
+    expect(lastProblem(found, [OWN], [OWN, NARROW], [OWN])).toBeUndefined();
+  });
+
+  test("the host's own address is still missed after a standby", () => {
+    expect(lastProblem(named, [OWN], "stop", [])).toBe("eth1 has lost its own address 192.0.2.6");
+  });
+
+  test("neither the cluster's address nor a passing one is taken for the host's", () => {
+    expect(lastProblem(named, [`eth1 ${IP}/24`], [])).toBeUndefined();
+    expect(lastProblem(named, [], [OWN], [])).toBeUndefined();
+  });
 });
 
 test.each([
@@ -159,5 +238,5 @@ test.each([
     ["KeepConfiguration=static"],
   ],
 ])("networkd with %j lacks %j", (text, expected) => {
-  expect(lackingInNetworkd(text)).toEqual(expected);
+  expect(lackingInNetworkd(text, true)).toEqual(expected);
 });

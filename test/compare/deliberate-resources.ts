@@ -210,7 +210,7 @@ export const resources: readonly Deliberate[] = [
     why: "The original's monitor misses the address, and its stop leaves it.",
   },
   {
-    what: "Without `nic`, the built-in address agents [ignore routes over tunnels](services.md#interfaces). With it, they are degraded and add nothing while NetworkManager waits for the carrier of that interface.",
+    what: "Without `nic`, the built-in address agents [ignore routes over tunnels](services.md#interfaces). With it, they add nothing while NetworkManager waits for the carrier of that interface: a running resource is degraded, and a start fails after half its timeout.",
     why: "A VPN's route often covers the local network. NetworkManager would never restore the host's own address.",
   },
   {

@@ -61,7 +61,7 @@ const OWNERS = {
     reload: `echo DNS=192.0.2.250 >> ${NETWORKD}/clients.network && networkctl reload`,
     reapply: `networkctl reconfigure ${nic}`,
     restart: "systemctl restart systemd-networkd",
-    lacks: "KeepConfiguration=static and IgnoreCarrierLoss=yes",
+    lacks: "IgnoreCarrierLoss=yes",
   }),
   ifupdown: (nic) => ({
     setUp: [

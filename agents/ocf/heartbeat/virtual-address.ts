@@ -43,6 +43,7 @@ export interface AddressAgentTraits {
 /** How often to look whether IPv6 has finished its check for duplicates, and how many times. */
 const DETECTION_MS = 100;
 const DETECTION_LOOKS = 100;
+const CARRIER_LOOK_MS = 1000;
 /** The exit code of `arping -D` if another host answers. */
 const ARPING_ANSWERED = 1;
 
@@ -214,7 +215,7 @@ function returnToLoopback(call: AgentCall): void {
     removeState(loopbackState(call));
 }
 
-async function start(call: AgentCall, traits: AddressAgentTraits): Promise<number> {
+async function start(call: AgentCall, traits: AddressAgentTraits, waitedMs = 0): Promise<number> {
   const want = readParameters(call);
   if (typeof want === "number") return want;
   const all = hostAddresses(call);
@@ -234,8 +235,13 @@ async function start(call: AgentCall, traits: AddressAgentTraits): Promise<numbe
     );
   }
   const { nic } = settings;
+  const waiting = whyWaiting(call, interfaces, nic);
+  if (waiting !== undefined) {
+    if (waitedMs >= (call.timeoutMs ?? 0) / 2) return call.fail(Exit.error, waiting);
+    await call.sleep(CARRIER_LOOK_MS);
+    return await start(call, traits, waitedMs + CARRIER_LOOK_MS);
+  }
   remember(call, ip, nic);
-  if (whyWaiting(call, interfaces, nic) !== undefined) return Exit.ok;
   const failure =
     checkUnused(call, ip, nic) ||
     takeFromLoopback(call, all, ip, nic) ||

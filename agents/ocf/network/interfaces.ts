@@ -14,10 +14,12 @@ export type WantedAddress = Partial<AddressParameters> & { readonly ip: string }
 export interface InterfaceMemory {
   /** For an address: where it belongs. */
   readonly place?: HostNetwork | undefined;
-  /** For an interface: its first IPv4 address, and whether that is the host's and not the cluster's. */
+  /** For an interface: its first address, and whether that is the host's and not the cluster's. */
   readonly first?: { readonly ip: string; readonly isOwn: boolean } | undefined;
   /** For an interface: the uptime since which it has had a carrier, but not that address. */
   readonly bareSince?: number | undefined;
+  /** For an interface: the last uptime at which it did without an address of the host. */
+  readonly withoutOwnAt?: number;
   /** For a bridge: it has had a port that leads outside. */
   readonly hadOuterPort?: boolean;
 }
@@ -67,7 +69,7 @@ export class HostInterfaces {
     const routes = this.routesTo(ip).filter(
       ({ nic }) => nic === own?.nic || !links().isTunnel(nic),
     );
-    const found = placeAddress(addresses, ip, {}, routes);
+    const found = placeAddress(addresses, ip, {}, routes) ?? this.tunnelNetworkOf(ip);
     if (found === undefined) return undefined;
     const { place = found } = recall?.(ip) ?? {};
     const isNowPort = links().named(place.nic)?.master === found.nic;
@@ -107,9 +109,19 @@ export class HostInterfaces {
     const [link, present] = [links().named(nic), this.addressesOn(nic)];
     if (!link?.isUp) return `${nic} is down or missing`;
     if (present.length === 0 && !link.hasCarrier) return `${nic} has no carrier`;
-    const isBare = !present.some((one) => one.family === 4 || one.family === family);
     const { first } = recall?.(link.name) ?? {};
-    return isBare && first?.isOwn ? `${nic} has lost its own address ${first.ip}` : undefined;
+    if (!first?.isOwn || present.some((one) => [family, familyOf(first.ip)].includes(one.family)))
+      return undefined;
+    return `${nic} has lost its own address ${first.ip}`;
+  }
+
+  /** Hosts can also meet their clients in a tunnel, where each has a /32 and a route to the others. */
+  private tunnelNetworkOf(ip: string): HostNetwork | undefined {
+    const { place } = this.sources.recall?.(ip) ?? {};
+    return this.routesTo(ip).find(({ nic, prefix }) => {
+      const widened = this.addressesOn(nic).map((one) => ({ ...one, prefix }));
+      return nic === (place?.nic ?? nic) && placeAddress(widened, ip, {}) !== undefined;
+    });
   }
 
   private routesTo(ip: string): readonly HostNetwork[] {

@@ -1,7 +1,9 @@
 /** The carrier check of ocf:quorate:Fitness. It also keeps this node's memory of the interfaces. */
 
+import { canonicalIp, isIpv4 } from "../../../lib/base/ip-address.ts";
 import { wordsIn } from "../../../lib/base/words.ts";
 import { type AgentCall, reasonOf } from "../../agent.ts";
+import { type HostNetwork, placeAddress } from "../heartbeat/address.ts";
 import type { HostInterfaces, InterfaceMemory } from "../network/interfaces.ts";
 import { hostAddresses } from "../network/listing.ts";
 import { memoryState, recalled, serviceInterfaces } from "./address-places.ts";
@@ -9,7 +11,7 @@ import type { CheckProblem } from "./checks.ts";
 import type { FitnessHost } from "./fitness-host.ts";
 import type { Steps } from "./steps.ts";
 
-/** An own address that stays away for this long, despite a carrier, was removed on purpose. */
+/** An own address that has gone or come for this long, despite a carrier, has done so for good. */
 const OWN_ADDRESS_MS = 5 * 60_000;
 
 function note(call: AgentCall, host: FitnessHost, subject: string, news: InterfaceMemory): void {
@@ -29,20 +31,38 @@ function* ownAddressNews(
   interfaces: HostInterfaces,
   nic: string,
 ): Steps<InterfaceMemory> {
-  const was = recalled(host, interfaces.realName(nic));
-  const present = interfaces.addressesOn(nic).filter(({ family }) => family === 4);
-  const ip = present[0]?.address;
-  if (ip === undefined) {
-    if (!was.first?.isOwn || interfaces.whyCutOff(nic)) return { bareSince: undefined };
-    const { bareSince = host.uptimeMs() } = was;
-    return host.uptimeMs() - bareSince < OWN_ADDRESS_MS ? { bareSince } : { first: undefined };
-  }
-  if (ip === was.first?.ip) return { bareSince: undefined };
-  const configured = yield* host.addressParameters();
+  if (interfaces.whyCutOff(nic)) return { bareSince: undefined };
+  const now = host.uptimeMs();
+  const {
+    first,
+    bareSince = now,
+    withoutOwnAt = -Infinity,
+  } = recalled(host, interfaces.realName(nic));
+  if (interfaces.whyGivenUp(nic))
+    return now - bareSince < OWN_ADDRESS_MS ? { bareSince } : { first: undefined };
+  const all = interfaces.addressesOn(nic).map(({ address }) => address);
+  const present = all.some(isIpv4) ? all.filter(isIpv4) : all;
+  if (first?.isOwn && present.includes(first.ip)) return { bareSince: undefined };
+  const [ip] = present;
+  if (ip === undefined || ip === first?.ip) return { withoutOwnAt: now };
+  // Somebody may only be trying something on an interface that needs no address.
+  if (now - withoutOwnAt < OWN_ADDRESS_MS) return {};
+  const configured = (yield* host.addressParameters())?.map(canonicalIp);
   if (configured === undefined) return {};
   // An interface that gets no address from the cluster is only watched for its carrier.
-  const isOwn = configured.includes(nic) && !configured.includes(ip);
+  const isOwn = configured.includes(nic) && !configured.includes(canonicalIp(ip));
   return { first: { ip, isOwn }, bareSince: undefined };
+}
+
+/** A narrower network that comes and goes, such as that of containers, is not worth remembering. */
+function placeToKeep(
+  host: FitnessHost,
+  interfaces: HostInterfaces,
+  ip: string,
+): HostNetwork | undefined {
+  const nic = recalled(host, ip).place?.nic;
+  const same = nic === undefined ? undefined : placeAddress(interfaces.addressesOn(nic), ip, {});
+  return same ? { nic: same.nic, prefix: same.prefix } : interfaces.networkOf(ip);
 }
 
 export function* carrierProblem(
@@ -54,7 +74,7 @@ export function* carrierProblem(
   const interfaces = serviceInterfaces(call, host, all);
   const named = wordsIn(call.parameter("interfaces"));
   const found = wordsIn(call.parameter("addresses")).map((ip) => {
-    const place = interfaces.networkOf(ip);
+    const place = placeToKeep(host, interfaces, ip);
     if (place !== undefined) note(call, host, ip, { place });
     return { ip, nic: interfaces.interfaceOf(ip) };
   });
@@ -67,7 +87,9 @@ export function* carrierProblem(
   const whyStray = (ip: string): string => {
     const nic = recalled(host, ip).place?.nic;
     if (nic === undefined) return `no interface is in the network of ${ip}`;
-    return interfaces.whyCutOff(nic) ?? `${nic} is no longer in the network of ${ip}`;
+    const why = interfaces.whyCutOff(nic) ?? `${nic} is no longer in the network of ${ip}`;
+    const other = placeAddress(all, ip, {})?.nic;
+    return other ? `${why}; a restart of ${call.instance} would choose ${other}` : why;
   };
   const cutOff = nics.flatMap((nic) => interfaces.whyCutOff(nic) ?? []);
   const [text] = [
@@ -78,12 +100,16 @@ export function* carrierProblem(
   return text === undefined ? undefined : { text, isDead: cutOff.length === nics.length };
 }
 
-/** After a restart of the check, the interfaces are chosen anew. */
+/** After a restart of the check, a network of any width will do, and a bridge needs no outer port. */
 export function forgetInterfaces(call: AgentCall, host: FitnessHost): void {
-  const addresses = wordsIn(call.parameter("addresses"));
-  const placed = addresses.flatMap((ip) => recalled(host, ip).place?.nic ?? []);
-  const named = wordsIn(call.parameter("interfaces")).map(
+  const nics = wordsIn(call.parameter("interfaces")).map(
     (nic) => host.links().named(nic)?.name ?? nic,
   );
-  for (const subject of [...addresses, ...placed, ...named]) host.removeState(memoryState(subject));
+  for (const ip of wordsIn(call.parameter("addresses"))) {
+    const { place } = recalled(host, ip);
+    if (place === undefined) continue;
+    note(call, host, ip, { place: { ...place, prefix: 0 } });
+    nics.push(place.nic);
+  }
+  for (const nic of nics) note(call, host, nic, { hadOuterPort: false });
 }

@@ -13,8 +13,7 @@ import { THIS_HOST } from "./service-host.ts";
 import type { Steps } from "./steps.ts";
 import { promised } from "./steps.ts";
 
-export const ADDRESS_PARAMETERS =
-  '//primitive[contains(@type,"IPaddr")]/instance_attributes/nvpair';
+export const ADDRESS_PARAMETERS = '//primitive[contains(@type,"addr")]/instance_attributes/nvpair';
 
 export interface FitnessHost extends ServiceHost {
   /** Each action is a process of its own, and the time of day can jump. */

@@ -36,6 +36,7 @@ show_waiting() {
 start() {
     printf 'Starting Corosync Cluster Engine (corosync): '
     if running; then echo '[  OK  ]'; show_waiting; return 0; fi
+    [ -x "$daemon" ] || { echo '[FAILED]'; echo "$daemon is not installed" >&2; return 5; }
     start_sbd || { echo '[FAILED]'; return 1; }
     if "$daemon" --respawn $COROSYNC_OPTIONS $OPTIONS "$@" < /dev/null; then echo '[  OK  ]'; return 0; fi
     echo '[FAILED]'

@@ -1,8 +1,11 @@
 /** Parts of the LSB scripts: what each word on their command line does. */
 
-/** A removed package leaves its scripts enabled, and they must not fail (Debian Policy 9.3.2). */
-export const END_IF_REMOVED = `[ -x "$daemon" ] || case $1 in
-    start | stop | *restart | *reload) echo "$daemon is not installed"; exit 0 ;;
+/**
+ * A removed package leaves its scripts enabled, and they must not fail (Debian Policy 9.3.2), nor
+ * while it is being installed again. A program that is missing for another reason is an error.
+ */
+export const END_IF_REMOVED = `[ -x "$daemon" ] || [ "$1" = status ] || case $(dpkg-query -Wf '\${Status}' quorate 2> /dev/null) in
+    *config-files | *half-installed) echo "$daemon is not installed"; exit 0 ;;
 esac`;
 
 /**

@@ -61,6 +61,10 @@ const WORD = String.raw`(?:${QUOTED})(?:(?![^\s,;&)}\]'"])|\S+)|(?:\\.|\S)*[^\s'
 const optionOf = (programs: string, option: string): string =>
   String.raw`\b(?:${programs})\b[^\n|;&]{0,500}?\s${option}(${WORD})`;
 
+/** The scheme of a header `Authorization` is shown: exported files have `Bearer ******`. */
+const SCHEME = "(?:[A-Za-z]+ +)?";
+const CREDENTIALS = new RegExp(`^ *${SCHEME}(.+)`, "ds");
+
 /** Passwords that no name announces, in the first group. */
 const UNNAMED: readonly RegExp[] = [
   // Many passwords in URLs are not escaped, so they reach to the last @, unless that begins the version of a mask.
@@ -69,6 +73,7 @@ const UNNAMED: readonly RegExp[] = [
   String.raw`(?<![\w/])\w+:(?!//)(\S{1,200})@(?:tcp|unix)\(`,
   String.raw`(?:\bjdbc:oracle:\w+:|\b(?:sqlplus|rman target|dgmgrl)(?: -\w+)* )\w+/([^\s@]+)`,
   String.raw`(?:\b[Aa]uthorization: *(?:Basic|[Tt]oken)|\bBearer) +([^\s'"]+)`,
+  String.raw`\bwebhook_authorization=(?:["']${SCHEME})?([^\s'"]+)`,
   String.raw`(?<!\S)(?:-[uU]|--(?:proxy-)?user)[ =]['"]?[\w.@\\-]+%(${WORD})`,
   String.raw`(?<!\S)-u ?\w+ (?:-[^\n|;&]{0,200} )?-p(?!\d+\b)(${WORD})`,
   String.raw`(?<!\S)-U ?\w+ (?:-[^\n|;&]{0,200} )?-P ?(${WORD})`,
@@ -153,6 +158,10 @@ function joined(places: readonly TextRange[]): readonly TextRange[] {
 
 function passwordPlaces(name: string, value: string, isSecret: SecretTest): readonly TextRange[] {
   if (isSecret(name, value)) return [[0, value.length]];
+  // In `Token token=KEY`, the name marks the secret. Base64 can end in what only looks like one.
+  const isHeader = name === "webhook_authorization" && value !== "";
+  if (isHeader && (value.endsWith("=") || namedPlaces(value, isSecret).length === 0))
+    return [CREDENTIALS.exec(value)!.indices![1]!];
   if (!/[\s=:@]/.test(value)) return [];
   const logins = CONNECTION_NAME.test(name) ? [BARE_LOGIN.exec(value)] : [];
   const unnamed = [...logins, ...UNNAMED.flatMap((pattern) => [...value.matchAll(pattern)])]

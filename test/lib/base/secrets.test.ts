@@ -105,6 +105,20 @@ test.each([
   expect([isMasked("options", plain), isMasked("options", masked)]).toEqual([false, true]);
 });
 
+test.each([
+  ["%", "Sesame"],
+  ["Bearer %", "Sesame"],
+  ["Basic %", "YW5uYTpzpw=="],
+  ["GenieKey %", "5f1c-9a2e"],
+  ["Token token=%", "Sesame"],
+])("the key in a webhook's header %s is masked", (form, secret) => {
+  const name = "webhook_authorization";
+  const [plain, masked] = [form.replace("%", secret), form.replace("%", "******")];
+  expect(maskParameter(name, plain)).toBe(masked);
+  expect([isMasked(name, plain), isMasked(name, masked)]).toEqual([false, true]);
+  expect(maskText(`attributes ${name}="${plain}"`)).not.toContain(secret.slice(0, 4));
+});
+
 test("a login without a scheme counts where a connection is expected", () => {
   expect(maskParameter("connection_string", "scott/tiger@orcl")).toBe("scott/******@orcl");
 });

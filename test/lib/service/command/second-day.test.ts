@@ -1,11 +1,13 @@
 /** A service after its first day, in a simulated cluster: its name, its health, and changes. */
 import { expect, spyOn, test } from "bun:test";
 import { commandText } from "../../../../lib/base/suggested-command.ts";
+import { mapElements, withAttr } from "../../../../lib/base/xml/node.ts";
 import { moveFindings } from "../../../../lib/findings/resources.ts";
 import { healthFindings } from "../../../../lib/findings/service-health.ts";
 import { missingFindings } from "../../../../lib/findings/services.ts";
 import { stateFindings } from "../../../../lib/findings/state.ts";
 import { NodeOutlook } from "../../../../lib/maintain/obstacles.ts";
+import { CAUSE } from "../../../../lib/pacemaker/cib/causes.ts";
 import { explain } from "../../../../lib/pacemaker/explain/explain.ts";
 import { Alerts } from "../../../../lib/pacemaker/manager/alerts.ts";
 import { ServiceNews } from "../../../../lib/pacemaker/manager/service-news.ts";
@@ -122,6 +124,20 @@ test("without its units, it does not count as running", async () => {
   expect((await host.type("service list")).out).toContain(
     "www is down: the start of www-service has failed",
   );
+});
+
+test("the message about an outage lacks what root has read, also without access rules", async () => {
+  const [host, news] = [open(), new ServiceNews()];
+  host.fail("start", "www-service");
+  await host.crm("resource restart www");
+  host.stage.pass(10);
+  const { doc, context } = host.stage.view("server6");
+  const root = mapElements(doc.root, (el) =>
+    el.name === "lrm_rsc_op" ? withAttr(el, CAUSE, "Sesame") : el,
+  );
+  const [{ desc }] = [0, 60_000].flatMap((now) => news.see(now, statusAt(root, context.epoch())));
+  expect(desc).toStartWith("www is down: the start of www-service has failed");
+  expect(desc).not.toContain("Sesame");
 });
 
 test("set keeps what was changed by hand, and what it does not name runs on", async () => {

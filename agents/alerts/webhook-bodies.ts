@@ -1,5 +1,5 @@
 /**
- * What the webhook posts, for each value of `webhook_format`. An event can have any text, so each
+ * What the webhook posts, for each value of `webhook_format`. An event can quote a log, so each
  * chat service gets it in a form where no text becomes markup or mentions people.
  */
 import { CrmError } from "../../lib/base/error.ts";

@@ -1,6 +1,9 @@
 /** Turns the many events of an outage into what a person wants to know: a service is down, has moved, or is back. */
 
 import type { Millis } from "../../base/core.ts";
+import { isTrue } from "../../base/truth.ts";
+import { attr } from "../../base/xml/node.ts";
+import { CAUSE } from "../cib/causes.ts";
 import {
   isCloned,
   newestFailure,
@@ -50,6 +53,20 @@ function allServices(status: ClusterStatus): ReadonlyMap<string, readonly Resour
   );
 }
 
+/**
+ * Adds the journal of a failed unit, unless access rules could keep it from whoever has written the
+ * alert. What an agent prints is never added, because agents are given passwords.
+ */
+function withOutput(status: ClusterStatus, parts: readonly ResourceState[], cause: string): string {
+  const failure = isTrue(status.options.texts.get("enable-acl"))
+    ? undefined
+    : newestFailure(status, parts);
+  const config = failure?.resource.config;
+  const isUnit = config?.kind === "primitive" && config.standard === "systemd";
+  const output = failure && isUnit && attr(failure.xml, CAUSE);
+  return output ? `${cause} (${output.trim().replaceAll("\n", " | ")})` : cause;
+}
+
 /** Returns how long a new phase must last before it is reported. */
 function delayMs({ told, seen }: FollowedService): Millis {
   if (seen === "down") return told === undefined || told === "stopped" ? FIRST_START_MS : DOWN_MS;
@@ -84,7 +101,7 @@ export class ServiceNews {
       if (one.seen !== seen) Object.assign(one, { seen, since: now });
       const isTelling =
         condition === "unhealthy" || !status.quorate || newestFailure(status, parts) !== undefined;
-      if (seen === "down" && cause && isTelling) one.cause = cause;
+      if (seen === "down" && cause && isTelling) one.cause = withOutput(status, parts, cause);
       const { told } = one;
       if (seen !== told && now - one.since < delayMs(one)) continue;
       const say = (task: ServiceReport["task"], text: string): number =>

@@ -126,9 +126,12 @@ test("without its units, it does not count as running", async () => {
   );
 });
 
-test("the message about an outage lacks what root has read, also without access rules", async () => {
+test.each([
+  ["the journal of a unit", "www-service", true],
+  ["nothing of an agent", "www-address", false],
+])("without access rules, the message about an outage quotes %s", async (_, id, isQuoted) => {
   const [host, news] = [open(), new ServiceNews()];
-  host.fail("start", "www-service");
+  host.fail("start", id);
   await host.crm("resource restart www");
   host.stage.pass(10);
   const { doc, context } = host.stage.view("server6");
@@ -136,8 +139,8 @@ test("the message about an outage lacks what root has read, also without access 
     el.name === "lrm_rsc_op" ? withAttr(el, CAUSE, "Sesame") : el,
   );
   const [{ desc }] = [0, 60_000].flatMap((now) => news.see(now, statusAt(root, context.epoch())));
-  expect(desc).toStartWith("www is down: the start of www-service has failed");
-  expect(desc).not.toContain("Sesame");
+  expect(desc).toStartWith(`www is down: the start of ${id} has failed`);
+  expect(desc.includes("Sesame")).toBe(isQuoted);
 });
 
 test("set keeps what was changed by hand, and what it does not name runs on", async () => {

@@ -5,7 +5,7 @@
 
 /** What each placeholder matches. */
 const PLACEHOLDERS: Readonly<Record<string, string>> = {
-  date: "[A-Z][a-z]{2} [A-Z][a-z]{2} [ \\d]\\d \\d\\d:\\d\\d:\\d\\d \\d{4}",
+  date: "[A-Z][a-z]{2} [A-Z][a-z]{2} \\d{1,2} \\d\\d:\\d\\d:\\d\\d \\d{4}",
   time: "\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d(?:Z| [+-]\\d\\d:\\d\\d)",
   node: "server[678]",
   client: "[a-z_]+",

@@ -15,6 +15,8 @@ const OF_RELEASE = ["test", "docs", "README.md", "CHANGELOG.md", "bunfig.toml"];
 const PROGRAM = ["agents", "cmd", "lib", "build.ts", "package.json", "tsconfig.json"];
 /** These stand in for the machine, and so must fit the inside of today's program. */
 const MACHINE = ["test/sim", "test/lib/support"];
+/** That of 0.4.0 knows no date in the first nine days of a month. */
+const MATCHER = "test/e2e/match.ts";
 
 /** Fills an empty folder with the tests and pages of a release, and with today's sources and dist/ where they expect their own. */
 export function layTree(release: string, tree: string): void {
@@ -25,7 +27,7 @@ export function layTree(release: string, tree: string): void {
   // Some tests act as another user.
   chmodSync(tree, 0o755);
   for (const name of OF_RELEASE) copy(release, name);
-  for (const name of [...PROGRAM, ...MACHINE, "dist"]) copy(ROOT, name);
+  for (const name of [...PROGRAM, ...MACHINE, MATCHER, "dist"]) copy(ROOT, name);
   symlinkSync(join(ROOT, "node_modules"), join(tree, "node_modules"));
 }
 

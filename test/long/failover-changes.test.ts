@@ -38,7 +38,7 @@ describe.skipIf(skip !== undefined)("quorate failover", () => {
   test("a cluster that has never used it keeps the defaults, and sees where its time goes", async () => {
     await run("quorate qdevice server8");
     expect(await run(`cat ${CONF}`)).not.toMatch(/token|timeout/);
-    expect(await run("quorate failover")).toMatch(/within 15.4 s.* 5.40 s +the quorum device/s);
+    expect(await run("quorate failover")).toMatch(/within 16.4 s.* 5.40 s +the quorum device/s);
   });
 
   test("a longer takeover-delay is not cut short unasked", async () => {

@@ -77,6 +77,13 @@ export const CORRECTIONS: readonly Correction[] = [
       "The advice is the same, but the simulated outage in its text differs in the last digit.",
   },
   {
+    file: "long/failover-changes.test.ts",
+    tests: [
+      "quorate failover > a cluster that has never used it keeps the defaults, and sees where its time goes",
+    ],
+    reason: "The default takeover-delay was a second too short for a partial network failure.",
+  },
+  {
     file: "long/service.test.ts",
     tests: [
       "quorate service > a unit whose stop hangs holds up no move, and is killed later",

@@ -191,6 +191,7 @@ export const STAGES: readonly Stage[] = [
     "tidy and the rest",
     /^/,
     "logrotate",
+    "curl",
     "fence-agents",
     "cluster-glue",
     "libxml2-utils",

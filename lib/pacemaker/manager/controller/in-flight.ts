@@ -6,6 +6,7 @@
 
 import type { Millis } from "../../../base/core.ts";
 import { parseIntervalMs } from "../../../base/time/interval.ts";
+import { resolveRef } from "../../../base/xml/index.ts";
 import { attr, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import type { Context } from "../context.ts";
@@ -23,17 +24,18 @@ export function resultWithin(options: Options, attributes: ReadonlyMap<string, s
 }
 
 /** Returns the longest time that an option of any operation has, as an attribute of `op` or as a pair. */
-function longest(node: XmlElement, name: string): Millis {
+function longest(root: XmlElement, node: XmlElement, name: string): Millis {
   const isPair = node.name === "nvpair" && attr(node, "name") === name;
-  const own = parseIntervalMs(attr(node, isPair ? "value" : name) ?? "") ?? 0;
-  return node.children.reduce((most, inner) => Math.max(most, longest(inner, name)), own);
+  const text = isPair ? attr(resolveRef(root, node) ?? node, "value") : attr(node, name);
+  const own = parseIntervalMs(text ?? "") ?? 0;
+  return node.children.reduce((most, inner) => Math.max(most, longest(root, inner, name)), own);
 }
 
 /** Returns how long the result of any operation of this configuration may take. */
 function anyResultWithin(doc: CibDoc, options: Options): Millis {
   const all = sectionOf(doc.root, "configuration") ?? doc.root;
-  const timeout = Math.max(DEFAULT_MS, longest(all, "timeout"));
-  return longest(all, "start-delay") + timeout + options.clusterDelayMs;
+  const timeout = Math.max(DEFAULT_MS, longest(doc.root, all, "timeout"));
+  return longest(doc.root, all, "start-delay") + timeout + options.clusterDelayMs;
 }
 
 /** The deadline of an operation whose instruction this member has not seen, until `expire` gives it one. */

@@ -1,5 +1,7 @@
 /** Until when results are awaited (lib/SAFETY.md "Safety rules" 20). */
 import { expect, test } from "bun:test";
+import { parseXml } from "../../../../../lib/base/xml/parse.ts";
+import { cibDoc } from "../../../../../lib/pacemaker/cib/document.ts";
 import {
   InFlight,
   resultWithin,
@@ -39,6 +41,16 @@ test.each([
     ]);
   },
 );
+
+test("the longest timeout can be a reference to a pair of another name", () => {
+  const pairs = '<nvpair id="a" name="slow" value="300s"/><nvpair id-ref="a" name="timeout"/>';
+  const defaults = `<op_defaults><meta_attributes id="m">${pairs}</meta_attributes></op_defaults>`;
+  const doc = cibDoc(parseXml(`<cib><configuration>${defaults}</configuration></cib>`));
+  const inFlight = new InFlight();
+  inFlight.add(2, "key");
+  inFlight.expire({ now: 0, doc, options: new Member("").context.options });
+  expect(inFlight.operations[0].dueAt).toBe(360_000);
+});
 
 test("a round keeps what members still work on, with its deadline", () => {
   const inFlight = new InFlight();

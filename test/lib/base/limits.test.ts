@@ -32,7 +32,7 @@ const rows = [
   ["instances of a clone", count(limits.cloneInstances)],
   ["for each node", count(limits.cloneInstancesPerNode)],
   ["replicas of a bundle", count(limits.bundleReplicas)],
-  ["addresses of a service; likewise its units, and its checks", count(MOST_SERVICE_ITEMS)],
+  ["addresses, units or checks of one service", count(MOST_SERVICE_ITEMS)],
   ["chains of colocations", count(limits.colocationChains)],
   ["levels", count(limits.xmlDepth)],
   ["XPath", limitText(limits.xpathBytes)],

@@ -26,6 +26,14 @@ groups:
           summary: "No part of the cluster has quorum"
           description: "Services are stopped. Start the missing nodes, or see: quorate check"
 
+      - alert: ClusterQuorumDeviceNotVoting
+        expr: max by (job, subject) (quorate_finding{finding="quorum-device-not-voting"}) == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The quorum device gives no vote to {{ $labels.subject }}"
+          description: "The loss of a node can now stop all services. See why: quorate check state"
+
       - alert: ClusterNodeUnclean
         expr: max by (job, node) (ha_cluster_pacemaker_nodes{status="unclean"}) == 1
         for: 1m

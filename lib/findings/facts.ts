@@ -5,6 +5,7 @@ import type { EditMessage } from "../crm/message.ts";
 import type { Primitive, Resource } from "../pacemaker/cib/model.ts";
 import type { AgentInfo } from "../pacemaker/ocf/metadata.ts";
 import { protocolState } from "../pacemaker/status/programs.ts";
+import type { QuorumDeviceState } from "../pacemaker/status/quorum-device.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import type { HostHealth } from "../wire/host-health.ts";
 
@@ -18,6 +19,8 @@ export interface ClusterFacts {
   readonly messages: readonly { readonly object: string; readonly message: EditMessage }[];
   /** Meta-data by agent, as CLASS:PROVIDER:TYPE or CLASS:TYPE. */
   readonly agents: ReadonlyMap<string, AgentInfo>;
+  /** Only a running cluster that has a quorum device can say this. */
+  readonly quorumDevice?: QuorumDeviceState | undefined;
 }
 
 export interface Facts {

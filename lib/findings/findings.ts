@@ -39,7 +39,7 @@ export function findings(facts: Facts): readonly CheckFinding[] {
   const stateOf = (status: ClusterStatus): readonly CheckFinding[] =>
     facts.isSaved === true && hasRun !== true
       ? setAsideFindings(status)
-      : stateFindings(status, config);
+      : stateFindings(status, config, cluster?.quorumDevice);
   const found = [
     ...(cluster === undefined ? [NOT_RUNNING] : stateOf(cluster.status)),
     ...diskFindings(fullDisks),

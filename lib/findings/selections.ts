@@ -1,4 +1,5 @@
-/** What verify, the web UI and the metrics show of the findings. They look at a CIB alone, and start no agent. */
+/** What verify, the web UI and the metrics show of the findings. They ask no other host, and start no agent. */
+import type { QuorumDeviceState } from "../pacemaker/status/quorum-device.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import { byAcknowledgement } from "./acknowledged.ts";
 import { UNCONFIRMED } from "./changes.ts";
@@ -8,13 +9,16 @@ import { type CheckFinding, folded } from "./finding.ts";
 import { stateFindings } from "./state.ts";
 
 /** Returns the facts about a CIB without those that need the meta-data of agents. */
-export function bareFacts(status: ClusterStatus): ClusterFacts {
-  return { root: status.cib.doc.root, status, messages: [], agents: new Map() };
+export function bareFacts(status: ClusterStatus, quorumDevice?: QuorumDeviceState): ClusterFacts {
+  return { root: status.cib.doc.root, status, messages: [], agents: new Map(), quorumDevice };
 }
 
 /** Returns what a CIB alone shows, about its state and its configuration. */
 export function cibFindings(facts: ClusterFacts): readonly CheckFinding[] {
-  return [...stateFindings(facts.status), ...configurationFindings(facts)];
+  return [
+    ...stateFindings(facts.status, undefined, facts.quorumDevice),
+    ...configurationFindings(facts),
+  ];
 }
 
 const openIn = ({ root }: ClusterFacts, found: readonly CheckFinding[]): readonly CheckFinding[] =>

@@ -18,6 +18,11 @@ import {
 import { contextOf, resolveSets } from "../pacemaker/status/nvsets.ts";
 import { protocolState } from "../pacemaker/status/programs.ts";
 import {
+  type MissingVote,
+  missingVote,
+  type QuorumDeviceState,
+} from "../pacemaker/status/quorum-device.ts";
+import {
   afterWork,
   endClusterMaintenance,
   endNodeMaintenance,
@@ -29,6 +34,7 @@ import { endOfTurn } from "../pacemaker/status/turns.ts";
 import { type CheckFinding, crm, grouped, inquiry, type RemedyCommand } from "./finding.ts";
 import { holdFindings } from "./holds.ts";
 import { outsiderFindings } from "./protocol.ts";
+import { deviceFinding, deviceRemedies } from "./quorum-device.ts";
 import { healthFindings } from "./service-health.ts";
 import { blockedFindings, missingFindings, unmanagedFindings } from "./services.ts";
 
@@ -102,8 +108,12 @@ function lastResort(when: string, { words, danger }: RiskyCommand): RemedyComman
 function quorumFindings(
   status: ClusterStatus,
   ring: CorosyncConfig | undefined,
+  missing: MissingVote | undefined,
 ): readonly CheckFinding[] {
-  if (status.quorate) return [];
+  const ofDevice = missing === undefined ? [] : [deviceFinding(missing)];
+  if (status.quorate) return ofDevice;
+  const hint = missing === undefined ? "" : ` Also, ${missing.what}. ${missing.hint}`;
+  const when = `the others cannot be started${missing ? " and the quorum device cannot be repaired" : ""}`;
   return [
     {
       topic,
@@ -111,12 +121,15 @@ function quorumFindings(
       id: "no-quorum",
       subjects: [],
       what: "this part of the cluster has no quorum",
-      why: withoutQuorum[status.noQuorumPolicy] + unreachableHint("on the other nodes", ring),
+      why:
+        withoutQuorum[status.noQuorumPolicy] + hint + unreachableHint("on the other nodes", ring),
       remedies: [
+        ...(missing === undefined ? [] : deviceRemedies(missing)),
         ...absentVoters(status).map(({ name }) => ({ on: name, ...crm("cluster", "start") })),
-        ...goOnAlone(status).map((one) => lastResort("the others cannot be started", one)),
+        ...goOnAlone(status).map((one) => lastResort(when, one)),
       ],
     },
+    ...ofDevice,
   ];
 }
 
@@ -282,6 +295,7 @@ export function setAsideFindings(status: ClusterStatus): readonly CheckFinding[]
 export function stateFindings(
   status: ClusterStatus,
   ring?: CorosyncConfig,
+  device?: QuorumDeviceState,
 ): readonly CheckFinding[] {
   const protocol = protocolState(status);
   // Such a node does not know the state of the cluster.
@@ -290,7 +304,7 @@ export function stateFindings(
   return [
     ...outsiderFindings(status),
     ...holdFindings(status),
-    ...quorumFindings(status, ring),
+    ...quorumFindings(status, ring, missingVote(status, device)),
     ...optionFindings(status),
     ...others.flatMap((node) => nodeFinding(node, status, ring) ?? []),
     ...missingFindings(status),

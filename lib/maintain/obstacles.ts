@@ -52,6 +52,8 @@ export function servicesOf(status: ClusterStatus): ReadonlySet<string> {
 /** What the status does not tell. */
 export interface HostFindings {
   readonly quorum: QuorumOutlook;
+  /** A clause about the quorum device, if its vote is missing. */
+  readonly deviceTrouble?: string | undefined;
   /** The state of the controller; undefined if it does not answer. */
   readonly controller: string | undefined;
   /** Attributes that rules test, and whose first value still waits for its delay. */
@@ -107,10 +109,11 @@ export class NodeOutlook {
   /** Returns why this node must not leave the ring. */
   ringObstacles(): readonly Hindrance[] {
     const { status, node } = this;
-    const { quorum } = this.facts;
+    const { quorum, deviceTrouble } = this.facts;
     const found: Hindrance[] = [];
     if (quorum !== "kept" && status.noQuorumPolicy !== "ignore") {
-      const text = `the cluster would lose its quorum without ${node.name}`;
+      const cause = deviceTrouble === undefined ? "" : `, and ${deviceTrouble}`;
+      const text = `the cluster would lose its quorum without ${node.name}${cause}`;
       found.push({ kind: quorum === "lost" ? "stays" : "passes", text });
     }
     const unfenced = this.unfenced();

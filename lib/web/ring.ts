@@ -1,4 +1,5 @@
 /** The ring as one node sees it: who is in it, how well each link works, and whether the votes suffice. */
+import type { QuorumDeviceState } from "../pacemaker/status/quorum-device.ts";
 import type { RingCounters, RingNode, RingQuorum } from "./nodes/schemas.ts";
 
 export interface RingFacts {
@@ -8,6 +9,7 @@ export interface RingFacts {
   readonly trouble?: string;
   /** Undefined if corosync counts no votes, as with the legacy plugin. */
   readonly quorum?: RingQuorum;
+  readonly device?: QuorumDeviceState;
   readonly counters: RingCounters;
   /** By node id. */
   readonly nodes: readonly RingNode[];

@@ -20,6 +20,7 @@ import { HostAgents } from "../../host/agents/agent-port.ts";
 import { hostHealth } from "../../host/host-health.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
+import { askDeviceState } from "../../tools/corosync/device-state.ts";
 import { fullDisks } from "../../tools/history/latest.ts";
 import { localName } from "../../tools/host/local-name.ts";
 import { type HealthQuestion, type HostHealth, readHealth } from "../../wire/host-health.ts";
@@ -143,10 +144,11 @@ export async function collectFacts(
       : await askManagers(session, [here, ...others], question);
   const own = hosts.get(here) ?? (await hostHealth(session.ipc, question, { version, confFile }));
   const missing = others.filter((name) => !hosts.has(name));
+  const quorumDevice = isSaved ? undefined : await askDeviceState(session.ipc);
   return {
     agents,
     facts: {
-      cluster,
+      cluster: cluster && { ...cluster, quorumDevice },
       isSaved,
       hosts: new Map([[here, own], ...hosts]),
       fullDisks: await fullDisks(session),

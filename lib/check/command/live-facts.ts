@@ -1,9 +1,11 @@
 /** What a running cluster knows besides its CIB, for explanations. */
+
 import type { Session } from "../../cli/tool.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import { connectCpg } from "../../client/cpg.ts";
 import type { LiveFacts } from "../../pacemaker/explain/explanation.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
+import { askDeviceState } from "../../tools/corosync/device-state.ts";
 import { failedFencings } from "../../tools/fencing/watcher.ts";
 import { MANAGER_GROUP } from "../../wire/cpg.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
@@ -34,6 +36,7 @@ export async function liveFacts(session: Session, status: ClusterStatus): Promis
   const isLost = status.nodes.some(({ unclean }) => unclean);
   return {
     otherManagers: await otherManagers(session),
+    ...(status.quorate ? {} : { quorumDevice: await askDeviceState(session.ipc) }),
     ...(isLost ? { failedFencings: await failedFencings(session) } : {}),
   };
 }

@@ -5,7 +5,7 @@ import type { Session } from "../../cli/tool.ts";
 import { type CmapClient, connectCmap } from "../../client/cmap.ts";
 import { readRingTimers } from "../../client/ring-timers.ts";
 import { connectVotequorum } from "../../client/votequorum.ts";
-import { heartbeatOf } from "../../corosync/conf/device.ts";
+import { type DeviceConfig, heartbeatOf } from "../../corosync/conf/device.ts";
 import type { LossTimers } from "../../corosync/failover.ts";
 import type { ChosenNode } from "../../corosync/quorum/tally.ts";
 import type { NodeState } from "../../pacemaker/status/state.ts";
@@ -16,7 +16,7 @@ import type { DeviceFacts, VoteFacts } from "../forecast/votes.ts";
 
 /** corosync's default, for the case that it does not say. */
 const DEFAULT_TOKEN_MS = 1000;
-const MEMBER_STATE = 1;
+export const MEMBER_STATE = 1;
 
 /** Returns what votequorum says about each node, by node id. The legacy plugin does not offer it. */
 async function infosOf(
@@ -46,19 +46,32 @@ async function tieBreaker(cmap: CmapClient): Promise<ChosenNode> {
   return text === "lowest" || text === "highest" ? text : text.split(/\s+/).map(Number);
 }
 
+/** Returns the server and the algorithm of the quorum device; undefined if there is none. */
+export async function configuredDevice(cmap: CmapClient): Promise<DeviceConfig | undefined> {
+  const entries = new Map<string, string>();
+  for (const key of [
+    "model",
+    "net.host",
+    "net.port",
+    "net.algorithm",
+    "net.tie_breaker",
+    "timeout",
+  ]) {
+    const name = `quorum.device.${key}`;
+    const value = (await cmap.get(name))?.value;
+    if (value !== undefined) entries.set(name, String(value));
+    else if (key === "model") return undefined;
+  }
+  return readDeviceKeys(entries);
+}
+
 /** Returns the quorum device, if it votes for this node now. */
 async function deviceOf(
   cmap: CmapClient,
   info: VotequorumInfo | undefined,
 ): Promise<{ readonly facts: DeviceFacts; readonly heartbeatMs: Millis } | undefined> {
   if (((info?.flags ?? 0) & VotequorumFlag.deviceCastsVote) === 0) return undefined;
-  const entries = new Map<string, string>();
-  for (const key of ["model", "net.algorithm", "net.tie_breaker", "timeout"]) {
-    const name = `quorum.device.${key}`;
-    const value = (await cmap.get(name))?.value;
-    if (value !== undefined) entries.set(name, String(value));
-  }
-  const device = readDeviceKeys(entries);
+  const device = await configuredDevice(cmap);
   if (info === undefined || device === undefined) return undefined;
   const { algorithm, tieBreaker } = device;
   return {

@@ -15,9 +15,11 @@ import type { AgentPort } from "../../crm/ports.ts";
 import { testedAttributes } from "../../pacemaker/rules/tested-attributes.ts";
 import { contextOf } from "../../pacemaker/status/nvsets.ts";
 import { parametersOf } from "../../pacemaker/status/parameters.ts";
+import { missingVote } from "../../pacemaker/status/quorum-device.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
 import { turnOf } from "../../pacemaker/status/turns.ts";
+import { askDeviceState } from "../../tools/corosync/device-state.ts";
 import { localName } from "../../tools/host/local-name.ts";
 import type { Sight } from "../events.ts";
 import type { QuorumOutlook } from "../obstacles.ts";
@@ -129,12 +131,14 @@ export class HostObserver {
       await quorumWithout(session, status, node),
       await unwrittenAttributes(session, status),
     ];
+    const device = quorum === "kept" ? undefined : await askDeviceState(session.ipc);
     return {
       doc,
       status,
       node,
       controller,
       quorum,
+      deviceTrouble: missingVote(status, device)?.what,
       unwritten,
       complaints: this.complaints.get(step),
     };

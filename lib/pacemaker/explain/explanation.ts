@@ -5,6 +5,7 @@ import type { Cause, OrderCycle, Verb } from "../scheduler/api.ts";
 import type { Hold } from "../status/holds.ts";
 import type { PlacementStrategy } from "../status/options.ts";
 import type { Program } from "../status/programs.ts";
+import type { QuorumDeviceState } from "../status/quorum-device.ts";
 
 /** What determined a score before the scheduler's rules. */
 export type StatusCause =
@@ -144,6 +145,7 @@ export interface LiveFacts {
   readonly failedFencings?: ReadonlyMap<string, FailedFencing>;
   /** Groups of another cluster manager on the same ring. */
   readonly otherManagers?: readonly string[];
+  readonly quorumDevice?: QuorumDeviceState | undefined;
 }
 
 /** What keeps a resource from starting, stopping or moving, whatever the scores are. */

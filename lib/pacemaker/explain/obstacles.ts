@@ -6,6 +6,7 @@ import { parseBoolean } from "../../base/truth.ts";
 import { countedNodes } from "../status/active.ts";
 import { absentVoters, goOnAlone } from "../status/last-resorts.ts";
 import { protocolState } from "../status/programs.ts";
+import { DEVICE_STATUS, missingVote } from "../status/quorum-device.ts";
 import {
   endClusterMaintenance,
   endNodeMaintenance,
@@ -86,13 +87,17 @@ function notFenced({ status, live }: Inquiry, leaf: ResourceState): Obstacle[] {
   });
 }
 
-function withoutQuorum({ status }: Inquiry, leaf: ResourceState): Obstacle[] {
+function withoutQuorum({ status, live }: Inquiry, leaf: ResourceState): Obstacle[] {
   const policy = status.options.noQuorumPolicy;
   if (status.quorate || policy === "ignore" || leaf.requires === "nothing") return [];
   const absent = listText(absentVoters(status).map(({ name }) => name)) || "the other nodes";
   const note = `on ${absent}; the next steps are only for nodes that are off for good`;
   const alone = goOnAlone(status).map(({ words, danger }) => dangerous(words, danger));
-  const remedies = [command(["crm", "cluster", "start"], note), ...alone];
+  const missing = missingVote(status, live.quorumDevice);
+  const device = missing
+    ? [command(DEVICE_STATUS, `${missing.what}. ${missing.hint.slice(0, -1)}`)]
+    : [];
+  const remedies = [...device, command(["crm", "cluster", "start"], note), ...alone];
   return [{ kind: "no-quorum", policy, remedies }];
 }
 

@@ -104,6 +104,9 @@ const members = entry("members", {
 
 const quorum = entry("quorum", { isQuorate: flag });
 
+/** A node has lost the vote of the quorum device, or has it again. */
+const quorumDevice = entry("quorum-device", { node: text, hasVote: flag });
+
 /** A ticket has become "granted", "revoked" or "standby". Renewals are not recorded. */
 const ticket = entry("ticket", { ticket: text, state: text, user: text, client: text, node: text });
 
@@ -137,6 +140,7 @@ const entries = [
   node,
   miss,
   ticket,
+  quorumDevice,
 ];
 
 export type HistoryEntry = Checked<(typeof entries)[number]>;

@@ -184,6 +184,10 @@ function plainSentence(entry: HistoryEntry, nodeName: NodeNaming): string {
       return membersText(entry);
     case "quorum":
       return entry.isQuorate ? "the cluster has quorum" : "the cluster has no quorum";
+    case "quorum-device":
+      return entry.hasVote
+        ? `the quorum device votes for ${entry.node} again`
+        : `the quorum device gives no vote to ${entry.node}`;
     case "ticket":
       return `${ticketText(entry)} by ${entry.user} with ${entry.client} on ${entry.node}`;
     case "fencing":

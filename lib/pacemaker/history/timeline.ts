@@ -117,6 +117,7 @@ function isAboutNode(entry: HistoryEntry, name: string): boolean {
       return changes(entry, name);
     case "operation":
     case "miss":
+    case "quorum-device":
     case "node":
       return entry.node === name;
     default:

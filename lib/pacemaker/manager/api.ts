@@ -66,6 +66,13 @@ export interface QuorumEvent extends VotesKnown {
   readonly nodes: readonly number[];
 }
 
+/** A member of the ring has lost the vote of the quorum device, or has it again. */
+export interface DeviceVoteEvent {
+  readonly kind: "device-vote";
+  readonly nodeId: number;
+  readonly hasVote: boolean;
+}
+
 /** Groups of another manager that have members in this ring (lib/SAFETY.md "Safety rules" 11); empty when they are gone. */
 export interface ForeignGroupsEvent {
   readonly kind: "foreign-groups";
@@ -106,6 +113,7 @@ export type RingEvent =
   | GroupConfigurationEvent
   | GroupDeliverEvent
   | QuorumEvent
+  | DeviceVoteEvent
   | ForeignGroupsEvent
   | RingAnswerEvent
   | RingNodeEvent

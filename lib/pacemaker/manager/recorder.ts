@@ -17,7 +17,7 @@ import { versionName } from "../history/versions.ts";
 import { reasonWithCause } from "../status/history.ts";
 import { stoppingUntil } from "../status/overdue-stops.ts";
 import { AgentEdits } from "./agent-edits.ts";
-import type { GroupMember } from "./api.ts";
+import type { DeviceVoteEvent, GroupMember } from "./api.ts";
 import type { Context } from "./context.ts";
 import { type FencingOperation, OperationState } from "./fencer/operations.ts";
 import type { Membership } from "./membership.ts";
@@ -38,6 +38,8 @@ export class Recorder {
   private leaving = new Set<string>();
   /** Members that cannot write to their disks. */
   private readonly fullDisks = new Set<string>();
+  /** For each node, how often the vote of the quorum device has changed in the last such round. */
+  private readonly voteChanges = new Map<number, { round: string; count: number }>();
   private isQuorate: boolean | undefined;
   private readonly agents: AgentEdits;
 
@@ -170,6 +172,20 @@ export class Recorder {
     if (this.isQuorate === isQuorate) return;
     this.isQuorate = isQuorate;
     this.add(this.common, { kind: "quorum", isQuorate });
+  }
+
+  /** Each member learns this from its own corosync, so the id counts the changes in the round. */
+  deviceVote({ nodeId, hasVote }: DeviceVoteEvent): void {
+    const { round } = this;
+    const last = this.voteChanges.get(nodeId);
+    const count = last?.round === round ? last.count + 1 : 1;
+    this.voteChanges.set(nodeId, { round, count });
+    const node = this.membership.nameOf(nodeId);
+    this.add(`${round}/vote-${hasVote}#${nodeId}.${count}`, {
+      kind: "quorum-device",
+      node,
+      hasVote,
+    });
   }
 
   /** A fencing operation has ended. Each side of a split can see a different end. */

@@ -235,6 +235,9 @@ export class Replica {
         this.context.ringTimers = event.timers;
         this.isolation.onAnswer();
         return;
+      case "device-vote":
+        this.recorder.deviceVote(event);
+        return;
       case "foreign-groups":
         this.controller.foreign = event.groups;
         this.controller.trigger("Other managers");

@@ -26,6 +26,7 @@ import {
   decodeVotequorumEvent,
   decodeVotequorumInfo,
   encodeVotequorumRequest,
+  VotequorumFlag,
   type VotequorumInfo,
 } from "../../wire/ipc/services-votequorum.ts";
 import type {
@@ -73,6 +74,8 @@ export type RingClientEffect =
 /** CPG groups of other cluster managers; the names include a NUL. */
 const FOREIGN_GROUPS = ["crmd\0", "cib\0"] as const;
 const FOREIGN_POLL_MS = 5000;
+/** The quorum device decides anew after each change of the ring, so one miss means nothing. */
+const POLLS_WITHOUT_VOTE = 2;
 const URGENT_POLL_MS = 100;
 /** Flag of a join request: also report the membership of the ring. */
 const JOIN_WITH_RING = 1;
@@ -118,6 +121,9 @@ export class RingClient implements Core<RingClientEvent, RingClientEffect> {
   /** Without a quorum provider, the ring always counts as quorate. */
   private hasProvider = true;
   private hasVotes = false;
+  private hasDevice = false;
+  /** For each node, how many polls in a row have found it without the quorum device's vote. */
+  private readonly missedVotes = new Map<number, number>();
   private latest: QuorumEvent | undefined;
   private pendingQuorum: PendingQuorum[] = [];
   private members: readonly GroupMember[] | undefined;
@@ -311,7 +317,25 @@ export class RingClient implements Core<RingClientEvent, RingClientEffect> {
   private emitCompleteQuorum(): void {
     while (this.pendingQuorum[0]?.missing === 0) {
       const { event, infos } = this.pendingQuorum.shift()!;
-      this.emit({ ...event, ...readVotes(infos) });
+      const votes = readVotes(infos);
+      this.hasDevice = votes.hasDevice === true;
+      this.emit({ ...event, ...votes });
+    }
+  }
+
+  /** Corosync sends no event when the vote of the device changes and the quorum does not. */
+  private pollDevice(): void {
+    if (!this.hasVotes || !this.hasDevice || this.questions.votequorum.length > 0) return;
+    for (const nodeId of this.latest?.nodes ?? []) {
+      this.ask("votequorum", encodeVotequorumRequest({ op: "get-info", nodeId }), (answer) => {
+        const info = decodeVotequorumInfo(answer);
+        if (info === undefined || info.deviceVotes === 0) return;
+        const hasVote = (info.flags & VotequorumFlag.deviceCastsVote) !== 0;
+        const missed = this.missedVotes.get(nodeId) ?? 0;
+        this.missedVotes.set(nodeId, hasVote ? 0 : missed + 1);
+        const isNews = hasVote ? missed >= POLLS_WITHOUT_VOTE : missed + 1 === POLLS_WITHOUT_VOTE;
+        if (isNews) this.emit({ kind: "device-vote", nodeId, hasVote });
+      });
     }
   }
 
@@ -358,6 +382,7 @@ export class RingClient implements Core<RingClientEvent, RingClientEffect> {
     this.schedulePoll();
     if (this.questions.cpg.length > 0) return;
     this.findForeignGroups(() => {});
+    if (this.avoided === undefined) this.pollDevice();
     if (this.skippedPolls > 0) this.skippedPolls--;
     else if (this.avoided !== undefined) this.returnIfVacated(this.avoided);
   }

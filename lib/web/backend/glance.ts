@@ -6,6 +6,7 @@ import { statusIn } from "../../control/command/status-in.ts";
 import type { CheckFinding } from "../../findings/finding.ts";
 import { bareFacts, cibFindings, glanceFindings } from "../../findings/selections.ts";
 import { HostAgents } from "../../host/agents/agent-port.ts";
+import type { QuorumDeviceState } from "../../pacemaker/status/quorum-device.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 
 export class Glance {
@@ -18,14 +19,17 @@ export class Glance {
     this.session = session;
   }
 
-  async findings(status: ClusterStatus): Promise<readonly CheckFinding[]> {
+  async findings(
+    status: ClusterStatus,
+    device?: QuorumDeviceState,
+  ): Promise<readonly CheckFinding[]> {
     const { session, tried } = this;
     const { adminEpoch, epoch } = status.cib.doc.version;
     const nodes = status.nodes.map(({ online }) => online);
     const state = [adminEpoch, epoch, status.quorate, ...nodes].join();
     if (state !== this.state) tried.clear();
     this.state = state;
-    const facts = bareFacts(status);
+    const facts = bareFacts(status, device);
     const found = new Map(glanceFindings(facts).map((one) => [JSON.stringify(one), one]));
     const fresh = [...found].filter(([key]) => !tried.has(key));
     if (fresh.length > 0) {

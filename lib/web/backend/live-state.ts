@@ -218,8 +218,8 @@ class Follower {
     const recorded = (await this.history?.read()) ?? [];
     const entries = isReader ? recorded.map(withoutCause) : recorded;
     const at = session.clusterTime() * 1000;
-    const findings = await this.glance.findings(status);
     const ring = await this.ring?.facts();
+    const findings = await this.glance.findings(status, ring?.device);
     const present = clusterSnapshot({
       status,
       entries,

@@ -2,6 +2,7 @@
 
 import type { Session } from "../../cli/tool.ts";
 import { alertFindings, bareFacts } from "../../findings/selections.ts";
+import type { QuorumDeviceState } from "../../pacemaker/status/quorum-device.ts";
 import { corosyncMetrics, pacemakerMetrics, scrapeMetrics } from "../metrics/exporter-metrics.ts";
 import { metricsEnds, metricsFormatFor, metricsText, metricsTypes } from "../metrics/exposition.ts";
 import {
@@ -27,20 +28,21 @@ async function timed<T>(session: Session, answer: Promise<T>) {
 }
 
 /** The text about each state. It is long, and most scrapes find the same state as the one before. */
-const texts = new WeakMap<MonitoredState, string>();
+const texts = new WeakMap<MonitoredState, { readonly key: string; readonly text: string }>();
 
-function stateText(state: MonitoredState): string {
+function stateText(state: MonitoredState, device: QuorumDeviceState | undefined): string {
   const { view, doc, status } = state;
   const known = texts.get(state);
-  if (known !== undefined) return known;
+  const key = JSON.stringify([device]);
+  if (known?.key === key) return known.text;
   const own = [
     ...fencingMetrics(view),
     ...nodeHealthMetrics(view),
     ...holdMetrics(view),
-    ...findingMetrics(alertFindings(bareFacts(status))),
+    ...findingMetrics(alertFindings(bareFacts(status, device))),
   ];
   const text = metricsText([...pacemakerMetrics(view, doc), ...own], "text");
-  texts.set(state, text);
+  texts.set(state, { key, text });
   return text;
 }
 
@@ -70,7 +72,7 @@ export const answerMetrics: RouteHandler = async ({ monitor, request, session })
     }),
   ];
   const format = metricsFormatFor(request.accept);
-  const first = state === undefined ? "" : stateText(state);
+  const first = state === undefined ? "" : stateText(state, ring?.device);
   const body = `${first}${metricsText(metrics, format)}${metricsEnds[format]}`;
   return { status: 200, type: metricsTypes[format], body };
 };

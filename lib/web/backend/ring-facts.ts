@@ -12,6 +12,7 @@ import { connectVotequorum, type VotequorumClient } from "../../client/votequoru
 import { type RingKnowledge, ringKnowledge } from "../../control/command/ring-knowledge.ts";
 import type { NodeState } from "../../pacemaker/status/state.ts";
 import { hostNameOf } from "../../runtime/host-name.ts";
+import { readDeviceState } from "../../tools/corosync/device-state.ts";
 import { listedNodes } from "../../tools/corosync/services.ts";
 import type { QuorumNotification } from "../../wire/ipc/services-quorum.ts";
 import { VotequorumFlag } from "../../wire/ipc/services-votequorum.ts";
@@ -140,9 +141,11 @@ export class RingWatcher {
     const { isMeasured, nodes } = await this.currentMembers(clients);
     const local = nodes.find(({ isLocal }) => isLocal);
     const quorum = local && (await this.quorum(clients, local.id));
+    const device = clients.votes && (await readDeviceState(clients.map, clients.votes));
     return {
       at: this.session.now(),
       ...(quorum === undefined ? {} : { quorum }),
+      ...(device === undefined ? {} : { device }),
       counters: await this.counters(clients),
       nodes: await Promise.all(
         nodes.map(async (node) => {

@@ -28,6 +28,7 @@ import {
   encodeVotequorumEvent,
   encodeVotequorumInfo,
   encodeVotequorumStatus,
+  VotequorumFlag,
 } from "../../../../lib/wire/ipc/services-votequorum.ts";
 
 const TIMERS = { tokenMs: 1000, consensusMs: 1200 };
@@ -43,6 +44,7 @@ class FakeCorosync {
   foreign: readonly string[] = [];
   votes = 1;
   deviceVotes = 0;
+  flags = 0;
   /** Services that do not answer for now. */
   readonly silent = new Set<ConnectedService>();
 
@@ -72,7 +74,7 @@ class FakeCorosync {
       const request = decodeVotequorumRequest(message)!;
       if (request.op !== "get-info") return encodeVotequorumStatus(request.op, CsError.ok);
       const counts = { expectedVotes: 1, highestExpected: 3, totalVotes: 4, quorum: 2 };
-      const device = { flags: 0, deviceVotes: this.deviceVotes, deviceName: "" };
+      const device = { flags: this.flags, deviceVotes: this.deviceVotes, deviceName: "" };
       const { nodeId } = request;
       return encodeVotequorumInfo({ nodeId, state: 1, votes: this.votes, ...counts, ...device });
     }
@@ -214,6 +216,26 @@ describe("quorum", () => {
     expect(corosync.start().quorum(false, [1]).events).toMatchObject([{ quorate: true }]);
   });
 });
+
+test.each([
+  { deviceVotes: 1, polls: "+-+-+", reported: [] },
+  { deviceVotes: 1, polls: "+----++", reported: [false, true] },
+  { deviceVotes: 0, polls: "----", reported: [] },
+])(
+  "only a lasting loss of the device's vote is reported: %j",
+  ({ deviceVotes, polls, reported }) => {
+    const corosync = new FakeCorosync().start();
+    corosync.deviceVotes = deviceVotes;
+    corosync.quorum(true, [1]);
+    for (const poll of polls) {
+      corosync.flags = poll === "+" ? VotequorumFlag.deviceCastsVote : 0;
+      corosync.post({ kind: "timer", name: "others" });
+    }
+    expect(corosync.events.filter(({ kind }) => kind === "device-vote")).toEqual(
+      reported.map((hasVote) => ({ kind: "device-vote", nodeId: 1, hasVote })),
+    );
+  },
+);
 
 describe("another manager", () => {
   test("is reported once when it appears and once when it disappears", () => {

@@ -82,6 +82,8 @@ export async function compileProgram({
     define: { SOURCE_COMMIT: JSON.stringify(sourceCommit(import.meta.dir)) },
     // Each tool loads only its own part, as bytecode: a start takes 0.06 s of CPU time instead of 0.23 s.
     splitting: true,
+    // Linking a chunk costs more than a few unused functions do.
+    minChunkSize: 32 * 1024,
     format: "esm",
     bytecode: true,
     plugins: [pagePlugin, replayPlugin, ...plugins],
@@ -89,9 +91,9 @@ export async function compileProgram({
     compile: {
       outfile,
       ...runtime,
-      // Compiling a function to machine code pays off after some ten thousand calls, not in the 50 ms that a tool runs. On a live
-      // cluster, tools take 6 to 44 % less processor time with this.
-      jitPolicy: 300,
+      // A tool on a small cluster ends before machine code pays off, and one on a large cluster
+      // needs it. With this factor, the first loses nothing, and the second saves a fifth.
+      jitPolicy: 25,
       // Refuses code from outside the program, such as `--preload` in BUN_OPTIONS.
       execArgv: ["--disallow-code-generation-from-strings=strict"],
       // A daemon must not read .env or bunfig.toml from the folder it happens to start in.

@@ -1,5 +1,5 @@
 /**
- * Controls when the engine compiles code to machine code. build.ts delays that by a factor of 300, as a tool that only
+ * Controls when the engine compiles code to machine code. build.ts delays that by a factor of 25, as a tool that only
  * runs for a moment gains nothing from it; processes that run longer call this.
  */
 

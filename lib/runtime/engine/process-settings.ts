@@ -7,14 +7,13 @@ import { restartWith } from "./restart.ts";
 
 /**
  * The engine's helper threads end when they are idle, and it aborts if the host refuses a new one. So each thread compiles and collects
- * for itself, and leaves out the last tier of the compiler, which would hold it up for too long.
+ * for itself.
  */
 const WITHOUT_HELPER_THREADS = {
   BUN_JSC_useConcurrentJIT: "0",
   BUN_JSC_useConcurrentGC: "0",
   BUN_JSC_numberOfGCMarkers: "1",
   BUN_JSC_useWarmUpMarkedBlocks: "0",
-  BUN_JSC_useFTLJIT: "0",
 };
 
 /**
@@ -61,6 +60,5 @@ export function useBusyDaemonSettings(): void {
 export function useMemoryBudget(bytes: number, paths: readonly (string | undefined)[]): void {
   const isInherited = (path = ""): boolean => /^\/(dev|proc\/[^/]+)\/fd\//.test(path);
   if (!isCompiled() || paths.some(isInherited)) return;
-  // The last tier of the compiler costs a simulation more time than it saves.
-  restartWith({ BUN_JSC_forceRAMSize: String(bytes), BUN_JSC_useFTLJIT: "0" });
+  restartWith({ BUN_JSC_forceRAMSize: String(bytes) });
 }

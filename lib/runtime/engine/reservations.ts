@@ -8,6 +8,8 @@ export const RESERVATIONS = {
   BUN_JSC_structureHeapSizeInKB: String(64 * 1024),
   /** Machine code. When it is full, further code is interpreted. */
   BUN_JSC_jitMemoryReservationSize: String(32 * 1024 * 1024),
+  /** The last tier of the compiler costs a tool more than it saves, and holds a daemon up. */
+  BUN_JSC_useFTLJIT: "0",
   /** The steps in which the heap grows, in kB. */
   MIMALLOC_ARENA_RESERVE: String(32 * 1024),
   /** Milliseconds between searches for free memory inside of pages, which cost an idle daemon much. */

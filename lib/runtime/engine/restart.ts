@@ -3,8 +3,10 @@
  * any of our code runs. The new program replaces the old one: it has the same pid and the same arguments.
  */
 import { basename } from "node:path";
+import { assert } from "../../base/assert.ts";
 import { releaseCollectorSignal, replaceProgram } from "../ffi/exec.ts";
 import { readFileBytes, writeFileBytes } from "../ffi/file.ts";
+import { RESERVATIONS } from "./reservations.ts";
 
 const PROGRAM = "/proc/self/exe";
 /**
@@ -28,6 +30,8 @@ function texts(path: string): readonly string[] {
 export function restartWith(settings: Readonly<Record<string, string>>): boolean {
   const all = Object.entries({ ...settings, ...collectorSettings });
   const names = all.map(([name]) => name);
+  // cmd/main.ts hides the start's variables, so the program would restart for ever.
+  assert(!names.some((name) => name in RESERVATIONS), "a setting of the start cannot change");
   const words = texts("/proc/self/cmdline");
   if (names.some((name) => process.env[name] === undefined)) {
     const wanted = all.map(([name, value]) => `${name}=${value}`);

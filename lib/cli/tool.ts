@@ -4,6 +4,7 @@
  */
 import type { ExitCode } from "../base/exit.ts";
 import type { InputKind } from "../base/input-kinds.ts";
+import type { XmlElement } from "../base/xml/node.ts";
 import type { IpcTransport } from "../wire/ipc/transport.ts";
 
 /** The other tools in this binary. */
@@ -45,6 +46,8 @@ export interface Session {
   /** Rejects with CrmError naming the path, also if the file is not of this kind or too large for it. XML is unpacked. */
   readFile(path: string, kind?: InputKind): Promise<Uint8Array>;
   writeFile(path: string, data: Uint8Array | string, mode?: number): Promise<void>;
+  /** A CIB file that exists only in memory. It is kept as a tree, since parsing a large one is slow. */
+  readonly memoryCib?: { readonly path: string; root: XmlElement };
   /** Writes a long file piece by piece, so that it is never in memory as a whole. Rejects with CrmError naming the path. */
   writePieces(path: string, pieces: Iterable<Uint8Array>): Promise<void>;
   /** Makes a folder with its parents. A session whose files are in memory needs none. */

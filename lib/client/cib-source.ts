@@ -103,6 +103,7 @@ const STANDARD_INPUT = "-";
 
 /** Reads a CIB from a file; "-" is standard input. Rejects with CibSourceError: ENXIO if missing, unpackError if invalid. */
 export async function readCibFile(session: Session, path: string): Promise<CibDoc> {
+  if (path === session.memoryCib?.path) return cibDoc(session.memoryCib.root);
   if (path !== STANDARD_INPUT && !session.exists(path)) {
     throw new CibSourceError(Errno.ENXIO, `${path}: ${resultText(Errno.ENOENT)}`);
   }
@@ -115,6 +116,15 @@ export async function readCibFile(session: Session, path: string): Promise<CibDo
     if (error instanceof XmlError) throw new CibSourceError(Rc.unpackError, error.message);
     throw error;
   }
+}
+
+export async function writeCibFile(
+  session: Session,
+  path: string,
+  { root }: CibDoc,
+): Promise<void> {
+  if (path === session.memoryCib?.path) session.memoryCib.root = root;
+  else await session.writeFile(path, writeXml(root), 0o600);
 }
 
 async function openFile(
@@ -186,7 +196,7 @@ class FileSource implements CibSource {
     if (this.path === STANDARD_INPUT) {
       throw new CibSourceError(Errno.EINVAL, "a CIB from standard input cannot be changed");
     }
-    await this.session.writeFile(this.path, writeXml(doc.root), 0o600);
+    await writeCibFile(this.session, this.path, doc);
     // The manager's own file has a digest beside it, which must match after the change.
     const signature = `${this.path}.sig`;
     if (this.path.endsWith("/cib.xml") && this.session.exists(signature)) {

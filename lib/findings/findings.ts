@@ -1,5 +1,6 @@
 /** Evaluates the facts about a cluster. Each topic has its own file with its rules. */
 
+import { memoized } from "../base/memoized.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import { configurationFindings } from "./configuration.ts";
 import { dlmFindings } from "./dlm.ts";
@@ -29,7 +30,9 @@ const NO_CLUSTER: CheckFinding = {
 };
 
 /** Returns everything that needs attention, the most serious first. */
-export function findings(facts: Facts): readonly CheckFinding[] {
+export const findings: (facts: Facts) => readonly CheckFinding[] = memoized(evaluate);
+
+function evaluate(facts: Facts): readonly CheckFinding[] {
   const { cluster, fullDisks = new Map() } = facts;
   const [here] = facts.hosts.values();
   if (cluster === undefined && here?.configuration === "") return [NO_CLUSTER];

@@ -2,23 +2,18 @@
  * Runs suggested commands against a copy of a CIB. They go through the real shell and the real tools, as they would with CIB_file, so
  * they fail wherever the pasted line would. The copy is in memory, and no daemon can be reached from it.
  */
-import { CrmError } from "../base/error.ts";
 import type { RemedyCommand } from "../base/suggested-command.ts";
-import { writeXml } from "../base/xml/write.ts";
 import type { Session } from "../cli/tool.ts";
-import { readCibFile } from "../client/cib-source.ts";
 import { unquoted } from "../crm/language/lexer.ts";
 import type { EditMessage } from "../crm/message.ts";
 import type { AgentPort } from "../crm/ports.ts";
-import type { CibDoc } from "../pacemaker/cib/document.ts";
+import { type CibDoc, cibDoc } from "../pacemaker/cib/document.ts";
 import { runTool } from "../tools/output/capture.ts";
-import { IpcError } from "../wire/ipc/transport.ts";
 import { DraftCluster } from "./draft.ts";
 import { levels } from "./levels/levels.ts";
 import { Shell } from "./levels/shell.ts";
+import { MemoryCib, memorySession } from "./memory-session.ts";
 import { openPorts } from "./ports.ts";
-
-const COPY = "copy of the CIB";
 
 /** Remembers why a command was refused. */
 class TryingShell extends Shell {
@@ -33,36 +28,6 @@ class TryingShell extends Shell {
   }
 }
 
-/** Returns a session whose only file is the copy. @param input returns standard input */
-function sessionOn(session: Session, doc: CibDoc, input: () => string): Session {
-  const bytesOf = (data: Uint8Array | string): Uint8Array =>
-    typeof data === "string" ? new TextEncoder().encode(data) : data;
-  let copy = bytesOf(writeXml(doc.root));
-  const refuse = async (path: string): Promise<never> => {
-    throw new CrmError(`${path}: not a part of the configuration`);
-  };
-  return {
-    ...session,
-    env: { ...session.env, CIB_file: COPY, CIB_shadow: undefined, CIB_user: undefined },
-    exists: (path) => path === COPY,
-    readFile: async (path) => (path === COPY ? copy : refuse(path)),
-    writeFile: async (path, data) => {
-      copy = path === COPY ? bytesOf(data) : await refuse(path);
-    },
-    writePieces: refuse,
-    removeFile: refuse,
-    runProgram: ([program = ""]) => refuse(program),
-    readStdin: async () => bytesOf(input()),
-    print: () => {},
-    warn: () => {},
-    ipc: {
-      connect: async () => {
-        throw new IpcError("refused", "it needs a running cluster");
-      },
-    },
-  };
-}
-
 /** Returns the copy after the commands, or why one of them was refused. Edits that follow each other are committed together. */
 export async function applyToCopy(
   session: Session,
@@ -71,7 +36,11 @@ export async function applyToCopy(
   commands: readonly RemedyCommand[],
 ): Promise<CibDoc | string> {
   let input = "";
-  const own = sessionOn(session, doc, () => input);
+  const copy = new MemoryCib(doc.root);
+  const own: Session = {
+    ...memorySession(session, copy),
+    readStdin: async () => new TextEncoder().encode(input),
+  };
   // What crm_verify finds is printed, and does not pass through `error`.
   const printed: string[] = [];
   const terminal = { out: () => {}, err: (text: string) => printed.push(text), columns: 80 };
@@ -100,5 +69,5 @@ export async function applyToCopy(
     if (isEdit && shell.level.name !== "configure") await shell.run(["configure"]);
     if (!(await shell.run(words.slice(isEdit ? 1 : 0).map(unquoted)))) return refusal();
   }
-  return (await commit()) && !shell.writeFailed ? await readCibFile(own, COPY) : refusal();
+  return (await commit()) && !shell.writeFailed ? cibDoc(copy.root) : refusal();
 }

@@ -4,31 +4,24 @@
  */
 
 import { CrmError } from "../base/error.ts";
-import { parseXml } from "../base/xml/parse.ts";
-import { writeXml } from "../base/xml/write.ts";
 import type { Session } from "../cli/tool.ts";
 import type { CibPort, CommitOutcome, Ports, ToolPort } from "../crm/ports.ts";
 import { type CibDoc, cibDoc } from "../pacemaker/cib/document.ts";
-import { IpcError } from "../wire/ipc/transport.ts";
 import { ShellCluster } from "./cluster-port.ts";
 import { plainMessages } from "./crm-messages.ts";
 import { levels } from "./levels/levels.ts";
 import { Shell } from "./levels/shell.ts";
+import { MemoryCib, memorySession } from "./memory-session.ts";
 import { toolsPort } from "./tools-port.ts";
 
 const DONE: CommitOutcome = { kind: "done" };
 
-class DraftCib implements CibPort {
+class DraftCib extends MemoryCib implements CibPort {
   readonly name = "draft";
   readonly live = false;
-  doc: CibDoc;
-
-  constructor(doc: CibDoc) {
-    this.doc = doc;
-  }
 
   async query(): Promise<CibDoc> {
-    return this.doc;
+    return cibDoc(this.root);
   }
 
   queryConfiguration(): Promise<CibDoc> {
@@ -36,31 +29,9 @@ class DraftCib implements CibPort {
   }
 
   async commit(_base: CibDoc, edited: CibDoc): Promise<CommitOutcome> {
-    this.doc = edited;
+    this.root = edited.root;
     return DONE;
   }
-}
-
-/** Tools get the copy as this file, which exists only in memory. */
-const DRAFT_FILE = "/draft.xml";
-
-/** Returns the session for the tools that commands of crm call. They can reach neither the cluster nor a file of this host. */
-function inMemory(session: Session, draft: DraftCib): Session {
-  return {
-    ...session,
-    // The copy has only what the user can see. Whether it may be changed is decided when the command runs.
-    env: { CIB_file: DRAFT_FILE },
-    ipc: { connect: () => Promise.reject(new IpcError("refused", "this is only a plan")) },
-    exists: (path) => path === DRAFT_FILE,
-    readFile: async () => new TextEncoder().encode(writeXml(draft.doc.root)),
-    writeFile: async (_path, data) => {
-      draft.doc = cibDoc(
-        parseXml(typeof data === "string" ? data : new TextDecoder().decode(data), DRAFT_FILE, {
-          comments: true,
-        }),
-      );
-    },
-  };
 }
 
 /** Writes into a copy of the CIB what the daemons would. */
@@ -117,8 +88,8 @@ export async function tryCommands(
   commands: readonly (readonly string[])[],
   isForced = true,
 ): Promise<Tried> {
-  const cib = new DraftCib(doc);
-  const tools = toolsPort(() => inMemory(session, cib));
+  const cib = new DraftCib(doc.root);
+  const tools = toolsPort(() => memorySession(session, cib));
   const cluster = new DraftCluster(session, cib, tools);
   const { shell, messages } = quietShell(
     { ...ports, cib, cluster, tools, addedRisks: async () => [] },
@@ -132,12 +103,12 @@ export async function tryCommands(
       : await shell.run(words);
     if (!isDone) throw new CrmError(plainMessages(messages.join("\n"), undefined));
     if (!isEdit || shell.copy === undefined) continue;
-    cib.doc = cibDoc(shell.copy.root);
+    cib.root = shell.copy.root;
     shell.copy = undefined;
     await shell.run(["up"]);
   }
   const warnings = messages
     .filter((text) => text.startsWith("WARNING: "))
     .map((text) => plainMessages(text, undefined));
-  return { doc: cib.doc, warnings, fenced: cluster.fenced };
+  return { doc: cibDoc(cib.root), warnings, fenced: cluster.fenced };
 }

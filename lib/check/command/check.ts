@@ -178,7 +178,7 @@ export async function withTriedAdvice(
       agents,
       facts: facts.cluster,
       factsOf: (doc) => clusterFacts(session, doc, agents),
-      findingsOf: (cluster) => findings({ ...facts, cluster }),
+      findingsOf: (cluster) => findings(cluster === facts.cluster ? facts : { ...facts, cluster }),
     },
     facts.isSaved === true ? found.map(withoutLiveCommands) : found,
   );

@@ -67,6 +67,7 @@ export async function withLines(session: Session, { root }: CibDoc, file: string
  */
 function unmasked({ root }: CibDoc): CibDoc {
   const withoutMask = (el: XmlElement): XmlElement => {
+    if (!attr(el, "value")?.includes(SECRET_MASK)) return el;
     const [masked] = maskedValuesOf(el);
     if (masked === undefined || attr(el, "value") !== masked.value) return el;
     const value = masked.value.replaceAll(SECRET_MASK, "hidden");

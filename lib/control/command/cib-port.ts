@@ -8,7 +8,6 @@ import { Exit } from "../../base/exit.ts";
 import { exitOfResult, Rc, resultText } from "../../base/result-code.ts";
 import { sameXml } from "../../base/xml/diff.ts";
 import { attr, withAppended, withAttr, type XmlElement } from "../../base/xml/node.ts";
-import { writeXml } from "../../base/xml/write.ts";
 import type { Session } from "../../cli/tool.ts";
 import {
   type CibAnswer,
@@ -17,6 +16,7 @@ import {
   readCibFile,
   shadowDirectory,
   shadowPath,
+  writeCibFile,
 } from "../../client/cib-source.ts";
 import type { CibPort, CommitOutcome, ShadowPort } from "../../crm/ports.ts";
 import { COMMENTS_MARK, withoutComments } from "../../pacemaker/cib/comments.ts";
@@ -129,7 +129,7 @@ class FileStore implements Store {
   }
 
   async write(doc: CibDoc): Promise<void> {
-    await this.session.writeFile(this.path, writeXml(doc.root), 0o600);
+    await writeCibFile(this.session, this.path, doc);
   }
 }
 

@@ -95,14 +95,15 @@ export class HostAgents implements AgentPort {
   }
 
   providersOf(type: string): readonly string[] {
-    return this.providers().filter((p) => this.typesOf(p).includes(type));
+    return this.providers().filter((provider) => this.exists({ standard: "ocf", provider, type }));
   }
 
   exists(agent: AgentName): boolean {
     const { standard, provider, type } = agent;
     if ((unitFileOf(agent) ?? scriptOf(agent)) !== undefined) return true;
-    if (standard === "ocf") return this.typesOf(provider ?? "").includes(type);
-    return this.list(standard, undefined).includes(type);
+    if (standard !== "ocf") return this.list(standard, undefined).includes(type);
+    if (builtinAgents[`${provider}:${type}`] !== undefined) return true;
+    return /^[^.]/.test(type) && this.programOf(agent) !== undefined;
   }
 
   async info(agent: AgentName): Promise<AgentInfo | undefined> {

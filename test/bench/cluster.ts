@@ -10,8 +10,7 @@ import { LAB, ORIGINALS, offerPackages } from "../packages.ts";
 import { arrival, holder, online } from "./address.ts";
 import type { ChangedSection, ChangeResult } from "./change-load.ts";
 import { daemonUsage } from "./daemons.ts";
-import { fencedTakeover } from "./power-cut.ts";
-import { type Measure, median, printTable } from "./table.ts";
+import { median, printTable } from "./table.ts";
 
 const STANDBY_TURNS = 3;
 /** Number of clients on one host that make changes at the same time, and for how long. */
@@ -126,24 +125,10 @@ async function measure(stack: "quorate" | "original"): Promise<Figures> {
   }
 }
 
-/** Measures with other timers than the rest. */
-async function measureTakeovers(hasOriginal: boolean): Promise<readonly Measure[]> {
-  return [
-    {
-      what: "power cut with fencing, address on another, less the switch's own time",
-      unit: "s",
-      original: hasOriginal ? await fencedTakeover("original") : undefined,
-      ours: await fencedTakeover("quorate"),
-      goal: 1,
-    },
-  ];
-}
-
 export async function run(): Promise<void> {
   await offerPackages([...LAB, ...ORIGINALS]);
   const original = Bun.which("pacemakerd") === null ? undefined : await measure("original");
   const ours = await measure("quorate");
-  const takeovers = await measureTakeovers(original !== undefined);
   printTable([
     {
       what: "first start of three nodes, all online",
@@ -180,7 +165,6 @@ export async function run(): Promise<void> {
       ours: ours.powerCut,
       goal: 1,
     },
-    ...takeovers,
     {
       what: "resident memory of a node's daemons",
       unit: "MB",

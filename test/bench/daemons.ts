@@ -2,11 +2,15 @@
 import { namesIn, textOf } from "../compare/cluster.ts";
 import type { Lab } from "../e2e/hosts.ts";
 import { cpuSeconds } from "./ring-load.ts";
-import { sum } from "./table.ts";
+import { mean, sum } from "./table.ts";
+
+const DAEMONS = "corosync|pacemaker|quorate";
 
 export interface Usage {
-  /** Without that of agents which have ended. */
+  /** The time of the daemons, with their threads that have ended. */
   readonly cpuSeconds: number;
+  /** The same with the time of the agents that they have run. */
+  readonly withAgentsSeconds: number;
   readonly residentMb: number;
   /** The part of the resident memory that no file backs. */
   readonly privateMb: number;
@@ -30,20 +34,40 @@ function field(text: string, name: string): number {
   return Number(new RegExp(`^${name}:\\s*(\\d+)`, "m").exec(text)?.[1] ?? 0);
 }
 
-export function daemonUsage(lab: Lab, host: string): Usage {
+export function daemonUsage(lab: Lab, host: string, names = DAEMONS): Usage {
   const proc = `/proc/${lab.pidOf(host)}/root/proc`;
   const daemons = namesIn(proc)
     .filter((name) => /^\d+$/.test(name))
     .map((pid) => ({ pid: Number(pid), status: textOf(`${proc}/${pid}/status`) }))
-    .filter(({ status }) => /^Name:\t(corosync|pacemaker|quorate)/.test(status));
+    .filter(({ status }) => new RegExp(`^Name:\t(${names})`).test(status));
   if (daemons.length === 0) throw new Error(`${lab.name}: no daemon runs on ${host}`);
   const pids = daemons.map(({ pid }) => pid);
   const texts = (file: string) => pids.map((pid) => textOf(`${proc}/${pid}/${file}`));
   const own = texts("smaps_rollup").map((t) => field(t, "Pss_Anon") + field(t, "Pss_Shmem"));
   return {
     cpuSeconds: sum(cpuSeconds(pids, proc)),
+    withAgentsSeconds: sum(cpuSeconds(pids, proc, true)),
     residentMb: (sum(own) + fileKb(texts("smaps"))) / 1024,
     privateMb: sum(own) / 1024,
     reservedMb: sum(daemons.map(({ status }) => field(status, "VmData"))) / 1024,
+  };
+}
+
+/** Waits, and returns the mean of the nodes. Processor times are those of one second of the wait. */
+export async function idleUsage(lab: Lab, seconds: number, names = DAEMONS): Promise<Usage> {
+  const sample = () => {
+    const all = lab.hosts.map((host) => daemonUsage(lab, host, names));
+    return (name: keyof Usage) => mean(all.map((usage) => usage[name]));
+  };
+  const before = sample();
+  await Bun.sleep(seconds * 1000);
+  const after = sample();
+  const rate = (name: keyof Usage) => (after(name) - before(name)) / seconds;
+  return {
+    cpuSeconds: rate("cpuSeconds"),
+    withAgentsSeconds: rate("withAgentsSeconds"),
+    residentMb: after("residentMb"),
+    privateMb: after("privateMb"),
+    reservedMb: after("reservedMb"),
   };
 }

@@ -1,18 +1,18 @@
 /** What the daemons of a node cost while a cluster of three with one address does nothing. */
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
-import { Lab } from "../e2e/hosts.ts";
 import { LAB, ORIGINALS, requirePackages } from "../packages.ts";
 import { holder, online } from "./address.ts";
-import { daemonUsage, type Usage } from "./daemons.ts";
-import { type Measure, mean, printTable } from "./table.ts";
+import { type Contender, columns, openLab } from "./contenders.ts";
+import { idleUsage, type Usage } from "./daemons.ts";
+import { type Measure, printTable } from "./table.ts";
 
 const SETTLE_MS = 30_000;
 const IDLE_S = 60;
 
 /** Returns the mean of the nodes; the processor time is that of an idle second. */
-async function measure(stack: "quorate" | "original"): Promise<Usage> {
-  const words = ["--stack", stack, "--form", "nodelist", "--transport", "knet", "--secauth"];
-  const lab = Lab.open(`idle-${stack}`, ...words);
+async function measure(stack: Contender): Promise<Usage> {
+  const words = ["--form", "nodelist", "--transport", "knet", "--secauth"];
+  const lab = openLab(stack, `idle-${stack}`, ...words);
   try {
     const begin = "service corosync start; pgrep pacemakerd || service pacemaker start";
     await Promise.all(lab.hosts.map((host) => lab.must(host, begin)));
@@ -24,16 +24,7 @@ async function measure(stack: "quorate" | "original"): Promise<Usage> {
     );
     await holder(lab);
     await Bun.sleep(SETTLE_MS);
-    const before = lab.hosts.map((host) => daemonUsage(lab, host).cpuSeconds);
-    await Bun.sleep(IDLE_S * 1000);
-    const after = lab.hosts.map((host) => daemonUsage(lab, host));
-    const of = (name: keyof Usage) => mean(after.map((usage) => usage[name]));
-    return {
-      cpuSeconds: (of("cpuSeconds") - mean(before)) / IDLE_S,
-      residentMb: of("residentMb"),
-      privateMb: of("privateMb"),
-      reservedMb: of("reservedMb"),
-    };
+    return await idleUsage(lab, IDLE_S);
   } finally {
     lab.down();
   }
@@ -41,15 +32,19 @@ async function measure(stack: "quorate" | "original"): Promise<Usage> {
 
 export async function run(): Promise<void> {
   await requirePackages([...LAB, ...ORIGINALS]);
-  const [original, ours] = await Promise.all([measure("original"), measure("quorate")]);
+  const [original, release, quorate] = await Promise.all([
+    measure("original"),
+    measure("release"),
+    measure("quorate"),
+  ]);
   const row = (what: string, name: keyof Usage, unit: Measure["unit"], factor = 1): Measure => ({
     what,
     unit,
-    original: original[name] * factor,
-    ours: ours[name] * factor,
+    ...columns((who) => ({ original, release, quorate })[who][name] * factor),
   });
   printTable([
     { ...row("processor time in a second", "cpuSeconds", "ms", 1000), goal: 1 },
+    row("the same with the agent", "withAgentsSeconds", "ms", 1000),
     { ...row("resident memory", "residentMb", "MB"), goal: 1 },
     row("the part of it that no file backs", "privateMb", "MB"),
     { ...row("reserved memory", "reservedMb", "MB"), limit: 1024 },

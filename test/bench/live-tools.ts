@@ -1,12 +1,13 @@
 /**
- * Compares how long tools take on a running cluster with Debian's. Both clusters run at the same time and take turns, as the machine's speed
+ * Compares how long tools take on a running cluster with Debian's. All clusters run at the same time and take turns, as the machine's speed
  * changes from minute to minute.
  */
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
-import { Lab } from "../e2e/hosts.ts";
+import type { Lab } from "../e2e/hosts.ts";
 import { LAB, ORIGINALS, offerPackages } from "../packages.ts";
 import { holder, online } from "./address.ts";
-import { CRM_GOAL, type Measure, median, printTable, TOOL_GOAL } from "./table.ts";
+import { type Contender, columns, openLab } from "./contenders.ts";
+import { CRM_GOAL, type Measure, median, printTable } from "./table.ts";
 
 const ROUNDS = 12;
 /** Runs of a tool that only reads, in one round. */
@@ -14,11 +15,10 @@ const READS = 8;
 /** Gives a cluster time to finish what a change has caused, as that would slow down the other one. */
 const SETTLE_MS = 1500;
 
-const STACKS = ["original", "quorate"] as const;
-type Stack = (typeof STACKS)[number];
+const STACKS: readonly Contender[] = ["original", "release", "quorate"];
 
-async function startCluster(stack: Stack): Promise<Lab> {
-  const lab = Lab.open(`bench-tools-${stack}`, "--stack", stack, "--transport", "udpu");
+async function startCluster(stack: Contender): Promise<Lab> {
+  const lab = openLab(stack, `bench-tools-${stack}`, "--transport", "udpu");
   const start =
     stack === "original"
       ? "service corosync start && service pacemaker start"
@@ -50,7 +50,7 @@ interface Command {
 
 const COMMANDS: readonly Command[] = [
   { what: "crm status", text: () => "crm status", runs: 2, goal: CRM_GOAL },
-  { what: "crm_mon -1", text: () => "crm_mon -1", runs: READS, goal: TOOL_GOAL },
+  { what: "crm_mon -1", text: () => "crm_mon -1", runs: READS, goal: 1 },
   {
     what: "crm configure primitive, acknowledged",
     text: (round) => `crm configure primitive d${round} ocf:pacemaker:Dummy`,
@@ -62,20 +62,20 @@ const COMMANDS: readonly Command[] = [
 export async function run(): Promise<void> {
   await offerPackages([...LAB, ...ORIGINALS]);
   const stacks = Bun.which("pacemakerd") === null ? STACKS.slice(1) : STACKS;
-  const labs = new Map<Stack, Lab>();
+  const labs = new Map<Contender, Lab>();
   try {
     for (const stack of stacks) labs.set(stack, await startCluster(stack));
     const rows: Measure[] = [];
     for (const { what, text, runs, goal } of COMMANDS) {
-      const times: Record<Stack, number[]> = { original: [], quorate: [] };
+      const times: Record<Contender, number[]> = { original: [], release: [], quorate: [] };
       for (let round = 0; round < ROUNDS; round++) {
         for (const [stack, lab] of labs) {
           times[stack].push(await timed(lab, text(round), runs));
-          await Bun.sleep(SETTLE_MS);
+          if (text(round).includes("configure")) await Bun.sleep(SETTLE_MS);
         }
       }
-      const original = times.original.length === 0 ? undefined : median(times.original);
-      rows.push({ what, unit: "s", original, ours: median(times.quorate), goal });
+      const figures = columns((who) => (labs.has(who) ? 1000 * median(times[who]) : undefined));
+      rows.push({ what, unit: "ms", ...figures, goal });
     }
     printTable(rows);
   } finally {

@@ -20,6 +20,8 @@ const all = readdirSync(here)
         "change-load.ts",
         "address.ts",
         "daemons.ts",
+        "process-cost.ts",
+        "contenders.ts",
         "power-cut.ts",
       ].includes(f),
   )

@@ -1,6 +1,6 @@
 /**
  * How long a service is down, and what a large cluster costs: `npm run bench outage -- [PART …] [--ours] [--resources N] …`.
- * `--ours` leaves the originals out. Smaller counts show quickly whether a part works; the goals are meant for the defaults.
+ * `--ours` leaves out the originals and the latest release. Smaller counts show quickly whether a part works; the goals are meant for the defaults.
  */
 import { parseArgs } from "node:util";
 import { type DebianPackage, LAB, ORIGINALS, requirePackages } from "../packages.ts";
@@ -9,6 +9,7 @@ import { failover } from "./outage/failover.ts";
 import { faults } from "./outage/faults.ts";
 import { load, memory, size } from "./outage/load.ts";
 import type { Options } from "./outage/options.ts";
+import { apply, services } from "./outage/services.ts";
 import { unit } from "./outage/unit.ts";
 import { type Measure, printTable } from "./table.ts";
 
@@ -26,6 +27,8 @@ export const PARTS: Readonly<Record<string, Part>> = {
   clients: { measure: clients, packages: ["debootstrap", "nftables"] },
   load: { measure: load },
   size: { measure: size },
+  services: { measure: services },
+  apply: { measure: apply },
   memory: { measure: memory },
 };
 
@@ -56,7 +59,7 @@ function parse(args: readonly string[]): { parts: readonly string[]; options: Op
   if (unknown !== undefined) refuse(`outage has no part ${unknown}`);
   return {
     parts: positionals.length > 0 ? positionals : Object.keys(PARTS),
-    options: { ...counts, stacks: ours ? ["quorate"] : ["original", "quorate"] },
+    options: { ...counts, stacks: ours ? ["quorate"] : ["original", "release", "quorate"] },
   };
 }
 

@@ -1,16 +1,10 @@
-/**
- * Measures how long an address is unavailable when its host loses power, if the cluster has to fence the host first.
- * The time that the power switch takes is subtracted, because it belongs to the
- * lab, not to the cluster. The lost host is never the controller's, because a new controller would cost each stack extra time.
- */
+/** Prepares a power cut with fencing, and reads how long the power switch of the lab took. */
 
 import type { PowerAction } from "../../lib/lab/fence-agent.ts";
 import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
-import { Lab, until } from "../e2e/hosts.ts";
-import { arrival, holder, online } from "./address.ts";
-import { median } from "./table.ts";
+import { type Lab, until } from "../e2e/hosts.ts";
+import { holder } from "./address.ts";
 
-const TURNS = 3;
 /** In milliseconds. With corosync 3's default, both stacks would wait three times as long, whatever the manager does. */
 const TOKEN_MS = 1000;
 const LIMIT_MS = 60_000;
@@ -66,32 +60,4 @@ export async function fenceAddress(lab: Lab): Promise<void> {
     first,
     `crm configure primitive vip ocf:heartbeat:IPaddr2 params ip=${VIRTUAL_ADDRESS} op monitor interval=10s`,
   );
-}
-
-async function turn(lab: Lab): Promise<number> {
-  await online(lab);
-  const lost = await besideController(lab);
-  const others = lab.hosts.filter((host) => host !== lost);
-  const arrived = Promise.any(others.map((host) => arrival(lab, host)));
-  await Bun.sleep(3000);
-  const from = Date.now() / 1000;
-  await lab.power("off", lost);
-  const unavailable = (await arrived) - from;
-  await holder(lab, (host) => host !== lost);
-  return unavailable - switched("reboot", lost, from, lab.verb("log")).seconds;
-}
-
-/** Returns the median time in seconds from the power cut until the address is on another host, without the switch's own time. */
-export async function fencedTakeover(stack: "quorate" | "original"): Promise<number> {
-  const words = ["--stack", stack, "--form", "nodelist", "--transport", "udpu", "--autostart"];
-  const lab = Lab.open(`cut-${stack}`, "3", ...words);
-  try {
-    await online(lab);
-    await fenceAddress(lab);
-    const runs: number[] = [];
-    for (let at = 0; at < TURNS; at++) runs.push(await turn(lab));
-    return median(runs);
-  } finally {
-    lab.down();
-  }
 }

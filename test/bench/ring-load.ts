@@ -6,12 +6,14 @@
  * delivered back, and measures the processor time that the daemons use meanwhile. `kill PID MEMBERS` kills a daemon and waits
  * for the membership without it. Both print one line of JSON.
  */
+
 import { ipcTransport } from "../../lib/runtime/ipc/client.ts";
 import { messageId } from "../../lib/wire/ipc/header.ts";
 import { decodeCpgEvent, encodeCpgRequest } from "../../lib/wire/ipc/services-cpg.ts";
 import type { IpcConnection } from "../../lib/wire/ipc/transport.ts";
 import { textOf } from "../compare/cluster.ts";
 import { retried, within } from "../e2e/wait.ts";
+import { sum } from "./table.ts";
 
 /** Id of the event that delivers a message. */
 const DELIVER = 5;
@@ -20,15 +22,19 @@ const PATIENCE_MS = 30_000;
 const TICKS_PER_SECOND = 100;
 
 /** Returns the processor time in seconds that each process has used, user and system; 0 if it has ended. */
-export function cpuSeconds(pids: readonly number[], proc = "/proc"): readonly number[] {
+export function cpuSeconds(
+  pids: readonly number[],
+  proc = "/proc",
+  withChildren = false,
+): readonly number[] {
   return pids.map((pid) => {
     const stat = textOf(`${proc}/${pid}/stat`);
-    const [user = 0, system = 0] = stat
+    const ticks = stat
       .slice(stat.lastIndexOf(")") + 2)
       .split(" ")
-      .slice(11, 13)
+      .slice(11, withChildren ? 15 : 13)
       .map(Number);
-    return (user + system) / TICKS_PER_SECOND;
+    return sum(ticks) / TICKS_PER_SECOND;
   });
 }
 

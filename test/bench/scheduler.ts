@@ -8,12 +8,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { offerPackages } from "../packages.ts";
 import { generateCib, type Size } from "./generate-cib.ts";
+import { type Cost, measured } from "./process-cost.ts";
 import { type Measure, printTable } from "./table.ts";
 
 const OURS = join(import.meta.dir, "../../dist/crm_simulate");
 const ORIGINAL = "/usr/sbin/crm_simulate";
-/** A run that takes longer is stopped and counts as not measured. */
-const PATIENCE_MS = 150_000;
 
 interface Plan extends Size {
   readonly warm: boolean;
@@ -26,8 +25,8 @@ interface Plan extends Size {
 const PLANS: readonly Plan[] = [
   { nodes: 4, resources: 50, warm: false, beside: true },
   { nodes: 4, resources: 50, warm: true, beside: true },
-  { nodes: 8, resources: 200, warm: false, beside: true, goal: 1 },
-  { nodes: 8, resources: 200, warm: true, beside: true, goal: 1 },
+  { nodes: 8, resources: 200, warm: false, beside: true, goal: 0.8 },
+  { nodes: 8, resources: 200, warm: true, beside: true, goal: 0.8 },
   { nodes: 16, resources: 500, warm: false, beside: true, goal: 0.4 },
   { nodes: 16, resources: 500, warm: true, beside: true, goal: 0.4 },
   { nodes: 32, resources: 1000, warm: false, beside: true, goal: 0.05 },
@@ -37,54 +36,6 @@ const PLANS: readonly Plan[] = [
   { nodes: 64, resources: 5000, warm: false, beside: false, limitSeconds: 60 },
   { nodes: 64, resources: 5000, warm: true, beside: false, limitSeconds: 60 },
 ];
-
-interface Cost {
-  readonly seconds: number;
-  readonly megabytes: number;
-}
-
-/** Returns the processor time and peak memory of a whole process; undefined if it fails or takes too long. */
-function cost(program: string, args: readonly string[]): Cost | undefined {
-  const done = Bun.spawnSync([program, ...args], {
-    stdout: "ignore",
-    stderr: "ignore",
-    timeout: PATIENCE_MS,
-  });
-  if (done.exitCode !== 0 || done.resourceUsage === undefined) return undefined;
-  const { cpuTime, maxRSS } = done.resourceUsage;
-  return { seconds: Number(cpuTime.total) / 1e6, megabytes: Number(maxRSS) / 2 ** 20 };
-}
-
-/** How often each program runs, unless a single run already takes long. */
-const RUNS = 5;
-const LONG_SECONDS = 2;
-
-/** Returns the lowest cost of several runs, because other work on the machine can only add to the processor time. */
-function cheapest(runs: readonly Cost[]): Cost | undefined {
-  if (runs.length === 0) return undefined;
-  return {
-    seconds: Math.min(...runs.map((c) => c.seconds)),
-    megabytes: Math.min(...runs.map((c) => c.megabytes)),
-  };
-}
-
-/** Runs the programs in turn, so that both meet the same conditions. A program that has failed once is not run again. */
-function measured(
-  programs: readonly string[],
-  args: readonly string[],
-): readonly (Cost | undefined)[] {
-  const runs = programs.map((): Cost[] => []);
-  const done = programs.map(() => false);
-  for (let run = 0; run < RUNS; run++) {
-    programs.forEach((program, i) => {
-      if (done[i]) return;
-      const one = cost(program, args);
-      if (one !== undefined) runs[i]!.push(one);
-      done[i] = one === undefined || one.seconds > LONG_SECONDS;
-    });
-  }
-  return runs.map(cheapest);
-}
 
 /** Returns the slope of log(seconds) over log(size): 1 is linear, 2 is quadratic. */
 function exponent(points: readonly (readonly [size: number, seconds: number])[]): number {

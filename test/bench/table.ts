@@ -4,6 +4,8 @@ export interface Measure {
   readonly what: string;
   readonly unit: "s" | "ms" | "µs" | "MB" | "MB/s" | "msg/s" | "/s" | "%" | "times";
   readonly original: number | undefined;
+  /** The figure of the latest release. The ratio is to it where there is no original. */
+  readonly release?: number | undefined;
   readonly ours: number | undefined;
   /** Largest acceptable ratio ours / original. */
   readonly goal?: number;
@@ -18,6 +20,13 @@ export interface Measure {
 /** The largest acceptable ratios for a tool whose original is a C program, and for `crm` beside crmsh. */
 export const TOOL_GOAL = 1.5;
 export const CRM_GOAL = 0.1;
+
+export const onlyOurs = (what: string, unit: Measure["unit"], ours: number): Measure => ({
+  what,
+  unit,
+  original: undefined,
+  ours,
+});
 
 const figure = (value: number | undefined, unit: string) =>
   value === undefined ? "–" : `${value < 10 ? value.toFixed(2) : value.toFixed(0)} ${unit}`;
@@ -34,18 +43,23 @@ function rating(m: Measure, ratio: number | undefined): string {
 
 /** Prints the measures as a table. */
 export function printTable(measures: readonly Measure[]): void {
+  const hasRelease = measures.some((m) => m.release !== undefined);
   const rows = measures.map((m) => {
-    const both = m.original !== undefined && m.ours !== undefined;
-    const ratio = both ? m.ours! / m.original! : undefined;
+    const other = m.original ?? m.release;
+    const ratio = other !== undefined && m.ours !== undefined ? m.ours / other : undefined;
     return [
       m.what,
       figure(m.original, m.unit),
+      ...(hasRelease ? [figure(m.release, m.unit)] : []),
       figure(m.ours, m.unit),
       ratio === undefined ? "–" : ratio.toFixed(3),
       rating(m, ratio),
     ];
   });
-  const all = [["", "original", "ours", "ratio", "goal"], ...rows];
+  const all = [
+    ["", "original", ...(hasRelease ? ["release"] : []), "ours", "ratio", "goal"],
+    ...rows,
+  ];
   const widths = all[0]!.map((_, at) => Math.max(...all.map((r) => r[at]!.length)));
   for (const row of all) {
     console.log(

@@ -92,7 +92,12 @@ export class Lab {
 
   /** Runs `quorate lab up` with these arguments. */
   static open(name: string, ...words: readonly string[]): Lab {
-    const done = Bun.spawnSync([BINARY, "lab", "up", "-q", "--name", name, ...words], {
+    return Lab.openWith(BINARY, name, ...words);
+  }
+
+  /** Like `open`, for hosts that run another build of Quorate. */
+  static openWith(program: string, name: string, ...words: readonly string[]): Lab {
+    const done = Bun.spawnSync([program, "lab", "up", "-q", "--name", name, ...words], {
       stdin: "ignore",
     });
     if (done.exitCode !== 0) throw new Error(`lab up: ${done.stderr.toString()}`);

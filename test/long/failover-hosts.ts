@@ -22,11 +22,18 @@ export async function whole(lab: Lab, nodes: readonly string[]): Promise<void> {
 export async function withFailoverLab<T>(
   nodes: readonly string[],
   work: (lab: Lab) => Promise<T>,
-  ...words: readonly string[]
+  words: readonly string[] = [],
+  failoverS = FAILOVER_S,
 ): Promise<T> {
-  const lab = Lab.open(`fo${nodes.length}-${process.pid}`, "3", "--bare", "--autostart", ...words);
+  const lab = Lab.open(
+    `fo${nodes.length}${failoverS}-${process.pid}`,
+    "3",
+    "--bare",
+    "--autostart",
+    ...words,
+  );
   try {
-    await lab.must("server6", `quorate init --name web --failover ${FAILOVER_S}s`);
+    await lab.must("server6", `quorate init --name web --failover ${failoverS}s`);
     for (const host of nodes.slice(1)) await lab.must(host, await joinLine(lab, "server6"));
     if (!nodes.includes("server8")) {
       await lab.must("server8", "corosync-qnetd");

@@ -1,22 +1,31 @@
-/** A power cut with `quorate failover 3s`, beside keepalived. It hits whoever has the address. */
+/** A power cut with `quorate failover 3s` and `2s`, beside keepalived. It hits whoever has the address. */
 import { VIRTUAL_ADDRESS } from "../../../lib/lab/spec.ts";
 import { FAILOVER_S, LAYOUTS, whole, withFailoverLab } from "../../long/failover-hosts.ts";
-import type { Measure } from "../table.ts";
+import { idleUsage } from "../daemons.ts";
+import { type Measure, onlyOurs } from "../table.ts";
 import { Client, installService, spreadMean } from "./client.ts";
 import { playKeepalived } from "./faults.ts";
 import type { Options } from "./options.ts";
 import { allEnded, inDirectory } from "./scratch.ts";
 
 const FAULT = "power cut";
+const IDLE_S = 20;
 
-/** Returns the mean and the longest outage, in seconds. */
-function play(nodes: readonly string[], directory: string, turns: number): Promise<number[]> {
+/** `advertS` is keepalived's interval in the same row. */
+const CASES = [
+  ...LAYOUTS.map((layout) => ({ ...layout, failoverS: FAILOVER_S, advertS: 1 })),
+  { ...LAYOUTS[0], failoverS: 2, advertS: 0.1 },
+];
+
+function play({ nodes, failoverS }: (typeof CASES)[number], directory: string, turns: number) {
   const { program, words } = installService(directory);
   const serve = `setsid -f ${program} ${words} > /dev/null 2>&1`;
   return withFailoverLab(
     nodes,
     async (lab) => {
       for (const host of nodes) await lab.must(host, serve);
+      const idle =
+        nodes.length === lab.hosts.length ? await idleUsage(lab, IDLE_S, "corosync") : undefined;
       const client = new Client(lab, VIRTUAL_ADDRESS);
       let longest = 0;
       const mean = await spreadMean(turns, 1, async () => {
@@ -30,38 +39,30 @@ function play(nodes: readonly string[], directory: string, turns: number): Promi
         longest = Math.max(longest, seconds);
         return seconds;
       });
-      return [mean, longest];
+      return { mean, longest, idle };
     },
-    "--bind",
-    directory,
+    ["--bind", directory],
+    failoverS,
   );
 }
 
 export async function failover({ stacks, turns }: Options): Promise<readonly Measure[]> {
-  const theirs = stacks.includes("original")
-    ? await inDirectory((one) => playKeepalived(one, turns, FAULT))
-    : undefined;
-  const ours = await allEnded(
-    LAYOUTS.map(({ nodes }) => inDirectory((one) => play(nodes, one, turns))),
+  const intervals = stacks.includes("original")
+    ? [...new Set(CASES.map((one) => one.advertS))]
+    : [];
+  const theirs = await allEnded(
+    intervals.map((advertS) => inDirectory((one) => playKeepalived(one, turns, [FAULT], advertS))),
   );
-  return LAYOUTS.flatMap(({ title }, at): Measure[] => {
-    const [mean, longest] = ours[at]!;
-    const what = `${FAULT}, failover ${FAILOVER_S}s, ${title}`;
-    return [
-      {
-        what: `${what}, beside keepalived`,
-        unit: "s",
-        original: theirs?.get(FAULT),
-        ours: mean,
-        goal: 1,
-      },
-      {
-        what: `${what}, the longest`,
-        unit: "s",
-        original: undefined,
-        ours: longest,
-        limit: FAILOVER_S,
-      },
+  const ours = await allEnded(CASES.map((each) => inDirectory((one) => play(each, one, turns))));
+  return CASES.flatMap(({ title, failoverS, advertS }, at): Measure[] => {
+    const { mean, longest, idle } = ours[at]!;
+    const what = `${FAULT}, failover ${failoverS}s, ${title}, beside advert_int ${advertS}`;
+    const original = theirs[intervals.indexOf(advertS)]?.get(FAULT);
+    const rows: Measure[] = [
+      { what, unit: "s", original, ours: mean, goal: 1 },
+      { ...onlyOurs("the longest", "s", longest), limit: failoverS },
     ];
+    if (idle) rows.push(onlyOurs("an idle second of corosync", "ms", 1000 * idle.cpuSeconds));
+    return rows;
   });
 }

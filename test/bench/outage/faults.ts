@@ -113,10 +113,12 @@ property stonith-enabled=true\n`,
   return outages;
 }
 
-const KEEPALIVED_CONF = `vrrp_instance bench {
+/** Only VRRP 3 has intervals below a second. */
+const keepalivedConf = (intervalS: number): string => `vrrp_instance bench {
+    version ${intervalS < 1 ? 3 : 2}
     interface eth0
     virtual_router_id 1
-    advert_int ${ADVERTISEMENT_S}
+    advert_int ${intervalS}
     nopreempt
     virtual_ipaddress {
         ${VIRTUAL_ADDRESS}/24
@@ -125,15 +127,15 @@ const KEEPALIVED_CONF = `vrrp_instance bench {
 /** By then, every keepalived has heard of the others. */
 const ELECTION_MS = 5000 * ADVERTISEMENT_S;
 
-/** @param only the name of one fault */
 export async function playKeepalived(
   directory: string,
   turns: number,
-  only?: string,
+  names: readonly string[],
+  intervalS = ADVERTISEMENT_S,
 ): Promise<Outages> {
   const { program, words } = installService(directory);
   const lab = Lab.open(
-    `keepalived${process.pid}${only ? "a" : ""}`,
+    `keepalived${process.pid}-${names.length}-${10 * intervalS}`,
     String(HOSTS),
     "--bare",
     "--bind",
@@ -143,7 +145,7 @@ export async function playKeepalived(
     await lab.power("on", host);
     await lab.must(
       host,
-      `echo '${KEEPALIVED_CONF}' > /etc/keepalived.conf
+      `echo '${keepalivedConf(intervalS)}' > /etc/keepalived.conf
 pgrep -x bun || setsid -f ${program} ${words} > /dev/null 2>&1
 pgrep -x keepalived || keepalived --use-file /etc/keepalived.conf`,
     );
@@ -159,7 +161,7 @@ pgrep -x keepalived || keepalived --use-file /etc/keepalived.conf`,
     };
     await mend();
     for (const { what, keepalived } of FAULTS) {
-      if (keepalived === undefined || what !== (only ?? what)) continue;
+      if (keepalived === undefined || !names.includes(what)) continue;
       const turn = async () => {
         const seconds = await client.outage(
           (host) => keepalived.strike(lab, host),
@@ -168,7 +170,7 @@ pgrep -x keepalived || keepalived --use-file /etc/keepalived.conf`,
         await mend();
         return seconds;
       };
-      outages.set(what, await spreadMean(turns, ADVERTISEMENT_S, turn));
+      outages.set(what, await spreadMean(turns, intervalS, turn));
     }
     return outages;
   } finally {
@@ -184,7 +186,12 @@ export async function faults({ stacks, turns }: Options): Promise<readonly Measu
   const hasOthers = stacks.includes("original");
   const [ours, original, keepalived] = await allEnded([
     onStack("quorate"),
-    ...(hasOthers ? [onStack("original"), inDirectory((one) => playKeepalived(one, turns))] : []),
+    ...(hasOthers
+      ? [
+          onStack("original"),
+          inDirectory((one) => playKeepalived(one, turns, ["lost address", "standby"])),
+        ]
+      : []),
   ]);
   const rows = (theirs: Outages | undefined, names: Iterable<string>, suffix = "") =>
     [...names].map(

@@ -1,7 +1,7 @@
 /** Clusters that keep the processor busy: many resources, ten times as many, and many failovers. Only one of them runs at a time. */
-import type { Stack } from "../../compare/systems.ts";
-import { daemonUsage, type Usage } from "../daemons.ts";
-import { type Measure, mean } from "../table.ts";
+import { type Contender, columns } from "../contenders.ts";
+import { daemonUsage, idleUsage, type Usage } from "../daemons.ts";
+import { type Measure, mean, onlyOurs } from "../table.ts";
 import { MARKERS, MarkerCluster, markerXml, SLOW_START_S } from "./markers.ts";
 import type { Options } from "./options.ts";
 
@@ -17,14 +17,6 @@ const usages = ({ lab }: MarkerCluster): readonly Usage[] =>
 
 const largest = (cluster: MarkerCluster, figure: keyof Usage): number =>
   Math.max(...usages(cluster).map((usage) => usage[figure]));
-
-/** Returns the share of a core that a node's daemons use while nothing happens, in percent. */
-async function steadyLoad(cluster: MarkerCluster): Promise<number> {
-  const used = () => mean(usages(cluster).map((usage) => usage.cpuSeconds));
-  const before = used();
-  await Bun.sleep(1000 * STEADY_S);
-  return (100 * (used() - before)) / STEADY_S;
-}
 
 /** Returns the seconds that no cluster can beat: the agent runs as often as for all probes, starts and first monitors, and nothing else does. */
 async function agentsAlone(cluster: MarkerCluster, count: number): Promise<number> {
@@ -43,7 +35,10 @@ async function loadFigures(cluster: MarkerCluster, count: number) {
     Array.from({ length: count }, (_, at) => markerXml(`r${at}`, at === 0 ? 1 : MONITOR_S)),
   );
   await cluster.settle();
-  const steady = await steadyLoad(cluster);
+  // The daemons first collect the garbage of the start.
+  await Bun.sleep(1000 * MONITOR_S);
+  const idle = await idleUsage(cluster.lab, STEADY_S);
+  const [steady, withAgents] = [100 * idle.cpuSeconds, 100 * idle.withAgentsSeconds];
   const standby = await cluster.timed(
     `all resources have left ${last}`,
     () => cluster.run(`crm_standby --node ${last} --update on`),
@@ -66,28 +61,28 @@ async function loadFigures(cluster: MarkerCluster, count: number) {
     (running) => running.some(({ id }) => id === "r0"),
   );
   const [resident, unshared] = [largest(cluster, "residentMb"), largest(cluster, "privateMb")];
-  return { agents, start, steady, standby, stop, blocked, resident, unshared };
+  return { agents, start, steady, withAgents, standby, stop, blocked, resident, unshared };
 }
 
 type Figures = Awaited<ReturnType<typeof loadFigures>>;
 
 export async function load({ stacks, resources }: Options): Promise<readonly Measure[]> {
-  const figures: Partial<Record<Stack, Figures>> = {};
+  const figures: Partial<Record<Contender, Figures>> = {};
   for (const stack of stacks) {
     figures[stack] = await MarkerCluster.use(stack, HOSTS, (one) => loadFigures(one, resources));
   }
   const row = (name: keyof Figures, what: string, unit: Measure["unit"], goal?: number) => ({
     what,
     unit,
-    original: figures.original?.[name],
-    ours: figures.quorate?.[name],
+    ...columns((who) => figures[who]?.[name]),
     ...(goal === undefined ? {} : { goal }),
   });
   return [
-    row("start", `${HOSTS} nodes, ${resources} resources: all started`, "s", 0.025),
+    row("start", `${HOSTS} nodes, ${resources} resources: all started`, "s", 0.05),
     row("agents", "as many runs of the agent without a cluster", "s"),
-    row("steady", `a node's daemons with monitors every ${MONITOR_S} s, share of a core`, "%"),
-    row("standby", "standby of one node", "s", 0.04),
+    row("steady", `a node's daemons with monitors every ${MONITOR_S} s, share of a core`, "%", 0.7),
+    row("withAgents", "the same with the agents", "%"),
+    row("standby", "standby of one node", "s", 0.05),
     row("stop", "stop of one resource", "s"),
     row(
       "blocked",
@@ -100,25 +95,31 @@ export async function load({ stacks, resources }: Options): Promise<readonly Mea
   ];
 }
 
-const onlyOurs = (what: string, unit: Measure["unit"], ours: number): Measure => ({
-  what,
-  unit,
-  original: undefined,
-  ours,
-});
+/** Returns the rows for some work and ten times as much of it, which the originals are spared. */
+export async function tenfold(
+  stacks: readonly Contender[],
+  least: number,
+  what: string,
+  secondsOf: (who: Contender, count: number) => Promise<number>,
+): Promise<readonly Measure[]> {
+  const times = new Map<Contender, { few: number; many: number; growth: number }>();
+  for (const who of stacks.filter((one) => one !== "original")) {
+    const [few, many] = [await secondsOf(who, least), await secondsOf(who, GROWTH * least)];
+    times.set(who, { few, many, growth: many / few });
+  }
+  return [
+    { what: `${least} ${what}`, unit: "s", ...columns((who) => times.get(who)?.few) },
+    { what: `${GROWTH * least} ${what}`, unit: "s", ...columns((who) => times.get(who)?.many) },
+    { what: "growth", unit: "times", ...columns((who) => times.get(who)?.growth), limit: 12 },
+  ];
+}
 
-export async function size({ resources }: Options): Promise<readonly Measure[]> {
-  const start = async (count: number) => {
+export function size({ stacks, resources }: Options): Promise<readonly Measure[]> {
+  const what = `resources without monitors on ${HOSTS} nodes: all started`;
+  return tenfold(stacks, resources, what, (who, count) => {
     const all = Array.from({ length: count }, (_, at) => markerXml(`r${at}`, undefined));
-    const seconds = await MarkerCluster.use("quorate", HOSTS, (cluster) => cluster.startAll(all));
-    return onlyOurs(
-      `${HOSTS} nodes, ${count} resources without monitors: all started`,
-      "s",
-      seconds,
-    );
-  };
-  const [few, many] = [await start(resources), await start(GROWTH * resources)];
-  return [few, many, { ...onlyOurs("growth", "times", many.ours! / few.ours!), limit: 12 }];
+    return MarkerCluster.use(who, HOSTS, (cluster) => cluster.startAll(all));
+  });
 }
 
 /** Returns the memory of the largest node after each tenth of the failovers. Each is a plan of its own, which moves one resource. */

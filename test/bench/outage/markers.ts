@@ -1,9 +1,9 @@
 /** A cluster whose resources are files in one directory (the agent Marker), so that what runs where is known without asking the cluster. */
 import { readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { Stack } from "../../compare/systems.ts";
-import { Lab, until } from "../../e2e/hosts.ts";
+import { type Lab, until } from "../../e2e/hosts.ts";
 import { online } from "../address.ts";
+import { type Contender, openLab } from "../contenders.ts";
 import { inDirectory } from "./scratch.ts";
 
 const AGENTS = join(import.meta.dir, "usr");
@@ -35,15 +35,15 @@ export class MarkerCluster {
 
   /** Starts a cluster without fencing, lets `work` use it, and removes it. @param more further words for `quorate lab up` */
   static async use<T>(
-    stack: Stack,
+    stack: Contender,
     hosts: number,
     work: (cluster: MarkerCluster) => Promise<T>,
     ...more: readonly string[]
   ): Promise<T> {
     const ring = ["--form", "nodelist", "--transport", "knet", "--secauth", "--autostart"];
-    const words = [String(hosts), "--stack", stack, "--usr", AGENTS, ...ring, ...more];
+    const words = [String(hosts), "--usr", AGENTS, ...ring, ...more];
     return await inDirectory(async (directory) => {
-      const lab = Lab.open(`${stack}${process.pid}`, ...words, "--bind", directory);
+      const lab = openLab(stack, `${stack}${process.pid}`, ...words, "--bind", directory);
       const cluster = new MarkerCluster(lab, directory);
       try {
         await Promise.all(lab.hosts.map((host) => lab.must(host, `ln -s ${directory} ${MARKERS}`)));

@@ -1,9 +1,9 @@
 /** The options of `npm run bench outage`. */
-import type { Stack } from "../../compare/systems.ts";
+import type { Contender } from "../contenders.ts";
 
 export interface Options {
   /** The original comes first, if it is measured. */
-  readonly stacks: readonly Stack[];
+  readonly stacks: readonly Contender[];
   readonly resources: number;
   readonly failovers: number;
   /** How often each fault strikes without a slow start. */

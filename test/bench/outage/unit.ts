@@ -45,7 +45,8 @@ END`,
   }
 }
 
-export async function unit({ stacks, kills }: Options): Promise<readonly Measure[]> {
+export async function unit({ stacks: all, kills }: Options): Promise<readonly Measure[]> {
+  const stacks = all.filter((who) => who !== "release");
   const outages = await allEnded(stacks.map((stack) => meanOutage(stack, kills)));
   return [
     {

@@ -1,0 +1,37 @@
+/** The processor time of the scheduler and of `quorate check`, beside the latest release. */
+import { dirname, join } from "node:path";
+import { requirePackages } from "../packages.ts";
+import { programOf } from "./contenders.ts";
+import { generateCib } from "./generate-cib.ts";
+import { inDirectory } from "./outage/scratch.ts";
+import { measured } from "./process-cost.ts";
+import { type Measure, printTable } from "./table.ts";
+
+const NODES = 8;
+/** The check finds errors, because no generated clone is promoted. */
+const ERRORS_FOUND = 2;
+
+const builds = (tool: string): readonly string[] =>
+  [programOf("quorate"), programOf("release")].map((program) => join(dirname(program), tool));
+
+function row(what: string, goal: number, costs: ReturnType<typeof measured>): Measure {
+  const [ours, release, original] = costs.map((cost) => cost && 1000 * cost.seconds);
+  return { what, unit: "ms", original, release, ours, goal };
+}
+
+export async function run(): Promise<void> {
+  await requirePackages(["pacemaker-cli-utils"]);
+  await inDirectory(async (directory) => {
+    const file = join(directory, "cib.xml");
+    const rows: Measure[] = [];
+    for (const isRunning of [false, true]) {
+      await Bun.write(file, generateCib({ nodes: NODES, resources: 200 }, isRunning));
+      const programs = [...builds("crm_simulate"), "/usr/sbin/crm_simulate"];
+      const costs = measured(programs, ["-x", file, "-Q", "-G", join(directory, "graph.xml")]);
+      rows.push(row(`crm_simulate, 200 resources ${isRunning ? "run" : "start"}`, 0.8, costs));
+    }
+    await Bun.write(file, generateCib({ nodes: NODES, resources: 2000 }, true));
+    const costs = measured(builds("quorate"), ["check", "--xml-file", file], ERRORS_FOUND);
+    printTable([...rows, row("quorate check, 2,000 resources", 0.35, costs)]);
+  });
+}

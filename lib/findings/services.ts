@@ -6,6 +6,7 @@ import { attr, child } from "../base/xml/node.ts";
 import { hasRecord } from "../pacemaker/cib/adoption-mark.ts";
 import { nvpairValue } from "../pacemaker/cib/attributes.ts";
 import { type Schedule, scheduleStatus } from "../pacemaker/scheduler/schedule.ts";
+import { timedChanges, timedChangeText } from "../pacemaker/simulate/timed-changes.ts";
 import { afterWork, endResourceMaintenance, manageAgain } from "../pacemaker/status/recommended.ts";
 import { OWN_STOP, parseRole, Role } from "../pacemaker/status/roles.ts";
 import { serviceOf } from "../pacemaker/status/services.ts";
@@ -137,6 +138,46 @@ function lacksPrimary(part: ResourceState): boolean {
   return candidates.some(isActive) && !candidates.some(leads);
 }
 
+/** Adds when a rule about time ends an outage. One that only follows a schedule is no error. */
+function withEnd(status: ClusterStatus, part: ResourceState, finding: CheckFinding): CheckFinding {
+  const leaves = leavesOf(part);
+  const change = timedChanges(status).find(({ resource }) =>
+    leaves.some(({ name }) => name === resource),
+  );
+  const ends = change?.effect === (finding.id === "no-primary" ? "role" : "start");
+  if (change === undefined || !ends || change.nodes.length === 0 || !status.quorate) return finding;
+  const what = `${finding.what}; ${timedChangeText(change, "it")}`;
+  return { ...finding, what, ...(change.isTimeOnly && { level: "notice" }) };
+}
+
+/** Finds what a rule about time will stop on all nodes, or leave without a primary. */
+export function comingStopFindings(status: ClusterStatus): readonly CheckFinding[] {
+  const stops = [...Map.groupBy(timedChanges(status), ({ resource }) => resource).values()].flatMap(
+    (changes) => {
+      const last = changes.at(-1)!;
+      const isForGood = last.nodes.length === 0 && last.isFinal;
+      const change = isForGood ? last : changes[0]!;
+      return change.nodes.length === 0 ? { change, isForGood } : [];
+    },
+  );
+  return [...Map.groupBy(stops, ({ change }) => timedChangeText(change, "it")).values()].map(
+    (same) => {
+      const { change, isForGood } = same[0]!;
+      const names = same.map((one) => one.change.resource);
+      return {
+        id: "stops-by-time",
+        subjects: names,
+        isList: true,
+        topic,
+        level: isForGood ? "warning" : "notice",
+        what: timedChangeText(change, listText(names)),
+        why: `The service is not available ${isForGood ? "from then on" : "until a rule allows it again"}.`,
+        remedies: [inquiry("quorate", "explain", change.resource)],
+      };
+    },
+  );
+}
+
 /** Finds what should run, or have a primary, and does not. At a standby site, that is as it should be. */
 export function missingFindings(status: ClusterStatus): readonly CheckFinding[] {
   const parts = partsOf(status);
@@ -157,9 +198,10 @@ export function missingFindings(status: ClusterStatus): readonly CheckFinding[] 
   const errors = (some: readonly ResourceState[], id: string, text: string, why: string) =>
     some
       .filter((part) => !waiting.has(part))
-      .map(({ name }): CheckFinding => {
+      .map((part): CheckFinding => {
+        const { name } = part;
         const remedies = [inquiry("quorate", "explain", name)];
-        return {
+        return withEnd(status, part, {
           id,
           subjects: [name],
           topic,
@@ -167,7 +209,7 @@ export function missingFindings(status: ClusterStatus): readonly CheckFinding[] 
           what: `${name} ${text}`,
           why,
           remedies,
-        };
+        });
       });
   const names = [...waiting].map(({ name }) => name);
   const standby: CheckFinding = {

@@ -3,7 +3,7 @@
 import { listText } from "../base/list-text.ts";
 import { exitCode } from "../base/result-code.ts";
 import { isTrue } from "../base/truth.ts";
-import { attr, childrenOf } from "../base/xml/node.ts";
+import { attr } from "../base/xml/node.ts";
 import type { CorosyncConfig } from "../corosync/conf/config.ts";
 import { ringPortsText } from "../corosync/conf/ports.ts";
 import { hasRecord, UNFINISHED } from "../pacemaker/cib/adoption-mark.ts";
@@ -15,7 +15,6 @@ import {
   goOnAlone,
   type RiskyCommand,
 } from "../pacemaker/status/last-resorts.ts";
-import { contextOf, resolveSets } from "../pacemaker/status/nvsets.ts";
 import { protocolState } from "../pacemaker/status/programs.ts";
 import {
   type MissingVote,
@@ -28,6 +27,7 @@ import {
   endNodeMaintenance,
   endStandby,
 } from "../pacemaker/status/recommended.ts";
+import { permanentAttributes, setAsideBy } from "../pacemaker/status/set-aside.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../pacemaker/status/state.ts";
 import { leavesOf } from "../pacemaker/status/tree.ts";
 import { endOfTurn } from "../pacemaker/status/turns.ts";
@@ -36,7 +36,12 @@ import { holdFindings } from "./holds.ts";
 import { outsiderFindings } from "./protocol.ts";
 import { deviceFinding, deviceRemedies } from "./quorum-device.ts";
 import { healthFindings } from "./service-health.ts";
-import { blockedFindings, missingFindings, unmanagedFindings } from "./services.ts";
+import {
+  blockedFindings,
+  comingStopFindings,
+  missingFindings,
+  unmanagedFindings,
+} from "./services.ts";
 
 const topic = "state";
 
@@ -172,14 +177,20 @@ function nodeFinding(
   }
   if (!node.online && node.kind === "member") {
     const why = `The cluster can survive fewer failures than planned.${unreachableHint("there", ring)}`;
+    const states = setAsideBy(status, node);
+    const hasTurn = permanentAttributes(status, name).has(TURN_ATTRIBUTE);
+    const ends = {
+      standby: hasTurn ? endOfTurn(name) : { words: endStandby(name) },
+      maintenance: endNodeMaintenance(name),
+    };
     return {
       topic,
       level: "warning",
       id: "node-offline",
       subjects: [name],
-      what: `${name} is offline`,
+      what: `${name} is ${listText(["offline", ...states.map((state) => `in ${state}`)])}`,
       why,
-      remedies: [start],
+      remedies: [start, ...states.map((state) => ends[state])],
     };
   }
   return setAsideFinding(node, node.attributes.has(TURN_ATTRIBUTE));
@@ -275,10 +286,8 @@ export function diskFindings(fullDisks: ReadonlyMap<string, string>): readonly C
 
 /** Returns what somebody has set aside, which a configuration shows even without a status. */
 export function setAsideFindings(status: ClusterStatus): readonly CheckFinding[] {
-  // Without an entry in the status, a node has none of its attributes.
-  const nodes = status.cib.nodes.flatMap(({ name, xml }) => {
-    const values = new Map<string, string>();
-    resolveSets(contextOf(status), childrenOf(xml, "instance_attributes"), {}, values);
+  const nodes = status.cib.nodes.flatMap(({ name }) => {
+    const values = permanentAttributes(status, name);
     const is = (setting: string) => isTrue(values.get(setting));
     const node = { name, standby: is("standby"), maintenance: is("maintenance") };
     return (
@@ -308,6 +317,7 @@ export function stateFindings(
     ...optionFindings(status),
     ...others.flatMap((node) => nodeFinding(node, status, ring) ?? []),
     ...missingFindings(status),
+    ...comingStopFindings(status),
     ...healthFindings(status),
     ...blockedFindings(status),
     ...unmanagedFindings(status),

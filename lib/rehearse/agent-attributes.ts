@@ -2,17 +2,17 @@
 import { parseScore } from "../base/score.ts";
 import { attr, type XmlElement } from "../base/xml/node.ts";
 import { sectionOf } from "../pacemaker/cib/document.ts";
-import { evaluateCondition } from "../pacemaker/rules/rule.ts";
-import { contextOf } from "../pacemaker/status/nvsets.ts";
-import { parametersOf } from "../pacemaker/status/parameters.ts";
-import { fitnessAttribute } from "../pacemaker/status/services.ts";
-import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
 import {
   type AttributeValues,
   attributeSetters,
   KNOWN_PROVIDERS,
   measuredAttributes,
-} from "./known-attributes.ts";
+} from "../pacemaker/ocf/known-attributes.ts";
+import { evaluateCondition } from "../pacemaker/rules/rule.ts";
+import { contextOf } from "../pacemaker/status/nvsets.ts";
+import { parametersOf } from "../pacemaker/status/parameters.ts";
+import { fitnessAttribute } from "../pacemaker/status/services.ts";
+import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
 import { configuredLeaves, hasAgent } from "./services.ts";
 
 /** An attribute that a simulated agent sets. */

@@ -2,7 +2,6 @@
 import { CrmError, isRejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { didYouMean } from "../../base/nearest.ts";
-import { visibleText } from "../../base/visible-text.ts";
 import { type CommandArgs, outputFormat } from "../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../cli/tool.ts";
 import { openCib } from "../../client/cib-source.ts";
@@ -12,10 +11,10 @@ import { upgradeRoot } from "../../pacemaker/cib/upgrade.ts";
 import { constraintScore, explain } from "../../pacemaker/explain/explain.ts";
 import { explanationsJson } from "../../pacemaker/explain/json.ts";
 import { Takeovers } from "../../pacemaker/explain/takeovers.ts";
-import { explanationText } from "../../pacemaker/render/explanation.ts";
+import { paragraphsOf } from "../../pacemaker/render/whole.ts";
 import { schedule } from "../../pacemaker/scheduler/schedule.ts";
-import { healthText, serviceHealth, serviceParts } from "../../pacemaker/status/services.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
+import { agentMessages } from "./agent-messages.ts";
 import { liveFacts } from "./live-facts.ts";
 import { triedExplanations } from "./tried-explanations.ts";
 
@@ -56,18 +55,15 @@ export async function explainResource(args: ExplainArgs, session: Session): Prom
       scores: args.scores,
     };
     const texts = await Promise.all(
-      found.map(async (explanation) => {
-        const text = explanationText(explanation, display);
-        if (!isLive) return text;
+      paragraphsOf(plan.status, name, found, display).map(async ({ text, resource }) => {
+        if (!isLive || resource === undefined) return text;
         const { lastPlan } = await import("../../tools/history/latest.ts");
-        const last = await lastPlan(session, explanation.resource);
+        const last = await lastPlan(session, resource);
         return last === undefined ? text : `${text}  last change: ${last}\n`;
       }),
     );
-    const health = serviceHealth(plan.status, serviceParts(plan.status, name));
-    const trouble =
-      health.cause === undefined ? [] : [`${visibleText(healthText(name, health))}\n`];
-    return { exit: Exit.ok, out: [...trouble, ...texts].join("\n") };
+    const messages = isLive ? await agentMessages(session, plan.status, found) : [];
+    return { exit: Exit.ok, out: [...texts, ...messages].join("\n") };
   } finally {
     source.close();
   }

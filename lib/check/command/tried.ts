@@ -17,9 +17,18 @@ const FOR_CIB: readonly (readonly string[])[] = [
   ["crm", "configure"],
   ["crm", "maintenance", "off"],
   ...["attribute", "online", "ready", "utilization"].map((verb) => ["crm", "node", verb]),
-  ...["clear", "maintenance", "manage", "meta", "move", "param", "promote", "start", "stop"].map(
-    (verb) => ["crm", "resource", verb],
-  ),
+  ...[
+    "clear",
+    "maintenance",
+    "manage",
+    "meta",
+    "move",
+    "param",
+    "promote",
+    "start",
+    "stop",
+    "utilization",
+  ].map((verb) => ["crm", "resource", verb]),
 ];
 
 /** Returns whether a command works on a copy of the CIB. */

@@ -6,6 +6,7 @@ import type { Hold } from "../status/holds.ts";
 import type { PlacementStrategy } from "../status/options.ts";
 import type { Program } from "../status/programs.ts";
 import type { QuorumDeviceState } from "../status/quorum-device.ts";
+import type { SetAside } from "../status/set-aside.ts";
 
 /** What determined a score before the scheduler's rules. */
 export type StatusCause =
@@ -20,9 +21,20 @@ export type StatusCause =
   /** It is not managed, so it stays where it is. */
   | { readonly kind: "unmanaged" };
 
+/** A cause. Its `detail` has the attributes, amounts or times behind it, as text for people. */
+export type DetailedCause = (Cause | StatusCause) & { readonly detail?: string };
+
+/** A location whose rule about time does not apply to a node yet. */
+export interface ComingLocation {
+  readonly constraint: string;
+  readonly score: string;
+  /** When it will apply, as text for people. */
+  readonly from: string;
+}
+
 /** The effect of one rule on the score of a node. */
 export interface Reason {
-  readonly cause: Cause | StatusCause;
+  readonly cause: DetailedCause;
   /** What the rule adds to the score; the sum of all, in this sequence, is the node's score. */
   readonly change: Score;
 }
@@ -87,23 +99,25 @@ export type Decision =
   | {
       readonly kind: "node";
       readonly state: NodeStateName;
+      /** What would still keep all resources away if that state ended. */
+      readonly also?: readonly SetAside[];
       readonly outside?: OutsideNode;
-      readonly by: readonly (Cause | StatusCause)[];
+      readonly by: readonly DetailedCause[];
     }
   /** Only nodes that a constraint allows are used (symmetric-cluster=false), or it is bound to another one. */
   | { readonly kind: "not-allowed" }
-  | { readonly kind: "forbidden"; readonly by: readonly (Cause | StatusCause)[] }
+  | { readonly kind: "forbidden"; readonly by: readonly DetailedCause[] }
   /** `by`: what lowered the score. */
   | {
       readonly kind: "negative";
       readonly score: Score;
-      readonly by: readonly (Cause | StatusCause)[];
+      readonly by: readonly DetailedCause[];
     }
   /** `by`: by how much; `because`: what the chosen node has in its favour, and what counts against this one. */
   | {
       readonly kind: "lower";
       readonly by: Score;
-      readonly because: readonly (Cause | StatusCause)[];
+      readonly because: readonly DetailedCause[];
     }
   /** `stays`: the resource is already running on the chosen node. Otherwise, the strategy (placement-strategy) has decided. */
   | {
@@ -129,6 +143,7 @@ export interface NodeExplanation extends NodeDecision {
    * resource would go there if its own nodes were taken away, or that was not tried.
    */
   readonly prospect?: "possible" | "unknown";
+  readonly coming?: readonly ComingLocation[];
   /** What makes the resource able to run there. All of them are necessary, in this order. */
   readonly remedies: readonly Remedy[];
 }
@@ -201,7 +216,11 @@ export type ObstacleCause =
   /** The remote node behind this connection is shutting down. */
   | { readonly kind: "leaving"; readonly node: string }
   /** Another resource needs an instance in the promoted role, and there is none. */
-  | { readonly kind: "not-promoted"; readonly promotion: Promotion }
+  | {
+      readonly kind: "not-promoted";
+      readonly promotion: Promotion;
+      readonly instances: readonly InstancePromotion[];
+    }
   /** A command that moved the resource has left a constraint, which still binds it. */
   | { readonly kind: "earlier-move"; readonly constraint: string; readonly until?: string }
   | { readonly kind: "no-node"; readonly nodes: readonly NodeDecision[] }
@@ -244,4 +263,9 @@ export interface Promotion {
   readonly score: Score;
   /** The arithmetic of the score. */
   readonly reasons: readonly Reason[];
+}
+
+/** An instance of a promotable clone, on the node that it has. */
+export interface InstancePromotion extends Promotion {
+  readonly node: string;
 }

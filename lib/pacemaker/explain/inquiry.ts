@@ -1,8 +1,11 @@
 /** A schedule with what explanations look up again and again. */
+import type { XmlElement } from "../../base/xml/node.ts";
 import type { Contribution } from "../scheduler/api.ts";
 import type { Action, Rsc } from "../scheduler/model.ts";
 import type { Schedule } from "../scheduler/schedule.ts";
-import type { ResourceState } from "../status/state.ts";
+import { contextOf } from "../status/nvsets.ts";
+import { parametersOf } from "../status/parameters.ts";
+import type { NodeState, ResourceState } from "../status/state.ts";
 import { rootOf } from "../status/tree.ts";
 import type { LiveFacts } from "./explanation.ts";
 
@@ -28,6 +31,9 @@ function withParts<R extends ResourceState>(resource: R): R[] {
 export class Inquiry {
   readonly schedule: Schedule;
   readonly live: LiveFacts;
+  /** All configured primitives, with each instance of those that are cloned. */
+  readonly leaves: readonly ResourceState[];
+  private readonly rules: ReadonlyMap<string, XmlElement | undefined>;
   private readonly contributions: ReadonlyMap<string, readonly Contribution[]>;
   private readonly actions: ReadonlyMap<string, readonly Action[]>;
   private readonly resources: ReadonlyMap<string, ResourceState>;
@@ -39,6 +45,9 @@ export class Inquiry {
     this.contributions = groupBy(schedule.contributions, (c) => c.resource);
     this.actions = groupBy(schedule.actions, (action) => action.rsc?.id);
     const all = schedule.status.resources.flatMap((r) => withParts(r));
+    this.leaves = all.filter(({ variant, removed }) => variant === "primitive" && !removed);
+    const locations = schedule.status.cib.constraints.filter((one) => one.kind === "location");
+    this.rules = new Map(locations.map(({ id, rule }) => [id, rule]));
     this.resources = new Map(all.map((r) => [r.id, r]));
     this.plans = new Map(schedule.resources.flatMap((r) => withParts(r)).map((r) => [r.id, r]));
   }
@@ -57,6 +66,14 @@ export class Inquiry {
     return this.plans.get(id);
   }
 
+  ruleOf(location: string): XmlElement | undefined {
+    return this.rules.get(location);
+  }
+
+  parameter(leaf: ResourceState, node: NodeState, name: string): string | undefined {
+    return parametersOf(contextOf(this.status), leaf, node).get(name);
+  }
+
   contributionsTo(resource: string): readonly Contribution[] {
     return this.contributions.get(resource) ?? [];
   }
@@ -69,4 +86,9 @@ export class Inquiry {
 /** Returns the name that commands use for a resource as a whole: that of its group, clone or bundle, if it is in one. */
 export function wholeOf(resource: ResourceState): string {
   return rootOf(resource).name;
+}
+
+/** Returns the type of a primitive's agent, or the name of its unit. */
+export function agentOf({ config }: ResourceState): string {
+  return config.kind === "primitive" ? config.agent : "";
 }

@@ -123,10 +123,10 @@ function nodeJson(inquiry: Inquiry, whole: Explanation, explained: NodeExplanati
   const offered = aimedRemedies(inquiry, leaf, node, explained.decision).filter(({ remedy }) =>
     explained.remedies.some(({ command }) => command === remedy.command),
   );
-  const served = offered.map(({ remedy, ban }) => ({
-    remedy,
-    purpose: ban === undefined ? purposes[0] : purposeAgainst(ban),
-  }));
+  const served = offered.map(({ remedy, ban, state }) => {
+    const own = state === undefined ? purposes[0] : { kind: "node", action: nodeActions[state] };
+    return { remedy, purpose: ban === undefined ? own : purposeAgainst(ban) };
+  });
   const open = purposes.filter(
     (one) => !served.some(({ purpose }) => JSON.stringify(purpose) === JSON.stringify(one)),
   );

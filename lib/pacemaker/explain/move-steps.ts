@@ -1,38 +1,61 @@
 /** What it takes to move a resource to a node that is able to run it. */
+
 import { INFINITY } from "../../base/score.ts";
 import { preferenceId } from "../cib/move-constraints.ts";
-import { removeLocation } from "../status/recommended.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
 import { isAnonymousClone, leavesOf, rootOf } from "../status/tree.ts";
+import { badHealth, valuesText } from "./attributes.ts";
 import type { Reason, Remedy } from "./explanation.ts";
 import type { Inquiry } from "./inquiry.ts";
-import { command, moveTo } from "./remedies.ts";
+import { attributesOf, dropLocation } from "./locations.ts";
+import { moveTo } from "./remedies.ts";
 import { accountOf } from "./scores.ts";
 
 /** Returns the mandatory location constraints that tie a resource to another node than `target`, including those of its dependents. */
-function ties(inquiry: Inquiry, root: ResourceState, target: NodeState): ReadonlySet<string> {
+function ties(
+  inquiry: Inquiry,
+  root: ResourceState,
+  here: NodeState,
+  target: NodeState,
+): ReadonlySet<string> {
   const found = new Set<string>();
-  const chosen = inquiry.schedule.placements.get(leavesOf(root)[0]?.id ?? "");
-  const here = inquiry.status.nodes.find(({ name }) => name === chosen);
-  if (here === undefined) return found;
   const mandatory = (leaf: ResourceState, node: NodeState): readonly Reason["cause"][] =>
     accountOf(inquiry, leaf, node).reasons.flatMap(({ cause, change }) =>
       change >= INFINITY ? cause : [],
     );
-  const locations = (leaf: ResourceState, node: NodeState): readonly string[] =>
-    mandatory(leaf, node).flatMap((cause) => (cause.kind === "location" ? cause.constraint : []));
+  const locations = (causes: readonly Reason["cause"][]): readonly string[] =>
+    causes.flatMap((cause) => (cause.kind === "location" ? cause.constraint : []));
   // The loop also visits what it adds.
   const leaves = new Set(leavesOf(root));
   for (const leaf of leaves) {
-    const shared = locations(leaf, target);
-    for (const id of locations(leaf, here)) if (!shared.includes(id)) found.add(id);
-    for (const cause of mandatory(leaf, here)) {
+    const shared = locations(mandatory(leaf, target));
+    const holding = mandatory(leaf, here);
+    for (const id of locations(holding)) if (!shared.includes(id)) found.add(id);
+    for (const cause of holding) {
       const dependent =
         cause.kind === "colocation" && cause.as === "primary" && inquiry.resource(cause.other);
       if (dependent) for (const one of leavesOf(rootOf(dependent))) leaves.add(one);
     }
   }
   return found;
+}
+
+/** Returns the attributes that make a node worse than the chosen one. They often report a fault. */
+function warningSigns(
+  inquiry: Inquiry,
+  root: ResourceState,
+  here: NodeState | undefined,
+  target: NodeState,
+): readonly string[] {
+  const tested = [root, ...root.children]
+    .flatMap(({ id }) => inquiry.planned(id)?.locations ?? [])
+    .filter(({ nodes }) => {
+      const scoreOn = (wanted: NodeState | undefined): number =>
+        nodes.find(({ node }) => node.index === wanted?.index)?.score ?? 0;
+      return scoreOn(target) < scoreOn(here);
+    })
+    .flatMap(({ id }) => attributesOf(inquiry, id));
+  return [...new Set([...tested, ...badHealth(inquiry, target)])];
 }
 
 /** Returns the steps of a move. Its constraint alone would only equal another mandatory one, and the resource would stay. */
@@ -44,12 +67,15 @@ export function moveSteps(inquiry: Inquiry, resource: ResourceState, node: NodeS
   // The instances are alike, so a preference for a node that has one changes nothing.
   if (isAnonymousClone(root) && leavesOf(root).some(hasInstance)) return [];
   const isSingle = root.variant === "primitive" || root.variant === "group";
+  const chosen = inquiry.schedule.placements.get(leavesOf(root)[0]?.id ?? "");
+  const here = inquiry.status.nodes.find(({ name }) => name === chosen);
+  const signs = valuesText(node, warningSigns(inquiry, root, here, node));
+  const caution = signs === "" ? {} : { note: `only if it can work there although ${signs}` };
+  const move = { ...moveTo(inquiry, resource, node), ...caution };
+  if (!isSingle || here === undefined) return [move];
   // A move replaces the earlier one of the same resource.
-  const inTheWay = isSingle
-    ? [...ties(inquiry, root, node)].filter((id) => id !== preferenceId(root.id))
-    : [];
-  return [
-    ...inTheWay.map((id) => command(removeLocation(inquiry.status, id))),
-    moveTo(inquiry, resource, node),
-  ];
+  const inTheWay = [...ties(inquiry, root, here, node)].filter(
+    (id) => id !== preferenceId(root.id),
+  );
+  return [...inTheWay.map((id) => dropLocation(inquiry, id, here)), move];
 }

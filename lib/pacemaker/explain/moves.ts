@@ -1,15 +1,15 @@
 /** Constraints that commands such as "crm resource move" have left, and that still decide where a resource runs. */
+
 import { addScores } from "../../base/score.ts";
 import { endOfMove } from "../cib/move-constraints.ts";
 import { removeLocation } from "../status/recommended.ts";
 import type { ResourceState } from "../status/state.ts";
 import type { Obstacle } from "./explanation.ts";
 import type { Inquiry } from "./inquiry.ts";
+import { LEFT_OVER } from "./locations.ts";
 import { stateOf } from "./nodes.ts";
 import { command } from "./remedies.ts";
 import { accountOf } from "./scores.ts";
-
-const LEFT_OVER = /^cli-(prefer|ban)-/;
 
 /** Returns the constraints without which another node would be better than the chosen one. */
 export function earlierMoves(inquiry: Inquiry, leaf: ResourceState): Obstacle[] {

@@ -1,10 +1,15 @@
 /** Why a node was chosen for a resource or not, and what would make it possible. */
+
 import { INFINITY } from "../../base/score.ts";
 import type { Cause } from "../scheduler/api.ts";
+import type { SetAside } from "../status/set-aside.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
 import { isBundled, leavesOf } from "../status/tree.ts";
+import { detailed, remediesFor } from "./bans.ts";
+import { shortages } from "./capacity.ts";
 import type {
   Decision,
+  DetailedCause,
   NodeExplanation,
   NodeStateName,
   Reason,
@@ -13,8 +18,10 @@ import type {
 } from "./explanation.ts";
 import { lastFailure } from "./failures.ts";
 import type { Inquiry } from "./inquiry.ts";
+import { comingLocations } from "./locations.ts";
 import { moveSteps } from "./move-steps.ts";
-import { allowOn, leave, nodeRemedies, outsideNodes, remediesFor } from "./remedies.ts";
+import { promoteOn } from "./promotion.ts";
+import { allowOn, endState, furtherStates, leave, nodeRemedies, outsideNodes } from "./remedies.ts";
 import { accountOf, type ScoreAccount } from "./scores.ts";
 
 /** Returns why a node cannot be used at all; undefined if it can. */
@@ -41,15 +48,31 @@ const elsewhere: ReadonlySet<string> = new Set([
   "unusable",
 ]);
 
-function ownBans({ bans }: ScoreAccount): (Cause | StatusCause)[] {
+function ownBans(
+  inquiry: Inquiry,
+  leaf: ResourceState,
+  node: NodeState,
+  { bans }: ScoreAccount,
+): DetailedCause[] {
   const isCounted = bans.some(({ kind }) => kind === "failures");
-  return bans.filter(({ kind }) => !elsewhere.has(kind) && !(kind === "failed" && isCounted));
+  const own = bans.filter(
+    (ban) =>
+      !elsewhere.has(ban.kind) && !(ban.kind === "failed" && ban.on === node.name && isCounted),
+  );
+  // The scheduler does not look at the capacity of a node that it cannot use anyway.
+  const isRuledOut = own.length > 0 || stateOf(inquiry, node) !== undefined;
+  const isUnchecked =
+    isRuledOut && !own.some(({ kind }) => kind === "utilization" || kind === "instances");
+  if (isUnchecked && shortages(inquiry, leaf, node).length > 0) own.push({ kind: "utilization" });
+  return own;
 }
 
 /** A remedy, and the ban that it lifts; without `ban`, it is about the decision itself. */
 export interface AimedRemedy {
   readonly remedy: Remedy;
   readonly ban?: Cause | StatusCause;
+  /** The further state of the node that it ends. */
+  readonly state?: SetAside | undefined;
 }
 
 /** The answers so far by resource, as many chains can lead to one; undefined while it is asked. */
@@ -69,13 +92,15 @@ function remediesOn(
   const known = asked.get(resource.id);
   if (known !== undefined) return known;
   asked.set(resource.id, undefined);
-  const all = ownBans(accountOf(inquiry, resource, node)).flatMap((ban) => {
-    const remedies =
-      ban.kind === "colocation"
-        ? companionRemedies(inquiry, ban, node, asked)
-        : remediesFor(inquiry, ban, resource, node);
-    return remedies.map((remedy) => ({ remedy, ban }));
-  });
+  const all = ownBans(inquiry, resource, node, accountOf(inquiry, resource, node)).flatMap(
+    (ban) => {
+      const remedies =
+        ban.kind === "colocation"
+          ? companionRemedies(inquiry, ban, node, asked)
+          : remediesFor(inquiry, ban, resource, node);
+      return remedies.map((remedy) => ({ remedy, ban }));
+    },
+  );
   const found = distinct(all);
   asked.set(resource.id, found);
   return found;
@@ -93,9 +118,13 @@ function companionRemedies(
   if (other === undefined || isOpen(other)) return [];
   if (cause.score < 0) return [leave(inquiry, other, node)];
   const leaves = leavesOf(other).filter((leaf) => !isOpen(leaf));
+  const there = leaves.find(({ id }) => inquiry.schedule.placements.get(id) === node.name);
+  if (other.promotable && there !== undefined) return promoteOn(inquiry, there, node);
   const blocked = leaves.flatMap((leaf) => remediesOn(inquiry, leaf, node, asked));
   if (blocked.length > 0) return blocked.map(({ remedy }) => remedy);
   const places = leaves.flatMap(({ id }) => inquiry.schedule.placements.get(id) ?? []);
+  // An instance without a node goes there by itself once the node can be used.
+  if (places.length < leaves.length && other.variant !== "group") return [];
   const isElsewhere = places.length > 0 && !places.includes(node.name);
   return isElsewhere && cause.as === "dependent" ? moveSteps(inquiry, other, node) : [];
 }
@@ -110,26 +139,35 @@ interface Choice {
 
 function decide(
   inquiry: Inquiry,
+  leaf: ResourceState,
   node: NodeState,
   account: ScoreAccount,
   choice: Choice,
 ): Decision {
   if (node.name === choice.chosen) return { kind: "chosen" };
+  const withDetail = (cause: DetailedCause): DetailedCause => detailed(inquiry, cause, leaf, node);
+  const bans = ownBans(inquiry, leaf, node, account).map(withDetail);
   const state = stateOf(inquiry, node);
   if (state !== undefined) {
     const outside = outsideNodes(inquiry.status).find((one) => one.node === node.name);
-    return { kind: "node", state, by: ownBans(account), ...(outside && { outside }) };
+    const also = furtherStates(inquiry.status, state, node);
+    return {
+      kind: "node",
+      state,
+      by: bans,
+      ...(also.length > 0 && { also }),
+      ...(outside && { outside }),
+    };
   }
   const { score } = account;
   if (score === undefined) return { kind: "not-allowed" };
   if (score <= -INFINITY) {
-    const by = ownBans(account);
-    return by.length === 0 ? { kind: "held" } : { kind: "forbidden", by };
+    return bans.length === 0 ? { kind: "held" } : { kind: "forbidden", by: bans };
   }
-  if (score < 0) {
-    const by = account.reasons.filter(({ change }) => change < 0).map(({ cause }) => cause);
-    return { kind: "negative", score, by };
-  }
+  const against = account.reasons
+    .filter(({ change }) => change < 0)
+    .map(({ cause }) => withDetail(cause));
+  if (score < 0) return { kind: "negative", score, by: against };
   // An unmanaged resource stays where it is, whatever its scores are.
   if (choice.chosen === undefined || !choice.isFree) return { kind: "held" };
   const missing = (choice.best?.score ?? 0) - score;
@@ -137,19 +175,23 @@ function decide(
     const strategy = inquiry.status.options.placementStrategy;
     return { kind: "equal", stays: choice.stays, strategy };
   }
-  return { kind: "lower", by: missing, because: difference(choice.best, account) };
+  const best = inquiry.planned(leaf.id)?.assigned ?? node;
+  const inFavour = advantages(choice.best, account).map((cause) => {
+    const { detail } = detailed(inquiry, cause, leaf, best);
+    return detail === undefined ? cause : { ...cause, detail: `on ${best.name}, ${detail}` };
+  });
+  return { kind: "lower", by: missing, because: [...inFavour, ...against] };
 }
 
-/** Returns the rules that prefer one node to another. */
-function difference(
+/** Returns the rules that add more to one node than to another. */
+function advantages(
   better: ScoreAccount | undefined,
   worse: ScoreAccount,
 ): (Cause | StatusCause)[] {
   const keyOf = (reason: Reason): string => JSON.stringify(reason);
   const shared = new Set(worse.reasons.map(keyOf));
   const inFavour = (better?.reasons ?? []).filter((r) => r.change > 0 && !shared.has(keyOf(r)));
-  const against = worse.reasons.filter(({ change }) => change < 0);
-  return [...inFavour, ...against].map(({ cause }) => cause);
+  return inFavour.map(({ cause }) => cause);
 }
 
 function remediesAfter(
@@ -162,8 +204,15 @@ function remediesAfter(
     case "node": {
       // The rules that forbid this node would still do so once it is back.
       const others = remediesOn(inquiry, leaf, node, new Map());
-      const own = nodeRemedies(inquiry, decision.state, node).map((remedy) => ({ remedy }));
-      return [...own, ...others];
+      const own = nodeRemedies(inquiry, decision.state, node).map((remedy) => {
+        const ends = (state: SetAside): boolean =>
+          endState(inquiry.status, state, node).command === remedy.command;
+        return { remedy, state: decision.also?.find(ends) };
+      });
+      const isAllowed =
+        inquiry.status.options.symmetric || accountOf(inquiry, leaf, node).score !== undefined;
+      const allow: AimedRemedy = { remedy: allowOn(leaf, node), ban: { kind: "node-score" } };
+      return [...own, ...(isAllowed ? [] : [allow]), ...others];
     }
     case "not-allowed":
       return [{ remedy: allowOn(leaf, node) }];
@@ -210,13 +259,15 @@ export function explainNodes(inquiry: Inquiry, leaf: ResourceState): NodeExplana
   };
   return nodes.map((node) => {
     const account = accounts.get(node.name)!;
-    const decision = decide(inquiry, node, account, choice);
+    const decision = decide(inquiry, leaf, node, account, choice);
+    const coming = comingLocations(inquiry, leaf, node);
     return {
       node: node.name,
       score: account.score,
       decision,
       lastFailure: lastFailure(inquiry.status, leaf, node),
       reasons: account.reasons,
+      ...(coming.length > 0 && { coming }),
       remedies: aimedRemedies(inquiry, leaf, node, decision).map(({ remedy }) => remedy),
     };
   });

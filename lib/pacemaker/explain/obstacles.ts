@@ -24,9 +24,9 @@ import type { Inquiry } from "./inquiry.ts";
 import { earlierMoves } from "./moves.ts";
 import { missingPartner, missingProbes, needOf } from "./needs.ts";
 import { explainNodes, stateOf } from "./nodes.ts";
-import { promotionOf } from "./promotion.ts";
+import { candidatesOf, primaryRemedies, promotionOf } from "./promotion.ts";
+import { cleanup, fatalNodes, serveElsewhere } from "./recovery.ts";
 import {
-  cleanup,
   command,
   confirmOff,
   dangerous,
@@ -205,18 +205,28 @@ function blocked(inquiry: Inquiry, leaf: ResourceState): Obstacle[] {
   const node = failedOn(inquiry, leaf);
   const failure = node === undefined ? undefined : lastFailure(inquiry.status, leaf, node);
   const where = node?.name ?? leaf.active[0]?.name ?? "";
-  return [{ kind: "blocked", node: node?.name, failure, remedies: [cleanup(leaf, where)] }];
+  return [
+    { kind: "blocked", node: node?.name, failure, remedies: [cleanup(inquiry, leaf, where)] },
+  ];
 }
 
 /** Returns the failure after which the resource is not to start again. */
-function stoppedAfterFailure({ status }: Inquiry, leaf: ResourceState): Obstacle[] {
-  const everywhere = status.scores.find(
-    (s) => s.node === undefined && s.reason === "failed" && lineage(leaf).includes(s.resource),
-  );
-  const from = everywhere?.failedOn;
+function stoppedAfterFailure(inquiry: Inquiry, leaf: ResourceState): Obstacle[] {
+  const nodes = fatalNodes(inquiry, leaf);
+  const [from] = nodes;
   if (from === undefined) return [];
-  const about = { node: from.name, failure: lastFailure(status, leaf, from) };
-  return [{ kind: "stopped-after-failure", ...about, remedies: [cleanup(leaf, from.name)] }];
+  const isSound = ({ node, decision }: NodeExplanation): boolean =>
+    node !== from.name &&
+    decision.kind === "forbidden" &&
+    decision.by.every(
+      (ban) => ban.kind === "colocation" || (ban.kind === "failed" && ban.on !== node),
+    );
+  const elsewhere = explainNodes(inquiry, leaf).some(isSound)
+    ? serveElsewhere(inquiry, leaf)
+    : undefined;
+  const remedies = elsewhere ?? nodes.map(({ name }) => cleanup(inquiry, leaf, name));
+  const failure = lastFailure(inquiry.status, leaf, from);
+  return [{ kind: "stopped-after-failure", node: from.name, failure, remedies }];
 }
 
 /** Returns the nodes that have to answer first whether the resource is running there. */
@@ -231,18 +241,13 @@ function notProbed(inquiry: Inquiry, leaf: ResourceState): Obstacle[] {
   return [{ kind: "not-probed", nodes: nodes.map(({ name }) => name), remedies }];
 }
 
-/** Says why no instance is promoted, for the example of one. */
+/** Says why no instance is promoted. */
 function notPromoted(inquiry: Inquiry, leaf: ResourceState): Obstacle[] {
   const found = targetRole(inquiry, leaf);
-  const promotion = promotionOf(inquiry, leaf);
+  const instances = candidatesOf(inquiry, leaf);
+  const promotion = promotionOf(inquiry, leaf) ?? instances[0];
   if (found.length > 0 || promotion === undefined) return found;
-  const note = "look for messages of its agent, which sets the promotion score";
-  const tickets = promotion.reasons.flatMap(({ cause }) =>
-    cause.kind === "ticket" ? takeTicket(cause.standby ? "activate" : "grant", cause.ticket) : [],
-  );
-  const ofAgent = promotion.score < 0 ? [{ command: undefined, note }] : [];
-  const remedies = tickets.length > 0 ? tickets : ofAgent;
-  return [{ kind: "not-promoted", promotion, remedies }];
+  return [{ kind: "not-promoted", promotion, instances, remedies: primaryRemedies(inquiry, leaf) }];
 }
 
 /** Says why a clone that has settled has no promoted instance at all, which is hardly ever intended. */
@@ -298,7 +303,8 @@ function noNode(inquiry: Inquiry, leaf: ResourceState): Obstacle[] {
 function easiest(nodes: readonly NodeExplanation[]): readonly Remedy[] {
   const effort = ({ decision, remedies }: NodeExplanation): number => {
     const isDown = decision.kind === "node" && decision.state !== "standby";
-    return remedies.length + (isDown ? 100 : 0);
+    const isByHand = remedies.some((one) => one.command === undefined);
+    return remedies.length + (isByHand ? 10 : 0) + (isDown ? 100 : 0);
   };
   const possible = nodes.filter(({ remedies }) => remedies.length > 0);
   return possible.sort((a, b) => effort(a) - effort(b))[0]?.remedies ?? [];

@@ -4,28 +4,25 @@
  */
 
 import { commandText, dangers } from "../../base/suggested-command.ts";
-import { attr, type XmlElement } from "../../base/xml/node.ts";
 import { TURN_ATTRIBUTE } from "../cib/attributes.ts";
-import type { Cause } from "../scheduler/api.ts";
 import type { RiskyCommand } from "../status/last-resorts.ts";
 import { confirmation } from "../status/last-resorts.ts";
 import { outsiderRemedy } from "../status/program-texts.ts";
 import { protocolState } from "../status/programs.ts";
-import {
-  endNodeMaintenance,
-  endStandby,
-  nameInCommands,
-  removeLocation,
-} from "../status/recommended.ts";
+import { endNodeMaintenance, endStandby, nameInCommands } from "../status/recommended.ts";
+import { permanentAttributes, type SetAside, setAsideBy } from "../status/set-aside.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../status/state.ts";
 import { leavesOf, rootOf } from "../status/tree.ts";
 import { endOfTurn } from "../status/turns.ts";
-import type { NodeStateName, OutsideNode, Remedy, StatusCause } from "./explanation.ts";
+import type { NodeStateName, OutsideNode, Remedy } from "./explanation.ts";
 import { type Inquiry, wholeOf } from "./inquiry.ts";
 
 export function command(words: readonly string[], note?: string): Remedy {
   return { command: commandText({ words }), words, ...(note !== undefined && { note }) };
 }
+
+/** Returns a step that no command does. */
+export const remark = (note: string): Remedy => ({ command: undefined, note });
 
 /** Returns a command that overrides a safeguard. Its danger is also its note, which every text shows. */
 export function dangerous(words: readonly string[], danger: string): Remedy {
@@ -52,7 +49,21 @@ export function endOutside({ node, program, level }: OutsideNode): Remedy {
   return { command: undefined, note: outsiderRemedy(node, program, level) };
 }
 
-/** Returns what makes a node usable again. */
+/** Returns what still keeps resources off a node when its first obstacle is gone. */
+export function furtherStates(
+  status: ClusterStatus,
+  state: NodeStateName,
+  node: NodeState,
+): SetAside[] {
+  return setAsideBy(status, node).filter((one) => one !== state);
+}
+
+/** Returns what ends one state of a node. */
+export function endState(status: ClusterStatus, state: NodeStateName, node: NodeState): Remedy {
+  return state === "standby" ? standbyRemedy(status, node) : nodeRemedy(state, node);
+}
+
+/** Returns all that makes a node usable again, beginning with the end of `state`. */
 export function nodeRemedies(
   { status }: Pick<Inquiry, "status">,
   state: NodeStateName,
@@ -61,17 +72,19 @@ export function nodeRemedies(
   const outside = outsideNodes(status).find((one) => one.node === node.name);
   if (outside !== undefined) return [endOutside(outside)];
   const lost = state === "unclean" ? [confirmOff(node.name)] : [];
-  return [...lost, state === "standby" ? standbyRemedy(node) : nodeRemedy(state, node)];
+  const states = [state, ...furtherStates(status, state, node)];
+  return [...lost, ...states.map((one) => endState(status, one, node))];
 }
 
 /** Returns the command that ends a standby: of the node, until its next restart, or after a failure. */
-function standbyRemedy(node: NodeState): Remedy {
+function standbyRemedy(status: ClusterStatus, node: NodeState): Remedy {
   const { name, standbyOnFail } = node;
   if (standbyOnFail) {
     return command(["crm", "resource", "cleanup", name], "on-fail=standby; fix it first");
   }
   const { words, danger } = endOfTurn(name);
-  if (node.attributes.has(TURN_ATTRIBUTE)) return command(words, danger);
+  const known = [node.attributes, permanentAttributes(status, name)];
+  if (known.some((values) => values.has(TURN_ATTRIBUTE))) return command(words, danger);
   return command(endStandby(name));
 }
 
@@ -79,140 +92,24 @@ function nodeRemedy(
   state: Exclude<NodeStateName, "standby">,
   { name: node, connection }: NodeState,
 ): Remedy {
+  const whyNotConnected = command(
+    ["quorate", "explain", connection?.id ?? node],
+    "says why it is not connected",
+  );
   switch (state) {
     case "unclean":
     case "offline":
-      return command(["crm", "cluster", "start"], `on ${node}`);
+      return connection === undefined
+        ? command(["crm", "cluster", "start"], `on ${node}`)
+        : whyNotConnected;
     case "not connected":
-      return command(
-        ["quorate", "explain", connection?.id ?? node],
-        "says why it is not connected",
-      );
+      return whyNotConnected;
     case "maintenance":
       return risky(endNodeMaintenance(node));
     case "pending":
       return { command: undefined, note: `wait until ${node} has joined` };
     case "shutting down":
       return { command: undefined, note: `wait until ${node} is back` };
-  }
-}
-
-/** These agents send what their service prints to /dev/null, unless one of the parameters names a file. */
-const LOG_PARAMETERS: ReadonlyMap<string, readonly string[]> = new Map([
-  ["pgsql", ["logfile"]],
-  ["anything", ["logfile", "errlogfile"]],
-]);
-
-export function cleanup({ name, config }: ResourceState, node: string): Remedy {
-  const logs = (config.kind === "primitive" && LOG_PARAMETERS.get(config.agent)) || [];
-  const isSet = (log: string): boolean =>
-    config.parameters.some(({ children }) => children.some((pair) => attr(pair, "name") === log));
-  const setLog = commandText({
-    words: ["crm", "resource", "param", name, "set", "logfile", "FILE"],
-  });
-  const hint =
-    logs.length === 0 || logs.some(isSet)
-      ? ""
-      : `; its agent discards what the service prints, until you run ${setLog}`;
-  return command(
-    ["crm", "resource", "cleanup", name, node],
-    `once the cause of the failure is fixed${hint}`,
-  );
-}
-
-/** Returns the names of the node attributes that a rule compares. */
-function attributesIn(xml: XmlElement): readonly string[] {
-  return xml.name === "expression"
-    ? [attr(xml, "attribute") ?? ""]
-    : xml.children.flatMap(attributesIn);
-}
-
-/** A rule with attributes usually reports a fault, such as a lost network. Its deletion only hides that. */
-function liftLocation({ status }: Inquiry, id: string, node: NodeState): Remedy {
-  const constraint = status.cib.constraints.find((one) => one.id === id);
-  const names = new Set(constraint === undefined ? [] : attributesIn(constraint.xml));
-  const facts = [...names]
-    .filter((name) => !name.startsWith("#"))
-    .map((name) => `${name} is ${node.attributes.get(name) ?? "not set"}`);
-  const note = `only if its rule is wrong: on ${node.name}, ${facts.join(" and ")}`;
-  return command(removeLocation(status, id), facts.length === 0 ? undefined : note);
-}
-
-/** Returns the commands that give a node the capacity for a resource and everything else that will run there. */
-function moreCapacity(inquiry: Inquiry, resource: ResourceState, node: NodeState): Remedy[] {
-  const whole = rootOf(resource);
-  const moving = whole.variant === "group" ? leavesOf(whole) : [resource];
-  const { placements, status } = inquiry.schedule;
-  const needed = new Map<string, number>();
-  for (const leaf of status.resources.flatMap((r) => leavesOf(r))) {
-    if (placements.get(leaf.id) !== node.name && !moving.includes(leaf)) continue;
-    for (const [name, value] of leaf.utilization) {
-      needed.set(name, (needed.get(name) ?? 0) + value);
-    }
-  }
-  return [...needed]
-    .filter(([name, value]) => value > (node.utilization.get(name) ?? 0))
-    .map(([name, value]) =>
-      command(
-        ["crm", "node", "utilization", node.name, "set", name, String(value)],
-        "if the host has that much",
-      ),
-    );
-}
-
-/** Returns what allows more instances of a clone; bundles are changed in the editor. */
-function moreInstances(inquiry: Inquiry, cause: Extract<Cause, { kind: "instances" }>): Remedy[] {
-  const clone = inquiry.resource(cause.of);
-  const traits = clone?.clone;
-  if (clone === undefined || traits === undefined) return [];
-  const name = cause.limit === "cluster" ? "clone-max" : "clone-node-max";
-  const value = 1 + (cause.limit === "cluster" ? traits.max : traits.nodeMax);
-  // On a node with an instance of an anonymous clone, another one would do the same again.
-  if (cause.limit === "node" && !clone.unique) return [];
-  return [command(["crm", "resource", "meta", clone.name, "set", name, String(value)])];
-}
-
-/**
- * Returns what is to be done about a rule that bans a resource from a node; empty if nothing can be, as with a resource that
- * never runs on such nodes. Colocations depend on the other resource, and are handled in nodes.ts.
- */
-export function remediesFor(
-  inquiry: Inquiry,
-  cause: Cause | StatusCause,
-  resource: ResourceState,
-  node: NodeState,
-): Remedy[] {
-  switch (cause.kind) {
-    case "location":
-      return [liftLocation(inquiry, cause.constraint, node)];
-    case "failed":
-      return [cleanup(resource, cause.on)];
-    case "failures":
-      return [cleanup(resource, node.name)];
-    case "shutdown-lock":
-      return [
-        command(
-          ["crm", "resource", "refresh", resource.name, cause.lockedTo],
-          "or start that node",
-        ),
-      ];
-    case "ticket":
-      return [takeTicket(cause.standby ? "activate" : "grant", cause.ticket)];
-    case "health":
-      return [
-        command(
-          ["crm", "resource", "meta", wholeOf(resource), "set", "allow-unhealthy-nodes", "true"],
-          `or fix what the health attributes of ${node.name} report`,
-        ),
-      ];
-    case "discovery":
-      return [allowOn(resource, node, "resource-discovery=exclusive")];
-    case "instances":
-      return moreInstances(inquiry, cause);
-    case "utilization":
-      return moreCapacity(inquiry, resource, node);
-    default:
-      return [];
   }
 }
 

@@ -96,3 +96,18 @@ export function causeIn(said: readonly Utterance[], secrets: readonly string[]):
     .map(shortLine)
     .join("\n");
 }
+
+/** Returns the last different messages that the agent of a resource has written into a shared log. */
+export function lastMessages(
+  log: string,
+  resource: string,
+  secrets: readonly string[],
+): readonly string[] {
+  const messages = log.split("\n").flatMap((line) => {
+    const [, name, text = ""] =
+      /\(([^():\s]+)(?::\d+)?\)\[\d+\]:.*?\b((?:CRIT|ERROR|WARN|NOTICE|INFO)\w*: .*)/.exec(line) ??
+      [];
+    return name === resource ? plainLines(text, secrets) : [];
+  });
+  return [...new Set(messages.toReversed())].slice(0, MOST_LINES).toReversed().map(shortLine);
+}

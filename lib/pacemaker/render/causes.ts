@@ -40,15 +40,18 @@ function colocationText(cause: Extract<Cause, { kind: "colocation" }>): string {
   return `colocation ${constraint} (${side})`;
 }
 
+function inBrackets(...facts: readonly (string | undefined)[]): string {
+  const known = facts.filter((fact) => fact !== undefined);
+  return known.length === 0 ? "" : ` (${known.join(", ")})`;
+}
+
 /** Returns a rule as a noun. */
 export function causeText(cause: Reason["cause"], { scoreOf }: Wording): string {
   switch (cause.kind) {
-    case "location": {
-      const score = scoreOf(cause.constraint);
-      return `location ${cause.constraint}${score === undefined ? "" : ` (${score})`}`;
-    }
+    case "location":
+      return `location ${cause.constraint}${inBrackets(scoreOf(cause.constraint), cause.detail)}`;
     case "health":
-      return `the node's health (node-health-strategy=${cause.strategy})`;
+      return `the node's health${inBrackets(cause.detail, `node-health-strategy=${cause.strategy}`)}`;
     case "stickiness":
       return "resource-stickiness";
     case "failures":
@@ -72,7 +75,7 @@ export function causeText(cause: Reason["cause"], { scoreOf }: Wording): string 
     case "container":
       return "its bundle, as it runs only in its own container";
     case "promotion-score":
-      return "the promotion score that its agent has set";
+      return `the promotion score from its agent${inBrackets(cause.detail)}`;
     case "colocation":
       return colocationText(cause);
     case "next-role":
@@ -86,7 +89,7 @@ export function causeText(cause: Reason["cause"], { scoreOf }: Wording): string 
     case "unusable":
       return "the state of the node";
     case "utilization":
-      return "its utilization, as the node does not have enough capacity left";
+      return `its utilization, as ${cause.detail ?? "the node does not have enough capacity left"}`;
     case "node-score":
       return "the score of the node";
     case "too-active":
@@ -134,8 +137,8 @@ export function failureText(failure: LastFailure, { formatTime }: Wording): stri
 /** States of a node that need "in". */
 const IN_STATE = /^(standby|maintenance)$/;
 
-function stateText(state: string): string {
-  return `${IN_STATE.test(state) ? "in " : ""}${state}`;
+function stateText({ state, also = [] }: Extract<Decision, { kind: "node" }>): string {
+  return listText([state, ...also].map((one) => `${IN_STATE.test(one) ? "in " : ""}${one}`));
 }
 
 /** What decides between nodes with equal scores. */
@@ -165,7 +168,7 @@ export function decisionText(
       const more = decision.by.length === 0 ? "" : `, and because of ${all(decision.by)}`;
       const { outside } = decision;
       const why = outside && outsiderText(outside.node, outside.program, outside.level);
-      return `not possible: ${why ?? `the node is ${stateText(decision.state)}`}${more}`;
+      return `not possible: ${why ?? `the node is ${stateText(decision)}`}${more}`;
     }
     case "not-allowed":
       return "not possible: no constraint allows it there (symmetric-cluster=false)";
@@ -190,7 +193,7 @@ function countText(times: number): string {
 
 /** Returns why a node cannot run a resource, in a few words. */
 function briefReason({ decision, lastFailure }: NodeDecision, wording: Wording): string {
-  if (decision.kind === "node") return stateText(decision.state);
+  if (decision.kind === "node") return stateText(decision);
   if (decision.kind === "negative") return `its score is ${decision.score}`;
   const [first] = decision.kind === "forbidden" ? decision.by : [];
   if (first === undefined) return "not allowed";
@@ -215,18 +218,23 @@ function isTaken({ decision }: NodeDecision): boolean {
   return decision.kind === "forbidden" && decision.by.every(({ kind }) => kind === "instances");
 }
 
-/** Summarizes why no node can run a resource: nodes with the same reason are named together. */
+/** Lists the reason of each node. Nodes with the same reason are named together. */
+function byNodeText<Item extends { readonly node: string }>(
+  items: readonly Item[],
+  reasonOf: (item: Item) => string,
+): string {
+  return [...Map.groupBy(items, reasonOf)]
+    .map(([why, same]) => `${namesText(same.map(({ node }) => node))}: ${why}`)
+    .join("; ");
+}
+
+/** Summarizes why no node can run a resource. */
 function noNodeText(nodes: readonly NodeDecision[], wording: Wording): string {
   const free = nodes.filter((node) => !isTaken(node));
   if (free.length === 0) return "enough other instances are running";
-  const reasons = new Map<string, string[]>();
-  for (const node of free) {
-    const why = briefReason(node, wording);
-    reasons.set(why, [...(reasons.get(why) ?? []), node.node]);
-  }
-  const parts = [...reasons].map(([why, names]) => `${namesText(names)}: ${why}`);
+  const reasons = byNodeText(free, (node) => briefReason(node, wording));
   const which = free.length < nodes.length ? "no other node" : "no node";
-  return `${which} can run it${wording.isBrief === true ? "" : ` (${parts.join("; ")})`}`;
+  return `${which} can run it${wording.isBrief === true ? "" : ` (${reasons})`}`;
 }
 
 function notFencedText(obstacle: Extract<Obstacle, { kind: "not-fenced" }>): string {
@@ -264,10 +272,13 @@ function needsText(obstacle: Extract<Obstacle, { kind: "needs" }>, wording: Word
 
 /** Returns why the promotion score of an instance is negative. */
 export function unpromotedText({ score, reasons }: Promotion, wording: Wording): string {
-  const against = reasons.filter(({ change }) => change < 0);
-  // -1 is what an instance has without a score.
-  if (against.length === 1 && score === -1) return "its agent has not set a promotion score";
-  return `because of ${against.map(({ cause }) => causeText(cause, wording)).join("; ")}`;
+  const against = reasons.filter(({ change }) => change < 0).map(({ cause }) => cause);
+  const texts = against.map((cause) =>
+    cause.kind === "promotion-score"
+      ? `its agent's promotion score ${cause.detail}`
+      : `${causeText(cause, wording)} counts against it`,
+  );
+  return texts.join(", and ") || `its promotion score is ${scoreText(score)}`;
 }
 
 /** Returns an obstacle as a sentence about "it", without a full stop. */
@@ -315,7 +326,7 @@ export function obstacleText(obstacle: Obstacle, wording: Wording): string {
       return `no instance of ${obstacle.of} is there for it to run with`;
     case "not-promoted":
       return obstacle.promotion.score < 0
-        ? `no instance will be promoted (${unpromotedText(obstacle.promotion, wording)})`
+        ? `no instance will be promoted (${byNodeText(obstacle.instances, (one) => unpromotedText(one, wording))})`
         : "no instance is promoted yet";
     case "earlier-move":
       return `it was once moved by hand, which ${obstacle.until === undefined ? "still holds" : `holds until ${obstacle.until}`} (${obstacle.constraint})`;

@@ -167,6 +167,10 @@ function nodeLines(e: Explanation, n: NodeExplanation, display: ExplanationDispl
       ? []
       : [`    last failure: ${failureText(lastFailure, display)}`]),
     ...causeLines(lastFailure, "    cause: "),
+    ...(n.coming ?? []).map(
+      ({ constraint, score, from }) =>
+        `    later: location ${constraint} (${score}) applies from ${from}`,
+    ),
     ...(display.scores ? scoreLines(n.score, n.reasons, display) : []),
     ...remedyLines(remedies, "    "),
   ];
@@ -179,18 +183,31 @@ function byScore(a: NodeExplanation, b: NodeExplanation): number {
 }
 
 /** Returns why an instance will be promoted or not, as a sentence about "it", without a full stop. */
-export function promotionText(promotion: Promotion, wording: Wording): string {
-  const { promoted, score } = promotion;
-  if (promoted) return `it will be promoted, with a promotion score of ${scoreText(score)}`;
-  if (score < 0) return `it will not be promoted: ${unpromotedText(promotion, wording)}`;
-  return `it will not be promoted, as others come first (its promotion score is ${scoreText(score)})`;
+export function promotionText(
+  promotion: Promotion,
+  next: NextStep | undefined,
+  wording: Wording,
+): string {
+  const { promoted, score, reasons } = promotion;
+  if (!promoted && score < 0)
+    return `it will not be promoted: ${unpromotedText(promotion, wording)}`;
+  const own = reasons.find(({ cause }) => cause.kind === "promotion-score")?.cause.detail;
+  const amount = `a promotion score of ${scoreText(score)}${own === undefined ? "" : ` (${own})`}`;
+  if (!promoted) return `it will not be promoted, as others come first; it has ${amount}`;
+  const isPrimary = next === undefined || next.verb === "Reload";
+  return `it ${isPrimary ? "is" : "will be"} promoted, with ${amount}`;
 }
 
-function promotionLines({ promotion }: Explanation, display: ExplanationDisplay): string[] {
+function promotionLines(
+  { promotion, next, obstacles }: Explanation,
+  display: ExplanationDisplay,
+): string[] {
   if (promotion === undefined) return [];
+  // That obstacle has the reasons of all instances.
+  if (!display.scores && obstacles.some(({ kind }) => kind === "not-promoted")) return [];
   const { score, reasons } = promotion;
   const lines = display.scores ? scoreLines(score, reasons, display) : [];
-  return [`  ${promotionText(promotion, display)}`, ...lines];
+  return [`  ${promotionText(promotion, next, display)}`, ...lines];
 }
 
 const textOf = (lines: readonly string[]): string => `${lines.map(visibleText).join("\n")}\n`;

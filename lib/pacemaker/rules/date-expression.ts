@@ -4,6 +4,7 @@
  */
 
 import { isRejection } from "../../base/error.ts";
+import { table } from "../../base/table.ts";
 import {
   addMonths,
   addSeconds,
@@ -151,6 +152,29 @@ function evaluateDateSpec(expression: XmlElement, context: LocalInstant): DateRe
     if (value > high) return { outcome: "after-range", nextChange: undefined };
   }
   return { outcome: "satisfied", nextChange: undefined };
+}
+
+/** The seconds for which a field of a date_spec stays the same. All others last a day or more. */
+const FIELD_SECONDS = table({ hours: 3600, minutes: 60, seconds: 1 });
+const DAY_SECONDS = 86_400;
+
+/** Returns the next time at which the outcome of a `date_expression` can change, also with a date_spec. */
+export function nextBoundary(expression: XmlElement, context: LocalInstant): number | undefined {
+  const spec = child(expression, "date_spec");
+  if (spec === undefined) return evaluateDateExpression(expression, context).nextChange;
+  const offset = context.givenOffset ?? context.offset ?? 0;
+  const fields = fieldsOf({ epoch: context.now, offset });
+  const met: number[] = [];
+  const unmet: number[] = [];
+  for (const [name, field] of specFields) {
+    const range = parseRange(attr(spec, name) ?? "");
+    if (range === undefined) continue;
+    const isMet = fields[field] >= range[0] && fields[field] <= range[1];
+    (isMet ? met : unmet).push(FIELD_SECONDS[name] ?? DAY_SECONDS);
+  }
+  // Any field can end a match, but a new one has to wait for the slowest field that is unmet.
+  const step = unmet.length > 0 ? Math.max(...unmet) : Math.min(DAY_SECONDS, ...met);
+  return context.now + step - ((context.now + offset) % step);
 }
 
 /** Parses "N", "N-", "-N" or "N-M"; returns undefined if the text is malformed. */

@@ -1,6 +1,5 @@
 /** Why a resource runs where it does, as a sentence to read aloud, and what to add to it. */
 import { listText } from "../../base/list-text.ts";
-import { scoreText } from "../../base/score.ts";
 import type {
   Explanation,
   NodeExplanation,
@@ -106,10 +105,7 @@ export function whyDetail(e: Explanation, foresight: Foresight): string {
 /** Returns why an instance is promoted or not; "" if it has no such role. */
 export function promotionSentence({ promotion, next }: Explanation, wording: Wording): string {
   if (promotion === undefined) return "";
-  if (promotion.promoted && next === undefined) {
-    return `It is promoted, with a promotion score of ${scoreText(promotion.score)}.`;
-  }
-  return `${capital(promotionText(promotion, wording))}.`;
+  return `${capital(promotionText(promotion, next, wording))}.`;
 }
 
 /** Returns what holds a resource back, as a sentence. */

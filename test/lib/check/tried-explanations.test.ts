@@ -45,6 +45,6 @@ test.each([
 test("a probe on a node beyond clone-max makes no further instance", async () => {
   const text = "nodes a b c\nprimitive A Dummy\nclone C A meta clone-max=2\nrun A a\nrun A b";
   for (const name of ["A", "C"]) {
-    expect((await explained(text, name)).match(/^A:\d/gm)).toEqual(["A:0", "A:1"]);
+    expect((await explained(text, name)).match(/\bA:\d/gm)).toEqual(["A:0", "A:1"]);
   }
 });

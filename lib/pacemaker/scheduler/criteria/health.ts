@@ -7,7 +7,7 @@ import type { Node } from "../model.ts";
 import type { Plan } from "../plan.ts";
 
 /** Returns the score of one health attribute: a colour or a number. */
-function healthValue(plan: Plan, text: string): Score {
+export function healthValue(plan: Pick<Plan, "options">, text: string): Score {
   switch (text.toLowerCase()) {
     case "red":
       return plan.options.healthRed;

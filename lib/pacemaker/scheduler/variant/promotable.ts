@@ -53,6 +53,17 @@ function attributeNode(rsc: Rsc, node: Node): Node | undefined {
   return rsc.unassigned ? currentNode<Node>(launcher) : launcher.assigned;
 }
 
+/** Returns the attribute in which the agent of a primitive keeps its promotion score for a node. */
+export function promotionAttribute(
+  rsc: Rsc,
+  node: Node,
+): { name: string; text: string | undefined } {
+  const attributes = attributeNode(rsc, node)?.attributes;
+  const own = `master-${rsc.historyId ?? rsc.id}`;
+  const name = rsc.unique || attributes?.has(own) ? own : `master-${withoutInstance(rsc.id)}`;
+  return { name, text: attributes?.get(name) };
+}
+
 /** Returns the promotion score of an instance on a node; undefined if there is none. */
 export function promotionScore(rsc: Rsc, node: Node): Score | undefined {
   if (rsc.children.length > 0) {
@@ -63,11 +74,7 @@ export function promotionScore(rsc: Rsc, node: Node): Score | undefined {
     }
     return sum;
   }
-  const attributes = attributeNode(rsc, node)?.attributes;
-  if (attributes === undefined || attributes.size === 0) return undefined;
-  const named = (name: string): string | undefined => attributes.get(`master-${name}`);
-  let text = named(rsc.historyId ?? rsc.id);
-  if (text === undefined && !rsc.unique) text = named(withoutInstance(rsc.id));
+  const { text } = promotionAttribute(rsc, node);
   // Checked last, because it examines all other instances.
   if (text === undefined || !scoreApplies(rsc, node)) return undefined;
   return parseScore(text) ?? 0;
@@ -131,7 +138,7 @@ function setPriority(plan: Plan, clone: Rsc, instance: Rsc): void {
       break;
   }
   const score = instance.priority;
-  const isForbidden = score <= -INFINITY;
+  const isForbidden = next === Role.unpromoted || next === Role.stopped;
   traceRole(
     plan,
     instance,

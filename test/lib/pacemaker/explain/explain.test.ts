@@ -120,7 +120,7 @@ const ANSWERS: readonly (readonly [string, string, string, readonly string[]])[]
     "apache_1",
     "",
     [
-      "hs21c forbidden health: crm resource meta apache_1 set allow-unhealthy-nodes true",
+      "hs21c forbidden health: repair the fault behind #health-ipmi on hs21c; let whatever has set #health-ipmi set it to green",
       "hs21d node unclean: stonith_admin --confirm hs21d; crm cluster start",
     ],
   ],
@@ -357,7 +357,7 @@ const QUESTIONS: readonly (readonly [string, ClusterWords, string, LiveFacts, st
     },
     "ms",
     {},
-    `db:0 is running on n1, and stays there: no instance will be promoted (its agent has not set a promotion score).
+    `db:0 is running on n1, and stays there: no instance will be promoted (n1: its agent's promotion score master-db is not set).
   to change this: look for messages of its agent, which sets the promotion score`,
   ],
   [
@@ -373,7 +373,7 @@ const QUESTIONS: readonly (readonly [string, ClusterWords, string, LiveFacts, st
     },
     "db",
     {},
-    `db is not running: it needs drbd (by way of fs), which is held back: no instance will be promoted (its agent has not set a promotion score).
+    `db is not running: it needs drbd (by way of fs), which is held back: no instance will be promoted (n1: its agent's promotion score master-drbd is not set).
   to change this: look for messages of its agent, which sets the promotion score`,
   ],
 ];

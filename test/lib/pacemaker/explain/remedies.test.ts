@@ -226,11 +226,33 @@ const NODE_CASES: readonly Case[] = [
     ["crm resource cleanup B a"],
   ],
   [
-    "health",
-    "nodes a\nset node-health-strategy=only-green\nattr a #health-disk=red\nprimitive A Dummy",
+    "an offline node in standby, for a resource that follows a clone",
+    "nodes a b\nstate a offline\nattr a standby=on\nprimitive A Dummy\nprimitive B Dummy\nclone C B\ncolocation c inf: A C\nlocation l A 9: a",
     "A",
     "a",
-    ["crm resource meta A set allow-unhealthy-nodes true"],
+    ["crm cluster start", "crm node online a"],
+  ],
+  [
+    "standby, maintenance, no permission and no capacity",
+    "nodes a\nset symmetric-cluster=false placement-strategy=balanced\nattr a standby=on maintenance=on\nprimitive A Dummy utilization cpu=1",
+    "A",
+    "a",
+    [
+      "crm node online a",
+      "crm node ready a",
+      "crm configure location allow-A-a A 0: a",
+      "crm node utilization a set cpu 1",
+    ],
+  ],
+  [
+    "a failure on another node that stops it everywhere",
+    "nodes a b\nprimitive A Dummy\nlocation l A 9: a\nop A_monitor_10000@a=6\nop A_stop_0@a=0",
+    "A",
+    "b",
+    [
+      "crm configure location cli-ban-A-on-a A resource-discovery=never -inf: a",
+      "crm resource cleanup A a",
+    ],
   ],
   [
     "exclusive discovery",

@@ -1,8 +1,8 @@
 /** The node attributes that common agents set while all is well, as their manual pages describe them. */
 
-import { FITNESS } from "../base/fitness.ts";
-import { table } from "../base/table.ts";
-import { isTrue } from "../base/truth.ts";
+import { FITNESS } from "../../base/fitness.ts";
+import { table } from "../../base/table.ts";
+import { isTrue } from "../../base/truth.ts";
 
 /** What an agent sets on the node where it runs. */
 export interface AttributeValues {

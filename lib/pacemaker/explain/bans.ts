@@ -1,0 +1,93 @@
+/** The facts behind each rule that keeps a resource off a node, and what lifts it. */
+import type { Cause } from "../scheduler/api.ts";
+import type { NodeState, ResourceState } from "../status/state.ts";
+import { badHealth, mendHealth, valuesText } from "./attributes.ts";
+import { capacityDetail, moreCapacity } from "./capacity.ts";
+import type { DetailedCause, Remedy, StatusCause } from "./explanation.ts";
+import type { Inquiry } from "./inquiry.ts";
+import { liftLocation, locationDetail } from "./locations.ts";
+import { cleanup, serveElsewhere } from "./recovery.ts";
+import { allowOn, command, takeTicket } from "./remedies.ts";
+
+function detailOf(
+  inquiry: Inquiry,
+  cause: DetailedCause,
+  resource: ResourceState,
+  node: NodeState,
+): string {
+  switch (cause.kind) {
+    case "location":
+      return locationDetail(inquiry, cause.constraint, node);
+    case "health":
+      return valuesText(node, badHealth(inquiry, node));
+    case "utilization":
+      return capacityDetail(inquiry, resource, node);
+    default:
+      return "";
+  }
+}
+
+/** Adds the facts that make a cause apply to a node. */
+export function detailed(
+  inquiry: Inquiry,
+  cause: DetailedCause,
+  resource: ResourceState,
+  node: NodeState,
+): DetailedCause {
+  const detail = detailOf(inquiry, cause, resource, node);
+  return detail === "" ? cause : { ...cause, detail };
+}
+
+/** Returns what allows more instances of a clone; bundles are changed in the editor. */
+function moreInstances(inquiry: Inquiry, cause: Extract<Cause, { kind: "instances" }>): Remedy[] {
+  const clone = inquiry.resource(cause.of);
+  const traits = clone?.clone;
+  if (clone === undefined || traits === undefined) return [];
+  const name = cause.limit === "cluster" ? "clone-max" : "clone-node-max";
+  const value = 1 + (cause.limit === "cluster" ? traits.max : traits.nodeMax);
+  // On a node with an instance of an anonymous clone, another one would do the same again.
+  if (cause.limit === "node" && !clone.unique) return [];
+  const words = ["crm", "resource", "meta", clone.name, "set", name, String(value)];
+  return [command(words, "only if the service is set up for one more instance")];
+}
+
+/**
+ * Returns what is to be done about a rule that bans a resource from a node; empty if nothing can be, as with a resource that
+ * never runs on such nodes. Colocations depend on the other resource, and are handled in nodes.ts.
+ */
+export function remediesFor(
+  inquiry: Inquiry,
+  cause: Cause | StatusCause,
+  resource: ResourceState,
+  node: NodeState,
+): Remedy[] {
+  switch (cause.kind) {
+    case "location":
+      return liftLocation(inquiry, cause.constraint, node);
+    case "failed": {
+      const elsewhere = cause.on === node.name ? undefined : serveElsewhere(inquiry, resource);
+      return elsewhere ?? [cleanup(inquiry, resource, cause.on)];
+    }
+    case "failures":
+      return [cleanup(inquiry, resource, node.name)];
+    case "shutdown-lock":
+      return [
+        command(
+          ["crm", "resource", "refresh", resource.name, cause.lockedTo],
+          "or start that node",
+        ),
+      ];
+    case "ticket":
+      return [takeTicket(cause.standby ? "activate" : "grant", cause.ticket)];
+    case "health":
+      return mendHealth(inquiry, node);
+    case "discovery":
+      return [allowOn(resource, node, "resource-discovery=exclusive")];
+    case "instances":
+      return moreInstances(inquiry, cause);
+    case "utilization":
+      return moreCapacity(inquiry, resource, node);
+    default:
+      return [];
+  }
+}

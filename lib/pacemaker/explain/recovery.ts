@@ -1,0 +1,91 @@
+/** What gets a resource running again after a failure. */
+import { commandText } from "../../base/suggested-command.ts";
+import { intervalText } from "../../base/time/interval.ts";
+import { attr } from "../../base/xml/node.ts";
+import { banId } from "../cib/move-constraints.ts";
+import { AgentRc, OpStatus } from "../status/history.ts";
+import { contextOf } from "../status/nvsets.ts";
+import { defineOperation } from "../status/operations.ts";
+import type { NodeState, ResourceState } from "../status/state.ts";
+import { isBundled, isWithin, leavesOf, rootOf } from "../status/tree.ts";
+import type { Remedy } from "./explanation.ts";
+import { lastFailure } from "./failures.ts";
+import { agentOf, type Inquiry, wholeOf } from "./inquiry.ts";
+import { command } from "./remedies.ts";
+
+/** These agents send what their service prints to /dev/null, unless one of the parameters names a file. */
+const LOG_PARAMETERS: ReadonlyMap<string, readonly string[]> = new Map([
+  ["pgsql", ["logfile"]],
+  ["anything", ["logfile", "errlogfile"]],
+]);
+
+function logHint(leaf: ResourceState): string {
+  const logs = LOG_PARAMETERS.get(agentOf(leaf)) ?? [];
+  const isSet = (log: string): boolean =>
+    leaf.config.parameters.some(({ children }) =>
+      children.some((pair) => attr(pair, "name") === log),
+    );
+  if (logs.length === 0 || logs.some(isSet)) return "";
+  const words = ["crm", "resource", "param", leaf.name, "set", "logfile", "FILE"];
+  return `; its agent discards what the service prints, until you run ${commandText({ words })}`;
+}
+
+/** Returns what the result of the last failure says about its repair. */
+function resultHint({ status }: Inquiry, leaf: ResourceState, name: string): string {
+  const node = status.nodes.find((one) => one.name === name);
+  const failed = node && lastFailure(status, leaf, node)?.operation;
+  if (failed?.status === OpStatus.timeout) {
+    const { meta } = defineOperation(contextOf(status), leaf, node, failed.task, failed.intervalMs);
+    const edit = commandText({ words: ["crm", "configure", "edit", leaf.name] });
+    return `; if its ${failed.task} just needs more than ${intervalText(Number(meta.get("timeout")))}, raise that timeout with ${edit}`;
+  }
+  if (failed?.rc !== AgentRc.notInstalled) return "";
+  return `; ${name} lacks ${agentOf(leaf)}, or a program or file that it needs`;
+}
+
+export function cleanup(inquiry: Inquiry, leaf: ResourceState, node: string): Remedy {
+  return command(
+    ["crm", "resource", "cleanup", leaf.name, node],
+    `once the cause of the failure is fixed${resultHint(inquiry, leaf, node)}${logHint(leaf)}`,
+  );
+}
+
+/** Returns the nodes on which a resource has had a failure that stops it everywhere. */
+export function fatalNodes({ status }: Inquiry, leaf: ResourceState): readonly NodeState[] {
+  const fatal = status.scores.filter(
+    ({ node, reason, resource }) =>
+      node === undefined && reason === "failed" && isWithin(leaf, resource),
+  );
+  return [...new Set(fatal.flatMap(({ failedOn }) => failedOn ?? []))];
+}
+
+/**
+ * Returns what lets other nodes run a resource that one node has called "not configured"; undefined
+ * if that is not safe. The ban forbids probes too, because the probe after the clean-up can give
+ * the same result. So the resource must be known to have stopped there.
+ */
+export function serveElsewhere(inquiry: Inquiry, leaf: ResourceState): Remedy[] | undefined {
+  const { status } = inquiry;
+  const [node, another] = fatalNodes(inquiry, leaf);
+  if (node === undefined || another !== undefined || isBundled(leaf)) return undefined;
+  const mayRun = leavesOf(rootOf(leaf)).some(
+    (part) => part.active.includes(node) && lastFailure(status, part, node) !== undefined,
+  );
+  const rc = lastFailure(status, leaf, node)?.operation?.rc;
+  if (mayRun || rc !== AgentRc.notConfigured) return undefined;
+  const whole = wholeOf(leaf);
+  const id = banId(whole, node.name);
+  const removal = ["crm", "configure", "delete", id];
+  const isBanned = status.cib.constraints.some((one) => one.id === id);
+  return [
+    ...(isBanned ? [command(removal, "the next step replaces this ban")] : []),
+    command(
+      ["crm", "configure", "location", id, whole, "resource-discovery=never", "-inf:", node.name],
+      `to serve now, if the fault is on ${node.name} alone and not in the parameters`,
+    ),
+    command(
+      ["crm", "resource", "cleanup", leaf.name, node.name],
+      `when ${node.name} is repaired, end the ban with ${commandText({ words: removal })}`,
+    ),
+  ];
+}

@@ -1,6 +1,6 @@
 /**
  * Times in texts. The server words the sentences, but only the page knows how much time has passed since, and the reader's time zone. So
- * a sentence contains the time itself: "server6 fell silent {ago 1700000000000} ago", "monitor at {at 1700000000000}".
+ * a sentence contains the time itself: "server6 was lost {ago 1700000000000} ago", "monitor at {at 1700000000000}".
  */
 
 const SECOND = 1000;

@@ -44,7 +44,9 @@ export function selectedRows(
   rows: readonly ResourceRow[],
   isWanted: (row: ResourceRow) => boolean,
 ): readonly ResourceRow[] {
-  const found = new Set(rows.filter((row) => row.cells.length > 0 && isWanted(row)));
+  const found = new Set(
+    rows.filter((row) => (row.cells.length > 0 || row.health !== undefined) && isWanted(row)),
+  );
   const heads = new Set([...found].map(({ parent }) => parent));
   return rows.filter((row) => found.has(row) || heads.has(row.id));
 }
@@ -74,7 +76,39 @@ function foldedRow(head: ResourceRow, members: readonly ResourceRow[]): Resource
   };
 }
 
-/** Returns the rows with one line for each of these groups. */
+/** Returns whether the health of a service needs an administrator. */
+export function isUnwell({ health }: ResourceRow): boolean {
+  return ["degraded", "unhealthy", "down"].includes(health?.condition ?? "");
+}
+
+/** A service is where its addresses are. Its parts that run on every node would hide that. */
+function foldedService(head: ResourceRow, parts: readonly ResourceRow[]): ResourceRow {
+  const moving = parts.filter(({ section }) => section === "services");
+  const [first = head] = moving;
+  const row = foldedRow(head, head.health?.condition === "stopped" ? [first] : moving);
+  const cells = row.cells.map((cell, at) => {
+    if (cell === "started" && isUnwell(head)) return "failed";
+    return cell === "can-run" ? (first.cells[at] ?? cell) : cell;
+  });
+  const { about, cameFrom } = first;
+  return { ...row, cells, about, ...(cameFrom !== undefined && { cameFrom }) };
+}
+
+/** Returns the rows with each service as one group of all its parts. */
+export function withWholeServices(rows: readonly ResourceRow[]): readonly ResourceRow[] {
+  const byService = Map.groupBy(rows, ({ service }) => service);
+  return rows.flatMap((row) => {
+    if (row.service === undefined) return [row];
+    if (row.service !== row.id) return [];
+    const parts = (byService.get(row.id) ?? [])
+      .filter(({ cells }) => cells.length > 0)
+      .toSorted((a, b) => Number(b.parent === row.id) - Number(a.parent === row.id))
+      .map((part) => ({ ...part, parent: row.id, about: part.purpose ?? part.about }));
+    return [{ ...row, about: "service" }, ...parts];
+  });
+}
+
+/** Returns the rows with one line for each of these groups and services. */
 export function foldedRows(
   rows: readonly ResourceRow[],
   folded: ReadonlySet<string>,
@@ -82,5 +116,8 @@ export function foldedRows(
   const members = Map.groupBy(rows, ({ parent }) => parent);
   return rows
     .filter(({ parent }) => parent === undefined || !folded.has(parent))
-    .map((row) => (folded.has(row.id) ? foldedRow(row, members.get(row.id) ?? []) : row));
+    .map((row) => {
+      const fold = row.health === undefined ? foldedRow : foldedService;
+      return folded.has(row.id) ? fold(row, members.get(row.id) ?? []) : row;
+    });
 }

@@ -3,13 +3,13 @@
 import type { Snapshot } from "./now/snapshot-schema.ts";
 import { capital, numberWord } from "./now/words.ts";
 
-/** Returns "Two things need you" or, if nothing does, whether a node may fail. */
+/** Returns "Two things need attention" or, if nothing does, whether a node may fail. */
 export function needsText({ concerns, outlooks }: Pick<Snapshot, "concerns" | "outlooks">): string {
   const count = concerns.length;
   if (count > 0)
-    return `${capital(numberWord(count))} ${count === 1 ? "thing needs" : "things need"} you`;
-  if (outlooks.length === 0) return "Nothing needs you";
+    return `${capital(numberWord(count))} ${count === 1 ? "thing needs" : "things need"} attention`;
+  if (outlooks.length === 0) return "Nothing needs attention";
   return outlooks.every(({ isSafe }) => isSafe)
-    ? "Any one node may fail"
-    : "Not every node may fail";
+    ? "Services survive the loss of any one node"
+    : "Some services would not survive the loss of a node";
 }

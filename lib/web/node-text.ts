@@ -1,20 +1,37 @@
-/** What the head of a column says about its node. */
+/** The one word for each state of a node, on all screens. The API keeps its own values. */
 
 import { ageText } from "./ages.ts";
-import type { NodeRow } from "./now/snapshot-schema.ts";
+import type { NodeCondition, NodeRow } from "./now/snapshot-schema.ts";
 
-/** Returns how a node is, and for how long if that is not usual: "controller", "fenced, off for 42 s". */
-export function nodeText({ condition, isController, since }: NodeRow, now: number): string {
-  if (condition === "online") return isController ? "controller" : "online";
-  const age = since === undefined ? "" : ` for ${ageText(now - since)}`;
-  const role = isController ? ", controller" : "";
-  switch (condition) {
-    case "off":
-      return `fenced, off${age}`;
-    case "joining":
-    case "leaving":
-      return condition;
-    default:
-      return condition + age + role;
-  }
+/** Each word fits after "server6 is". */
+export const NODE_WORDS: Readonly<Record<NodeCondition, string>> = {
+  online: "online",
+  standby: "in standby",
+  maintenance: "in maintenance",
+  joining: "joining",
+  leaving: "shutting down",
+  stopped: "offline",
+  silent: "lost",
+  off: "fenced",
+};
+
+/** A node that must be fenced while it still answers, as after a failed stop, is not lost. */
+export function nodeWord({ condition, isReachable }: NodeRow): string {
+  return isReachable ? "unclean" : NODE_WORDS[condition];
+}
+
+/** Returns whether a node is offline, lost or fenced. */
+export function isAway(condition: NodeCondition): boolean {
+  return condition === "stopped" || condition === "silent" || condition === "off";
+}
+
+/** Returns the state of a node, with its age if it is unusual: "fenced 42 s ago". */
+export function nodeText(row: NodeRow, now: number): string {
+  const { condition, isController, since } = row;
+  const [word, role] = [nodeWord(row), isController ? ", controller" : ""];
+  if (since === undefined || ["online", "joining", "leaving"].includes(condition))
+    return word + role;
+  const age = ageText(now - since);
+  const isEvent = condition === "silent" || condition === "off";
+  return isEvent ? `${word} ${age} ago` : `${word} for ${age}${role}`;
 }

@@ -33,7 +33,7 @@ function awayText({ kind, outage }: Consequence): string {
     if (outage.isComplete) return secondsText(outage.ms);
     return outage.ms === 0 ? "unknown" : `≥ ${secondsText(outage.ms)}`;
   }
-  if (kind === "stop") return "stays off";
+  if (kind === "stop") return "stays stopped";
   return kind === "start" ? "new" : "";
 }
 

@@ -161,9 +161,9 @@ describe.skipIf(skip !== undefined)("the page", () => {
   test("the page says what would happen if a node died, and changes nothing", async () => {
     const before = await configuration();
     await show("What if");
-    await press("server7 dies");
+    await press("server7 is lost");
     await headline()
-      .getByText(/^If server7 dies now/)
+      .getByText(/^If server7 is lost now/)
       .waitFor();
     await page.getByRole("table", { name: "Where they would be" }).waitFor();
     expect(await configuration()).toBe(before);
@@ -259,7 +259,7 @@ describe.skipIf(skip !== undefined)("the page", () => {
     await tab.clock.runFor(5000);
     const alarm = await tab.locator(".source .gone").textContent();
     await lab.must("server6", `kill -CONT ${server}`);
-    expect(alarm).toBe("No word from server6 for 5 s");
+    expect(alarm).toBe("No response from server6 for 5 s");
     await tab.getByText("Live from server6").waitFor();
     await tab.close();
     await show("Now");
@@ -269,7 +269,7 @@ describe.skipIf(skip !== undefined)("the page", () => {
   test("if the host that serves the page dies, the page goes on from another one", async () => {
     await lab.power("off", "server6");
     await page.getByText("Live from server7").waitFor();
-    await headline().getByText("server6").waitFor();
+    await headline().getByText(/server6 is (lost|fenced)/).waitFor();
     await row("shop").getByText("Started").waitFor();
     expect(served.output).toContain("server6 has lost its power");
   });

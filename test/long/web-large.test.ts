@@ -30,16 +30,16 @@ const screens: readonly Screen[] = [
   { name: "now", path: "/", last: MACHINE },
   { name: "why-list", path: "/why", last: MACHINE },
   { name: "why", path: `/why/${MACHINE}`, last: "How it is configured" },
-  { name: "stop", path: `/why/${GROUPS[0]}`, button: "Stop …", last: "Leave it" },
+  { name: "stop", path: `/why/${GROUPS[0]}`, button: "Stop …", last: "Cancel" },
   { name: "change", path: "/change", button: "Set fencing levels", last: "Node to fence" },
   {
     name: "plan",
     path: `/change?do=${encodeURIComponent(`crm configure location away ${GROUPS[0]} -inf: ${NODE}`)}`,
     last: /resources stay as they are$/,
   },
-  { name: "history", path: "/history", last: "Which node is which" },
+  { name: "history", path: "/history", last: "Node names" },
   { name: "what-if", path: `/what-if?dead=${NODES[2]}`, last: "What the cluster would do" },
-  { name: "nodes", path: `/nodes/${NODE}`, button: "Fence …", last: "Leave it" },
+  { name: "nodes", path: `/nodes/${NODE}`, button: "Fence …", last: "Cancel" },
   { name: "cluster", path: "/cluster", last: "This site has it" },
   { name: "log", path: "/log", last: /^Result of start/ },
 ];
@@ -98,7 +98,7 @@ describe.skipIf(noBrowser !== undefined)("the web UI of a large cluster", () => 
     await page.getByRole("link", { name: MACHINE }).waitFor();
     expect(await page.getByRole("columnheader").count()).toBe(NODES.length + 2);
     expect((await names()).length).toBe(300 + GROUPS.length);
-    await press("Fold the groups");
+    await press("Collapse groups");
     const row = page.getByRole("row", { name: new RegExp(`^${GROUP}`) });
     await row.getByText("Failed").waitFor({ state: "attached" });
     expect((await names()).length).toBe(300 - 2 * GROUPS.length);

@@ -116,7 +116,7 @@ describe.skipIf(skip !== undefined)("a day's work in the web UI", () => {
   test("a resource shows how it is configured, but not its password", async () => {
     await page.goto("/why/db");
     const details = page.getByRole("region", { name: "How it is configured" });
-    await details.getByText("In the language of crm").click();
+    await details.getByText("In crm syntax").click();
     const text = await details.textContent();
     for (const part of [
       "Orders <b>and</b> invoices",
@@ -148,7 +148,7 @@ describe.skipIf(skip !== undefined)("a day's work in the web UI", () => {
     await press("Stop db");
     await page.getByText("this is a new plan").waitFor();
     await page.getByRole("alertdialog").getByRole("row", { name: /^shop/ }).waitFor();
-    await press("Leave it");
+    await press("Cancel");
     expect(await hostsOf("db")).toEqual(["server8"]);
     await lab.must("server7", "crm configure delete near");
   });
@@ -266,7 +266,7 @@ describe.skipIf(skip !== undefined)("a day's work in the web UI", () => {
     expect(await configuration()).toContain("group store shop disk");
     await press("change something else");
     await press(/Make a clone$/);
-    await page.getByLabel("What is to run on several nodes").selectOption("ledger");
+    await page.getByLabel("Resource to clone").selectOption("ledger");
     await page.getByLabel("How many instances").fill("2");
     await page.getByLabel("One instance is promoted").check();
     await commitForm();
@@ -288,7 +288,7 @@ describe.skipIf(skip !== undefined)("a day's work in the web UI", () => {
   test("wizards plan a service with its address and disk, and a board for each node", async () => {
     await page.goto("/change");
     await press(/Set up a service with address and disk$/);
-    await page.getByLabel("Name of the whole").fill("site");
+    await page.getByLabel("Name of the service").fill("site");
     await page.getByLabel("Its systemd unit").fill("nginx.service");
     await page.getByLabel("An address that moves with it").fill("192.0.2.10/24");
     await page.getByLabel("A shared disk that moves with it").fill("/dev/disk/by-id/www");
@@ -346,6 +346,6 @@ END`,
     await press("Fence …");
     await page.getByText("Without server6, the cluster loses its quorum.").waitFor();
     await page.getByText("This page comes from server6.").waitFor();
-    await press("Leave it");
+    await press("Cancel");
   });
 });

@@ -19,7 +19,7 @@ import type {
   PlanEntry,
 } from "./record.ts";
 import { ticketText } from "./tickets.ts";
-import { triggerText } from "./triggers.ts";
+import { isFailureOfPlan, triggerText } from "./triggers.ts";
 import { parseRecorded } from "./versions.ts";
 
 /** How many changes of a configuration, or steps of a plan, a sentence lists. */
@@ -38,7 +38,7 @@ const doneTexts = table<string>({
   stop: "stopped",
   promote: "was promoted",
   demote: "was demoted",
-  migrate_to: "was sent away by live migration",
+  migrate_to: "began its live migration",
   migrate_from: "arrived by live migration",
   reload: "was reloaded",
   "reload-agent": "was reloaded",
@@ -118,7 +118,7 @@ function membersText({ members, joined, left, lost, controller }: MembersEntry):
   const were = (names: readonly string[]) => (names.length === 1 ? "was" : "were");
   const news = [
     ...(lost.length === 0 ? [] : [`${listText(lost)} ${were(lost)} lost`]),
-    ...(left.length === 0 ? [] : [`${listText(left)} left the cluster`]),
+    ...(left.length === 0 ? [] : [`${listText(left)} went offline`]),
     ...(joined.length === 0 ? [] : [`${listText(joined)} joined the cluster`]),
   ];
   return `${listText(news)}; members: ${members.join(", ")}; controller: ${controller}`;
@@ -132,14 +132,18 @@ const plainStep = (step: string) =>
     .trim();
 
 function planText({ number, cause, steps }: PlanEntry): string {
-  const what = steps.length === 0 ? "nothing visible" : listText(steps.map(plainStep), MOST_LISTED);
+  const what =
+    steps.length === 0 ? "no resource changes" : listText(steps.map(plainStep), MOST_LISTED);
   return `plan ${number}, caused by ${triggerText(cause)}: ${what}`;
 }
 
 function planEndText({ number, isComplete, reason, durationMs }: PlanEndEntry): string {
   const time = secondsText(durationMs);
   if (isComplete) return `plan ${number} was carried out in ${time}`;
-  return `plan ${number} was given up after ${time}${reason === undefined ? "" : `: ${triggerText(reason)}`}`;
+  if (reason === undefined) return `plan ${number} ended after ${time}`;
+  return isFailureOfPlan(reason)
+    ? `plan ${number} was given up after ${time}: ${triggerText(reason)}`
+    : `plan ${number} ended after ${time}; ${triggerText(reason)} called for a new plan`;
 }
 
 function fencingText(entry: FencingEntry): string {

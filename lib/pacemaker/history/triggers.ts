@@ -31,5 +31,19 @@ const plainTriggers = table<string>({
   "Unknown node": "an unknown node",
 });
 
-/** Returns a cause, or the reason why a plan was given up, as a noun. */
+const FAILURES = [
+  "Action lost",
+  "Event failed",
+  "Internal error",
+  "Stonith failed",
+  "Unknown node",
+];
+
+/**
+ * Returns whether a plan ended because its own work went wrong. Other events only make the controller
+ * plan again, often when every step has succeeded: an agent that sets an attribute is enough.
+ */
+export const isFailureOfPlan = (trigger: string): boolean => FAILURES.includes(trigger);
+
+/** Returns a cause, or the reason why a plan ended, as a noun. */
 export const triggerText = (trigger: string): string => plainTriggers[trigger] ?? trigger;

@@ -112,7 +112,7 @@ export class WebBackend {
     }
     const details = error instanceof Error ? error.stack : String(error);
     this.session.warn(`web: unexpected error in ${route}: ${details}\n`);
-    const text = "This went wrong inside Quorate. The log of quorate web has the details";
+    const text = "Internal error. The log of quorate web has the details";
     return { status: 500, body: JSON.stringify({ error: text }) };
   }
 }

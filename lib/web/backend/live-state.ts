@@ -229,7 +229,11 @@ class Follower {
       ...(ring === undefined ? {} : { links: linkSummary(ring.nodes) }),
       ...(ring?.quorum === undefined
         ? {}
-        : { votesNeeded: ring.quorum.needed, votesPresent: ring.quorum.votes }),
+        : {
+            votesNeeded: ring.quorum.needed,
+            votesPresent: ring.quorum.votes,
+            votesExpected: ring.quorum.expected,
+          }),
     });
     const outlooks = ring === undefined ? [] : await this.outlooks(present, status, hasTime);
     const snapshot = { ...present, outlooks };

@@ -3,6 +3,7 @@
  * question every few seconds, and each answer has only what is new.
  */
 
+import { commandText } from "../../base/suggested-command.ts";
 import type { Session } from "../../cli/tool.ts";
 import { askHostsIfPossible } from "../../client/host-exchange.ts";
 import { DEFAULT_CONF_PATH } from "../../corosync/conf/path.ts";
@@ -82,8 +83,8 @@ class LogStore {
     const silence = others.reason ?? "it does not answer";
     for (const node of nodes) if (!answered.has(node)) reasons.set(node, silence);
     this.missing = [...reasons].map(([node, reason]) => {
-      const command = `tail -n 200 ${LOG}`;
-      return { node, reason, command: node === hostName ? command : `ssh ${node} ${command}` };
+      const words = [...(node === hostName ? [] : ["ssh", node]), "tail", "-n", "200", LOG];
+      return { node, reason, command: commandText({ words }) };
     });
   }
 

@@ -12,7 +12,8 @@ import { ago } from "../ages.ts";
 import { nodesReport } from "../nodes/report.ts";
 import type { CheckAnswer } from "../nodes/schemas.ts";
 import { findingConcern } from "../now/finding-concerns.ts";
-import { capital, numberWord } from "../now/words.ts";
+import type { Concern, Snapshot } from "../now/snapshot-schema.ts";
+import { awayText, capital, numberWord } from "../now/words.ts";
 import { readingSession, seesOnlyPart } from "./rights.ts";
 import type { RouteHandler } from "./route-handler.ts";
 import { lastStandbyResult } from "./standby-result.ts";
@@ -50,6 +51,14 @@ function standbyText(result: StandbyResult | string | undefined): string {
   return `The standbys, by quorate check standby ${ago(result.at)} ago: ${verdict}.`;
 }
 
+/** The check has no history, and so calls a fenced node offline. All screens must use one word. */
+function withNodeTitle(concern: Concern, { nodes }: Snapshot): Concern {
+  const { finding, subjects = [] } = concern;
+  if (finding !== "node-offline" && finding !== "node-unclean") return concern;
+  const title = awayText(nodes.filter(({ id }) => subjects.includes(id)));
+  return { ...concern, title: title || concern.title };
+}
+
 export const answerCheck: RouteHandler = async (context) => {
   const session = await readingSession(context);
   const collected = await collectFacts(session, {
@@ -59,7 +68,10 @@ export const answerCheck: RouteHandler = async (context) => {
   });
   const { facts, unchecked } = collected;
   const { open } = byAcknowledgement(facts.cluster?.root, findings(facts));
-  const concerns = (await withTriedAdvice(session, collected, open)).map(findingConcern);
+  const { snapshot } = await context.live.current(context.request.user);
+  const concerns = (await withTriedAdvice(session, collected, open)).map((finding) =>
+    withNodeTitle(findingConcern(finding), snapshot),
+  );
   const answer: CheckAnswer = {
     headline: checkHeadline(concerns.length),
     concerns,

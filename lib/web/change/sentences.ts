@@ -15,7 +15,7 @@ export function editingHeadline(version: string): ChangeHeadline {
   return {
     crumb: `Configuration ${version}`,
     headline: "What do you want to change?",
-    detail: "Nothing happens until you have seen what it costs and commit it.",
+    detail: "Nothing happens until you have seen its effects and commit it.",
   };
 }
 

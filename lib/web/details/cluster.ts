@@ -1,5 +1,6 @@
 /** Collects what applies to the cluster as a whole: its maintenance, and its tickets. */
 
+import { commandText } from "../../base/suggested-command.ts";
 import { attr } from "../../base/xml/node.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { namedBy } from "./resource.ts";
@@ -13,7 +14,9 @@ function ticketCommands(ticket: Omit<TicketDetails, "commands">): readonly strin
   const pause = isStandby ? ["activate"] : isGranted ? ["standby"] : [];
   // Behind booth's back, two sites could have the ticket.
   const owner = isManaged ? [] : [isGranted ? "revoke" : "grant"];
-  return [...pause, ...owner].map((verb) => `crm site ticket ${verb} ${id}`);
+  return [...pause, ...owner].map((verb) =>
+    commandText({ words: ["crm", "site", "ticket", verb, id] }),
+  );
 }
 
 function ticketOf({ tickets, cib }: ClusterStatus, id: string): TicketDetails {

@@ -1,5 +1,6 @@
 /** Collects the attributes of a node. */
 
+import { commandText } from "../../base/suggested-command.ts";
 import { attr, childrenOf, idOf } from "../../base/xml/node.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
 import type { NodeDetails, ShownSetting } from "./schemas.ts";
@@ -18,11 +19,12 @@ function nodeCommands({ options }: ClusterStatus, node: NodeState): readonly str
   const { name, standby, maintenance, online, isGuest } = node;
   // A guest node is not fenced: its resource is restarted.
   const canFence = options.fencingEnabled && online && !isGuest;
-  return [
-    `crm node ${standby ? "online" : "standby"} ${name}`,
-    `crm node ${maintenance ? "ready" : "maintenance"} ${name}`,
-    ...(canFence ? [`crm node fence ${name}`] : []),
+  const verbs = [
+    standby ? "online" : "standby",
+    maintenance ? "ready" : "maintenance",
+    ...(canFence ? ["fence"] : []),
   ];
+  return verbs.map((verb) => commandText({ words: ["crm", "node", verb, name] }));
 }
 
 /** Returns the details of a node; undefined if there is none with this name. @param status of a CIB whose secrets are masked */

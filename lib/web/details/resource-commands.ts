@@ -1,4 +1,5 @@
 /** What can be done with a resource in its present state. */
+import { commandText } from "../../base/suggested-command.ts";
 import { isTrue, parseBoolean } from "../../base/truth.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import type { Resource } from "../../pacemaker/cib/model.ts";
@@ -14,6 +15,8 @@ export interface ResourceFamily {
   /** At any depth. */
   readonly parts: readonly Resource[];
 }
+
+const crm = (...words: readonly string[]): string => commandText({ words: ["crm", ...words] });
 
 /**
  * Returns the commands that apply.
@@ -44,18 +47,18 @@ export function resourceCommands(
     );
   const when = (isOffered: boolean, command: string) => (isOffered ? [command] : []);
   return [
-    ...(isStoppedByDefault ? [id] : stopped).map((one) => `crm resource start ${one}`),
-    ...when(wanted.length > 0, `crm resource stop ${id}`),
+    ...(isStoppedByDefault ? [id] : stopped).map((one) => crm("resource", "start", one)),
+    ...when(wanted.length > 0, crm("resource", "stop", id)),
     ...when(
       wanted.some(({ active }) => active.length > 0),
-      `crm resource restart ${id}`,
+      crm("resource", "restart", id),
     ),
-    ...(isUnmanagedByDefault ? [id] : unmanaged).map((one) => `crm resource manage ${one}`),
-    ...when(managed.length > 0, `crm resource unmanage ${id}`),
-    ...inMaintenance.map((one) => `crm maintenance off ${one}`),
+    ...(isUnmanagedByDefault ? [id] : unmanaged).map((one) => crm("resource", "manage", one)),
+    ...when(managed.length > 0, crm("resource", "unmanage", id)),
+    ...inMaintenance.map((one) => crm("maintenance", "off", one)),
     ...when(
       leaves.some(({ maintenance }) => !maintenance),
-      `crm maintenance on ${id}`,
+      crm("maintenance", "on", id),
     ),
   ];
 }

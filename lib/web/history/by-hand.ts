@@ -1,7 +1,9 @@
 /** What somebody did to the configuration, in a few words: "bela put server8 into standby". */
+
 import { listText } from "../../base/list-text.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
+import { SERVICE_MARK } from "../../pacemaker/cib/meta.ts";
 import { changesInWords, type NodeNaming } from "../../pacemaker/history/changes.ts";
 import type { ConfigurationEntry, HistoryEntry } from "../../pacemaker/history/record.ts";
 import { parseRecorded } from "../../pacemaker/history/versions.ts";
@@ -59,12 +61,12 @@ const settingTexts = {
 /** Changes that have a word of their own. */
 const plainWords: readonly (readonly [RegExp, string])[] = [
   [/^cli-prefer-(.+) added$/, "moved $1"],
-  [/^cli-prefer-(.+) removed$/, "let the cluster choose the node of $1 again"],
+  [/^cli-prefer-(.+) removed$/, "cleared the move of $1"],
   [/^cli-ban-(.+)-on-(.+) added$/, "banned $1 from $2"],
-  [/^cli-ban-(.+)-on-(.+) removed$/, "let $1 run on $2 again"],
+  [/^cli-ban-(.+)-on-(.+) removed$/, "cleared the ban of $1 on $2"],
   [/^(\S+): target-role=Stopped\b.*$/, "stopped $1"],
   [/^(\S+): target-role=Started\b.*$/, "started $1"],
-  [/^(\S+) (added|removed)$/, "$2 $1"],
+  [/^((?:node )?[^\s:]+) (added|removed)(?: with .+)?$/, "$2 $1"],
   [/^(.+)$/, "changed $1"],
 ];
 
@@ -75,18 +77,34 @@ function plainWord(change: string): string {
 
 const MOST_NAMED = 2;
 
-/** Returns what a change did, without who did it. */
-export function deedText(entry: ConfigurationEntry, nodeName: NodeNaming): string {
-  const settings = nodeSettings(entry, nodeName);
+/** Returns the changes in words. A new service stands for its resources and constraints. */
+function changeTexts(patch: XmlElement, changes: readonly string[]): readonly string[] {
+  const marks = pairsIn(patch).filter((pair) => attr(pair, "name") === SERVICE_MARK);
+  const services = [...new Set(marks.map((pair) => attr(pair, "value")))].filter((name) =>
+    changes.some((change) => change.startsWith(`${name} added`)),
+  );
+  const isPart = (change: string): boolean =>
+    /^\S+ added\b/.test(change) &&
+    services.some((name) => change.startsWith(`${name} `) || change.startsWith(`${name}-`));
+  const others = changes.filter((change) => !isPart(change));
+  return [...services.map((name) => `added the service ${name}`), ...others.map(plainWord)];
+}
+
+/** Returns each thing that a change did, without who did it. */
+export function deedsOf(entry: ConfigurationEntry, nodeName: NodeNaming): readonly string[] {
   const patch = parseRecorded(entry.patch);
-  const changes = patch === undefined ? [] : changesInWords(patch, nodeName);
-  if (settings.length > 0 && settings.length >= changes.length) {
-    const texts = settings.map(({ node, setting, isOn }) =>
-      settingTexts[setting][isOn ? 1 : 0].replace("%", node),
-    );
-    return listText(texts, MOST_NAMED);
-  }
-  return changes.length === 0
+  if (patch === undefined) return [];
+  const [settings, changes] = [nodeSettings(entry, nodeName), changesInWords(patch, nodeName)];
+  if (settings.length < changes.length) return changeTexts(patch, changes);
+  return settings.map(({ node, setting, isOn }) =>
+    settingTexts[setting][isOn ? 1 : 0].replace("%", node),
+  );
+}
+
+/** Returns what a change did in one phrase. */
+export function deedText(entry: ConfigurationEntry, nodeName: NodeNaming): string {
+  const deeds = deedsOf(entry, nodeName);
+  return deeds.length === 0
     ? "changed the order or the layout of the configuration"
-    : listText(changes.map(plainWord), MOST_NAMED);
+    : listText(deeds, MOST_NAMED);
 }

@@ -51,14 +51,14 @@ export function historyHeadline(
 ): string {
   const count = (...marks: readonly string[]) =>
     incidents.filter(({ mark }) => marks.includes(mark)).length;
-  const lost = new Set(
-    incidents
-      .filter(({ mark }) => mark === "off" || mark === "silent")
-      .flatMap(({ nodes }) => nodes),
-  );
+  const nodesOf = (isMeant: (incident: Incident) => boolean): number =>
+    new Set(incidents.filter(isMeant).flatMap(({ nodes }) => nodes)).size;
+  const lost = nodesOf(({ entries }) => entries[0]?.kind === "members");
+  const fenced = nodesOf(({ mark, entries }) => mark === "off" && entries[0]?.kind === "fencing");
   const parts = [
     ...plural(count("changed", "standby", "back"), "change by hand", "changes by hand"),
-    ...plural(lost.size, "node lost", "nodes lost"),
+    ...plural(lost, "node lost", "nodes lost"),
+    ...plural(fenced, "node fenced", "nodes fenced"),
     ...plural(count("failed"), "failure", "failures"),
     ...(count("no-quorum") > 0 ? ["the quorum was lost"] : []),
   ];

@@ -96,7 +96,7 @@ export function incidentText({ mark, entries, nodes }: Incident, nodeName: NodeN
     if (mark === "off") return `${listText(nodes)} ${were} lost and fenced`;
     if (mark === "silent") return `${listText(nodes)} ${were} lost`;
     const [names, what] =
-      mark === "left" ? [entry.left, "left the cluster"] : [entry.joined, "joined the cluster"];
+      mark === "left" ? [entry.left, "went offline"] : [entry.joined, "joined the cluster"];
     return `${listText(names)} ${what}`;
   }
   if (entry.kind === "fencing" && entry.isDone) return `${entry.target} was fenced`;

@@ -1,6 +1,8 @@
 /** What each node was able to do, and when, from what the managers have recorded. */
+
 import type { NodeNaming } from "../../pacemaker/history/changes.ts";
 import type { HistoryEntry, MembersEntry } from "../../pacemaker/history/record.ts";
+import { isAway } from "../node-text.ts";
 import type { NodeCondition } from "../now/snapshot-schema.ts";
 import { isByHand, nodeSettings } from "./by-hand.ts";
 import { type Clue, combined, type Stretch, stretchesFrom } from "./stretches.ts";
@@ -58,8 +60,6 @@ function presenceClues(entry: HistoryEntry): readonly (readonly [string, NodeClu
       return [];
   }
 }
-
-const isAway = (condition: NodeCondition) => ["stopped", "off", "silent"].includes(condition);
 
 /** A node that is away does nothing; otherwise its settings decide. */
 function strongest(states: readonly NodeCondition[]): NodeCondition {

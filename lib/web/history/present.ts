@@ -1,4 +1,5 @@
 /** What runs at the moment: the end of the line of time, and the sequence of its lanes. */
+
 import { leaves, partsOf } from "../../pacemaker/view/activity.ts";
 import type {
   ClusterView,
@@ -6,6 +7,7 @@ import type {
   PrimitiveView,
   ResourceView,
 } from "../../pacemaker/view/cluster.ts";
+import { nodeCondition } from "../now/node-rows.ts";
 import type { NodeCondition } from "../now/snapshot-schema.ts";
 import type { ServiceState } from "./schemas.ts";
 import type { PresentServices } from "./services.ts";
@@ -26,10 +28,8 @@ export interface PresentCluster extends PresentServices {
 }
 
 /** Whether a node that is away was fenced is known from the history. */
-function conditionOf({ unclean, online, standby, maintenance }: NodeView): NodeCondition {
-  if (unclean) return "silent";
-  if (!online) return "stopped";
-  return standby ? "standby" : maintenance ? "maintenance" : "online";
+function conditionOf(member: NodeView): NodeCondition {
+  return nodeCondition({ ...member, isRemote: false, lacksManager: "no" }, {});
 }
 
 function stateOn(part: PrimitiveView, isUnclean: boolean, isPromotable: boolean): ServiceState {

@@ -90,7 +90,7 @@ export function storyOf(
     ...(hidden > 0 ? [{ after: end - at, text: `${hidden} more steps` }] : []),
     {
       after: end - at,
-      text: isDone ? `all is done; ${summary}` : `not done yet; ${summary}`,
+      text: isDone ? `finished; ${summary}` : `in progress; ${summary}`,
     },
   ];
 }

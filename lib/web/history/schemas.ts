@@ -41,7 +41,7 @@ const laneLine = record({
         promoted: "",
         failed: "",
         partial: "of a group: some of its members do not run there",
-        lost: "the node was out of sight",
+        lost: "the node was lost",
       }),
     }),
     "Each begins where the one before it ends, or later",

@@ -2,6 +2,7 @@
 
 import { listText } from "../../base/list-text.ts";
 import { type HistoryQuestion, isAnswer } from "../../pacemaker/history/timeline.ts";
+import { NODE_WORDS } from "../node-text.ts";
 import type { NodeCondition } from "../now/snapshot-schema.ts";
 import type { Chronology } from "./chronology.ts";
 import { historyHeadline } from "./headline.ts";
@@ -61,16 +62,16 @@ export interface HistoryFilter {
 }
 
 /** Returns where a resource was, as a sentence for those who do not see the lines. */
-function laneText(lines: readonly LaneLine[], nothing: string): string {
+function laneText(
+  lines: readonly LaneLine[],
+  nothing: string,
+  words: Readonly<Record<string, string>>,
+): string {
   const parts = lines.flatMap(({ node, stretches }) => {
-    const states = stretches.filter(({ state }) => state !== "off" && state !== "online");
-    if (states.length === 0) return [];
-    return [
-      `${node}: ${listText(
-        states.map(({ state }) => state),
-        6,
-      )}`,
-    ];
+    const states = stretches.flatMap(({ state }) =>
+      state === "online" ? [] : (words[state] ?? state),
+    );
+    return states.length === 0 ? [] : [`${node}: ${listText(states, 6)}`];
   });
   return parts.length === 0 ? nothing : parts.join("; ");
 }
@@ -99,7 +100,7 @@ function resourceLanes(
   const removed = [...times.keys()].filter((id) => !known.has(id));
   const rows = [
     ...resources,
-    ...removed.map((id) => ({ id, about: "removed meanwhile", parts: [id], isGroup: false })),
+    ...removed.map((id) => ({ id, about: "no longer configured", parts: [id], isGroup: false })),
   ];
   const isMeant = (id: string): boolean =>
     filter.resource === undefined || id === filter.resource || !!filter.members?.includes(id);
@@ -124,7 +125,9 @@ function resourceLanes(
         return stretches.length === 0 ? [] : [{ node, stretches }];
       });
     const isOver = !known.has(parts[0] ?? "") && lines.length === 0;
-    return isOver ? [] : [{ id, about, lines, text: laneText(lines, "did not run") }];
+    return isOver
+      ? []
+      : [{ id, about, lines, text: laneText(lines, "did not run", { partial: "partly running" }) }];
   });
 }
 
@@ -180,7 +183,7 @@ export function timelineOf(
     .filter(([name]) => filter.node === undefined || name === filter.node)
     .map(([node, stretches]) => ({ node, stretches: part(stretches) }));
   const lanes = [
-    { id: "", about: "", lines, text: laneText(lines, "all online") },
+    { id: "", about: "", lines, text: laneText(lines, "all online", NODE_WORDS) },
     ...resourceLanes(chronology, part, filter),
   ];
   const parts = present.resources.find(({ id }) => id === filter.resource)?.parts ?? [];

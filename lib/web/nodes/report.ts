@@ -5,11 +5,12 @@ import { listText } from "../../base/list-text.ts";
 import { commandText } from "../../base/suggested-command.ts";
 import { endOfTurn } from "../../pacemaker/status/turns.ts";
 import type { Advice, NodeRow } from "../now/snapshot-schema.ts";
-import { capital, numberWord, subject } from "../now/words.ts";
+import { awayText, capital, numberWord, opening, subject } from "../now/words.ts";
 import { type RingFacts, ringNetworks } from "../ring.ts";
 import type { NodesReport } from "./schemas.ts";
 
-function choicesFor({ id, condition, hasTurn }: NodeRow): readonly Advice[] {
+function choicesFor({ id, condition, hasTurn, isReachable }: NodeRow): readonly Advice[] {
+  if (isReachable) return [];
   if (hasTurn && condition === "standby")
     return [
       {
@@ -39,13 +40,14 @@ function choicesFor({ id, condition, hasTurn }: NodeRow): readonly Advice[] {
     case "maintenance":
       return [
         {
-          note: "Let the cluster look after its services:",
+          note: "Let the cluster manage its services again:",
           command: commandText({ words: ["crm", "node", "ready", id] }),
         },
       ];
+    case "silent":
     case "stopped":
     case "off":
-      return [{ note: `When its machine runs, on ${id}:`, command: "crm cluster start" }];
+      return [{ note: `Once the host is up, on ${id}:`, command: "crm cluster start" }];
     default:
       return [];
   }
@@ -95,16 +97,14 @@ function sentences(rows: readonly NodeRow[], ring: RingFacts | undefined): Sente
   }
   const { quorum } = ring;
   if (quorum?.isQuorate === false) {
-    const detail = `${quorum.votes} of ${countText(quorum.expected, "vote")} ${quorum.votes === 1 ? "is" : "are"} here, and ${quorum.needed} are needed. Services stay stopped.`;
+    const detail = `${quorum.votes} of ${countText(quorum.expected, "vote")} ${quorum.votes === 1 ? "is" : "are"} present, and ${quorum.needed} are needed. Services stay stopped.`;
     return { headline: "This part of the cluster has no quorum.", detail };
   }
   const spare = quorum === undefined ? "" : spareText(quorum);
   const named = (...conditions: readonly NodeRow["condition"][]) =>
     rows.filter(({ condition }) => conditions.includes(condition)).map(({ id }) => id);
-  const absent = named("silent", "off", "stopped");
-  if (absent.length > 0) {
-    return { headline: `${beginning(absent)} not in the cluster.`, detail: spare };
-  }
+  const away = awayText(rows);
+  if (away !== "") return { headline: `${opening(away)}.`, detail: spare };
   const broken = brokenLinks(ring);
   if (broken !== undefined) return broken;
   const [standby, maintenance] = [named("standby"), named("maintenance")];
@@ -114,7 +114,10 @@ function sentences(rows: readonly NodeRow[], ring: RingFacts | undefined): Sente
   }
   if (maintenance.length > 0) {
     const headline = `${beginning(maintenance)} in maintenance.`;
-    return { headline, detail: "All links work. Nobody looks after the services there." };
+    return {
+      headline,
+      detail: "All links work. The services there are not monitored or recovered.",
+    };
   }
   const all = rows.length === 1 ? "The only node is" : `All ${numberWord(rows.length)} nodes are`;
   return { headline: `${all} online, and every link works.`, detail: spare };

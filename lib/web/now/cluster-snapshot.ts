@@ -6,6 +6,7 @@ import { possibleNodes } from "../../pacemaker/explain/possible-nodes.ts";
 import type { HistoryEntry } from "../../pacemaker/history/record.ts";
 import { protocolState } from "../../pacemaker/status/programs.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
+import { isAway } from "../node-text.ts";
 import { findingConcern } from "./finding-concerns.ts";
 import { headlineOf, silentHeadline } from "./headline.ts";
 import { momentsOf } from "./moments.ts";
@@ -34,6 +35,7 @@ export interface SnapshotFacts {
   /** How many votes the quorum needs, if corosync has told it. */
   readonly votesNeeded?: number;
   readonly votesPresent?: number;
+  readonly votesExpected?: number;
   /** The node that tells this. */
   readonly source: string;
   /** When, in epoch milliseconds. */
@@ -49,7 +51,7 @@ function usualQuorum(voters: number): number | undefined {
 }
 
 function situationOf(
-  { status, votesNeeded }: SnapshotFacts,
+  { status, votesNeeded, votesPresent, votesExpected }: SnapshotFacts,
   nodes: readonly NodeFacts[],
   resources: readonly ResourceRow[],
 ): Situation {
@@ -60,6 +62,10 @@ function situationOf(
     pasts: new Map(nodes.map(({ row, past }) => [row.id, past])),
     isQuorate: status.quorate,
     votesNeeded: votesNeeded ?? usualQuorum(voters.length),
+    votes: {
+      present: votesPresent ?? voters.filter(({ row }) => isPresent(row)).length,
+      expected: votesExpected ?? voters.length,
+    },
     noQuorumPolicy: status.noQuorumPolicy,
     isMaintenance: status.options.maintenanceMode,
     waiting: ticketWait(status),
@@ -67,7 +73,7 @@ function situationOf(
   };
 }
 
-const isPresent = ({ condition }: NodeRow) => !["stopped", "off", "silent"].includes(condition);
+const isPresent = ({ condition }: NodeRow) => !isAway(condition);
 
 /** Returns how many fence devices work. */
 function fencingOf({ options }: ClusterStatus, resources: readonly ResourceRow[]) {
@@ -129,6 +135,7 @@ export function clusterSnapshot(facts: SnapshotFacts): Snapshot {
       isQuorate: status.quorate,
       votes: voters.map(isPresent),
       ...(facts.votesPresent === undefined ? {} : { votesPresent: facts.votesPresent }),
+      ...(facts.votesExpected === undefined ? {} : { votesExpected: facts.votesExpected }),
       ...(situation.votesNeeded === undefined ? {} : { votesNeeded: situation.votesNeeded }),
       ...(controller === undefined ? {} : { controller: controller.row.id }),
       ...(links === undefined ? {} : { links }),
@@ -140,6 +147,7 @@ export function clusterSnapshot(facts: SnapshotFacts): Snapshot {
     moments: momentsOf(
       entries.filter((entry) => entry.at >= at - HOUR_MS),
       (id) => names.get(id) ?? id,
+      new Map(resources.map(({ id, service = id }) => [id, service])),
     ),
     outlooks: [],
   };
@@ -181,8 +189,8 @@ export function silentSnapshot(
   const concern: Concern = {
     id: "manager",
     mark: "silent",
-    title: `${source} tells nothing`,
-    text: "The cluster manager is stopped, or has just ended. Services may run nevertheless.",
+    title: `No status from ${source}`,
+    text: "The cluster manager is stopped, or has crashed. Services may still be running.",
     advice: [start, { command: "crm_mon -1", note: "On another node, to see the present state:" }],
   };
   return { ...(last ?? NOTHING), cluster, concerns: [concern] };

@@ -6,6 +6,8 @@
 import { listText } from "../../base/list-text.ts";
 import type { NoQuorumPolicy } from "../../pacemaker/status/options.ts";
 import { ageText, ago, literally } from "../ages.ts";
+import { isAway, nodeWord } from "../node-text.ts";
+import { lossBeforeFencing } from "./node-rows.ts";
 import {
   isRunning,
   namesOf,
@@ -15,7 +17,7 @@ import {
   serviceStates,
 } from "./situation.ts";
 import type { ClusterRow, Concern, NodeRow, ResourceRow } from "./snapshot-schema.ts";
-import { capital, numberWord, opening, subject } from "./words.ts";
+import { awayText, capital, numberWord, opening, subject } from "./words.ts";
 
 export type Headline = Pick<ClusterRow, "headline" | "detail" | "brief">;
 
@@ -36,27 +38,29 @@ const policyTexts: Readonly<Record<NoQuorumPolicy, string>> = {
   stop: "so it stops everything",
   freeze: "so it starts nothing and takes nothing over",
   demote: "so it promotes nothing",
-  fence: "so its nodes are turned off",
+  fence: "so its nodes are fenced",
   ignore: "and runs everything nevertheless",
 };
 
 function quorumStatement({
   isQuorate,
   nodes,
+  votes: { present, expected },
   votesNeeded,
   noQuorumPolicy,
 }: Situation): Statement[] {
   if (isQuorate) return [];
   const voters = nodes.filter(({ isVoter }) => isVoter);
-  const isAbsent = ({ condition }: NodeRow) => ["stopped", "off", "silent"].includes(condition);
-  const absent = voters.filter(isAbsent).map(({ id }) => id);
-  const missing = absent.length === 0 ? "" : ` ${opening(subject(absent, "nodes"))} unreachable.`;
-  const present = voters.length - absent.length;
+  const away = awayText(voters);
+  const missing = away === "" ? "" : ` ${opening(away)}.`;
+  const split = voters.some(({ condition }) => condition === "silent")
+    ? " The network may be split, and the services may run on the other side: look there first."
+    : "";
   const needed = votesNeeded === undefined ? "" : `, and ${numberWord(votesNeeded)} are needed`;
   return [
     {
       lead: `This part of the cluster has no quorum, ${policyTexts[noQuorumPolicy]}.`,
-      story: `${capital(numberWord(present))} of ${numberWord(voters.length)} ${voters.length === 1 ? "vote" : "votes"} ${present === 1 ? "is" : "are"} here${needed}.${missing}`,
+      story: `${capital(numberWord(present))} of ${numberWord(expected)} ${expected === 1 ? "vote" : "votes"} ${present === 1 ? "is" : "are"} present${needed}.${missing}${split}`,
       brief: "no quorum",
     },
   ];
@@ -87,7 +91,7 @@ function unhealthyStatements(concerns: readonly Concern[]): Statement[] {
   return concerns
     .filter(({ finding }) => finding === "service-unhealthy")
     .map(({ subjects, title }) => {
-      const brief = `${subjects?.[0]} does not work`;
+      const brief = `${subjects?.[0]} is unhealthy`;
       return { lead: `${brief}.`, story: `${literally(title)}.`, also: `${brief}.`, brief };
     });
 }
@@ -114,40 +118,31 @@ function takeoverText(situation: Situation, node: NodeRow): string {
   const targets = [...new Set(moved.flatMap((row) => nodesOf(situation, row)))];
   const took = Math.max(...moved.map(({ since = 0 }) => since)) - lost;
   const after = took > 0 ? ` after ${ageText(took)}` : "";
-  return ` All that it ran was back on ${listText(targets)}${after}.`;
+  return ` Its services were running again on ${listText(targets)}${after}.`;
 }
 
 /** Returns what happened to a node that is absent. */
 function absenceText(situation: Situation, node: NodeRow): string {
-  const { lost, fenced, left } = situation.pasts.get(node.id) ?? {};
+  const { id, condition, isReachable } = node;
   const since = node.since === undefined ? "" : ` ${ago(node.since)} ago`;
-  if (node.condition === "silent") {
-    const isFencing = "Its services start elsewhere as soon as it is certain that it is off.";
-    return `${node.id} fell silent${since}. ${isFencing}`;
-  }
-  if (node.condition === "off") {
-    const isLost = lost !== undefined && fenced !== undefined && lost <= fenced;
-    const text = isLost
-      ? `${node.id} fell silent ${ago(lost)} ago and was fenced.`
-      : `${node.id} was fenced${since}.`;
-    return text + takeoverText(situation, node);
-  }
-  return left === undefined ? `${node.id} is stopped.` : `${node.id} was stopped${since}.`;
+  if (isReachable || since === "") return `${id} is ${nodeWord(node)}.`;
+  if (condition === "stopped") return `${id} went offline${since}.`;
+  const lost = condition === "off" ? lossBeforeFencing(situation.pasts.get(id) ?? {}) : undefined;
+  const text =
+    lost === undefined ? `${nodeWord(node)}${since}` : `lost ${ago(lost)} ago, and then fenced`;
+  return `${id} was ${text}.${takeoverText(situation, node)}`;
 }
 
 function nodeStatements(situation: Situation): Statement[] {
-  const words = { silent: "silent", off: "off", stopped: "stopped" } as const;
-  return (["silent", "off", "stopped"] as const).flatMap((condition) => {
-    const found = situation.nodes.filter((node) => node.condition === condition);
-    if (found.length === 0) return [];
-    const names = found.map(({ id }) => id);
-    const stories = found
-      .slice(0, 2)
-      .map((node) => absenceText(situation, node))
-      .join(" ");
-    const text = `${subject(names, "nodes")} ${words[condition]}`;
-    return [{ lead: `Everything runs, but ${text}.`, story: stories, also: stories }];
-  });
+  const away = situation.nodes.filter(({ condition }) => isAway(condition));
+  if (away.length === 0) return [];
+  const text = awayText(away);
+  const also =
+    away.length > 2
+      ? `${opening(text)}.`
+      : away.map((node) => absenceText(situation, node)).join(" ");
+  const isNews = also !== `${opening(text)}.`;
+  return [{ lead: `Everything runs, but ${text}.`, also, ...(isNews && { story: also }) }];
 }
 
 /** Returns failures after which the cluster could carry on. */
@@ -167,7 +162,7 @@ function purposeStatements(situation: Situation, states: ServiceStates): Stateme
     return names.length === 0 ? [] : [`${opening(subject(names, "nodes"))} in ${state}.`];
   });
   for (const { id, hasTurn } of situation.nodes)
-    if (hasTurn) nodes.push(`${id} has its turn in quorate maintain.`);
+    if (hasTurn) nodes.push(`quorate maintain is working on ${id}.`);
   const stopped = namesOf(situation, states.stoppedByHand);
   const also = `${opening(subject(stopped, "services"))} stopped by hand.`;
   const waiting = namesOf(situation, states.withoutTicket);
@@ -209,7 +204,7 @@ function quietHeadline(situation: Situation, concerns: readonly Concern[]): Head
 
 function briefOf({ length }: readonly Concern[]): string {
   if (length === 0) return "everything runs";
-  return `${length} ${length === 1 ? "needs" : "need"} you`;
+  return `${length} ${length === 1 ? "needs" : "need"} attention`;
 }
 
 function emptyHeadline({ nodes, resources }: Situation): Headline {

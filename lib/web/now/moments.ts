@@ -1,7 +1,7 @@
 /** What happened lately, a few words for each event. What belongs together is one event: a lost node, its fencing, and the takeover. */
 
 import { listText } from "../../base/list-text.ts";
-import { changesInWords, type NodeNaming } from "../../pacemaker/history/changes.ts";
+import type { NodeNaming } from "../../pacemaker/history/changes.ts";
 import type {
   ConfigurationEntry,
   FencingEntry,
@@ -12,9 +12,8 @@ import type {
   QuorumEntry,
 } from "../../pacemaker/history/record.ts";
 import { isExpected } from "../../pacemaker/history/sentences.ts";
-import { parseRecorded } from "../../pacemaker/history/versions.ts";
 import { withoutInstance } from "../../pacemaker/status/tree.ts";
-import { deedText } from "../history/by-hand.ts";
+import { deedsOf } from "../history/by-hand.ts";
 import { doneMoves, type ResourceMove } from "./moves.ts";
 import type { Moment } from "./snapshot-schema.ts";
 import { numberWord, opening } from "./words.ts";
@@ -63,23 +62,24 @@ class Story {
   }
 }
 
-/** "web: port=80 (was 8080)" and "web added" are about "web". */
-const subjectOf = (change: string) => change.replace(/: .*$| (added|removed)$/s, "");
-
 function addChange(story: Story, entry: ConfigurationEntry, nodeName: NodeNaming): void {
   // What the cluster writes itself and what a node takes over from others is nobody's change.
   if (entry.client === "crmd" || entry.takenFrom !== undefined) return;
-  const patch = parseRecorded(entry.patch);
-  const changes = patch === undefined ? [] : changesInWords(patch, nodeName);
-  if (changes.length === 0) return;
+  const deeds = deedsOf(entry, nodeName);
+  if (deeds.length === 0) return;
   const key = `change ${entry.user}`;
-  const draft =
-    story.recent(key, entry) ??
-    story.add(entry, "changed", key, `${entry.user} ${deedText(entry, nodeName)}`);
-  for (const change of changes) draft.names.add(subjectOf(change));
-  if (draft.names.size > 1) {
-    draft.text = `${entry.user} changed ${listText([...draft.names], MOST_NAMED)}`;
+  const draft = story.recent(key, entry) ?? story.add(entry, "changed", key, "");
+  for (const deed of deeds) {
+    // What was done again comes last, so that the text ends with what is true now.
+    draft.names.delete(deed);
+    draft.names.add(deed);
   }
+  const all = [...draft.names];
+  const short = all.length === 1 ? all : [...new Set(all.map((deed) => deed.replace(/: .*/, "")))];
+  const earlier = short.length - (MOST_NAMED - 1);
+  const shown =
+    earlier > 1 ? [`made ${numberWord(earlier)} changes`, ...short.slice(earlier)] : short;
+  draft.text = `${entry.user} ${listText(shown)}`;
 }
 
 function addFailure(story: Story, entry: OperationEntry): void {
@@ -91,9 +91,9 @@ function addFailure(story: Story, entry: OperationEntry): void {
 
 function addMembers(story: Story, entry: MembersEntry): void {
   const { joined, left, lost } = entry;
-  for (const name of lost) story.add(entry, "silent", `node ${name}`, `${name} fell silent`);
+  for (const name of lost) story.add(entry, "silent", `node ${name}`, `${name} was lost`);
   for (const [names, mark, verb] of [
-    [left, "by-hand", "left the cluster"],
+    [left, "by-hand", "went offline"],
     [joined, "mended", "joined"],
   ] as const) {
     if (names.length === 0) continue;
@@ -131,18 +131,26 @@ function addQuorum(story: Story, entry: QuorumEntry, isStart: boolean): void {
   } else if (before?.mark === "failed") story.add(entry, "mended", "quorum", "Quorum is back");
 }
 
-function textOf({ text, moved, targets, count }: Draft): string {
+function textOf(
+  { text, moved, targets, count }: Draft,
+  services: ReadonlyMap<string, string>,
+): string {
   if (moved.size === 0) return count === 1 ? text : `${text} ${numberWord(count)} times`;
-  const names = [...moved];
+  const names = [...new Set([...moved].map((id) => services.get(id) ?? id))];
   const what = names.length > 2 ? `${numberWord(names.length)} resources` : listText(names);
   const moves = `${what} moved to ${listText([...targets], MOST_NAMED)}`;
   return text === "" ? opening(moves) : `${text}; ${moves}`;
 }
 
-/** Returns what happened, the newest last. @param entries the newest last */
+/**
+ * Returns what happened, the newest last.
+ * @param entries the newest last
+ * @param services the names of services, by the ids of their parts
+ */
 export function momentsOf(
   entries: readonly HistoryEntry[],
   nodeName: NodeNaming,
+  services: ReadonlyMap<string, string> = new Map(),
 ): readonly Moment[] {
   const story = new Story();
   const moves = doneMoves(entries);
@@ -158,5 +166,10 @@ export function momentsOf(
   }
   return story.drafts
     .slice(-MOST_MOMENTS)
-    .map((draft) => ({ id: draft.id, at: draft.at, mark: draft.mark, text: textOf(draft) }));
+    .map((draft) => ({
+      id: draft.id,
+      at: draft.at,
+      mark: draft.mark,
+      text: textOf(draft, services),
+    }));
 }

@@ -6,8 +6,9 @@ import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
 import type { Turn } from "../../pacemaker/status/turns.ts";
 import { endOfTurn, turnOf } from "../../pacemaker/status/turns.ts";
 import { ageText, ago, clockAt } from "../ages.ts";
+import { nodeWord } from "../node-text.ts";
 import { adviceOf } from "../why/options.ts";
-import type { NodePast } from "./node-rows.ts";
+import { lossBeforeFencing, type NodePast } from "./node-rows.ts";
 import type { Advice, Concern, NodeRow } from "./snapshot-schema.ts";
 
 /** A node with its column and what happened to it. */
@@ -22,81 +23,76 @@ const startOn = (name: string, when: string): Advice => ({
   note: `${when}, on ${name}:`,
 });
 
-const about = (name: string, finding: string) => ({
-  id: `node ${name}`,
+const about = (row: NodeRow, finding: string) => ({
+  id: `node ${row.id}`,
   finding,
-  subjects: [name],
+  subjects: [row.id],
+  title: `${row.id} is ${nodeWord(row)}`,
 });
 
-function silent(status: ClusterStatus, { row, past }: NodeFacts): Concern {
-  const { id } = row;
-  const when = past.lost === undefined ? "" : ` ${ago(past.lost)} ago`;
+const AFTER_BOOT = "If it is up and does not rejoin";
+
+function silent(status: ClusterStatus, { node, row }: NodeFacts): Concern {
+  const { id, since, isReachable } = row;
   const common = {
-    ...about(id, "node-unclean"),
+    ...about(row, node.unclean ? "node-unclean" : "node-offline"),
     mark: "silent",
-    title: `${id} is silent`,
   } as const;
-  if (!status.quorate) {
-    const text = `It disappeared${when}. With it, this part of the cluster may have its quorum again.`;
-    return { ...common, text, advice: [startOn(id, "If it is not running")] };
+  const loss =
+    since === undefined ? "It does not respond" : `It stopped responding at ${clockAt(since)}`;
+  if (!isReachable && !(status.quorate && node.unclean)) {
+    const text = status.quorate
+      ? `${loss}, and did not shut down cleanly. Check its power and its network.`
+      : `${loss}, and may still run services. Check the network between the nodes, and its power.`;
+    return { ...common, text, advice: [startOn(id, AFTER_BOOT)] };
   }
+  const fence = {
+    command: commandText({ words: ["crm", "node", "fence", id] }),
+    note: "To fence it now:",
+  };
   const canFence = status.options.fencingEnabled && status.fencingPossible;
+  const state = isReachable
+    ? "It responds, but must be fenced"
+    : `${loss}, and may still run services`;
   return {
     ...common,
-    text: `It disappeared${when}, and may still be running. Its services start elsewhere once it is certain that it is off.`,
-    advice: [
-      ...(canFence
-        ? [
-            {
-              command: commandText({ words: ["crm", "node", "fence", id] }),
-              note: "To turn it off now:",
-            },
-          ]
-        : []),
-      adviceOf(confirmOff(id)),
-    ],
+    text: `${state}. Its services start elsewhere once it is fenced.`,
+    // The cluster refuses a confirmation for a node that it can still see.
+    advice: [...(canFence ? [fence] : []), ...(isReachable ? [] : [adviceOf(confirmOff(id))])],
   };
 }
 
 function off({ row, past }: NodeFacts): Concern {
   const { id } = row;
-  const { lost, fenced, isSwitchedOff } = past;
-  const isLost = lost !== undefined && fenced !== undefined && lost <= fenced;
+  const { fenced, isSwitchedOff } = past;
+  const lost = lossBeforeFencing(past);
+  const isLost = lost !== undefined && fenced !== undefined;
   const fencing = fenced === undefined ? "It was fenced." : `It was fenced at ${clockAt(fenced)}.`;
   const story = isLost
-    ? `It fell silent at ${clockAt(lost)}. Fencing was done after ${ageText(fenced - lost)}.`
+    ? `It was lost at ${clockAt(lost)}, and fenced ${ageText(fenced - lost)} later. Check its power, its network and its log.`
     : fencing;
   const power = {
     command: commandText({ words: ["stonith_admin", "--unfence", id] }),
-    note: "When it is well, turn it on:",
+    note: "After the repair, power it on:",
   };
   return {
-    ...about(id, "node-offline"),
+    ...about(row, "node-offline"),
     mark: "off",
-    title: `${id} is off`,
     text: story,
-    advice: [
-      ...(isSwitchedOff === true ? [power] : []),
-      startOn(
-        id,
-        isSwitchedOff === true ? "If the cluster does not start with it" : "When it is well",
-      ),
-    ],
+    advice: [...(isSwitchedOff === true ? [power] : []), startOn(id, AFTER_BOOT)],
   };
 }
 
 function stopped({ row, past }: NodeFacts): Concern {
-  const text =
-    past.left === undefined
-      ? "The cluster does not run there."
-      : `It left the cluster ${ago(past.left)} ago.`;
-  const advice = [startOn(row.id, "When it may work again")];
+  const { left = 0, lost = 0, joined = 0 } = past;
+  const hasLeft = left > Math.max(lost, joined);
   return {
-    ...about(row.id, "node-offline"),
-    mark: "by-hand",
-    title: `${row.id} is stopped`,
-    text,
-    advice,
+    ...about(row, "node-offline"),
+    mark: hasLeft ? "by-hand" : "attention",
+    text: hasLeft
+      ? `The cluster was shut down cleanly on this node ${ago(left)} ago.`
+      : "It has not joined the cluster. Check its power and its network.",
+    advice: [startOn(row.id, "To bring it online")],
   };
 }
 
@@ -115,11 +111,10 @@ function setAside(
   const [remedy] = nodeRemedies({ status }, state, node);
   const command = remedy?.command;
   return {
-    ...about(row.id, `node-in-${state}`),
+    ...about(row, `node-in-${state}`),
     mark: node.standbyOnFail ? "failed" : "by-hand",
-    title: `${row.id} is in ${state}`,
     text: effect + who,
-    advice: command === undefined ? [] : [{ command, note: "When it may work again:" }],
+    advice: command === undefined ? [] : [{ command, note: `To end the ${state}:` }],
   };
 }
 
@@ -129,10 +124,10 @@ function inTurn({ row }: NodeFacts, { step, cause, until }: Turn): Concern | und
   const command = commandText({ words: endOfTurn(row.id).words });
   const isStopped = step === "stopped";
   return {
-    ...about(row.id, isStopped ? "maintain-stopped" : "node-in-standby"),
+    ...about(row, isStopped ? "maintain-stopped" : "node-in-standby"),
     mark: isStopped ? "failed" : "by-hand",
     title: `quorate maintain has ${isStopped ? "stopped at" : "drained"} ${row.id}`,
-    text: `${cause === undefined ? "" : `Cause: ${cause}. `}No other host gets its turn meanwhile.`,
+    text: `${cause === undefined ? "" : `Cause: ${cause}. `}The other hosts wait until it is back.`,
     advice: [
       { command, note: isStopped ? "After the repair:" : "When the work on it is finished:" },
     ],

@@ -3,6 +3,7 @@
 import { TURN_ATTRIBUTE } from "../../pacemaker/cib/attributes.ts";
 import type { HistoryEntry } from "../../pacemaker/history/record.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
+import { isLost } from "../../pacemaker/status/stateless.ts";
 import { isBundled } from "../../pacemaker/status/tree.ts";
 import type { NodeCondition, NodeRow } from "./snapshot-schema.ts";
 
@@ -53,8 +54,24 @@ export function pastOf(node: NodeState, entries: readonly HistoryEntry[]): NodeP
 const isFenced = ({ fenced = 0, joined = 0, left = 0 }: NodePast) =>
   fenced > Math.max(joined, left);
 
-function conditionOf(node: NodeState, past: NodePast): NodeCondition {
-  if (node.unclean) return "silent";
+/** Returns when a fenced node was lost; undefined if it was fenced while it was a member. */
+export function lossBeforeFencing({
+  lost = 0,
+  joined = 0,
+  fenced = 0,
+}: NodePast): number | undefined {
+  return joined < lost && lost <= fenced ? lost : undefined;
+}
+
+type NodeFlags = Parameters<typeof isLost>[0] &
+  Pick<NodeState, "unclean" | "pending" | "shutdown" | "standby" | "standbyOnFail" | "maintenance">;
+
+/**
+ * Returns the manager's state of a node, for all screens. The status says only that a node is known
+ * to be down, so the history has to tell whether it was fenced.
+ */
+export function nodeCondition(node: NodeFlags, past: NodePast): NodeCondition {
+  if (node.unclean || isLost(node)) return "silent";
   if (node.pending) return "joining";
   if (!node.online) return isFenced(past) ? "off" : "stopped";
   if (node.shutdown) return "leaving";
@@ -65,7 +82,7 @@ function conditionOf(node: NodeState, past: NodePast): NodeCondition {
 function sinceOf(condition: NodeCondition, past: NodePast): number | undefined {
   switch (condition) {
     case "silent":
-      return past.lost;
+      return (past.lost ?? 0) > (past.joined ?? 0) ? past.lost : undefined;
     case "off":
       return past.fenced;
     case "stopped":
@@ -80,7 +97,7 @@ function sinceOf(condition: NodeCondition, past: NodePast): number | undefined {
 
 /** Returns the head of a node's column. */
 export function nodeRow(node: NodeState, past: NodePast): NodeRow {
-  const condition = conditionOf(node, past);
+  const condition = nodeCondition(node, past);
   const since = sinceOf(condition, past);
   return {
     id: node.name,
@@ -88,6 +105,7 @@ export function nodeRow(node: NodeState, past: NodePast): NodeRow {
     isController: node.isDc && node.online,
     isVoter: node.kind === "member",
     running: node.running.length,
+    ...(node.unclean && node.online && node.lacksManager === "no" && { isReachable: true }),
     ...(node.attributes.has(TURN_ATTRIBUTE) && { hasTurn: true }),
     ...(since === undefined ? {} : { since }),
   };

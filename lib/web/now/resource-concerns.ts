@@ -45,7 +45,7 @@ function consequence(situation: Situation, row: ResourceRow, failed: readonly Fa
   const names = situation.nodes.map(({ id }) => id);
   const [primary] = names.filter((_, i) => row.cells[i] === "promoted");
   if (failed.some(({ cell }) => cell === "blocked")) {
-    return "The cluster could not stop it, and leaves it to you.";
+    return "The cluster could not stop it, and will not recover it until you clean up.";
   }
   if (!isRunning(row)) return "It does not run anywhere.";
   if (primary !== undefined && serviceStates(situation).withoutReplica.includes(row)) {
@@ -54,7 +54,7 @@ function consequence(situation: Situation, row: ResourceRow, failed: readonly Fa
   const isBack = failed.every(
     ({ cell }) => cell !== "failed" && cell !== "can-run" && cell !== "cannot-run",
   );
-  if (isBack) return "The cluster has started it again, and it runs.";
+  if (isBack) return "The cluster has restarted it.";
   const others = names.filter((_, i) => row.cells[i] === "started");
   return others.length === 0 ? "" : `It runs on ${listText(others, 3)}.`;
 }

@@ -13,6 +13,7 @@ import type {
 } from "../../pacemaker/status/state.ts";
 import { isActive, leavesOf, topOf } from "../../pacemaker/status/tree.ts";
 import { roleLimit } from "../../pacemaker/view/resource-builder.ts";
+import { serviceFields } from "./service-rows.ts";
 import type { CellCondition, ResourceRow } from "./snapshot-schema.ts";
 
 export interface RowFacts {
@@ -221,6 +222,10 @@ export function resourceRows(facts: RowFacts): readonly ResourceRow[] {
     histories: Map.groupBy(status.histories, ({ id }) => id),
   };
   const configured = status.cib.resources.flatMap((config) => configuredRows(board, config));
-  const rows = [...configured, ...removedRows(board)];
+  const services = serviceFields(status);
+  const rows = [...configured, ...removedRows(board)].map((row) => ({
+    ...row,
+    ...services.get(row.id),
+  }));
   return SECTIONS.flatMap((section) => rows.filter((row) => row.section === section));
 }

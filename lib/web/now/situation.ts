@@ -13,6 +13,7 @@ export interface Situation {
   readonly isQuorate: boolean;
   /** Undefined if it is not known. */
   readonly votesNeeded: number | undefined;
+  readonly votes: { readonly present: number; readonly expected: number };
   readonly noQuorumPolicy: NoQuorumPolicy;
   /** All resources are in maintenance. */
   readonly isMaintenance: boolean;
@@ -42,9 +43,24 @@ export function nodesOf({ nodes }: Situation, { cells }: ResourceRow): readonly 
   return nodes.filter((_, i) => RUNNING.has(cells[i] ?? "closed")).map(({ id }) => id);
 }
 
-/** Returns names of resources. A group whose members are all among them is one name. */
+/** Returns whether a resource belongs to a service that has one of these conditions. */
+function isOfService(
+  rows: readonly ResourceRow[],
+  { service }: ResourceRow,
+  conditions: readonly string[],
+): boolean {
+  return (
+    service !== undefined &&
+    rows.some(({ id, health }) => id === service && conditions.includes(health?.condition ?? ""))
+  );
+}
+
+const STOPPED = ["stopping", "stopped"];
+
+/** Returns names of resources. A whole group is one name, and so is a service that does not run. */
 export function namesOf({ resources }: Situation, rows: readonly ResourceRow[]): readonly string[] {
   const names = rows.map((row) => {
+    if (isOfService(resources, row, ["down", "starting", ...STOPPED])) return row.service ?? row.id;
     const siblings = resources.filter(
       ({ parent }) => parent !== undefined && parent === row.parent,
     );
@@ -81,7 +97,9 @@ export function serviceStates({ resources, waiting }: Situation): ServiceStates 
   const services = resources.filter(
     ({ cells, section }) => cells.length > 0 && section !== "fencing",
   );
-  const idle = services.filter((row) => isIdle(row) && !waiting.toStart.has(row.id));
+  const idle = services.filter(
+    (row) => isIdle(row) && !waiting.toStart.has(row.id) && !isOfService(resources, row, STOPPED),
+  );
   return {
     down: idle.filter((row) => !has(row, "starting")),
     starting: idle.filter((row) => has(row, "starting")),

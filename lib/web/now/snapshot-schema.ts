@@ -26,6 +26,7 @@ const cluster = record({
       "How many votes are present, including those of a quorum device; missing if that is not known",
     ),
   ),
+  votesExpected: optional(number("How many votes there are in all; missing if that is not known")),
   votesNeeded: optional(number("How many votes have the quorum; missing if that is not known")),
   controller: optional(text("The node that decides")),
   links: optional(links),
@@ -40,9 +41,9 @@ export const nodeConditions = {
   maintenance: "",
   joining: "",
   leaving: "",
-  stopped: "left cleanly, or was never seen",
+  stopped: "offline: it left cleanly, or was never seen",
   off: "fenced, so it is certain to be off",
-  silent: "disappeared, and is not fenced yet",
+  silent: "lost or unclean, and not fenced",
 };
 export type NodeCondition = keyof typeof nodeConditions;
 
@@ -52,6 +53,7 @@ export const nodeFields = {
   isController: flag(),
   isVoter: flag("It has a vote; remote and guest nodes have none"),
   running: number("How many resources run there"),
+  isReachable: optional(flag("It is unclean although it still answers, as after a failed stop")),
   hasTurn: optional(flag("quorate maintain is working on it")),
   since: optional(time()),
 };
@@ -69,7 +71,7 @@ const cell = oneOf({
   "stopped-by-hand": "",
   "can-run": "",
   "cannot-run": "",
-  closed: "the node is off, stopped or in standby",
+  closed: "the node is offline, lost, fenced or in standby",
 });
 export type CellCondition = Output<typeof cell>;
 
@@ -81,6 +83,14 @@ const resource = record({
   about: text("Its address, its directory, or its agent"),
   cells: list(cell, "What it does on each node, in the order of the nodes; empty for a group"),
   since: optional(time()),
+  service: optional(text("The service of `quorate service` that it belongs to")),
+  purpose: optional(text("What it does for that service")),
+  health: optional(
+    record(
+      { condition: text("As in `quorate service list`"), node: optional(text()) },
+      "The health of the whole service, in the row that has its name",
+    ),
+  ),
   cameFrom: optional(text("The node that it moved away from a short time ago")),
 });
 export type ResourceRow = Output<typeof resource>;

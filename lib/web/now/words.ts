@@ -1,5 +1,8 @@
 /** Small words for sentences about the cluster. */
+
 import { listText } from "../../base/list-text.ts";
+import { isAway, nodeWord } from "../node-text.ts";
+import type { NodeRow } from "./snapshot-schema.ts";
 
 const NUMBERS = [
   "no",
@@ -39,6 +42,16 @@ export const opening = (text: string): string =>
 export function subject(names: readonly string[], kind: string, most = 3): string {
   if (names.length > most) return `${numberWord(names.length)} ${kind} are`;
   return `${listText(names)} ${names.length === 1 ? "is" : "are"}`;
+}
+
+/** Returns "server6 is lost and server7 is offline"; "" if no node is away. */
+export function awayText(nodes: readonly NodeRow[]): string {
+  const away = nodes.filter(({ condition }) => isAway(condition));
+  const texts = [...Map.groupBy(away, nodeWord)].map(([word, some]) => {
+    const names = some.map(({ id }) => id);
+    return `${subject(names, "nodes")} ${word}`;
+  });
+  return listText(texts);
 }
 
 /** Names in a sentence have at most so many letters together. */

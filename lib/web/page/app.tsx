@@ -63,7 +63,7 @@ function Source() {
       </span>
       {isLost.value ? (
         <span class="gone">
-          No word from {source} for {seconds} s
+          No response from {source} for {seconds} s
         </span>
       ) : (
         <span class="here">

@@ -1,6 +1,8 @@
 /** Sentences about what would happen. */
+
 import { countText } from "../../base/count-text.ts";
 import { listText } from "../../base/list-text.ts";
+import { commandText } from "../../base/suggested-command.ts";
 import type { Scenario } from "../../control/forecast/scenario.ts";
 import type { Outage } from "../../pacemaker/simulate/timetable.ts";
 import type { NoQuorumPolicy } from "../../pacemaker/status/options.ts";
@@ -19,7 +21,7 @@ const verb = (names: readonly string[], one: string, several: string) =>
 export function scenarioText(scenario: Scenario): string {
   const { dead, standby, apart, failures, isQuorumLost } = scenario;
   return listText([
-    ...(dead.length === 0 ? [] : [verb(dead, "dies", "die")]),
+    ...(dead.length === 0 ? [] : [verb(dead, "is lost", "are lost")]),
     ...(standby.length === 0 ? [] : [verb(standby, "goes into standby", "go into standby")]),
     ...(apart.length === 0 ? [] : [`the network cuts ${spoken(apart)} off from the others`]),
     ...failures.map(({ resource, times }) =>
@@ -32,12 +34,12 @@ export function scenarioText(scenario: Scenario): string {
 /** Returns the command that predicts the same; undefined if there is none. @param operations failures as crm_simulate injects them */
 export function commandFor(scenario: Scenario, operations: readonly string[]): string | undefined {
   if (scenario.standby.length > 0 || scenario.apart.length > 0) return undefined;
-  return [
-    "crm_simulate -S -L",
-    ...scenario.dead.map((node) => `--node-fail ${node}`),
-    ...operations.map((operation) => `--op-inject ${operation}`),
-    ...(scenario.isQuorumLost ? ["--quorum false"] : []),
-  ].join(" ");
+  const options = [
+    ...scenario.dead.flatMap((node) => ["--node-fail", node]),
+    ...operations.flatMap((operation) => ["--op-inject", operation]),
+    ...(scenario.isQuorumLost ? ["--quorum", "false"] : []),
+  ];
+  return commandText({ words: ["crm_simulate", "-S", "-L", ...options] });
 }
 
 /** A service that is away for a while. */

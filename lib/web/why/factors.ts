@@ -36,8 +36,8 @@ const BANNED = /^cli-ban-/;
 
 function locationTitle({ constraint }: CauseOf<"location">, effect: Effect): string {
   const { best, worst, isAbsolute } = effect;
-  if (MOVED.test(constraint) && best.length > 0) return `Somebody moved it to ${named(best)}`;
-  if (BANNED.test(constraint)) return `Somebody sent it away from ${named(worst)}`;
+  if (MOVED.test(constraint) && best.length > 0) return `It was moved by hand to ${named(best)}`;
+  if (BANNED.test(constraint)) return `It was banned from ${named(worst)}`;
   if (best.length > 0) return `It ${isAbsolute ? "belongs on" : "prefers"} ${named(best)}`;
   return `It ${isAbsolute ? "must not run on" : "avoids"} ${named(worst)}`;
 }
@@ -46,7 +46,9 @@ function colocationTitle({ other, score, as }: CauseOf<"colocation">): string {
   if (as === "dependent") {
     return score < 0 ? `It stays away from ${other}` : `It goes where ${other} is`;
   }
-  return score < 0 ? `${other} stays away from it` : `${other} goes with it, and counts too`;
+  return score < 0
+    ? `${other} stays away from it`
+    : `${other} is colocated with it, and adds its scores`;
 }
 
 function ticketTitle({ ticket, standby }: CauseOf<"ticket">): string {
@@ -68,7 +70,7 @@ function titleOf(cause: Reason["cause"], effect: Effect): string {
     case "failed":
       return `It failed on ${cause.on}`;
     case "discovery":
-      return "It is only looked for on other nodes";
+      return "It is only probed on other nodes";
     case "shutdown-lock":
       return `It waits until ${cause.lockedTo} is back`;
     case "ticket":
@@ -94,7 +96,7 @@ function titleOf(cause: Reason["cause"], effect: Effect): string {
         ? `Enough instances of ${cause.of} have a node`
         : `Another instance of ${cause.of} is on ${worst}`;
     case "collective":
-      return `What counts for ${cause.of} as a whole`;
+      return `Scores of ${cause.of} as a whole`;
     case "unusable":
       return `${worst} cannot be used`;
     case "utilization":

@@ -96,7 +96,7 @@ export function whyDetail(e: Explanation, foresight: Foresight): string {
   const { home } = foresight;
   const leader = leaderOf(e);
   return [
-    ...(leader === undefined ? [] : [`It goes along whenever ${leader} moves.`]),
+    ...(leader === undefined ? [] : [`It follows whenever ${leader} moves.`]),
     ...(home === undefined ? [] : [`It prefers ${home} and will go back when that is available.`]),
     takeoverText(e, foresight),
   ].join(" ");

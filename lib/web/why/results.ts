@@ -6,13 +6,13 @@ import type { Takeover } from "../../pacemaker/explain/takeovers.ts";
 import type { WhyNode } from "./schema.ts";
 
 const whileTexts = {
-  unclean: "lost, not fenced yet",
-  offline: "while it is off",
-  "not connected": "while it is not connected",
+  unclean: "waits to be fenced",
+  offline: "not until it is back",
+  "not connected": "not until it is connected",
   pending: "once it has joined",
-  "shutting down": "while it shuts down",
-  standby: "while it is in standby",
-  maintenance: "while it is in maintenance",
+  "shutting down": "not while it shuts down",
+  standby: "not while it is in standby",
+  maintenance: "not while it is in maintenance",
 } as const;
 
 /** Returns whether a resource is known to work on a node where it is active. */

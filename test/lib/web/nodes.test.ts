@@ -46,7 +46,7 @@ test("the first sentence names the worst that is known", () => {
     "Link 1 does not reach node3.",
   );
   expect(headline(rows("online", "online", "off"), ring(false, 2))).toBe(
-    "node3 is not in the cluster.",
+    "node3 is fenced.",
   );
   expect(headline(rows("online", "silent", "silent"), ring(true, 1))).toBe(
     "This part of the cluster has no quorum.",
@@ -71,7 +71,7 @@ test("each node has the commands that fit its condition", () => {
   expect(nodes.map(({ choices }) => choices.map(({ command }) => command))).toEqual([
     ["crm node standby node1", "crm node maintenance node1"],
     ["crm node online node2"],
-    [],
+    ["crm cluster start"],
   ]);
 });
 

@@ -32,11 +32,11 @@ test("what only looks like a time in a hook's output stays text", () => {
 
 test("a node says how it is, and for how long if that is not usual", () => {
   const node = { id: "a", isController: true, isVoter: true, running: 1, since: 1000 } as const;
-  expect(nodeText({ ...node, condition: "online" }, 9000)).toBe("controller");
+  expect(nodeText({ ...node, condition: "online" }, 9000)).toBe("online, controller");
   expect(nodeText({ ...node, isController: false, condition: "off" }, 43_000)).toBe(
-    "fenced, off for 42 s",
+    "fenced 42 s ago",
   );
-  expect(nodeText({ ...node, condition: "standby" }, 61_000)).toBe("standby for 1 min, controller");
+  expect(nodeText({ ...node, condition: "standby" }, 61_000)).toBe("in standby for 1 min, controller");
 });
 
 test("the facts say how many votes are to spare", () => {

@@ -46,7 +46,7 @@ test.each<[string, string, Consequence]>([
   ["a", "is promoted a → b (4.0 s): wait 0, start 3000", change("promote", "db", ">b", "promote")],
   ["a", "", change("stop", "web", "a>", "stop")],
   ["b", "starts c (new): start 4000", change("move", "db", "b>c", "stop", "start")],
-  ["c", "stops a (stays off): stop 3000", change("stop", "web", "a>", "stop")],
+  ["c", "stops a (stays stopped): stop 3000", change("stop", "web", "a>", "stop")],
   [
     "c",
     "restarts a (2.0 s): stop 3000, start 4000",
@@ -71,7 +71,7 @@ const MOVE = change("move", "db", "a>b", "stop", "start");
 
 test.each<[string, [planned: Consequence, operation: string, node: string][]]>([
   ["", [[MOVE, "stop", "b"]]],
-  ["stops a (stays off)", [[MOVE, "stop", "a"]]],
+  ["stops a (stays stopped)", [[MOVE, "stop", "a"]]],
   [
     "moves a → c (2.0 s)",
     [

@@ -43,9 +43,9 @@ test.each<[CellCondition[], CellCondition, string, boolean, number | undefined]>
 );
 
 test.each([
-  ["standby", "standby for 5 s, controller"],
-  ["joining", "joining"],
-  ["leaving", "leaving"],
+  ["standby", "in standby for 5 s, controller"],
+  ["joining", "joining, controller"],
+  ["leaving", "shutting down, controller"],
 ] as const)("a controller in the condition %s", (condition, text) => {
   expect(nodeText({ ...NODE, condition }, 5000)).toBe(text);
 });

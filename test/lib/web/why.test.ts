@@ -53,7 +53,7 @@ const samples: { readonly [Kind in Cause["kind"]]: Sample } = {
   failed: [{ kind: "failed", on: "a" }, "It failed on a", ""],
   discovery: [
     { kind: "discovery", constraint: "l" },
-    "It is only looked for on other nodes",
+    "It is only probed on other nodes",
     "resource-discovery=exclusive",
   ],
   "shutdown-lock": [{ kind: "shutdown-lock", lockedTo: "a" }, "It waits until a is back", ""],
@@ -87,7 +87,7 @@ const samples: { readonly [Kind in Cause["kind"]]: Sample } = {
     "Enough instances of C have a node",
     "",
   ],
-  collective: [{ kind: "collective", of: "C" }, "What counts for C as a whole", ""],
+  collective: [{ kind: "collective", of: "C" }, "Scores of C as a whole", ""],
   unusable: [{ kind: "unusable" }, "b cannot be used", ""],
   utilization: [{ kind: "utilization" }, "There is no room for it on b", ""],
   "node-score": [{ kind: "node-score" }, "Nodes have scores of their own", ""],
@@ -143,7 +143,7 @@ describe("a resource away from home", () => {
 
   test("the columns add up, and the node that is off has its reason", () => {
     expect(view.nodes.map(({ name, score, result }) => [name, score, result])).toEqual([
-      ["a", 9, "while it is in standby"],
+      ["a", 9, "not while it is in standby"],
       ["b", 3, "runs here"],
       ["c", 0, "next, 3 behind"],
     ]);
@@ -183,7 +183,7 @@ test("a resource that follows another one says so", () => {
   expect(detail).toBe("");
   const settled = viewOf(WEB.replace("location home G 9: a\n", ""), "mail");
   expect(settled.headline).toBe("mail runs on b, where G is.");
-  expect(settled.detail).toBe("It goes along whenever G moves. a would be next.");
+  expect(settled.detail).toBe("It follows whenever G moves. a would be next.");
 });
 
 test("a later member of a group can go where the scheduler would take the group", () => {

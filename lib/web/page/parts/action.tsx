@@ -14,12 +14,12 @@ function Action({ command, isTemplate = false, danger }: Advice & { readonly com
   const known = findAction(command);
   const action = isTemplate || !canChange() ? undefined : known;
   const canPlan = !isTemplate && known === undefined && isEdit(command.split(" ").slice(1));
-  const button = attempt.isBusy ? "Working …" : action?.isPlanned === true ? "Plan it" : "Do it";
+  const button = attempt.isBusy ? "Working …" : action?.isPlanned === true ? "Preview" : "Run";
   return (
     <>
       <div class={isTemplate ? "act template" : "act"}>
         <Command text={command} />
-        {canPlan && <a href={`/change?do=${encodeURIComponent(command)}`}>Plan it</a>}
+        {canPlan && <a href={`/change?do=${encodeURIComponent(command)}`}>Preview</a>}
         {action !== undefined && (
           <button
             type="button"

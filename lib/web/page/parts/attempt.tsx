@@ -101,7 +101,7 @@ function Question({ preview, isNew, showsCommand, onAnswer }: QuestionProps) {
           <span>You can only read, so you cannot do this.</span>
         )}
         <button type="button" class="second" ref={refusal} onClick={() => onAnswer(false)}>
-          Leave it
+          Cancel
         </button>
       </div>
     </div>
@@ -111,7 +111,7 @@ function Question({ preview, isNew, showsCommand, onAnswer }: QuestionProps) {
 const outcomes = {
   running: { mark: "moving", tone: "run", words: "Working:" },
   done: { mark: "started", tone: "run", words: "Done." },
-  failed: { mark: "failed", tone: "bad", words: "This did not work:" },
+  failed: { mark: "failed", tone: "bad", words: "Failed:" },
 } as const;
 
 interface AttemptViewProps {

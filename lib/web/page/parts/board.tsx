@@ -2,10 +2,11 @@
 
 import { signal } from "@preact/signals";
 import { ageText } from "../../ages.ts";
-import { foldedRows } from "../../board-lines.ts";
+import { foldedRows, isUnwell } from "../../board-lines.ts";
 import { columnLayout } from "../../column-layout.ts";
-import { nodeText } from "../../node-text.ts";
+import { isAway, nodeText, nodeWord } from "../../node-text.ts";
 import type { CellCondition, NodeRow, ResourceRow } from "../../now/snapshot-schema.ts";
+import { capital } from "../../now/words.ts";
 import { commonLength } from "../../short-names.ts";
 import { isNew, shownCells, type TrackPart, trackParts, type Way, wayOf } from "../../tracks.ts";
 import { now } from "../live.ts";
@@ -28,7 +29,7 @@ const sections = {
   fencing: "Fence devices",
 } as const;
 
-/** The groups that are folded. They stay so while somebody looks at other screens. */
+/** The groups that somebody has folded, and the services that they have opened, across screens. */
 export const folded = signal<ReadonlySet<string>>(new Set());
 
 function toggleFold(id: string): void {
@@ -61,15 +62,13 @@ function NodeHead({ node, isDense, common }: NodeHeadProps) {
           {node.id.slice(at)}
         </a>
       </b>
-      <small>
-        {!isDense ? nodeText(node, now.value) : isWell ? node.running : (mark?.word ?? "")}
-      </small>
+      <small>{!isDense ? nodeText(node, now.value) : isWell ? node.running : nodeWord(node)}</small>
     </th>
   );
 }
 
 function wordFor(cell: CellCondition, node: NodeRow): string {
-  if (cell === "closed") return `Nothing runs here: ${node.condition}`;
+  if (cell === "closed") return `The node is ${nodeWord(node)}`;
   return cellMarks[cell]?.word ?? "Cannot run here";
 }
 
@@ -79,11 +78,13 @@ interface CellProps {
   readonly track: TrackPart;
   readonly way: Way | undefined;
   readonly from: string | undefined;
+  readonly health: ResourceRow["health"];
 }
 
-function Cell({ cell, node, track, way, from }: CellProps) {
+function Cell({ cell, node, track, way, from, health }: CellProps) {
   const mark = cellMarks[cell];
-  const word = wordFor(cell, node);
+  const word =
+    cell === "failed" && health?.node === node.id ? capital(health.condition) : wordFor(cell, node);
   const style = way === undefined ? "" : `--n:${Math.abs(way.columns)}`;
   const isClosed = cell === "closed";
   return (
@@ -134,8 +135,16 @@ function Cells({ row, nodes }: Pick<LineProps, "row" | "nodes">) {
       track={tracks[i] ?? "none"}
       way={way?.to === i ? way : undefined}
       from={row.cameFrom}
+      health={row.health}
     />
   ));
+}
+
+function Health({ row }: Pick<LineProps, "row">) {
+  if (row.health === undefined) return null;
+  const { condition } = row.health;
+  const usual = condition === "healthy" || condition === "starting" ? "run" : "hand";
+  return <span class={`health is-${isUnwell(row) ? "bad" : usual}`}>{condition}</span>;
 }
 
 function Line({ row, nodes, isLastPart, hasColumns, isFolded }: LineProps) {
@@ -145,6 +154,7 @@ function Line({ row, nodes, isLastPart, hasColumns, isFolded }: LineProps) {
       <th scope="row" class={part}>
         <div>
           <a href={`/why/${encodeURIComponent(row.id)}`}>{row.id}</a>
+          <Health row={row} />
           {isFolded !== true && <small class="agent">{row.about}</small>}
           {isFolded !== undefined && (
             <button
@@ -169,11 +179,11 @@ function Line({ row, nodes, isLastPart, hasColumns, isFolded }: LineProps) {
   );
 }
 
-const CLOSED: ReadonlySet<string> = new Set(["off", "stopped", "silent", "standby"]);
-
 /** The part of a column between two lines. */
 function EmptyCell({ node }: { readonly node: NodeRow }) {
-  return <td class={CLOSED.has(node.condition) ? "closed" : undefined} />;
+  return (
+    <td class={isAway(node.condition) || node.condition === "standby" ? "closed" : undefined} />
+  );
 }
 
 interface SectionProps extends Pick<LineProps, "nodes" | "hasColumns"> {
@@ -222,7 +232,9 @@ const NARROW = 690;
 export function ClusterTable({ nodes, resources, selected, isLong }: ClusterTableProps) {
   const [area, width] = useWidth();
   const groups = new Set(resources.flatMap(({ parent }) => parent ?? []));
-  const closed = new Set([...folded.value].filter((id) => groups.has(id)));
+  const isClosed = ({ id, health }: ResourceRow): boolean =>
+    groups.has(id) && folded.value.has(id) === (health === undefined);
+  const closed = new Set(resources.filter(isClosed).map(({ id }) => id));
   const rows = selected ?? foldedRows(resources, closed);
   const { size, nameWidth } = columnLayout(width, {
     // The head of a group has its button too.
@@ -243,7 +255,7 @@ export function ClusterTable({ nodes, resources, selected, isLong }: ClusterTabl
         <thead>
           <tr>
             <th class="name" scope="col">
-              {isDense ? "runs here" : sections.services}
+              {isDense ? "Resources running" : sections.services}
             </th>
             {hasColumns ? (
               nodes.map((node) => (
@@ -255,7 +267,7 @@ export function ClusterTable({ nodes, resources, selected, isLong }: ClusterTabl
               </th>
             )}
             <th class="since" scope="col">
-              {isDense ? "for" : "like this for"}
+              {isDense ? "Age" : "Last change"}
             </th>
           </tr>
         </thead>
@@ -266,7 +278,9 @@ export function ClusterTable({ nodes, resources, selected, isLong }: ClusterTabl
             nodes={nodes}
             hasColumns={hasColumns}
             foldOf={foldOf}
-            rows={rows.filter(({ section }) => section === name)}
+            rows={rows.filter(
+              ({ section, service }) => (service === undefined ? section : "services") === name,
+            )}
           />
         ))}
       </table>
@@ -289,7 +303,7 @@ const legend = [
 /** The marks that are most often seen. */
 export function Legend() {
   return (
-    <ul class="legend" aria-label="Marks">
+    <ul class="legend" aria-label="Legend">
       {legend.map((cell) => {
         const mark = cellMarks[cell];
         if (mark === undefined) return null;
@@ -301,7 +315,7 @@ export function Legend() {
         );
       })}
       <li>
-        <a href="/key">all marks</a>
+        <a href="/key">full legend</a>
       </li>
     </ul>
   );

@@ -1,4 +1,5 @@
 /** The marks: one shape for each state, drawn once, used everywhere. Colour never stands alone. */
+import { NODE_WORDS } from "../../node-text.ts";
 import type { CellCondition, Concern, Moment, NodeCondition } from "../../now/snapshot-schema.ts";
 
 export type MarkName =
@@ -34,7 +35,7 @@ export const cellMarks: Readonly<Record<CellCondition, MarkSpec | undefined>> = 
   stopping: { name: "moving", tone: "run", word: "Stopping" },
   failed: { name: "failed", tone: "bad", word: "Failed" },
   blocked: { name: "blocked", tone: "bad", word: "Blocked" },
-  unmanaged: { name: "unmanaged", tone: "hand", word: "Not managed" },
+  unmanaged: { name: "unmanaged", tone: "hand", word: "Unmanaged" },
   "stopped-by-hand": { name: "by-hand", tone: "hand", word: "Stopped by hand" },
   "can-run": { name: "can-run", tone: "idle", word: "May run here" },
   "cannot-run": undefined,
@@ -44,22 +45,22 @@ export const cellMarks: Readonly<Record<CellCondition, MarkSpec | undefined>> = 
 /** Nodes that are well have no mark. */
 export const nodeMarks: Readonly<Record<NodeCondition, MarkSpec | undefined>> = {
   online: undefined,
-  standby: { name: "by-hand", tone: "hand", word: "standby" },
-  maintenance: { name: "unmanaged", tone: "hand", word: "maintenance" },
-  joining: { name: "moving", tone: "run", word: "joining" },
-  leaving: { name: "moving", tone: "hand", word: "leaving" },
-  stopped: { name: "off", tone: "hand", word: "stopped" },
-  off: { name: "off", tone: "bad", word: "fenced, off" },
-  silent: { name: "silent", tone: "bad", word: "silent" },
+  standby: { name: "by-hand", tone: "hand", word: NODE_WORDS.standby },
+  maintenance: { name: "unmanaged", tone: "hand", word: NODE_WORDS.maintenance },
+  joining: { name: "moving", tone: "run", word: NODE_WORDS.joining },
+  leaving: { name: "moving", tone: "hand", word: NODE_WORDS.leaving },
+  stopped: { name: "off", tone: "idle", word: NODE_WORDS.stopped },
+  off: { name: "off", tone: "bad", word: NODE_WORDS.off },
+  silent: { name: "silent", tone: "bad", word: NODE_WORDS.silent },
 };
 
 export const concernMarks: Readonly<Record<Concern["mark"], MarkSpec>> = {
   failed: { name: "failed", tone: "bad", word: "Failed" },
   blocked: { name: "blocked", tone: "bad", word: "Blocked" },
-  off: { name: "off", tone: "bad", word: "Off" },
-  silent: { name: "silent", tone: "bad", word: "Silent" },
+  off: { name: "off", tone: "bad", word: "Fenced" },
+  silent: { name: "silent", tone: "bad", word: "Lost" },
   "by-hand": { name: "by-hand", tone: "hand", word: "Done by hand" },
-  attention: { name: "note", tone: "idle", word: "Worth knowing" },
+  attention: { name: "note", tone: "idle", word: "Warning" },
 };
 
 export const momentMarks: Readonly<Record<Moment["mark"], MarkSpec>> = {
@@ -67,7 +68,7 @@ export const momentMarks: Readonly<Record<Moment["mark"], MarkSpec>> = {
   off: { name: "off", tone: "bad", word: "Fencing" },
   silent: { name: "silent", tone: "bad", word: "Node lost" },
   changed: { name: "changed", tone: "hand", word: "Change" },
-  mended: { name: "mended", tone: "idle", word: "Mended" },
+  mended: { name: "mended", tone: "idle", word: "Recovered" },
   moved: { name: "moved", tone: "run", word: "Move" },
   "by-hand": { name: "by-hand", tone: "hand", word: "Done by hand" },
 };

@@ -70,7 +70,7 @@ export function Timetable({ plan }: { readonly plan: TimetableView }) {
               ))}
             </th>
             <th scope="col" class="away">
-              away for
+              Downtime
             </th>
           </tr>
         </thead>

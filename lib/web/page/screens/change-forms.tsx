@@ -58,7 +58,7 @@ function Parameters({ fields, values, onChange }: ParametersProps) {
       {fields.filter(({ name }) => first.has(name)).map(show)}
       {others.length > 0 && (
         <details>
-          <summary>{others.length} more parameters, which have usual values</summary>
+          <summary>{others.length} more parameters, which have defaults</summary>
           {others.map(show)}
         </details>
       )}
@@ -181,7 +181,7 @@ function Remove() {
   const offered = choices.value?.resources ?? [];
   return (
     <EditForm forms={id === "" ? [] : [{ kind: "remove", id }]}>
-      <Choice label="What is to go" value={id} choices={offered} onChange={setId} />
+      <Choice label="Resource to delete" value={id} choices={offered} onChange={setId} />
     </EditForm>
   );
 }
@@ -210,15 +210,15 @@ const forms = [
   { title: "Add a service", Form: AddService },
   { title: "Change a parameter", Form: ChangeParameters },
   { title: "Prefer a node", Form: Prefer },
-  { title: "Keep two together", Form: Together },
-  { title: "Start one after another", Form: After },
+  { title: "Colocate two resources", Form: Together },
+  { title: "Order two resources", Form: After },
   { title: "Make a group", Form: MakeGroup },
   { title: "Make a clone", Form: MakeClone },
   { title: "Set fencing levels", Form: SetLevels },
   { title: "Set up a service with address and disk", Form: SetUpService },
   { title: "Set up fencing through IPMI", Form: SetUpIpmi },
   { title: "Give a user access", Form: GiveAccess },
-  { title: "Remove something", Form: Remove },
+  { title: "Delete a resource", Form: Remove },
 ] as const;
 
 /** Only one form is open at a time. */

@@ -23,7 +23,7 @@ function Cell({ change: { from, to }, nodes, at }: CellProps) {
   if (node === undefined || CLOSED.has(node.condition)) {
     return (
       <td class="c closed">
-        <span class="unseen">nothing runs here</span>
+        <span class="unseen">unavailable</span>
       </td>
     );
   }

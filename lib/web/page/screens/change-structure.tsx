@@ -30,7 +30,7 @@ export function MakeClone() {
   return (
     <EditForm forms={id === "" || of === "" ? [] : [{ kind: "clone", ...clone }]}>
       <Choice
-        label="What is to run on several nodes"
+        label="Resource to clone"
         value={of}
         choices={choices.value?.clonable ?? []}
         onChange={(next) => change({ of: next, id: isNamedByUs ? `${next}-clone` : id })}

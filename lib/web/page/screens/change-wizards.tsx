@@ -31,7 +31,7 @@ export function SetUpService() {
   });
   return (
     <EditForm forms={serviceForms(answers)}>
-      <NameField label="Name of the whole" {...field("name")} />
+      <NameField label="Name of the service" {...field("name")} />
       <TextField label="Its systemd unit" hint="nginx" {...field("unit")} />
       <p class="quiet">
         Install it on all nodes, and disable it there: only the cluster may start it.

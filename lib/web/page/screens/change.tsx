@@ -74,7 +74,7 @@ function DraftOffer() {
         Continue with it
       </button>{" "}
       <button type="button" class="link" onClick={forgetDraft}>
-        Forget it
+        Discard the draft
       </button>
     </Notice>
   );
@@ -88,7 +88,7 @@ function EditView({ problems }: { readonly problems: readonly EditProblem[] }) {
         <section aria-labelledby="text">
           <header class="bar">
             <h2 id="text">The configuration</h2>
-            <span class="quiet">in the language of crm; asterisks stand for passwords</span>
+            <span class="quiet">in crm syntax; asterisks stand for passwords</span>
           </header>
           <Editor
             label="Configuration"
@@ -109,7 +109,7 @@ function EditView({ problems }: { readonly problems: readonly EditProblem[] }) {
           )}
           <section aria-labelledby="usual">
             <header class="bar">
-              <h2 id="usual">Usual edits</h2>
+              <h2 id="usual">Common changes</h2>
             </header>
             <Forms />
           </section>
@@ -246,7 +246,7 @@ function Done() {
       <p class="crumb">Committed</p>
       <h1>The configuration is now {committed}.</h1>
       <p>
-        The cluster is doing what was planned. <a href="/">See how it goes</a>, or{" "}
+        The cluster is doing what was planned. <a href="/">Watch the progress</a>, or{" "}
         <button type="button" class="link" onClick={edit}>
           change something else
         </button>

@@ -76,7 +76,7 @@ function Report() {
   return (
     <form class="report" aria-labelledby="report" onSubmit={submit}>
       <header class="bar">
-        <h2 id="report">A report for those who help</h2>
+        <h2 id="report">Support report</h2>
       </header>
       <p class="note">
         Logs, history, configuration and status in one archive, as <code>crm_report</code> makes it.

@@ -28,7 +28,7 @@ import "./history.css";
 const kindWords: Readonly<Record<HistorySelection["kind"], string>> = {
   "": "Everything",
   "by-hand": "Done by hand",
-  trouble: "Troubles",
+  trouble: "Failures",
 };
 
 /** With more, it takes a filter to find one. */
@@ -145,7 +145,7 @@ function Line({ data }: { readonly data: Timeline }) {
     <section
       ref={area}
       class="time"
-      aria-label="Line of time"
+      aria-label="Timeline"
       // biome-ignore lint/a11y/noNoninteractiveTabindex: the arrow keys move the line of time
       tabIndex={0}
       onKeyDown={onKey}

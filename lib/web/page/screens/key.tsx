@@ -18,28 +18,28 @@ const resources: readonly Entry[] = [
   [cellMarks.unpromoted, "Replica", "a copy that follows (unpromoted)"],
   [cellMarks.starting, "Starting, stopping", "an operation is under way"],
   [cellMarks["can-run"], "May run here", "allowed, and not needed now"],
-  [cellMarks.failed, "Failed", "with the agent’s own words beside it"],
+  [cellMarks.failed, "Failed", "shown with the agent’s error message"],
   [cellMarks.blocked, "Blocked", "the cluster can do no more by itself"],
-  [cellMarks.unmanaged, "Not managed", "neither restarted nor moved"],
+  [cellMarks.unmanaged, "Unmanaged", "neither restarted nor moved"],
 ];
 
 const nodes: readonly Entry[] = [
-  [nodeMarks.off, "Off", "fenced, so it is certain that nothing runs there"],
-  [nodeMarks.silent, "Silent", "disappeared and not yet fenced: nothing is known of it"],
+  [nodeMarks.off, "Fenced", "reset or cut off, so it is certain that nothing runs there"],
+  [nodeMarks.silent, "Lost", "stopped responding, and was not fenced: it may still be running"],
   [nodeMarks.joining, "Joining", "in the ring, not yet ready for services"],
-  [nodeMarks.stopped, "Stopped", "has left the cluster properly"],
-  [nodeMarks.standby, "Standby", "set aside by somebody; also a resource stopped by hand"],
+  [nodeMarks.stopped, "Offline", "was shut down cleanly, or has not joined"],
+  [nodeMarks.standby, "In standby", "votes, but runs no services; also a resource stopped by hand"],
   [momentMarks.changed, "Changed", "a new version of the configuration"],
   [momentMarks.moved, "Moved", "services that went to another node"],
   [momentMarks.mended, "Recovered", "a node came back, a service started again"],
-  [concernMarks.attention, "Worth knowing", "all works, but something could be better"],
+  [concernMarks.attention, "Warning", "services run, but something is at risk"],
 ];
 
 const colors = [
-  ["--run", "Works", "marks and lines of what is in service"],
-  ["--bad", "Needs somebody", "never for anything that recovers by itself"],
-  ["--hand", "A person did this", "changes, standby, maintenance, focus"],
-  ["--ink", "Ink", "text, and the one button that acts"],
+  ["--run", "Running", "marks and lines of what is in service"],
+  ["--bad", "Needs attention", "never for anything that recovers by itself"],
+  ["--hand", "Done by hand", "changes, standby, maintenance, focus"],
+  ["--ink", "Neutral", "text, and buttons"],
 ] as const;
 
 function Sheet({ title, children }: { readonly title: string; readonly children: ComponentChild }) {
@@ -68,7 +68,7 @@ function Lines() {
         <svg class="m is-idle" viewBox="0 0 34 34" aria-hidden="true">
           <path d="M0 16.5h34v1H0z" />
         </svg>
-        <b>Track</b>
+        <b>Line</b>
         <span>the nodes between which a resource may run</span>
       </li>
       <li>
@@ -80,12 +80,12 @@ function Lines() {
             d="M2 10v14M2 17h29M25 11l6 6-6 6"
           />
         </svg>
-        <b>Came from there</b>
+        <b>Moved from there</b>
         <span>in the last ten minutes</span>
       </li>
       <li>
         <i class="patch closed" />
-        <b>Closed</b>
+        <b>Unavailable</b>
         <span>nothing can run on this node now</span>
       </li>
     </>
@@ -97,7 +97,7 @@ export function Key() {
     <>
       <section class="say">
         <h1>Every state has a shape, a word and a colour.</h1>
-        <p>The shape alone is enough. Colour only says whether somebody is needed.</p>
+        <p>The shape alone is enough. Colour only says whether it needs attention.</p>
       </section>
       <div class="key">
         <Sheet title="Resources">

@@ -87,7 +87,7 @@ function Filters({ nodes }: { readonly nodes: readonly string[] }) {
         <option value="error">Only errors</option>
         <option value="warning">Warnings and worse</option>
         <option value="notice">Notices and worse</option>
-        <option value="info">All but details</option>
+        <option value="info">Info and worse</option>
         <option value="">Everything</option>
       </select>
       <NameFilters

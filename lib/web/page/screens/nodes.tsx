@@ -58,14 +58,14 @@ function Link({ link, most }: { readonly link: PeerLink | undefined; readonly mo
     return (
       <td class="is-bad" data-label={label}>
         <Mark name="failed" tone="bad" />
-        <b>Broken</b>
+        <b>Down</b>
       </td>
     );
   }
   return (
     <td data-label={label}>
       <Mark name="started" tone="run" />
-      {latencyMs === undefined ? "works" : `${latencyMs.toFixed(latencyMs < 10 ? 1 : 0)} ms`}
+      {latencyMs === undefined ? "up" : `${latencyMs.toFixed(latencyMs < 10 ? 1 : 0)} ms`}
       {recentMs.length > 1 && (
         <svg class="curve" viewBox={`0 -1 ${CURVE.width} ${CURVE.height + 2}`} aria-hidden="true">
           <path d={curvePath(recentMs, most, CURVE.width, CURVE.height)} />
@@ -86,7 +86,7 @@ function Links({ line: { ring }, numbers, most }: LineProps) {
   if (ring?.isLocal === true) {
     return (
       <td class="nil" colSpan={numbers.length}>
-        measured from here
+        this node
       </td>
     );
   }
@@ -124,7 +124,10 @@ function Line(props: LineProps) {
           <small>{nodeText(line, now.value)}</small>
         </th>
         <Links {...props} />
-        <Fact name="For" value={since === undefined ? undefined : ageText(now.value - since)} />
+        <Fact
+          name="Last change"
+          value={since === undefined ? undefined : ageText(now.value - since)}
+        />
         <Fact name="Votes" value={ring?.votes} />
         <Fact name="Version" value={check.value?.versions[id]} />
         <td class="do">
@@ -162,7 +165,7 @@ function Table({ nodes }: NodesReport) {
               {own(number) !== undefined && <small>from {own(number)}</small>}
             </th>
           ))}
-          <th scope="col">Like this for</th>
+          <th scope="col">Last change</th>
           <th scope="col">Votes</th>
           <th scope="col">Version</th>
           <th scope="col">
@@ -194,13 +197,13 @@ function RingFigures({ quorum, counters }: NonNullable<NodesReport["ring"]>) {
         </div>
       )}
       <div>
-        <dt>Messages sent again</dt>
+        <dt>Retransmits</dt>
         <dd>
           {counters.retransmits || "None"} <span>since corosync started here</span>
         </dd>
       </div>
       <div>
-        <dt>Ring interrupted</dt>
+        <dt>Token lost</dt>
         <dd>
           {timesText(counters.tokensLost)} <span>since corosync started here</span>
         </dd>

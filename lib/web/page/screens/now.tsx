@@ -2,7 +2,7 @@
 import type { ResourceRow, Snapshot } from "../../now/snapshot-schema.ts";
 import "./now.css";
 import { computed, signal } from "@preact/signals";
-import { isFound, selectedRows } from "../../board-lines.ts";
+import { isFound, isUnwell, selectedRows, withWholeServices } from "../../board-lines.ts";
 import { isUnusual } from "../../tracks.ts";
 import { now, snapshot, timed } from "../live.ts";
 import { ClusterTable, folded, Legend } from "../parts/board.tsx";
@@ -32,14 +32,18 @@ const isOnlyUnusual = signal(false);
 /** With time, a change stops being news, but a large board must not be drawn again each second. */
 const minute = computed(() => Math.floor(now.value / 60_000) * 60_000);
 
+const isWorthALook = (row: ResourceRow): boolean => isUnwell(row) || isUnusual(row, minute.value);
+
 function Sieve({ rows }: { readonly rows: readonly ResourceRow[] }) {
   const lines = rows.filter(({ cells }) => cells.length > 0);
-  const unusual = lines.filter((row) => isUnusual(row, minute.value));
-  const groups = new Set(rows.flatMap(({ parent }) => parent ?? []));
+  const unusual = rows.filter(isWorthALook);
+  const groups = new Set(
+    rows.flatMap(({ parent, service }) => (service === undefined ? (parent ?? []) : [])),
+  );
   const isFolded = [...groups].every((id) => folded.value.has(id));
   const choices = [
     { isOnly: false, text: `All ${lines.length}` },
-    { isOnly: true, text: `${unusual.length} not as usual` },
+    { isOnly: true, text: `${unusual.length} changed or failing` },
   ];
   const show = (isOnly: boolean) => {
     isOnlyUnusual.value = isOnly;
@@ -63,7 +67,7 @@ function Sieve({ rows }: { readonly rows: readonly ResourceRow[] }) {
         ))}
         {groups.size > 0 && (
           <button type="button" onClick={fold}>
-            {isFolded ? "Unfold the groups" : "Fold the groups"}
+            {isFolded ? "Expand groups" : "Collapse groups"}
           </button>
         )}
       </div>
@@ -74,7 +78,7 @@ function Sieve({ rows }: { readonly rows: readonly ResourceRow[] }) {
 function LargeCluster({ state }: { readonly state: Snapshot }) {
   const { nodes, resources } = state;
   const isWanted = (row: ResourceRow) =>
-    isFound(row, nodes, filter.value) && (!isOnlyUnusual.value || isUnusual(row, minute.value));
+    isFound(row, nodes, filter.value) && (!isOnlyUnusual.value || isWorthALook(row));
   const isSifted = filter.value.trim() !== "" || isOnlyUnusual.value;
   const selected = isSifted ? selectedRows(resources, isWanted) : undefined;
   return (
@@ -84,7 +88,7 @@ function LargeCluster({ state }: { readonly state: Snapshot }) {
       <section aria-label="Board">
         <Sieve rows={resources} />
         <ClusterTable nodes={nodes} resources={resources} selected={selected} isLong />
-        {selected?.length === 0 && <p class="note">No resource is like that.</p>}
+        {selected?.length === 0 && <p class="note">No resource matches.</p>}
       </section>
       <Legend />
     </>
@@ -102,7 +106,7 @@ function SmallCluster({ state }: { readonly state: Snapshot }) {
             <Legend />
           ) : (
             <a class="go" href="/change">
-              Add something
+              Add a resource
             </a>
           )}
         </section>
@@ -112,8 +116,13 @@ function SmallCluster({ state }: { readonly state: Snapshot }) {
   );
 }
 
-export function Now() {
+const shown = computed(() => {
   const state = snapshot.value;
+  return state && { ...state, resources: withWholeServices(state.resources) };
+});
+
+export function Now() {
+  const state = shown.value;
   if (state === undefined) {
     return (
       <section class="say">

@@ -84,7 +84,7 @@ function Next({ next }: Pick<Prediction, "next">) {
   if (next.length === 0) return null;
   return (
     <>
-      <h2 class="then">And if yet another node dies?</h2>
+      <h2 class="then">And if another node is lost?</h2>
       <ul class="further" style={{ "--name": `${nameWidthFor(next.map(({ node }) => node))}px` }}>
         {next.map(({ node, text, isBad }) => (
           <li key={node}>

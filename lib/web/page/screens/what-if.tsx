@@ -46,7 +46,7 @@ function choose(wanted: Scenario): void {
 }
 
 const fates = [
-  { list: "dead", title: "dies", note: "no power, no goodbye", mark: "off" },
+  { list: "dead", title: "is lost", note: "as in a power cut", mark: "off" },
   {
     list: "standby",
     title: "goes into standby",
@@ -218,7 +218,7 @@ function WeakPoints() {
   return (
     <section aria-labelledby="weak">
       <header class="bar">
-        <h2 id="weak">If a single node dies</h2>
+        <h2 id="weak">If a single node is lost</h2>
       </header>
       <ul class="weak">
         {weakPoints.value.map(([node, headline]) => (

@@ -60,7 +60,7 @@ export function Configured({ details }: { readonly details: ResourceDetails }) {
         <Texts title="Constraints" texts={constraints.map(({ text }) => text)} />
         <Texts title="Tags" texts={details.tags} />
         <details class="detail whole">
-          <summary>In the language of crm</summary>
+          <summary>In crm syntax</summary>
           <pre>{definition}</pre>
         </details>
       </div>

@@ -1,24 +1,31 @@
 /** What speaks for and against each node. */
+
+import { nodeWord } from "../../node-text.ts";
+import type { NodeRow } from "../../now/snapshot-schema.ts";
 import type { WhyNode, WhyView } from "../../why/schema.ts";
 import { changeText } from "../../why/view.ts";
+import { snapshot } from "../live.ts";
 import { useFew } from "../parts/few.tsx";
 import { cellMarks, Mark, type MarkSpec, nodeMarks } from "../parts/marks.tsx";
 import { useWidth } from "../width.ts";
 
-/** The marks of nodes that cannot be used, as on all screens. */
-const stateMarks: Readonly<Record<WhyNode["state"], MarkSpec | undefined>> = {
-  usable: undefined,
-  standby: nodeMarks.standby,
-  maintenance: nodeMarks.maintenance,
-  pending: nodeMarks.joining,
-  "shutting down": nodeMarks.leaving,
-  unclean: nodeMarks.silent,
-  offline: nodeMarks.off,
-  "not connected": nodeMarks.off,
-};
+/** Returns a node that cannot be used, as the first screen shows it. */
+function unusableRow({ name, state }: WhyNode): NodeRow | undefined {
+  if (state === "usable") return undefined;
+  return snapshot.value?.nodes.find(({ id, condition }) => id === name && condition !== "online");
+}
+
+function stateMark(node: WhyNode): MarkSpec | undefined {
+  return nodeMarks[unusableRow(node)?.condition ?? "online"];
+}
+
+function stateText(node: WhyNode): string {
+  const row = unusableRow(node);
+  return `${node.name}: ${row === undefined ? node.state : nodeWord(row)}`;
+}
 
 function NodeHead({ node }: { readonly node: WhyNode }) {
-  const mark = stateMarks[node.state];
+  const mark = stateMark(node);
   return (
     <th scope="col" class={node.isChosen ? "win" : mark && `is-${mark.tone}`}>
       {mark !== undefined && <Mark {...mark} />}
@@ -30,7 +37,7 @@ function NodeHead({ node }: { readonly node: WhyNode }) {
 const cellClass = (node: WhyNode | undefined, more = "") =>
   `${node?.isChosen ? "win" : ""} ${more}`.trim() || undefined;
 
-const toneClass = ({ state }: WhyNode) => `is-${stateMarks[state]?.tone ?? "idle"}`;
+const toneClass = (node: WhyNode) => `is-${stateMark(node)?.tone ?? "idle"}`;
 
 function Total({ node }: { readonly node: WhyNode }) {
   const isOpen = node.state === "usable" || node.isChosen;
@@ -48,7 +55,7 @@ function Total({ node }: { readonly node: WhyNode }) {
 function Result({ node }: { readonly node: WhyNode }) {
   const isOpen = node.state === "usable" || node.isChosen;
   const here = node.hasFailed ? cellMarks.failed : cellMarks.started;
-  const known = node.isCurrent ? here : isOpen ? undefined : stateMarks[node.state];
+  const known = node.isCurrent ? here : isOpen ? undefined : stateMark(node);
   return (
     <td class={cellClass(node)}>
       <Mark {...(known ?? { name: "can-run", tone: "idle" })} />
@@ -64,7 +71,7 @@ function Availability({ nodes }: { readonly nodes: readonly WhyNode[] }) {
     <tr>
       <th scope="row">
         The node is available
-        <small>{away.map(({ name, state }) => `${name}: ${state}`).join(", ")}</small>
+        <small>{away.map(stateText).join(", ")}</small>
       </th>
       {nodes.map((node) => (
         <td key={node.name} class={cellClass(node, node.state === "usable" ? "" : toneClass(node))}>
@@ -79,10 +86,10 @@ function Ledger({ view }: { readonly view: WhyView }) {
   const { nodes, factors } = view;
   return (
     <table class="ledger">
-      <caption class="unseen">What speaks for and against each node</caption>
+      <caption class="unseen">The scores of each node</caption>
       <thead>
         <tr>
-          <th scope="col">What counts</th>
+          <th scope="col">Reason</th>
           {nodes.map((node) => (
             <NodeHead key={node.name} node={node} />
           ))}
@@ -116,14 +123,14 @@ function Ledger({ view }: { readonly view: WhyView }) {
       </tbody>
       <tfoot>
         <tr class="sum">
-          <th scope="row">Together</th>
+          <th scope="row">Total</th>
           {nodes.map((node) => (
             <Total key={node.name} node={node} />
           ))}
         </tr>
         <tr class="verdict">
           <th scope="row">
-            <span class="unseen">So</span>
+            <span class="unseen">Result</span>
           </th>
           {nodes.map((node) => (
             <Result key={node.name} node={node} />
@@ -143,12 +150,12 @@ function NodeLines({ view: { nodes, factors } }: { readonly view: WhyView }) {
   return (
     <>
       <table class="ledger down">
-        <caption class="unseen">What speaks for and against each node</caption>
+        <caption class="unseen">The scores of each node</caption>
         <thead>
           <tr>
-            <th scope="col">Node, and what counts there</th>
-            <th scope="col">Together</th>
-            <th scope="col">So</th>
+            <th scope="col">Node and its scores</th>
+            <th scope="col">Total</th>
+            <th scope="col">Result</th>
           </tr>
         </thead>
         <tbody>

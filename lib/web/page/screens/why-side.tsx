@@ -16,10 +16,10 @@ export function WhySide({ view }: { readonly view: WhyView }) {
   const name = view.resource.replace(/:\d+$/, "");
   const isSelf = (id: string) => name === id;
   return (
-    <aside class="route" aria-label="What goes along with it, and where it has been">
+    <aside class="route" aria-label="Related resources and recent moves">
       {companions.length > 0 && (
         <>
-          <h2>It does not travel alone</h2>
+          <h2>Related resources</h2>
           <ol>
             {companions.map(({ id, text, nodes }) => (
               <li key={id} class={isSelf(id) ? "here" : undefined}>
@@ -41,7 +41,7 @@ export function WhySide({ view }: { readonly view: WhyView }) {
       )}
       {failures.length > 0 && (
         <>
-          <h3>What has failed</h3>
+          <h3>Failures</h3>
           {causes.map(({ node, lines }, i) => (
             <blockquote key={node}>
               {[failures[i], ...lines].join("\n")}
@@ -53,7 +53,7 @@ export function WhySide({ view }: { readonly view: WhyView }) {
       )}
       {moves.length > 0 && (
         <>
-          <h3>Where it has been</h3>
+          <h3>Recent moves</h3>
           <dl>
             {moves.map(({ at, text }) => (
               <div key={at}>

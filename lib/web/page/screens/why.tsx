@@ -1,7 +1,7 @@
 /** Why a resource runs where it does, and what would change that. Without a name in the address: a list to choose from. */
 
 import { computed, signal, untracked, useSignalEffect } from "@preact/signals";
-import { isFound, selectedRows } from "../../board-lines.ts";
+import { isFound, selectedRows, withWholeServices } from "../../board-lines.ts";
 import type { ResourceDetails } from "../../details/schemas.ts";
 import type { WhyView } from "../../why/schema.ts";
 import { useAnswer } from "../answer.ts";
@@ -106,14 +106,14 @@ const filter = signal("");
 const MOST_RESOURCES = 12;
 
 function Choice() {
-  const all = resources.value ?? [];
+  const all = withWholeServices(resources.value ?? []);
   const columns = nodes.value ?? [];
   const isSifted = filter.value !== "";
   const rows = isSifted ? selectedRows(all, (row) => isFound(row, columns, filter.value)) : all;
   return (
     <>
       <section class="say">
-        <h1>Which resource do you wonder about?</h1>
+        <h1>Choose a resource.</h1>
         <p>
           Each page says why it runs where it does and how it is configured, and can stop or start
           it.

@@ -57,7 +57,7 @@ test("each kind of entry is one sentence, with the agent's own reason for a fail
     "12:00:03 web started on server7 (1.2 s)",
     "12:00:04 web failed on server7: monitor says not running (process gone)",
     "12:00:05 web failed on server7: stop timed out",
-    "12:00:06 server7 was lost and server8 left the cluster; members: server6; controller: server6",
+    "12:00:06 server7 was lost and server8 went offline; members: server6; controller: server6",
     "12:00:07 the cluster has no quorum",
     "12:00:08 server7 was fenced (reboot) by server6 for pacemakerd",
     "12:00:09 plan 12, caused by monitor of web on server7: Recover web ( server7 ) and Start ip ( server7 )",
@@ -160,5 +160,13 @@ test("several changes of one resource are described together", () => {
   expect(differenceInWords(before, after)).toEqual([
     "web: port=81 (was 80), passwd=****** (was ******)",
     "db added",
+  ]);
+});
+
+test("a plan is not given up because its agent sets an attribute", () => {
+  const end = { kind: "plan-end", id: "e", at: NOON, node: "a", number: 1, durationMs: 300 } as const;
+  const entry = { ...end, isComplete: false, reason: "Transient attribute change" };
+  expect(historyLines([entry], nodeName, NOON, utc)).toEqual([
+    "12:00:00 plan 1 ended after 0.3 s; a change of a node attribute called for a new plan",
   ]);
 });

@@ -82,3 +82,7 @@ test.each([
     doubtAbout({ ...clusterView(statusOf("")), holds: [{ reason, nodes: ["b"] }] }) !== undefined,
   ).toBe(isInDoubt);
 });
+
+test("the name of a node stays one word in its commands", () => {
+  expect(nodeDetailsOf(statusOf("nodes a b|c"), "b|c")?.commands[0]).toBe("crm node standby 'b|c'");
+});

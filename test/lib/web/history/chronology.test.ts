@@ -81,7 +81,7 @@ test.each([
 test.each([
   ["1 lost a,b; 2 unfenceable a", "a and b were lost"],
   ["1 lost a; 2 joined a; 3 fenced a", "a was lost; a joined the cluster; a was fenced"],
-  ["1 left a; 2 fenced a on", "a left the cluster"],
+  ["1 left a; 2 fenced a on", "a went offline"],
   [
     "1 stop web a 1; 60 stop web a 1; 119 stop web a 1; 179 stop web a 1",
     "web failed on a 3 times; web failed on a",
@@ -101,7 +101,7 @@ test.each([
 test.each([
   ["1 quorum yes", "nothing changed, and nothing failed"],
   ["1 joined a", "nothing failed, and nobody changed anything"],
-  ["1 lost a; 2 joined a; 3 lost a; 4 fenced b", "two nodes lost"],
+  ["1 lost a; 2 joined a; 3 lost a; 4 fenced b", "one node lost, one node fenced"],
   ["1 unfenceable a; 2 disk-trouble a", "two failures"],
   ["1 started a; 31 quorum no", "the quorum was lost"],
   ["1 lost a; 2 stop web b 1; 3 quorum no", "one node lost, one failure and the quorum was lost"],

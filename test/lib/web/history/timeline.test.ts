@@ -144,7 +144,7 @@ test("a group is not drawn as running while one of its members is down", () => {
   const resources = [{ id: "site", about: "", parts: ["web", "mail"], isGroup: true }];
   const known = chronologyOf(night, { ...present, resources }, (id) => id);
   const [, lane] = timelineOf(known, facts, everything, { limit: 60 }).lanes;
-  expect(lane?.text).toBe("server6: partial and lost; server7: partial; server8: partial");
+  expect(lane?.text).toBe("server6: partly running and lost; server7: partly running; server8: partly running");
   // Before it was added, it was not missing.
   const grown = entriesFrom(
     START + 30 * SECOND,
@@ -152,7 +152,7 @@ test("a group is not drawn as running while one of its members is down", () => {
   );
   const later = chronologyOf([...night, ...grown], { ...present, resources }, (id) => id);
   expect(timelineOf(later, facts, everything, { limit: 60 }).lanes[1]?.text).toBe(
-    "server6: started and lost; server7: started; server8: started and partial",
+    "server6: started and lost; server7: started; server8: started and partly running",
   );
 });
 
@@ -163,7 +163,7 @@ test("the story of an event tells what the cluster did, and how long services we
     "+0 server6 was lost",
     "+2 server6 was fenced (reboot) by server7 for pacemaker-controld",
     "+3 web started on server8",
-    "+4 all is done; web was down for 3.0 s",
+    "+4 finished; web was down for 3.0 s",
   ]);
 });
 

@@ -76,17 +76,17 @@ test.each([
   [
     "state c offline",
     "1 lost c; 6 fenced c",
-    "off: It fell silent at {at 1000}. Fencing was done after 5 s.",
+    "off: It was lost at {at 1000}, and fenced 5 s later. Check its power, its network and its log.",
   ],
   ["state c offline", "1 fenced c; 6 lost c", "off: It was fenced at {at 1000}."],
-  [`${WEB}; failcount web a 1`, "", "attention: The cluster has started it again, and it runs."],
+  [`${WEB}; failcount web a 1`, "", "attention: The cluster has restarted it."],
   [`${WEB}; failcount web b 1`, "", "attention: It runs on a."],
   [`${WEB}; failcount web b 1000000`, "", "failed: It runs on a."],
   ["primitive web Dummy; failcount web b 1", "", "failed: It does not run anywhere."],
   [
     `${WEB}; op web_stop_0@a=1`,
     "",
-    "blocked: The cluster could not stop it, and leaves it to you.",
+    "blocked: The cluster could not stop it, and will not recover it until you clean up.",
   ],
   ["primitive web Dummy; no-quorum", "", ""],
   ["primitive web Dummy; set stop-all-resources=true", "", ""],
@@ -96,6 +96,20 @@ test.each([
       .concerns.map((one) => `${one.mark}: ${one.text}`)
       .join(),
   ).toBe(expected);
+});
+
+test.each([
+  { text: "state c unclean", history: "1 lost c", expected: "silent: c is lost" },
+  { text: "state c unclean", history: "", expected: "silent: c is lost" },
+  { text: "state c offline", history: "1 left c", expected: "by-hand: c is offline" },
+  { text: "state c offline", history: "1 lost c", expected: "attention: c is offline" },
+  { text: "state c offline", history: "1 fenced c", expected: "off: c is fenced" },
+  { text: "set stonith-enabled=true; op web_stop_0@c=1", history: "", expected: "silent: c is unclean" },
+])("only a clean stop looks like one: $text, $history", ({ text, history, expected }) => {
+  const { concerns, cluster } = shown(`${WEB}; ${text}`, history);
+  const { mark, title } = concerns.find(({ id }) => id === "node c")!;
+  expect(`${mark}: ${title}`).toBe(expected);
+  expect(cluster.headline + cluster.detail).toContain(title);
 });
 
 test("the facts count votes and working fence devices", () => {
@@ -121,7 +135,7 @@ const MOVE = "1 plan Move web ( a -> b )";
 
 test.each([
   ["1 joined a; 120 joined b; 121 joined c", "a and b joined; c joined"],
-  ["1 left a; 2 fenced a on", "a left the cluster"],
+  ["1 left a; 2 fenced a on", "a went offline"],
   ["1 lost a; 2 unfenceable a", "a could not be fenced"],
   ["1 started a; 31 quorum no; 32 quorum yes; 33 quorum yes", "Quorum was lost; Quorum is back"],
   [`${MOVE}; 2 migrate_from web b`, "web moved to b"],

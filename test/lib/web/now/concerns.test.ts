@@ -36,7 +36,7 @@ const cases: readonly (readonly [
   [
     "a silent node can be fenced, or confirmed to be off",
     ["state c unclean", "-run mail", "run mail a"],
-    ["silent: c is silent", "crm node fence c", "stonith_admin --confirm c"],
+    ["silent: c is lost", "crm node fence c", "stonith_admin --confirm c"],
   ],
   [
     "a node in standby can work again",
@@ -88,8 +88,10 @@ test.each([
 
 test("the heading counts what needs a person", () => {
   const { concerns } = snapshotWith(["state b standby", "failcount mail a 1"]);
-  expect(needsText({ concerns, outlooks: [] })).toBe("Two things need you");
-  expect(needsText({ concerns: [], outlooks: [] })).toBe("Nothing needs you");
+  expect(needsText({ concerns, outlooks: [] })).toBe("Two things need attention");
+  expect(needsText({ concerns: [], outlooks: [] })).toBe("Nothing needs attention");
   const outlook = { id: "a", text: "", isSafe: false };
-  expect(needsText({ concerns: [], outlooks: [outlook] })).toBe("Not every node may fail");
+  expect(needsText({ concerns: [], outlooks: [outlook] })).toBe(
+    "Some services would not survive the loss of a node",
+  );
 });

@@ -77,7 +77,7 @@ const cases: readonly Case[] = [
     when: "there is no quorum, this is worse than what it stops",
     lines: ["no-quorum", "state b unclean", "state c unclean"],
     headline: "This part of the cluster has no quorum, so it stops everything.",
-    detail: /^One of three votes is here, and two are needed. b and c are unreachable./,
+    detail: /^One of three votes is present, and two are needed. b and c are lost. The network may be split./,
     brief: "no quorum",
   },
   {
@@ -89,20 +89,20 @@ const cases: readonly Case[] = [
     when: "a node was fenced and its services are back",
     lines: ["state a offline", ...awayFromA, "run ip b", "run www b", "run db b promoted"],
     entries: fenced,
-    headline: "Everything runs, but a is off.",
-    detail: "a fell silent 47 s ago and was fenced.",
-    brief: "1 needs you",
+    headline: "Everything runs, but a is fenced.",
+    detail: "a was lost 47 s ago, and then fenced.",
+    brief: "1 needs attention",
   },
   {
     when: "a node left in peace",
     lines: ["state a offline", ...awayFromA, "run ip b", "run www b", "run db b promoted"],
-    headline: "Everything runs, but a is stopped.",
+    headline: "Everything runs, but a is offline.",
   },
   {
     when: "a node is silent, its services are down",
     lines: ["state c unclean"],
     headline: "mail is down.",
-    detail: /c fell silent/,
+    detail: /c is lost/,
   },
   {
     when: "the database has no replica",
@@ -166,5 +166,5 @@ test("while the manager does not answer, the last state stays, with its age and 
   expect(read(silent.cluster.detail)).toBe(
     "What you see below was known 8 s ago. Reason: connection refused.",
   );
-  expect(silent.concerns.map(({ title }) => title)).toEqual(["a tells nothing"]);
+  expect(silent.concerns.map(({ title }) => title)).toEqual(["No status from a"]);
 });

@@ -75,7 +75,7 @@ test("a lost node, its fencing and the takeover are one event", () => {
 
 test("changes by one person within two minutes are one event", () => {
   const told = texts(change(100, "web"), change(130, "db"), change(600, "mail"));
-  expect(told).toEqual(["changed: anna changed web and db", "changed: anna added mail"]);
+  expect(told).toEqual(["changed: anna added web and added db", "changed: anna added mail"]);
 });
 
 test("repeated failures are counted", () => {
@@ -113,4 +113,17 @@ test("texts are below their marks, and do not overlap", () => {
   for (const [i, label] of labels.slice(1).entries()) {
     expect(label - labels[i]!).toBeGreaterThanOrEqual(LABEL_WIDTH);
   }
+});
+
+test.each([
+  ["quorate-service", "anna added the service www"],
+  ["comment", "anna added www and added www-units"],
+])("new groups with the meta-attribute %s: %s", (name, text) => {
+  const meta = `<meta_attributes><nvpair name="${name}" value="www"/></meta_attributes>`;
+  const groups = ["www", "www-units"].map(
+    (id) =>
+      `<change operation="create" path="/cib/configuration/resources"><group id="${id}"><primitive id="${id}-1">${meta}</primitive></group></change>`,
+  );
+  const entry = { ...change(1, "www"), patch: `<diff format="2">${groups.join("")}</diff>` };
+  expect(momentsOf([entry], String)[0]?.text).toBe(text);
 });

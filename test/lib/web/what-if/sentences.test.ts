@@ -12,7 +12,7 @@ import {
 } from "../../../../lib/web/what-if/sentences.ts";
 
 test.each<[Partial<Scenario>, string, string]>([
-  [{ dead: ["a", "b"] }, "a and b die", "--node-fail a --node-fail b --op-inject OP"],
+  [{ dead: ["a", "b"] }, "a and b are lost", "--node-fail a --node-fail b --op-inject OP"],
   [{ standby: ["a"] }, "a goes into standby", ""],
   [{ apart: ["a"] }, "the network cuts a off from the others", ""],
   [{ failures: [{ resource: "web", times: 2 }] }, "web fails 2 times", "--op-inject OP"],
@@ -59,7 +59,7 @@ test.each<[PredictedOutage[], string[], boolean, string]>([
   [[], ["ip", "web", "db", "mail"], true, "everything stops"],
 ])("headline %#", (absences, lost, isEnd, text) => {
   expect(whatIfHeadline({ ...NOTHING, dead: ["a"] }, absences, lost, isEnd)).toBe(
-    `If a dies now, ${text}.`,
+    `If a is lost now, ${text}.`,
   );
 });
 

@@ -48,7 +48,7 @@ test.each([
     BEST,
     "next, far behind",
     "Move it to a now",
-    "Somebody moved it to b",
+    "It was moved by hand to b",
   ],
   ["location l web -5: a", ONLY, "not possible below 0", "Let it run on a", "It avoids a"],
   [
@@ -56,10 +56,10 @@ test.each([
     ONLY,
     "not possible",
     "Let it run on a",
-    "Somebody sent it away from a",
+    "It was banned from a",
   ],
-  ["state a maintenance", ONLY, "while it is in maintenance", "End the maintenance of a", ""],
-  ["state a offline", ONLY, "while it is off", "Bring a back", ""],
+  ["state a maintenance", ONLY, "not while it is in maintenance", "End the maintenance of a", ""],
+  ["state a offline", ONLY, "not until it is back", "Bring a back", ""],
 ])("with %j, b is %s", (text, reason, result, option, factor) => {
   const { headline, nodes, options, factors } = viewOf(text);
   expect([headline, nodes[0]?.result, options[0]?.title, factors[0]?.title ?? ""]).toEqual([

@@ -26,7 +26,7 @@ const eventMarks: Readonly<Record<HistoryMark, MarkSpec>> = {
   standby: { name: "by-hand", tone: "hand", word: "Standby or maintenance" },
   back: { name: "moving", tone: "hand", word: "Node back in service" },
   changed: { name: "changed", tone: "hand", word: "Change by hand" },
-  left: { name: "off", tone: "hand", word: "Node stopped" },
+  left: { name: "off", tone: "hand", word: "Node offline" },
   joined: { name: "mended", tone: "idle", word: "Node joined" },
   quorum: { name: "mended", tone: "idle", word: "Quorum back" },
 };

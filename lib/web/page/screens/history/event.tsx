@@ -20,13 +20,14 @@ function Change({ change, trouble }: Pick<EventDetail, "change" | "trouble">) {
       <h3>What changed</h3>
       {change.lines.length > 0 && <Difference lines={change.lines} />}
       {change.lines.length === 0 &&
-        (change.words.length > 0 ? change.words : ["Nothing that the shell would show."]).map(
-          (text) => (
-            <p key={text} class="soft">
-              {text}
-            </p>
-          ),
-        )}
+        (change.words.length > 0
+          ? change.words
+          : ["Nothing that crm configure show would list."]
+        ).map((text) => (
+          <p key={text} class="soft">
+            {text}
+          </p>
+        ))}
     </>
   );
 }
@@ -40,7 +41,7 @@ function Undo({ change, changesSince, current }: EventDetail) {
       : `${changesSince === 1 ? "One later change stays" : `${changesSince} later changes stay`}.`;
   return (
     <div>
-      <h3>Take it back</h3>
+      <h3>Undo</h3>
       <p class="soft">
         Undo is a new change on top of {current}. You see what it would move before you commit it.{" "}
         {since}

@@ -45,7 +45,7 @@ const endMarks: Readonly<Record<ServiceState, MarkSpec>> = {
   replica: { name: "unpromoted", tone: "run", word: "replica" },
   failed: { name: "failed", tone: "bad", word: "failed" },
   partial: { name: "blocked", tone: "bad", word: "some members are down" },
-  lost: { name: "silent", tone: "bad", word: "out of sight" },
+  lost: { name: "silent", tone: "bad", word: "unknown: node lost" },
   off: online,
 };
 
@@ -168,7 +168,7 @@ export function NodeKey({ nodes }: Pick<Timeline, "nodes">) {
   if (nodes.length <= MOST_ROWS) return null;
   return (
     <details class="more">
-      <summary>Which node is which</summary>
+      <summary>Node names</summary>
       <table>
         <tbody>
           {[...shortNames(nodes)].map(([node, short]) => (

@@ -26,7 +26,9 @@ function Fact({ name, value, more, isBad = false }: FactProps) {
 
 export function Facts({ cluster }: { readonly cluster: ClusterRow }) {
   const { votes, isQuorate, controller, links, fencing, version, changedBy, changedAt } = cluster;
-  const present = votes.filter(Boolean).length;
+  const { votesPresent = votes.filter(Boolean).length, votesExpected = votes.length } = cluster;
+  // Links are judged by the members that they reach, so a node that is alone knows nothing of them.
+  const hasPeers = votes.filter(Boolean).length > 1;
   const when = changedAt === undefined ? "" : timed(clockAt(changedAt));
   const by = changedBy === "" ? "" : `by ${changedBy}`;
   return (
@@ -34,16 +36,16 @@ export function Facts({ cluster }: { readonly cluster: ClusterRow }) {
       {votes.length > 0 && (
         <Fact
           name="Quorum"
-          value={`${present} of ${votes.length} ${votes.length === 1 ? "vote" : "votes"}`}
+          value={`${votesPresent} of ${votesExpected} ${votesExpected === 1 ? "vote" : "votes"}`}
           more={spareText(cluster)}
           isBad={!isQuorate}
         />
       )}
       {controller !== undefined && <Fact name="Controller" value={controller} />}
-      {links !== undefined && links.total > 0 && (
+      {links !== undefined && links.total > 0 && hasPeers && (
         <Fact
           name="Links"
-          value={`${links.good} of ${links.total} well`}
+          value={`${links.good} of ${links.total} up`}
           more={latencyText(links.latencyMs)}
           isBad={links.good < links.total}
         />

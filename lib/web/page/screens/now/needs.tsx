@@ -46,7 +46,7 @@ function Outlooks({ outlooks }: { readonly outlooks: readonly Outlook[] }) {
     <article key={id} class="need">
       <Mark name="off" tone={isSafe ? "idle" : "bad"} />
       <h3>
-        <a href={`/what-if?${queryOf({ ...NOTHING, dead: [id] })}`}>If {id} dies</a>
+        <a href={`/what-if?${queryOf({ ...NOTHING, dead: [id] })}`}>If {id} is lost</a>
       </h3>
       <p>{text}</p>
     </article>
@@ -64,7 +64,7 @@ interface NeedsProps {
 
 export function Needs({ state, isAcross = false }: NeedsProps) {
   const { concerns, outlooks } = state;
-  const [shown, more] = useFew(concerns, MOST_CONCERNS, "things that need you");
+  const [shown, more] = useFew(concerns, MOST_CONCERNS, "problems");
   if (isAcross && concerns.length === 0) return null;
   const isQuiet = concerns.length === 0;
   return (

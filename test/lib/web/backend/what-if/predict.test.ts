@@ -66,7 +66,7 @@ describe("a node dies", () => {
   test("without fencing, the others wait until it must have stopped, and a group is named as a whole", () => {
     const found = predicted(WEB, { dead: ["a"] });
     // 2.2 s to notice it, 1.5 s to let it stop, and two starts of 2 s.
-    expect(found.headline).toBe("If a dies now, G is down for about 8 seconds.");
+    expect(found.headline).toBe("If a is lost now, G is down for about 8 seconds.");
     expect(found.detail).toBe("G comes back on b.");
     expect(places(found)).toEqual(["ip: b", "web: b", "mail: b"]);
     expect(found.command).toBe("crm_simulate -S -L --node-fail a");
@@ -74,7 +74,7 @@ describe("a node dies", () => {
 
   test("with fencing, it is fenced first, and nobody knows how long that takes", () => {
     const found = predicted(FENCED, { dead: ["a"] });
-    expect(found.headline).toBe("If a dies now, G is down for at least 6 seconds.");
+    expect(found.headline).toBe("If a is lost now, G is down for at least 6 seconds.");
     expect(found.detail).toStartWith("a is fenced first.");
     expect(found.timetable.rows[0]?.verb).toBe("is fenced");
     expect(found.timetable.isComplete).toBe(false);
@@ -84,7 +84,7 @@ describe("a node dies", () => {
     const found = predicted(`${WEB}\nlocation only mail -inf: a\nlocation not-c mail -inf: c`, {
       dead: ["b"],
     });
-    expect(found.headline).toBe("If b dies now, mail does not come back.");
+    expect(found.headline).toBe("If b is lost now, mail does not come back.");
     expect(found.losses).toEqual([
       {
         id: "mail",

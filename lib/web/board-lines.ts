@@ -78,7 +78,7 @@ function foldedRow(head: ResourceRow, members: readonly ResourceRow[]): Resource
 
 /** Returns whether the health of a service needs an administrator. */
 export function isUnwell({ health }: ResourceRow): boolean {
-  return ["degraded", "unhealthy", "down"].includes(health?.condition ?? "");
+  return ["degraded", "unhealthy", "down", "unknown"].includes(health?.condition ?? "");
 }
 
 /** A service is where its addresses are. Its parts that run on every node would hide that. */

@@ -269,7 +269,9 @@ describe.skipIf(skip !== undefined)("the page", () => {
   test("if the host that serves the page dies, the page goes on from another one", async () => {
     await lab.power("off", "server6");
     await page.getByText("Live from server7").waitFor();
-    await headline().getByText(/server6 is (lost|fenced)/).waitFor();
+    await headline()
+      .getByText(/server6 is (lost|fenced)/)
+      .waitFor();
     await row("shop").getByText("Started").waitFor();
     expect(served.output).toContain("server6 has lost its power");
   });

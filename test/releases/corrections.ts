@@ -42,6 +42,16 @@ export const CORRECTIONS: readonly Correction[] = [
       "It reads its example with the inner function of load update, which now moves that option to rsc_defaults. check still reports it.",
   },
   {
+    file: "lib/web/why.test.ts",
+    tests: [
+      '{"kind":"discovery","constraint":"l"} in words',
+      '{"kind":"collective","of":"C"} in words',
+      "a resource away from home > the columns add up, and the node that is off has its reason",
+      "a resource that follows another one says so",
+    ],
+    reason: "They compare the wording of sentences in the web UI.",
+  },
+  {
     file: "lib/crm/golden.test.ts",
     tests: ["help of every level"],
     reason: "The help has one more command, text-layout.",

@@ -10,6 +10,7 @@ import { makePatchset } from "../../base/xml/patch.ts";
 import { maskElement, maskTree, usualMask, type ValueMask } from "../../base/xml/secrets.ts";
 import { TURN_ATTRIBUTE } from "../cib/attributes.ts";
 import { usualId } from "../cib/author-ids.ts";
+import { SERVICE_MARK } from "../cib/meta.ts";
 
 /** Returns the name of a node by its id in the configuration. */
 export type NodeNaming = (id: string) => string;
@@ -260,4 +261,22 @@ export function changesInWords(
     const isWhole = /^(added|removed)($| with )/.test(parts[0] ?? "");
     return visibleText(`${subject}${isWhole ? " " : ": "}${parts.join(", ")}`);
   });
+}
+
+/** Returns the name-value pairs in an element, at any depth. */
+export function pairsIn(el: XmlElement): readonly XmlElement[] {
+  return el.name === "nvpair" ? [el] : el.children.flatMap(pairsIn);
+}
+
+/** Returns the lines of `changesInWords` with one line for all parts of each new service. */
+export function withNewServices(patch: XmlElement, changes: readonly string[]): readonly string[] {
+  const marks = pairsIn(patch).filter((pair) => attr(pair, "name") === SERVICE_MARK);
+  const services = [...new Set(marks.map((pair) => attr(pair, "value")))].filter((name) =>
+    changes.some((change) => change.startsWith(`${name} ${ADDED}`)),
+  );
+  const isPart = (change: string): boolean =>
+    change.split(" ")[1] === ADDED &&
+    services.some((name) => change.startsWith(`${name} `) || change.startsWith(`${name}-`));
+  const others = changes.filter((change) => !isPart(change));
+  return [...services.map((name) => `service ${name} ${ADDED}`), ...others];
 }

@@ -5,7 +5,7 @@ import { table } from "../../base/table.ts";
 import { fieldsOf, twoDigits } from "../../base/time/calendar.ts";
 import { visibleText } from "../../base/visible-text.ts";
 import { resultName } from "../ocf/result-names.ts";
-import { changesInWords, type NodeNaming } from "./changes.ts";
+import { changesInWords, type NodeNaming, withNewServices } from "./changes.ts";
 import { withMaskedReason } from "./masking.ts";
 import type {
   ConfigurationEntry,
@@ -103,7 +103,8 @@ export function missText(miss: Miss): string {
 function configurationText(entry: ConfigurationEntry, nodeName: NodeNaming): string {
   const { user, client, node, version, takenFrom } = entry;
   const patch = parseRecorded(entry.patch);
-  const changes = patch === undefined ? [] : changesInWords(patch, nodeName);
+  const changes =
+    patch === undefined ? [] : withNewServices(patch, changesInWords(patch, nodeName));
   const what = changes.length === 0 ? "" : `: ${listText(changes, MOST_LISTED)}`;
   const who = client === "crmd" ? `the cluster on ${node}` : `${user} on ${node}`;
   const how = client === "crmd" ? "" : ` with ${client}`;

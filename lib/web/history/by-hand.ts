@@ -2,9 +2,13 @@
 
 import { listText } from "../../base/list-text.ts";
 import { isTrue } from "../../base/truth.ts";
-import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
-import { SERVICE_MARK } from "../../pacemaker/cib/meta.ts";
-import { changesInWords, type NodeNaming } from "../../pacemaker/history/changes.ts";
+import { attr, childrenOf } from "../../base/xml/node.ts";
+import {
+  changesInWords,
+  type NodeNaming,
+  pairsIn,
+  withNewServices,
+} from "../../pacemaker/history/changes.ts";
 import type { ConfigurationEntry, HistoryEntry } from "../../pacemaker/history/record.ts";
 import { parseRecorded } from "../../pacemaker/history/versions.ts";
 
@@ -19,10 +23,6 @@ export interface NodeSetting {
   readonly node: string;
   readonly setting: "standby" | "maintenance";
   readonly isOn: boolean;
-}
-
-function pairsIn(el: XmlElement): readonly XmlElement[] {
-  return el.name === "nvpair" ? [el] : el.children.flatMap(pairsIn);
 }
 
 /** Returns what a change does to the settings of nodes. */
@@ -66,7 +66,7 @@ const plainWords: readonly (readonly [RegExp, string])[] = [
   [/^cli-ban-(.+)-on-(.+) removed$/, "cleared the ban of $1 on $2"],
   [/^(\S+): target-role=Stopped\b.*$/, "stopped $1"],
   [/^(\S+): target-role=Started\b.*$/, "started $1"],
-  [/^((?:node )?[^\s:]+) (added|removed)(?: with .+)?$/, "$2 $1"],
+  [/^((?:node |service )?[^\s:]+) (added|removed)(?: with .+)?$/, "$2 $1"],
   [/^(.+)$/, "changed $1"],
 ];
 
@@ -77,25 +77,12 @@ function plainWord(change: string): string {
 
 const MOST_NAMED = 2;
 
-/** Returns the changes in words. A new service stands for its resources and constraints. */
-function changeTexts(patch: XmlElement, changes: readonly string[]): readonly string[] {
-  const marks = pairsIn(patch).filter((pair) => attr(pair, "name") === SERVICE_MARK);
-  const services = [...new Set(marks.map((pair) => attr(pair, "value")))].filter((name) =>
-    changes.some((change) => change.startsWith(`${name} added`)),
-  );
-  const isPart = (change: string): boolean =>
-    /^\S+ added\b/.test(change) &&
-    services.some((name) => change.startsWith(`${name} `) || change.startsWith(`${name}-`));
-  const others = changes.filter((change) => !isPart(change));
-  return [...services.map((name) => `added the service ${name}`), ...others.map(plainWord)];
-}
-
 /** Returns each thing that a change did, without who did it. */
 export function deedsOf(entry: ConfigurationEntry, nodeName: NodeNaming): readonly string[] {
   const patch = parseRecorded(entry.patch);
   if (patch === undefined) return [];
   const [settings, changes] = [nodeSettings(entry, nodeName), changesInWords(patch, nodeName)];
-  if (settings.length < changes.length) return changeTexts(patch, changes);
+  if (settings.length < changes.length) return withNewServices(patch, changes).map(plainWord);
   return settings.map(({ node, setting, isOn }) =>
     settingTexts[setting][isOn ? 1 : 0].replace("%", node),
   );

@@ -17,7 +17,7 @@ import {
   serviceStates,
 } from "./situation.ts";
 import type { ClusterRow, Concern, NodeRow, ResourceRow } from "./snapshot-schema.ts";
-import { awayText, capital, numberWord, opening, subject } from "./words.ts";
+import { awayText, capital, capitalised, numberWord, opening, subject } from "./words.ts";
 
 export type Headline = Pick<ClusterRow, "headline" | "detail" | "brief">;
 
@@ -92,7 +92,12 @@ function unhealthyStatements(concerns: readonly Concern[]): Statement[] {
     .filter(({ finding }) => finding === "service-unhealthy")
     .map(({ subjects, title }) => {
       const brief = `${subjects?.[0]} is unhealthy`;
-      return { lead: `${brief}.`, story: `${literally(title)}.`, also: `${brief}.`, brief };
+      return {
+        lead: `${brief}.`,
+        story: `${literally(title)}. The cluster cannot repair that: fix what makes the check fail.`,
+        also: `${brief}.`,
+        brief,
+      };
     });
 }
 
@@ -143,6 +148,21 @@ function nodeStatements(situation: Situation): Statement[] {
       : away.map((node) => absenceText(situation, node)).join(" ");
   const isNews = also !== `${opening(text)}.`;
   return [{ lead: `Everything runs, but ${text}.`, also, ...(isNews && { story: also }) }];
+}
+
+/** Returns what would turn the next loss of a node into an outage. */
+function riskStatements(concerns: readonly Concern[]): Statement[] {
+  const about = (id: string): readonly Concern[] =>
+    concerns.filter(({ finding }) => finding === id);
+  const names = [...new Set(about("no-takeover").flatMap(({ subjects = [] }) => subjects))];
+  const texts = [
+    ...(about("quorum-device-not-voting").length > 0 ? ["the quorum device gives no vote"] : []),
+    ...(names.length > 0 ? [`${listText(names, 3)} cannot fail over now`] : []),
+  ];
+  return texts.map((text) => ({
+    lead: `Everything runs, but ${text}.`,
+    also: `${capitalised(text)}.`,
+  }));
 }
 
 /** Returns failures after which the cluster could carry on. */
@@ -251,6 +271,7 @@ export function headlineOf(
     ...lackStatements(situation, states),
     ...(situation.isQuorate ? nodeStatements(situation) : []),
     ...failureStatements(failures),
+    ...riskStatements(concerns),
     ...purposeStatements(situation, states),
   ];
   if (first === undefined) return quietHeadline(situation, concerns);

@@ -32,7 +32,7 @@ interface Draft {
   at: number;
   mark: Moment["mark"];
   /** What it is about; only an event with the same key is continued. */
-  readonly key: string;
+  key: string;
   text: string;
   /** What was changed, or who joined. */
   readonly names: Set<string>;
@@ -51,9 +51,16 @@ class Story {
       moved: new Set<string>(),
       targets: new Set<string>(),
     };
-    const draft = { id, at, mark, key, text, ...lists, count: 1 };
+    // One entry can be about several nodes, and pages tell events apart by their ids.
+    const isTaken = this.drafts.some((draft) => draft.id === id);
+    const draft = { id: isTaken ? `${id} ${key}` : id, at, mark, key, text, ...lists, count: 1 };
     this.drafts.push(draft);
     return draft;
+  }
+
+  /** Keeps later entries from being added to the events with these keys. */
+  close(keys: readonly string[]): void {
+    for (const draft of this.drafts) if (keys.includes(draft.key)) draft.key = "";
   }
 
   /** Returns the last event with a key, if it was a short time before. */
@@ -91,6 +98,8 @@ function addFailure(story: Story, entry: OperationEntry): void {
 
 function addMembers(story: Story, entry: MembersEntry): void {
   const { joined, left, lost } = entry;
+  if (left.length + lost.length > 0) story.close(["joined"]);
+  if (joined.length > 0) story.close(["went offline", ...joined.map((name) => `node ${name}`)]);
   for (const name of lost) story.add(entry, "silent", `node ${name}`, `${name} was lost`);
   for (const [names, mark, verb] of [
     [left, "by-hand", "went offline"],
@@ -164,12 +173,10 @@ export function momentsOf(
     else if (entry.kind === "quorum") addQuorum(story, entry, entry.at - startedAt < START_MS);
     else if (entry.kind === "node" && entry.event === "started") startedAt = entry.at;
   }
-  return story.drafts
-    .slice(-MOST_MOMENTS)
-    .map((draft) => ({
-      id: draft.id,
-      at: draft.at,
-      mark: draft.mark,
-      text: textOf(draft, services),
-    }));
+  return story.drafts.slice(-MOST_MOMENTS).map((draft) => ({
+    id: draft.id,
+    at: draft.at,
+    mark: draft.mark,
+    text: textOf(draft, services),
+  }));
 }

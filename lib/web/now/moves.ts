@@ -58,15 +58,30 @@ function plannedMoves({ steps }: PlanEntry): readonly ResourceMove[] {
   return [...parsed.filter(({ from, to }) => from !== to), ...promotions];
 }
 
+/**
+ * Without fencing, nothing counts as running on a lost node, so the plan for its loss has starts in
+ * place of moves.
+ */
+function takeovers({ cause, steps }: PlanEntry, lost: readonly string[]): readonly ResourceMove[] {
+  const from = lost.find((name) => cause === `${name} gone`);
+  if (from === undefined) return [];
+  return steps
+    .flatMap((step) => parseStep(step) ?? [])
+    .filter(({ verb }) => verb === "Start")
+    .map(({ resource, to }) => ({ resource, from, to }));
+}
+
 /** Returns the moves that have arrived, by their plans. @param entries the newest last */
 export function doneMoves(
   entries: readonly HistoryEntry[],
 ): ReadonlyMap<HistoryEntry, readonly ResourceMove[]> {
   const done = new Map<HistoryEntry, readonly ResourceMove[]>();
   const awaited = new Map<string, readonly [PlanEntry, ResourceMove]>();
+  let lost: readonly string[] = [];
   for (const entry of entries) {
-    if (entry.kind === "plan") {
-      for (const move of plannedMoves(entry)) {
+    if (entry.kind === "members") lost = entry.lost;
+    else if (entry.kind === "plan") {
+      for (const move of [...plannedMoves(entry), ...takeovers(entry, lost)]) {
         awaited.set(`${move.resource} ${move.to}`, [entry, move]);
       }
     } else if (entry.kind === "operation") {

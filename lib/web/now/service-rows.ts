@@ -2,6 +2,7 @@
 
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import { FITNESS_AGENT } from "../../pacemaker/cib/service-agents.ts";
+import { speaksForCluster } from "../../pacemaker/status/holds.ts";
 import {
   addedServices,
   isWatcher,
@@ -39,7 +40,9 @@ export function serviceFields(status: ClusterStatus): ReadonlyMap<string, Servic
       for (const one of [resource, ...leavesOf(resource)])
         fields.set(one.name, { service, ...purposeOf(one) });
     }
-    const { condition, node } = serviceHealth(status, parts);
+    const { condition: seen, node } = serviceHealth(status, parts);
+    // The other side of a split may run it.
+    const condition = seen === "down" && !speaksForCluster(status) ? "unknown" : seen;
     fields.set(service, { service, health: { condition, ...(node !== undefined && { node }) } });
   }
   return fields;

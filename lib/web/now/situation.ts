@@ -60,7 +60,8 @@ const STOPPED = ["stopping", "stopped"];
 /** Returns names of resources. A whole group is one name, and so is a service that does not run. */
 export function namesOf({ resources }: Situation, rows: readonly ResourceRow[]): readonly string[] {
   const names = rows.map((row) => {
-    if (isOfService(resources, row, ["down", "starting", ...STOPPED])) return row.service ?? row.id;
+    if (isOfService(resources, row, ["down", "unknown", "starting", ...STOPPED]))
+      return row.service ?? row.id;
     const siblings = resources.filter(
       ({ parent }) => parent !== undefined && parent === row.parent,
     );

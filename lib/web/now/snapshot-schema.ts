@@ -87,7 +87,10 @@ const resource = record({
   purpose: optional(text("What it does for that service")),
   health: optional(
     record(
-      { condition: text("As in `quorate service list`"), node: optional(text()) },
+      {
+        condition: text("As in `quorate service list`, or unknown without quorum"),
+        node: optional(text()),
+      },
       "The health of the whole service, in the row that has its name",
     ),
   ),

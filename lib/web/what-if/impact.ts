@@ -1,6 +1,8 @@
 /** Which services a forecast interrupts or loses, by the names that users know them by. */
+
 import type { Forecast, Side } from "../../control/forecast/forecast.ts";
 import type { Consequence } from "../../pacemaker/simulate/consequences.ts";
+import { addedServices, restOfService } from "../../pacemaker/status/services.ts";
 import { fenceDevicesOf, lostServices, spokenNames } from "../../pacemaker/view/layout.ts";
 import type { PredictedOutage } from "./sentences.ts";
 
@@ -37,12 +39,22 @@ export function impactOf(
   const lost = lostServices(before, after);
   const hit = interruptions(changes, lost);
   const spoken = spokenNames(status, [...hit.map(({ service }) => service), ...lost]);
-  const callOf: CallOf = (service) => spoken.get(service) ?? service;
+  const callOf: CallOf = (id) => spoken.get(id) ?? id;
+  const fates = [hit.map(({ service }) => callOf(service)), lost.map(callOf)];
+  // The units of a service go by its name where they fare as its addresses do.
+  const services = new Map(
+    addedServices(status).flatMap((service) =>
+      restOfService(status, service)
+        .filter(({ name }) => fates.some((all) => all.includes(name) && all.includes(service)))
+        .map(({ name }) => [name, service] as const),
+    ),
+  );
+  const wholeOf: CallOf = (id) => services.get(callOf(id)) ?? callOf(id);
   // Nobody misses a fence device for a moment.
   const devices = fenceDevicesOf(status);
   const absences = hit
     .filter(({ service }) => !devices.has(service))
-    .map((absence) => ({ ...absence, service: callOf(absence.service) }));
-  const gone = [...new Set(lost.filter((service) => !devices.has(service)).map(callOf))];
+    .map((absence) => ({ ...absence, service: wholeOf(absence.service) }));
+  const gone = [...new Set(lost.filter((service) => !devices.has(service)).map(wholeOf))];
   return { lost, gone, absences, callOf };
 }

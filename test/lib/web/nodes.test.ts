@@ -45,9 +45,7 @@ test("the first sentence names the worst that is known", () => {
   expect(headline(rows("online", "online", "standby"), ring(false))).toBe(
     "Link 1 does not reach node3.",
   );
-  expect(headline(rows("online", "online", "off"), ring(false, 2))).toBe(
-    "node3 is fenced.",
-  );
+  expect(headline(rows("online", "online", "off"), ring(false, 2))).toBe("node3 is fenced.");
   expect(headline(rows("online", "silent", "silent"), ring(true, 1))).toBe(
     "This part of the cluster has no quorum.",
   );

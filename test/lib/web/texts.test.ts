@@ -36,7 +36,9 @@ test("a node says how it is, and for how long if that is not usual", () => {
   expect(nodeText({ ...node, isController: false, condition: "off" }, 43_000)).toBe(
     "fenced 42 s ago",
   );
-  expect(nodeText({ ...node, condition: "standby" }, 61_000)).toBe("in standby for 1 min, controller");
+  expect(nodeText({ ...node, condition: "standby" }, 61_000)).toBe(
+    "in standby for 1 min, controller",
+  );
 });
 
 test("the facts say how many votes are to spare", () => {

@@ -164,7 +164,14 @@ test("several changes of one resource are described together", () => {
 });
 
 test("a plan is not given up because its agent sets an attribute", () => {
-  const end = { kind: "plan-end", id: "e", at: NOON, node: "a", number: 1, durationMs: 300 } as const;
+  const end = {
+    kind: "plan-end",
+    id: "e",
+    at: NOON,
+    node: "a",
+    number: 1,
+    durationMs: 300,
+  } as const;
   const entry = { ...end, isComplete: false, reason: "Transient attribute change" };
   expect(historyLines([entry], nodeName, NOON, utc)).toEqual([
     "12:00:00 plan 1 ended after 0.3 s; a change of a node attribute called for a new plan",

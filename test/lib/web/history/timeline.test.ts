@@ -144,7 +144,9 @@ test("a group is not drawn as running while one of its members is down", () => {
   const resources = [{ id: "site", about: "", parts: ["web", "mail"], isGroup: true }];
   const known = chronologyOf(night, { ...present, resources }, (id) => id);
   const [, lane] = timelineOf(known, facts, everything, { limit: 60 }).lanes;
-  expect(lane?.text).toBe("server6: partly running and lost; server7: partly running; server8: partly running");
+  expect(lane?.text).toBe(
+    "server6: partly running and lost; server7: partly running; server8: partly running",
+  );
   // Before it was added, it was not missing.
   const grown = entriesFrom(
     START + 30 * SECOND,

@@ -104,7 +104,11 @@ test.each([
   { text: "state c offline", history: "1 left c", expected: "by-hand: c is offline" },
   { text: "state c offline", history: "1 lost c", expected: "attention: c is offline" },
   { text: "state c offline", history: "1 fenced c", expected: "off: c is fenced" },
-  { text: "set stonith-enabled=true; op web_stop_0@c=1", history: "", expected: "silent: c is unclean" },
+  {
+    text: "set stonith-enabled=true; op web_stop_0@c=1",
+    history: "",
+    expected: "silent: c is unclean",
+  },
 ])("only a clean stop looks like one: $text, $history", ({ text, history, expected }) => {
   const { concerns, cluster } = shown(`${WEB}; ${text}`, history);
   const { mark, title } = concerns.find(({ id }) => id === "node c")!;

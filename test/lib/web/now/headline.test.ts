@@ -77,7 +77,8 @@ const cases: readonly Case[] = [
     when: "there is no quorum, this is worse than what it stops",
     lines: ["no-quorum", "state b unclean", "state c unclean"],
     headline: "This part of the cluster has no quorum, so it stops everything.",
-    detail: /^One of three votes is present, and two are needed. b and c are lost. The network may be split./,
+    detail:
+      /^One of three votes is present, and two are needed. b and c are lost. The network may be split./,
     brief: "no quorum",
   },
   {

@@ -5,6 +5,7 @@ import type { HistoryEntry } from "../../../../lib/pacemaker/history/record.ts";
 import { LABEL_WIDTH, layOutMoments, NOW_AT } from "../../../../lib/web/now/hour.ts";
 import { momentsOf } from "../../../../lib/web/now/moments.ts";
 import type { Moment } from "../../../../lib/web/now/snapshot-schema.ts";
+import { historyOf } from "../history/short-entries.ts";
 
 let count = 0;
 const base = (seconds: number) => ({ id: `e${++count}`, at: seconds * 1000 });
@@ -116,7 +117,7 @@ test("texts are below their marks, and do not overlap", () => {
 });
 
 test.each([
-  ["quorate-service", "anna added the service www"],
+  ["quorate-service", "anna added service www"],
   ["comment", "anna added www and added www-units"],
 ])("new groups with the meta-attribute %s: %s", (name, text) => {
   const meta = `<meta_attributes><nvpair name="${name}" value="www"/></meta_attributes>`;
@@ -126,4 +127,22 @@ test.each([
   );
   const entry = { ...change(1, "www"), patch: `<diff format="2">${groups.join("")}</diff>` };
   expect(momentsOf([entry], String)[0]?.text).toBe(text);
+});
+
+test("nodes that are lost together, and their return, are events of their own", () => {
+  const moments = momentsOf(historyOf("1 joined b,c; 2 lost b,c; 3 joined b"), String);
+  expect(moments.map(({ text }) => text)).toEqual([
+    "b and c joined",
+    "b was lost",
+    "c was lost",
+    "b joined",
+  ]);
+  expect(new Set(moments.map(({ id }) => id)).size).toBe(4);
+});
+
+test("a takeover without fencing is a move", () => {
+  const entries = historyOf("1 lost b; 2 plan Start web ( a ); 3 start web a").map((entry) =>
+    entry.kind === "plan" ? { ...entry, cause: "b gone" } : entry,
+  );
+  expect(momentsOf(entries, String)[0]?.text).toBe("b was lost; web moved to a");
 });

@@ -21,13 +21,24 @@ function shown(state: string, role = "Started"): Snapshot {
     "run www-carrier a; run www-carrier b",
     state,
   ];
-  return clusterSnapshot({ status: statusOf(lines.join("; ")), entries: [], findings: [], source: "a", at: 0 });
+  return clusterSnapshot({
+    status: statusOf(lines.join("; ")),
+    entries: [],
+    findings: [],
+    source: "a",
+    at: 0,
+  });
 }
 
 test.each([
   { state: RUNNING, condition: "healthy", cells: ["started", "can-run"] },
   { state: `${RUNNING}; attr a www-check=0`, condition: "unhealthy", cells: ["failed", "can-run"] },
-  { state: `${RUNNING}; location ban www -inf: b`, condition: "healthy", cells: ["started", "cannot-run"] },
+  {
+    state: `${RUNNING}; location ban www -inf: b`,
+    condition: "healthy",
+    cells: ["started", "cannot-run"],
+  },
+  { state: "no-quorum; state b unclean", condition: "unknown", cells: ["can-run", "closed"] },
   { state: "run www-address a", condition: "down", cells: ["blocked", "can-run"] },
 ])("a service is one row after $state", ({ state, condition, cells }) => {
   const rows = foldedRows(withWholeServices(shown(state).resources), new Set(["www"]));
@@ -37,7 +48,11 @@ test.each([
 test("an open service says what its parts are for", () => {
   const rows = withWholeServices(shown(RUNNING).resources);
   expect(rows.map(({ id, about }) => `${id}: ${about}`)).toEqual([
-    "www: service", "www-address: Dummy", "www-check: health check", "www-carrier: link check"]);
+    "www: service",
+    "www-address: Dummy",
+    "www-check: health check",
+    "www-carrier: link check",
+  ]);
 });
 
 test("the parts of a stopped service are not down", () => {

@@ -299,7 +299,8 @@ export const MANAGER_LAYERS: readonly string[] = [
   "remote claims cib dampening.ts replicated-state.ts protocol silence.ts staleness.ts quorum.ts",
   "isolation.ts handover.ts round.ts containment.ts ring-client.ts",
   // What acts on this node.
-  "watching executor watchdog.ts fencer agent-edits.ts recorder.ts service-news.ts alerts.ts",
+  "watching executor watchdog.ts fencer agent-edits.ts recorder.ts service-news.ts",
+  "takeover-news.ts alerts.ts",
   // What decides for the cluster.
   "doubts controller departure.ts parts.ts",
   // Clients, remote nodes, and the wiring.

@@ -33,7 +33,7 @@ export function sentence(alert: Alert): string {
     target_rc = "0",
   } = alert;
   if (kind === "node") return `Node '${node}' is now '${desc}'`;
-  if (kind === "service") return desc;
+  if (kind === "service" || kind === "takeover") return desc;
   if (kind === "fencing") return `Fencing ${desc}`;
   if (kind === "attribute") {
     const { attribute_name = "", attribute_value = "" } = alert;

@@ -17,7 +17,7 @@ function isWanted({ kind, desc = "", task = "", rc, target_rc }: Alert, env: Set
     (env[name] || "all").split(/[\s,]+/).some((one) => one === "all" || one === word);
   if (kind === "node") return lists("trap_node_states", desc);
   if (kind === "fencing") return lists("trap_fencing_tasks", task);
-  if (kind !== "resource") return kind === "attribute" || kind === "service";
+  if (kind !== "resource") return kind === "attribute" || kind === "service" || kind === "takeover";
   const isRoutine = task === "monitor" && rc === target_rc;
   return lists("trap_resource_tasks", task) && (!isRoutine || isTrue(env["trap_monitor_success"]));
 }

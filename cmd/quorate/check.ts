@@ -35,6 +35,7 @@ Other hosts can be checked only if the ring is encrypted.`,
     acknowledged: flag("List the acknowledgements, and what they keep quiet"),
     outputAs: value("text|json", "Output format"),
     thisHost: flag("Print what other hosts ask for", { hidden: true }),
+    takeovers: flag("Print what the manager asks for", { hidden: true }),
   },
   run: async (args, session) =>
     (await import("../../lib/check/command/report.ts")).check(args, session),

@@ -3,11 +3,15 @@
 import { attr, mapElements } from "../base/xml/node.ts";
 import { isProtecting } from "../control/change/temporary.ts";
 import { cibDoc } from "../pacemaker/cib/document.ts";
-import { works } from "../pacemaker/scheduler/replicas.ts";
 import { atRest } from "../pacemaker/simulate/settle.ts";
 import { targetRoleOf } from "../pacemaker/status/resources.ts";
 import { Role } from "../pacemaker/status/roles.ts";
-import { addedServices, serviceHealth, serviceParts } from "../pacemaker/status/services.ts";
+import {
+  addedServices,
+  serves,
+  serviceHealth,
+  serviceParts,
+} from "../pacemaker/status/services.ts";
 import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
 import { readStatus } from "../pacemaker/status/status.ts";
 import { leavesOf, topOf } from "../pacemaker/status/tree.ts";
@@ -22,7 +26,7 @@ function servingIn(status: ClusterStatus): ReadonlySet<string> {
     targetRoleOf(leaf) !== Role.unpromoted &&
     topOf(leaf).clone?.promotedMax !== 0;
   const serving = leavesIn(status).filter(
-    (leaf) => works(leaf) && (!needsPrimary(leaf) || leaf.role === Role.promoted),
+    (leaf) => serves(leaf) && (!needsPrimary(leaf) || leaf.role === Role.promoted),
   );
   return new Set(serving.map(({ name }) => name));
 }

@@ -53,6 +53,10 @@ function evaluate(facts: Facts): readonly CheckFinding[] {
     ...(cluster === undefined ? [] : levelFindings(cluster.status)),
     ...withoutEffectFindings(facts),
   ];
+  return bySeriousness(found);
+}
+
+export function bySeriousness(found: readonly CheckFinding[]): readonly CheckFinding[] {
   const rank = ({ level, topic }: CheckFinding) =>
     LEVELS.indexOf(level) * TOPICS.length + TOPICS.indexOf(topic);
   return found.toSorted((a, b) => rank(a) - rank(b));

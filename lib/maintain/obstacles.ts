@@ -2,9 +2,12 @@
 
 import { FITNESS } from "../base/fitness.ts";
 import { listText } from "../base/list-text.ts";
+import { withoutOutput } from "../base/program-output.ts";
+import type { LossFacts } from "../control/forecast/node-loss.ts";
+import { survivalOf } from "../control/forecast/survival.ts";
 import { unrest } from "../control/rest.ts";
-import { Fencers } from "../pacemaker/fencing/fencers.ts";
-import { replicasOf, works } from "../pacemaker/scheduler/replicas.ts";
+import { workingFencers } from "../pacemaker/fencing/fencers.ts";
+import { replicasOf } from "../pacemaker/scheduler/replicas.ts";
 import { type Schedule, scheduleStatus } from "../pacemaker/scheduler/schedule.ts";
 import { afterStandby } from "../pacemaker/simulate/settle.ts";
 import { leafFailCount } from "../pacemaker/status/failcounts.ts";
@@ -15,12 +18,14 @@ import {
   addedServices,
   fitnessAttribute,
   isCloned,
+  rolesServed,
+  serves,
   serviceHealth,
   serviceParts,
   whyUnfit,
 } from "../pacemaker/status/services.ts";
 import type { ClusterStatus, FailedOperation, NodeState } from "../pacemaker/status/state.ts";
-import { leavesOf, rootOf, withoutInstance } from "../pacemaker/status/tree.ts";
+import { leavesOf, withoutInstance } from "../pacemaker/status/tree.ts";
 import type { Turn } from "../pacemaker/status/turns.ts";
 
 export interface Hindrance {
@@ -32,26 +37,21 @@ export interface Hindrance {
 /** What becomes of the quorum without a node. "lost-for-now": other votes are missing. */
 export type QuorumOutlook = "kept" | "lost-for-now" | "lost";
 
-/** Returns the names of what serves clients. One instance of a clone or a bundle is enough. */
+/** Returns the names of what serves clients, and of the services that pass their checks. */
 export function servicesOf(status: ClusterStatus): ReadonlySet<string> {
   const healthy = addedServices(status).filter((name) => {
     const parts = serviceParts(status, name);
     return parts.some(fitnessAttribute) && serviceHealth(status, parts).condition !== "unhealthy";
   });
-  const leaves = status.resources
-    .flatMap(leavesOf)
-    .filter((leaf) => works(leaf) && !leaf.startPending && !leaf.fenceDevice);
-  return new Set(
-    leaves.flatMap((leaf) => {
-      const { name } = rootOf(leaf).variant === "bundle" ? rootOf(leaf) : leaf;
-      return leaf.role === Role.promoted ? [name, `the primary of ${name}`] : [name];
-    }),
-  ).union(new Set(healthy.map((name) => `a healthy ${name}`)));
+  const leaves = status.resources.flatMap(leavesOf).filter((leaf) => !leaf.fenceDevice);
+  return rolesServed(leaves).union(new Set(healthy.map((name) => `a healthy ${name}`)));
 }
 
 /** What the status does not tell. */
 export interface HostFindings {
   readonly quorum: QuorumOutlook;
+  /** With these, a refusal can say why no other node could take over. */
+  readonly ring?: LossFacts;
   /** A clause about the quorum device, if its vote is missing. */
   readonly deviceTrouble?: string | undefined;
   /** The state of the controller; undefined if it does not answer. */
@@ -128,11 +128,7 @@ export class NodeOutlook {
   /** Returns the nodes that only this one can fence. The last node needs no fencing. */
   private unfenced(): readonly string[] {
     const { status, node } = this;
-    const devices = this.plan.resources.flatMap(leavesOf).filter((one) => one.fenceDevice);
-    const hasFailed = (device: string, by: NodeState): boolean =>
-      status.failures.some((one) => one.resource.name === device && one.node === by) &&
-      devices.every(({ name, allowed }) => name !== device || allowed.score(by.index) < 0);
-    const fencers = new Fencers(status, hasFailed);
+    const fencers = workingFencers(status);
     const targets = fencers.onlyFencedBy(
       node.name,
       fencers.members.filter(({ online }) => online),
@@ -153,6 +149,7 @@ export class NodeOutlook {
       return node === name && isReady ? behind.map((one) => `${clone} on ${one.node}`) : [];
     });
     const lost = [...servicesOf(this.status).difference(servicesOf(after))];
+    const why = lost.length > 0 ? this.takeoverObstacles() : "";
     const named = (kind: Hindrance["kind"], names: readonly string[], text: string): Hindrance[] =>
       names.length === 0 ? [] : [{ kind, text: `${listText(names, 5)} ${text}` }];
     return [
@@ -162,8 +159,18 @@ export class NodeOutlook {
         staying.map((one) => one.name),
         `would stay on ${name}: unmanaged, blocked or in maintenance`,
       ),
-      ...named("stays", lost, `could run nowhere but on ${name}; "quorate explain" says why`),
+      ...named("stays", lost, `could run nowhere but on ${name}; "quorate explain" says why${why}`),
     ];
+  }
+
+  /** Returns the obstacles of this node's services in brackets, or "". A turn may store them. */
+  private takeoverObstacles(): string {
+    const texts = survivalOf(this.status, this.facts.ring)
+      .flatMap(({ node, obstacles }) => (node === this.node.name ? obstacles : []))
+      .flatMap(({ kind, text }) =>
+        kind === "placement" || kind === "unfit" ? withoutOutput(text) : [],
+      );
+    return texts.length === 0 ? "" : ` (${[...new Set(texts)].slice(0, 3).join("; ")})`;
   }
 
   /** Returns for each promotable clone on this node how many of its instances are ready. */
@@ -222,11 +229,7 @@ export class NodeOutlook {
       if (resource.fenceDevice || resource.removed || (operation.lastRcChange ?? since) < since)
         return false;
       const copies = leaves.filter(({ name }) => name === resource.name);
-      if (
-        targetRoleOf(resource) === Role.stopped ||
-        copies.some((one) => works(one) && !one.startPending)
-      )
-        return false;
+      if (targetRoleOf(resource) === Role.stopped || copies.some(serves)) return false;
       const isCircling = leafFailCount(status, node, resource, true).count >= MOST_TRIES;
       const places = copies.flatMap(({ id }) => this.plan.placements.get(id) ?? []);
       return places.every((name) => isCircling && name === node.name);

@@ -334,6 +334,7 @@ export class SimulatedHost {
       case "drop-client":
       case "flow-control":
       case "alert":
+      case "forecast":
       case "shutdown-waits":
       case "keep-input":
       case "read-history":

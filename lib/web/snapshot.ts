@@ -20,6 +20,7 @@ const LISTS = [
   "concerns",
   "moments",
   "outlooks",
+  "survivals",
 ] satisfies readonly ListName[];
 
 const same = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
@@ -71,5 +72,6 @@ export function withChange(before: Snapshot, change: SnapshotChange): Snapshot {
     concerns: changedList(before.concerns, change.concerns),
     moments: changedList(before.moments, change.moments),
     outlooks: changedList(before.outlooks, change.outlooks),
+    survivals: changedList(before.survivals, change.survivals),
   };
 }

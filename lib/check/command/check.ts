@@ -7,13 +7,20 @@ import type { Session } from "../../cli/tool.ts";
 import { cibFileFromEnvironment } from "../../client/cib-source.ts";
 import { askHostsIfPossible } from "../../client/host-exchange.ts";
 import { clusterFacts } from "../../control/command/cluster-facts.ts";
+import {
+  alwaysQuorate,
+  judgedSurvival,
+  liveLossFacts,
+} from "../../control/command/live-survival.ts";
+import { NO_TAKEOVER, survivalFindings } from "../../control/command/survival-findings.ts";
+import type { LossFacts } from "../../control/forecast/node-loss.ts";
 import { readConfig } from "../../corosync/conf/config.ts";
 import { confPath } from "../../corosync/conf/path.ts";
 import type { AgentPort } from "../../crm/ports.ts";
 import { enabledAlerts } from "../../findings/alerts.ts";
 import { agentName, type Facts, primitivesOf } from "../../findings/facts.ts";
 import type { CheckFinding } from "../../findings/finding.ts";
-import { findings } from "../../findings/findings.ts";
+import { bySeriousness, findings } from "../../findings/findings.ts";
 import { clusterAddresses } from "../../findings/networks.ts";
 import type { Unchecked } from "../../findings/text.ts";
 import { HostAgents } from "../../host/agents/agent-port.ts";
@@ -33,6 +40,7 @@ export interface CollectedFacts {
   readonly unchecked: Unchecked | undefined;
   /** It remembers the meta-data that it has read. */
   readonly agents: AgentPort;
+  readonly loss: LossFacts | undefined;
 }
 
 /** Returns the CIB; undefined if the cluster does not run on this host. */
@@ -118,6 +126,9 @@ export async function collectFacts(
   const agents = new HostAgents(session);
   const cluster = doc === undefined ? undefined : await clusterFacts(session, doc, agents);
   const isSaved = (file ?? cibFileFromEnvironment(session)) !== undefined;
+  const loss =
+    cluster &&
+    (isSaved ? alwaysQuorate(cluster.status) : await liveLossFacts(session, cluster.status));
   const here =
     cluster === undefined || file !== undefined
       ? session.hostName
@@ -131,6 +142,7 @@ export async function collectFacts(
       facts: { cluster, isSaved, savedRing, hosts: new Map() },
       unchecked: undefined,
       agents,
+      loss,
     };
   }
   const confFile = confPath(session.env);
@@ -147,6 +159,7 @@ export async function collectFacts(
   const quorumDevice = isSaved ? undefined : await askDeviceState(session.ipc);
   return {
     agents,
+    loss,
     facts: {
       cluster: cluster && { ...cluster, quorumDevice },
       isSaved,
@@ -155,6 +168,15 @@ export async function collectFacts(
     },
     unchecked: missing.length === 0 ? undefined : { hosts: missing, reason },
   };
+}
+
+/** Returns everything that needs attention, with what the loss of each node would do. */
+export function allFindings({
+  facts,
+  loss,
+}: Pick<CollectedFacts, "facts" | "loss">): readonly CheckFinding[] {
+  const answers = facts.cluster ? judgedSurvival(facts.cluster.status, loss) : [];
+  return bySeriousness([...findings(facts), ...survivalFindings(answers)]);
 }
 
 /** A saved status says nothing about the cluster as it is now, so it is no reason to fence a node or to clear a failure. */
@@ -168,7 +190,7 @@ function withoutLiveCommands(finding: CheckFinding): CheckFinding {
 /** Returns some of the findings about these facts as they are shown: with advice that was tried on a copy. */
 export async function withTriedAdvice(
   session: Session,
-  { facts, agents }: CollectedFacts,
+  { facts, agents, loss }: CollectedFacts,
   found: readonly CheckFinding[],
 ): Promise<readonly CheckFinding[]> {
   if (facts.cluster === undefined) return found;
@@ -179,6 +201,8 @@ export async function withTriedAdvice(
       facts: facts.cluster,
       factsOf: (doc) => clusterFacts(session, doc, agents),
       findingsOf: (cluster) => findings(cluster === facts.cluster ? facts : { ...facts, cluster }),
+      costlyFindingsOf: (id, { status }) =>
+        id === NO_TAKEOVER ? survivalFindings(judgedSurvival(status, loss)) : [],
     },
     facts.isSaved === true ? found.map(withoutLiveCommands) : found,
   );

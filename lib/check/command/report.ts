@@ -7,15 +7,14 @@ import type { Session, ToolResult } from "../../cli/tool.ts";
 import { acknowledgements, byAcknowledgement } from "../../findings/acknowledged.ts";
 import { versionsOf } from "../../findings/facts.ts";
 import { type CheckFinding, findingJson, LEVELS, TOPICS } from "../../findings/finding.ts";
-import { findings } from "../../findings/findings.ts";
 import { versionsSentence } from "../../findings/protocol.ts";
 import { acknowledgedText, reportText } from "../../findings/text.ts";
 import { protocolState } from "../../pacemaker/status/programs.ts";
-import { collectFacts, withTriedAdvice } from "./check.ts";
+import { allFindings, collectFacts, withTriedAdvice } from "./check.ts";
 
 type CheckArgs = CommandArgs<
   "xmlFile" | "corosyncConf" | "outputAs",
-  "quiet" | "force" | "acknowledged" | "thisHost",
+  "quiet" | "force" | "acknowledged" | "thisHost" | "takeovers",
   "acknowledge" | "withdraw"
 >;
 
@@ -29,7 +28,7 @@ const standbyCheck = () => import("./standby.ts");
 const STANDBY_ID = /^(standby-|fence-device-unreachable)/;
 /** Findings of other topics that also keep a standby from taking over. */
 const AGAINST_TAKEOVER =
-  /^(cluster-not-running|quorum-device-not-voting|service-starts-at-boot|leftover-ban|resource-failed|(no|node-without)-fence-device|fence-(device-(stopped|only-on-target)|host-map-unclear))$/;
+  /^(cluster-not-running|no-takeover|quorum-device-not-voting|service-starts-at-boot|leftover-ban|resource-failed|(no|node-without)-fence-device|fence-(device-(stopped|only-on-target)|host-map-unclear))$/;
 
 /** Carries out --acknowledge and --withdraw. */
 async function changeAcknowledgements(args: CheckArgs, session: Session): Promise<ToolResult> {
@@ -41,11 +40,15 @@ async function changeAcknowledgements(args: CheckArgs, session: Session): Promis
   const { acknowledge, withdraw } = await import("./acknowledge.ts");
   const [added, removed] = [args.acknowledge, args.withdraw];
   if (added.length > 0) {
-    const { facts } = await collectFacts(session, { file: undefined, version: VERSION });
+    const { facts, loss } = await collectFacts(session, { file: undefined, version: VERSION });
     const isChecked = !args.force && facts.cluster !== undefined;
     const isOfStandby = isChecked && added.some((name) => STANDBY_ID.test(name));
     const more = isOfStandby ? await (await standbyCheck()).checkStandbys(session, facts) : [];
-    await acknowledge(session, added, isChecked ? [...findings(facts), ...more] : undefined);
+    await acknowledge(
+      session,
+      added,
+      isChecked ? [...allFindings({ facts, loss }), ...more] : undefined,
+    );
   }
   if (removed.length > 0) await withdraw(session, removed);
   return { exit: Exit.ok };
@@ -53,6 +56,7 @@ async function changeAcknowledgements(args: CheckArgs, session: Session): Promis
 
 export async function check(args: CheckArgs, session: Session): Promise<ToolResult> {
   if (args.thisHost) return await (await import("./standby-host.ts")).answerStandby(session);
+  if (args.takeovers) return await (await import("./takeover-report.ts")).reportTakeovers(session);
   const format = outputFormat(args.outputAs, "json");
   const topics = args._;
   const unknown = topics.find((word) => !TOPICS.some((topic) => topic === word));
@@ -74,7 +78,7 @@ export async function check(args: CheckArgs, session: Session): Promise<ToolResu
   const isWanted = ({ id, topic }: CheckFinding): boolean =>
     topics.length === 0 || topics.includes(topic) || (!!standby && AGAINST_TAKEOVER.test(id));
   const all = [
-    ...findings(facts).filter(isWanted),
+    ...allFindings(collected).filter(isWanted),
     ...((await standby?.checkStandbys(session, facts)) ?? []),
   ].toSorted((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
   const { open, acknowledged } = byAcknowledgement(facts.cluster?.root, all);

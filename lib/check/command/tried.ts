@@ -5,7 +5,13 @@ import { listObjects } from "../../crm/objects.ts";
 import type { AgentPort } from "../../crm/ports.ts";
 import type { ClusterFacts } from "../../findings/facts.ts";
 import type { CheckFinding, RemedyCommand } from "../../findings/finding.ts";
-import { type Examination, interruptionBy, objectionTo } from "../../findings/mended.ts";
+import {
+  type Examination,
+  interruptionBy,
+  NO_HELP,
+  objectionTo,
+  remains,
+} from "../../findings/mended.ts";
 import { servicePlan } from "../../findings/services.ts";
 import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
 import { scheduleStatus } from "../../pacemaker/scheduler/schedule.ts";
@@ -93,6 +99,8 @@ export interface Bench {
   readonly facts: ClusterFacts;
   factsOf(doc: CibDoc): Promise<ClusterFacts>;
   findingsOf(facts: ClusterFacts): readonly CheckFinding[];
+  /** Returns findings of a kind that `findingsOf` leaves out, because they need a forecast. */
+  costlyFindingsOf?(id: string, facts: ClusterFacts): readonly CheckFinding[];
 }
 
 /** Returns the copy after some commands, or the objection that one of them fails. */
@@ -137,7 +145,10 @@ class Trier {
     const copy = await changedCopy(this.bench, cibDoc(this.bench.facts.root), changes);
     if (typeof copy === "string") return { objection: copy };
     this.before ??= this.examine(this.bench.facts);
-    const after = this.examine(await this.bench.factsOf(copy));
+    const facts = await this.bench.factsOf(copy);
+    const costly = this.bench.costlyFindingsOf?.(wanted[0]!.id, facts) ?? [];
+    if (remains(wanted, costly)) return { objection: NO_HELP };
+    const after = this.examine(facts);
     return {
       objection: objectionTo(wanted, this.before, after),
       danger: interruptionBy(this.before.plan, after.plan),

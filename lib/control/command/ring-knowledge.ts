@@ -65,14 +65,17 @@ export async function configuredDevice(cmap: CmapClient): Promise<DeviceConfig |
   return readDeviceKeys(entries);
 }
 
-/** Returns the quorum device, if it votes for this node now. */
+const hasDeviceVote = ({ state, flags }: VotequorumInfo): boolean =>
+  state === MEMBER_STATE && (flags & VotequorumFlag.deviceCastsVote) !== 0;
+
+/** Returns the quorum device. @param info of a member that has its vote */
 async function deviceOf(
   cmap: CmapClient,
   info: VotequorumInfo | undefined,
 ): Promise<{ readonly facts: DeviceFacts; readonly heartbeatMs: Millis } | undefined> {
-  if (((info?.flags ?? 0) & VotequorumFlag.deviceCastsVote) === 0) return undefined;
+  if (info === undefined) return undefined;
   const device = await configuredDevice(cmap);
-  if (info === undefined || device === undefined) return undefined;
+  if (device === undefined) return undefined;
   const { algorithm, tieBreaker } = device;
   return {
     facts: { votes: info.deviceVotes, algorithm, tieBreaker },
@@ -87,36 +90,53 @@ export interface RingKnowledge {
   readonly members: readonly string[];
 }
 
-/** Returns what corosync knows. Nodes without a number, as with the legacy plugin, have one vote each. */
+const ringIdOf = ({ id }: NodeState, at: number): number =>
+  /^\d+$/.test(id) ? Number(id) : at + 1;
+
+/** Reads what votequorum has said. Nodes without a number, as with the legacy plugin, have one vote each. */
+export function voteKnowledge(
+  nodes: readonly NodeState[],
+  infos: ReadonlyMap<number, VotequorumInfo>,
+  settings: Pick<VoteFacts, "device" | "tieBreaker">,
+): Omit<RingKnowledge, "timers"> {
+  const [first] = infos.values();
+  const flags = first?.flags ?? 0;
+  const voters = nodes.map((node, at) => {
+    const id = ringIdOf(node, at);
+    return { name: node.name, online: node.online, id, info: infos.get(id) };
+  });
+  const members = voters.filter(({ online, info }) => online || info?.state === MEMBER_STATE);
+  const withoutDevice = members.flatMap(({ name, info }) =>
+    info !== undefined && info.deviceVotes > 0 && !hasDeviceVote(info) ? name : [],
+  );
+  return {
+    members: members.map(({ name }) => name),
+    votes: {
+      nodes: new Map(voters.map(({ name, id, info }) => [name, { id, votes: info?.votes ?? 1 }])),
+      expected: first?.highestExpected ?? nodes.length,
+      isTwoNode: (flags & VotequorumFlag.twoNode) !== 0,
+      isLastManStanding: (flags & VotequorumFlag.lastManStanding) !== 0,
+      ...settings,
+      ...(withoutDevice.length > 0 && { withoutDevice }),
+    },
+  };
+}
+
+/** Returns what corosync knows. */
 export async function ringKnowledge(
   session: Session,
   nodes: readonly NodeState[],
 ): Promise<RingKnowledge> {
-  const ids = nodes.map(({ id }, i) => (/^\d+$/.test(id) ? Number(id) : i + 1));
-  const infos = await infosOf(session, ids);
+  const infos = await infosOf(session, nodes.map(ringIdOf));
   const cmap = await connectCmap(session.ipc);
   try {
-    const [first] = infos.values();
-    const flags = first?.flags ?? 0;
-    const isBroken = (flags & VotequorumFlag.autoTieBreaker) !== 0;
-    const entries = nodes.map(({ name }, i) => {
-      const id = ids[i] ?? 0;
-      return [name, { id, votes: infos.get(id)?.votes ?? 1 }] as const;
-    });
+    const all = [...infos.values()];
+    const isBroken = ((all[0]?.flags ?? 0) & VotequorumFlag.autoTieBreaker) !== 0;
     const timers = await readRingTimers(cmap, DEFAULT_TOKEN_MS);
-    const device = await deviceOf(cmap, first);
-    const isMember = (node: NodeState, i: number): boolean =>
-      node.online || infos.get(ids[i] ?? 0)?.state === MEMBER_STATE;
+    const device = await deviceOf(cmap, all.find(hasDeviceVote));
+    const chosen = isBroken ? await tieBreaker(cmap) : undefined;
     return {
-      members: nodes.filter(isMember).map(({ name }) => name),
-      votes: {
-        nodes: new Map(entries),
-        expected: first?.highestExpected ?? nodes.length,
-        isTwoNode: (flags & VotequorumFlag.twoNode) !== 0,
-        isLastManStanding: (flags & VotequorumFlag.lastManStanding) !== 0,
-        tieBreaker: isBroken ? await tieBreaker(cmap) : undefined,
-        device: device?.facts,
-      },
+      ...voteKnowledge(nodes, infos, { device: device?.facts, tieBreaker: chosen }),
       timers: { ...timers, heartbeatMs: device?.heartbeatMs },
     };
   } finally {

@@ -18,7 +18,7 @@ import { type Layout, layoutOf } from "../../pacemaker/view/layout.ts";
 import { seenChange } from "./changes.ts";
 import { injectedFailure } from "./operations.ts";
 import type { Scenario } from "./scenario.ts";
-import { outcomeOf, type SideOutcome } from "./side.ts";
+import { outcomeOf, type SideOutcome, type SideQuestion } from "./side.ts";
 import { takeoverSteps } from "./timing.ts";
 import { type SideVotes, type VoteFacts, votesLater, votesOf } from "./votes.ts";
 
@@ -27,6 +27,8 @@ export interface WhatIfFacts {
   readonly doc: CibDoc;
   readonly now: Instant;
   readonly votes: VoteFacts;
+  /** The nodes on the ring, also those that only vote. */
+  readonly members?: readonly string[];
   readonly timers: LossTimers;
   readonly durationOf: DurationOf;
 }
@@ -53,10 +55,10 @@ export class Forecast {
   /** How long the monitors can take to notice the failures. */
   failureNoticeMs = 0;
 
-  constructor(facts: WhatIfFacts, scenario: Scenario) {
+  constructor(facts: WhatIfFacts, scenario: Scenario, status = readStatus(facts.doc, facts.now)) {
     this.facts = facts;
     this.scenario = scenario;
-    this.status = readStatus(facts.doc, facts.now);
+    this.status = status;
     const nodes = this.status.nodes.filter(({ kind }) => kind === "member");
     this.members = nodes.filter(({ online }) => online).map(({ name }) => name);
     this.before = layoutOf(
@@ -93,13 +95,22 @@ export class Forecast {
     return sides.toSorted((a, b) => Number(b.isQuorate) - Number(a.isQuorate));
   }
 
-  private side(nodes: readonly string[], others: readonly string[]): Side {
-    const { doc, now, votes: facts, durationOf } = this.facts;
-    const votes = votesOf(facts, this.members, nodes, others);
+  /** Returns the votes of nodes that stay together. Nodes that only vote are never set apart. */
+  votesOfSide(nodes: readonly string[], others: readonly string[]): SideVotes {
+    const { votes, members = [] } = this.facts;
+    const voters = members.filter((name) => !this.members.includes(name));
+    const ring = [...this.members, ...voters];
+    return nodes.some((name) => this.scenario.apart.includes(name))
+      ? votesOf(votes, ring, nodes, [...others, ...voters])
+      : votesOf(votes, ring, [...nodes, ...voters], others);
+  }
+
+  questionOf(nodes: readonly string[], votes: SideVotes): SideQuestion {
+    const { doc, now, durationOf } = this.facts;
     const isQuorate = votes.isQuorate && !this.scenario.isQuorumLost;
     const lost = this.members.filter((name) => !nodes.includes(name));
     const dc = this.status.dc?.name ?? "";
-    const outcome = outcomeOf({
+    return {
       doc,
       now,
       lost,
@@ -110,7 +121,14 @@ export class Forecast {
       isQuorumUnique: this.isUnique(votes),
       standby: this.scenario.standby.filter((name) => nodes.includes(name)),
       controller: nodes.includes(dc) ? dc : (nodes[0] ?? ""),
-    });
+    };
+  }
+
+  private side(nodes: readonly string[], others: readonly string[]): Side {
+    const votes = this.votesOfSide(nodes, others);
+    const question = this.questionOf(nodes, votes);
+    const { now, lost, isQuorate } = question;
+    const outcome = outcomeOf(question);
     const awaitsStops = isQuorate && this.isUnique(votes);
     const noticeOf = (isFenced: boolean): Millis =>
       Math.max(this.failureNoticeMs, this.lossNoticeMs(lost, awaitsStops && !isFenced));

@@ -4,8 +4,8 @@ import type { Millis } from "../../base/core.ts";
 import { asLocal, type Instant } from "../../base/time/instant.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import type { NodeGap } from "../../pacemaker/fencing/fencers.ts";
-import { Fencers } from "../../pacemaker/fencing/fencers.ts";
-import { applyLoss } from "../../pacemaker/manager/cib/deliver.ts";
+import { workingFencers } from "../../pacemaker/fencing/fencers.ts";
+import { applyLoss, applyOff } from "../../pacemaker/manager/cib/deliver.ts";
 import { schedulerInput } from "../../pacemaker/manager/controller/input.ts";
 import { Settings } from "../../pacemaker/manager/settings.ts";
 import type { NodeStanding } from "../../pacemaker/manager/standings/standings.ts";
@@ -17,6 +17,7 @@ import type { Execution } from "../../pacemaker/simulate/fake-executor.ts";
 import { inject, NO_INJECTIONS } from "../../pacemaker/simulate/inject.ts";
 import { atRest, executePlan } from "../../pacemaker/simulate/settle.ts";
 import type { DurationOf } from "../../pacemaker/simulate/timetable.ts";
+import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { nodeNamed, PromotionScores, scoreName } from "./promotion-scores.ts";
 import { Story } from "./story.ts";
@@ -27,6 +28,8 @@ export interface SideQuestion {
   readonly now: Instant;
   /** Nodes that disappear without a word, seen from this side. */
   readonly lost: readonly string[];
+  /** Nodes that are known to be off, as after their fencing. */
+  readonly off?: readonly string[];
   readonly standby: readonly string[];
   /** Failed operations, as crm_simulate injects them. */
   readonly operations: readonly string[];
@@ -39,13 +42,21 @@ export interface SideQuestion {
   readonly lossMs: Millis;
 }
 
-export interface SideOutcome {
+interface LostSide {
+  /** Quorum does not make a node that is cut off stop its services. */
+  readonly lostMayGoOn: boolean;
+  /** Nothing fences such a node either, so its stateless services are not taken over. */
+  readonly isStatelessHeld: boolean;
+}
+
+export interface SideOutcome extends LostSide {
   /** Times are in milliseconds since the first plan. */
   readonly changes: readonly Consequence[];
   /** Why nodes stay unclean, so that nothing takes over from them. */
   readonly unfenced: readonly NodeGap[];
   /** The CIB when nothing is left to do. */
   readonly doc: CibDoc;
+  readonly status: ClusterStatus;
 }
 
 function goingOn(node: NodeName): NodeStanding {
@@ -54,30 +65,33 @@ function goingOn(node: NodeName): NodeStanding {
 }
 
 /** Returns what the controller of these nodes gives to its scheduler. */
-function inputOf(question: SideQuestion): CibDoc {
+function inputOf(question: SideQuestion): LostSide & { readonly cib: CibDoc } {
   const { now, lost, standby, operations, controller, isQuorate } = question;
   let { doc } = inject(question.doc, { ...NO_INJECTIONS, operations }, asLocal(now).now);
   for (const name of lost) doc = applyLoss(doc, nodeNamed(doc, name), false);
+  for (const name of question.off ?? []) doc = applyOff(doc, nodeNamed(doc, name));
   for (const name of standby) doc = withTransient(doc, nodeNamed(doc, name), "standby", "on");
   const settings = new Settings({ doc, instant: () => asLocal(now) });
   const { stopsWithoutQuorum, hasStateless } = settings.options;
   const mayGoOn = !stopsWithoutQuorum || !question.isQuorumUnique;
   // Its stateless services then stay where they are, unless fencing ends that.
   const isHeld = hasStateless && mayGoOn && !settings.configured.status.fencingPossible;
-  return schedulerInput(doc, {
+  const { cib } = schedulerInput(doc, {
     settings,
     standings: isHeld ? lost.map((name) => goingOn(nodeNamed(doc, name))) : [],
     controllerId: nodeNamed(doc, controller).id,
     quorate: isQuorate,
     mayFenceItself: true,
     hasWatchdog: settings.options.haveWatchdog,
-  }).cib;
+  });
+  return { cib, lostMayGoOn: mayGoOn, isStatelessHeld: isHeld };
 }
 
 /** Returns what these nodes do, plan after plan, until nothing is left to do. */
 export function outcomeOf(question: SideQuestion): SideOutcome {
-  const status = readStatus(inputOf(question), question.now);
-  const fencers = new Fencers(status);
+  const { cib, ...lostSide } = inputOf(question);
+  const status = readStatus(cib, question.now);
+  const fencers = workingFencers(status);
   const present = fencers.members.filter(
     ({ name, online }) => online && !question.lost.includes(name),
   );
@@ -107,6 +121,12 @@ export function outcomeOf(question: SideQuestion): SideOutcome {
     );
     return { ...execution, doc: agents.withScores(execution.doc, starting) };
   };
-  const { doc } = atRest(status, { execute }).cib;
-  return { changes: story.changes, unfenced: [...unfenced.values()], doc };
+  const after = atRest(status, { execute });
+  return {
+    changes: story.changes,
+    unfenced: [...unfenced.values()],
+    doc: after.cib.doc,
+    status: after,
+    ...lostSide,
+  };
 }

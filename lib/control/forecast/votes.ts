@@ -24,6 +24,8 @@ export interface VoteFacts {
   readonly tieBreaker: ChosenNode | undefined;
   readonly isLastManStanding: boolean;
   readonly device?: DeviceFacts | undefined;
+  /** The members that have a quorum device configured, and do not get its vote now. */
+  readonly withoutDevice?: readonly string[];
 }
 
 export interface SideVotes {
@@ -32,13 +34,14 @@ export interface SideVotes {
   readonly isQuorate: boolean;
 }
 
-/** Returns the votes that the quorum device gives to one side of a split. Both sides reach it. */
+/** Returns the votes that the quorum device gives to one side of a split. */
 function deviceVotes(
-  { device, nodes }: VoteFacts,
+  { device, nodes, withoutDevice = [] }: VoteFacts,
   side: readonly string[],
   others: readonly string[],
 ): number {
-  if (device === undefined) return 0;
+  const isConnected = (name: string): boolean => !withoutDevice.includes(name);
+  if (device === undefined || !side.every(isConnected)) return 0;
   const { algorithm, tieBreaker, votes } = device;
   const idsOf = (names: readonly string[]) => names.flatMap((name) => nodes.get(name)?.id ?? []);
   const part = (names: readonly string[], seq: number) => {
@@ -56,7 +59,7 @@ function deviceVotes(
   };
   const chosen = choose(
     algorithm,
-    [...part(side, 1), ...part(others, 2)],
+    [...part(side, 1), ...part(others.filter(isConnected), 2)],
     idsOf([...nodes.keys()]),
   );
   return idsOf(side).some((id) => chosen?.nodes.includes(id)) ? votes : 0;

@@ -38,6 +38,7 @@ import { onSignals, onUncaught } from "../../runtime/signals.ts";
 import { UserDirectory } from "../../runtime/user-directory.ts";
 import { zoneOffset } from "../../runtime/zone.ts";
 import { IpcError, type IpcTransport } from "../../wire/ipc/transport.ts";
+import { ForecastRunner } from "./forecast-runner.ts";
 import { HistoryFiles } from "./history-files.ts";
 import { readHistory } from "./history-reader.ts";
 import { findInputs, InputKeeper } from "./input-files.ts";
@@ -149,6 +150,7 @@ class Manager {
   private readonly inputs = new InputKeeper(INPUT_FOLDER);
   private readonly server: IpcServer;
   private readonly scheduler: ScheduleRunner;
+  private readonly forecasts: ForecastRunner;
   private readonly agents: AgentRunner;
   private readonly watchers: Watchers;
   private readonly guards: UnitGuards;
@@ -200,6 +202,7 @@ class Manager {
     });
     offerCibAsFile(this.server, warn);
     this.scheduler = new ScheduleRunner(post);
+    this.forecasts = new ForecastRunner(ipc, post, warn);
     this.agents = new AgentRunner(post, agentDefaults(env, options.tools), records);
     this.watchers = new Watchers(post, warn);
     this.guards = new UnitGuards(this.core.replica.context, this.agents.units, log);
@@ -257,6 +260,7 @@ class Manager {
       "remote-send": (effect) => remotes.send(effect),
       "remote-close": (effect) => remotes.close(effect),
       alert: (effect) => this.alert(effect),
+      forecast: (effect) => void this.forecasts.run(effect),
       "shutdown-waits": ({ reason }) => ring.showShutdownReason(reason),
       handover: ({ text }) => this.records.handOver(text),
       "ring-access": ({ isOpen }) => ring.setAccess(isOpen),
@@ -362,6 +366,7 @@ class Manager {
     this.server.close();
     this.directory.close();
     this.scheduler.close();
+    this.forecasts.close();
     this.ring.close();
   }
 }

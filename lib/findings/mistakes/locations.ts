@@ -74,6 +74,18 @@ export function isMeantToStayDown(survey: ConfigSurvey, service: ConfiguredServi
   return isPinned && !isServing(survey, service) && hasCounterpart(survey, service);
 }
 
+/** Returns whether the configuration leaves a service, or its primary, no second node. */
+export function isForOneNode(survey: ConfigSurvey, service: ConfiguredService): boolean {
+  if (survey.members.length < 2 || givesWay(survey, service)) return true;
+  const bans = survey
+    .locationsOf(service)
+    .filter((one) => one.role === Role.promoted && survey.isSteady(one))
+    .flatMap(({ nodes }) =>
+      nodes.flatMap(({ node, score }) => (score > -INFINITY ? [] : node.name)),
+    );
+  return reachOf(survey, service).nodes.filter(({ name }) => !bans.includes(name)).length < 2;
+}
+
 const isUnlocated = (survey: ConfigSurvey, service: ConfiguredService): boolean =>
   !survey.status.options.symmetric && survey.locationsOf(service).length === 0;
 

@@ -24,19 +24,6 @@ import { localName } from "../../tools/host/local-name.ts";
 import type { Sight } from "../events.ts";
 import type { QuorumOutlook } from "../obstacles.ts";
 
-async function quorumWithout(
-  session: Session,
-  status: ClusterStatus,
-  name: string,
-): Promise<QuorumOutlook> {
-  // The quorum device counts if it votes for the first node, so that is one which stays.
-  const nodes = status.nodes
-    .filter(({ isRemote }) => !isRemote)
-    .toSorted((a, b) => Number(b.online && b.name !== name) - Number(a.online && a.name !== name));
-  const { votes, members } = await ringKnowledge(session, nodes);
-  return quorumOutlook(votes, members, name);
-}
-
 export function quorumOutlook(
   votes: VoteFacts,
   members: readonly string[],
@@ -127,10 +114,10 @@ export class HostObserver {
       this.complaints.set(step, await complaintsOn(ports.agents, status, own!));
       return await this.look();
     }
-    const [quorum, unwritten] = [
-      await quorumWithout(session, status, node),
-      await unwrittenAttributes(session, status),
-    ];
+    const voters = status.nodes.filter(({ isRemote }) => !isRemote);
+    const ring = await ringKnowledge(session, voters);
+    const quorum = quorumOutlook(ring.votes, ring.members, node);
+    const unwritten = await unwrittenAttributes(session, status);
     const device = quorum === "kept" ? undefined : await askDeviceState(session.ipc);
     return {
       doc,
@@ -138,6 +125,7 @@ export class HostObserver {
       node,
       controller,
       quorum,
+      ring,
       deviceTrouble: missingVote(status, device)?.what,
       unwritten,
       complaints: this.complaints.get(step),

@@ -300,7 +300,7 @@ function noNode(inquiry: Inquiry, leaf: ResourceState): Obstacle[] {
 }
 
 /** Returns what makes one node able to run the resource: one that is up, if possible, and with as few steps as possible. */
-function easiest(nodes: readonly NodeExplanation[]): readonly Remedy[] {
+export function easiest(nodes: readonly NodeExplanation[]): readonly Remedy[] {
   const effort = ({ decision, remedies }: NodeExplanation): number => {
     const isDown = decision.kind === "node" && decision.state !== "standby";
     const isByHand = remedies.some((one) => one.command === undefined);

@@ -1,5 +1,6 @@
 /** Who can fence whom, by the fencer's own rules. A device whose agent would have to be asked counts as able. */
 
+import { INFINITY } from "../../base/score.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import { childrenOf, withAttrs, withChildren } from "../../base/xml/node.ts";
 import type { CibDoc } from "../cib/document.ts";
@@ -9,6 +10,7 @@ import { Device } from "../manager/fencer/device.ts";
 import { devicesUsableBy } from "../manager/fencer/devices.ts";
 import { levelsOf, neverLeads } from "../manager/fencer/topology.ts";
 import { testedAttributes } from "../rules/tested-attributes.ts";
+import { leafFailCount } from "../status/failcounts.ts";
 import { isDeviceStopped } from "../status/fencing-setup.ts";
 import { contextOf } from "../status/nvsets.ts";
 import { hasSelfFencing } from "../status/option-values.ts";
@@ -156,4 +158,17 @@ export class Fencers {
         !isGuest && name !== member && this.gapOf(name, rest) && !this.gapOf(name, among),
     );
   }
+}
+
+/** Returns who can fence whom, without a device on a node where it has failed too often to run. */
+export function workingFencers(status: ClusterStatus): Fencers {
+  return new Fencers(status, (device, by) =>
+    status.failures.some(
+      ({ resource, node }) =>
+        resource.name === device &&
+        node === by &&
+        leafFailCount(status, node, resource, true).count >=
+          (resource.migrationThreshold || INFINITY),
+    ),
+  );
 }

@@ -12,24 +12,29 @@ import { parseTimeoutMs } from "../../base/time/interval.ts";
 import { formatTime } from "../../base/time/pattern.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, child, childrenOf, idOf, type XmlElement } from "../../base/xml/node.ts";
-import { type CibDoc, sectionOf } from "../cib/document.ts";
+import { type CibDoc, sectionOf, versionText } from "../cib/document.ts";
 import { mentions, SELECT_SERVICES } from "../cib/meta.ts";
 import { resultName } from "../ocf/result-names.ts";
 import { unpackBlocks } from "../rules/nvset.ts";
 import type { RuleContext } from "../rules/rule.ts";
 import { OpStatus } from "../status/history.ts";
+import { reportedHolds } from "../status/holds.ts";
 import { statusAt } from "../status/status.ts";
+import type { ForecastEvent } from "./api.ts";
 import type { Context } from "./context.ts";
 import { endSentence, type FencingOperation, OperationState } from "./fencer/operations.ts";
 import type { Membership } from "./membership.ts";
 import { type AgentOperation, type Outcome, probes } from "./operations/history.ts";
 import { ServiceNews } from "./service-news.ts";
 import { entriesIn, type NodeName, transientAttributes } from "./status-section.ts";
+import { TakeoverNews } from "./takeover-news.ts";
 
-export type AlertKind = "node" | "fencing" | "resource" | "attribute" | "service";
+export type AlertKind = "node" | "fencing" | "resource" | "attribute" | "service" | "takeover";
 
 /** How often a busy cluster's status is read for them. */
 const SERVICES_MS = 1000;
+/** How often the controller asks whether they could be taken over. */
+const TAKEOVERS_MS = 10_000;
 const TIMEOUT_MS = 30_000;
 const TIMESTAMP = "%H:%M:%S.%06N";
 const BY_DEFAULT: readonly AlertKind[] = ["node", "fencing", "resource"];
@@ -86,7 +91,11 @@ export function alertCalls(doc: CibDoc, time: LocalInstant): readonly AlertCall[
       const owners = recipient === undefined ? [alert] : [alert, recipient];
       const meta = Object.assign({}, ...owners.map((o) => pairsOf(o, "meta_attributes", context)));
       if (!isTrue(meta["enabled"], true)) return [];
-      const services = isTrue(meta[SELECT_SERVICES]) && ["service", ...(select ? kinds : [])];
+      const services = isTrue(meta[SELECT_SERVICES]) && [
+        "service",
+        "takeover",
+        ...(select ? kinds : []),
+      ];
       return {
         id: idOf(alert),
         recipientId: recipient ? idOf(recipient) : "",
@@ -111,10 +120,12 @@ export class Alerts {
 
   private news: ServiceNews | undefined;
   private isLookDue = false;
+  private takeovers: TakeoverNews | undefined;
 
   constructor(
     private readonly context: Context,
     private readonly membership: Pick<Membership, "isController" | "isSynchronised">,
+    private readonly isAtRest: () => boolean,
   ) {}
 
   /** The CIB has changed. Each member follows the services, because the controller can be lost with one. */
@@ -133,11 +144,32 @@ export class Alerts {
     const { context, membership } = this;
     this.isLookDue = false;
     this.news ??= new ServiceNews();
+    if (this.takeovers === undefined) this.lookAtTakeovers();
     const events = membership.isSynchronised
       ? this.news.see(context.now, statusAt(context.doc.root, context.instant()))
       : [];
     for (const event of membership.isController ? events : []) this.run("service", { ...event });
     if (this.news.isWaiting || !membership.isSynchronised) this.cibChanged();
+  }
+
+  private lookAtTakeovers(): void {
+    const { context, membership } = this;
+    this.takeovers = this.news && (this.takeovers ?? new TakeoverNews());
+    if (this.takeovers === undefined) return;
+    context.after("takeover-alerts", TAKEOVERS_MS, () => this.lookAtTakeovers());
+    if (!membership.isController) this.takeovers = new TakeoverNews();
+    else if (membership.isSynchronised && this.isAtRest()) {
+      const { version, root } = context.doc;
+      const state = [versionText(version), this.present, ...reportedHolds(root).values()].join(" ");
+      const voters = context.reported?.votes?.map(([nodeId]) => nodeId) ?? [];
+      context.effect({ kind: "forecast", state, voters });
+    }
+  }
+
+  /** These alerts have a kind of their own, so that no script for services takes them for outages. */
+  forecastDone({ services }: ForecastEvent): void {
+    if (!this.membership.isController) return;
+    for (const event of this.takeovers?.see(services) ?? []) this.run("takeover", { ...event });
   }
 
   private run(kind: AlertKind, facts: Readonly<Record<string, string | number>>): void {

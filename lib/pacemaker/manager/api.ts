@@ -10,6 +10,7 @@ import type { XmlElement } from "../../base/xml/node.ts";
 import type { Boot } from "../../wire/cmap.ts";
 import type { FrontDoorEffect, FrontDoorEvent } from "../../wire/ipc/front-door.ts";
 import type { RingSeq } from "../../wire/ring-seq.ts";
+import type { TakeoverReport } from "../../wire/takeover-report.ts";
 import type { CibDoc } from "../cib/document.ts";
 import type { HistoryEntry } from "../history/record.ts";
 import type { ScheduleOptions, ScheduleResult } from "../scheduler/api.ts";
@@ -201,6 +202,7 @@ export type PacemakerdEvent =
   | RemoteEvent
   | ComputedEvent
   | ComputeFailedEvent
+  | ForecastEvent
   | PersistFailedEvent
   | HistoryReadEvent
   | FrontDoorEvent
@@ -269,6 +271,19 @@ export interface EndProcessesEffect {
   readonly agent: string;
   /** PID files of the agent. */
   readonly pidFiles: readonly string[];
+}
+
+/** Find out which services could be taken over. `forecast-done` follows, unless that fails. */
+export interface ForecastEffect {
+  readonly kind: "forecast";
+  /** It changes whenever the CIB or the members do. */
+  readonly state: string;
+  /** The members whose votes corosync counts. */
+  readonly voters: readonly number[];
+}
+
+export interface ForecastEvent extends Pick<TakeoverReport, "services"> {
+  readonly kind: "forecast-done";
 }
 
 /** Run an alert's program; nothing waits for it. */
@@ -354,6 +369,7 @@ export type PacemakerdEffect =
   | EndProcessesEffect
   | RemoteEffect
   | AlertEffect
+  | ForecastEffect
   | ShutdownWaitsEffect
   | RecordEffect
   | ReadHistoryEffect

@@ -71,6 +71,9 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
       case "compute-failed":
         replica.controller.computation.failed(event.id, event.reason);
         return;
+      case "forecast-done":
+        replica.alerts.forecastDone(event);
+        return;
       case "history-read":
         replica.door.cib.historyRead(event);
         return;

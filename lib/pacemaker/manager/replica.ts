@@ -137,7 +137,7 @@ export class Replica {
     });
     this.controller = new Controller(this);
     this.departure = new Departure(context, membership, this.controller);
-    this.alerts = new Alerts(context, membership);
+    this.alerts = new Alerts(context, membership, () => this.controller.isIdle);
     this.remotes = new Remotes(this, (node) => executorPort(this, node));
     this.returning = new ReturningHosts(this);
     this.executor = new Executor(executorPort(this), config.interrupted);

@@ -5,15 +5,14 @@ import { isTrue } from "../../base/truth.ts";
 import { attr } from "../../base/xml/node.ts";
 import { CAUSE } from "../cib/causes.ts";
 import {
+  allServices,
   isCloned,
   newestFailure,
-  runsAgent,
   serviceHealth,
-  serviceOf,
   whyUnfit,
 } from "../status/services.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../status/state.ts";
-import { leavesOf, topOf } from "../status/tree.ts";
+import { rootOf } from "../status/tree.ts";
 
 /** A shorter move or restart is not reported as an outage. */
 const DOWN_MS = 10_000;
@@ -40,17 +39,6 @@ interface FollowedService {
   since: Millis;
   /** What was last wrong with it. */
   cause: string | undefined;
-}
-
-/** Groups, clones and single resources count as services too. */
-function allServices(status: ClusterStatus): ReadonlyMap<string, readonly ResourceState[]> {
-  const isHelper = (leaf: ResourceState): boolean =>
-    leaf.removed || leaf.fenceDevice || runsAgent(leaf, "ocf:quorate:Hook");
-  const leaves = status.resources.filter(({ bundle }) => !bundle).flatMap((one) => leavesOf(one));
-  return Map.groupBy(
-    leaves.filter((leaf) => serviceOf(leaf) ?? !isHelper(leaf)),
-    (leaf) => serviceOf(leaf) ?? topOf(leaf).name,
-  );
 }
 
 /**
@@ -92,6 +80,8 @@ export class ServiceNews {
     const [before, events]: [typeof this.followed, ServiceReport[]] = [this.followed, []];
     this.followed = new Map();
     for (const [rsc, parts] of allServices(status)) {
+      // The parts of a bundle are on several nodes, which `serviceHealth` takes for an outage.
+      if (parts.some((part) => rootOf(part).bundle)) continue;
       const { condition, node = "", cause } = serviceHealth(status, parts);
       const isUp = condition === "healthy" || condition === "degraded";
       const otherwise = condition === "stopped" || condition === "stopping" ? "stopped" : "down";

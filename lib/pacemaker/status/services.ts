@@ -11,7 +11,7 @@ import { FITNESS_AGENT } from "../cib/service-agents.ts";
 import { targetRoleOf } from "./resources.ts";
 import { Role } from "./roles.ts";
 import type { ClusterStatus, FailedOperation, NodeState, ResourceState } from "./state.ts";
-import { leavesOf, topOf } from "./tree.ts";
+import { leavesOf, rootOf, topOf } from "./tree.ts";
 
 export function runsAgent({ config }: ResourceState, agent: string): boolean {
   return (
@@ -38,6 +38,35 @@ export function addedServices(status: ClusterStatus): readonly string[] {
 /** Returns the primitives of a service, with each instance of those that are cloned. */
 export function serviceParts(status: ClusterStatus, name: string): readonly ResourceState[] {
   return byService(status).get(name) ?? [];
+}
+
+/** Returns the primitives by service. Groups, clones, bundles and single resources count too. */
+export const allServices = memoized(
+  ({ resources }: ClusterStatus): ReadonlyMap<string, readonly ResourceState[]> => {
+    const isHelper = (leaf: ResourceState): boolean =>
+      leaf.removed || leaf.fenceDevice || runsAgent(leaf, "ocf:quorate:Hook");
+    return Map.groupBy(
+      resources.flatMap(leavesOf).filter((leaf) => serviceOf(leaf) ?? !isHelper(leaf)),
+      (leaf) => serviceOf(leaf) ?? rootOf(leaf).name,
+    );
+  },
+);
+
+/** Returns whether a primitive or an instance runs, so that clients can use it. */
+export function serves(leaf: ResourceState): boolean {
+  const { active, removed, failed, failureIgnored, startPending, pendingAction } = leaf;
+  if (removed || (failed && !failureIgnored)) return false;
+  return active.some(({ unclean }) => !unclean) && !startPending && pendingAction !== "stop";
+}
+
+/** Returns the names of what serves clients. One instance of a clone or a bundle is enough. */
+export function rolesServed(leaves: readonly ResourceState[]): ReadonlySet<string> {
+  return new Set(
+    leaves.filter(serves).flatMap((leaf) => {
+      const { name } = rootOf(leaf).variant === "bundle" ? rootOf(leaf) : leaf;
+      return leaf.role === Role.promoted ? [name, `the primary of ${name}`] : [name];
+    }),
+  );
 }
 
 export const isCloned = (part: ResourceState): boolean => topOf(part).variant === "clone";
@@ -84,16 +113,8 @@ function lackingOn(
   parts: readonly ResourceState[],
   node: NodeState | undefined,
 ): readonly ResourceState[] {
-  const works = ({
-    active,
-    failed,
-    failureIgnored,
-    startPending,
-    pendingAction,
-  }: ResourceState): boolean =>
-    active.length === 1 &&
-    active[0] === node &&
-    !((failed && !failureIgnored) || startPending || pendingAction === "stop");
+  const works = (part: ResourceState): boolean =>
+    part.active.length === 1 && part.active[0] === node && serves(part);
   const working = new Set(parts.filter(works).map(({ name }) => name));
   return parts.filter((part) => !working.has(part.name) && !isWatcher(part));
 }
@@ -232,6 +253,15 @@ export function serviceHealth(
     node: node?.name,
     cause: whyDown(status, parts, first),
   };
+}
+
+/** Returns the condition to show. No monitor runs in maintenance, so nobody knows it is healthy. */
+export function shownCondition(
+  { condition }: ServiceHealth,
+  parts: readonly ResourceState[],
+): ServiceHealth["condition"] | "maintenance" {
+  const isUnwatched = parts.some((part) => part.maintenance && !isCloned(part));
+  return condition === "healthy" && isUnwatched ? "maintenance" : condition;
 }
 
 /** Returns the state of a service as a sentence without its full stop. */

@@ -5,9 +5,17 @@ import { maskText } from "../../base/secrets.ts";
 import { visibleText } from "../../base/visible-text.ts";
 import { outputFormat, printWarnings } from "../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../cli/tool.ts";
-import { currentCib } from "../../client/cib-source.ts";
+import { cibFileFromEnvironment, currentCib } from "../../client/cib-source.ts";
 import { NO_QUORUM } from "../../control/change/review.ts";
+import {
+  type JudgedSurvival,
+  judgedSurvival,
+  liveLossFacts,
+  type SurvivalJson,
+  survivalJson,
+} from "../../control/command/live-survival.ts";
 import { statusIn } from "../../control/command/status-in.ts";
+import { survivalFindings } from "../../control/command/survival-findings.ts";
 import { ADDRESSES_AGENT, addressesIn, withPrefix } from "../../pacemaker/cib/service-agents.ts";
 import { speaksForCluster } from "../../pacemaker/status/holds.ts";
 import { contextOf } from "../../pacemaker/status/nvsets.ts";
@@ -21,6 +29,7 @@ import {
   serviceHealth,
   serviceOf,
   serviceParts,
+  shownCondition,
   whyUnfit,
 } from "../../pacemaker/status/services.ts";
 import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
@@ -28,7 +37,8 @@ import { ServiceInCluster } from "./cluster.ts";
 import type { ServiceArgs } from "./options.ts";
 import { refuseOtherOptions } from "./options.ts";
 
-interface ListedService extends ServiceHealth {
+interface ListedService extends Omit<ServiceHealth, "condition"> {
+  readonly condition: ReturnType<typeof shownCondition>;
   readonly name: string;
   readonly isManaged: boolean;
   readonly addresses: readonly string[];
@@ -37,9 +47,16 @@ interface ListedService extends ServiceHealth {
   /** By node, why it could not take the service over well. */
   readonly unfit: Readonly<Record<string, string>>;
   readonly isOfEarlierRelease: boolean;
+  /** Whether it would run again if its node were lost; undefined if it does not run. */
+  readonly survival: SurvivalJson | undefined;
 }
 
-function listed(status: ClusterStatus, name: string): ListedService {
+function listed(
+  status: ClusterStatus,
+  name: string,
+  answers: readonly JudgedSurvival[],
+): ListedService {
+  const answer = answers.find(({ service }) => service === name);
   const parts = serviceParts(status, name);
   const health = serviceHealth(status, parts);
   const primitives = [...new Map(parts.map((part) => [part.name, part])).values()];
@@ -57,6 +74,7 @@ function listed(status: ClusterStatus, name: string): ListedService {
   return {
     name,
     ...health,
+    condition: shownCondition(health, parts),
     isManaged: parts.every((part) => part.managed || isCloned(part)),
     addresses: parameters.flatMap(addressesIn).map(withPrefix),
     units: primitives.flatMap(({ standard, config }) =>
@@ -71,13 +89,16 @@ function listed(status: ClusterStatus, name: string): ListedService {
     isOfEarlierRelease: parts.some(
       (part) => part.name === `${name}-address` && !runsAgent(part, ADDRESSES_AGENT),
     ),
+    survival: answer && survivalJson(answer),
   };
 }
 
 function notesOn(service: ListedService): readonly string[] {
-  const { name, cause, unfit, isManaged, isOfEarlierRelease } = service;
+  const { name, cause, unfit, isManaged, isOfEarlierRelease, condition } = service;
   return [
-    ...(cause === undefined ? [] : [healthText(name, service)]),
+    ...(cause === undefined || condition === "maintenance"
+      ? []
+      : [healthText(name, { ...service, condition })]),
     ...Object.entries(unfit).map(
       ([node, why]) => `${name}: ${node} was not fit when it was last tried: ${why}`,
     ),
@@ -124,11 +145,17 @@ export async function listServices(args: ServiceArgs, session: Session): Promise
   const doc = await currentCib(session);
   const status = statusIn(session, doc);
   for (const name of args._) new ServiceInCluster(session, [name]).partsIn(doc);
+  const isLive = cibFileFromEnvironment(session) === undefined && addedServices(status).length > 0;
+  const answers = judgedSurvival(status, isLive ? await liveLossFacts(session, status) : undefined);
   const services = (args._.length > 0 ? args._ : addedServices(status)).map((name) =>
-    listed(status, name),
+    listed(status, name, answers),
   );
   if (!speaksForCluster(status))
     printWarnings(session, `warning: ${NO_QUORUM}, and does not know what the others run\n`);
+  const shown = answers.filter(({ service }) => services.some(({ name }) => name === service));
+  // Scripts look for the names of services and nodes in the standard output.
+  for (const { level, what } of format === "json" ? [] : survivalFindings(shown))
+    printWarnings(session, `${level}: ${visibleText(what)}; see "quorate check state"\n`);
   return {
     exit: Exit.ok,
     out:

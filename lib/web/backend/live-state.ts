@@ -8,6 +8,8 @@ import { sameXml } from "../../base/xml/diff.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
 import { ManagerError } from "../../client/pacemaker.ts";
+import { survivalJson } from "../../control/command/live-survival.ts";
+import { isAlarming, survivalFindings } from "../../control/command/survival-findings.ts";
 import { clusterInstant } from "../../host/local-time.ts";
 import {
   aclsEnabled,
@@ -32,6 +34,7 @@ import { snapshotChange } from "../snapshot.ts";
 import { Glance } from "./glance.ts";
 import { RecentHistory } from "./recent-history.ts";
 import type { RingWatcher } from "./ring-facts.ts";
+import { SurvivalWatcher } from "./survival-watcher.ts";
 
 /** Each page gets the time in this interval, as a sign of life. It takes the cluster for lost after two missing ones. */
 const HEARTBEAT_MS = 2000;
@@ -76,6 +79,7 @@ class Follower {
   private readonly history: RecentHistory | undefined;
   private readonly ring: RingWatcher | undefined;
   private readonly glance: Glance;
+  private readonly survival: SurvivalWatcher | undefined;
   private first: Promise<Snapshot> | undefined;
   /** What the pages show. */
   private shown: Snapshot | undefined;
@@ -106,6 +110,7 @@ class Follower {
     this.ring = seesAll ? ring : undefined;
     this.name = name;
     this.send = send;
+    this.survival = seesAll ? new SurvivalWatcher(session) : undefined;
     this.glance = new Glance(session);
     this.history = seesAll ? new RecentHistory(session) : undefined;
   }
@@ -166,7 +171,8 @@ class Follower {
       const isChanged = await cib.changed(HEARTBEAT_MS);
       const isDue = this.session.now() - this.readAt >= REFRESH_MS;
       // Entries of the history can be a little later than the change that they are about.
-      if (isChanged || isDue || !isSettled) isSettled = !(await this.update(cib, !isChanged));
+      if (isChanged || isDue || !isSettled)
+        isSettled = !(await this.update(cib, !isChanged)) && !isChanged;
       this.tell("time", { at: this.session.clusterTime() * 1000 });
     }
   }
@@ -219,7 +225,10 @@ class Follower {
     const entries = isReader ? recorded.map(withoutCause) : recorded;
     const at = session.clusterTime() * 1000;
     const ring = await this.ring?.facts();
-    const findings = await this.glance.findings(status, ring?.device);
+    const answers = (await this.survival?.current(status, hasTime)) ?? [];
+    const survivals = answers.map((one) => ({ id: one.service, ...survivalJson(one) }));
+    const risks = survivalFindings(answers.filter((one) => isAlarming(status, one)));
+    const findings = [...(await this.glance.findings(status, ring?.device)), ...risks];
     const present = clusterSnapshot({
       status,
       entries,
@@ -235,23 +244,24 @@ class Follower {
             votesExpected: ring.quorum.expected,
           }),
     });
-    const outlooks = ring === undefined ? [] : await this.outlooks(present, status, hasTime);
-    const snapshot = { ...present, outlooks };
+    const isQuiet = ring !== undefined && present.concerns.length <= risks.length;
+    const outlooks = isQuiet ? await this.outlooks({ ...present, survivals }, status, hasTime) : [];
+    const snapshot = { ...present, outlooks, survivals };
     this.known = { snapshot, at };
     return snapshot;
   }
 
   /** Returns what could happen next. This is only worth its time if all is well, and only once for each state. */
   private async outlooks(
-    { cluster, resources, concerns }: Snapshot,
+    { cluster, resources, survivals }: Snapshot,
     status: ClusterStatus,
     hasTime: boolean,
   ): Promise<readonly Outlook[]> {
-    if (concerns.length > 0) return [];
     const state = JSON.stringify([
       cluster.version,
       cluster.votesPresent,
       cluster.votesNeeded,
+      survivals,
       resources.map(({ cells }) => cells),
     ]);
     if (hasTime && this.foreseen.state !== state) {

@@ -1,6 +1,7 @@
 /** Answers Prometheus. Nearly everything comes from state that is kept in memory, and no program is started. */
 
 import type { Session } from "../../cli/tool.ts";
+import { isAlarming } from "../../control/command/survival-findings.ts";
 import { alertFindings, bareFacts } from "../../findings/selections.ts";
 import type { QuorumDeviceState } from "../../pacemaker/status/quorum-device.ts";
 import { corosyncMetrics, pacemakerMetrics, scrapeMetrics } from "../metrics/exporter-metrics.ts";
@@ -17,6 +18,7 @@ import {
 } from "../metrics/quorate-metrics.ts";
 import { standbyMetrics } from "../metrics/standby-metrics.ts";
 import { storageMetrics } from "../metrics/storage-metrics.ts";
+import { survivalMetrics } from "../metrics/survival-metrics.ts";
 import type { MonitoredState } from "./monitor.ts";
 import type { RouteHandler } from "./route-handler.ts";
 import { lastStandbyResult } from "./standby-result.ts";
@@ -59,6 +61,11 @@ export const answerMetrics: RouteHandler = async ({ monitor, request, session })
   const names = members.map(({ name }) => name);
   const storage = storageMetrics(request.storage ?? {});
   const metrics = [
+    ...(state && trouble === undefined
+      ? survivalMetrics(await monitor.survival.current(state.status), (one) =>
+          isAlarming(state.status, one),
+        )
+      : []),
     ...(ring === undefined ? [] : [...corosyncMetrics(ring), ...ringMetrics(ring)]),
     ...historyMetrics(tally, names, session.clusterTime() * 1000),
     missMetric(tally, state?.view),

@@ -17,6 +17,7 @@ import { localName } from "../../tools/host/local-name.ts";
 import { type MonitoredCib, openMonitoredCib } from "../../tools/monitor/monitored-cib.ts";
 import { HistoryFollower } from "./history-follower.ts";
 import { RingWatcher } from "./ring-facts.ts";
+import { SurvivalWatcher } from "./survival-watcher.ts";
 
 /** How often the manager is asked without a change, to see whether it still answers. */
 const CHECK_MS = 1000;
@@ -50,6 +51,7 @@ const sameAttributes = (one: CibDoc, other: CibDoc): boolean =>
 
 export class Monitor {
   readonly ring: RingWatcher;
+  readonly survival: SurvivalWatcher;
   readonly past: HistoryFollower;
   /** Resolves when it is time to call `cluster` again. */
   outdated: Promise<void> = Promise.resolve();
@@ -62,6 +64,7 @@ export class Monitor {
   constructor(session: Session) {
     this.session = session;
     this.ring = new RingWatcher(session);
+    this.survival = new SurvivalWatcher(session);
     this.past = new HistoryFollower(session);
   }
 

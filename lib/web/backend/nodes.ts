@@ -3,10 +3,9 @@
 import { listText } from "../../base/list-text.ts";
 import { table } from "../../base/table.ts";
 import { VERSION } from "../../base/version.ts";
-import { collectFacts, withTriedAdvice } from "../../check/command/check.ts";
+import { allFindings, collectFacts, withTriedAdvice } from "../../check/command/check.ts";
 import { byAcknowledgement } from "../../findings/acknowledged.ts";
 import { versionsOf } from "../../findings/facts.ts";
-import { findings } from "../../findings/findings.ts";
 import type { StandbyResult } from "../../wire/standby-facts.ts";
 import { ago } from "../ages.ts";
 import { nodesReport } from "../nodes/report.ts";
@@ -67,7 +66,7 @@ export const answerCheck: RouteHandler = async (context) => {
     reader: context.session,
   });
   const { facts, unchecked } = collected;
-  const { open } = byAcknowledgement(facts.cluster?.root, findings(facts));
+  const { open } = byAcknowledgement(facts.cluster?.root, allFindings(collected));
   const { snapshot } = await context.live.current(context.request.user);
   const concerns = (await withTriedAdvice(session, collected, open)).map((finding) =>
     withNodeTitle(findingConcern(finding), snapshot),

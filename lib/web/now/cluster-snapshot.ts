@@ -150,6 +150,7 @@ export function clusterSnapshot(facts: SnapshotFacts): Snapshot {
       new Map(resources.map(({ id, service = id }) => [id, service])),
     ),
     outlooks: [],
+    survivals: [],
   };
 }
 
@@ -159,6 +160,7 @@ const NOTHING: Omit<Snapshot, "cluster"> = {
   concerns: [],
   moments: [],
   outlooks: [],
+  survivals: [],
 };
 
 /**
@@ -193,5 +195,5 @@ export function silentSnapshot(
     text: "The cluster manager is stopped, or has crashed. Services may still be running.",
     advice: [start, { command: "crm_mon -1", note: "On another node, to see the present state:" }],
   };
-  return { ...(last ?? NOTHING), cluster, concerns: [concern] };
+  return { ...(last ?? NOTHING), cluster, concerns: [concern], survivals: [] };
 }

@@ -158,6 +158,20 @@ const outlook = record({
 });
 export type Outlook = Output<typeof outlook>;
 
+const survival = record({
+  id: text("A service, or a group, clone, bundle or resource that is part of none"),
+  node: text("The node whose loss the answer is about"),
+  answer: oneOf({ yes: "", no: "", unknown: "" }),
+  to: optional(text("Where it would run then")),
+  intent: optional(
+    oneOf({
+      "one-node": "It is configured for one node",
+      maintenance: "The obstacles end with the maintenance",
+    }),
+  ),
+  text: text("The answer with its obstacles"),
+});
+
 const nodeRow = record(nodeFields);
 export type NodeRow = Output<typeof nodeRow>;
 
@@ -168,5 +182,6 @@ export const snapshotSchema = record({
   concerns: list(concernSchema, "What needs a person"),
   moments: list(moment, "What happened in the last hour"),
   outlooks: list(outlook, "What would happen next, if all is well now"),
+  survivals: list(survival, "Whether each running service would run again if its node were lost"),
 });
 export type Snapshot = Output<typeof snapshotSchema>;

@@ -189,6 +189,14 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     where: ["fenced", /^restart/, /^off7/],
     violation: /the database is not recovered/,
   },
+  {
+    name: "the forecast counts the vote of a quorum device only where it is given",
+    file: "control/forecast/votes.ts",
+    from: "!withoutDevice.includes(name)",
+    to: "true",
+    where: ["device", /^cutdevice/, /^off7/],
+    violation: /a wrong forecast/,
+  },
 ];
 
 async function hunt({ where, violation }: TakenBack): Promise<void> {

@@ -1,5 +1,7 @@
 /** The judges of the search. */
+
 import type { Setup } from "../trial.ts";
+import { Foresight } from "./foresight.ts";
 import { Needless } from "./needless.ts";
 import { OneCopy } from "./one-copy.ts";
 import { Orders } from "./orders.ts";
@@ -7,6 +9,12 @@ import { Recovery } from "./recovery.ts";
 import { Route } from "./route.ts";
 import { TrueStatus } from "./status.ts";
 
-export const JUDGES: Setup["judges"] = [OneCopy, Orders, Needless, Recovery, Route, TrueStatus].map(
-  (Kind) => (trial) => new Kind(trial),
-);
+export const JUDGES: Setup["judges"] = [
+  OneCopy,
+  Orders,
+  Needless,
+  Recovery,
+  Route,
+  TrueStatus,
+  Foresight,
+].map((Kind) => (trial) => new Kind(trial));

@@ -1,0 +1,64 @@
+/** The forecast for the loss of one node. Each part is computed when it is first needed. */
+
+import { Inquiry } from "../../pacemaker/explain/inquiry.ts";
+import { scheduleStatus } from "../../pacemaker/scheduler/schedule.ts";
+import type { ClusterStatus } from "../../pacemaker/status/state.ts";
+import { Forecast, type WhatIfFacts } from "./forecast.ts";
+import { outcomeOf, type SideOutcome, type SideQuestion } from "./side.ts";
+import type { SideVotes } from "./votes.ts";
+
+export type LossFacts = Pick<WhatIfFacts, "votes" | "timers" | "members">;
+
+export class NodeLoss {
+  /** The votes of the nodes that are left. */
+  readonly votes: SideVotes;
+  private readonly question: SideQuestion;
+  private computed: SideOutcome | undefined;
+  private quorate: SideOutcome | undefined;
+  private traced: Inquiry | undefined;
+
+  constructor(
+    readonly before: ClusterStatus,
+    readonly facts: LossFacts,
+    readonly node: string,
+  ) {
+    const forecast = new Forecast(
+      { ...facts, doc: before.cib.doc, now: before.time, durationOf: () => undefined },
+      { dead: [node], standby: [], apart: [], failures: [], isQuorumLost: false },
+      before,
+    );
+    const rest = forecast.members.filter((name) => name !== node);
+    this.votes = forecast.votesOfSide(rest, []);
+    this.question = forecast.questionOf(rest, this.votes);
+  }
+
+  private get outcome(): SideOutcome {
+    this.computed ??= outcomeOf(this.question);
+    return this.computed;
+  }
+
+  get after(): ClusterStatus {
+    return this.outcome.status;
+  }
+
+  /** What the others would do if they kept quorum. Without it, they do not even try to fence. */
+  get withQuorum(): SideOutcome {
+    const { question } = this;
+    this.quorate ??= question.isQuorate
+      ? this.outcome
+      : outcomeOf({ ...question, isQuorate: true });
+    return this.quorate;
+  }
+
+  /** Explains the cluster as if quorum and fencing were granted, as these hide other obstacles. */
+  get inquiry(): Inquiry {
+    if (this.traced !== undefined) return this.traced;
+    const { unfenced, isStatelessHeld } = this.withQuorum;
+    const isGranted = unfenced.length === 0 && !isStatelessHeld;
+    const { status } = isGranted
+      ? this.withQuorum
+      : outcomeOf({ ...this.question, lost: [], off: [this.node], isQuorate: true });
+    this.traced = new Inquiry(scheduleStatus(status, { traceCauses: true }), {});
+    return this.traced;
+  }
+}

@@ -1,0 +1,174 @@
+/** Names all that would keep a service down after the loss of its node, and the ways out. */
+
+import { listText } from "../../base/list-text.ts";
+import { constraintScore, resourcesNamed } from "../../pacemaker/explain/explain.ts";
+import type { NodeExplanation, Obstacle, Remedy } from "../../pacemaker/explain/explanation.ts";
+import { explainNodes } from "../../pacemaker/explain/nodes.ts";
+import { easiest, obstaclesOf } from "../../pacemaker/explain/obstacles.ts";
+import { command } from "../../pacemaker/explain/remedies.ts";
+import { decisionText, obstacleText, type Wording } from "../../pacemaker/render/causes.ts";
+import { allServices, rolesServed, serves } from "../../pacemaker/status/services.ts";
+import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.ts";
+import { acceptsSplit } from "../../pacemaker/status/stateless.ts";
+import { turnOf } from "../../pacemaker/status/turns.ts";
+import type { NodeLoss } from "./node-loss.ts";
+
+export interface TakeoverObstacle {
+  readonly kind:
+    | "quorum"
+    | "fencing"
+    | "placement"
+    | "unmanaged"
+    | "unfit"
+    | "unsettled"
+    | "no-votes"
+    | "not-computed";
+  /** It does not name the service, so that all services with this obstacle have the same text. */
+  readonly text: string;
+  readonly remedies: readonly Remedy[];
+  /** It ends with maintenance that an administrator has begun. */
+  readonly isPlanned?: boolean;
+}
+
+type Parts = readonly ResourceState[];
+
+const advice = (note: string): Remedy => ({ command: undefined, note });
+
+/** Moves and last resorts are advice for after the loss, and would do harm while all runs. */
+function holdsNow({ words = [], danger }: Remedy): boolean {
+  const isMove = words[2] === "move" || (words[2] === "location" && /inf:$/.test(words[5] ?? ""));
+  return danger === undefined && !isMove;
+}
+
+/** A plain standby does not count, because nothing ends one that was forgotten. */
+function isMaintained({ nodes, now }: ClusterStatus, name: string): boolean {
+  const node = nodes.find((one) => one.name === name);
+  if (node === undefined) return false;
+  return node.maintenance || (turnOf(node, now)?.step ?? "stopped") !== "stopped";
+}
+
+export function quorumObstacles(loss: NodeLoss, parts: Parts): readonly TakeoverObstacle[] {
+  const { before, facts, votes } = loss;
+  const voters = before.nodes.filter(({ kind }) => kind === "member");
+  const isNeeded =
+    before.noQuorumPolicy !== "ignore" && parts.some(({ requires }) => requires !== "nothing");
+  if (votes.isQuorate || !isNeeded || voters.length === 1) return [];
+  const absent = voters.flatMap(({ name, online }) =>
+    online || facts.members?.includes(name) ? [] : name,
+  );
+  const { withoutDevice = [] } = facts.votes;
+  const device =
+    withoutDevice.length > 0 && `the quorum device gives no vote to ${listText(withoutDevice)}`;
+  const causes = [...absent.map((name) => `${name} is offline`), ...(device ? [device] : [])];
+  const text = "the cluster would lose its quorum";
+  if (causes.length === 0) {
+    return [{ kind: "quorum", text, remedies: [advice("add a node or a quorum device")] }];
+  }
+  const remedies = [
+    ...absent.map((name) => command(["crm", "cluster", "start"], `on ${name}`)),
+    ...(device ? [advice("see that corosync-qdevice runs there, and reaches its server")] : []),
+  ];
+  const isPlanned = absent.some((name) => isMaintained(before, name));
+  return [{ kind: "quorum", text: `${text}, because ${listText(causes)}`, remedies, isPlanned }];
+}
+
+function fencingObstacles(loss: NodeLoss, parts: Parts): readonly TakeoverObstacle[] {
+  const outcome = loss.withQuorum;
+  const isStateless = parts.every(({ stateless }) => stateless);
+  if (isStateless && (!outcome.lostMayGoOn || parts.every(acceptsSplit))) return [];
+  if (isStateless && outcome.isStatelessHeld) {
+    const text = "nothing could tell a node that is off from one that is cut off and goes on";
+    const note = "add a fence device, or make quorum decide with a third node or a quorum device";
+    return [{ kind: "fencing", text, remedies: [advice(note)] }];
+  }
+  return outcome.unfenced.map((gap) => ({
+    kind: "fencing",
+    text:
+      gap.kind === "banned"
+        ? `fencing needs ${listText(gap.devices)}, which has failed or is banned on the other nodes`
+        : `no fence device can fence ${gap.node}`,
+    remedies: (gap.kind === "banned" ? gap.devices : [undefined]).map((device) =>
+      command(device ? ["quorate", "explain", device] : ["quorate", "check", "fencing"]),
+    ),
+  }));
+}
+
+/** An alert or a page is read in any time zone, so times are given from now. */
+function wordingOf({ before }: NodeLoss): Wording {
+  const formatTime = (seconds: number): string => {
+    const minutes = Math.ceil(Math.abs(seconds - before.now) / 60);
+    return `${minutes} min ${seconds < before.now ? "ago" : "from now"}`;
+  };
+  return { scoreOf: (id) => constraintScore(before, id), formatTime };
+}
+
+/** Says for each of the other nodes why it could not run a resource. */
+function nodesObstacle(loss: NodeLoss, leaf: ResourceState): TakeoverObstacle {
+  const nodes = explainNodes(loss.inquiry, leaf).filter(({ node }) => node !== loss.node);
+  const byText = Map.groupBy(nodes, ({ decision }) =>
+    decisionText(decision, undefined, wordingOf(loss)),
+  );
+  const texts = [...byText].map(([text, same]) => {
+    const names = same.map(({ node }) => node);
+    return `${listText(names, 3)} cannot run it${text.replace(/^not possible/, "")}`;
+  });
+  const returnsSoon = ({ node }: NodeExplanation): boolean => isMaintained(loss.before, node);
+  return {
+    kind: "placement",
+    text: texts.join("; ") || "there is no other node",
+    remedies: easiest(nodes).filter(holdsNow),
+    isPlanned: nodes.some(returnsSoon),
+  };
+}
+
+/** Of the instances of a clone, one that runs can tell why it is not promoted. */
+const bestOf = (instances: Parts): ResourceState | undefined =>
+  instances.find(serves) ?? instances[0];
+
+/** Follows what a resource needs to the root cause, which it shares with others. */
+function rootCauses(
+  loss: NodeLoss,
+  leaf: ResourceState,
+  obstacle: Obstacle,
+): readonly TakeoverObstacle[] {
+  if (obstacle.kind === "no-node") return [nodesObstacle(loss, leaf)];
+  if (obstacle.kind === "needs" && obstacle.because.length > 0) {
+    const needed = bestOf(resourcesNamed(loss.inquiry.status, obstacle.chain.at(-1)!)) ?? leaf;
+    return obstacle.because.flatMap((cause) => rootCauses(loss, needed, cause));
+  }
+  if (obstacle.kind === "not-fenced") {
+    // A device could fence it, or this plan would take the node for off.
+    const text = "a node is not fenced for resources that the cluster does not manage";
+    return leaf.managed ? [{ kind: "fencing", text, remedies: [], isPlanned: true }] : [];
+  }
+  const isPlanned = obstacle.kind === "maintenance" || obstacle.kind === "unmanaged";
+  const text = obstacleText(obstacle, wordingOf(loss));
+  const remedies = obstacle.remedies.filter(holdsNow);
+  return [{ kind: isPlanned ? "unmanaged" : "placement", text, remedies, isPlanned }];
+}
+
+function ownObstacles(loss: NodeLoss, service: string, parts: Parts): readonly TakeoverObstacle[] {
+  const after = allServices(loss.inquiry.status).get(service) ?? [];
+  const served = rolesServed(after);
+  const lacking = parts.find((part) => !rolesServed([part]).isSubsetOf(served));
+  const leaf = bestOf(after.filter(({ name }) => name === lacking?.name));
+  if (leaf === undefined) return [];
+  return obstaclesOf(loss.inquiry, leaf).flatMap((obstacle) => rootCauses(loss, leaf, obstacle));
+}
+
+/** @param parts of a service that the forecast leaves down, as they are before the loss */
+export function lossObstacles(
+  loss: NodeLoss,
+  service: string,
+  parts: Parts,
+): readonly TakeoverObstacle[] {
+  const found = [
+    // If no node is left, that says more.
+    ...(loss.votes.votes > 0 ? quorumObstacles(loss, parts) : []),
+    ...fencingObstacles(loss, parts),
+    ...ownObstacles(loss, service, parts),
+  ];
+  if (found.length > 0) return found;
+  const remedies = [command(["quorate", "explain", service])];
+  return [{ kind: "placement", text: "it would wait for another resource", remedies }];
+}

@@ -1,0 +1,135 @@
+/** Would a service run again if its node were lost now, and who has to hear of it? */
+
+import { expect, test } from "bun:test";
+import { judgedSurvival } from "../../../lib/control/command/live-survival.ts";
+import { isAlarming, survivalFindings } from "../../../lib/control/command/survival-findings.ts";
+import { survivalText } from "../../../lib/control/forecast/survival.ts";
+import type { VoteFacts } from "../../../lib/control/forecast/votes.ts";
+import { remedyLines } from "../../../lib/findings/text.ts";
+import { TURN_ATTRIBUTE } from "../../../lib/pacemaker/cib/attributes.ts";
+import { TakeoverNews } from "../../../lib/pacemaker/manager/takeover-news.ts";
+import { readStatus } from "../../../lib/pacemaker/status/status.ts";
+import { cluster } from "../pacemaker/scheduler/notation.ts";
+import { NOW } from "../pacemaker/scheduler/support.ts";
+import { votesFor } from "../web/votes.ts";
+
+const TIMERS = { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 };
+const DEVICE = { votes: 1, algorithm: "ffsplit", tieBreaker: "lowest" } as const;
+const FENCED = ["nodes a b", "set stonith-enabled=true", "primitive F stonith:fence_x", "run F a"];
+const dummy = (id: string) => [`primitive ${id} ocf:pacemaker:Dummy`, `run ${id} a`];
+const PAIR = [...FENCED, ...dummy("web")];
+
+function ask(lines: readonly string[], more: Partial<VoteFacts> = {}) {
+  const status = readStatus(cluster(lines.join("\n")), NOW);
+  const names = status.nodes.map(({ name }) => name);
+  const votes = votesFor(names, { expected: 3, device: DEVICE, ...more });
+  const answers = judgedSurvival(status, { votes, timers: TIMERS });
+  return {
+    answers,
+    text: answers.map((one) => survivalText([one])).join("\n"),
+    findings: survivalFindings(answers),
+    alarms: answers.filter((one) => isAlarming(status, one)).length,
+  };
+}
+
+const DATABASE = [
+  ...FENCED,
+  "primitive p ocf:pacemaker:Stateful",
+  "clone db p meta promotable=true",
+  "run p a promoted",
+  "run p b",
+  "transient a master-p=10",
+  ...dummy("ip"),
+  "colocation with inf: ip db:Promoted",
+];
+const numbered = (count: number) => Array.from({ length: count }, (_, at) => `r${at}`);
+
+test("only the survivor needs the vote of the quorum device", () => {
+  expect(ask(PAIR, { withoutDevice: ["a"] }).text).toBe("web would run on b if a were lost");
+  expect(ask(PAIR, { withoutDevice: ["b"] }).text).toBe(
+    "web would not run again if a were lost: the cluster would lose its quorum, because the quorum device gives no vote to b",
+  );
+});
+
+test.each([
+  ["state b standby", "standby", "# crm node online b"],
+  ["state b offline", "offline", "[b]# crm cluster start"],
+  ["location cli-ban-web-on-b web -inf: b", "cli-ban-web-on-b", "# crm resource clear web"],
+  ["failcount web b INFINITY", "failures", "# crm resource cleanup web b"],
+  ["op F_start_0@b=1\nfailcount F b INFINITY", "fencing needs F", "# quorate explain F"],
+])("a warning names the obstacle and the way out: %s", (line, obstacle, way) => {
+  const { findings, alarms } = ask([...PAIR, line]);
+  expect(findings).toMatchObject([{ level: "warning", what: expect.stringContaining(obstacle) }]);
+  expect(remedyLines(findings[0])).toContain(way);
+  expect(alarms).toBe(1);
+});
+
+test("a lost quorum hides neither the fence device nor the health of the standby", () => {
+  const red = ["set node-health-strategy=migrate-on-red", "transient b #health-disk=red"];
+  const { text } = ask([...PAIR, ...red, "location f F -inf: b"], { withoutDevice: ["b"] });
+  expect(text).toMatch(/quorum device.*; fencing needs F.*; b cannot run it.*health/);
+});
+
+test("a primary, and what follows it, needs a replica with a promotion score", () => {
+  expect(ask(DATABASE).findings).toMatchObject([
+    { subjects: ["db", "ip"], what: expect.stringContaining("promot") },
+  ]);
+  expect(ask([...DATABASE, "transient b master-p=5"]).answers).toMatchObject([
+    { to: "b" },
+    { to: "b" },
+  ]);
+});
+
+const TURN = `attr b ${TURN_ATTRIBUTE}=${JSON.stringify({ step: "drained", since: 1, replicas: {} })}`;
+
+test.each([
+  ["location pinned web -inf: b", "one-node", []],
+  ["set maintenance-mode=true", "maintenance", []],
+  ["state a maintenance", "maintenance", []],
+  ["state b maintenance", "maintenance", ["notice"]],
+  [`state b standby\n${TURN}`, "maintenance", ["notice"]],
+  ["state b standby\nset acknowledged-findings=no-takeover/web", undefined, ["warning"]],
+])("a no that is meant raises no alarm: %s", (line, intent, levels) => {
+  const { answers, findings, alarms } = ask([...PAIR, line]);
+  expect([answers[0].answer, answers[0].intent, alarms]).toEqual(["no", intent, 0]);
+  expect(findings.map(({ level }) => level)).toEqual(levels);
+});
+
+test("no service is moved now to make room for a loss that has not happened", () => {
+  const apart = ["primitive y ocf:pacemaker:Dummy", "run y b", "colocation n -inf: y web"];
+  expect(ask([...PAIR, ...apart]).findings.flatMap(remedyLines)).toEqual(["# quorate explain y"]);
+});
+
+test("the answer is unknown while a node joins, and without the votes", () => {
+  expect(ask([...PAIR, "state b pending"])).toMatchObject({
+    answers: [{ answer: "unknown" }],
+    findings: [],
+  });
+  const status = readStatus(cluster(PAIR.join("\n")), NOW);
+  expect(judgedSurvival(status, undefined)).toMatchObject([{ answer: "unknown" }]);
+});
+
+test("one cause is one finding, and many causes are folded", () => {
+  const lines = [...FENCED, ...numbered(8).flatMap(dummy)];
+  const bans = numbered(8).map((id) => `location cli-ban-${id}-on-b ${id} -inf: b`);
+  const sizes = (more: readonly string[]) =>
+    ask([...lines, ...more]).findings.map(({ subjects }) => subjects.length);
+  expect(sizes(["state b standby"])).toEqual([8]);
+  expect(sizes(bans)).toEqual([1, 1, 1, 1, 4]);
+});
+
+test("a large cluster says that only its quorum is computed", () => {
+  const large = [...PAIR, "primitive u ocf:pacemaker:Dummy", "clone us u meta clone-max=501"];
+  expect(ask(large).findings).toMatchObject([{ id: "takeover-unknown", level: "notice" }]);
+  expect(ask(large, { withoutDevice: ["b"] }).findings).toMatchObject([{ id: "no-takeover" }]);
+});
+
+test("an alert comes once for a cause that lasts, and an unknown answer ends nothing", () => {
+  const news = new TakeoverNews();
+  const yes = [{ name: "db" }, { name: "ip" }];
+  const no = yes.map((one) => ({ ...one, obstacles: "b is in standby" }));
+  const told = [yes, no, yes, no, no, no, [], [], yes, yes].flatMap((report, at) =>
+    news.see(report).map(({ task, rsc }) => `${at}: ${task} ${rsc}`),
+  );
+  expect(told).toEqual(["4: at-risk db ip", "9: safe db ip"]);
+});

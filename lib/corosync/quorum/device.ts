@@ -104,6 +104,13 @@ export class QuorumDevice {
     );
   }
 
+  /** Returns whether the flags of a node info describe the device as it is now. */
+  isDescribedBy(flags: number): boolean {
+    const { deviceRegistered, deviceAlive, deviceCastsVote, deviceMasterWins } = NodeInfoFlag;
+    const bits = deviceRegistered | deviceAlive | deviceCastsVote | deviceMasterWins;
+    return (flags & bits) === this.flags;
+  }
+
   /** Begins a registration. It is complete when the ring delivers it. */
   register(name: string): void {
     this.isRegistering = true;

@@ -355,6 +355,9 @@ export class Votequorum {
     if (leaving && allowDownscale && wasMember) this.downscale();
     // A quorum that we calculated while not quorate does not bind the quorate partition.
     if (changed || isOwn || (flags & NodeInfoFlag.first) !== 0) this.recalculate(adopts, false);
+    // A node info that has waited for the end of a synchronisation arrives after newer ones.
+    const isOutdated = isOwn && !leaving && !this.device.isDescribedBy(flags);
+    if (isOutdated && !this.memberships.isSynchronising) this.multicastNodeInfo(0);
   }
 
   private onReconfigure(message: { nodeId: number; value: number; param: 1 | 2 | 3 }): void {

@@ -3,6 +3,25 @@ rule_files: [alerts.yml]
 evaluation_interval: 30s
 
 tests:
+  - name: services that no node could take over raise one alert
+    interval: 1m
+    input_series:
+      - series: 'quorate_service_at_risk{job="quorate", instance="a", resource="db"}'
+        values: 0 0 1x5
+      - series: 'quorate_service_at_risk{job="quorate", instance="b", resource="db"}'
+        values: 0 0 1x5
+      - series: 'quorate_service_at_risk{job="quorate", instance="a", resource="www"}'
+        values: 0 0 1x5
+    alert_rule_test:
+      - { eval_time: 1m, alertname: ClusterServiceAtRisk, exp_alerts: [] }
+      - eval_time: 4m
+        alertname: ClusterServiceAtRisk
+        exp_alerts:
+          - exp_labels: { job: quorate, severity: warning }
+            exp_annotations:
+              summary: "Services that would stay down if their node were lost: 2"
+              description: "They still run. For the obstacles and the way out, see: quorate check state"
+
   - name: a healthy cluster raises no alert
     interval: 30s
     input_series:

@@ -66,6 +66,14 @@ groups:
           summary: "{{ $labels.subject }} is not running anywhere"
           description: "Find out why: quorate explain {{ $labels.subject }}"
 
+      - alert: ClusterServiceAtRisk
+        expr: count by (job) (max by (job, resource) (quorate_service_at_risk) == 1)
+        for: 15s
+        labels: { severity: warning }
+        annotations:
+          summary: "Services that would stay down if their node were lost: {{ $value }}"
+          description: "They still run. For the obstacles and the way out, see: quorate check state"
+
       - alert: ClusterResourceLeftAlone
         expr: max by (job, subject) (quorate_finding{finding=~"resource-unmanaged|resource-in-maintenance"}) == 1
         for: 4h

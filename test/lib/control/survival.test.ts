@@ -80,7 +80,7 @@ test("a primary, and what follows it, needs a replica with a promotion score", (
   ]);
 });
 
-const TURN = `attr b ${TURN_ATTRIBUTE}=${JSON.stringify({ step: "drained", since: 1, replicas: {} })}`;
+const TURN = `attr b ${TURN_ATTRIBUTE}='{"step":"drained","since":1,"replicas":{}}'`;
 
 test.each([
   ["location pinned web -inf: b", "one-node", []],

@@ -34,10 +34,17 @@ type Parts = readonly ResourceState[];
 
 const advice = (note: string): Remedy => ({ command: undefined, note });
 
-/** Moves and last resorts are advice for after the loss, and would do harm while all runs. */
-function holdsNow({ words = [], danger }: Remedy): boolean {
-  const isMove = words[2] === "move" || (words[2] === "location" && /inf:$/.test(words[5] ?? ""));
-  return danger === undefined && !isMove;
+/** Leaves out what is advice only after the loss, and would do harm while the service runs. */
+function presentRemedies({ node }: NodeLoss, remedies: readonly Remedy[]): readonly Remedy[] {
+  return remedies.flatMap((remedy) => {
+    const { words = [], danger, note = "" } = remedy;
+    const isMove = words[2] === "move" || (words[2] === "location" && /inf:$/.test(words[5] ?? ""));
+    const isForLost = [...note.matchAll(/\bon ([^\s,;]+)/g)].some(([, name]) => name === node);
+    if (danger !== undefined || isMove || isForLost) return [];
+    // A rule usually reports a fault, which its deletion would only hide.
+    const isRule = words[2] === "delete" && note.startsWith("only if its rule");
+    return isRule ? advice(`repair what the rule of ${words[3]} tests`) : remedy;
+  });
 }
 
 /** A plain standby does not count, because nothing ends one that was forgotten. */
@@ -116,7 +123,7 @@ function nodesObstacle(loss: NodeLoss, leaf: ResourceState): TakeoverObstacle {
   return {
     kind: "placement",
     text: texts.join("; ") || "there is no other node",
-    remedies: easiest(nodes).filter(holdsNow),
+    remedies: presentRemedies(loss, easiest(nodes)),
     isPlanned: nodes.some(returnsSoon),
   };
 }
@@ -143,7 +150,9 @@ function rootCauses(
   }
   const isPlanned = obstacle.kind === "maintenance" || obstacle.kind === "unmanaged";
   const text = obstacleText(obstacle, wordingOf(loss));
-  const remedies = obstacle.remedies.filter(holdsNow);
+  // The service is about to stop anyway, with something that it needs.
+  if (obstacle.kind === "target-role") return [{ kind: "unsettled", text, remedies: [] }];
+  const remedies = presentRemedies(loss, obstacle.remedies);
   return [{ kind: isPlanned ? "unmanaged" : "placement", text, remedies, isPlanned }];
 }
 

@@ -100,6 +100,14 @@ test("no service is moved now to make room for a loss that has not happened", ()
   expect(ask([...PAIR, ...apart]).findings.flatMap(remedyLines)).toEqual(["# quorate explain y"]);
 });
 
+test("the advice neither deletes a rule about the network, nor repairs the node that works", () => {
+  const rule = ["location net web rule -inf: not_defined pingd", "transient a pingd=1"];
+  expect(ask([...PAIR, ...rule]).findings).toMatchObject([
+    { why: expect.stringContaining("repair what the rule of net tests"), remedies: [] },
+  ]);
+  expect(ask(DATABASE).findings[0].why).not.toContain("on a");
+});
+
 test("the answer is unknown while a node joins, and without the votes", () => {
   expect(ask([...PAIR, "state b pending"])).toMatchObject({
     answers: [{ answer: "unknown" }],

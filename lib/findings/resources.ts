@@ -15,7 +15,7 @@ import {
   isEnabled,
   operationsOf,
 } from "../pacemaker/status/operations.ts";
-import { removeLocation } from "../pacemaker/status/recommended.ts";
+import { probeDanger, removeLocation } from "../pacemaker/status/recommended.ts";
 import { parseRole, Role } from "../pacemaker/status/roles.ts";
 import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
 import { leavesOf, topOf } from "../pacemaker/status/tree.ts";
@@ -218,6 +218,8 @@ export function moveFindings({ cib }: ClusterStatus): readonly CheckFinding[] {
     const node = attr(xml, "node");
     const isPreference = id === preferenceId(resource);
     if (node === undefined || !(isPreference || id.startsWith(banId(resource, "")))) return [];
+    const danger = probeDanger({ cib }, id);
+    const caution = danger === undefined ? {} : { danger };
     return [
       {
         topic,
@@ -230,8 +232,8 @@ export function moveFindings({ cib }: ClusterStatus): readonly CheckFinding[] {
         why: isPreference
           ? "Whenever that node returns, the resource moves back, which interrupts it."
           : "It cannot run there even if no other node is left.",
-        remedies: [{ words: removeLocation({ cib }, id) }],
-        alternatives: [[crm("configure", "delete", id)]],
+        remedies: [{ words: removeLocation({ cib }, id), ...caution }],
+        alternatives: [[{ ...crm("configure", "delete", id), ...caution }]],
       },
     ];
   });

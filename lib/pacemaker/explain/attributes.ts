@@ -1,7 +1,7 @@
 /** Node attributes that keep a resource away: their values, and the resources whose agents set them. */
 import { listText } from "../../base/list-text.ts";
 import { isTrue } from "../../base/truth.ts";
-import { attributeSetters, measuredAttributes } from "../ocf/known-attributes.ts";
+import { type AttributeValues, attributeSetters, measuredAttributes } from "../ocf/known-attributes.ts";
 import { healthValue } from "../scheduler/criteria/health.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
 import { leavesOf, rootOf } from "../status/tree.ts";
@@ -13,6 +13,17 @@ export function valuesText({ attributes }: NodeState, names: readonly string[]):
   return names.map((name) => `${name} is ${attributes.get(name) ?? "not set"}`).join(" and ");
 }
 
+function usualValues(inquiry: Inquiry, leaf: ResourceState, name: string, node: NodeState): AttributeValues | undefined {
+  const parameter = (key: string): string | undefined => inquiry.parameter(leaf, node, key);
+  return attributeSetters[agentOf(leaf)]?.(parameter, leaf.name).find((one) => one.name === name);
+}
+
+/** Returns whether an agent reports that all is well, so that no repair would change its attribute. */
+export function isAtBest(inquiry: Inquiry, setter: ResourceState, name: string, node: NodeState): boolean {
+  const best = usualValues(inquiry, setter, name, node)?.started;
+  return best !== undefined && best === node.attributes.get(name);
+}
+
 /** Returns the resource whose agent is known to set an attribute. */
 export function setterOf(
   inquiry: Inquiry,
@@ -20,10 +31,8 @@ export function setterOf(
   node: NodeState,
 ): ResourceState | undefined {
   return inquiry.leaves.find((leaf) => {
-    const parameter = (key: string): string | undefined => inquiry.parameter(leaf, node, key);
-    const values = attributeSetters[agentOf(leaf)]?.(parameter, leaf.name) ?? [];
     const isMeasured = measuredAttributes[agentOf(leaf)]?.test(name) === true;
-    return isMeasured || values.some((one) => one.name === name);
+    return isMeasured || usualValues(inquiry, leaf, name, node) !== undefined;
   });
 }
 

@@ -1,4 +1,6 @@
 /** The facts behind each rule that keeps a resource off a node, and what lifts it. */
+import { leavesOf } from "../status/tree.ts";
+import { accountOf } from "./scores.ts";
 import type { Cause } from "../scheduler/api.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
 import { badHealth, mendHealth, valuesText } from "./attributes.ts";
@@ -9,6 +11,21 @@ import { liftLocation, locationDetail } from "./locations.ts";
 import { cleanup, serveElsewhere } from "./recovery.ts";
 import { allowOn, command, takeTicket } from "./remedies.ts";
 
+/** Returns the failures and locations that keep a companion off a node. */
+function companionDetail(inquiry: Inquiry, id: string, node: NodeState): string {
+  const other = inquiry.resource(id);
+  // The instances of a clone share their bans.
+  const leaves = new Map((other === undefined ? [] : leavesOf(other)).map((leaf) => [leaf.name, leaf]));
+  const texts = [...leaves].flatMap(([name, leaf]) =>
+    accountOf(inquiry, leaf, node).bans.flatMap((ban) => {
+      if (ban.kind === "location") return `location ${ban.constraint} bans ${id} there`;
+      const hasFailed = ban.kind === "failures" || (ban.kind === "failed" && ban.on === node.name);
+      return hasFailed ? `${name} has failed there` : [];
+    }),
+  );
+  return [...new Set(texts)].join(", ");
+}
+
 function detailOf(
   inquiry: Inquiry,
   cause: DetailedCause,
@@ -18,6 +35,8 @@ function detailOf(
   switch (cause.kind) {
     case "location":
       return locationDetail(inquiry, cause.constraint, node);
+    case "colocation":
+      return cause.score > 0 ? companionDetail(inquiry, cause.other, node) : "";
     case "health":
       return valuesText(node, badHealth(inquiry, node));
     case "utilization":

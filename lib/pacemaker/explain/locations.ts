@@ -4,10 +4,10 @@ import { isDrbdFence } from "../cib/move-constraints.ts";
 import { datesIn } from "../rules/next-change.ts";
 import { testedAttributes } from "../rules/tested-attributes.ts";
 import type { Location } from "../scheduler/model.ts";
-import { removeLocation } from "../status/recommended.ts";
+import { probeDanger, removeLocation } from "../status/recommended.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
 import { ruleChangeOn, ruleTimeText } from "../status/timed-rules.ts";
-import { mendAttribute, setterOf, valuesText } from "./attributes.ts";
+import { isAtBest, mendAttribute, setterOf, valuesText } from "./attributes.ts";
 import type { ComingLocation, Remedy } from "./explanation.ts";
 import type { Inquiry } from "./inquiry.ts";
 import { command, remark } from "./remedies.ts";
@@ -69,7 +69,7 @@ export function dropLocation(inquiry: Inquiry, id: string, node: NodeState): Rem
   }
   const values = valuesText(node, attributesOf(inquiry, id));
   const caution = `only if its rule is wrong: on ${node.name}, ${values}`;
-  return command(removal, values === "" ? undefined : caution);
+  return command(removal, values === "" ? probeDanger(inquiry.status, id) : caution);
 }
 
 /** Returns what ends a ban. If an agent reports a fault with it, a removal would only hide that. */
@@ -80,7 +80,7 @@ export function liftLocation(inquiry: Inquiry, id: string, node: NodeState): Rem
   }
   const repairs = attributesOf(inquiry, id).flatMap((name) => {
     const setter = setterOf(inquiry, name, node);
-    return setter === undefined ? [] : mendAttribute(setter, name, node);
+    return setter === undefined || isAtBest(inquiry, setter, name, node) ? [] : mendAttribute(setter, name, node);
   });
   return repairs.length > 0 ? repairs : [dropLocation(inquiry, id, node)];
 }

@@ -2,7 +2,7 @@
 
 import { addScores } from "../../base/score.ts";
 import { endOfMove } from "../cib/move-constraints.ts";
-import { removeLocation } from "../status/recommended.ts";
+import { probeDanger, removeLocation } from "../status/recommended.ts";
 import type { ResourceState } from "../status/state.ts";
 import type { Obstacle } from "./explanation.ts";
 import type { Inquiry } from "./inquiry.ts";
@@ -37,7 +37,7 @@ export function earlierMoves(inquiry: Inquiry, leaf: ResourceState): Obstacle[] 
     if (!totals.some(({ total }) => total > current)) continue;
 
     const xml = inquiry.status.cib.constraints.find(({ id }) => id === constraint)?.xml;
-    const remedies = [command(removeLocation(inquiry.status, constraint))];
+    const remedies = [command(removeLocation(inquiry.status, constraint), probeDanger(inquiry.status, constraint))];
     const until = xml && endOfMove(xml);
     found.push({ kind: "earlier-move", constraint, remedies, ...(until && { until }) });
   }

@@ -137,11 +137,10 @@ export function leave({ status }: Inquiry, resource: ResourceState, node: NodeSt
   const whole = wholeOf(resource);
   const isThere = leavesOf(resource).some(({ active }) => active.includes(node));
   const name = nameInCommands(status, rootOf(resource));
-  if (isThere)
-    return command(
-      ["crm", "resource", "move", rootOf(resource).clone ? whole : name],
-      "to another node",
-    );
+  // A move without a node does not say which instance of a clone is to leave.
+  if (isThere && rootOf(resource).clone === undefined) {
+    return command(["crm", "resource", "move", name], "to another node");
+  }
   return command([
     "crm",
     "configure",
@@ -150,7 +149,7 @@ export function leave({ status }: Inquiry, resource: ResourceState, node: NodeSt
     whole,
     "-inf:",
     node.name,
-  ]);
+  ], isThere ? `this stops ${whole} on ${node.name}` : undefined);
 }
 
 /** Returns what moves a resource to a node that is able to run it, but is not the best. */

@@ -77,7 +77,7 @@ export function causeText(cause: Reason["cause"], { scoreOf }: Wording): string 
     case "promotion-score":
       return `the promotion score from its agent${inBrackets(cause.detail)}`;
     case "colocation":
-      return colocationText(cause);
+      return colocationText(cause) + inBrackets(cause.detail);
     case "next-role":
       return `its next role, which is ${cause.role}`;
     case "instances":

@@ -1,4 +1,5 @@
 /** Explains a service, a group or a clone: one answer for the whole, then only the parts that differ. */
+import { hintsFor } from "./hints.ts";
 import { listText } from "../../base/list-text.ts";
 import { visibleText } from "../../base/visible-text.ts";
 import type { Explanation, NodeDecision, Obstacle } from "../explain/explanation.ts";
@@ -59,6 +60,13 @@ const isTakenOrAway = ({ decision }: NodeDecision): boolean =>
   decision.kind === "node" ||
   (decision.kind === "forbidden" && decision.by.every(({ kind }) => kind === "instances"));
 
+/** Returns whether an obstacle is only that another part, or a node, is missing. */
+function isPlain(obstacle: Obstacle, names: ReadonlySet<string>): boolean {
+  return obstacle.kind === "needs"
+    ? names.has(obstacle.chain[0] ?? "")
+    : obstacle.kind === "no-node" && obstacle.nodes.every(isTakenOrAway);
+}
+
 /** Returns what is worth telling about a part, apart from how it follows the other parts. */
 function factsOf(
   { leaf, explanation }: Part,
@@ -66,10 +74,6 @@ function factsOf(
   display: ExplanationDisplay,
 ): string[] {
   const { obstacles, nodes, promotion, next, underWay, chosen } = explanation;
-  const isPlain = (obstacle: Obstacle): boolean =>
-    obstacle.kind === "needs"
-      ? names.has(obstacle.chain[0] ?? "")
-      : obstacle.kind === "no-node" && obstacle.nodes.every(isTakenOrAway);
   const ofNodes = nodes.flatMap(({ node, decision, lastFailure, coming = [] }) => {
     const bans = "by" in decision && decision.kind !== "lower" ? decision.by : [];
     const own = bans.filter((ban) =>
@@ -84,7 +88,7 @@ function factsOf(
   const hasOwnScore =
     promotion !== undefined && !obstacles.some(({ kind }) => kind === "not-promoted");
   return [
-    ...obstacles.filter((one) => !isPlain(one)).map((one) => obstacleText(one, display)),
+    ...obstacles.filter((one) => !isPlain(one, names)).map((one) => obstacleText(one, display)),
     ...ofNodes,
     ...(hasOwnScore ? [`promotion on ${chosen}`] : []),
     ...(leaf.failed ? [leaf.id] : []),
@@ -96,9 +100,9 @@ function factsOf(
 /** Returns the first part, and each further one that has something new to tell. */
 function differing(parts: readonly Part[], display: ExplanationDisplay): readonly Part[] {
   const names = new Set(parts.flatMap(({ leaf }) => [leaf.id, leaf.name, topOf(leaf).id]));
-  // Of the instances of a clone, the one on the node that was asked for comes first.
-  const rank = ({ leaf, explanation: { chosen } }: Part): number => {
-    if (!isCloned(leaf)) return 0;
+  // A part in trouble comes first. Of instances, it is the one on the node that was asked for.
+  const rank = ({ leaf, explanation: { chosen, obstacles } }: Part): number => {
+    if (!isCloned(leaf)) return leaf.failed || obstacles.some((one) => !isPlain(one, names)) ? -1 : 0;
     return chosen !== undefined && chosen === (display.node ?? chosen) ? 1 : 2;
   };
   const told = new Set<string>();
@@ -118,7 +122,7 @@ function foldedLines(folded: readonly Part[]): string[] {
   const texts = [...byPlace].map(
     ([place, some]) => `${listText(some.map(({ leaf }) => leaf.id))} (${place})`,
   );
-  return texts.length === 0 ? [] : [`Other parts, for the same reasons: ${texts.join("; ")}.`];
+  return texts.length === 0 ? [] : [`Other parts: ${texts.join("; ")}.`];
 }
 
 /** Returns the next thing that a rule about time does to each part; parts that share it are named together. */
@@ -161,7 +165,7 @@ export function paragraphsOf(
   return [
     ...paragraph(whole === undefined ? [] : [`${whole}.`]),
     ...shown.map(({ explanation, leaf }) => ({
-      text: explanationText(explanation, display),
+      text: [explanationText(explanation, display), ...hintsFor(leaf, explanation).map((hint) => `  note: ${visibleText(hint)}\n`)].join(""),
       resource: leaf.id,
     })),
     ...paragraph([

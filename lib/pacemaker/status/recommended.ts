@@ -45,3 +45,11 @@ export function removeLocation({ cib }: Pick<ClusterStatus, "cib">, id: string):
     ? ["crm", "resource", "clear", resource]
     : ["crm", "configure", "delete", id];
 }
+
+/** Returns the danger of lifting a ban that also forbids probes, as the one after a fatal failure does. */
+export function probeDanger({ cib }: Pick<ClusterStatus, "cib">, id: string): string | undefined {
+  const xml = cib.constraints.find((one) => one.id === id)?.xml;
+  return xml !== undefined && attr(xml, "resource-discovery") === "never"
+    ? `only when ${attr(xml, "node") ?? "the node"} is able to run it: a probe that fails there can stop it on all nodes`
+    : undefined;
+}

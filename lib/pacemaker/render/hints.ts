@@ -1,0 +1,51 @@
+/** Answers for a resource that runs as configured, but not as people expect: it stays after failures, or moves back, or does not. */
+import { INFINITY, type Score } from "../../base/score.ts";
+import { commandText } from "../../base/suggested-command.ts";
+import type { Explanation, NodeExplanation } from "../explain/explanation.ts";
+import type { ResourceState } from "../status/state.ts";
+import { rootOf } from "../status/tree.ts";
+
+function scoreFrom(node: NodeExplanation, ...kinds: readonly string[]): Score {
+  return node.reasons.filter(({ cause }) => kinds.includes(cause.kind)).reduce((sum, { change }) => sum + change, 0);
+}
+
+function afterFailures(leaf: ResourceState, { node, lastFailure }: NodeExplanation): string[] {
+  const { failCount = 0, threshold = 0 } = lastFailure ?? {};
+  if (failCount === 0 || leaf.failureIgnored || (threshold > 0 && threshold < INFINITY)) return [];
+  const words = ["crm", "resource", "meta", leaf.name, "set", "migration-threshold", "3"];
+  return [
+    `after a failure it is restarted on ${node} and not moved, as it has no migration-threshold; to make it leave a node after three failures: ${commandText({ words })}`,
+  ];
+}
+
+/** Compares what locations give to the favourite node with what keeps the resource where it is. */
+function aboutReturn({ nodes, current }: Explanation, chosen: NodeExplanation): string[] {
+  const liking = (node: NodeExplanation): Score => scoreFrom(node, "location");
+  const [favourite, second] = nodes.filter((node) => liking(node) >= 0).toSorted((a, b) => liking(b) - liking(a));
+  const here = nodes.find(({ node }) => current.includes(node));
+  if (favourite === undefined || second === undefined || here === undefined) return [];
+  const lead = liking(favourite) - liking(favourite === chosen ? second : chosen);
+  if (lead <= 0 || liking(favourite) >= INFINITY) return [];
+  const preference = `its locations prefer ${favourite.node} by ${lead}`;
+  const { decision } = favourite;
+  if (decision.kind === "lower" && decision.because.some(({ kind }) => kind === "stickiness")) {
+    return [
+      `${preference}, but stickiness outweighs that; it goes there by itself only with ${decision.by + 1} more points, or with less resource-stickiness`,
+    ];
+  }
+  const holding = scoreFrom(here, "stickiness", "colocation");
+  const follows = nodes.some(({ reasons }) => reasons.some(({ cause }) => cause.kind === "colocation" && cause.as === "dependent"));
+  if (follows || holding < 0 || holding >= lead) return [];
+  return [
+    `${preference}, so it moves there whenever that node can run it again; a resource-stickiness above ${lead} prevents that`,
+  ];
+}
+
+/** Returns sentences about "it", without full stops. */
+export function hintsFor(leaf: ResourceState, explanation: Explanation): readonly string[] {
+  const chosen = explanation.nodes.find(({ decision }) => decision.kind === "chosen");
+  const { variant } = rootOf(leaf);
+  const canMove = (variant === "primitive" || variant === "group") && explanation.nodes.length > 1;
+  if (chosen === undefined || !canMove || explanation.obstacles.length > 0) return [];
+  return [...afterFailures(leaf, chosen), ...aboutReturn(explanation, chosen)];
+}

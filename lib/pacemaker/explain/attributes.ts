@@ -1,7 +1,11 @@
 /** Node attributes that keep a resource away: their values, and the resources whose agents set them. */
 import { listText } from "../../base/list-text.ts";
 import { isTrue } from "../../base/truth.ts";
-import { type AttributeValues, attributeSetters, measuredAttributes } from "../ocf/known-attributes.ts";
+import {
+  type AttributeValues,
+  attributeSetters,
+  measuredAttributes,
+} from "../ocf/known-attributes.ts";
 import { healthValue } from "../scheduler/criteria/health.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
 import { leavesOf, rootOf } from "../status/tree.ts";
@@ -13,13 +17,23 @@ export function valuesText({ attributes }: NodeState, names: readonly string[]):
   return names.map((name) => `${name} is ${attributes.get(name) ?? "not set"}`).join(" and ");
 }
 
-function usualValues(inquiry: Inquiry, leaf: ResourceState, name: string, node: NodeState): AttributeValues | undefined {
+function usualValues(
+  inquiry: Inquiry,
+  leaf: ResourceState,
+  name: string,
+  node: NodeState,
+): AttributeValues | undefined {
   const parameter = (key: string): string | undefined => inquiry.parameter(leaf, node, key);
   return attributeSetters[agentOf(leaf)]?.(parameter, leaf.name).find((one) => one.name === name);
 }
 
 /** Returns whether an agent reports that all is well, so that no repair would change its attribute. */
-export function isAtBest(inquiry: Inquiry, setter: ResourceState, name: string, node: NodeState): boolean {
+export function isAtBest(
+  inquiry: Inquiry,
+  setter: ResourceState,
+  name: string,
+  node: NodeState,
+): boolean {
   const best = usualValues(inquiry, setter, name, node)?.started;
   return best !== undefined && best === node.attributes.get(name);
 }

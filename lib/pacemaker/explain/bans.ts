@@ -1,8 +1,8 @@
 /** The facts behind each rule that keeps a resource off a node, and what lifts it. */
-import { leavesOf } from "../status/tree.ts";
-import { accountOf } from "./scores.ts";
+
 import type { Cause } from "../scheduler/api.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
+import { leavesOf } from "../status/tree.ts";
 import { badHealth, mendHealth, valuesText } from "./attributes.ts";
 import { capacityDetail, moreCapacity } from "./capacity.ts";
 import type { DetailedCause, Remedy, StatusCause } from "./explanation.ts";
@@ -10,12 +10,15 @@ import type { Inquiry } from "./inquiry.ts";
 import { liftLocation, locationDetail } from "./locations.ts";
 import { cleanup, serveElsewhere } from "./recovery.ts";
 import { allowOn, command, takeTicket } from "./remedies.ts";
+import { accountOf } from "./scores.ts";
 
 /** Returns the failures and locations that keep a companion off a node. */
 function companionDetail(inquiry: Inquiry, id: string, node: NodeState): string {
   const other = inquiry.resource(id);
   // The instances of a clone share their bans.
-  const leaves = new Map((other === undefined ? [] : leavesOf(other)).map((leaf) => [leaf.name, leaf]));
+  const leaves = new Map(
+    (other === undefined ? [] : leavesOf(other)).map((leaf) => [leaf.name, leaf]),
+  );
   const texts = [...leaves].flatMap(([name, leaf]) =>
     accountOf(inquiry, leaf, node).bans.flatMap((ban) => {
       if (ban.kind === "location") return `location ${ban.constraint} bans ${id} there`;

@@ -80,7 +80,9 @@ export function liftLocation(inquiry: Inquiry, id: string, node: NodeState): Rem
   }
   const repairs = attributesOf(inquiry, id).flatMap((name) => {
     const setter = setterOf(inquiry, name, node);
-    return setter === undefined || isAtBest(inquiry, setter, name, node) ? [] : mendAttribute(setter, name, node);
+    return setter === undefined || isAtBest(inquiry, setter, name, node)
+      ? []
+      : mendAttribute(setter, name, node);
   });
   return repairs.length > 0 ? repairs : [dropLocation(inquiry, id, node)];
 }

@@ -37,7 +37,9 @@ export function earlierMoves(inquiry: Inquiry, leaf: ResourceState): Obstacle[] 
     if (!totals.some(({ total }) => total > current)) continue;
 
     const xml = inquiry.status.cib.constraints.find(({ id }) => id === constraint)?.xml;
-    const remedies = [command(removeLocation(inquiry.status, constraint), probeDanger(inquiry.status, constraint))];
+    const remedies = [
+      command(removeLocation(inquiry.status, constraint), probeDanger(inquiry.status, constraint)),
+    ];
     const until = xml && endOfMove(xml);
     found.push({ kind: "earlier-move", constraint, remedies, ...(until && { until }) });
   }

@@ -123,7 +123,10 @@ export function primaryRemedies(inquiry: Inquiry, leaf: ResourceState): Remedy[]
     .map(({ name }) => name);
   const isComplete = absent.length === 0 || placed.length >= (clone.clone?.max ?? 0);
   if (isComplete || agentScore(inquiry, best[0]) >= 0) return steps;
-  return [...steps, remark(`bring ${leaf.name} back on ${listText(absent)}, where the newest data may be`)];
+  return [
+    ...steps,
+    remark(`bring ${leaf.name} back on ${listText(absent)}, where the newest data may be`),
+  ];
 }
 
 /** Returns what makes the instance on a node the primary, for a resource that follows that role. */

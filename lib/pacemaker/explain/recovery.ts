@@ -10,7 +10,7 @@ import type { NodeState, ResourceState } from "../status/state.ts";
 import { isBundled, isWithin, leavesOf, rootOf } from "../status/tree.ts";
 import type { Remedy } from "./explanation.ts";
 import { lastFailure } from "./failures.ts";
-import { agentOf, type Inquiry, wholeOf } from "./inquiry.ts";
+import { agentOf, type Inquiry } from "./inquiry.ts";
 import { command } from "./remedies.ts";
 
 /** These agents send what their service prints to /dev/null, unless one of the parameters names a file. */
@@ -68,19 +68,27 @@ export function serveElsewhere(inquiry: Inquiry, leaf: ResourceState): Remedy[] 
   const { status } = inquiry;
   const [node, another] = fatalNodes(inquiry, leaf);
   if (node === undefined || another !== undefined || isBundled(leaf)) return undefined;
-  const mayRun = leavesOf(rootOf(leaf)).some(
-    (part) => part.active.includes(node) && lastFailure(status, part, node) !== undefined,
-  );
+  // Other members of its group may still run there, and keep their probes. They follow it anyway.
+  const banned = rootOf(leaf).clone === undefined ? leaf : rootOf(leaf);
+  const mayRun = leavesOf(banned).some(({ active }) => active.includes(node));
   const rc = lastFailure(status, leaf, node)?.operation?.rc;
   if (mayRun || rc !== AgentRc.notConfigured) return undefined;
-  const whole = wholeOf(leaf);
-  const id = banId(whole, node.name);
+  const id = banId(banned.name, node.name);
   const removal = ["crm", "configure", "delete", id];
   const isBanned = status.cib.constraints.some((one) => one.id === id);
   return [
     ...(isBanned ? [command(removal, "the next step replaces this ban")] : []),
     command(
-      ["crm", "configure", "location", id, whole, "resource-discovery=never", "-inf:", node.name],
+      [
+        "crm",
+        "configure",
+        "location",
+        id,
+        banned.name,
+        "resource-discovery=never",
+        "-inf:",
+        node.name,
+      ],
       `to serve now, if the fault is on ${node.name} alone and not in the parameters`,
     ),
     command(

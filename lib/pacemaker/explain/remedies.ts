@@ -141,15 +141,10 @@ export function leave({ status }: Inquiry, resource: ResourceState, node: NodeSt
   if (isThere && rootOf(resource).clone === undefined) {
     return command(["crm", "resource", "move", name], "to another node");
   }
-  return command([
-    "crm",
-    "configure",
-    "location",
-    `ban-${whole}-${node.name}`,
-    whole,
-    "-inf:",
-    node.name,
-  ], isThere ? `this stops ${whole} on ${node.name}` : undefined);
+  return command(
+    ["crm", "configure", "location", `ban-${whole}-${node.name}`, whole, "-inf:", node.name],
+    isThere ? `this stops ${whole} on ${node.name}` : undefined,
+  );
 }
 
 /** Returns what moves a resource to a node that is able to run it, but is not the best. */

@@ -116,9 +116,14 @@ function isDecisive(e: Explanation): boolean {
 /** Returns the answer in one sentence: where it runs, what happens next, and what keeps it from running. */
 export function headline(e: Explanation, wording: Wording): string {
   const first = isDecisive(e) ? e.obstacles[0] : undefined;
-  const twice = e.current.length > 1 ? "it may run on only one node, so see that nothing else starts it, such as systemd at boot" : undefined;
+  const twice =
+    e.current.length > 1
+      ? "it may run on only one node, so see that nothing else starts it, such as systemd at boot"
+      : undefined;
   const why =
-    first === undefined ? (e.next?.reason ?? currentFailure(e) ?? twice) : obstacleText(first, wording);
+    first === undefined
+      ? (e.next?.reason ?? currentFailure(e) ?? twice)
+      : obstacleText(first, wording);
   return `${e.resource} ${stateText(e)}${why === undefined ? "" : `: ${why}`}.`;
 }
 

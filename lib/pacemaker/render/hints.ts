@@ -6,7 +6,9 @@ import type { ResourceState } from "../status/state.ts";
 import { rootOf } from "../status/tree.ts";
 
 function scoreFrom(node: NodeExplanation, ...kinds: readonly string[]): Score {
-  return node.reasons.filter(({ cause }) => kinds.includes(cause.kind)).reduce((sum, { change }) => sum + change, 0);
+  return node.reasons
+    .filter(({ cause }) => kinds.includes(cause.kind))
+    .reduce((sum, { change }) => sum + change, 0);
 }
 
 function afterFailures(leaf: ResourceState, { node, lastFailure }: NodeExplanation): string[] {
@@ -21,7 +23,9 @@ function afterFailures(leaf: ResourceState, { node, lastFailure }: NodeExplanati
 /** Compares what locations give to the favourite node with what keeps the resource where it is. */
 function aboutReturn({ nodes, current }: Explanation, chosen: NodeExplanation): string[] {
   const liking = (node: NodeExplanation): Score => scoreFrom(node, "location");
-  const [favourite, second] = nodes.filter((node) => liking(node) >= 0).toSorted((a, b) => liking(b) - liking(a));
+  const [favourite, second] = nodes
+    .filter((node) => liking(node) >= 0)
+    .toSorted((a, b) => liking(b) - liking(a));
   const here = nodes.find(({ node }) => current.includes(node));
   if (favourite === undefined || second === undefined || here === undefined) return [];
   const lead = liking(favourite) - liking(favourite === chosen ? second : chosen);
@@ -34,7 +38,9 @@ function aboutReturn({ nodes, current }: Explanation, chosen: NodeExplanation): 
     ];
   }
   const holding = scoreFrom(here, "stickiness", "colocation");
-  const follows = nodes.some(({ reasons }) => reasons.some(({ cause }) => cause.kind === "colocation" && cause.as === "dependent"));
+  const follows = nodes.some(({ reasons }) =>
+    reasons.some(({ cause }) => cause.kind === "colocation" && cause.as === "dependent"),
+  );
   if (follows || holding < 0 || holding >= lead) return [];
   return [
     `${preference}, so it moves there whenever that node can run it again; a resource-stickiness above ${lead} prevents that`,

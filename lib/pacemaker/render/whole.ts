@@ -1,5 +1,5 @@
 /** Explains a service, a group or a clone: one answer for the whole, then only the parts that differ. */
-import { hintsFor } from "./hints.ts";
+
 import { listText } from "../../base/list-text.ts";
 import { visibleText } from "../../base/visible-text.ts";
 import type { Explanation, NodeDecision, Obstacle } from "../explain/explanation.ts";
@@ -10,6 +10,7 @@ import type { ClusterStatus, ResourceState } from "../status/state.ts";
 import { isBundled, leavesOf, topOf } from "../status/tree.ts";
 import { causeText, obstacleText } from "./causes.ts";
 import { type ExplanationDisplay, explanationText } from "./explanation.ts";
+import { hintsFor } from "./hints.ts";
 
 interface Part {
   readonly leaf: ResourceState;
@@ -102,7 +103,8 @@ function differing(parts: readonly Part[], display: ExplanationDisplay): readonl
   const names = new Set(parts.flatMap(({ leaf }) => [leaf.id, leaf.name, topOf(leaf).id]));
   // A part in trouble comes first. Of instances, it is the one on the node that was asked for.
   const rank = ({ leaf, explanation: { chosen, obstacles } }: Part): number => {
-    if (!isCloned(leaf)) return leaf.failed || obstacles.some((one) => !isPlain(one, names)) ? -1 : 0;
+    if (!isCloned(leaf))
+      return leaf.failed || obstacles.some((one) => !isPlain(one, names)) ? -1 : 0;
     return chosen !== undefined && chosen === (display.node ?? chosen) ? 1 : 2;
   };
   const told = new Set<string>();
@@ -165,7 +167,10 @@ export function paragraphsOf(
   return [
     ...paragraph(whole === undefined ? [] : [`${whole}.`]),
     ...shown.map(({ explanation, leaf }) => ({
-      text: [explanationText(explanation, display), ...hintsFor(leaf, explanation).map((hint) => `  note: ${visibleText(hint)}\n`)].join(""),
+      text: [
+        explanationText(explanation, display),
+        ...hintsFor(leaf, explanation).map((hint) => `  note: ${visibleText(hint)}\n`),
+      ].join(""),
       resource: leaf.id,
     })),
     ...paragraph([

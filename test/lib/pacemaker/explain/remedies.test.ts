@@ -255,6 +255,16 @@ const NODE_CASES: readonly Case[] = [
     ],
   ],
   [
+    "such a failure of a member, whose group still runs in part",
+    "nodes a b\nprimitive A Dummy\nprimitive B Dummy\ngroup G B A\nlocation l G inf: a\nrun B a\nop A_start_0@a=6\nop A_stop_0@a=0",
+    "A",
+    "b",
+    [
+      "crm configure location cli-ban-A-on-a A resource-discovery=never -inf: a",
+      "crm resource cleanup A a",
+    ],
+  ],
+  [
     "exclusive discovery",
     "nodes a b\nstate b standby\nprimitive A Dummy\nlocation l A resource-discovery=exclusive 0: b",
     "A",

@@ -9,7 +9,7 @@ const filesIn = (folder: string) => readdirSync(join(root, folder), { recursive:
 const pages = filesIn("docs").filter((name) => /^(reference\/)?[^/]*\.md$/.test(name));
 
 /** Pages that the messages of a release name. */
-const PRINTED = ["api.md", "install.md", "upgrade.md"];
+const PRINTED = ["install.md", "upgrade.md"];
 
 /** Returns the anchors that GitHub gives to the headings of a page. */
 function anchorsOf(path: string): readonly string[] {

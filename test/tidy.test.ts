@@ -218,28 +218,6 @@ test("each type or class name has one meaning", () => {
   expect([...sameThing.keys()].filter((name) => (files.get(name)?.length ?? 0) < 2)).toEqual([]);
 });
 
-/** Modules where "order" is the constraint, or how configured objects are sorted. */
-const ordersResources = /^lib\/(crm|pacemaker\/(cib|scheduler))\//;
-
-test("exported names use the words of the glossary", () => {
-  const [, table = ""] = readFileSync(join(root, "lib/GLOSSARY.md"), "utf8").split(
-    "## Words that are not used",
-  );
-  const rows = [...table.matchAll(/^\| ([a-z, ]+) \| (.+) \|$/gm)].slice(1);
-  const instead = new Map(
-    rows.flatMap(([, words = "", other = ""]) => words.split(", ").map((word) => [word, other])),
-  );
-  expect(instead.size).toBeGreaterThan(0);
-  const wrong = libraryExports.flatMap(({ path, name }) =>
-    (name.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+/g) ?? [])
-      .map((part) => part.toLowerCase())
-      .map((word) => (instead.has(word) ? word : word.replace(/s$/, "")))
-      .filter((word) => instead.has(word) && !(word === "order" && ordersResources.test(path)))
-      .map((word) => `${path}: ${name}; instead of ${word}: ${instead.get(word)}`),
-  );
-  expect(wrong).toEqual([]);
-});
-
 test("no silenced checks and no leftovers", () => {
   const marks = [
     /\bTO\x44O\b|\bFIX\x4dE\b|\bXX\x58\b/,

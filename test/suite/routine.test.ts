@@ -21,11 +21,10 @@ describe("the steps of a release", () => {
 
   test("run each npm script that tests", () => {
     const isRun = (name: string) => lines.some((line) => `${line} `.startsWith(`npm run ${name} `));
-    const isAlias = (name: string) => /^npm run test:\S+ --$/.test(scripts[name]);
     expect(lines).toContain("npm test");
     expect(
       Object.keys(scripts)
-        .filter((name) => !isRun(name) && !isAlias(name))
+        .filter((name) => !isRun(name))
         .sort(),
     ).toEqual(
       [

@@ -1,11 +1,10 @@
 import { describe, expect, test } from "bun:test";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { readConfig } from "../../../../lib/corosync/conf/config.ts";
 import { configKeys } from "../../../../lib/corosync/conf/keys.ts";
 import { printConf } from "../../../../lib/corosync/conf/print.ts";
 import { type ConfNode, parseConf } from "../../../../lib/corosync/conf/tree.ts";
 import { WALKTHROUGH_CONFIGURATION } from "../../../../lib/lab/configuration.ts";
-import { isPathMissing } from "../../../missing.ts";
 
 const FILE = "corosync.conf";
 
@@ -80,8 +79,9 @@ describe("the walkthrough's configuration", () => {
   });
 
   const page = `${import.meta.dir}/../../../../../shared/seed/walkthrough.txt`;
-  const hasNoPage = isPathMissing(page, "the walkthrough's own corosync.conf");
-  test.skipIf(hasNoPage)("is the one on the walkthrough's page", () => {
+  // The page is not published, so a clone has no such test, and nothing to ask for.
+  if (!existsSync(page)) return;
+  test("is the one on the walkthrough's page", () => {
     const text = readFileSync(page, "utf8");
     const from = text.indexOf("  #Totem defines");
     const to = text.indexOf("Generate multicast information key");

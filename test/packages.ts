@@ -50,6 +50,7 @@ const SIGNS = {
   python3: "/usr/bin/python3",
   "qemu-system-x86": "qemu-system-x86_64",
   "qemu-utils": "qemu-img",
+  "redis-server": "redis-server",
   "resource-agents": "/usr/lib/ocf/resource.d/heartbeat/pgsql",
   rpm: "rpmbuild",
   rpmlint: "rpmlint",

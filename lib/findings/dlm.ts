@@ -41,7 +41,7 @@ export function dlmFindings({ cluster, hosts }: Facts): readonly CheckFinding[] 
     id: "dlm-fencing-off",
     subjects: names,
     what: `DLM does not wait for fencing on ${listText(names)}`,
-    why: "A node that is cut off can still write while the others take its locks. That damages shared data.",
+    why: "A node that is cut off can still write while the others take its locks. That damages shared data. DLM reads this setting when it starts, so afterwards restart it on one host after the other, with all that uses it there.",
     remedies: names.map((on) => ({
       on,
       words: ["sed", "-i", "/enable_fencing/d", "/etc/dlm/dlm.conf"],

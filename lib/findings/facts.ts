@@ -49,6 +49,12 @@ export function primitivesOf(resource: Resource): readonly Primitive[] {
   return resource.child === undefined ? [] : primitivesOf(resource.child);
 }
 
+/** Returns whether the agent docker runs a resource, or a part of it. That agent needs its daemon. */
+export function usesDocker(resource: Resource): boolean {
+  if (resource.kind === "bundle") return resource.xml.children.some(({ name }) => name === "docker");
+  return primitivesOf(resource).some(({ standard, agent }) => standard === "ocf" && agent === "docker");
+}
+
 /** Returns the key of a resource's agent in these tables. */
 export function agentName({ standard, provider, agent }: Primitive): string {
   return [standard, provider, agent].filter((part) => part !== undefined).join(":");

@@ -49,6 +49,9 @@ export interface CheckFinding {
   readonly withheld?: string | undefined;
 }
 
+/** Begins the danger of a command that restarts, moves or stops a service. */
+export const INTERRUPTION = "only when an interruption is acceptable";
+
 /** Returns a command of the crm shell. */
 export const crm = (...words: readonly string[]): RemedyCommand => ({ words: ["crm", ...words] });
 

@@ -10,7 +10,7 @@ import type { Cib, Primitive, Resource } from "../pacemaker/cib/model.ts";
 import { FENCE_AGENT_FOLDER } from "../pacemaker/ocf/fence-agent.ts";
 import type { FolderSpace, HostHealth } from "../wire/host-health.ts";
 import { deliveryFindings } from "./alerts.ts";
-import { agentName, type Facts, primitivesOf, versionsOf } from "./facts.ts";
+import { agentName, type Facts, primitivesOf, usesDocker, versionsOf } from "./facts.ts";
 import { type CheckFinding, crm, type FindingLevel, grouped, inquiry } from "./finding.ts";
 import { networkFindings } from "./networks.ts";
 import { unitFindings } from "./units.ts";
@@ -233,6 +233,8 @@ function serviceFindings(
         : (["error", "After a reboot it can run on two nodes, and damage shared data."] as const);
     return primitivesOf(top).flatMap((primitive) =>
       servicesOf(primitive).flatMap((service) => {
+        // Without the daemon at boot, the probes of its containers get the node fenced.
+        if (service === "docker" && top.kind === "clone" && resources.some(usesDocker)) return [];
         const what = `${service} starts at boot, although the cluster manages it as ${primitive.id},`;
         return bootFinding(hosts, service, {
           id: "service-starts-at-boot",

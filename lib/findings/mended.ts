@@ -1,6 +1,6 @@
 /** Judges advice that was applied to a copy: its finding must be gone, and nothing worse may have come. */
 import { listText } from "../base/list-text.ts";
-import { type CheckFinding, LEVELS } from "./finding.ts";
+import { type CheckFinding, INTERRUPTION, LEVELS } from "./finding.ts";
 import type { ServicePlan } from "./services.ts";
 
 /** What is known about a configuration, before or after advice. */
@@ -65,5 +65,5 @@ export function interruptionBy(before: ServicePlan, after: ServicePlan): string 
   const names = [...after.interrupted.difference(before.interrupted)];
   return names.length === 0
     ? undefined
-    : `only when an interruption is acceptable: the cluster then restarts, moves or demotes ${listText(names, 6)}`;
+    : `${INTERRUPTION}: the cluster then restarts, moves or demotes ${listText(names, 6)}`;
 }

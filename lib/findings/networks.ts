@@ -7,7 +7,7 @@ import { interfaceAddresses } from "../pacemaker/cib/service-agents.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import type { AskedAddress, LackingNetworkSettings } from "../wire/host-health.ts";
 import type { Facts } from "./facts.ts";
-import type { CheckFinding } from "./finding.ts";
+import { type CheckFinding, INTERRUPTION } from "./finding.ts";
 import { configuredServices } from "./mistakes/service.ts";
 
 /** Returns the addresses that resources put on the hosts' interfaces. */
@@ -55,7 +55,7 @@ function remedies({
     { words: ["mkdir", "-p", folder] },
     { input: ["[Network]", ...settings], words: ["tee", "-a", `${folder}/quorate.conf`] },
     // Older versions overlook a new drop-in at a reload, and a restart keeps a DHCP lease.
-    { words: ["systemctl", "restart", "systemd-networkd"] },
+    { words: ["systemctl", "restart", "systemd-networkd"], danger: `${INTERRUPTION}: networkd can drop the floating addresses of other interfaces` },
   ];
 }
 

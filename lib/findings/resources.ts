@@ -20,7 +20,7 @@ import { parseRole, Role } from "../pacemaker/status/roles.ts";
 import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
 import { leavesOf, topOf } from "../pacemaker/status/tree.ts";
 import { agentName, type ClusterFacts, primitivesOf } from "./facts.ts";
-import { type CheckFinding, crm, type RemedyCommand } from "./finding.ts";
+import { type CheckFinding, crm, INTERRUPTION, type RemedyCommand } from "./finding.ts";
 import { settingFindings } from "./settings.ts";
 
 const topic = "resources";
@@ -244,7 +244,8 @@ function secretFindings(
   primitives: readonly ResourceState[],
   encrypted: boolean,
 ): readonly CheckFinding[] {
-  return primitives.flatMap(({ name, config }) => {
+  return primitives.flatMap((leaf) => {
+    const { name, config } = leaf;
     const pairs = config.parameters.flatMap((set) => childrenOf(set, "nvpair"));
     const secrets = pairs.flatMap((pair) => {
       const [parameter, value] = [attr(pair, "name") ?? "", attr(pair, "value") ?? ""];
@@ -254,6 +255,9 @@ function secretFindings(
         : [];
     });
     if (secrets.length === 0) return [];
+    const restart = !leaf.fenceDevice && {
+      danger: `${INTERRUPTION}: the cluster then reloads ${name}, or restarts it and what depends on it`,
+    };
     return [
       {
         topic,
@@ -263,7 +267,7 @@ function secretFindings(
         what: `the configuration contains ${listText(secrets)} of ${name} as plain text`,
         why: `Everyone who can read the configuration or its backups can read it.${encrypted ? "" : " Encrypt the ring first, so that cibsecret can move it to all hosts."}`,
         remedies: encrypted
-          ? secrets.map((secret) => ({ words: ["cibsecret", "stash", name, secret] }))
+          ? secrets.map((secret) => ({ words: ["cibsecret", "stash", name, secret], ...restart }))
           : [],
       } satisfies CheckFinding,
     ];

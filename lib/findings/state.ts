@@ -176,7 +176,7 @@ function nodeFinding(
     };
   }
   if (!node.online && node.kind === "member") {
-    const why = `The cluster can survive fewer failures than planned.${unreachableHint("there", ring)}`;
+    const why = `The cluster can survive fewer failures than planned. If the host is off, as it can be after fencing, turn it on first.${unreachableHint("there", ring)}`;
     const states = setAsideBy(status, node);
     const hasTurn = permanentAttributes(status, name).has(TURN_ATTRIBUTE);
     const ends = {

@@ -6,7 +6,7 @@ import { unitName } from "../pacemaker/systemd/names.ts";
 import type { Facts } from "./facts.ts";
 import { agentName, primitivesOf } from "./facts.ts";
 import type { CheckFinding } from "./finding.ts";
-import { editing } from "./finding.ts";
+import { editing, INTERRUPTION } from "./finding.ts";
 
 export function unitFindings(hosts: Facts["hosts"], { resources }: Cib): readonly CheckFinding[] {
   const units = resources
@@ -47,6 +47,7 @@ export function unitFindings(hosts: Facts["hosts"], { resources }: Cib): readonl
         remedies: triggers.map(([on, some]) => ({
           on,
           words: ["systemctl", "disable", "--now", ...some],
+          danger: `${INTERRUPTION}: a unit that requires its socket stops with it`,
         })),
       },
       real !== undefined && {

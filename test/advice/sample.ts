@@ -2,7 +2,6 @@
 export const CHECK_SAMPLE: Readonly<Record<string, string>> = {
   "all-resources-stopped": "stop-all-resources",
   "clone-not-interleaved": "promoted-ordering",
-  "clone-wrongly-unique": "promoted-ordering",
   "cluster-in-maintenance": "bug-5028-detach",
   "dependency-not-colocated": "bug-lf-2317",
   "dependency-not-ordered": "group13",
@@ -15,7 +14,6 @@ export const CHECK_SAMPLE: Readonly<Record<string, string>> = {
   "fencing-disabled": "multiple-active-block-group",
   "leftover-ban": "bundle-probe-order-1",
   "leftover-move": "probe-target-of-failed-migrate_to-1",
-  "machine-stopped-by-force": "whitebox-ms-ordering",
   "migration-not-supported": "migrate-1",
   "no-failure-timeout": "container-group-1",
   "no-migration-threshold": "simple2",
@@ -25,7 +23,6 @@ export const CHECK_SAMPLE: Readonly<Record<string, string>> = {
   "node-in-maintenance": "node-maintenance-1",
   "node-in-standby": "mon-rsc-2",
   "not-cloned": "rsc-defaults-2",
-  "notify-not-supported": "notify-1",
   "quorum-ignored": "template-clone-primitive",
   "resource-unmanaged": "rsc-defaults-2",
   "second-copy-tolerated": "rec-rsc-8",
@@ -33,7 +30,6 @@ export const CHECK_SAMPLE: Readonly<Record<string, string>> = {
   "short-timeouts": "simple2",
   "start-retried-forever": "migrate-start",
   "startup-fencing-off": "per-op-failcount",
-  "too-few-primaries": "order_constraint_stops_unpromoted",
   "utilization-ignored": "nvpair-date-rules-1",
 };
 

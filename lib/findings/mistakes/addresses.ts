@@ -79,7 +79,7 @@ export const addressMistakes: readonly Mistake[] = [
   {
     id: "address-of-node",
     level: "error",
-    why: "The cluster takes the address from that host when the resource stops or moves, and cuts the host off.",
+    why: "The cluster takes the address from that host when the resource stops or moves, and cuts the host off. Correcting or deleting the resource stops it too, so have the console of that host at hand.",
     find: (survey) => {
       const taken = addressesOfNodes(survey);
       return survey

@@ -27,6 +27,7 @@ export const isLocking = runs("controld unit:dlm lvmlockd unit:lvmlockd clvmd? o
 export const isNfsServer = runs("nfsserver unit:nfs(-server|server|-kernel-server)?");
 export const isExport = runs("exportfs");
 export const isStartService = runs("SAPStartSrv");
+export const isDockerDaemon = runs("unit:(docker|dockerd|snap.docker.dockerd)");
 export const isPortBlock = runs("portblock");
 export const isVirtualMachine = runs("VirtualDomain Xen");
 /** Puts an address on an interface. */

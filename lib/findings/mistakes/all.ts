@@ -30,6 +30,7 @@ import { mountMistakes } from "./mounts.ts";
 import { networkParameterMistakes } from "./network-parameters.ts";
 import { operationMistakes } from "./operations.ts";
 import { optionMistakes } from "./options.ts";
+import { forRunningCluster } from "./remarks.ts";
 import { reservationMistakes } from "./reservations.ts";
 import { ringNodeMistakes } from "./ring-nodes.ts";
 import { ringOptionMistakes } from "./ring-options.ts";
@@ -75,6 +76,6 @@ export function mistakeFindings(
   return sought.flatMap(({ find, id, level, why, topic }) => {
     const cases = find(survey);
     if (cases.length === 0) return [];
-    return firstOfEach(cases, ({ what }) => what).map((one) => ({ id, level, why, topic, ...one }));
+    return firstOfEach(cases, ({ what }) => what).map((one) => forRunningCluster(survey, { id, level, why, topic, ...one }));
   });
 }

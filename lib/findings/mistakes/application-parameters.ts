@@ -1,7 +1,8 @@
 /** Parameters of databases, SAP, machines and containers that their agents refuse, or that defeat their purpose. */
-import { template } from "../finding.ts";
-import { isReplicatingPgsql, runs } from "./agents.ts";
-import { inEach, type Mistake, setParameter } from "./mistake.ts";
+import { usesDocker } from "../facts.ts";
+import { editing, template } from "../finding.ts";
+import { isDockerDaemon, isReplicatingPgsql, runs } from "./agents.ts";
+import { about, inEach, type Mistake, namesText, setParameter } from "./mistake.ts";
 import type { ConfiguredService } from "./service.ts";
 
 const isContainer = runs("docker podman");
@@ -67,7 +68,7 @@ export const applicationParameterMistakes: readonly Mistake[] = [
   {
     id: "galera-two-nodes-unfenced",
     level: "error",
-    why: "The agent then lets one node continue alone. Without fencing, both do so when the network splits, and their data diverges.",
+    why: "The agent then lets one node continue alone. Without fencing, both do so when the network splits, and their data diverges. Better turn fencing on: without that mode, the loss of either node stops the database.",
     find: inEach(
       runs("galera"),
       (one, { status }) =>
@@ -139,6 +140,19 @@ export const applicationParameterMistakes: readonly Mistake[] = [
         /(^|\s)--restart[= ]+["']?(always|unless-stopped)/.test(one.value("run_opts") ?? "") &&
         "has a restart policy in run_opts",
     ),
+  },
+  {
+    id: "container-probed-before-daemon",
+    level: "warning",
+    why: "No order holds a probe back. While the daemon is down, many versions of the agent fail their probe and then their stop, and the node is fenced whenever it joins. Let the daemon start at boot instead: stop the containers, delete the resource of the daemon, enable and start it on every host, and start the containers again.",
+    find: (survey) => {
+      const users = survey.status.cib.resources.filter(usesDocker);
+      if (users.length === 0) return [];
+      return survey.all(isDockerDaemon).map((daemon) => {
+        const what = `the cluster probes ${namesText(users)} before it starts the Docker daemon ${daemon.id}`;
+        return about(daemon, what, editing(`related:${daemon.top}`));
+      });
+    },
   },
   {
     id: "agent-obsolete",

@@ -1,6 +1,7 @@
 /** Mistakes in cloning: what must run once, what must run everywhere, and the settings that replicating agents need. */
 
 import { isTrue } from "../../base/truth.ts";
+import { Role } from "../../pacemaker/status/roles.ts";
 import { primitivesOf } from "../facts.ts";
 import { editing, type RemedyCommand, template } from "../finding.ts";
 import {
@@ -88,6 +89,27 @@ function settingOfClone(one: ConfiguredService, name: string, value: string): Re
   if (one.isBundled) return editing(one.top);
   const older = name.replace("promoted", "master");
   return setMeta(one.top, one.clone?.meta.has(older) ? older : name, value);
+}
+
+/**
+ * Returns the commands that turn notifications on. That restarts nothing, and a replica of Redis
+ * finds its primary only when it starts. A restart of the whole clone could promote an empty one.
+ */
+function notifying({ agent, top, clone, leaf, isBundled }: ConfiguredService): readonly RemedyCommand[] {
+  const instances = clone?.children ?? [];
+  const nodesWith = (wanted: Role): readonly string[] =>
+    instances.flatMap(({ role, active }) => (role === wanted ? active : [])).map(({ name }) => name);
+  const [primary, second] = nodesWith(Role.promoted);
+  const isPlain = agent === "redis" && !isBundled && leaf.parent === clone;
+  const isSound = instances.every(({ managed, failed }) => managed && !failed);
+  if (!isPlain || !isSound || primary === undefined || second !== undefined) return [editing(top)];
+  const danger = `only if ${primary} has the data to keep: each replica restarts with what depends on it, and replaces its data with that of ${primary}`;
+  return [
+    { ...setMeta(top, "notify", "true"), danger },
+    ...nodesWith(Role.unpromoted).map((node) => ({
+      words: ["crm_resource", "--restart", "--resource", top, "--node", node],
+    })),
+  ];
 }
 
 /** Returns the file systems that are known to be on a DRBD resource. */
@@ -224,7 +246,7 @@ export const cloneMistakes: readonly Mistake[] = [
   {
     id: "not-promotable",
     level: "error",
-    why: "Its agent works only in a promotable clone. Otherwise it refuses to start, or no instance becomes the primary.",
+    why: "Its agent works only in a promotable clone. Otherwise it refuses to start, or no instance becomes the primary. Make sure first that the node with the newest data will be promoted.",
     find: (survey) =>
       survey
         .all((one) => needsPromotion(one) && !one.isPromotable)
@@ -271,7 +293,7 @@ export const cloneMistakes: readonly Mistake[] = [
   {
     id: "notify-missing",
     level: "error",
-    why: "The agent learns through notifications which instance is the primary. Without them, it refuses to start or replicates from the wrong one.",
+    why: "The agent learns through notifications which instance is the primary. Without them, it refuses to start or replicates from the wrong one. Set notify=true in the clone, and then restart each replica, as those that run may follow no primary. Until they have its data, neither restart nor move the primary.",
     find: (survey) =>
       survey
         .all((one) => one.isPromotable && (isNotified(one) || isReplicatingPgsql(one)))
@@ -280,7 +302,7 @@ export const cloneMistakes: readonly Mistake[] = [
           about(
             one,
             `${one.top} lacks notify=true, which ${one.agent} needs`,
-            setMeta(one.top, "notify", "true"),
+            ...notifying(one),
           ),
         ),
   },
@@ -308,7 +330,7 @@ export const cloneMistakes: readonly Mistake[] = [
   {
     id: "too-many-primaries",
     level: "error",
-    why: "Two nodes can then accept writes that the other one does not expect, and the copies diverge.",
+    why: "Two nodes can then accept writes that the other one does not expect, and the copies diverge. The cluster chooses which one to demote, and its writes can be lost, so save the data of each first.",
     find: (survey) =>
       survey
         .all((one) => one.primaries > 1 && one.isMany)
@@ -327,7 +349,7 @@ export const cloneMistakes: readonly Mistake[] = [
   {
     id: "too-few-primaries",
     level: "warning",
-    why: "Only promoted instances serve. The others stay idle, and what needs them cannot run there.",
+    why: "Only promoted instances serve. The others stay idle, and what needs them cannot run there. The service itself must allow that many first, as DRBD does with allow-two-primaries.",
     find: (survey) =>
       survey
         .all((one) => one.isPromotable)
@@ -347,7 +369,7 @@ export const cloneMistakes: readonly Mistake[] = [
   {
     id: "clone-wrongly-unique",
     level: "warning",
-    why: "Each node is then probed for every instance. The agent cannot tell them apart, so all of them seem to run there, and are stopped.",
+    why: "Each node is then probed for every instance. The agent cannot tell them apart, so all of them seem to run there, and are stopped. Stop the clone before you change that.",
     find: (survey) =>
       firstOfEach(
         survey.all(
@@ -403,7 +425,7 @@ export const cloneMistakes: readonly Mistake[] = [
   {
     id: "no-replica",
     level: "warning",
-    why: "Nothing is replicated. After a failure, the instance starts on another node with outdated data, or not at all.",
+    why: "Nothing is replicated. After a failure, the instance starts on another node with outdated data, or not at all. Set up the replication on the other node first, so that no empty copy is promoted.",
     find: (survey) =>
       survey
         .all((one) => one.isPromotable && !one.isBundled && !one.isMany && needsPromotion(one))

@@ -68,9 +68,12 @@ function hasStopRule({ status }: ConfigSurvey, { lineage }: ConfiguredService): 
   );
 }
 
+const migrates = ({ leaf, clone }: ConfiguredService): boolean =>
+  leaf.migratable && !leaf.remoteConnection && clone === undefined;
+
 function startGap(
   survey: ConfigSurvey,
-  user: ConfiguredService,
+  { user, isInferred }: LocalNeed,
   provider: ConfiguredService,
 ): StartGap | undefined {
   const { ties } = survey;
@@ -78,9 +81,11 @@ function startGap(
   if (isAfter(Firmness.full)) return undefined;
   // Clones that run everywhere are ordered loosely on purpose, so that their restart spares the service.
   const isSpared = provider.isMany && !needsPrimary(provider);
+  // But they stop with their node. A one-way order never makes that stop wait, and an optional one
+  // does not make it wait for the end of a live migration.
   if (isAfter(Firmness.partial))
-    return isSpared || hasStopRule(survey, user) ? undefined : "one-way";
-  if (isAfter(Firmness.advisory)) return isSpared ? undefined : "optional";
+    return (isSpared && isInferred) || hasStopRule(survey, user) ? undefined : "one-way";
+  if (isAfter(Firmness.advisory)) return isSpared && !migrates(user) ? undefined : "optional";
   if (ties.isAfter(user, provider)) return "unpromoted";
   return ties.precedes(user, provider) ? "reversed" : "unordered";
 }
@@ -95,7 +100,7 @@ interface OpenNeed extends LocalNeed {
 function withGaps(survey: ConfigSurvey, need: LocalNeed): OpenNeed {
   const { user, providers, isUnordered } = need;
   const tried = providers.map((provider) => {
-    const start = isUnordered ? undefined : startGap(survey, user, provider);
+    const start = isUnordered ? undefined : startGap(survey, need, provider);
     const gaps = [nodeGap(survey, user, provider), start].filter((gap) => gap !== undefined);
     const distance = gaps.length + gaps.filter((g) => g === "apart" || g === "unordered").length;
     return { provider, gaps, distance };
@@ -248,7 +253,7 @@ export const dependencyMistakes: readonly Mistake[] = [
   {
     id: "dependency-order-optional",
     level: "warning",
-    why: "An optional order applies only if both start or stop at once. The service keeps running, or starts, without what it needs.",
+    why: "An optional order applies only if both start or stop at once. The service keeps running, or starts, without what it needs. When a live migration empties a node, what it needs can stop first there, and the node is then fenced.",
     find: (survey) =>
       cases(
         survey,

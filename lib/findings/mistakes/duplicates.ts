@@ -154,7 +154,7 @@ export const duplicateMistakes: readonly Mistake[] = [
   {
     id: "managed-twice",
     level: "error",
-    why: "Each resource takes the other's work for its own. The cluster finds both running on one node and stops them, or starts the same thing on two nodes.",
+    why: "Each resource takes the other's work for its own. The cluster finds both running on one node and stops them, or starts the same thing on two nodes. Changing or deleting one of them stops that thing for the other one too, so stop both first.",
     find: (survey) => clashes(survey, THINGS, () => true),
   },
   {
@@ -175,7 +175,7 @@ export const duplicateMistakes: readonly Mistake[] = [
   {
     id: "unit-beside-agent",
     level: "notice",
-    why: "Unless they run separate instances, each starts and stops the daemon behind the back of the other.",
+    why: "Unless they run separate instances, each starts and stops the daemon behind the back of the other. Deleting one of them stops the daemon too, so stop both first.",
     find: inEach(isUnit, (one, survey) => {
       const [isAgent] = UNITS.find(([, isOwn]) => isOwn(one)) ?? [];
       const other =

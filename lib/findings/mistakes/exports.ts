@@ -52,7 +52,7 @@ export const exportMistakes: readonly Mistake[] = [
   {
     id: "nfs-state-not-shared",
     level: "warning",
-    why: "The server on the next node does not know its clients, so they lose their locks and open files in a failover.",
+    why: "The server on the next node does not know its clients, so they lose their locks and open files in a failover. Choose a directory on its shared file system.",
     find: (survey) =>
       survey
         .all((one) => one.agent === "nfsserver" && !one.clone && one.lacks("nfs_shared_infodir"))

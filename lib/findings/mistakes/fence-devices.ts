@@ -196,7 +196,7 @@ export const fenceDeviceMistakes: readonly Mistake[] = [
   {
     id: "unfencing-missing",
     level: "error",
-    why: "No node is registered with the disks before its services start, and a node that was fenced is never let back in.",
+    why: "No node is registered with the disks before its services start, and a node that was fenced is never let back in. The first unfencing can restart all services.",
     find: ({ devices }) =>
       devices
         .filter((one) => takesDisksAway(one) && one.leaf.meta.get("provides") !== "unfencing")

@@ -21,17 +21,22 @@ import {
 import type { ConfiguredService } from "./service.ts";
 import type { ConfigSurvey } from "./survey.ts";
 
+const isMeantToRun = ({ leaf }: ConfiguredService): boolean => targetRoleOf(leaf) !== Role.stopped;
+const knownWanted = new WeakMap<ConfigSurvey, readonly ConfiguredService[]>();
+
 /** Returns one service of each group, clone or bundle that is meant to run. */
 function wanted(survey: ConfigSurvey): readonly ConfiguredService[] {
-  const running = survey.all(({ leaf }) => targetRoleOf(leaf) !== Role.stopped);
-  return survey.hosts.length === 0 ? [] : firstOfEach(running, ({ top }) => top);
+  if (survey.hosts.length === 0) return [];
+  const found = knownWanted.get(survey) ?? firstOfEach(survey.all(isMeantToRun), ({ top }) => top);
+  knownWanted.set(survey, found);
+  return found;
 }
 
 /** Returns the nodes that are left to a service by its locations and by those of what it must run with. */
 function reachOf(survey: ConfigSurvey, service: ConfiguredService) {
-  const restricted = survey.all(
-    (one) => survey.nodesOf(one).length < survey.hosts.length && survey.ties.follows(service, one),
-  );
+  const restricted = survey.ties
+    .followedBy(service)
+    .filter((one) => !one.leaf.fenceDevice && survey.nodesOf(one).length < survey.hosts.length);
   const nodes = survey.hosts.filter((node) =>
     restricted.every((one) => survey.nodesOf(one).includes(node)),
   );

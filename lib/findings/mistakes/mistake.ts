@@ -15,6 +15,8 @@ export interface Occurrence {
   readonly remedies: readonly RemedyCommand[];
   /** If this case is more or less serious than others. A notice has no more serious cases. */
   readonly level?: FindingLevel;
+  /** If this case has other consequences than others, or another way out. */
+  readonly why?: string;
 }
 
 /** docs/reference/mistakes.md has a line and a source for each. */

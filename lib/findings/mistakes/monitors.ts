@@ -1,9 +1,10 @@
 /** Monitors that cannot do what the parameters of their agent ask for: in their time, or at their depth. */
 import { intervalText } from "../../base/time/interval.ts";
 import { attr, type XmlElement } from "../../base/xml/node.ts";
+import { editing } from "../finding.ts";
 import { monitorsOf } from "../resources.ts";
 import { hasMountOption, isFilesystem, isNetworkFilesystem, runs } from "./agents.ts";
-import { inEach, type Mistake } from "./mistake.ts";
+import { about, inEach, type Mistake } from "./mistake.ts";
 import { bestOf, hostsOf } from "./sensors.ts";
 import type { ConfiguredService } from "./service.ts";
 
@@ -95,7 +96,7 @@ export const monitorMistakes: readonly Mistake[] = [
   {
     id: "read-test-without-device",
     level: "notice",
-    why: "At that depth, the monitor reads from the block device. Without one it tests nothing more; depth 20 writes and reads a file.",
+    why: "At that depth, the monitor reads from the block device. Without one it tests nothing more; depth 20 writes and reads a file. It fails unless root may write there.",
     find: inEach(
       isNetworkFilesystem,
       (one) =>
@@ -123,15 +124,20 @@ export const monitorMistakes: readonly Mistake[] = [
   {
     id: "test-table-not-monitored",
     level: "notice",
-    why: "Only a deeper monitor queries the table. This one looks for the process, and does not notice a server that hangs.",
-    find: inEach(runs("mysql"), (one) => {
-      const depths = depthsOf(one);
-      return (
-        one.value("test_table") !== undefined &&
-        depths.length > 0 &&
-        depths.every((depth) => depth === "0") &&
-        `has a test_table, but no monitor with ${DEPTH}=10`
-      );
-    }),
+    why: "Only a deeper monitor queries the table. This one looks for the process, and does not notice a server that hangs. Make sure first that test_user can read the table, or the deeper monitor fails and restarts the server.",
+    find: (survey) =>
+      survey.all(runs("mysql")).flatMap((one) => {
+        const depths = depthsOf(one);
+        const isShallow = depths.length > 0 && depths.every((depth) => depth === "0");
+        if (one.value("test_table") === undefined || !isShallow) return [];
+        if (one.isPromotable) {
+          return {
+            ...about(one, `${one.id} has a test_table, which no monitor queries`),
+            why: `The cluster notices neither a server that hangs nor a replication that has stopped, so watch those by other means. Do not simply add ${DEPTH}=10: some versions of the agent, such as that of Debian 12, then give a replica a higher promotion score than the primary, and the two swap for ever.`,
+          };
+        }
+        const what = `${one.id} has a test_table, but no monitor with ${DEPTH}=10`;
+        return about(one, what, editing(one.id));
+      }),
   },
 ];

@@ -45,7 +45,7 @@ export const mountMistakes: readonly Mistake[] = [
   {
     id: "mount-on-system-directory",
     level: "warning",
-    why: "To unmount it, the agent kills every process with a file there, the cluster's own among them. If it stays busy, the node is fenced.",
+    why: "To unmount it, the agent kills every process with a file there, the cluster's own among them. If it stays busy, the node is fenced. Changing or deleting the resource unmounts it too.",
     find: inEach(
       isFilesystem,
       (one) =>
@@ -57,7 +57,7 @@ export const mountMistakes: readonly Mistake[] = [
   {
     id: "mount-bypasses-drbd",
     level: "warning",
-    why: "If that is the disk below DRBD, the mount fails as busy, or what is written is not replicated. Mount the DRBD device.",
+    why: "If that is the disk below DRBD, the mount fails as busy, or what is written is not replicated. Mount the DRBD device. What was written past DRBD is only on this node, so stop the service and synchronize the other nodes from it first.",
     find: inEach(isLocalFilesystem, (one, survey) => {
       const device = one.value("device") ?? "";
       if (!PLAIN_DISK.test(device)) return false;
@@ -152,7 +152,7 @@ export const mountMistakes: readonly Mistake[] = [
   {
     id: "pool-import-not-forced",
     level: "notice",
-    why: "A node that has crashed has not exported the pool, and the next one then refuses to import it.",
+    why: "A node that has crashed has not exported the pool, and the next one then refuses to import it. Force the import only if fencing works.",
     find: inEach(
       runs("ZFS"),
       (one) =>

@@ -8,6 +8,7 @@ import {
   isApplication,
   isClusterFilesystem,
   isDlm,
+  isDockerDaemon,
   isDrbd,
   isFilesystem,
   isInterfaceAddress,
@@ -160,7 +161,7 @@ function agentNeeds(survey: ConfigSurvey, user: ConfiguredService): readonly Loc
     case "VirtualDomain":
       return need(runs("unit:(libvirtd|libvirt-bin|virtqemud)"), "its agent asks libvirt");
     case "docker":
-      return need(runs("unit:docker"), "its agent asks that daemon");
+      return need(isDockerDaemon, "its agent asks that daemon");
     case "SAPInstance":
       return having(
         isStartService,

@@ -97,7 +97,7 @@ export const optionMistakes: readonly Mistake[] = [
   {
     id: "cluster-daemon-as-resource",
     level: "error",
-    why: "The cluster finds it running on all nodes, and stops it there, and so itself.",
+    why: "The cluster finds it running on all nodes, and stops it there, and so itself. Deleting the resource stops the daemon too, unless stop-orphan-resources is false.",
     find: (survey) =>
       survey
         .all(isOwnDaemon)

@@ -384,7 +384,7 @@ export const sensorMistakes: readonly Mistake[] = [
   {
     id: "ping-attribute-shared",
     level: "warning",
-    why: "Each overwrites the value of the other, so services move back and forth when only one of the networks fails. Give each a name of its own.",
+    why: "Each overwrites the value of the other, so services move back and forth when only one of the networks fails. Give each a name of its own. The rules must then read the new name too.",
     find: inEach(isNetworkSensor, (one, survey) => {
       const [all, name] = [survey.all(isNetworkSensor), attributeOf(one)];
       const earlier = all

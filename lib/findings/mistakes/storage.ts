@@ -118,7 +118,7 @@ export const storageMistakes: readonly Mistake[] = [
   {
     id: "volume-group-not-exclusive",
     level: "warning",
-    why: "Nothing keeps another node from activating the same volume group, for example when it boots, and damaging it.",
+    why: "Nothing keeps another node from activating the same volume group, for example when it boots, and damaging it. Without clvmd, exclusive activation first needs a volume_list in lvm.conf on each host.",
     find: (survey) =>
       survey
         .all((one) => one.agent === "LVM" && !one.clone && one.flag("exclusive") === false)
@@ -203,7 +203,7 @@ export const storageMistakes: readonly Mistake[] = [
   {
     id: "data-outside-filesystem",
     level: "warning",
-    why: "Unless the hosts share that directory in another way, the data stays behind when the service moves.",
+    why: "Unless the hosts share that directory in another way, the data stays behind when the service moves. Stop the service and copy its data before you change the directory, or it starts without them.",
     find: (survey) => {
       const mounts = survey.all(isFilesystem);
       if (mounts.some((one) => one.value("directory") === undefined)) return [];

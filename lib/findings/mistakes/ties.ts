@@ -81,6 +81,7 @@ export class Ties {
   readonly colocations: readonly ColocationTie[];
   readonly starts: readonly StartTie[];
   private readonly inside = new Map<string, ConfiguredService[]>();
+  private readonly positions: ReadonlyMap<string, { one: ConfiguredService; at: number }>;
   private readonly company = new Map<ConfiguredService, Set<ConfiguredService>>();
   /** Leads from a service to whatever is on its node. */
   private readonly beside = new Graph();
@@ -91,6 +92,7 @@ export class Ties {
 
   /** @param plan one with nothing but its constraints unpacked */
   constructor(plan: Plan, services: readonly ConfiguredService[]) {
+    this.positions = new Map(services.map((one, at) => [one.id, { one, at }]));
     for (const service of services) {
       for (const { name } of service.lineage) {
         this.inside.set(name, [...this.servicesIn(name), service]);
@@ -203,11 +205,10 @@ export class Ties {
   }
 
   private findCompany(services: readonly ConfiguredService[]): void {
-    const byId = new Map(services.map((one) => [one.id, one]));
     for (const one of services) this.company.set(one, new Set());
     for (const one of services) {
       for (const point of this.beside.reach(pointOf(one, Role.promoted), Firmness.advisory)) {
-        const other = byId.get(point);
+        const other = this.positions.get(point)?.one;
         if (other === undefined || other === one) continue;
         this.company.get(one)?.add(other);
         this.company.get(other)?.add(one);
@@ -218,6 +219,14 @@ export class Ties {
   /** Returns whether a service can only run on a node that has the other one. */
   follows(one: ConfiguredService, other: ConfiguredService): boolean {
     return this.needed.reach(one.id, Firmness.full).has(other.id);
+  }
+
+  /** Returns the services that a service follows, itself among them, as they are configured. */
+  followedBy(service: ConfiguredService): readonly ConfiguredService[] {
+    return [...this.needed.reach(service.id, Firmness.full)]
+      .flatMap((point) => this.positions.get(point) ?? [])
+      .sort((a, b) => a.at - b.at)
+      .map(({ one }) => one);
   }
 
   /** Returns whether a service starts only after the other one has reached this role. */

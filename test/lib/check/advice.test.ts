@@ -5,6 +5,8 @@ import check from "../../../cmd/quorate/check.ts";
 import { commandText } from "../../../lib/base/suggested-command.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
+import { mistakeFindings } from "../../../lib/findings/mistakes/all.ts";
+import { factsOf } from "./mistakes/support.ts";
 import { storedProblems } from "../../../lib/pacemaker/cib/validate.ts";
 import { runTool } from "../../../lib/tools/output/capture.ts";
 import { cluster } from "../pacemaker/scheduler/notation.ts";
@@ -375,4 +377,28 @@ test.each<[words: readonly string[], exit: number, message: string]>([
     err: expect.stringContaining(message),
   });
   expect(host.files).toEqual(before);
+});
+
+test("notifications for Redis come with a restart of the replicas, and not of the primary", async () => {
+  const cache = [`primitive db ocf:heartbeat:redis ${MONITOR}`, DATABASE[1]!];
+  const doc = cluster(["nodes a b c", ...cache, "run db a", "run db b promoted", "run db c"].join("\n"));
+  const found = mistakeFindings(factsOf(doc), undefined);
+  expect(found.find(({ id }) => id === "notify-missing")?.remedies.map(commandText)).toEqual([
+    "crm resource meta dbs set notify true",
+    "crm_resource --restart --resource dbs --node a",
+    "crm_resource --restart --resource dbs --node c",
+  ]);
+});
+
+test("a change for an agent that was never played is a remark, with what it interrupts", async () => {
+  const machine = "primitive vm ocf:heartbeat:VirtualDomain params config=/vm.xml force_stop=true";
+  const { why, remedies } = await find(hostWith(machine, "run vm a"), "machine-stopped-by-force");
+  expect(why).toContain('Set the parameter force_stop of vm to "false".');
+  expect(remedies).toEqual([
+    { command: "crm configure edit vm", isTemplate: true, danger: expect.stringContaining("can restart") },
+  ]);
+});
+
+test("a host that is offline may have to be turned on", async () => {
+  expect((await find(hostWith("state c offline"), "node-offline")).why).toContain("turn it on first");
 });

@@ -13,7 +13,9 @@ import { readConfig } from "../../../../lib/corosync/conf/config.ts";
 import { addedFindings, changeFindings } from "../../../../lib/findings/changes.ts";
 import { type CheckFinding, commandText } from "../../../../lib/findings/finding.ts";
 import { knownMistakes, mistakeFindings } from "../../../../lib/findings/mistakes/all.ts";
+import { configuredServices } from "../../../../lib/findings/mistakes/service.ts";
 import type { CibDoc } from "../../../../lib/pacemaker/cib/document.ts";
+import { ADVICE_PLAYS } from "../../../long/advice-plays.ts";
 import { MemoryCluster } from "../../crm/memory-ports.ts";
 import { documentOf, factsOf } from "./support.ts";
 import { edited, isVariation, variationsIn } from "./variations.ts";
@@ -74,6 +76,23 @@ async function withRemedies(doc: CibDoc, { remedies }: CheckFinding): Promise<Ci
   return cluster.doc;
 }
 
+/** Only the cluster acts on these. Any other setting of a resource may change what its agent does. */
+const FOR_CLUSTER =
+  /^(pcmk_\w+|action=(off|reboot)|allow-migrate=false|allow-unhealthy-nodes|failure-timeout|interleave|migration-threshold|multiple-active|priority|remote-node|requires|resource-stickiness|stateless)\b/;
+
+/** Returns the commands of a finding that change what an agent gets, and that nobody has played. */
+function unplayed(doc: CibDoc, { id, subjects, remedies }: CheckFinding): readonly string[] {
+  const service = configuredServices(factsOf(doc).status).find((one) => one.id === subjects[0]);
+  if (ADVICE_PLAYS.some((play) => play.id === id && play.agent === service?.agent)) return [];
+  return remedies.map(commandText).filter((line) => {
+    const [, name, value] = /^crm resource \w+ \S+ (?:set|delete) (\S+) ?(.*)/.exec(line) ?? [];
+    if (name !== undefined) return !FOR_CLUSTER.test(`${name}=${value || service?.value(name)}`);
+    if (line.startsWith("crm configure rsc_defaults "))
+      return !line.split(" ").slice(3).every((word) => FOR_CLUSTER.test(word));
+    return /OCF_CHECK_LEVEL|^(crm_resource|cibadmin|crm configure (clone|ms|set|primitive (?!\S+ stonith:)))/.test(line);
+  });
+}
+
 const lineOf = ({ id, what }: CheckFinding) => `${id}: ${what}`;
 const serious = (found: readonly CheckFinding[]) => found.filter(({ level }) => level !== "notice");
 
@@ -94,6 +113,7 @@ for (const { id, title, lines } of examples) {
       for (const finding of before.filter((one) => one.id === id)) {
         expect(finding.what).not.toMatch(/undefined|NaN/);
         expect(finding.remedies.length).toBeGreaterThan(0);
+        expect(unplayed(flawed, finding)).toEqual([]);
         if (finding.remedies.some(({ isTemplate }) => isTemplate)) continue;
         const after = found(await withRemedies(flawed, finding));
         expect(after.map(lineOf)).not.toContain(lineOf(finding));

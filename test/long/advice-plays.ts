@@ -42,6 +42,7 @@ export const ADVICE_PLAYS: readonly AdvicePlay[] = [
     // The data was lost only when the replica took over, and the former primary copied it.
     after: [
       `${redis("server6", "role")} | grep -x master`,
+      `${redis("server7", "get key")} | grep kept`,
       "crm -w node standby server6",
       `${redis("server7", "role")} | grep -x master`,
       "crm -w node online server6",

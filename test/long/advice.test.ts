@@ -9,7 +9,7 @@ import { ADVICE_PLAYS } from "./advice-plays.ts";
 
 const skip =
   whyNotAsRoot() ??
-  whyNoPackages(["resource-agents", "redis-server", "e2fsprogs"]) ??
+  whyNoPackages(["resource-agents", "redis-server", "e2fsprogs", "kmod", "psmisc"]) ??
   whyNoLoopDevices();
 if (skip !== undefined) console.log(`advice in a running cluster skipped: ${skip}`);
 

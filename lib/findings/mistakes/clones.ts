@@ -97,16 +97,16 @@ function settingOfClone(one: ConfiguredService, name: string, value: string): Re
  */
 function notifying({ agent, top, clone, leaf, isBundled }: ConfiguredService): readonly RemedyCommand[] {
   const instances = clone?.children ?? [];
-  const nodesWith = (wanted: Role): readonly string[] =>
-    instances.flatMap(({ role, active }) => (role === wanted ? active : [])).map(({ name }) => name);
-  const [primary, second] = nodesWith(Role.promoted);
+  const nodesWith = (isPrimary: boolean): readonly string[] =>
+    instances.flatMap(({ role, active }) => ((role === Role.promoted) === isPrimary ? active : [])).map(({ name }) => name);
+  const [primary, second] = nodesWith(true);
   const isPlain = agent === "redis" && !isBundled && leaf.parent === clone;
   const isSound = instances.every(({ managed, failed }) => managed && !failed);
   if (!isPlain || !isSound || primary === undefined || second !== undefined) return [editing(top)];
   const danger = `only if ${primary} has the data to keep: each replica restarts with what depends on it, and replaces its data with that of ${primary}`;
   return [
     { ...setMeta(top, "notify", "true"), danger },
-    ...nodesWith(Role.unpromoted).map((node) => ({
+    ...nodesWith(false).map((node) => ({
       words: ["crm_resource", "--restart", "--resource", top, "--node", node],
     })),
   ];

@@ -2,12 +2,13 @@
 
 import { listText } from "../../base/list-text.ts";
 import { addScores, INFINITY, scoreText } from "../../base/score.ts";
+import { measuresCapacity } from "../../pacemaker/ocf/measured-capacity.ts";
 import { Discovery } from "../../pacemaker/status/node-table.ts";
 import { targetRoleOf } from "../../pacemaker/status/resources.ts";
 import { Role } from "../../pacemaker/status/roles.ts";
 import type { NodeState } from "../../pacemaker/status/state.ts";
 import { crm, editing, template } from "../finding.ts";
-import { hasClients, isAddress, isVirtualMachine } from "./agents.ts";
+import { hasClients, isAddress, isVirtualMachine, runs } from "./agents.ts";
 import { givesWay } from "./constraints.ts";
 import {
   aboutAll,
@@ -16,6 +17,7 @@ import {
   idsOf,
   type Mistake,
   namesText,
+  type Occurrence,
   setProperty,
 } from "./mistake.ts";
 import type { ConfiguredService } from "./service.ts";
@@ -110,12 +112,44 @@ const needsOf = (survey: ConfigSurvey, top: string, name: string): number =>
 
 const capacityOf = (node: NodeState, name: string): number => node.utilization.get(name) ?? 0;
 
-/** Returns the kinds of capacity that decide where services run. An agent may measure what the nodes have. */
+/** Returns the resource whose agent sets this capacity of the nodes. */
+const measurerOf = (survey: ConfigSurvey, name: string): ConfiguredService | undefined =>
+  survey.all(isMeasurer).find((one) => measuresCapacity(name, (key) => one.value(key)));
+
+const isMeasurer = runs("NodeUtilization");
+
+/** Returns the kinds of capacity that decide where services run, without those still to be measured. */
 function countedKinds(survey: ConfigSurvey): readonly string[] {
-  const isMeasured = survey.services.some(({ agent }) => agent === "NodeUtilization");
-  if (survey.status.options.placementStrategy === "default" || isMeasured) return [];
-  return [...new Set(survey.services.flatMap(({ leaf }) => [...leaf.utilization.keys()]))];
+  if (survey.status.options.placementStrategy === "default") return [];
+  const names = new Set(survey.services.flatMap(({ leaf }) => [...leaf.utilization.keys()]));
+  return [...names].filter((name) => {
+    const measurer = measurerOf(survey, name);
+    return !measurer || survey.nodesOf(measurer).every(({ utilization }) => utilization.has(name));
+  });
 }
+
+/** Returns the advice against a lack of capacity. An agent would undo a change to what it measures. */
+function moreCapacity(
+  survey: ConfigSurvey,
+  name: string,
+  effect: string,
+): Pick<Occurrence, "why" | "remedies"> {
+  const measurer = measurerOf(survey, name);
+  if (measurer === undefined)
+    return { remedies: [template(crm("node", "utilization", "NODE", "set", name, "CAPACITY"))] };
+  const most = Math.max(...survey.hosts.map((node) => capacityOf(node, name)));
+  const way =
+    name === "hv_memory" && most === 0
+      ? "It finds hv_memory only on Xen. Give each VirtualDomain autoset_utilization_hv_memory=false, which restarts one that runs, and then delete its utilization hv_memory."
+      : `Use larger hosts or smaller services, or lower its utilization_${name}_reservation.`;
+  return {
+    why: `${effect} A node has at most ${most}, set by ${measurer.id} (NodeUtilization), which undoes a change by hand unless it has utilization_${name}=false. ${way}`,
+    remedies: [],
+  };
+}
+
+const NEVER_RUNS = "It never runs.";
+const SOME_STAY_STOPPED = "After that failure, the services with the lowest priority stay stopped.";
 
 export const locationMistakes: readonly Mistake[] = [
   {
@@ -265,7 +299,7 @@ export const locationMistakes: readonly Mistake[] = [
   {
     id: "utilization-fits-nowhere",
     level: "error",
-    why: "It never runs. A node that does not state a capacity has none.",
+    why: `${NEVER_RUNS} A node that does not state a capacity has none.`,
     find: (survey) =>
       countedKinds(survey).flatMap((name) =>
         wanted(survey)
@@ -275,14 +309,14 @@ export const locationMistakes: readonly Mistake[] = [
           .map(({ top }) => ({
             subjects: [top],
             what: `${top} needs the utilization ${name}=${needsOf(survey, top, name)}, and no node has that capacity`,
-            remedies: [template(crm("node", "utilization", "NODE", "set", name, "CAPACITY"))],
+            ...moreCapacity(survey, name, NEVER_RUNS),
           })),
       ),
   },
   {
     id: "no-spare-capacity",
     level: "warning",
-    why: "After that failure, the services with the lowest priority stay stopped.",
+    why: SOME_STAY_STOPPED,
     find: (survey) =>
       countedKinds(survey).flatMap((name) => {
         const single = wanted(survey).filter(({ isMany }) => !isMany);
@@ -295,7 +329,7 @@ export const locationMistakes: readonly Mistake[] = [
         return {
           subjects: [largest.name],
           what: `the services need the utilization ${name}=${needed}, but without ${largest.name} the capacity is ${left}`,
-          remedies: [template(crm("node", "utilization", "NODE", "set", name, "CAPACITY"))],
+          ...moreCapacity(survey, name, SOME_STAY_STOPPED),
         };
       }),
   },

@@ -205,6 +205,21 @@ test.each<[title: string, lines: readonly string[], expected: readonly string[]]
     ["error not-running web", "notice waits-for-ticket ip"],
   ],
   [
+    "a job before its time, and one that only follows it",
+    [...WEB, "location l ip rule -inf: date lt 2999-01-01", "colocation c inf: web ip"],
+    ["notice not-running web", "notice not-running ip"],
+  ],
+  [
+    "a job whose time is over",
+    [WEB[0]!, "location l web rule -inf: date gt 1960-01-01"],
+    ["error not-running web"],
+  ],
+  [
+    "a service that is banned from its last node for a while",
+    [WEB[0]!, "location home web rule -inf: #uname ne a", "location l web rule -inf: #uname eq a and date lt 2999-01-01"],
+    ["error not-running web"],
+  ],
+  [
     "a member of a group that is not managed",
     [
       dummy("ip", MONITOR),
@@ -401,4 +416,18 @@ test("a change for an agent that was never played is a remark, with what it inte
 
 test("a host that is offline may have to be turned on", async () => {
   expect((await find(hostWith("state c offline"), "node-offline")).why).toContain("turn it on first");
+});
+
+test("a capacity that an agent measures is named, and not overwritten", async () => {
+  const host = hostWith();
+  const lines = [
+    "node 1: a utilization hv_memory=0",
+    "primitive room ocf:heartbeat:NodeUtilization",
+    dummy("vm", "utilization hv_memory=1024"),
+    "property placement-strategy=balanced",
+  ];
+  host.files.set("cib.xml", lines.join("\n"));
+  const { why, remedies } = await find(host, "utilization-fits-nowhere");
+  expect(why).toMatch(/at most 0, set by room .* autoset_utilization_hv_memory=false/);
+  expect(remedies).toEqual([]);
 });

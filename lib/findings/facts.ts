@@ -51,8 +51,11 @@ export function primitivesOf(resource: Resource): readonly Primitive[] {
 
 /** Returns whether the agent docker runs a resource, or a part of it. That agent needs its daemon. */
 export function usesDocker(resource: Resource): boolean {
-  if (resource.kind === "bundle") return resource.xml.children.some(({ name }) => name === "docker");
-  return primitivesOf(resource).some(({ standard, agent }) => standard === "ocf" && agent === "docker");
+  if (resource.kind === "bundle")
+    return resource.xml.children.some(({ name }) => name === "docker");
+  return primitivesOf(resource).some(
+    ({ standard, agent }) => standard === "ocf" && agent === "docker",
+  );
 }
 
 /** Returns the key of a resource's agent in these tables. */

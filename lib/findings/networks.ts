@@ -55,7 +55,10 @@ function remedies({
     { words: ["mkdir", "-p", folder] },
     { input: ["[Network]", ...settings], words: ["tee", "-a", `${folder}/quorate.conf`] },
     // Older versions overlook a new drop-in at a reload, and a restart keeps a DHCP lease.
-    { words: ["systemctl", "restart", "systemd-networkd"], danger: `${INTERRUPTION}: networkd can drop the floating addresses of other interfaces` },
+    {
+      words: ["systemctl", "restart", "systemd-networkd"],
+      danger: `${INTERRUPTION}: networkd can drop the floating addresses of other interfaces`,
+    },
   ];
 }
 

@@ -17,18 +17,6 @@ const redis = (host: string, words: string): string => `redis-cli -h ${host} ${w
 const score = (host: string, value: number): string =>
   `attrd_updater -Q -n pingd -N ${host} | grep 'value="${value}"'`;
 
-const mount = (id: string, flaw: string): AdvicePlay => ({
-  id,
-  agent: "Filesystem",
-  lines: [
-    `primitive it ocf:heartbeat:Filesystem params device=DISK directory=/run/data fstype=ext4 ${flaw} ${MONITOR}`,
-    HOME,
-  ],
-  // A process that keeps the mount busy is what makes either setting dangerous.
-  before: `mountpoint /run/data && cd /run/data && echo ${id} > note && setsid -f sleep 600 &> /dev/null`,
-  after: `mountpoint /run/data && grep ${id} /run/data/note`,
-});
-
 export const ADVICE_PLAYS: readonly AdvicePlay[] = [
   {
     id: "notify-missing",
@@ -52,7 +40,10 @@ export const ADVICE_PLAYS: readonly AdvicePlay[] = [
   {
     id: "address-without-network",
     agent: "IPaddr2",
-    lines: [`primitive it ocf:heartbeat:IPaddr2 params ip=172.25.12.99 cidr_netmask=32 ${MONITOR}`, HOME],
+    lines: [
+      `primitive it ocf:heartbeat:IPaddr2 params ip=172.25.12.99 cidr_netmask=32 ${MONITOR}`,
+      HOME,
+    ],
     before: "crm_mon -1r | grep IPaddr2",
     after: "ip -o addr show eth0 | grep 172.25.12.99/32",
   },
@@ -69,10 +60,23 @@ export const ADVICE_PLAYS: readonly AdvicePlay[] = [
   {
     id: "not-cloned",
     agent: "ping",
-    lines: [`primitive it ocf:pacemaker:ping params host_list=172.25.12.250 attempts=1 dampen=1 ${MONITOR}`, HOME],
+    lines: [
+      `primitive it ocf:pacemaker:ping params host_list=172.25.12.250 attempts=1 dampen=1 ${MONITOR}`,
+      HOME,
+    ],
     before: score("server6", 1),
     after: `${score("server6", 1)} && ${score("server7", 1)}`,
   },
-  mount("unmount-hurried", "fast_stop=yes"),
-  mount("unmount-not-forced", "force_unmount=false"),
+  {
+    id: "unmount-hurried",
+    agent: "Filesystem",
+    lines: [
+      `primitive it ocf:heartbeat:Filesystem params device=DISK directory=/run/data fstype=ext4 fast_stop=yes ${MONITOR}`,
+      HOME,
+    ],
+    // A process that keeps the mount busy is what makes the restart dangerous.
+    before:
+      "mountpoint /run/data && cd /run/data && echo kept > note && setsid -f sleep 600 &> /dev/null",
+    after: "mountpoint /run/data && grep kept /run/data/note",
+  },
 ];

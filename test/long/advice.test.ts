@@ -1,5 +1,13 @@
 /** Types the advice of `quorate check` into a running cluster with Debian's agents and services. */
-import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  describe,
+  expect,
+  setDefaultTimeout,
+  test,
+} from "bun:test";
 import { allOnline, startNodes } from "../e2e/cluster.ts";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { whyNoLoopDevices } from "../e2e/rights.ts";
@@ -22,7 +30,12 @@ describe.skipIf(skip !== undefined)("advice in a running cluster", () => {
   let lab: Lab;
   const run = (line: string) => lab.must("server6", line, STEP_MS);
   const finding = async (wanted: string) => {
-    const { stdout } = await lab.sh("server6", "quorate check resources --output-as=json", "", STEP_MS);
+    const { stdout } = await lab.sh(
+      "server6",
+      "quorate check resources --output-as=json",
+      "",
+      STEP_MS,
+    );
     return JSON.parse(stdout).findings.find(({ id }) => id === wanted);
   };
 
@@ -49,7 +62,9 @@ describe.skipIf(skip !== undefined)("advice in a running cluster", () => {
   });
 
   test.each([...ADVICE_PLAYS])("$id with $agent", async ({ id, lines, before, after }) => {
-    await run(`echo '${lines.join("\n").replace("DISK", disk.path)}' | crm -w -F configure load update -`);
+    await run(
+      `echo '${lines.join("\n").replace("DISK", disk.path)}' | crm -w -F configure load update -`,
+    );
     await lab.until("server6", before, STEP_MS);
     const { remedies } = await finding(id);
     for (const { command } of remedies) await run(command.replace("INTERFACE", "eth0"));

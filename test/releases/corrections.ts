@@ -52,6 +52,21 @@ export const CORRECTIONS: readonly Correction[] = [
     reason: "They compare the wording of sentences in the web UI.",
   },
   {
+    file: "lib/check/mistakes/examples.test.ts",
+    tests: [
+      "utilization-fits-nowhere: the nodes state no capacity, varied: add primitive room NodeUtilization",
+    ],
+    reason: "NodeUtilization does not set that capacity, so the service never runs.",
+  },
+  {
+    file: "lib/check/mistakes/examples.test.ts",
+    tests: [
+      "each mistake has an id of its own, and an example",
+      "docs/reference/mistakes.md has each mistake with its level and a source, and no other",
+    ],
+    reason: "They list all ids, and container-probed-before-daemon is new.",
+  },
+  {
     file: "lib/crm/golden.test.ts",
     tests: ["help of every level"],
     reason: "The help has one more command, text-layout.",

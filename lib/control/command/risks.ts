@@ -14,7 +14,7 @@ import type { ObjectMessage } from "../../crm/message.ts";
 import { type ConfigObject, changedObjects, findObject, listObjects } from "../../crm/objects.ts";
 import type { Ports } from "../../crm/ports.ts";
 import type { WorkingCopy } from "../../crm/working-copy.ts";
-import { shownName } from "../../findings/acknowledged.ts";
+import { byAcknowledgement, shownName } from "../../findings/acknowledged.ts";
 import type { CheckFinding } from "../../findings/finding.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import { type CibDoc, cibDoc, withEmptyStatus } from "../../pacemaker/cib/document.ts";
@@ -89,6 +89,21 @@ async function ownRing(session: Session): Promise<CorosyncConfig | undefined> {
   }
 }
 
+const hasDate = ({ name, children }: XmlElement): boolean =>
+  name === "date_expression" || children.some(hasDate);
+
+/** Returns what changed rules about time will stop. Only such a change loads the scheduler. */
+async function addedStops(
+  session: Session,
+  { root, base }: WorkingCopy,
+): Promise<readonly CheckFinding[]> {
+  if (!changedObjects(base.root, root).some(({ element }) => hasDate(element))) return [];
+  const { comingStopFindings } = await import("../../findings/services.ts");
+  const stopsIn = (cib: XmlElement) => comingStopFindings(statusIn(session, cibDoc(cib)));
+  const known = new Set(stopsIn(base.root).map(({ what }) => what));
+  return byAcknowledgement(root, stopsIn(root)).open.filter(({ what }) => !known.has(what));
+}
+
 /** Returns the errors and warnings of `quorate check` that a change adds. */
 export async function addedRisks(
   session: Session,
@@ -105,6 +120,6 @@ export async function addedRisks(
     cib.live ? ownRing(session) : undefined,
   ]);
   const found = changeFindings(facts, ring);
-  if (found.length === 0) return [];
-  return addedFindings(found, await factsOf(copy.base.root), ring).map(messageOf);
+  const added = found.length === 0 ? [] : addedFindings(found, await factsOf(copy.base.root), ring);
+  return [...added, ...(await addedStops(session, copy))].map(messageOf);
 }

@@ -76,6 +76,8 @@ export function mistakeFindings(
   return sought.flatMap(({ find, id, level, why, topic }) => {
     const cases = find(survey);
     if (cases.length === 0) return [];
-    return firstOfEach(cases, ({ what }) => what).map((one) => forRunningCluster(survey, { id, level, why, topic, ...one }));
+    return firstOfEach(cases, ({ what }) => what).map((one) =>
+      forRunningCluster(survey, { id, level, why, topic, ...one }),
+    );
   });
 }

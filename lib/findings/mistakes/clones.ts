@@ -95,10 +95,18 @@ function settingOfClone(one: ConfiguredService, name: string, value: string): Re
  * Returns the commands that turn notifications on. That restarts nothing, and a replica of Redis
  * finds its primary only when it starts. A restart of the whole clone could promote an empty one.
  */
-function notifying({ agent, top, clone, leaf, isBundled }: ConfiguredService): readonly RemedyCommand[] {
+function notifying({
+  agent,
+  top,
+  clone,
+  leaf,
+  isBundled,
+}: ConfiguredService): readonly RemedyCommand[] {
   const instances = clone?.children ?? [];
   const nodesWith = (isPrimary: boolean): readonly string[] =>
-    instances.flatMap(({ role, active }) => ((role === Role.promoted) === isPrimary ? active : [])).map(({ name }) => name);
+    instances
+      .flatMap(({ role, active }) => ((role === Role.promoted) === isPrimary ? active : []))
+      .map(({ name }) => name);
   const [primary, second] = nodesWith(true);
   const isPlain = agent === "redis" && !isBundled && leaf.parent === clone;
   const isSound = instances.every(({ managed, failed }) => managed && !failed);
@@ -299,11 +307,7 @@ export const cloneMistakes: readonly Mistake[] = [
         .all((one) => one.isPromotable && (isNotified(one) || isReplicatingPgsql(one)))
         .filter((one) => !one.clone?.notify && !one.leaf.notify)
         .map((one) =>
-          about(
-            one,
-            `${one.top} lacks notify=true, which ${one.agent} needs`,
-            ...notifying(one),
-          ),
+          about(one, `${one.top} lacks notify=true, which ${one.agent} needs`, ...notifying(one)),
         ),
   },
   {

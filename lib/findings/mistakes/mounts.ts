@@ -81,7 +81,7 @@ export const mountMistakes: readonly Mistake[] = [
   {
     id: "unmount-hurried",
     level: "notice",
-    why: "The agent then gives up after a few seconds, whatever the timeout of the stop, and the node is fenced.",
+    why: "The agent then gives up after a few seconds, whatever the timeout of the stop, and the node is fenced. That also holds for the restart after this change, so choose a quiet time.",
     find: inEach(
       isFilesystem,
       (one) =>

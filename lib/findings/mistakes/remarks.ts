@@ -4,7 +4,7 @@
  * only if it was played with the real agent and service. Any other becomes a remark.
  */
 import { table } from "../../base/table.ts";
-import { INTERRUPTION, type CheckFinding, editing, type RemedyCommand } from "../finding.ts";
+import { type CheckFinding, editing, INTERRUPTION, type RemedyCommand } from "../finding.ts";
 import type { ConfigSurvey } from "./survey.ts";
 
 /** By the id of a mistake, the agent with which test/long/advice.test.ts plays its remedy. */
@@ -14,7 +14,6 @@ const PLAYED = table<string>({
   "notify-missing": "redis",
   "ping-list-with-commas": "ping",
   "unmount-hurried": "Filesystem",
-  "unmount-not-forced": "Filesystem",
 });
 
 /** Agents read these meta attributes, or get other actions because of them. */
@@ -42,7 +41,7 @@ function remarkOn(survey: ConfigSurvey, { words }: RemedyCommand): string {
   const change = action === "delete" ? `Remove ${setting}.` : assigning;
   if (survey.devices.some((one) => one.id === id)) return `${change} Then test the fencing.`;
   return verb === "param"
-    ? `${change} If it runs, the cluster then reloads it, or restarts it and what depends on it.`
+    ? `${change} If it runs, the cluster then reloads it, or restarts it and what depends on it; that stop still uses the old value.`
     : change;
 }
 
@@ -61,7 +60,9 @@ function withInterruption({ services }: ConfigSurvey, finding: CheckFinding): Ch
 
 function asRemark(survey: ConfigSurvey, finding: CheckFinding): CheckFinding {
   const { why, remedies } = finding;
-  const ids = remedies.flatMap(({ words: [, level, , id] }) => (level === "resource" ? `${id}` : []));
+  const ids = remedies.flatMap(({ words: [, level, , id] }) =>
+    level === "resource" ? `${id}` : [],
+  );
   const danger = remedies[0]?.danger;
   return {
     ...finding,

@@ -175,7 +175,7 @@ export const storageMistakes: readonly Mistake[] = [
   {
     id: "unmount-not-forced",
     level: "notice",
-    why: "Any process that has a file open there, such as a shell, makes the stop fail, and the node is fenced.",
+    why: "Any process that has a file open there, such as a shell, makes the stop fail, and the node is fenced. So first stop the resource, at a time when nothing else uses the mount.",
     find: (survey) =>
       survey
         .all(

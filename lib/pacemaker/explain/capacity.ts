@@ -2,14 +2,12 @@
 import { listText } from "../../base/list-text.ts";
 import { INFINITY } from "../../base/score.ts";
 import { isTrue } from "../../base/truth.ts";
+import { MEASURED, measuresCapacity } from "../ocf/measured-capacity.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
 import { leavesOf, rootOf } from "../status/tree.ts";
 import type { Remedy } from "./explanation.ts";
 import { agentOf, type Inquiry } from "./inquiry.ts";
 import { command, remark } from "./remedies.ts";
-
-/** The amounts that NodeUtilization and VirtualDomain set, unless a parameter turns that off. */
-const MEASURED: readonly string[] = ["cpu", "host_memory", "hv_memory"];
 
 interface Shortage {
   readonly name: string;
@@ -60,11 +58,10 @@ export function shortages(inquiry: Inquiry, resource: ResourceState, node: NodeS
 
 /** Returns the resource that measures this capacity of nodes. */
 function measurerOf(inquiry: Inquiry, name: string, node: NodeState): ResourceState | undefined {
-  if (!MEASURED.includes(name)) return undefined;
   return inquiry.leaves.find(
     (leaf) =>
       agentOf(leaf) === "NodeUtilization" &&
-      isTrue(inquiry.parameter(leaf, node, `utilization_${name}`), true),
+      measuresCapacity(name, (key) => inquiry.parameter(leaf, node, key)),
   );
 }
 

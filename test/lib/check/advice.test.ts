@@ -6,11 +6,11 @@ import { commandText } from "../../../lib/base/suggested-command.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
 import { mistakeFindings } from "../../../lib/findings/mistakes/all.ts";
-import { factsOf } from "./mistakes/support.ts";
 import { storedProblems } from "../../../lib/pacemaker/cib/validate.ts";
 import { runTool } from "../../../lib/tools/output/capture.ts";
 import { cluster } from "../pacemaker/scheduler/notation.ts";
 import { MemoryHost } from "../support/memory-session.ts";
+import { factsOf } from "./mistakes/support.ts";
 
 const MONITOR = "op monitor interval=10s";
 const DEFAULTS = "defaults resource-stickiness=100 migration-threshold=3 failure-timeout=600";
@@ -216,7 +216,11 @@ test.each<[title: string, lines: readonly string[], expected: readonly string[]]
   ],
   [
     "a service that is banned from its last node for a while",
-    [WEB[0]!, "location home web rule -inf: #uname ne a", "location l web rule -inf: #uname eq a and date lt 2999-01-01"],
+    [
+      WEB[0]!,
+      "location home web rule -inf: #uname ne a",
+      "location l web rule -inf: #uname eq a and date lt 2999-01-01",
+    ],
     ["error not-running web"],
   ],
   [
@@ -396,7 +400,9 @@ test.each<[words: readonly string[], exit: number, message: string]>([
 
 test("notifications for Redis come with a restart of the replicas, and not of the primary", async () => {
   const cache = [`primitive db ocf:heartbeat:redis ${MONITOR}`, DATABASE[1]!];
-  const doc = cluster(["nodes a b c", ...cache, "run db a", "run db b promoted", "run db c"].join("\n"));
+  const doc = cluster(
+    ["nodes a b c", ...cache, "run db a", "run db b promoted", "run db c"].join("\n"),
+  );
   const found = mistakeFindings(factsOf(doc), undefined);
   expect(found.find(({ id }) => id === "notify-missing")?.remedies.map(commandText)).toEqual([
     "crm resource meta dbs set notify true",
@@ -410,12 +416,18 @@ test("a change for an agent that was never played is a remark, with what it inte
   const { why, remedies } = await find(hostWith(machine, "run vm a"), "machine-stopped-by-force");
   expect(why).toContain('Set the parameter force_stop of vm to "false".');
   expect(remedies).toEqual([
-    { command: "crm configure edit vm", isTemplate: true, danger: expect.stringContaining("can restart") },
+    {
+      command: "crm configure edit vm",
+      isTemplate: true,
+      danger: expect.stringContaining("can restart"),
+    },
   ]);
 });
 
 test("a host that is offline may have to be turned on", async () => {
-  expect((await find(hostWith("state c offline"), "node-offline")).why).toContain("turn it on first");
+  expect((await find(hostWith("state c offline"), "node-offline")).why).toContain(
+    "turn it on first",
+  );
 });
 
 test("a capacity that an agent measures is named, and not overwritten", async () => {

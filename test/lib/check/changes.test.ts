@@ -51,6 +51,7 @@ test.each([
   ["resource param vip delete ip", "missing-parameter/vip"],
   ["resource meta web set target-rol Stopped", "misspelt-setting/web"],
   ["resource meta site set target-role Stoped", "invalid-value/site"],
+  ["configure location end unwatched rule -inf: date gt 2999-01-01", "stops-by-time/unwatched"],
   ["configure op_defaults timeout=2s", "short-timeouts/vip"],
   ["configure clone many unwatched meta promotable=true", "agent-cannot-promote/many"],
   ["configure property no-quorum-policy=ignore", "quorum-ignored"],

@@ -88,8 +88,13 @@ function unplayed(doc: CibDoc, { id, subjects, remedies }: CheckFinding): readon
     const [, name, value] = /^crm resource \w+ \S+ (?:set|delete) (\S+) ?(.*)/.exec(line) ?? [];
     if (name !== undefined) return !FOR_CLUSTER.test(`${name}=${value || service?.value(name)}`);
     if (line.startsWith("crm configure rsc_defaults "))
-      return !line.split(" ").slice(3).every((word) => FOR_CLUSTER.test(word));
-    return /OCF_CHECK_LEVEL|^(crm_resource|cibadmin|crm configure (clone|ms|set|primitive (?!\S+ stonith:)))/.test(line);
+      return !line
+        .split(" ")
+        .slice(3)
+        .every((word) => FOR_CLUSTER.test(word));
+    return /OCF_CHECK_LEVEL|^(crm_resource|cibadmin|crm configure (clone|ms|set|primitive (?!\S+ stonith:)))/.test(
+      line,
+    );
   });
 }
 

@@ -162,7 +162,7 @@ export const optionMistakes: readonly Mistake[] = [
   {
     id: "removed-resources-keep-running",
     level: "notice",
-    why: "A resource that is deleted or renamed keeps running unwatched, and can then be started a second time.",
+    why: "A resource that is deleted or renamed keeps running unwatched, and can then be started a second time. Turning the option on stops those that still run.",
     find: inCluster(
       ({ status }) =>
         !status.options.stopRemovedResources && [

@@ -27,7 +27,7 @@ function changesAgent({ words: [, , verb, , , name, value] }: RemedyCommand): bo
 }
 
 /** Returns what a command would have changed, and what to mind, as sentences. */
-function remarkOn(survey: ConfigSurvey, { words }: RemedyCommand): string {
+function remarkOn(survey: ConfigSurvey, { words, isTemplate }: RemedyCommand): string {
   const [, , verb, id = "", ...rest] = words.map(String);
   if (verb === "primitive") {
     return `Add a resource "${rest.join(" ")}" in one commit with its group, clone or constraints: by itself, it starts on any node, and is stopped where it runs twice.`;
@@ -37,7 +37,8 @@ function remarkOn(survey: ConfigSurvey, { words }: RemedyCommand): string {
   }
   const [action, name, value] = rest;
   const setting = `the ${verb === "param" ? "parameter" : "meta attribute"} ${name} of ${id}`;
-  const assigning = value === "VALUE" ? `Correct ${setting}.` : `Set ${setting} to "${value}".`;
+  const wanted = isTemplate && /[A-Z]{3}/.test(`${value}`) ? `your own ${value}` : `"${value}"`;
+  const assigning = value === "VALUE" ? `Correct ${setting}.` : `Set ${setting} to ${wanted}.`;
   const change = action === "delete" ? `Remove ${setting}.` : assigning;
   if (survey.devices.some((one) => one.id === id)) return `${change} Then test the fencing.`;
   return verb === "param"

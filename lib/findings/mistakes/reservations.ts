@@ -10,7 +10,7 @@ export const reservationMistakes: readonly Mistake[] = [
   {
     id: "reservation-disks-wrong",
     level: "warning",
-    why: "The agent needs the shared SCSI disks themselves. By itself, it finds only those of clustered volume groups.",
+    why: "The agent needs the shared SCSI disks themselves. By itself, it finds only those of clustered volume groups. A change of the disks unfences the nodes again, which can restart all services.",
     find: inEach(takesDisksAway, (one, survey) => {
       const remedy = template(setParameter(one.id, "devices", "/dev/disk/by-id/NAME"));
       if (one.lacks("devices"))

@@ -61,6 +61,12 @@ describe.skipIf(skip !== undefined)("advice in a running cluster", () => {
     disk?.remove();
   });
 
+  test("a commit says that a rule will stop a service", async () => {
+    await run("crm -w configure primitive it ocf:pacemaker:Dummy");
+    const said = await run("crm configure location end it rule -inf: date gt 2999-01-01 2>&1");
+    expect(said).toContain("will stop it on all nodes");
+  });
+
   test.each([...ADVICE_PLAYS])("$id with $agent", async ({ id, lines, before, after }) => {
     await run(
       `echo '${lines.join("\n").replace("DISK", disk.path)}' | crm -w -F configure load update -`,

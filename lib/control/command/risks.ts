@@ -13,7 +13,7 @@ import { confPath } from "../../corosync/conf/path.ts";
 import type { ObjectMessage } from "../../crm/message.ts";
 import { type ConfigObject, changedObjects, findObject, listObjects } from "../../crm/objects.ts";
 import type { Ports } from "../../crm/ports.ts";
-import type { WorkingCopy } from "../../crm/working-copy.ts";
+import { type WorkingCopy, withStateOf } from "../../crm/working-copy.ts";
 import { byAcknowledgement, shownName } from "../../findings/acknowledged.ts";
 import type { CheckFinding } from "../../findings/finding.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
@@ -95,11 +95,15 @@ const hasDate = ({ name, children }: XmlElement): boolean =>
 /** Returns what changed rules about time will stop. Only such a change loads the scheduler. */
 async function addedStops(
   session: Session,
+  cib: Ports["cib"],
   { root, base }: WorkingCopy,
 ): Promise<readonly CheckFinding[]> {
   if (!changedObjects(base.root, root).some(({ element }) => hasDate(element))) return [];
   const { comingStopFindings } = await import("../../findings/services.ts");
-  const stopsIn = (cib: XmlElement) => comingStopFindings(statusIn(session, cibDoc(cib)));
+  // A working copy of a running cluster has no status, and without one nothing would run.
+  const state = await cib.query();
+  const stopsIn = (one: XmlElement) =>
+    comingStopFindings(statusIn(session, withStateOf(one, state)));
   const known = new Set(stopsIn(base.root).map(({ what }) => what));
   return byAcknowledgement(root, stopsIn(root)).open.filter(({ what }) => !known.has(what));
 }
@@ -121,5 +125,5 @@ export async function addedRisks(
   ]);
   const found = changeFindings(facts, ring);
   const added = found.length === 0 ? [] : addedFindings(found, await factsOf(copy.base.root), ring);
-  return [...added, ...(await addedStops(session, copy))].map(messageOf);
+  return [...added, ...(await addedStops(session, cib, copy))].map(messageOf);
 }

@@ -6,7 +6,7 @@ const INTRODUCTION = `# Differences from the originals
 Quorate differs from corosync, Pacemaker and sbd on purpose in the ways below. Any other difference in what a cluster does is a bug. [pacemaker.md](pacemaker.md#what-is-missing) says
 what is missing, and \`lib/corosync/totem/PROTOCOL.md\` "Differences from corosync" how the ring's protocol differs inside.
 
-<!-- Made from test/compare/page.ts and deliberate.ts. -->
+<!-- Made from test/compare/page.ts and test/compare/deliberate.ts. -->
 
 ## The ten that you will notice first
 

@@ -74,6 +74,39 @@ groups:
           summary: "Services that would stay down if their node were lost: {{ $value }}"
           description: "They still run. For the obstacles and the way out, see: quorate check state"
 
+      - alert: ClusterServiceUnhealthy
+        expr: max by (job, finding, subject) (quorate_finding{finding=~"service-unhealthy|service-degraded"}) == 1
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The service {{ $labels.subject }} runs, but fails its checks or lacks an address"
+          description: "Find out why: quorate explain {{ $labels.subject }}"
+
+      - alert: ClusterNodeUnfit
+        expr: max by (job, subject) (quorate_finding{finding="node-unfit"}) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A node is not fit to take over {{ $labels.subject }}"
+          description: "See which one, and why: quorate check state"
+
+      # This rule covers the errors about the state that have no rule of their own.
+      - alert: ClusterStateError
+        expr: max by (job, finding, subject) (quorate_finding{level="error", topic="state", finding!~"not-running|no-primary|service-unhealthy|service-degraded|node-unclean|hold-.*"}) == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "A node reports the error {{ $labels.finding }} {{ $labels.subject }}"
+          description: "See what to do: quorate check state"
+
+      - alert: ClusterStandbyNotReady
+        expr: max by (job, finding, resource, node) (quorate_standby_finding{level="error"}) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A takeover would fail: {{ $labels.finding }} {{ $labels.resource }} {{ $labels.node }}"
+          description: "See why, and renew the result after the repair: quorate check standby"
+
       - alert: ClusterResourceLeftAlone
         expr: max by (job, subject) (quorate_finding{finding=~"resource-unmanaged|resource-in-maintenance"}) == 1
         for: 4h

@@ -1,6 +1,13 @@
 /** Runs the tests of the alert rules in docs/monitoring with Prometheus's own tool. */
+
 import { expect, test } from "bun:test";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type CheckFinding, TOPICS } from "../../lib/findings/finding.ts";
+import { knownMistakes } from "../../lib/findings/mistakes/all.ts";
+import { metricsText } from "../../lib/web/metrics/exposition.ts";
+import { findingMetrics } from "../../lib/web/metrics/quorate-metrics.ts";
 import { ROOT } from "../e2e/hosts.ts";
 import { unpackedPackages } from "../packages.ts";
 
@@ -15,13 +22,91 @@ function findPromtool(): string | undefined {
 const promtool = findPromtool();
 if (promtool === undefined) console.log("the alert rules are skipped: promtool is missing");
 
-test.skipIf(promtool === undefined)(
-  "each alert fires when its test says so",
+const withPromtool = test.skipIf(promtool === undefined);
+const RULES = join(ROOT, "docs/monitoring/alerts.yml");
+const SLOW_MS = 60_000;
+
+function expectSuccess(...words: readonly string[]): void {
+  const { stdout, stderr, exitCode } = Bun.spawnSync([promtool ?? "", ...words]);
+  expect(`${stdout}${stderr}`).toContain("SUCCESS");
+  expect(exitCode).toBe(0);
+}
+
+withPromtool(
+  "the rules are valid, and each alert fires when its test says so",
   () => {
-    const tests = join(ROOT, "docs/monitoring/alerts.test.yml");
-    const { stdout, stderr, exitCode } = Bun.spawnSync([promtool ?? "", "test", "rules", tests]);
-    expect(`${stdout}${stderr}`).toContain("SUCCESS");
-    expect(exitCode).toBe(0);
+    expectSuccess("check", "rules", RULES);
+    expectSuccess("test", "rules", join(ROOT, "docs/monitoring/alerts.test.yml"));
   },
-  60_000,
+  SLOW_MS,
+);
+
+type Kind = Pick<CheckFinding, "id" | "topic" | "level">;
+
+/** The level of many findings depends on the case, so each id of the manual is taken as an error. */
+function possibleErrors(): readonly Kind[] {
+  const manual = readFileSync(join(ROOT, "docs/reference/check.md"), "utf8");
+  const kinds: Kind[] = knownMistakes.map(({ id }) => ({ id, topic: "resources", level: "error" }));
+  let topic: Kind["topic"] | undefined;
+  for (const [, word, ids = ""] of manual
+    .slice(manual.indexOf("## Ids"))
+    .matchAll(/^\| (\w*) ?\| (`.*?) \|/gm)) {
+    if (word !== "") topic = TOPICS.find((one) => one === word);
+    if (topic === undefined) continue;
+    for (const id of ids.match(/[\w-]+/g) ?? []) kinds.push({ id, topic, level: "error" });
+  }
+  return kinds;
+}
+
+/** These findings reach Prometheus through a metric of their own. */
+const OWN_SAMPLES: Readonly<Record<string, string>> = {
+  "cluster-not-running": "quorate_manager_up{} 0",
+  "configuration-not-stored": 'quorate_disk_trouble{node="a"} 1',
+  "node-unclean": 'ha_cluster_pacemaker_nodes{node="a",status="unclean"} 1',
+  "fencing-disabled": "ha_cluster_pacemaker_stonith_enabled{} 0",
+  "hold-REASON": 'quorate_held_back{reason="REASON"} 1',
+};
+
+function sampleOf(kind: Kind): string {
+  if (kind.topic === "standby")
+    return `quorate_standby_finding{finding="${kind.id}",level="error"} 1`;
+  const metrics = findingMetrics([{ ...kind, subjects: ["a"], what: "", why: "", remedies: [] }]);
+  return OWN_SAMPLES[kind.id] ?? metricsText(metrics, "text").trim().split("\n").at(-1)!;
+}
+
+withPromtool(
+  "every error fires an alert, and so do the warnings that announce an outage",
+  () => {
+    const warnings = ["node-unfit", "quorum-device-not-voting"];
+    const kinds = [
+      ...possibleErrors(),
+      ...warnings.map((id): Kind => ({ id, topic: "state", level: "warning" })),
+    ];
+    expect(kinds).toContainEqual({ id: "service-unhealthy", topic: "state", level: "error" });
+    // Each finding is in a cluster of its own, so a failure names those without an alert.
+    const inputs = kinds.flatMap((kind, at) =>
+      [sampleOf(kind), "expected{} 1"].map((sample) => {
+        const [series, value] = sample.replace("{", `{job="${kind.id}-${at}",`).split(" ");
+        return { series, values: `${value}+0x20` };
+      }),
+    );
+    const silent = {
+      expr: 'expected unless on (job) ALERTS{alertstate="firing"}',
+      eval_time: "64m",
+      exp_samples: [],
+    };
+    const tests = [{ interval: "4m", input_series: inputs, promql_expr_test: [silent] }];
+    const folder = mkdtempSync(join(tmpdir(), "alerts-"));
+    try {
+      const file = join(folder, "test.yml");
+      writeFileSync(
+        file,
+        JSON.stringify({ rule_files: [RULES], evaluation_interval: "4m", tests }),
+      );
+      expectSuccess("test", "rules", file);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  },
+  SLOW_MS,
 );

@@ -6,7 +6,7 @@ import { secretsIn } from "../base/secrets.ts";
 import { intervalSetting, intervalText, parseIntervalMs } from "../base/time/interval.ts";
 import { attr, childrenOf, type XmlElement } from "../base/xml/node.ts";
 import { advisedAction } from "../crm/checks/objects.ts";
-import { banId, preferenceId } from "../pacemaker/cib/move-constraints.ts";
+import { moveKindOf } from "../pacemaker/cib/move-constraints.ts";
 import type { AgentInfo } from "../pacemaker/ocf/metadata.ts";
 import { contextOf } from "../pacemaker/status/nvsets.ts";
 import {
@@ -216,8 +216,8 @@ export function moveFindings({ cib }: ClusterStatus): readonly CheckFinding[] {
   return cib.constraints.flatMap(({ id, xml }): readonly CheckFinding[] => {
     const resource = attr(xml, "rsc") ?? "";
     const node = attr(xml, "node");
-    const isPreference = id === preferenceId(resource);
-    if (node === undefined || !(isPreference || id.startsWith(banId(resource, "")))) return [];
+    const isPreference = moveKindOf(id) === "move";
+    if (node === undefined || resource === "" || moveKindOf(id) === undefined) return [];
     const danger = probeDanger({ cib }, id);
     const caution = danger === undefined ? {} : { danger };
     return [

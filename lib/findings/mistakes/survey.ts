@@ -5,7 +5,7 @@ import { INFINITY } from "../../base/score.ts";
 import { resolveRef } from "../../base/xml/index.ts";
 import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
-import { banId, preferenceId } from "../../pacemaker/cib/move-constraints.ts";
+import { moveKindOf } from "../../pacemaker/cib/move-constraints.ts";
 import { levelsOf } from "../../pacemaker/manager/fencer/topology.ts";
 import type { AgentInfo } from "../../pacemaker/ocf/metadata.ts";
 import type { OrderCycle } from "../../pacemaker/scheduler/api.ts";
@@ -93,9 +93,7 @@ export class ConfigSurvey {
       attributesIn(status.cib.doc.root, rule).some((name) => scores.includes(name));
     this.locations = plan.locations
       .filter((one) => scores.length === 0 || !isForFitness(one))
-      .filter(
-        ({ id, rsc }) => id !== preferenceId(rsc.name) && !id.startsWith(banId(rsc.name, "")),
-      );
+      .filter(({ id }) => moveKindOf(id) === undefined);
     this.locationsByTop = Map.groupBy(this.locations, ({ rsc }) => rootOf(rsc).name);
     const configured = status.cib.nodes
       .flatMap(({ xml }) => childrenOf(xml, "instance_attributes"))

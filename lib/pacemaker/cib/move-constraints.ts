@@ -28,6 +28,12 @@ export function banId(resource: string, node: string): string {
   return `cli-ban-${resource}-on-${node}`;
 }
 
+/** Says which command has made a constraint. After a rename or a new group, its id has another name than its resource. */
+export function moveKindOf(id: string): "move" | "ban" | undefined {
+  if (id.startsWith(preferenceId(""))) return "move";
+  return /^cli-ban-.+-on-/.test(id) ? "ban" : undefined;
+}
+
 /** DRBD bans outdated copies of the data with such constraints. */
 export function isDrbdFence(id: string): boolean {
   return id.startsWith("drbd-fence-by-");

@@ -28,6 +28,8 @@ test.each<[string[], string]>([
   [[`${R} timeout=19s op stop timeout=40s`], "warning short-timeouts R"],
   [[`${SOUND} op promote timeout=1s`], ""],
   [[`primitive F stonith:fence_x params passwd=/etc/secret ${MONITOR}`], ""],
+  [["group G R", "location cli-prefer-R G inf: a"], "notice leftover-move G cli-prefer-R"],
+  [["group G R", "location cli-ban-R-on-b G -inf: b"], "warning leftover-ban G cli-ban-R-on-b"],
   [["location cli-prefer-R R rule inf: date lt 2030-01-01"], ""],
 ])("%j: %s", (lines, expected) => {
   expect(briefly(found(lines))).toBe(expected);

@@ -1,7 +1,9 @@
 /** What a running cluster has that would not survive a change of its manager, with the steps to take instead. */
+
 import { listText } from "../base/list-text.ts";
 import type { Instant } from "../base/time/instant.ts";
 import { attr, mapElements, type XmlElement } from "../base/xml/node.ts";
+import { isSupportedClass, OTHER_CLASS_ADVICE } from "../pacemaker/cib/classes.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../pacemaker/cib/document.ts";
 import { allowsWatchdog } from "../pacemaker/cib/watchdog-device.ts";
 import { schedule } from "../pacemaker/scheduler/schedule.ts";
@@ -16,20 +18,17 @@ export interface LimitContext {
   readonly isWatched: boolean;
 }
 
-const CLASSES: ReadonlySet<string> = new Set(["ocf", "lsb", "service", "systemd", "stonith"]);
-
 const activeLeaves = ({ resources }: ClusterStatus): readonly ResourceState[] =>
   resources.flatMap(leavesOf).filter(({ active }) => active.length > 0);
 
 const distinct = (names: readonly string[]): readonly string[] => [...new Set(names)];
 
-/** Takes the CIB as it is stored, since an upgrade of its schema drops such resources. */
 export function unknownClasses(root: XmlElement): readonly string[] {
   const visit = (node: XmlElement): readonly string[] => {
     const name = /^(primitive|template)$/.test(node.name) ? attr(node, "class") : undefined;
-    if (name === undefined || CLASSES.has(name)) return node.children.flatMap(visit);
+    if (name === undefined || isSupportedClass(name)) return node.children.flatMap(visit);
     return [
-      `${attr(node, "id")} has the class ${name}, which Quorate cannot run; give it an agent of the class ocf, systemd or lsb`,
+      `${attr(node, "id")} has the class ${name}, which Quorate cannot run; ${OTHER_CLASS_ADVICE}`,
     ];
   };
   return (sectionOf(root, "resources")?.children ?? []).flatMap(visit);

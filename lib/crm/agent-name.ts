@@ -1,7 +1,9 @@
 /** Names of agents: as users type them, as the CIB stores them, and as messages show them. */
+
 import { nearest } from "../base/nearest.ts";
 import { table } from "../base/table.ts";
 import { attr, type XmlElement } from "../base/xml/node.ts";
+import { isObsoleteClass, OTHER_CLASS_ADVICE } from "../pacemaker/cib/classes.ts";
 import { impliedClass } from "./language/primitive.ts";
 import { LanguageError } from "./language/syntax.ts";
 import { type ConfigObject, findObject, listObjects } from "./objects.ts";
@@ -59,6 +61,9 @@ const successors = table<string>({
 /** Returns the error for an agent that is not installed on this host. Suggests its successor or the closest name. */
 export function noSuchAgent(agent: AgentName, agents: AgentPort): string {
   const { standard, provider, type } = agent;
+  if (isObsoleteClass(standard)) {
+    return `${agentText(agent)}: no such resource agent; Quorate cannot run the class ${standard}, so ${OTHER_CLASS_ADVICE}`;
+  }
   const successor = successors[type];
   // The common prefix does not help to find the closest name.
   const family = /^(external\/|fence_)?/.exec(type)?.[0] ?? "";

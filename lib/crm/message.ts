@@ -8,6 +8,7 @@ export type MessageKind =
   | "invalid-value"
   | "unknown-parameter"
   | "missing-parameter"
+  | "no-meta-data"
   | "unknown-action"
   | "unadvertised-role"
   | "unknown-node"

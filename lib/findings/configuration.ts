@@ -1,8 +1,10 @@
 /** The findings that follow from a configuration alone. check, rehearse, `crm configure verify` and the web UI all start from them. */
+
 import { type ClusterFacts, primitivesOf } from "./facts.ts";
 import { fencingFindings } from "./fencing.ts";
 import { type CheckFinding, crm } from "./finding.ts";
 import { knownMistakes, mistakeFindings } from "./mistakes/all.ts";
+import { classFindings, droppedFindings } from "./obsolete.ts";
 import { resourceFindings } from "./resources.ts";
 import { isEncrypted, type RingResult } from "./ring.ts";
 import { SCHEMA_VIOLATION, schemaFindings } from "./schema.ts";
@@ -45,6 +47,8 @@ export function configurationFindings(
       ...resourceFindings(facts, config === undefined || isEncrypted(config)),
       ...mistakeFindings(facts, config, knownMistakes.filter(isSought)),
       ...(isSought(SCHEMA_VIOLATION) ? schemaFindings(facts.root) : []),
+      ...classFindings(facts),
+      ...droppedFindings(facts),
       ...idleSettingFindings(facts),
     ]);
   const hasNodes = cluster.status.nodes.some(({ kind }) => kind === "member");

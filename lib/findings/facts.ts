@@ -8,6 +8,7 @@ import { protocolState } from "../pacemaker/status/programs.ts";
 import type { QuorumDeviceState } from "../pacemaker/status/quorum-device.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import type { HostHealth } from "../wire/host-health.ts";
+import type { SbdHealth } from "../wire/sbd-health.ts";
 
 /** The configuration and its status. */
 export interface ClusterFacts {
@@ -19,6 +20,8 @@ export interface ClusterFacts {
   readonly messages: readonly { readonly object: string; readonly message: EditMessage }[];
   /** Meta-data by agent, as CLASS:PROVIDER:TYPE or CLASS:TYPE. */
   readonly agents: ReadonlyMap<string, AgentInfo>;
+  /** Nothing lists the nodes, so the status has supposed ones, and any name can be a node. */
+  readonly hasSupposedNodes?: boolean;
   /** Only a running cluster that has a quorum device can say this. */
   readonly quorumDevice?: QuorumDeviceState | undefined;
 }
@@ -30,6 +33,8 @@ export interface Facts {
   readonly savedRing?: { readonly file: string; readonly text: string } | undefined;
   /** Members that could not write the configuration to their disks when they last tried, with the name of the error. */
   readonly fullDisks?: ReadonlyMap<string, string>;
+  /** What the members with sbd say about it; undefined for one that has not answered. */
+  readonly sbd?: ReadonlyMap<string, SbdHealth | undefined> | undefined;
   /** Undefined if the cluster does not run on this host. */
   readonly cluster: ClusterFacts | undefined;
   /** What each host reports about itself, by the name of its node. This host comes first. */

@@ -9,7 +9,9 @@ import { type CheckFinding, crm, LEVELS, TOPICS, template } from "./finding.ts";
 import { hostFindings } from "./hosts.ts";
 import { levelFindings } from "./protocol.ts";
 import { ringFindings } from "./ring.ts";
+import { sbdFindings } from "./sbd.ts";
 import { diskFindings, setAsideFindings, stateFindings } from "./state.ts";
+import { unansweredFindings } from "./unanswered.ts";
 import { withoutEffectFindings } from "./without-effect.ts";
 
 const NOT_RUNNING: CheckFinding = {
@@ -48,6 +50,8 @@ function evaluate(facts: Facts): readonly CheckFinding[] {
     ...diskFindings(fullDisks),
     ...(cluster === undefined ? [] : configurationFindings(cluster, ring)),
     ...dlmFindings(facts),
+    ...sbdFindings(facts),
+    ...unansweredFindings(facts),
     ...ring.findings,
     ...hostFindings(facts, config),
     ...(cluster === undefined ? [] : levelFindings(cluster.status)),

@@ -1,11 +1,13 @@
 /** What verify, the web UI and the metrics show of the findings. They ask no other host, and start no agent. */
+
 import type { QuorumDeviceState } from "../pacemaker/status/quorum-device.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import { byAcknowledgement } from "./acknowledged.ts";
 import { UNCONFIRMED } from "./changes.ts";
 import { configurationFindings } from "./configuration.ts";
-import type { ClusterFacts } from "./facts.ts";
+import type { ClusterFacts, Facts } from "./facts.ts";
 import { type CheckFinding, folded } from "./finding.ts";
+import { findings } from "./findings.ts";
 import { stateFindings } from "./state.ts";
 
 /** Returns the facts about a CIB without those that need the meta-data of agents. */
@@ -27,6 +29,18 @@ const openIn = ({ root }: ClusterFacts, found: readonly CheckFinding[]): readonl
 /** Returns the errors and warnings that nobody has acknowledged, for the metrics. */
 export function alertFindings(facts: ClusterFacts): readonly CheckFinding[] {
   return openIn(facts, cibFindings(facts)).filter(({ level }) => level !== "notice");
+}
+
+/** Returns the errors that only hosts and agents reveal, and that nobody has acknowledged. */
+export function errorsBeyondCib(facts: Facts): readonly CheckFinding[] {
+  const { cluster } = facts;
+  if (cluster === undefined) return [];
+  const keyOf = ({ id, subjects }: CheckFinding): string => [id, ...subjects].join(" ");
+  const known = new Set(alertFindings(bareFacts(cluster.status)).map(keyOf));
+  // The state changes too quickly for a result that is kept, and has metrics of its own.
+  return openIn(cluster, findings(facts)).filter(
+    (one) => one.level === "error" && one.topic !== "state" && !known.has(keyOf(one)),
+  );
 }
 
 /** Half of all new configurations have these. The full check lists them. */

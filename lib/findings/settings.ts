@@ -27,6 +27,10 @@ const meanings: Readonly<Record<MessageKind | "invalid-setting", Meaning | undef
     why: "The agent needs it, so the resource is unlikely to start.",
     level: "error",
   },
+  "no-meta-data": {
+    why: "The action meta-data of an OCF agent must print its description in XML, and exit with 0.",
+    level: "notice",
+  },
   "unknown-action": { why: "If the agent does not have this action, the operation fails." },
   "unknown-node": { why: "That part of the configuration applies to no node." },
   "unknown-resource": { why: "The cluster ignores what refers to a missing resource." },

@@ -104,7 +104,7 @@ export function findingsForAnyNodes(
     (name) => !remote.includes(name),
   );
   const [names, least] = [[...named, ...UNNAMED], Math.max(named.length, 2)];
-  return findingsOf(withNodes(facts, names.slice(0, least)))
+  return findingsOf({ ...withNodes(facts, names.slice(0, least)), hasSupposedNodes: true })
     .filter(alsoWith(names.slice(0, least + 2)))
     .filter(({ what }) => !namesUnnamed(what))
     .map((one) => ({

@@ -46,6 +46,8 @@ const FOLDERS = ["/var/lib/pacemaker/cib", "/var/lib/corosync", "/var/log"];
 const RUN_LEVELS = [2, 3, 4, 5];
 /** A name server that does not answer must not hold up all other checks. */
 const LOOKUP_MS = 2000;
+/** systemd and the network managers get half of the time for which the tool waits. */
+const PROGRAMS_MS = 5000;
 /** A change of the ring usually takes less. */
 const CHANGE_MS = 5000;
 const LONGEST_TROUBLE = 500;
@@ -76,11 +78,12 @@ interface HealthFiles extends Pick<HostHealth, FromFiles> {
   readonly keys: KeyFacts;
 }
 
-const withinLookup = <T>(found: Promise<readonly T[]>): Promise<readonly T[]> =>
-  Promise.race([found.catch(() => []), sleepMs(LOOKUP_MS).then(() => [])]);
+/** Returns undefined if the answer fails or is late. */
+const within = <T>(ms: number, answer: Promise<T>): Promise<T | undefined> =>
+  Promise.race([answer.catch(() => undefined), sleepMs(ms).then(() => undefined)]);
 
 export async function addressesOf(name: string): Promise<readonly string[]> {
-  const all = await withinLookup(lookup(name, { all: true }));
+  const all = (await within(LOOKUP_MS, lookup(name, { all: true }))) ?? [];
   return [...new Set(all.map(({ address }) => canonicalIp(address)))];
 }
 
@@ -222,13 +225,13 @@ export function healthFiles(
   };
 }
 
-/** A systemd that does not answer fails the monitors, so that is not reported here as well. */
+/** Leaves out the units about which systemd does not answer in time. */
 async function unitsOf(agents: readonly string[]): Promise<Record<string, UnitFacts>> {
   const found: Record<string, UnitFacts> = {};
-  const end = monotonicMs() + LOOKUP_MS;
+  const end = monotonicMs() + PROGRAMS_MS;
   for (const agent of agents) {
     const unit = monotonicMs() < end && unitName(agent.replace(/^\w+:/, ""));
-    const facts = unit && (await unitFacts(unit).catch(() => undefined));
+    const facts = unit && (await within(end - monotonicMs(), unitFacts(unit)));
     if (facts) found[agent] = facts;
   }
   return found;
@@ -244,8 +247,7 @@ export async function hostHealth(
   const { keys, ...files } = await (read ?? healthFiles)(confFile, agents, alerts);
   const own = interfaceAddresses().filter(({ loopback }) => !loopback);
   const found = names.map(async (name) => [name, await addressesOf(name)] as const);
-  // Without `ip`, the addresses fail, which is reported. A slow network manager must not hold up the answer.
-  const networks = withinLookup(lackingNetworkSettings(addresses));
+  const lacking = within(PROGRAMS_MS, lackingNetworkSettings(addresses));
   return {
     version,
     clockAheadMs,
@@ -253,7 +255,7 @@ export async function hostHealth(
     units: await unitsOf(agents.filter((agent) => files.agents[agent] === "unit")),
     ...(await ringFacts(ipc, readConfig(files.configuration, confFile).config, keys)),
     names: Object.fromEntries(await Promise.all(found)),
-    networks: await networks,
+    ...(await lacking.then((networks) => networks && { networks })),
     addresses: own.map(({ address }) => address),
   };
 }

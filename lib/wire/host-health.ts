@@ -88,6 +88,7 @@ const hostHealth = v.object({
   names: byName(list(line)),
   /** The host's own addresses, except for loopback. */
   addresses: list(line),
+  /** Undefined if the host could not find that out. */
   networks: v.exactOptional(list(lackingNetworkSettings)),
 });
 

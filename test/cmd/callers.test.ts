@@ -43,3 +43,11 @@ test.each([
 ])("the letter case of a node does not matter: %s", (line, part) => {
   expect(run(line).text).toContain(part);
 });
+
+test("an OCF agent without valid meta-data is accepted with a warning", () => {
+  mkdirSync(join(folder, "resource.d/site"), { recursive: true });
+  writeFileSync(join(folder, "resource.d/site/Mute"), "#!/bin/sh\necho usage\n", { mode: 0o755 });
+  const { exitCode, text } = run("q crm configure primitive mute ocf:site:Mute");
+  expect(text).toContain("WARNING: mute: ocf:site:Mute has no valid meta-data");
+  expect(exitCode).toBe(0);
+});

@@ -33,6 +33,7 @@ import { localName } from "../../tools/host/local-name.ts";
 import { type HealthQuestion, type HostHealth, readHealth } from "../../wire/host-health.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import { readConfiguration, readText } from "./configuration-file.ts";
+import { askSbd } from "./sbd-health.ts";
 import { changesOf, isForCib, triedFindings } from "./tried.ts";
 
 export interface CollectedFacts {
@@ -164,6 +165,7 @@ export async function collectFacts(
       cluster: cluster && { ...cluster, quorumDevice },
       isSaved,
       hosts: new Map([[here, own], ...hosts]),
+      sbd: isSaved ? undefined : cluster && (await askSbd(session, cluster)),
       fullDisks: await fullDisks(session),
     },
     unchecked: missing.length === 0 ? undefined : { hosts: missing, reason },

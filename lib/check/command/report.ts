@@ -28,7 +28,7 @@ const standbyCheck = () => import("./standby.ts");
 const STANDBY_ID = /^(standby-|fence-device-unreachable)/;
 /** Findings of other topics that also keep a standby from taking over. */
 const AGAINST_TAKEOVER =
-  /^(cluster-not-running|no-takeover|quorum-device-not-voting|service-starts-at-boot|leftover-ban|resource-failed|(no|node-without)-fence-device|fence-(device-(stopped|only-on-target)|host-map-unclear))$/;
+  /^(cluster-not-running|no-takeover|quorum-device-not-voting|sbd-disk-unreadable|service-starts-at-boot|leftover-ban|resource-failed|(no|node-without)-fence-device|fence-(device-(stopped|only-on-target)|host-map-unclear))$/;
 
 /** Carries out --acknowledge and --withdraw. */
 async function changeAcknowledgements(args: CheckArgs, session: Session): Promise<ToolResult> {

@@ -11,7 +11,7 @@ import { parseDateTime } from "../../base/time/iso8601.ts";
 import { attr, childrenOf, idOf, type XmlElement } from "../../base/xml/node.ts";
 import type { AgentInfo } from "../../pacemaker/ocf/metadata.ts";
 import { optionsIn } from "../../pacemaker/status/option-values.ts";
-import { agentOf, noSuchAgent } from "../agent-name.ts";
+import { agentOf, agentText, noSuchAgent } from "../agent-name.ts";
 import { offeredParameters } from "../agent-page.ts";
 import { RESOURCE_ELEMENTS } from "../language/group.ts";
 import type { EditMessage, MessageKind } from "../message.ts";
@@ -109,8 +109,9 @@ async function checkAgent(
   if (agent === undefined) return [{ level: "error", text: `${id}: no resource agent given` }];
   const info = await agents.info(agent);
   if (info === undefined) {
-    if (agents.exists(agent)) return [];
-    return [{ level: "error", text: noSuchAgent(agent, agents) }];
+    if (!agents.exists(agent)) return [{ level: "error", text: noSuchAgent(agent, agents) }];
+    const text = `${id}: ${agentText(agent)} has no valid meta-data, so parameters and operations are not checked`;
+    return agent.standard === "ocf" ? [{ level: "warning", kind: "no-meta-data", text }] : [];
   }
   const inherited = template === undefined ? undefined : findObject(root, template)?.element;
   return [

@@ -39,7 +39,8 @@ export const databaseMistakes: readonly Mistake[] = [
           const [name, listed] = listedNodes(one) ?? [];
           const nodes = survey.hosts.map((node) => node.name.toLowerCase());
           const unknown = listed?.filter((node) => !nodes.includes(node.toLowerCase())) ?? [];
-          if (name === undefined || unknown.length === 0 || nodes.length === 0) return [];
+          if (name === undefined || unknown.length === 0) return [];
+          if (nodes.length === 0 || survey.facts.hasSupposedNodes === true) return [];
           return about(
             one,
             `the ${name} of ${one.id} names ${listText(unknown, 6)}, and the cluster has no such node`,

@@ -34,7 +34,7 @@ import {
   refuse,
 } from "./request.ts";
 import { NEWEST_SCHEMA, schemaOf, unknownSchemaText } from "./schema.ts";
-import { upgradeRoot } from "./upgrade.ts";
+import { upgradeStored } from "./upgrade.ts";
 
 type Result = EditResult | CibRejection;
 
@@ -331,7 +331,7 @@ export function upgrade(root: XmlElement): Result {
   if (current === undefined)
     return refuse(Rc.transformFailed, unknownSchemaText(attr(root, "validate-with")));
   if (typeof current === "number" && current >= NEWEST_SCHEMA) return refuse(Rc.schemaUnchanged);
-  const upgraded = upgradeRoot(root, NEWEST_SCHEMA);
+  const upgraded = upgradeStored(root);
   if (isRejection(upgraded)) return refuse(Rc.transformFailed, upgraded.text);
   // Newer than every version of the old schema, so that none of them can replace it.
   const adminEpoch = Number.parseInt(attr(root, "admin_epoch") ?? "0", 10) || 0;

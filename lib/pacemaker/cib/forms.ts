@@ -2,21 +2,12 @@
  * Rules that the table in elements.ts cannot express, such as "either this or that". Each kind of element with such a rule
  * has a function that returns what is wrong, or undefined.
  */
+
 import { table } from "../../base/table.ts";
 import { attr, type XmlElement } from "../../base/xml/node.ts";
+import { agentClasses } from "./classes.ts";
 
 type Form = (node: XmlElement) => string | undefined;
-
-const agentClasses: ReadonlySet<string> = new Set([
-  "ocf",
-  "lsb",
-  "service",
-  "systemd",
-  "stonith",
-  "heartbeat",
-  "upstart",
-  "nagios",
-]);
 
 function has(node: XmlElement, name: string): boolean {
   return node.attrs.has(name);

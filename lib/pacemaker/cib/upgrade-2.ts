@@ -2,6 +2,7 @@
  * Upgrades from schema 2.10 to 3.0: cluster options with underscores get dashes, defaults move to their sections, options
  * among the parameters of operations become meta-attributes, and references to nvsets become copies.
  */
+
 import { lazy } from "../../base/lazy.ts";
 import { findById } from "../../base/xml/index.ts";
 import {
@@ -16,6 +17,7 @@ import {
   type XmlElement,
 } from "../../base/xml/node.ts";
 import { sectionOf, withSection } from "./document.ts";
+import type { NoteDropped } from "./upgrade-tree.ts";
 import { renameAttr, someElement, type UpgradeStep } from "./upgrade-tree.ts";
 
 const renamedOptions = lazy((): ReadonlyMap<string, string> => {
@@ -220,7 +222,7 @@ function rewriteElement(
   node: XmlElement,
   parent: XmlElement | undefined,
   root: XmlElement,
-  note: (text: string) => void,
+  note: NoteDropped,
 ): XmlElement | undefined {
   switch (node.name) {
     case "nvpair":
@@ -262,7 +264,7 @@ function rewritePair(pair: XmlElement, parent: XmlElement | undefined): XmlEleme
 }
 
 /** Turns options among an operation's parameters into meta-attributes. `requires` moves to the resource or is dropped. */
-function rewriteOperation(op: XmlElement, note: (text: string) => void): XmlElement {
+function rewriteOperation(op: XmlElement, note: NoteDropped): XmlElement {
   let result = withAttr(op, "requires", undefined);
   const children: XmlElement[] = [];
   for (const set of op.children) {
@@ -276,6 +278,7 @@ function rewriteOperation(op: XmlElement, note: (text: string) => void): XmlElem
     );
     if (stays.length + meta.length < set.children.length && !isRoleChange(op)) {
       note(
+        attr(op, "id") ?? "",
         `operation ${attr(op, "id") ?? ""}: dropping requires, which only start and promote can have`,
       );
     }

@@ -1,29 +1,30 @@
 /**
  * Upgrades from schema 3.10 to 4.0: `master` becomes `clone`, options and attributes of containers get their new names,
- * resources of dropped classes are removed with everything that refers to them, and each location constraint has one rule.
+ * bundles with rkt are removed with everything that refers to them, and each location constraint has one rule.
  */
+
 import { table } from "../../base/table.ts";
 import { findById } from "../../base/xml/index.ts";
 import {
   attr,
   child,
   element,
+  idOf,
   mapElements,
   withAppended,
   withAttr,
   withChildren,
   type XmlElement,
 } from "../../base/xml/node.ts";
+import { isDroppedClass } from "./classes.ts";
 import { sectionOf, withSection } from "./document.ts";
-import { renameAttr, someElement, type UpgradeStep } from "./upgrade-tree.ts";
+import { type NoteDropped, renameAttr, someElement, type UpgradeStep } from "./upgrade-tree.ts";
 
 const renamedOptions = table<string>({
   "crmd-finalization-timeout": "join-finalization-timeout",
   "crmd-integration-timeout": "join-integration-timeout",
   "crmd-transition-delay": "transition-delay",
 });
-
-const droppedClasses: ReadonlySet<string> = new Set(["nagios", "upstart"]);
 
 const droppedMeta: ReadonlySet<string> = new Set(["restart-type"]);
 const droppedOperationMeta: ReadonlySet<string> = new Set(["can_fail", "role_after_failure"]);
@@ -44,9 +45,6 @@ function isOutdated(node: XmlElement): boolean {
       return attr(node, "moon") !== undefined;
     case "fencing-level":
       return Number(attr(node, "index")) > 9;
-    case "primitive":
-    case "template":
-      return droppedClasses.has(attr(node, "class") ?? "");
     case "rsc_location":
       return node.children.filter((c) => c.name === "rule").length > 1;
     case "nvpair": {
@@ -66,20 +64,52 @@ function isOutdated(node: XmlElement): boolean {
   }
 }
 
-export const stepFrom3: UpgradeStep = (root, note) => {
-  if (!someElement(root, isOutdated)) return root;
-  const dropped = droppedResources(root);
-  for (const id of dropped) note(`resource ${id}: dropping it, as it is no longer supported`);
+/** Resources of dropped classes stay, so that they hold back what depends on them. */
+export const stepFrom3: UpgradeStep = (root, note) =>
+  someElement(root, isOutdated)
+    ? rewrite(
+        root,
+        note,
+        droppedResources(root, () => false),
+      )
+    : root;
+
+/** A CIB that is stored must follow its schema, so it loses those resources too. */
+export const storedStepFrom3: UpgradeStep = (root, note) => {
+  const dropped = droppedResources(root, isDroppedClass);
+  return dropped.size > 0 ? rewrite(root, note, dropped) : stepFrom3(root, note);
+};
+
+/** Returns what an element loses. Settings that are dropped are in base/without-effect.ts. */
+function lostPart(node: XmlElement): string | undefined {
+  if (node.name === "date_spec" && node.attrs.has("moon")) return "moon";
+  if (node.name === "fencing-level" && Number(attr(node, "index")) > 9) return "a level above 9";
+  const hasLifetime = /^rsc_(colocation|order)$/.test(node.name) && child(node, "lifetime");
+  return hasLifetime ? "its lifetime" : undefined;
+}
+
+function rewrite(root: XmlElement, note: NoteDropped, dropped: ReadonlySet<string>): XmlElement {
+  for (const id of dropped) note(id, `resource ${id}: dropping it, as it is no longer supported`);
   const rewritten = mapElements(root, (node, parent) => {
+    const lost = lostPart(node);
+    if (lost !== undefined) {
+      note(
+        idOf(node),
+        `${node.name} ${idOf(node)}: dropping ${lost}, as it is no longer supported`,
+      );
+    }
     const current = rewriteElement(withoutRenaming(node, root), parent, dropped);
     if (current === undefined || current.name !== "rsc_location") return current;
     return splitRules(current);
   });
   return banPingNodes(rewritten, root);
-};
+}
 
 /** Returns the ids of resources and templates that are no longer supported or would be left empty. */
-function droppedResources(root: XmlElement): ReadonlySet<string> {
+function droppedResources(
+  root: XmlElement,
+  dropsClass: (name: string) => boolean,
+): ReadonlySet<string> {
   const dropped = new Set<string>();
   const visit = (node: XmlElement): void => {
     node.children.forEach(visit);
@@ -87,7 +117,7 @@ function droppedResources(root: XmlElement): ReadonlySet<string> {
     const template = attr(node, "template");
     const isDropped =
       ((node.name === "primitive" || node.name === "template") &&
-        (droppedClasses.has(attr(node, "class") ?? "") ||
+        (dropsClass(attr(node, "class") ?? "") ||
           (template !== undefined && dropped.has(template)))) ||
       (node.name === "bundle" && child(node, "rkt") !== undefined) ||
       (/^(group|clone|master)$/.test(node.name) && isEmptied(node, dropped));

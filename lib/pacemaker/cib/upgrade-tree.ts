@@ -1,8 +1,11 @@
 /** Helpers for schema upgrades. */
 import { attr, withAttr, type XmlElement } from "../../base/xml/node.ts";
 
-/** One step of a schema upgrade. Returns the same root if nothing has to change; `note` takes a line for the user. */
-export type UpgradeStep = (root: XmlElement, note: (text: string) => void) => XmlElement;
+/** Takes a line for the user about something that is dropped, with the id of its element. */
+export type NoteDropped = (id: string, text: string) => void;
+
+/** One step of a schema upgrade. Returns the same root if nothing has to change. */
+export type UpgradeStep = (root: XmlElement, note: NoteDropped) => XmlElement;
 
 /** Returns whether any element of the tree passes the test. */
 export function someElement(node: XmlElement, test: (node: XmlElement) => boolean): boolean {

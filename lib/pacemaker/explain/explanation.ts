@@ -18,6 +18,8 @@ export type StatusCause =
   | { readonly kind: "too-active" }
   /** It is no longer configured. */
   | { readonly kind: "removed" }
+  /** Quorate does not run agents of its class. */
+  | { readonly kind: "obsolete-class" }
   /** It is not managed, so it stays where it is. */
   | { readonly kind: "unmanaged" };
 

@@ -54,6 +54,9 @@ function ownBans(
   node: NodeState,
   { bans }: ScoreAccount,
 ): DetailedCause[] {
+  // The probes of such a resource fail too, and no clean-up helps.
+  const obsolete = bans.filter(({ kind }) => kind === "obsolete-class");
+  if (obsolete.length > 0) return obsolete;
   const isCounted = bans.some(({ kind }) => kind === "failures");
   const own = bans.filter(
     (ban) =>

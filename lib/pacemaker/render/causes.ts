@@ -94,6 +94,8 @@ export function causeText(cause: Reason["cause"], { scoreOf }: Wording): string 
       return "the score of the node";
     case "too-active":
       return "multiple-active=stop_only, as it is active on several nodes";
+    case "obsolete-class":
+      return "the class of its agent, which Quorate cannot run (not installed)";
     case "removed":
       return "its configuration, which has been deleted";
     case "unmanaged":

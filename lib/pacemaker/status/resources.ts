@@ -2,11 +2,13 @@
  * Creates resource trees from the configuration: meta-attributes, flags, instances of clones, launchers (RULES.md "Resources").
  * Bundles are in bundles.ts.
  */
+
 import { limits } from "../../base/limits.ts";
 import { INFINITY, parseScore } from "../../base/score.ts";
 import { mergeSort } from "../../base/sorting.ts";
 import { parseIntervalMs } from "../../base/time/interval.ts";
 import { isTrue, parseBoolean } from "../../base/truth.ts";
+import { isObsoleteClass } from "../cib/classes.ts";
 import { STATELESS } from "../cib/meta.ts";
 import type { Clone, Group, Primitive, Resource } from "../cib/model.ts";
 import { usualSpelling } from "../cib/service-stops.ts";
@@ -262,6 +264,14 @@ export function banAfterFailure(
 ): void {
   addNodeScore(resource, node, -INFINITY);
   reader.scores.push({ resource, node, reason: "failed", failedOn: node });
+}
+
+/** Bans a resource that no node can run. A file has no probes that would find that out. */
+export function banIfObsolete(reader: StatusReader, resource: MutableResource): void {
+  for (const one of resource.children) banIfObsolete(reader, one);
+  if (!isObsoleteClass(resource.standard)) return;
+  for (const node of reader.nodesByIndex) addNodeScore(resource, node, -INFINITY);
+  reader.scores.push({ resource, node: undefined, reason: "obsolete-class" });
 }
 
 function unpackGroup(

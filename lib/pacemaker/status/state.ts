@@ -315,7 +315,7 @@ export interface StatusScore {
   readonly resource: ResourceState;
   /** undefined for all nodes. */
   readonly node: NodeState | undefined;
-  readonly reason: "failed" | "too-active" | "removed" | "unmanaged";
+  readonly reason: "failed" | "too-active" | "removed" | "unmanaged" | "obsolete-class";
   /** Where it failed. */
   readonly failedOn?: NodeState;
 }

@@ -20,7 +20,13 @@ import { type ClusterOptions, readOptions } from "./options.ts";
 import { readOverdueStops } from "./overdue-stops.ts";
 import { StatusReader } from "./reader.ts";
 import { type LauncherStops, readResourceHistory, stopLaunchers } from "./resource-state.ts";
-import { linkConnection, linkLaunchers, sortByPriority, unpackResource } from "./resources.ts";
+import {
+  banIfObsolete,
+  linkConnection,
+  linkLaunchers,
+  sortByPriority,
+  unpackResource,
+} from "./resources.ts";
 import { Role } from "./roles.ts";
 import type {
   ClusterStatus,
@@ -95,6 +101,7 @@ function readResources(reader: StatusReader): void {
     if (leavesOf(resource).some((leaf) => leaf.fenceDevice)) reader.hasFenceDevice = true;
   }
   linkLaunchers(reader);
+  for (const resource of resources) banIfObsolete(reader, resource);
   resources.splice(0, resources.length, ...sortByPriority(resources));
   if (reader.options.fencingEnabled && !reader.fencingPossible) {
     reader.messages.push(NO_FENCE_DEVICE);

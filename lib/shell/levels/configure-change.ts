@@ -27,7 +27,7 @@ import {
 } from "../../crm/objects.ts";
 import { deleteObjects, renameObject } from "../../crm/references.ts";
 import { isIdInUse } from "../../crm/used-ids.ts";
-import { upgradeRoot } from "../../pacemaker/cib/upgrade.ts";
+import { upgradeStored } from "../../pacemaker/cib/upgrade.ts";
 import { completeIds } from "./complete-objects.ts";
 import { applyEdit } from "./configure-objects.ts";
 import type { Command } from "./shell.ts";
@@ -229,9 +229,9 @@ const upgrade: Command = {
     if (word !== undefined && word !== "force") return shell.usage(this);
     const { root } = await shell.workingCopy();
     if (schemaVersionOf(root) >= 100 && word === undefined) return true;
-    const upgraded = upgradeRoot(root);
+    const upgraded = upgradeStored(root);
     if (isRejection(upgraded)) throw new LanguageError(upgraded.text);
-    const messages = upgraded.notes.map((text) => ({ level: "warning", text }) as const);
+    const messages = upgraded.notes.map(({ text }) => ({ level: "warning", text }) as const);
     applyEdit(shell, { root: upgraded.root, messages });
     return true;
   },

@@ -1,4 +1,4 @@
-/** For tools that replace the configuration exactly as they are told: what that does to the protocol level. */
+/** For tools that replace or upgrade the configuration exactly as they are told: what is lost. */
 
 import { isRejection } from "../../base/error.ts";
 import { element, type XmlElement } from "../../base/xml/node.ts";
@@ -6,6 +6,7 @@ import type { CibSource } from "../../client/cib-source.ts";
 import { dataOf } from "../../pacemaker/cib/edit.ts";
 import { replacedDecisions } from "../../pacemaker/cib/protocol-settings.ts";
 import type { CibRequest } from "../../pacemaker/cib/request.ts";
+import { upgradeStored } from "../../pacemaker/cib/upgrade.ts";
 
 /** Returns a `<cib>` around an element that holds all cluster options; undefined for any other. */
 function asCib(el: XmlElement | undefined): XmlElement | undefined {
@@ -20,6 +21,12 @@ export async function replacementWarnings(
   request: CibRequest,
 ): Promise<readonly string[]> {
   const { op } = request;
+  if (op === "cib_upgrade") {
+    const { result } = await source.apply({ op: "cib_query" });
+    const upgraded = result && upgradeStored(result);
+    if (upgraded === undefined || isRejection(upgraded)) return [];
+    return upgraded.notes.map(({ text }) => `warning: ${text}\n`);
+  }
   if (op !== "cib_erase" && op !== "cib_replace") return [];
   const data = op === "cib_erase" ? element("cib") : dataOf(request);
   const after = isRejection(data) ? undefined : asCib(data);

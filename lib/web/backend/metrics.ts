@@ -1,7 +1,8 @@
-/** Answers Prometheus. Nearly everything comes from state that is kept in memory, and no program is started. */
+/** Answers Prometheus. Nearly everything comes from state that is kept in memory, and it waits for no program. */
 
 import type { Session } from "../../cli/tool.ts";
 import { isAlarming } from "../../control/command/survival-findings.ts";
+import type { CheckFinding } from "../../findings/finding.ts";
 import { alertFindings, bareFacts } from "../../findings/selections.ts";
 import type { QuorumDeviceState } from "../../pacemaker/status/quorum-device.ts";
 import { corosyncMetrics, pacemakerMetrics, scrapeMetrics } from "../metrics/exporter-metrics.ts";
@@ -32,16 +33,20 @@ async function timed<T>(session: Session, answer: Promise<T>) {
 /** The text about each state. It is long, and most scrapes find the same state as the one before. */
 const texts = new WeakMap<MonitoredState, { readonly key: string; readonly text: string }>();
 
-function stateText(state: MonitoredState, device: QuorumDeviceState | undefined): string {
+function stateText(
+  state: MonitoredState,
+  device: QuorumDeviceState | undefined,
+  errors: readonly CheckFinding[],
+): string {
   const { view, doc, status } = state;
   const known = texts.get(state);
-  const key = JSON.stringify([device]);
+  const key = JSON.stringify([device, errors]);
   if (known?.key === key) return known.text;
   const own = [
     ...fencingMetrics(view),
     ...nodeHealthMetrics(view),
     ...holdMetrics(view),
-    ...findingMetrics(alertFindings(bareFacts(status, device))),
+    ...findingMetrics([...alertFindings(bareFacts(status, device)), ...errors]),
   ];
   const text = metricsText([...pacemakerMetrics(view, doc), ...own], "text");
   texts.set(state, { key, text });
@@ -79,7 +84,8 @@ export const answerMetrics: RouteHandler = async ({ monitor, request, session })
     }),
   ];
   const format = metricsFormatFor(request.accept);
-  const first = state === undefined ? "" : stateText(state, ring?.device);
+  const first =
+    state === undefined ? "" : stateText(state, ring?.device, monitor.errors.read(session.now()));
   const body = `${first}${metricsText(metrics, format)}${metricsEnds[format]}`;
   return { status: 200, type: metricsTypes[format], body };
 };

@@ -4,7 +4,11 @@
  * answer, the last known state remains.
  */
 
+import { messageOf } from "../../base/error.ts";
+import { VERSION } from "../../base/version.ts";
+import { collectFacts } from "../../check/command/check.ts";
 import type { Session } from "../../cli/tool.ts";
+import { errorsBeyondCib } from "../../findings/selections.ts";
 import { clusterInstant } from "../../host/local-time.ts";
 import { withoutCauses } from "../../pacemaker/cib/causes.ts";
 import { type CibDoc, compareVersions } from "../../pacemaker/cib/document.ts";
@@ -15,6 +19,7 @@ import type { ClusterView } from "../../pacemaker/view/cluster.ts";
 import { clusterView } from "../../pacemaker/view/cluster-builder.ts";
 import { localName } from "../../tools/host/local-name.ts";
 import { type MonitoredCib, openMonitoredCib } from "../../tools/monitor/monitored-cib.ts";
+import { CheckErrors } from "./check-errors.ts";
 import { HistoryFollower } from "./history-follower.ts";
 import { RingWatcher } from "./ring-facts.ts";
 import { SurvivalWatcher } from "./survival-watcher.ts";
@@ -53,6 +58,7 @@ export class Monitor {
   readonly ring: RingWatcher;
   readonly survival: SurvivalWatcher;
   readonly past: HistoryFollower;
+  readonly errors: CheckErrors;
   /** Resolves when it is time to call `cluster` again. */
   outdated: Promise<void> = Promise.resolve();
   private readonly session: Session;
@@ -66,6 +72,11 @@ export class Monitor {
     this.ring = new RingWatcher(session);
     this.survival = new SurvivalWatcher(session);
     this.past = new HistoryFollower(session);
+    this.errors = new CheckErrors(
+      async () =>
+        errorsBeyondCib((await collectFacts(session, { file: undefined, version: VERSION })).facts),
+      (error) => session.warn(`The check for the metrics has failed: ${messageOf(error)}\n`),
+    );
   }
 
   async cluster(): Promise<Monitored> {

@@ -105,6 +105,8 @@ function titleOf(cause: Reason["cause"], effect: Effect): string {
       return "Nodes have scores of their own";
     case "too-active":
       return "It is running on several nodes";
+    case "obsolete-class":
+      return "Quorate cannot run the class of its agent";
     case "removed":
       return "It is no longer configured";
     case "unmanaged":

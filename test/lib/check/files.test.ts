@@ -72,3 +72,9 @@ test("a host without corosync.conf is advised to create a cluster or to join one
     },
   ]);
 });
+
+test("a database lists unknown hosts only if the file has nodes", async () => {
+  const database = 'primitive pg ocf:heartbeat:pgsql params node_list="db1 db2"\n';
+  expect(serious(await checked(database))).not.toContain("database-lists-other-nodes");
+  expect(serious(await checked(NODES + database))).toContain("database-lists-other-nodes");
+});

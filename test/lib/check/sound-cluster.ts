@@ -48,6 +48,7 @@ const healthOf = (name: Name): HostHealth => ({
   folders: [{ ...DISK, files: 1000, freeFiles: 900 }],
   names: Object.fromEntries(Object.entries(ADDRESSES).map(([n, address]) => [n, [address]])),
   addresses: [ADDRESSES[name]],
+  networks: [],
 });
 
 export const MONITOR = "op monitor interval=10s";

@@ -17,7 +17,8 @@ export interface ToolOutput {
 /** Files, environment and time that the tools of one test share. */
 export class MemoryHost {
   readonly files = new Map<string, string>();
-  readonly env: Record<string, string | undefined> = {};
+  /** This host runs no programs, so it must not find the agents of the machine. */
+  readonly env: Record<string, string | undefined> = { OCF_ROOT: "/nowhere" };
   nowMs = 1_600_000_000_000;
   stdin = "";
   /** Why every connection fails. */

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { isRejection } from "../../../../lib/base/error.ts";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../../lib/base/xml/write.ts";
-import { upgradeRoot } from "../../../../lib/pacemaker/cib/upgrade.ts";
+import { upgradeRoot, upgradeStored } from "../../../../lib/pacemaker/cib/upgrade.ts";
 import { problemText, validateCib } from "../../../../lib/pacemaker/cib/validate.ts";
 
 interface Parts {
@@ -21,7 +21,7 @@ function upgraded(schema: string, parts: Parts, target?: number): string {
     <configuration><crm_config>${set}</crm_config><nodes>${parts.nodes ?? ""}</nodes>
     <resources>${parts.resources ?? ""}</resources>
     <constraints>${parts.constraints ?? ""}</constraints>${parts.more ?? ""}</configuration><status/></cib>`);
-  const result = upgradeRoot(root, target);
+  const result = target === undefined ? upgradeStored(root) : upgradeRoot(root, target);
   if (isRejection(result)) throw new Error(result.text);
   expect(validateCib(result.root).map(problemText)).toEqual([]);
   return writeXml(result.root, { indent: false });

@@ -12,7 +12,8 @@ the process list. stash moves a value out of the configuration, and unstash move
 check verifies that it is intact, and delete removes the parameter.
 
 Each host has its own copy of the secrets. If the ring is encrypted, changes reach the other hosts over it, and sync
-sends them all secrets again. Otherwise, run "cibsecret -C set" on each host.`,
+sends them all secrets again. Otherwise, run "cibsecret -C set" on each host. sync does not replace a value that was
+set later for all hosts.`,
   arguments: ["set|get|check|stash|unstash|delete|sync", "RESOURCE", "PARAMETER"],
   options: [
     {

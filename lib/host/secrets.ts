@@ -17,6 +17,8 @@ import { callParameters } from "../pacemaker/ocf/fence-agent.ts";
 const FOLDER = "/var/lib/pacemaker/lrm/secrets";
 /** Ends the name of the file with the digest. */
 const DIGEST = ".sign";
+/** Ends the name of our own file that says when a value was set for all hosts. */
+const TIME = "@time";
 const VARIABLE = /^OCF_RESKEY_(?!CRM_meta_)/;
 
 /** Returns the path of a value; undefined for names that would point outside the folder or to a digest. */
@@ -47,7 +49,7 @@ export function listSecrets(
   const namesIn = (path: string) => (existsSync(path) ? readdirSync(path).sort() : []);
   return namesIn(folder).flatMap((resource) =>
     namesIn(`${folder}/${resource}`)
-      .filter((name) => !name.endsWith(DIGEST))
+      .filter((name) => !name.endsWith(DIGEST) && !name.endsWith(TIME))
       .map((parameter) => ({ resource, parameter })),
   );
 }
@@ -61,12 +63,40 @@ export function allSecrets(folder = FOLDER): readonly string[] {
   );
 }
 
-/** Stores a value on this host. Returns the reason if the names cannot be used for files, otherwise undefined. */
+function sharedAt(path: string): number | undefined {
+  const text = existsSync(`${path}${TIME}`) ? readFileSync(`${path}${TIME}`, "utf8") : "";
+  return /^\d{1,15}\n$/.test(text) ? Number(text) : undefined;
+}
+
+/** Returns when this host's value was set, in epoch milliseconds; 0 if there is none. */
+export function secretTime(resource: string, parameter: string, folder = FOLDER): number {
+  const path = pathOf(resource, parameter, folder);
+  if (path === undefined || !existsSync(path)) return 0;
+  return sharedAt(path) ?? Math.floor(statSync(path).mtimeMs);
+}
+
+/** Returns this host's value if it was set for all hosts after that time. */
+export function newerSecret(
+  resource: string,
+  parameter: string,
+  time: number,
+  folder = FOLDER,
+): string | undefined {
+  const path = pathOf(resource, parameter, folder);
+  const isNewer = path !== undefined && (sharedAt(path) ?? time) > time;
+  return isNewer ? readSecret(resource, parameter, folder) : undefined;
+}
+
+/**
+ * Stores a value on this host. Returns the reason if the names cannot be used for files.
+ * @param setAt when the value was set, if that was for all hosts
+ */
 export function writeSecret(
   resource: string,
   parameter: string,
   value: string,
   folder = FOLDER,
+  setAt?: number,
 ): string | undefined {
   const path = pathOf(resource, parameter, folder);
   if (path === undefined) {
@@ -77,6 +107,8 @@ export function writeSecret(
   writeFileSync(`${path}${DIGEST}`, `${Bun.CryptoHasher.hash("md5", value, "hex")}\n`, {
     mode: 0o600,
   });
+  if (setAt === undefined) rmSync(`${path}${TIME}`, { force: true });
+  else writeFileSync(`${path}${TIME}`, `${setAt}\n`, { mode: 0o600 });
   return undefined;
 }
 
@@ -84,7 +116,7 @@ export function writeSecret(
 export function deleteSecret(resource: string, parameter: string, folder = FOLDER): void {
   const path = pathOf(resource, parameter, folder);
   if (path === undefined) return;
-  for (const file of [path, `${path}${DIGEST}`]) rmSync(file, { force: true });
+  for (const end of ["", DIGEST, TIME]) rmSync(`${path}${end}`, { force: true });
   const home = path.slice(0, path.lastIndexOf("/"));
   if (existsSync(home) && readdirSync(home).length === 0) rmSync(home, { recursive: true });
 }

@@ -13,6 +13,9 @@ import { standbyResult } from "./standby-facts.ts";
 
 export const HOSTS_GROUP = "quorate:hosts";
 
+/** The answer of a host that keeps its own value of a secret. */
+export const HAS_NEWER_SECRET = "it has a newer value";
+
 const text = v.string();
 
 /** A span of time, from its first to its last moment. */
@@ -61,6 +64,10 @@ const hostQuestion = v.variant("ask", [
     resource: text,
     parameter: text,
     value: v.exactOptional(text),
+    // When the value was set, in epoch milliseconds. A node of 0.4.0 ignores this and the next.
+    setAt: v.exactOptional(integer),
+    // The sender may have missed a change, so a host keeps a value that was set later.
+    isResent: v.exactOptional(v.boolean()),
   }),
   // Asks for what crm_report collects on that host, as JSON: texts by file name. Times are in epoch seconds.
   v.object({ ask: v.literal("report"), ...timeSpan.entries, secrets: texts }),

@@ -26,6 +26,7 @@ import {
   type ChangeQuestion,
   decodeHostMessage,
   encodeHostMessage,
+  HAS_NEWER_SECRET,
   HOSTS_GROUP,
   type HostAnswer,
   type HostQuestion,
@@ -109,11 +110,23 @@ async function storeSecret(
   question: HostQuestion & { ask: "secret" },
   options: HostAnswersOptions,
 ): Promise<Result> {
-  const { resource, parameter, value } = question;
+  const { resource, parameter, value, setAt, isResent } = question;
   const { secretsFolder, say } = options;
+  if (isResent && setAt !== undefined) {
+    const newer = await inBackground("newerSecret", resource, parameter, setAt, secretsFolder);
+    if (newer !== undefined)
+      return newer === value ? { ok: true, text: "" } : { ok: false, text: HAS_NEWER_SECRET };
+  }
   if (value === undefined) await inBackground("deleteSecret", resource, parameter, secretsFolder);
   else {
-    const refusal = await inBackground("writeSecret", resource, parameter, value, secretsFolder);
+    const refusal = await inBackground(
+      "writeSecret",
+      resource,
+      parameter,
+      value,
+      secretsFolder,
+      setAt,
+    );
     if (refusal !== undefined) return { ok: false, text: refusal };
   }
   say(`The secret ${parameter} of ${resource} was changed by an administrator on another host`);

@@ -16,7 +16,7 @@ import { parseJson } from "../../base/json.ts";
 import { encodeText } from "../../base/text-bytes.ts";
 import { healthFiles } from "../../host/host-health.ts";
 import { logFileParts } from "../../host/host-log.ts";
-import { deleteSecret, writeSecret } from "../../host/secrets.ts";
+import { deleteSecret, newerSecret, writeSecret } from "../../host/secrets.ts";
 import {
   GUARD_FOLDER,
   type GuardedUnits,
@@ -85,6 +85,7 @@ const tasks = {
   whyIrreplaceable,
   writeDurably,
   writeNamedFile,
+  newerSecret,
   writeSecret,
   deleteSecret,
   makeTemporaryFolder: (prefix: string): string => mkdtempSync(prefix),

@@ -12,7 +12,14 @@ import { cibIfAny } from "../../client/cib-source.ts";
 import { askHostsIfPossible } from "../../client/host-exchange.ts";
 import { nodeNames } from "../../crm/objects.ts";
 import type { SecretCommand } from "../../crm/ports.ts";
-import { deleteSecret, listSecrets, readSecret, writeSecret } from "../../host/secrets.ts";
+import {
+  deleteSecret,
+  listSecrets,
+  readSecret,
+  secretTime,
+  writeSecret,
+} from "../../host/secrets.ts";
+import { HAS_NEWER_SECRET } from "../../wire/host-exchange.ts";
 import { callResources, type ResourceContext, wantedResource } from "./context.ts";
 import { deleteParameter, setParameter } from "./parameters.ts";
 import { parameterValue } from "./queries.ts";
@@ -33,7 +40,7 @@ export interface SecretJob {
   /** -C: use only this host's files, and neither read nor change the configuration. */
   readonly localOnly: boolean;
   /** Directory of the secret files, if not the usual one. */
-  readonly folder?: string;
+  readonly folder?: string | undefined;
 }
 
 /** @throws CrmError if the command fails */
@@ -73,13 +80,17 @@ async function otherHosts({ session }: SecretJob): Promise<readonly string[]> {
 /**
  * Sends the value to all other hosts or, without a value, deletes it there. @returns a warning about hosts that did not confirm
  */
-async function share(job: SecretJob, value: string | undefined): Promise<string> {
-  const { resource, parameter, session } = job;
+async function share(job: SecretJob, value: string | undefined, isResent = false): Promise<string> {
+  const { resource, parameter, session, folder } = job;
   const others = job.localOnly ? [] : await otherHosts(job);
   if (others.length === 0) return "";
-  const given = value === undefined ? {} : { value };
+  const given =
+    value === undefined ? {} : { value, setAt: secretTime(resource, parameter, folder), isResent };
   const question = { ask: "secret", resource, parameter, ...given } as const;
   const { answers, reason } = await askHostsIfPossible(session, question);
+  const newer = answers.find(({ text }) => text === HAS_NEWER_SECRET)?.node;
+  if (newer !== undefined)
+    return `WARNING: ${parameter} of ${resource} is out of date on ${session.hostName}, so ${newer} has kept its newer value: run "cibsecret sync" on ${newer}\n`;
   const missing = others.filter((name) => !answers.some((a) => a.ok && a.node === name));
   if (missing.length === 0) return "";
   const why = reason ?? "no answer";
@@ -97,7 +108,18 @@ async function storeSecret(job: SecretJob, value: string): Promise<string> {
     const text = `the value for ${parameter} of ${resource} has asterisks in place of a secret; enter the real value`;
     throw new CrmError(text, Exit.invalidParameter);
   }
-  const refusal = writeSecret(resource, parameter, value, folder);
+  // The new value must count as later even if the former one came from a clock that is ahead.
+  const setAt = Math.max(
+    Math.floor(job.session.now()),
+    secretTime(resource, parameter, folder) + 1,
+  );
+  const refusal = writeSecret(
+    resource,
+    parameter,
+    value,
+    folder,
+    job.localOnly ? undefined : setAt,
+  );
   if (refusal !== undefined) throw new CrmError(refusal, Exit.usage);
   const warning = await share(job, value);
   if (!job.localOnly && (await configured(job)) !== SECRET_PLACEHOLDER)
@@ -157,12 +179,12 @@ export async function manageSecret(
 }
 
 /** Sends all secrets of this host to the others. @returns warnings */
-export async function shareSecrets(session: Session): Promise<string> {
+export async function shareSecrets(session: Session, folder?: string): Promise<string> {
   let warnings = "";
-  for (const { resource, parameter } of listSecrets()) {
-    const value = readSecret(resource, parameter);
-    const job = { session, resource, parameter, localOnly: false };
-    if (value !== undefined) warnings += await share(job, value);
+  for (const { resource, parameter } of listSecrets(folder)) {
+    const value = readSecret(resource, parameter, folder);
+    const job = { session, resource, parameter, localOnly: false, folder };
+    if (value !== undefined) warnings += await share(job, value, true);
   }
   return warnings;
 }

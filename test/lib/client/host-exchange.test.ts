@@ -6,11 +6,14 @@ import { join } from "node:path";
 import { askHosts, askHostsIfPossible } from "../../../lib/client/host-exchange.ts";
 import { answerHosts } from "../../../lib/daemon/pacemakerd/host-answers.ts";
 import { inBackground } from "../../../lib/daemon/pacemakerd/host-files.ts";
+import { readSecret, writeSecret } from "../../../lib/host/secrets.ts";
+import { manageSecret, shareSecrets } from "../../../lib/tools/resource/cib-secret.ts";
 import type { HostQuestion } from "../../../lib/wire/host-exchange.ts";
 import { decodeHostMessage, encodeHostMessage } from "../../../lib/wire/host-exchange.ts";
 import { type HostHealth, readHealth } from "../../../lib/wire/host-health.ts";
 import { readHostLog } from "../../../lib/wire/host-log.ts";
 import type { CpgEvent } from "../../../lib/wire/ipc/services-cpg.ts";
+import { MemoryHost } from "../support/memory-session.ts";
 import { memorySession } from "./memory-ipc.ts";
 import { MemoryRing } from "./memory-ring.ts";
 
@@ -69,6 +72,47 @@ test("secrets are stored and deleted only inside their folder", async () => {
   expect([bad?.ok, bad?.text]).toEqual([false, text]);
   await askHosts(session(), secret);
   expect(existsSync(file)).toBe(false);
+});
+
+test("sync spreads no password that the cluster has replaced, but mends one that was set on one host", async () => {
+  const host = new MemoryHost();
+  host.env["CIB_file"] = "/cib.xml";
+  host.files.set(
+    "/cib.xml",
+    `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>
+    <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/><node id="3" uname="n3"/></nodes>
+    <resources><primitive id="db" class="ocf" provider="pacemaker" type="Dummy"/></resources>
+    <constraints/></configuration><status/></cib>`,
+  );
+  const on = (id: number) => ({
+    session: {
+      ...host.session("cibsecret"),
+      ipc: ring.from(id),
+      hostName: `n${id}`,
+      sleep: Bun.sleep,
+    },
+    folder: join(folder, `n${id}/secrets`),
+  });
+  const set = (id: number, value: string, localOnly = false) =>
+    manageSecret({ ...on(id), resource: "db", parameter: "passwd", localOnly }, "set", value);
+  const sync = (id: number) => shareSecrets(on(id).session, on(id).folder);
+  const values = () => [1, 2, 3].map((id) => readSecret("db", "passwd", on(id).folder)).join(" ");
+
+  await set(1, "new");
+  writeSecret("db", "passwd", "old", on(3).folder, 1);
+  expect(await sync(3)).toMatch(/out of date on n3.*run "cibsecret sync" on n[12]/);
+  expect(values()).toBe("new new old");
+  await set(1, "wrong", true);
+  expect([await sync(2), values()]).toEqual(["", "new new new"]);
+  writeSecret("db", "passwd", "ahead", on(3).folder, 2 * Date.now());
+  await set(1, "newest");
+  expect(values()).toBe("newest newest newest");
+  await manageSecret(
+    { ...on(1), resource: "db", parameter: "passwd", localOnly: false },
+    "delete",
+    "",
+  );
+  expect(existsSync(join(on(2).folder, "db"))).toBe(false);
 });
 
 test.each([

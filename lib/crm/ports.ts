@@ -287,7 +287,7 @@ export interface ToolPort {
     value: string,
   ): Promise<ToolAnswer>;
   /** Runs an action of a resource's agent on this host, bypassing the cluster. */
-  runAgent(resource: string, action: string): Promise<ToolAnswer>;
+  runAgent(resource: string, action: string, force?: boolean): Promise<ToolAnswer>;
   changeAttribute(change: AttributeChange): Promise<ToolAnswer>;
 }
 

@@ -49,9 +49,9 @@ export function toolsPort(session: () => Session): ToolPort {
         return { exit: 0, ...(await manageSecret(job, command, value)) };
       });
     },
-    async runAgent(resource, action) {
+    async runAgent(resource, action, force) {
       const { runAgentOf } = await import("../tools/resource/agent-action.ts");
-      return await runAgentOf(session(), resource, action);
+      return await runAgentOf(session(), resource, action, force);
     },
     async changeAttribute(change) {
       const { changeAttribute } = await import("../tools/attributes/crm-attribute.ts");

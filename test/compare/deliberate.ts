@@ -303,6 +303,14 @@ const tools: readonly Deliberate[] = [
     why: "Tutorials for 1.1 use them.",
   },
   {
+    what: "`crm resource move` and `ban` take a lifetime such as `10min`. crmsh accepts that word, but makes a constraint that never ends.",
+    why: "The move was meant to end.",
+  },
+  {
+    what: "`crm maintenance action` does not start or promote one copy too many, unless you give `crm -F`. It has the cluster probe what it has started or promoted.",
+    why: "A second copy can corrupt data, and no monitor would find it in maintenance mode.",
+  },
+  {
     what: "`crm_resource --force-start`, `--force-stop` and `--force-check` also work for systemd units, which Pacemaker 2.1 refuses.",
     why: "A unit can be tried like any other resource.",
   },

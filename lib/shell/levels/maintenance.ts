@@ -1,5 +1,6 @@
 /** The `maintenance` level: maintenance mode for one or all resources, and actions of their agents in the meantime. */
 
+import { CrmError } from "../../base/error.ts";
 import { isTrue } from "../../base/truth.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import { optionsIn } from "../../pacemaker/status/option-values.ts";
@@ -62,6 +63,29 @@ async function reasonNotToRun(
     : `it is running on ${nodes.join(", ")}; run the action there`;
 }
 
+/**
+ * Runs the action, and lets the cluster probe a new copy, so that the other hosts know of it.
+ * A stop is not probed, as the cluster would then stop what depends on the resource.
+ */
+async function runAction(shell: Shell, id: string, action: string): Promise<boolean> {
+  const { cib, cluster, host, tools } = shell.ports;
+  if (action !== "start" && action !== "promote")
+    return showAnswer(shell, await tools.runAgent(id, action));
+  if (!showAnswer(shell, await tools.runAgent(id, action, shell.switches.force))) return false;
+  const isKnown = (await cluster.places(await cib.query(), id)).some(
+    ({ node, promoted }) => node === host.hostName && (promoted || action === "start"),
+  );
+  if (isKnown || !cib.live) return true;
+  try {
+    await cluster.resourceReport("refresh", { resource: id, node: host.hostName, force: true });
+    await cluster.settle();
+  } catch (error) {
+    if (!(error instanceof CrmError)) throw error;
+    shell.warn(`the status may not show the ${action} of ${id} yet: ${error.message}`);
+  }
+  return true;
+}
+
 const action: Command = {
   name: "action",
   summary: "run an agent action for a resource on this host",
@@ -72,7 +96,7 @@ const action: Command = {
   async run(shell, [id = "", word = ""]) {
     if (!ACTIONS.includes(word)) return shell.usage(this);
     const why = await reasonNotToRun(shell, id, word);
-    if (why === undefined) return showAnswer(shell, await shell.ports.tools.runAgent(id, word));
+    if (why === undefined) return await runAction(shell, id, word);
     shell.error(`${word} of ${id}: ${why}`);
     return false;
   },

@@ -1,6 +1,7 @@
 /** migrate and unmigrate: create and remove location constraints with the same ids as crm_resource. */
 import { isRejection } from "../../base/error.ts";
 import { addDuration, parseDuration } from "../../base/time/duration.ts";
+import { parseTimeoutMs } from "../../base/time/interval.ts";
 import { dateTimeText } from "../../base/time/iso8601.ts";
 import { idOf, type XmlElement } from "../../base/xml/node.ts";
 import type { MoveEdit } from "../../control/verbs/moves.ts";
@@ -25,19 +26,26 @@ interface MoveRequest {
   readonly force: boolean;
 }
 
-/** Parses the arguments of migrate. After the resource, a node, a lifetime (P…) and force can follow in any order. */
-async function parseRequest(shell: Shell, words: readonly string[]): Promise<MoveRequest> {
+const LIFETIME = /^(P[\dT]|\d+(s|sec|m|min|h|hr)$)/;
+
+/** Parses the arguments of migrate. After the resource, a node, a lifetime and force can follow in any order. */
+async function parseRequest(
+  shell: Shell,
+  words: readonly string[],
+  hosts: readonly string[],
+): Promise<MoveRequest> {
   const [id = "", ...rest] = words;
   const force = rest.includes("force");
   const others = rest.filter((w) => w !== "force");
-  const lifetime = others.find((w) => /^P[\dT]/.test(w));
+  const lifetime = others.find((w) => LIFETIME.test(w) && !hosts.includes(w));
   const nodes = others.filter((w) => w !== lifetime);
   if (nodes.length > 1)
     throw new LanguageError(
-      `bad usage: migrate ${words.join(" ")}; name at most one node, and write a lifetime as PT10M (ten minutes) or PT2H`,
+      `bad usage: migrate ${words.join(" ")}; name at most one node, and write a lifetime as 10min, 2h or P1D (one day)`,
     );
   if (lifetime === undefined) return { id, node: nodes[0], until: undefined, force };
-  const duration = parseDuration(lifetime);
+  const ms = parseTimeoutMs(lifetime);
+  const duration = parseDuration(ms === undefined ? lifetime : `PT${ms / 1000}S`);
   if (isRejection(duration)) throw new LanguageError(duration.text);
   const end = addDuration(await shell.ports.host.clusterTime(), duration);
   return { id, node: nodes[0], until: dateTimeText(end), force };
@@ -89,7 +97,7 @@ async function checkedRequest(
 ): Promise<[CibDoc, MoveRequest]> {
   await shell.ports.cluster.catchUp();
   const doc = await shell.ports.cib.query();
-  const request = await parseRequest(shell, words);
+  const request = await parseRequest(shell, words, hostNames(doc.root));
   resourceNamed(doc.root, request.id);
   const node = request.node === undefined ? undefined : hostNamed(doc.root, request.node);
   if (request.until !== undefined) {
@@ -107,7 +115,7 @@ const migrate: Command = {
   max: 4,
   help: `
 Moves a resource to the given node, or away from its current one. It does so with a constraint, which
-stays until you remove it with clear or until the lifetime (an ISO 8601 duration such as PT10M) ends.
+stays until you remove it with clear or until the lifetime (such as 10min, or PT10M in ISO 8601) ends.
 With force, the resource is also banned from its current node.`,
   async run(shell, words) {
     const [doc, request] = await checkedRequest(shell, words);
@@ -166,8 +174,8 @@ export const ban: Command = {
   usage: "<rsc> [<node>] [<lifetime>]",
   help: `
 Forbids a resource to run on the given node, or on its current one, even if no other node is left. It
-does so with a constraint, which stays until you remove it with clear or until the lifetime (an ISO 8601
-duration such as PT10M) ends.`,
+does so with a constraint, which stays until you remove it with clear or until the lifetime (such as
+10min, or PT10M in ISO 8601) ends.`,
   async run(shell, words) {
     const [doc, request] = await checkedRequest(shell, words);
     const made = await banConstraint(shell, doc, request);

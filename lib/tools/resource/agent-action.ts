@@ -19,11 +19,12 @@ import { actionWord, agentEnvironment } from "../../pacemaker/manager/executor/e
 import { agentResult } from "../../pacemaker/manager/executor/exit-status.ts";
 import { metaName } from "../../pacemaker/scheduler/graph/meta.ts";
 import { OpStatus } from "../../pacemaker/status/history.ts";
+import { locationsOf } from "../../pacemaker/status/locations.ts";
 import { contextOf } from "../../pacemaker/status/nvsets.ts";
 import { defineOperation } from "../../pacemaker/status/operations.ts";
 import { parametersOf } from "../../pacemaker/status/parameters.ts";
 import type { ResourceState } from "../../pacemaker/status/state.ts";
-import { currentNode } from "../../pacemaker/status/tree.ts";
+import { currentNode, topOf } from "../../pacemaker/status/tree.ts";
 import { RESOURCE_MARK } from "../../runtime/resource-processes.ts";
 import type { ToolOutput } from "../output/tool-output.ts";
 import { type AgentCall, type AgentOutcome, reportOutcome } from "./agent-outcome.ts";
@@ -88,14 +89,30 @@ export async function runNamedAgent(
   });
 }
 
+/** Returns whether the copies on other nodes leave room for this command on this host. */
+function hasRoomHere(resource: ResourceState, command: string, host: string): boolean {
+  // Each instance of a unique clone is a service of its own.
+  const clone = resource.unique ? undefined : topOf(resource).clone;
+  const isPromotion = command === "force-promote" && clone !== undefined;
+  const others = locationsOf(clone ? topOf(resource) : resource).filter(
+    ({ node, promoted }) => node !== host && (promoted || !isPromotion),
+  );
+  return others.length < ((isPromotion ? clone.promotedMax : clone?.max) ?? 1);
+}
+
 /** Throws CrmError if a command would start a resource a second time. */
-function refuseSecondStart(resource: ResourceState, command: string): void {
+function refuseSecondStart(resource: ResourceState, command: string, host: string): void {
   const active = [resource, ...resource.children].flatMap((one) => one.active);
   if (active.length === 0 || (command !== "force-start" && command !== "force-promote")) return;
+  // No monitor runs in maintenance mode, so the status still shows a copy that was stopped by hand.
+  if (resource.maintenance && hasRoomHere(resource, command, host)) return;
   const where = [...new Set(active.map((node) => node.name))].join(" ");
   const text =
     `'${resource.config.id}' is running on ${where}. Starting it here too could corrupt its data; ` +
-    "use --force to do it anyway";
+    "use --force to do it anyway" +
+    (resource.maintenance
+      ? `. If it was stopped by hand, run "crm resource refresh ${resource.config.id}" first`
+      : "");
   throw new CrmError(text, Exit.unsafe);
 }
 
@@ -113,7 +130,7 @@ export async function runResourceAgent(
     const text = `'${config.id}' is a ${config.kind}, not a primitive, and so has no agent`;
     throw new CrmError(text, Exit.usage);
   }
-  if (!request.force) refuseSecondStart(named, command);
+  if (!request.force) refuseSecondStart(named, command, context.session.hostName);
   const surroundings = contextOf(status);
   const node = currentNode(resource);
   const operation = defineOperation(surroundings, resource, node, actionOf(command), 0);
@@ -231,7 +248,10 @@ export function runAgentOf(
   session: Session,
   resource: string,
   action: string,
+  force = false,
 ): Promise<ToolAnswer> {
   const command = Object.keys(agentActions).find((name) => agentActions[name] === action) ?? action;
-  return callResources(session, { resource }, (context) => runResourceAgent(context, command, ""));
+  return callResources(session, { resource, force }, (context) =>
+    runResourceAgent(context, command, ""),
+  );
 }

@@ -5,9 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import crmAttribute from "../../../cmd/pacemaker/crm_attribute.ts";
 import crmResource from "../../../cmd/pacemaker/crm_resource.ts";
+import { writeXml } from "../../../lib/base/xml/write.ts";
 import type { Session } from "../../../lib/cli/tool.ts";
 import { readMetadata } from "../../../lib/pacemaker/ocf/metadata.ts";
 import { runToolProgram } from "../../../lib/runtime/tool-program.ts";
+import { cluster } from "../../lib/pacemaker/scheduler/notation.ts";
 import { MemoryHost } from "../../lib/support/memory-session.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "agents-"));
@@ -110,4 +112,21 @@ test("cluster options are listed under all their names", async () => {
   for (const name of ["stonith-enabled", "fencing-enabled", "fence-reaction", "stonith-timeout"]) {
     expect(out).toMatch(new RegExp(`<parameter name="${name}"[^>]*>\\s*<longdesc`));
   }
+});
+
+test.each([
+  ["run db node1", "-r db --force-start", 0],
+  ["run db b", "-r db --force-start", 107],
+  ["clone c db\nrun db b", "-r c --force-start", 0],
+  ["clone c db meta globally-unique=true\nrun db:0 b", "-r c --force-start", 107],
+  ["clone c db meta clone-max=1\nrun db b", "-r c --force-start", 107],
+  ["clone c db meta promotable=true\nrun db node1\nrun db b", "-r c --force-promote", 0],
+  ["clone c db meta promotable=true\nrun db node1\nrun db b promoted", "-r c --force-promote", 107],
+])("in maintenance mode with %j, %s exits with %i", async (lines, words, exit) => {
+  const host = withAgent("true");
+  const doc = cluster(
+    `nodes node1 b\nproperty maintenance-mode=true\nprimitive db Dummy\n${lines}`,
+  );
+  host.files.set("/cib.xml", writeXml(doc.root));
+  expect((await host.run(crmResource, ...words.split(" "))).exit).toBe(exit);
 });

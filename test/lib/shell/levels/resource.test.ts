@@ -166,10 +166,16 @@ test("stopping a member leaves its group running", async () => {
   );
 });
 
-test("the ban of a forced move expires with it", async () => {
-  const { changes } = await typed(doc, "resource move db b PT1H force", { running });
-  expect(changes.map((line) => line.includes("1970-01-01 02:00:00 +01:00"))).toEqual([true, true]);
-});
+test.each(["PT1H", "60min", "1h"])(
+  "the ban of a forced move for %s expires with it",
+  async (time) => {
+    const { changes } = await typed(doc, `resource move db b ${time} force`, { running });
+    expect(changes.map((line) => line.includes("1970-01-01 02:00:00 +01:00"))).toEqual([
+      true,
+      true,
+    ]);
+  },
+);
 
 test.each<[string, string[]]>([
   ["maintenance on", ["changeAttribute name=maintenance-mode value=true"]],
@@ -183,6 +189,17 @@ test.each<[string, string[]]>([
   ["configure property maintenance-mode=true; maintenance action db stop", ["runAgent db stop"]],
 ])("%s", async (lines, calls) => {
   expect((await typed(doc, lines, { running })).calls).toEqual(calls);
+});
+
+test("a start by hand is probed, unless the status shows that copy already", async () => {
+  const lines = "maintenance on db; maintenance action db start";
+  const started = expect.stringContaining("runAgent db start");
+  expect((await typed(doc, lines, { running })).calls).toEqual([started]);
+  expect((await typed(doc, lines)).calls).toEqual([
+    started,
+    expect.stringContaining("refresh"),
+    "settle",
+  ]);
 });
 
 test.each<[string, Setting, Effects]>([

@@ -36,9 +36,10 @@ const line = (level: LogEffect["level"], subsystem: string, text: string): LogEf
 /** The port can change only with knet; the other transports keep their single socket. */
 const singleInterface = { ...interfaceEntries, mcastport: atRestart(interfaceEntries.mcastport) };
 
-/** Returns whether a reload leaves this key of the configuration map as it is. */
+/** Returns whether a reload may leave this key of the configuration map as it is. */
 export function needsRestart(key: string, isKnet: boolean): boolean {
-  if (OF_ENCRYPTION.test(key)) return !isKnet && key === "totem.secauth";
+  // Either key can turn the encryption of udp and udpu on or off.
+  if (OF_ENCRYPTION.test(key)) return !isKnet && /^totem\.(secauth|crypto_hash)$/.test(key);
   const sections = new Map<string, EntryRules>([
     ["totem", totemEntries],
     ["totem.interface", isKnet ? interfaceEntries : singleInterface],

@@ -1,10 +1,12 @@
 /** The `corosync` level: corosync.conf on this host, and the state of the ring. */
 
-import { readConfig } from "../../corosync/conf/config.ts";
+import { otherSideMs } from "../../base/address-times.ts";
+import { type CorosyncConfig, readConfig } from "../../corosync/conf/config.ts";
 import { printLike, valuesAt, withNode, withoutNode, withValue } from "../../corosync/conf/edit.ts";
 import { confPath } from "../../corosync/conf/path.ts";
 import { type ConfNode, parseConf } from "../../corosync/conf/tree.ts";
-import { shortConsensus, timersOf } from "../../corosync/settings.ts";
+import { failoverSteps, lossTimersOf, totalMs } from "../../corosync/failover.ts";
+import { shortConsensus } from "../../corosync/settings.ts";
 import { nodeNames } from "../../crm/objects.ts";
 import type { HostAnswer, RingPart } from "../../crm/ports.ts";
 import { differingLines } from "./remote-commands.ts";
@@ -40,25 +42,36 @@ async function readTree(shell: Shell): Promise<readonly ConfNode[]> {
   return parseConf(await shell.ports.host.readConf(corosyncFile(shell))).children;
 }
 
-/** Returns the errors that corosync would report for a configuration, and the names that it would ignore. */
-function errorsOf(file: string, text: string): readonly string[] {
-  const { problems } = readConfig(text, file);
-  return problems.filter((p) => p.severity === "error" || p.isUnknownName).map((p) => p.text);
+/** Reads a configuration. Its errors include the names that corosync would ignore. */
+function checked(
+  file: string,
+  text: string,
+): { readonly config: CorosyncConfig | undefined; readonly errors: readonly string[] } {
+  const { config, problems } = readConfig(text, file);
+  const errors = problems.filter((p) => p.severity === "error" || p.isUnknownName);
+  return { config, errors: errors.map((p) => p.text) };
 }
 
-/** Returns a warning if the change breaks up timers that must fit each other. */
-function timerWarning(file: string, before: string, after: string): string | undefined {
-  const [old, next] = [before, after].map((text) => readConfig(text, file).config);
-  if (old === undefined || next === undefined) return undefined;
-  const [was, is] = [timersOf(old), timersOf(next)];
-  if (was.tokenMs === is.tokenMs && was.consensusMs === is.consensusMs) return undefined;
-  if (next.totem.failover !== undefined)
-    return 'token, consensus and takeover-delay were chosen to fit each other. If only one changes, a healthy node can be fenced, or a service can run twice. To change them together, keep their old values and run "quorate failover TIME" instead';
+/**
+ * Warns of timers that do not fit each other.
+ * @param old the configuration before an edit; it is unknown if another program made the edit
+ */
+function warnOfTimers(shell: Shell, next: CorosyncConfig | undefined, old?: CorosyncConfig): void {
+  if (next === undefined) return;
+  const [was, is] = [old && lossTimersOf(old), lossTimersOf(next)];
+  if (was?.tokenMs === is.tokenMs && was.consensusMs === is.consensusMs) return;
+  const { failover } = next.totem;
   const problem = shortConsensus(next);
-  return (
-    problem &&
-    `${problem}, so a healthy node can be fenced. Remove totem.consensus, or set it to 1.2 times the token timeout`
-  );
+  if (failover === undefined) {
+    if (problem)
+      shell.warn(
+        `${problem}, so a healthy node can be fenced. Remove totem.consensus, or set it to 1.2 times the token timeout`,
+      );
+  } else if (old || problem || totalMs(failoverSteps(is, otherSideMs(is))) > failover) {
+    shell.warn(
+      'token, consensus and takeover-delay were chosen to fit each other. If only one changes, a healthy node can be fenced, or a service can run twice. To change them together, keep their old values and run "quorate failover TIME" instead',
+    );
+  }
 }
 
 /** Writes the file unless the change would introduce an error. */
@@ -66,16 +79,15 @@ async function write(shell: Shell, text: string, steps = NEXT_STEPS): Promise<bo
   const file = corosyncFile(shell);
   const before = await shell.ports.host.readConf(file);
   if (text === before) return true;
-  const known = new Set(errorsOf(file, before));
-  const errors = errorsOf(file, text).filter((e) => !known.has(e));
+  const [old, next] = [checked(file, before), checked(file, text)];
+  const errors = next.errors.filter((e) => !old.errors.includes(e));
   for (const error of errors) shell.error(error);
   if (errors.length > 0) {
     shell.error(`${file} was not changed`);
     return false;
   }
   await shell.ports.system.replace(file, text, FILE_MODE);
-  const warning = timerWarning(file, before, text);
-  if (warning !== undefined) shell.warn(warning);
+  warnOfTimers(shell, next.config, old.config);
   shell.info(`${file} was changed only on this host; ${steps}`);
   return true;
 }
@@ -219,7 +231,13 @@ const reload: Command = {
   min: 0,
   max: 0,
   help: "The log of corosync lists changes that take effect only after a restart.",
-  run: async (shell) => showAnswer(shell, await shell.ports.tools.reloadRing()),
+  async run(shell) {
+    const file = corosyncFile(shell);
+    // corosync reads the file itself, so a user who cannot read it may still reload it.
+    const text = await shell.ports.host.readConf(file).catch(() => undefined);
+    if (text !== undefined) warnOfTimers(shell, checked(file, text).config);
+    return showAnswer(shell, await shell.ports.tools.reloadRing());
+  },
 };
 
 const log: Command = {
@@ -291,9 +309,10 @@ const push: Command = {
   async run(shell, nodes) {
     const file = corosyncFile(shell);
     const text = await shell.ports.host.readConf(file);
-    const errors = errorsOf(file, text);
+    const { config, errors } = checked(file, text);
     for (const error of errors) shell.error(`${file}: ${error}`);
     if (errors.length > 0) return false;
+    warnOfTimers(shell, config);
     const { answers, ok } = await exchange(shell, text, nodes);
     const done = answers.filter((a) => a.ok).map((a) => a.node);
     if (done.length > 0) shell.info(`copied ${file} to ${done.join(", ")}`);

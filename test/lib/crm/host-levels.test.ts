@@ -55,6 +55,20 @@ test.each([
   cluster.files.set(FILE, CONF.replace("3000", `3000\n${others}`));
   expect(await cluster.run("corosync set totem.token 10000")).toBe(true);
   expect(cluster.err).toMatch(said);
+  for (const command of ["corosync push", "corosync reload"]) {
+    cluster.err = "";
+    expect(await cluster.run(command)).toBe(true);
+    expect(cluster.err).toMatch(said);
+  }
+});
+
+test.each([
+  [20_000, false],
+  [5000, true],
+])("with a failover time of %i ms, a reload warns of the timers: %p", async (ms, warns) => {
+  cluster.files.set(FILE, CONF.replace("3000", `3000\nconsensus: 6000\nfailover: ${ms}`));
+  await cluster.run("corosync reload");
+  expect(cluster.err.includes("WARNING")).toBe(warns);
 });
 
 test("a cluster is renamed on all nodes, but not while a quorum device knows its name", async () => {

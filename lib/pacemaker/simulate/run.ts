@@ -18,6 +18,8 @@ export interface SimulationOptions {
   readonly execute: boolean;
   readonly traceScores?: boolean;
   readonly traceUtilization?: boolean;
+  /** The document comes from the cluster, so nobody has removed its secrets. */
+  readonly isLive?: boolean;
   readonly failures?: readonly PlannedFailure[];
   /** The result of `readStatus` for this document and time, if it is known already. */
   readonly status?: ClusterStatus | undefined;
@@ -51,7 +53,7 @@ export function simulate(doc: CibDoc, options: SimulationOptions): Simulation {
   const schedule = scheduleStatus(status, {
     traceScores: options.traceScores ?? false,
     traceUtilization: options.traceUtilization ?? false,
-    mayLackSecrets: true,
+    mayLackSecrets: !options.isLive,
   });
   if (!options.execute) return { status, schedule, execution: undefined, revised: undefined };
   const names = namesOf(status.resources);

@@ -2,6 +2,7 @@
  * Finds out whether the parameters of an operation have changed since it ran: compares digests of the current ones with
  * those in its history entry (RULES.md "Changed parameters").
  */
+import { isMasked } from "../../base/secrets.ts";
 import { isParametersDigest, parametersDigest, parametersText } from "../../base/xml/digest.ts";
 import { attr, type XmlElement } from "../../base/xml/node.ts";
 import { compareVersions } from "../rules/rule.ts";
@@ -46,10 +47,12 @@ export class Digests {
     return isParametersDigest(this.sources.recordedSecure, this.secure, this.parameters.secure);
   }
 
-  /** Whether asterisks stand for such a parameter, as in a report. */
+  /** Whether asterisks stand for such a parameter, as in a report. Those of Pacemaker have fewer than ours. */
   get isMasked(): boolean {
     const { all, secure } = this.parameters;
-    return [...all].some(([name, value]) => !secure.has(name) && /^\*+$/.test(value));
+    return [...all].some(
+      ([name, value]) => !secure.has(name) && (isMasked(name, value) || /^\*+$/.test(value)),
+    );
   }
 
   /** The parameters behind each digest. */

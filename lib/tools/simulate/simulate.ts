@@ -140,6 +140,8 @@ interface Steps {
   readonly failures: readonly OperationSpec[];
   /** Write the result back to the input. */
   readonly inPlace: boolean;
+  /** The input was not given as a file, although CIB_file may still name one. */
+  readonly isLive: boolean;
   readonly injections: Injections;
   readonly time: string | undefined;
   readonly quiet: boolean;
@@ -176,6 +178,7 @@ function stepsOf(given: ParsedOptions): Steps {
     execute,
     failures,
     inPlace,
+    isLive: given.flag("live-check"),
     files,
     injections: injectionsOf(given),
     time: given.value("set-datetime"),
@@ -208,6 +211,7 @@ export function showSimulation(
     shown,
     schedule: true,
     execute: true,
+    isLive: true,
     files: { dotfile },
     quiet: dotfile !== undefined,
   };
@@ -254,6 +258,7 @@ async function carryOut(
   if (saveOutput !== undefined) await session.writeFile(saveOutput, writeXml(stored.root));
   if (!schedule) return output.finish(Exit.ok);
   const simulation = simulate(doc, {
+    isLive: steps.isLive && !session.env["CIB_file"],
     now: clock.time,
     recordedAt: Math.floor(session.now() / 1000),
     schedule,

@@ -54,6 +54,16 @@ export class NetworkLinks {
     return TUNNELS.test(kind) || (hasNoNeighbours && !STACKED.test(kind));
   }
 
+  /** Returns whether a link leads through Open vSwitch, whose bridges always have a carrier. */
+  isOnOpenVSwitch(name: string): boolean {
+    const { kind = "", parent } = this.named(name) ?? {};
+    if (STACKED.test(kind) && parent !== undefined) return this.isOnOpenVSwitch(parent);
+    return (
+      kind === "openvswitch" ||
+      this.outerPorts(name).some((port) => this.isOnOpenVSwitch(port.name))
+    );
+  }
+
   /** Returns the ports of a bridge or bond that lead outside. Hardware goes before all others. */
   outerPorts(name: string): readonly NetworkLink[] {
     const link = this.named(name);

@@ -173,14 +173,17 @@ export async function serviceFacts(question: ServiceQuestion): Promise<ServiceFa
     addressFacts(question.addresses),
     Promise.all(checks.map(whyCheckFails)),
   ]);
-  const link = nic ? hostLinks().named(nic) : undefined;
+  const links = lazy(hostLinks);
+  const link = nic ? links().named(nic) : undefined;
   const nics = nic ? [link?.name ?? nic] : addresses.flatMap(({ network }) => network?.nic ?? []);
   const infiniBand = [...new Set(nics)].filter(isInfiniBand);
+  const openVSwitch = [...new Set(nics)].filter((name) => links().isOnOpenVSwitch(name));
   return {
     units,
     addresses,
     failedChecks: failed.flat(),
     ...(infiniBand.length > 0 && { infiniBand }),
+    ...(openVSwitch.length > 0 && { openVSwitch }),
     ...(nic && { hasNic: link?.isUp === true }),
     ...(program && { hasProgram: Bun.which(program) !== null }),
   };

@@ -301,12 +301,20 @@ export function nodeObstacles(
 
 /** Returns what is worth a warning, but refuses nothing. */
 export function nodeWarnings(nodes: FactsByNode): readonly ServiceObstacle[] {
-  return onNodes(
-    [...nodes],
-    (facts) => typeof facts !== "string" && facts.infiniBand !== undefined,
-    (on) => `the interface on ${on} is InfiniBand, where the addresses are not announced`,
-    "After a move, clients reach the service only when their cache entry has expired. The IPaddr2 of resource-agents announces an address there.",
-  );
+  return [
+    ...onNodes(
+      [...nodes],
+      (facts) => typeof facts !== "string" && facts.infiniBand !== undefined,
+      (on) => `the interface on ${on} is InfiniBand, where the addresses are not announced`,
+      "After a move, clients reach the service only when their cache entry has expired. The IPaddr2 of resource-agents announces an address there.",
+    ),
+    ...onNodes(
+      [...nodes],
+      (facts) => typeof facts !== "string" && facts.openVSwitch !== undefined,
+      (on) => `the interface on ${on} belongs to Open vSwitch, where a pulled cable is not noticed`,
+      "The service can then stay on a node that its clients do not reach. Use ocf:pacemaker:ping in a location rule.",
+    ),
+  ];
 }
 
 /** Returns the units by their real names: systemd drops many an alias when its unit is disabled. */

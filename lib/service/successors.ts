@@ -3,6 +3,7 @@
 import { CrmError } from "../base/error.ts";
 import { Exit } from "../base/exit.ts";
 import { canonicalIp } from "../base/ip-address.ts";
+import { parseScore } from "../base/score.ts";
 import type { XmlElement } from "../base/xml/node.ts";
 import { attr, idOf, mapElements, withAttr, withChildren } from "../base/xml/node.ts";
 import { RESOURCE_ELEMENTS } from "../crm/language/group.ts";
@@ -99,9 +100,15 @@ function meaningful(root: XmlElement, old: XmlElement, next: XmlElement): XmlEle
   const [had, named] = [resourcesOf(old), resourcesOf(next)];
   const holdsAll = (id: string): boolean =>
     named.every((one) => lineOf(root, one).map(idOf).includes(id));
-  if (named.some(holdsAll)) return undefined;
+  const isWithinOne = named.some(holdsAll);
+  const keepsApart =
+    next.name === "rsc_colocation" &&
+    [next, ...next.children].some((one) => (parseScore(attr(one, "score") ?? "0") ?? 0) < 0);
+  if (isWithinOne && !keepsApart) return undefined;
   const repeats = (ids: readonly string[]): number => ids.length - new Set(ids).size;
-  if (repeats(named) <= repeats(had)) return next;
+  // A set has already lost the members that it would name twice.
+  const hasMerged = keepsApart && (isWithinOne || named.length < had.length);
+  if (!hasMerged && repeats(named) <= repeats(had)) return next;
   throw new CrmError(
     `${idOf(old)} tells parts of the service apart that become one resource; change it first with "crm configure edit ${idOf(old)}". Nothing was changed`,
     Exit.unsatisfied,

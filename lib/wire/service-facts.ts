@@ -66,6 +66,8 @@ const serviceFacts = v.object({
   hasNic: v.exactOptional(v.boolean()),
   /** The interfaces for the addresses that are InfiniBand. A node of 0.4.0 does not say. */
   infiniBand: v.exactOptional(list(word)),
+  /** The interfaces that lead through Open vSwitch. A node of 0.4.0 does not say. */
+  openVSwitch: v.exactOptional(list(word)),
 });
 
 export type ServiceQuestion = Checked<typeof serviceQuestion>;

@@ -240,3 +240,19 @@ test.each([
 ])("networkd with %j lacks %j", (text, expected) => {
   expect(lackingInNetworkd(text, true)).toEqual(expected);
 });
+
+test("Open vSwitch is found below a VLAN and a bridge too", () => {
+  const links = new NetworkLinks(
+    [
+      { name: "eth0" },
+      { name: "ovs", kind: "openvswitch" },
+      { name: "ovs.5", kind: "vlan", parent: "ovs", master: "br0" },
+      { name: "br0", kind: "bridge" },
+    ].map((link) => ({ ...link, isUp: true, hasCarrier: true })),
+  );
+  expect(links.names.filter((name) => links.isOnOpenVSwitch(name))).toEqual([
+    "ovs",
+    "ovs.5",
+    "br0",
+  ]);
+});

@@ -181,6 +181,7 @@ async function changed(
 
 test.each([
   ["colocation c inf: mail www-address-2", "colocation c inf: mail www-address"],
+  ["colocation c -inf: mail www-address-2", "colocation c -inf: mail www-address"],
   ["colocation c inf: mail www-check", "colocation c inf: mail www"],
   ["order o inf: www-units mail", "order o inf: www mail"],
   ["order o inf: ( www-address www-address-2 ) mail", "order o inf: ( www-address ) mail"],
@@ -214,4 +215,12 @@ test("a conversion refuses or names what it cannot keep", async () => {
   expect((await changed("colocation c inf: mail www-address-2", EARLIER, fewer))[1]).toContain(
     "colocation:c deleted",
   );
+});
+
+test.each([
+  "colocation c -inf: www-address www-address-2",
+  "colocation c -100: www-address-2 www-address",
+  "colocation c -inf: www-address www-address-2 mail",
+])("a conversion does not merge what %s keeps apart", async (line) => {
+  await expect(changed(line)).rejects.toThrow("crm configure edit c");
 });

@@ -59,6 +59,11 @@ describe("add", () => {
     expect(err).toContain("warning: the interface on server6 is InfiniBand");
   });
 
+  test("so is Open vSwitch", async () => {
+    const { exit, err } = await open([UNFENCED], {}, {}, { openVSwitch: ["br0"] }).type(ADD);
+    expect([exit, err]).toEqual([0, expect.stringContaining("a pulled cable is not noticed")]);
+  });
+
   test("a service that does not start is no success", async () => {
     const host = open([UNFENCED]);
     host.fail("start", "www-address");

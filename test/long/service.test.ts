@@ -146,6 +146,12 @@ describe.skipIf(skip !== undefined)("quorate service", () => {
     expect(await startsByHand("server8")).toBe(false);
   });
 
+  test("so is the override of a unit whose resource is gone", async () => {
+    const folder = "/run/systemd/system/gone.service.d";
+    await lab.must("server8", `mkdir -p ${folder}; : > ${folder}/50-pacemaker.conf`);
+    await succeeds("server8", `test ! -e ${folder}/50-pacemaker.conf`);
+  });
+
   test("the guard of postgresql also holds for the server that is a part of it", async () => {
     const SERVER = "postgresql@15-main";
     const pg = "primitive pg systemd:postgresql meta quorate-service=pg stateless=true";

@@ -16,7 +16,7 @@ import { isKnownDown } from "../../pacemaker/status/activity.ts";
 import { historiesOf } from "../../pacemaker/status/unreached.ts";
 import { GUARD_FOLDER, type GuardedUnits, guardedUnits } from "../../pacemaker/systemd/guard.ts";
 import { unitName } from "../../pacemaker/systemd/names.ts";
-import { overridePaths } from "../../pacemaker/systemd/override.ts";
+import { overridePaths, RUNTIME_UNITS } from "../../pacemaker/systemd/override.ts";
 import type { UnitState } from "../../pacemaker/systemd/state.ts";
 import { runProgram } from "../../runtime/spawn.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
@@ -50,18 +50,30 @@ function unitsToGuard({ doc, settings, self }: GuardSource): readonly string[] {
   return [...new Set(units)].sort();
 }
 
-/** Returns the units that have an override, although the cluster is in charge of them and knows that they are stopped here. */
-function unitsLeftOverridden({ doc, settings, self }: GuardSource): readonly string[] {
+/** Returns the units that have an override. These files are in memory. */
+function overriddenUnits(): readonly string[] {
+  return readdirSync(RUNTIME_UNITS)
+    .flatMap((name) => /^(.+)\.d$/.exec(name)?.[1] ?? [])
+    .filter((unit) => overridePaths(unit).some((path) => existsSync(path)));
+}
+
+/**
+ * Returns the units whose override can go if systemd says that they are down. A unit has no
+ * history if its resource was deleted, or names it by an alias.
+ */
+function unitsLeftOverridden(
+  { doc, settings, self }: GuardSource,
+  overridden: readonly string[],
+): readonly string[] {
   const histories = historiesOf(nodeState(doc, self.id)).filter((one) =>
     ["systemd", "service"].includes(attr(one, "class") ?? ""),
   );
   const byUnit = Map.groupBy(histories, (one) => unitName(attr(one, "type") ?? ""));
-  return [...byUnit].flatMap(([unit, own]) => {
-    if (unit === undefined || !own.every(isKnownDown)) return [];
-    // These files are in memory.
-    if (!overridePaths(unit).some((path) => existsSync(path))) return [];
-    return own.some((one) => settings.isUnmanaged(idOf(one), self.uname)) ? [] : unit;
-  });
+  const isStopped = (one: XmlElement): boolean =>
+    isKnownDown(one) && !settings.isUnmanaged(idOf(one), self.uname);
+  return overridden.filter(
+    (unit) => byUnit.get(unit)?.every(isStopped) ?? !settings.options.maintenanceMode,
+  );
 }
 
 const systemctl = (verb: string) =>
@@ -121,7 +133,7 @@ export class UnitGuards {
   }
 
   private async liftOverrides(): Promise<void> {
-    for (const unit of this.isActive ? unitsLeftOverridden(this.source) : []) {
+    for (const unit of this.isActive ? unitsLeftOverridden(this.source, overriddenUnits()) : []) {
       if (await this.units.liftUnused(unit))
         this.log("notice", `Removed the override of ${unit}: the cluster does not run it here`);
     }

@@ -17,9 +17,11 @@ const COROSYNC = "corosync.service";
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
+export const RUNTIME_UNITS = "/run/systemd/system";
+
 /** Returns the folder for the drop-ins of a unit. */
 export function overrideFolder(unit: string): string {
-  return `/run/systemd/system/${unit}.d`;
+  return `${RUNTIME_UNITS}/${unit}.d`;
 }
 
 /** Returns the paths that an override of a unit can have. */

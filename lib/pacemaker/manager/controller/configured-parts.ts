@@ -11,12 +11,16 @@ export function partsOf(resource: Resource): readonly Resource[] {
   return resource.child === undefined ? [resource] : [resource, ...partsOf(resource.child)];
 }
 
+function targetOf(cib: Cib, node: XmlElement): XmlElement | undefined {
+  const reference = attr(node, "id-ref");
+  return reference === undefined ? undefined : cib.find(node.name, reference);
+}
+
 /** Returns these elements and all in them, with references followed. */
 export function contentsOf(cib: Cib, elements: readonly XmlElement[]): readonly XmlElement[] {
   const found = new Set(elements);
   for (const node of found) {
-    const reference = attr(node, "id-ref");
-    const target = reference === undefined ? undefined : cib.find(node.name, reference);
+    const target = targetOf(cib, node);
     for (const inner of target === undefined ? node.children : [target]) found.add(inner);
   }
   return [...found];
@@ -30,7 +34,7 @@ export function valuesIn(
 ): readonly string[] {
   return contentsOf(cib, sets)
     .filter((node) => node.name === "nvpair" && names?.includes(attr(node, "name") ?? "") !== false)
-    .map((pair) => attr(pair, "value") ?? "");
+    .map((pair) => attr(targetOf(cib, pair) ?? pair, "value") ?? "");
 }
 
 /** Returns whether a cluster option can have another value than this. */

@@ -2,6 +2,7 @@
  * With some configurations the scheduler undoes each plan with the next, as Pacemaker's does. So a plan is first carried out on a copy.
  * If a placement comes back, the resources go on to the best state of that loop, and are left there (BEHAVIOUR.md "Loops").
  */
+import { compareCriteria } from "../../../base/compare-criteria.ts";
 import { INFINITY, parseScore } from "../../../base/score.ts";
 import type { Instant } from "../../../base/time/instant.ts";
 import type { CibDoc } from "../../cib/document.ts";
@@ -124,10 +125,6 @@ function meritOf(state: Placement, names: readonly string[]): readonly number[] 
 /** The scheduler changes `priority` while it places resources. */
 const configuredPriority = ({ meta }: Rsc): number => parseScore(meta.get("priority") ?? "0") ?? 0;
 
-function isBetter(a: readonly number[], b: readonly number[]): boolean {
-  return (a.map((own, at) => own - (b[at] ?? 0)).find((difference) => difference !== 0) ?? 0) > 0;
-}
-
 function varies(names: readonly string[], loop: readonly Placement[]): boolean {
   return new Set(loop.map((state) => state.places(names))).size > 1;
 }
@@ -148,7 +145,7 @@ function stayOf(
 ): Stay | undefined {
   const held = circle.filter((name) => varies([name], loop));
   const isBest = (state: Placement): boolean =>
-    !loop.some((other) => isBetter(meritOf(other, circle), meritOf(state, circle)));
+    !loop.some((other) => compareCriteria(meritOf(other, circle), meritOf(state, circle)) > 0);
   const own = loop.find((state) => state.state(held) === present.state(held) && isBest(state));
   if (held.length === 0 || own === undefined) return undefined;
   return { circle, held, isReached: own.state(circle) === present.state(circle) };

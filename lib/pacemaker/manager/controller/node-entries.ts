@@ -2,6 +2,7 @@
  * Each member has exactly one entry in the section `nodes` (lib/SAFETY.md "Safety rules" 21). The scheduler does not see what runs on a
  * node without one, and would start it a second time.
  */
+import { findById } from "../../../base/xml/index.ts";
 import {
   attr,
   element,
@@ -44,7 +45,8 @@ function formerRemotes(root: XmlElement, members: readonly NodeName[]): readonly
     );
     const left = entry ?? state;
     if (left === undefined || id === uname || hostOf(doc, uname) !== undefined) return [];
-    const isConfigured = sectionOf(root, "resources")?.children.some((one) => idOf(one) === uname);
+    const resources = sectionOf(root, "resources");
+    const isConfigured = resources && findById(resources, uname, "primitive");
     return !isConfigured && historiesOf(state).every(isKnownDown) ? left : [];
   });
 }

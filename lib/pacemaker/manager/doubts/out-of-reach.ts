@@ -12,7 +12,7 @@ import { leftRunning } from "../activity.ts";
 import { unreachedGuests, unreachedStates } from "../remote/scheduling.ts";
 import type { Settings } from "../settings.ts";
 import type { NodeStanding } from "../standings/standings.ts";
-import { type NodeName, nameIn, nodeState, nodeStates } from "../status-section.ts";
+import { historyIn, type NodeName, nameIn, nodeState, nodeStates } from "../status-section.ts";
 import type { Doubt } from "./doubt.ts";
 
 /** Return codes that show whether the resource runs, or that the probe has no result yet. */
@@ -137,7 +137,7 @@ export function unreachedInstances(
     return `${id} ${unique ? doubt.resource.split(":")[1] : doubt.node.id}`;
   });
   const mayLead = ({ node, resource }: Doubt): boolean => {
-    const history = historiesOf(nodeState(doc, node.id)).find((one) => idOf(one) === resource);
+    const history = historyIn(nodeState(doc, node.id), resource);
     return history === undefined || mayBePromoted(history);
   };
   return [...instances.values()].map((own) =>

@@ -2,6 +2,7 @@
  * Which members of a round have copies of the same configuration, who stays out, and which identity the others share afterwards. Every
  * member decides this from the same statements, also those of later releases, so the rules must stay as they are.
  */
+import { compareCriteria } from "../../../base/compare-criteria.ts";
 import type { Statement } from "../messages.ts";
 import { authorsOf, type Identity, readIdentity, STANDINGS, type Traits } from "./identity.ts";
 import { descends } from "./trail.ts";
@@ -68,21 +69,17 @@ function claimOf(family: readonly Copy[]): readonly number[] {
   return [isEstablished, family.length, !wasForeign, isServing, hasName, atWork].map(Number);
 }
 
-function compareClaims(a: readonly number[], b: readonly number[]): number {
-  return a.map((own, at) => own - b[at]!).find((difference) => difference !== 0) ?? 0;
-}
-
 /** Returns the members whose configuration is that of another cluster. If nothing tells whose that is, it returns all. */
 export function foreignersIn(statements: Statements): readonly number[] {
   const copies = copiesIn(statements);
   const [best, ...others] = familiesOf(copies)
     .map((family) => ({ family, claim: claimOf(family) }))
-    .sort((a, b) => compareClaims(b.claim, a.claim));
+    .sort((a, b) => compareCriteria(b.claim, a.claim));
   // A foreign node must not take over when the cluster's own nodes are down.
   const isLeftOver = statements.size === 1 && copies[0]?.identity.excludedFrom !== undefined;
   if (isLeftOver) return [...statements.keys()];
   if (best === undefined || others[0] === undefined) return [];
-  const isDraw = compareClaims(best.claim, others[0].claim) === 0;
+  const isDraw = compareCriteria(best.claim, others[0].claim) === 0;
   return (isDraw ? copies : others.flatMap(({ family }) => family)).map(({ nodeId }) => nodeId);
 }
 
@@ -111,9 +108,9 @@ export function candidatesIn(statements: Statements): readonly number[] {
       editRoundOf(copy),
     ],
   }));
-  const [best] = weighed.toSorted((a, b) => compareClaims(b.claim, a.claim));
+  const [best] = weighed.toSorted((a, b) => compareCriteria(b.claim, a.claim));
   return weighed.flatMap(({ nodeId, claim }) =>
-    compareClaims(claim, best!.claim) === 0 ? [nodeId] : [],
+    compareCriteria(claim, best!.claim) === 0 ? [nodeId] : [],
   );
 }
 

@@ -3,6 +3,7 @@ import { expect, test } from "bun:test";
 import { attr, element, idOf } from "../../../../../lib/base/xml/node.ts";
 import { sectionOf } from "../../../../../lib/pacemaker/cib/document.ts";
 import {
+  entryChanges,
   withLostNodes,
   withMemberEntries,
 } from "../../../../../lib/pacemaker/manager/controller/node-entries.ts";
@@ -64,3 +65,18 @@ test.each([
     names(expected),
   );
 });
+
+test.each([
+  ["r", []],
+  ["other", ["r"]],
+])(
+  "with the connection %s in a group, the member r replaces the remote nodes %j",
+  (id, outdated) => {
+    const configuration = element("configuration", {}, [
+      element("nodes", {}, [element("node", { id: "r", uname: "r", type: "remote" })]),
+      element("resources", {}, [element("group", { id: "g" }, [element("primitive", { id })])]),
+    ]);
+    const root = element("cib", {}, [configuration, element("status")]);
+    expect(entryChanges(root, names("2r")).outdated.map(idOf)).toEqual(outdated);
+  },
+);

@@ -48,6 +48,13 @@ const options: readonly OptionSpec[] = [
   flag("features", undefined, "Show the version and supported features", "Compatibility"),
   value("user", "u", "USER", "Accepted for compatibility: ssh is not used", "Compatibility"),
   value("rsh", "e", "PROGRAM", "Accepted for compatibility: ssh is not used", "Compatibility"),
+  value(
+    "ssh-options",
+    "X",
+    "OPTIONS",
+    "Accepted for compatibility: ssh is not used",
+    "Compatibility",
+  ),
   value("max-depth", "D", "NUMBER", "Accepted for compatibility", "Compatibility"),
   value("cluster", "c", "TYPE", "Accepted for compatibility", "Compatibility"),
   flag("corosync", "C", "Accepted for compatibility", "Compatibility"),

@@ -4,7 +4,15 @@
  */
 
 import { lookup } from "node:dns/promises";
-import { existsSync, readdirSync, readFileSync, statfsSync, statSync } from "node:fs";
+import {
+  accessSync,
+  constants,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  statfsSync,
+  statSync,
+} from "node:fs";
 import { inputs } from "../base/input-kinds.ts";
 import { canonicalIp } from "../base/ip-address.ts";
 import { decodeText } from "../base/text-bytes.ts";
@@ -118,6 +126,17 @@ function startedScripts(): readonly string[] {
   return scripts.filter((name) => !hasOwnUnit(name));
 }
 
+/** Returns the cluster's services that a script such as /etc/rc.local starts. */
+export function startedByScript(path: string): readonly string[] {
+  const start = /^(?:service +|\/etc\/init\.d\/)(corosync|pacemaker) +start\b/gm;
+  try {
+    accessSync(path, constants.R_OK | constants.X_OK);
+    return [...readFileSync(path, "utf8").matchAll(start)].flatMap(([, name]) => name ?? []);
+  } catch {
+    return [];
+  }
+}
+
 function idleVariables(): readonly string[] {
   return ["corosync", "pacemaker", "sbd"]
     .flatMap((service) => Object.entries(serviceVariables(service)))
@@ -218,7 +237,9 @@ export function healthFiles(
       alerts.map((one) => [one.id, visibleText(alertTrouble(one) ?? "").slice(0, LONGEST_TROUBLE)]),
     ),
     dlm: dlmFencing(),
-    bootServices: [...new Set([...enabledServices(), ...startedScripts()])].sort(),
+    bootServices: [
+      ...new Set([...enabledServices(), ...startedScripts(), ...startedByScript("/etc/rc.local")]),
+    ].sort(),
     idleVariables: idleVariables(),
     serviceTool: serviceTool(),
     folders: FOLDERS.filter((path) => existsSync(path)).map(spaceOf),

@@ -2,6 +2,7 @@
 
 import { table } from "../../base/table.ts";
 import { attr, child, idOf } from "../../base/xml/node.ts";
+import { defaultFor } from "../../pacemaker/cib/upgrade-2.ts";
 import { intervalOf } from "../../pacemaker/status/operations.ts";
 import { parseRole, Role } from "../../pacemaker/status/roles.ts";
 import { crm, editing, template } from "../finding.ts";
@@ -17,15 +18,12 @@ import {
   setProperty,
 } from "./mistake.ts";
 
-/** Names that are no options of the cluster, or not any more, with the defaults that have their meaning. */
+/** Names that are mistaken for options of the cluster, besides those that `defaultFor` knows. */
 const DEFAULTS = table<readonly [section: string, name: string]>({
-  "default-resource-stickiness": ["rsc_defaults", "resource-stickiness"],
   "resource-stickiness": ["rsc_defaults", "resource-stickiness"],
   "default-migration-threshold": ["rsc_defaults", "migration-threshold"],
   "migration-threshold": ["rsc_defaults", "migration-threshold"],
   "failure-timeout": ["rsc_defaults", "failure-timeout"],
-  "is-managed-default": ["rsc_defaults", "is-managed"],
-  "default-action-timeout": ["op_defaults", "timeout"],
 });
 
 const isOwnDaemon = runs("unit:(corosync|pacemaker|pacemaker_remote|sbd|corosync-qdevice|openais)");
@@ -82,7 +80,7 @@ export const optionMistakes: readonly Mistake[] = [
     why: "The cluster has no such option, and ignores it.",
     find: ({ status }) =>
       [...status.options.texts].flatMap(([name, value]) => {
-        const [section, meant] = DEFAULTS[name] ?? [];
+        const [section, meant] = defaultFor(name) ?? DEFAULTS[name] ?? [];
         if (section === undefined) return [];
         return {
           subjects: [name],

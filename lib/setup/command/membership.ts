@@ -9,7 +9,9 @@ import {
   orError,
   statusHere,
 } from "../../control/command/named-nodes.ts";
+import { valuesAt } from "../../corosync/conf/edit.ts";
 import { confPath } from "../../corosync/conf/path.ts";
+import { parseConf } from "../../corosync/conf/tree.ts";
 import { onlineNodes } from "../../join/command/cluster-facts.ts";
 import { invite } from "../../join/command/invite.ts";
 import { joiningMarker } from "../../join/command/new-member.ts";
@@ -69,7 +71,9 @@ export async function joinThrough(
       error.exit,
     );
   });
-  const isOnIpv6 = /^\s*ring0_addr\s*:[^#\n]*:/m.test(ring);
+  const isOnIpv6 = valuesAt(parseConf(ring).children, ["nodelist", "node", "ring0_addr"]).some(
+    (address) => address.includes(":"),
+  );
   const addresses =
     interfaces.length > 0 ? chosenAddresses(interfaceAddresses(), interfaces, isOnIpv6) : [];
   const device = watchdog && (await sbdFacts(session, [], watchdog)).watchdog;

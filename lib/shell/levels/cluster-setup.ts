@@ -17,7 +17,7 @@ import type {
   SetupPort,
 } from "../../crm/setup-port.ts";
 import { disksIn, listedNodeNames, setupOf } from "./setup-common.ts";
-import { askForInit, askForJoin } from "./setup-questions.ts";
+import { askForInit, askForJoin, isPort } from "./setup-questions.ts";
 import type { Command, Shell } from "./shell.ts";
 
 const hidden = (option: OptionSpec): OptionSpec => ({ ...option, hidden: true });
@@ -175,9 +175,7 @@ function clusterRequest(
   const name = given.value("name") ?? "hacluster";
   if (!isClusterName(name)) throw new CrmError(`'${name}' cannot be the name of a cluster`);
   checked(given, "transport", /^(knet|udpu?)$/, "knet, udpu or udp");
-  const badPort = given
-    .list("port")
-    .find((port) => !/^[1-9]\d*$/.test(port) || Number(port) > 65_535);
+  const badPort = given.list("port").find((port) => !isPort(port));
   if (badPort !== undefined) throw new CrmError(`--port must be a port, not '${badPort}'`);
   const adminAddress = given.value("admin-ip");
   if (adminAddress !== undefined && !isIpv4(adminAddress) && !isIpv6(adminAddress)) {

@@ -270,6 +270,14 @@ test.each<[title: string, hosts: Hosts, expected: readonly string[]]>([
     ["warning: the clock of a is 60 s behind the others", "a# timedatectl set-ntp true"],
   ],
   [
+    "an unfinished update of a host whose init system is unknown",
+    { a: { version: "0.9.0", serviceTool: undefined } },
+    [
+      "warning: the hosts run different versions of Quorate: 1.0.0 on b and c, 0.9.0 on a",
+      "a# quorate maintain -- crm cluster restart",
+    ],
+  ],
+  [
     "an unfinished update",
     { c: { version: "1.1.0" } },
     [

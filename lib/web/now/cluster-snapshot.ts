@@ -43,7 +43,9 @@ export interface SnapshotFacts {
 }
 
 const SEVERITY = ["failed", "blocked", "silent", "off", "attention", "by-hand"] as const;
-const bySeverity = (a: Concern, b: Concern) => SEVERITY.indexOf(a.mark) - SEVERITY.indexOf(b.mark);
+/** That a service cannot fail over follows from another concern, and so comes after it. */
+const rankOf = ({ mark, finding }: Concern): number =>
+  finding === "no-takeover" ? SEVERITY.length : SEVERITY.indexOf(mark);
 
 /** Returns how many votes the quorum needs. Of two nodes, one can be enough (two_node in corosync.conf). */
 function usualQuorum(voters: number): number | undefined {
@@ -116,7 +118,7 @@ export function clusterSnapshot(facts: SnapshotFacts): Snapshot {
     protocolState(status)?.outsiders.has(node.name) !== true;
   const down = new Set(serviceStates(situation).down.map(({ id }) => `resource ${id}`));
   const byNeed = (a: Concern, b: Concern): number =>
-    Number(down.has(b.id)) - Number(down.has(a.id)) || bySeverity(a, b);
+    Number(down.has(b.id)) - Number(down.has(a.id)) || rankOf(a) - rankOf(b);
   const concerns = [
     ...failures,
     ...resourceConcerns(status, situation, failures),

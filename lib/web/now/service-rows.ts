@@ -10,6 +10,7 @@ import {
   runsAgent,
   serviceHealth,
   serviceParts,
+shownCondition,
 } from "../../pacemaker/status/services.ts";
 import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
@@ -40,7 +41,8 @@ export function serviceFields(status: ClusterStatus): ReadonlyMap<string, Servic
       for (const one of [resource, ...leavesOf(resource)])
         fields.set(one.name, { service, ...purposeOf(one) });
     }
-    const { condition: seen, node } = serviceHealth(status, parts);
+    const health = serviceHealth(status, parts);
+const [seen, node] = [shownCondition(health, parts), health.node];
     // The other side of a split may run it.
     const condition = seen === "down" && !speaksForCluster(status) ? "unknown" : seen;
     fields.set(service, { service, health: { condition, ...(node !== undefined && { node }) } });

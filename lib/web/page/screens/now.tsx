@@ -9,6 +9,7 @@ import { ClusterTable, folded, Legend } from "../parts/board.tsx";
 import { Headline } from "../parts/headline.tsx";
 import { TextFilter } from "../parts/text-filter.tsx";
 import { Facts } from "./now/facts.tsx";
+import { Failover } from "./now/failover.tsx";
 import { Hour } from "./now/hour.tsx";
 import { Needs } from "./now/needs.tsx";
 
@@ -91,6 +92,7 @@ function LargeCluster({ state }: { readonly state: Snapshot }) {
         {selected?.length === 0 && <p class="note">No resource matches.</p>}
       </section>
       <Legend />
+<Failover survivals={state.survivals} />
     </>
   );
 }
@@ -109,6 +111,7 @@ function SmallCluster({ state }: { readonly state: Snapshot }) {
               Add a resource
             </a>
           )}
+<Failover survivals={state.survivals} />
         </section>
         <Needs state={state} />
       </div>

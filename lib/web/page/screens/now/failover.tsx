@@ -1,0 +1,33 @@
+/** Whether each running service would run again if its node were lost. */
+
+import type { Snapshot } from "../../../now/snapshot-schema.ts";
+import { useFew } from "../../parts/few.tsx";
+
+type Survival = Snapshot["survivals"][number];
+
+const MOST_SERVICES = 5;
+const ANSWERS = { yes: "Ready", no: "Not possible", unknown: "Unknown" } as const;
+/** What needs attention comes first, because only the first few are shown. */
+const TONES = ["bad", "idle", "run"] as const;
+
+function toneOf({ answer, intent }: Survival): (typeof TONES)[number] {
+  if (answer === "yes") return "run";
+  return answer === "no" && intent === undefined ? "bad" : "idle";
+}
+
+export function Failover({ survivals }: Pick<Snapshot, "survivals">) {
+  const sorted = TONES.flatMap((tone) => survivals.filter((one) => toneOf(one) === tone));
+  const [shown, more] = useFew(sorted, MOST_SERVICES, "services");
+  if (survivals.length === 0) return null;
+  return (
+    <section class="failover" aria-labelledby="failover">
+      <h2 id="failover">Failover</h2>
+      {shown.map((one) => (
+        <p key={one.id}>
+          <b class={`is-${toneOf(one)}`}>{ANSWERS[one.answer]}:</b> {one.text}.
+        </p>
+      ))}
+      {more}
+    </section>
+  );
+}

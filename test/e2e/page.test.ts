@@ -85,7 +85,10 @@ describe.skipIf(skip !== undefined)("the page", () => {
 
   test("a failover appears on the open page, which does not have to ask for it", async () => {
     await row("db").getByText("Started").waitFor();
-    await page.getByRole("region", { name: "Failover" }).getByText(/Ready: db would run on/).waitFor();
+    await page
+      .getByRole("region", { name: "Failover" })
+      .getByText(/Ready: db would run on/)
+      .waitFor();
     const before = await until("the page shows the host of db", 10_000, hostOfDb);
     const asked: string[] = [];
     const note = (request: Request) => asked.push(new URL(request.url()).pathname);

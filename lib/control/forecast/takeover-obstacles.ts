@@ -66,7 +66,10 @@ export function quorumObstacles(loss: NodeLoss, parts: Parts): readonly Takeover
   const { withoutDevice = [] } = facts.votes;
   const device =
     withoutDevice.length > 0 && `the quorum device gives no vote to ${listText(withoutDevice)}`;
-  const causes = [...absent.map((name) => `${name} is offline`), ...(device ? [device] : [])];
+  const causes = [
+    ...absent.map((name) => `the vote of ${name} is missing`),
+    ...(device ? [device] : []),
+  ];
   const text = "the cluster would lose its quorum";
   if (causes.length === 0) {
     return [{ kind: "quorum", text, remedies: [advice("add a node or a quorum device")] }];
@@ -117,7 +120,11 @@ function nodesObstacle(loss: NodeLoss, leaf: ResourceState): TakeoverObstacle {
   );
   const texts = [...byText].map(([text, same]) => {
     const names = same.map(({ node }) => node);
-    return `${listText(names, 3)} cannot run it${text.replace(/^not possible/, "")}`;
+    // The scheduler calls lost and fenced nodes offline too, which the web UI tells apart.
+    const why = text
+      .replace(/^not possible/, "")
+      .replace(/^: the node is offline$/, " before rejoining the cluster");
+    return `${listText(names, 3)} cannot run it${why}`;
   });
   const returnsSoon = ({ node }: NodeExplanation): boolean => isMaintained(loss.before, node);
   return {

@@ -122,8 +122,8 @@ function takeoverText(situation: Situation, node: NodeRow): string {
   if (lost === undefined || moved.length === 0 || !moved.every(isRunning)) return "";
   const targets = [...new Set(moved.flatMap((row) => nodesOf(situation, row)))];
   const took = Math.max(...moved.map(({ since = 0 }) => since)) - lost;
-  const after = took > 0 ? ` after ${ageText(took)}` : "";
-  return ` Its services were running again on ${listText(targets)}${after}.`;
+  const after = took >= 1000 ? ` after ${ageText(took)}` : "";
+  return ` Its services started on ${listText(targets)}${after}.`;
 }
 
 /** Returns what happened to a node that is absent. */

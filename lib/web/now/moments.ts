@@ -85,7 +85,7 @@ function addChange(story: Story, entry: ConfigurationEntry, nodeName: NodeNaming
   const short = all.length === 1 ? all : [...new Set(all.map((deed) => deed.replace(/: .*/, "")))];
   const earlier = short.length - (MOST_NAMED - 1);
   const shown =
-    earlier > 1 ? [`made ${numberWord(earlier)} changes`, ...short.slice(earlier)] : short;
+    earlier > 1 ? [...short.slice(earlier), `made ${numberWord(earlier)} earlier changes`] : short;
   draft.text = `${entry.user} ${listText(shown)}`;
 }
 

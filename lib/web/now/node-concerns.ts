@@ -69,7 +69,7 @@ function off({ row, past }: NodeFacts): Concern {
   const isLost = lost !== undefined && fenced !== undefined;
   const fencing = fenced === undefined ? "It was fenced." : `It was fenced at ${clockAt(fenced)}.`;
   const story = isLost
-    ? `It was lost at ${clockAt(lost)}, and fenced ${ageText(fenced - lost)} later. Check its power, its network and its log.`
+    ? `It was lost at ${clockAt(lost)}, and fenced ${fenced - lost < 1000 ? "at once" : `${ageText(fenced - lost)} later`}. Check its power, its network and its log.`
     : fencing;
   const power = {
     command: commandText({ words: ["stonith_admin", "--unfence", id] }),
@@ -90,7 +90,7 @@ function stopped({ row, past }: NodeFacts): Concern {
     ...about(row, "node-offline"),
     mark: hasLeft ? "by-hand" : "attention",
     text: hasLeft
-      ? `The cluster was shut down cleanly on this node ${ago(left)} ago.`
+      ? `It left the cluster with a clean shutdown ${ago(left)} ago.`
       : "It has not joined the cluster. Check its power and its network.",
     advice: [startOn(row.id, "To bring it online")],
   };

@@ -10,7 +10,7 @@ import {
   runsAgent,
   serviceHealth,
   serviceParts,
-shownCondition,
+  shownCondition,
 } from "../../pacemaker/status/services.ts";
 import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
@@ -42,7 +42,7 @@ export function serviceFields(status: ClusterStatus): ReadonlyMap<string, Servic
         fields.set(one.name, { service, ...purposeOf(one) });
     }
     const health = serviceHealth(status, parts);
-const [seen, node] = [shownCondition(health, parts), health.node];
+    const [seen, node] = [shownCondition(health, parts), health.node];
     // The other side of a split may run it.
     const condition = seen === "down" && !speaksForCluster(status) ? "unknown" : seen;
     fields.set(service, { service, health: { condition, ...(node !== undefined && { node }) } });

@@ -159,7 +159,15 @@ test.each([
   ["no-takeover", "Everything runs, but web cannot fail over now."],
   ["quorum-device-not-voting", "Everything runs, but the quorum device gives no vote."],
 ] as const)("the finding %s is the headline", (id, headline) => {
-  const finding = { id, topic: "state", level: "warning", subjects: ["web"], what: id, why: "", remedies: [] } as const;
+  const finding = {
+    id,
+    topic: "state",
+    level: "warning",
+    subjects: ["web"],
+    what: id,
+    why: "",
+    remedies: [],
+  } as const;
   const facts = { status: statusOf(WEB), entries: [], findings: [finding], source: "a", at: 0 };
   expect(clusterSnapshot(facts).cluster.headline).toBe(headline);
 });

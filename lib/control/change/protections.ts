@@ -10,6 +10,7 @@ import type { EditMessage } from "../../crm/message.ts";
 import { type ConfigObject, findObject, listObjects } from "../../crm/objects.ts";
 import { findAttributes } from "../../pacemaker/cib/attributes.ts";
 import { isDrbdFence } from "../../pacemaker/cib/move-constraints.ts";
+import { aliasesOf } from "../../pacemaker/cib/option-defaults.ts";
 import { replacedDecisions } from "../../pacemaker/cib/protocol-settings.ts";
 import { isProtecting, writerOfConstraint } from "./temporary.ts";
 
@@ -71,7 +72,7 @@ const FOUNDATIONS = [
   ["rsc_defaults", ["resource-stickiness"], "services move whenever another node is as good"],
   [
     "crm_config",
-    ["stonith-watchdog-timeout", "fencing-watchdog-timeout"],
+    [...aliasesOf("fencing-watchdog-timeout"), "fencing-watchdog-timeout"],
     "fencing no longer relies on the watchdogs",
   ],
 ] as const;

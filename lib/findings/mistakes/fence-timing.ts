@@ -1,5 +1,6 @@
 /** Delays and timeouts of fencing that do not fit the number of nodes, or the way in which they are fenced. */
 import { intervalSetting, intervalText, parseTimeoutMs } from "../../base/time/interval.ts";
+import { defaultMs } from "../../pacemaker/cib/option-defaults.ts";
 import { editing, template } from "../finding.ts";
 import { runs } from "./agents.ts";
 import { cloudOfDevice } from "./clouds.ts";
@@ -19,7 +20,7 @@ import type { ConfigSurvey } from "./survey.ts";
 
 /** Twice the default of SBD_WATCHDOG_TIMEOUT. */
 const LEAST_WATCHDOG_WAIT_MS = 10_000;
-const DEFAULT_FENCING_MS = 60_000;
+const DEFAULT_FENCING_MS = defaultMs("fencing-timeout");
 const isPassive = runs("fence_kdump external/kdumpcheck fence_heuristics_ping fence_watchdog");
 const DELAYS = ["pcmk_delay_base", "pcmk_delay_max", "delay"];
 

@@ -1,6 +1,7 @@
 /** Times of operations and of the cluster that do not fit what they wait for. Those of fencing are in fence-timing.ts. */
 
 import { intervalSetting, intervalText, parseIntervalMs } from "../../base/time/interval.ts";
+import { type ClusterOptionName, writtenOption } from "../../pacemaker/cib/option-defaults.ts";
 import { intervalOf } from "../../pacemaker/status/operations.ts";
 import { editing, template } from "../finding.ts";
 import { mayBeCutShort, monitorsOf } from "../resources.ts";
@@ -34,8 +35,8 @@ const LEAST_TIMEOUT_MS = 10_000;
 const MINUTE_MS = 60_000;
 
 /** Returns a time among the options; NaN if it is not set, so that no comparison holds. */
-const optionMs = ({ status }: ConfigSurvey, name: string): number =>
-  parseIntervalMs(status.options.texts.get(name) ?? "") ?? Number.NaN;
+const optionMs = ({ status }: ConfigSurvey, name: ClusterOptionName): number =>
+  parseIntervalMs(writtenOption(status.options.texts, name) ?? "") ?? Number.NaN;
 
 export const timeoutMistakes: readonly Mistake[] = [
   {

@@ -10,6 +10,7 @@ import { attr, COMMENT, element, withChildren, type XmlElement } from "../../bas
 import { stepText } from "../../base/xml/path.ts";
 import { withoutCauses } from "./causes.ts";
 import { sectionOf } from "./document.ts";
+import { defaultOf } from "./option-defaults.ts";
 import { rawClusterOption } from "./properties.ts";
 import { selectElements } from "./query.ts";
 import { type AclNote, type CibRejection, refuse } from "./request.ts";
@@ -35,7 +36,7 @@ export type ElementAccess = "denied" | "readable" | "writable";
 
 /** Returns whether the configuration enables access rules. */
 export function aclsEnabled(root: XmlElement): boolean {
-  return isTrue(rawClusterOption(root, "enable-acl"));
+  return isTrue(rawClusterOption(root, "enable-acl") ?? defaultOf("enable-acl"));
 }
 
 /** Returns whether a user is exempt from access rules. */

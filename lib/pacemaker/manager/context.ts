@@ -3,10 +3,10 @@
 import { assert } from "../../base/assert.ts";
 import type { CancelTimer, LogLevel, Millis, SetTimer } from "../../base/core.ts";
 import type { LocalInstant } from "../../base/time/instant.ts";
-import { isTrue } from "../../base/truth.ts";
 import { uuidOf } from "../../base/uuid.ts";
 import type { CibDoc } from "../cib/document.ts";
 import { emptyCib } from "../cib/empty.ts";
+import { optionFlag } from "../cib/option-defaults.ts";
 import type {
   EndProcessesEffect,
   JobDoneEvent,
@@ -138,7 +138,7 @@ export class Context {
 
   /** With access rules, not everybody who can read the log file is an administrator. */
   get isOutputPrivate(): boolean {
-    return isTrue(this.options.text("enable-acl"));
+    return optionFlag(this.options.texts, "enable-acl");
   }
 
   /** Logs what an agent has printed. */

@@ -1,9 +1,9 @@
 /** Turns the many events of an outage into what a person wants to know: a service is down, has moved, or is back. */
 
 import type { Millis } from "../../base/core.ts";
-import { isTrue } from "../../base/truth.ts";
 import { attr } from "../../base/xml/node.ts";
 import { CAUSE } from "../cib/causes.ts";
+import { optionFlag } from "../cib/option-defaults.ts";
 import {
   allServices,
   isCloned,
@@ -46,7 +46,7 @@ interface FollowedService {
  * alert. What an agent prints is never added, because agents are given passwords.
  */
 function withOutput(status: ClusterStatus, parts: readonly ResourceState[], cause: string): string {
-  const failure = isTrue(status.options.texts.get("enable-acl"))
+  const failure = optionFlag(status.options.texts, "enable-acl")
     ? undefined
     : newestFailure(status, parts);
   const config = failure?.resource.config;

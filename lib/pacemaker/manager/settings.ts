@@ -8,18 +8,27 @@ import type { CutOffTimers } from "../../base/address-times.ts";
 import type { Millis } from "../../base/core.ts";
 import { memoized } from "../../base/memoized.ts";
 import type { Instant, LocalInstant } from "../../base/time/instant.ts";
-import { parseIntervalMs, parseTimeoutMs } from "../../base/time/interval.ts";
+import { parseTimeoutMs } from "../../base/time/interval.ts";
 import { isTrue } from "../../base/truth.ts";
 import { sameXml } from "../../base/xml/diff.ts";
 import { attr, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withEmptyStatus } from "../cib/document.ts";
 import { MISS_THRESHOLD, mentions, STOP_WAIT } from "../cib/meta.ts";
+import {
+  type ClusterOptionName,
+  defaultMs,
+  defaultOf,
+  type NumericOption,
+  optionFlag,
+  optionMs,
+  writtenOption,
+} from "../cib/option-defaults.ts";
 import { FITNESS_AGENT } from "../cib/service-agents.ts";
 import { upgradedIfPossible } from "../cib/upgrade.ts";
 import { missThreshold } from "../status/miss-threshold.ts";
 import { contextOf } from "../status/nvsets.ts";
 import { intervalOf, operationsOf } from "../status/operations.ts";
-import { optionsIn, writtenOption } from "../status/option-values.ts";
+import { optionsIn } from "../status/option-values.ts";
 import type { ClusterOptions } from "../status/options.ts";
 import { parametersOf } from "../status/parameters.ts";
 import { isStoppedOnPurpose, runsAgent } from "../status/services.ts";
@@ -50,7 +59,7 @@ export interface Options extends ClusterOptions {
   readonly fencingMaxAttempts: number;
   readonly panicsWhenFenced: boolean;
   /** Returns any option as it is written, under the name that wins. */
-  text(name: string): string | undefined;
+  text(name: ClusterOptionName): string | undefined;
 }
 
 /** A value, and the epoch second from which a rule may change it. */
@@ -58,8 +67,8 @@ type Timed<Value> = readonly [value: Value, changesAt: number | undefined];
 
 function timedOptions({ root }: CibDoc, now: Instant): Timed<Options> {
   const { options, changesAt } = optionsIn(root, now);
-  const text = (name: string): string | undefined => writtenOption(options, name);
-  const duration = (name: string): Millis | undefined => parseIntervalMs(text(name) ?? "");
+  const text = (name: ClusterOptionName): string | undefined => writtenOption(options.texts, name);
+  const duration = (name: NumericOption): Millis => optionMs(options.texts, name);
   const hasStateless = mayHaveStateless(root);
   let turns: AddressTurns | undefined;
   const all: Options = {
@@ -71,15 +80,17 @@ function timedOptions({ root }: CibDoc, now: Instant): Timed<Options> {
       turns ??= addressTurns(root, now);
       return takeoverDelayMs(options, timers, turns);
     },
-    deadtimeMs: duration("dc-deadtime") ?? 20_000,
-    clusterDelayMs: duration("cluster-delay") || 60_000,
-    transitionDelayMs: duration("transition-delay") ?? 0,
-    recheckMs: duration("cluster-recheck-interval") ?? 15 * 60_000,
-    shutdownEscalationMs: duration("shutdown-escalation") || 20 * 60_000,
+    deadtimeMs: duration("dc-deadtime"),
+    clusterDelayMs: duration("cluster-delay") || defaultMs("cluster-delay"),
+    transitionDelayMs: duration("transition-delay"),
+    recheckMs: duration("cluster-recheck-interval"),
+    shutdownEscalationMs: duration("shutdown-escalation") || defaultMs("shutdown-escalation"),
     stopsWithoutQuorum: !["ignore", "freeze"].includes(options.noQuorumPolicy),
-    concurrentTransitions: isTrue(text("concurrent-transitions"), true),
-    fencingMaxAttempts: Number(text("fencing-max-attempts")) || 10,
-    panicsWhenFenced: text("fencing-reaction")?.toLowerCase() === "panic",
+    concurrentTransitions: optionFlag(options.texts, "concurrent-transitions"),
+    fencingMaxAttempts:
+      Number(text("fencing-max-attempts")) || Number(defaultOf("fencing-max-attempts")),
+    panicsWhenFenced:
+      (text("fencing-reaction") ?? defaultOf("fencing-reaction")).toLowerCase() === "panic",
     text,
   };
   return [all, changesAt];

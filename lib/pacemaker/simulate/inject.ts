@@ -13,6 +13,7 @@ import {
   sectionOf,
   withSection,
 } from "../cib/document.ts";
+import { defaultOf } from "../cib/option-defaults.ts";
 import { withClusterOption } from "../cib/properties.ts";
 import { readCib } from "../cib/read.ts";
 import { OUR_FEATURE_SET } from "../cib/schema.ts";
@@ -160,8 +161,7 @@ function isFatal(doc: CibDoc, task: string): boolean {
   const cib = readCib(doc);
   const texts = new Map<string, string>();
   resolveSets(contextOf({ cib, time: { now: 0 } }), cib.propertySets, {}, texts);
-  const text = texts.get("start-failure-is-fatal");
-  return text === undefined || isTrue(text);
+  return isTrue(texts.get("start-failure-is-fatal") ?? defaultOf("start-failure-is-fatal"));
 }
 
 interface Work {

@@ -21,13 +21,10 @@ export function optionsIn(root: XmlElement, now: Instant): ReturnType<typeof rea
   return readOptions(sets, root, asLocal(now));
 }
 
-/** Returns an option as it is written, under the name that wins; undefined if it is not set. */
-export function writtenOption({ texts }: ClusterOptions, name: string): string | undefined {
-  return namesOfOption(name).flatMap((one) => texts.get(one) ?? [])[0];
-}
-
-export function optionOrDefault(options: ClusterOptions, name: string): string | undefined {
-  return writtenOption(options, name) ?? clusterOption(name)?.default;
+/** Returns the value or default of a property by any name, such as one that a user has typed. */
+export function optionOrDefault({ texts }: ClusterOptions, name: string): string | undefined {
+  const [written] = namesOfOption(name).flatMap((one) => texts.get(one) ?? []);
+  return written ?? clusterOption(name)?.default;
 }
 
 /** Returns whether the cluster relies on the watchdogs of nodes that no device can fence. */

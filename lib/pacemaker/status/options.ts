@@ -1,10 +1,20 @@
-/** Cluster options with their aliases, types and defaults (RULES.md "Options"). */
+/** The cluster options that the scheduler needs, as typed values (RULES.md "Options"). */
 
 import { INFINITY, parseScore, type Score } from "../../base/score.ts";
 import type { LocalInstant } from "../../base/time/instant.ts";
 import { parseIntervalMs, parseTimeoutMs } from "../../base/time/interval.ts";
-import { isTrue } from "../../base/truth.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
+import {
+  type ClusterOptionName,
+  type DefaultOf,
+  defaultOf,
+  type FlagOption,
+  type NumericOption,
+  type OptionWith,
+  optionFlag,
+  optionMs,
+  writtenOption,
+} from "../cib/option-defaults.ts";
 import { unpackBlocks } from "../rules/nvset.ts";
 
 export type NoQuorumPolicy = "stop" | "freeze" | "ignore" | "demote" | "fence";
@@ -51,13 +61,19 @@ export interface ClusterOptions {
   readonly clusterName: string | undefined;
 }
 
-function oneOf<T extends string>(text: string | undefined, words: readonly T[], fallback: T): T {
-  const lower = text?.toLowerCase();
-  return words.find((word) => word === lower) ?? fallback;
+type ScoreOption = OptionWith<`${number}` | "-INFINITY">;
+
+function oneOf<Name extends ClusterOptionName, Word extends string>(
+  texts: ReadonlyMap<string, string>,
+  name: Name,
+  words: readonly Word[],
+): Word | DefaultOf<Name> {
+  const lower = writtenOption(texts, name)?.toLowerCase();
+  return words.find((word) => word === lower) ?? defaultOf(name);
 }
 
 /** Returns the scores for red, yellow and green health and the base score, which depend on the strategy. */
-function healthScores(strategy: HealthStrategy, score: (name: string, fallback: Score) => Score) {
+function healthScores(strategy: HealthStrategy, score: (name: ScoreOption) => Score) {
   switch (strategy) {
     case "none":
       return { healthRed: 0, healthYellow: 0, healthGreen: 0, healthBase: 0 };
@@ -68,10 +84,10 @@ function healthScores(strategy: HealthStrategy, score: (name: string, fallback: 
     case "progressive":
     case "custom":
       return {
-        healthRed: score("node-health-red", -INFINITY),
-        healthYellow: score("node-health-yellow", 0),
-        healthGreen: score("node-health-green", 0),
-        healthBase: strategy === "progressive" ? score("node-health-base", 0) : 0,
+        healthRed: score("node-health-red"),
+        healthYellow: score("node-health-yellow"),
+        healthGreen: score("node-health-green"),
+        healthBase: strategy === "progressive" ? score("node-health-base") : 0,
       };
   }
 }
@@ -92,72 +108,70 @@ export function readOptions(
 
 /** Turns options from text into typed values. */
 export function parseClusterOptions(texts: ReadonlyMap<string, string>): ClusterOptions {
-  const text = (name: string, alias?: string): string | undefined =>
-    texts.get(name) ?? (alias === undefined ? undefined : texts.get(alias));
-  const flag = (name: string, fallback: boolean, alias?: string): boolean =>
-    isTrue(text(name, alias), fallback);
-  const duration = (name: string): number => {
+  const text = (name: ClusterOptionName): string | undefined => writtenOption(texts, name);
+  const flag = (name: FlagOption): boolean => optionFlag(texts, name);
+  const duration = (name: NumericOption): number => optionMs(texts, name);
+  const durationText = (name: NumericOption): string => {
     const value = text(name);
-    return value === undefined ? 0 : (parseIntervalMs(value) ?? 0);
+    return value !== undefined && parseIntervalMs(value) !== undefined ? value : defaultOf(name);
   };
-  const durationText = (name: string, fallback: string, alias?: string): string => {
-    const value = text(name, alias);
-    return value !== undefined && parseIntervalMs(value) !== undefined ? value : fallback;
-  };
-  const integer = (name: string, fallback: number): number => {
+  const integer = (name: OptionWith<`${number}`>): number => {
     const value = Number.parseInt(text(name) ?? "", 10);
-    return Number.isNaN(value) ? fallback : value;
+    return Number.isNaN(value) ? Number(defaultOf(name)) : value;
   };
-  const score = (name: string, fallback: Score): Score => parseScore(text(name) ?? "") ?? fallback;
-  const healthStrategy = oneOf(
-    text("node-health-strategy"),
-    ["none", "migrate-on-red", "only-green", "progressive", "custom"] as const,
+  const score = (name: ScoreOption): Score =>
+    parseScore(text(name) ?? "") ?? parseScore(defaultOf(name))!;
+  const healthStrategy = oneOf(texts, "node-health-strategy", [
     "none",
-  );
-  const policy = oneOf(
-    text("no-quorum-policy"),
-    ["stop", "freeze", "ignore", "demote", "fence", "suicide"] as const,
+    "migrate-on-red",
+    "only-green",
+    "progressive",
+    "custom",
+  ]);
+  const policy = oneOf(texts, "no-quorum-policy", [
     "stop",
-  );
-  const watchdog = text("fencing-watchdog-timeout", "stonith-watchdog-timeout") ?? "0";
+    "freeze",
+    "ignore",
+    "demote",
+    "fence",
+    "suicide",
+  ]);
+  const watchdog = text("fencing-watchdog-timeout") ?? defaultOf("fencing-watchdog-timeout");
   const isRelative = watchdog.trimStart().startsWith("-");
   return {
     texts,
     noQuorumPolicy: policy === "suicide" ? "fence" : policy,
-    shutdownLock: flag("shutdown-lock", false),
+    shutdownLock: flag("shutdown-lock"),
     shutdownLockLimitMs: duration("shutdown-lock-limit"),
-    symmetric: flag("symmetric-cluster", true),
-    maintenanceMode: flag("maintenance-mode", false),
+    symmetric: flag("symmetric-cluster"),
+    maintenanceMode: flag("maintenance-mode"),
     isOurCluster: texts.get("dc-version")?.includes("-quorate-") === true,
-    startFailureIsFatal: flag("start-failure-is-fatal", true),
-    startupProbes: flag("enable-startup-probes", true),
-    fenceRemoteWithoutQuorum: flag("fence-remote-without-quorum", false),
-    fencingEnabled: flag("fencing-enabled", true, "stonith-enabled"),
-    fencingAction: oneOf(
-      text("fencing-action", "stonith-action"),
-      ["reboot", "off"] as const,
-      "reboot",
-    ),
-    fencingTimeoutText: durationText("fencing-timeout", "60s", "stonith-timeout"),
-    haveWatchdog: flag("have-watchdog", false),
+    startFailureIsFatal: flag("start-failure-is-fatal"),
+    startupProbes: flag("enable-startup-probes"),
+    fenceRemoteWithoutQuorum: flag("fence-remote-without-quorum"),
+    fencingEnabled: flag("fencing-enabled"),
+    fencingAction: oneOf(texts, "fencing-action", ["reboot", "off"]),
+    fencingTimeoutText: durationText("fencing-timeout"),
+    haveWatchdog: flag("have-watchdog"),
     watchdogTimeout: isRelative ? "twice" : parseTimeoutMs(watchdog) || undefined,
-    concurrentFencing: flag("concurrent-fencing", true),
-    startupFencing: flag("startup-fencing", true),
+    concurrentFencing: flag("concurrent-fencing"),
+    startupFencing: flag("startup-fencing"),
     priorityFencingDelayMs: duration("priority-fencing-delay"),
     nodePendingTimeoutMs: duration("node-pending-timeout"),
-    clusterDelayText: durationText("cluster-delay", "60s"),
-    batchLimitText: text("batch-limit") ?? "0",
-    migrationLimit: integer("migration-limit", -1),
-    stopAllResources: flag("stop-all-resources", false),
-    stopRemovedResources: flag("stop-removed-resources", true, "stop-orphan-resources"),
-    cancelRemovedActions: flag("cancel-removed-actions", true, "stop-orphan-actions"),
+    clusterDelayText: durationText("cluster-delay"),
+    batchLimitText: text("batch-limit") ?? defaultOf("batch-limit"),
+    migrationLimit: integer("migration-limit"),
+    stopAllResources: flag("stop-all-resources"),
+    stopRemovedResources: flag("stop-removed-resources"),
+    cancelRemovedActions: flag("cancel-removed-actions"),
     healthStrategy,
     ...healthScores(healthStrategy, score),
-    placementStrategy: oneOf(
-      text("placement-strategy"),
-      ["default", "utilization", "minimal", "balanced"] as const,
+    placementStrategy: oneOf(texts, "placement-strategy", [
       "default",
-    ),
+      "utilization",
+      "minimal",
+      "balanced",
+    ]),
     clusterName: text("cluster-name"),
   };
 }

@@ -9,9 +9,10 @@ import type { Millis } from "../../base/core.ts";
 import type { Instant } from "../../base/time/instant.ts";
 import { parseIntervalMs } from "../../base/time/interval.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
+import { writtenOption } from "../cib/option-defaults.ts";
 import { ADDRESSES_AGENT } from "../cib/service-agents.ts";
 import { longestChain } from "./dependencies.ts";
-import { optionsIn, writtenOption } from "./option-values.ts";
+import { optionsIn } from "./option-values.ts";
 import type { ClusterOptions } from "./options.ts";
 import { runsAgent } from "./services.ts";
 import type { ResourceState } from "./state.ts";
@@ -53,7 +54,9 @@ export function addressTurns(root: XmlElement, now: Instant): AddressTurns {
 
 /** Returns the wait for one address: the option, or its default. */
 export function oneAddressDelayMs(options: ClusterOptions, timers: CutOffTimers): Millis {
-  return parseIntervalMs(writtenOption(options, "takeover-delay") ?? "") ?? otherSideMs(timers);
+  return (
+    parseIntervalMs(writtenOption(options.texts, "takeover-delay") ?? "") ?? otherSideMs(timers)
+  );
 }
 
 /** Returns the whole wait. `quorate failover` writes the default into the option, so that value is not one that was set by hand. */

@@ -1,8 +1,8 @@
 /** Builds the cluster view of crm_mon and `crm status` from a status. */
 
 import { parseScore } from "../../base/score.ts";
-import { parseIntervalMs } from "../../base/time/interval.ts";
 import { attr } from "../../base/xml/node.ts";
+import { optionMs } from "../cib/option-defaults.ts";
 import { EXPECTED_VOTES, shownStack } from "../cib/plugin-stack.ts";
 import { configuredLocations } from "../scheduler/constraints/configured-locations.ts";
 import { type FailureSource, leafFailCount } from "../status/failcounts.ts";
@@ -162,7 +162,7 @@ function summary(status: ClusterStatus, protocol: ProtocolState | undefined): Su
     options: {
       fencing: status.options.fencingEnabled || status.options.isFencingIdle === true,
       startsOnly: startsOnly(status),
-      fencingTimeoutMs: parseIntervalMs(status.options.fencingTimeoutText) ?? 60_000,
+      fencingTimeoutMs: optionMs(status.options.texts, "fencing-timeout"),
       symmetric: status.options.symmetric,
       noQuorumPolicy: status.options.noQuorumPolicy,
       maintenance: status.options.maintenanceMode,

@@ -77,7 +77,7 @@ test("a configuration makes planning throw: the controller stays, says so, and p
     },
   };
   for (const [name, inject] of Object.entries(faults)) {
-    inject(() => context.options.text("stonith-timeout") === name);
+    inject(() => context.options.text("fencing-timeout") === name);
     stage.event(() => stage.workload.option(stage.node("server7"), "stonith-timeout", name));
     stage.pass(8);
     expect(stage.log.match(/(?<=Trying again in )\d+/g)).toEqual(["1", "2", "4", "8"]);

@@ -8,6 +8,7 @@ import { Exit } from "../../../base/exit.ts";
 import { commandText, dangers } from "../../../base/suggested-command.ts";
 import { idOf } from "../../../base/xml/node.ts";
 import { writeXml } from "../../../base/xml/write.ts";
+import { defaultOf } from "../../cib/option-defaults.ts";
 import { bundleOf } from "../../status/bundles.ts";
 import { OpStatus } from "../../status/history.ts";
 import { mayRun } from "../activity.ts";
@@ -341,7 +342,9 @@ export class Remotes {
   private tellWatchdog(remote: Remote): void {
     // A guest is fenced by stopping it, and needs no watchdog.
     if (remote.container !== undefined) return;
-    const timeout = this.context.options.text("fencing-watchdog-timeout") ?? "0";
+    const timeout =
+      this.context.options.text("fencing-watchdog-timeout") ??
+      defaultOf("fencing-watchdog-timeout");
     if (timeout === remote.watchdogTimeout) return;
     remote.watchdogTimeout = timeout;
     remote.connection.send({ kind: "check-watchdog", timeout });

@@ -7,6 +7,7 @@ import { originalVersions } from "../../../base/original-versions.ts";
 import { attr, element, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { writeXml } from "../../../base/xml/write.ts";
 import { sectionOf } from "../../cib/document.ts";
+import { defaultOf } from "../../cib/option-defaults.ts";
 import {
   EXPECTED_VOTES,
   isPluginStack,
@@ -133,7 +134,7 @@ export class Bootstrap {
       "cluster-name": legacy || isNamed ? undefined : config.clusterName,
     };
     const pairs = Object.entries(wanted).flatMap(([name, value]) => {
-      if (value === undefined || options.text(name) === value) return [];
+      if (value === undefined || options.texts.get(name) === value) return [];
       // The id uses the option's familiar name, as existing CIBs do.
       const id = attr(shownOption(element("nvpair", { name })), "name");
       return element("nvpair", { id: `cib-bootstrap-options-${id}`, name, value });
@@ -143,7 +144,9 @@ export class Bootstrap {
   }
 
   private expectedVotes(): number {
-    const stored = Number.parseInt(this.context.options.text(EXPECTED_VOTES) ?? "", 10) || 2;
+    const stored =
+      Number.parseInt(this.context.options.texts.get(EXPECTED_VOTES) ?? "", 10) ||
+      Number(defaultOf("expected-quorum-votes"));
     return (
       this.context.votes.expectedVotes ?? Math.max(2, this.membership.ringMembers.length, stored)
     );

@@ -4,18 +4,12 @@
  */
 import type { Millis } from "../../../base/core.ts";
 import type { CibDoc } from "../../cib/document.ts";
+import { defaultOf } from "../../cib/option-defaults.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
 import type { InputSeries } from "../api.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import { planSteps } from "./plan-log.ts";
-
-/** How many inputs are kept unless options such as `pe-input-series-max` say otherwise; negative: all. */
-const MOST_INPUTS: Readonly<Record<InputSeries, number>> = {
-  "pe-input": 4000,
-  "pe-warn": 5000,
-  "pe-error": -1,
-};
 
 const OF_QUORUM: readonly string[] = ["Quorum gained", "Quorum lost"];
 
@@ -92,7 +86,8 @@ export class PlanHistory {
   /** Keeps an input of the scheduler; returns the name of its file. */
   private keep(cib: CibDoc, series: InputSeries): string | undefined {
     const { inputs } = this.context.config;
-    const wanted = Number(this.context.options.text(`${series}-series-max`) ?? MOST_INPUTS[series]);
+    const option = `${series}-series-max` as const;
+    const wanted = Number(this.context.options.text(option) ?? defaultOf(option));
     const most = wanted < 0 ? Number.POSITIVE_INFINITY : wanted;
     if (inputs === undefined || !(most > 0)) return undefined;
     const number = (this.nextInput[series] ?? inputs.next[series]) % most;

@@ -6,6 +6,7 @@
  * cluster, so that one slow start holds up a failover elsewhere.
  */
 import { countText } from "../../../base/count-text.ts";
+import { defaultOf } from "../../cib/option-defaults.ts";
 import type { GraphAction } from "../../scheduler/graph/model.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
@@ -18,7 +19,7 @@ export type LoadLevel = 0 | 1 | 2 | 3;
 const HIGH: LoadLevel = 3;
 /** Default batch limit in the plugin form. */
 const LEGACY_BATCH = 30;
-const DEFAULT_THRESHOLD = 80;
+const DEFAULT_THRESHOLD = Number.parseFloat(defaultOf("load-threshold"));
 /** Lowers the threshold of machines with a single processor. */
 const SINGLE_FACTOR = 0.6;
 
@@ -53,7 +54,7 @@ export function jobsAllowed(level: number, most: number): number {
 
 /** Returns how many jobs a node may run at once without load. `limit`: the option node-action-limit. */
 function mostJobs(cores: number, limit: string | undefined): number {
-  return Math.max(0, integerIn(limit)) || 2 * cores;
+  return Math.max(0, integerIn(limit ?? defaultOf("node-action-limit"))) || 2 * cores;
 }
 
 export interface LoadOptions {

@@ -8,6 +8,7 @@ import { Exit } from "../../../base/exit.ts";
 import { parseIntervalMs } from "../../../base/time/interval.ts";
 import { attr } from "../../../base/xml/node.ts";
 import { writeXml } from "../../../base/xml/write.ts";
+import { defaultMs } from "../../cib/option-defaults.ts";
 import type { GroupMember, JobDoneEvent } from "../api.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
@@ -107,7 +108,7 @@ export class Fencer {
 
   /** How long the cluster's own requests may take. */
   get timeoutMs(): Millis {
-    return parseIntervalMs(this.context.options.fencingTimeoutText) || 60_000;
+    return parseIntervalMs(this.context.options.fencingTimeoutText) || defaultMs("fencing-timeout");
   }
 
   /**

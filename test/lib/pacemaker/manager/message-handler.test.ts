@@ -361,7 +361,7 @@ test("the donor gives its rank, and a copy with further edits the configuration"
   ).meet(false);
   for (const lone of [a, b]) {
     const { context, durable } = lone.core.replica;
-    expect([context.options.text("x"), durable.rank.quorateSeq]).toEqual(["later", 5]);
+    expect([context.options.texts.get("x"), durable.rank.quorateSeq]).toEqual(["later", 5]);
     expect(effects(lone, "record").flatMap(({ entry }) => entry.takenFrom ?? [])).toEqual(["b"]);
   }
 });

@@ -1,6 +1,6 @@
 /** crm_mon's XML. Elements and the order of their attributes are those of Pacemaker's current schema. */
 import { exitCode } from "../../base/result-code.ts";
-import { element, type XmlElement } from "../../base/xml/node.ts";
+import type { XmlElement } from "../../base/xml/node.ts";
 import { activity, listedFailures } from "../view/activity.ts";
 import type {
   BanView,
@@ -18,13 +18,14 @@ import type { FormatTime } from "./classic.ts";
 import { executionStatus } from "./current.ts";
 import { fencingHistoryXml } from "./fencing.ts";
 import { holdsXml } from "./holds.ts";
+import { statusElement } from "./status-attributes.ts";
 import { pendingOrRole } from "./status-lists.ts";
 
 const optional = (text: string) => (text === "" ? undefined : text);
 
 function optionsXml(view: ClusterView): XmlElement {
   const o = view.summary.options;
-  return element("cluster_options", {
+  return statusElement("cluster_options", {
     "fencing-enabled": String(o.fencing),
     "fencing-timeout-ms": String(o.fencingTimeoutMs),
     "symmetric-cluster": String(o.symmetric),
@@ -45,8 +46,8 @@ function summaryXml(
   const s = view.summary;
   const dc =
     s.dc === undefined
-      ? element("current_dc", { present: "false" })
-      : element("current_dc", {
+      ? statusElement("current_dc", { present: "false" })
+      : statusElement("current_dc", {
           present: "true",
           version: s.dcVersion ?? "",
           name: s.dc.name,
@@ -58,7 +59,7 @@ function summaryXml(
     [
       show.stack,
       [
-        element("stack", {
+        statusElement("stack", {
           type: s.stack ?? "unknown",
           "pacemakerd-state": optional(show.daemonState),
         }),
@@ -68,8 +69,8 @@ function summaryXml(
     [
       show.times,
       [
-        element("last_update", { time: formatTime(s.updated), origin: optional(show.host) }),
-        element("last_change", {
+        statusElement("last_update", { time: formatTime(s.updated), origin: optional(show.host) }),
+        statusElement("last_change", {
           time: s.changed.at,
           user: s.changed.user,
           client: s.changed.client,
@@ -80,8 +81,8 @@ function summaryXml(
     [
       show.counts,
       [
-        element("nodes_configured", { number: String(s.nodes) }),
-        element("resources_configured", {
+        statusElement("nodes_configured", { number: String(s.nodes) }),
+        statusElement("resources_configured", {
           number: String(s.resources),
           disabled: String(s.disabled),
           blocked: String(s.blocked),
@@ -91,11 +92,11 @@ function summaryXml(
     [show.options, [optionsXml(view)]],
   ];
   const shown = parts.flatMap(([wanted, elements]) => (wanted ? elements : []));
-  return shown.length === 0 ? undefined : element("summary", {}, shown);
+  return shown.length === 0 ? undefined : statusElement("summary", {}, shown);
 }
 
 function nodeXml(node: NodeView, show: Display): XmlElement {
-  return element(
+  return statusElement(
     "node",
     {
       name: node.name,
@@ -127,7 +128,7 @@ export interface XmlDetail {
 /** Returns the element for a primitive. */
 export function primitiveXml(p: PrimitiveView, show: XmlDetail = {}): XmlElement {
   const provider = p.provider === undefined ? "" : `:${p.provider}`;
-  return element(
+  return statusElement(
     "resource",
     {
       id: p.name,
@@ -147,7 +148,7 @@ export function primitiveXml(p: PrimitiveView, show: XmlDetail = {}): XmlElement
       locked_to: p.lockedTo?.name,
       description: show.descriptions === true ? p.description : undefined,
     },
-    p.nodes.map((n) => element("node", { name: n.name, id: n.id, cached: String(n.online) })),
+    p.nodes.map((n) => statusElement("node", { name: n.name, id: n.id, cached: String(n.online) })),
   );
 }
 
@@ -158,7 +159,7 @@ export function resourceXml(r: ResourceView, show: XmlDetail = {}): XmlElement {
     case "primitive":
       return primitive(r);
     case "group":
-      return element(
+      return statusElement(
         "group",
         {
           id: r.id,
@@ -171,7 +172,7 @@ export function resourceXml(r: ResourceView, show: XmlDetail = {}): XmlElement {
         r.members.map(primitive),
       );
     case "clone":
-      return element(
+      return statusElement(
         "clone",
         {
           id: r.id,
@@ -188,7 +189,7 @@ export function resourceXml(r: ResourceView, show: XmlDetail = {}): XmlElement {
         r.instances.map((i) => resourceXml(i, show)),
       );
     case "bundle":
-      return element(
+      return statusElement(
         "bundle",
         {
           id: r.id,
@@ -200,7 +201,7 @@ export function resourceXml(r: ResourceView, show: XmlDetail = {}): XmlElement {
           failed: String(r.failed),
         },
         r.replicas.map((replica) =>
-          element("replica", { id: String(replica.number) }, replica.parts.map(primitive)),
+          statusElement("replica", { id: String(replica.number) }, replica.parts.map(primitive)),
         ),
       );
   }
@@ -208,7 +209,7 @@ export function resourceXml(r: ResourceView, show: XmlDetail = {}): XmlElement {
 
 function operationXml(op: OperationView, formatTime: FormatTime): XmlElement {
   const ms = (value: number | undefined) => (value === undefined ? undefined : `${value}ms`);
-  return element("operation_history", {
+  return statusElement("operation_history", {
     call: String(op.callId),
     task: op.taskText,
     rc: String(op.rc),
@@ -226,17 +227,17 @@ function hasContent(r: ResourceHistoryView): boolean {
 }
 
 function historyXml(rows: readonly NodeHistoryView[], formatTime: FormatTime): XmlElement {
-  return element(
+  return statusElement(
     "node_history",
     {},
     rows
       .filter((row) => row.resources.some(hasContent))
       .map(({ node, resources }) =>
-        element(
+        statusElement(
           "node",
           { name: node },
           resources.filter(hasContent).map((r) =>
-            element(
+            statusElement(
               "resource_history",
               {
                 id: r.resource,
@@ -259,7 +260,7 @@ function historyXml(rows: readonly NodeHistoryView[], formatTime: FormatTime): X
 }
 
 function failureXml(f: FailureView, formatTime: FormatTime): XmlElement {
-  return element("failure", {
+  return statusElement("failure", {
     op_key: f.key,
     node: f.node,
     exitstatus: exitCode(f.rc).text,
@@ -277,15 +278,15 @@ function failureXml(f: FailureView, formatTime: FormatTime): XmlElement {
 }
 
 function attributesXml(view: ClusterView): XmlElement {
-  return element(
+  return statusElement(
     "node_attributes",
     {},
     view.attributes.map((row) =>
-      element(
+      statusElement(
         "node",
         { name: row.node },
         row.attributes.map((a) =>
-          element("attribute", {
+          statusElement("attribute", {
             name: a.name,
             value: a.value,
             expected: a.expected === undefined ? undefined : String(a.expected),
@@ -297,11 +298,11 @@ function attributesXml(view: ClusterView): XmlElement {
 }
 
 function ticketsXml(view: ClusterView, formatTime: FormatTime): XmlElement {
-  return element(
+  return statusElement(
     "tickets",
     {},
     view.tickets.map((t) =>
-      element("ticket", {
+      statusElement("ticket", {
         id: t.id,
         status: t.granted ? "granted" : "revoked",
         standby: String(t.standby),
@@ -312,11 +313,11 @@ function ticketsXml(view: ClusterView, formatTime: FormatTime): XmlElement {
 }
 
 function bansXml(bans: readonly BanView[]): XmlElement {
-  return element(
+  return statusElement(
     "bans",
     {},
     bans.map((b) =>
-      element("ban", {
+      statusElement("ban", {
         id: b.id,
         resource: b.resource,
         node: b.node,
@@ -335,7 +336,7 @@ export function clusterXml(view: ClusterView, show: Display, formatTime: FormatT
   if (summary !== undefined) parts.push(summary);
   if (show.nodes) {
     parts.push(
-      element(
+      statusElement(
         "nodes",
         {},
         view.nodes.map((n) => nodeXml(n, show)),
@@ -345,7 +346,7 @@ export function clusterXml(view: ClusterView, show: Display, formatTime: FormatT
   if (show.resources && !(show.groupByNode && !show.inactive)) {
     const listed = view.resources.filter((r) => !show.groupByNode || !activity(r).all);
     const inner = listed.map((r) => resourceXml(r, show));
-    parts.push(element("resources", {}, inner));
+    parts.push(statusElement("resources", {}, inner));
   }
   if (show.attributes && view.attributes.length > 0) parts.push(attributesXml(view));
   if ((show.operations || show.failCounts) && view.nodes.length > 0) {
@@ -354,7 +355,7 @@ export function clusterXml(view: ClusterView, show: Display, formatTime: FormatT
   const failures = listedFailures(view);
   if (show.failures && failures.length > 0) {
     parts.push(
-      element(
+      statusElement(
         "failures",
         {},
         failures.map((f) => failureXml(f, formatTime)),

@@ -2,10 +2,11 @@
 import { Exit } from "../../base/exit.ts";
 import { exitCode } from "../../base/result-code.ts";
 import { table } from "../../base/table.ts";
-import { element, type XmlElement } from "../../base/xml/node.ts";
+import type { XmlElement } from "../../base/xml/node.ts";
 import type { Display } from "../view/display.ts";
 import type { FencingEventView, FencingState, FencingView } from "../view/fencing.ts";
 import type { LineState } from "./list-writer.ts";
+import { statusElement } from "./status-attributes.ts";
 
 const actionNames = table<string>({
   on: "unfencing",
@@ -99,7 +100,7 @@ export function fencingSections(view: FencingView | undefined, show: Display): F
 
 /** Returns the element for an event, as in the current schema. */
 export function fencingXml(event: FencingEventView): XmlElement {
-  return element("fence_event", {
+  return statusElement("fence_event", {
     action: event.action,
     target: event.target,
     client: event.client,
@@ -126,5 +127,5 @@ export function fencingHistoryXml(
   const events = view.events.filter((event) => isShown[event.state]);
   const isAsked = Object.values(isShown).includes(true);
   if (!isAsked || (events.length === 0 && view.problem === Exit.ok)) return undefined;
-  return element("fence_history", { status: String(view.problem) }, events.map(fencingXml));
+  return statusElement("fence_history", { status: String(view.problem) }, events.map(fencingXml));
 }

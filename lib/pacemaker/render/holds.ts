@@ -1,7 +1,8 @@
 /** What the controller holds back, and why the status is stale, as crm_mon shows it. Nothing is printed if there is neither. */
-import { element, type XmlElement } from "../../base/xml/node.ts";
+import type { XmlElement } from "../../base/xml/node.ts";
 import { type Hold, holdAdvice, holdText, isSetAside, isStale, kindOf } from "../status/holds.ts";
 import type { FencingSection } from "./fencing.ts";
+import { statusElement } from "./status-attributes.ts";
 
 type FormatTime = Parameters<typeof holdText>[1];
 
@@ -22,7 +23,7 @@ export function holdSections(holds: readonly Hold[], time: FormatTime): readonly
 
 export function holdsXml(holds: readonly Hold[], time: FormatTime): readonly XmlElement[] {
   const holdXml = (hold: Hold): XmlElement =>
-    element("hold", {
+    statusElement("hold", {
       reason: hold.reason,
       stale: String(isStale(hold)),
       nodes: hold.nodes.join(" "),
@@ -30,5 +31,5 @@ export function holdsXml(holds: readonly Hold[], time: FormatTime): readonly Xml
       until: hold.until === undefined ? undefined : time(hold.until),
       text: holdText(hold, time),
     });
-  return holds.length === 0 ? [] : [element("holds", {}, holds.map(holdXml))];
+  return holds.length === 0 ? [] : [statusElement("holds", {}, holds.map(holdXml))];
 }

@@ -1,12 +1,13 @@
 /** Reduces the XML of a tool to what the schema of Pacemaker 3.0.0 allows (TEXTS.md "XML"). */
 import { table } from "../../base/table.ts";
 import { attr, child, element, type XmlElement } from "../../base/xml/node.ts";
+import { NEWER_ATTRIBUTES } from "./status-attributes.ts";
 
 /** Attributes that it refuses, by element. Except for those of `check`, each repeats an attribute that it allows. */
 const refused = table<readonly string[]>({
-  cluster_options: ["fencing-enabled", "fencing-timeout-ms"],
-  resource: ["removed"],
-  resource_history: ["removed"],
+  ...Object.fromEntries(
+    Object.entries(NEWER_ATTRIBUTES).map(([name, types]) => [name, Object.keys(types)]),
+  ),
   check: ["reason", "command", "note"],
 });
 

@@ -5,6 +5,7 @@
 import { lazy } from "../../base/lazy.ts";
 import { exitCode } from "../../base/result-code.ts";
 import { CDATA, type XmlElement } from "../../base/xml/node.ts";
+import { statusAttributes } from "./status-attributes.ts";
 
 /** Raised when a member changes its meaning or type; new members do not raise it. */
 const FORMAT_VERSION = 1;
@@ -23,15 +24,12 @@ const singleElements = lazy(() =>
   updated utilizations validate version xml xml-patchset`),
 );
 
+const TYPED_OUTSIDE_STATUS = `advanced code count execution_code generated others outage-known
+  outage-ms quorum remain_stopped running unhealthy`;
+
 /** Attributes that are integers or booleans. Scores stay text, as they can be INFINITY. */
-const typedAttributes = lazy(() =>
-  wordsOf(`active advanced blocked cached call code count disabled execution_code exitcode expected_up failed
-  failure_ignored fail-count fencing-enabled fencing-timeout-ms generated is_dc maintenance
-  maintenance-mode managed migration-threshold mixed_version multi_state nodes_running_on number
-  number_resources online orphan orphaned others outage-known outage-ms pending present
-  priority-fencing-delay-ms promoted-only quorum rc removed remain_stopped resources_running running
-  shutdown standby standby_onfail stonith-enabled stonith-timeout-ms stop-all-resources
-  symmetric-cluster unclean unhealthy unique with_quorum`),
+const typedAttributes = lazy(
+  () => new Set([...statusAttributes("typed"), ...wordsOf(TYPED_OUTSIDE_STATUS)]),
 );
 
 type Json = string | number | boolean | readonly Json[] | { readonly [name: string]: Json };

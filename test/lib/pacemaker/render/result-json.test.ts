@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { CDATA, element } from "../../../../lib/base/xml/node.ts";
 import { resultJson } from "../../../../lib/pacemaker/render/result-json.ts";
+import { statusAttributes } from "../../../../lib/pacemaker/render/status-attributes.ts";
 
 const node = (name: string, more: Readonly<Record<string, string>> = {}) =>
   element("node", { name, ...more });
@@ -45,4 +46,14 @@ test("documents and plain text are strings; the status names errors", () => {
     message: "No such object",
     errors: ["no such thing"],
   });
+});
+
+test.each([
+  ["text", "1"],
+  ["typed", 1],
+] as const)("each attribute of the status that is declared as %s has that type", (type, value) => {
+  const all = <Value>(one: Value) =>
+    Object.fromEntries(statusAttributes(type).map((name) => [name, one]));
+  const { summary } = JSON.parse(resultJson("crm_mon", [element("summary", all("1"))]));
+  expect(summary).toEqual(all(value));
 });

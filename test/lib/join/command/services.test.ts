@@ -63,5 +63,5 @@ test.each([
 ])("a new cluster of %s needs fencing: %p", async (maker, needsFencing) => {
   const host = new ScriptedHost("a", `set stonith-enabled=${!needsFencing}`);
   await startNewCluster(host.session(), maker);
-  expect(optionsOf(host.doc, 0).text("stonith-enabled")).toBe(`${needsFencing}`);
+  expect(optionsOf(host.doc, 0).text("fencing-enabled")).toBe(`${needsFencing}`);
 });

@@ -14,6 +14,7 @@ import { referencedIds } from "../crm/language/show.ts";
 import { configurationOf } from "../crm/objects.ts";
 import { hideSecrets } from "../crm/secrets.ts";
 import { withSection } from "../pacemaker/cib/document.ts";
+import { isStopMark } from "../pacemaker/cib/service-stops.ts";
 
 export function exportedConfiguration(live: XmlElement): XmlElement {
   const shared = referencedIds(configurationOf(live));
@@ -33,6 +34,7 @@ export function exportedConfiguration(live: XmlElement): XmlElement {
     return withChildren(owner, sets);
   };
   const lasting = (el: XmlElement): XmlElement | readonly XmlElement[] => {
+    if (isStopMark(el)) return [];
     if (el.name === "node" || (el.name === "rsc_location" && writerOfConstraint(idOf(el))))
       return [];
     if (el.name === "crm_config")

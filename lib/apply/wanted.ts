@@ -26,7 +26,7 @@ import { restoreSecrets, withValuesFrom } from "../crm/secrets.ts";
 import { withCommentsOf, withoutComments } from "../pacemaker/cib/comments.ts";
 import { sectionOf, withSection } from "../pacemaker/cib/document.ts";
 import { isDrbdFence } from "../pacemaker/cib/move-constraints.ts";
-import { withUsualSpelling, withWholeStarts } from "../pacemaker/cib/service-stops.ts";
+import { withStopMarksOf, withWholeStarts } from "../pacemaker/cib/service-stops.ts";
 import { spelledFor } from "../pacemaker/cib/spelling.ts";
 import { exportedConfiguration } from "./exported.ts";
 import { withPresent } from "./present.ts";
@@ -93,10 +93,8 @@ export function wantedConfiguration(file: XmlElement, now: XmlElement): Edit {
   const merged = withCommentsOf(kept, withUnchangedParts(withoutComments(kept), now));
   // Tools leave empty sets behind, which a text cannot have.
   const isSame =
-    merged === now ||
-    configurationDifference(withUsualSpelling(now), withUsualSpelling(merged)).length === 0 ||
-    isExportOf(now, whole);
-  const root = isSame ? now : withWholeStarts(now, merged);
+    merged === now || configurationDifference(now, merged).length === 0 || isExportOf(now, whole);
+  const root = isSame ? now : withWholeStarts(now, withStopMarksOf(now, merged, whole));
   const warnings = notes.map((text) => ({ level: "warning", text }) as const);
   return { root, messages: warnings };
 }

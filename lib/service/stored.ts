@@ -5,19 +5,19 @@ import { Exit } from "../base/exit.ts";
 import { isTrue } from "../base/truth.ts";
 import { sameXml } from "../base/xml/diff.ts";
 import type { XmlElement } from "../base/xml/node.ts";
-import { attr, child, childrenOf, element, idOf } from "../base/xml/node.ts";
+import { attr, child, childrenOf, element, idOf, withAppended } from "../base/xml/node.ts";
 import { deleteNvpair, setNvpair, withMeta } from "../crm/edit.ts";
 import { RESOURCE_ELEMENTS } from "../crm/language/group.ts";
 import { loadText } from "../crm/load.ts";
 import type { Edit, EditMessage } from "../crm/message.ts";
-import { findObject } from "../crm/objects.ts";
+import { findObject, withObject } from "../crm/objects.ts";
 import { deleteObjects } from "../crm/references.ts";
 import { isIdInUse } from "../crm/used-ids.ts";
 import { commentsOf, withComments } from "../pacemaker/cib/comments.ts";
 import { appendToSection, sectionOf, withSection } from "../pacemaker/cib/document.ts";
 import { MISS_THRESHOLD, STATELESS, WITHOUT_QUORUM } from "../pacemaker/cib/meta.ts";
 import { ADDRESSES_AGENT, addressesIn, FITNESS_AGENT } from "../pacemaker/cib/service-agents.ts";
-import { SERVICE_STOP, valueForPart } from "../pacemaker/cib/service-stops.ts";
+import { isStoppedWithService, stopMarkChanges } from "../pacemaker/cib/service-stops.ts";
 import { isCloned, runsAgent, serviceParts } from "../pacemaker/status/services.ts";
 import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
 import { acceptsSplit } from "../pacemaker/status/stateless.ts";
@@ -153,16 +153,18 @@ function withStoppedClone(
   const role = pairsOf(findObject(root, name)?.element, "meta_attributes").get("target-role");
   const clone = findObject(root, `${name}-everywhere`)?.element;
   if (isEverywhere || clone === undefined || role === undefined) return root;
-  return withMeta(root, [idOf(clone)], "target-role", () =>
-    valueForPart(clone, "target-role", role),
-  );
+  const { added } = stopMarkChanges(clone, "target-role", role, true);
+  const next = withMeta(root, [idOf(clone)], "target-role", () => role);
+  const changed = findObject(next, idOf(clone))!.element;
+  return withObject(next, changed, withAppended(changed, ...added));
 }
 
 /** Returns a warning for each meta-attribute that was set by hand on a part that is merged into another. */
 function lostSettings(part: XmlElement, generated: XmlElement): readonly EditMessage[] {
   const usual = pairsOf(findObject(generated, idOf(part))?.element, "meta_attributes");
   return [...pairsOf(part, "meta_attributes")]
-    .filter(([name, value]) => ![usual.get(name), "Started", SERVICE_STOP].includes(value))
+    .filter(([name, value]) => ![usual.get(name), "Started"].includes(value))
+    .filter(([name]) => name !== "target-role" || !isStoppedWithService(part))
     .map(([name, value]) => ({
       level: "warning",
       text: `${idOf(part)} is merged into another resource, so its ${name}=${value} ends`,

@@ -16,6 +16,7 @@ import {
 import { writeXml } from "../../base/xml/write.ts";
 import { withComments } from "../../pacemaker/cib/comments.ts";
 import { withStoredOptions } from "../../pacemaker/cib/plugin-stack.ts";
+import { isStopMark } from "../../pacemaker/cib/service-stops.ts";
 import { commentLines, withCommentLines } from "./comments.ts";
 import { RESOURCE_ELEMENTS } from "./group.ts";
 import { assignIds } from "./ids.ts";
@@ -110,7 +111,7 @@ export function sanitize(el: XmlElement, keepsEmptySets = false): XmlElement {
     }
   }
   const children = el.children
-    .filter((c) => c.name !== COMMENT)
+    .filter((c) => c.name !== COMMENT && !isStopMark(c))
     .filter((c) => keepsEmptySets || setWord(c.name) === undefined || !isEmptySet(c))
     .filter((c) => c.name !== "operations" || c.children.length > 0 || c.attrs.size > 0);
   return element(

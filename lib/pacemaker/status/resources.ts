@@ -11,7 +11,6 @@ import { isTrue, parseBoolean } from "../../base/truth.ts";
 import { isObsoleteClass } from "../cib/classes.ts";
 import { STATELESS } from "../cib/meta.ts";
 import type { Clone, Group, Primitive, Resource } from "../cib/model.ts";
-import { usualSpelling } from "../cib/service-stops.ts";
 import { unpackBundle } from "./bundles.ts";
 import { Discovery } from "./node-table.ts";
 import { isConnection, setKind, toInteger } from "./nodes.ts";
@@ -104,8 +103,6 @@ function readMeta(reader: StatusReader, resource: MutableResource, position: Pos
   for (const [name, value] of resource.parent?.meta ?? []) {
     if (!meta.has(name)) meta.set(name, value);
   }
-  const role = meta.get("target-role");
-  if (role !== undefined) meta.set("target-role", usualSpelling("target-role", role));
   resource.meta = meta;
 }
 

@@ -8,7 +8,7 @@ import { LanguageError } from "../../crm/language/syntax.ts";
 import { configurationOf, nodeElements, withObject } from "../../crm/objects.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import { type CibDoc, cibDoc, withSection } from "../../pacemaker/cib/document.ts";
-import { valueForPart } from "../../pacemaker/cib/service-stops.ts";
+import { stopMarkChanges, withoutStopMark } from "../../pacemaker/cib/service-stops.ts";
 import { changeNow } from "./changes.ts";
 import type { Shell } from "./shell.ts";
 
@@ -67,19 +67,34 @@ export async function setAttribute(
   name: string,
   value: string,
 ): Promise<boolean> {
-  return await change(shell, [targets].flat(), [name, value], (doc, all) => {
+  const unmarked = new Set<AttributeTarget>();
+  const isSet = await change(shell, [targets].flat(), [name, value], (doc, all) => {
+    unmarked.clear();
     const taken = collectIds(configurationOf(doc.root));
     const members = all.flatMap(({ overridden = [] }) => overridden);
     return all.reduce(
       (now, target) => {
         const owner = target.owner(now.root);
         const ids = { set: target.setId(owner), taken };
-        const own = target.isImplied ? valueForPart(owner, name, value) : value;
-        return edited(now, owner, setNvpair(owner, target.setName, name, own, ids));
+        const { added, outdated } = stopMarkChanges(owner, name, value, target.isImplied === true);
+        if (outdated.length > 0) unmarked.add(target);
+        const changed = setNvpair(owner, target.setName, name, value, ids);
+        return edited(now, owner, withAppended(changed, ...added));
       },
       cibDoc(withoutOwnMeta(doc.root, members, name)),
     );
   });
+  return isSet && (unmarked.size === 0 || (await removeStopMarks(shell, [...unmarked])));
+}
+
+/** Marks are removed in a step of their own, since access rules may cover nothing but the role. */
+function removeStopMarks(shell: Shell, targets: readonly AttributeTarget[]): Promise<boolean> {
+  const edit = (doc: CibDoc): XmlElement =>
+    targets.reduce(
+      (root, { owner }) => withObject(root, owner(root), withoutStopMark(owner(root))),
+      doc.root,
+    );
+  return changeNow(shell, "verb", edit, async () => true);
 }
 
 /** Deletes an attribute directly in the cluster. Returns its id; undefined if it did not exist, and false if the cluster has refused. */

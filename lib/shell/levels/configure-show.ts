@@ -25,7 +25,6 @@ import type { WorkingCopy } from "../../crm/working-copy.ts";
 import { sectionOf, withSection } from "../../pacemaker/cib/document.ts";
 import { shownOption } from "../../pacemaker/cib/plugin-stack.ts";
 import { schemaOf as knownSchema } from "../../pacemaker/cib/schema.ts";
-import { withUsualSpelling } from "../../pacemaker/cib/service-stops.ts";
 import { optionOrDefault, optionsIn } from "../../pacemaker/status/option-values.ts";
 import { completeIds } from "./complete-objects.ts";
 import { applyEdit } from "./configure-objects.ts";
@@ -190,9 +189,7 @@ values are hidden.`,
     const selection = chosen.obscured.length > 0 ? chosen : { ...chosen, obscured: preferred };
     const nothing = selection.objects.length === 0 && words.length > 0;
     if (!nothing || selection.xml) {
-      const [shown, objects] = maskedCopy(copy, selection.objects, withUsualSpelling);
-      const isWhole = words.length <= 1 && selection.xml;
-      const text = selectionText(shell, shown, { ...selection, objects }, isWhole);
+      const text = selectionText(shell, copy, selection, words.length <= 1 && selection.xml);
       await shell.page(
         shell.switches.display === "uppercase" && !selection.xml ? upperKeywords(text) : text,
       );

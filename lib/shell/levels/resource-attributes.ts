@@ -2,7 +2,6 @@
 import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import { formerMeta, formerParameters, presentId } from "../../pacemaker/cib/former-ids.ts";
-import { usualSpelling } from "../../pacemaker/cib/service-stops.ts";
 import {
   type AttributeTarget,
   attributeWords,
@@ -23,7 +22,7 @@ function shownValue(root: XmlElement, id: string, set: string, name: string): st
   const { element } = resourceNamed(root, presentId(root, id));
   const value = nvpairValue(element, set, name);
   if (set !== "meta_attributes") return value;
-  return value === undefined ? formerMeta(element, name) : usualSpelling(name, value);
+  return value ?? formerMeta(element, name);
 }
 
 function attributeCommand(name: string, setName: string, summary: string): Command {

@@ -6,7 +6,7 @@ import { resultText } from "../../base/result-code.ts";
 import { attr, childrenOf, element, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { deniedPartWarnings } from "../../control/verbs/members.ts";
 import { CallOption } from "../../pacemaker/cib/operations.ts";
-import { valueForPart } from "../../pacemaker/cib/service-stops.ts";
+import { stopMarkChanges } from "../../pacemaker/cib/service-stops.ts";
 import { switchedWith } from "../../pacemaker/status/services.ts";
 import type { ResourceState } from "../../pacemaker/status/state.ts";
 import { topOf } from "../../pacemaker/status/tree.ts";
@@ -117,6 +117,9 @@ function impliedParts(
     : [];
 }
 
+const isDenied = (error: unknown): boolean =>
+  error instanceof CrmError && error.exit === Exit.insufficientPrivileges;
+
 /** Changes each target. The rest of a service is left out where the access rules forbid it. */
 async function changeEach(
   context: ResourceContext,
@@ -129,8 +132,7 @@ async function changeEach(
   for (const target of chosen) {
     const isImplied = implied.includes(topOf(target));
     await write(target, isImplied).catch((error: unknown) => {
-      const isDenied = error instanceof CrmError && error.exit === Exit.insufficientPrivileges;
-      if (!isImplied || !isDenied) throw error;
+      if (!isImplied || !isDenied(error)) throw error;
       denied.push(configId(target));
     });
   }
@@ -262,11 +264,19 @@ async function setPair(
     found === undefined ? (context.request.setName ?? `${id}-${kind}`) : idOf(found.set);
   const pairId =
     found === undefined ? (context.request.nvpair ?? `${setId}-${name}`) : idOf(found.pair);
-  const stored = isImplied ? valueForPart(target.config.xml, name, value) : value;
-  const pair = element("nvpair", { id: pairId, name, value: stored });
-  const data = elementFor(target, [element(kind, { id: setId }, [pair])]);
+  const { added, outdated } = stopMarkChanges(target.config.xml, name, value, isImplied);
+  const pair = element("nvpair", { id: pairId, name, value });
+  const data = elementFor(target, [element(kind, { id: setId }, [pair]), ...added]);
   const options = CallOption.canCreate;
   await change(context, { op: "cib_modify", section: "resources", data, options });
+  for (const mark of outdated) {
+    await change(context, { op: "cib_delete", section: "resources", data: mark }).catch(
+      (error: unknown) => {
+        // Access rules may cover nothing but the role.
+        if (!isDenied(error)) throw error;
+      },
+    );
+  }
   const set = found === undefined ? ` set=${setId}` : "";
   printUnlessQuiet(context, `Set '${id}' option: id=${pairId}${set} name=${name} value=${value}`);
   const shown = element("nvpair", { id: pairId, value, name });

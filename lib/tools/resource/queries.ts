@@ -8,7 +8,6 @@ import { writeXml } from "../../base/xml/write.ts";
 import { serviceTrouble } from "../../control/verbs/named.ts";
 import { localTime } from "../../host/local-time.ts";
 import { formerMeta, formerParameters, presentId } from "../../pacemaker/cib/former-ids.ts";
-import { withUsualSpelling } from "../../pacemaker/cib/service-stops.ts";
 import { clusterXml, resourceXml } from "../../pacemaker/render/cluster-xml.ts";
 import { executionStatus } from "../../pacemaker/render/current.ts";
 import { ListWriter } from "../../pacemaker/render/list-writer.ts";
@@ -106,7 +105,7 @@ export function queryXml(context: ResourceContext, raw: boolean): number {
   writeResource(out, view, display);
   const { config } = resource;
   const source = raw ? context.status.cib.find(config.xml.name, config.id) : undefined;
-  const text = writeXml(withUsualSpelling(source ?? config.xml), { indent: true });
+  const text = writeXml(source ?? config.xml, { indent: true });
   context.output.raw(`${out.text()}Resource XML:\n${text}`);
   context.output.xml(
     element("resource_config", {}, [resourceXml(view), cdataElement("xml", text)]),

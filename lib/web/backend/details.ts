@@ -10,7 +10,6 @@ import { findObject } from "../../crm/objects.ts";
 import { showText } from "../../crm/show-text.ts";
 import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
 import { presentId } from "../../pacemaker/cib/former-ids.ts";
-import { withUsualSpelling } from "../../pacemaker/cib/service-stops.ts";
 import { withoutInstance } from "../../pacemaker/status/tree.ts";
 import { clusterDetailsOf } from "../details/cluster.ts";
 import { dependencyGraphOf } from "../details/graph.ts";
@@ -20,7 +19,7 @@ import type { RouteHandler } from "./route-handler.ts";
 
 /** Returns what the user can see of the CIB, without secrets. */
 async function maskedDocument(session: Session): Promise<CibDoc> {
-  return cibDoc(withUsualSpelling(maskTree((await currentCib(session)).root)));
+  return cibDoc(maskTree((await currentCib(session)).root));
 }
 
 export const answerResourceDetails: RouteHandler = async ({ session, request }) => {

@@ -103,6 +103,71 @@ test("queries print the stop of a service's units as any other", async () => {
   expect([exit, host.files.get("cib.xml")]).toEqual([0, stored]);
 });
 
+const START_GROUP = ["cibadmin --modify --xml-pipe", `${ROLE} value="Started"/>`] as const;
+const MARK = "lb-everywhere-stopped-with-service";
+
+test.each(SWITCHES)("%s stores the usual role, and %s leaves no mark", async (stop, start) => {
+  const host = new FileHost(EVERYWHERE);
+  await host.type(stop);
+  expect((await host.type("cibadmin -Q")).out).toContain(
+    '<nvpair id="lb-everywhere-meta_attributes-target-role" name="target-role" value="Stopped"/>',
+  );
+  expect(host.files.get("cib.xml")).toContain(MARK);
+  expect((await host.type("crm configure show lb-everywhere")).out).toMatch(
+    /^clone lb-everywhere lb-units\W+meta target-role="?Stopped"?\s*$/,
+  );
+  await host.type(start);
+  expect(host.files.get("cib.xml")).not.toContain(MARK);
+});
+
+const STOPPED_CLONE = "clone lb-everywhere lb-units meta target-role=Stopped";
+const CHANGED = EVERYWHERE.replaceAll("10s", "20s");
+
+test.each([
+  ["crm resource stop lb-everywhere", "Stopped", ""],
+  ["crm_resource -r lb-everywhere --meta -p target-role -v Stopped", "Stopped", ""],
+  ["crm configure load update -", "Stopped", STOPPED_CLONE],
+  [
+    "apply --yes -",
+    "Stopped",
+    `${EVERYWHERE.replace(/clone .*/, STOPPED_CLONE)} target-role=Started\n`,
+  ],
+  ["apply --yes -", "Started", `${CHANGED}\n`],
+  ["crm configure load update -", "Started", CHANGED.split("\n")[2]],
+  ["crm resource stop lb", "Started", ""],
+])("after %s on a stopped service, its start leaves the units %s", async (line, role, input) => {
+  const host = new FileHost(EVERYWHERE);
+  await host.type("crm resource stop lb");
+  expect(await host.type(line, input)).toMatchObject({ exit: 0 });
+  await host.type(...START_GROUP);
+  expect(await host.role("lb-service")).toBe(role);
+});
+
+test("a mark that is added later does not end an administrator's stop", async () => {
+  const host = new FileHost(EVERYWHERE, OPERATOR);
+  await host.type("crm resource stop lb-everywhere");
+  await host.type("crm resource stop lb");
+  host.env.CIB_user = "ben";
+  const marked = `<clone id="lb-everywhere"><meta_attributes id="${MARK}"/></clone>`;
+  expect(await host.type("cibadmin --modify --xml-pipe", marked)).toMatchObject({ exit: 0 });
+  await host.type(...START_GROUP);
+  expect(await host.role("lb-service")).toBe("Stopped");
+});
+
+test.each(SWITCHES)("the right to write roles is enough for %s and %s", async (stop, start) => {
+  const host = new FileHost(
+    EVERYWHERE,
+    OPERATOR.replace(/".*"/, `"//nvpair[@name='target-role']"`),
+  );
+  host.env.CIB_user = "ben";
+  for (const line of [stop, stop.replace(" lb", " lb-everywhere")]) {
+    expect(await host.type(line)).toMatchObject({ exit: 0, err: "" });
+    expect(await host.role("lb-service")).toBe("Stopped");
+  }
+  expect(await host.type(start)).toMatchObject({ exit: 0, err: "" });
+  expect(await host.role("lb-service")).not.toBe("Stopped");
+});
+
 test("an error of crm does not control the terminal", async () => {
   expect((await new FileHost().type("crm resource stop a\x1b[2J")).err).toContain("a\\x1b[2J");
 });

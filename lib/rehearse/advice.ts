@@ -2,6 +2,7 @@
  * Advice: what is wrong in the configuration, which line says so, and the command that mends it. Some of it follows from the
  * configuration alone (lib/check), the rest from what happened in the trials. lib/rehearse/command/tried-advice.ts tries it.
  */
+import { durationText } from "../base/duration-text.ts";
 import { listText } from "../base/list-text.ts";
 import { attr, childrenOf } from "../base/xml/node.ts";
 import { findObject } from "../crm/objects.ts";
@@ -10,7 +11,6 @@ import { configurationFindings } from "../findings/configuration.ts";
 import type { ClusterFacts } from "../findings/facts.ts";
 import { type CheckFinding, crm, editing, LEVELS, template } from "../findings/finding.ts";
 import { optionOrDefault } from "../pacemaker/status/option-values.ts";
-import { durationText } from "./clock.ts";
 import { rehearsedFaults } from "./faults.ts";
 import { type AdviceFacts, linesOf, type RehearsalAdvice, type TrialAdvice } from "./lines.ts";
 import { missingAdvice } from "./missing-advice.ts";

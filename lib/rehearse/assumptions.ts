@@ -1,11 +1,11 @@
 /** What a rehearsal takes for granted because its input does not say. The report names only what matters for this cluster. */
+import { durationText } from "../base/duration-text.ts";
 import { listText } from "../base/list-text.ts";
 import type { CorosyncConfig } from "../corosync/conf/config.ts";
 import { agentName } from "../findings/facts.ts";
 import { mayBeWatched } from "../pacemaker/manager/watching/subjects.ts";
 import { intervalOf, operationsOf } from "../pacemaker/status/operations.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
-import { durationText } from "./clock.ts";
 import type { ClusterFeatures } from "./features.ts";
 import { BOOT_MS, type DeviceKind, SBD_WAIT_MS } from "./fence-devices.ts";
 import { configuredLeaves, serviceOf } from "./services.ts";
@@ -114,7 +114,7 @@ function aboutFencing(
     ...when(
       devices.length > 0,
       "boot",
-      `A fenced host boots and starts the cluster by itself, in ${BOOT_MS.map(durationText).join(" to ")}.`,
+      `A fenced host boots and starts the cluster by itself, in ${BOOT_MS.map((ms) => durationText(ms)).join(" to ")}.`,
     ),
   ];
 }

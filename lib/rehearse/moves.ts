@@ -1,5 +1,6 @@
 /** Advice about when services move: those that wait for others when they start again, and those that move once more when a node returns. */
 import type { Millis } from "../base/core.ts";
+import { durationText } from "../base/duration-text.ts";
 import { listText } from "../base/list-text.ts";
 import { INFINITY, parseScore, scoreText } from "../base/score.ts";
 import { attr } from "../base/xml/node.ts";
@@ -14,7 +15,6 @@ import { parseRole, Role } from "../pacemaker/status/roles.ts";
 import { fitnessAttribute } from "../pacemaker/status/services.ts";
 import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
 import { leavesOf, rootOf } from "../pacemaker/status/tree.ts";
-import { durationText } from "./clock.ts";
 import { type AdviceFacts, linesOf, type TrialAdvice, withAttributes } from "./lines.ts";
 import { actionKey } from "./past.ts";
 import type { Trial } from "./trial.ts";

@@ -1,6 +1,7 @@
 /** Runs a trial again and tells it: what happened when, where everything was at each moment, and what the tools would have shown. */
 import { assert } from "../base/assert.ts";
 import type { Millis } from "../base/core.ts";
+import { durationText } from "../base/duration-text.ts";
 import { listText } from "../base/list-text.ts";
 import type { HistoryEntry } from "../pacemaker/history/record.ts";
 import { sentenceOf } from "../pacemaker/history/sentences.ts";
@@ -10,7 +11,7 @@ import { clusterView } from "../pacemaker/view/cluster-builder.ts";
 import { defaultDisplay } from "../pacemaker/view/display.ts";
 import type { SimNode } from "../simulator/sim-node.ts";
 import type { InstanceState } from "./availability.ts";
-import { clockOf, durationText } from "./clock.ts";
+import { clockOf } from "./clock.ts";
 import type { RehearsedCluster } from "./cluster.ts";
 import { type RehearsedFault, rehearsedFaults } from "./faults.ts";
 import type { RehearsedHost } from "./hosts.ts";

@@ -1,12 +1,12 @@
 /** Prints the report of a rehearsal as text: a table with a row for each service, what does not come back, and advice. */
 
 import { countText } from "../base/count-text.ts";
+import { durationText } from "../base/duration-text.ts";
 import { listText } from "../base/list-text.ts";
 import { visibleText } from "../base/visible-text.ts";
 import { shownName } from "../findings/acknowledged.ts";
 import { titleOf } from "../findings/finding.ts";
 import { remedyLines } from "../findings/text.ts";
-import { durationText } from "./clock.ts";
 import { deletedServices, NO_FAULT, outageChanges } from "./compare.ts";
 import { rehearsedFaults } from "./faults.ts";
 import type { RehearsalAdvice } from "./lines.ts";

@@ -3,19 +3,11 @@
  * a sentence contains the time itself: "server6 was lost {ago 1700000000000} ago", "monitor at {at 1700000000000}".
  */
 
-const SECOND = 1000;
-const MINUTE = 60 * SECOND;
-const HOUR = 60 * MINUTE;
-const DAY = 24 * HOUR;
+import { durationText } from "../base/duration-text.ts";
 
 /** Returns how long something takes or has lasted: "42 s", "1 h 48 min", "3 d". */
 export function ageText(ms: number): string {
-  const age = Math.max(0, ms);
-  if (age < MINUTE) return `${Math.floor(age / SECOND)} s`;
-  if (age < HOUR) return `${Math.floor(age / MINUTE)} min`;
-  if (age >= 2 * DAY) return `${Math.floor(age / DAY)} d`;
-  const minutes = Math.floor((age % HOUR) / MINUTE);
-  return `${Math.floor(age / HOUR)} h${minutes === 0 ? "" : ` ${minutes} min`}`;
+  return durationText(ms, "age");
 }
 
 /** Returns a text that shows how long ago a time was. */

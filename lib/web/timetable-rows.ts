@@ -1,6 +1,6 @@
 /** Makes the rows of a timetable from what the cluster is going to do. */
 
-import { secondsText } from "../pacemaker/history/sentences.ts";
+import { durationText } from "../base/duration-text.ts";
 import type { ChangeStep, Consequence } from "../pacemaker/simulate/consequences.ts";
 import type { TimetableBar, TimetableRow, TimetableView } from "./change/schemas.ts";
 
@@ -30,8 +30,8 @@ function barOf({ task, beginMs, endMs }: ChangeStep): TimetableBar {
 
 function awayText({ kind, outage }: Consequence): string {
   if (outage !== undefined) {
-    if (outage.isComplete) return secondsText(outage.ms);
-    return outage.ms === 0 ? "unknown" : `≥ ${secondsText(outage.ms)}`;
+    if (outage.isComplete) return durationText(outage.ms, "seconds");
+    return outage.ms === 0 ? "unknown" : `≥ ${durationText(outage.ms, "seconds")}`;
   }
   if (kind === "stop") return "stays stopped";
   return kind === "start" ? "new" : "";

@@ -1,5 +1,6 @@
 /** Tells entries of a history in sentences, as a person would: "web failed on server7: monitor says not running (process gone)". */
 
+import { durationText } from "../../base/duration-text.ts";
 import { listText } from "../../base/list-text.ts";
 import { table } from "../../base/table.ts";
 import { fieldsOf, twoDigits } from "../../base/time/calendar.ts";
@@ -47,11 +48,6 @@ const doneTexts = table<string>({
 /** Results of services that are active but might fail soon, with their healthy counterparts. */
 const degradedResults: Readonly<Record<number, number>> = { 190: 0, 191: 8 };
 
-/** Returns a duration: "3.1 s". */
-export function secondsText(ms: number): string {
-  return `${(ms / 1000).toFixed(ms < 10_000 ? 1 : 0)} s`;
-}
-
 /** What a probe can find without a failure. */
 const foundTexts: Readonly<Record<number, string>> = { 0: "running", 7: "stopped", 8: "promoted" };
 
@@ -80,7 +76,7 @@ function operationText(entry: OperationEntry): string {
   if (!isFailed(entry)) {
     const found = foundText(entry);
     if (found !== undefined) return `${resource} was found ${found} on ${node}`;
-    const time = execMs === undefined ? "" : ` (${secondsText(execMs)})`;
+    const time = execMs === undefined ? "" : ` (${durationText(execMs, "seconds")})`;
     return `${resource} ${doneTexts[operation] ?? `completed ${operation}`} on ${node}${time}`;
   }
   return `${resource} failed on ${node}: ${operation} ${resultText(entry)}`;
@@ -139,7 +135,7 @@ function planText({ number, cause, steps }: PlanEntry): string {
 }
 
 function planEndText({ number, isComplete, reason, durationMs }: PlanEndEntry): string {
-  const time = secondsText(durationMs);
+  const time = durationText(durationMs, "seconds");
   if (isComplete) return `plan ${number} was carried out in ${time}`;
   if (reason === undefined) return `plan ${number} ended after ${time}`;
   return isFailureOfPlan(reason)

@@ -1,10 +1,10 @@
 /** The report as one HTML page that works on its own: how long each service is down, the worst cases in time, advice, and replays. */
 
 import { countText } from "../../base/count-text.ts";
+import { durationText } from "../../base/duration-text.ts";
 import { listText } from "../../base/list-text.ts";
 import { commandText, TEMPLATE_MARK, withheldText } from "../../findings/finding.ts";
 import { escapeHtml } from "../../pacemaker/render/html-page.ts";
-import { durationText } from "../clock.ts";
 import { rehearsedFaults } from "../faults.ts";
 import type { RehearsalAdvice } from "../lines.ts";
 import { isIntended } from "../reasons.ts";

@@ -1,9 +1,10 @@
 /** What the cluster did after an event, step by step, and which services were down meanwhile. */
 
+import { durationText } from "../../base/duration-text.ts";
 import { listText } from "../../base/list-text.ts";
 import { isEndOf } from "../../pacemaker/history/plans.ts";
 import type { HistoryEntry, PlanEntry } from "../../pacemaker/history/record.ts";
-import { secondsText, sentenceOf } from "../../pacemaker/history/sentences.ts";
+import { sentenceOf } from "../../pacemaker/history/sentences.ts";
 import { isByHand } from "./by-hand.ts";
 import type { Chronology } from "./chronology.ts";
 import { type Incident, incidentText } from "./marks.ts";
@@ -48,7 +49,7 @@ export function reactionTo(
 function outageTexts(found: readonly ServiceOutage[], now: number): readonly string[] {
   const byLength = Map.groupBy(
     found,
-    ({ from, to }) => `${to === undefined} ${secondsText((to ?? now) - from)}`,
+    ({ from, to }) => `${to === undefined} ${durationText((to ?? now) - from, "seconds")}`,
   );
   return [...byLength.values()].flatMap((some) =>
     some.slice(0, 1).map(({ from, to }) => {
@@ -57,7 +58,7 @@ function outageTexts(found: readonly ServiceOutage[], now: number): readonly str
         some.map(({ resource }) => resource),
         4,
       );
-      return `${names} ${some.length === 1 ? one : several} down for ${secondsText((to ?? now) - from)}`;
+      return `${names} ${some.length === 1 ? one : several} down for ${durationText((to ?? now) - from, "seconds")}`;
     }),
   );
 }

@@ -134,7 +134,9 @@ test.each([
     hasHistory,
     answer,
   ]);
-  expect(optionsOf(peers.doc, 0).texts.get("last-lrm-refresh")).toBe(isRefreshed ? "77" : undefined);
+  expect(optionsOf(peers.doc, 0).texts.get("last-lrm-refresh")).toBe(
+    isRefreshed ? "77" : undefined,
+  );
 });
 
 test.each([

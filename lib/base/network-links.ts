@@ -48,6 +48,11 @@ export class NetworkLinks {
     return this.byName.get(name);
   }
 
+  /** Returns the name under which the kernel lists a link. An unknown name stays as it is. */
+  realName(name: string): string {
+    return this.named(name)?.name ?? name;
+  }
+
   isTunnel(name: string): boolean {
     const { kind = "", hasNoNeighbours = false } = this.named(name) ?? {};
     // An ipvlan of layer 3 uses no ARP, but is in the network of its parent.

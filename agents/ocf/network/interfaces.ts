@@ -42,7 +42,7 @@ export class HostInterfaces {
   /** Returns the name under which the kernel lists an interface. */
   realName(nic: string): string {
     const { addresses, links } = this.sources;
-    return addresses.some((one) => one.nic === nic) ? nic : (links().named(nic)?.name ?? nic);
+    return addresses.some((one) => one.nic === nic) ? nic : links().realName(nic);
   }
 
   /** Returns an address if the host has it; with `nic`, only there. */

@@ -102,9 +102,7 @@ export function* carrierProblem(
 
 /** After a restart of the check, a network of any width will do, and a bridge needs no outer port. */
 export function forgetInterfaces(call: AgentCall, host: FitnessHost): void {
-  const nics = wordsIn(call.parameter("interfaces")).map(
-    (nic) => host.links().named(nic)?.name ?? nic,
-  );
+  const nics = wordsIn(call.parameter("interfaces")).map((nic) => host.links().realName(nic));
   for (const ip of wordsIn(call.parameter("addresses"))) {
     const { place } = recalled(host, ip);
     if (place === undefined) continue;

@@ -13,7 +13,7 @@ import { neighbourAddresses } from "../../runtime/ffi/interfaces.ts";
 import { hostLinks } from "../../runtime/ffi/links.ts";
 
 const realName = (nic: string): string =>
-  existsSync(`/sys/class/net/${nic}`) ? nic : (hostLinks().named(nic)?.name ?? nic);
+  existsSync(`/sys/class/net/${nic}`) ? nic : hostLinks().realName(nic);
 
 /** Returns the variables for what the configuration leaves to that agent. */
 export function addressVariables(run: RunEffect): Readonly<Record<string, string>> {

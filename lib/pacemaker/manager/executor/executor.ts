@@ -39,7 +39,7 @@ import { agentRun, IS_MANAGED } from "./environment.ts";
 import { agentResult } from "./exit-status.ts";
 import { knownResult } from "./known-results.ts";
 import { lastResort } from "./last-resort.ts";
-import { withFall } from "./misses.ts";
+import { fallOf } from "./misses.ts";
 import { OVERTAKES, overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
 import { type ExecutorPort, type JobEnd, timerOf } from "./port.ts";
 import { RecurringOperations } from "./recurring.ts";
@@ -342,11 +342,14 @@ export class Executor {
     const isUnit = operation.operation === "monitor" && ["systemd", "service"].includes(standard);
     const isAddresses =
       operation.intervalMs > 0 && checksRunning(command) && isOfAddresses(operation);
-    if (!isUnit && !isAddresses && !isOfHook(operation)) return withFall(this.port, operation);
     const withMark = (name: string, value: string): AgentOperation => ({
       ...operation,
       attributes: new Map([...attributes, [name, value]]),
     });
+    if (!isUnit && !isAddresses && !isOfHook(operation)) {
+      const fall = fallOf(this.port, operation);
+      return fall === undefined ? operation : withMark("fall", `${fall}`);
+    }
     // Somebody may have moved or routed the addresses of an unmanaged service by hand.
     if (settings.isUnmanaged(resource, this.port.remote ?? self.uname))
       return withMark(IS_MANAGED, "false");

@@ -62,10 +62,8 @@ export function forgive(
 }
 
 /** The check of a service counts its misses itself, so it gets its threshold as `fall`. */
-export function withFall({ context }: ExecutorPort, operation: AgentOperation): AgentOperation {
+export function fallOf({ context }: ExecutorPort, operation: AgentOperation): number | undefined {
   const { resource, intervalMs, attributes } = operation;
-  if (intervalMs === 0 || attributes.has("fall")) return operation;
-  const fall = context.settings.checkThreshold(resource, intervalMs);
-  if (fall === undefined) return operation;
-  return { ...operation, attributes: new Map([...attributes, ["fall", `${fall}`]]) };
+  if (intervalMs === 0 || attributes.has("fall")) return undefined;
+  return context.settings.checkThreshold(resource, intervalMs);
 }

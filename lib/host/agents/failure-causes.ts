@@ -6,13 +6,15 @@ import { stat } from "node:fs/promises";
 import { Exit } from "../../base/exit.ts";
 import type { RunEffect } from "../../pacemaker/manager/api.ts";
 import { causeIn, journaled, logged, printed, type Utterance } from "../../pacemaker/ocf/cause.ts";
-import { epochMs, sleepMs } from "../../runtime/clock.ts";
+import { epochMs, monotonicMs, sleepMs } from "../../runtime/clock.ts";
 import { type RunResult, runProgram } from "../../runtime/spawn.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
 import { allSecrets } from "../secrets.ts";
 
 const READ_MS = 500;
 const MOST_BYTES = 1024 * 1024;
+/** A position in the log is shared only for so long, since the log may be rotated. */
+const POSITION_MS = 5000;
 const JOURNAL_LINES = 100;
 /** Parameters with the file into which an agent sends the output of its service. */
 const SERVICE_LOG = /^OCF_RESKEY_(err(or)?_?)?log(_?file)?$/;
@@ -56,10 +58,9 @@ async function journal(sinceMs: number, ...matches: readonly string[]): Promise<
 /** Returns what an agent logs from now on: into the manager's file, or without one into syslog. */
 function followAgentLog(
   { agent, resource }: RunEffect,
-  file: string | undefined,
+  added: (() => Promise<string>) | undefined,
 ): (pid: number) => Promise<readonly Utterance[]> {
   const began = epochMs();
-  const added = file === undefined ? undefined : follow(file);
   return async (pid) => {
     const isOwn = (head: string) => head.includes(`(${resource})[`) || head.includes(`[${pid}]:`);
     if (added !== undefined) return logged(await added(), isOwn);
@@ -101,7 +102,17 @@ interface Start {
   readonly serviceLogs: readonly (() => Promise<string>)[];
 }
 
+/** A position in the agents' log, which actions share. */
+interface LogPosition {
+  readonly file: string;
+  readonly at: number;
+  readonly added: () => Promise<string>;
+  /** The resources that may have lines of an earlier action after it. */
+  readonly passed: Set<string>;
+}
+
 export class FailureCauses {
+  private position: LogPosition | undefined;
   /** By resource, until its stop. */
   private readonly starts = new Map<string, Start>();
   /** When the last start or good monitor of a running unit began. */
@@ -117,11 +128,15 @@ export class FailureCauses {
     secrets: readonly string[],
   ): (result: RunResult, pid: number) => Promise<string> {
     const { standard, action } = effect;
-    const agentLog = standard === "ocf" ? followAgentLog(effect, env["HA_LOGFILE"]) : undefined;
+    const agentLog =
+      standard === "ocf"
+        ? followAgentLog(effect, this.followLog(effect, env["HA_LOGFILE"]))
+        : undefined;
     const serviceLogs = this.serviceLogs(effect);
     const isProbe = action === "monitor" && !Number(env["OCF_RESKEY_CRM_meta_interval"]);
     const isSilent = effect.agent === "pgsql" && action === "start" && !env["OCF_RESKEY_logfile"];
     return async ({ exit, stdout, stderr }, pid) => {
+      this.position?.passed.add(effect.resource);
       const isGood = standard === "ocf" ? GOOD.has(exit) : exit === 0;
       if (isGood || (isProbe && exit === Exit.notRunning)) return "";
       const logs = await Promise.all([
@@ -146,6 +161,20 @@ export class FailureCauses {
       if (action === "start") await output("journalctl", "--sync");
       return causeIn(journaled(await unitJournal(unit, since ?? began)), allSecrets());
     };
+  }
+
+  /** An agent's lines name their resource, so any position after its previous action will do. */
+  private followLog(
+    { resource }: RunEffect,
+    file: string | undefined,
+  ): LogPosition["added"] | undefined {
+    if (file === undefined) return undefined;
+    const { position } = this;
+    const at = monotonicMs();
+    if (position?.file === file && at - position.at < POSITION_MS && !position.passed.has(resource))
+      return position.added;
+    this.position = { file, at, added: follow(file), passed: new Set() };
+    return this.position.added;
   }
 
   private serviceLogs({ action, resource, environment }: RunEffect): Start["serviceLogs"] {

@@ -14,6 +14,7 @@ const libc = openLibc({
   sched_setscheduler: { args: ["i32", "i32", "ptr"], returns: "i32" },
   umask: { args: ["u32"], returns: "u32" },
   unshare: { args: ["i32"], returns: "i32" },
+  poll: { args: ["ptr", "u64", "i32"], returns: "i32" },
   fcntl: { args: ["i32", "i32", "i32"], returns: "i32" },
 });
 
@@ -23,6 +24,7 @@ const PRIO_PROCESS = 0;
 const SCHED_OTHER = 0;
 const CLONE_FS = 0x200;
 const F_GETFD = 1;
+const POLLNVAL = 0x20;
 /** Pacemaker's: others can neither read nor write what an agent creates. */
 const AGENT_UMASK = 0o026;
 /** Descriptors that the start of a child and our other threads may need meanwhile. */
@@ -40,8 +42,19 @@ function setSoftLimit(resource: number, wanted?: bigint): Undo {
   return () => libc.setrlimit(resource, before);
 }
 
+/** Returns whether enough descriptors in a row are free from `first` on, with one system call. */
+function areFree(first: number): boolean {
+  // A struct pollfd has the descriptor in its first word, and the result at the top of its second.
+  const list = new Int32Array(2 * SPARE_DESCRIPTORS);
+  for (let at = 0; at < SPARE_DESCRIPTORS; at++) list[2 * at] = first + at;
+  libc.poll(list, SPARE_DESCRIPTORS, 0);
+  return list.every((word, at) => at % 2 === 0 || word >>> 16 === POLLNVAL);
+}
+
 /** Returns the lowest limit from `wanted` on below which we have descriptors to spare. It is higher only with a great many clients. */
 function workableLimit(wanted: number): number {
+  // The kernel hands out the lowest free descriptor, so those just below the limit are used last.
+  if (wanted >= SPARE_DESCRIPTORS && areFree(wanted - SPARE_DESCRIPTORS)) return wanted;
   let free = 0;
   let next = 0;
   while (free < SPARE_DESCRIPTORS) if (libc.fcntl(next++, F_GETFD, 0) < 0) free++;
@@ -52,6 +65,7 @@ function workableLimit(wanted: number): number {
 function setNormalPriority(): Undo {
   const nice = libc.getpriority(PRIO_PROCESS, 0);
   const policy = libc.sched_getscheduler(0);
+  if (nice === 0 && policy === SCHED_OTHER) return () => {};
   const priority = new Int32Array(1);
   libc.sched_getparam(0, priority);
   libc.sched_setscheduler(0, SCHED_OTHER, new Int32Array(1));

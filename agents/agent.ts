@@ -17,6 +17,14 @@ export interface AgentJob {
   readonly env: Readonly<Record<string, string>>;
 }
 
+/** A line that such a process writes: that it takes jobs, some output, or the end of a job. */
+export interface JobAnswer {
+  readonly isReady?: boolean;
+  readonly out?: string;
+  readonly err?: string;
+  readonly exit?: number;
+}
+
 export interface AgentParameter {
   readonly name: string;
   readonly type: "string" | "integer" | "boolean" | "time" | "select";
@@ -107,6 +115,8 @@ export interface AgentCall {
       readonly env?: Readonly<Record<string, string>>;
     },
   ): Promise<ProgramResult>;
+  /** Sets a node attribute without starting a program. Only the manager's waiting process can. */
+  setAttribute?(name: string, value: string, delay?: string): Promise<void>;
   /** Starts a program that outlives the action, with files for its output. Returns its pid. */
   spawnDetached(
     argv: readonly string[],

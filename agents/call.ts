@@ -21,11 +21,17 @@ function milliseconds(text: string | undefined): number | undefined {
   return Number.isFinite(value) && value > 0 ? value : undefined;
 }
 
+function printLine(stream: "out" | "err", line: string): void {
+  if (stream === "out") console.log(line);
+  else console.error(line);
+}
+
 /** Creates the call for one action from an environment. */
 export function agentCall(
   definition: AgentDefinition,
   action: string,
   env: Readonly<Record<string, string | undefined>>,
+  print: typeof printLine = printLine,
 ): AgentCall {
   const value = (name: string) => {
     const given = env[`OCF_RESKEY_${name}`];
@@ -49,12 +55,12 @@ export function agentCall(
     },
     isProbe: action === "monitor" && !isRecurring,
     timeoutMs: milliseconds(env["OCF_RESKEY_CRM_meta_timeout"]),
-    log: (text) => console.error(`${definition.name}(${instance}): ${text}`),
+    log: (text) => print("err", `${definition.name}(${instance}): ${text}`),
     watch: (pid, pidFile) => {
-      if (isRecurring) console.log(processLine(pid, pidFile));
+      if (isRecurring) print("out", processLine(pid, pidFile));
     },
     fail: (exit, reason) => {
-      console.error(`${prefix}${reason}`);
+      print("err", `${prefix}${reason}`);
       return exit;
     },
     ...programsFor(env),

@@ -8,6 +8,7 @@ import { formatOfJson, whyNewer } from "../lib/base/formats.ts";
 import type { AgentJob } from "./agent.ts";
 import { agentCall, programsFor } from "./call.ts";
 import { announce } from "./ocf/heartbeat/announce.ts";
+import type { AttributeSetter, CallMaker } from "./serving.ts";
 import { agentKey, builtinAgents, builtinPrograms } from "./table.ts";
 import { serveFolder } from "./web.ts";
 
@@ -16,7 +17,11 @@ type Answer = { readonly exit: number; readonly out?: string; readonly err?: str
 
 export const USAGE = "ocf:PROVIDER:TYPE ACTION | --list";
 
-async function runAgent(words: readonly string[], env: Environment): Promise<Answer> {
+function callsWith(env: Environment): CallMaker {
+  return (agent, action) => agentCall(agent.definition, action, env);
+}
+
+async function runAgent(words: readonly string[], callOf: CallMaker): Promise<Answer> {
   const [name, action, ...rest] = words;
   if (name === "--list") {
     const lines = Object.keys(builtinAgents).map((key) => `ocf:${key}\n`);
@@ -41,7 +46,7 @@ async function runAgent(words: readonly string[], env: Environment): Promise<Ans
     const actions = agent.definition.actions.map((a) => a.name);
     return { exit: Exit.ok, out: `usage: ${agent.id} {${[...new Set(actions)].join("|")}}\n` };
   }
-  return { exit: await agent.perform(agentCall(agent.definition, action, env)) };
+  return { exit: await agent.perform(callOf(agent, action)) };
 }
 
 /**
@@ -54,13 +59,12 @@ function refusal(format: unknown): Answer | undefined {
   return { exit: Exit.error, err: `ocf-exit-reason:${why}. Restart the cluster on this node\n` };
 }
 
-/** The manager has started this process in advance. Without a job, the manager is gone. */
+/** A manager of 0.4.0 or older has started this process for one job. Without a job, the manager is gone. */
 async function runNextJob(readInput: () => Promise<string>): Promise<Answer> {
-  await Promise.all(Object.values(builtinAgents).map((load) => load()));
   const text = await readInput();
   if (text === "") return { exit: Exit.ok };
   const job = JSON.parse(text) as AgentJob;
-  return refusal(formatOfJson(job)) ?? (await runAgent(job.words, job.env));
+  return refusal(formatOfJson(job)) ?? (await runAgent(job.words, callsWith(job.env)));
 }
 
 /** Runs an agent, a background program, or the job that the manager sends. */
@@ -68,6 +72,7 @@ export async function runAgentCommand(
   positionals: readonly string[],
   env: Environment,
   readInput: () => Promise<string>,
+  setAttribute: AttributeSetter,
 ): Promise<Answer> {
   const [name = "", ...args] = positionals;
   const program = await builtinPrograms[name]?.load();
@@ -75,6 +80,12 @@ export async function runAgentCommand(
     return await program.default({ args, env, readInput, run: programsFor(env).run });
   }
   const ready = /^--ready(?:=(\d+))?$/.exec(name);
-  if (ready === null) return await runAgent(positionals, env);
-  return refusal(Number(ready[1] ?? 1)) ?? (await runNextJob(readInput));
+  if (ready === null) return await runAgent(positionals, callsWith(env));
+  const format = Number(ready[1] ?? 1);
+  const refused = refusal(format);
+  if (refused !== undefined) return refused;
+  await Promise.all(Object.values(builtinAgents).map((load) => load()));
+  if (format <= 1) return await runNextJob(readInput);
+  const { JobServer } = await import("./serving.ts");
+  return await new JobServer(runAgent, setAttribute).serve();
 }

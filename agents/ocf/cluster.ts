@@ -1,10 +1,10 @@
 /** How agents use the cluster's tools. They are part of this program, so nothing depends on the search path. */
-import { CrmError } from "../../lib/base/error.ts";
+import { CrmError, messageOf } from "../../lib/base/error.ts";
 import { withoutOutput } from "../../lib/base/program-output.ts";
 import { selfCommand } from "../../lib/runtime/command-line.ts";
 import type { AgentCall, ProgramResult } from "../agent.ts";
 
-type Caller = Pick<AgentCall, "run">;
+type Caller = Pick<AgentCall, "run" | "setAttribute">;
 
 export function runTool(call: Caller, ...words: readonly string[]): Promise<ProgramResult> {
   return call.run([...selfCommand(), ...words]);
@@ -37,14 +37,18 @@ export async function setAttribute(
   value: string,
   delay?: string,
 ): Promise<void> {
+  const fail = (why: string): never => {
+    throw new CrmError(`cannot set the attribute ${name}: ${why}`);
+  };
+  if (call.setAttribute !== undefined)
+    return await call.setAttribute(name, value, delay).catch((error) => fail(messageOf(error)));
   // Every user can read arguments in the list of processes.
   const hasOutput = withoutOutput(value) !== value;
   const given = hasOutput ? ["", "--from-stdin"] : [value];
   const words = delay === undefined ? ["-U", ...given] : ["-B", ...given, "-d", delay];
   const argv = [...selfCommand(), "attrd_updater", "-n", name, ...words];
   const done = await call.run(argv, hasOutput ? { stdin: value } : {});
-  if (done.exit !== 0)
-    throw new CrmError(`cannot set the attribute ${name}: ${done.stderr.trim()}`);
+  if (done.exit !== 0) fail(done.stderr.trim());
 }
 
 /** Returns an attribute of this node; undefined if it has none, or the cluster does not say. */

@@ -15,9 +15,12 @@ const tool: Tool = defineTool({
   async run({ positionals }, session) {
     if (["--help", "-h"].includes(positionals[0] ?? ""))
       return { exit: Exit.ok, out: helpText(tool) };
-    return await runAgentCommand(positionals, session.env, async () =>
-      new TextDecoder().decode(await session.readStdin(inputs.value)),
-    );
+    const readInput = async (): Promise<string> =>
+      new TextDecoder().decode(await session.readStdin(inputs.value));
+    return await runAgentCommand(positionals, session.env, readInput, async (...update) => {
+      const { setAgentAttribute } = await import("../../lib/tools/attributes/agent-attribute.ts");
+      await setAgentAttribute(session, ...update);
+    });
   },
 });
 

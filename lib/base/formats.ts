@@ -18,7 +18,7 @@ const formats = {
   invitation: 1,
   hostMessage: 1,
   ringChange: 1,
-  agentJob: 1,
+  agentJob: 2,
   turn: 1,
   turnWait: 1,
   handover: 1,

@@ -38,19 +38,19 @@ export class PipedProcess {
     }
   }
 
-  /** Writes the whole input, and closes it. A child need not read it. */
-  send(bytes: Uint8Array): void {
+  /** Writes input, and closes it after the last part. A child need not read it. */
+  send(bytes: Uint8Array, { isLast = true } = {}): void {
     if (this.input === undefined) return;
     let left = bytes;
     try {
       while (left.length > 0) left = left.subarray(writeSync(this.input, left));
     } catch (error) {
       if (diskErrorCode(error) === "EAGAIN") {
-        setTimeout(() => this.send(left), FULL_PIPE_MS);
+        setTimeout(() => this.send(left, { isLast }), FULL_PIPE_MS);
         return;
       }
     }
-    this.closeInput();
+    if (isLast) this.closeInput();
   }
 
   /** Passes on what the child writes. Resolves when no process has the stream open any more, or after `close`. */

@@ -19,8 +19,6 @@ export interface RunOptions extends ProcessOptions {
   readonly graceMs?: number;
   /** Bytes kept of stdout and of stderr; the rest is read and discarded. Of an agent the last ones are kept, which have its error. */
   readonly outputBytes?: number;
-  /** A process that waits for its input, and already runs what `argv` says. */
-  readonly ready?: PipedProcess | undefined;
   /** After a timeout or `kill`, only kill the process itself, not its whole group. */
   readonly killOnlyProcess?: boolean;
 }
@@ -57,7 +55,7 @@ const MOST_LOOKS = 100;
 /** Most agents end sooner, and their output fits into the pipes. A stream costs more than their start. */
 const UNREAD_MS = 200;
 
-class Capture {
+export class Capture {
   private readonly chunks: Uint8Array[] = [];
   private readonly limit: number;
   private readonly keepsEnd: boolean;
@@ -129,7 +127,7 @@ class Run implements RunningProgram {
       this.resolve = resolve;
     });
     try {
-      this.piped = options.ready ?? new PipedProcess(options);
+      this.piped = new PipedProcess(options);
     } catch (error) {
       this.pid = 0;
       this.finish(undefined, undefined, diskErrorCode(error));

@@ -173,3 +173,28 @@ alert closed /var/lib/pacemaker/webhook.sh to "http://${RECEIVER}:8081/secret"`)
     if (root !== undefined) rmSync(root, { recursive: true });
   });
 });
+
+test.skipIf(whyNotAsRoot() !== undefined)("carrier checks share a listing until a change", () => {
+  const script = `
+    import { programsFor } from "./agents/call.ts";
+    import { SharedListings } from "./agents/ocf/network/shared-listings.ts";
+    const { runSync } = programsFor({});
+    const shared = new SharedListings().around(runSync);
+    const list = () => shared(["ip", "-json", "address", "show"]);
+    runSync(["ip", "link", "set", "lo", "up"]);
+    for (const words of process.argv.slice(1)) {
+      list();
+      const before = list();
+      runSync(["ip", ...words.split(" ")]);
+      console.log(list() === before ? "shared" : "new");
+    }`;
+  const commands = [
+    "link show",
+    "address add 10.0.0.1/24 dev lo",
+    "route add 10.1.0.0/24 dev lo",
+    "link set lo down",
+  ];
+  const argv = ["unshare", "--net", process.execPath, "-e", script, ...commands];
+  const { stdout } = Bun.spawnSync(argv, { cwd: `${import.meta.dir}/../..`, stderr: "inherit" });
+  expect(stdout.toString()).toBe("shared\nnew\nnew\nnew\n");
+});

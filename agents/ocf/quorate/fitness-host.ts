@@ -16,7 +16,7 @@ import { promised } from "./steps.ts";
 export const ADDRESS_PARAMETERS = '//primitive[contains(@type,"addr")]/instance_attributes/nvpair';
 
 export interface FitnessHost extends ServiceHost {
-  /** Each action is a process of its own, and the time of day can jump. */
+  /** Actions run in different processes, and the time of day can jump. */
   uptimeMs(): number;
   sleep(ms: number): Steps<void>;
   /** Runs the check that the parameters describe. */

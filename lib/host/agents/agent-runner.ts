@@ -5,7 +5,6 @@
  */
 
 import { existsSync, readFileSync } from "node:fs";
-import type { AgentJob } from "../../../agents/agent.ts";
 import { messageOf } from "../../base/error.ts";
 import { maskValues, secretsIn } from "../../base/secrets.ts";
 import type {
@@ -17,6 +16,7 @@ import type {
 import { linesToLog } from "../../pacemaker/manager/operations/agent-log.ts";
 import { FENCE_PLUGIN_PROGRAM } from "../../pacemaker/ocf/fence-agent.ts";
 import { monotonicMs } from "../../runtime/clock.ts";
+import { selfCommand } from "../../runtime/command-line.ts";
 import { makeFolder } from "../../runtime/disk.ts";
 import { killProcesses, RESOURCE_MARK } from "../../runtime/resource-processes.ts";
 import { type RunningProgram, runProgram } from "../../runtime/spawn.ts";
@@ -97,7 +97,7 @@ export class AgentRunner {
     this.records = records;
     this.post = post;
     this.environment = { ...childEnvironment(), ...environment };
-    this.readyAgent = new ReadyAgent(this.environment, this.cwd);
+    this.readyAgent = new ReadyAgent({ argv: selfCommand(), env: this.environment, cwd: this.cwd });
   }
 
   /** @param queued called when systemd has got the job of a stop with `isHurried` */
@@ -144,20 +144,19 @@ export class AgentRunner {
     const mark = { [RESOURCE_MARK]: effect.resource };
     const place = isBuiltin(argv) ? {} : addressVariables(effect);
     const env = { ...this.environment, ...effect.environment, ...place, ...call.env, ...mark };
-    const ready = isBuiltin(argv) ? this.readyAgent.take() : undefined;
-    const readyJob: AgentJob = { words: argv.slice(-2), env };
-    const input = ready === undefined ? effect.input : JSON.stringify(readyJob);
+    const { input, timeoutMs } = effect;
     const secrets = secretValues(wanted, effect);
     const findCause = this.causes.ofAgent(effect, env, secrets);
-    const program = runProgram({
-      argv: call.argv,
-      env,
-      ready,
-      timeoutMs: effect.timeoutMs,
-      isAgent: true,
-      ...(this.cwd === undefined ? {} : { cwd: this.cwd }),
-      ...(input === undefined ? {} : { stdin: input }),
-    });
+    const program = isBuiltin(argv)
+      ? this.readyAgent.run({ words: argv.slice(-2), env }, timeoutMs)
+      : runProgram({
+          argv: call.argv,
+          env,
+          timeoutMs,
+          isAgent: true,
+          ...(this.cwd === undefined ? {} : { cwd: this.cwd }),
+          ...(input === undefined ? {} : { stdin: input }),
+        });
     this.running.set(job, program);
     const records = standard === "stonith" ? undefined : this.records;
     records?.began(resource, action, program.pid);

@@ -1,48 +1,156 @@
 /**
- * Keeps a process ready for the next action of a built-in agent. To start our program takes longer than to move an address, and a
- * failover waits for both.
+ * Keeps a process ready for the actions of built-in agents, since to start our program takes longer
+ * than to check or move an address. The rules are in lib/pacemaker/manager/BEHAVIOUR.md "Built-in
+ * agents".
  */
-import { selfCommand } from "../../runtime/command-line.ts";
-import { PipedProcess } from "../../runtime/piped-process.ts";
+import type { AgentJob } from "../../../agents/agent.ts";
+import { monotonicMs } from "../../runtime/clock.ts";
+import { type RunningProgram, type RunResult, runProgram } from "../../runtime/spawn.ts";
+import type { ProcessOptions } from "../../runtime/start-process.ts";
+import { AgentProcess } from "./agent-process.ts";
 
 /** How long after an action the next process starts, so that it takes no processor time from a failover. */
 const PAUSE_MS = 1000;
+/** A monitor waits for a busy process about as long as the start of another would take. */
+const WAIT_MS = 50;
+/** Further processes stay while slow checks keep needing them. Those of a service run every 2 s. */
+const SPARE_MS = 2500;
+const MOST_IDLE = 3;
+
+const KILLED_UNSTARTED: RunResult = {
+  exit: undefined,
+  signal: undefined,
+  timedOut: false,
+  killed: true,
+  error: undefined,
+  stdout: "",
+  stderr: "",
+  ms: 0,
+};
+
+interface MonitorState {
+  program?: RunningProgram;
+  isKilled: boolean;
+}
 
 export class ReadyAgent {
-  private readonly environment: Readonly<Record<string, string>>;
-  private readonly cwd: string | undefined;
-  private process: PipedProcess | undefined;
+  /** The last one has waited least and is used first, so that the others can end. */
+  private readonly idle: { readonly process: AgentProcess; readonly since: number }[] = [];
+  /** The processes that run a monitor, with the time at which it began. */
+  private readonly busy = new Map<AgentProcess, number>();
+  private readonly waiting = new Set<() => void>();
   private timer: NodeJS.Timeout | undefined;
 
-  constructor(environment: Readonly<Record<string, string>>, cwd: string | undefined) {
-    this.environment = environment;
-    this.cwd = cwd;
+  /** @param options with the command that runs our program, and the variables of all agents */
+  constructor(private readonly options: ProcessOptions) {}
+
+  run(job: AgentJob, timeoutMs: number): RunningProgram {
+    if (job.words.at(-1) !== "monitor") return this.runOnce(job, timeoutMs);
+    const state: MonitorState = { isKilled: false };
+    return {
+      done: this.monitor(job, timeoutMs, state),
+      get pid() {
+        return state.program?.pid ?? 0;
+      },
+      kill: () => {
+        state.isKilled = true;
+        state.program?.kill();
+      },
+    };
   }
 
-  /** Returns the process if there is one. It waits for an `AgentJob` as JSON on its standard input. */
-  take(): PipedProcess | undefined {
-    const { process } = this;
-    this.process = undefined;
+  /** An action that may change its resource never waits, and is the last job of its process. */
+  private runOnce(job: AgentJob, timeoutMs: number): RunningProgram {
+    const process = this.idle.at(-1)?.process.isReady ? this.takeIdle() : undefined;
     clearTimeout(this.timer);
-    this.timer = setTimeout(() => this.start(), PAUSE_MS).unref();
-    if (process?.child.exitCode === null && process.child.signalCode === null) return process;
-    process?.close();
+    this.timer = undefined;
+    this.adjustLater();
+    if (process === undefined) return this.runAlone(job, timeoutMs);
+    const program = process.run(job, timeoutMs);
+    void program.done.then(() => process.kill());
+    return program;
+  }
+
+  private runAlone({ words, env }: AgentJob, timeoutMs: number): RunningProgram {
+    const { argv, cwd } = this.options;
+    return runProgram({ argv: [...argv, "agent", ...words], env, cwd, timeoutMs, isAgent: true });
+  }
+
+  private async monitor(job: AgentJob, timeoutMs: number, state: MonitorState): Promise<RunResult> {
+    const process = await this.forMonitor();
+    let result = KILLED_UNSTARTED;
+    if (process !== undefined) {
+      if (!state.isKilled && !process.isGone) {
+        state.program = process.run(job, timeoutMs);
+        result = await state.program.done;
+      }
+      const hasAnswered = !process.isGone;
+      this.release(process);
+      if (hasAnswered) return result;
+    }
+    if (state.isKilled || result.timedOut) return result;
+    // An earlier job may have caused the crash, so only one in a process of its own counts.
+    state.program = this.runAlone(job, Math.max(1, timeoutMs - result.ms));
+    return await state.program.done;
+  }
+
+  private forMonitor(): Promise<AgentProcess | undefined> {
+    const isFreeSoon = this.busy.values().some((since) => monotonicMs() - since < WAIT_MS);
+    if (this.idle.length > 0 || !isFreeSoon) return Promise.resolve(this.occupy());
+    return new Promise((resolve) => {
+      const proceed = (): void => {
+        clearTimeout(timer);
+        this.waiting.delete(proceed);
+        resolve(this.occupy());
+      };
+      const timer = setTimeout(proceed, WAIT_MS);
+      this.waiting.add(proceed);
+    });
+  }
+
+  private occupy(): AgentProcess | undefined {
+    const process = this.takeIdle() ?? this.start();
+    if (process !== undefined) this.busy.set(process, monotonicMs());
+    return process;
+  }
+
+  private release(process: AgentProcess): void {
+    this.busy.delete(process);
+    if (process.isGone || process.isOld || this.idle.length >= MOST_IDLE) process.kill();
+    else this.idle.push({ process, since: monotonicMs() });
+    const [next] = this.waiting;
+    if (next !== undefined) next();
+    else if (this.idle.length !== 1) this.adjustLater();
+  }
+
+  private takeIdle(): AgentProcess | undefined {
+    const process = this.idle.pop()?.process;
+    if (process === undefined || process.isUsable) return process;
+    process.kill();
     return undefined;
   }
 
-  private start(): void {
-    const argv = [...selfCommand(), "agent", "--ready"];
+  private adjustLater(): void {
+    this.timer ??= setTimeout(() => this.adjust(), PAUSE_MS).unref();
+  }
+
+  /** Ends the processes that are not needed, or starts one if there is none. */
+  private adjust(): void {
+    this.timer = undefined;
+    const now = monotonicMs();
+    while (this.idle.length > 1 && now - this.idle[0]!.since >= SPARE_MS)
+      this.idle.shift()?.process.kill();
+    if (this.idle.length > 1) this.adjustLater();
+    const process = this.idle.length + this.busy.size === 0 ? this.start() : undefined;
+    if (process !== undefined) this.idle.push({ process, since: now });
+  }
+
+  private start(): AgentProcess | undefined {
     try {
-      this.process = new PipedProcess({
-        argv,
-        env: this.environment,
-        cwd: this.cwd,
-        stdin: "",
-        isAgent: true,
-      });
+      return new AgentProcess(this.options);
     } catch {
-      // If it cannot be started or is killed, the next action starts its own process.
-      this.process = undefined;
+      // The action then starts its own process, and reports why that fails.
+      return undefined;
     }
   }
 }

@@ -17,6 +17,16 @@ const WITHOUT_HELPER_THREADS = {
 };
 
 /**
+ * The variables for a process that runs one monitor after another. Each check has to look up its
+ * server's name and to see its certificate anew.
+ */
+export const SERVING_SETTINGS = {
+  ...WITHOUT_HELPER_THREADS,
+  BUN_FEATURE_FLAG_DISABLE_DNS_CACHE: "1",
+  BUN_FEATURE_FLAG_DISABLE_FETCH_TLS_SESSION_CACHE: "1",
+};
+
+/**
  * Lets this process outlast a host that refuses new threads. Call it before anything is opened, as it restarts the program. It does
  * nothing when run from source, for example in a test.
  */

@@ -27,6 +27,8 @@ const EPOLL_CTL_ADD = 1;
 const EPOLLIN = 1;
 /** RTMGRP_LINK, RTMGRP_IPV4_IFADDR and RTMGRP_IPV6_IFADDR. */
 const NETWORK_GROUPS = 0x1 | 0x10 | 0x100;
+/** RTMGRP_IPV4_ROUTE and RTMGRP_IPV6_ROUTE. */
+const ROUTE_GROUPS = 0x40 | 0x400;
 const MOST_DISCARDED = 1000;
 
 /** Returns `fd` if `result` is good; otherwise closes it and throws SystemError. */
@@ -62,17 +64,21 @@ export function openReadiness(fd: number): number {
 }
 
 /** Gets a message for each change of an interface or an address. @throws SystemError */
-export function openNetworkEvents(): number {
+export function openNetworkEvents({ withRoutes = false } = {}): number {
   const fd = openRouteSocket();
   // struct sockaddr_nl: family, port, groups.
-  const address = Uint32Array.of(AF_NETLINK, 0, NETWORK_GROUPS);
+  const address = Uint32Array.of(AF_NETLINK, 0, NETWORK_GROUPS | (withRoutes ? ROUTE_GROUPS : 0));
   return keptIf("bind", libc().bind(fd, address, address.byteLength), fd);
 }
 
-/** Discards the messages that wait in a socket, and the report that some did not fit. */
-export function discardMessages(fd: number): void {
+/**
+ * Discards the messages that wait in a socket, and the report that some did not fit. Returns whether
+ * there were any.
+ */
+export function discardMessages(fd: number): boolean {
   const byte = new Uint8Array(1);
   for (let count = 0; count < MOST_DISCARDED; count++) {
-    if (Number(libc().recv(fd, byte, 1, 0)) < 0 && errno() === Errno.EAGAIN) return;
+    if (Number(libc().recv(fd, byte, 1, 0)) < 0 && errno() === Errno.EAGAIN) return count > 0;
   }
+  return true;
 }

@@ -1,0 +1,29 @@
+/** Sets a node attribute for a built-in agent, without the start of a program. */
+import type { Session } from "../../cli/tool.ts";
+import { connectAttributes } from "../../client/attributes.ts";
+import { selectedNode } from "./selected-node.ts";
+
+/**
+ * Rejects if the cluster has not taken the value.
+ * @param env the agent's environment, which names its node
+ */
+export async function setAgentAttribute(
+  session: Session,
+  env: Session["env"],
+  name: string,
+  value: string,
+  dampening?: string,
+): Promise<void> {
+  const host = selectedNode(undefined, { env });
+  const attributes = await connectAttributes(session);
+  try {
+    await attributes.update({
+      name,
+      value,
+      ...(host !== undefined && { host }),
+      ...(dampening !== undefined && { dampening, task: "update-both" }),
+    });
+  } finally {
+    attributes.close();
+  }
+}

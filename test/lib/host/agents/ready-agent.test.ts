@@ -1,0 +1,86 @@
+/** The process that runs one monitor of a built-in agent after another. */
+import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ReadyAgent } from "../../../../lib/host/agents/ready-agent.ts";
+import type { RunningProgram } from "../../../../lib/runtime/spawn.ts";
+
+setDefaultTimeout(60_000);
+const folder = mkdtempSync(join(tmpdir(), "ready-"));
+const [program, state] = [join(folder, "quorate"), join(folder, "state")];
+const MAIN = join(import.meta.dir, "../../../../cmd/main.ts");
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function install(firstLine = ""): void {
+  const text = `#!/bin/sh\n${firstLine}\nexec '${process.execPath}' '${MAIN}' "$@"\n`;
+  writeFileSync(`${program}.new`, text, { mode: 0o755 });
+  renameSync(`${program}.new`, program);
+}
+
+install();
+writeFileSync(state, "");
+const agents = new ReadyAgent({ argv: [program], env: {} });
+
+function check(
+  script: string,
+  { action = "monitor", timeoutMs = 30_000, more = {} } = {},
+): RunningProgram {
+  const env = {
+    OCF_RESKEY_state: state,
+    OCF_RESKEY_script: script,
+    OCF_RESKEY_check_timeout: "30s",
+    OCF_RESKEY_CRM_meta_interval: "2000",
+    ...more,
+  };
+  return agents.run({ words: ["ocf:quorate:HealthCheck", action], env }, timeoutMs);
+}
+
+async function pidOfGood(running: RunningProgram = check("true")): Promise<number> {
+  expect(await running.done).toMatchObject({ exit: 0, stdout: "", stderr: "" });
+  return running.pid;
+}
+
+test("monitors share a process, but neither variables nor output", async () => {
+  const first = check('echo "$WORD"; false', {
+    more: { WORD: "sésame", LONG: "é".repeat(50_000) },
+  });
+  expect(await first.done).toMatchObject({ exit: 1, stderr: expect.stringContaining("sésame") });
+  expect(await pidOfGood(check('[ -z "$WORD" ]'))).toBe(first.pid);
+});
+
+test("a monitor that is cancelled before its turn does not run", async () => {
+  const pid = await pidOfGood();
+  const cancelled = check("true");
+  cancelled.kill();
+  expect(await cancelled.done).toMatchObject({ exit: undefined, killed: true });
+  expect(await pidOfGood()).toBe(pid);
+});
+
+test("a start is the last job of the process", async () => {
+  const pid = await pidOfGood();
+  expect(await pidOfGood(check("true", { action: "start" }))).toBe(pid);
+  expect(await pidOfGood()).not.toBe(pid);
+});
+
+test("a monitor that hangs holds up no other action, and ends at its timeout", async () => {
+  const hanging = check("kill -STOP $PPID");
+  await Promise.all([pidOfGood(), pidOfGood(check("true", { action: "start" }))]);
+  hanging.kill();
+  expect(await hanging.done).toMatchObject({ exit: undefined, killed: true, timedOut: false });
+  process.kill(await pidOfGood(), "SIGSTOP");
+  expect(await check("true", { timeoutMs: 20 }).done).toMatchObject({ timedOut: true });
+});
+
+test("a crash fails only the monitor that causes it", async () => {
+  expect(await check("kill -9 $PPID").done).toMatchObject({ exit: undefined, signal: "SIGKILL" });
+  process.kill(await pidOfGood(), "SIGKILL");
+  await pidOfGood();
+});
+
+test("a program that was replaced is used at once, even one that refuses the jobs", async () => {
+  const pid = await pidOfGood();
+  install('[ "$2" = --ready=2 ] && exit 1');
+  expect(await pidOfGood()).not.toBe(pid);
+  await pidOfGood(check("true", { action: "start" }));
+});

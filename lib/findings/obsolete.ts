@@ -6,19 +6,28 @@ import { upgradeRoot } from "../pacemaker/cib/upgrade.ts";
 import { type ClusterFacts, primitivesOf } from "./facts.ts";
 import { type CheckFinding, editing } from "./finding.ts";
 
+function unsupported(id: string, feature: string, advice: string): CheckFinding {
+  return {
+    topic: "resources",
+    level: "error",
+    id: "class-not-supported",
+    subjects: [id],
+    what: `${id} ${feature}, which Quorate cannot run`,
+    why: `It counts as not installed on every node, and what depends on it stays stopped; ${advice}.`,
+    remedies: [editing(id)],
+  };
+}
+
 export function classFindings({ status }: ClusterFacts): readonly CheckFinding[] {
-  return status.cib.resources
-    .flatMap(primitivesOf)
-    .filter(({ standard }) => isObsoleteClass(standard))
-    .map(({ id, standard }) => ({
-      topic: "resources",
-      level: "error",
-      id: "class-not-supported",
-      subjects: [id],
-      what: `${id} has the class ${standard}, which Quorate cannot run`,
-      why: `It counts as not installed on every node, and what depends on it stays stopped; ${OTHER_CLASS_ADVICE}.`,
-      remedies: [editing(id)],
-    }));
+  return [
+    ...status.cib.resources
+      .flatMap(primitivesOf)
+      .filter(({ standard }) => isObsoleteClass(standard))
+      .map(({ id, standard }) => unsupported(id, `has the class ${standard}`, OTHER_CLASS_ADVICE)),
+    ...status.resources
+      .filter(({ bundle }) => bundle?.technology === "rkt")
+      .map(({ id }) => unsupported(id, "uses rkt", "use podman or docker")),
+  ];
 }
 
 /** Returns what is missing from the upgraded copy that the scheduler gets. */

@@ -1,6 +1,6 @@
 /**
  * Upgrades from schema 3.10 to 4.0: `master` becomes `clone`, options and attributes of containers get their new names,
- * bundles with rkt are removed with everything that refers to them, and each location constraint has one rule.
+ * and each location constraint has one rule.
  */
 
 import { table } from "../../base/table.ts";
@@ -32,11 +32,11 @@ const droppedOperationMeta: ReadonlySet<string> = new Set(["can_fail", "role_aft
 function isOutdated(node: XmlElement): boolean {
   switch (node.name) {
     case "master":
-    case "rkt":
     case "lifetime":
       return true;
     case "docker":
     case "podman":
+    case "rkt":
       return attr(node, "masters") !== undefined;
     case "node":
       return attr(node, "type") === "ping";
@@ -64,19 +64,13 @@ function isOutdated(node: XmlElement): boolean {
   }
 }
 
-/** Resources of dropped classes stay, so that they hold back what depends on them. */
+/** Resources of dropped classes and bundles with rkt stay, and hold back what depends on them. */
 export const stepFrom3: UpgradeStep = (root, note) =>
-  someElement(root, isOutdated)
-    ? rewrite(
-        root,
-        note,
-        droppedResources(root, () => false),
-      )
-    : root;
+  someElement(root, isOutdated) ? rewrite(root, note, new Set()) : root;
 
 /** A CIB that is stored must follow its schema, so it loses those resources too. */
 export const storedStepFrom3: UpgradeStep = (root, note) => {
-  const dropped = droppedResources(root, isDroppedClass);
+  const dropped = droppedResources(root);
   return dropped.size > 0 ? rewrite(root, note, dropped) : stepFrom3(root, note);
 };
 
@@ -106,10 +100,7 @@ function rewrite(root: XmlElement, note: NoteDropped, dropped: ReadonlySet<strin
 }
 
 /** Returns the ids of resources and templates that are no longer supported or would be left empty. */
-function droppedResources(
-  root: XmlElement,
-  dropsClass: (name: string) => boolean,
-): ReadonlySet<string> {
+function droppedResources(root: XmlElement): ReadonlySet<string> {
   const dropped = new Set<string>();
   const visit = (node: XmlElement): void => {
     node.children.forEach(visit);
@@ -117,7 +108,7 @@ function droppedResources(
     const template = attr(node, "template");
     const isDropped =
       ((node.name === "primitive" || node.name === "template") &&
-        (dropsClass(attr(node, "class") ?? "") ||
+        (isDroppedClass(attr(node, "class") ?? "") ||
           (template !== undefined && dropped.has(template)))) ||
       (node.name === "bundle" && child(node, "rkt") !== undefined) ||
       (/^(group|clone|master)$/.test(node.name) && isEmptied(node, dropped));
@@ -155,6 +146,7 @@ function rewriteElement(
       return dropped.has(attr(node, "id") ?? "") ? undefined : promotableClone(node);
     case "docker":
     case "podman":
+    case "rkt":
       return renameAttr(node, "masters", "promoted-max");
     case "node":
       return attr(node, "type") === "ping" ? withAttr(node, "type", "member") : node;

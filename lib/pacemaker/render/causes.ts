@@ -95,7 +95,7 @@ export function causeText(cause: Reason["cause"], { scoreOf }: Wording): string 
     case "too-active":
       return "multiple-active=stop_only, as it is active on several nodes";
     case "obsolete-class":
-      return "the class of its agent, which Quorate cannot run (not installed)";
+      return "the class of its agent or container, which Quorate cannot run (not installed)";
     case "removed":
       return "its configuration, which has been deleted";
     case "unmanaged":

@@ -41,7 +41,7 @@ interface Port {
 }
 
 interface BundleSettings {
-  readonly technology: "docker" | "podman";
+  readonly technology: "docker" | "podman" | "rkt";
   readonly id: string;
   readonly image: string;
   readonly network: string | undefined;
@@ -101,23 +101,23 @@ function readPorts(network: XmlElement | undefined, impliedPrimitive: string | u
 
 interface Containers {
   readonly xml: XmlElement;
-  readonly technology: "docker" | "podman";
+  readonly technology: "docker" | "podman" | "rkt";
   readonly promotedMax: number;
   readonly replicas: number;
   /** More than `replicas` if that is above the limit. */
   readonly wanted: number;
 }
 
-/** Reads what a bundle says of its containers; undefined if their technology is not supported. */
+/** Reads what a bundle says of its containers; undefined if it has none. */
 function readContainers(bundle: XmlElement): Containers | undefined {
-  const xml = child(bundle, "docker") ?? child(bundle, "podman");
+  const xml = child(bundle, "docker") ?? child(bundle, "podman") ?? child(bundle, "rkt");
   if (xml === undefined) return undefined;
   const promotedMax = Math.max(0, toInteger(attr(xml, "promoted-max") ?? attr(xml, "masters")));
   const replicas = attr(xml, "replicas");
   const wanted = Math.max(1, replicas === undefined ? promotedMax : toInteger(replicas));
   return {
     xml,
-    technology: xml.name === "docker" ? "docker" : "podman",
+    technology: xml.name === "docker" || xml.name === "rkt" ? xml.name : "podman",
     promotedMax,
     replicas: Math.min(wanted, limits.bundleReplicas),
     wanted,
@@ -306,7 +306,7 @@ export function bundleOf({ root }: CibDoc, resource: string): string | undefined
   return bundles.find((bundle) => {
     const start = `${bundle}-`;
     const rest = resource.slice(start.length);
-    return resource.startsWith(start) && /^((docker-|podman-)?\d+$|ip-)/.test(rest);
+    return resource.startsWith(start) && /^((docker-|podman-|rkt-)?\d+$|ip-)/.test(rest);
   });
 }
 

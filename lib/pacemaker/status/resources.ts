@@ -266,7 +266,8 @@ export function banAfterFailure(
 /** Bans a resource that no node can run. A file has no probes that would find that out. */
 export function banIfObsolete(reader: StatusReader, resource: MutableResource): void {
   for (const one of resource.children) banIfObsolete(reader, one);
-  if (!isObsoleteClass(resource.standard)) return;
+  const isRkt = resource.replicaContainer && resource.parent?.bundle?.technology === "rkt";
+  if (!isRkt && !isObsoleteClass(resource.standard)) return;
   for (const node of reader.nodesByIndex) addNodeScore(resource, node, -INFINITY);
   reader.scores.push({ resource, node: undefined, reason: "obsolete-class" });
 }

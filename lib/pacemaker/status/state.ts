@@ -127,7 +127,7 @@ export interface BundleReplica<R = ResourceState> {
 
 export interface BundleTraits<R = ResourceState> {
   readonly image: string;
-  readonly technology: "docker" | "podman";
+  readonly technology: "docker" | "podman" | "rkt";
   readonly replicasPerHost: number;
   readonly replicas: readonly BundleReplica<R>[];
 }

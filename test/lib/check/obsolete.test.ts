@@ -43,11 +43,22 @@ test.each(["upstart", "nagios"])(
   },
 );
 
+test.each([
+  '<rsc_order id="o" first="box" then="db"/>',
+  '<rsc_colocation id="c" rsc="db" with-rsc="box" score="INFINITY"/>',
+])("a bundle with rkt holds back what depends on it: %s", async (constraint) => {
+  const run = toolsFor(`<bundle id="box"><rkt image="x"/></bundle>${dummy("db")}`, constraint);
+  const plan = await run("crm_simulate -x file -S");
+  expect(plan.match(/\S+(?= +start on)/g)).toEqual(["other"]);
+  expect(await run("check -x file")).toContain("error: box uses rkt");
+  expect(await run("explain -x file box")).toContain("which Quorate cannot run");
+  expect(await run("cibadmin --upgrade --force")).toContain("resource box: dropping it");
+});
+
 const MOON = `<rule id="r" score="1"><date_expression id="e" operation="date_spec">
   <date_spec id="full" moon="4"/></date_expression></rule>`;
 
 test.each([
-  ["box", '<bundle id="box"><rkt image="x"/></bundle>', ""],
   ["full", "", `<rsc_location id="l" rsc="other">${MOON}</rsc_location>`],
   [
     "o",

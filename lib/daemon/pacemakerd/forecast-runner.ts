@@ -41,6 +41,9 @@ export class ForecastRunner {
       }
       this.post({ kind: "forecast-done", services: this.last.report.services });
     } catch (error) {
+      // A connection that has failed would fail at every later attempt too.
+      this.votes?.close();
+      this.votes = undefined;
       this.warn(`Alerts cannot tell whether services could be taken over: ${messageOf(error)}`);
     } finally {
       this.isBusy = false;

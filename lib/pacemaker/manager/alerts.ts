@@ -12,13 +12,13 @@ import { parseTimeoutMs } from "../../base/time/interval.ts";
 import { formatTime } from "../../base/time/pattern.ts";
 import { isTrue } from "../../base/truth.ts";
 import { attr, child, childrenOf, idOf, type XmlElement } from "../../base/xml/node.ts";
-import { type CibDoc, sectionOf, versionText } from "../cib/document.ts";
+import { type CibDoc, sectionOf } from "../cib/document.ts";
 import { mentions, SELECT_SERVICES } from "../cib/meta.ts";
 import { resultName } from "../ocf/result-names.ts";
 import { unpackBlocks } from "../rules/nvset.ts";
 import type { RuleContext } from "../rules/rule.ts";
 import { OpStatus } from "../status/history.ts";
-import { reportedHolds } from "../status/holds.ts";
+import { RelevantChanges } from "../status/relevant-changes.ts";
 import { statusAt } from "../status/status.ts";
 import type { ForecastEvent } from "./api.ts";
 import type { Context } from "./context.ts";
@@ -121,6 +121,7 @@ export class Alerts {
   private news: ServiceNews | undefined;
   private isLookDue = false;
   private takeovers: TakeoverNews | undefined;
+  private readonly changes = new RelevantChanges();
 
   constructor(
     private readonly context: Context,
@@ -159,8 +160,7 @@ export class Alerts {
     context.after("takeover-alerts", TAKEOVERS_MS, () => this.lookAtTakeovers());
     if (!membership.isController) this.takeovers = new TakeoverNews();
     else if (membership.isSynchronised && this.isAtRest()) {
-      const { version, root } = context.doc;
-      const state = [versionText(version), this.present, ...reportedHolds(root).values()].join(" ");
+      const state = [this.changes.see(context.doc.root), this.present].join(" ");
       const voters = context.reported?.votes?.map(([nodeId]) => nodeId) ?? [];
       context.effect({ kind: "forecast", state, voters });
     }

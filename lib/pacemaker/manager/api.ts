@@ -276,7 +276,7 @@ export interface EndProcessesEffect {
 /** Find out which services could be taken over. `forecast-done` follows, unless that fails. */
 export interface ForecastEffect {
   readonly kind: "forecast";
-  /** It changes whenever the CIB or the members do. */
+  /** It changes with the members, and with all in the CIB that a forecast reads. */
   readonly state: string;
   /** The members whose votes corosync counts. */
   readonly voters: readonly number[];

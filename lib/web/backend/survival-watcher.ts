@@ -7,8 +7,7 @@ import {
   liveLossFacts,
 } from "../../control/command/live-survival.ts";
 import { forecastExpiry } from "../../control/forecast/survival.ts";
-import { versionText } from "../../pacemaker/cib/document.ts";
-import { reportedHolds } from "../../pacemaker/status/holds.ts";
+import { RelevantChanges } from "../../pacemaker/status/relevant-changes.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 
 /** How old an answer can be, however often the CIB changes and however many people ask. */
@@ -16,6 +15,7 @@ const MAX_AGE_MS = 5000;
 
 export class SurvivalWatcher {
   private answers: readonly JudgedSurvival[] = [];
+  private readonly changes = new RelevantChanges();
   private nodes = "";
   private inputs = "";
   private askedAt = Number.NEGATIVE_INFINITY;
@@ -30,9 +30,8 @@ export class SurvivalWatcher {
     const isRecent = nodes === this.nodes && Math.abs(session.now() - this.askedAt) < MAX_AGE_MS;
     if (isRecent && !isUrgent) return this.answers;
     const facts = await liveLossFacts(session, status);
-    const { root, version } = status.cib.doc;
     const votes = [...(facts?.votes.nodes ?? [])];
-    const inputs = JSON.stringify([versionText(version), [...reportedHolds(root)], facts, votes]);
+    const inputs = JSON.stringify([this.changes.see(status.cib.doc.root), facts, votes]);
     if (inputs !== this.inputs || status.now >= (this.expiry ?? Number.POSITIVE_INFINITY)) {
       this.answers = judgedSurvival(status, facts);
       this.expiry = forecastExpiry(status);

@@ -42,6 +42,17 @@ export const CORRECTIONS: readonly Correction[] = [
       "It reads its example with the inner function of load update, which now moves that option to rsc_defaults. check still reports it.",
   },
   {
+    file: "lib/check/tried-explanations.test.ts",
+    tests: ["a probe on a node beyond clone-max makes no further instance"],
+    reason:
+      "It counts paragraphs of quorate explain, whose text now folds equal instances. The JSON has them all.",
+  },
+  {
+    file: "lib/pacemaker/explain/remedies.test.ts",
+    tests: ["the remedies for a node let the resource run there: > health"],
+    reason: "That advice did harm: it let the service run on a node with a failing disk.",
+  },
+  {
     file: "lib/web/why.test.ts",
     tests: [
       '{"kind":"discovery","constraint":"l"} in words',

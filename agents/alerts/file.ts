@@ -3,7 +3,7 @@ import { isTrue } from "../../lib/base/truth.ts";
 import { nodeFs } from "../../lib/runtime/engine/builtin.ts";
 import { type Alert, defineAlert, oneLine, sentence, variableLines } from "./alert.ts";
 
-const KNOWN = ["node", "fencing", "resource", "attribute", "service"];
+const KNOWN = ["node", "fencing", "resource", "attribute", "service", "takeover"];
 
 /** Agents run in parallel, so with `debug_exec_order` a line also tells the number of its event, and when it was written. */
 function heading({ timestamp = "", node_sequence = "" }: Alert, showsOrder: boolean): string {

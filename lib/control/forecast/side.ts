@@ -20,6 +20,7 @@ import type { DurationOf } from "../../pacemaker/simulate/timetable.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { nodeNamed, PromotionScores, scoreName } from "./promotion-scores.ts";
+import { withRoleAttributes } from "./role-attributes.ts";
 import { Story } from "./story.ts";
 import { watchdogGuard } from "./timing.ts";
 
@@ -119,7 +120,8 @@ export function outcomeOf(question: SideQuestion): SideOutcome {
       changes.filter(({ kind, from = "" }) => kind !== "fence" || !unfenced.has(from)),
       execution,
     );
-    return { ...execution, doc: agents.withScores(execution.doc, starting) };
+    const doc = withRoleAttributes(plan.status, execution.doc);
+    return { ...execution, doc: agents.withScores(doc, starting) };
   };
   const after = atRest(status, { execute });
   return {

@@ -2,6 +2,7 @@
 
 import { listText } from "../../base/list-text.ts";
 import { scheduleStatus } from "../../pacemaker/scheduler/schedule.ts";
+import { comingRuleChanges } from "../../pacemaker/simulate/timed-changes.ts";
 import { holdsOf, holdText, isStale, kindOf } from "../../pacemaker/status/holds.ts";
 import { Role } from "../../pacemaker/status/roles.ts";
 import {
@@ -75,6 +76,16 @@ function whyUnsettled(status: ClusterStatus, parts: Parts): string | undefined {
   return hold && holdText({ reason: hold.reason, nodes: hold.nodes }, String);
 }
 
+/** The forecast gives a new replica a promotion score. Its agent may not, if it has no data. */
+function lacksReplica(parts: Parts, heir: NodeState): boolean {
+  const isThere = ({ active }: ResourceState): boolean =>
+    active.some((node) => hostOf(node).name === heir.name);
+  return parts.some(
+    ({ role, name }) =>
+      role === Role.promoted && !parts.some((part) => part.name === name && isThere(part)),
+  );
+}
+
 function forecastAnswer(loss: NodeLoss, service: string, parts: Parts): Answer {
   const after = allServices(loss.after).get(service) ?? [];
   const survivors = after.filter(({ active }) =>
@@ -84,6 +95,10 @@ function forecastAnswer(loss: NodeLoss, service: string, parts: Parts): Answer {
   const [heir] = hostsOf(survivors.filter((part) => !isWatcher(part)));
   if (missing.size > 0 || heir === undefined) {
     return { answer: "no", obstacles: lossObstacles(loss, service, parts) };
+  }
+  if (lacksReplica(parts, heir)) {
+    const text = `${heir.name} has no replica yet, and its agent may refuse to promote a new one`;
+    return unknown("not-computed", text);
   }
   const unfit = whyUnfit(after, heir);
   if (unfit === undefined) return { answer: "yes", to: heir.name, obstacles: [] };
@@ -134,7 +149,10 @@ export function survivalOf(
 export function forecastExpiry(status: ClusterStatus): number | undefined {
   const isLarge = status.resources.flatMap(leavesOf).length > MOST_RESOURCES;
   const recheck = isLarge ? undefined : scheduleStatus(status).recheckBy;
-  const times = [recheck, ...turnHolds(status).map(({ until }) => until)].flatMap((at) => at || []);
+  // The scheduler names no time for a date_spec.
+  const rule = comingRuleChanges(status)[0]?.at;
+  const turns = turnHolds(status).map(({ until }) => until);
+  const times = [recheck, rule, ...turns].flatMap((at) => (at && at >= status.now ? at : []));
   return times.length > 0 ? Math.min(...times) + 1 : undefined;
 }
 

@@ -1,6 +1,7 @@
 /** Names all that would keep a service down after the loss of its node, and the ways out. */
 
 import { listText } from "../../base/list-text.ts";
+import { moveKindOf } from "../../pacemaker/cib/move-constraints.ts";
 import { constraintScore, resourcesNamed } from "../../pacemaker/explain/explain.ts";
 import type { NodeExplanation, Obstacle, Remedy } from "../../pacemaker/explain/explanation.ts";
 import { explainNodes } from "../../pacemaker/explain/nodes.ts";
@@ -41,9 +42,12 @@ function presentRemedies({ node }: NodeLoss, remedies: readonly Remedy[]): reado
     const isMove = words[2] === "move" || (words[2] === "location" && /inf:$/.test(words[5] ?? ""));
     const isForLost = [...note.matchAll(/\bon ([^\s,;]+)/g)].some(([, name]) => name === node);
     if (danger !== undefined || isMove || isForLost) return [];
+    const [, , verb, id = ""] = words;
+    if (verb !== "delete" || moveKindOf(id) !== undefined) return remedy;
     // A rule usually reports a fault, which its deletion would only hide.
-    const isRule = words[2] === "delete" && note.startsWith("only if its rule");
-    return isRule ? advice(`repair what the rule of ${words[3]} tests`) : remedy;
+    if (note.startsWith("only if its rule")) return advice(`repair what the rule of ${id} tests`);
+    // Any other constraint can keep a service from a node that lacks its data.
+    return advice(`see whether ${id} is still needed`);
   });
 }
 

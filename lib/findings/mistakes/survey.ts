@@ -5,7 +5,7 @@ import { INFINITY } from "../../base/score.ts";
 import { resolveRef } from "../../base/xml/index.ts";
 import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
-import { moveKindOf } from "../../pacemaker/cib/move-constraints.ts";
+import { isDrbdFence, moveKindOf } from "../../pacemaker/cib/move-constraints.ts";
 import { levelsOf } from "../../pacemaker/manager/fencer/topology.ts";
 import type { AgentInfo } from "../../pacemaker/ocf/metadata.ts";
 import type { OrderCycle } from "../../pacemaker/scheduler/api.ts";
@@ -146,7 +146,9 @@ export class ConfigSurvey {
   }
 
   /** Returns whether a location gives the same scores whatever the time and the state of the cluster. */
-  isSteady({ rule }: Location): boolean {
+  isSteady({ id, rule }: Location): boolean {
+    // DRBD removes its ban when the other copy is up to date again.
+    if (isDrbdFence(id)) return false;
     const names = rule === undefined ? [] : attributesIn(this.status.cib.doc.root, rule);
     return names.every((name) => this.lasting.has(name));
   }

@@ -1,5 +1,6 @@
 /** Node attributes that keep a resource away: their values, and the resources whose agents set them. */
 import { listText } from "../../base/list-text.ts";
+import { maskParameter } from "../../base/secrets.ts";
 import { isTrue } from "../../base/truth.ts";
 import {
   type AttributeValues,
@@ -14,7 +15,11 @@ import { agentOf, type Inquiry, wholeOf } from "./inquiry.ts";
 import { command, remark } from "./remedies.ts";
 
 export function valuesText({ attributes }: NodeState, names: readonly string[]): string {
-  return names.map((name) => `${name} is ${attributes.get(name) ?? "not set"}`).join(" and ");
+  const texts = names.map((name) => {
+    const value = attributes.get(name);
+    return `${name} is ${value === undefined ? "not set" : maskParameter(name, value)}`;
+  });
+  return texts.join(" and ");
 }
 
 function usualValues(

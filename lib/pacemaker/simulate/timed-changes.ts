@@ -51,6 +51,13 @@ function ruleChanges(status: ClusterStatus, parent: XmlElement): readonly RuleCh
   });
 }
 
+/** Returns when the rules about time turn true or false, the nearest change first. */
+export function comingRuleChanges(status: ClusterStatus): readonly RuleChange[] {
+  return childrenOf(status.cib.doc.root, "configuration")
+    .flatMap((configuration) => ruleChanges(status, configuration))
+    .toSorted((a, b) => a.at - b.at);
+}
+
 interface Places {
   readonly running: readonly string[];
   readonly promoted: readonly string[];
@@ -107,9 +114,7 @@ function changesAt(status: ClusterStatus, at: number, all: readonly RuleChange[]
 
 /** Returns the coming changes, the nearest first. Without a rule about time, no plan is made. */
 export const timedChanges = memoized((status: ClusterStatus): readonly TimedChange[] => {
-  const all = childrenOf(status.cib.doc.root, "configuration")
-    .flatMap((configuration) => ruleChanges(status, configuration))
-    .toSorted((a, b) => a.at - b.at);
+  const all = comingRuleChanges(status);
   return [...Map.groupBy(all, ({ at }) => at)]
     .slice(0, isLargeCluster(status) ? MOST_TIMES_IF_LARGE : MOST_TIMES)
     .flatMap(([at, changes]) => changesAt(status, at, changes));

@@ -1,13 +1,15 @@
 /** Would a service run again if its node were lost now, and who has to hear of it? */
 
 import { expect, test } from "bun:test";
+import { withAttr } from "../../../lib/base/xml/node.ts";
 import { judgedSurvival } from "../../../lib/control/command/live-survival.ts";
 import { isAlarming, survivalFindings } from "../../../lib/control/command/survival-findings.ts";
-import { survivalText } from "../../../lib/control/forecast/survival.ts";
+import { forecastExpiry, survivalText } from "../../../lib/control/forecast/survival.ts";
 import type { VoteFacts } from "../../../lib/control/forecast/votes.ts";
 import { remedyLines } from "../../../lib/findings/text.ts";
 import { TURN_ATTRIBUTE } from "../../../lib/pacemaker/cib/attributes.ts";
 import { TakeoverNews } from "../../../lib/pacemaker/manager/takeover-news.ts";
+import { RelevantChanges } from "../../../lib/pacemaker/status/relevant-changes.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
 import { cluster } from "../pacemaker/scheduler/notation.ts";
 import { NOW } from "../pacemaker/scheduler/support.ts";
@@ -140,4 +142,66 @@ test("an alert comes once for a cause that lasts, and an unknown answer ends not
     news.see(report).map(({ task, rsc }) => `${at}: ${task} ${rsc}`),
   );
   expect(told).toEqual(["4: at-risk db ip", "9: safe db ip"]);
+});
+
+test("a rule follows the attribute of an agent that moves or is promoted", () => {
+  const flag = ["primitive flag ocf:pacemaker:attribute", "run flag a", "transient a opa-flag=1"];
+  const follows = "location l web rule -inf: opa-flag ne 1";
+  expect(ask([...PAIR, ...flag, follows]).answers).toMatchObject([{ to: "b" }, { to: "b" }]);
+  const pgsql = [
+    ...DATABASE.map((line) => line.replace("pacemaker:Stateful", "heartbeat:pgsql")),
+    "transient a p-status=PRI",
+    "transient b p-status=HS:sync master-p=5",
+    ...dummy("web"),
+    "location l web rule -inf: p-status ne PRI",
+  ];
+  expect(ask(pgsql).answers).toMatchObject([{ to: "b" }, { to: "b" }, { to: "b" }]);
+});
+
+test("a replica that has yet to start is not known to become the primary", () => {
+  const lines = DATABASE.filter((line) => line !== "run p b").map((line) =>
+    line.replace("promotable=true", "promotable=true clone-max=1"),
+  );
+  expect(ask(lines).answers[0]).toMatchObject({ service: "db", answer: "unknown" });
+});
+
+test("an answer expires when a schedule next changes", () => {
+  const night = "location l web rule -inf: #uname eq b and date spec hours=2-3";
+  const status = readStatus(cluster([...PAIR, night].join("\n")), NOW);
+  expect(forecastExpiry(status)! % 86_400).toBe(2 * 3600 + 1);
+});
+
+test.each([
+  ["transient b cpu_load", "", false],
+  ["attr b lpa_ha1_lpt", "", false],
+  ["transient b cpu_load", "location l web rule -inf: cpu_load gt 1", true],
+  ["transient b ok-web", "location l web rule -inf: ok-%1 gt 1", true],
+  ["transient b fit-cause", "primitive f ocf:quorate:Fitness params attribute=fit", true],
+  ["transient b master-p", "", true],
+  ["transient b #health-disk", "", true],
+  ["attr b standby", "", true],
+])("a new value of %s beside '%s' needs a new forecast: %p", (attribute, line, isNeeded) => {
+  const changes = new RelevantChanges();
+  const [first, second] = ["0", "1"].map((value) => {
+    const { root } = cluster([...PAIR, line, `${attribute}=${value}`].join("\n"));
+    return changes.see(withAttr(root, "num_updates", value));
+  });
+  expect(first !== second).toBe(isNeeded);
+});
+
+test("a ban by DRBD's fence handler is a fault, and no configuration for one node", () => {
+  const ban = "location drbd-fence-by-handler-r0-db db rule role=Promoted -inf: #uname ne a";
+  expect(ask([...DATABASE, "transient b master-p=5", ban]).alarms).toBe(2);
+});
+
+test("no command deletes a ban that an administrator has configured", () => {
+  const pinned = [...dummy("disk"), "location pin disk -inf: b", "order o Mandatory: disk web"];
+  expect(ask([...PAIR, ...pinned]).findings).toMatchObject([
+    { why: expect.stringContaining("see whether pin is still needed"), remedies: [] },
+  ]);
+});
+
+test("an obstacle hides the value of a secret attribute", () => {
+  const rule = ["location l web rule -inf: defined password", "attr b password=hunter2"];
+  expect(ask([...PAIR, ...rule]).text).toContain("password is ******");
 });

@@ -63,9 +63,12 @@ export function allSecrets(folder = FOLDER): readonly string[] {
   );
 }
 
+/** The digest ties the time to its value, which a program that keeps no times may have replaced. */
 function sharedAt(path: string): number | undefined {
-  const text = existsSync(`${path}${TIME}`) ? readFileSync(`${path}${TIME}`, "utf8") : "";
-  return /^\d{1,15}\n$/.test(text) ? Number(text) : undefined;
+  const textOf = (end: string): string =>
+    existsSync(`${path}${end}`) ? readFileSync(`${path}${end}`, "utf8").trim() : "";
+  const [, time, digest] = /^(\d{1,15}) (\w+)$/.exec(textOf(TIME)) ?? [];
+  return digest === textOf(DIGEST) ? Number(time) : undefined;
 }
 
 /** Returns when this host's value was set, in epoch milliseconds; 0 if there is none. */
@@ -104,11 +107,10 @@ export function writeSecret(
   }
   mkdirSync(path.slice(0, path.lastIndexOf("/")), { recursive: true, mode: 0o700 });
   writeFileSync(path, `${value}\n`, { mode: 0o600 });
-  writeFileSync(`${path}${DIGEST}`, `${Bun.CryptoHasher.hash("md5", value, "hex")}\n`, {
-    mode: 0o600,
-  });
+  const digest = Bun.CryptoHasher.hash("md5", value, "hex");
+  writeFileSync(`${path}${DIGEST}`, `${digest}\n`, { mode: 0o600 });
   if (setAt === undefined) rmSync(`${path}${TIME}`, { force: true });
-  else writeFileSync(`${path}${TIME}`, `${setAt}\n`, { mode: 0o600 });
+  else writeFileSync(`${path}${TIME}`, `${setAt} ${digest}\n`, { mode: 0o600 });
   return undefined;
 }
 

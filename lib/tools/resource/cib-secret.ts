@@ -90,7 +90,7 @@ async function share(job: SecretJob, value: string | undefined, isResent = false
   const { answers, reason } = await askHostsIfPossible(session, question);
   const newer = answers.find(({ text }) => text === HAS_NEWER_SECRET)?.node;
   if (newer !== undefined)
-    return `WARNING: ${parameter} of ${resource} is out of date on ${session.hostName}, so ${newer} has kept its newer value: run "cibsecret sync" on ${newer}\n`;
+    return `WARNING: ${parameter} of ${resource} is out of date on ${session.hostName}, so ${newer} has kept its newer value: run "cibsecret sync" on ${newer}. If the value on ${session.hostName} is the right one, store it again with "cibsecret set"\n`;
   const missing = others.filter((name) => !answers.some((a) => a.ok && a.node === name));
   if (missing.length === 0) return "";
   const why = reason ?? "no answer";

@@ -107,6 +107,14 @@ test("sync spreads no password that the cluster has replaced, but mends one that
   writeSecret("db", "passwd", "ahead", on(3).folder, 2 * Date.now());
   await set(1, "newest");
   expect(values()).toBe("newest newest newest");
+  // After a downgrade, the value changes while the file with its time stays.
+  const timeFile = join(on(1).folder, "db/passwd@time");
+  writeSecret("db", "passwd", "first", on(1).folder, 1);
+  const time = await Bun.file(timeFile).text();
+  for (const id of [2, 3]) writeSecret("db", "passwd", "second", on(id).folder, 2);
+  await set(1, "third", true);
+  await Bun.write(timeFile, time);
+  expect([await sync(1), values()]).toEqual(["", "third third third"]);
   await manageSecret(
     { ...on(1), resource: "db", parameter: "passwd", localOnly: false },
     "delete",

@@ -101,11 +101,9 @@ function hasRoomHere(resource: ResourceState, command: string, host: string): bo
 }
 
 /** Throws CrmError if a command would start a resource a second time. */
-function refuseSecondStart(resource: ResourceState, command: string, host: string): void {
+function refuseSecondStart(resource: ResourceState, command: string): void {
   const active = [resource, ...resource.children].flatMap((one) => one.active);
   if (active.length === 0 || (command !== "force-start" && command !== "force-promote")) return;
-  // No monitor runs in maintenance mode, so the status still shows a copy that was stopped by hand.
-  if (resource.maintenance && hasRoomHere(resource, command, host)) return;
   const where = [...new Set(active.map((node) => node.name))].join(" ");
   const text =
     `'${resource.config.id}' is running on ${where}. Starting it here too could corrupt its data; ` +
@@ -116,11 +114,15 @@ function refuseSecondStart(resource: ResourceState, command: string, host: strin
   throw new CrmError(text, Exit.unsafe);
 }
 
-/** Runs the agent of the resource that -r names, with its configured parameters and timeout. A clone stands for its primitive. */
+/**
+ * Runs the agent of the resource that -r names, with its configured parameters and timeout. A clone stands for its primitive.
+ * @param isProbed the caller has the cluster probe a new copy, so that the next host counts it
+ */
 export async function runResourceAgent(
   context: ResourceContext,
   command: string,
   level: string,
+  isProbed = false,
 ): Promise<number> {
   const { request, status } = context;
   const named = wantedResource(context);
@@ -130,7 +132,10 @@ export async function runResourceAgent(
     const text = `'${config.id}' is a ${config.kind}, not a primitive, and so has no agent`;
     throw new CrmError(text, Exit.usage);
   }
-  if (!request.force) refuseSecondStart(named, command, context.session.hostName);
+  // No monitor runs in maintenance mode, so the status still shows a copy that was stopped by hand.
+  const isSafe =
+    isProbed && named.maintenance && hasRoomHere(named, command, context.session.hostName);
+  if (!request.force && !isSafe) refuseSecondStart(named, command);
   const surroundings = contextOf(status);
   const node = currentNode(resource);
   const operation = defineOperation(surroundings, resource, node, actionOf(command), 0);
@@ -252,6 +257,6 @@ export function runAgentOf(
 ): Promise<ToolAnswer> {
   const command = Object.keys(agentActions).find((name) => agentActions[name] === action) ?? action;
   return callResources(session, { resource, force }, (context) =>
-    runResourceAgent(context, command, ""),
+    runResourceAgent(context, command, "", true),
   );
 }

@@ -9,6 +9,7 @@ import { writeXml } from "../../../lib/base/xml/write.ts";
 import type { Session } from "../../../lib/cli/tool.ts";
 import { readMetadata } from "../../../lib/pacemaker/ocf/metadata.ts";
 import { runToolProgram } from "../../../lib/runtime/tool-program.ts";
+import { runAgentOf } from "../../../lib/tools/resource/agent-action.ts";
 import { cluster } from "../../lib/pacemaker/scheduler/notation.ts";
 import { MemoryHost } from "../../lib/support/memory-session.ts";
 
@@ -115,18 +116,23 @@ test("cluster options are listed under all their names", async () => {
 });
 
 test.each([
-  ["run db node1", "-r db --force-start", 0],
-  ["run db b", "-r db --force-start", 107],
-  ["clone c db\nrun db b", "-r c --force-start", 0],
-  ["clone c db meta globally-unique=true\nrun db:0 b", "-r c --force-start", 107],
-  ["clone c db meta clone-max=1\nrun db b", "-r c --force-start", 107],
-  ["clone c db meta promotable=true\nrun db node1\nrun db b", "-r c --force-promote", 0],
-  ["clone c db meta promotable=true\nrun db node1\nrun db b promoted", "-r c --force-promote", 107],
-])("in maintenance mode with %j, %s exits with %i", async (lines, words, exit) => {
-  const host = withAgent("true");
-  const doc = cluster(
-    `nodes node1 b\nproperty maintenance-mode=true\nprimitive db Dummy\n${lines}`,
-  );
-  host.files.set("/cib.xml", writeXml(doc.root));
-  expect((await host.run(crmResource, ...words.split(" "))).exit).toBe(exit);
-});
+  ["run db node1", "db start", 0],
+  ["run db b", "db start", 107],
+  ["clone c db\nrun db b", "c start", 0],
+  ["clone c db meta globally-unique=true\nrun db:0 b", "c start", 107],
+  ["clone c db meta clone-max=1\nrun db b", "c start", 107],
+  ["clone c db meta promotable=true\nrun db node1\nrun db b", "c promote", 0],
+  ["clone c db meta promotable=true\nrun db node1\nrun db b promoted", "c promote", 107],
+])(
+  "in maintenance mode with %j, the action %s exits with %i, and crm_resource refuses it",
+  async (lines, words, exit) => {
+    const host = withAgent("true");
+    const doc = cluster(
+      `nodes node1 b\nproperty maintenance-mode=true\nprimitive db Dummy\n${lines}`,
+    );
+    host.files.set("/cib.xml", writeXml(doc.root));
+    const [id = "", action = ""] = words.split(" ");
+    expect((await runAgentOf(host.session("crm"), id, action)).exit).toBe(exit);
+    expect((await host.run(crmResource, "-r", id, `--force-${action}`)).exit).toBe(107);
+  },
+);

@@ -66,8 +66,8 @@ function writeOverride(unit: string, files: Override): void {
 
 export class UnitRunner {
   private readonly hosts = new Set<Host<UnitEvent>>();
-  /** The units of the actions that are running. */
-  private readonly busy: string[] = [];
+  /** The names of the unit of each action that is running. A request can name it by an alias. */
+  private readonly busy = new Set<ReadonlySet<string>>();
   /** How many starts there have been. */
   private starts = 0;
   private readonly lifts = new Map<string, NodeJS.Timeout>();
@@ -79,11 +79,15 @@ export class UnitRunner {
   run(request: Omit<UnitRequest, "daemonUnit">, queued = (): void => {}): RunningAction {
     clearTimeout(this.lifts.get(request.unit));
     this.lifts.delete(request.unit);
-    this.busy.push(request.unit);
+    const names = new Set([request.unit]);
+    this.busy.add(names);
     if (request.action === "start") this.starts++;
     const { promise, resolve, reject } = Promise.withResolvers<UnitEnd | undefined>();
     const ask = (question: UnitQuestion): void =>
-      void this.answer(request.unit, question).then((event) => host.post(event), reject);
+      void this.answer(request.unit, question).then((event) => {
+        if (event.kind === "seen") names.add(event.state.id);
+        host.post(event);
+      }, reject);
     const done = (end: UnitEnd): void => {
       if (end.overridden !== undefined) this.liftLater(request.unit, end.overridden);
       resolve(end);
@@ -95,7 +99,7 @@ export class UnitRunner {
     );
     const stop = (): void => {
       host.stop();
-      this.busy.splice(this.busy.indexOf(request.unit), 1);
+      this.busy.delete(names);
       this.hosts.delete(host);
     };
     this.hosts.add(host);
@@ -115,11 +119,12 @@ export class UnitRunner {
   /** Lifts the override of a unit that the cluster does not run here, unless it is up. Returns whether it has. */
   async liftUnused(unit: string): Promise<boolean> {
     const { starts } = this;
-    if (this.busy.includes(unit)) return false;
+    const isBusy = (): boolean => [...this.busy].some((names) => names.has(unit));
+    if (isBusy()) return false;
     const seen = await this.look(unit);
     // A start that has begun meanwhile may rely on the override.
     if (seen.kind !== "seen" || starts !== this.starts || seen.override.size === 0) return false;
-    if (seen.state.phase !== "down" || seen.state.hasJob) return false;
+    if (seen.state.phase !== "down" || seen.state.hasJob || isBusy()) return false;
     const lift = { kind: "set-override", unit: seen.state.id, files: new Map() } as const;
     return (await this.answer(unit, lift)).kind === "accepted";
   }

@@ -36,13 +36,20 @@ const line = (level: LogEffect["level"], subsystem: string, text: string): LogEf
 /** The port can change only with knet; the other transports keep their single socket. */
 const singleInterface = { ...interfaceEntries, mcastport: atRestart(interfaceEntries.mcastport) };
 
-/** Returns whether a reload may leave this key of the configuration map as it is. */
-export function needsRestart(key: string, isKnet: boolean): boolean {
-  // Either key can turn the encryption of udp and udpu on or off.
-  if (OF_ENCRYPTION.test(key)) return !isKnet && /^totem\.(secauth|crypto_hash)$/.test(key);
+/** The sockets of udp and udpu are opened either for encrypted datagrams or for plain ones. */
+function switchesEncryption(next: TotemSettings, isEncrypted: boolean): boolean {
+  return next.transport !== "knet" && isEncrypted !== (next.encryption.hash !== "none");
+}
+
+/**
+ * Returns whether a reload leaves this key of the configuration map as it is.
+ * @param isEncrypted whether the running corosync uses a key
+ */
+export function needsRestart(key: string, next: TotemSettings, isEncrypted: boolean): boolean {
+  if (OF_ENCRYPTION.test(key)) return switchesEncryption(next, isEncrypted);
   const sections = new Map<string, EntryRules>([
     ["totem", totemEntries],
-    ["totem.interface", isKnet ? interfaceEntries : singleInterface],
+    ["totem.interface", next.transport === "knet" ? interfaceEntries : singleInterface],
     ["system", systemEntries],
   ]);
   const [, section = "", name = ""] = /^(.*?)(?:\.\d+)?\.([^.]+)$/.exec(key) ?? [];
@@ -61,11 +68,7 @@ function reloadedTotem(
   );
   // A change of transport needs a restart, and so does the encryption that goes with it.
   const isSameTransport = next.transport === before.transport;
-  // The sockets of udp and udpu are opened either for encrypted datagrams or for plain ones.
-  const isSwitched =
-    isSameTransport &&
-    before.transport !== "knet" &&
-    (before.encryption.hash === "none") !== (next.encryption.hash === "none");
+  const isSwitched = isSameTransport && switchesEncryption(next, before.encryption.hash !== "none");
   const { encryption } = isSameTransport && !isSwitched ? next : before;
   const links = [first!, ...others];
   return {

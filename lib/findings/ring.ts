@@ -140,7 +140,11 @@ function unusedEntries(
     const keys = (ring?.notInUse ?? []).filter((key) => !differing.has(key));
     return [host, keys.join(", ")] as const;
   });
-  const isKnet = [...configs.values()].every(({ totem }) => totem.transport === "knet");
+  const mustRestart = (host: string, keys: string): boolean => {
+    const totem = configs.get(host)?.totem;
+    const isEncrypted = hosts.get(host)?.ring?.keys?.inUse !== undefined;
+    return keys.split(", ").some((key) => totem && needsRestart(key, totem, isEncrypted));
+  };
   return grouped(entries.filter(([, keys]) => keys !== "")).map(([keys, names]) => ({
     topic,
     level: "warning",
@@ -149,7 +153,7 @@ function unusedEntries(
     subjects: names,
     what: `corosync on ${listText(names)} does not use what its corosync.conf says: ${keys}`,
     why: "The next restart changes how the ring behaves, perhaps at the worst moment. Entries that a reload cannot change, such as the name and the transport, need a restart of all nodes together.",
-    remedies: [keys.split(", ").some((key) => needsRestart(key, isKnet)) ? RESTART_ALL : RELOAD],
+    remedies: [names.some((host) => mustRestart(host, keys)) ? RESTART_ALL : RELOAD],
   }));
 }
 

@@ -63,7 +63,7 @@ const hostHealth = v.object({
       /** Keys of corosync.conf whose value differs from the one in use. */
       notInUse: list(line),
       brokenLinks: list(brokenLink),
-      /** Undefined without knet. */
+      /** No key is in use if the ring is not encrypted. */
       keys: v.exactOptional(keyFacts),
     }),
   ),

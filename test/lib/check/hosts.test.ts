@@ -133,3 +133,17 @@ test.each([
     expect(texts.join()).toBe(expected);
   },
 );
+
+test.each([
+  ["crypto_hash: sha512", "k1", "reload"],
+  ["crypto_hash: sha512", undefined, "restart"],
+  ["crypto_cipher: aes128", undefined, "restart"],
+  ["secauth: on", "k1", "reload"],
+  ["secauth: off", "k1", "restart"],
+])("a new %p on udpu, with the key %p in use, needs a %s", (entry, inUse, remedy) => {
+  const configuration = CONF.replace(/knet[^}]*/, `udpu\n${entry}\n`).replace(/ring1.*/g, "");
+  const ring = { notInUse: [`totem.${entry.split(":")[0]}`], brokenLinks: [], keys: { inUse } };
+  const findings = found(onAll({ configuration, ring }));
+  const unused = findings.find(({ id }) => id === "corosync-conf-not-in-use");
+  expect(unused?.remedies[0]?.words).toContain(remedy);
+});

@@ -2,7 +2,7 @@
 import { expect, test } from "bun:test";
 import { readConfig } from "../../../../lib/corosync/conf/config.ts";
 import { resolveNodes } from "../../../../lib/corosync/local-node.ts";
-import { isWaiting, needsRestart, planReload } from "../../../../lib/corosync/reload.ts";
+import { isWaiting, planReload } from "../../../../lib/corosync/reload.ts";
 import { timersOf } from "../../../../lib/corosync/settings.ts";
 
 const ring = (number, ...hosts) =>
@@ -115,8 +115,4 @@ test("a quorum section without a provider still counts votes", () => {
     "legacy",
   );
   expect(read(`${totem(ring(0))}quorum {\nexpected_votes: 3\n}\n`).quorum.expected_votes).toBe(3);
-});
-
-test.each(["totem.secauth", "totem.crypto_hash"])("%s needs a restart, except with knet", (key) => {
-  expect([needsRestart(key, false), needsRestart(key, true)]).toEqual([true, false]);
 });

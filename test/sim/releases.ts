@@ -23,10 +23,18 @@ export const ofRelease = (path: string, commit: string = LATEST_RELEASE) =>
 
 export type Installed = "release" | "main";
 
-function releasedManager(commit: string, config: PacemakerdConfig, read): Pacemakerd {
-  const stored = ofRelease("cib/load.ts", commit).loadStored(CIB_FOLDER, read);
+function programOf(commit: string) {
   const { version } = ofRelease("../../../package.json", commit);
-  const program = { version, commit: "", ...ofRelease("gates.ts", commit).LEVELS };
+  return { version, commit: "", ...ofRelease("gates.ts", commit).LEVELS };
+}
+
+function releasedManager(
+  commit: string,
+  config: PacemakerdConfig,
+  read,
+  program = programOf(commit),
+): Pacemakerd {
+  const stored = ofRelease("cib/load.ts", commit).loadStored(CIB_FOLDER, read);
   return new (ofRelease("pacemakerd.ts", commit).Pacemakerd)({ ...config, program, stored });
 }
 
@@ -59,12 +67,9 @@ export const FORMER_RELEASES = { "0.1.0": RELEASES[1], "0.2.0": RELEASES[2], "0.
 /** Like `install`, for one of these. */
 export function installFormer(sim: SimNode, version: keyof typeof FORMER_RELEASES): void {
   const levels = version === "0.3.0" ? { lowest: 5, highest: 6 } : { lowest: 4, highest: 5 };
-  const load = (path: string) => ofRelease(path, FORMER_RELEASES[version]);
-  sim.node.installed = (config) => {
-    const stored = load("cib/load.ts").loadStored(CIB_FOLDER, (path) => sim.disk.read(path));
-    const program = { version, commit: "", ...levels };
-    return new (load("pacemakerd.ts").Pacemakerd)({ ...config, program, stored });
-  };
+  const program = { version, commit: "", ...levels };
+  sim.node.installed = (config) =>
+    releasedManager(FORMER_RELEASES[version], config, (path) => sim.disk.read(path), program);
 }
 
 /** Prepares a new cluster in which these nodes run the release, and the others keep to its level. */

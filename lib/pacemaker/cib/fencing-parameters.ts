@@ -37,6 +37,15 @@ export function parseNodeMap(text: string): readonly (readonly [string, string |
   });
 }
 
+/** Returns the nodes (in lower case) that the list or the map of a device names. */
+export function namedTargets(parameters: ReadonlyMap<string, string>): ReadonlySet<string> {
+  const names = [
+    ...parseNodeList(parameters.get("pcmk_host_list") ?? ""),
+    ...parseNodeMap(parameters.get("pcmk_host_map") ?? "").map(([node]) => node),
+  ];
+  return new Set(names.map((name) => name.toLowerCase()));
+}
+
 /**
  * Returns the nodes (in lower case) whose plug a `pcmk_host_map` does not state clearly, and what is wrong. A part of a
  * name may be the name of another machine.

@@ -3,7 +3,7 @@
  * them is lost, its services stay down, so it gets no further ones. All of this follows from the
  * CIB, so tools come to the same result as the controller.
  */
-import { parseNodeList, parseNodeMap } from "../cib/fencing-parameters.ts";
+import { namedTargets } from "../cib/fencing-parameters.ts";
 import { isSbdAgent, NO_GUARD, WITHDRAWN } from "../cib/guards.ts";
 import { allowsWatchdog, WATCHDOG_AGENT } from "../cib/watchdog-device.ts";
 import type { Hold } from "./holds.ts";
@@ -19,13 +19,9 @@ const agentOf = ({ config }: ResourceState): string =>
 /** A device without a list of its own may be able to fence any node. */
 function mayCover(status: ClusterStatus, device: ResourceState, { name }: NodeState): boolean {
   const parameters = parametersOf(contextOf(status), device, undefined);
-  const listed = [
-    ...parseNodeList(parameters.get("pcmk_host_list") ?? ""),
-    ...parseNodeMap(parameters.get("pcmk_host_map") ?? "").map(([node]) => node),
-  ];
-  const check = parameters.get("pcmk_host_check") || (listed.length > 0 ? "static-list" : "");
-  const isListed = listed.some((node) => node.toLowerCase() === name.toLowerCase());
-  return isListed || check.toLowerCase() !== "static-list";
+  const listed = namedTargets(parameters);
+  const check = parameters.get("pcmk_host_check") || (listed.size > 0 ? "static-list" : "");
+  return listed.has(name.toLowerCase()) || check.toLowerCase() !== "static-list";
 }
 
 /** Nothing is stored for a member that has never had a watchdog, or a remote node not yet asked. */

@@ -4,7 +4,7 @@
  */
 import type { Millis } from "../../../base/core.ts";
 import { parseIntervalMs, parseTimeoutMs } from "../../../base/time/interval.ts";
-import { parseNodeList, parseNodeMap, unclearPlugs } from "../../cib/fencing-parameters.ts";
+import { namedTargets, parseNodeMap, unclearPlugs } from "../../cib/fencing-parameters.ts";
 import { integerIn } from "../parse.ts";
 
 /** Actions of fence agents. */
@@ -61,8 +61,7 @@ export class Device {
   ) {
     const map = parseNodeMap(this.setting("host_map") ?? "");
     this.plugs = new Map(map.map(([name, plug]) => [name.toLowerCase(), plug]));
-    const list = parseNodeList(this.setting("host_list") ?? "");
-    this.nodes = new Set([...list.map((name) => name.toLowerCase()), ...this.plugs.keys()]);
+    this.nodes = namedTargets(parameters);
   }
 
   isSame(other: Device): boolean {

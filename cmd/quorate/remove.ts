@@ -12,11 +12,14 @@ export default defineCommand({
     showsProgress: true,
   },
   args: {
-    force: flag("With HOST: accept these risks, but never that a resource could run twice", {
-      alias: "f",
-    }),
+    force: flag(
+      "With HOST: accept these risks, but never that a resource could run twice. With --this-host: check nothing, not even that",
+      {
+        alias: "f",
+      },
+    ),
     thisHost: flag(
-      "Clear this host: after it was removed while not online, or to dissolve a stopped cluster. With --force, nothing is checked",
+      "Clear this host: after it was removed while not online, or to dissolve a stopped cluster",
     ),
   },
   run: async (args, session) =>

@@ -42,6 +42,7 @@ async function changesPerSecond(lab: Lab, section: ChangedSection): Promise<numb
   const result: ChangeResult = await round();
   // A change is acknowledged before the slowest host has applied it, so that host can be thousands of changes behind.
   const from = performance.now();
+  let isErased = false;
   for (const host of lab.hosts) {
     await until(
       `${lab.name}: ${host} has the last changes of ${section}`,
@@ -51,14 +52,18 @@ async function changesPerSecond(lab: Lab, section: ChangedSection): Promise<numb
         const hasAll = Object.entries(result.last).every(([name, value]) => {
           const kept = new RegExp(`<nvpair [^>]*name="${name}"[^>]*value="(\\d+)"`).exec(text)?.[1];
           // Pacemaker sometimes erases a node's attributes some time after it has joined. That is no reason to measure nothing.
-          return kept === value || (kept === undefined && lab.name === "bench-original");
+          const isGone = kept === undefined && lab.name === "bench-original";
+          isErased ||= isGone;
+          return kept === value || isGone;
         });
         return hasAll || undefined;
       },
     );
   }
   console.log(
-    `${lab.name}: all hosts had the changes of ${section} ${seconds(from).toFixed(1)} s later`,
+    isErased
+      ? `${lab.name}: some changes of ${section} were erased, so their delay is unknown`
+      : `${lab.name}: all hosts had the changes of ${section} ${seconds(from).toFixed(1)} s later`,
   );
   return result.perSecond;
 }

@@ -121,6 +121,13 @@ describe.skipIf(skip !== undefined)("hosts without any configuration", () => {
       "Online: server6, server7\n",
     );
   });
+
+  test("a host that clears itself without a manager is warned of its resources", async () => {
+    await lab.must("server6", "pacemakerd --shutdown");
+    expect(await lab.must("server6", "quorate remove --this-host 2>&1")).toContain(
+      "Pacemaker does not answer here",
+    );
+  });
 });
 
 test.skipIf(skip !== undefined)("on a terminal, the commands show their steps", async () => {

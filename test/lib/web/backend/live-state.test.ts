@@ -6,6 +6,7 @@ import { RingWatcher } from "../../../../lib/web/backend/ring-facts.ts";
 import type { WebNews } from "../../../../lib/web/messages.ts";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
 import { MemoryHost } from "../../support/memory-session.ts";
+import { votesFor } from "../votes.ts";
 
 const CIB = "/tmp/cib.xml";
 const MINUTE_MS = 60_000;
@@ -16,6 +17,7 @@ const person = (name: string) => ({ name, groups: [] });
 class SlowHost extends MemoryHost {
   readonly news: WebNews[] = [];
   readonly live: LiveState;
+  readonly ring: RingWatcher;
   private wake: () => void = () => {};
   private isWaiting = false;
 
@@ -31,7 +33,8 @@ class SlowHost extends MemoryHost {
       });
     const session = { ...this.session("web"), sleep };
     const tell = (news: WebNews) => void this.news.push(news);
-    this.live = new LiveState(session, () => session, tell, new RingWatcher(session));
+    this.ring = new RingWatcher(session);
+    this.live = new LiveState(session, () => session, tell, this.ring);
   }
 
   /** Lets time pass, and returns the events that pages got meanwhile. */
@@ -76,4 +79,20 @@ test("pages are asked to connect again; if none does, the cluster is left alone"
   expect(await host.pass(2000)).toEqual([]);
   await host.live.current(person("anna"));
   expect(await host.pass(2000)).toContain("time");
+});
+
+test("nothing is predicted until corosync has told the votes", async () => {
+  const host = new SlowHost("set stonith-enabled=false", "run R a");
+  const predicted = async () => {
+    await host.live.current(undefined);
+    await host.pass(MINUTE_MS);
+    return (await host.live.current(undefined)).snapshot.outlooks.map(({ id }) => id);
+  };
+  host.ring.facts = async () => ({ nodes: [] });
+  expect(await predicted()).toEqual([]);
+  host.ring.knowledge = async () => ({
+    votes: votesFor(["a", "b"], { isTwoNode: true }),
+    timers: { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 },
+  });
+  expect(await predicted()).toEqual(["a", "b"]);
 });

@@ -60,7 +60,7 @@ test.each([true, false])(
       "location M mail -inf: c",
       ...RUN,
     ]);
-    expect(a).toStartWith("a: web continues on ");
+    expect(a).toMatch(/^a: web continues on [bc], after at least \d+ s\.$/);
     expect(b).toBe("b!: mail stops.");
   },
 );
@@ -77,9 +77,9 @@ test("nothing takes over from a node that no device can fence", () => {
 test.each([
   ["stop", "a!: The others lose their quorum, and stop everything."],
   ["freeze", "a!: The others lose their quorum, and take nothing over."],
-  ["ignore", "a: web continues on b"],
+  ["ignore", "a: web continues on b, after at least 2 s."],
 ])("without enough votes and with no-quorum-policy=%s", (policy, expected) => {
-  expect(outlooks([...PAIR, `set no-quorum-policy=${policy}`])[0]).toStartWith(expected);
+  expect(outlooks([...PAIR, `set no-quorum-policy=${policy}`])[0]).toBe(expected);
 });
 
 test("a node that is offline has no vote", () => {
@@ -95,7 +95,7 @@ test.each([
     { expected: 3, device: { votes: 1, algorithm: "ffsplit", tieBreaker: "lowest" } },
   ],
 ])("one node of a pair keeps quorum with %s", (_, votes) => {
-  expect(outlooks(PAIR, votes)[0]).toStartWith("a: web continues on b");
+  expect(outlooks(PAIR, votes)[0]).toMatch(/^a: web continues on b, after at least \d+ s\.$/);
 });
 
 test.each(["nodes a", "nodes a b c d e f g h i"])("nothing is predicted for %s", (nodes) => {

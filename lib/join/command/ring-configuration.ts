@@ -103,7 +103,12 @@ export async function surveyNodes(
     (name) => !without.includes(name),
   );
   const answers = await askAll(session, { ask: "configuration" }, names);
-  const other = answers.find(({ text }) => !isSameConf(text, file.text));
+  const differing = answers.filter(({ text }) => !isSameConf(text, file.text));
+  if (differing.some(({ node }) => node === session.hostName)) {
+    const text = "another command has just changed corosync.conf; try again when it has ended";
+    throw new CrmError(text, Exit.configError);
+  }
+  const [other] = differing;
   if (other !== undefined) {
     const text = `${other.node} has another corosync.conf than this host. "crm corosync diff" shows the diff, "crm corosync push" copies this host's file`;
     throw new CrmError(text, Exit.configError);

@@ -261,3 +261,8 @@ test.each([
     end,
   );
 });
+
+test("no push is advised if another join has changed the file since it was read", async () => {
+  const survey = surveyNodes(open({}).session(), { path: CONF, text: `${before}logging {\ndebug: on\n}\n` });
+  expect(await endOf(survey)).toMatch(/^78: another command has just changed corosync.conf/);
+});

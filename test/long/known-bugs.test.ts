@@ -51,7 +51,9 @@ describe.skipIf(skip !== undefined)("on a host", () => {
   knownBug("A crashed manager waits for a unit that is starting", {
     play: () =>
       onNewCluster(async (host) => {
-        await host.must(`crm cluster stop && sed -i 's/ver: 0/ver: 1/' /etc/corosync/corosync.conf`);
+        await host.must(
+          `crm cluster stop && sed -i 's/ver: 0/ver: 1/' /etc/corosync/corosync.conf`,
+        );
         await host.must("crm cluster start && touch /run/hold");
         await host.until("it is configured", "crm configure primitive slow systemd:slow");
         await host.until("the start has begun", "systemctl is-active slow | grep activating");

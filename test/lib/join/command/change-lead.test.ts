@@ -263,6 +263,9 @@ test.each([
 });
 
 test("no push is advised if another join has changed the file since it was read", async () => {
-  const survey = surveyNodes(open({}).session(), { path: CONF, text: `${before}logging {\ndebug: on\n}\n` });
+  const survey = surveyNodes(open({}).session(), {
+    path: CONF,
+    text: `${before}logging {\ndebug: on\n}\n`,
+  });
   expect(await endOf(survey)).toMatch(/^78: another command has just changed corosync.conf/);
 });

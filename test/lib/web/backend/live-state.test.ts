@@ -82,7 +82,12 @@ test("pages are asked to connect again; if none does, the cluster is left alone"
 });
 
 test("nothing is predicted until corosync has told the votes", async () => {
-  const host = new SlowHost("set stonith-enabled=true", "primitive F stonith:fence_x", "run F b", "run R a");
+  const host = new SlowHost(
+    "set stonith-enabled=true",
+    "primitive F stonith:fence_x",
+    "run F b",
+    "run R a",
+  );
   const predicted = async () => {
     await host.live.current(undefined);
     await host.pass(MINUTE_MS);

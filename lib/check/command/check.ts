@@ -194,12 +194,14 @@ export async function withTriedAdvice(
   session: Session,
   { facts, agents, loss }: CollectedFacts,
   found: readonly CheckFinding[],
+  isThorough = true,
 ): Promise<readonly CheckFinding[]> {
   if (facts.cluster === undefined) return found;
   return await triedFindings(
     {
       session,
       agents,
+      isThorough,
       facts: facts.cluster,
       factsOf: (doc) => clusterFacts(session, doc, agents),
       findingsOf: (cluster) => findings(cluster === facts.cluster ? facts : { ...facts, cluster }),

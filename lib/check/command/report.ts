@@ -94,7 +94,9 @@ export async function check(args: CheckArgs, session: Session): Promise<ToolResu
   }
   const exit = exitOf(open);
   if (args.quiet && exit === Exit.ok && format === "text") return { exit, out: "" };
-  const found = await withTriedAdvice(session, collected, open);
+  // A script may run the commands in the JSON without reading their warnings.
+  const isThorough = topics.length > 0 || format === "json";
+  const found = await withTriedAdvice(session, collected, open, isThorough);
   const needsHosts = topics.length === 0 || topics.includes("ring") || topics.includes("hosts");
   const report = { findings: found, acknowledged, ...(needsHosts && { unchecked }) };
   if (format === "json") {

@@ -97,6 +97,8 @@ export interface Bench {
   readonly session: Session;
   readonly agents: AgentPort;
   readonly facts: ClusterFacts;
+  /** Whether the advice of notices is tried in a large configuration too; by default, it is. */
+  readonly isThorough?: boolean;
   factsOf(doc: CibDoc): Promise<ClusterFacts>;
   findingsOf(facts: ClusterFacts): readonly CheckFinding[];
   /** Returns findings of a kind that `findingsOf` leaves out, because they need a forecast. */
@@ -119,6 +121,14 @@ export async function changedCopy(
 const OBJECTS_READ = 4000;
 const LEAST_OBJECTS = 50;
 export const TOO_MANY = "there was too much to try; fix the others first";
+/** Above so many objects, one attempt takes longer than the check itself. */
+const MOST_OBJECTS_FOR_NOTICES = 1000;
+
+/** Returns a finding whose commands say that they were not tried, and how to have them tried. */
+function untried<Finding extends CheckFinding>(finding: Finding): Finding {
+  const danger = `not tried on a copy, because the configuration is large; "quorate check ${finding.topic}" tries it`;
+  return { ...finding, remedies: withDanger(finding.remedies, danger) };
+}
 
 class Trier {
   private readonly bench: Bench;
@@ -194,14 +204,24 @@ class Trier {
   }
 }
 
-/** Returns the findings in the same sequence, with only such advice as has worked on a copy, is marked as a template, or is for hosts. */
+/** Returns the findings in the same sequence, with only such advice as has worked on a copy, is marked as a template or as untried, or is for hosts. */
 export async function triedFindings<Finding extends CheckFinding>(
   bench: Bench,
   findings: readonly Finding[],
 ): Promise<readonly Finding[]> {
   const trier = new Trier(bench);
   const results = new Map<Finding, Finding | undefined>();
-  for (const same of Map.groupBy(findings, ({ id }) => id).values()) {
+  if (
+    bench.isThorough === false &&
+    listObjects(bench.facts.root).length > MOST_OBJECTS_FOR_NOTICES
+  ) {
+    const spared = findings.filter(
+      ({ level, remedies }) => level === "notice" && canBeTried(remedies),
+    );
+    for (const finding of spared) results.set(finding, untried(finding));
+  }
+  const open = findings.filter((finding) => !results.has(finding));
+  for (const same of Map.groupBy(open, ({ id }) => id).values()) {
     const tried = await trier.tried(same);
     for (const [at, finding] of same.entries()) results.set(finding, tried[at]);
   }

@@ -153,6 +153,17 @@ test("many findings of one kind are tried together, and one that fails does not 
   expect(tried.map(({ subjects }) => subjects[0])).toEqual(names);
 }, 60_000);
 
+test("in a large configuration, the advice of a notice is tried only on request", async () => {
+  const host = hostWith();
+  const tags = Array.from({ length: 1000 }, (_, at) => `<tag id="t${at}"><obj_ref id="r"/></tag>`);
+  const small = writeXml(cluster(`nodes a b c\n${dummy("r", MONITOR)}`).root);
+  host.files.set("cib.xml", small.replace("</configuration>", `<tags>${tags.join("")}</tags>$&`));
+  const mark = /not tried on a copy.*"quorate check resources"/s;
+  expect((await host.run(check, "-x", "cib.xml")).out).toMatch(mark);
+  expect((await host.run(check, "-x", "cib.xml", "resources")).out).not.toMatch(mark);
+  expect((await find(host, "no-migration-threshold")).remedies[0].isTried).toBe(true);
+});
+
 test("a saved status is no reason to fence a node", async () => {
   const host = hostWith("set stonith-enabled=true", DEVICE, "state c unclean");
   expect((await find(host, "node-unclean")).remedies).toEqual([]);

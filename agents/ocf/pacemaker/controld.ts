@@ -116,11 +116,18 @@ async function start(call: AgentCall, kernel: string): Promise<number> {
   const { exit, stderr } = await call.run([daemon, ...wordsIn(call.parameter("args"))]);
   if (exit === EXIT_NOT_FOUND) return call.fail(Exit.notInstalled, `${daemon} is not installed`);
   if (exit !== 0) return call.fail(Exit.error, exitText(daemon, exit, stderr.trim()));
-  const hasEnded = () => daemons(call).length === 0;
+  // One look at the processes can miss a daemon that is just forking.
+  let misses = 0;
+  const hasEnded = () => {
+    misses = daemons(call).length === 0 ? misses + 1 : 0;
+    return misses > 1;
+  };
   if (!(await waitFor(call, START_S, () => hasEnded() || hasAddresses(kernel)))) {
     return call.fail(Exit.error, `${daemon} has not joined the cluster; see the system's log`);
   }
-  const result = await monitor(call, kernel);
+  const result = hasAddresses(kernel)
+    ? await monitor(call, kernel)
+    : await withoutDaemon(call, kernel, Exit.notRunning);
   if (result !== Exit.notRunning) return result;
   return call.fail(Exit.error, `${daemon} has ended after its start; see the system's log`);
 }

@@ -150,6 +150,9 @@ function withEnd(status: ClusterStatus, part: ResourceState, finding: CheckFindi
   return { ...finding, what, ...(change.isTimeOnly && { level: "notice" }) };
 }
 
+/** A date that is further away, such as 2099, mostly stands for "never". */
+const WARNING_AHEAD_S = 366 * 86_400;
+
 /** Finds what a rule about time will stop on all nodes, or leave without a primary. */
 export function comingStopFindings(status: ClusterStatus): readonly CheckFinding[] {
   const stops = [...Map.groupBy(timedChanges(status), ({ resource }) => resource).values()].flatMap(
@@ -169,7 +172,7 @@ export function comingStopFindings(status: ClusterStatus): readonly CheckFinding
         subjects: names,
         isList: true,
         topic,
-        level: isForGood ? "warning" : "notice",
+        level: isForGood && change.inSeconds < WARNING_AHEAD_S ? "warning" : "notice",
         what: timedChangeText(change, listText(names)),
         why: `The service is not available ${isForGood ? "from then on" : "until a rule allows it again"}.`,
         remedies: [inquiry("quorate", "explain", change.resource)],

@@ -28,6 +28,7 @@ export interface TimedChange {
   readonly effect: "start" | "stop" | "move" | "role";
   /** Where it runs afterwards. For the effect "role", these are the nodes where it is promoted. */
   readonly nodes: readonly string[];
+  readonly inSeconds: number;
   /** The time, as text. */
   readonly when: string;
   /** The ids of the constraints or sets whose rules change. */
@@ -102,6 +103,7 @@ function changesAt(status: ClusterStatus, at: number, all: readonly RuleChange[]
       resource,
       effect,
       nodes: effect === "role" ? after.promoted : after.running,
+      inSeconds: at - status.now,
       when: ruleTimeText(status, causes[0]!.rule, at),
       owners: [...new Set(causes.map(({ owner }) => owner))],
       isTimeOnly: causes.every(({ rule }) => testedAttributes(rule).length === 0),

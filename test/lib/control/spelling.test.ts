@@ -80,6 +80,8 @@ function answers(root) {
     // The twins rename pairs through references, which only schemas before 4.0 allow.
     check: found
       .filter(({ what }) => !what.includes("id-ref together with a name"))
+      // Their rules about time mean the same only today.
+      .filter(({ id }) => id !== "stops-by-time")
       .map(({ level, id, subjects }) => `${level} ${id} ${subjects}`)
       .sort(),
     byNode,

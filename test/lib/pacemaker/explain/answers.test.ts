@@ -202,6 +202,7 @@ test.each([
     ["error not-running"],
   ],
   [["run A a", "location l A rule -inf: date gt 2024-01-01"], ["warning stops-by-time"]],
+  [["run A a", "location l A rule -inf: date gt 2099-01-01"], ["notice stops-by-time"]],
   [["run A a", "location l A rule -inf: date spec hours=9"], ["notice stops-by-time"]],
   [["run A a", "location l A rule -inf: #uname eq a and date gt 2024-01-01"], []],
 ])("the check with %j", (lines, expected) => {

@@ -23,6 +23,8 @@ export interface JobAnswer {
   readonly out?: string;
   readonly err?: string;
   readonly exit?: number;
+  /** The job has left a request unanswered, so the process must get no further job. */
+  readonly isLast?: boolean;
 }
 
 export interface AgentParameter {
@@ -117,6 +119,8 @@ export interface AgentCall {
   ): Promise<ProgramResult>;
   /** Sets a node attribute without starting a program. Only the manager's waiting process can. */
   setAttribute?(name: string, value: string, delay?: string): Promise<void>;
+  /** Tells the manager's waiting process of a request to a server, which may outlast the action. */
+  noteRequest?(request: Promise<unknown>, deadline: AbortSignal): void;
   /** Starts a program that outlives the action, with files for its output. Returns its pid. */
   spawnDetached(
     argv: readonly string[],

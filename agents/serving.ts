@@ -41,9 +41,10 @@ export class JobServer {
   }
 
   /** After its end, a job neither wakes from a sleep nor writes into the output of the next. */
-  private async run({ words, env }: AgentJob): Promise<ProgramEnd> {
+  private async run({ words, env }: AgentJob): Promise<JobAnswer> {
     const sleeps: NodeJS.Timeout[] = [];
     let hasEnded = false;
+    let unanswered = 0;
     const end = await this.runAgent(words, (agent, action) => {
       const call = agentCall(agent.definition, action, env, (stream, line) => {
         if (!hasEnded) answer({ [stream]: `${line}\n` });
@@ -54,11 +55,19 @@ export class JobServer {
         ...call,
         runSync: mayShare ? this.listings.around(call.runSync) : call.runSync,
         setAttribute: (name, value, delay) => this.setAttribute(env, name, value, delay),
+        noteRequest: (request, deadline) => {
+          const onEnd = (): void => {
+            if (!deadline.aborted) unanswered--;
+          };
+          unanswered++;
+          request.then(onEnd, onEnd);
+        },
         sleep: (ms) => new Promise((wake) => sleeps.push(setTimeout(wake, ms))),
       };
     });
     hasEnded = true;
     for (const timer of sleeps) clearTimeout(timer);
-    return end;
+    // The lookup of a name cannot be cancelled, and those of other services would wait behind it.
+    return { ...end, isLast: unanswered > 0 };
   }
 }

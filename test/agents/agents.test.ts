@@ -427,6 +427,20 @@ describe("apache", () => {
     expect([...codes, await run("stop")]).toEqual([1, 1, 0, 0]);
   });
 
+  test("fails a server that only answers on connections that it already has", async () => {
+    const page = "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nwell";
+    using server = Bun.listen({
+      hostname: "127.0.0.1",
+      port: 0,
+      socket: { data: (socket) => void socket.write(page) },
+    });
+    const statusurl = `http://127.0.0.1:${server.port}/`;
+    const monitor = () => run("monitor", { CRM_meta_interval: "1", statusurl, testregex: "well" });
+    expect([await run("start"), await monitor()]).toEqual([Exit.ok, Exit.ok]);
+    server.stop();
+    expect([await monitor(), await run("stop")]).toEqual([Exit.error, Exit.ok]);
+  });
+
   test("stops a server that no pid file names", async () => {
     const argv = ["sh", "-c", "read line", "-f", configfile];
     const server = Bun.spawn(argv, { argv0: "httpd", stdin: "pipe" });

@@ -92,7 +92,8 @@ async function fetchWith(
 }
 
 /** @throws Error if the server does not answer */
-async function fetchHere(url: string, { user, password = "" }: PageTest): Promise<Page> {
+async function fetchHere(call: AgentCall, url: string, test: PageTest): Promise<Page> {
+  const { user, password = "" } = test;
   const login =
     user === undefined
       ? {}
@@ -100,7 +101,11 @@ async function fetchHere(url: string, { user, password = "" }: PageTest): Promis
   // The certificate is for the server's public name, not for the address under which it is monitored.
   const tls = { rejectUnauthorized: false };
   ignoreProxy();
-  const answer = await fetch(url, { headers: login, tls, signal: AbortSignal.timeout(FETCH_MS) });
+  const signal = AbortSignal.timeout(FETCH_MS);
+  // A server that accepts no new client may still answer on the connection of an earlier monitor.
+  const request = fetch(url, { headers: login, tls, signal, keepalive: false });
+  call.noteRequest?.(request, signal);
+  const answer = await request;
   return { refusal: answer.ok ? undefined : `status ${answer.status}`, text: await answer.text() };
 }
 
@@ -114,7 +119,7 @@ export async function pageProblem(call: AgentCall, server: Server): Promise<stri
     : `${await baseUrl(call, server)}/${given.replace(/^\//, "")}`;
   const client = test.client ?? (call.parameter("client") || (test.client_opts && "wget"));
   try {
-    const page = await (client ? fetchWith(call, client, url, test) : fetchHere(url, test));
+    const page = await (client ? fetchWith(call, client, url, test) : fetchHere(call, url, test));
     if (match === undefined) return undefined;
     if (page.refusal !== undefined) return `${url}: ${page.refusal}`;
     return matches(match, page.text) ? undefined : `${url} does not match ${match}`;

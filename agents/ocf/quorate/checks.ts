@@ -77,6 +77,7 @@ export async function checkProblem(
     url.protocol === "tcp:"
       ? openConnection(url, signal)
       : request(call, url, AbortSignal.any([signal, judged.signal]), withinMs);
+  call.noteRequest?.(check, signal);
   return await check
     .catch((error: Error) => ({
       text: unreachableText(url, error, signal, withinMs),

@@ -38,6 +38,7 @@ export class AgentProcess {
   private readonly program: string;
   private readonly version: string;
   private readonly startedAt = monotonicMs();
+  private hasDoneLastJob = false;
   private job: RunningJob | undefined;
 
   /** @param options with the command that runs our program @throws an error of the system */
@@ -71,8 +72,8 @@ export class AgentProcess {
     return !this.isGone && this.version === versionOf(this.program);
   }
 
-  get isOld(): boolean {
-    return monotonicMs() - this.startedAt >= LIFE_MS;
+  get mustBeReplaced(): boolean {
+    return this.hasDoneLastJob || monotonicMs() - this.startedAt >= LIFE_MS;
   }
 
   /** Runs a job; the previous one must have ended. A timeout or `kill` ends the whole process. */
@@ -113,8 +114,9 @@ export class AgentProcess {
     }
   }
 
-  private onAnswer({ isReady, out, err, exit }: JobAnswer): void {
+  private onAnswer({ isReady, out, err, exit, isLast }: JobAnswer): void {
     if (isReady) this.isReady = true;
+    if (isLast) this.hasDoneLastJob = true;
     if (out) this.job?.stdout.add(Buffer.from(out));
     if (err) this.job?.stderr.add(Buffer.from(err));
     if (exit !== undefined && !this.isGone) this.job?.end(exit);

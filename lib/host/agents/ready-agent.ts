@@ -15,7 +15,7 @@ const PAUSE_MS = 1000;
 const WAIT_MS = 50;
 /** Further processes stay while slow checks keep needing them. Those of a service run every 2 s. */
 const SPARE_MS = 2500;
-const MOST_IDLE = 3;
+const MOST_IDLE = 2;
 
 const KILLED_UNSTARTED: RunResult = {
   exit: undefined,
@@ -96,7 +96,8 @@ export class ReadyAgent {
 
   private forMonitor(): Promise<AgentProcess | undefined> {
     const isFreeSoon = this.busy.values().some((since) => monotonicMs() - since < WAIT_MS);
-    if (this.idle.length > 0 || !isFreeSoon) return Promise.resolve(this.occupy());
+    // A spare process would never end if monitors took it whenever they are due together.
+    if (!isFreeSoon) return Promise.resolve(this.occupy());
     return new Promise((resolve) => {
       const proceed = (): void => {
         clearTimeout(timer);
@@ -116,7 +117,7 @@ export class ReadyAgent {
 
   private release(process: AgentProcess): void {
     this.busy.delete(process);
-    if (process.isGone || process.isOld || this.idle.length >= MOST_IDLE) process.kill();
+    if (process.isGone || process.mustBeReplaced || this.idle.length >= MOST_IDLE) process.kill();
     else this.idle.push({ process, since: monotonicMs() });
     const [next] = this.waiting;
     if (next !== undefined) next();

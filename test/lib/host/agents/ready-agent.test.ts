@@ -57,6 +57,18 @@ test("a monitor that is cancelled before its turn does not run", async () => {
   expect(await pidOfGood()).toBe(pid);
 });
 
+test("a request without an answer is the last of its process, but a refused one is not", async () => {
+  using mute = Bun.listen({ hostname: "127.0.0.1", port: 0, socket: { data() {} } });
+  const more = { OCF_RESKEY_url: `http://127.0.0.1:${mute.port}/` };
+  const unanswered = check("", { more: { ...more, OCF_RESKEY_check_timeout: "50ms" } });
+  expect((await unanswered.done).stderr).toContain("has not answered");
+  mute.stop(true);
+  const refused = check("", { more });
+  expect((await refused.done).stderr).toContain("cannot be reached");
+  expect(refused.pid).not.toBe(unanswered.pid);
+  expect(await pidOfGood()).toBe(refused.pid);
+});
+
 test("a start is the last job of the process", async () => {
   const pid = await pidOfGood();
   expect(await pidOfGood(check("true", { action: "start" }))).toBe(pid);

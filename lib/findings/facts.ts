@@ -3,6 +3,7 @@
 import type { XmlElement } from "../base/xml/node.ts";
 import type { EditMessage } from "../crm/message.ts";
 import type { Primitive, Resource } from "../pacemaker/cib/model.ts";
+import type { FencingLoops } from "../pacemaker/history/fencing-loops.ts";
 import type { AgentInfo } from "../pacemaker/ocf/metadata.ts";
 import { protocolState } from "../pacemaker/status/programs.ts";
 import type { QuorumDeviceState } from "../pacemaker/status/quorum-device.ts";
@@ -33,6 +34,7 @@ export interface Facts {
   readonly savedRing?: { readonly file: string; readonly text: string } | undefined;
   /** Members that could not write the configuration to their disks when they last tried, with the name of the error. */
   readonly fullDisks?: ReadonlyMap<string, string>;
+  readonly fencingLoops?: FencingLoops | undefined;
   /** What the members with sbd say about it; undefined for one that has not answered. */
   readonly sbd?: ReadonlyMap<string, SbdHealth | undefined> | undefined;
   /** Undefined if the cluster does not run on this host. */

@@ -7,6 +7,7 @@ import { dlmFindings } from "./dlm.ts";
 import type { Facts } from "./facts.ts";
 import { type CheckFinding, crm, LEVELS, TOPICS, template } from "./finding.ts";
 import { hostFindings } from "./hosts.ts";
+import { pathsToAbsent } from "./partial-links.ts";
 import { levelFindings } from "./protocol.ts";
 import { ringFindings } from "./ring.ts";
 import { sbdFindings } from "./sbd.ts";
@@ -41,10 +42,16 @@ function evaluate(facts: Facts): readonly CheckFinding[] {
   const ring = ringFindings(facts);
   const { config } = ring;
   const hasRun = cluster?.status.cib.status?.children.some(({ name }) => name === "node_state");
+  const answering = pathsToAbsent(facts.hosts, config).flatMap(({ node, isReachable }) =>
+    isReachable ? node : [],
+  );
   const stateOf = (status: ClusterStatus): readonly CheckFinding[] =>
     facts.isSaved === true && hasRun !== true
       ? setAsideFindings(status)
-      : stateFindings(status, config, cluster?.quorumDevice);
+      : stateFindings(status, config, cluster?.quorumDevice, {
+          answering,
+          loops: facts.fencingLoops,
+        });
   const found = [
     ...(cluster === undefined ? [NOT_RUNNING] : stateOf(cluster.status)),
     ...diskFindings(fullDisks),

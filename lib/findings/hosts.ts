@@ -12,7 +12,7 @@ import type { FolderSpace, HostHealth } from "../wire/host-health.ts";
 import { deliveryFindings } from "./alerts.ts";
 import { agentName, type Facts, primitivesOf, usesDocker, versionsOf } from "./facts.ts";
 import { type CheckFinding, crm, type FindingLevel, grouped, inquiry } from "./finding.ts";
-import { networkFindings } from "./networks.ts";
+import { cutOffFindings, networkFindings } from "./networks.ts";
 import { unitFindings } from "./units.ts";
 
 const topic = "hosts";
@@ -144,7 +144,7 @@ function missingAgent(
 function agentFindings(hosts: Hosts, cib: Cib): readonly CheckFinding[] {
   const [own] = hosts.values();
   const found: CheckFinding[] = [];
-  const different: [agent: string, hosts: string][] = [];
+  const different: [agent: string, how: string][] = [];
   for (const agent of Object.keys(own?.agents ?? {})) {
     const digests = usersOf(cib, agent, hosts).map(
       (host) => [host, table(hosts.get(host)?.agents ?? {})[agent] ?? ""] as const,
@@ -153,16 +153,25 @@ function agentFindings(hosts: Hosts, cib: Cib): readonly CheckFinding[] {
     const groups = grouped(digests.filter(([, digest]) => digest !== ""));
     if (lacking.length > 0) found.push(missingAgent(agent, lacking, groups[0]?.[1][0]));
     const others = groups.slice(1).flatMap(([, names]) => names);
-    if (others.length > 0) different.push([agent, listText(others)]);
+    if (others.length === 0) continue;
+    // Without a majority, nothing says which host has the right version.
+    const isTie = groups[0]?.[1].length === groups[1]?.[1].length;
+    const sides = groups.map(([, names]) => names.toSorted().join("/")).sort();
+    different.push([
+      agent,
+      isTie
+        ? `differs between ${listText(sides)}`
+        : `on ${listText(others)} differs from the other hosts`,
+    ]);
   }
-  for (const [where, names] of grouped(different)) {
+  for (const [how, names] of grouped(different)) {
     found.push({
       topic,
       level: "warning",
       id: "agent-differs",
       isList: true,
       subjects: names,
-      what: `${listText(names)} on ${where} differs from the other hosts`,
+      what: `${listText(names)} ${how}`,
       why: "Resources can behave differently after they have moved. Install the same packages on all hosts.",
       remedies: [],
     });
@@ -347,6 +356,7 @@ export function hostFindings(
     ...(cib === undefined
       ? []
       : [agentFindings, unitFindings, deliveryFindings].flatMap((find) => find(hosts, cib))),
+    ...(facts.cluster === undefined ? [] : cutOffFindings(hosts, facts.cluster.status)),
     ...networkFindings(hosts),
     ...autostartFindings(hosts, config),
   ];

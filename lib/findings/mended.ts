@@ -45,6 +45,8 @@ export function objectionTo(
   after: Examination,
 ): string | undefined {
   if (remains(wanted, after.findings)) return NO_HELP;
+  // The plan counts on a start that leads to the next fencing, so preventing it is no harm.
+  if (wanted.every(({ id }) => id === "fencing-loop")) return undefined;
   const rank = Math.max(...wanted.map(({ level }) => LEVELS.indexOf(level)));
   const worse = newFindings(before.findings, after.findings).find(
     ({ id, level }) => LEVELS.indexOf(level) < rank && !OF_OLD_STATUS.has(id),

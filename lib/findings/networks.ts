@@ -1,13 +1,15 @@
-/** Checks that the programs that configure the hosts' interfaces leave the cluster's addresses alone. */
+/** Checks that the hosts' interfaces work, and that the programs that configure them leave the cluster's addresses alone. */
 
 import { parseIp } from "../base/ip-address.ts";
 import { listText } from "../base/list-text.ts";
 import type { RemedyCommand } from "../base/suggested-command.ts";
 import { interfaceAddresses } from "../pacemaker/cib/service-agents.ts";
+import { nameInCommands } from "../pacemaker/status/recommended.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
+import { leavesOf, rootOf } from "../pacemaker/status/tree.ts";
 import type { AskedAddress, LackingNetworkSettings } from "../wire/host-health.ts";
 import type { Facts } from "./facts.ts";
-import { type CheckFinding, INTERRUPTION } from "./finding.ts";
+import { type CheckFinding, commandText, crm, INTERRUPTION, inquiry } from "./finding.ts";
 import { configuredServices } from "./mistakes/service.ts";
 
 /** Returns the addresses that resources put on the hosts' interfaces. */
@@ -81,4 +83,38 @@ export function networkFindings(hosts: Facts["hosts"]): readonly CheckFinding[] 
       remedies(lack).map((command) => ({ on: lack.on, ...command })),
     ),
   }));
+}
+
+/** Finds addresses whose interface is down or has no carrier, which their monitors overlook. */
+export function cutOffFindings(
+  hosts: Facts["hosts"],
+  status: ClusterStatus,
+): readonly CheckFinding[] {
+  const all = [...hosts].flatMap(([on, { cutOff = [] }]) => cutOff.map((one) => ({ on, ...one })));
+  return all.flatMap(({ on, ip, nic, reason, isUp }) => {
+    const owner = configuredServices(status).find((one) =>
+      interfaceAddresses(one.agent, (name) => one.value(name)).includes(ip),
+    );
+    const leaves = status.resources
+      .flatMap((one) => leavesOf(one))
+      .filter(({ name }) => name === owner?.id);
+    const [leaf] = leaves;
+    if (leaf === undefined) return [];
+    const isThere = leaves.some(({ active }) => active.some(({ name }) => name === on));
+    const ban = commandText(crm("resource", "ban", nameInCommands(status, rootOf(leaf)), on));
+    const repair = isUp ? "Check the cable and the switch" : "Bring the interface up";
+    return {
+      topic: "hosts",
+      level: isThere ? "warning" : "notice",
+      id: "interface-down",
+      subjects: [leaf.name, on],
+      what: `${leaf.name} (${ip}) ${isThere ? "is" : "would be"} unreachable on ${on}: ${reason}`,
+      why: `${repair}, or keep the address on other nodes with "${ban}". It leaves by itself only if something watches the link, such as a clone of ocf:heartbeat:ethmonitor with a location rule.`,
+      remedies: [
+        isUp
+          ? { on, ...inquiry("ip", "link", "show", "dev", nic) }
+          : { on, words: ["ip", "link", "set", "dev", nic, "up"] },
+      ],
+    };
+  });
 }

@@ -1,4 +1,5 @@
 /** Checks corosync.conf on all hosts, the ring's links and encryption, and the names of nodes. */
+
 import { isLoopback, isNodeAddress, withoutZone } from "../base/ip-address.ts";
 import { listText } from "../base/list-text.ts";
 import { table } from "../base/table.ts";
@@ -16,6 +17,7 @@ import {
   type RemedyCommand,
   template,
 } from "./finding.ts";
+import { partialLinkFindings } from "./partial-links.ts";
 import { changeFindings } from "./ring-changes.ts";
 
 const topic = "ring";
@@ -335,6 +337,7 @@ export function ringFindings({ hosts, savedRing }: Pick<Facts, "hosts" | "savedR
       ...unusedEntries(hosts, configs, new Set(different.texts.keys())),
       ...changeFindings(hosts),
       ...brokenLinks(hosts, configs),
+      ...(config === undefined ? [] : partialLinkFindings(hosts, config)),
       ...nameFindings(hosts, config),
     ],
   };

@@ -8,6 +8,7 @@ import type { CorosyncConfig } from "../corosync/conf/config.ts";
 import { ringPortsText } from "../corosync/conf/ports.ts";
 import { hasRecord, UNFINISHED } from "../pacemaker/cib/adoption-mark.ts";
 import { TURN_ATTRIBUTE } from "../pacemaker/cib/attributes.ts";
+import type { FencingLoops } from "../pacemaker/history/fencing-loops.ts";
 import { isAtThreshold, leafFailCount } from "../pacemaker/status/failcounts.ts";
 import {
   absentVoters,
@@ -31,6 +32,7 @@ import { permanentAttributes, setAsideBy } from "../pacemaker/status/set-aside.t
 import type { ClusterStatus, NodeState, ResourceState } from "../pacemaker/status/state.ts";
 import { leavesOf } from "../pacemaker/status/tree.ts";
 import { endOfTurn } from "../pacemaker/status/turns.ts";
+import { loopFindings } from "./fencing-loops.ts";
 import { type CheckFinding, crm, grouped, inquiry, type RemedyCommand } from "./finding.ts";
 import { holdFindings } from "./holds.ts";
 import { outsiderFindings } from "./protocol.ts";
@@ -44,6 +46,13 @@ import {
 } from "./services.ts";
 
 const topic = "state";
+
+/** What the hosts and the history know beyond the status. */
+interface Observations {
+  /** The nodes that are not members, although their corosync answers. */
+  readonly answering?: readonly string[];
+  readonly loops?: FencingLoops | undefined;
+}
 
 /** Returns what cluster options keep from working. */
 export function optionFindings({ options, cib, nodes }: ClusterStatus): readonly CheckFinding[] {
@@ -114,6 +123,7 @@ function quorumFindings(
   status: ClusterStatus,
   ring: CorosyncConfig | undefined,
   missing: MissingVote | undefined,
+  answering: readonly string[],
 ): readonly CheckFinding[] {
   const ofDevice = missing === undefined ? [] : [deviceFinding(missing)];
   if (status.quorate) return ofDevice;
@@ -130,8 +140,10 @@ function quorumFindings(
         withoutQuorum[status.noQuorumPolicy] + hint + unreachableHint("on the other nodes", ring),
       remedies: [
         ...(missing === undefined ? [] : deviceRemedies(missing)),
-        ...absentVoters(status).map(({ name }) => ({ on: name, ...crm("cluster", "start") })),
-        ...goOnAlone(status).map((one) => lastResort(when, one)),
+        ...absentVoters(status)
+          .filter(({ name }) => !answering.includes(name))
+          .map(({ name }) => ({ on: name, ...crm("cluster", "start") })),
+        ...(answering.length > 0 ? [] : goOnAlone(status)).map((one) => lastResort(when, one)),
       ],
     },
     ...ofDevice,
@@ -194,6 +206,24 @@ function nodeFinding(
     };
   }
   return setAsideFinding(node, node.attributes.has(TURN_ATTRIBUTE));
+}
+
+/** Takes the usual commands from the finding about a node where they are known not to help. */
+function withKnownCause(
+  finding: CheckFinding,
+  node: NodeState,
+  answering: readonly string[],
+  loops: readonly CheckFinding[],
+): CheckFinding {
+  if (!node.online && answering.includes(node.name)) {
+    const why = `Its corosync runs and answers, but has not joined this part of the cluster. For that, ${node.name} and every member must reach each other.`;
+    const fencing = finding.remedies.filter(({ words }) => words[2] === "fence");
+    return { ...finding, why, remedies: [inquiry("quorate", "check", "ring"), ...fencing] };
+  }
+  const loop = loops.find(({ subjects }) => subjects.includes(node.name));
+  if (loop === undefined || !node.online || !node.unclean) return finding;
+  const why = `${finding.why} Another fencing does not help: ${loop.what} (see ${loop.id}).`;
+  return { ...finding, why, remedies: [] };
 }
 
 function setAsideFinding(
@@ -305,17 +335,23 @@ export function stateFindings(
   status: ClusterStatus,
   ring?: CorosyncConfig,
   device?: QuorumDeviceState,
+  { answering = [], loops }: Observations = {},
 ): readonly CheckFinding[] {
   const protocol = protocolState(status);
   // Such a node does not know the state of the cluster.
   if (protocol?.condition === "outside") return outsiderFindings(status);
   const others = status.nodes.filter(({ name }) => protocol?.outsiders.has(name) !== true);
+  const looping = loopFindings(status, loops);
   return [
+    ...looping,
     ...outsiderFindings(status),
     ...holdFindings(status),
-    ...quorumFindings(status, ring, missingVote(status, device)),
+    ...quorumFindings(status, ring, missingVote(status, device), answering),
     ...optionFindings(status),
-    ...others.flatMap((node) => nodeFinding(node, status, ring) ?? []),
+    ...others.flatMap((node) => {
+      const found = nodeFinding(node, status, ring);
+      return found === undefined ? [] : withKnownCause(found, node, answering, looping);
+    }),
     ...missingFindings(status),
     ...comingStopFindings(status),
     ...healthFindings(status),

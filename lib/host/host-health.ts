@@ -31,6 +31,7 @@ import { interfaceAddresses } from "../runtime/ffi/interfaces.ts";
 import { serviceVariables } from "../runtime/service-settings.ts";
 import { hasSystemd } from "../runtime/systemd.ts";
 import type {
+  AbsentNode,
   AskedAlert,
   BrokenLink,
   FolderSpace,
@@ -44,7 +45,7 @@ import { agentCommand, agentUnit } from "./agents/agent-command.ts";
 import { alertTrouble } from "./agents/alert-results.ts";
 import { enabledServices, hasOwnUnit, isUnitUsable } from "./agents/unit-files.ts";
 import { dlmFencing } from "./dlm-fencing.ts";
-import { lackingNetworkSettings } from "./network-owners.ts";
+import { interfaceFacts } from "./network-owners.ts";
 import { keyFacts, keysNotInUse, keysOnDisk, pendingChange } from "./ring-files.ts";
 import { unitFacts } from "./service-facts.ts";
 
@@ -180,6 +181,26 @@ async function brokenLinks(
   return (await Promise.all(found)).flat();
 }
 
+function absentNodes(
+  cfg: CfgClient,
+  config: CorosyncConfig,
+  members: readonly number[],
+): Promise<readonly AbsentNode[]> {
+  const ids = config.nodes
+    .flatMap(({ nodeId }) => nodeId ?? [])
+    .filter((id) => !members.includes(id));
+  return Promise.all(
+    ids.map(async (nodeId) => {
+      const status = await cfg.nodeStatus(nodeId).catch((error: unknown) => {
+        // The file can name a node that corosync does not know yet.
+        if (error instanceof CorosyncError) return undefined;
+        throw error;
+      });
+      return { nodeId, isReachable: status?.reachable === true };
+    }),
+  );
+}
+
 /** Asks corosync. Returns nothing if it does not answer, or if its file cannot be used. */
 async function ringFacts(
   ipc: IpcTransport,
@@ -196,8 +217,10 @@ async function ringFacts(
     if (config.totem.transport !== "knet") return { ring: { notInUse, brokenLinks: [], keys } };
     const cfg = await connectCfg(ipc);
     opened.push(cfg);
-    const broken = await brokenLinks(cfg, config, await cmap.memberIds());
-    return { ring: { notInUse, brokenLinks: broken, keys } };
+    const members = await cmap.memberIds();
+    const broken = await brokenLinks(cfg, config, members);
+    const absent = await absentNodes(cfg, config, members);
+    return { ring: { notInUse, brokenLinks: broken, ...(absent.length > 0 && { absent }), keys } };
   } catch (error) {
     if (error instanceof IpcError || error instanceof CorosyncError) return {};
     throw error;
@@ -268,7 +291,7 @@ export async function hostHealth(
   const { keys, ...files } = await (read ?? healthFiles)(confFile, agents, alerts);
   const own = interfaceAddresses().filter(({ loopback }) => !loopback);
   const found = names.map(async (name) => [name, await addressesOf(name)] as const);
-  const lacking = within(PROGRAMS_MS, lackingNetworkSettings(addresses));
+  const interfaces = within(PROGRAMS_MS, interfaceFacts(addresses));
   return {
     version,
     clockAheadMs,
@@ -276,7 +299,7 @@ export async function hostHealth(
     units: await unitsOf(agents.filter((agent) => files.agents[agent] === "unit")),
     ...(await ringFacts(ipc, readConfig(files.configuration, confFile).config, keys)),
     names: Object.fromEntries(await Promise.all(found)),
-    ...(await lacking.then((networks) => networks && { networks })),
+    ...(await interfaces),
     addresses: own.map(({ address }) => address),
   };
 }

@@ -4,7 +4,7 @@ import { basename } from "node:path";
 import { isTrue } from "../base/truth.ts";
 import { wordsIn } from "../base/words.ts";
 import { hasSystemd } from "../runtime/systemd.ts";
-import type { AskedAddress, LackingNetworkSettings } from "../wire/host-health.ts";
+import type { AskedAddress, HostHealth, LackingNetworkSettings } from "../wire/host-health.ts";
 import { interfacesAround, programOutput } from "./service-facts.ts";
 
 type Lack = Omit<LackingNetworkSettings, "nic"> | undefined;
@@ -92,11 +92,11 @@ async function ofIfupdown(nic: string): Promise<Lack> {
   return isLate ? { owner: "ifupdown", settings: [`auto ${nic}`] } : undefined;
 }
 
-/** Returns what the owners of the interfaces for these addresses lack. */
-export async function lackingNetworkSettings(
+/** Returns what the owners of the interfaces for these addresses lack, and which are cut off. */
+export async function interfaceFacts(
   addresses: readonly AskedAddress[],
-): Promise<readonly LackingNetworkSettings[]> {
-  if (addresses.length === 0) return [];
+): Promise<Pick<HostHealth, "networks" | "cutOff">> {
+  if (addresses.length === 0) return { networks: [] };
   const interfaces = await interfacesAround(addresses.flatMap(({ ip, nic }) => (nic ? [] : ip)));
   const links = interfaces.sources.links();
   const byNic = Map.groupBy(addresses, ({ ip, nic }) =>
@@ -113,5 +113,10 @@ export async function lackingNetworkSettings(
     ]);
     found.push(...lacks.flatMap((lack) => (lack ? { nic, ...lack } : [])));
   }
-  return found;
+  const cutOff = [...byNic].flatMap(([nic, some]) => {
+    const reason = nic && links.whyCutOff(nic);
+    if (!nic || !reason) return [];
+    return some.map(({ ip }) => ({ ip, nic, reason, isUp: links.named(nic)?.isUp === true }));
+  });
+  return { networks: found, ...(cutOff.length > 0 && { cutOff }) };
 }

@@ -36,6 +36,11 @@ const folderSpace = v.object({
 /** A link over which a node does not answer, although it does over another one. */
 const brokenLink = v.object({ nodeId: number, link: number });
 
+const absentNode = v.object({ nodeId: number, isReachable: v.boolean() });
+
+/** An address whose interface does not reach other hosts. */
+const cutOffAddress = v.object({ ip: line, nic: line, reason: line, isUp: v.boolean() });
+
 /** How DLM has a lost node fenced: by the cluster, by agents of its own, not at all, or by a program that cannot work. */
 const dlmFencing = v.picklist(["cluster", "own", "off", "broken"]);
 
@@ -63,6 +68,8 @@ const hostHealth = v.object({
       /** Keys of corosync.conf whose value differs from the one in use. */
       notInUse: list(line),
       brokenLinks: list(brokenLink),
+      /** The nodes that are not members, and whether a link to them works. Only knet knows that. */
+      absent: v.exactOptional(list(absentNode)),
       /** No key is in use if the ring is not encrypted. */
       keys: v.exactOptional(keyFacts),
     }),
@@ -90,6 +97,7 @@ const hostHealth = v.object({
   addresses: list(line),
   /** Undefined if the host could not find that out. */
   networks: v.exactOptional(list(lackingNetworkSettings)),
+  cutOff: v.exactOptional(list(cutOffAddress)),
 });
 
 /** What a host is asked about. It can be answered without harm: names are host names, and agents stay in their folders. */
@@ -117,6 +125,7 @@ export const healthQuestion = v.object({
 
 export type AskedAddress = Checked<typeof askedAddress>;
 export type LackingNetworkSettings = Checked<typeof lackingNetworkSettings>;
+export type AbsentNode = Checked<typeof absentNode>;
 export type FolderSpace = Checked<typeof folderSpace>;
 export type BrokenLink = Checked<typeof brokenLink>;
 export type DlmFencing = Checked<typeof dlmFencing>;

@@ -14,6 +14,12 @@ export interface Correction {
 
 export const CORRECTIONS: readonly Correction[] = [
   {
+    file: "lib/pacemaker/explain/explain.test.ts",
+    tests: ["the text says where a resource runs, why not elsewhere, and what would change that"],
+    reason:
+      "It said that a resource stays where it runs if nodes are equal, but the number of their resources decides first.",
+  },
+  {
     file: "lib/join/command/admission.test.ts",
     tests: ['the nodes a with "" answer a request with {}'],
     reason:

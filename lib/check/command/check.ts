@@ -28,7 +28,7 @@ import { hostHealth } from "../../host/host-health.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { askDeviceState } from "../../tools/corosync/device-state.ts";
-import { fullDisks } from "../../tools/history/latest.ts";
+import { fencingLoops, fullDisks } from "../../tools/history/latest.ts";
 import { localName } from "../../tools/host/local-name.ts";
 import { type HealthQuestion, type HostHealth, readHealth } from "../../wire/host-health.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
@@ -158,6 +158,10 @@ export async function collectFacts(
   const own = hosts.get(here) ?? (await hostHealth(session.ipc, question, { version, confFile }));
   const missing = others.filter((name) => !hosts.has(name));
   const quorumDevice = isSaved ? undefined : await askDeviceState(session.ipc);
+  const [disks, loops] = await Promise.all([
+    fullDisks(session),
+    isSaved ? undefined : fencingLoops(session),
+  ]);
   return {
     agents,
     loss,
@@ -166,7 +170,8 @@ export async function collectFacts(
       isSaved,
       hosts: new Map([[here, own], ...hosts]),
       sbd: isSaved ? undefined : cluster && (await askSbd(session, cluster)),
-      fullDisks: await fullDisks(session),
+      fullDisks: disks,
+      fencingLoops: loops,
     },
     unchecked: missing.length === 0 ? undefined : { hosts: missing, reason },
   };

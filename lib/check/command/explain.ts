@@ -1,10 +1,13 @@
 /** `quorate explain`: plans for the running cluster or a CIB file, and prints the reasons for one resource. */
+
 import { CrmError, isRejection } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { didYouMean } from "../../base/nearest.ts";
 import { type CommandArgs, outputFormat } from "../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../cli/tool.ts";
 import { openCib } from "../../client/cib-source.ts";
+import { loopFindings } from "../../findings/fencing-loops.ts";
+import { remedyLines } from "../../findings/text.ts";
 import { clusterInstant, localTime } from "../../host/local-time.ts";
 import { cibDoc } from "../../pacemaker/cib/document.ts";
 import { upgradeRoot } from "../../pacemaker/cib/upgrade.ts";
@@ -13,12 +16,21 @@ import { explanationsJson } from "../../pacemaker/explain/json.ts";
 import { Takeovers } from "../../pacemaker/explain/takeovers.ts";
 import { paragraphsOf } from "../../pacemaker/render/whole.ts";
 import { schedule } from "../../pacemaker/scheduler/schedule.ts";
+import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
 import { agentMessages } from "./agent-messages.ts";
 import { liveFacts } from "./live-facts.ts";
 import { triedExplanations } from "./tried-explanations.ts";
 
 type ExplainArgs = CommandArgs<"xmlFile" | "outputAs", "scores">;
+
+/** A loop of fencings interrupts every resource, so each explanation begins with it. */
+async function loopParagraphs(session: Session, status: ClusterStatus): Promise<readonly string[]> {
+  const { fencingLoops } = await import("../../tools/history/latest.ts");
+  return loopFindings(status, await fencingLoops(session)).map(
+    (one) => `${[`${one.what}.`, one.why, ...remedyLines(one)].join("\n  ")}\n`,
+  );
+}
 
 export async function explainResource(args: ExplainArgs, session: Session): Promise<ToolResult> {
   const [name, node, ...rest] = args._;
@@ -63,7 +75,8 @@ export async function explainResource(args: ExplainArgs, session: Session): Prom
       }),
     );
     const messages = isLive ? await agentMessages(session, plan.status, found) : [];
-    return { exit: Exit.ok, out: [...texts, ...messages].join("\n") };
+    const loops = isLive ? await loopParagraphs(session, plan.status) : [];
+    return { exit: Exit.ok, out: [...loops, ...texts, ...messages].join("\n") };
   } finally {
     source.close();
   }

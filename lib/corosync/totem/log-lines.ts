@@ -67,7 +67,7 @@ export function resentInVainLine(ring: RingState, id: number): string {
 export function unresponsiveLine(ring: RingState, id: number): string {
   return (
     `${nodeText(ring, id)} sends messages but does not respond to ours; continuing without it until it does. ` +
-    "Check its network and firewall: it does not seem to receive this ring's datagrams."
+    "It may not hear this node, or one of the two may not reach a third node: corosync-cfgtool -s on each node shows which link is down."
   );
 }
 

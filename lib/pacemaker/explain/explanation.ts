@@ -183,6 +183,8 @@ export type ObstacleCause =
       readonly kind: "not-fenced";
       readonly node: string;
       readonly active: boolean;
+      /** The node is not lost, but has to be fenced, as after a failed stop. */
+      readonly online?: boolean;
     } & FailedFencing)
   | { readonly kind: "no-quorum"; readonly policy: string }
   | { readonly kind: "no-fencing" }

@@ -28,9 +28,9 @@ import { candidatesOf, primaryRemedies, promotionOf } from "./promotion.ts";
 import { cleanup, fatalNodes, serveElsewhere } from "./recovery.ts";
 import {
   command,
-  confirmOff,
   dangerous,
   endOutside,
+  endUnclean,
   nodeRemedies,
   outsideNodes,
   risky,
@@ -82,8 +82,16 @@ function notFenced({ status, live }: Inquiry, leaf: ResourceState): Obstacle[] {
   return lost.map((node) => {
     const { tries, ...why } = live.failedFencings?.get(node.name) ?? { tries: 0 };
     const active = leaf.active.includes(node);
-    const remedies = [confirmOff(node.name)];
-    return { kind: "not-fenced", node: node.name, active, tries, ...why, remedies };
+    const remedies = [endUnclean(node)];
+    return {
+      kind: "not-fenced",
+      node: node.name,
+      active,
+      ...(node.online && { online: true }),
+      tries,
+      ...why,
+      remedies,
+    };
   });
 }
 

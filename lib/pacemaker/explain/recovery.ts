@@ -40,7 +40,7 @@ function resultHint({ status }: Inquiry, leaf: ResourceState, name: string): str
     return `; if its ${failed.task} just needs more than ${intervalText(Number(meta.get("timeout")))}, raise that timeout with ${edit}`;
   }
   if (failed?.rc !== AgentRc.notInstalled) return "";
-  return `; ${name} lacks ${agentOf(leaf)}, or a program or file that it needs`;
+  return `; ${name} lacks ${agentOf(leaf)}, or a program or file that it needs; quorate check compares the agents of the hosts`;
 }
 
 export function cleanup(inquiry: Inquiry, leaf: ResourceState, node: string): Remedy {

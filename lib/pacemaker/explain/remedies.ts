@@ -34,6 +34,15 @@ export const risky = ({ words, danger }: RiskyCommand): Remedy => dangerous(word
 /** Returns the confirmation that a node is off, with its warning. */
 export const confirmOff = (node: string): Remedy => risky(confirmation(node));
 
+/** Returns what ends the wait for a fencing. A node that is online must not be confirmed as off. */
+export function endUnclean({ name, online }: NodeState): Remedy {
+  return online
+    ? remark(
+        `wait until ${name} has been fenced; if that fails, repair its fence device or turn it off`,
+      )
+    : confirmOff(name);
+}
+
 /** Returns what gives this site a ticket. */
 export function takeTicket(verb: "grant" | "activate", ticket: string): Remedy {
   return dangerous(["crm", "site", "ticket", verb, ticket], dangers.ticket);
@@ -71,7 +80,7 @@ export function nodeRemedies(
 ): Remedy[] {
   const outside = outsideNodes(status).find((one) => one.node === node.name);
   if (outside !== undefined) return [endOutside(outside)];
-  const lost = state === "unclean" ? [confirmOff(node.name)] : [];
+  const lost = state === "unclean" ? [endUnclean(node)] : [];
   const states = [state, ...furtherStates(status, state, node)];
   return [...lost, ...states.map((one) => endState(status, one, node))];
 }

@@ -99,7 +99,7 @@ export function causeText(cause: Reason["cause"], { scoreOf }: Wording): string 
     case "removed":
       return "its configuration, which has been deleted";
     case "unmanaged":
-      return "its current state, as the cluster does not manage it";
+      return "its current state, as it or its group or clone is unmanaged";
   }
 }
 
@@ -143,12 +143,12 @@ function stateText({ state, also = [] }: Extract<Decision, { kind: "node" }>): s
   return listText([state, ...also].map((one) => `${IN_STATE.test(one) ? "in " : ""}${one}`));
 }
 
-/** What decides between nodes with equal scores. */
+/** What decides between equal nodes before the present place and the name do. */
 const advantages: Readonly<Record<PlacementStrategy, string>> = {
-  default: "has fewer resources or comes first by name",
-  utilization: "has fewer resources or comes first by name",
-  minimal: "comes first by name",
-  balanced: "has more free capacity or fewer resources, or comes first by name",
+  default: "has fewer resources or ",
+  utilization: "has fewer resources or ",
+  minimal: "",
+  balanced: "has more free capacity or fewer resources, or ",
 };
 
 const prospects = { possible: "possible, but not now", unknown: "not now" } as const;
@@ -181,9 +181,7 @@ export function decisionText(
     case "lower":
       return `possible, but its score is ${scoreText(decision.by)} lower than on ${chosen} because of ${all(decision.because)}`;
     case "equal":
-      return decision.stays
-        ? `as good as ${chosen}, but the resource stays where it is running`
-        : `as good as ${chosen}, which ${advantages[decision.strategy]}`;
+      return `as good as ${chosen}, which ${advantages[decision.strategy]}${decision.stays ? "already runs it" : "comes first by name"}`;
     case "held":
       return "possible";
   }
@@ -241,9 +239,10 @@ function noNodeText(nodes: readonly NodeDecision[], wording: Wording): string {
 
 function notFencedText(obstacle: Extract<Obstacle, { kind: "not-fenced" }>): string {
   const { node, active, tries, reason } = obstacle;
+  const state = obstacle.online ? "online but unclean" : "lost";
   const waits = active
-    ? `${node} is lost and has not been fenced, so it may still be running there`
-    : `nothing starts before ${node}, which is lost, has been fenced`;
+    ? `${node} is ${state} and has not been fenced, so it may still be running there`
+    : `nothing starts before ${node}, which is ${state}, has been fenced`;
   const why = reason === undefined ? "" : ` (${reason})`;
   return tries === 0 ? waits : `${waits}; fencing it has failed ${countText(tries)}${why}`;
 }

@@ -47,11 +47,29 @@ function aboutReturn({ nodes, current }: Explanation, chosen: NodeExplanation): 
   ];
 }
 
+/** Nothing holds a resource without stickiness on a node that is only as good as another. */
+function aboutBalance(leaf: ResourceState, { nodes, current }: Explanation): string[] {
+  // With a positive score, the present node wins a tie.
+  const isTie = nodes.some(
+    ({ decision, score }) =>
+      score === 0 && decision.kind === "equal" && decision.strategy !== "minimal",
+  );
+  if (!isTie || current.length === 0 || leaf.stickiness !== 0) return [];
+  const words = ["crm", "resource", "meta", rootOf(leaf).name, "set", "resource-stickiness", "100"];
+  return [
+    `among equal nodes the cluster balances the load, counting fence devices too, and without stickiness it also moves what is running; to keep it where it runs: ${commandText({ words })}; only a location decides where it starts`,
+  ];
+}
+
 /** Returns sentences about "it", without full stops. */
 export function hintsFor(leaf: ResourceState, explanation: Explanation): readonly string[] {
   const chosen = explanation.nodes.find(({ decision }) => decision.kind === "chosen");
   const { variant } = rootOf(leaf);
   const canMove = (variant === "primitive" || variant === "group") && explanation.nodes.length > 1;
   if (chosen === undefined || !canMove || explanation.obstacles.length > 0) return [];
-  return [...afterFailures(leaf, chosen), ...aboutReturn(explanation, chosen)];
+  return [
+    ...afterFailures(leaf, chosen),
+    ...aboutBalance(leaf, explanation),
+    ...aboutReturn(explanation, chosen),
+  ];
 }

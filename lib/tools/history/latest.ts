@@ -1,6 +1,12 @@
 /** What other tools want to know from the history. Without one, or for a user who cannot read it, the answer is empty. */
+
 import { CrmError } from "../../base/error.ts";
 import type { Session } from "../../cli/tool.ts";
+import {
+  type FencingLoops,
+  fencingLoopsIn,
+  LOOP_MINUTES,
+} from "../../pacemaker/history/fencing-loops.ts";
 import type { ActionTries, HistoryEntry } from "../../pacemaker/history/record.ts";
 import { historyLines, isExpected } from "../../pacemaker/history/sentences.ts";
 import { type HistoryQuestion, mergeEntries } from "../../pacemaker/history/timeline.ts";
@@ -90,4 +96,15 @@ export async function fullDisks(session: Session): Promise<ReadonlyMap<string, s
     else found.delete(entry.node);
   }
   return found;
+}
+
+/** Returns the resources that have lately got nodes fenced more than once. */
+export async function fencingLoops(session: Session): Promise<FencingLoops> {
+  const from = session.now() - LOOP_MINUTES * 60_000;
+  const { entries } = await latest(
+    session,
+    { kinds: ["plan", "fencing"], from },
+    OPERATION_ENTRIES,
+  );
+  return fencingLoopsIn(entries);
 }

@@ -209,7 +209,7 @@ test("the text says where a resource runs, why not elsewhere, and what would cha
     text("webip"),
   ).toBe(`webip is running on server6, and will restart: resource definition change.
   server6: the best node
-  server8: as good as server6, but the resource stays where it is running
+  server8: as good as server6, which has fewer resources or already runs it
     to change this: crm resource move webip server8
   server7: not possible: the node is in standby, and because of location cli-ban-webip-on-server7 (-INFINITY)
     to change this: crm node online server7

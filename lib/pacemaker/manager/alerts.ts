@@ -122,6 +122,7 @@ export class Alerts {
   private isLookDue = false;
   private takeovers: TakeoverNews | undefined;
   private readonly changes = new RelevantChanges();
+  private awaitsForecast = false;
 
   constructor(
     private readonly context: Context,
@@ -131,6 +132,8 @@ export class Alerts {
 
   /** The CIB has changed. Each member follows the services, because the controller can be lost with one. */
   cibChanged(): void {
+    // A forecast reads the CIB itself, and so may see a value that is gone by the next look.
+    if (this.awaitsForecast) this.changes.see(this.context.doc.root);
     const alerts = sectionOf(this.context.doc.root, "alerts");
     if (alerts === undefined || !mentions(alerts, SELECT_SERVICES)) this.news = undefined;
     else if (!this.isLookDue) {
@@ -155,6 +158,7 @@ export class Alerts {
 
   private lookAtTakeovers(): void {
     const { context, membership } = this;
+    this.awaitsForecast &&= membership.isController && this.news !== undefined;
     this.takeovers = this.news && (this.takeovers ?? new TakeoverNews());
     if (this.takeovers === undefined) return;
     context.after("takeover-alerts", TAKEOVERS_MS, () => this.lookAtTakeovers());
@@ -162,12 +166,14 @@ export class Alerts {
     else if (membership.isSynchronised && this.isAtRest()) {
       const state = [this.changes.see(context.doc.root), this.present].join(" ");
       const voters = context.reported?.votes?.map(([nodeId]) => nodeId) ?? [];
+      this.awaitsForecast = true;
       context.effect({ kind: "forecast", state, voters });
     }
   }
 
   /** These alerts have a kind of their own, so that no script for services takes them for outages. */
   forecastDone({ services }: ForecastEvent): void {
+    this.awaitsForecast = false;
     if (!this.membership.isController) return;
     for (const event of this.takeovers?.see(services) ?? []) this.run("takeover", { ...event });
   }

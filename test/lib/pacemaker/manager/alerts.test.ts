@@ -2,7 +2,7 @@
 import { describe, expect, test } from "bun:test";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../../lib/base/xml/write.ts";
-import { cibDoc, withSection } from "../../../../lib/pacemaker/cib/document.ts";
+import { cibDoc, sectionOf, withSection } from "../../../../lib/pacemaker/cib/document.ts";
 import { emptyCib } from "../../../../lib/pacemaker/cib/empty.ts";
 import { Alerts, alertCalls } from "../../../../lib/pacemaker/manager/alerts.ts";
 import type { AlertEffect } from "../../../../lib/pacemaker/manager/api.ts";
@@ -178,4 +178,30 @@ test("each change of the ring is reported once, with a number", () => {
     "1 n3 member",
     "2 n2 lost",
   ]);
+});
+
+test("a forecast is not used again if an attribute had another value while it was computed", () => {
+  const member = new Member();
+  const alerts = new Alerts(
+    member.context,
+    { isController: true, isSynchronised: true },
+    () => true,
+  );
+  const { root } = configured(
+    MAIL.replace('name="timeout" value="7s"', 'name="select-services" value="true"'),
+  );
+  const setHealth = (value: string): void => {
+    const { context } = member.configure(`transient b #health-disk=${value}`);
+    context.doc = cibDoc(withSection(context.doc.root, "alerts", () => sectionOf(root, "alerts")));
+    alerts.cibChanged();
+  };
+  const stateAfter = (ms: number): string => effectsOf(member.wait(ms), "forecast").at(-1).state;
+  setHealth("red");
+  const first = stateAfter(1);
+  setHealth("green");
+  alerts.forecastDone({ kind: "forecast-done", services: [] });
+  setHealth("red");
+  const second = stateAfter(10_000);
+  expect(second).not.toBe(first);
+  expect(stateAfter(10_000)).toBe(second);
 });

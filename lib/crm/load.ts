@@ -8,6 +8,7 @@ import { lazy } from "../base/lazy.ts";
 import { didYouMean } from "../base/nearest.ts";
 import { idOf, withChildren, type XmlElement } from "../base/xml/node.ts";
 import { sectionOf, withSection } from "../pacemaker/cib/document.ts";
+import { withStopMarksOf } from "../pacemaker/cib/service-stops.ts";
 import { addMonitor, createObject, parseContext, updateObject } from "./edit.ts";
 import { setOptions } from "./former-options.ts";
 import { commentLines, withCommentLines } from "./language/comments.ts";
@@ -123,6 +124,7 @@ export function loadEditedText(
   shown: readonly ConfigObject[],
   text: string,
   providersOf: (type: string) => readonly string[],
+  origin: "editor" | "file" = "editor",
 ): Edit {
   let loaded = loadText(start, text, providersOf, false);
   // A group or clone that was renamed still holds the members of the new one.
@@ -138,7 +140,10 @@ export function loadEditedText(
   const { messages } = loaded;
   if (hasErrors(loaded)) return { root: start, messages };
   const left = deleteMissing(loaded.root, kept, loaded.names);
-  return { root: restoreSecrets(start, left.root), messages: [...messages, ...left.messages] };
+  const whole = restoreSecrets(start, left.root);
+  // An editor shows the stop of a service's units without its mark. In a file, the stop is meant.
+  const root = origin === "editor" ? withStopMarksOf(start, whole) : whole;
+  return { root, messages: [...messages, ...left.messages] };
 }
 
 /** These kinds are created first, since others refer to them. The rest keeps the order of the text, with tickets last. */

@@ -75,13 +75,20 @@ function partsWithRole(root: XmlElement): ReadonlyMap<string, XmlElement> {
 }
 
 /** Returns `wanted` with the marks of `now`, except on resources whose role the file itself sets. */
-export function withStopMarksOf(now: XmlElement, wanted: XmlElement, file: XmlElement): XmlElement {
-  const [present, given] = [partsWithRole(now), partsWithRole(file)];
+export function withStopMarksOf(
+  now: XmlElement,
+  wanted: XmlElement,
+  file?: XmlElement,
+): XmlElement {
+  if (!sectionOf(now, "resources")?.children.some(containsMark)) return wanted;
+  const [present, given] = [partsWithRole(now), file && partsWithRole(file)];
   const marked = (el: XmlElement): XmlElement => {
     const old = present.get(idOf(el));
     if (old === undefined) return el;
-    if (given.has(idOf(el))) return withoutStopMark(el);
-    return marksOf(el).length > 0 ? el : withAppended(el, ...marksOf(old));
+    if (given?.has(idOf(el))) return withoutStopMark(el);
+    // A set that a text has added can have inherited the mark's id.
+    const isTaken = el.children.some((set) => idOf(set).endsWith(MARK_SUFFIX));
+    return isTaken || !isStop(roleOf(el)) ? el : withAppended(el, ...marksOf(old));
   };
   return withSection(wanted, "resources", (all) => all && mapElements(all, marked));
 }

@@ -99,7 +99,7 @@ export async function loadFile(
   const start = mode === "replace" ? erase(root, false) : root;
   const loaded =
     mode === "push"
-      ? loadEditedText(root, listObjects(root), text, providersOf)
+      ? loadEditedText(root, listObjects(root), text, providersOf, "file")
       : loadText(start, text, providersOf, true);
   if (hasErrors(loaded)) {
     shell.report(loaded.messages);

@@ -3,7 +3,7 @@ import { expect, test } from "bun:test";
 import { toolbox } from "../../../cmd/applets.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
-import { loadText } from "../../../lib/crm/load.ts";
+import { loadEditedText, loadText } from "../../../lib/crm/load.ts";
 import { formerIds } from "../../../lib/pacemaker/cib/former-ids.ts";
 import { serviceStatements } from "../../../lib/service/resources.ts";
 import { withChangedService } from "../../../lib/service/stored.ts";
@@ -141,6 +141,17 @@ test.each([
   expect(await host.type(line, input)).toMatchObject({ exit: 0 });
   await host.type(...START_GROUP);
   expect(await host.role("lb-service")).toBe(role);
+});
+
+test("an edit of a stopped service does not keep its units from starting with it", async () => {
+  const host = new FileHost(EVERYWHERE);
+  await host.type("crm resource stop lb");
+  const text = (await host.type("crm configure show")).out.replaceAll("10s", "20s");
+  const { root } = loadEditedText(parseXml(host.files.get("cib.xml")), [], text, () => []);
+  host.files.set("cib.xml", writeXml(root));
+  await host.type(...START_GROUP);
+  expect(host.files.get("cib.xml")).toContain('interval="20s"');
+  expect(await host.role("lb-service")).toBe("Started");
 });
 
 test("a mark that is added later does not end an administrator's stop", async () => {

@@ -1,5 +1,7 @@
 /** Words for the line of facts. */
-import type { ClusterRow } from "./now/snapshot-schema.ts";
+import { listText } from "../base/list-text.ts";
+import { isAway } from "./node-text.ts";
+import type { ClusterRow, NodeRow } from "./now/snapshot-schema.ts";
 
 /** Returns how many votes can be lost before the quorum is: "none to spare". */
 export function spareText({
@@ -22,4 +24,14 @@ export function latencyText(latencies: readonly number[]): string {
   if (latencies.length === 0) return "";
   if (least === most) return `${least} ms`;
   return `${least} ${latencies.length === 2 ? "and" : "to"} ${most} ms`;
+}
+
+/** Links to nodes that are away do not count, so the title says which nodes are meant. */
+export function linksTitle(
+  nodes: readonly Pick<NodeRow, "id" | "condition" | "isVoter">[],
+): string {
+  const voters = nodes.filter(({ isVoter }) => isVoter);
+  const present = voters.flatMap(({ id, condition }) => (isAway(condition) ? [] : id));
+  if (present.length === voters.length) return "Links";
+  return `Links between ${present.length > 2 ? `the ${present.length} remaining nodes` : listText(present)}`;
 }

@@ -80,7 +80,13 @@ export function quorumObstacles(loss: NodeLoss, parts: Parts): readonly Takeover
   }
   const remedies = [
     ...absent.map((name) => command(["crm", "cluster", "start"], `on ${name}`)),
-    ...(device ? [advice("see that corosync-qdevice runs there, and reaches its server")] : []),
+    ...(device
+      ? [
+          advice(
+            `see that corosync-qdevice runs on ${listText(withoutDevice)}, and reaches corosync-qnetd`,
+          ),
+        ]
+      : []),
   ];
   const isPlanned = absent.some((name) => isMaintained(before, name));
   return [{ kind: "quorum", text: `${text}, because ${listText(causes)}`, remedies, isPlanned }];
@@ -113,7 +119,7 @@ function wordingOf({ before }: NodeLoss): Wording {
     const minutes = Math.ceil(Math.abs(seconds - before.now) / 60);
     return `${minutes} min ${seconds < before.now ? "ago" : "from now"}`;
   };
-  return { scoreOf: (id) => constraintScore(before, id), formatTime };
+  return { scoreOf: (id) => constraintScore(before, id), formatTime, avoidsOffline: true };
 }
 
 /** Says for each of the other nodes why it could not run a resource. */
@@ -124,11 +130,7 @@ function nodesObstacle(loss: NodeLoss, leaf: ResourceState): TakeoverObstacle {
   );
   const texts = [...byText].map(([text, same]) => {
     const names = same.map(({ node }) => node);
-    // The scheduler calls lost and fenced nodes offline too, which the web UI tells apart.
-    const why = text
-      .replace(/^not possible/, "")
-      .replace(/^: the node is offline$/, " before rejoining the cluster");
-    return `${listText(names, 3)} cannot run it${why}`;
+    return `${listText(names, 3)} cannot run it${text.replace(/^not possible/, "")}`;
   });
   const returnsSoon = ({ node }: NodeExplanation): boolean => isMaintained(loss.before, node);
   return {

@@ -263,6 +263,14 @@ export function changesInWords(
   });
 }
 
+/** Returns the ids of the constraints that a patchset creates, changes or deletes. */
+export function constraintsIn(patch: XmlElement): readonly string[] {
+  return childrenOf(patch, "change").flatMap((change) => {
+    const [section, object] = stepsOf(attr(change, "path") ?? "").slice(SECTION_DEPTH - 1);
+    return section?.name === "constraints" ? (object?.id ?? change.children.map(idOf)) : [];
+  });
+}
+
 /** Returns the name-value pairs in an element, at any depth. */
 export function pairsIn(el: XmlElement): readonly XmlElement[] {
   return el.name === "nvpair" ? [el] : el.children.flatMap(pairsIn);

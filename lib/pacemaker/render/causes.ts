@@ -26,6 +26,8 @@ import { executionStatus } from "./current.ts";
 export interface Wording {
   /** Leaves out what each node says, for a text that is followed by the nodes. */
   readonly isBrief?: boolean;
+  /** The scheduler calls lost and fenced nodes offline too. In the web UI, that is a clean stop. */
+  readonly avoidsOffline?: boolean;
   /** Returns the configured score of a constraint. */
   readonly scoreOf: (constraint: string) => string | undefined;
   readonly formatTime: FormatTime;
@@ -139,8 +141,12 @@ export function failureText(failure: LastFailure, { formatTime }: Wording): stri
 /** States of a node that need "in". */
 const IN_STATE = /^(standby|maintenance)$/;
 
-function stateText({ state, also = [] }: Extract<Decision, { kind: "node" }>): string {
-  return listText([state, ...also].map((one) => `${IN_STATE.test(one) ? "in " : ""}${one}`));
+function stateText(
+  { state, also = [] }: Extract<Decision, { kind: "node" }>,
+  { avoidsOffline }: Wording,
+): string {
+  const first = avoidsOffline && state === "offline" ? "not in the cluster" : state;
+  return listText([first, ...also].map((one) => `${IN_STATE.test(one) ? "in " : ""}${one}`));
 }
 
 /** What decides between equal nodes before the present place and the name do. */
@@ -170,7 +176,7 @@ export function decisionText(
       const more = decision.by.length === 0 ? "" : `, and because of ${all(decision.by)}`;
       const { outside } = decision;
       const why = outside && outsiderText(outside.node, outside.program, outside.level);
-      return `not possible: ${why ?? `the node is ${stateText(decision)}`}${more}`;
+      return `not possible: ${why ?? `the node is ${stateText(decision, wording)}`}${more}`;
     }
     case "not-allowed":
       return "not possible: no constraint allows it there (symmetric-cluster=false)";
@@ -193,7 +199,7 @@ function countText(times: number): string {
 
 /** Returns why a node cannot run a resource, in a few words. */
 function briefReason({ decision, lastFailure }: NodeDecision, wording: Wording): string {
-  if (decision.kind === "node") return stateText(decision);
+  if (decision.kind === "node") return stateText(decision, wording);
   if (decision.kind === "negative") return `its score is ${decision.score}`;
   const [first] = decision.kind === "forbidden" ? decision.by : [];
   if (first === undefined) return "not allowed";

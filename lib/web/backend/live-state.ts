@@ -242,6 +242,7 @@ class Follower {
             votesNeeded: ring.quorum.needed,
             votesPresent: ring.quorum.votes,
             votesExpected: ring.quorum.expected,
+            hasQuorumDevice: ring.device !== undefined,
           }),
     });
     const isQuiet = ring !== undefined && present.concerns.length <= risks.length;

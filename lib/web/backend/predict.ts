@@ -97,7 +97,11 @@ function lossesOf(
 ): readonly PredictedLoss[] {
   if (names.length === 0) return [];
   const plan = schedule(outcome.doc, now, { traceCauses: true });
-  const wording = { scoreOf: (id: string) => constraintScore(plan.status, id), formatTime };
+  const wording = {
+    scoreOf: (id: string) => constraintScore(plan.status, id),
+    formatTime,
+    avoidsOffline: true,
+  };
   return names.map((id) => {
     const gap = outcome.unfenced.find(({ node }) => before.get(id)?.has(node));
     if (gap !== undefined) return { id, reason: unfencedText(gap) };

@@ -5,6 +5,7 @@ import { isTrue } from "../../base/truth.ts";
 import { attr, childrenOf } from "../../base/xml/node.ts";
 import {
   changesInWords,
+  constraintsIn,
   type NodeNaming,
   pairsIn,
   withNewServices,
@@ -75,6 +76,13 @@ function plainWord(change: string): string {
   return found === undefined ? change : change.replace(found[0], found[1]);
 }
 
+/** Without its kind, the id of a constraint would be taken for a resource. */
+function withKind(deed: string, constraints: ReadonlySet<string>): string {
+  return deed.replace(/(?<=^(?:added|removed|changed) )[^\s:]+/, (id) =>
+    constraints.has(id) ? `constraint ${id}` : id,
+  );
+}
+
 const MOST_NAMED = 2;
 
 /** Returns each thing that a change did, without who did it. */
@@ -82,7 +90,12 @@ export function deedsOf(entry: ConfigurationEntry, nodeName: NodeNaming): readon
   const patch = parseRecorded(entry.patch);
   if (patch === undefined) return [];
   const [settings, changes] = [nodeSettings(entry, nodeName), changesInWords(patch, nodeName)];
-  if (settings.length < changes.length) return withNewServices(patch, changes).map(plainWord);
+  if (settings.length < changes.length) {
+    const constraints = new Set(constraintsIn(patch));
+    return withNewServices(patch, changes).map((change) =>
+      withKind(plainWord(change), constraints),
+    );
+  }
   return settings.map(({ node, setting, isOn }) =>
     settingTexts[setting][isOn ? 1 : 0].replace("%", node),
   );

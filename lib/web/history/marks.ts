@@ -86,14 +86,23 @@ export function incidentsOf(
   return incidents.all;
 }
 
+const wasOrWere = ({ length }: readonly string[]): string => (length === 1 ? "was" : "were");
+
 /** Returns an event in a few words: "bela put server8 into standby", "server6 was lost and fenced". */
 export function incidentText({ mark, entries, nodes }: Incident, nodeName: NodeNaming): string {
   const [entry] = entries;
   if (entry === undefined) return "";
   if (isByHand(entry)) return `${entry.user || "somebody"} ${deedText(entry, nodeName)}`;
-  const were = nodes.length === 1 ? "was" : "were";
+  const were = wasOrWere(nodes);
   if (entry.kind === "members") {
-    if (mark === "off") return `${listText(nodes)} ${were} lost and fenced`;
+    if (mark === "off") {
+      const fenced = nodes.filter((name) =>
+        entries.some((one) => one.kind === "fencing" && one.isDone && one.target === name),
+      );
+      const end =
+        fenced.length === nodes.length ? " and" : `; only ${listText(fenced)} ${wasOrWere(fenced)}`;
+      return `${listText(nodes)} ${were} lost${end} fenced`;
+    }
     if (mark === "silent") return `${listText(nodes)} ${were} lost`;
     const [names, what] =
       mark === "left" ? [entry.left, "went offline"] : [entry.joined, "joined the cluster"];

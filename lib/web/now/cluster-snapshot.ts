@@ -36,6 +36,7 @@ export interface SnapshotFacts {
   readonly votesNeeded?: number;
   readonly votesPresent?: number;
   readonly votesExpected?: number;
+  readonly hasQuorumDevice?: boolean;
   /** The node that tells this. */
   readonly source: string;
   /** When, in epoch milliseconds. */
@@ -138,6 +139,7 @@ export function clusterSnapshot(facts: SnapshotFacts): Snapshot {
       votes: voters.map(isPresent),
       ...(facts.votesPresent === undefined ? {} : { votesPresent: facts.votesPresent }),
       ...(facts.votesExpected === undefined ? {} : { votesExpected: facts.votesExpected }),
+      ...(facts.hasQuorumDevice && { hasQuorumDevice: true }),
       ...(situation.votesNeeded === undefined ? {} : { votesNeeded: situation.votesNeeded }),
       ...(controller === undefined ? {} : { controller: controller.row.id }),
       ...(links === undefined ? {} : { links }),

@@ -218,7 +218,7 @@ function quietHeadline(situation: Situation, concerns: readonly Concern[]): Head
     return { headline: "All services run.", detail: `${first.title}.`, brief: briefOf(concerns) };
   }
   const at = lastChange(situation);
-  const detail = at === 0 ? "" : `Nothing has moved or failed for ${ago(at)}.`;
+  const detail = at === 0 ? "" : `The last change of a node or resource was ${ago(at)} ago.`;
   return { headline: "All is well.", detail, brief: "all is well" };
 }
 

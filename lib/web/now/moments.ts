@@ -30,6 +30,8 @@ const MOST_MOMENTS = 12;
 interface Draft {
   readonly id: string;
   at: number;
+  /** The time of the last of several changes or failures. */
+  until?: number;
   mark: Moment["mark"];
   /** What it is about; only an event with the same key is continued. */
   key: string;
@@ -76,6 +78,7 @@ function addChange(story: Story, entry: ConfigurationEntry, nodeName: NodeNaming
   if (deeds.length === 0) return;
   const key = `change ${entry.user}`;
   const draft = story.recent(key, entry) ?? story.add(entry, "changed", key, "");
+  if (entry.at > draft.at) draft.until = entry.at;
   for (const deed of deeds) {
     // What was done again comes last, so that the text ends with what is true now.
     draft.names.delete(deed);
@@ -93,7 +96,10 @@ function addFailure(story: Story, entry: OperationEntry): void {
   const text = `${withoutInstance(entry.resource)} failed on ${entry.node}`;
   const before = story.drafts.find(({ key }) => key === text);
   if (before === undefined) story.add(entry, "failed", text, text);
-  else before.count += 1;
+  else {
+    before.count += 1;
+    before.until = entry.at;
+  }
 }
 
 function addMembers(story: Story, entry: MembersEntry): void {
@@ -176,6 +182,7 @@ export function momentsOf(
   return story.drafts.slice(-MOST_MOMENTS).map((draft) => ({
     id: draft.id,
     at: draft.at,
+    ...(draft.until !== undefined && { until: draft.until }),
     mark: draft.mark,
     text: textOf(draft, services),
   }));

@@ -84,7 +84,7 @@ function failureConcern(
       : {
           quote: [failureReason(operation), ...operation.cause].join("\n"),
           log: { resource: row.id, node: newest.node.name },
-          source: `${row.about} on ${newest.node.name}, ${operation.task}${when}`,
+          source: `The ${operation.task} failed on ${newest.node.name}${when}.`,
         }),
     advice: [
       {
@@ -106,6 +106,7 @@ function idleConcerns(status: ClusterStatus, rows: readonly ResourceRow[]): read
   const schedule = scheduleStatus(status, { traceCauses: true });
   const times: string[] = [];
   const wording = {
+    avoidsOffline: true,
     scoreOf: (id: string) => constraintScore(status, id),
     formatTime: (epoch: number) => {
       times.push(clockAt(epoch * 1000));

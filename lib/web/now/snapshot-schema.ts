@@ -27,6 +27,7 @@ const cluster = record({
     ),
   ),
   votesExpected: optional(number("How many votes there are in all; missing if that is not known")),
+  hasQuorumDevice: optional(flag("A quorum device is configured")),
   votesNeeded: optional(number("How many votes have the quorum; missing if that is not known")),
   controller: optional(text("The node that decides")),
   links: optional(links),
@@ -137,6 +138,7 @@ export type Concern = Output<typeof concernSchema>;
 const moment = record({
   id: text(),
   at: time(),
+  until: optional(time()),
   mark: oneOf({
     failed: "",
     off: "",

@@ -76,7 +76,11 @@ export function foresee(e: Explanation, status: ClusterStatus, now: Instant): Fo
 export function whyView({ explanation: e, foresight }: Foreseen, facts: WhyFacts): WhyView {
   const { status, explanations, history, formatTime } = facts;
   const leaf = leafNamed(status, e.resource);
-  const wording = { scoreOf: (id: string) => constraintScore(status, id), formatTime };
+  const wording = {
+    scoreOf: (id: string) => constraintScore(status, id),
+    formatTime,
+    avoidsOffline: true,
+  };
   return {
     resource: e.resource,
     within: [...new Set(around(leaf))],

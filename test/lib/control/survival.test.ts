@@ -55,7 +55,12 @@ test("only the survivor needs the vote of the quorum device", () => {
 
 test.each([
   ["state b standby", "standby", "# crm node online b"],
-  ["state b offline", "before rejoining", "[b]# crm cluster start"],
+  ["state b offline", "not in the cluster", "[b]# crm cluster start"],
+  [
+    "state b offline\nlocation cli-ban-web-on-b web -inf: b",
+    "not in the cluster",
+    "[b]# crm cluster start",
+  ],
   ["location cli-ban-web-on-b web -inf: b", "cli-ban-web-on-b", "# crm resource clear web"],
   ["failcount web b INFINITY", "failures", "# crm resource cleanup web b"],
   ["op F_start_0@b=1\nfailcount F b INFINITY", "fencing needs F", "# quorate explain F"],

@@ -1,7 +1,7 @@
 /** Small texts and signs that the page makes from the state. */
 import { expect, test } from "bun:test";
 import { ageText, ago, clockAt, literally, withTimes } from "../../../lib/web/ages.ts";
-import { latencyText, spareText } from "../../../lib/web/facts.ts";
+import { latencyText, linksTitle, spareText } from "../../../lib/web/facts.ts";
 import { matches } from "../../../lib/web/find.ts";
 import { nodeText } from "../../../lib/web/node-text.ts";
 import { quorumSign, signPicture, votesText } from "../../../lib/web/quorum-sign.ts";
@@ -90,4 +90,15 @@ test("a search finds names by their beginning first, then by any part, then by w
   ]);
   expect(matches(state, "b").map(({ path }) => path)).toEqual(["/nodes/b", "/why/web", "/why/db"]);
   expect(matches(state, "nothing")).toEqual([]);
+});
+
+test.each([
+  ["bc", "Links"],
+  ["abc", "Links between b and c"],
+  ["abcd", "Links between the 3 remaining nodes"],
+])("the links of the nodes %s while a is lost: %s", (names, title) => {
+  const nodes = [...names].map(
+    (id) => ({ id, isVoter: true, condition: id === "a" ? "silent" : "online" }) as const,
+  );
+  expect(linksTitle(nodes)).toBe(title);
 });

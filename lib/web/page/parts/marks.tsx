@@ -42,6 +42,8 @@ export const cellMarks: Readonly<Record<CellCondition, MarkSpec | undefined>> = 
   closed: undefined,
 };
 
+export const offlineMark: MarkSpec = { name: "off", tone: "idle", word: NODE_WORDS.stopped };
+
 /** Nodes that are well have no mark. */
 export const nodeMarks: Readonly<Record<NodeCondition, MarkSpec | undefined>> = {
   online: undefined,
@@ -49,7 +51,7 @@ export const nodeMarks: Readonly<Record<NodeCondition, MarkSpec | undefined>> = 
   maintenance: { name: "unmanaged", tone: "hand", word: NODE_WORDS.maintenance },
   joining: { name: "moving", tone: "run", word: NODE_WORDS.joining },
   leaving: { name: "moving", tone: "hand", word: NODE_WORDS.leaving },
-  stopped: { name: "off", tone: "idle", word: NODE_WORDS.stopped },
+  stopped: offlineMark,
   off: { name: "off", tone: "bad", word: NODE_WORDS.off },
   silent: { name: "silent", tone: "bad", word: NODE_WORDS.silent },
 };
@@ -70,7 +72,7 @@ export const momentMarks: Readonly<Record<Moment["mark"], MarkSpec>> = {
   changed: { name: "changed", tone: "hand", word: "Change" },
   mended: { name: "mended", tone: "idle", word: "Recovered" },
   moved: { name: "moved", tone: "run", word: "Move" },
-  "by-hand": { name: "by-hand", tone: "hand", word: "Done by hand" },
+  "by-hand": offlineMark,
 };
 
 interface MarkProps {

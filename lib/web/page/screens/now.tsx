@@ -85,7 +85,7 @@ function LargeCluster({ state }: { readonly state: Snapshot }) {
   return (
     <>
       <Needs state={state} isAcross />
-      <Facts cluster={state.cluster} />
+      <Facts cluster={state.cluster} nodes={state.nodes} />
       <section aria-label="Board">
         <Sieve rows={resources} />
         <ClusterTable nodes={nodes} resources={resources} selected={selected} isLong />
@@ -100,7 +100,7 @@ function LargeCluster({ state }: { readonly state: Snapshot }) {
 function SmallCluster({ state }: { readonly state: Snapshot }) {
   return (
     <>
-      <Facts cluster={state.cluster} />
+      <Facts cluster={state.cluster} nodes={state.nodes} />
       <div class="desk">
         <section aria-label="Board">
           <ClusterTable nodes={state.nodes} resources={state.resources} isLong={false} />

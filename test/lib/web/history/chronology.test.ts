@@ -80,6 +80,8 @@ test.each([
 
 test.each([
   ["1 lost a,b; 2 unfenceable a", "a and b were lost"],
+  ["1 lost a,b; 2 unfenceable a; 3 fenced b", "a and b were lost; only b was fenced"],
+  ["1 lost a,b; 2 fenced a; 3 fenced b", "a and b were lost and fenced"],
   ["1 lost a; 2 joined a; 3 fenced a", "a was lost; a joined the cluster; a was fenced"],
   ["1 left a; 2 fenced a on", "a went offline"],
   [

@@ -69,7 +69,7 @@ test("a failure quotes the agent, and says which operation it was", () => {
   const [failure] = concerns;
   expect(failure?.quote).toBe("error occurred");
   expect(failure?.log).toEqual({ resource: "mail", node: "c" });
-  expect(failure?.source).toMatch(/^Dummy on c, start at \{at \d+\}$/);
+  expect(failure?.source).toMatch(/^The start failed on c at \{at \d+\}\.$/);
 });
 
 /** It has moved away from a node where it cannot start. */
@@ -94,4 +94,15 @@ test("the heading counts what needs a person", () => {
   expect(needsText({ concerns: [], outlooks: [outlook] })).toBe(
     "Some services would not survive the loss of a node",
   );
+});
+
+test("the reason why a resource is down calls no node offline, since it may be lost", () => {
+  const bans = ["a", "b"].map((node) => `location not-${node} x -inf: ${node}`);
+  const { concerns } = snapshotWith([
+    "primitive x ocf:pacemaker:Dummy",
+    ...bans,
+    "set stonith-enabled=false",
+    "state c offline",
+  ]);
+  expect(concerns.find(({ id }) => id === "resource x")?.text).toContain("not in the cluster");
 });

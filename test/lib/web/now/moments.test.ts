@@ -146,3 +146,21 @@ test("a takeover without fencing is a move", () => {
   );
   expect(momentsOf(entries, String)[0]?.text).toBe("b was lost; web moved to a");
 });
+
+test("several changes or failures have their first and last time", () => {
+  expect(
+    momentsOf([change(1, "a"), failure(2), change(70, "b"), failure(900)], String),
+  ).toMatchObject([
+    { at: 1000, until: 70_000 },
+    { at: 2000, until: 900_000 },
+  ]);
+});
+
+test.each([
+  ["home", "anna added constraint home"],
+  ["cli-ban-db-on-b", "anna banned db from b"],
+])("the new constraint %s: %s", (id, text) => {
+  const patch = `<diff format="2"><change operation="create" path="/cib/configuration/constraints"><rsc_location id="${id}"/></change></diff>`;
+  const entry = { ...change(1, id), patch };
+  expect(momentsOf([entry], String)[0]?.text).toBe(text);
+});

@@ -1,8 +1,8 @@
 /** The line of facts: quorum, controller, links, fencing, configuration. What is not known is not there. */
 
 import { clockAt } from "../../../ages.ts";
-import { latencyText, spareText } from "../../../facts.ts";
-import type { ClusterRow } from "../../../now/snapshot-schema.ts";
+import { latencyText, linksTitle, spareText } from "../../../facts.ts";
+import type { Snapshot } from "../../../now/snapshot-schema.ts";
 import { timed } from "../../live.ts";
 
 interface FactProps {
@@ -24,7 +24,7 @@ function Fact({ name, value, more, isBad = false }: FactProps) {
   );
 }
 
-export function Facts({ cluster }: { readonly cluster: ClusterRow }) {
+export function Facts({ cluster, nodes }: Pick<Snapshot, "cluster" | "nodes">) {
   const { votes, isQuorate, controller, links, fencing, version, changedBy, changedAt } = cluster;
   const { votesPresent = votes.filter(Boolean).length, votesExpected = votes.length } = cluster;
   // Links are judged by the members that they reach, so a node that is alone knows nothing of them.
@@ -35,7 +35,7 @@ export function Facts({ cluster }: { readonly cluster: ClusterRow }) {
     <dl class="facts">
       {votes.length > 0 && (
         <Fact
-          name="Quorum"
+          name={cluster.hasQuorumDevice ? "Quorum (nodes and quorum device)" : "Quorum"}
           value={`${votesPresent} of ${votesExpected} ${votesExpected === 1 ? "vote" : "votes"}`}
           more={spareText(cluster)}
           isBad={!isQuorate}
@@ -44,7 +44,7 @@ export function Facts({ cluster }: { readonly cluster: ClusterRow }) {
       {controller !== undefined && <Fact name="Controller" value={controller} />}
       {links !== undefined && links.total > 0 && hasPeers && (
         <Fact
-          name="Links"
+          name={linksTitle(nodes)}
           value={`${links.good} of ${links.total} up`}
           more={latencyText(links.latencyMs)}
           isBad={links.good < links.total}

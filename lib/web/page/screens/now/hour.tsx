@@ -24,6 +24,11 @@ const MARK_WIDTH = 1.4;
 const visible = (placed: readonly PlacedMoment[]) =>
   placed.filter(({ at }, i) => (placed[i + 1]?.at ?? 100) - at >= MARK_WIDTH);
 
+function spanText({ at, until = at }: Moment): string {
+  const [first, last] = [timed(clockAt(at)), timed(clockAt(until))];
+  return first === last ? first : `${first} to ${last}`;
+}
+
 export function Hour({ moments }: { readonly moments: readonly Moment[] }) {
   const placed = layOutMoments(moments, now.value);
   const isCrowded = placed.some(({ at, label = at }) => Math.abs(label - at) > FAR);
@@ -53,7 +58,7 @@ export function Hour({ moments }: { readonly moments: readonly Moment[] }) {
             style={`--label:${(label ?? 0) + 1};--w:${LABEL_WIDTH}`}
           >
             <Mark {...momentMarks[moment.mark]} />
-            <time>{timed(clockAt(moment.at))}</time>
+            <time>{spanText(moment)}</time>
             {moment.text}
           </li>
         ))}

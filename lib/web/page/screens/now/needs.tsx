@@ -7,7 +7,7 @@ import { NOTHING, queryOf } from "../../../what-if/scenario.ts";
 import { timed } from "../../live.ts";
 import { AdviceLines } from "../../parts/action.tsx";
 import { useFew } from "../../parts/few.tsx";
-import { concernMarks, Mark } from "../../parts/marks.tsx";
+import { concernMarks, Mark, offlineMark } from "../../parts/marks.tsx";
 
 /** Returns the page of what a concern is about; undefined if it has none. */
 function pathOf({ id }: Concern): string | undefined {
@@ -20,9 +20,10 @@ function pathOf({ id }: Concern): string | undefined {
 export function Need({ concern }: { readonly concern: Concern }) {
   const { mark, title, text, quote, source, log, advice, finding } = concern;
   const path = pathOf(concern);
+  const isOffline = finding === "node-offline" && mark === "by-hand";
   return (
     <article class="need">
-      <Mark {...concernMarks[mark]} />
+      <Mark {...(isOffline ? offlineMark : concernMarks[mark])} />
       <h3>
         <span class="unseen">{concernMarks[mark].word}: </span>
         {path === undefined ? title : <a href={path}>{title}</a>}

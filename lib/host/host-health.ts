@@ -219,7 +219,11 @@ async function ringFacts(
     opened.push(cfg);
     const members = await cmap.memberIds();
     const broken = await brokenLinks(cfg, config, members);
-    const absent = await absentNodes(cfg, config, members);
+    const states = await Promise.all(
+      members.map((id) => cmap.getString(`runtime.members.${id}.status`)),
+    );
+    const present = members.filter((_, at) => states[at] === "joined");
+    const absent = await absentNodes(cfg, config, present);
     return { ring: { notInUse, brokenLinks: broken, ...(absent.length > 0 && { absent }), keys } };
   } catch (error) {
     if (error instanceof IpcError || error instanceof CorosyncError) return {};

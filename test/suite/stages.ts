@@ -67,26 +67,22 @@ const simulation = (name: string, suite: Stage["suite"], files: RegExp, parts = 
   runsOn: "memory",
 });
 
-/** These take long, or have to build an earlier release. All other scenes are part of `npm test`. */
-const SLOW_SCENES = [
-  "abandoned-stops",
-  "ancestors",
-  "claims",
-  "comments",
-  "divergence",
-  "failover",
-  "foresight",
-  "former-level",
-  "identity",
-  "lost-histories",
-  "migrations",
-  "no-plan",
-  "overlap",
-  "remote-nodes",
-  "repeats",
-  "units",
-  "stateless",
-  "upgrade",
+/** The scenes about second copies and quorum that `npm test` plays. All others are in the rest. */
+const FIRST_SCENES = ["deleted", "guards", "no-quorum", "partitions", "surplus"];
+
+/** The unit tests that take most of the time, by the ends of their paths. */
+const SLOW_UNITS = [
+  "apply/command/apply",
+  "cmd/crm/.*",
+  "control/spelling",
+  "control/verbs",
+  "corosync/corosync",
+  "crm/round-trip",
+  "known-bugs/.*",
+  "manager/cib/durable",
+  "manager/services/access",
+  "rehearse/.*",
+  "service/command/second-day",
 ];
 
 export const STAGES: readonly Stage[] = [
@@ -161,8 +157,7 @@ export const STAGES: readonly Stage[] = [
   simulation(
     "simulation of scenes",
     "short",
-    new RegExp(`^sim/scenes/(?!(${SLOW_SCENES.join("|")})\\.)`),
-    availableParallelism(),
+    new RegExp(`^sim/scenes/(${FIRST_SCENES.join("|")})\\.`),
   ),
   simulation("simulation of rings", "rest", /^sim\/ring\//),
   simulation("simulation", "rest", /^sim\//, availableParallelism()),
@@ -182,9 +177,8 @@ export const STAGES: readonly Stage[] = [
 
   {
     name: "unit: slow ones",
-    suite: "short",
-    files:
-      /^(cmd\/crm\/|lib\/rehearse\/|lib\/(corosync\/corosync|pacemaker\/manager\/(cib\/durable|services\/access))\.)/,
+    suite: "rest",
+    files: new RegExp(`(^|/)(${SLOW_UNITS.join("|")})\\.test\\.`),
   },
   unit("pacemaker", /^lib\/pacemaker\//, "libxml2-utils", "pacemaker-common"),
   unit("daemons", /^lib\/(corosync|daemon|runtime|.*\/system)\//, "cluster-glue", "openssl"),

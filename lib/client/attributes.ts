@@ -1,6 +1,7 @@
 /** Client of the attribute manager (lib/wire/ipc/PROTOCOL.md "Attributes"). */
 import { Errno } from "../base/errno.ts";
 import { attr, childrenOf, element, type XmlElement } from "../base/xml/node.ts";
+import { CIB_BY_AGENT } from "../pacemaker/cib/request.ts";
 import {
   ackStatus,
   type ClientHost,
@@ -78,6 +79,7 @@ export class AttributesClient {
       attr_is_remote: update.isRemote === true ? "1" : "0",
       attr_is_private: update.isPrivate === true ? "1" : "0",
       attr_sync_point: update.sync,
+      [CIB_BY_AGENT]: this.connection.agentMark,
     });
     checkAck(answer);
   }

@@ -146,7 +146,7 @@ export class CibClient {
         [CIB_COMPANION]: call.withCompanion === true ? "1" : undefined,
         [CIB_COMMENTS]: "1",
         [CIB_AUTHOR]: call.withAuthor === true ? "1" : undefined,
-        [CIB_BY_AGENT]: this.connection.host.env?.["OCF_RESKEY_CRM_meta_timeout"] && "1",
+        [CIB_BY_AGENT]: this.connection.agentMark,
         [CIB_NO_STATUS]: call.withoutStatus === true ? "1" : undefined,
       },
       call.data === undefined ? [] : [element("cib_calldata", {}, [call.data])],

@@ -91,6 +91,11 @@ export class PacemakerConnection {
     return this.connection.server;
   }
 
+  /** The value of CIB_BY_AGENT, if a resource agent has started this program. */
+  get agentMark(): string | undefined {
+    return this.host.env?.["OCF_RESKEY_CRM_meta_timeout"] && "1";
+  }
+
   /** The largest message that this connection can carry. */
   get maxMessageBytes(): number {
     return this.connection.maxMessageBytes;

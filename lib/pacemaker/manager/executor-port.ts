@@ -2,10 +2,12 @@
 
 import { Exit } from "../../base/exit.ts";
 import { writeXml } from "../../base/xml/write.ts";
+import { OpStatus } from "../status/history.ts";
 import type { Remotes } from "./connections/remotes.ts";
 import type { ExecutorPort } from "./executor/port.ts";
 import { resultLine } from "./executor/result-log.ts";
 import { deviceOfOperation } from "./fencer/devices.ts";
+import type { Result } from "./messages.ts";
 import type { AgentOperation, Outcome } from "./operations/history.ts";
 import type { Parts } from "./parts.ts";
 
@@ -39,7 +41,7 @@ export function executorPort(
       if (!outcome.endsWithinMs)
         announce(parts, { ...operation, nodeName: remote ?? operation.nodeName }, outcome);
       if (operation.key === "") return;
-      context.multicast({
+      const result: Result = {
         kind: "result",
         ...(remote !== undefined && { node: remote }),
         key: operation.key,
@@ -56,7 +58,11 @@ export function executorPort(
         ...(outcome.aheadMs !== undefined && { aheadMs: outcome.aheadMs }),
         ...(outcome.endsWithinMs === 0 && outcome.rc === Exit.ok && { isForeseen: true }),
         body: writeXml(update, { indent: false }),
-      });
+      };
+      const isExpected = outcome.status === OpStatus.done && outcome.rc === operation.targetRc;
+      const isOneOfMany = operation.jobLimit !== undefined && !parts.executor.probeQueue.isEmpty;
+      if (isExpected && isOneOfMany) context.multicastSoon(result);
+      else context.multicast(result);
     },
   };
 }

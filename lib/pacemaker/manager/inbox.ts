@@ -1,12 +1,12 @@
 /** Reads what the ring delivers, and passes each message on. Those that need a common CIB wait until the round is over. */
 
-import { isRejection } from "../../base/error.ts";
+import { isRejection, type Rejection } from "../../base/error.ts";
 import type { GroupMember } from "./api.ts";
 import type { Context } from "./context.ts";
 import { PART_BYTES } from "./group-port.ts";
 import type { Isolation } from "./isolation.ts";
 import type { Membership } from "./membership.ts";
-import { decodeMessage } from "./message-codec.ts";
+import { decodeMessage, messagesIn } from "./message-codec.ts";
 import type { MessageHandler } from "./message-handler.ts";
 import type { Message } from "./messages.ts";
 import type { Round } from "./round.ts";
@@ -29,7 +29,19 @@ interface Queued {
   isOutdated?: boolean;
 }
 
+/**
+ * Returns whether a message is of a kind that comes in masses. A manager's own writes are not: it
+ * must see their effect before somebody undoes it, or it would not know that it has to repeat them.
+ */
+function isRoutine(message: Message, isOwn: boolean): boolean {
+  if (message.kind === "request") return message.id !== 0;
+  if (message.kind === "attribute") return !isOwn;
+  return ["order", "result", "batch", "progress", "seen", "persisted"].includes(message.kind);
+}
+
 export class Inbox {
+  /** The decision after the last message can wait for further ones. */
+  wasRoutine = false;
   /** Messages delivered during a round. */
   private queue: Queued[] = [];
   /** Members whose messages could not be read; each is logged once. */
@@ -49,7 +61,10 @@ export class Inbox {
     const kept = part.length > PART_BYTES ? this.context.shared.message(part, (own) => own) : part;
     const body = this.context.port.deliver(from, kept);
     if (body === undefined) return;
-    const message = this.context.shared.message(body, decodeMessage);
+    this.take(from, this.context.shared.message(body, decodeMessage));
+  }
+
+  private take(from: GroupMember, message: Message | Rejection): void {
     if (!isRejection(message)) this.deliver(from, message);
     else if (!this.refused.has(from.nodeId)) {
       this.refused.add(from.nodeId);
@@ -63,6 +78,7 @@ export class Inbox {
 
   private deliver(from: GroupMember, message: Message): void {
     const { round, silence, isolation, handler } = this.parts;
+    this.wasRoutine = isRoutine(message, from.nodeId === this.context.config.nodeId);
     switch (message.kind) {
       case "statement":
         for (const one of this.queue) {
@@ -70,6 +86,10 @@ export class Inbox {
         }
         round.onStatement(from, message);
         silence.check();
+        return;
+      case "batch":
+        for (const one of this.context.shared.result([message], () => messagesIn(message)))
+          this.take(from, one);
         return;
       case "state":
         round.onState(from, message);

@@ -10,7 +10,7 @@ import * as v from "valibot";
 import { isRejection, type Rejection, reject } from "../../base/error.ts";
 import { anyObject, parseJson } from "../../base/json.ts";
 import { limits } from "../../base/limits.ts";
-import { type Message, messageSchemas } from "./messages.ts";
+import { type Message, type MessageOf, messageSchemas } from "./messages.ts";
 
 const schemasByKind = Map.groupBy(messageSchemas, ({ entries }): unknown => entries.kind.literal);
 
@@ -29,7 +29,8 @@ export function encodeMessage(message: Message): Uint8Array {
   const line = `${JSON.stringify(header)}\n`;
   const bytes = new Uint8Array(Buffer.byteLength(line) + Buffer.byteLength(body));
   encoder.encodeInto(body, bytes.subarray(encoder.encodeInto(line, bytes).written));
-  return bytes.length < LONG_BYTES ? bytes : zstdCompressSync(bytes);
+  // The messages of a batch are nearly the same, so it then fits into a datagram or two.
+  return bytes.length < LONG_BYTES && message.kind !== "batch" ? bytes : zstdCompressSync(bytes);
 }
 
 /** Returns the bytes of a message as they were before they were compressed; undefined if they are damaged or too many. */
@@ -50,10 +51,25 @@ export function decodeMessage(received: Uint8Array): Message | Rejection {
   if (end < 0) return reject("message", "no header line");
   const header = parseJson(decoder.decode(bytes.subarray(0, end)));
   if (!v.is(anyObject, header)) return reject("message", "the header is not a JSON object");
+  header["body"] = decoder.decode(bytes.subarray(end + 1));
+  return checked(header);
+}
+
+export function batchOf(messages: readonly Message[]): Message {
+  return { kind: "batch", body: JSON.stringify(messages) };
+}
+
+/** Returns each message of a batch, or why it is invalid. */
+export function messagesIn({ body }: MessageOf<"batch">): readonly (Message | Rejection)[] {
+  const all = parseJson(body);
+  if (!v.is(v.array(anyObject), all)) return [reject("message", "a batch is no list of messages")];
+  return all.map(checked);
+}
+
+function checked(header: Record<string, unknown>): Message | Rejection {
   const { kind } = header;
   // JSON has null for a number that is not finite.
   for (const name in header) if (header[name] === null) delete header[name];
-  header["body"] = decoder.decode(bytes.subarray(end + 1));
   let problem = `unknown kind ${JSON.stringify(kind)}`;
   for (const schema of schemasByKind.get(kind) ?? []) {
     const result = v.safeParse(schema, header, { abortEarly: true });

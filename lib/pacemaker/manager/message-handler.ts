@@ -93,6 +93,8 @@ export class MessageHandler {
       from.nodeId === this.context.config.nodeId &&
       from.processId === this.context.config.processId;
     if ("label" in message && message.label !== this.membership.label) return;
+    if (message.kind === "request" || message.kind === "attribute")
+      this.parts.backlog.changeApplied();
     switch (message.kind) {
       case "request":
         this.applyRequest(message, node, own);
@@ -169,6 +171,9 @@ export class MessageHandler {
       case "disk-trouble":
         this.parts.durable.onDiskTrouble(from.nodeId, message.reason);
         this.parts.recorder.disk(node.uname, message.reason);
+        return;
+      case "progress":
+        this.parts.backlog.onReport(from.nodeId, message);
         return;
       case "load":
         this.controller.throttle.loads.set(from.nodeId, message);

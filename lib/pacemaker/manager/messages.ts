@@ -47,6 +47,12 @@ export const messageSchemas = [
   /** A member's load level has changed. */
   message("load", { label, load: integer, cores: integer, actionLimit: v.optional(integer) }),
 
+  /** Several messages, which are applied one after the other. Body: a JSON array of them. */
+  message("batch", { body: text }),
+
+  /** How many changes a member has applied since the round (backlog.ts). */
+  message("progress", { label, applied: integer, wantsPause: flag }),
+
   /** A CIB operation of a client. Body: the call data, or nothing. */
   message("request", {
     id: integer,
@@ -129,6 +135,8 @@ export const messageSchemas = [
     node: maybe(text),
     key: text,
     now: integer,
+    /** This probe waits while so many others are running (executor/probe-queue.ts). */
+    jobLimit: maybe(integer),
     body: text,
   }),
 

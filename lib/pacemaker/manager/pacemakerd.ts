@@ -10,12 +10,18 @@ import { Containment } from "./containment.ts";
 import { Replica } from "./replica.ts";
 import { considerSpareWatchdog, startSpareWatchdog } from "./spare-watchdog.ts";
 
+/** So many deliveries in a row can share one decision (BEHAVIOUR.md "Floods"). */
+const BATCH = 64;
+const END_OF_BATCH = "end-of-batch";
+
 export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
   /** The parts of this node, for audits and tools in the same process. */
   readonly replica: Replica;
   /** Set when corosync is gone or no cluster can help us leave: stop everything, then exit with this code. */
   private ending: number | undefined;
   private hasEnded = false;
+  /** How many messages were delivered since the last decision. */
+  private undecided = 0;
   private readonly containment: Containment;
 
   constructor(config: PacemakerdConfig) {
@@ -28,15 +34,34 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
   }
 
   step(now: Millis, event: PacemakerdEvent): readonly PacemakerdEffect[] {
-    const { context } = this.replica;
+    const { context, inbox } = this.replica;
     context.begin(now);
+    const mayWait = event.kind === "cpg-deliver" && this.isSteady;
+    // Clients and the scheduler's answer must not find a batch whose conclusions are not drawn yet.
+    // A timer comes first, because a decision could set it again, and it would expire too early.
+    if (this.undecided > 0 && !mayWait && event.kind !== "timer") this.decide();
     this.dispatch(event);
+    const waits = mayWait && inbox.wasRoutine && this.isSteady;
+    if (!waits || ++this.undecided >= BATCH) this.decide();
+    else if (this.undecided === 1) context.after(END_OF_BATCH, 0);
+    return context.end();
+  }
+
+  /** This node is a member with quorum, and no round is in progress. */
+  private get isSteady(): boolean {
+    const { context, membership, isBelievedOff } = this.replica;
+    if (this.ending !== undefined || isBelievedOff) return false;
+    return membership.isSettled && membership.quorate === true && context.ringHasQuorum === true;
+  }
+
+  private decide(): void {
+    this.undecided = 0;
+    this.replica.context.cancel(END_OF_BATCH);
     if (this.replica.door.launcher.isQuitRequested) this.terminate();
     considerSpareWatchdog(this.replica);
     this.containment.decide(() => this.replica.finishStep());
     if (this.replica.isBelievedOff && this.ending === undefined) this.stopEverything(Exit.fatal);
     this.endWhenIdle();
-    return context.end();
   }
 
   private dispatch(event: PacemakerdEvent): void {

@@ -18,6 +18,7 @@ import type {
   PacemakerdConfig,
   PacemakerdEvent,
 } from "./api.ts";
+import { Backlog } from "./backlog.ts";
 import { modifyCib } from "./cib/apply.ts";
 import { Durable } from "./cib/durable.ts";
 import { FirstMeeting } from "./cib/first-meeting.ts";
@@ -57,6 +58,7 @@ import { Withdrawal } from "./withdrawal.ts";
 export class Replica {
   readonly context: Context;
   readonly membership: Membership;
+  readonly backlog: Backlog;
   readonly standings: Standings;
   readonly controller: Controller;
   readonly executor: Executor;
@@ -84,7 +86,7 @@ export class Replica {
   readonly state: ReplicatedState;
   private readonly messageHandler: MessageHandler;
   private readonly round: Round;
-  private readonly inbox: Inbox;
+  readonly inbox: Inbox;
   /** Nodes whose managers are in the group, but not in the membership, as they hang or do not speak its protocol level. */
   private leftOut: readonly number[] = [];
   isAway = false;
@@ -102,6 +104,7 @@ export class Replica {
     const membership = new Membership(self, config.nodeName);
     this.context = context;
     this.membership = membership;
+    this.backlog = new Backlog(context, membership);
     this.timekeeper = new Timekeeper(context, membership);
     this.recorder = new Recorder(context, membership);
     this.quorum = new Quorum(context, membership);
@@ -280,6 +283,7 @@ export class Replica {
     this.negotiation.consider();
     this.controller.bootstrap.consider();
     this.withdrawal.consider();
+    this.executor.probeQueue.consider();
     this.controller.consider();
     this.staleness.consider(this.isAway);
     this.fencer.prepare();
@@ -288,6 +292,7 @@ export class Replica {
       this.door.cib.release();
       this.abandonedStops.consider();
     }
+    this.door.waiting.consider();
     this.pairServices.consider();
     this.remotes.consider();
     this.round.handover.consider();
@@ -374,6 +379,7 @@ export class Replica {
     this.state.set("cib_replace", doc);
     this.controller.doubts.claims.roundEnded();
     this.divergence.roundEnded();
+    this.backlog.roundEnded();
     this.durable.adopted(kept, hasOurEdits, rank);
     this.recorder.membersKnown();
     if (isFirst || !kept)

@@ -176,12 +176,24 @@ export function withTransient(
   );
 }
 
+/** Returns whether merging would only copy the new entry, as for most results of pending ones. */
+function supersedes(entry: XmlElement, before: XmlElement): boolean {
+  const isBare = ({ name, children, text }: XmlElement): boolean =>
+    name === "lrm_rsc_op" && children.length === 0 && text === undefined;
+  if (!isBare(entry) || !isBare(before)) return false;
+  if (attr(entry, "call-id") === attr(before, "call-id")) return false;
+  const names = [...entry.attrs.keys()];
+  return [...before.attrs.keys()].every((name, at) => name === names[at]);
+}
+
 /** Merges the entries of `update` into those with the same ids; other entries and attributes stay. */
 function mergeEntries(resource: XmlElement, update: XmlElement): XmlElement {
   let merged = resource;
   for (const entry of update.children) {
     merged = withChildById(merged, idOf(entry), (before) =>
-      before ? withAttrs(before, Object.fromEntries(entry.attrs)) : entry,
+      before && !supersedes(entry, before)
+        ? withAttrs(before, Object.fromEntries(entry.attrs))
+        : entry,
     );
   }
   return withAttrs(merged, Object.fromEntries(update.attrs));

@@ -8,6 +8,7 @@ import { listText } from "../../../base/list-text.ts";
 import type { Hold } from "../../status/holds.ts";
 import { INFINITE_PRIORITY } from "../../transition/engine.ts";
 import type { LookAhead, PlanLoop, PlanResult } from "../api.ts";
+import type { Backlog } from "../backlog.ts";
 import type { Context } from "../context.ts";
 import { withDoubts } from "../doubts/doubt.ts";
 import { type DoubtParts, Doubts } from "../doubts/doubts.ts";
@@ -36,6 +37,7 @@ import { PlanHistory } from "./plan-history.ts";
 import { PlanLog } from "./plan-log.ts";
 import { takeResult } from "./results.ts";
 import { RunningPlans } from "./running-plans.ts";
+import { Starvation } from "./starvation.ts";
 import type { SurplusCopy } from "./stop-plan.ts";
 import { Stopping } from "./stopping.ts";
 import { Surplus } from "./surplus.ts";
@@ -44,6 +46,7 @@ import type { Transition } from "./transition.ts";
 
 /** The parts of the manager that the controller asks. */
 export interface ControllerParts extends HoldParts, DoubtParts {
+  readonly backlog: Backlog;
   readonly fencer: Fencer;
   readonly timekeeper: Timekeeper;
   readonly isolation: Isolation;
@@ -73,6 +76,7 @@ export class Controller {
   readonly computation: Computation;
   readonly pacing: Pacing;
   readonly running: RunningPlans;
+  private readonly starvation: Starvation;
   private readonly demand: Demand;
   private readonly overlap: Overlap;
   /** The loop that the last plan has found. */
@@ -112,6 +116,7 @@ export class Controller {
       patience: (hasFailed) => this.stopping.patience(hasFailed),
       stopWithoutPlan: () => this.stopWithoutPlan(),
     });
+    this.starvation = new Starvation(context, parts.backlog, () => this.computation.isRunning);
     this.demand = new Demand(context);
     this.overlap = new Overlap(context, membership);
     this.running = new RunningPlans(context, membership, {
@@ -155,6 +160,7 @@ export class Controller {
     this.fencing.suspend();
     this.request = undefined;
     this.permit.reset();
+    this.starvation.reset();
     this.surplus.reset();
     this.doubts.deleted.reset();
     this.context.cancel("recheck");
@@ -249,7 +255,8 @@ export class Controller {
     if (this.state !== "S_POLICY_ENGINE" && !(isBusy && this.mayOverlap)) return false;
     if (!this.membership.isSettled || this.membership.quorate === undefined) return false;
     const overlaps = this.mayOverlap && (isBusy || !this.inFlight.isEmpty);
-    return !overlaps || this.overlap.mayPlan(this.demand.since, this.isFencingUrgent);
+    const isFull = (): boolean => this.running.isFull;
+    return !overlaps || this.overlap.mayPlan(this.demand.since, this.isFencingUrgent, isFull);
   }
 
   /** Asks the scheduler, or returns the hold that forbids it. */
@@ -324,6 +331,7 @@ export class Controller {
     const unfinished = this.mayOverlap ? this.running.unfinished : [];
     this.overlap.planBegins(context.doc, unfinished);
     this.demand.asked(unfinished.length > 0);
+    this.starvation.asked();
     const onlyFences = holds.some(({ blocks }) => blocks === "all-but-fencing");
     this.request = { ...this.input(holds), onlyFences };
     context.effect({
@@ -403,6 +411,7 @@ export class Controller {
     const result = this.overlap.partOf(scheduled, number);
     const isPart = result !== scheduled;
     this.demand.answered();
+    this.starvation.answered(result.graph.synapses.length === 0);
     this.loop = scheduled.loop;
     this.surplus.planned(scheduled);
     // The scheduler takes a resource in the middle of an operation for one with a problem.

@@ -10,6 +10,7 @@ import { resolveRef } from "../../../base/xml/index.ts";
 import { attr, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import type { Context } from "../context.ts";
+import { QUEUE_MS } from "../executor/probe-queue.ts";
 import { startDelay } from "../executor/resource.ts";
 import type { AgentOperation } from "../operations/history.ts";
 import { integerIn } from "../parse.ts";
@@ -18,9 +19,14 @@ import type { Options } from "../settings.ts";
 const DEFAULT_MS = 60_000;
 
 /** Returns how long the result of an action with these attributes may take. */
-export function resultWithin(options: Options, attributes: ReadonlyMap<string, string>): Millis {
+export function resultWithin(
+  options: Options,
+  attributes: ReadonlyMap<string, string>,
+  jobLimit?: number,
+): Millis {
   const own = Math.max(0, integerIn(attributes.get("CRM_meta_timeout"))) || DEFAULT_MS;
-  return startDelay({ attributes }) + own + options.clusterDelayMs;
+  const queueMs = jobLimit === undefined ? 0 : QUEUE_MS;
+  return queueMs + startDelay({ attributes }) + own + options.clusterDelayMs;
 }
 
 /** Returns the longest time that an option of any operation has, as an attribute of `op` or as a pair. */
@@ -35,7 +41,7 @@ function longest(root: XmlElement, node: XmlElement, name: string): Millis {
 function anyResultWithin(doc: CibDoc, options: Options): Millis {
   const all = sectionOf(doc.root, "configuration") ?? doc.root;
   const timeout = Math.max(DEFAULT_MS, longest(doc.root, all, "timeout"));
-  return longest(doc.root, all, "start-delay") + timeout + options.clusterDelayMs;
+  return QUEUE_MS + longest(doc.root, all, "start-delay") + timeout + options.clusterDelayMs;
 }
 
 /** The deadline of an operation whose instruction this member has not seen, until `expire` gives it one. */
@@ -106,6 +112,10 @@ export class InFlight {
   /** Returns all operations of a node. */
   on(nodeId: number): readonly AwaitedOperation[] {
     return [...this.all.values()].filter((one) => one.nodeId === nodeId);
+  }
+
+  awaitedOn(nodeId: number): readonly AwaitedOperation[] {
+    return this.on(nodeId).filter(({ dueAt }) => dueAt !== LOST);
   }
 
   get isEmpty(): boolean {

@@ -2,7 +2,7 @@
 import type { Millis } from "../../../base/core.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
-import type { Context } from "../context.ts";
+import { BATCH_MS, type Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import { type IndependentPart, type InputFacts, independentPart } from "./independent-part.ts";
 import type { Unfinished } from "./unfinished.ts";
@@ -12,6 +12,8 @@ const QUIET_MS = 200;
 /** Operations that keep ending put a plan off for this long, or for a multiple of the time that a plan takes. */
 const LONGEST_WAIT_MS = 2000;
 const WAITS_PER_PLAN = 10;
+/** While no node has room, a plan only tells the status what waits, so both times are longer. */
+const FACTOR_WITHOUT_ROOM = 10;
 
 export type Rest = Pick<IndependentPart, "resources" | "nodes">;
 
@@ -28,7 +30,9 @@ export function joined(rests: readonly (Rest | undefined)[]): Rest | undefined {
 export class Overlap {
   /** What the last plan has left waiting. */
   rest: Rest | undefined;
-  private quietAt: Millis = 0;
+  private stirredAt: Millis = -Infinity;
+  /** The last schedule had an action that needs no room on a node, such as fencing. */
+  private hasEvents = false;
   private input: { readonly at: Millis; readonly situation: InputFacts } | undefined;
   private planMs: Millis = 0;
   /** For what waits without a link: the first plan that it was left out of. */
@@ -39,20 +43,22 @@ export class Overlap {
     private readonly membership: Membership,
   ) {}
 
-  /** An operation has begun or ended. */
-  stirred(): void {
-    this.quietAt = this.context.now + QUIET_MS;
+  /** An operation has begun or ended. @param isBatched its node may put off its result */
+  stirred(isBatched = false): void {
+    this.stirredAt = Math.max(this.stirredAt, this.context.now + (isBatched ? BATCH_MS : 0));
   }
 
   /**
    * Returns whether to plan now although something is unfinished; if that is only too early, there is another step in time.
    * @param since when a reason for a plan came; undefined if there is none
+   * @param isFull no node has room for another operation
    */
-  mayPlan(since: Millis | undefined, isUrgent: boolean): boolean {
+  mayPlan(since: Millis | undefined, isUrgent: boolean, isFull: () => boolean): boolean {
     if (since === undefined) return false;
     const { now } = this.context;
-    const latest = since + Math.max(LONGEST_WAIT_MS, WAITS_PER_PLAN * this.planMs);
-    const dueAt = isUrgent ? now : Math.min(this.quietAt, latest);
+    const factor = !this.hasEvents && isFull() ? FACTOR_WITHOUT_ROOM : 1;
+    const latest = since + factor * Math.max(LONGEST_WAIT_MS, WAITS_PER_PLAN * this.planMs);
+    const dueAt = isUrgent ? now : Math.min(this.stirredAt + factor * QUIET_MS, latest);
     if (now < dueAt) this.context.after("overlap", dueAt - now);
     return now >= dueAt;
   }
@@ -82,6 +88,9 @@ export class Overlap {
     const { resources = [], nodes = new Set<string>(), unlinked = [] } = part ?? {};
     this.rest = resources.length + unlinked.length > 0 ? { resources, nodes } : undefined;
     this.waitingSince = new Map(unlinked.map((name) => [name, before.get(name) ?? number]));
+    this.hasEvents = result.graph.synapses.some(({ actions }) =>
+      actions.some(({ kind }) => kind === "crm_event"),
+    );
     this.input = undefined;
     this.planMs = this.context.now - at;
     return part?.result ?? result;

@@ -66,6 +66,13 @@ export class RunningPlans {
     return [...operations, ...this.all.flatMap((transition) => transition.unfinished)];
   }
 
+  /** Plans that go on take up all places on all members, so another could start no operation. */
+  get isFull(): boolean {
+    const { all, shared, membership } = this;
+    if (all.length === 0 || all.some(({ engine }) => engine.isAborted)) return false;
+    return membership.members.every((id) => shared.limits.takenOn(id) >= shared.throttle.most(id));
+  }
+
   /** Begins the last plan. @param isFirstPart another plan has to follow it */
   begin(plan: Omit<TransitionPlan, "uuid" | "number">, isFirstPart: boolean): void {
     const { context, membership, shared, uuid, lastNumber: number } = this;
@@ -165,12 +172,12 @@ export class RunningPlans {
   operationBegan(nodeId: number, operation: AgentOperation): void {
     const { inFlight, overlap } = this.port;
     const { doc, now, options } = this.context;
-    const dueAt = now + resultWithin(options, operation.attributes);
+    const dueAt = now + resultWithin(options, operation.attributes, operation.jobLimit);
     if (isAwaited(operation)) inFlight.add(nodeId, operation.key, dueAt, { operation, doc });
     // Only now would the next plan find it in the history.
     else this.senderOf(operation.key)?.confirm(parseKey(operation.key)!.action, false);
     this.shared.limits.sent.delete(operation.key);
-    overlap.stirred();
+    overlap.stirred(operation.jobLimit !== undefined);
   }
 
   /** Returns whether its result was still awaited. */

@@ -11,6 +11,8 @@ import { mayMigrate, migrationEnds } from "./throttle.ts";
 export interface PlanLimits {
   /** Returns how many operations a member may carry out at once. */
   jobs(nodeId: number): number;
+  /** Returns how many more may wait on a member that has `taken` operations. */
+  ahead(nodeId: number, action: GraphAction, taken: number): number;
   /** How many operations the whole cluster may carry out at once; 0 = no limit. */
   readonly batch: number;
   /** The graph attribute migration-limit. */
@@ -40,31 +42,38 @@ export class StartLimits {
     this.full.clear();
   }
 
+  /**
+   * Returns how many places on a member are taken. Fence devices take none from services: those
+   * that do not answer would take all, just when their hosts are lost and services have to start.
+   */
+  takenOn(nodeId: number, countsDevices = false): number {
+    let taken = 0;
+    for (const { began } of this.inFlight.awaitedOn(nodeId))
+      if (countsDevices || began?.operation.standard !== "stonith") taken++;
+    for (const one of this.sent.values())
+      if (one.nodeId === nodeId && (countsDevices || !isOfDevice(one.action))) taken++;
+    return taken;
+  }
+
   /** Returns whether there is room for an action on its node. */
-  mayStart(action: GraphAction, { jobs, batch, migrations }: PlanLimits): boolean {
+  mayStart(action: GraphAction, { jobs, ahead, batch, migrations }: PlanLimits): boolean {
     if (action.kind !== "rsc_op" || action.node === undefined) return true;
     const room = roomOf(action);
     if (this.full.has(room)) return false;
-    const [begun, sent] = [this.inFlight.operations, [...this.sent.values()]];
+    const { inFlight, sent } = this;
     if (migrationEnds(action).length > 0) {
       const all = [
-        ...begun.flatMap(({ began }) => began?.operation ?? []),
-        ...sent.map((one) => one.action),
+        ...inFlight.operations.flatMap(({ began }) => began?.operation ?? []),
+        ...sent.values().map((one) => one.action),
       ];
       if (!mayMigrate(action, all, migrations)) return false;
     }
     const nodeId = executorFor(action, this.membership);
     if (nodeId === undefined) return true;
-    // Devices that do not answer would take all places, just when their hosts are lost and the services have to start.
-    const others = [
-      ...begun.filter(({ began }) => began?.operation.standard !== "stonith"),
-      ...sent.filter((one) => !isOfDevice(one.action)),
-    ];
-    const taken = (isOfDevice(action) ? [...begun, ...sent] : others).filter(
-      (one) => one.nodeId === nodeId,
-    );
+    const taken = this.takenOn(nodeId, isOfDevice(action));
     const hasRoom =
-      taken.length < jobs(nodeId) && (batch === 0 || begun.length + sent.length < batch);
+      taken < jobs(nodeId) + ahead(nodeId, action, taken) &&
+      (batch === 0 || inFlight.operations.length + sent.size < batch);
     if (!hasRoom) this.full.add(room);
     return hasRoom;
   }

@@ -15,9 +15,10 @@ import { Relations } from "./relations.ts";
 const TAKES_DOWN = ["stop", "demote", "migrate_to"];
 const BRINGS_UP = ["start", "promote"];
 
+const isStopping = memoized((history: XmlElement) => stoppingUntil(history) !== undefined);
 const stoppingOn = memoized((state: XmlElement) =>
   historiesOf(state)
-    .filter((history) => stoppingUntil(history) !== undefined)
+    .filter(isStopping)
     .map((history) => ({ id: withoutInstance(idOf(history)), node: nameIn(state).uname })),
 );
 const stoppingIn = memoized((doc: CibDoc) => nodeStates(doc).flatMap(stoppingOn));

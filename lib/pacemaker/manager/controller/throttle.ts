@@ -123,10 +123,15 @@ export class Throttle {
    * @param others its operations for other plans; load alone is no reason to wait for them
    */
   jobs(nodeId: number, others = 0): number {
-    const { load, cores, actionLimit } = this.loads.get(nodeId) ?? { load: 1, cores: 1 };
+    const most = this.most(nodeId);
+    return Math.min(most, jobsAllowed(this.loads.get(nodeId)?.load ?? 1, most) + others);
+  }
+
+  /** Returns how many jobs a node may run at once without load. */
+  most(nodeId: number): number {
+    const { cores, actionLimit } = this.loads.get(nodeId) ?? { cores: 1 };
     const limit = this.context.options.text("node-action-limit");
-    const most = mostJobs(cores, actionLimit?.toString() ?? limit);
-    return Math.min(most, jobsAllowed(load, most) + others);
+    return mostJobs(cores, actionLimit?.toString() ?? limit);
   }
 }
 

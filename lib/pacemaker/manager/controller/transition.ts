@@ -26,6 +26,7 @@ import { unlocking } from "../shutdown-locks.ts";
 import type { Fencing } from "./fencing.ts";
 import { type InFlight, resultWithin } from "./in-flight.ts";
 import type { Rest } from "./overlap.ts";
+import { ProbeWindow } from "./probe-window.ts";
 import { type PlanLimits, roomOf, type StartLimits } from "./start-limits.ts";
 import { waitsForUnit } from "./stopping-units.ts";
 import { batchLimit, type Throttle } from "./throttle.ts";
@@ -34,6 +35,9 @@ import { type Unfinished, unfinishedAction } from "./unfinished.ts";
 export const FENCING_FAILED = "Stonith failed";
 
 const endWords = { complete: "Complete", stopped: "Stopped", terminated: "Terminated" };
+
+const startsOrMonitors = ({ operation }: GraphAction): boolean =>
+  ["start", "running", "monitor"].includes(operation);
 
 function taskText(action: GraphAction): string {
   const meta = (name: string) => action.attributes.get(`CRM_meta_notify_${name}`);
@@ -94,6 +98,10 @@ export class Transition {
   isLast: boolean;
   /** What waits for room while only other plans take it up. */
   rest: Rest | undefined;
+  /** It does nothing but start and monitor resources. */
+  readonly onlyStarts: boolean;
+  /** By member. A plan without limits has none. */
+  private readonly windows: ReadonlyMap<number | undefined, ProbeWindow>;
 
   constructor(
     private readonly context: Context,
@@ -111,9 +119,19 @@ export class Transition {
     const batch = isUnlimited ? 0 : batchLimit(attributes.get("batch-limit"), isLegacy);
     // The engine counts only its own steps, and would make fencing wait, too.
     const isShared = plan.mayOverlap === true;
+    this.onlyStarts = plan.graph.synapses.every(({ actions }) => actions.every(startsOrMonitors));
+    const limited = isUnlimited ? [] : membership.members;
+    this.windows = new Map(limited.map((id) => [id, new ProbeWindow(context)]));
+    const { throttle } = port;
+    const isLoaded = (id: number): boolean => throttle.jobs(id) < throttle.most(id);
     const limits: PlanLimits = {
       jobs: (id) =>
-        isUnlimited ? Infinity : port.throttle.jobs(id, isShared ? this.othersOn(id) : 0),
+        isUnlimited
+          ? Infinity
+          : throttle.jobs(id, isShared && isLoaded(id) ? this.othersOn(id) : 0),
+      // On a loaded node, a queue would take the places that are kept for other plans.
+      ahead: (id, action, taken) =>
+        isLoaded(id) ? 0 : (this.windows.get(id)?.extraFor(action, taken) ?? 0),
       batch: isShared ? batch : 0,
       migrations: attributes.get("migration-limit"),
     };
@@ -178,6 +196,7 @@ export class Transition {
       this.port.limits.passBegins();
       const pass = this.engine.pass((action) => this.fire(action));
       if (pass.state === "active") {
+        this.context.sendBatch();
         this.rest = undefined;
         continue;
       }
@@ -207,16 +226,18 @@ export class Transition {
       this.port.trigger("Unknown node", `${actionText(action)}, which no member can carry out`);
       return "failed";
     }
-    this.instruct(action, nodeId);
+    const mayWait = this.windows.get(nodeId)?.sending(action) === true;
+    const jobLimit = mayWait ? this.port.throttle.most(nodeId) : undefined;
+    this.instruct(action, nodeId, jobLimit);
     if (isAwaited(action)) this.port.limits.sent.set(this.keyOf(action), { nodeId, action });
-    return this.awaitResult(action);
+    return this.awaitResult(action, jobLimit);
   }
 
-  private awaitResult(action: GraphAction): FireResult {
+  private awaitResult(action: GraphAction, jobLimit?: number): FireResult {
     const { context, number } = this;
     const waitMs = this.hurries(action)
       ? context.ringTimers.tokenMs / 2
-      : resultWithin(context.options, action.attributes);
+      : resultWithin(context.options, action.attributes, jobLimit);
     context.after(`action:${number}:${action.id}`, waitMs, () => {
       context.log(
         "error",
@@ -243,7 +264,7 @@ export class Transition {
     this.context.multicast({ kind: "remote-maintenance", label, entering, leaving });
   }
 
-  private instruct(action: GraphAction, nodeId: number): void {
+  private instruct(action: GraphAction, nodeId: number, jobLimit: number | undefined): void {
     this.lastSent = actionText(action);
     const key = this.keyOf(action);
     this.context.log(
@@ -251,7 +272,7 @@ export class Transition {
       `Initiating ${action.operation} operation ${action.operationKey} on ${action.node?.name} ` +
         `| action ${action.id}`,
     );
-    sendInstruction(this.context, this.membership, action, nodeId, key);
+    sendInstruction(this.context, this.membership, action, nodeId, key, jobLimit);
   }
 
   private keyOf(action: GraphAction): string {
@@ -297,7 +318,9 @@ export class Transition {
   confirm(actionId: number, failed: boolean): boolean {
     if (this.engine.confirm(actionId, failed) !== "confirmed") return false;
     this.context.cancel(`action:${this.number}:${actionId}`);
-    this.outcomes.set(actionText(this.engine.action(actionId)!), failed);
+    const action = this.engine.action(actionId)!;
+    this.windows.get(executorFor(action, this.membership))?.answered(actionId);
+    this.outcomes.set(actionText(action), failed);
     this.isPassDue = true;
     return true;
   }

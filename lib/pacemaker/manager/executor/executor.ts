@@ -42,6 +42,7 @@ import { lastResort } from "./last-resort.ts";
 import { fallOf } from "./misses.ts";
 import { OVERTAKES, overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
 import { type ExecutorPort, type JobEnd, timerOf } from "./port.ts";
+import { ProbeQueue } from "./probe-queue.ts";
 import { RecurringOperations } from "./recurring.ts";
 import {
   type ExecutorCommand,
@@ -71,6 +72,7 @@ export class Executor {
   private readonly recurring: RecurringOperations;
   readonly early: EarlyMonitors;
   readonly slowStops: SlowStops;
+  readonly probeQueue: ProbeQueue;
 
   /** By resource, the action during which the previous manager died. */
   private readonly interrupted: Map<string, string>;
@@ -92,6 +94,14 @@ export class Executor {
       abort: (command) => this.abort(command),
       report: (operation, outcome, onFail) => this.report(operation, outcome, onFail),
       dropped: (resource) => this.early.dropped(resource),
+    });
+    this.probeQueue = new ProbeQueue(port, {
+      advance: (resource) => this.advance(resource),
+      giveBack: (resource, { operation: { key } }) => {
+        resource.queue.shift();
+        this.forgetEntries(resource.id, (entry) => attr(entry, "transition-key") === key);
+        this.context.ack(key, 0, OpStatus.cancelled);
+      },
     });
     this.early = new EarlyMonitors(port, {
       repeatNow: (resource, name) => this.recurring.repeatNow(resource, name),
@@ -297,6 +307,7 @@ export class Executor {
       context.after(timer, command.notBefore - now, () => this.advance(resource));
       return;
     }
+    if (!this.probeQueue.admits(resource, command)) return;
     resource.queue.shift();
     resource.active = command;
     command.startedAt = now;
@@ -415,6 +426,7 @@ export class Executor {
 
   private next(resource: LocalResource): void {
     resource.active = undefined;
+    this.probeQueue.ended(resource);
     this.advance(resource);
     this.early.resume(resource);
   }

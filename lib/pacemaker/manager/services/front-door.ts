@@ -16,6 +16,7 @@ import { FencerService } from "./fencer.ts";
 import { LauncherService } from "./launcher.ts";
 import type { Service } from "./service.ts";
 import { type ClientMessage, Clients } from "./session.ts";
+import { WaitingChanges } from "./waiting-changes.ts";
 
 export class FrontDoor {
   readonly cib: CibService;
@@ -25,12 +26,14 @@ export class FrontDoor {
   readonly launcher: LauncherService;
   private readonly context: Context;
   readonly clients: Clients;
+  readonly waiting: WaitingChanges;
   private readonly access: Access;
   private readonly services: Readonly<Record<(typeof ENDPOINTS)[number], Service>>;
 
   constructor(parts: Parts) {
     this.context = parts.context;
     this.clients = new Clients(parts.context);
+    this.waiting = new WaitingChanges(parts.context, parts.backlog, (one) => this.request(one));
     this.access = new Access(parts);
     this.cib = new CibService(parts, this.clients, this.access);
     this.controller = new ControllerService(parts, this.clients, this.access);
@@ -59,11 +62,12 @@ export class FrontDoor {
         this.clients.connected(event);
         return;
       case "client-gone":
+        this.waiting.release(event.client);
         this.clients.gone(event.client);
         return;
       case "client-request": {
         const message = this.clients.decode(event.client, event.message);
-        if (message !== undefined) this.request(message);
+        if (message !== undefined) this.waiting.take(message);
       }
     }
   }

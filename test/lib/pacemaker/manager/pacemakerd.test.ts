@@ -362,3 +362,18 @@ describe("status belongs to its owner", () => {
     ]);
   });
 });
+
+test("changes that arrive together share a plan, but only 64 of them", () => {
+  const lone = new Lone().join();
+  lone.wait(5000);
+  const from = { nodeId: 1, processId: 7 };
+  const call = { op: "cib_modify", section: "status", callOptions: 8, user: "root", client: "c" };
+  const plans = Array.from({ length: 130 }, (_, n) => {
+    const xml = `<status><node_state id="1" count="${n}"/></status>`;
+    const request = { kind: "request", id: 1, ...call, now: 5, offset: 0, body: xml };
+    const [body] = new GroupPort(from).send(encodeMessage(request));
+    const effects = lone.core.step(lone.now, { kind: "cpg-deliver", from, body });
+    return effects.some(({ kind }) => kind === "compute") ? [n + 1] : [];
+  });
+  expect(plans.flat()).toEqual([64, 128]);
+});

@@ -92,7 +92,9 @@ describe("a disk on which some writes fail", () => {
 });
 
 test("on a slow disk, changes that follow each other wait for a copy in cib.xml once a second, and the last one is copied", () => {
-  const lone = new Lone().join();
+  const lone = new Lone();
+  lone.schedules = true;
+  lone.join();
   lone.wait(5000);
   lone.diskMs = 50;
   const before = lone.effects.length;

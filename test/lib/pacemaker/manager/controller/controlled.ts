@@ -6,6 +6,7 @@ import type {
   PacemakerdConfig,
   PacemakerdEffect,
 } from "../../../../../lib/pacemaker/manager/api.ts";
+import { Backlog } from "../../../../../lib/pacemaker/manager/backlog.ts";
 import { Ballot } from "../../../../../lib/pacemaker/manager/cib/ballot.ts";
 import { Controller } from "../../../../../lib/pacemaker/manager/controller/controller.ts";
 import type { Message } from "../../../../../lib/pacemaker/manager/messages.ts";
@@ -44,6 +45,7 @@ export class Controlled {
     this.member = new Peer(lines, config).meet("abc");
     this.controller = new Controller({
       ...this.member,
+      backlog: new Backlog(this.member.context, this.member.membership),
       durable: { ballot: new Ballot() },
       negotiation: { incompatible: [] },
       timekeeper: { announce: () => {} },

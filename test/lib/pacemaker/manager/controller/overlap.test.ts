@@ -281,12 +281,15 @@ describe("when a plan is made", () => {
     const since = member.context.now;
     member.wait(ms - 1);
     overlap.stirred();
-    expect([overlap.mayPlan(since, false), overlap.mayPlan(since, true)]).toEqual([false, true]);
+    expect([
+      overlap.mayPlan(since, false, () => false),
+      overlap.mayPlan(since, true, () => false),
+    ]).toEqual([false, true]);
     member.wait(1);
-    expect([overlap.mayPlan(since, false), overlap.mayPlan(undefined, true)]).toEqual([
-      true,
-      false,
-    ]);
+    expect([
+      overlap.mayPlan(since, false, () => false),
+      overlap.mayPlan(undefined, true, () => false),
+    ]).toEqual([true, false]);
   });
 
   test("nothing waits after a plan without the scheduler", () => {

@@ -137,7 +137,12 @@ describe.each(["sent", "delivered"])("beside an instruction that is %s", (stage)
       if (stage === "sent") limits.sent.set("key", { nodeId: 1, action: action(kind, "a") });
       else inFlight.add(1, "key", 9, { operation: KINDS[kind] });
       const mayStart = (one: string) =>
-        limits.mayStart(action(one, name), { jobs: () => 1, batch: 0, migrations: "1" });
+        limits.mayStart(action(one, name), {
+          jobs: () => 1,
+          ahead: () => 0,
+          batch: 0,
+          migrations: "1",
+        });
       expect(["device", "migration", "service"].map(mayStart)).toEqual(expected);
     },
   );

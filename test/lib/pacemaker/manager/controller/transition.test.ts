@@ -44,7 +44,7 @@ function carryOut(
   const port = {
     inFlight,
     fencing: {} as Fencing,
-    throttle: { jobs: () => jobs },
+    throttle: { jobs: () => jobs, most: () => jobs },
     leaveAfterwards: () => {},
     limits: new StartLimits(members as unknown as Membership, inFlight),
     trigger: (reason: string) => triggers.push(reason),

@@ -1,6 +1,7 @@
 /** The endpoints of the member a. b is a member, too, c is lost, and nothing that is multicast comes back. */
 import type { XmlElement } from "../../../../../lib/base/xml/node.ts";
 import { parseXml } from "../../../../../lib/base/xml/parse.ts";
+import { Backlog } from "../../../../../lib/pacemaker/manager/backlog.ts";
 import { Fencer } from "../../../../../lib/pacemaker/manager/fencer/fencer.ts";
 import { ReplicatedState } from "../../../../../lib/pacemaker/manager/replicated-state.ts";
 import { FrontDoor } from "../../../../../lib/pacemaker/manager/services/front-door.ts";
@@ -34,6 +35,7 @@ export class Serving extends Member {
   readonly controller = { state: "S_IDLE" };
   readonly meeting = { isOver: true };
   readonly negotiation = { refusal: () => undefined };
+  readonly backlog = new Backlog(this.context, this.membership);
   readonly door: FrontDoor = new FrontDoor(this);
   private seen = 0;
 

@@ -1,0 +1,113 @@
+/** Many resources start at once (lib/pacemaker/manager/BEHAVIOUR.md "Probes in advance"). */
+import { expect, test } from "bun:test";
+import { pendingEntries } from "../../../lib/pacemaker/manager/status-section.ts";
+import { serviceStatements } from "../../../lib/service/resources.ts";
+import { ServiceHosts } from "../service-hosts.ts";
+import { WWW } from "./serving.ts";
+import { Stage, WEB } from "./stage.ts";
+
+const LIMIT = 2;
+const NAMES = Array.from({ length: 40 }, (_, n) => `r${n}`);
+
+const instructed = (stage: Stage) => stage.view("server7").executor.inFlight.length;
+
+function probesTake(stage: Stage, ms: number): void {
+  stage.world.agents.durationOf = ({ action, resource }) =>
+    action === "monitor" && resource !== "web" ? ms : undefined;
+}
+
+function adding(probeMs: number): Stage {
+  const stage = Stage.open(`property stonith-enabled=false node-action-limit=${LIMIT}\n${WEB}`);
+  probesTake(stage, probeMs);
+  stage.configure(NAMES.map((id) => `primitive ${id} ocf:pacemaker:Dummy`).join("\n"));
+  return stage;
+}
+
+/** Returns a cluster in which probes are waiting on server7. */
+function queued(): Stage {
+  const stage = adding(50);
+  stage.until("a queue", () => instructed(stage) > 4 * LIMIT);
+  return stage;
+}
+
+/** Waits until all resources run, and expects that server7 keeps its limit meanwhile. */
+function finish(stage: Stage): void {
+  let most = 0;
+  stage.until("all resources", () => {
+    const jobs = [...stage.world.agents.jobs.values()].filter(
+      ({ nodeId, effect }) => nodeId === 7 && NAMES.includes(effect.resource),
+    );
+    most = Math.max(most, jobs.length);
+    return NAMES.every((id) => stage.hostsOf(id) !== "");
+  });
+  stage.pass(10);
+  expect(most).toBeLessThanOrEqual(LIMIT);
+  expect(stage.count("was lost")).toBe(0);
+  expect(pendingEntries(stage.view("server7").doc)).toEqual([]);
+}
+
+test("quick probes wait on their node, which keeps its limit", () => {
+  const stage = queued();
+  finish(stage);
+  expect(stage.count("aborted")).toBe(0);
+});
+
+test("slow probes are not sent in advance, and their results cause no plan", () => {
+  const stage = adding(1200);
+  stage.pass(15);
+  expect(instructed(stage)).toBe(LIMIT);
+  expect(stage.count("Calculated transition")).toBe(1);
+});
+
+test("probes behind those that hang are given back, and run later", () => {
+  const stage = queued();
+  probesTake(stage, 15_000);
+  stage.pass(3);
+  expect(instructed(stage)).toBe(LIMIT);
+  probesTake(stage, 50);
+  finish(stage);
+  expect(stage.count("server7: Result of probe operation")).toBe(NAMES.length);
+});
+
+test("a probe that fails is reported at once", () => {
+  const stage = queued();
+  const { agents } = stage.world;
+  const [job] = [...agents.jobs.values()].filter(({ nodeId }) => nodeId === 7);
+  const failure = { exit: 1, timedOut: false, stdout: "", stderr: "", execMs: 1 };
+  stage.event(() =>
+    stage.world.toManager(stage.node("server7"), {
+      kind: "job-done",
+      job: job.effect.job,
+      ...failure,
+    }),
+  );
+  expect(stage.untilLogged("aborted: Event failed")).toBeLessThan(0.05);
+});
+
+test.each(["server6", "server7"])("a queue outlasts the manager of %s", (host) => {
+  const stage = queued();
+  stage.world.killManager(stage.node(host));
+  stage.pass(1);
+  finish(stage);
+});
+
+test("a node with a queue behind hanging probes stops its service in time", () => {
+  const stage = queued();
+  probesTake(stage, 15_000);
+  stage.event(() => stage.world.killCorosync(stage.node("server7")));
+  expect(stage.untilRuns("web", undefined)).toBeLessThan(3);
+});
+
+test("checks that find their nodes fit do not abort the plan that starts them", () => {
+  const stage = Stage.open("");
+  const hosts = new ServiceHosts(stage.world);
+  stage.world.agents.watch.started = () => {};
+  const addresses = Array.from({ length: 10 }, (_, n) => `192.0.2.${10 + n}`);
+  const statements = addresses.flatMap((ip, n) =>
+    serviceStatements({ ...WWW, name: `s${n}`, addresses: [{ ip }], units: [] }),
+  );
+  stage.configure(statements.map(({ text }) => text).join("\n"));
+  stage.pass(10);
+  expect(addresses.map((ip) => hosts.holdersOf(ip).length)).toEqual(addresses.map(() => 1));
+  expect(stage.count("aborted")).toBe(0);
+});

@@ -3,8 +3,10 @@
  * SECONDS`. Each client has its own connection and its own element, and makes its next change when the last one has been
  * acknowledged. Prints one line of JSON.
  */
+import { hostname } from "node:os";
 import { element, type XmlElement } from "../../lib/base/xml/node.ts";
 import { connectCib } from "../../lib/client/cib.ts";
+import { stateNamed } from "../../lib/pacemaker/manager/status-section.ts";
 import { sleepMs } from "../../lib/runtime/clock.ts";
 import { localTransport } from "../../lib/runtime/ipc/transport.ts";
 
@@ -36,11 +38,9 @@ async function load(
   const connections = await Promise.all(
     Array.from({ length: clients }, () => connectCib({ ...host, sleep: sleepMs })),
   );
-  const states = (await connections[0]!.document()).root.children
-    .find((part) => part.name === "status")
-    ?.children.map((state) => state.attrs.get("id") ?? "");
-  const node = states?.[0];
-  if (node === undefined) throw new Error("no node has a status yet");
+  // Its own node outlasts a failover.
+  const node = stateNamed(await connections[0]!.document(), hostname())?.attrs.get("id");
+  if (node === undefined) throw new Error("this node has no status yet");
   const last: Record<string, string> = {};
   let changes = 0;
   const from = performance.now();

@@ -16,16 +16,37 @@ const STANDBY_TURNS = 3;
 /** Number of clients on one host that make changes at the same time, and for how long. */
 const CLIENTS = 16;
 const LOAD_SECONDS = 5;
+/** A flood that outlasts a failover. */
+const FAILOVER_LOAD_SECONDS = 20;
 const CATCH_UP_MS = 30_000;
 const seconds = (from: number) => (performance.now() - from) / 1000;
 
+interface Flood {
+  readonly perSecond: number;
+  /** Seconds from its end until the slowest host has shown the last changes, unless they were erased. */
+  readonly lag: number | undefined;
+}
+
 interface Figures {
   readonly start: number;
-  readonly configurationChanges: number;
-  readonly statusChanges: number;
+  readonly configurationChanges: Flood;
+  readonly statusChanges: Flood;
   readonly standby: number;
   readonly powerCut: number;
+  readonly floodedPowerCut: number | undefined;
   readonly memory: number;
+}
+
+async function flood(
+  lab: Lab,
+  host: string,
+  section: ChangedSection,
+  forSeconds: number,
+): Promise<ChangeResult> {
+  const bun = join(ROOT, "node_modules/.bin/bun");
+  const program = join(import.meta.dir, "change-load.ts");
+  const words = [shellQuote(bun), shellQuote(program), section, CLIENTS, forSeconds];
+  return JSON.parse(await lab.must(host, words.join(" ")));
 }
 
 /**
@@ -33,17 +54,13 @@ interface Figures {
  * ours compile their code while they work. Afterwards it checks that every host has the last
  * change of each client.
  */
-async function changesPerSecond(lab: Lab, section: ChangedSection): Promise<number> {
-  const bun = join(ROOT, "node_modules/.bin/bun");
-  const program = join(import.meta.dir, "change-load.ts");
-  const words = [shellQuote(bun), shellQuote(program), section, CLIENTS, LOAD_SECONDS];
-  const round = async () => JSON.parse(await lab.must(lab.hosts[0]!, words.join(" ")));
-  await round();
-  const result: ChangeResult = await round();
-  // A change is acknowledged before the slowest host has applied it, so that host can be thousands of changes behind.
+async function changesPerSecond(lab: Lab, section: ChangedSection): Promise<Flood> {
+  await flood(lab, lab.hosts[0]!, section, LOAD_SECONDS);
+  const result = await flood(lab, lab.hosts[0]!, section, LOAD_SECONDS);
+  // A change is acknowledged before the slowest host has applied it.
   const from = performance.now();
   let isErased = false;
-  for (const host of lab.hosts) {
+  const caughtUp = lab.hosts.map(async (host) => {
     await until(
       `${lab.name}: ${host} has the last changes of ${section}`,
       CATCH_UP_MS,
@@ -59,13 +76,32 @@ async function changesPerSecond(lab: Lab, section: ChangedSection): Promise<numb
         return hasAll || undefined;
       },
     );
-  }
-  console.log(
-    isErased
-      ? `${lab.name}: some changes of ${section} were erased, so their delay is unknown`
-      : `${lab.name}: all hosts had the changes of ${section} ${seconds(from).toFixed(1)} s later`,
-  );
-  return result.perSecond;
+  });
+  await Promise.all(caughtUp);
+  return { perSecond: result.perSecond, lag: isErased ? undefined : seconds(from) };
+}
+
+/**
+ * Returns the seconds from a power cut of the address's host until another has it.
+ * @param begin starts the cluster on that host again
+ */
+async function powerCutTime(lab: Lab, begin: string, isFlooded: boolean): Promise<number> {
+  const lost = await holder(lab);
+  const writer = lab.hosts.find((host) => host !== lost)!;
+  const load = isFlooded
+    ? Promise.allSettled([flood(lab, writer, "status", FAILOVER_LOAD_SECONDS)])
+    : [];
+  await Bun.sleep(2000);
+  const from = performance.now();
+  lab.verb("kill", lost);
+  await holder(lab, (host) => host !== lost);
+  const taken = seconds(from);
+  const [outcome] = await load;
+  if (outcome?.status === "rejected") throw outcome.reason;
+  lab.verb("start", lost);
+  await lab.must(lost, begin);
+  await online(lab);
+  return taken;
 }
 
 /** Returns the median time in seconds from the command that puts the holder into standby until its address is on another host. */
@@ -107,14 +143,7 @@ async function measure(stack: "quorate" | "original"): Promise<Figures> {
     await holder(lab);
     const used = daemonUsage(lab, first).residentMb;
     const standby = await standbyTime(lab);
-    const next = await holder(lab);
-    const cutFrom = performance.now();
-    lab.verb("kill", next);
-    await holder(lab, (h) => h !== next);
-    const powerCut = seconds(cutFrom);
-    lab.verb("start", next);
-    await lab.must(next, begin);
-    await online(lab);
+    const powerCut = await powerCutTime(lab, begin, false);
     const configurationChanges = await changesPerSecond(lab, "crm_config");
     const statusChanges = await changesPerSecond(lab, "status");
     return {
@@ -123,6 +152,7 @@ async function measure(stack: "quorate" | "original"): Promise<Figures> {
       statusChanges,
       standby,
       powerCut,
+      floodedPowerCut: stack === "quorate" ? await powerCutTime(lab, begin, true) : undefined,
       memory: used,
     };
   } finally {
@@ -145,16 +175,23 @@ export async function run(): Promise<void> {
     {
       what: `configuration changes, ${CLIENTS} clients of one host`,
       unit: "/s",
-      original: original?.configurationChanges,
-      ours: ours.configurationChanges,
+      original: original?.configurationChanges.perSecond,
+      ours: ours.configurationChanges.perSecond,
       atLeast: 1,
     },
     {
       what: `status changes, ${CLIENTS} clients of one host`,
       unit: "/s",
-      original: original?.statusChanges,
-      ours: ours.statusChanges,
+      original: original?.statusChanges.perSecond,
+      ours: ours.statusChanges.perSecond,
       floor: 1000,
+    },
+    {
+      what: "after these status changes, the slowest host has caught up",
+      unit: "s",
+      original: original?.statusChanges.lag,
+      ours: ours.statusChanges.lag,
+      limit: 0.3,
     },
     {
       what: "standby, address on the next host",
@@ -169,6 +206,13 @@ export async function run(): Promise<void> {
       original: original?.powerCut,
       ours: ours.powerCut,
       goal: 1,
+    },
+    {
+      what: "the same during a flood of status changes, compared with none",
+      unit: "times",
+      original: undefined,
+      ours: ours.floodedPowerCut && ours.floodedPowerCut / ours.powerCut,
+      limit: 1.2,
     },
     {
       what: "resident memory of a node's daemons",

@@ -179,10 +179,13 @@ export class Isolation {
   /** A configuration from the ring ends the isolation. */
   onConfiguration(event: GroupConfigurationEvent): void {
     const unsent = this.last === undefined ? this.awaited : undefined;
+    const wasIsolated = this.context.isIsolated;
     this.last = event;
     this.end();
     // Before its first configuration, a manager can send nothing.
     if (unsent !== undefined) this.context.multicastOnRing({ kind: "echo", number: unsent });
+    // This ring may fail before corosync reports on its quorum, and stops must not wait for it.
+    if (wasIsolated) this.check();
   }
 
   /**

@@ -171,6 +171,14 @@ test.each([
   expect(events).toEqual(expected);
 });
 
+test("a ring that ends an isolation is tested, although corosync reports nothing on its quorum", () => {
+  const { member, isolation, events } = open(true);
+  isolation.isolate();
+  isolation.onConfiguration(RING);
+  member.wait(9000);
+  expect(events).toEqual(["0 alone.1.1/1:10", "500 alone.1.2/1:10"]);
+});
+
 test("an isolated node that still gets messages asks for a round every 2.2 s, until there is a new ring", () => {
   const { member, isolation } = open();
   isolation.isolate();

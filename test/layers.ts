@@ -297,7 +297,7 @@ export const MANAGER_LAYERS: readonly string[] = [
   "group-port.ts membership.ts context.ts parse.ts timekeeper.ts activity.ts operations standings",
   // Replication.
   "remote claims cib dampening.ts replicated-state.ts protocol silence.ts staleness.ts quorum.ts",
-  "isolation.ts handover.ts round.ts containment.ts ring-client.ts",
+  "backlog.ts isolation.ts handover.ts round.ts containment.ts ring-client.ts",
   // What acts on this node.
   "watching executor watchdog.ts fencer agent-edits.ts recorder.ts service-news.ts",
   "takeover-news.ts alerts.ts",

@@ -4,9 +4,10 @@ import { idOf } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { FITNESS_AGENT } from "../../cib/service-agents.ts";
 import { runsAgent } from "../../status/services.ts";
+import type { Context } from "../context.ts";
 import type { AttributeUpdate } from "../messages.ts";
-import type { Parts } from "../parts.ts";
 import { nodeStates, transientAttributes } from "../status-section.ts";
+import type { Controller } from "./controller.ts";
 
 const FIT = String(FITNESS.fit);
 
@@ -15,7 +16,7 @@ const FIT = String(FITNESS.fit);
  * a move needless, so it is expected only while the plans take nothing down.
  */
 export function isExpectedFitness(
-  { context, controller }: Parts,
+  { context, controller }: { readonly context: Context; readonly controller: Controller },
   { name, value }: AttributeUpdate,
   before: CibDoc,
 ): boolean {

@@ -173,6 +173,7 @@ test.each([
 
 test("a ring that ends an isolation is tested, although corosync reports nothing on its quorum", () => {
   const { member, isolation, events } = open(true);
+  member.votes({ quorate: false });
   isolation.isolate();
   isolation.onConfiguration(RING);
   member.wait(9000);

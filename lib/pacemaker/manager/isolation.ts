@@ -174,18 +174,17 @@ export class Isolation {
     if (!this.context.isIsolated) return;
     this.context.isIsolated = false;
     this.context.log("notice", "The ring is back: this node has rejoined the cluster");
+    // This ring may fail before corosync reports on its quorum, and stops must not wait for it.
+    this.check();
   }
 
   /** A configuration from the ring ends the isolation. */
   onConfiguration(event: GroupConfigurationEvent): void {
     const unsent = this.last === undefined ? this.awaited : undefined;
-    const wasIsolated = this.context.isIsolated;
     this.last = event;
     this.end();
     // Before its first configuration, a manager can send nothing.
     if (unsent !== undefined) this.context.multicastOnRing({ kind: "echo", number: unsent });
-    // This ring may fail before corosync reports on its quorum, and stops must not wait for it.
-    if (wasIsolated) this.check();
   }
 
   /**

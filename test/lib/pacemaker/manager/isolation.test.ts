@@ -171,13 +171,17 @@ test.each([
   expect(events).toEqual(expected);
 });
 
-test("a ring that ends an isolation is tested, although corosync reports nothing on its quorum", () => {
+test.each([
+  ["a configuration", (isolation) => isolation.onConfiguration(RING)],
+  ["a new round", (isolation) => isolation.onNewRound({ kind: "anew", label: labelOf(RING) })],
+])("if %s ends an isolation, the ring is tested without a report on its quorum", (_, end) => {
   const { member, isolation, events } = open(true);
   member.votes({ quorate: false });
   isolation.isolate();
-  isolation.onConfiguration(RING);
+  end(isolation);
   member.wait(9000);
-  expect(events).toEqual(["0 alone.1.1/1:10", "500 alone.1.2/1:10"]);
+  const isolations = events.filter((text) => text.includes("alone"));
+  expect(isolations).toEqual(["0 alone.1.1/1:10", "500 alone.1.2/1:10"]);
 });
 
 test("an isolated node that still gets messages asks for a round every 2.2 s, until there is a new ring", () => {

@@ -15,7 +15,8 @@ export async function setAgentAttribute(
   dampening?: string,
 ): Promise<void> {
   const host = selectedNode(undefined, { env });
-  const attributes = await connectAttributes(session);
+  // The environment also marks the change as that of an agent, which no flood holds back.
+  const attributes = await connectAttributes({ ...session, env });
   try {
     await attributes.update({
       name,

@@ -1,6 +1,8 @@
 /** Many resources start at once (lib/pacemaker/manager/BEHAVIOUR.md "Probes in advance"). */
 import { expect, test } from "bun:test";
+import { idOf } from "../../../lib/base/xml/node.ts";
 import { pendingEntries } from "../../../lib/pacemaker/manager/status-section.ts";
+import { historiesOf } from "../../../lib/pacemaker/status/unreached.ts";
 import { serviceStatements } from "../../../lib/service/resources.ts";
 import { ServiceHosts } from "../service-hosts.ts";
 import { WWW } from "./serving.ts";
@@ -67,6 +69,16 @@ test("probes behind those that hang are given back, and run later", () => {
   probesTake(stage, 50);
   finish(stage);
   expect(stage.count("server7: Result of probe operation")).toBe(NAMES.length);
+});
+
+test("a resource that is deleted after its probe was given back leaves no history", () => {
+  const stage = queued();
+  probesTake(stage, 5000);
+  stage.pass(2.5);
+  probesTake(stage, 50);
+  stage.replace(WEB);
+  stage.pass(10);
+  expect(historiesOf(stage.state("server7")).map(idOf)).toEqual(["web"]);
 });
 
 test("a probe that fails is reported at once", () => {

@@ -25,7 +25,8 @@ export class ProbeWindow {
     const { level, doc } = this.context;
     if (level < PROBE_QUEUE_LEVEL || !isProbe(action) || !primitive || !node) return false;
     if (router !== undefined || startDelay(action) > 0) return false;
-    if (primitive.standard === "stonith" || isConnection(primitive)) return false;
+    const { standard, provider, agent } = primitive;
+    if (standard === "stonith" || isConnection({ standard, provider, agent })) return false;
     return historyIn(nodeState(doc, node.id), primitive.id) === undefined;
   }
 

@@ -154,6 +154,28 @@ test.each([
   expect(world.agents.isRunning(7, "g2")).toBe(false);
 });
 
+test.each([
+  ["the first member of a group", ["g1"]],
+  ["the last member of a group", ["g2"]],
+  ["all that runs", ["g1", "g2"]],
+])(
+  "a node without corosync stops before the takeover, although the probe of %s hangs",
+  (_, slow) => {
+    const stage = Stage.open(GROUP);
+    const { world } = stage;
+    world.agents.durationOf = ({ resource, action }, nodeId) =>
+      nodeId === 7 && action === "monitor" && slow.includes(resource) ? Infinity : undefined;
+    const sim = stage.node("server7");
+    world.killManager(sim);
+    stage.pass(3);
+    world.killCorosync(sim);
+    stage.until("g1 has stopped", () => !world.agents.isRunning(7, "g1"), 5);
+    expect(world.agents.isRunning(7, "g2")).toBe(false);
+    stage.until("the manager has ended", () => sim.node.manager === undefined, 5);
+    stage.until("the takeover", () => stage.hostsOf("g2") !== "");
+  },
+);
+
 test("a host that boots without quorum waits for a slow probe, and stops nothing", () => {
   const stage = Stage.open(GROUP);
   const { world } = stage;

@@ -11,7 +11,7 @@ import type { LookAhead, PlanLoop, PlanResult } from "../api.ts";
 import type { Backlog } from "../backlog.ts";
 import type { Context } from "../context.ts";
 import { withDoubts } from "../doubts/doubt.ts";
-import { type DoubtParts, Doubts } from "../doubts/doubts.ts";
+import { type DoubtParts, Doubts, SLOW_PROBE } from "../doubts/doubts.ts";
 import type { Fencer } from "../fencer/fencer.ts";
 import { isAnyWatchdog } from "../fencer/known-watchdogs.ts";
 import type { Isolation } from "../isolation.ts";
@@ -186,9 +186,22 @@ export class Controller {
     if (!this.membership.isController) return;
     this.plans.needed(cause);
     this.pacing.triggered(reason, cause);
+    if (reason === SLOW_PROBE && this.running.all.some((plan) => plan.awaitsProbe))
+      this.replaceStops(reason);
     for (const transition of this.running.all) transition.abort(priority, reason);
     this.demand.triggered();
     this.computation.discard();
+  }
+
+  /**
+   * A resource now counts as active, so it has to stop, before what it depends on. A plan that
+   * stops everything lacks that stop, and no abort ends it. This is progress, so it does not count.
+   */
+  private replaceStops(reason: string): void {
+    for (const transition of this.stopsAll ? this.running.all : []) {
+      this.stopping.spend(-1);
+      this.running.discard(transition, reason);
+    }
   }
 
   /** Does whatever is possible now; called at the end of every step. */
@@ -485,11 +498,7 @@ export class Controller {
       this.stopping.mayRunTwice = true;
       this.surplus.suspect();
       this.context.log("notice", `Probe found ${result.resource} active on ${where}`);
-      // It has to stop before what it depends on, which this plan does not know. That is progress, so the plan does not count.
-      for (const transition of this.stopsAll ? this.running.all : []) {
-        this.stopping.spend(-1);
-        this.running.discard(transition, "Event failed");
-      }
+      this.replaceStops("Event failed");
     }
     takeResult(this, result, where, wasAwaited && this.mayOverlap);
   }

@@ -159,6 +159,11 @@ export class Transition {
     return { resources: [...new Set(resources)], nodes: new Set(nodes) };
   }
 
+  get awaitsProbe(): boolean {
+    const { engine } = this;
+    return engine.outstanding().some((action) => isProbe(action) && engine.isPending(action.id));
+  }
+
   /** What it is waiting for, and what it can still start. */
   get unfinished(): readonly Unfinished[] {
     const origin = { plan: this.number, doc: this.doc, goesOn: !this.engine.isAborted };

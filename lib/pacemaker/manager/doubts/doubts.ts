@@ -25,6 +25,8 @@ import { Migrations } from "./migrations.ts";
 import { type ClaimedOn, hasFailedProbe } from "./out-of-reach.ts";
 import { Replacements, type Waiting } from "./replacements.ts";
 
+export const SLOW_PROBE = "Slow probe";
+
 /**
  * An agent that cannot work on a node fails in its probe, and then in its stop.
  * `resource-discovery=never` and a clean-up are the fix, which must not lead to the same probe.
@@ -145,7 +147,7 @@ export class Doubts {
     } else if (hasProbes && this.urgentProbes !== "running") {
       this.context.after("slow-probes", this.context.ringTimers.tokenMs / 2, () => {
         this.urgentProbes = "slow";
-        this.trigger("Slow probe");
+        this.trigger(SLOW_PROBE);
       });
       this.urgentProbes = this.urgentProbes === "slow" ? "slow" : "running";
     }

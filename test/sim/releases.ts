@@ -7,7 +7,11 @@ import {
   LEVEL_WAIVED,
   settingSet,
 } from "../../lib/pacemaker/cib/protocol-settings.ts";
-import type { PacemakerdConfig } from "../../lib/pacemaker/manager/api.ts";
+import type {
+  JobDoneEvent,
+  PacemakerdConfig,
+  PacemakerdEffect,
+} from "../../lib/pacemaker/manager/api.ts";
 import { loadStored } from "../../lib/pacemaker/manager/cib/load.ts";
 import { LEVELS } from "../../lib/pacemaker/manager/gates.ts";
 import { Pacemakerd } from "../../lib/pacemaker/manager/pacemakerd.ts";
@@ -28,6 +32,28 @@ function programOf(commit: string) {
   return { version, commit: "", ...ofRelease("gates.ts", commit).LEVELS };
 }
 
+/**
+ * In 0.4.0, `stop-wait` is not part of the manager: the runner of agents reports a unit as stopped
+ * after `waitMs`. The simulator runs units as this tree does, so that report is added here.
+ */
+function withStopWait(manager: Pacemakerd): Pacemakerd {
+  const step = manager.step.bind(manager);
+  const reports = new Map<string, JobDoneEvent>();
+  const success = { kind: "job-done", exit: 0, timedOut: false, stdout: "", stderr: "" } as const;
+  const withTimer = (effect: PacemakerdEffect & { waitMs?: number }): PacemakerdEffect[] => {
+    const { waitMs } = effect;
+    if (effect.kind !== "run" || effect.standard !== "systemd" || waitMs === undefined)
+      return [effect];
+    const name = `stop-wait:${effect.job}`;
+    reports.set(name, { ...success, job: effect.job, execMs: waitMs });
+    return [effect, { kind: "set-timer", name, delayMs: waitMs }];
+  };
+  // The manager ignores the second result of a job.
+  manager.step = (now, event) =>
+    step(now, (event.kind === "timer" && reports.get(event.name)) || event).flatMap(withTimer);
+  return manager;
+}
+
 function releasedManager(
   commit: string,
   config: PacemakerdConfig,
@@ -35,7 +61,8 @@ function releasedManager(
   program = programOf(commit),
 ): Pacemakerd {
   const stored = ofRelease("cib/load.ts", commit).loadStored(CIB_FOLDER, read);
-  return new (ofRelease("pacemakerd.ts", commit).Pacemakerd)({ ...config, program, stored });
+  const Manager = ofRelease("pacemakerd.ts", commit).Pacemakerd;
+  return withStopWait(new Manager({ ...config, program, stored }));
 }
 
 /** Returns a manager that has found these files on its disk. */

@@ -219,3 +219,13 @@ test.skipIf(skip !== undefined)("a controller of the latest release moves as qui
   expect(at[`${WEB} starts on 8`]).toBeLessThan(2);
   expect(at[`${APP} ends on 7`]).toBeGreaterThan(at[`${WEB} ends on 7`]);
 });
+
+test.skipIf(skip !== undefined)(
+  "a slow unit on a node of the latest release holds up no move",
+  () => {
+    const { stage, sim, at } = open(NO_FENCING, { web: 8000 }, ["server7"]);
+    stage.world.terminate(sim);
+    stage.pass(10);
+    expect(at[`${WEB} starts on 8`]).toBeLessThan(2);
+  },
+);

@@ -2,6 +2,7 @@
  * `npm run test:sim -- --small [--events N] [--at-rest] [--from START,…] [--jobs J] [--mixed] [--all]` plays every sequence of up to N events,
  * by default 1, from each start (starts.ts). `--first PATTERN` and `--later PATTERN` choose among the events, and `--one-in K` takes a sample
  * of the later ones. `--all` prints every case that fails. With `--mixed`, server6 runs the latest release's manager.
+ * With `--release`, all hosts do.
  *
  * `--from START --case "EVENT…" [--log]` replays one case (cases.ts).
  */
@@ -12,38 +13,44 @@ import { availableParallelism } from "node:os";
 import { createInterface } from "node:readline";
 import { FOR_SOURCES } from "../../suite/engine.ts";
 import { option, printLog, textOption } from "../jobs.ts";
-import { installBeside } from "../releases.ts";
-import { finish, play, wordsOf } from "./cases.ts";
+import { install, installBeside } from "../releases.ts";
+import { wordsOf } from "./cases.ts";
 import { Findings } from "./findings.ts";
 import { JUDGES } from "./judges/all.ts";
-import { failureText, type Outcome, search } from "./search.ts";
+import { fromBoot, type Outcome, search } from "./search.ts";
 import { STARTS, startNamed } from "./starts.ts";
-import { type Setup, Trial } from "./trial.ts";
+import type { Setup } from "./trial.ts";
 
 const has = (name: string) => process.argv.includes(`--${name}`);
 
-const setup: Setup = {
-  judges: JUDGES,
-  keepLogs: has("log"),
-  ...(has("mixed") && { install: (world) => installBeside(world, ["server6"]) }),
+const today: Setup = { judges: JUDGES, keepLogs: has("log") };
+const setups: Readonly<Record<string, Setup>> = {
+  mixed: { ...today, hasHiddenState: true, install: (world) => installBeside(world, ["server6"]) },
+  release: {
+    ...today,
+    hasHiddenState: true,
+    install: (world) => {
+      for (const sim of world.nodes) install(sim, "release");
+    },
+  },
 };
+const chosen = Object.keys(setups).find(has);
+const setup = chosen === undefined ? today : setups[chosen];
 const starts = textOption("from")?.split(",").map(startNamed) ?? STARTS;
 
 async function replay(events: string): Promise<number> {
-  const [start] = starts;
-  const trial = await Trial.open(start.cluster, setup);
-  let failure: unknown;
-  try {
-    await play(trial, start, wordsOf(events));
-    await trial.rest();
-    await finish(trial);
-  } catch (error) {
-    failure = error;
-  }
+  const { trial, error, verdict } = await fromBoot(starts[0], setup, wordsOf(events));
   printLog(trial.world);
-  if (failure !== undefined && failureText(failure).startsWith("crash")) console.error(failure);
-  console.log(failure === undefined ? "passed" : failureText(failure));
-  return failure === undefined ? 0 : 1;
+  if (verdict?.startsWith("crash")) console.error(error);
+  console.log(verdict ?? "passed");
+  return verdict === undefined ? 0 : 1;
+}
+
+/** A crash never counts as the release's fault, because the test itself may have crashed. */
+async function isFaultOfRelease({ start, words, failure }: Outcome): Promise<boolean> {
+  if (chosen !== "mixed" || failure === undefined || failure.startsWith("crash")) return false;
+  const { verdict } = await fromBoot(startNamed(start), setups.release, words);
+  return verdict === failure;
 }
 
 /** Plays a share of the cases, and prints each outcome as JSON. */
@@ -56,12 +63,12 @@ async function searchPart(part: number, parts: number): Promise<void> {
     oneIn: option("one-in", 1),
   };
   for await (const outcome of search(starts, setup, { ...reach, part, parts }))
-    console.log(JSON.stringify(outcome));
+    console.log(JSON.stringify({ ...outcome, isFaultOfRelease: await isFaultOfRelease(outcome) }));
 }
 
 /** Each part is one process for the whole search, because a process becomes several times as fast in its first minute. */
 async function searchAll(parts: number): Promise<number> {
-  const findings = new Findings(has("mixed") ? " --mixed" : "", has("all"), console.log);
+  const findings = new Findings(chosen ? ` --${chosen}` : "", has("all"), console.log);
   const runPart = async (part: number) => {
     const words = [...process.argv.slice(1), "--jobs", `${parts}`, "--part", `${part}`];
     const child = spawn(process.execPath, [...process.execArgv, ...words], {

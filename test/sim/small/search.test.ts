@@ -111,3 +111,16 @@ test("failures are printed when their kind is new, and in the end by their short
     "1 passed, 2 failed",
   ]);
 });
+
+test("a fault of the release is counted apart, and hides no other failure of its kind", () => {
+  const lines: string[] = [];
+  const findings = new Findings(" --mixed", false, (line) => lines.push(line.split("\n")[0]));
+  findings.add({ start: "pair", words: ["cut7"], failure: "twice", isFaultOfRelease: true });
+  findings.add({ start: "pair", words: ["off7"], failure: "twice" });
+  expect(findings.close()).toBe(1);
+  expect(lines.slice(-3)).toEqual([
+    "1 like pair, cut7: twice (as with the release on all hosts)",
+    "1 like pair, off7: twice",
+    "0 passed, 2 failed, 1 of them as with the release on all hosts",
+  ]);
+});

@@ -37,9 +37,11 @@ export interface Outcome {
   readonly words: readonly string[];
   /** What has gone wrong, if anything. */
   readonly failure?: string;
+  /** The case has the same failure if all hosts run the latest release. */
+  readonly isFaultOfRelease?: boolean;
 }
 
-export function failureText(error: unknown): string {
+function failureText(error: unknown): string {
   const isVerdict = error instanceof Violation || error instanceof NotLive;
   return isVerdict ? error.message : `crash: ${String(error).split("\n")[0]}`;
 }
@@ -49,6 +51,25 @@ const isSampled = (words: Words, oneIn: number) => Bun.hash.crc32(words.join()) 
 /** Not the world's hash: a process numbers the requests of all its commands, so their lengths can differ. */
 const traceOf = ({ world }: Trial, failure = "passed") =>
   `${failure}, after ${world.steps} steps and ${world.now} ms`;
+
+interface Replay {
+  readonly trial: Trial;
+  readonly error?: unknown;
+  readonly verdict?: string;
+}
+
+/** Plays a case without a checkpoint. */
+export async function fromBoot(start: Start, setup: Setup, words: Words): Promise<Replay> {
+  const trial = await Trial.open(start.cluster, setup);
+  try {
+    await play(trial, start, words);
+    await trial.rest();
+    await finish(trial);
+    return { trial };
+  } catch (error) {
+    return { trial, error, verdict: failureText(error) };
+  }
+}
 
 class Cases {
   private rewinder: Rewinder | undefined;
@@ -94,22 +115,15 @@ class Cases {
 
   /** Returns how the case that has just been played differs from its replay, if it does. */
   private async unlikeReplay(words: Words, failure?: string): Promise<string | undefined> {
-    if (this.rewinder === undefined) return undefined;
-    const trial = await Trial.open(this.start.cluster, this.setup);
-    let verdict: string | undefined;
-    try {
-      await play(trial, this.start, words);
-      await trial.rest();
-      await finish(trial);
-    } catch (error) {
-      verdict = failureText(error);
-    }
+    if (this.rewinder === undefined || this.setup.hasHiddenState) return undefined;
+    const { trial, verdict } = await fromBoot(this.start, this.setup, words);
     const [first, second] = [traceOf(this.rewinder.trial, failure), traceOf(trial, verdict)];
     return first === second ? undefined : `a checkpoint misses state: ${first}; replay: ${second}`;
   }
 
   private async opened(): Promise<Rewinder> {
     const { start, setup } = this;
+    if (setup.hasHiddenState) this.rewinder = undefined;
     this.rewinder ??= new Rewinder(await Trial.open(start.cluster, setup), start);
     return this.rewinder;
   }

@@ -27,6 +27,8 @@ export interface Setup {
   readonly judges: readonly ((trial: Trial) => Judge)[];
   /** Installs the programs on the hosts, if they are not to run this tree. */
   readonly install?: (world: World) => void;
+  /** These programs keep state in closures, which no checkpoint restores, so each case boots. */
+  readonly hasHiddenState?: boolean;
   readonly keepLogs?: boolean;
 }
 

@@ -70,6 +70,8 @@ export async function services({ stacks }: Options): Promise<readonly Measure[]>
 /** Returns the seconds for adding copies of one service; Infinity if that does not end in time. */
 function applySeconds(who: Contender, count: number): Promise<number> {
   return withPair(who, async (lab) => {
+    // The hosts of a lab all see the load of this machine, and would hold their actions back.
+    await lab.must(FIRST, "crm_attribute --name load-threshold --update 10000%");
     await lab.must(FIRST, addLine(0));
     const exported = await lab.must(FIRST, "quorate export");
     const model = exported

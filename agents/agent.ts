@@ -117,8 +117,8 @@ export interface AgentCall {
       readonly env?: Readonly<Record<string, string>>;
     },
   ): Promise<ProgramResult>;
-  /** Sets a node attribute without starting a program. Only the manager's waiting process can. */
-  setAttribute?(name: string, value: string, delay?: string): Promise<void>;
+  /** Sets a node attribute without starting a program, or deletes it if there is no value. */
+  setAttribute(name: string, value?: string, delay?: string): Promise<void>;
   /** Tells the manager's waiting process of a request to a server, which may outlast the action. */
   noteRequest?(request: Promise<unknown>, deadline: AbortSignal): void;
   /** Starts a program that outlives the action, with files for its output. Returns its pid. */

@@ -32,7 +32,7 @@ export function agentCall(
   action: string,
   env: Readonly<Record<string, string | undefined>>,
   print: typeof printLine = printLine,
-): AgentCall {
+): Omit<AgentCall, "setAttribute"> {
   const value = (name: string) => {
     const given = env[`OCF_RESKEY_${name}`];
     if (given !== undefined && given !== "") return given;

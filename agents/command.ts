@@ -17,8 +17,11 @@ type Answer = { readonly exit: number; readonly out?: string; readonly err?: str
 
 export const USAGE = "ocf:PROVIDER:TYPE ACTION | --list";
 
-function callsWith(env: Environment): CallMaker {
-  return (agent, action) => agentCall(agent.definition, action, env);
+function callsWith(env: Environment, setAttribute: AttributeSetter): CallMaker {
+  return (agent, action) => ({
+    ...agentCall(agent.definition, action, env),
+    setAttribute: (name, value, delay) => setAttribute(env, name, value, delay),
+  });
 }
 
 async function runAgent(words: readonly string[], callOf: CallMaker): Promise<Answer> {
@@ -60,11 +63,16 @@ function refusal(format: unknown): Answer | undefined {
 }
 
 /** A manager of 0.4.0 or older has started this process for one job. Without a job, the manager is gone. */
-async function runNextJob(readInput: () => Promise<string>): Promise<Answer> {
+async function runNextJob(
+  readInput: () => Promise<string>,
+  setAttribute: AttributeSetter,
+): Promise<Answer> {
   const text = await readInput();
   if (text === "") return { exit: Exit.ok };
   const job = JSON.parse(text) as AgentJob;
-  return refusal(formatOfJson(job)) ?? (await runAgent(job.words, callsWith(job.env)));
+  return (
+    refusal(formatOfJson(job)) ?? (await runAgent(job.words, callsWith(job.env, setAttribute)))
+  );
 }
 
 /** Runs an agent, a background program, or the job that the manager sends. */
@@ -80,12 +88,12 @@ export async function runAgentCommand(
     return await program.default({ args, env, readInput, run: programsFor(env).run });
   }
   const ready = /^--ready(?:=(\d+))?$/.exec(name);
-  if (ready === null) return await runAgent(positionals, callsWith(env));
+  if (ready === null) return await runAgent(positionals, callsWith(env, setAttribute));
   const format = Number(ready[1] ?? 1);
   const refused = refusal(format);
   if (refused !== undefined) return refused;
   await Promise.all(Object.values(builtinAgents).map((load) => load()));
-  if (format <= 1) return await runNextJob(readInput);
+  if (format <= 1) return await runNextJob(readInput, setAttribute);
   const { JobServer } = await import("./serving.ts");
   return await new JobServer(runAgent, setAttribute).serve();
 }

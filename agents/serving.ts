@@ -11,11 +11,11 @@ import { SharedListings } from "./ocf/network/shared-listings.ts";
 import Fitness from "./ocf/quorate/Fitness.ts";
 import type { ProgramEnd } from "./program.ts";
 
-/** Sets an attribute of the node that the environment of a job names. */
+/** Sets or deletes an attribute of the node that the environment of a job names. */
 export type AttributeSetter = (
-  env: AgentJob["env"],
+  env: AgentCall["env"],
   name: string,
-  value: string,
+  value?: string,
   delay?: string,
 ) => Promise<void>;
 

@@ -1,10 +1,9 @@
 /** How agents use the cluster's tools. They are part of this program, so nothing depends on the search path. */
 import { CrmError, messageOf } from "../../lib/base/error.ts";
-import { withoutOutput } from "../../lib/base/program-output.ts";
 import { selfCommand } from "../../lib/runtime/command-line.ts";
 import type { AgentCall, ProgramResult } from "../agent.ts";
 
-type Caller = Pick<AgentCall, "run" | "setAttribute">;
+type Caller = Pick<AgentCall, "run">;
 
 export function runTool(call: Caller, ...words: readonly string[]): Promise<ProgramResult> {
   return call.run([...selfCommand(), ...words]);
@@ -32,23 +31,14 @@ export async function clusterOption(
 
 /** Sets an attribute of this node, with a dampening if one is given. Throws if the cluster has not taken it. */
 export async function setAttribute(
-  call: Caller,
+  call: AgentCall,
   name: string,
   value: string,
   delay?: string,
 ): Promise<void> {
-  const fail = (why: string): never => {
-    throw new CrmError(`cannot set the attribute ${name}: ${why}`);
-  };
-  if (call.setAttribute !== undefined)
-    return await call.setAttribute(name, value, delay).catch((error) => fail(messageOf(error)));
-  // Every user can read arguments in the list of processes.
-  const hasOutput = withoutOutput(value) !== value;
-  const given = hasOutput ? ["", "--from-stdin"] : [value];
-  const words = delay === undefined ? ["-U", ...given] : ["-B", ...given, "-d", delay];
-  const argv = [...selfCommand(), "attrd_updater", "-n", name, ...words];
-  const done = await call.run(argv, hasOutput ? { stdin: value } : {});
-  if (done.exit !== 0) fail(done.stderr.trim());
+  await call.setAttribute(name, value, delay).catch((error) => {
+    throw new CrmError(`cannot set the attribute ${name}: ${messageOf(error)}`);
+  });
 }
 
 /** Returns an attribute of this node; undefined if it has none, or the cluster does not say. */
@@ -58,8 +48,8 @@ export async function nodeAttribute(call: Caller, name: string): Promise<string 
 }
 
 /** Deletes an attribute of this node. A failure is ignored, because a stop that fails gets the node fenced. */
-export async function deleteAttribute(call: Caller, name: string): Promise<void> {
-  await runTool(call, "attrd_updater", "-D", "-n", name);
+export async function deleteAttribute(call: AgentCall, name: string): Promise<void> {
+  await call.setAttribute(name).catch(() => {});
 }
 
 /** Returns an attribute of all nodes that have it. */

@@ -38,10 +38,6 @@ const options: readonly OptionSpec[] = [
   { key: "quiet", long: ["quiet"], short: ["q"], kind: "flag", help: "", hidden: true },
   { key: "old-update", short: ["v"], kind: "value", value: "VALUE", help: "", hidden: true },
   { key: "old-section", short: ["S"], kind: "value", value: "SECTION", help: "", hidden: true },
-  {
-    ...flag("from-stdin", undefined, "For built-in agents: read the value of -U or -B"),
-    hidden: true,
-  },
   ...outputOptions,
 ];
 

@@ -34,6 +34,7 @@ export function fakeCall(
     },
     runSync: answered,
     run: async (argv) => answered(argv),
+    setAttribute: async (...update) => void ran.push(`set ${update.join(" ")}`),
     spawnDetached: () => 0,
   };
   return { call, ran, reasons };

@@ -192,12 +192,8 @@ test("with an attribute, a result is published after a row, and is never a failu
     const given = Object.entries({ state, script, attribute: "up", fall: "2", rise: "3" });
     const env = Object.fromEntries(given.map(([name, value]) => [`OCF_RESKEY_${name}`, value]));
     const call = agentCall(agent.definition, action, env);
-    const run = async (argv, options) => {
-      if (!argv.includes("attrd_updater")) return await call.run(argv, options);
-      published.push(argv.includes("-D") ? "-" : argv.at(-1));
-      return { exit: 0, stdout: "", stderr: "" };
-    };
-    return agent.perform({ ...call, run, isProbe: false, log: () => {} });
+    const setAttribute = async (_name: string, value = "-") => void published.push(value);
+    return agent.perform({ ...call, setAttribute, isProbe: false, log: () => {} });
   };
   const exits = [await perform("stop", "true"), await perform("start", "false")];
   for (const passes of "1101110100") exits.push(await perform("monitor", `test ${passes} = 1`));

@@ -35,6 +35,13 @@ export async function act(
   const exit = await agent.perform({
     ...agentCall(agent.definition, action, env),
     run,
+    // A change is recorded and answered as the command that has the same effect.
+    setAttribute: async (name, value, delay) => {
+      const change = delay === undefined ? `-U ${value}` : `-B ${value} -d ${delay}`;
+      const words = value === undefined ? `-D -n ${name}` : `-n ${name} ${change}`;
+      const { exit, stderr } = await run(["attrd_updater", words]);
+      if (exit !== 0) throw new Error(stderr);
+    },
     log: () => undefined,
     sleep: () => Bun.sleep(1),
     fail: (code, text) => {

@@ -266,11 +266,14 @@ test("HealthCheck says that it counts anew", async () => {
   const parameters = { state: path, script: "/bin/true", attribute: "alive", rise: "3" };
   const env = Object.entries(parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value]);
   const call = agentCall(healthCheck.definition, "monitor", Object.fromEntries(env));
-  // A cluster on this machine must not get the attribute.
-  const run = (argv, options) =>
-    call.run(argv.includes("attrd_updater") ? ["/bin/true"] : argv, options);
+  const setAttribute = async () => {};
   const logged = [];
-  await healthCheck.perform({ ...call, run, isProbe: false, log: (text) => logged.push(text) });
+  await healthCheck.perform({
+    ...call,
+    setAttribute,
+    isProbe: false,
+    log: (text) => logged.push(text),
+  });
   expect(logged).toEqual([expect.stringContaining(`${path} ${REFUSAL}`)]);
   expect(readFileSync(path, "utf8").trim()).toBe("1 0");
 });

@@ -177,6 +177,7 @@ export class ServiceHosts {
       const [begun, output] = [world.now, { stdout: "", stderr: "" }];
       const call: AgentCall = {
         ...agentCall(known.agent.definition, effect.action, effect.environment),
+        setAttribute: () => Promise.reject(new Error("only the simulated host sets attributes")),
         log: (text) => world.note(sim, `${effect.resource}: ${text}`),
         fail: (exit, reason) => {
           output.stderr += `ocf-exit-reason:${reason}\n`;

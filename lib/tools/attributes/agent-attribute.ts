@@ -6,12 +6,13 @@ import { selectedNode } from "./selected-node.ts";
 /**
  * Rejects if the cluster has not taken the value.
  * @param env the agent's environment, which names its node
+ * @param value undefined deletes the attribute
  */
 export async function setAgentAttribute(
   session: Session,
   env: Session["env"],
   name: string,
-  value: string,
+  value?: string,
   dampening?: string,
 ): Promise<void> {
   const host = selectedNode(undefined, { env });
@@ -20,7 +21,7 @@ export async function setAgentAttribute(
   try {
     await attributes.update({
       name,
-      value,
+      ...(value !== undefined && { value }),
       ...(host !== undefined && { host }),
       ...(dampening !== undefined && { dampening, task: "update-both" }),
     });

@@ -124,10 +124,7 @@ function updateOf(given: ParsedOptions, request: Request, session: Session): Att
 }
 
 export const runAttrdUpdater: ToolBody = async (given, session, output) => {
-  const typed = readRequest(given);
-  const request = given.flag("from-stdin")
-    ? { ...typed, value: Buffer.from(await session.readStdin()).toString() }
-    : typed;
+  const request = readRequest(given);
   if (request.command === "query") return query(given, session, output);
   const name = given.value("name") ?? given.value("pattern") ?? "";
   if (request.command.startsWith("update-") && given.value("delay") === undefined) {

@@ -12,3 +12,11 @@ test("the attribute of a built-in agent is marked, so that no flood holds it bac
   await setAgentAttribute(memorySession(memoryIpc({ attrd })), env, "www-check", "0");
   expect(seen.map((request) => attr(request, CIB_BY_AGENT))).toEqual(["1"]);
 });
+
+test("a deletion has no value, unlike an empty attribute", async () => {
+  const seen: XmlElement[] = [];
+  const attrd = managerService(() => ({ response: '<ack status="112"/>' }), seen);
+  for (const value of [undefined, ""])
+    await setAgentAttribute(memorySession(memoryIpc({ attrd })), {}, "www-check-cause", value);
+  expect(seen.map((request) => attr(request, "attr_value"))).toEqual([undefined, ""]);
+});

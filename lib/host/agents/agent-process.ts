@@ -30,8 +30,8 @@ function versionOf(path: string): string {
 }
 
 export class AgentProcess {
-  /** It has confirmed that it takes our jobs, which an older program on disk does not. */
-  isReady = false;
+  /** When it confirmed that it takes our jobs, which an older program on disk does not. */
+  readyAt: number | undefined;
   /** It has ended, or is about to. */
   isGone = false;
   private readonly piped: PipedProcess;
@@ -115,7 +115,7 @@ export class AgentProcess {
   }
 
   private onAnswer({ isReady, out, err, exit, isLast }: JobAnswer): void {
-    if (isReady) this.isReady = true;
+    if (isReady) this.readyAt = monotonicMs();
     if (isLast) this.hasDoneLastJob = true;
     if (out) this.job?.stdout.add(Buffer.from(out));
     if (err) this.job?.stderr.add(Buffer.from(err));

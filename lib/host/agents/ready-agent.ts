@@ -13,6 +13,8 @@ import { AgentProcess } from "./agent-process.ts";
 const PAUSE_MS = 1000;
 /** A monitor waits for a busy process about as long as the start of another would take. */
 const WAIT_MS = 50;
+/** A monitor waits this long in a queue that moves, since more processes only add to the load. */
+const LONGEST_WAIT_MS = 1000;
 /** Further processes stay while slow checks keep needing them. Those of a service run every 2 s. */
 const SPARE_MS = 2500;
 const MOST_IDLE = 2;
@@ -38,7 +40,9 @@ export class ReadyAgent {
   private readonly idle: { readonly process: AgentProcess; readonly since: number }[] = [];
   /** The processes that run a monitor, with the time at which it began. */
   private readonly busy = new Map<AgentProcess, number>();
-  private readonly waiting = new Set<() => void>();
+  /** The monitors that wait for a process, with the time at which they came. */
+  private readonly waiting = new Map<() => void, number>();
+  private queueTimer: NodeJS.Timeout | undefined;
   private timer: NodeJS.Timeout | undefined;
 
   /** @param options with the command that runs our program, and the variables of all agents */
@@ -61,7 +65,7 @@ export class ReadyAgent {
 
   /** An action that may change its resource never waits, and is the last job of its process. */
   private runOnce(job: AgentJob, timeoutMs: number): RunningProgram {
-    const process = this.idle.at(-1)?.process.isReady ? this.takeIdle() : undefined;
+    const process = this.idle.at(-1)?.process.readyAt === undefined ? undefined : this.takeIdle();
     clearTimeout(this.timer);
     this.timer = undefined;
     this.adjustLater();
@@ -95,18 +99,35 @@ export class ReadyAgent {
   }
 
   private forMonitor(): Promise<AgentProcess | undefined> {
-    const isFreeSoon = this.busy.values().some((since) => monotonicMs() - since < WAIT_MS);
     // A spare process would never end if monitors took it whenever they are due together.
-    if (!isFreeSoon) return Promise.resolve(this.occupy());
+    if (!this.isFreeSoon()) return Promise.resolve(this.occupy());
     return new Promise((resolve) => {
       const proceed = (): void => {
-        clearTimeout(timer);
         this.waiting.delete(proceed);
+        if (this.waiting.size === 0) clearInterval(this.queueTimer);
         resolve(this.occupy());
       };
-      const timer = setTimeout(proceed, WAIT_MS);
-      this.waiting.add(proceed);
+      // After a pause of this daemon, the answers that have come meanwhile must be read first.
+      if (this.waiting.size === 0)
+        this.queueTimer = setInterval(() => setImmediate(() => this.checkQueue()), WAIT_MS);
+      this.waiting.set(proceed, monotonicMs());
     });
+  }
+
+  /** The time that a process takes to start does not show that its monitor is slow. */
+  private isFreeSoon(): boolean {
+    const now = monotonicMs();
+    return this.busy.entries().some(([{ readyAt }, since]) => {
+      if (readyAt === undefined) return now - since < LONGEST_WAIT_MS;
+      return now - Math.max(since, readyAt) < WAIT_MS;
+    });
+  }
+
+  /** Checks often become slow together, so all that wait behind slow ones go on at once. */
+  private checkQueue(): void {
+    const isMoving = this.isFreeSoon();
+    for (const [proceed, since] of this.waiting)
+      if (!isMoving || this.idle.length > 0 || monotonicMs() - since >= LONGEST_WAIT_MS) proceed();
   }
 
   private occupy(): AgentProcess | undefined {
@@ -119,7 +140,7 @@ export class ReadyAgent {
     this.busy.delete(process);
     if (process.isGone || process.mustBeReplaced || this.idle.length >= MOST_IDLE) process.kill();
     else this.idle.push({ process, since: monotonicMs() });
-    const [next] = this.waiting;
+    const [next] = this.waiting.keys();
     if (next !== undefined) next();
     else if (this.idle.length !== 1) this.adjustLater();
   }

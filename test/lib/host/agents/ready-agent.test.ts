@@ -1,5 +1,5 @@
 /** The process that runs one monitor of a built-in agent after another. */
-import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -47,6 +47,13 @@ test("monitors share a process, but neither variables nor output", async () => {
   });
   expect(await first.done).toMatchObject({ exit: 1, stderr: expect.stringContaining("sésame") });
   expect(await pidOfGood(check('[ -z "$WORD" ]'))).toBe(first.pid);
+});
+
+test("a queue of monitors gets no further process unless one of them is slow", async () => {
+  // With a clock that stands still, none counts as slow, whatever the load of the machine.
+  using _clock = spyOn(performance, "now").mockReturnValue(performance.now());
+  const pids = await Promise.all(Array.from({ length: 6 }, () => pidOfGood(check("sleep 0.02"))));
+  expect(new Set(pids).size).toBe(1);
 });
 
 test("a monitor that is cancelled before its turn does not run", async () => {

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { applets } from "./cmd/applets.ts";
 import { CrmError } from "./lib/base/error.ts";
 import { Exit } from "./lib/base/exit.ts";
-import { addStartEnvironment } from "./lib/install/program/start-environment.ts";
-import { sourceCommit } from "./lib/install/system/source-commit.ts";
-import { replayScript } from "./lib/rehearse/system/replay-script.ts";
+import { addStartEnvironment } from "./lib/features/install/program/start-environment.ts";
+import { sourceCommit } from "./lib/features/install/system/source-commit.ts";
+import { replayScript } from "./lib/features/rehearse/system/replay-script.ts";
+import { pageFiles } from "./lib/features/web/system/page-files.ts";
 import { RESERVATIONS } from "./lib/runtime/engine/reservations.ts";
-import { pageFiles } from "./lib/web/system/page-files.ts";
 
 /**
  * Puts the finished files of the page in the place of the module that makes them. They are files in the program, not texts in its code,
@@ -25,7 +25,7 @@ const pagePlugin: Bun.BunPlugin = {
     });
     const contents = `${imports.join("\n")}
       export const pageFiles = Object.assign(Object.create(null), { ${rows.join(", ")} });`;
-    build.onLoad({ filter: /\/lib\/web\/system\/page-files\.ts$/ }, () => ({
+    build.onLoad({ filter: /\/lib\/features\/web\/system\/page-files\.ts$/ }, () => ({
       contents,
       loader: "js",
     }));
@@ -44,7 +44,7 @@ const pagePlugin: Bun.BunPlugin = {
 const replayPlugin: Bun.BunPlugin = {
   name: "replay",
   setup(build) {
-    build.onLoad({ filter: /\/lib\/rehearse\/system\/replay-script\.ts$/ }, () => ({
+    build.onLoad({ filter: /\/lib\/features\/rehearse\/system\/replay-script\.ts$/ }, () => ({
       contents: `export const replayScript = ${JSON.stringify(replayScript)};`,
       loader: "js",
     }));

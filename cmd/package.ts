@@ -2,7 +2,10 @@
 import { parseArgs } from "node:util";
 import { compileProgram } from "../build.ts";
 import { CrmError, messageOf } from "../lib/base/error.ts";
-import { buildPackages, type WantedPackages } from "../lib/install/package/system/build.ts";
+import {
+  buildPackages,
+  type WantedPackages,
+} from "../lib/features/install/package/system/build.ts";
 import { toolbox } from "./applets.ts";
 
 const USAGE = "usage: npm run package -- [--arch x86_64|arm64] [--require-all]";

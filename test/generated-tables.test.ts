@@ -81,8 +81,8 @@ test.each(TABLES)("$page has the table made from $source", ({ page, source, rows
 });
 
 test("the table of metrics has those of the code", () => {
-  const sources = readdirSync(join(root, "lib/web/metrics")).map((name) =>
-    textOf(`lib/web/metrics/${name}`),
+  const sources = readdirSync(join(root, "lib/features/web/metrics")).map((name) =>
+    textOf(`lib/features/web/metrics/${name}`),
   );
   const declared = /(?<=metric\(\s*"(?:gauge|counter)",\s*"|name: "quorate_)\w+/g;
   const [, table] = textOf("docs/reference/web.md").split("| metric | meaning |");

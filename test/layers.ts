@@ -55,26 +55,26 @@ const system = (folder: string, ...more: readonly string[]): Module => ({
 
 const FEATURES: readonly Module[] = [
   {
-    folder: "adopt",
+    folder: "features/adopt",
     mayImport: [
       "base",
       "control",
       ...["cib", "status", "scheduler", "simulate"].map((n) => `pacemaker/${n}`),
     ],
   },
-  system("adopt/system", "pacemaker/cib", "install", "install/system"),
+  system("features/adopt/system", "pacemaker/cib", "features/install", "features/install/system"),
   command(
-    "adopt/command",
-    "adopt/system",
-    "install",
-    "install/system",
+    "features/adopt/command",
+    "features/adopt/system",
+    "features/install",
+    "features/install/system",
     "qdevice/server",
     "qdevice/system",
     "sbd/system",
   ),
 
-  { folder: "apply", mayImport: ["base", "crm", "control", ...PACEMAKER] },
-  command("apply/command", "shell"),
+  { folder: "features/apply", mayImport: ["base", "crm", "control", ...PACEMAKER] },
+  command("features/apply/command", "shell"),
 
   {
     folder: "findings",
@@ -90,42 +90,48 @@ const FEATURES: readonly Module[] = [
       "pacemaker/manager/fencer",
     ],
   },
-  { folder: "check", mayImport: ["base", "wire", "findings", ...PACEMAKER] },
-  system("check/system", "findings", "host", "pacemaker"),
-  command("check/command", "check/system", "findings", "shell"),
+  { folder: "features/check", mayImport: ["base", "wire", "findings", ...PACEMAKER] },
+  system("features/check/system", "findings", "host", "pacemaker"),
+  command("features/check/command", "features/check/system", "findings", "shell"),
 
-  command("history/command"),
+  command("features/history/command"),
 
-  { folder: "install", mayImport: ["base", "corosync/conf", "agents"] },
-  { folder: "install/package", mayImport: ["base", "install", "pacemaker/systemd"] },
-  system("install/system"),
-  system("install/package/system", "install", "install/system"),
+  { folder: "features/install", mayImport: ["base", "corosync/conf", "agents"] },
+  {
+    folder: "features/install/package",
+    mayImport: ["base", "features/install", "pacemaker/systemd"],
+  },
+  system("features/install/system"),
+  system("features/install/package/system", "features/install", "features/install/system"),
 
-  { folder: "join", mayImport: ["base"] },
-  system("join/system"),
+  { folder: "features/join", mayImport: ["base"] },
+  system("features/join/system"),
   command(
-    "join/command",
+    "features/join/command",
     "corosync",
     "findings",
-    "join/system",
+    "features/join/system",
     "qdevice/server",
     "sbd/command",
     "sbd/system",
     "shell",
   ),
 
-  { folder: "keepalived", mayImport: ["base", "crm", "service", "pacemaker/cib"] },
-  command("keepalived/command"),
+  {
+    folder: "features/keepalived",
+    mayImport: ["base", "crm", "features/service", "pacemaker/cib"],
+  },
+  command("features/keepalived/command"),
 
-  { folder: "lab", mayImport: ["base", "install"] },
-  system("lab/system", "install/system", "agents"),
+  { folder: "features/lab", mayImport: ["base", "features/install"] },
+  system("features/lab/system", "features/install/system", "agents"),
 
   {
-    folder: "maintain",
+    folder: "features/maintain",
     mayImport: ["base", "crm", "control", "findings", ...PACEMAKER, "pacemaker/fencing"],
   },
-  system("maintain/system"),
-  command("maintain/command", "maintain/system", "shell"),
+  system("features/maintain/system"),
+  command("features/maintain/command", "features/maintain/system", "shell"),
 
   // The quorum device's server serves clusters of the originals as well, and so do its clients on the nodes.
   { folder: "qdevice/server", mayImport: ["base", "wire"] },
@@ -136,30 +142,38 @@ const FEATURES: readonly Module[] = [
   system("qdevice/command", "qdevice/system", "qdevice/server/system", "qdevice/client/system"),
 
   {
-    folder: "rehearse",
+    folder: "features/rehearse",
     mayImport: ["base", "corosync", "simulator", "findings", "crm", "pacemaker"],
   },
-  system("rehearse/system"),
-  command("rehearse/command", "rehearse/system", "findings", "check/command"),
+  system("features/rehearse/system"),
+  command(
+    "features/rehearse/command",
+    "features/rehearse/system",
+    "findings",
+    "features/check/command",
+  ),
 
-  command("report/command"),
+  command("features/report/command"),
 
   { folder: "sbd", mayImport: ["base", "wire"] },
   system("sbd/system", "client"),
   command("sbd/command", "sbd/system", "daemon/remoted"),
 
-  { folder: "service", mayImport: ["base", "wire", "crm", ...PACEMAKER, "pacemaker/systemd"] },
-  system("service/system"),
-  command("service/command", "service/system", "findings", "corosync", "shell"),
+  {
+    folder: "features/service",
+    mayImport: ["base", "wire", "crm", ...PACEMAKER, "pacemaker/systemd"],
+  },
+  system("features/service/system"),
+  command("features/service/command", "features/service/system", "findings", "corosync", "shell"),
 
   command(
-    "setup/command",
+    "features/setup/command",
 
-    "adopt",
+    "features/adopt",
     "shell",
-    "join",
-    "join/command",
-    "join/system",
+    "features/join",
+    "features/join/command",
+    "features/join/system",
     "qdevice/server",
     "sbd",
     "sbd/command",
@@ -168,23 +182,30 @@ const FEATURES: readonly Module[] = [
 
   // What `quorate web` shows, as data. The web UI runs in browsers, which only need the types of this data and functions for it.
   {
-    folder: "web",
+    folder: "features/web",
     mayImport: [
       "base",
       "wire",
       "findings",
       "control",
       "sbd",
-      "service",
+      "features/service",
       ...PACEMAKER,
       "pacemaker/explain",
       "pacemaker/view",
       "pacemaker/render",
     ],
   },
-  { folder: "web/page", mayImport: ["web", "control/forecast"] },
-  system("web/system", "web/backend"),
-  command("web/backend", "findings", "check/command", "report/command", "shell", "corosync/quorum"),
+  { folder: "features/web/page", mayImport: ["features/web", "control/forecast"] },
+  system("features/web/system", "features/web/backend"),
+  command(
+    "features/web/backend",
+    "findings",
+    "features/check/command",
+    "features/report/command",
+    "shell",
+    "corosync/quorum",
+  ),
 ];
 
 export const modules: readonly Module[] = [
@@ -282,7 +303,13 @@ export const modules: readonly Module[] = [
   { folder: "tools/corosync", mayImport: [...FOR_COMMANDS, "tools", "corosync", "qdevice"] },
   {
     folder: "shell",
-    mayImport: [...FOR_COMMANDS, "tools", "shell/levels", "report/command", "qdevice/command"],
+    mayImport: [
+      ...FOR_COMMANDS,
+      "tools",
+      "shell/levels",
+      "features/report/command",
+      "qdevice/command",
+    ],
   },
   ...FEATURES,
 ];
@@ -311,7 +338,7 @@ export const MANAGER_LAYERS: readonly string[] = [
 
 /** Modules that use clock, files and processes directly. All other code uses effects, or calls one of these modules. */
 export const machineModules =
-  /^lib\/(runtime|daemon|host|web\/page|rehearse\/page\/browser|.*\/system)\//;
+  /^lib\/(runtime|daemon|host|features\/web\/page|features\/rehearse\/page\/browser|.*\/system)\//;
 
 /** Files that can wait for answers. */
 export const asyncAllowed = [
@@ -319,7 +346,7 @@ export const asyncAllowed = [
   /^lib\/cli\/(tool|command)\.ts$/,
   /^lib\/(crm|control\/change)\//,
   /^lib\/(tools|shell)\//,
-  /^lib\/\w+\/(command|backend)\//,
+  /^lib\/(features\/)?\w+\/(command|backend)\//,
 ];
 
 /** Questions that have one owner, and how a second answer would look. */
@@ -353,7 +380,7 @@ export const owned: readonly {
     // The others start only our own program, or a fixed tool of the system.
     what: "starts a program",
     word: /\bBun\.spawn\(/,
-    by: /^lib\/(lab\/|.*\/(start-process|input-files|panic|lease-keeper|watchdog-keeper|helper|storage|supervisor)\.ts$)/,
+    by: /^lib\/(features\/lab\/|.*\/(start-process|input-files|panic|lease-keeper|watchdog-keeper|helper|storage|supervisor)\.ts$)/,
   },
 ];
 
@@ -376,7 +403,7 @@ export const bannedExceptions: readonly { readonly file: RegExp; readonly word: 
   { file: /^lib\/base\/xml\/parse\.ts$/, word: /\bBun\.XML\b/ },
   { file: /./, word: /\bBun\.(CryptoHasher|hash)\b/ },
   { file: /^lib\/pacemaker\/manager\/message-codec\.ts$/, word: /from "node:zlib"/ },
-  { file: /^lib\/keepalived\/command\/lines\.ts$/, word: /\bBun\.Glob\b/ },
+  { file: /^lib\/features\/keepalived\/command\/lines\.ts$/, word: /\bBun\.Glob\b/ },
   // The interactive shell works directly with the person's terminal.
   {
     file: /^lib\/shell\/(terminal|history-file|pager)\.ts$/,

@@ -4,10 +4,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { banned, modules } from "./layers.ts";
 
-const topOf = (folder: string): string => folder.split("/")[0] ?? "";
+/** Each feature counts as a top-level directory of its own. */
+const topOf = (folder: string): string => /^(features\/)?[^/]+/.exec(folder)?.[0] ?? "";
 
 // tidy.test.ts holds each import to its row, so the rows are enough.
-test("the top-level directories of lib form no cycle", () => {
+test("the features and the other top-level directories of lib form no cycle", () => {
   const allowed = modules.flatMap(({ folder, mayImport }) =>
     mayImport.map((other) => [topOf(folder), topOf(other)]),
   );
@@ -81,10 +82,10 @@ test("tests on hosts wait with e2e/wait.ts; only these files sleep in an open-en
 /** The layers cannot see a call through a command line, so each needs a reason. */
 const COMMAND_LINES = {
   "shell/copy.ts": "tries advice as it is shown to the user",
-  "join/command/services.ts": "statements of crm's configuration language",
-  "report/command/collect.ts": "a report holds what the tools print for these commands",
+  "features/join/command/services.ts": "statements of crm's configuration language",
+  "features/report/command/collect.ts": "a report holds what the tools print for these commands",
   "shell/tools-port.ts": "`crm status` and `crm report` pass the user's words on",
-  "web/backend/run.ts": "runs the command that the web UI has shown",
+  "features/web/backend/run.ts": "runs the command that the web UI has shown",
 };
 
 test("only these files run another tool's command line in their own process", () => {

@@ -29,14 +29,14 @@ function portsOf(session: Session): Ports {
   return {
     ...ports,
     async explain(resource, node) {
-      const { explainResource } = await import("../../lib/check/command/explain.ts");
+      const { explainResource } = await import("../../lib/features/check/command/explain.ts");
       const names = node === undefined ? [resource] : [resource, node];
       const args = { _: names, scores: false, xmlFile: undefined, outputAs: undefined };
       const { out = "" } = await explainResource(args, onSameCib(session, ports.cib));
       return out.trimEnd();
     },
     setup: async (conduct) =>
-      (await import("../../lib/setup/command/port.ts")).setupPort(session, conduct),
+      (await import("../../lib/features/setup/command/port.ts")).setupPort(session, conduct),
     risks: async (doc) => (await loadRisks()).configurationRisks(session, doc),
   };
 }

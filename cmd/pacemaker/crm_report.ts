@@ -2,7 +2,7 @@
 
 import { flag, list, value } from "../../lib/cli/option-makers.ts";
 import { defineTool, type OptionSpec } from "../../lib/cli/tool.ts";
-import { DEFAULT_HOURS, runReport } from "../../lib/report/command/report.ts";
+import { DEFAULT_HOURS, runReport } from "../../lib/features/report/command/report.ts";
 
 const options: readonly OptionSpec[] = [
   value(

@@ -1,6 +1,7 @@
 /** `quorate adopt`: takes a running cluster over from the original corosync and Pacemaker, or returns it. */
-import { STAND_IN_PROGRAM } from "../../lib/adopt/system/adopt-at-boot.ts";
+
 import { defineCommand, flag, value } from "../../lib/cli/command.ts";
+import { STAND_IN_PROGRAM } from "../../lib/features/adopt/system/adopt-at-boot.ts";
 import { ADOPT_LOG_FILE } from "../../lib/pacemaker/cib/adoption-mark.ts";
 
 export default defineCommand({
@@ -41,5 +42,5 @@ export default defineCommand({
     standIn: value("TIME", "Continue for the command of that time", { hidden: true }),
   },
   run: async (args, session) =>
-    (await import("../../lib/adopt/command/adopt.ts")).adopt(args, session),
+    (await import("../../lib/features/adopt/command/adopt.ts")).adopt(args, session),
 });

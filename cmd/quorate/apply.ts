@@ -36,5 +36,5 @@ With --wait, it is 7 if a service does not come up. "quorate export" writes a fi
     outputAs: value("text|json", "Output format"),
   },
   run: async (args, session) =>
-    (await import("../../lib/apply/command/apply.ts")).applyFile(args, session),
+    (await import("../../lib/features/apply/command/apply.ts")).applyFile(args, session),
 });

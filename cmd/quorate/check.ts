@@ -38,5 +38,5 @@ Other hosts can be checked only if the ring is encrypted.`,
     takeovers: flag("Print what the manager asks for", { hidden: true }),
   },
   run: async (args, session) =>
-    (await import("../../lib/check/command/report.ts")).check(args, session),
+    (await import("../../lib/features/check/command/report.ts")).check(args, session),
 });

@@ -18,5 +18,5 @@ export default defineCommand({
     outputAs: value("text|json", "Output format"),
   },
   run: async (args, session) =>
-    (await import("../../lib/check/command/explain.ts")).explainResource(args, session),
+    (await import("../../lib/features/check/command/explain.ts")).explainResource(args, session),
 });

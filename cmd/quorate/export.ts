@@ -15,5 +15,5 @@ settings in /etc/corosync and /etc/pacemaker, and /var/lib/pacemaker/lrm/secrets
   },
   args: {},
   run: async (args, session) =>
-    (await import("../../lib/apply/command/export.ts")).exportConfiguration(args, session),
+    (await import("../../lib/features/apply/command/export.ts")).exportConfiguration(args, session),
 });

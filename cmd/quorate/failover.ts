@@ -19,5 +19,5 @@ the pause of a host that is survived. Without TIME, it shows both, and where the
     force: flag("Continue although a longer takeover-delay was set by hand", { alias: "f" }),
   },
   run: async (args, session) =>
-    (await import("../../lib/join/command/failover.ts")).failover(args, session),
+    (await import("../../lib/features/join/command/failover.ts")).failover(args, session),
 });

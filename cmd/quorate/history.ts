@@ -1,7 +1,7 @@
 /** `quorate history`: what happened in the cluster, who changed what, and the way back to an earlier configuration. */
 
 import { commandList, defineCommand, flag, list, value } from "../../lib/cli/command.ts";
-import * as history from "../../lib/history/command/commands.ts";
+import * as history from "../../lib/features/history/command/commands.ts";
 import { ENTRY_KINDS } from "../../lib/pacemaker/history/record.ts";
 import { DEFAULT_ENTRIES } from "../../lib/pacemaker/history/timeline.ts";
 

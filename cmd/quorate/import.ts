@@ -17,5 +17,8 @@ will behave differently, is named on stderr with its file and line. Stop keepali
     withoutQuorum: flag("With that, even a single host serves; the default for two files"),
   },
   run: async (args, session) =>
-    (await import("../../lib/keepalived/command/import.ts")).importKeepalived(args, session),
+    (await import("../../lib/features/keepalived/command/import.ts")).importKeepalived(
+      args,
+      session,
+    ),
 });

@@ -30,5 +30,5 @@ the next host. The ring is encrypted and uses the networks of this host.`,
     ifNeeded: flag("Succeed without a change if this host already has that cluster"),
   },
   run: async (args, session) =>
-    (await import("../../lib/join/command/init.ts")).init(args, session),
+    (await import("../../lib/features/join/command/init.ts")).init(args, session),
 });

@@ -1,4 +1,4 @@
-/** `quorate install`: installs command links, services and directories; lib/install decides which. */
+/** `quorate install`: installs command links, services and directories; lib/features/install decides which. */
 import { defineCommand, flag, value } from "../../lib/cli/command.ts";
 
 export const installArgs = {
@@ -29,5 +29,5 @@ export default defineCommand({
   },
   args: installArgs,
   run: async (args, session) =>
-    (await import("../../lib/install/system/commands.ts")).install(args, session),
+    (await import("../../lib/features/install/system/commands.ts")).install(args, session),
 });

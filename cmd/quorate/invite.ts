@@ -1,7 +1,7 @@
 /** `quorate invite`: prints a token with which one more host can join the cluster. */
 
 import { defineCommand, flag, value } from "../../lib/cli/command.ts";
-import { INVITATION_PORT } from "../../lib/join/command/invitation.ts";
+import { INVITATION_PORT } from "../../lib/features/join/command/invitation.ts";
 
 export default defineCommand({
   meta: {
@@ -23,5 +23,5 @@ export default defineCommand({
     serve: flag("Wait for the hosts", { hidden: true }),
   },
   run: async (args, session) =>
-    (await import("../../lib/join/command/invite.ts")).runInvitation(args, session),
+    (await import("../../lib/features/join/command/invite.ts")).runInvitation(args, session),
 });

@@ -1,7 +1,7 @@
 /** `quorate join HOST TOKEN`: makes this host a node of an existing cluster, without ssh. */
 
 import { defineCommand, flag, value } from "../../lib/cli/command.ts";
-import { INVITATION_PORT } from "../../lib/join/command/invitation.ts";
+import { INVITATION_PORT } from "../../lib/features/join/command/invitation.ts";
 
 export default defineCommand({
   meta: {
@@ -31,6 +31,6 @@ fencing would suffer. A host that cannot reach the ring is taken out again.`,
   },
   run: async (args, session) =>
     args.task
-      ? (await import("../../lib/setup/command/tasks.ts")).doTaskOnStdin(session)
-      : (await import("../../lib/join/command/join.ts")).join(args, session),
+      ? (await import("../../lib/features/setup/command/tasks.ts")).doTaskOnStdin(session)
+      : (await import("../../lib/features/join/command/join.ts")).join(args, session),
 });

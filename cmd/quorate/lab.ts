@@ -1,8 +1,8 @@
 /** `quorate lab`: a test cluster on one machine. */
 
 import { defineCommand, flag, list, synopses, value } from "../../lib/cli/command.ts";
-import * as lab from "../../lib/lab/system/commands.ts";
-import { OUTSIDE } from "../../lib/lab/system/lab.ts";
+import * as lab from "../../lib/features/lab/system/commands.ts";
+import { OUTSIDE } from "../../lib/features/lab/system/lab.ts";
 
 const PAGE_PORT = "7630";
 

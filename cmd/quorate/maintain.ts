@@ -31,5 +31,5 @@ To leave the services where they are, but unmanaged, use "crm maintenance on" in
     killed: flag("Record that the process of this host's turn was killed", { hidden: true }),
   },
   run: async (args, session) =>
-    (await import("../../lib/maintain/command/maintain.ts")).maintain(args, session),
+    (await import("../../lib/features/maintain/command/maintain.ts")).maintain(args, session),
 });

@@ -21,5 +21,8 @@ is removed again.`,
     thisHost: flag("Follow corosync.conf on this host", { hidden: true }),
   },
   run: async (args, session) =>
-    (await import("../../lib/join/command/quorum-device.ts")).changeQuorumDevice(args, session),
+    (await import("../../lib/features/join/command/quorum-device.ts")).changeQuorumDevice(
+      args,
+      session,
+    ),
 });

@@ -1,13 +1,13 @@
 /** `quorate rehearse`: simulates failures of the running cluster, or of one in files, and reports how long services would be missing. */
 
 import { defineCommand, flag, list, value } from "../../lib/cli/command.ts";
-import { rehearsedFaults } from "../../lib/rehearse/faults.ts";
+import { rehearsedFaults } from "../../lib/features/rehearse/faults.ts";
 
 const KINDS = rehearsedFaults.map(({ name, heading }) => `  ${name.padEnd(10)}${heading}`);
 
 /** A report in HTML looks like the web UI. */
 const styleSheet = async (): Promise<string> =>
-  (await import("../../lib/web/system/theme.ts")).pageTheme();
+  (await import("../../lib/features/web/system/theme.ts")).pageTheme();
 
 export default defineCommand({
   meta: {
@@ -61,5 +61,9 @@ ${KINDS.join("\n")}`,
     outputAs: value("text|json|html", "Output format; html is one page that works on its own"),
   },
   run: async (args, session) =>
-    (await import("../../lib/rehearse/command/report.ts")).runRehearsal(args, session, styleSheet),
+    (await import("../../lib/features/rehearse/command/report.ts")).runRehearsal(
+      args,
+      session,
+      styleSheet,
+    ),
 });

@@ -16,5 +16,5 @@ accepts the old key for at most ${OLD_KEY_SECONDS} s after it has changed. A nod
     force: flag("Continue although corosync.conf has changes that are not in use", { alias: "f" }),
   },
   run: async (args, session) =>
-    (await import("../../lib/join/command/rekey.ts")).rekey(args, session),
+    (await import("../../lib/features/join/command/rekey.ts")).rekey(args, session),
 });

@@ -23,5 +23,5 @@ export default defineCommand({
     ),
   },
   run: async (args, session) =>
-    (await import("../../lib/join/command/removal.ts")).remove(args, session),
+    (await import("../../lib/features/join/command/removal.ts")).remove(args, session),
 });

@@ -9,7 +9,7 @@ import {
   type Subcommands,
   value,
 } from "../../lib/cli/command.ts";
-import type { ServiceArgs } from "../../lib/service/command/options.ts";
+import type { ServiceArgs } from "../../lib/features/service/command/options.ts";
 
 const USAGE = "list | add|set|remove|test NAME [OPTION ...]";
 const group = "Options of add and set";
@@ -18,12 +18,12 @@ const subCommands: Subcommands<ServiceArgs> = {
   add: {
     meta: { usage: "NAME", description: "Ask the nodes, show the plan, and start the service" },
     run: async (args, session) =>
-      (await import("../../lib/service/command/add.ts")).addService(args, session),
+      (await import("../../lib/features/service/command/add.ts")).addService(args, session),
   },
   list: {
     meta: { usage: "[NAME]", description: "Show each service, its node and its health" },
     run: async (args, session) =>
-      (await import("../../lib/service/command/list.ts")).listServices(args, session),
+      (await import("../../lib/features/service/command/list.ts")).listServices(args, session),
   },
   set: {
     meta: {
@@ -31,17 +31,17 @@ const subCommands: Subcommands<ServiceArgs> = {
       description: "Change what the options name, with the checks and the plan of add",
     },
     run: async (args, session) =>
-      (await import("../../lib/service/command/add.ts")).setService(args, session),
+      (await import("../../lib/features/service/command/add.ts")).setService(args, session),
   },
   remove: {
     meta: { usage: "NAME", description: "Stop the service, and delete what add has configured" },
     run: async (args, session) =>
-      (await import("../../lib/service/command/remove.ts")).removeService(args, session),
+      (await import("../../lib/features/service/command/remove.ts")).removeService(args, session),
   },
   test: {
     meta: { usage: "NAME", description: "Move it to each node and back, and measure the outages" },
     run: async (args, session) =>
-      (await import("../../lib/service/command/test.ts")).testService(args, session),
+      (await import("../../lib/features/service/command/test.ts")).testService(args, session),
   },
 };
 

@@ -15,5 +15,5 @@ export default defineCommand({
   },
   args: { output: value("FILE", "Write the settings to this file", { alias: "o" }) },
   run: async (args, session) =>
-    (await import("../../lib/install/system/settings.ts")).showSettings(args, session),
+    (await import("../../lib/features/install/system/settings.ts")).showSettings(args, session),
 });

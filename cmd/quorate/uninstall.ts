@@ -14,5 +14,5 @@ export default defineCommand({
     purge: flag("Also delete the cluster's configuration, state and logs"),
   },
   run: async (args, session) =>
-    (await import("../../lib/install/system/commands.ts")).uninstall(args, session),
+    (await import("../../lib/features/install/system/commands.ts")).uninstall(args, session),
 });

@@ -1,8 +1,8 @@
-/** `quorate web`: a web UI with the state of the cluster, and the HTTP API behind it. lib/web/system does the work. */
+/** `quorate web`: a web UI with the state of the cluster, and the HTTP API behind it. lib/features/web/system does the work. */
 import { CrmError } from "../../lib/base/error.ts";
 import { Exit } from "../../lib/base/exit.ts";
 import { defineCommand, flag, type Subcommands, synopses, value } from "../../lib/cli/command.ts";
-import * as web from "../../lib/web/system/commands.ts";
+import * as web from "../../lib/features/web/system/commands.ts";
 
 const DEFAULT_PORT = "7630";
 

@@ -1,4 +1,4 @@
-/** What the program needs from a host. The packages check the same before they install it (lib/install/package/check-host.sh). */
+/** What the program needs from a host. The packages check the same before they install it (lib/features/install/package/check-host.sh). */
 
 /** The oldest supported C library is glibc 2.28, that of RHEL 8. */
 const OLDEST_GLIBC_MINOR = 28;

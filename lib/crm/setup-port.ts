@@ -1,4 +1,4 @@
-/** How the shell changes hosts: their services, corosync.conf, sbd. lib/setup/command implements it. All methods throw CrmError. */
+/** How the shell changes hosts: their services, corosync.conf, sbd. lib/features/setup/command implements it. All methods throw CrmError. */
 import type { ServiceVerb } from "../base/service-command.ts";
 
 /** How a command deals with its user. */

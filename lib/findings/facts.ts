@@ -1,4 +1,4 @@
-/** What `quorate check` knows about a cluster. lib/check/command/check.ts collects it; findings.ts evaluates it. */
+/** What `quorate check` knows about a cluster. lib/features/check/command/check.ts collects it; findings.ts evaluates it. */
 
 import type { XmlElement } from "../base/xml/node.ts";
 import type { EditMessage } from "../crm/message.ts";

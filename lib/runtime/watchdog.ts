@@ -10,7 +10,7 @@ import { setWatchdogSeconds } from "./ffi/watchdog-timer.ts";
 
 const ALIVE = Buffer.from([0]);
 const DISARM = Buffer.from("V");
-/** The kernel's file, or the one that stands in for it on a lab host (lib/lab/spec.ts). */
+/** The kernel's file, or the one that stands in for it on a lab host (lib/features/lab/spec.ts). */
 const TRIGGER =
   ["/proc/sysrq-trigger", "/dev/sysrq-trigger"].find((path) => existsSync(path)) ?? "";
 

@@ -27,7 +27,7 @@ const logPositions = tableOf(integer);
 /** By node, TLS records in base64. */
 const tlsRecords = tableOf(text);
 
-/** The steps of a change of corosync.conf or the key on all nodes (lib/join/CHANGES.md). */
+/** The steps of a change of corosync.conf or the key on all nodes (lib/features/join/CHANGES.md). */
 const changeQuestion = v.variant("ask", [
   // Asks how far that host is, as JSON (ring-change.ts).
   v.object({ ask: v.literal("change") }),

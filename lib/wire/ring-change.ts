@@ -1,5 +1,5 @@
 /**
- * A change of corosync.conf or of the ring's key that all nodes make together (lib/join/CHANGES.md): what each node notes on its
+ * A change of corosync.conf or of the ring's key that all nodes make together (lib/features/join/CHANGES.md): what each node notes on its
  * disk until it is done, and what it answers when it is asked how far it is.
  */
 import * as v from "valibot";

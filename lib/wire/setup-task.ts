@@ -1,4 +1,4 @@
-/** What the commands of `crm` that change hosts let a node do (lib/setup/SETUP.md). It gets the task over the ring, or through ssh. */
+/** What the commands of `crm` that change hosts let a node do (lib/features/setup/SETUP.md). It gets the task over the ring, or through ssh. */
 import * as v from "valibot";
 import { type Checked, integer, parseJson } from "../base/json.ts";
 

@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { allOnline, status } from "../e2e/cluster.ts";
 import { Lab, OUTSIDE, until, whyNot } from "../e2e/hosts.ts";
 import { adoptEverywhere, useLocalPrograms } from "../e2e/original-cluster.ts";

@@ -3,7 +3,7 @@
  * while the primary loses its power again and again. Two hosts have the database, and the third one only votes. At the end
  * the test checks that every acknowledged row is still there, and that there was never more than one primary.
  */
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { allOnline, status } from "../e2e/cluster.ts";
 import { Lab, until, whyNot } from "../e2e/hosts.ts";
 import { LAB, requirePackages } from "../packages.ts";

@@ -1,5 +1,5 @@
 /** The only service in the benchmarks of whole clusters: an address, which host has it, and when that host got it. */
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { allOnline } from "../e2e/cluster.ts";
 import { type Lab, until } from "../e2e/hosts.ts";
 

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { shellQuote } from "../../lib/base/shell-quote.ts";
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { Lab, ROOT, until } from "../e2e/hosts.ts";
 import { LAB, ORIGINALS, offerPackages } from "../packages.ts";
 import { arrival, holder, online } from "./address.ts";

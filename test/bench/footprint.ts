@@ -1,5 +1,5 @@
 /** What the daemons of a node cost while a cluster of three with one address does nothing. */
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { LAB, ORIGINALS, requirePackages } from "../packages.ts";
 import { holder, online } from "./address.ts";
 import { type Contender, columns, openLab } from "./contenders.ts";

@@ -2,7 +2,7 @@
  * Compares how long tools take on a running cluster with Debian's. All clusters run at the same time and take turns, as the machine's speed
  * changes from minute to minute.
  */
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import type { Lab } from "../e2e/hosts.ts";
 import { LAB, ORIGINALS, offerPackages } from "../packages.ts";
 import { holder, online } from "./address.ts";

@@ -1,7 +1,7 @@
 /** Prepares a power cut with fencing, and reads how long the power switch of the lab took. */
 
-import type { PowerAction } from "../../lib/lab/fence-agent.ts";
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import type { PowerAction } from "../../lib/features/lab/fence-agent.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { type Lab, until } from "../e2e/hosts.ts";
 import { holder } from "./address.ts";
 

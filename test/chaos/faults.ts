@@ -1,10 +1,15 @@
 /** The faults that chaos injects into hosts, as a flat list. No fault repairs itself: `mend` repairs everything at once. */
 
 import type { Prng } from "../../lib/base/prng.ts";
-import { diskOf } from "../../lib/lab/boot.ts";
-import { cableSteps, healSteps, parseGroups, partitionSteps } from "../../lib/lab/faults.ts";
-import { hostNamed } from "../../lib/lab/spec.ts";
-import type { LabStep } from "../../lib/lab/steps.ts";
+import { diskOf } from "../../lib/features/lab/boot.ts";
+import {
+  cableSteps,
+  healSteps,
+  parseGroups,
+  partitionSteps,
+} from "../../lib/features/lab/faults.ts";
+import { hostNamed } from "../../lib/features/lab/spec.ts";
+import type { LabStep } from "../../lib/features/lab/steps.ts";
 import { LEVELS } from "../../lib/pacemaker/manager/gates.ts";
 import { type Lab, OUTSIDE } from "../e2e/hosts.ts";
 import { MAIN, type Programs } from "../e2e/programs.ts";

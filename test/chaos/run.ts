@@ -7,8 +7,8 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Prng } from "../../lib/base/prng.ts";
-import { diskOf } from "../../lib/lab/boot.ts";
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { diskOf } from "../../lib/features/lab/boot.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { allOnline, status } from "../e2e/cluster.ts";
 import { OUTSIDE, until } from "../e2e/hosts.ts";
 import { MAIN, Programs } from "../e2e/programs.ts";

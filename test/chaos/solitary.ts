@@ -2,7 +2,7 @@
  * Faults that strike a healthy cluster, one at a time. Some last for good, and the other hosts must recover meanwhile. The others would
  * lose changes in any cluster if a second host failed at the same time.
  */
-import { diskOf } from "../../lib/lab/boot.ts";
+import { diskOf } from "../../lib/features/lab/boot.ts";
 import { status } from "../e2e/cluster.ts";
 import { OUTSIDE, until } from "../e2e/hosts.ts";
 import { cutPower, type Fault, MANAGER, type Scene } from "./faults.ts";

@@ -5,8 +5,8 @@
 import { copyFileSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { bootScript } from "../../lib/lab/configuration.ts";
-import { BOOT_SCRIPT, VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { bootScript } from "../../lib/features/lab/configuration.ts";
+import { BOOT_SCRIPT, VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { Lab } from "../e2e/hosts.ts";
 import type { Expected } from "./checker.ts";
 import { POWER } from "./marks.ts";

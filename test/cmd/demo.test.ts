@@ -1,7 +1,7 @@
 /** `npm run demo` on a machine that denies namespaces. e2e/walkthrough.test.ts plays what it shows on the others. */
 import { expect, test } from "bun:test";
 import { join } from "node:path";
-import { deniedNamespaces } from "../../lib/lab/system/requirements.ts";
+import { deniedNamespaces } from "../../lib/features/lab/system/requirements.ts";
 
 /** Returns the words before a command that take the right to make namespaces from it. */
 function withoutNamespaces(): readonly string[] {

@@ -44,7 +44,7 @@ symlinkSync(process.execPath, join(runtime, "bun"));
 // A small program is packaged, since compressing the real one takes long.
 writeFileSync(
   join(tree, "small.ts"),
-  `import { buildPackages } from "./lib/install/package/system/build.ts";
+  `import { buildPackages } from "./lib/features/install/package/system/build.ts";
   const compile = ({ outfile }) => Bun.write(outfile, "#!/bin/sh\\n");
   await buildPackages({ tools: ["crm"], manual: {}, compile }, { arch: process.argv[2] });`,
 );

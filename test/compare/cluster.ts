@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { shellQuote } from "../../lib/base/shell-quote.ts";
-import { labHosts } from "../../lib/lab/spec.ts";
+import { labHosts } from "../../lib/features/lab/spec.ts";
 import { BINARY, Lab, until } from "../e2e/hosts.ts";
 import { HOSTS } from "./scenario.ts";
 

@@ -8,7 +8,7 @@ import {
   setDefaultTimeout,
   test,
 } from "bun:test";
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { AddressWatch } from "./address-watch.ts";
 import { Lab, OUTSIDE, until, whyNot } from "./hosts.ts";
 

@@ -3,7 +3,7 @@
  * hosts, also of those that boot later, because each has a cable there. The kernel queues an event before the call that causes it returns,
  * so the order is right however late it is read. Only that order decides what overlaps; the times say when an event was read.
  */
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { type Lab, OUTSIDE, until } from "./hosts.ts";
 
 const LIMIT_MS = 60_000;

@@ -4,9 +4,9 @@
  */
 
 import { shellQuote } from "../../lib/base/shell-quote.ts";
-import type { LabHost } from "../../lib/lab/spec.ts";
-import { switchFolder } from "../../lib/lab/switch.ts";
-import { askSwitch } from "../../lib/lab/system/fence-lab.ts";
+import type { LabHost } from "../../lib/features/lab/spec.ts";
+import { switchFolder } from "../../lib/features/lab/switch.ts";
+import { askSwitch } from "../../lib/features/lab/system/fence-lab.ts";
 import { type Lab, OUTSIDE, ROOT } from "./hosts.ts";
 
 /** The address of ipmi_sim's only controller in its own messages. */

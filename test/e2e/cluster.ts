@@ -1,5 +1,5 @@
 /** Sets up a cluster of three nodes for fault tests, with an address and a web server on the same node, and observes it. */
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { type Lab, OUTSIDE, until } from "./hosts.ts";
 
 /** Batch commands that create the final configuration of the walkthrough. */

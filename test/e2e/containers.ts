@@ -2,7 +2,7 @@
  * Containers on lab hosts. They run in real podman, with an image that has no programs of its own: it shares those of the host, so that
  * it costs neither a registry nor time.
  */
-import { BINARY_FOLDER, PROGRAMS } from "../../lib/lab/spec.ts";
+import { BINARY_FOLDER, PROGRAMS } from "../../lib/features/lab/spec.ts";
 import type { Lab } from "./hosts.ts";
 
 /** An image with a web server and pacemaker-remoted. */

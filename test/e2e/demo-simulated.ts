@@ -1,10 +1,10 @@
 /** The demo on a machine that cannot run a lab: the walkthrough's cluster loses a host in the simulator of `quorate rehearse`. */
-import { WALKTHROUGH_CONFIGURATION } from "../../lib/lab/configuration.ts";
-import { loadClusters } from "../../lib/rehearse/command/input.ts";
-import { faultNamed } from "../../lib/rehearse/faults.ts";
-import { replay, type TrialStory } from "../../lib/rehearse/replay.ts";
-import { Stage } from "../../lib/rehearse/stage.ts";
-import { storyText } from "../../lib/rehearse/text.ts";
+import { WALKTHROUGH_CONFIGURATION } from "../../lib/features/lab/configuration.ts";
+import { loadClusters } from "../../lib/features/rehearse/command/input.ts";
+import { faultNamed } from "../../lib/features/rehearse/faults.ts";
+import { replay, type TrialStory } from "../../lib/features/rehearse/replay.ts";
+import { Stage } from "../../lib/features/rehearse/stage.ts";
+import { storyText } from "../../lib/features/rehearse/text.ts";
 import { MemoryHost } from "../lib/support/memory-session.ts";
 import { batchCommands } from "./story.ts";
 import { stonith } from "./walkthrough/address.ts";

@@ -8,13 +8,13 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { createConsola } from "consola";
 import { messageOf } from "../../lib/base/error.ts";
-import { labFolder } from "../../lib/lab/system/lab.ts";
+import { labFolder } from "../../lib/features/lab/system/lab.ts";
 import {
   deniedNamespaces,
   hiddenObstacles,
   missingRequirements,
   noLabText,
-} from "../../lib/lab/system/requirements.ts";
+} from "../../lib/features/lab/system/requirements.ts";
 import { absentPackages, type DebianPackage, unpackedPackages } from "../packages.ts";
 import { answerHelp } from "../suite/help.ts";
 import { onInterrupt } from "../suite/leftovers.ts";

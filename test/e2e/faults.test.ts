@@ -3,7 +3,7 @@
  * (lib/SAFETY.md "Safety rules" 9 and 10). The cluster recovers from each by itself, and the address is never on two hosts.
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { isMissing, isNotRoot } from "../missing.ts";
 import { AddressWatch } from "./address-watch.ts";
 import { allOnline, makeService, servedBy, settledHolder, startNodes, status } from "./cluster.ts";

@@ -4,12 +4,16 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { readyFile } from "../../lib/lab/boot.ts";
-import type { PowerAction } from "../../lib/lab/fence-agent.ts";
-import { hostPath, type LabSpec } from "../../lib/lab/spec.ts";
-import { switchFolder } from "../../lib/lab/switch.ts";
-import { askSwitch } from "../../lib/lab/system/fence-lab.ts";
-import { type ContainerSet, containerPid, enterCommand } from "../../lib/lab/system/namespace.ts";
+import { readyFile } from "../../lib/features/lab/boot.ts";
+import type { PowerAction } from "../../lib/features/lab/fence-agent.ts";
+import { hostPath, type LabSpec } from "../../lib/features/lab/spec.ts";
+import { switchFolder } from "../../lib/features/lab/switch.ts";
+import { askSwitch } from "../../lib/features/lab/system/fence-lab.ts";
+import {
+  type ContainerSet,
+  containerPid,
+  enterCommand,
+} from "../../lib/features/lab/system/namespace.ts";
 import { type DebianPackage, LAB, whyNoPackages } from "../packages.ts";
 import { Conversation } from "./conversation.ts";
 import { COMMAND_MS, Host, type Output, outputOf } from "./host.ts";

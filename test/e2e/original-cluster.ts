@@ -1,5 +1,5 @@
 /** Lab hosts with Debian's corosync and Pacemaker, on which `quorate adopt` can run. */
-import { BINARY_FOLDER, BOOT_SCRIPT } from "../../lib/lab/spec.ts";
+import { BINARY_FOLDER, BOOT_SCRIPT } from "../../lib/features/lab/spec.ts";
 import type { Output } from "./host.ts";
 import type { Lab } from "./hosts.ts";
 import { until } from "./wait.ts";

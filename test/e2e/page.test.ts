@@ -4,8 +4,8 @@
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import type { Browser, BrowserContext, Page, Request } from "playwright-core";
-import { runningPid } from "../../lib/lab/system/lab.ts";
-import { openWebDoor } from "../../lib/lab/system/web-door.ts";
+import { runningPid } from "../../lib/features/lab/system/lab.ts";
+import { openWebDoor } from "../../lib/features/lab/system/web-door.ts";
 import { faultsOf, freePort, LabPage, noBrowser, openBrowser } from "./browser.ts";
 import { allOnline, startNodes } from "./cluster.ts";
 import { Lab, until, whyNotAsRoot } from "./hosts.ts";

@@ -1,7 +1,7 @@
 /** Installs other releases on the hosts of a lab, the way administrators do: the daemons that run there are not touched. */
 import { copyFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { PROGRAMS } from "../../lib/lab/spec.ts";
+import { PROGRAMS } from "../../lib/features/lab/spec.ts";
 import { releaseProgram } from "../releases/build.ts";
 import { BINARY, type Lab } from "./hosts.ts";
 

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
-import { THREE_NODES } from "../lib/rehearse/clusters.ts";
+import { THREE_NODES } from "../lib/features/rehearse/clusters.ts";
 import { noBrowser, openBrowser } from "./browser.ts";
 import { BINARY } from "./hosts.ts";
 

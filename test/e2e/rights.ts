@@ -1,5 +1,5 @@
 /** What this process may do on the machine. Being root proves nothing, as in a container, so each right is tried. */
-import { stepPath } from "../../lib/lab/system/namespace.ts";
+import { stepPath } from "../../lib/features/lab/system/namespace.ts";
 
 export const inOneLine = (text: string): string => text.trim().replace(/\s*\n\s*/g, " ");
 

@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync } from "node:fs";
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { AddressWatch } from "./address-watch.ts";
 import { allOnline, startNodes } from "./cluster.ts";
 import { Lab, until, whyNot } from "./hosts.ts";

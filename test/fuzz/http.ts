@@ -1,7 +1,7 @@
 /** Sends altered HTTP requests to a real `quorate web`, each over a connection of its own, as a hostile client would. */
 import { Prng } from "../../lib/base/prng.ts";
-import { routes } from "../../lib/web/routes.ts";
-import { readToken, startServer, type TestServer } from "../lib/web/system/server.ts";
+import { routes } from "../../lib/features/web/routes.ts";
+import { readToken, startServer, type TestServer } from "../lib/features/web/system/server.ts";
 import { firstSeed } from "../sim/jobs.ts";
 import { mutate } from "./mutation.ts";
 

@@ -6,12 +6,12 @@ import { CrmError } from "../../lib/base/error.ts";
 import { Prng } from "../../lib/base/prng.ts";
 import { configOf } from "../../lib/control/command/conf-file.ts";
 import { newClusterConfiguration } from "../../lib/corosync/conf/new-cluster.ts";
-import { withNewHost } from "../../lib/join/command/node-changes.ts";
+import { withNewHost } from "../../lib/features/join/command/node-changes.ts";
 import {
   decodeInvitationMessage,
   encodeInvitationMessage,
   type InvitationMessage,
-} from "../../lib/join/invitation.ts";
+} from "../../lib/features/join/invitation.ts";
 import { mutate } from "./mutation.ts";
 
 const file = {

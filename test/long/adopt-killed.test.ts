@@ -1,7 +1,7 @@
 /** `quorate adopt` is killed on one node while the cluster is paused. */
 import { expect, test } from "bun:test";
 import { existsSync } from "node:fs";
-import { BINARY_FOLDER } from "../../lib/lab/spec.ts";
+import { BINARY_FOLDER } from "../../lib/features/lab/spec.ts";
 import { allOnline } from "../e2e/cluster.ts";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { useLocalPrograms } from "../e2e/original-cluster.ts";

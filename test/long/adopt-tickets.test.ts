@@ -1,7 +1,7 @@
 /** `quorate adopt` hands a ticket over, also if it is interrupted, and does not undo a revocation. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync } from "node:fs";
-import { BINARY_FOLDER } from "../../lib/lab/spec.ts";
+import { BINARY_FOLDER } from "../../lib/features/lab/spec.ts";
 import { allOnline } from "../e2e/cluster.ts";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { adoptEverywhere, useLocalPrograms } from "../e2e/original-cluster.ts";

@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync } from "node:fs";
-import { PROGRAMS, VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { PROGRAMS, VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { allOnline, clusterOf } from "../e2e/cluster.ts";
 import { IMAGE, prepareContainers, REMOTE_DAEMON, whyNoContainers } from "../e2e/containers.ts";
 import { Lab, OUTSIDE, until, whyNot } from "../e2e/hosts.ts";

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname } from "node:path";
-import { agentSteps } from "../../lib/install/agent-files.ts";
+import { agentSteps } from "../../lib/features/install/agent-files.ts";
 import { allOnline, clusterOf, startNodes } from "../e2e/cluster.ts";
 import { Lab, OUTSIDE, until, whyNotAsRoot } from "../e2e/hosts.ts";
 import { whyNoLoopDevices, whyNoWatchdogs } from "../e2e/rights.ts";

@@ -4,10 +4,10 @@ import { expect, test } from "bun:test";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { metricsText } from "../../lib/features/web/metrics/exposition.ts";
+import { findingMetrics } from "../../lib/features/web/metrics/quorate-metrics.ts";
 import { type CheckFinding, TOPICS } from "../../lib/findings/finding.ts";
 import { knownMistakes } from "../../lib/findings/mistakes/all.ts";
-import { metricsText } from "../../lib/web/metrics/exposition.ts";
-import { findingMetrics } from "../../lib/web/metrics/quorate-metrics.ts";
 import { ROOT } from "../e2e/hosts.ts";
 import { unpackedPackages } from "../packages.ts";
 

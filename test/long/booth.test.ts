@@ -1,6 +1,6 @@
 /** Follows docs/recipes.md "Two sites" with booth: server6 and server7 are the sites, server8 arbitrates. */
 import { expect, test } from "bun:test";
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { AddressWatch } from "../e2e/address-watch.ts";
 import { until } from "../e2e/hosts.ts";
 import { rootCommands, sectionOf } from "../e2e/manual.ts";

@@ -1,6 +1,6 @@
 /** The cluster of docs/fencing.md, and what goes wrong with it in docs/troubleshooting.md and docs/recovery.md. */
 import { expect } from "bun:test";
-import { hostNamed } from "../../lib/lab/spec.ts";
+import { hostNamed } from "../../lib/features/lab/spec.ts";
 import { startBoard, stopBoard } from "../e2e/bmc.ts";
 import { allOnline, settledHolder } from "../e2e/cluster.ts";
 import type { Lab } from "../e2e/hosts.ts";

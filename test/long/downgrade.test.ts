@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { dirname } from "node:path";
 import { VERSION } from "../../lib/base/version.ts";
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { BINARY, Lab, OUTSIDE, whyNotAsRoot } from "../e2e/hosts.ts";
 import { commandsOf } from "../e2e/manual.ts";
 import { debianSystem } from "../package/debian.ts";

@@ -1,6 +1,6 @@
 /** `quorate failover` on a running cluster, while nodes, a quorum device and sbd come and go. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { AddressWatch } from "../e2e/address-watch.ts";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { CONF, interrupt, joinLine, NOTE, SLOW_MS, settled } from "./changing-hosts.ts";

@@ -1,5 +1,5 @@
 /** A lab that is set up as a user would for a quick failover: one stateless address on three votes. */
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { Lab } from "../e2e/hosts.ts";
 import { joinLine } from "./changing-hosts.ts";
 

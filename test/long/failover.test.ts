@@ -5,7 +5,7 @@
  */
 import { describe, expect, test } from "bun:test";
 import { availableParallelism } from "node:os";
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { holder } from "../bench/address.ts";
 import { type Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { isMissing } from "../missing.ts";

@@ -1,8 +1,8 @@
 /** Follows docs/recipes.md "PostgreSQL" with Debian's PostgreSQL and PAF, while a client writes. */
 import { expect, test } from "bun:test";
 import { shellQuote } from "../../lib/base/shell-quote.ts";
-import { FENCE_PROGRAM } from "../../lib/lab/fence-agent.ts";
-import { BINARY_FOLDER } from "../../lib/lab/spec.ts";
+import { FENCE_PROGRAM } from "../../lib/features/lab/fence-agent.ts";
+import { BINARY_FOLDER } from "../../lib/features/lab/spec.ts";
 import { clusterOf } from "../e2e/cluster.ts";
 import { BINARY, type Lab, until } from "../e2e/hosts.ts";
 import { sectionOf } from "../e2e/manual.ts";

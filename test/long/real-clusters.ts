@@ -2,8 +2,8 @@
 import { expect } from "bun:test";
 import { dirname } from "node:path";
 import { shellQuote } from "../../lib/base/shell-quote.ts";
-import { FENCE_PROGRAM } from "../../lib/lab/fence-agent.ts";
-import { BINARY_FOLDER } from "../../lib/lab/spec.ts";
+import { FENCE_PROGRAM } from "../../lib/features/lab/fence-agent.ts";
+import { BINARY_FOLDER } from "../../lib/features/lab/spec.ts";
 import { BINARY, Lab } from "../e2e/hosts.ts";
 import { adoptEverywhere } from "../e2e/original-cluster.ts";
 import { systemWithOriginals } from "../pcs/systems.ts";

@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { dirname } from "node:path";
 import { shellQuote } from "../../lib/base/shell-quote.ts";
-import { routes } from "../../lib/web/routes.ts";
+import { routes } from "../../lib/features/web/routes.ts";
 import { BINARY, Lab, until, whyNotAsRoot } from "../e2e/hosts.ts";
 import { systemWithServices } from "../package/debian.ts";
 import { whyNoPackages } from "../packages.ts";

@@ -1,6 +1,6 @@
 /** Planted passwords and awkward text on real hosts: an agent prints them, and every output of Quorate's own is searched for them. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { routes } from "../../lib/web/routes.ts";
+import { routes } from "../../lib/features/web/routes.ts";
 import { Lab, until, whyNotAsRoot } from "../e2e/hosts.ts";
 import { LEAK, PLANTED, planted } from "../lib/support/planted.ts";
 

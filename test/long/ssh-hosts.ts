@@ -1,5 +1,5 @@
 /** Lab hosts with sshd, on which the commands of crmsh that change hosts can be typed. */
-import { hostPath } from "../../lib/lab/spec.ts";
+import { hostPath } from "../../lib/features/lab/spec.ts";
 import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { whyNoPackages } from "../packages.ts";
 

@@ -5,18 +5,18 @@
 
 import { writeXml } from "../../lib/base/xml/write.ts";
 import type { Scenario } from "../../lib/control/forecast/scenario.ts";
+import { WebBackend } from "../../lib/features/web/backend/backend.ts";
+import { predict } from "../../lib/features/web/backend/predict.ts";
+import { chronologyOf } from "../../lib/features/web/history/chronology.ts";
+import { presentCluster } from "../../lib/features/web/history/present.ts";
+import { timelineOf } from "../../lib/features/web/history/timeline.ts";
+import type { LogAnswer } from "../../lib/features/web/log/schema.ts";
+import type { WebResult } from "../../lib/features/web/messages.ts";
+import { type BackendRouteName, findRoute, isOwnRoute } from "../../lib/features/web/routes.ts";
+import { pageFiles } from "../../lib/features/web/system/page-files.ts";
+import { NOTHING } from "../../lib/features/web/what-if/scenario.ts";
 import { readStatus } from "../../lib/pacemaker/status/status.ts";
 import { clusterView } from "../../lib/pacemaker/view/cluster-builder.ts";
-import { WebBackend } from "../../lib/web/backend/backend.ts";
-import { predict } from "../../lib/web/backend/predict.ts";
-import { chronologyOf } from "../../lib/web/history/chronology.ts";
-import { presentCluster } from "../../lib/web/history/present.ts";
-import { timelineOf } from "../../lib/web/history/timeline.ts";
-import type { LogAnswer } from "../../lib/web/log/schema.ts";
-import type { WebResult } from "../../lib/web/messages.ts";
-import { type BackendRouteName, findRoute, isOwnRoute } from "../../lib/web/routes.ts";
-import { pageFiles } from "../../lib/web/system/page-files.ts";
-import { NOTHING } from "../../lib/web/what-if/scenario.ts";
 import { IpcError } from "../../lib/wire/ipc/transport.ts";
 import { entriesFrom, operation } from "../lib/pacemaker/history/entries.ts";
 import { cluster } from "../lib/pacemaker/scheduler/notation.ts";

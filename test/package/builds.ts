@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { join, resolve } from "node:path";
 import { VERSION } from "../../lib/base/version.ts";
-import { sourceCommit } from "../../lib/install/system/source-commit.ts";
+import { sourceCommit } from "../../lib/features/install/system/source-commit.ts";
 import { LATEST_RELEASE, releaseDirectory } from "../releases/build.ts";
 import { need } from "./run.ts";
 

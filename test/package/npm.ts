@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { VERSION } from "../../lib/base/version.ts";
-import { sourceCommit } from "../../lib/install/system/source-commit.ts";
+import { sourceCommit } from "../../lib/features/install/system/source-commit.ts";
 import { Lab } from "../e2e/hosts.ts";
 import { claimFolder } from "../suite/leftovers.ts";
 import { attempt, check, need } from "./run.ts";

@@ -4,8 +4,8 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { answerSchema } from "../../lib/install/answer-schema.ts";
-import { replacedPackages } from "../../lib/install/package/facts.ts";
+import { answerSchema } from "../../lib/features/install/answer-schema.ts";
+import { replacedPackages } from "../../lib/features/install/package/facts.ts";
 import { debianSystem, derivedSystem } from "./debian.ts";
 import { missingAs } from "./missing.ts";
 import { check, need } from "./run.ts";

@@ -2,10 +2,10 @@
 import { expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { toolbox } from "../../cmd/applets.ts";
-import { installSteps } from "../../lib/install/layout.ts";
-import { packageSteps } from "../../lib/install/package/contents.ts";
-import { debianControl } from "../../lib/install/package/debian.ts";
-import { AGENT_FOLDER, AGENT_STORE } from "../../lib/install/package/shared-agents.ts";
+import { installSteps } from "../../lib/features/install/layout.ts";
+import { packageSteps } from "../../lib/features/install/package/contents.ts";
+import { debianControl } from "../../lib/features/install/package/debian.ts";
+import { AGENT_FOLDER, AGENT_STORE } from "../../lib/features/install/package/shared-agents.ts";
 import { completionFiles } from "../../lib/manual/completion.ts";
 import { missing, missingTable } from "./missing.ts";
 import { recordedOriginals, stemOf } from "./originals.ts";

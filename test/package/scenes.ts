@@ -1,6 +1,6 @@
 /** What administrators do with the packages, on hosts with a bare Debian. A scene throws an error at the first thing that is wrong. */
 
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { type Lab, OUTSIDE, until } from "../e2e/hosts.ts";
 import { commandsOf } from "../e2e/manual.ts";
 import { settingsFor } from "../matrix.ts";

@@ -1,7 +1,7 @@
 /** What the scenes need: hosts with a bare Debian, their configuration, and an eye on the address of a service. */
 
 import { shellQuote } from "../../lib/base/shell-quote.ts";
-import { VIRTUAL_ADDRESS } from "../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { Lab, OUTSIDE, until } from "../e2e/hosts.ts";
 import type { Packages } from "./builds.ts";
 import { debianSystem } from "./debian.ts";

@@ -1,13 +1,13 @@
 /** For each reference configuration that loads, applying its own `show` changes nothing. */
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
-import { exportedConfiguration } from "../../lib/apply/exported.ts";
-import { loadAlone, wantedConfiguration } from "../../lib/apply/wanted.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
 import { hasErrors } from "../../lib/crm/message.ts";
 import { listObjects } from "../../lib/crm/objects.ts";
 import { maskNames } from "../../lib/crm/secrets.ts";
 import { showText } from "../../lib/crm/show-text.ts";
+import { exportedConfiguration } from "../../lib/features/apply/exported.ts";
+import { loadAlone, wantedConfiguration } from "../../lib/features/apply/wanted.ts";
 import { cibDoc } from "../../lib/pacemaker/cib/document.ts";
 import { areCasesMissing, CASES, caseFile } from "./data.ts";
 

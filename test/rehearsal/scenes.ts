@@ -1,9 +1,9 @@
 /** The same failures twice: rehearsed in the simulator, and played on the hosts of a lab. */
-import { healSteps, parseGroups, partitionSteps } from "../../lib/lab/faults.ts";
-import type { LabStep } from "../../lib/lab/steps.ts";
-import { loadClusters } from "../../lib/rehearse/command/input.ts";
-import { RESTART_MS, rehearsedFaults } from "../../lib/rehearse/faults.ts";
-import { runTrials, type Trial } from "../../lib/rehearse/trial.ts";
+import { healSteps, parseGroups, partitionSteps } from "../../lib/features/lab/faults.ts";
+import type { LabStep } from "../../lib/features/lab/steps.ts";
+import { loadClusters } from "../../lib/features/rehearse/command/input.ts";
+import { RESTART_MS, rehearsedFaults } from "../../lib/features/rehearse/faults.ts";
+import { runTrials, type Trial } from "../../lib/features/rehearse/trial.ts";
 import { type Mark, Marks } from "../chaos/marks.ts";
 import { openStage, type Stage } from "../chaos/stage.ts";
 import { allOnline } from "../e2e/cluster.ts";

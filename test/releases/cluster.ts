@@ -199,7 +199,7 @@ export async function startWeb(lab: Lab): Promise<void> {
     `mkdir -p /var/programs /etc/default /run/drbd/splitbrain
     touch /run/drbd/splitbrain/drbd-split-brain-detected-r0-0
     echo SBD_DEVICE=${DISK} > /etc/default/sbd
-    printf '#!/bin/sh\\ncat "%s"' ${shellQuote(join(ROOT, "test/lib/web/metrics/drbd.json"))} > /var/programs/drbdsetup
+    printf '#!/bin/sh\\ncat "%s"' ${shellQuote(join(ROOT, "test/lib/features/web/metrics/drbd.json"))} > /var/programs/drbdsetup
     chmod +x /var/programs/drbdsetup
     (PATH=/var/programs:$PATH setsid quorate web --without-tls > /var/log/web.log 2>&1 < /dev/null &)`,
   );

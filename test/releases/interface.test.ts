@@ -1,16 +1,16 @@
 /** Programs that were written for a release keep working, as far as that shows without a cluster (test/releases/README.md). */
 import { describe, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
-import { statusOf } from "../../lib/adopt/checks.ts";
-import { encodeAdoption } from "../../lib/adopt/messages.ts";
-import { isPaused, pause, pauseRecord, resume } from "../../lib/adopt/pause.ts";
-import { runningServices } from "../../lib/adopt/running.ts";
 import { attr, child, idOf } from "../../lib/base/xml/node.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
 import { writeXml } from "../../lib/base/xml/write.ts";
 import { keptAttributes } from "../../lib/control/kept-attributes.ts";
-import { ownRequest } from "../../lib/join/command/new-member.ts";
-import { encodeInvitationMessage } from "../../lib/join/invitation.ts";
+import { statusOf } from "../../lib/features/adopt/checks.ts";
+import { encodeAdoption } from "../../lib/features/adopt/messages.ts";
+import { isPaused, pause, pauseRecord, resume } from "../../lib/features/adopt/pause.ts";
+import { runningServices } from "../../lib/features/adopt/running.ts";
+import { ownRequest } from "../../lib/features/join/command/new-member.ts";
+import { encodeInvitationMessage } from "../../lib/features/join/invitation.ts";
 import { cibDoc, withSection } from "../../lib/pacemaker/cib/document.ts";
 import { mayRun } from "../../lib/pacemaker/manager/activity.ts";
 import { loadStored } from "../../lib/pacemaker/manager/cib/load.ts";
@@ -26,6 +26,7 @@ import { isReleaseMissing, LATEST_RELEASE, RELEASES, releaseDirectory } from "./
 import { Facts, fixture, lostSinceReleases } from "./facts.ts";
 import { hasIds, observeIds } from "./ids.ts";
 import { observeInvocations, SAMPLE } from "./invocations.ts";
+import { sourceIn } from "./layout.ts";
 import { noteOutput } from "./shapes.ts";
 import { CHANGE } from "./states.ts";
 import { observeTables } from "./tables.ts";
@@ -147,7 +148,7 @@ test("explain says what 2bc6a823 meant by verdicts, scores and the kinds of reme
 });
 
 describe.skipIf(isReleaseMissing("the latest release as a reader"))("the latest release", () => {
-  const old = (path) => import(`${releaseDirectory(LATEST_RELEASE)}/lib/${path}.ts`);
+  const old = (path) => import(sourceIn(releaseDirectory(LATEST_RELEASE), `${path}.ts`));
 
   test(
     "reads each step of a turn, and the wait for one",

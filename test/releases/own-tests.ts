@@ -9,6 +9,7 @@ import { runJob, skipNotes } from "../suite/job.ts";
 import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { ROOT } from "../suite/stages.ts";
 import type { Correction } from "./corrections.ts";
+import { linkFormerPlaces } from "./layout.ts";
 
 /** What the release gives to the tree. It has none of the program, so no test can pass by using the release's. */
 const OF_RELEASE = ["test", "docs", "README.md", "CHANGELOG.md", "bunfig.toml"];
@@ -29,6 +30,7 @@ export function layTree(release: string, tree: string): void {
   for (const name of OF_RELEASE) copy(release, name);
   for (const name of [...PROGRAM, ...MACHINE, MATCHER, "dist"]) copy(ROOT, name);
   symlinkSync(join(ROOT, "node_modules"), join(tree, "node_modules"));
+  linkFormerPlaces(tree);
 }
 
 export interface Part {
@@ -73,7 +75,7 @@ export function partsOf(release: string): readonly Part[] {
       return isTyped ? "hosts" : "none";
     }
     if (!file.startsWith("cmd/") && !reaches(release, file, /^cmd\//)) return "none";
-    return file.startsWith("lib/rehearse/") ? "rehearse" : "commands";
+    return /^lib\/(features\/)?rehearse\//.test(file) ? "rehearse" : "commands";
   });
   return [
     { name: "commands", files: commands, isOnHosts: false },

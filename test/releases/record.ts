@@ -1,7 +1,7 @@
 /** `bun test/releases/record.ts COMMIT`, as root: records the fixtures of a release in RELEASES, by building and running it. */
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { parseXml } from "../../lib/base/xml/parse.ts";
 import { writeXml } from "../../lib/base/xml/write.ts";
 import { sectionOf } from "../../lib/pacemaker/cib/document.ts";
@@ -10,6 +10,7 @@ import { install, live, observeCluster, withLab } from "./cluster.ts";
 import { type Facts, fixture } from "./facts.ts";
 import { hasIds, observeIds } from "./ids.ts";
 import { observeInvocations, SAMPLE } from "./invocations.ts";
+import { sourceIn } from "./layout.ts";
 import { recordStates } from "./states.ts";
 import { observeStored, packStored } from "./stored.ts";
 import { observeTables } from "./tables.ts";
@@ -30,8 +31,8 @@ const shared = (all: readonly Facts[]) => all.reduce((one, other) => one.sharedW
 
 /** Writes a configuration as `quorate adopt` leaves it in the middle of a change. A whole change would need the originals. */
 async function recordPause(): Promise<void> {
-  if (!existsSync(join(tree, "lib/adopt/pause.ts"))) return;
-  const old = (name: string) => import(`${tree}/lib/${name}.ts`);
+  if (!existsSync(sourceIn(tree, "adopt/pause.ts"))) return;
+  const old = (name: string) => import(sourceIn(tree, `${name}.ts`));
   const { pause, transientAttributes } = await old("adopt/pause");
   // Up to 0.3.0, the function is in adopt, with another name.
   const kept = transientAttributes ?? (await old("control/kept-attributes")).keptAttributes;

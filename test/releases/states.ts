@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { writeXml } from "../../lib/base/xml/write.ts";
+import { sourceIn } from "./layout.ts";
 
 /** A change of the ring with all its members. */
 export const CHANGE = {
@@ -40,7 +41,7 @@ export async function recordStates(tree: string, folder: string): Promise<void> 
   const note = (await old("lib/wire/ring-change")).readRingChange(JSON.stringify(CHANGE), "note");
   if (typeof note === "string") throw new Error(note);
   writeFileSync(join(folder, "corosync.conf.change"), JSON.stringify(note));
-  if (existsSync(join(tree, "lib/maintain"))) await recordTurns(tree, folder);
+  if (existsSync(sourceIn(tree, "maintain"))) await recordTurns(tree, folder);
 }
 
 /** Writes the CIB while server6 has its turn and server7 waits, the note of server7 for its next manager, and where the guard of a unit is. */

@@ -1,12 +1,12 @@
 /** The lines of the history are compared with what really ran in simulated clusters, where a random fault comes every few seconds. */
 import { expect, setDefaultTimeout, test } from "bun:test";
+import { presentCluster } from "../../lib/features/web/history/present.ts";
+import { serviceTimes } from "../../lib/features/web/history/services.ts";
 import type { HistoryEntry } from "../../lib/pacemaker/history/record.ts";
 import { mergeEntries } from "../../lib/pacemaker/history/timeline.ts";
 import { readStatus } from "../../lib/pacemaker/status/status.ts";
 import { clusterView } from "../../lib/pacemaker/view/cluster-builder.ts";
 import type { SimNode } from "../../lib/simulator/sim-node.ts";
-import { presentCluster } from "../../lib/web/history/present.ts";
-import { serviceTimes } from "../../lib/web/history/services.ts";
 import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { Run } from "./run.ts";
 

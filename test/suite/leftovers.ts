@@ -7,7 +7,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { labFolder, readLab, stopLab } from "../../lib/lab/system/lab.ts";
+import { labFolder, readLab, stopLab } from "../../lib/features/lab/system/lab.ts";
 import { sendSignal } from "../../lib/runtime/pidfile.ts";
 
 export const MARK = "QUORATE_TEST_DIRECTORY";

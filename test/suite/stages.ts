@@ -87,7 +87,7 @@ const SLOW_UNITS = [
 
 export const STAGES: readonly Stage[] = [
   check("types", "tsc", "--noEmit"),
-  check("types for browsers", "tsc", "--noEmit", "-p", "lib/web/page"),
+  check("types for browsers", "tsc", "--noEmit", "-p", "lib/features/web/page"),
   check("lint", "biome", "check", "--error-on-warnings", "."),
   check("unused code and import cycles", "knip-bun"),
   BUILD,
@@ -164,7 +164,7 @@ export const STAGES: readonly Stage[] = [
   simulation(
     "simulation of rehearsals",
     "rest",
-    /^lib\/rehearse\/(advice|examples|kinds|limits|replay|report)\./,
+    /^lib\/features\/rehearse\/(advice|examples|kinds|limits|replay|report)\./,
   ),
   { ...simulation("fuzzing", "rest", /^fuzz\//, Infinity), measuresMemory: true },
   {

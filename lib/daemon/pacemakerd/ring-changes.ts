@@ -1,5 +1,5 @@
 /**
- * This node's part in a change of corosync.conf or of the ring's key (lib/join/CHANGES.md). It keeps the note on disk, and does the
+ * This node's part in a change of corosync.conf or of the ring's key (lib/features/join/CHANGES.md). It keeps the note on disk, and does the
  * steps that it is asked for.
  */
 import { statSync } from "node:fs";

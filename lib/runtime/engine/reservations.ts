@@ -1,7 +1,7 @@
 /**
  * What the engine reserves at its start. Its defaults add up to 6 GB for each process, which a host
  * with `vm.overcommit_memory=2` takes from its services. The program starts with these variables
- * (lib/install/program/start-environment.ts).
+ * (lib/features/install/program/start-environment.ts).
  */
 export const RESERVATIONS = {
   /** The shapes of objects, for all threads. This cannot grow: it holds about 500,000. */

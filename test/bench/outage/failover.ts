@@ -1,5 +1,5 @@
 /** A power cut with `quorate failover 3s` and `2s`, beside keepalived. It hits whoever has the address. */
-import { VIRTUAL_ADDRESS } from "../../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../../lib/features/lab/spec.ts";
 import { FAILOVER_S, LAYOUTS, whole, withFailoverLab } from "../../long/failover-hosts.ts";
 import { idleUsage } from "../daemons.ts";
 import { type Measure, onlyOurs } from "../table.ts";

@@ -2,7 +2,7 @@
  * Four faults, as a client sees them. On three hosts, the service runs everywhere and an address moves, as keepalived would have it. The
  * clusters fence, and the faults spare their controller, whose loss would cost each stack extra time.
  */
-import { VIRTUAL_ADDRESS } from "../../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../../lib/features/lab/spec.ts";
 import type { Stack } from "../../compare/systems.ts";
 import { Lab } from "../../e2e/hosts.ts";
 import { online } from "../address.ts";

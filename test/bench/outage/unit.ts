@@ -1,5 +1,5 @@
 /** A systemd service that is killed again and again, as a client sees it. */
-import { labHosts } from "../../../lib/lab/spec.ts";
+import { labHosts } from "../../../lib/features/lab/spec.ts";
 import { Cluster } from "../../compare/cluster.ts";
 import { type Stack, systemFor } from "../../compare/systems.ts";
 import { BINARY } from "../../e2e/hosts.ts";

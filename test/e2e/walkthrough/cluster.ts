@@ -1,5 +1,5 @@
 /** The first half of the walkthrough: configuration and key, start, log, crm_verify, the shell's levels. */
-import { WALKTHROUGH_CONFIGURATION } from "../../../lib/lab/configuration.ts";
+import { WALKTHROUGH_CONFIGURATION } from "../../../lib/features/lab/configuration.ts";
 import { configureHelp, nodeHelp, raHelp, resourceHelp, topHelp } from "../help-levels.ts";
 import type { Block, Step } from "../story.ts";
 import {

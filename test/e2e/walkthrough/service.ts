@@ -2,7 +2,7 @@
  * The walkthrough's web service: an address and a web server that start on the same node in order, and the test that moves
  * them.
  */
-import { VIRTUAL_ADDRESS } from "../../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../../lib/features/lab/spec.ts";
 import { OUTSIDE } from "../hosts.ts";
 import type { Block, Step, TypeStep, World } from "../story.ts";
 import {

@@ -1,5 +1,5 @@
 /** Steps that several blocks of the walkthrough use, and its status text. */
-import { VIRTUAL_ADDRESS } from "../../../lib/lab/spec.ts";
+import { VIRTUAL_ADDRESS } from "../../../lib/features/lab/spec.ts";
 import { until } from "../hosts.ts";
 import type { CrmLine, CrmStep, Step, TypeStep, World } from "../story.ts";
 

@@ -7,7 +7,7 @@ import { GUARDS, POLICY } from "../../../lib/control/change/policy.ts";
 import { review } from "../../../lib/control/change/review.ts";
 import { withTurnsOf } from "../../../lib/control/change/turns.ts";
 import { openControl } from "../../../lib/control/command/ports.ts";
-import { ScriptedHost } from "../join/scripted-host.ts";
+import { ScriptedHost } from "../features/join/scripted-host.ts";
 import { cluster } from "../pacemaker/scheduler/notation.ts";
 
 const dummy = (id, more = "") =>

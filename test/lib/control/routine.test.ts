@@ -6,17 +6,17 @@ import { parseOptions } from "../../../lib/cli/options.ts";
 import { explanationOf } from "../../../lib/control/command/why.ts";
 import { readConfig } from "../../../lib/corosync/conf/config.ts";
 import { fencingGaps } from "../../../lib/crm/checks/fencing-gaps.ts";
-import { configurationFindings } from "../../../lib/findings/configuration.ts";
-import { setAsideFindings } from "../../../lib/findings/state.ts";
 import {
   matchingAddresses,
   offeredNetworks,
   ringNetworks,
-} from "../../../lib/join/command/networks.ts";
-import { withQuorumDevice } from "../../../lib/join/command/node-changes.ts";
-import { documentOf, factsOf } from "../check/mistakes/support.ts";
-import { commandsOf, statusOf } from "../check/short-cluster.ts";
-import { confOf } from "../join/scripted-host.ts";
+} from "../../../lib/features/join/command/networks.ts";
+import { withQuorumDevice } from "../../../lib/features/join/command/node-changes.ts";
+import { configurationFindings } from "../../../lib/findings/configuration.ts";
+import { setAsideFindings } from "../../../lib/findings/state.ts";
+import { confOf } from "../features/join/scripted-host.ts";
+import { documentOf, factsOf } from "../findings/mistakes/support.ts";
+import { commandsOf, statusOf } from "../findings/short-cluster.ts";
 
 test("during a turn, neither check nor explain advises to end the standby", () => {
   const status = statusOf("primitive db Dummy; attr a standby=YES quorate-maintain={}");

@@ -2,14 +2,14 @@
 
 import { expect, test } from "bun:test";
 import { Prng } from "../../../lib/base/prng.ts";
+import { otherRisks, secondCopyRisk } from "../../../lib/features/join/command/removal-risks.ts";
+import { NodeOutlook } from "../../../lib/features/maintain/obstacles.ts";
+import { predict } from "../../../lib/features/web/backend/predict.ts";
+import { NOTHING } from "../../../lib/features/web/what-if/scenario.ts";
 import { findings } from "../../../lib/findings/findings.ts";
-import { otherRisks, secondCopyRisk } from "../../../lib/join/command/removal-risks.ts";
-import { NodeOutlook } from "../../../lib/maintain/obstacles.ts";
 import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { atRest } from "../../../lib/pacemaker/simulate/settle.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
-import { predict } from "../../../lib/web/backend/predict.ts";
-import { NOTHING } from "../../../lib/web/what-if/scenario.ts";
 import { Spelling } from "../../sim/spelling/spelling.ts";
 import { cluster } from "../pacemaker/scheduler/notation.ts";
 

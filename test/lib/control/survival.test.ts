@@ -11,9 +11,9 @@ import { TURN_ATTRIBUTE } from "../../../lib/pacemaker/cib/attributes.ts";
 import { TakeoverNews } from "../../../lib/pacemaker/manager/takeover-news.ts";
 import { RelevantChanges } from "../../../lib/pacemaker/status/relevant-changes.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
+import { votesFor } from "../features/web/votes.ts";
 import { cluster } from "../pacemaker/scheduler/notation.ts";
 import { NOW } from "../pacemaker/scheduler/support.ts";
-import { votesFor } from "../web/votes.ts";
 
 const TIMERS = { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 };
 const DEVICE = { votes: 1, algorithm: "ffsplit", tieBreaker: "lowest" } as const;

@@ -12,7 +12,7 @@ import {
   withFailover,
 } from "../../../lib/corosync/failover.ts";
 import { timersOf } from "../../../lib/corosync/settings.ts";
-import { parseFailover, timersKeeping } from "../../../lib/join/command/failover.ts";
+import { parseFailover, timersKeeping } from "../../../lib/features/join/command/failover.ts";
 
 const DEVICE = "device {\nmodel: net\nvotes: 1\nnet {\nhost: q\n}\n}";
 const read = (text: string) => configOf({ path: "corosync.conf", text });

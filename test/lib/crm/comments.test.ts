@@ -1,7 +1,5 @@
 /** Comments belong to their objects, through every kind of edit. */
 import { expect, test } from "bun:test";
-import { exportedConfiguration } from "../../../lib/apply/exported.ts";
-import { loadAlone, wantedConfiguration } from "../../../lib/apply/wanted.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
 import { withoutChange } from "../../../lib/control/change/revert.ts";
@@ -13,8 +11,10 @@ import {
   maskNames,
   restoreSecrets,
 } from "../../../lib/crm/secrets.ts";
+import { exportedConfiguration } from "../../../lib/features/apply/exported.ts";
+import { loadAlone, wantedConfiguration } from "../../../lib/features/apply/wanted.ts";
+import { configurationText } from "../../../lib/features/web/backend/edited-configuration.ts";
 import { withoutComments } from "../../../lib/pacemaker/cib/comments.ts";
-import { configurationText } from "../../../lib/web/backend/edited-configuration.ts";
 import { EMPTY, MemoryCluster } from "./memory-ports.ts";
 
 const TEXT = `# the address

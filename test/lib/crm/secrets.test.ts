@@ -11,11 +11,11 @@ import { erase } from "../../../lib/crm/edit.ts";
 import { loadEditedText, loadText } from "../../../lib/crm/load.ts";
 import { listObjects } from "../../../lib/crm/objects.ts";
 import { restoreSecrets, unmasked } from "../../../lib/crm/secrets.ts";
+import { reportedHistory } from "../../../lib/features/report/command/history.ts";
+import { masker } from "../../../lib/features/report/command/mask.ts";
+import { presentText } from "../../../lib/features/web/backend/edited-configuration.ts";
 import { type CibDoc, cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { maskedLines } from "../../../lib/pacemaker/history/masking.ts";
-import { reportedHistory } from "../../../lib/report/command/history.ts";
-import { masker } from "../../../lib/report/command/mask.ts";
-import { presentText } from "../../../lib/web/backend/edited-configuration.ts";
 import {
   change,
   entriesFrom,

@@ -1,8 +1,8 @@
 /** Small simulated clusters for tests. */
-import { rehearsedCluster } from "../../../lib/rehearse/cluster.ts";
+import { rehearsedCluster } from "../../../lib/features/rehearse/cluster.ts";
 import type { WorldOptions } from "../../../lib/simulator/configuration.ts";
 import { World } from "../../../lib/simulator/world.ts";
-import { cibOf, THREE_NODES } from "../rehearse/clusters.ts";
+import { cibOf, THREE_NODES } from "../features/rehearse/clusters.ts";
 
 /** Returns three nodes without fencing that have been switched on. @param lines services, as `crm configure` shows them */
 export function worldOf(

@@ -1,8 +1,8 @@
 /** With the timers of `quorate failover`, an address is back in time, and never on two hosts. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { failoverTimers, survivedPauseMs } from "../../../lib/corosync/failover.ts";
+import { serviceStatements } from "../../../lib/features/service/resources.ts";
 import { serviceAddress } from "../../../lib/pacemaker/cib/service-agents.ts";
-import { serviceStatements } from "../../../lib/service/resources.ts";
 import { DEVICE_HOST } from "../../../lib/simulator/quorum-device.ts";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { NO_FENCING, takes } from "./holding.ts";

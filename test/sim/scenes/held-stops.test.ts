@@ -1,6 +1,6 @@
 /** While a copy may run out of reach, the others still stop on a node that leaves or loses quorum, and are replaced within their limits. */
 import { describe, expect, test } from "bun:test";
-import { Hosts } from "../../../lib/rehearse/hosts.ts";
+import { Hosts } from "../../../lib/features/rehearse/hosts.ts";
 import { hang, NO_FENCING } from "./holding.ts";
 import { Stage } from "./stage.ts";
 

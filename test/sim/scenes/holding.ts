@@ -1,5 +1,7 @@
 /** For the scenes in which something holds up the cluster: the faults, and what each tool shows of them. */
 import { writeXml } from "../../../lib/base/xml/write.ts";
+import { metricsText } from "../../../lib/features/web/metrics/exposition.ts";
+import { holdMetrics } from "../../../lib/features/web/metrics/quorate-metrics.ts";
 import { holdFindings } from "../../../lib/findings/holds.ts";
 import { explain } from "../../../lib/pacemaker/explain/explain.ts";
 import { clusterXml } from "../../../lib/pacemaker/render/cluster-xml.ts";
@@ -8,8 +10,6 @@ import { headline } from "../../../lib/pacemaker/render/explanation.ts";
 import { schedule } from "../../../lib/pacemaker/scheduler/schedule.ts";
 import { clusterView } from "../../../lib/pacemaker/view/cluster-builder.ts";
 import { defaultDisplay } from "../../../lib/pacemaker/view/display.ts";
-import { metricsText } from "../../../lib/web/metrics/exposition.ts";
-import { holdMetrics } from "../../../lib/web/metrics/quorate-metrics.ts";
 import type { Stage } from "./stage.ts";
 
 export const NO_FENCING = "property stonith-enabled=false";

@@ -7,8 +7,8 @@ import type {
   MaintainEvent,
   MaintainRequest,
   Sight,
-} from "../../../lib/maintain/events.ts";
-import { Maintainer } from "../../../lib/maintain/maintainer.ts";
+} from "../../../lib/features/maintain/events.ts";
+import { Maintainer } from "../../../lib/features/maintain/maintainer.ts";
 import { raiseVersion, versionText } from "../../../lib/pacemaker/cib/document.ts";
 import type { ClusterStatus } from "../../../lib/pacemaker/status/state.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";

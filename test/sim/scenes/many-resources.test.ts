@@ -1,9 +1,9 @@
 /** Many resources start at once (lib/pacemaker/manager/BEHAVIOUR.md "Probes in advance"). */
 import { expect, test } from "bun:test";
 import { idOf } from "../../../lib/base/xml/node.ts";
+import { serviceStatements } from "../../../lib/features/service/resources.ts";
 import { pendingEntries } from "../../../lib/pacemaker/manager/status-section.ts";
 import { historiesOf } from "../../../lib/pacemaker/status/unreached.ts";
-import { serviceStatements } from "../../../lib/service/resources.ts";
 import { ServiceHosts } from "../service-hosts.ts";
 import { WWW } from "./serving.ts";
 import { Stage, WEB } from "./stage.ts";

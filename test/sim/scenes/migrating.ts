@@ -1,5 +1,5 @@
 /** A live migration that something interrupts. */
-import { Hosts } from "../../../lib/rehearse/hosts.ts";
+import { Hosts } from "../../../lib/features/rehearse/hosts.ts";
 import { NO_FENCING } from "./holding.ts";
 import { Hypervisor } from "./hypervisor.ts";
 import { DEVICE, Stage } from "./stage.ts";

@@ -1,9 +1,9 @@
 /** Monitors with `miss-threshold`, in whole clusters. */
 import { expect, setDefaultTimeout, test } from "bun:test";
+import { HistoryTally } from "../../../lib/features/web/metrics/tally.ts";
 import { parseEntry } from "../../../lib/pacemaker/history/record.ts";
 import { sentenceOf } from "../../../lib/pacemaker/history/sentences.ts";
 import { configurationMessages } from "../../../lib/pacemaker/view/configuration-checks.ts";
-import { HistoryTally } from "../../../lib/web/metrics/tally.ts";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { NO_FENCING } from "./holding.ts";
 import { Stage } from "./stage.ts";

@@ -1,6 +1,6 @@
 /** Nodes that must stop do so, in order and in time, even if the scheduler fails or never ends. */
 import { describe, expect, test } from "bun:test";
-import { serviceStatements } from "../../../lib/service/resources.ts";
+import { serviceStatements } from "../../../lib/features/service/resources.ts";
 import { NO_FENCING, takes } from "./holding.ts";
 import { DEVICE, Stage } from "./stage.ts";
 

@@ -1,8 +1,8 @@
 /** While an operation takes long, the controller starts what is not related to it, and nothing else (lib/SAFETY.md "Safety rules" 28). */
 import { describe, expect, test } from "bun:test";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
+import { Hosts } from "../../../lib/features/rehearse/hosts.ts";
 import { eventsOf, plansIn } from "../../../lib/pacemaker/history/plans.ts";
-import { Hosts } from "../../../lib/rehearse/hosts.ts";
 import { NO_FENCING, shown, takes } from "./holding.ts";
 import { DEVICE, Stage } from "./stage.ts";
 

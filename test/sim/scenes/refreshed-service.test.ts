@@ -1,6 +1,6 @@
 /** A refresh leaves the addresses of a service reloadable. */
 import { expect, test } from "bun:test";
-import { serviceStatements } from "../../../lib/service/resources.ts";
+import { serviceStatements } from "../../../lib/features/service/resources.ts";
 import { SimulatedHost } from "../../lib/support/simulated-host.ts";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { ServiceHosts } from "../service-hosts.ts";

@@ -1,12 +1,13 @@
 /** A stage with the service www, as `quorate service add` configures it, and hosts that run its agents. */
+
+import type { ServiceDescription } from "../../../lib/features/service/parts.ts";
+import { serviceStatements } from "../../../lib/features/service/resources.ts";
 import {
   type ServiceHealth,
   serviceHealth,
   serviceParts,
 } from "../../../lib/pacemaker/status/services.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
-import type { ServiceDescription } from "../../../lib/service/parts.ts";
-import { serviceStatements } from "../../../lib/service/resources.ts";
 import type { WorldOptions } from "../../../lib/simulator/configuration.ts";
 import { ServiceHosts } from "../service-hosts.ts";
 import { Stage } from "./stage.ts";

@@ -1,6 +1,6 @@
 /** The stop of a surplus copy waits for nothing but what uses that very copy. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
-import { serviceStatements } from "../../../lib/service/resources.ts";
+import { serviceStatements } from "../../../lib/features/service/resources.ts";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { NO_FENCING } from "./holding.ts";
 import { Migrating } from "./migrating.ts";

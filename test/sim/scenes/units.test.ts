@@ -1,10 +1,10 @@
 /** Units that stop slowly. `stop-wait` lets their new copy start early; everything else waits for the real end. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { unrest } from "../../../lib/control/rest.ts";
+import { serviceStatements } from "../../../lib/features/service/resources.ts";
 import { serviceAddress } from "../../../lib/pacemaker/cib/service-agents.ts";
 import { serviceHealth, serviceParts } from "../../../lib/pacemaker/status/services.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
-import { serviceStatements } from "../../../lib/service/resources.ts";
 import { LATEST_RELEASE, whyNoRelease } from "../../releases/build.ts";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { installBeside } from "../releases.ts";

@@ -1,7 +1,7 @@
 /** The small clusters. In each, server6 is the controller, and server7 runs the service. */
 import { ADDRESS_START_MS } from "../../../lib/base/address-times.ts";
-import type { ServiceDescription } from "../../../lib/service/parts.ts";
-import { serviceStatements } from "../../../lib/service/resources.ts";
+import type { ServiceDescription } from "../../../lib/features/service/parts.ts";
+import { serviceStatements } from "../../../lib/features/service/resources.ts";
 import type { WorldOptions } from "../../../lib/simulator/configuration.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import { NO_FENCING } from "../scenes/holding.ts";

@@ -4,7 +4,7 @@ import { readConfig } from "../../../../lib/corosync/conf/config.ts";
 import { configKeys } from "../../../../lib/corosync/conf/keys.ts";
 import { printConf } from "../../../../lib/corosync/conf/print.ts";
 import { type ConfNode, parseConf } from "../../../../lib/corosync/conf/tree.ts";
-import { WALKTHROUGH_CONFIGURATION } from "../../../../lib/lab/configuration.ts";
+import { WALKTHROUGH_CONFIGURATION } from "../../../../lib/features/lab/configuration.ts";
 
 const FILE = "corosync.conf";
 

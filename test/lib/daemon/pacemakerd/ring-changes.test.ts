@@ -1,4 +1,4 @@
-/** One node's part in a change of corosync.conf: the table of lib/join/CHANGES.md. */
+/** One node's part in a change of corosync.conf: the table of lib/features/join/CHANGES.md. */
 import { afterAll, expect, test } from "bun:test";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

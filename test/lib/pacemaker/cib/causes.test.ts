@@ -2,11 +2,11 @@
 import { expect, test } from "bun:test";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../../lib/base/xml/write.ts";
+import { LiveState } from "../../../../lib/features/web/backend/live-state.ts";
+import { RingWatcher } from "../../../../lib/features/web/backend/ring-facts.ts";
 import { checkWrite, filterRead, isAdministrator } from "../../../../lib/pacemaker/cib/acl.ts";
 import { withCausesOf } from "../../../../lib/pacemaker/cib/causes.ts";
 import { linesWithoutCauses } from "../../../../lib/pacemaker/history/masking.ts";
-import { LiveState } from "../../../../lib/web/backend/live-state.ts";
-import { RingWatcher } from "../../../../lib/web/backend/ring-facts.ts";
 import { MemoryHost } from "../../support/memory-session.ts";
 
 const KEY = "k7Hq2vXw9mZp";

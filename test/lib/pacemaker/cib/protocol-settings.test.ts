@@ -2,7 +2,7 @@
 import { describe, expect, test } from "bun:test";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { writeXml } from "../../../../lib/base/xml/write.ts";
-import { restoreVersion } from "../../../../lib/history/command/undo.ts";
+import { restoreVersion } from "../../../../lib/features/history/command/undo.ts";
 import { cibDoc, sectionOf } from "../../../../lib/pacemaker/cib/document.ts";
 import {
   LEVEL_LIMIT,

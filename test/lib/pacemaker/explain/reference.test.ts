@@ -7,14 +7,14 @@ import { readFileSync } from "node:fs";
 import { isRejection } from "../../../../lib/base/error.ts";
 import { addScores, type Score } from "../../../../lib/base/score.ts";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
+import { foresee, whyView } from "../../../../lib/features/web/why/why-view.ts";
 import { cibDoc } from "../../../../lib/pacemaker/cib/document.ts";
 import { upgradeRoot } from "../../../../lib/pacemaker/cib/upgrade.ts";
 import { explainResources } from "../../../../lib/pacemaker/explain/explain.ts";
 import type { Explanation, Reason } from "../../../../lib/pacemaker/explain/explanation.ts";
 import { type Schedule, schedule } from "../../../../lib/pacemaker/scheduler/schedule.ts";
-import { foresee, whyView } from "../../../../lib/web/why/why-view.ts";
 import { areCasesMissing, CASES, caseFile } from "../../../reference/data.ts";
-import { gapsInPage } from "../../web/why-gaps.ts";
+import { gapsInPage } from "../../features/web/why-gaps.ts";
 
 /** Returns whether a rule applies after the scheduler has noted the scores of a resource. */
 function isLate({ cause }: Reason): boolean {

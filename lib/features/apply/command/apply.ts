@@ -1,0 +1,172 @@
+/** `quorate apply`: shows what a file changes, stops what leaves, and commits (docs/reference/configuration.md). */
+
+import { CrmError, Interrupted } from "../../../base/error.ts";
+import { Exit } from "../../../base/exit.ts";
+import { inputs } from "../../../base/input-kinds.ts";
+import { decodeText } from "../../../base/text-bytes.ts";
+import { parseIntervalMs } from "../../../base/time/interval.ts";
+import { visibleLines } from "../../../base/visible-text.ts";
+import { element, type XmlElement } from "../../../base/xml/node.ts";
+import { parseXmlBytes } from "../../../base/xml/parse.ts";
+import { writeXml } from "../../../base/xml/write.ts";
+import { type CommandArgs, outputFormat } from "../../../cli/own-commands.ts";
+import type { Session, ToolResult } from "../../../cli/tool.ts";
+import { review } from "../../../control/change/review.ts";
+import { ShownChange } from "../../../control/command/deletion.ts";
+import { providerLookup } from "../../../crm/agent-name.ts";
+import { type EditMessage, hasErrors } from "../../../crm/message.ts";
+import { configurationOf } from "../../../crm/objects.ts";
+import type { PlanReport } from "../../../crm/ports.ts";
+import { maskedDifference } from "../../../crm/secrets.ts";
+import { withObjectComments } from "../../../pacemaker/cib/comments.ts";
+import { cibDoc } from "../../../pacemaker/cib/document.ts";
+import { maskStashed, stashedIn } from "../../../pacemaker/history/masking.ts";
+import { withoutPlanNumber } from "../../../pacemaker/render/edit-plan.ts";
+import { isTerminal } from "../../../runtime/terminal.ts";
+import { scriptText } from "../../../shell/host-port.ts";
+import { openPorts } from "../../../shell/ports.ts";
+import { IpcError } from "../../../wire/ipc/transport.ts";
+import { type FileContent, loadAlone, wantedConfiguration, whySuspect } from "../wanted.ts";
+import { untilServicesRun } from "./wait.ts";
+
+type ApplyArgs = CommandArgs<"outputAs" | "timeout", "yes" | "check" | "force" | "wait">;
+
+/** Collects what the JSON output has, and otherwise prints it at once. */
+class Report {
+  readonly data = {
+    changed: false,
+    diff: [] as readonly string[],
+    plan: {},
+    warnings: [] as string[],
+  };
+  readonly errors: string[] = [];
+
+  constructor(
+    private readonly session: Session,
+    readonly isJson: boolean,
+  ) {}
+
+  print(text: string): void {
+    if (!this.isJson) this.session.print(text);
+  }
+
+  difference(live: XmlElement, wanted: XmlElement): void {
+    const shown = maskStashed(wanted, stashedIn(writeXml(configurationOf(live))));
+    this.data.diff = maskedDifference(live, shown);
+    this.print(this.data.diff.map((line) => `${line}\n`).join(""));
+  }
+
+  plan(plan: PlanReport): void {
+    this.data.plan = JSON.parse(plan.print("json", "")).plan;
+    this.print(withoutPlanNumber(plan.print("text", "")));
+  }
+
+  messages(messages: readonly EditMessage[]): void {
+    for (const { level, text, line } of messages) {
+      const whole = line === undefined ? text : `line ${line}: ${text}`;
+      (level === "error" ? this.errors : this.data.warnings).push(whole);
+      if (!this.isJson) this.session.warn(`${level.toUpperCase()}: ${visibleLines(whole)}\n`);
+    }
+  }
+}
+
+/** The file can be a pipe, so it is read once. */
+async function readContent(session: Session, path: string): Promise<FileContent> {
+  const data = await (path === "-" ? session.readStdin() : session.readFile(path, inputs.text));
+  if (!/^\s*</.test(decodeText(data))) return scriptText(data, path);
+  const xml = withObjectComments(parseXmlBytes(data, path, { comments: true }));
+  return xml.name === "configuration" ? element("cib", {}, [xml]) : xml;
+}
+
+async function isConfirmed({ isJson }: Report): Promise<boolean> {
+  if (isJson || !isTerminal("stdin") || !isTerminal("stdout")) {
+    throw new CrmError("nothing was changed, as nobody can be asked; give --yes", Exit.usage);
+  }
+  const { TypedInput } = await import("../../../runtime/typing/typed-input.ts");
+  return await new TypedInput().confirm("Apply this? ").catch((error: unknown) => {
+    if (error instanceof Interrupted) return false;
+    throw error;
+  });
+}
+
+async function apply(args: ApplyArgs, session: Session, report: Report): Promise<number> {
+  const [path, ...rest] = args._;
+  const limitMs = args.timeout === undefined ? undefined : (parseIntervalMs(args.timeout) ?? 0);
+  if (path === undefined || rest.length > 0) throw new CrmError("give one file", Exit.usage);
+  if (limitMs === 0) throw new CrmError("--timeout needs a time, such as 90s or 30min", Exit.usage);
+  const content = await readContent(session, path);
+  const warn = (line: string): void =>
+    report.messages([{ level: "warning", text: line.replace(/^cibadmin: /, "").trim() }]);
+  const ports = openPorts({ ...session, warn });
+  const live = await ports.cib.query();
+  const file = loadAlone(content, live.root, providerLookup(ports.agents));
+  report.messages(file.messages);
+  if (hasErrors(file)) throw new CrmError(`${path} has errors; nothing was changed`);
+  const wanted = wantedConfiguration(ports.cib.storable?.(file.root) ?? file.root, live.root);
+  const reviewed = await review(
+    ports,
+    "apply",
+    { base: live, root: wanted.root },
+    { isForced: args.force, strictness: "strict" },
+  );
+  const { root, findings, refusedBy } = reviewed;
+  const lacking = findings.find(({ guard }) => guard === "no-quorum");
+  if (refusedBy.includes("no-quorum") && !args.check)
+    throw new CrmError(`${lacking?.text}. --force goes on`, Exit.quorum);
+  const settle = (): Promise<void> | false =>
+    args.wait && !args.check && ports.cib.live && untilServicesRun(session, ports.cib, limitMs);
+  report.difference(live.root, root);
+  report.messages([
+    ...wanted.messages,
+    ...findings.map((one) => (one === lacking ? { ...one, level: "warning" as const } : one)),
+  ]);
+  const suspicion = args.force ? undefined : whySuspect(content, live.root, root);
+  if (suspicion) throw new CrmError(`${suspicion}; if you want that, give --force`, Exit.unsafe);
+  if (root === live.root) {
+    report.print("Nothing differs.\n");
+    await settle();
+    return Exit.ok;
+  }
+  if (refusedBy.some((guard) => guard !== "no-quorum")) {
+    throw new CrmError("nothing was changed because of these errors; --force ignores them");
+  }
+  report.plan(await ports.cluster.plan(live, cibDoc(root)));
+  const change = new ShownChange(
+    session,
+    ports,
+    reviewed,
+    (now) => wantedConfiguration(file.root, now).root,
+  );
+  report.messages(change.warnings());
+  if (args.check) {
+    report.data.changed = true;
+    return Exit.error;
+  }
+  if (!args.yes && !(await isConfirmed(report))) {
+    report.print("Nothing was changed.\n");
+    return Exit.error;
+  }
+  await change.carryOut({ limitMs, failedExit: Exit.timeout }, () =>
+    report.print(
+      `Stopping ${reviewed.leaving.join(" ")}. If this is killed, apply this file or the earlier one again.\n`,
+    ),
+  );
+  report.data.changed = true;
+  report.print(`The configuration is now that of ${path === "-" ? "the input" : path}.\n`);
+  await settle();
+  return Exit.ok;
+}
+
+export async function applyFile(args: ApplyArgs, session: Session): Promise<ToolResult> {
+  const report = new Report(session, outputFormat(args.outputAs, "json") === "json");
+  const exit = await apply(args, session, report).catch((error: unknown) => {
+    if (!(error instanceof CrmError || error instanceof IpcError)) throw error;
+    report.messages([{ level: "error", text: error.message }]);
+    // 1 says that something differs.
+    const own = error instanceof CrmError ? error.exit : Exit.disconnected;
+    return own === Exit.error ? Exit.invalidParameter : own;
+  });
+  if (!report.isJson) return { exit };
+  const status = { code: exit, errors: report.errors };
+  return { exit, out: `${JSON.stringify({ format: 1, ...report.data, status }, undefined, 2)}\n` };
+}

@@ -1,0 +1,34 @@
+/** `quorate export`: prints the configuration for version control. */
+
+import { CrmError } from "../../../base/error.ts";
+import { Exit } from "../../../base/exit.ts";
+import { listText } from "../../../base/list-text.ts";
+import type { CommandArgs } from "../../../cli/own-commands.ts";
+import type { Session, ToolResult } from "../../../cli/tool.ts";
+import { ShellCib } from "../../../control/command/cib-port.ts";
+import { configurationOf, listObjects, nodeElements } from "../../../crm/objects.ts";
+import { showText } from "../../../crm/show-text.ts";
+import { openCopy } from "../../../crm/working-copy.ts";
+import { nvpairValue } from "../../../pacemaker/cib/attributes.ts";
+import { cibDoc } from "../../../pacemaker/cib/document.ts";
+import { testedAttributes } from "../../../pacemaker/rules/tested-attributes.ts";
+import { exportedConfiguration } from "../exported.ts";
+
+export async function exportConfiguration(
+  { _: words }: CommandArgs<never, never>,
+  session: Session,
+): Promise<ToolResult> {
+  if (words.length > 0)
+    throw new CrmError("this takes no argument; write to a file with > FILE", Exit.usage);
+  const live = (await new ShellCib(session).queryConfiguration()).root;
+  const root = exportedConfiguration(live);
+  const isSet = (name: string): boolean =>
+    nodeElements(live).some((node) => nvpairValue(node, "instance_attributes", name) !== undefined);
+  const needed = [...new Set(testedAttributes(configurationOf(root)))].filter(isSet);
+  const note = `note: nodes are left out, so on new hosts, set the attributes that rules test: ${listText(needed)}\n`;
+  return {
+    exit: Exit.ok,
+    out: showText(openCopy(cibDoc(root)), listObjects(root), true),
+    err: needed.length > 0 ? note : "",
+  };
+}

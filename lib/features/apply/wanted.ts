@@ -1,0 +1,116 @@
+/** The configuration that a file stands for in a cluster, and what needs --force. */
+
+import { CrmError } from "../../base/error.ts";
+import { SECRET_PLACEHOLDER } from "../../base/secrets.ts";
+import { element, idOf, withChildren, type XmlElement } from "../../base/xml/node.ts";
+import { leavingServices } from "../../control/change/dropped.ts";
+import { hasOwnStop, withoutOwnStops } from "../../control/change/temporary.ts";
+import { configurationDifference } from "../../crm/difference.ts";
+import { erase } from "../../crm/edit.ts";
+import { commandLines, numberedLines, unfinishedCommand } from "../../crm/language/lexer.ts";
+import { loadText } from "../../crm/load.ts";
+import { loadXml } from "../../crm/merge.ts";
+import type { Edit } from "../../crm/message.ts";
+import {
+  changedObjects,
+  configurationOf,
+  findNode,
+  findObject,
+  listObjects,
+  nameOf,
+  nodeElements,
+  servicesIn,
+} from "../../crm/objects.ts";
+import { withUnchangedParts } from "../../crm/same.ts";
+import { restoreSecrets, withValuesFrom } from "../../crm/secrets.ts";
+import { withCommentsOf, withoutComments } from "../../pacemaker/cib/comments.ts";
+import { sectionOf, withSection } from "../../pacemaker/cib/document.ts";
+import { isDrbdFence } from "../../pacemaker/cib/move-constraints.ts";
+import { withStopMarksOf, withWholeStarts } from "../../pacemaker/cib/service-stops.ts";
+import { spelledFor } from "../../pacemaker/cib/spelling.ts";
+import { exportedConfiguration } from "./exported.ts";
+import { withPresent } from "./present.ts";
+
+/** A text in crm's language, or a CIB. */
+export type FileContent = string | XmlElement;
+
+/** Returns `now` with only what a file has. @throws CrmError */
+export function loadAlone(
+  content: FileContent,
+  now: XmlElement,
+  providersOf: (type: string) => readonly string[],
+): Edit {
+  const names = element(
+    "nodes",
+    {},
+    nodeElements(now).map((node) => withChildren(node, [])),
+  );
+  const start = withSection(erase(now, false), "nodes", () => names);
+  if (typeof content !== "string") {
+    if (sectionOf(content, "configuration"))
+      return { root: loadXml(start, content, true), messages: [] };
+    throw new CrmError(
+      `this is not a whole configuration: <${content.name}> has no <configuration>`,
+    );
+  }
+  // What is ignored would be deleted.
+  const [cut] = unfinishedCommand(content);
+  if (cut) throw new CrmError(`line ${cut.line} ends in a backslash; is the file complete?`);
+  let goesOn = false;
+  for (const [text, line] of numberedLines(content)) {
+    if (goesOn && /^\s*#(\s|(op|params|meta)\s)/.test(text))
+      throw new CrmError(`line ${line}: a comment cannot follow a line that ends in a backslash`);
+    goesOn = /^\s*[^#\s].*\\\s*$/.test(text);
+  }
+  return loadText(start, content, providersOf, true);
+}
+
+/** A text cannot say in which of several sets the temporary state stood. */
+function isExportOf(now: XmlElement, file: XmlElement): boolean {
+  const namesNodes = nodeElements(file).some(
+    (node) =>
+      node.children.length > 0 || node.attrs.has("description") || !findNode(now, nameOf(node)),
+  );
+  if (namesNodes || hasOwnStop(now)) return false;
+  return (
+    configurationDifference(
+      exportedConfiguration(now),
+      withSection(file, "nodes", () => element("nodes")),
+    ).length === 0
+  );
+}
+
+/** Returns what the configuration becomes; `now` itself if nothing differs. @param file from `loadAlone` */
+export function wantedConfiguration(file: XmlElement, now: XmlElement): Edit {
+  const given = withoutOwnStops(configurationOf(spelledFor(file, file)));
+  // A missing section is an empty one.
+  const whole = loadXml(now, element("cib", {}, [given]), true);
+  // A value that is no longer stashed is gone from the nodes' files.
+  const unmasked = withValuesFrom(restoreSecrets(now, whole), now, (_, value, present) =>
+    value === SECRET_PLACEHOLDER ? (present ?? value) : value,
+  );
+  const { root: kept, notes } = withPresent(unmasked, now);
+  const merged = withCommentsOf(kept, withUnchangedParts(withoutComments(kept), now));
+  // Tools leave empty sets behind, which a text cannot have.
+  const isSame =
+    merged === now || configurationDifference(now, merged).length === 0 || isExportOf(now, whole);
+  const root = isSame ? now : withWholeStarts(now, withStopMarksOf(now, merged, whole));
+  const warnings = notes.map((text) => ({ level: "warning", text }) as const);
+  return { root, messages: warnings };
+}
+
+/** Returns why this is more likely a wrong, cut or old file than a wish; undefined if it is not. */
+export function whySuspect(
+  content: FileContent,
+  now: XmlElement,
+  wanted: XmlElement,
+): string | undefined {
+  const parts = typeof content === "string" ? commandLines(content) : listObjects(content);
+  if (parts.length === 0) return "the file is empty";
+  const [leaving, all] = [leavingServices(now, wanted).length, servicesIn(now).length];
+  if (2 * leaving > all) return `this deletes ${leaving} of ${all} resources`;
+  const fence = changedObjects(now, wanted).find(
+    ({ id }) => isDrbdFence(id) && findObject(now, id),
+  );
+  return fence && `this overwrites DRBD's constraint ${idOf(fence.element)}`;
+}

@@ -1,0 +1,218 @@
+/** Collects the facts for `quorate check`: the configuration, agents, this host and, over the ring, the other hosts. */
+
+import { inputs } from "../../../base/input-kinds.ts";
+import { isNodeAddress } from "../../../base/ip-address.ts";
+import { decodeText } from "../../../base/text-bytes.ts";
+import type { Session } from "../../../cli/tool.ts";
+import { cibFileFromEnvironment } from "../../../client/cib-source.ts";
+import { askHostsIfPossible } from "../../../client/host-exchange.ts";
+import { clusterFacts } from "../../../control/command/cluster-facts.ts";
+import {
+  alwaysQuorate,
+  judgedSurvival,
+  liveLossFacts,
+} from "../../../control/command/live-survival.ts";
+import { NO_TAKEOVER, survivalFindings } from "../../../control/command/survival-findings.ts";
+import type { LossFacts } from "../../../control/forecast/node-loss.ts";
+import { readConfig } from "../../../corosync/conf/config.ts";
+import { confPath } from "../../../corosync/conf/path.ts";
+import type { AgentPort } from "../../../crm/ports.ts";
+import { enabledAlerts } from "../../../findings/alerts.ts";
+import { agentName, type Facts, primitivesOf } from "../../../findings/facts.ts";
+import type { CheckFinding } from "../../../findings/finding.ts";
+import { bySeriousness, findings } from "../../../findings/findings.ts";
+import { clusterAddresses } from "../../../findings/networks.ts";
+import type { Unchecked } from "../../../findings/text.ts";
+import { HostAgents } from "../../../host/agents/agent-port.ts";
+import { hostHealth } from "../../../host/host-health.ts";
+import type { CibDoc } from "../../../pacemaker/cib/document.ts";
+import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
+import { askDeviceState } from "../../../tools/corosync/device-state.ts";
+import { fencingLoops, fullDisks } from "../../../tools/history/latest.ts";
+import { localName } from "../../../tools/host/local-name.ts";
+import { type HealthQuestion, type HostHealth, readHealth } from "../../../wire/host-health.ts";
+import { IpcError } from "../../../wire/ipc/transport.ts";
+import { readConfiguration, readText } from "./configuration-file.ts";
+import { askSbd } from "./sbd-health.ts";
+import { changesOf, isForCib, triedFindings } from "./tried.ts";
+
+export interface CollectedFacts {
+  readonly facts: Facts;
+  readonly unchecked: Unchecked | undefined;
+  /** It remembers the meta-data that it has read. */
+  readonly agents: AgentPort;
+  readonly loss: LossFacts | undefined;
+}
+
+/** Returns the CIB; undefined if the cluster does not run on this host. */
+async function readCib(session: Session, file: string | undefined): Promise<CibDoc | undefined> {
+  try {
+    return await readConfiguration(session, file);
+  } catch (error) {
+    if (!(error instanceof IpcError) || error.code === "denied") throw error;
+    return undefined;
+  }
+}
+
+/** Asks the managers on these hosts. */
+async function askManagers(
+  session: Session,
+  names: readonly string[],
+  question: HealthQuestion,
+): Promise<{ hosts: Map<string, HostHealth>; reason: string }> {
+  const asked = { ask: "health", ...question } as const;
+  const { answers, reason } = await askHostsIfPossible(session, asked, names);
+  const hosts = new Map<string, HostHealth>();
+  for (const name of names) {
+    const answer = answers.find(({ node, ok }) => ok && node === name);
+    const health = answer && readHealth(answer.text, question);
+    if (health !== undefined) hosts.set(name, health);
+  }
+  return { hosts, reason: reason ?? "no answer, perhaps because of another version of Quorate" };
+}
+
+/** Returns what the hosts are asked about: names of nodes, names in corosync.conf, and agents of resources. */
+async function questionFor(
+  session: Session,
+  confFile: string,
+  status: ClusterStatus | undefined,
+): Promise<HealthQuestion> {
+  const text = session.exists(confFile)
+    ? decodeText(await session.readFile(confFile, inputs.corosyncConf))
+    : "";
+  const links = readConfig(text, confFile).config?.nodes.flatMap((node) => node.links) ?? [];
+  const named = links.filter((link) => link !== undefined && !isNodeAddress(link));
+  const nodes = status?.nodes.filter(({ kind }) => kind === "member").map(({ name }) => name);
+  const primitives = status?.cib.resources.flatMap(primitivesOf) ?? [];
+  return {
+    at: session.now(),
+    names: [...new Set([...(nodes ?? []), ...named])].filter((name) => name !== undefined),
+    agents: [...new Set(primitives.map(agentName))],
+    addresses: status ? clusterAddresses(status) : [],
+    alerts: status ? enabledAlerts(status.cib.doc.root) : [],
+  };
+}
+
+/** Returns the name of this node; undefined if CIB_file is used where no cluster runs. */
+async function ownNode(session: Session, isSaved: boolean): Promise<string | undefined> {
+  try {
+    return await localName(session);
+  } catch (error) {
+    if (isSaved && error instanceof IpcError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Collects the facts about the running cluster, or about the configuration in a file.
+ * @param conf the corosync.conf that belongs to the file
+ * @param version of this program
+ */
+export async function collectFacts(
+  session: Session,
+  {
+    file,
+    conf,
+    version,
+    reader = session,
+  }: {
+    readonly file: string | undefined;
+    readonly conf?: string | undefined;
+    readonly version: string;
+    /** The CIB is read with the rights of this session. */
+    readonly reader?: Session;
+  },
+): Promise<CollectedFacts> {
+  const doc = await readCib(reader, file);
+  const agents = new HostAgents(session);
+  const cluster = doc === undefined ? undefined : await clusterFacts(session, doc, agents);
+  const isSaved = (file ?? cibFileFromEnvironment(session)) !== undefined;
+  const loss =
+    cluster &&
+    (isSaved ? alwaysQuorate(cluster.status) : await liveLossFacts(session, cluster.status));
+  const here =
+    cluster === undefined || file !== undefined
+      ? session.hostName
+      : await ownNode(session, isSaved);
+  if (file !== undefined || here === undefined) {
+    const savedRing =
+      conf === undefined
+        ? undefined
+        : { file: conf, text: await readText(session, conf, inputs.corosyncConf) };
+    return {
+      facts: { cluster, isSaved, savedRing, hosts: new Map() },
+      unchecked: undefined,
+      agents,
+      loss,
+    };
+  }
+  const confFile = confPath(session.env);
+  const question = await questionFor(session, confFile, cluster?.status);
+  const online = cluster?.status.nodes.filter(({ kind, online }) => kind === "member" && online);
+  const others = (online ?? []).map(({ name }) => name).filter((name) => name !== here);
+  // This host's manager is asked too, because it may still run an older version than this program.
+  const { hosts, reason } =
+    others.length === 0
+      ? { hosts: new Map<string, HostHealth>(), reason: "" }
+      : await askManagers(session, [here, ...others], question);
+  const own = hosts.get(here) ?? (await hostHealth(session.ipc, question, { version, confFile }));
+  const missing = others.filter((name) => !hosts.has(name));
+  const quorumDevice = isSaved ? undefined : await askDeviceState(session.ipc);
+  const [disks, loops] = await Promise.all([
+    fullDisks(session),
+    isSaved ? undefined : fencingLoops(session),
+  ]);
+  return {
+    agents,
+    loss,
+    facts: {
+      cluster: cluster && { ...cluster, quorumDevice },
+      isSaved,
+      hosts: new Map([[here, own], ...hosts]),
+      sbd: isSaved ? undefined : cluster && (await askSbd(session, cluster)),
+      fullDisks: disks,
+      fencingLoops: loops,
+    },
+    unchecked: missing.length === 0 ? undefined : { hosts: missing, reason },
+  };
+}
+
+/** Returns everything that needs attention, with what the loss of each node would do. */
+export function allFindings({
+  facts,
+  loss,
+}: Pick<CollectedFacts, "facts" | "loss">): readonly CheckFinding[] {
+  const answers = facts.cluster ? judgedSurvival(facts.cluster.status, loss) : [];
+  return bySeriousness([...findings(facts), ...survivalFindings(answers)]);
+}
+
+/** A saved status says nothing about the cluster as it is now, so it is no reason to fence a node or to clear a failure. */
+function withoutLiveCommands(finding: CheckFinding): CheckFinding {
+  const isLive = changesOf(finding.remedies).some(
+    (one) => one.on === undefined && one.isTemplate !== true && !isForCib(one),
+  );
+  return isLive ? { ...finding, remedies: [] } : finding;
+}
+
+/** Returns some of the findings about these facts as they are shown: with advice that was tried on a copy. */
+export async function withTriedAdvice(
+  session: Session,
+  { facts, agents, loss }: CollectedFacts,
+  found: readonly CheckFinding[],
+  isThorough = true,
+): Promise<readonly CheckFinding[]> {
+  if (facts.cluster === undefined) return found;
+  return await triedFindings(
+    {
+      session,
+      agents,
+      isThorough,
+      facts: facts.cluster,
+      factsOf: (doc) => clusterFacts(session, doc, agents),
+      findingsOf: (cluster) => findings(cluster === facts.cluster ? facts : { ...facts, cluster }),
+      costlyFindingsOf: (id, { status }) =>
+        id === NO_TAKEOVER ? survivalFindings(judgedSurvival(status, loss)) : [],
+    },
+    facts.isSaved === true ? found.map(withoutLiveCommands) : found,
+  );
+}

@@ -1,0 +1,83 @@
+/** `quorate explain`: plans for the running cluster or a CIB file, and prints the reasons for one resource. */
+
+import { CrmError, isRejection } from "../../../base/error.ts";
+import { Exit } from "../../../base/exit.ts";
+import { didYouMean } from "../../../base/nearest.ts";
+import { type CommandArgs, outputFormat } from "../../../cli/own-commands.ts";
+import type { Session, ToolResult } from "../../../cli/tool.ts";
+import { openCib } from "../../../client/cib-source.ts";
+import { loopFindings } from "../../../findings/fencing-loops.ts";
+import { remedyLines } from "../../../findings/text.ts";
+import { clusterInstant, localTime } from "../../../host/local-time.ts";
+import { cibDoc } from "../../../pacemaker/cib/document.ts";
+import { upgradeRoot } from "../../../pacemaker/cib/upgrade.ts";
+import { constraintScore, explain } from "../../../pacemaker/explain/explain.ts";
+import { explanationsJson } from "../../../pacemaker/explain/json.ts";
+import { Takeovers } from "../../../pacemaker/explain/takeovers.ts";
+import { paragraphsOf } from "../../../pacemaker/render/whole.ts";
+import { schedule } from "../../../pacemaker/scheduler/schedule.ts";
+import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
+import { leavesOf } from "../../../pacemaker/status/tree.ts";
+import { agentMessages } from "./agent-messages.ts";
+import { liveFacts } from "./live-facts.ts";
+import { triedExplanations } from "./tried-explanations.ts";
+
+type ExplainArgs = CommandArgs<"xmlFile" | "outputAs", "scores">;
+
+/** A loop of fencings interrupts every resource, so each explanation begins with it. */
+async function loopParagraphs(session: Session, status: ClusterStatus): Promise<readonly string[]> {
+  const { fencingLoops } = await import("../../../tools/history/latest.ts");
+  return loopFindings(status, await fencingLoops(session)).map(
+    (one) => `${[`${one.what}.`, one.why, ...remedyLines(one)].join("\n  ")}\n`,
+  );
+}
+
+export async function explainResource(args: ExplainArgs, session: Session): Promise<ToolResult> {
+  const [name, node, ...rest] = args._;
+  if (name === undefined || rest.length > 0) {
+    throw new CrmError("usage: quorate explain RESOURCE [NODE]", Exit.usage);
+  }
+  const format = outputFormat(args.outputAs, "json");
+  const source = await openCib(session, { file: args.xmlFile, readOnly: true });
+  try {
+    const doc = await source.document();
+    const upgraded = upgradeRoot(doc.root);
+    if (isRejection(upgraded)) throw new CrmError(upgraded.text, Exit.configError);
+    const now = clusterInstant(session);
+    const plan = schedule(cibDoc(upgraded.root), now, { traceCauses: true });
+    const isLive = args.xmlFile === undefined && session.env["CIB_file"] === undefined;
+    const live = isLive ? await liveFacts(session, plan.status) : {};
+    const takeovers = new Takeovers(plan.status, now);
+    const explained = explain(plan, name, live).map((e) => takeovers.withProspects(e));
+    const found = await triedExplanations(session, doc, plan, explained);
+    if (found.length === 0) {
+      const names = plan.status.resources
+        .flatMap((one) => [one, ...leavesOf(one)])
+        .map((one) => one.name);
+      throw new CrmError(`Resource '${name}' not found${didYouMean(name, names)}`, Exit.noSuch);
+    }
+    if (node !== undefined && !plan.status.nodes.some((n) => n.name === node)) {
+      throw new CrmError(`Node '${node}' not found`, Exit.noSuch);
+    }
+    if (format === "json") return { exit: Exit.ok, out: explanationsJson(plan, found) };
+    const display = {
+      scoreOf: (id: string) => constraintScore(plan.status, id),
+      formatTime: localTime,
+      node,
+      scores: args.scores,
+    };
+    const texts = await Promise.all(
+      paragraphsOf(plan.status, name, found, display).map(async ({ text, resource }) => {
+        if (!isLive || resource === undefined) return text;
+        const { lastPlan } = await import("../../../tools/history/latest.ts");
+        const last = await lastPlan(session, resource);
+        return last === undefined ? text : `${text}  last change: ${last}\n`;
+      }),
+    );
+    const messages = isLive ? await agentMessages(session, plan.status, found) : [];
+    const loops = isLive ? await loopParagraphs(session, plan.status) : [];
+    return { exit: Exit.ok, out: [...loops, ...texts, ...messages].join("\n") };
+  } finally {
+    source.close();
+  }
+}

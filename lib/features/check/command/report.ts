@@ -1,0 +1,117 @@
+/** `quorate check`: reports the findings as text or JSON, and keeps the acknowledgements. */
+import { CrmError } from "../../../base/error.ts";
+import { Exit, type ExitCode } from "../../../base/exit.ts";
+import { VERSION } from "../../../base/version.ts";
+import { type CommandArgs, outputFormat } from "../../../cli/own-commands.ts";
+import type { Session, ToolResult } from "../../../cli/tool.ts";
+import { acknowledgements, byAcknowledgement } from "../../../findings/acknowledged.ts";
+import { versionsOf } from "../../../findings/facts.ts";
+import { type CheckFinding, findingJson, LEVELS, TOPICS } from "../../../findings/finding.ts";
+import { versionsSentence } from "../../../findings/protocol.ts";
+import { acknowledgedText, reportText } from "../../../findings/text.ts";
+import { protocolState } from "../../../pacemaker/status/programs.ts";
+import { allFindings, collectFacts, withTriedAdvice } from "./check.ts";
+
+type CheckArgs = CommandArgs<
+  "xmlFile" | "corosyncConf" | "outputAs",
+  "quiet" | "force" | "acknowledged" | "thisHost" | "takeovers",
+  "acknowledge" | "withdraw"
+>;
+
+/** Returns 0, 1 or 2, like monitoring plug-ins: nothing above a notice, warnings, errors. */
+function exitOf(found: readonly CheckFinding[]): ExitCode {
+  if (found.some(({ level }) => level === "error")) return 2;
+  return found.some(({ level }) => level === "warning") ? 1 : 0;
+}
+
+const standbyCheck = () => import("./standby.ts");
+const STANDBY_ID = /^(standby-|fence-device-unreachable)/;
+/** Findings of other topics that also keep a standby from taking over. */
+const AGAINST_TAKEOVER =
+  /^(cluster-not-running|no-takeover|quorum-device-not-voting|sbd-disk-unreadable|service-starts-at-boot|leftover-ban|resource-failed|(no|node-without)-fence-device|fence-(device-(stopped|only-on-target)|host-map-unclear))$/;
+
+/** Carries out --acknowledge and --withdraw. */
+async function changeAcknowledgements(args: CheckArgs, session: Session): Promise<ToolResult> {
+  if (args.xmlFile !== undefined || args._.length > 0) {
+    const text =
+      "--acknowledge and --withdraw take no topic and no --xml-file; to change a file, set CIB_file";
+    throw new CrmError(text, Exit.usage);
+  }
+  const { acknowledge, withdraw } = await import("./acknowledge.ts");
+  const [added, removed] = [args.acknowledge, args.withdraw];
+  if (added.length > 0) {
+    const { facts, loss } = await collectFacts(session, { file: undefined, version: VERSION });
+    const isChecked = !args.force && facts.cluster !== undefined;
+    const isOfStandby = isChecked && added.some((name) => STANDBY_ID.test(name));
+    const more = isOfStandby ? await (await standbyCheck()).checkStandbys(session, facts) : [];
+    await acknowledge(
+      session,
+      added,
+      isChecked ? [...allFindings({ facts, loss }), ...more] : undefined,
+    );
+  }
+  if (removed.length > 0) await withdraw(session, removed);
+  return { exit: Exit.ok };
+}
+
+export async function check(args: CheckArgs, session: Session): Promise<ToolResult> {
+  if (args.thisHost) return await (await import("./standby-host.ts")).answerStandby(session);
+  if (args.takeovers) return await (await import("./takeover-report.ts")).reportTakeovers(session);
+  const format = outputFormat(args.outputAs, "json");
+  const topics = args._;
+  const unknown = topics.find((word) => !TOPICS.some((topic) => topic === word));
+  if (unknown !== undefined) {
+    throw new CrmError(`unknown topic '${unknown}'; use ${TOPICS.join(", ")}`, Exit.usage);
+  }
+  const [file, conf] = [args.xmlFile, args.corosyncConf];
+  if (conf !== undefined && file === undefined) {
+    const text =
+      "--corosync-conf needs --xml-file; without both, the files of the hosts are checked";
+    throw new CrmError(text, Exit.usage);
+  }
+  if (args.acknowledge.length + args.withdraw.length > 0) {
+    return await changeAcknowledgements(args, session);
+  }
+  const collected = await collectFacts(session, { file, conf, version: VERSION });
+  const { facts, unchecked } = collected;
+  const standby = topics.includes("standby") ? await standbyCheck() : undefined;
+  const isWanted = ({ id, topic }: CheckFinding): boolean =>
+    topics.length === 0 || topics.includes(topic) || (!!standby && AGAINST_TAKEOVER.test(id));
+  const all = [
+    ...allFindings(collected).filter(isWanted),
+    ...((await standby?.checkStandbys(session, facts)) ?? []),
+  ].toSorted((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
+  const { open, acknowledged } = byAcknowledgement(facts.cluster?.root, all);
+  if (facts.cluster !== undefined) await standby?.keepResult(session, facts.cluster, open);
+  const names = facts.cluster === undefined ? [] : acknowledgements(facts.cluster.root);
+  if (args.acknowledged && format === "text") {
+    if (facts.cluster !== undefined)
+      return { exit: Exit.ok, out: acknowledgedText(names, acknowledged) };
+    throw new CrmError(
+      "the cluster does not run on this host; ask another node",
+      Exit.disconnected,
+    );
+  }
+  const exit = exitOf(open);
+  if (args.quiet && exit === Exit.ok && format === "text") return { exit, out: "" };
+  // A script may run the commands in the JSON without reading their warnings.
+  const isThorough = topics.length > 0 || format === "json";
+  const found = await withTriedAdvice(session, collected, open, isThorough);
+  const needsHosts = topics.length === 0 || topics.includes("ring") || topics.includes("hosts");
+  const report = { findings: found, acknowledged, ...(needsHosts && { unchecked }) };
+  if (format === "json") {
+    const shown = {
+      format: 1,
+      ...report,
+      findings: found.map(findingJson),
+      acknowledged: acknowledged.map((one) => findingJson({ ...one, remedies: [] })),
+      acknowledgements: names,
+      versions: Object.fromEntries(versionsOf(facts)),
+    };
+    return { exit, out: `${JSON.stringify(shown, undefined, 2)}\n` };
+  }
+  const protocol =
+    needsHosts && file === undefined && facts.cluster && protocolState(facts.cluster.status);
+  const versions = protocol && { versions: versionsSentence(protocol) };
+  return { exit, out: reportText({ ...report, ...versions }) };
+}

@@ -1,0 +1,82 @@
+/** Tries what explain suggests against an obstacle. A command that fails on a copy, or leaves the obstacle there, gives way to a note. */
+
+import type { Session } from "../../../cli/tool.ts";
+import type { RemedyCommand } from "../../../findings/finding.ts";
+import { harmToServices } from "../../../findings/mended.ts";
+import { servicePlan } from "../../../findings/services.ts";
+import { HostAgents } from "../../../host/agents/agent-port.ts";
+import { clusterInstant } from "../../../host/local-time.ts";
+import type { CibDoc } from "../../../pacemaker/cib/document.ts";
+import { upgradedIfPossible } from "../../../pacemaker/cib/upgrade.ts";
+import { explain } from "../../../pacemaker/explain/explain.ts";
+import type { Explanation, Obstacle, Remedy } from "../../../pacemaker/explain/explanation.ts";
+import { type Schedule, schedule } from "../../../pacemaker/scheduler/schedule.ts";
+import { withoutInstance } from "../../../pacemaker/status/tree.ts";
+import { changedCopy, isForCib } from "./tried.ts";
+
+const keyOf = (remedies: readonly Remedy[]): string =>
+  remedies.map(({ command }) => command).join("\n");
+
+function instancesPlaced({ placements }: Schedule, resource: string): number {
+  const name = withoutInstance(resource);
+  return [...placements.keys()].filter((id) => withoutInstance(id) === name).length;
+}
+
+/** Instances of a clone can swap their numbers, so one more with a node counts as well. */
+function isLifted(
+  resource: string,
+  obstacle: Obstacle,
+  before: Schedule,
+  after: Schedule,
+): boolean {
+  if (instancesPlaced(after, resource) > instancesPlaced(before, resource)) return true;
+  const isSame = ({ kind, remedies }: Obstacle): boolean =>
+    kind === obstacle.kind && (kind === "no-node" || keyOf(remedies) === keyOf(obstacle.remedies));
+  return !explain(after, resource).some(({ obstacles }) => obstacles.some(isSame));
+}
+
+/** Returns the commands of remedies, if all of them change only the CIB. */
+function changesIn(remedies: readonly Remedy[]): readonly RemedyCommand[] | undefined {
+  const changes = remedies.map(({ words = [] }) => ({ words }));
+  return changes.length > 0 && changes.every(isForCib) ? changes : undefined;
+}
+
+/** @param doc the CIB as it is stored, of which `plan` is the schedule */
+export async function triedExplanations(
+  session: Session,
+  doc: CibDoc,
+  plan: Schedule,
+  explanations: readonly Explanation[],
+): Promise<readonly Explanation[]> {
+  const bench = { session, agents: new HostAgents(session) };
+  /** By the commands. Instances and members of a group often have the same. */
+  const objections = new Map<string, string | undefined>();
+  for (const { resource, obstacles } of explanations) {
+    for (const obstacle of obstacles) {
+      const [key, changes] = [keyOf(obstacle.remedies), changesIn(obstacle.remedies)];
+      if (changes === undefined || objections.has(key)) continue;
+      const copy = await changedCopy(bench, doc, changes);
+      if (typeof copy === "string") {
+        objections.set(key, copy);
+        continue;
+      }
+      const after = schedule(upgradedIfPossible(copy), clusterInstant(session), {
+        traceCauses: true,
+      });
+      const isGone = isLifted(resource, obstacle, plan, after);
+      const harm = harmToServices(servicePlan(plan), servicePlan(after));
+      objections.set(key, isGone ? harm : "it does not help");
+    }
+  }
+  const tried = <Part extends { readonly remedies: readonly Remedy[] }>(part: Part): Part => {
+    const objection = objections.get(keyOf(part.remedies));
+    if (objection === undefined) return part;
+    const note = `no command is known; the usual one was tried on a copy, and ${objection}`;
+    return { ...part, remedies: [{ command: undefined, note }] };
+  };
+  return explanations.map((one) => ({
+    ...one,
+    obstacles: one.obstacles.map(tried),
+    nodes: one.nodes.map(tried),
+  }));
+}

@@ -1,0 +1,134 @@
+/** Collects what the core of `quorate maintain` sees. */
+
+import { Exit } from "../../../base/exit.ts";
+import type { Session } from "../../../cli/tool.ts";
+import { connectAttributes } from "../../../client/attributes.ts";
+import { ManagerError } from "../../../client/pacemaker.ts";
+import type { ControlPorts } from "../../../control/change/ports.ts";
+import { ringKnowledge } from "../../../control/command/ring-knowledge.ts";
+import { withControllerState } from "../../../control/command/settling.ts";
+import { statusIn } from "../../../control/command/status-in.ts";
+import type { VoteFacts } from "../../../control/forecast/votes.ts";
+import { votesOf } from "../../../control/forecast/votes.ts";
+import { unrest } from "../../../control/rest.ts";
+import type { AgentPort } from "../../../crm/ports.ts";
+import { testedAttributes } from "../../../pacemaker/rules/tested-attributes.ts";
+import { contextOf } from "../../../pacemaker/status/nvsets.ts";
+import { parametersOf } from "../../../pacemaker/status/parameters.ts";
+import { missingVote } from "../../../pacemaker/status/quorum-device.ts";
+import type { ClusterStatus, NodeState } from "../../../pacemaker/status/state.ts";
+import { leavesOf } from "../../../pacemaker/status/tree.ts";
+import { turnOf } from "../../../pacemaker/status/turns.ts";
+import { askDeviceState } from "../../../tools/corosync/device-state.ts";
+import { localName } from "../../../tools/host/local-name.ts";
+import type { Sight } from "../events.ts";
+import type { QuorumOutlook } from "../obstacles.ts";
+
+export function quorumOutlook(
+  votes: VoteFacts,
+  members: readonly string[],
+  name: string,
+): QuorumOutlook {
+  const others = members.filter((member) => member !== name);
+  if (votesOf(votes, members, others).isQuorate) return "kept";
+  const isShort = votesOf(votes, members, members).votes < votes.expected;
+  return isShort && others.length > 0 ? "lost-for-now" : "lost";
+}
+
+/** A rule takes a value that is not written yet for one that is not set. */
+async function unwrittenAttributes(
+  session: Session,
+  status: ClusterStatus,
+): Promise<readonly string[]> {
+  const isEmpty = (value = ""): boolean => value === "" || value === "0";
+  const lacking = (name: string): readonly string[] =>
+    status.nodes.flatMap((node) =>
+      node.online && isEmpty(node.attributes.get(name)) ? node.name : [],
+    );
+  const tested = new Set(status.cib.constraints.flatMap(({ xml }) => testedAttributes(xml)));
+  const names = [...tested].filter((name) => lacking(name).length > 0);
+  if (names.length === 0) return [];
+  const client = await connectAttributes(session);
+  const found: string[] = [];
+  try {
+    for (const name of names) {
+      const values = await client.query(name).catch((error: unknown) => {
+        if (error instanceof ManagerError) return [];
+        throw error;
+      });
+      const waiting = values.filter(
+        ({ host, value }) => !isEmpty(value) && lacking(name).includes(host),
+      );
+      found.push(...waiting.map(({ host }) => `${name} of ${host}`));
+    }
+  } finally {
+    client.close();
+  }
+  return found;
+}
+
+/** Asks the agents of the services that run elsewhere whether they could run on this host. */
+async function complaintsOn(
+  agents: AgentPort,
+  status: ClusterStatus,
+  node: NodeState,
+): Promise<ReadonlyMap<string, string>> {
+  const found = new Map<string, string>();
+  const own = new Set(node.running.map(({ name }) => name));
+  for (const leaf of status.resources.flatMap(leavesOf)) {
+    const { name, config, active } = leaf;
+    if (config.kind !== "primitive" || config.standard !== "ocf" || leaf.remoteConnection) continue;
+    if (found.has(name) || own.has(name) || active.every(({ isRemote }) => isRemote)) continue;
+    const agent = { standard: config.standard, provider: config.provider, type: config.agent };
+    const { exit } = agents.exists(agent)
+      ? await agents.validate(agent, parametersOf(contextOf(status), leaf, node))
+      : { exit: Exit.notInstalled };
+    // Its output can have secrets, and the turn is stored in the configuration.
+    if (exit <= Exit.notConfigured) found.set(name, exit === 0 ? "" : `exit code ${exit}`);
+  }
+  return found;
+}
+
+export class HostObserver {
+  /** By the step of the turn: agents are asked once before the work, and once after it. */
+  private readonly complaints = new Map<string, ReadonlyMap<string, string>>();
+
+  /** @param node undefined until the manager on this host has told its name */
+  constructor(
+    private readonly session: Session,
+    private readonly ports: ControlPorts,
+    private node: string | undefined,
+    private readonly isElsewhere: boolean,
+  ) {}
+
+  async look(): Promise<Sight> {
+    const { session, ports } = this;
+    const node = this.node ?? (await localName(session));
+    const [controller, read] = await withControllerState(session, () => ports.cib.query());
+    const [doc, status] = [read!, statusIn(session, read!)];
+    const own = status.nodes.find(({ name }) => name === node);
+    if (own !== undefined) this.node = node;
+    const step = (own?.online && !this.isElsewhere && turnOf(own, status.now)?.step) || "";
+    const isDue = /^(draining|returning)$/.test(step) && !this.complaints.has(step);
+    if (isDue && unrest(controller, status) === undefined) {
+      this.complaints.set(step, await complaintsOn(ports.agents, status, own!));
+      return await this.look();
+    }
+    const voters = status.nodes.filter(({ isRemote }) => !isRemote);
+    const ring = await ringKnowledge(session, voters);
+    const quorum = quorumOutlook(ring.votes, ring.members, node);
+    const unwritten = await unwrittenAttributes(session, status);
+    const device = quorum === "kept" ? undefined : await askDeviceState(session.ipc);
+    return {
+      doc,
+      status,
+      node,
+      controller,
+      quorum,
+      ring,
+      deviceTrouble: missingVote(status, device)?.what,
+      unwritten,
+      complaints: this.complaints.get(step),
+    };
+  }
+}

@@ -1,0 +1,118 @@
+/**
+ * The part of `quorate web` that talks to the cluster. It answers the API's requests on behalf of the user who makes them, and tells
+ * open pages what changes.
+ */
+import { CrmError } from "../../../base/error.ts";
+import { Exit } from "../../../base/exit.ts";
+import type { Session } from "../../../cli/tool.ts";
+import { IpcError } from "../../../wire/ipc/transport.ts";
+import type { FromBackend, WebRequest, WebResult } from "../messages.ts";
+import { capitalised } from "../now/words.ts";
+import type { BackendRouteName } from "../routes.ts";
+import { answerAgent, answerAgents, answerConfiguration } from "./configuration.ts";
+import { answerCluster, answerGraph, answerNodeDetails, answerResourceDetails } from "./details.ts";
+import { answerHistory, answerHistoryEvent } from "./history.ts";
+import { LiveState } from "./live-state.ts";
+import { answerLog } from "./log.ts";
+import { answerMetrics } from "./metrics.ts";
+import { Monitor } from "./monitor.ts";
+import { answerCheck, answerNodes } from "./nodes.ts";
+import { answerCommit, answerPlan } from "./plan.ts";
+import { answerReport } from "./report.ts";
+import { withConnections } from "./request-connections.ts";
+import { answerSession } from "./rights.ts";
+import type { RouteHandler } from "./route-handler.ts";
+import { answerPreview, answerRun } from "./run.ts";
+import { answerEvents, answerState } from "./state.ts";
+import { UserSessions } from "./user-session.ts";
+import { answerDifference, answerVersion, answerVersions } from "./versions.ts";
+import { answerWhatIf } from "./what-if.ts";
+import { answerWhy } from "./why.ts";
+
+/** Loaded together: on demand, they would split the program into dozens of small parts more, which also other tools would have to load. */
+const handlers: Readonly<Record<BackendRouteName, RouteHandler>> = {
+  session: answerSession,
+  state: answerState,
+  events: answerEvents,
+  configuration: answerConfiguration,
+  plan: answerPlan,
+  commit: answerCommit,
+  agents: answerAgents,
+  agent: answerAgent,
+  preview: answerPreview,
+  run: answerRun,
+  history: answerHistory,
+  historyEvent: answerHistoryEvent,
+  historyVersions: answerVersions,
+  historyVersion: answerVersion,
+  historyDifference: answerDifference,
+  log: answerLog,
+  whatIf: answerWhatIf,
+  why: answerWhy,
+  nodes: answerNodes,
+  nodeDetails: answerNodeDetails,
+  resourceDetails: answerResourceDetails,
+  cluster: answerCluster,
+  graph: answerGraph,
+  report: answerReport,
+  check: answerCheck,
+  metrics: answerMetrics,
+};
+
+export class WebBackend {
+  private readonly session: Session;
+  private readonly sessions: UserSessions;
+  private readonly send: (message: FromBackend) => void;
+  private readonly live: LiveState;
+  private readonly monitor: Monitor;
+
+  /** @param session of a user who can act for others: root or hacluster */
+  constructor(session: Session, send: (message: FromBackend) => void) {
+    this.session = session;
+    this.sessions = new UserSessions(session);
+    this.send = send;
+    this.monitor = new Monitor(session);
+    this.live = new LiveState(
+      session,
+      (user) => this.sessions.of({ ...user, canChange: false }),
+      send,
+      this.monitor.ring,
+    );
+  }
+
+  /** Answers a request. Expected errors are answers too. */
+  async receive(request: WebRequest): Promise<void> {
+    this.send({ id: request.id, ...(await this.resultOf(request)) });
+  }
+
+  private async resultOf(request: WebRequest): Promise<WebResult> {
+    try {
+      const handler = handlers[request.route];
+      const common = { request, own: this.session, live: this.live, monitor: this.monitor };
+      const answer = (session: Session) => handler({ ...common, session });
+      return await withConnections(this.sessions.of(request.user), answer);
+    } catch (error) {
+      return this.failureOf(request, error);
+    }
+  }
+
+  /** Errors that nobody expected are logged, and do not end what other people do. */
+  private failureOf({ route, user }: WebRequest, error: unknown): WebResult {
+    if (error instanceof CrmError || error instanceof IpcError) {
+      const isDenied =
+        error instanceof IpcError
+          ? error.code === "denied"
+          : error.exit === Exit.insufficientPrivileges;
+      const isMissing = !(error instanceof IpcError) && error.exit === Exit.noSuch;
+      const status = isDenied ? 403 : isMissing ? 404 : error instanceof IpcError ? 503 : 422;
+      const why = isDenied
+        ? `. The cluster's access rules decide what ${user?.name} can see and do`
+        : "";
+      return { status, body: JSON.stringify({ error: `${capitalised(error.message)}${why}` }) };
+    }
+    const details = error instanceof Error ? error.stack : String(error);
+    this.session.warn(`web: unexpected error in ${route}: ${details}\n`);
+    const text = "Internal error. The log of quorate web has the details";
+    return { status: 500, body: JSON.stringify({ error: text }) };
+  }
+}

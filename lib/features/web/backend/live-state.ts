@@ -1,0 +1,328 @@
+/**
+ * Follows the cluster while pages are open, and tells them what changes. The state is computed once for everybody who can see the same:
+ * an *audience*.
+ */
+
+import type { Instant } from "../../../base/time/instant.ts";
+import { sameXml } from "../../../base/xml/diff.ts";
+import type { XmlElement } from "../../../base/xml/node.ts";
+import type { Session } from "../../../cli/tool.ts";
+import { ManagerError } from "../../../client/pacemaker.ts";
+import { survivalJson } from "../../../control/command/live-survival.ts";
+import { isAlarming, survivalFindings } from "../../../control/command/survival-findings.ts";
+import { clusterInstant } from "../../../host/local-time.ts";
+import {
+  aclsEnabled,
+  isAdministrator,
+  readsEverything,
+  type User,
+  userKey,
+} from "../../../pacemaker/cib/acl.ts";
+import { withoutCauses } from "../../../pacemaker/cib/causes.ts";
+import { type CibDoc, sectionOf } from "../../../pacemaker/cib/document.ts";
+import { upgradedIfPossible } from "../../../pacemaker/cib/upgrade.ts";
+import { withoutCause } from "../../../pacemaker/history/masking.ts";
+import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
+import { readStatus } from "../../../pacemaker/status/status.ts";
+import { type MonitoredCib, openMonitoredCib } from "../../../tools/monitor/monitored-cib.ts";
+import type { WebNews } from "../messages.ts";
+import { clusterSnapshot, silentSnapshot } from "../now/cluster-snapshot.ts";
+import { outlooksOf } from "../now/outlooks.ts";
+import type { Outlook, Snapshot } from "../now/snapshot-schema.ts";
+import { linkSummary } from "../ring.ts";
+import { snapshotChange } from "../snapshot.ts";
+import { Glance } from "./glance.ts";
+import { RecentHistory } from "./recent-history.ts";
+import type { RingWatcher } from "./ring-facts.ts";
+import { SurvivalWatcher } from "./survival-watcher.ts";
+
+/** Each page gets the time in this interval, as a sign of life. It takes the cluster for lost after two missing ones. */
+const HEARTBEAT_MS = 2000;
+/** How often the state is computed without a change: time alone changes it too, such as when a failure expires. */
+const REFRESH_MS = 10_000;
+/** From time to time, pages are asked to connect again. If none does, nobody looks any more. */
+const RENEW_MS = 600_000;
+const GRACE_MS = 30_000;
+
+/** A state, and who gets its changes. */
+export interface LiveSnapshot {
+  readonly audience: string;
+  readonly snapshot: Snapshot;
+}
+
+/** Returns the status of a CIB of any schema. */
+function statusOf(doc: CibDoc, now: Instant): ClusterStatus {
+  return readStatus(upgradedIfPossible(doc), now);
+}
+
+/** Returns whether the same access rules apply in two CIBs. None apply as long as a CIB is not known. */
+function haveSameRules(before: XmlElement | undefined, after: XmlElement | undefined): boolean {
+  if (before === after) return true;
+  const [old, now] = [before, after].map(
+    (root) => root !== undefined && aclsEnabled(root) && sectionOf(root, "acls"),
+  );
+  return old && now ? sameXml(old, now) : old === now;
+}
+
+/**
+ * Only those who can read everything get the history, because configurations can contain passwords, and what corosync tells, which does not
+ * know users. Only administrators get the causes of failures.
+ */
+type Sight = "administrator" | "reader" | "limited";
+
+/** Follows the cluster for one audience. */
+class Follower {
+  private readonly session: Session;
+  private readonly name: string;
+  private readonly sight: Sight;
+  private readonly send: (news: WebNews) => void;
+  private readonly history: RecentHistory | undefined;
+  private readonly ring: RingWatcher | undefined;
+  private readonly glance: Glance;
+  private readonly survival: SurvivalWatcher | undefined;
+  private first: Promise<Snapshot> | undefined;
+  /** What the pages show. */
+  private shown: Snapshot | undefined;
+  /** The last state that the manager told, and when. */
+  private known: { readonly snapshot: Snapshot; readonly at: number } | undefined;
+  /** What could happen next, and in which state that was predicted. */
+  private foreseen: { readonly state: string; readonly outlooks: readonly Outlook[] } = {
+    state: "",
+    outlooks: [],
+  };
+  private readAt = 0;
+  private visitedAt = 0;
+  private isRenewing = false;
+  private epoch = 0;
+  /** The last known CIB, whose access rules decide who can see this. */
+  private root: XmlElement | undefined;
+
+  constructor(
+    session: Session,
+    name: string,
+    send: (news: WebNews) => void,
+    sight: Sight,
+    ring: RingWatcher,
+  ) {
+    this.session = session;
+    this.sight = sight;
+    const seesAll = sight !== "limited";
+    this.ring = seesAll ? ring : undefined;
+    this.name = name;
+    this.send = send;
+    this.survival = seesAll ? new SurvivalWatcher(session) : undefined;
+    this.glance = new Glance(session);
+    this.history = seesAll ? new RecentHistory(session) : undefined;
+  }
+
+  /** Returns how much a user can see of this state. */
+  sightOf(user: User): Sight {
+    if (this.root === undefined || isAdministrator(this.root, user)) return "administrator";
+    return readsEverything(this.root, user) ? "reader" : "limited";
+  }
+
+  get audience(): string {
+    return `${this.name} ${this.epoch}`;
+  }
+
+  async current(): Promise<Snapshot> {
+    this.visitedAt = this.session.now();
+    this.isRenewing = false;
+    this.first ??= this.begin();
+    try {
+      const first = await this.first;
+      return this.shown ?? first;
+    } catch (error) {
+      this.first = undefined;
+      throw error;
+    }
+  }
+
+  private async begin(): Promise<Snapshot> {
+    // Other access rules can apply since somebody looked last, so streams that are still open get nothing more.
+    this.epoch += 1;
+    const cib = await openMonitoredCib(this.session, undefined, true);
+    const first = await this.read(cib, false).catch((error: unknown) => {
+      cib.close();
+      throw error;
+    });
+    this.shown = first;
+    void this.follow(cib)
+      .catch((error: unknown) => {
+        // The user can no longer see anything. Pages connect again, and are told why that fails.
+        if (!(error instanceof ManagerError)) throw error;
+        this.tell("renew", {});
+      })
+      .finally(() => {
+        cib.close();
+        this.first = undefined;
+        this.shown = undefined;
+      });
+    return first;
+  }
+
+  private tell(event: string, data: unknown): void {
+    this.send({ audience: this.audience, event, data: JSON.stringify(data) });
+  }
+
+  private async follow(cib: MonitoredCib): Promise<void> {
+    let isSettled = false;
+    while (this.isWatched()) {
+      const isChanged = await cib.changed(HEARTBEAT_MS);
+      const isDue = this.session.now() - this.readAt >= REFRESH_MS;
+      // Entries of the history can be a little later than the change that they are about.
+      if (isChanged || isDue || !isSettled)
+        isSettled = !(await this.update(cib, !isChanged)) && !isChanged;
+      this.tell("time", { at: this.session.clusterTime() * 1000 });
+    }
+  }
+
+  /** Returns whether anybody looks. */
+  private isWatched(): boolean {
+    const age = this.session.now() - this.visitedAt;
+    if (age > RENEW_MS && !this.isRenewing) {
+      this.isRenewing = true;
+      this.tell("renew", {});
+    }
+    return age <= RENEW_MS + GRACE_MS;
+  }
+
+  /**
+   * Tells the pages what is new. Returns whether something can be new again in a moment.
+   * @param hasTime whether nothing has just changed, so that there is time for predictions
+   */
+  private async update(cib: MonitoredCib, hasTime: boolean): Promise<boolean> {
+    const before = this.shown;
+    const rules = this.root;
+    const after = await this.read(cib, hasTime);
+    this.shown = after;
+    if (!haveSameRules(rules, this.root)) {
+      // Some may no longer see this. All pages connect again, and whoever does not gets nothing more.
+      this.tell("renew", {});
+      this.epoch += 1;
+      return true;
+    }
+    const change = before && snapshotChange(before, after);
+    if (change !== undefined) this.tell("change", change);
+    return change !== undefined || after.cluster.trouble !== undefined;
+  }
+
+  private async read(cib: MonitoredCib, hasTime: boolean): Promise<Snapshot> {
+    const { session } = this;
+    const doc = await cib.read();
+    this.readAt = session.now();
+    const source = session.hostName;
+    if (doc === undefined) {
+      return silentSnapshot(this.known?.snapshot, source, cib.reason, this.known?.at);
+    }
+    this.root = doc.root;
+    const isReader = this.sight === "reader";
+    const status = statusOf(
+      isReader ? { ...doc, root: withoutCauses(doc.root) } : doc,
+      clusterInstant(session),
+    );
+    const recorded = (await this.history?.read()) ?? [];
+    const entries = isReader ? recorded.map(withoutCause) : recorded;
+    const at = session.clusterTime() * 1000;
+    const ring = await this.ring?.facts();
+    const answers = (await this.survival?.current(status, hasTime)) ?? [];
+    const survivals = answers.map((one) => ({ id: one.service, ...survivalJson(one) }));
+    const risks = survivalFindings(answers.filter((one) => isAlarming(status, one)));
+    const findings = [...(await this.glance.findings(status, ring?.device)), ...risks];
+    const present = clusterSnapshot({
+      status,
+      entries,
+      findings,
+      source,
+      at,
+      ...(ring === undefined ? {} : { links: linkSummary(ring.nodes) }),
+      ...(ring?.quorum === undefined
+        ? {}
+        : {
+            votesNeeded: ring.quorum.needed,
+            votesPresent: ring.quorum.votes,
+            votesExpected: ring.quorum.expected,
+            hasQuorumDevice: ring.device !== undefined,
+          }),
+    });
+    const isQuiet = ring !== undefined && present.concerns.length <= risks.length;
+    const outlooks = isQuiet ? await this.outlooks({ ...present, survivals }, status, hasTime) : [];
+    const snapshot = { ...present, outlooks, survivals };
+    this.known = { snapshot, at };
+    return snapshot;
+  }
+
+  /** Returns what could happen next. This is only worth its time if all is well, and only once for each state. */
+  private async outlooks(
+    { cluster, resources, survivals }: Snapshot,
+    status: ClusterStatus,
+    hasTime: boolean,
+  ): Promise<readonly Outlook[]> {
+    const state = JSON.stringify([
+      cluster.version,
+      cluster.votesPresent,
+      cluster.votesNeeded,
+      survivals,
+      resources.map(({ cells }) => cells),
+    ]);
+    if (hasTime && this.foreseen.state !== state) {
+      const known = await this.ring?.knowledge(
+        status.nodes.filter(({ kind }) => kind === "member"),
+      );
+      if (known !== undefined) this.foreseen = { state, outlooks: outlooksOf(status, known) };
+    }
+    return this.foreseen.state === state ? this.foreseen.outlooks : [];
+  }
+}
+
+export class LiveState {
+  private readonly sessionOf: (user: User) => Session;
+  private readonly ring: RingWatcher;
+  private readonly send: (news: WebNews) => void;
+  private readonly everything: Follower;
+  private readonly readers: Follower;
+  /** For users whose access is limited, by name and groups, as roles can be given to both. */
+  private readonly limited = new Map<string, Follower>();
+
+  /**
+   * @param session of a user who can read everything
+   * @param sessionOf returns the session of a user
+   */
+  constructor(
+    session: Session,
+    sessionOf: (user: User) => Session,
+    send: (news: WebNews) => void,
+    ring: RingWatcher,
+  ) {
+    this.sessionOf = sessionOf;
+    this.send = send;
+    this.ring = ring;
+    this.everything = new Follower(session, "everything", send, "administrator", ring);
+    this.readers = new Follower(session, "readers", send, "reader", ring);
+  }
+
+  /** Returns the present state as a user can see it. From now on, changes are told to the audience. */
+  async current(user: User | undefined): Promise<LiveSnapshot> {
+    const snapshot = await this.everything.current();
+    const sight = user && this.everything.sightOf(user);
+    if (user === undefined || sight === "administrator") {
+      return { audience: this.everything.audience, snapshot };
+    }
+    const name = userKey(user);
+    const own =
+      sight === "reader" ? this.readers : (this.limited.get(name) ?? this.followFor(name, user));
+    return { snapshot: await own.current(), audience: own.audience };
+  }
+
+  private followFor(name: string, user: User): Follower {
+    const follower = new Follower(
+      this.sessionOf(user),
+      `user ${name}`,
+      this.send,
+      "limited",
+      this.ring,
+    );
+    this.limited.set(name, follower);
+    return follower;
+  }
+}

@@ -1,0 +1,84 @@
+/** Answers the screen Nodes: links and votes at once, and the checks of the whole cluster, which take longer. */
+
+import { listText } from "../../../base/list-text.ts";
+import { table } from "../../../base/table.ts";
+import { VERSION } from "../../../base/version.ts";
+import { byAcknowledgement } from "../../../findings/acknowledged.ts";
+import { versionsOf } from "../../../findings/facts.ts";
+import type { StandbyResult } from "../../../wire/standby-facts.ts";
+import { allFindings, collectFacts, withTriedAdvice } from "../../check/command/check.ts";
+import { ago } from "../ages.ts";
+import { nodesReport } from "../nodes/report.ts";
+import type { CheckAnswer } from "../nodes/schemas.ts";
+import { findingConcern } from "../now/finding-concerns.ts";
+import type { Concern, Snapshot } from "../now/snapshot-schema.ts";
+import { awayText, capital, numberWord } from "../now/words.ts";
+import { readingSession, seesOnlyPart } from "./rights.ts";
+import type { RouteHandler } from "./route-handler.ts";
+import { lastStandbyResult } from "./standby-result.ts";
+
+export const answerNodes: RouteHandler = async (context) => {
+  const { live, monitor, request } = context;
+  const { snapshot } = await live.current(request.user);
+  const isClosed = await seesOnlyPart(context);
+  const ring = isClosed ? undefined : await monitor.ring.facts();
+  const report = nodesReport(snapshot.nodes, ring, isClosed);
+  return { status: 200, body: JSON.stringify(report) };
+};
+
+function checkHeadline(count: number): string {
+  if (count === 0) return "The checks found nothing";
+  return `${capital(numberWord(count))} ${count === 1 ? "thing" : "things"} to improve`;
+}
+
+const STANDBY_VERDICTS = table<string>({
+  "standby-cannot-start": "cannot start on",
+  "standby-differs": "differs on",
+  "standby-unknown": "is unknown on",
+  "replica-not-ready": "is behind on",
+  "no-replica-ready": "cannot be promoted on",
+});
+
+function standbyText(result: StandbyResult | string | undefined): string {
+  if (typeof result === "string") return `The state of the standbys is unknown: ${result}.`;
+  if (result === undefined) return "The standbys have not been checked: run quorate check standby.";
+  const parts = result.findings.map(({ id, resource, node }) => {
+    if (resource !== "") return `${resource} ${STANDBY_VERDICTS[id] ?? id} ${node}`;
+    return id === "standby-unknown" ? `fencing of ${node} is unknown` : `${node} cannot be fenced`;
+  });
+  const verdict = parts.length === 0 ? "all were ready" : listText(parts, 12);
+  return `The standbys, by quorate check standby ${ago(result.at)} ago: ${verdict}.`;
+}
+
+/** The check has no history, and so calls a fenced node offline. All screens must use one word. */
+function withNodeTitle(concern: Concern, { nodes }: Snapshot): Concern {
+  const { finding, subjects = [] } = concern;
+  if (finding !== "node-offline" && finding !== "node-unclean") return concern;
+  const title = awayText(nodes.filter(({ id }) => subjects.includes(id)));
+  return { ...concern, title: title || concern.title };
+}
+
+export const answerCheck: RouteHandler = async (context) => {
+  const session = await readingSession(context);
+  const collected = await collectFacts(session, {
+    file: undefined,
+    version: VERSION,
+    reader: context.session,
+  });
+  const { facts, unchecked } = collected;
+  const { open } = byAcknowledgement(facts.cluster?.root, allFindings(collected));
+  const { snapshot } = await context.live.current(context.request.user);
+  const concerns = (await withTriedAdvice(session, collected, open)).map((finding) =>
+    withNodeTitle(findingConcern(finding), snapshot),
+  );
+  const answer: CheckAnswer = {
+    headline: checkHeadline(concerns.length),
+    concerns,
+    ...(session === context.own && { standby: standbyText(await lastStandbyResult(session)) }),
+    versions: Object.fromEntries(versionsOf(facts)),
+    ...(unchecked === undefined
+      ? {}
+      : { unchecked: `${listText(unchecked.hosts)} could not be asked: ${unchecked.reason}.` }),
+  };
+  return { status: 200, body: JSON.stringify(answer) };
+};

@@ -1,0 +1,44 @@
+/** Keeps the answers on the loss of a node, and computes them again when an input has changed. */
+
+import type { Session } from "../../../cli/tool.ts";
+import {
+  type JudgedSurvival,
+  judgedSurvival,
+  liveLossFacts,
+} from "../../../control/command/live-survival.ts";
+import { forecastExpiry } from "../../../control/forecast/survival.ts";
+import { RelevantChanges } from "../../../pacemaker/status/relevant-changes.ts";
+import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
+
+/** How old an answer can be, however often the CIB changes and however many people ask. */
+const MAX_AGE_MS = 5000;
+
+export class SurvivalWatcher {
+  private answers: readonly JudgedSurvival[] = [];
+  private readonly changes = new RelevantChanges();
+  private nodes = "";
+  private inputs = "";
+  private askedAt = Number.NEGATIVE_INFINITY;
+  private expiry: number | undefined;
+
+  constructor(private readonly session: Session) {}
+
+  /** @param isUrgent the last answers are not good enough, even if they are recent */
+  async current(status: ClusterStatus, isUrgent = false): Promise<readonly JudgedSurvival[]> {
+    const { session } = this;
+    const nodes = status.nodes.map(({ online, standby }) => online && !standby).join();
+    const isRecent = nodes === this.nodes && Math.abs(session.now() - this.askedAt) < MAX_AGE_MS;
+    if (isRecent && !isUrgent) return this.answers;
+    const facts = await liveLossFacts(session, status);
+    const votes = [...(facts?.votes.nodes ?? [])];
+    const inputs = JSON.stringify([this.changes.see(status.cib.doc.root), facts, votes]);
+    if (inputs !== this.inputs || status.now >= (this.expiry ?? Number.POSITIVE_INFINITY)) {
+      this.answers = judgedSurvival(status, facts);
+      this.expiry = forecastExpiry(status);
+      this.inputs = inputs;
+    }
+    this.nodes = nodes;
+    this.askedAt = session.now();
+    return this.answers;
+  }
+}

@@ -1,0 +1,81 @@
+/** Why a resource runs where it does: everything that the screen "Why" shows, for one resource. */
+
+import { CrmError, isRejection } from "../../../base/error.ts";
+import type { Session } from "../../../cli/tool.ts";
+import { currentCib } from "../../../client/cib-source.ts";
+import { splitWords } from "../../../crm/language/lexer.ts";
+import type { Ports } from "../../../crm/ports.ts";
+import { clusterInstant, localTime } from "../../../host/local-time.ts";
+import { type CibDoc, cibDoc } from "../../../pacemaker/cib/document.ts";
+import { upgradeRoot } from "../../../pacemaker/cib/upgrade.ts";
+import { explain } from "../../../pacemaker/explain/explain.ts";
+import { withoutCause } from "../../../pacemaker/history/masking.ts";
+import { schedule } from "../../../pacemaker/scheduler/schedule.ts";
+import type { DurationOf } from "../../../pacemaker/simulate/timetable.ts";
+import { withoutInstance } from "../../../pacemaker/status/tree.ts";
+import { planChange } from "../../../pacemaker/view/edit-plan.ts";
+import { tryCommands } from "../../../shell/draft.ts";
+import { openPorts } from "../../../shell/ports.ts";
+import { recordedDurations, resourceHistory } from "../../../tools/history/latest.ts";
+import { liveFacts } from "../../check/command/live-facts.ts";
+import { triedExplanations } from "../../check/command/tried-explanations.ts";
+import { priceOf } from "../change/price.ts";
+import type { WhyOption } from "../why/schema.ts";
+import { foresee, mainExplanation, whyView } from "../why/why-view.ts";
+import { readingSession, writeAccess } from "./rights.ts";
+import type { RouteHandler } from "./route-handler.ts";
+
+/** Commands whose effect can be planned, because they only change the configuration. */
+const PLANNED = /^crm (configure|node (online|ready)|resource (move|meta|manage|start)) /;
+
+/** Finds out what commands cost, on copies of the configuration. */
+interface Pricing {
+  readonly session: Session;
+  readonly ports: Ports;
+  readonly doc: CibDoc;
+  readonly durations: DurationOf;
+}
+
+/** Returns an option with what it costs. If that cannot be planned, it says only what it said before. */
+async function priced(option: WhyOption, pricing: Pricing): Promise<WhyOption> {
+  const { session, ports, doc, durations } = pricing;
+  const commands = option.advice.map(({ command = "" }) => command);
+  if (!commands.every((command) => PLANNED.test(command))) return option;
+  const words = commands.map((command) => splitWords(command).slice(1));
+  try {
+    const tried = await tryCommands(session, ports, doc, words);
+    const plan = planChange(doc, tried.doc.root, clusterInstant(session), durations);
+    if (isRejection(plan)) return option;
+    const { headline, detail } = priceOf(plan.changes);
+    return { ...option, text: [headline, detail, option.text].filter((part) => part).join(" ") };
+  } catch (error) {
+    if (error instanceof CrmError) return option;
+    throw error;
+  }
+}
+
+export const answerWhy: RouteHandler = async (context) => {
+  const { request, session } = context;
+  const name = request.names["resource"] ?? "";
+  const doc = await currentCib(session);
+  const upgraded = upgradeRoot(doc.root);
+  if (isRejection(upgraded)) throw new CrmError(upgraded.text);
+  const now = clusterInstant(session);
+  const plan = schedule(cibDoc(upgraded.root), now, { traceCauses: true });
+  const reading = await readingSession(context);
+  const found = explain(plan, name, await liveFacts(reading, plan.status));
+  const explanations = await triedExplanations(session, doc, plan, found);
+  const main = mainExplanation(explanations);
+  if (main === undefined) {
+    return { status: 404, body: JSON.stringify({ error: `there is no resource ${name}` }) };
+  }
+  const recorded = await resourceHistory(reading, withoutInstance(main.resource));
+  const history = (await writeAccess(context)) === "all" ? recorded : recorded.map(withoutCause);
+  const facts = { status: plan.status, explanations, history, formatTime: localTime };
+  const view = whyView(foresee(main, plan.status, now), facts);
+  const ports = openPorts(session);
+  const pricing = { session, ports, doc, durations: await recordedDurations(reading) };
+  const options: WhyOption[] = [];
+  for (const option of view.options) options.push(await priced(option, pricing));
+  return { status: 200, body: JSON.stringify({ ...view, options }) };
+};

@@ -1,0 +1,92 @@
+/** Counts what the history of the cluster says: transitions, operations, misses, failovers, and disks that refuse to be written. */
+import type { HistoryEntry, OperationEntry, PlanEntry } from "../../../pacemaker/history/record.ts";
+import { isExpected } from "../../../pacemaker/history/sentences.ts";
+import { OpStatus } from "../../../pacemaker/status/history.ts";
+import { withoutInstance } from "../../../pacemaker/status/tree.ts";
+
+/** Upper limits of the histogram, in seconds: from one quick start to a long shutdown of a database. */
+export const DURATION_LIMITS = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1200] as const;
+
+/** "complete": every step was carried out. "replaced": something happened meanwhile, so another transition went on. */
+const TRANSITION_RESULTS = ["complete", "replaced"] as const;
+const OPERATIONS = ["start", "stop", "monitor", "promote", "demote"] as const;
+const OPERATION_RESULTS = ["ok", "failed", "timeout"] as const;
+
+interface Durations {
+  /** How many were not longer than each limit. */
+  readonly counts: number[];
+  count: number;
+  sum: number;
+}
+
+const noDurations = (): Durations => ({ counts: DURATION_LIMITS.map(() => 0), count: 0, sum: 0 });
+const noResults = () => new Map<string, number>(OPERATION_RESULTS.map((result) => [result, 0]));
+
+/** Steps that bring work back after a fault. */
+const RECOVERY = /^\s*(Fence|Move|Recover)\b/;
+/** Steps that do so if a node was lost before. Its resources are not running anywhere, so they only start. */
+const TAKEOVER = /^\s*(Start|Promote)\b/;
+const BY_CONFIGURATION = /^configuration /;
+
+export class HistoryTally {
+  /** Epoch milliseconds. */
+  lastFailoverAt: number | undefined;
+  lastTransitionMs: number | undefined;
+  /** Counters begin at 0, because Prometheus does not see the first increase of one that appears with 1. */
+  readonly transitions = new Map(TRANSITION_RESULTS.map((result) => [result, noDurations()]));
+  /** By operation and result. */
+  readonly operations = new Map<string, Map<string, number>>(
+    OPERATIONS.map((operation) => [operation, noResults()]),
+  );
+  /** Forgiven misses of monitors, by resource without the number of an instance. */
+  readonly misses = new Map<string, number>();
+  /** The nodes whose last attempt to write the configuration has failed. */
+  readonly fullDisks = new Set<string>();
+  private isAfterLoss = false;
+
+  /**
+   * Takes the next entries of the history.
+   * @param isNew false for what happened before the counters began. It only tells what was last
+   */
+  add(entries: readonly HistoryEntry[], isNew: boolean): void {
+    for (const entry of entries) {
+      if (entry.kind === "plan") this.addPlan(entry);
+      else if (entry.kind === "members") this.isAfterLoss = entry.lost.length > 0;
+      else if (entry.kind === "node") {
+        if (entry.event === "disk-trouble") this.fullDisks.add(entry.node);
+        else this.fullDisks.delete(entry.node);
+      } else if (entry.kind === "plan-end") {
+        this.lastTransitionMs = entry.durationMs;
+        if (isNew) this.addDuration(entry.isComplete ? "complete" : "replaced", entry.durationMs);
+      } else if (entry.kind === "operation" && isNew) this.addOperation(entry);
+      else if (entry.kind === "miss" && isNew) {
+        const resource = withoutInstance(entry.resource);
+        this.misses.set(resource, (this.misses.get(resource) ?? 0) + 1);
+      }
+    }
+  }
+
+  private addPlan({ at, cause, steps }: PlanEntry): void {
+    const isTakeover = this.isAfterLoss && steps.some((step) => TAKEOVER.test(step));
+    this.isAfterLoss = false;
+    // What a person has changed is not a fault.
+    if (BY_CONFIGURATION.test(cause)) return;
+    if (isTakeover || steps.some((step) => RECOVERY.test(step))) this.lastFailoverAt = at;
+  }
+
+  private addDuration(result: (typeof TRANSITION_RESULTS)[number], ms: number): void {
+    const durations = this.transitions.get(result) ?? noDurations();
+    for (const [i, limit] of DURATION_LIMITS.entries()) {
+      if (ms <= limit * 1000) durations.counts[i] = (durations.counts[i] ?? 0) + 1;
+    }
+    durations.count++;
+    durations.sum += ms / 1000;
+  }
+
+  private addOperation(entry: OperationEntry): void {
+    const isLate = entry.status === OpStatus.timeout;
+    const result = isExpected(entry) ? "ok" : isLate ? "timeout" : "failed";
+    const results = this.operations.get(entry.operation) ?? noResults();
+    this.operations.set(entry.operation, results.set(result, (results.get(result) ?? 0) + 1));
+  }
+}

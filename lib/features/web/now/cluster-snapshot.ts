@@ -1,0 +1,203 @@
+/** Makes the state that the page shows at a glance from what is known of the cluster. */
+
+import type { CheckFinding } from "../../../findings/finding.ts";
+import { ticketWait } from "../../../findings/services.ts";
+import { possibleNodes } from "../../../pacemaker/explain/possible-nodes.ts";
+import type { HistoryEntry } from "../../../pacemaker/history/record.ts";
+import { protocolState } from "../../../pacemaker/status/programs.ts";
+import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
+import { isAway } from "../node-text.ts";
+import { findingConcern } from "./finding-concerns.ts";
+import { headlineOf, silentHeadline } from "./headline.ts";
+import { momentsOf } from "./moments.ts";
+import { recentMoves } from "./moves.ts";
+import { type NodeFacts, nodeConcern } from "./node-concerns.ts";
+import { nodeRow, pastOf, shownNodes } from "./node-rows.ts";
+import { failureConcerns, resourceConcerns } from "./resource-concerns.ts";
+import { resourceRows } from "./resource-rows.ts";
+import { type Situation, serviceStates } from "./situation.ts";
+import type { ClusterRow, Concern, NodeRow, ResourceRow, Snapshot } from "./snapshot-schema.ts";
+
+const MINUTE_MS = 60_000;
+/** How long the page shows where a resource came from. */
+const MOVED_MS = 10 * MINUTE_MS;
+const HOUR_MS = 60 * MINUTE_MS;
+
+/** What is known while the manager answers. */
+export interface SnapshotFacts {
+  readonly status: ClusterStatus;
+  /** From the history, the newest last: everything of the last hour, and earlier events about nodes. */
+  readonly entries: readonly HistoryEntry[];
+  /** What `quorate check` finds that matters now. */
+  readonly findings: readonly CheckFinding[];
+  /** What is known of the ring's links. */
+  readonly links?: ClusterRow["links"];
+  /** How many votes the quorum needs, if corosync has told it. */
+  readonly votesNeeded?: number;
+  readonly votesPresent?: number;
+  readonly votesExpected?: number;
+  readonly hasQuorumDevice?: boolean;
+  /** The node that tells this. */
+  readonly source: string;
+  /** When, in epoch milliseconds. */
+  readonly at: number;
+}
+
+const SEVERITY = ["failed", "blocked", "silent", "off", "attention", "by-hand"] as const;
+/** That a service cannot fail over follows from another concern, and so comes after it. */
+const rankOf = ({ mark, finding }: Concern): number =>
+  finding === "no-takeover" ? SEVERITY.length : SEVERITY.indexOf(mark);
+
+/** Returns how many votes the quorum needs. Of two nodes, one can be enough (two_node in corosync.conf). */
+function usualQuorum(voters: number): number | undefined {
+  return voters === 2 ? undefined : Math.floor(voters / 2) + 1;
+}
+
+function situationOf(
+  { status, votesNeeded, votesPresent, votesExpected }: SnapshotFacts,
+  nodes: readonly NodeFacts[],
+  resources: readonly ResourceRow[],
+): Situation {
+  const voters = nodes.filter(({ row }) => row.isVoter);
+  return {
+    nodes: nodes.map(({ row }) => row),
+    resources,
+    pasts: new Map(nodes.map(({ row, past }) => [row.id, past])),
+    isQuorate: status.quorate,
+    votesNeeded: votesNeeded ?? usualQuorum(voters.length),
+    votes: {
+      present: votesPresent ?? voters.filter(({ row }) => isPresent(row)).length,
+      expected: votesExpected ?? voters.length,
+    },
+    noQuorumPolicy: status.noQuorumPolicy,
+    isMaintenance: status.options.maintenanceMode,
+    waiting: ticketWait(status),
+    isStopAll: status.options.stopAllResources,
+  };
+}
+
+const isPresent = ({ condition }: NodeRow) => !isAway(condition);
+
+/** Returns how many fence devices work. */
+function fencingOf({ options }: ClusterStatus, resources: readonly ResourceRow[]) {
+  const devices = resources.filter(({ section }) => section === "fencing");
+  const good = devices.filter(({ cells }) => cells.includes("started"));
+  const { fencingEnabled, isFencingIdle: isIdle = false } = options;
+  return { isEnabled: fencingEnabled || isIdle, isIdle, good: good.length, total: devices.length };
+}
+
+/** Returns who changed the configuration last, and when. The CIB has this time only as a text without a time zone. */
+function lastChange(
+  { cib }: ClusterStatus,
+  entries: readonly HistoryEntry[],
+): Pick<ClusterRow, "version" | "changedBy" | "changedAt"> {
+  const { root, version } = cib.doc;
+  const name = `${version.adminEpoch}.${version.epoch}`;
+  const isLast = (entry: HistoryEntry) => entry.kind === "configuration" && entry.version === name;
+  const at = entries.find(isLast)?.at;
+  return {
+    version: name,
+    changedBy: root.attrs.get("update-user") ?? "",
+    ...(at === undefined ? {} : { changedAt: at }),
+  };
+}
+
+/** Returns the state. It has the sequence of the configuration, so that lines never jump. */
+export function clusterSnapshot(facts: SnapshotFacts): Snapshot {
+  const { status, entries, findings, links, source, at } = facts;
+  const states = shownNodes(status);
+  const nodes = states.map((node): NodeFacts => {
+    const past = pastOf(node, entries);
+    return { node, past, row: nodeRow(node, past) };
+  });
+  const moves = recentMoves(entries, at - MOVED_MS);
+  const resources = resourceRows({ status, nodes: states, possible: possibleNodes(status), moves });
+  const situation = situationOf(facts, nodes, resources);
+  const failures = failureConcerns(status, states, situation);
+  // A finding says what a node needs that stays out.
+  const isTakingPart = ({ node }: NodeFacts): boolean =>
+    protocolState(status)?.outsiders.has(node.name) !== true;
+  const down = new Set(serviceStates(situation).down.map(({ id }) => `resource ${id}`));
+  const byNeed = (a: Concern, b: Concern): number =>
+    Number(down.has(b.id)) - Number(down.has(a.id)) || rankOf(a) - rankOf(b);
+  const concerns = [
+    ...failures,
+    ...resourceConcerns(status, situation, failures),
+    ...nodes.filter(isTakingPart).flatMap((node) => nodeConcern(status, node) ?? []),
+    ...findings.map(findingConcern),
+  ].toSorted(byNeed);
+  const controller = nodes.find(({ row }) => row.isController);
+  const voters = situation.nodes.filter(({ isVoter }) => isVoter);
+  const names = new Map(status.nodes.map(({ id, name }) => [id, name]));
+  return {
+    cluster: {
+      name: status.options.clusterName ?? source,
+      ...headlineOf(situation, concerns, failures),
+      source,
+      ...lastChange(status, entries),
+      isQuorate: status.quorate,
+      votes: voters.map(isPresent),
+      ...(facts.votesPresent === undefined ? {} : { votesPresent: facts.votesPresent }),
+      ...(facts.votesExpected === undefined ? {} : { votesExpected: facts.votesExpected }),
+      ...(facts.hasQuorumDevice && { hasQuorumDevice: true }),
+      ...(situation.votesNeeded === undefined ? {} : { votesNeeded: situation.votesNeeded }),
+      ...(controller === undefined ? {} : { controller: controller.row.id }),
+      ...(links === undefined ? {} : { links }),
+      fencing: fencingOf(status, resources),
+    },
+    nodes: situation.nodes,
+    resources,
+    concerns,
+    moments: momentsOf(
+      entries.filter((entry) => entry.at >= at - HOUR_MS),
+      (id) => names.get(id) ?? id,
+      new Map(resources.map(({ id, service = id }) => [id, service])),
+    ),
+    outlooks: [],
+    survivals: [],
+  };
+}
+
+const NOTHING: Omit<Snapshot, "cluster"> = {
+  nodes: [],
+  resources: [],
+  concerns: [],
+  moments: [],
+  outlooks: [],
+  survivals: [],
+};
+
+/**
+ * Returns the state while the manager does not answer: what was known last, and why there is nothing new.
+ * @param knownAt when the last state was known; undefined if there is none
+ */
+export function silentSnapshot(
+  last: Snapshot | undefined,
+  source: string,
+  reason: string,
+  knownAt: number | undefined,
+): Snapshot {
+  const unknown = {
+    name: source,
+    version: "",
+    changedBy: "",
+    isQuorate: false,
+    votes: [],
+  };
+  const fencing = { isEnabled: false, isIdle: false, good: 0, total: 0 };
+  const cluster: ClusterRow = {
+    ...(last?.cluster ?? { ...unknown, fencing }),
+    ...silentHeadline(source, reason, knownAt),
+    source,
+    trouble: reason,
+  };
+  const start = { command: "crm cluster start", note: `On ${source}:` };
+  const concern: Concern = {
+    id: "manager",
+    mark: "silent",
+    title: `No status from ${source}`,
+    text: "The cluster manager is stopped, or has crashed. Services may still be running.",
+    advice: [start, { command: "crm_mon -1", note: "On another node, to see the present state:" }],
+  };
+  return { ...(last ?? NOTHING), cluster, concerns: [concern], survivals: [] };
+}

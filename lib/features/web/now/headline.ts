@@ -1,0 +1,300 @@
+/**
+ * The first line of the page: one sentence that a tired person can read aloud. If there is more to say, the worst comes first, and the
+ * rest follows in the detail.
+ */
+
+import { listText } from "../../../base/list-text.ts";
+import type { NoQuorumPolicy } from "../../../pacemaker/status/options.ts";
+import { ageText, ago, literally } from "../ages.ts";
+import { isAway, nodeWord } from "../node-text.ts";
+import { lossBeforeFencing } from "./node-rows.ts";
+import {
+  isRunning,
+  namesOf,
+  nodesOf,
+  type ServiceStates,
+  type Situation,
+  serviceStates,
+} from "./situation.ts";
+import type { ClusterRow, Concern, NodeRow, ResourceRow } from "./snapshot-schema.ts";
+import { awayText, capital, capitalised, numberWord, opening, subject } from "./words.ts";
+
+export type Headline = Pick<ClusterRow, "headline" | "detail" | "brief">;
+
+/** Something to say. */
+interface Statement {
+  /** As the headline, a whole sentence. */
+  readonly lead: string;
+  /** What to add if it is the headline. */
+  readonly story?: string;
+  /** As a sentence of the detail, if something worse is the headline; undefined if the detail needs none. */
+  readonly also?: string;
+  readonly brief?: string;
+}
+
+const MOST_SENTENCES = 3;
+
+const policyTexts: Readonly<Record<NoQuorumPolicy, string>> = {
+  stop: "so it stops everything",
+  freeze: "so it starts nothing and takes nothing over",
+  demote: "so it promotes nothing",
+  fence: "so its nodes are fenced",
+  ignore: "and runs everything nevertheless",
+};
+
+function quorumStatement({
+  isQuorate,
+  nodes,
+  votes: { present, expected },
+  votesNeeded,
+  noQuorumPolicy,
+}: Situation): Statement[] {
+  if (isQuorate) return [];
+  const voters = nodes.filter(({ isVoter }) => isVoter);
+  const away = awayText(voters);
+  const missing = away === "" ? "" : ` ${opening(away)}.`;
+  const split = voters.some(({ condition }) => condition === "silent")
+    ? " The network may be split, and the services may run on the other side: look there first."
+    : "";
+  const needed = votesNeeded === undefined ? "" : `, and ${numberWord(votesNeeded)} are needed`;
+  return [
+    {
+      lead: `This part of the cluster has no quorum, ${policyTexts[noQuorumPolicy]}.`,
+      story: `${capital(numberWord(present))} of ${numberWord(expected)} ${expected === 1 ? "vote" : "votes"} ${present === 1 ? "is" : "are"} present${needed}.${missing}${split}`,
+      brief: "no quorum",
+    },
+  ];
+}
+
+function downStatements(situation: Situation, states: ServiceStates): Statement[] {
+  const { down, starting } = states;
+  const names = namesOf(situation, down);
+  const coming = namesOf(situation, starting);
+  const runs = situation.resources.some((row) => row.section !== "fencing" && isRunning(row));
+  const found: Statement[] = [];
+  if (names.length > 0) {
+    const text = `${opening(subject(names, "services"))} down`;
+    found.push({
+      lead: runs || names.length === 1 ? `${text}.` : "Nothing runs.",
+      ...(runs && coming.length === 0 ? { story: "Everything else runs." } : {}),
+      brief: runs || names.length === 1 ? text : "nothing runs",
+    });
+  }
+  if (coming.length > 0) {
+    const text = `${opening(subject(coming, "services"))} starting.`;
+    found.push({ lead: text, also: text });
+  }
+  return found;
+}
+
+function unhealthyStatements(concerns: readonly Concern[]): Statement[] {
+  return concerns
+    .filter(({ finding }) => finding === "service-unhealthy")
+    .map(({ subjects, title }) => {
+      const brief = `${subjects?.[0]} is unhealthy`;
+      return {
+        lead: `${brief}.`,
+        story: `${literally(title)}. The cluster cannot repair that: fix what makes the check fail.`,
+        also: `${brief}.`,
+        brief,
+      };
+    });
+}
+
+/** Returns what a service lacks, while everything runs. */
+function lackStatements(situation: Situation, states: ServiceStates): Statement[] {
+  const { blocked, withoutPrimary, withoutReplica } = states;
+  const lacks = [
+    ...namesOf(situation, blocked).map((name) => `${name} is blocked`),
+    ...namesOf(situation, withoutPrimary).map((name) => `no instance of ${name} is promoted`),
+    ...namesOf(situation, withoutReplica).map((name) => `${name} has no replica`),
+  ];
+  return lacks.map((text) => ({
+    lead: `Everything runs, but ${text}.`,
+    also: `${text}.`,
+  }));
+}
+
+/** Returns how a lost node's services were taken over; "" if they were not, or if that is not known. */
+function takeoverText(situation: Situation, node: NodeRow): string {
+  const lost = situation.pasts.get(node.id)?.lost;
+  const moved = situation.resources.filter(({ cameFrom }) => cameFrom === node.id);
+  if (lost === undefined || moved.length === 0 || !moved.every(isRunning)) return "";
+  const targets = [...new Set(moved.flatMap((row) => nodesOf(situation, row)))];
+  const took = Math.max(...moved.map(({ since = 0 }) => since)) - lost;
+  const after = took >= 1000 ? ` after ${ageText(took)}` : "";
+  return ` Its services started on ${listText(targets)}${after}.`;
+}
+
+/** Returns what happened to a node that is absent. */
+function absenceText(situation: Situation, node: NodeRow): string {
+  const { id, condition, isReachable } = node;
+  const since = node.since === undefined ? "" : ` ${ago(node.since)} ago`;
+  if (isReachable || since === "") return `${id} is ${nodeWord(node)}.`;
+  if (condition === "stopped") return `${id} went offline${since}.`;
+  const lost = condition === "off" ? lossBeforeFencing(situation.pasts.get(id) ?? {}) : undefined;
+  const text =
+    lost === undefined ? `${nodeWord(node)}${since}` : `lost ${ago(lost)} ago, and then fenced`;
+  return `${id} was ${text}.${takeoverText(situation, node)}`;
+}
+
+function nodeStatements(situation: Situation): Statement[] {
+  const away = situation.nodes.filter(({ condition }) => isAway(condition));
+  if (away.length === 0) return [];
+  const text = awayText(away);
+  const also =
+    away.length > 2
+      ? `${opening(text)}.`
+      : away.map((node) => absenceText(situation, node)).join(" ");
+  const isNews = also !== `${opening(text)}.`;
+  return [{ lead: `Everything runs, but ${text}.`, also, ...(isNews && { story: also }) }];
+}
+
+/** Returns what would turn the next loss of a node into an outage. */
+function riskStatements(concerns: readonly Concern[]): Statement[] {
+  const about = (id: string): readonly Concern[] =>
+    concerns.filter(({ finding }) => finding === id);
+  const names = [...new Set(about("no-takeover").flatMap(({ subjects = [] }) => subjects))];
+  const texts = [
+    ...(about("quorum-device-not-voting").length > 0 ? ["the quorum device gives no vote"] : []),
+    ...(names.length > 0 ? [`${listText(names, 3)} cannot fail over now`] : []),
+  ];
+  return texts.map((text) => ({
+    lead: `Everything runs, but ${text}.`,
+    also: `${capitalised(text)}.`,
+  }));
+}
+
+/** Returns failures after which the cluster could carry on. */
+function failureStatements(failures: readonly Concern[]): Statement[] {
+  return failures.slice(0, 1).map(({ title }) => ({
+    lead: `Everything runs, but ${title}.`,
+    also: `${title}.`,
+  }));
+}
+
+/** Returns what somebody did on purpose. */
+function purposeStatements(situation: Situation, states: ServiceStates): Statement[] {
+  const nodes = (["standby", "maintenance"] as const).flatMap((state) => {
+    const names = situation.nodes
+      .filter(({ condition, hasTurn }) => condition === state && !hasTurn)
+      .map(({ id }) => id);
+    return names.length === 0 ? [] : [`${opening(subject(names, "nodes"))} in ${state}.`];
+  });
+  for (const { id, hasTurn } of situation.nodes)
+    if (hasTurn) nodes.push(`quorate maintain is working on ${id}.`);
+  const stopped = namesOf(situation, states.stoppedByHand);
+  const also = `${opening(subject(stopped, "services"))} stopped by hand.`;
+  const waiting = namesOf(situation, states.withoutTicket);
+  const standby = `${opening(subject(waiting, "services"))} waiting for a ticket.`;
+  return [
+    ...(waiting.length === 0 ? [] : [{ lead: standby, also: standby, brief: "standby site" }]),
+    ...nodes.map((text) => ({ lead: `Everything runs. ${text}`, also: text })),
+    ...(stopped.length === 0 ? [] : [{ lead: also, story: "Everything else runs.", also }]),
+  ];
+}
+
+function settingStatements({ isMaintenance, isStopAll }: Situation): Statement[] {
+  const found: Statement[] = [];
+  if (isStopAll) {
+    const lead = "Everything is stopped, because stop-all-resources is set.";
+    found.push({ lead, also: lead, brief: "everything is stopped" });
+  }
+  if (isMaintenance) {
+    const lead = "The cluster is in maintenance: nothing is monitored or recovered.";
+    found.push({ lead, also: lead, brief: "in maintenance" });
+  }
+  return found;
+}
+
+/** Returns when a resource or a node changed last. */
+function lastChange({ nodes, resources }: Situation): number {
+  return Math.max(0, ...[...nodes, ...resources].map(({ since = 0 }) => since));
+}
+
+function quietHeadline(situation: Situation, concerns: readonly Concern[]): Headline {
+  const [first] = concerns;
+  if (first !== undefined) {
+    return { headline: "All services run.", detail: `${first.title}.`, brief: briefOf(concerns) };
+  }
+  const at = lastChange(situation);
+  const detail = at === 0 ? "" : `The last change of a node or resource was ${ago(at)} ago.`;
+  return { headline: "All is well.", detail, brief: "all is well" };
+}
+
+function briefOf({ length }: readonly Concern[]): string {
+  if (length === 0) return "everything runs";
+  return `${length} ${length === 1 ? "needs" : "need"} attention`;
+}
+
+function emptyHeadline({ nodes, resources }: Situation): Headline {
+  const ready = nodes.filter(({ condition }) => condition === "online").length;
+  const are = ready === 1 ? "node is" : "nodes are";
+  const first =
+    resources.length === 0 ? "Add a fence device first, then a service." : "Add the first service.";
+  return {
+    headline: "This cluster has nothing to run yet.",
+    detail: `${capital(numberWord(ready))} ${are} ready. ${first}`,
+    brief: "nothing to run yet",
+  };
+}
+
+/** A service that is down without a concern is on its way to another node, or starts in a moment. */
+function withoutPassing(states: ServiceStates, concerns: readonly Concern[]): ServiceStates {
+  const held = new Set(concerns.map(({ id }) => id));
+  const isHeld = ({ id }: ResourceRow) => held.has(`resource ${id}`);
+  return {
+    ...states,
+    down: states.down.filter(isHeld),
+    starting: [...states.starting, ...states.down.filter((row) => !isHeld(row))],
+  };
+}
+
+/**
+ * Returns what there is to say first.
+ * @param concerns everything that needs a person; `failures` are those of them that are about a failure
+ */
+export function headlineOf(
+  situation: Situation,
+  concerns: readonly Concern[],
+  failures: readonly Concern[],
+): Headline {
+  const states = withoutPassing(serviceStates(situation), concerns);
+  const urgent = [...quorumStatement(situation), ...settingStatements(situation)];
+  const isEmpty = !situation.resources.some(({ section }) => section !== "fencing");
+  if (isEmpty && urgent.length === 0) return emptyHeadline(situation);
+  const isExpected = !situation.isQuorate || situation.isStopAll;
+  const [first, ...others] = [
+    ...urgent,
+    ...(isExpected ? [] : downStatements(situation, states)),
+    ...unhealthyStatements(concerns),
+    ...lackStatements(situation, states),
+    ...(situation.isQuorate ? nodeStatements(situation) : []),
+    ...failureStatements(failures),
+    ...riskStatements(concerns),
+    ...purposeStatements(situation, states),
+  ];
+  if (first === undefined) return quietHeadline(situation, concerns);
+  const sentences = [first.story, ...others.map(({ also }) => also)].filter(
+    (text) => text !== undefined,
+  );
+  return {
+    headline: first.lead,
+    detail: sentences.slice(0, MOST_SENTENCES).join(" "),
+    brief: first.brief ?? briefOf(concerns),
+  };
+}
+
+/** Returns what to say while the manager does not answer. @param knownAt when it last did; undefined if it never has */
+export function silentHeadline(
+  source: string,
+  reason: string,
+  knownAt: number | undefined,
+): Headline {
+  const old = knownAt === undefined ? "" : `What you see below was known ${ago(knownAt)} ago. `;
+  return {
+    headline: `The cluster manager on ${source} does not answer.`,
+    detail: `${old}Reason: ${reason.replace(/\.$/, "")}.`,
+    brief: "the manager does not answer",
+  };
+}

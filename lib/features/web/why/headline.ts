@@ -1,0 +1,114 @@
+/** Why a resource runs where it does, as a sentence to read aloud, and what to add to it. */
+import { listText } from "../../../base/list-text.ts";
+import type {
+  Explanation,
+  NodeExplanation,
+  Obstacle,
+} from "../../../pacemaker/explain/explanation.ts";
+import type { Takeover } from "../../../pacemaker/explain/takeovers.ts";
+import { obstacleText, type Wording } from "../../../pacemaker/render/causes.ts";
+import { headline, promotionText } from "../../../pacemaker/render/explanation.ts";
+import { capital, capitalised } from "../now/words.ts";
+
+/** So many names are read aloud; the rest is a number. */
+const SPOKEN_NAMES = 3;
+
+/** Returns whether it runs on the chosen node, and nothing is going to change. */
+function isSettled(e: Explanation): boolean {
+  const { condition, current, chosen, next } = e;
+  const isThere = current.length === 1 && current[0] === chosen && e.underWay === undefined;
+  return condition === "running" && isThere && next === undefined && e.obstacles.length === 0;
+}
+
+/** Returns the resource that it follows, if that alone forbids all other nodes. */
+function leaderOf({ nodes }: Explanation): string | undefined {
+  const leaders = nodes.flatMap(({ decision }) => {
+    if (decision.kind !== "forbidden") return [];
+    const [cause] = decision.by;
+    const isFollowing = cause?.kind === "colocation" && cause.as === "dependent" && cause.score > 0;
+    return isFollowing && decision.by.length === 1 ? cause.other : "";
+  });
+  const [first] = leaders;
+  return first !== "" && leaders.every((leader) => leader === first) ? first : undefined;
+}
+
+/** Returns what a node's rules add up to without the given kinds. */
+function scoreWithout(node: NodeExplanation | undefined, ...kinds: readonly string[]): number {
+  const reasons = node?.reasons.filter(({ cause }) => !kinds.includes(cause.kind)) ?? [];
+  return reasons.reduce((sum, { change }) => sum + change, 0);
+}
+
+/** Returns the nodes where it could be as well, if it had not failed there. */
+function nodesLeftAfterFailures({ chosen, nodes }: Explanation): readonly string[] {
+  const score = scoreWithout(
+    nodes.find(({ node }) => node === chosen),
+    "stickiness",
+  );
+  return nodes.flatMap((node) => {
+    const { decision } = node;
+    const isBanned =
+      decision.kind === "forbidden" &&
+      decision.by.every(({ kind }) => kind === "failures" || kind === "failed");
+    return isBanned && scoreWithout(node, "failures", "failed") >= score ? node.node : [];
+  });
+}
+
+/** What the scheduler does in other circumstances. */
+export interface Foresight extends Takeover {
+  /** The node that it would go to if all nodes were available. */
+  readonly home: string | undefined;
+}
+
+/** Returns why the chosen node is the right one. */
+function reasonText(e: Explanation, { home }: Foresight): string {
+  const { nodes } = e;
+  if (nodes.length < 2) return "the only node for it";
+  const left = nodesLeftAfterFailures(e);
+  if (left.length > 0) return `because it has failed on ${listText(left, SPOKEN_NAMES)}`;
+  if (home !== undefined) return "the best node that is available";
+  const leader = leaderOf(e);
+  if (leader !== undefined) return `where ${leader} is`;
+  const equal = nodes.filter(({ decision }) => decision.kind === "equal").map(({ node }) => node);
+  if (equal.length > 0) return `as good as ${listText(equal, SPOKEN_NAMES)}`;
+  const hasChoice = nodes.some(({ decision, prospect }) => decision.kind === "lower" || prospect);
+  return hasChoice ? "the best node for it" : "the only node where it can run now";
+}
+
+/** Returns the sentence above the page. */
+export function whyHeadline(e: Explanation, foresight: Foresight, wording: Wording): string {
+  if (!isSettled(e)) return headline(e, { ...wording, isBrief: true });
+  return `${e.resource} runs on ${e.chosen}, ${reasonText(e, foresight)}.`;
+}
+
+function takeoverText({ chosen }: Explanation, { afterFailure, afterStandby }: Takeover): string {
+  if (afterFailure === afterStandby) {
+    return afterFailure === undefined
+      ? "No other node can take it over now."
+      : `${afterFailure} would be next.`;
+  }
+  const [failure, standby] = [afterFailure, afterStandby].map((node) => node ?? "no node");
+  return `If it keeps failing on ${chosen}, ${failure} takes it over; if ${chosen} goes into standby, ${standby} does.`;
+}
+
+/** Returns what else to know: where it would rather be, and where it would go next. */
+export function whyDetail(e: Explanation, foresight: Foresight): string {
+  if (!isSettled(e)) return "";
+  const { home } = foresight;
+  const leader = leaderOf(e);
+  return [
+    ...(leader === undefined ? [] : [`It follows whenever ${leader} moves.`]),
+    ...(home === undefined ? [] : [`It prefers ${home} and will go back when that is available.`]),
+    takeoverText(e, foresight),
+  ].join(" ");
+}
+
+/** Returns why an instance is promoted or not; "" if it has no such role. */
+export function promotionSentence({ promotion, next }: Explanation, wording: Wording): string {
+  if (promotion === undefined) return "";
+  return `${capital(promotionText(promotion, next, wording))}.`;
+}
+
+/** Returns what holds a resource back, as a sentence. */
+export function obstacleSentence(obstacle: Obstacle, wording: Wording): string {
+  return `${capitalised(obstacleText(obstacle, wording))}.`;
+}

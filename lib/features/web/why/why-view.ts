@@ -1,0 +1,114 @@
+/** Makes what the screen "Why" shows from the explanations of everything that a name stands for. */
+
+import { commandText } from "../../../base/suggested-command.ts";
+import type { Instant } from "../../../base/time/instant.ts";
+import { constraintScore } from "../../../pacemaker/explain/explain.ts";
+import type { Explanation } from "../../../pacemaker/explain/explanation.ts";
+import { Takeovers } from "../../../pacemaker/explain/takeovers.ts";
+import type { HistoryEntry } from "../../../pacemaker/history/record.ts";
+import { failureText, type Wording } from "../../../pacemaker/render/causes.ts";
+import type { ClusterStatus, ResourceState } from "../../../pacemaker/status/state.ts";
+import { leavesOf, topOf, withoutInstance } from "../../../pacemaker/status/tree.ts";
+import { companionsOf } from "./companions.ts";
+import { factorsOf } from "./factors.ts";
+import {
+  type Foresight,
+  obstacleSentence,
+  promotionSentence,
+  whyDetail,
+  whyHeadline,
+} from "./headline.ts";
+import { movesIn } from "./moves.ts";
+import { adviceOf, optionsOf } from "./options.ts";
+import { columnsOf, isWell } from "./results.ts";
+import { afterReturn } from "./returned.ts";
+import type { WhyPart, WhyView } from "./schema.ts";
+
+export interface WhyFacts {
+  readonly status: ClusterStatus;
+  /** Of everything that the name stands for; there is at least one. */
+  readonly explanations: readonly Explanation[];
+  /** Of the one that is explained, the newest last. */
+  readonly history: readonly HistoryEntry[];
+  readonly formatTime: Wording["formatTime"];
+}
+
+/** Returns the explanation that matters most: of something that is held back, or else of the first part. */
+export function mainExplanation(explanations: readonly Explanation[]): Explanation | undefined {
+  const wanted = explanations.filter(
+    ({ obstacles, current }) => current.length > 0 || obstacles[0]?.kind !== "removed",
+  );
+  return wanted.find(({ obstacles }) => obstacles.length > 0) ?? wanted[0] ?? explanations[0];
+}
+
+function partOf(e: Explanation): WhyPart {
+  const isLost = e.nodes.some((node) => e.current.includes(node.node) && !isWell(e, node));
+  return { id: e.resource, isRunning: e.condition === "running" && !isLost };
+}
+
+/** Returns the groups and clones around a resource, the outermost first. */
+function around({ parent }: ResourceState): readonly string[] {
+  return parent === undefined ? [] : [...around(parent as ResourceState), parent.name];
+}
+
+function leafNamed({ resources }: ClusterStatus, id: string): ResourceState {
+  const found = resources.flatMap((resource) => leavesOf(resource)).find((leaf) => leaf.id === id);
+  if (found === undefined) throw new Error(`${id} is explained, but not in the status`);
+  return found;
+}
+
+/** An explanation, and what the scheduler does with its resource in other circumstances. */
+export interface Foreseen {
+  readonly explanation: Explanation;
+  readonly foresight: Foresight;
+}
+
+/** Asks the scheduler, which takes several simulations of the cluster. */
+export function foresee(e: Explanation, status: ClusterStatus, now: Instant): Foreseen {
+  const takeovers = new Takeovers(status, now);
+  const takeover = takeovers.of(e);
+  const judged = takeovers.withProspects(e, takeover);
+  const { explanation, home } = afterReturn(status.cib.doc, now, judged);
+  return { explanation, foresight: { ...takeover, home } };
+}
+
+/** Returns the view for one of the explanations. */
+export function whyView({ explanation: e, foresight }: Foreseen, facts: WhyFacts): WhyView {
+  const { status, explanations, history, formatTime } = facts;
+  const leaf = leafNamed(status, e.resource);
+  const wording = {
+    scoreOf: (id: string) => constraintScore(status, id),
+    formatTime,
+    avoidsOffline: true,
+  };
+  return {
+    resource: e.resource,
+    within: [...new Set(around(leaf))],
+    parts: explanations.length < 2 ? [] : explanations.map(partOf),
+    headline: whyHeadline(e, foresight, wording),
+    detail: whyDetail(e, foresight),
+    obstacles: e.obstacles.map((obstacle) => ({
+      text: obstacleSentence(obstacle, wording),
+      advice: obstacle.remedies.map(adviceOf),
+    })),
+    nodes: columnsOf(e, foresight),
+    factors: factorsOf(e, wording),
+    promotion: promotionSentence(e, wording),
+    failures: e.nodes.flatMap(({ node, lastFailure }) =>
+      lastFailure === undefined ? [] : [`${node}: ${failureText(lastFailure, wording)}`],
+    ),
+    causes: e.nodes.flatMap(({ node, lastFailure }) =>
+      lastFailure === undefined ? [] : [{ node, lines: lastFailure.operation?.cause ?? [] }],
+    ),
+    options: optionsOf(e, leaf),
+    ...companionsOf(status, leaf),
+    moves: movesIn(history, topOf(leaf).variant === "clone"),
+    command: commandText({
+      words: [
+        "quorate",
+        "explain",
+        withoutInstance(e.resource) === leaf.name ? leaf.name : e.resource,
+      ],
+    }),
+  };
+}

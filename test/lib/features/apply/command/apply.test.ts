@@ -1,0 +1,256 @@
+/** The steps of `quorate apply` on a running cluster (docs/reference/configuration.md "Apply a file"). */
+import { describe, expect, test } from "bun:test";
+import { dummy, SimulatedHost, UNFENCED } from "../../../support/simulated-host.ts";
+
+const [DB, WEB, MAIL] = ["db", "web", "mail"].map((id) => dummy(id));
+const open = (lines = [DB, WEB], nodes = 1) => new SimulatedHost([UNFENCED, ...lines], { nodes });
+const apply = (host: SimulatedHost, lines: readonly string[], options = "--yes") =>
+  host.type(`apply ${options} -`, [UNFENCED, ...lines].join("\n"));
+
+describe("nothing is changed", () => {
+  const host = open();
+
+  test.each([
+    ["--yes", 0, "Nothing differs", [WEB, DB]],
+    ["--check", 0, "Nothing differs", [DB, WEB]],
+    ["--check", 1, "/run/web", [DB, dummy("web", "params state=/run/web")]],
+    ["--check --yes", 1, "primitive db", [WEB]],
+    ["--check --output-as=json", 1, '"changed": true', [WEB]],
+    ["--output-as=json", 64, "give --yes", [WEB]],
+    ["--yes --timeout=0", 64, "--timeout needs a time", [WEB]],
+    ["--yes other.crm", 64, "give one file", [WEB]],
+    ["--yes --force", 2, "has errors", [WEB, "primitiv db"]],
+    ["--yes", 107, "give --force", []],
+    ["--yes", 2, "--force ignores them", [DB, WEB, "primitive x ocf:pacemaker:Missing"]],
+    ["--yes", 2, "--force ignores them", [DB, WEB, 'primitive ip IPaddr2 params ip=""']],
+  ])("with %s: %i, %s", async (options, code, text, lines) => {
+    const before = await host.configuration();
+    const { exit, out, err } = await apply(host, lines, options);
+    expect([exit, out + err]).toEqual([code, expect.stringContaining(text)]);
+    expect([await host.configuration(), host.actions]).toEqual([before, []]);
+  });
+});
+
+test.each([
+  ["a new resource starts", [DB], [DB, WEB], ["start web"]],
+  ["one that leaves is stopped", [DB, WEB], [WEB], ["stop db"]],
+  ["its group runs on", [DB, WEB, "group g db web"], [WEB, "group g web"], ["stop db"]],
+  ["what was ordered after it runs on", [DB, WEB, "order o Mandatory: db web"], [WEB], ["stop db"]],
+  [
+    "all leave, in their order",
+    [DB, WEB, "order o Mandatory: db web"],
+    [],
+    ["stop web", "stop db"],
+  ],
+  [
+    "an unmanaged one that does not run can leave",
+    [dummy("db", "meta is-managed=false"), WEB],
+    [WEB],
+    [],
+  ],
+  [
+    "a member that restarts anyway stops first",
+    [DB, WEB, "group g db web"],
+    [dummy("web", "params state=/run/web"), "group g web"],
+    ["stop web", "stop db", "start web"],
+  ],
+  ["errors can be forced", [DB], [DB, "primitive ip IPaddr2"], ["start ip"]],
+])("%s, and a second run changes nothing", async (_, before, after, actions) => {
+  const host = open(before);
+  const run = async () => JSON.parse((await apply(host, after, "-yf --output-as=json")).out);
+  expect(await run()).toMatchObject({ changed: true, status: { code: 0 } });
+  host.stage.pass(2);
+  expect(await run()).toMatchObject({ changed: false, status: { code: 0 } });
+  expect(host.actions).toEqual(actions);
+});
+
+test("a renamed service starts only when its slow stop is over", async () => {
+  const host = open();
+  host.durations.set("stop db", 8);
+  expect((await apply(host, [MAIL, WEB])).exit).toBe(0);
+  expect([host.stage.hostsOf("db"), host.running()]).toEqual(["", "mail web"]);
+});
+
+const meanwhile = (line: string) => (host: SimulatedHost) =>
+  host.during("stop db", () => host.stage.configure(line));
+
+test.each([
+  ["the stop fails", 124, (host) => host.fail("stop", "db")],
+  ["the stop takes too long", 124, (host) => host.durations.set("stop db", 12)],
+  ["somebody starts it", 103, meanwhile(dummy("db", "meta target-role=Started"))],
+  ["somebody changes something else", 103, meanwhile("location l web 5: server6")],
+])("if %s, nothing is deleted, and the stop is taken back", async (_, code, prepare) => {
+  const host = open();
+  prepare(host);
+  const { exit, err } = await apply(host, [MAIL, WEB], "--yes --timeout=8s");
+  expect([exit, err]).toEqual([code, expect.stringContaining("the stop is taken back")]);
+  expect(await host.configuration()).not.toMatch(/stopped|mail/i);
+  expect(host.running(10)).toBe("db web");
+});
+
+test("what an agent writes while it stops is no conflict, and stays", async () => {
+  const host = open();
+  meanwhile("node 6: server6 attributes position=17")(host);
+  expect((await apply(host, [WEB])).exit).toBe(0);
+  expect(await host.configuration()).toMatch(/position="?17/);
+});
+
+test.each([
+  dummy("db", "meta is-managed=false"),
+  "property maintenance-mode=true",
+  "node 6: server6 attributes maintenance=on",
+])("a resource that runs cannot leave, even by force, with %s", async (line) => {
+  const host = open();
+  host.stage.configure(line);
+  host.stage.pass(1);
+  const before = await host.configuration();
+  expect((await apply(host, [WEB], "--yes --force")).exit).toBe(113);
+  expect(await host.configuration()).toBe(before);
+});
+
+test("without quorum, a change needs --force, and no resource is deleted", async () => {
+  const host = open([DB, WEB], 2);
+  host.loseOthers();
+  host.stage.pass(5);
+  const version = () => host.stage.view("server6").doc.root.attrs.get("epoch");
+  const before = version();
+  expect((await apply(host, [DB, WEB, MAIL])).exit).toBe(106);
+  expect((await apply(host, [DB, WEB, MAIL], "--check")).exit).toBe(1);
+  expect((await apply(host, [WEB], "--yes --force")).exit).toBe(106);
+  expect(version()).toBe(before);
+  expect((await apply(host, [DB, WEB, MAIL], "--yes --force")).exit).toBe(0);
+});
+
+test("a resource that looks stopped because quorum was lost meanwhile is not deleted", async () => {
+  const host = open([DB, WEB, "location l db 5: server6"], 2);
+  host.during("stop db", () => host.loseOthers());
+  expect((await apply(host, [WEB])).exit).toBe(106);
+  expect(await host.configuration()).toContain("primitive db");
+});
+
+test("with --wait, a service that does not start is an error, also in a second run", async () => {
+  const host = open([DB]);
+  host.fail("start", "web");
+  for (const changed of [true, false]) {
+    const { out } = await apply(host, [DB, WEB], "--yes --wait --output-as=json");
+    expect(JSON.parse(out)).toMatchObject({
+      changed,
+      status: { code: 7, errors: [expect.stringMatching(/web did not come up:.*start/s)] },
+    });
+  }
+});
+
+test.each([
+  ["a slow start", [DB, dummy("web", "op start interval=0 timeout=300s")], 0, "db web"],
+  ["a service that may run nowhere", [DB, "location l db -inf: server6"], 7, ""],
+  [
+    "one that follows a stopped one",
+    [DB, dummy("web", "meta target-role=Stopped"), "group g web db"],
+    0,
+    "",
+  ],
+  ["one without its ticket", [DB, "rsc_ticket t site: db"], 0, ""],
+])("--wait with %s", async (_, lines, exit, running) => {
+  const host = open([DB]);
+  host.durations.set("start web", 150);
+  expect([(await apply(host, lines, "--yes --wait")).exit, host.running(0)]).toEqual([
+    exit,
+    running,
+  ]);
+  expect((await apply(host, lines, "--yes --wait")).exit).toBe(exit);
+});
+
+test("a file that was saved during a restart stops nothing", async () => {
+  const host = open([DB]);
+  await apply(host, [dummy("db", "meta target-role=StoppeD")]);
+  expect(host.running()).toBe("db");
+});
+
+test("a stopped resource without parameters stays stopped under a new name", async () => {
+  const host = open([dummy("db", "meta target-role=Stopped"), WEB]);
+  expect([(await apply(host, [MAIL, WEB])).exit, host.running()]).toEqual([0, "web"]);
+});
+
+test.each([
+  "meta priority=3 # target-role=Stopped",
+  "meta priority=3 \\\n#priority=1 target-role=Stopped",
+  "params fake=1 #state=/x",
+  "op stop interval=0 #timeout=1 on-fail=block",
+])("%j is refused, even by force", async (words) => {
+  const { exit, err } = await apply(open([DB]), [dummy("db", words)], "--yes --force");
+  expect([exit, err]).toEqual([2, expect.stringContaining("a comment needs a line of its own")]);
+});
+
+test("an export has neither temporary state nor passwords, and changes nothing", async () => {
+  const host = open([dummy("db", "params passwd=hunter2 meta priority=3"), WEB]);
+  await host.crm("resource stop web\nresource ban db server6\nnode standby\nmaintenance on");
+  const { out } = await host.type("export");
+  expect(out).toContain('priority="3"');
+  expect(out).not.toMatch(/hunter2|target-role|cli-ban|standby|maintenance|dc-version|^node/m);
+  expect((await host.type("apply --check -", out)).out).toBe("Nothing differs.\n");
+});
+
+test("two resources that swap their addresses both stop before either starts", async () => {
+  const address = (id, last) =>
+    `primitive ${id} ocf:heartbeat:IPaddr2 params ip=192.0.2.${last} op monitor interval=10s`;
+  const host = open([address("a", 1), address("b", 2)]);
+  host.durations.set("stop a", 12);
+  host.during("start b", () =>
+    host.actions.push(`b starts after ${host.stage.count("Result of stop")} stops`),
+  );
+  await apply(host, [address("a", 2), address("b", 1)]);
+  expect([host.running(), host.actions]).toEqual([
+    "a b",
+    expect.arrayContaining(["b starts after 2 stops"]),
+  ]);
+});
+
+test("a rename during a refresh waits for the probe, and then for the stop", async () => {
+  const host = open([DB, WEB]);
+  for (const action of ["monitor db", "stop db"]) host.durations.set(action, 5);
+  host.during("start mail", () =>
+    host.actions.push(`mail starts after ${host.stage.count("Result of stop")} stop`),
+  );
+  await host.crm("resource refresh db");
+  await apply(host, [MAIL, WEB]);
+  expect([host.running(20), host.actions]).toEqual([
+    "mail web",
+    expect.arrayContaining(["mail starts after 1 stop"]),
+  ]);
+});
+
+describe("the keys of webhooks", () => {
+  const URLS = [
+    "https://ntfy.example.org/Sesame",
+    "https://ntfy.example.org/Sesame2",
+    "https://chat.example.org/v1/spaces/Sesame/messages?key=Sesame&token=Sesame",
+    "https://flow.example.org:443/workflows/Sesame/invoke?sv=1.0&sig=Sesame",
+  ];
+  const alert = (urls: readonly string[]) =>
+    `alert chat /bin/true ${urls.map((url) => `to "${url}"`).join(" ")}`;
+  const host = open([alert(URLS)]);
+
+  test("are not exported, and stay when the file is applied", async () => {
+    const { out } = await host.type("export");
+    const applied = await host.type("apply --yes -", out.replace("/bin/true", "/bin/echo"));
+    expect([applied.exit, out + applied.out]).toEqual([0, expect.not.stringContaining("Sesame")]);
+    const stored = (await host.configuration()).replaceAll("&amp;", "&");
+    for (const url of URLS) expect(stored).toContain(url);
+  });
+
+  test.each([
+    ["their URLs", "NAME attributes token=NAME", "NAME attributes token=******"],
+    ["their settings", "NAME attributes room=NAME", "****** attributes room=NAME"],
+  ])("stay with recipients that %s tell apart", async (_, real, masked) => {
+    const line = (form: string, ...names: readonly string[]): string =>
+      `alert chat /bin/true ${names.map((name) => `to { https://h/${form.replaceAll("NAME", name)} }`).join(" ")}`;
+    const own = open([line(real, "anna", "ben", "carl")]);
+    expect(await apply(own, [line(masked, "carl", "anna")])).toMatchObject({ exit: 0 });
+    expect((await own.configuration()).match(/anna|ben|carl/g)?.join()).toBe("carl,carl,anna,anna");
+  });
+
+  test("are not guessed if one of two that look alike is deleted", async () => {
+    const { err } = await apply(host, [alert(["https://ntfy.example.org/******"])]);
+    expect(err).toContain("enter the real value");
+  });
+});

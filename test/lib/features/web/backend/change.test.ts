@@ -1,0 +1,217 @@
+/** The way from an edit on the page to the cluster: plan, refuse, merge and commit, with passwords that stay hidden. */
+
+import { beforeEach, expect, test } from "bun:test";
+import { writeXml } from "../../../../../lib/base/xml/write.ts";
+import { WebBackend } from "../../../../../lib/features/web/backend/backend.ts";
+import type {
+  CommandPreview,
+  ConfigurationAnswer,
+  PlanAnswer,
+} from "../../../../../lib/features/web/change/schemas.ts";
+import type { FromBackend, WebAnswer } from "../../../../../lib/features/web/messages.ts";
+import type { BackendRouteName } from "../../../../../lib/features/web/routes.ts";
+import { MemorySession } from "../../../../reference/crm-runner.ts";
+import { cluster } from "../../../pacemaker/scheduler/notation.ts";
+import { expectDescribed } from "./described.ts";
+
+const CIB = "/memory/cib.xml";
+let memory: MemorySession;
+
+beforeEach(() => {
+  memory = new MemorySession();
+  const services = [
+    "primitive web ocf:pacemaker:Dummy params state=/web passwd=old-secret",
+    "primitive mail ocf:pacemaker:Dummy",
+  ];
+  const doc = cluster(
+    [
+      "nodes one two",
+      "run web one",
+      "run mail two",
+      "defaults resource-stickiness=10",
+      ...services,
+    ].join("\n"),
+  );
+  memory.files.set(CIB, writeXml(doc.root));
+});
+
+/** Asks the backend as the page does. */
+async function ask<Answer>(route: BackendRouteName, body?: unknown, query = {}) {
+  const answers: WebAnswer[] = [];
+  const take = (message: FromBackend) => void ("id" in message && answers.push(message));
+  const backend = new WebBackend(memory.session(), take);
+  await backend.receive({ id: 1, route, names: {}, query, body, accept: "" });
+  const [{ status = 0, body: text = "" } = {}] = answers;
+  const answer: unknown = JSON.parse(text);
+  if (status === 200) expectDescribed(route, answer);
+  return { status, answer: answer as Answer };
+}
+
+const configuration = async () => (await ask<ConfigurationAnswer>("configuration")).answer;
+const cib = () => memory.files.get(CIB) ?? "";
+
+/** Plans the present text after `edit`. */
+async function plan(edit: (text: string) => string, ...commands: readonly string[]) {
+  const { text, version } = await configuration();
+  const body = { text: edit(text), baseVersion: version, baseText: text, commands };
+  return (await ask<PlanAnswer>("plan", body)).answer;
+}
+
+const commit = (planned: PlanAnswer) =>
+  ask<{ version?: string; error?: string }>("commit", {
+    text: planned.text,
+    id: planned.plan?.id,
+  });
+
+test("an unchanged text changes nothing, and has no plan", async () => {
+  const planned = await plan((text) => text);
+  expect(planned).toMatchObject({ difference: [], problems: [] });
+  expect(planned.plan).toBeUndefined();
+  expect(planned.text).toBe(planned.base.text);
+});
+
+test("a plan names the mistakes that an edit adds, at their line, and can still be committed", async () => {
+  const planned = await plan(
+    (text) => `${text}location a web -inf: one\nlocation b web -inf: two\n`,
+  );
+  const line = planned.text.split("\n").findIndex((one) => one.startsWith("primitive web")) + 1;
+  const text = expect.stringContaining("(id: no-node-allowed/web)");
+  expect(planned.problems).toEqual([{ level: "warning", text, line }]);
+  expect((await commit(planned)).status).toBe(200);
+});
+
+test("a plan names the price and the difference, and its commit writes exactly that", async () => {
+  const planned = await plan((text) => `${text}location away web -inf: one\n`);
+  expect(planned.plan?.headline).toBe("web will be down for a moment or longer.");
+  expect(planned.plan?.staying).toEqual(["mail"]);
+  expect(planned.difference).toEqual([{ mark: "+", text: "location away web -inf: one" }]);
+  expect(cib()).not.toContain('id="away"');
+  expect(await commit(planned)).toEqual({ status: 200, answer: { version: "0.2" } });
+  expect(cib()).toContain('id="away"');
+});
+
+test("a password is never shown, and its asterisks are never written", async () => {
+  const planned = await plan((text) => text.replace("/web", "/other"));
+  expect(JSON.stringify([planned, await configuration()])).not.toContain("old-secret");
+  await commit(planned);
+  expect(cib()).toContain("old-secret");
+  expect(cib()).not.toContain("***");
+});
+
+test("a new password is written; the difference and the draft do not show it", async () => {
+  const planned = await plan((text) => text.replace('"******"', "fresh-secret"));
+  expect(planned.text).toContain("fresh-secret");
+  expect(JSON.stringify([planned.difference, planned.draft])).not.toContain("fresh-secret");
+  expect(planned.difference.some(({ text }) => text.includes("****** (new)"))).toBe(true);
+  await commit(planned);
+  expect(cib()).toContain("fresh-secret");
+});
+
+test("asterisks without a known value prevent the commit", async () => {
+  const planned = await plan(
+    (text) => `${text}primitive new ocf:pacemaker:Dummy params passwd="******"\n`,
+  );
+  expect(planned.plan).toBeUndefined();
+  expect(planned.problems[0]).toMatchObject({ level: "error" });
+  expect(planned.problems[0]?.text).toContain("hidden by asterisks");
+});
+
+test("what the text cannot show stays as it is", async () => {
+  // A user who may not see the password gets an empty set, which crm's language does not have.
+  const hidden = '<instance_attributes id="web-empty"/>';
+  memory.files.set(CIB, cib().replace(/(<primitive id="web"[^>]*>)/, `$1${hidden}`));
+  const planned = await plan((text) => `${text}location away web -inf: one\n`);
+  await commit(planned);
+  expect(cib()).toContain('id="away"');
+  expect(cib()).toContain(hidden);
+});
+
+test("errors name their line", async () => {
+  const unread = await plan((text) => `${text}primitve typo Dummy \\\n  meta a=b\n`);
+  const typo = unread.text.split("\n").findIndex((line) => line.startsWith("primitve"));
+  expect(unread.problems).toMatchObject([{ level: "error", line: typo + 1 }]);
+  const wrong = await plan((text) => `${text}location here nobody 5: one\n`);
+  const at = wrong.text.split("\n").findIndex((line) => line.startsWith("location here"));
+  expect(wrong.problems[0]).toMatchObject({ level: "error", line: at + 1 });
+  expect(wrong.problems[0]?.text).toContain("nobody");
+});
+
+test("a commit is refused if somebody else was faster, and the edit can be planned on top of theirs", async () => {
+  const before = await configuration();
+  const planned = await plan((text) => text.replace("/web", "/other"));
+  expect(await memory.run(["configure", "location", "l", "mail", "5:", "one"], "")).toBe(0);
+  const refused = await commit(planned);
+  expect(refused.status).toBe(409);
+  expect(refused.answer.error).toContain("planned for configuration 0.1, and the cluster now has");
+  expect(cib()).not.toContain("/other");
+
+  const body = { text: planned.text, baseVersion: before.version, baseText: before.text };
+  const again = (await ask<PlanAnswer>("plan", body)).answer;
+  expect(again.problems[0]?.text).toContain("Your changes are applied on top of that");
+  expect((await commit(again)).status).toBe(200);
+  expect(cib()).toContain('value="/other"');
+  expect(cib()).toContain('id="l"');
+});
+
+test("others' changes are kept if the text must be corrected first", async () => {
+  const before = await configuration();
+  await memory.run(["configure", "location", "l", "mail", "5:", "one"], "");
+  const base = { baseVersion: before.version, baseText: before.text };
+  const wrong = `${before.text}primitve typo Dummy\n`;
+  const refused = (await ask<PlanAnswer>("plan", { text: wrong, ...base })).answer;
+  const corrected = {
+    text: `${before.text}location away web -inf: one\n`,
+    baseVersion: refused.base.version,
+    baseText: refused.base.text,
+  };
+  await commit((await ask<PlanAnswer>("plan", corrected)).answer);
+  expect(cib()).toContain('id="l"');
+  expect(cib()).toContain('id="away"');
+});
+
+test("who has changed the same object is told", async () => {
+  const before = await configuration();
+  await memory.run(["resource", "param", "web", "set", "delay", "5"], "");
+  const text = before.text.replace("/web", "/other");
+  const body = { text, baseVersion: before.version, baseText: before.text };
+  const { answer } = await ask<PlanAnswer>("plan", body);
+  expect(answer.problems[0]?.text).toContain("You both changed web");
+  expect(answer.text).toContain('delay="5"');
+  expect(answer.text).toContain("/other");
+});
+
+test("a button knows what its command costs, and runs nothing else", async () => {
+  const preview = (command: string) => ask<CommandPreview>("preview", { command });
+  expect((await preview("crm resource stop web")).answer).toMatchObject({
+    headline: "web stops on one.",
+    label: "Stop web",
+    isInterrupting: true,
+  });
+  expect((await preview("crm resource restart web")).answer.headline).toStartWith(
+    "web will be down",
+  );
+  expect((await preview("crm resource cleanup web")).answer.isInterrupting).toBe(false);
+  expect(cib()).not.toContain("target-role");
+  expect((await ask("run", { command: "crm resource stop web" })).answer).toMatchObject({
+    exit: 0,
+  });
+  expect(cib()).toContain('name="target-role" value="Stopped"');
+  expect((await ask("run", { command: "crm configure erase" })).status).toBe(422);
+  expect((await ask("run", { command: ["reboot"] })).status).toBe(422);
+});
+
+test("a plan shows no password, whatever was renamed", async () => {
+  const { answer } = await ask<PlanAnswer>("plan", { commands: ["crm configure rename web web2"] });
+  expect(JSON.stringify(answer)).not.toContain("old-secret");
+  const renamed = await plan((text) => text.replaceAll("primitive web ", "primitive web2 "));
+  expect(JSON.stringify(renamed)).not.toContain("old-secret");
+});
+
+test("forms plan commands, and nothing but edits can be planned", async () => {
+  const planned = await plan((text) => text, "crm configure delete mail");
+  expect(planned.plan?.headline).toBe("mail stops on two.");
+  const { status, answer } = await ask<{ error: string }>("plan", {
+    commands: ["configure filter 'touch /tmp/x'"],
+  });
+  expect([status, answer.error]).toEqual([422, expect.stringContaining("cannot be planned")]);
+});

@@ -1,0 +1,103 @@
+/** The state is computed once for everybody who can see the same, and only while somebody looks. */
+import { expect, test } from "bun:test";
+import { writeXml } from "../../../../../lib/base/xml/write.ts";
+import { LiveState } from "../../../../../lib/features/web/backend/live-state.ts";
+import { RingWatcher } from "../../../../../lib/features/web/backend/ring-facts.ts";
+import type { WebNews } from "../../../../../lib/features/web/messages.ts";
+import { cluster } from "../../../pacemaker/scheduler/notation.ts";
+import { MemoryHost } from "../../../support/memory-session.ts";
+import { votesFor } from "../votes.ts";
+
+const CIB = "/tmp/cib.xml";
+const MINUTE_MS = 60_000;
+
+const person = (name: string) => ({ name, groups: [] });
+
+/** A cluster whose time only moves when the test says so. */
+class SlowHost extends MemoryHost {
+  readonly news: WebNews[] = [];
+  readonly live: LiveState;
+  readonly ring: RingWatcher;
+  private wake: () => void = () => {};
+  private isWaiting = false;
+
+  constructor(...options: readonly string[]) {
+    super();
+    const text = ["nodes a b", "primitive R ocf:pacemaker:Dummy", ...options].join("\n");
+    this.files.set(CIB, writeXml(cluster(text).root));
+    this.env["CIB_file"] = CIB;
+    const sleep = () =>
+      new Promise<void>((resolve) => {
+        this.wake = resolve;
+        this.isWaiting = true;
+      });
+    const session = { ...this.session("web"), sleep };
+    const tell = (news: WebNews) => void this.news.push(news);
+    this.ring = new RingWatcher(session);
+    this.live = new LiveState(session, () => session, tell, this.ring);
+  }
+
+  /** Lets time pass, and returns the events that pages got meanwhile. */
+  async pass(ms: number): Promise<readonly string[]> {
+    this.nowMs += ms;
+    this.news.length = 0;
+    this.isWaiting = false;
+    this.wake();
+    for (let i = 0; i < 100 && !this.isWaiting; i++) await Bun.sleep(5);
+    return this.news.map(({ event }) => event);
+  }
+}
+
+test("without access rules, all users are one audience", async () => {
+  const { live } = new SlowHost();
+  const [anna, bela] = [await live.current(person("anna")), await live.current(person("bela"))];
+  expect(anna.audience).toBe(bela.audience);
+  expect(anna.snapshot.resources.map(({ id }) => id)).toEqual(["R"]);
+});
+
+test("with access rules, each limited user is an audience, and administrators are one", async () => {
+  const { live } = new SlowHost("set enable-acl=true");
+  const users = ["root", "hacluster", "anna", "bela", "anna"];
+  const audiences: string[] = [];
+  for (const user of users) audiences.push((await live.current(person(user))).audience);
+  expect(audiences[0]).toBe(audiences[1]!);
+  expect(audiences[2]).toBe(audiences[4]!);
+  expect(new Set(audiences).size).toBe(3);
+});
+
+test("open pages get a sign of life", async () => {
+  const host = new SlowHost();
+  const { audience } = await host.live.current(person("anna"));
+  expect(await host.pass(2000)).toContain("time");
+  expect(host.news.every((news) => news.audience === audience)).toBe(true);
+});
+
+test("pages are asked to connect again; if none does, the cluster is left alone", async () => {
+  const host = new SlowHost();
+  await host.live.current(person("anna"));
+  expect(await host.pass(11 * MINUTE_MS)).toEqual(["time", "renew"]);
+  expect(await host.pass(2000)).toEqual([]);
+  await host.live.current(person("anna"));
+  expect(await host.pass(2000)).toContain("time");
+});
+
+test("nothing is predicted until corosync has told the votes", async () => {
+  const host = new SlowHost(
+    "set stonith-enabled=true",
+    "primitive F stonith:fence_x",
+    "run F b",
+    "run R a",
+  );
+  const predicted = async () => {
+    await host.live.current(undefined);
+    await host.pass(MINUTE_MS);
+    return (await host.live.current(undefined)).snapshot.outlooks.map(({ id }) => id);
+  };
+  host.ring.facts = async () => ({ nodes: [] });
+  expect(await predicted()).toEqual([]);
+  host.ring.knowledge = async () => ({
+    votes: votesFor(["a", "b"], { isTwoNode: true }),
+    timers: { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 },
+  });
+  expect(await predicted()).toEqual(["a", "b"]);
+});

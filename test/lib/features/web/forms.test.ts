@@ -1,0 +1,131 @@
+/** The forms of the page and crm's language: what a form produces, crm reads as what was entered. */
+
+import { expect, test } from "bun:test";
+import { writeXml } from "../../../../lib/base/xml/write.ts";
+import { splitWords } from "../../../../lib/crm/language/lexer.ts";
+import { loadEditedText } from "../../../../lib/crm/load.ts";
+import { findObject, listObjects } from "../../../../lib/crm/objects.ts";
+import { formChoices, serviceOf } from "../../../../lib/features/web/backend/configuration.ts";
+import { configurationText } from "../../../../lib/features/web/backend/edited-configuration.ts";
+import { isEdit } from "../../../../lib/features/web/change/actions.ts";
+import {
+  type ConfigurationForm,
+  commandOf,
+  levelForms,
+} from "../../../../lib/features/web/change/forms.ts";
+import type { ServiceForm } from "../../../../lib/features/web/change/schemas.ts";
+import { cibDoc } from "../../../../lib/pacemaker/cib/document.ts";
+import { MemoryCluster } from "../../crm/memory-ports.ts";
+
+/** Runs the commands of forms as if somebody had typed them. */
+async function typed(...forms: readonly ConfigurationForm[]): Promise<MemoryCluster> {
+  const cluster = new MemoryCluster();
+  for (const form of forms) {
+    const command = commandOf(form);
+    expect(isEdit(splitWords(command).slice(1))).toBe(true);
+    const shell = cluster.shell({ force: true });
+    expect([command, await shell.runLine(command.replace(/^crm /, "")), cluster.err]).toEqual([
+      command,
+      true,
+      expect.anything(),
+    ]);
+  }
+  return cluster;
+}
+
+const VALUES = [
+  "plain",
+  "two words",
+  "it's",
+  'a "quote"',
+  "back\\slash",
+  "end\\",
+  "a=b",
+  "$HOME",
+  "#no",
+  "50%",
+  "ü",
+  "a;b|c&d",
+  "'\"'",
+  "*",
+  "-x",
+  "inf:",
+];
+
+test.each(VALUES)(
+  "a service with the value %j is the same when its form is opened again",
+  async (value) => {
+    const service: ServiceForm = {
+      id: "web",
+      agent: "ocf:heartbeat:IPaddr",
+      parameters: { ip: value, nic: "eth0" },
+      monitor: { interval: "10s", timeout: "20s" },
+    };
+    const { doc } = await typed({ kind: "add", ...service });
+    expect(serviceOf(doc.root, findObject(doc.root, "web")!)).toEqual(service);
+    // The editor shows the same resource as text, which must not change it either.
+    const text = configurationText(doc.root);
+    const read = loadEditedText(doc.root, listObjects(doc.root), text, () => ["heartbeat"]);
+    expect(read.messages).toEqual([]);
+    expect(writeXml(read.root)).toBe(writeXml(doc.root));
+    const changed = await typed(
+      { kind: "add", ...service, parameters: { ip: "1", nic: "eth0" } },
+      { kind: "parameter", id: "web", name: "ip", value },
+      { kind: "parameter", id: "web", name: "nic", value: "" },
+    );
+    const { root } = cibDoc(changed.doc.root);
+    expect(serviceOf(root, findObject(root, "web")!).parameters).toEqual({ ip: value });
+  },
+);
+
+test("the other forms say what they mean", async () => {
+  const service = (id: string): ConfigurationForm => ({
+    kind: "add",
+    id,
+    agent: "ocf:heartbeat:IPaddr",
+    parameters: { ip: "1" },
+  });
+  const cluster = await typed(
+    ...["web", "db", "old"].map(service),
+    { kind: "prefer", id: "web", node: "server6" },
+    { kind: "together", id: "web", with: "db" },
+    { kind: "after", id: "web", first: "db" },
+    { kind: "remove", id: "old" },
+  );
+  const { root } = cluster.doc;
+  const attributes = (id: string) => Object.fromEntries(findObject(root, id)!.element.attrs);
+  expect(attributes("prefer-web-server6")).toMatchObject({ rsc: "web", node: "server6" });
+  expect(attributes("web-with-db")).toMatchObject({ rsc: "web", "with-rsc": "db" });
+  expect(attributes("web-after-db")).toMatchObject({ first: "db", then: "web" });
+  expect(findObject(root, "old")).toBeUndefined();
+});
+
+test("forms make groups and clones, and offer only what can still become one", async () => {
+  const service = (id: string): ConfigurationForm => ({
+    kind: "add",
+    id,
+    agent: "ocf:heartbeat:IPaddr",
+    parameters: { ip: "1" },
+  });
+  const { doc } = await typed(
+    ...["a", "b", "db", "free"].map(service),
+    { kind: "group", id: "pair", members: ["b", "a"] },
+    { kind: "clone", id: "dbs", of: "db", isPromotable: true, most: "2" },
+  );
+  expect(configurationText(doc.root)).toContain("group pair b a");
+  expect(configurationText(doc.root)).toMatch(/ms dbs db[\s\S]*clone-max="?2/);
+  const { groupable, clonable } = formChoices(doc.root);
+  expect([groupable, clonable.toSorted()]).toEqual([["free"], ["free", "pair"]]);
+});
+
+test("fencing levels are replaced as a whole, and read back as they were entered", async () => {
+  const devices = ["ipmi", "pdu1", "pdu2"].map(
+    (id): ConfigurationForm => ({ kind: "add", id, agent: "stonith:fence_x", parameters: {} }),
+  );
+  const first = [{ target: "server6:", levels: [["ipmi"]] }];
+  const second = [...first, { target: "server7:", levels: [["pdu2", "pdu1"], ["ipmi"]] }];
+  const { doc } = await typed(...devices, ...levelForms([], first), ...levelForms(first, second));
+  expect(formChoices(doc.root).fencingLevels).toEqual(second);
+  expect(levelForms(first, [...first, { target: "server7:", levels: [[]] }])).toEqual([]);
+  expect(levelForms(first, []).map(commandOf)).toEqual(["crm configure delete fencing_topology"]);
+});

@@ -1,0 +1,108 @@
+/** Everything that needs a person has its reason and a command that mends it. */
+import { expect, test } from "bun:test";
+import { needsText } from "../../../../../lib/features/web/needs.ts";
+import { snapshotWith } from "./clusters.ts";
+
+/** Returns "mark: title" and the commands of each concern. */
+function concernsOf(...lines: readonly string[]): string[] {
+  return snapshotWith(lines).concerns.flatMap(({ mark, title, advice }) => [
+    `${mark}: ${title}`,
+    ...advice.flatMap(({ command }) => command ?? []),
+  ]);
+}
+
+const cases: readonly (readonly [
+  what: string,
+  lines: readonly string[],
+  concerns: readonly string[],
+])[] = [
+  ["a calm cluster has none", [], []],
+  [
+    "a failure has the command that clears it on its node",
+    ["failcount mail a 1"],
+    ["attention: mail failed on a", "crm resource cleanup mail a"],
+  ],
+  [
+    "a failure on all nodes is one concern",
+    [
+      "-run mail",
+      "defaults migration-threshold=1",
+      "failcount mail a 1",
+      "failcount mail b 1",
+      "failcount mail c 1",
+    ],
+    ["failed: mail failed on a, b and c", "crm resource cleanup mail"],
+  ],
+  [
+    "a silent node can be fenced, or confirmed to be off",
+    ["state c unclean", "-run mail", "run mail a"],
+    ["silent: c is lost", "crm node fence c", "stonith_admin --confirm c"],
+  ],
+  [
+    "a node in standby can work again",
+    ["state b standby"],
+    ["by-hand: b is in standby", "crm node online b"],
+  ],
+  [
+    "a node in maintenance can be ready again",
+    ["state b maintenance"],
+    ["by-hand: b is in maintenance", "crm node ready b"],
+  ],
+  [
+    "a resource that cannot run has its obstacle",
+    ["-run mail", ...["a", "b", "c"].map((node) => `location L${node} mail -inf: ${node}`)],
+    ["blocked: mail does not run", "crm configure delete La", "quorate explain mail"],
+  ],
+  [
+    "a resource that is not managed can be managed again",
+    ["-primitive mail", "primitive mail ocf:pacemaker:Dummy meta is-managed=false"],
+    ["by-hand: mail is not managed", "crm resource manage mail"],
+  ],
+];
+
+for (const [what, lines, expected] of cases) {
+  test(what, () => expect(concernsOf(...lines)).toEqual([...expected]));
+}
+
+test("a failure quotes the agent, and says which operation it was", () => {
+  const { concerns } = snapshotWith(["-run mail", "op mail_start_0@c=1", "failcount mail c 1"]);
+  const [failure] = concerns;
+  expect(failure?.quote).toBe("error occurred");
+  expect(failure?.log).toEqual({ resource: "mail", node: "c" });
+  expect(failure?.source).toMatch(/^The start failed on c at \{at \d+\}\.$/);
+});
+
+/** It has moved away from a node where it cannot start. */
+const RECOVERED = ["op mail_start_0@b=1", "op mail_stop_0@b=0", "failcount mail b 1000000"];
+
+test.each([
+  ["after a failed start", []],
+  ["while the failed start is cleaned up", ["op www_stop_0@a=193"]],
+])("what is down comes before what has recovered: %s", (_, more) => {
+  const { concerns } = snapshotWith([...RECOVERED, "-run www", "op www_start_0@a=1", ...more]);
+  expect(concerns.map(({ id, text }) => `${id}: ${text}`)).toEqual([
+    "resource www: It does not run anywhere.",
+    "resource mail: It runs on c.",
+  ]);
+});
+
+test("the heading counts what needs a person", () => {
+  const { concerns } = snapshotWith(["state b standby", "failcount mail a 1"]);
+  expect(needsText({ concerns, outlooks: [] })).toBe("Two things need attention");
+  expect(needsText({ concerns: [], outlooks: [] })).toBe("Nothing needs attention");
+  const outlook = { id: "a", text: "", isSafe: false };
+  expect(needsText({ concerns: [], outlooks: [outlook] })).toBe(
+    "Some services would not survive the loss of a node",
+  );
+});
+
+test("the reason why a resource is down calls no node offline, since it may be lost", () => {
+  const bans = ["a", "b"].map((node) => `location not-${node} x -inf: ${node}`);
+  const { concerns } = snapshotWith([
+    "primitive x ocf:pacemaker:Dummy",
+    ...bans,
+    "set stonith-enabled=false",
+    "state c offline",
+  ]);
+  expect(concerns.find(({ id }) => id === "resource x")?.text).toContain("not in the cluster");
+});

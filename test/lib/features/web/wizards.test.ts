@@ -1,0 +1,90 @@
+/** What wizards configure gives `quorate check` nothing to warn of; and the graph of what they depend on. */
+import { expect, test } from "bun:test";
+import { commandOf } from "../../../../lib/features/web/change/forms.ts";
+import { ipmiForms, serviceForms } from "../../../../lib/features/web/change/wizards.ts";
+import { figuresOf } from "../../../../lib/features/web/details/figures.ts";
+import { dependencyGraphOf } from "../../../../lib/features/web/details/graph.ts";
+import { mistakeFindings } from "../../../../lib/findings/mistakes/all.ts";
+import { documentOf, factsOf } from "../../findings/mistakes/support.ts";
+
+const site = {
+  name: "site",
+  unit: "nginx.service",
+  address: "192.0.2.10/24",
+  url: "http://127.0.0.1/",
+  isStateless: false,
+  device: "/dev/disk/by-id/www",
+  directory: "/srv/my www",
+  fstype: "xfs",
+};
+
+test("a service with address and disk, and a board for each node, have no known mistake", () => {
+  const addresses = { n1: "198.51.100.1", n2: "198.51.100.2", n3: "198.51.100.3" };
+  const forms = [
+    ...serviceForms(site),
+    ...ipmiForms({ addresses, username: "a", password: "b c" }),
+  ];
+  const lines = forms.map((form) => commandOf(form).replace("crm configure ", ""));
+  const facts = factsOf(
+    documentOf(["node 1: n1", "node 2: n2", "node 3: n3", ...lines].join("\n")),
+  );
+  expect(facts.status.resources.map(({ name }) => name)).toEqual([
+    "ipmi-n1",
+    "ipmi-n2",
+    "ipmi-n3",
+    "site",
+    "site-carrier-clone",
+  ]);
+  expect(mistakeFindings(facts).map(({ id, severity }) => `${severity} ${id}`)).toEqual([]);
+});
+
+test("half a disk makes no command, and a service can do without disk and address", () => {
+  expect(serviceForms({ ...site, fstype: "" })).toEqual([]);
+  const bare = serviceForms({
+    ...site,
+    url: "",
+    address: "",
+    device: "",
+    directory: "",
+    fstype: "",
+  });
+  expect(bare.map(({ id }) => id)).toEqual(["site-service", "site"]);
+});
+
+test("a service with a disk is never stateless", () => {
+  const commands = (answers) => serviceForms(answers).map(commandOf).join("\n");
+  const stateless = { ...site, isStateless: true };
+  expect(commands(stateless)).not.toContain("stateless");
+  expect(commands({ ...stateless, device: "", directory: "", fstype: "" })).toContain("stateless");
+});
+
+test("the graph resolves sets, tags and members, and keeps unrelated resources apart", () => {
+  const services = [..."abcdefgh"].map((id) => `primitive ${id} ocf:pacemaker:Stateful`);
+  const { status } = factsOf(
+    documentOf(`node 1: n1\n${services.join("\n")}
+group both a b
+ms roles c
+tag late d e
+order first Mandatory: roles:promote b:start
+colocation near inf: both roles:Promoted
+order then Optional: both late
+colocation spread -inf: f g`),
+  );
+  const figures = figuresOf(dependencyGraphOf(status).dependencies);
+  expect(
+    figures.map(({ arrows }) =>
+      arrows.map(({ resource, label, on }) => `${resource} ${label} ${on}`),
+    ),
+  ).toEqual([
+    [
+      "both after the primary of, with the primary of roles",
+      "d if possible after both",
+      "e if possible after both",
+    ],
+    ["f apart from g"],
+  ]);
+  expect(figures.map(({ names }) => names.toSorted())).toEqual([
+    ["both", "d", "e", "roles"],
+    ["f", "g"],
+  ]);
+});

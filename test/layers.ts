@@ -314,27 +314,42 @@ export const modules: readonly Module[] = [
   ...FEATURES,
 ];
 
-/** The folders and files of lib/pacemaker/manager: each can import only those before it. */
-export const MANAGER_LAYERS: readonly string[] = [
-  // Values and formats.
-  "message-fields.ts round-messages.ts messages.ts message-codec.ts gates.ts clock.ts",
-  "shared-work.ts growing-pause.ts agent-result.ts status-section.ts start-state.ts",
-  "shutdown-locks.ts settings.ts identity api api.ts votes.ts files.ts",
-  // Who is there.
-  "group-port.ts membership.ts context.ts parse.ts timekeeper.ts activity.ts operations standings",
-  // Replication.
-  "remote claims cib dampening.ts replicated-state.ts protocol silence.ts staleness.ts quorum.ts",
-  "backlog.ts isolation.ts handover.ts round.ts containment.ts ring-client.ts",
-  // What acts on this node.
-  "watching executor watchdog.ts fencer agent-edits.ts recorder.ts service-news.ts",
-  "takeover-news.ts alerts.ts",
-  // What decides for the cluster.
-  "doubts controller departure.ts parts.ts",
-  // Clients, remote nodes, and the wiring.
-  "services withdrawal.ts connections instruction-handler.ts attribute-handler.ts",
-  "abandoned-stops.ts pair-services.ts",
-  "message-handler.ts inbox.ts executor-port.ts replica.ts spare-watchdog.ts pacemakerd.ts",
-].flatMap((line) => line.split(" "));
+const layer = (name: string, parts: string) => ({ name, parts: parts.split(/\s+/) });
+
+/**
+ * The folders and files of lib/pacemaker/manager. Each can import the parts of its own layer and of
+ * earlier layers. The order within a layer has no meaning.
+ */
+export const MANAGER_LAYERS = [
+  layer(
+    "values and formats",
+    `agent-result.ts api api.ts clock.ts files.ts gates.ts growing-pause.ts identity
+    message-codec.ts message-fields.ts messages.ts round-messages.ts settings.ts shared-work.ts
+    shutdown-locks.ts start-state.ts status-section.ts votes.ts`,
+  ),
+  layer(
+    "who is there",
+    `activity.ts context.ts group-port.ts membership.ts operations parse.ts standings
+    timekeeper.ts`,
+  ),
+  layer(
+    "replication",
+    `backlog.ts cib claims containment.ts dampening.ts handover.ts isolation.ts protocol
+    quorum.ts remote replicated-state.ts ring-client.ts round.ts silence.ts staleness.ts`,
+  ),
+  layer(
+    "what acts on this node",
+    `agent-edits.ts alerts.ts executor fencer recorder.ts service-news.ts takeover-news.ts
+    watchdog.ts watching`,
+  ),
+  layer("what decides for the cluster", `controller departure.ts doubts parts.ts`),
+  layer(
+    "clients, remote nodes, and the wiring",
+    `abandoned-stops.ts attribute-handler.ts connections executor-port.ts inbox.ts
+    instruction-handler.ts message-handler.ts pacemakerd.ts pair-services.ts replica.ts services
+    spare-watchdog.ts withdrawal.ts`,
+  ),
+];
 
 /** Modules that use clock, files and processes directly. All other code uses effects, or calls one of these modules. */
 export const machineModules =

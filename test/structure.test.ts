@@ -2,6 +2,7 @@
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { cyclicImports } from "./cycles.ts";
 import { banned, modules } from "./layers.ts";
 
 /** Each feature counts as a top-level directory of its own. */
@@ -12,14 +13,7 @@ test("the features and the other top-level directories of lib form no cycle", ()
   const allowed = modules.flatMap(({ folder, mayImport }) =>
     mayImport.map((other) => [topOf(folder), topOf(other)]),
   );
-  let left = allowed.filter(([from, to]) => from !== to);
-  for (let before = 0; left.length !== before; ) {
-    before = left.length;
-    const importing = new Set(left.map(([from]) => from));
-    const imported = new Set(left.map(([, to]) => to));
-    left = left.filter(([from, to]) => imported.has(from) && importing.has(to));
-  }
-  expect([...new Set(left.map((pair) => pair.join(" imports ")))]).toEqual([]);
+  expect(cyclicImports(allowed)).toEqual([]);
 });
 
 const MOST_CHOICES = 3;

@@ -5,6 +5,7 @@
 import { expect, test } from "bun:test";
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
+import { cyclicImports } from "./cycles.ts";
 import {
   asyncAllowed,
   banned,
@@ -146,17 +147,23 @@ test("agents import only base and runtime; only tests import tests", () => {
   expect(wrong).toEqual([]);
 });
 
-test("each part of the manager imports only those before it", () => {
+test("the parts of the manager import no later layer, and form no cycle", () => {
   const partOf = (path) => /^lib\/pacemaker\/manager\/([^/]+)/.exec(path ?? "")?.[1];
   const own = sources.filter(({ path }) => partOf(path) !== undefined);
-  expect(new Set(own.map(({ path }) => partOf(path)))).toEqual(new Set(MANAGER_LAYERS));
-  const rank = (path) => MANAGER_LAYERS.indexOf(partOf(path));
+  expect(new Set(own.map(({ path }) => partOf(path)))).toEqual(
+    new Set(MANAGER_LAYERS.flatMap(({ parts }) => parts)),
+  );
+  const rank = (path) => MANAGER_LAYERS.findIndex(({ parts }) => parts.includes(partOf(path)));
   const upward = own.flatMap((source) =>
     source.imports
       .filter((name) => rank(target(source, name)) > rank(source.path))
-      .map((name) => `${source.path} imports ${name}`),
+      .map((name) => `${source.path} (${MANAGER_LAYERS[rank(source.path)].name}) imports ${name}`),
   );
   expect(upward).toEqual([]);
+  const imports = own.flatMap((source) =>
+    source.imports.map((name) => [partOf(source.path), partOf(target(source, name))]),
+  );
+  expect(cyclicImports(imports)).toEqual([]);
 });
 
 test("only modules with access to the machine use clock, randomness, input and output", () => {

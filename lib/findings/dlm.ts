@@ -3,7 +3,8 @@
 import { listText } from "../base/list-text.ts";
 import type { DlmFencing } from "../wire/host-health.ts";
 import { type Facts, primitivesOf } from "./facts.ts";
-import { type CheckFinding, crm } from "./finding.ts";
+import { enableFencing } from "./fencing.ts";
+import type { CheckFinding } from "./finding.ts";
 
 const topic = "fencing";
 const FROZEN = "When a node fails, GFS2 and shared LVM hang on all the others.";
@@ -54,7 +55,7 @@ export function dlmFindings({ cluster, hosts }: Facts): readonly CheckFinding[] 
     subjects: [],
     what: "DLM needs fencing, which is disabled",
     why: FROZEN,
-    remedies: [crm("configure", "property", "stonith-enabled=true")],
+    remedies: [enableFencing(cluster.status)],
   }));
   return [...broken, ...off, ...unfenced];
 }

@@ -3,11 +3,12 @@
 import { listText } from "../base/list-text.ts";
 import { INFINITY, parseScore } from "../base/score.ts";
 import { dangers } from "../base/suggested-command.ts";
-import { attr, type XmlElement } from "../base/xml/node.ts";
+import { attr, element, mapElements, type XmlElement } from "../base/xml/node.ts";
 import type { CorosyncConfig } from "../corosync/conf/config.ts";
 import { agentOf, fenceDevices } from "../crm/agent-name.ts";
 import type { FencingGap } from "../crm/checks/fencing-gaps.ts";
 import { fencingGaps } from "../crm/checks/fencing-gaps.ts";
+import { cibDoc, withSection } from "../pacemaker/cib/document.ts";
 import { DISKS, isSbdAgent, NO_GUARD, storedGuard } from "../pacemaker/cib/guards.ts";
 import { clusterOptions } from "../pacemaker/cib/options.ts";
 import { allowsWatchdog } from "../pacemaker/cib/watchdog-device.ts";
@@ -16,6 +17,7 @@ import { hasSelfFencing } from "../pacemaker/status/option-values.ts";
 import { protocolState } from "../pacemaker/status/programs.ts";
 import type { ClusterStatus, NodeState } from "../pacemaker/status/state.ts";
 import { mayHaveStateless } from "../pacemaker/status/stateless.ts";
+import { readStatus } from "../pacemaker/status/status.ts";
 import type { ClusterFacts } from "./facts.ts";
 import {
   type CheckFinding,
@@ -25,6 +27,7 @@ import {
   type RemedyCommand,
   template,
 } from "./finding.ts";
+import { fencingDanger } from "./mended.ts";
 import { earlyAgentFindings } from "./service-health.ts";
 import { statelessFindings } from "./stateless.ts";
 
@@ -51,8 +54,26 @@ function bans({ cib }: ClusterStatus, devices: readonly string[], target: string
   });
 }
 
-function disabledFinding(root: XmlElement): CheckFinding {
-  const enable = crm("configure", "property", "stonith-enabled=true");
+/** Returns the nodes that escape a fencing only because it is disabled. */
+function sparedNodes({ cib, now, nodes, failures }: ClusterStatus): readonly string[] {
+  const present = nodes.filter(({ online }) => online).length;
+  if (present === 0 || (present === nodes.length && failures.length === 0)) return [];
+  const enabled = (el: XmlElement): XmlElement =>
+    /^(stonith|fencing)-enabled$/.test(attr(el, "name") ?? "")
+      ? element(el.name, { ...Object.fromEntries(el.attrs), value: "true" })
+      : el;
+  const root = withSection(cib.doc.root, "crm_config", (all) => all && mapElements(all, enabled));
+  return readStatus(cibDoc(root), now).nodes.flatMap(({ name, unclean }) => (unclean ? name : []));
+}
+
+/** Returns the command with its danger, because no trial finds that while a device is missing. */
+export function enableFencing(status: ClusterStatus): RemedyCommand {
+  const danger = fencingDanger(sparedNodes(status));
+  return { ...crm("configure", "property", "stonith-enabled=true"), ...(danger && { danger }) };
+}
+
+function disabledFinding(root: XmlElement, status: ClusterStatus): CheckFinding {
+  const enable = enableFencing(status);
   const isReady = fenceDevices(root).length > 0;
   return {
     topic,
@@ -170,7 +191,7 @@ function gapFinding(
 ): CheckFinding {
   switch (gap.kind) {
     case "disabled":
-      return disabledFinding(root);
+      return disabledFinding(root, status);
     case "no-device":
       return noDeviceFinding(root);
     case "stopped":

@@ -69,3 +69,14 @@ export function interruptionBy(before: ServicePlan, after: ServicePlan): string 
     ? undefined
     : `${INTERRUPTION}: the cluster then restarts, moves or demotes ${listText(names, 6)}`;
 }
+
+export function fencingDanger(nodes: readonly string[]): string | undefined {
+  return nodes.length === 0
+    ? undefined
+    : `the cluster then fences ${listText(nodes.toSorted())}: all that still runs there is cut off, and what it has not written to a disk is lost`;
+}
+
+/** Returns the danger of a change that gets nodes fenced; undefined if it does not. */
+export function fencingBy(before: ServicePlan, after: ServicePlan): string | undefined {
+  return fencingDanger([...after.fenced.difference(before.fenced)]);
+}

@@ -85,6 +85,30 @@ export function networkFindings(hosts: Facts["hosts"]): readonly CheckFinding[] 
   }));
 }
 
+const repairText = (isUp: boolean): string =>
+  isUp ? "Check the cable and the switch" : "Bring the interface up";
+
+function linkRemedy(on: string, nic: string, isUp: boolean): RemedyCommand {
+  return isUp
+    ? { on, ...inquiry("ip", "link", "show", "dev", nic) }
+    : { on, words: ["ip", "link", "set", "dev", nic, "up"] };
+}
+
+/** Finds interfaces of the ring that do not work. To their host, the others look lost. */
+export function ringInterfaceFindings(hosts: Facts["hosts"]): readonly CheckFinding[] {
+  return [...hosts].flatMap(([on, { ringCutOff = [] }]) =>
+    ringCutOff.map(({ ip, nic, reason, isUp }) => ({
+      topic: "ring",
+      level: "warning",
+      id: "interface-down",
+      subjects: [on, nic],
+      what: `${on} cannot reach the other nodes from its ring address ${ip}: ${reason}`,
+      why: `${repairText(isUp)}. Nodes that look lost from ${on} may well be running.`,
+      remedies: [linkRemedy(on, nic, isUp)],
+    })),
+  );
+}
+
 /** Finds addresses whose interface is down or has no carrier, which their monitors overlook. */
 export function cutOffFindings(
   hosts: Facts["hosts"],
@@ -102,19 +126,14 @@ export function cutOffFindings(
     if (leaf === undefined) return [];
     const isThere = leaves.some(({ active }) => active.some(({ name }) => name === on));
     const ban = commandText(crm("resource", "ban", nameInCommands(status, rootOf(leaf)), on));
-    const repair = isUp ? "Check the cable and the switch" : "Bring the interface up";
     return {
       topic: "hosts",
       level: isThere ? "warning" : "notice",
       id: "interface-down",
       subjects: [leaf.name, on],
       what: `${leaf.name} (${ip}) ${isThere ? "is" : "would be"} unreachable on ${on}: ${reason}`,
-      why: `${repair}, or keep the address on other nodes with "${ban}". It leaves by itself only if something watches the link, such as a clone of ocf:heartbeat:ethmonitor with a location rule.`,
-      remedies: [
-        isUp
-          ? { on, ...inquiry("ip", "link", "show", "dev", nic) }
-          : { on, words: ["ip", "link", "set", "dev", nic, "up"] },
-      ],
+      why: `${repairText(isUp)}, or keep the address on other nodes with "${ban}". It leaves by itself only if something watches the link, such as a clone of ocf:heartbeat:ethmonitor with a location rule.`,
+      remedies: [linkRemedy(on, nic, isUp)],
     };
   });
 }

@@ -17,6 +17,7 @@ import {
   type RemedyCommand,
   template,
 } from "./finding.ts";
+import { ringInterfaceFindings } from "./networks.ts";
 import { partialLinkFindings } from "./partial-links.ts";
 import { changeFindings } from "./ring-changes.ts";
 
@@ -336,6 +337,7 @@ export function ringFindings({ hosts, savedRing }: Pick<Facts, "hosts" | "savedR
       ...general.filter((finding) => finding !== undefined),
       ...unusedEntries(hosts, configs, new Set(different.texts.keys())),
       ...changeFindings(hosts),
+      ...(config?.nodes.length === 1 ? [] : ringInterfaceFindings(hosts)),
       ...brokenLinks(hosts, configs),
       ...(config === undefined ? [] : partialLinkFindings(hosts, config)),
       ...nameFindings(hosts, config),

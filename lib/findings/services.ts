@@ -44,11 +44,13 @@ export interface ServicePlan {
   readonly unpromoted: ReadonlySet<string>;
   /** They run now, and are restarted, moved or demoted. Fence devices serve no clients, and do not count. */
   readonly interrupted: ReadonlySet<string>;
+  /** The nodes that are fenced. A configuration that does not run has none. */
+  readonly fenced: ReadonlySet<string>;
 }
 
 const INTERRUPTING: ReadonlySet<string> = new Set(["Restart", "Move", "Demote", "Re-promote"]);
 
-export function servicePlan({ resources, placements, summary }: Schedule): ServicePlan {
+export function servicePlan({ resources, placements, summary, status }: Schedule): ServicePlan {
   // Without quorum, a resource has a node and is stopped nevertheless.
   const stops = summary.resources.filter(
     ({ verb, blocked }) => verb === (blocked ? "Start" : "Stop"),
@@ -64,9 +66,11 @@ export function servicePlan({ resources, placements, summary }: Schedule): Servi
     ({ verb, blocked }) => INTERRUPTING.has(verb) && !blocked,
   );
   const disturbed = new Set(breaks.map(({ resource }) => resource));
+  const ofNodes = status.nodes.some(({ online }) => online) ? summary.nodes : [];
   return {
     running,
     promoted,
+    fenced: new Set(ofNodes.flatMap((one) => (one.kind === "fence" ? one.node : []))),
     interrupted: names(({ id, fenceDevice }) => disturbed.has(id) && !fenceDevice),
     idle: names((leaf) => !isMeantToStop(leaf) && !running.has(leaf.name)),
     unpromoted: names((leaf) => isMeantToLead(leaf) && !promoted.has(leaf.name)),

@@ -10,6 +10,7 @@ import { hasRecord, UNFINISHED } from "../pacemaker/cib/adoption-mark.ts";
 import { TURN_ATTRIBUTE } from "../pacemaker/cib/attributes.ts";
 import type { FencingLoops } from "../pacemaker/history/fencing-loops.ts";
 import { isAtThreshold, leafFailCount } from "../pacemaker/status/failcounts.ts";
+import { OpStatus } from "../pacemaker/status/history.ts";
 import {
   absentVoters,
   confirmation,
@@ -24,12 +25,21 @@ import {
 } from "../pacemaker/status/quorum-device.ts";
 import {
   afterWork,
+  BEFORE_START,
   endClusterMaintenance,
   endNodeMaintenance,
   endStandby,
+  timeoutHint,
 } from "../pacemaker/status/recommended.ts";
+import { isMaskedProbe, isProbe } from "../pacemaker/status/results.ts";
 import { permanentAttributes, setAsideBy } from "../pacemaker/status/set-aside.ts";
-import type { ClusterStatus, NodeState, ResourceState } from "../pacemaker/status/state.ts";
+import type {
+  ClusterStatus,
+  NodeState,
+  Operation,
+  ResourceState,
+} from "../pacemaker/status/state.ts";
+import { isLost, twiceWarning } from "../pacemaker/status/stateless.ts";
 import { leavesOf } from "../pacemaker/status/tree.ts";
 import { endOfTurn } from "../pacemaker/status/turns.ts";
 import { loopFindings } from "./fencing-loops.ts";
@@ -188,7 +198,10 @@ function nodeFinding(
     };
   }
   if (!node.online && node.kind === "member") {
-    const why = `The cluster can survive fewer failures than planned. If the host is off, as it can be after fencing, turn it on first.${unreachableHint("there", ring)}`;
+    const first = isLost(node)
+      ? `${twiceWarning(status)} It may only be cut off: ${BEFORE_START}.`
+      : " If the host is off, as it can be after fencing, turn it on first.";
+    const why = `The cluster can survive fewer failures than planned.${first}${unreachableHint("there", ring)}`;
     const states = setAsideBy(status, node);
     const hasTurn = permanentAttributes(status, name).has(TURN_ATTRIBUTE);
     const ends = {
@@ -200,7 +213,7 @@ function nodeFinding(
       level: "warning",
       id: "node-offline",
       subjects: [name],
-      what: `${name} is ${listText(["offline", ...states.map((state) => `in ${state}`)])}`,
+      what: `${name} is ${listText(["offline", ...states.map((state) => `in ${state}`)])}${isLost(node) ? ": it was lost" : ""}`,
       why,
       remedies: [start, ...states.map((state) => ends[state])],
     };
@@ -210,13 +223,14 @@ function nodeFinding(
 
 /** Takes the usual commands from the finding about a node where they are known not to help. */
 function withKnownCause(
+  status: ClusterStatus,
   finding: CheckFinding,
   node: NodeState,
   answering: readonly string[],
   loops: readonly CheckFinding[],
 ): CheckFinding {
   if (!node.online && answering.includes(node.name)) {
-    const why = `Its corosync runs and answers, but has not joined this part of the cluster. For that, ${node.name} and every member must reach each other.`;
+    const why = `Its corosync runs and answers, but has not joined this part of the cluster. For that, ${node.name} and every member must reach each other.${isLost(node) ? twiceWarning(status) : ""}`;
     const fencing = finding.remedies.filter(({ words }) => words[2] === "fence");
     return { ...finding, why, remedies: [inquiry("quorate", "check", "ring"), ...fencing] };
   }
@@ -264,6 +278,51 @@ function setAsideFinding(
 /** Instances of an anonymous clone share their fail counts, so they are reported under one name. */
 const countedName = ({ unique, id, name }: ResourceState) => (unique ? id : name);
 
+function lastFailed(
+  { failures }: ClusterStatus,
+  node: NodeState,
+  leaf: ResourceState,
+): Operation | undefined {
+  return failures.findLast((f) => f.node === node && countedName(f.resource) === countedName(leaf))
+    ?.operation;
+}
+
+const reasonOf = ({ xml, rc }: Operation): string => attr(xml, "exit-reason") || exitCode(rc).text;
+
+/** Returns a sentence, after a space, if the last failure on one of the nodes was a timeout. */
+function timeoutAdvice(
+  status: ClusterStatus,
+  leaf: ResourceState,
+  names: readonly string[],
+): string {
+  for (const node of status.nodes.filter(({ name }) => names.includes(name))) {
+    const last = lastFailed(status, node, leaf);
+    if (last?.status === OpStatus.timeout)
+      return ` It has timed out: ${timeoutHint(status, leaf, node, last)}.`;
+  }
+  return "";
+}
+
+/** Finds the failed probes that have raised no fail count. */
+function probeFindings(status: ClusterStatus): readonly CheckFinding[] {
+  return status.failures.flatMap(({ resource, node, operation }) => {
+    if (!isProbe(operation) || resource.removed || !node.online) return [];
+    const isCounted = leafFailCount(status, node, resource, true).count > 0;
+    if (isCounted || lastFailed(status, node, resource) !== operation) return [];
+    const name = countedName(resource);
+    const effect = isMaskedProbe(resource, operation) ? ", so it cannot run there" : "";
+    return {
+      topic,
+      level: "notice",
+      id: "probe-failed",
+      subjects: [name, node.name],
+      what: `the probe of ${name} has failed on ${node.name}${effect} (${reasonOf(operation)})`,
+      why: `If it is meant to run there, fix the cause, then clear the failure.${timeoutAdvice(status, resource, [node.name])}`,
+      remedies: [crm("resource", "cleanup", name, node.name)],
+    };
+  });
+}
+
 /** Returns how a resource has failed on a node; undefined if it has not, or if that has expired. */
 function failureOn(
   status: ClusterStatus,
@@ -272,11 +331,8 @@ function failureOn(
 ): string | undefined {
   const { count } = leafFailCount(status, node, leaf, true);
   if (count === 0) return undefined;
-  const last = status.failures.findLast(
-    (f) => f.node === node && countedName(f.resource) === countedName(leaf),
-  )?.operation;
-  const reason = (last && attr(last.xml, "exit-reason")) || (last && exitCode(last.rc).text);
-  const detail = last === undefined ? "" : ` (${last.task}: ${reason})`;
+  const last = lastFailed(status, node, leaf);
+  const detail = last === undefined ? "" : ` (${last.task}: ${reasonOf(last)})`;
   if (isAtThreshold(leaf, count)) return `, and can no longer run there${detail}`;
   return ` ${count === 1 ? "once" : `${count} times`}${detail}`;
 }
@@ -295,7 +351,7 @@ function failureFindings(status: ClusterStatus): readonly CheckFinding[] {
       id: "resource-failed",
       subjects: [name, ...nodes],
       what: `${name} has failed on ${listText(nodes)}${text}`,
-      why: "Find the cause, then clear the failures, so that later ones count from the beginning.",
+      why: `Find the cause, then clear the failures, so that later ones count from the beginning.${timeoutAdvice(status, leaf, nodes)}`,
       remedies: nodes.map((node) => crm("resource", "cleanup", name, node)),
     }));
   });
@@ -350,7 +406,7 @@ export function stateFindings(
     ...optionFindings(status),
     ...others.flatMap((node) => {
       const found = nodeFinding(node, status, ring);
-      return found === undefined ? [] : withKnownCause(found, node, answering, looping);
+      return found === undefined ? [] : withKnownCause(status, found, node, answering, looping);
     }),
     ...missingFindings(status),
     ...comingStopFindings(status),
@@ -358,5 +414,6 @@ export function stateFindings(
     ...blockedFindings(status),
     ...unmanagedFindings(status),
     ...failureFindings(status),
+    ...probeFindings(status),
   ];
 }

@@ -6,7 +6,7 @@ import { unitName } from "../pacemaker/systemd/names.ts";
 import type { Facts } from "./facts.ts";
 import { agentName, primitivesOf } from "./facts.ts";
 import type { CheckFinding } from "./finding.ts";
-import { editing, INTERRUPTION } from "./finding.ts";
+import { editing, INTERRUPTION, inquiry } from "./finding.ts";
 
 export function unitFindings(hosts: Facts["hosts"], { resources }: Cib): readonly CheckFinding[] {
   const units = resources
@@ -29,6 +29,9 @@ export function unitFindings(hosts: Facts["hosts"], { resources }: Cib): readonl
     const real = [...hosts.values()]
       .map((health) => health.units?.[agentName(primitive)]?.aliasOf)
       .find(Boolean);
+    const remains = hosts
+      .values()
+      .some((health) => health.units?.[agentName(primitive)]?.remainsAfterExit);
     const about = { subjects: [id], topic: "resources", remedies: [editing(id)] } as const;
     const found: (CheckFinding | false)[] = [
       parts.length > 0 && {
@@ -49,6 +52,14 @@ export function unitFindings(hosts: Facts["hosts"], { resources }: Cib): readonl
           words: ["systemctl", "disable", "--now", ...some],
           danger: `${INTERRUPTION}: a unit that requires its socket stops with it`,
         })),
+      },
+      remains && {
+        id: "unit-remains-after-exit",
+        ...about,
+        level: "notice",
+        what: `the unit ${agent} of ${id} has RemainAfterExit=yes`,
+        why: "It can stay active after its daemon has exited, and the unit's monitor then sees no failure. If it runs a daemon, set RemainAfterExit=no on every host.",
+        remedies: [inquiry("systemctl", "status", agent)],
       },
       real !== undefined && {
         id: "unit-is-alias",

@@ -27,7 +27,7 @@ import { unitName } from "../pacemaker/systemd/names.ts";
 import { epochMs, monotonicMs, sleepMs } from "../runtime/clock.ts";
 import { selfCommand } from "../runtime/command-line.ts";
 import { readWhole } from "../runtime/disk.ts";
-import { interfaceAddresses } from "../runtime/ffi/interfaces.ts";
+import { addressHolders, interfaceAddresses } from "../runtime/ffi/interfaces.ts";
 import { serviceVariables } from "../runtime/service-settings.ts";
 import { hasSystemd } from "../runtime/systemd.ts";
 import type {
@@ -285,6 +285,28 @@ async function unitsOf(agents: readonly string[]): Promise<Record<string, UnitFa
   return found;
 }
 
+/** Finds this host's addresses in the ring whose interface is down or has no carrier. */
+function ringInterfaceFacts(
+  config: CorosyncConfig | undefined,
+  names: HostHealth["names"],
+): Pick<HostHealth, "ringCutOff"> {
+  const [holders, up, resolved] = [
+    addressHolders(),
+    interfaceAddresses(),
+    new Map(Object.entries(names)),
+  ];
+  const links = config?.nodes.flatMap((node) => node.links.flatMap((one) => one ?? [])) ?? [];
+  const ips = links.flatMap((link) => resolved.get(link) ?? link);
+  const ringCutOff = ips.flatMap((ip) => {
+    const nic = holders.get(ip)?.[0];
+    const found = up.filter(({ address }) => address === ip);
+    if (nic === undefined || found.some(({ carrier }) => carrier)) return [];
+    const isUp = found.length > 0;
+    return { ip, nic, isUp, reason: `${nic} ${isUp ? "has no carrier" : "is down"}` };
+  });
+  return ringCutOff.length > 0 ? { ringCutOff } : {};
+}
+
 /** Returns the facts about this host. */
 export async function hostHealth(
   ipc: IpcTransport,
@@ -296,14 +318,16 @@ export async function hostHealth(
   const own = interfaceAddresses().filter(({ loopback }) => !loopback);
   const found = names.map(async (name) => [name, await addressesOf(name)] as const);
   const interfaces = within(PROGRAMS_MS, interfaceFacts(addresses));
-  return {
+  const { config } = readConfig(files.configuration, confFile);
+  const health: HostHealth = {
     version,
     clockAheadMs,
     ...files,
     units: await unitsOf(agents.filter((agent) => files.agents[agent] === "unit")),
-    ...(await ringFacts(ipc, readConfig(files.configuration, confFile).config, keys)),
+    ...(await ringFacts(ipc, config, keys)),
     names: Object.fromEntries(await Promise.all(found)),
     ...(await interfaces),
     addresses: own.map(({ address }) => address),
   };
+  return { ...health, ...ringInterfaceFacts(config, health.names) };
 }

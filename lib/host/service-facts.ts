@@ -49,7 +49,7 @@ async function propertiesOf(unit: string, names: string): Promise<(name: string)
 export async function unitFacts(unit: string): Promise<UnitFacts> {
   const value = await propertiesOf(
     unit,
-    "Id,Type,ExecStart,LoadState,UnitFileState,ActiveState,ConsistsOf,Wants,Requires,TriggeredBy",
+    "Id,Type,ExecStart,LoadState,UnitFileState,ActiveState,ConsistsOf,Wants,Requires,TriggeredBy,RemainAfterExit",
   );
   const names = (name: string): readonly string[] =>
     wordsIn(value(name).replaceAll('"', "").replaceAll("\\\\", "\\"));
@@ -73,6 +73,8 @@ export async function unitFacts(unit: string): Promise<UnitFacts> {
     active: value("ActiveState"),
     ...(![unit, ""].includes(value("Id")) && { aliasOf: value("Id") }),
     ...(standsFor.length > 0 && { standsFor }),
+    ...(value("RemainAfterExit") === "yes" &&
+      value("Type") !== "oneshot" && { remainsAfterExit: true }),
     ...(triggers.length > 0 && { triggers: triggers.sort() }),
   };
 }

@@ -98,6 +98,8 @@ const hostHealth = v.object({
   /** Undefined if the host could not find that out. */
   networks: v.exactOptional(list(lackingNetworkSettings)),
   cutOff: v.exactOptional(list(cutOffAddress)),
+  /** The same for the addresses that this host has in the ring. */
+  ringCutOff: v.exactOptional(list(cutOffAddress)),
 });
 
 /** What a host is asked about. It can be answered without harm: names are host names, and agents stay in their folders. */

@@ -43,6 +43,8 @@ export const unitFactsSchema = v.object({
   aliasOf: v.exactOptional(word),
   /** It runs nothing itself, and only starts and stops these services. */
   standsFor: v.exactOptional(list(word)),
+  /** It has a daemon, and stays active when that has exited. */
+  remainsAfterExit: v.exactOptional(v.boolean()),
   /** The sockets, timers and paths that start it by themselves. */
   triggers: v.exactOptional(list(word)),
 });

@@ -16,7 +16,7 @@ function onlyIn(calls: RegExp, also?: RegExp): Pick<RegExp, "test"> {
 
 export const resources: readonly Deliberate[] = [
   {
-    what: "Plans always finish. In Pacemaker, whatever waits forever is never done.",
+    what: "Plans always finish. In Pacemaker, whatever waits forever is never done, such as the start of a member with `is-managed=true` in an unmanaged group.",
     why: "One impossible action must not keep other services down.",
   },
   {

@@ -3,6 +3,7 @@
 import { byAcknowledgement } from "../../findings/acknowledged.ts";
 import { type CheckFinding, inquiry, type RemedyCommand } from "../../findings/finding.ts";
 import type { Remedy } from "../../pacemaker/explain/explanation.ts";
+import { BEFORE_START } from "../../pacemaker/status/recommended.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { obstaclesText, survivalText } from "../forecast/survival.ts";
 import type { JudgedSurvival } from "./live-survival.ts";
@@ -40,12 +41,14 @@ function findingOf(same: readonly JudgedSurvival[]): CheckFinding {
   const steps = [...new Map(all.map((one) => [one.command ?? one.note, one])).values()];
   const notes = steps.flatMap(({ words, note }) => (words === undefined && note) || []);
   const way = notes.length > 0 ? ` What to do: ${notes.slice(0, MOST_REMEDIES).join("; ")}.` : "";
+  const hasStart = steps.some(({ command }) => command === "crm cluster start");
+  const first = hasStart ? ` For a missing node, ${BEFORE_START}.` : "";
   const commands = steps.flatMap(commandOf);
   return {
     id: NO_TAKEOVER,
     ...about,
     level: "warning",
-    why: `The loss of one node would be an outage.${way}`,
+    why: `The loss of one node would be an outage.${first}${way}`,
     remedies: steps.length === 0 || commands.length > MOST_REMEDIES ? [explain] : commands,
   };
 }

@@ -8,6 +8,7 @@ import { absentVoters, goOnAlone } from "../status/last-resorts.ts";
 import { protocolState } from "../status/programs.ts";
 import { DEVICE_STATUS, missingVote } from "../status/quorum-device.ts";
 import {
+  BEFORE_START,
   endClusterMaintenance,
   endNodeMaintenance,
   endResourceMaintenance,
@@ -16,6 +17,7 @@ import {
 } from "../status/recommended.ts";
 import { OWN_STOP, parseRole, Role } from "../status/roles.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
+import { isLost } from "../status/stateless.ts";
 import { isBundled, leavesOf, rootOf, topOf } from "../status/tree.ts";
 import type { NodeDecision, NodeExplanation, Obstacle, Remedy } from "./explanation.ts";
 import { lastFailure } from "./failures.ts";
@@ -99,7 +101,8 @@ function withoutQuorum({ status, live }: Inquiry, leaf: ResourceState): Obstacle
   const policy = status.options.noQuorumPolicy;
   if (status.quorate || policy === "ignore" || leaf.requires === "nothing") return [];
   const absent = listText(absentVoters(status).map(({ name }) => name)) || "the other nodes";
-  const note = `on ${absent}; the next steps are only for nodes that are off for good`;
+  const condition = status.nodes.some(isLost) ? `; for a lost node, ${BEFORE_START}` : "";
+  const note = `on ${absent}${condition}; the next steps are only for nodes that are off for good`;
   const alone = goOnAlone(status).map(({ words, danger }) => dangerous(words, danger));
   const missing = missingVote(status, live.quorumDevice);
   const device = missing

@@ -1,11 +1,9 @@
 /** What gets a resource running again after a failure. */
 import { commandText } from "../../base/suggested-command.ts";
-import { intervalText } from "../../base/time/interval.ts";
 import { attr } from "../../base/xml/node.ts";
 import { banId } from "../cib/move-constraints.ts";
 import { AgentRc, OpStatus } from "../status/history.ts";
-import { contextOf } from "../status/nvsets.ts";
-import { defineOperation } from "../status/operations.ts";
+import { timeoutHint } from "../status/recommended.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
 import { isBundled, isWithin, leavesOf, rootOf } from "../status/tree.ts";
 import type { Remedy } from "./explanation.ts";
@@ -34,11 +32,8 @@ function logHint(leaf: ResourceState): string {
 function resultHint({ status }: Inquiry, leaf: ResourceState, name: string): string {
   const node = status.nodes.find((one) => one.name === name);
   const failed = node && lastFailure(status, leaf, node)?.operation;
-  if (failed?.status === OpStatus.timeout) {
-    const { meta } = defineOperation(contextOf(status), leaf, node, failed.task, failed.intervalMs);
-    const edit = commandText({ words: ["crm", "configure", "edit", leaf.name] });
-    return `; if its ${failed.task} just needs more than ${intervalText(Number(meta.get("timeout")))}, raise that timeout with ${edit}`;
-  }
+  if (node && failed?.status === OpStatus.timeout)
+    return `; ${timeoutHint(status, leaf, node, failed)}`;
   if (failed?.rc !== AgentRc.notInstalled) return "";
   return `; ${name} lacks ${agentOf(leaf)}, or a program or file that it needs; quorate check compares the agents of the hosts`;
 }

@@ -9,9 +9,15 @@ import type { RiskyCommand } from "../status/last-resorts.ts";
 import { confirmation } from "../status/last-resorts.ts";
 import { outsiderRemedy } from "../status/program-texts.ts";
 import { protocolState } from "../status/programs.ts";
-import { endNodeMaintenance, endStandby, nameInCommands } from "../status/recommended.ts";
+import {
+  BEFORE_START,
+  endNodeMaintenance,
+  endStandby,
+  nameInCommands,
+} from "../status/recommended.ts";
 import { permanentAttributes, type SetAside, setAsideBy } from "../status/set-aside.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../status/state.ts";
+import { isLost } from "../status/stateless.ts";
 import { leavesOf, rootOf } from "../status/tree.ts";
 import { endOfTurn } from "../status/turns.ts";
 import type { NodeStateName, OutsideNode, Remedy } from "./explanation.ts";
@@ -69,6 +75,8 @@ export function furtherStates(
 
 /** Returns what ends one state of a node. */
 export function endState(status: ClusterStatus, state: NodeStateName, node: NodeState): Remedy {
+  if (state === "offline" && isLost(node))
+    return command(["crm", "cluster", "start"], `on ${node.name}, which was lost: ${BEFORE_START}`);
   return state === "standby" ? standbyRemedy(status, node) : nodeRemedy(state, node);
 }
 

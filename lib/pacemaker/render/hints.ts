@@ -2,7 +2,9 @@
 import { INFINITY, type Score } from "../../base/score.ts";
 import { commandText } from "../../base/suggested-command.ts";
 import type { Explanation, NodeExplanation } from "../explain/explanation.ts";
-import type { ResourceState } from "../status/state.ts";
+import { OpStatus } from "../status/history.ts";
+import { timeoutHint } from "../status/recommended.ts";
+import type { ClusterStatus, ResourceState } from "../status/state.ts";
 import { rootOf } from "../status/tree.ts";
 
 function scoreFrom(node: NodeExplanation, ...kinds: readonly string[]): Score {
@@ -18,6 +20,18 @@ function afterFailures(leaf: ResourceState, { node, lastFailure }: NodeExplanati
   return [
     `after a failure it is restarted on ${node} and not moved, as it has no migration-threshold; to make it leave a node after three failures: ${commandText({ words })}`,
   ];
+}
+
+function afterTimeout(
+  status: ClusterStatus,
+  leaf: ResourceState,
+  chosen: NodeExplanation,
+): string[] {
+  const failed = chosen.lastFailure?.operation;
+  const node = status.nodes.find(({ name }) => name === chosen.node);
+  return node && failed?.status === OpStatus.timeout
+    ? [timeoutHint(status, leaf, node, failed)]
+    : [];
 }
 
 /** Compares what locations give to the favourite node with what keeps the resource where it is. */
@@ -62,12 +76,19 @@ function aboutBalance(leaf: ResourceState, { nodes, current }: Explanation): str
 }
 
 /** Returns sentences about "it", without full stops. */
-export function hintsFor(leaf: ResourceState, explanation: Explanation): readonly string[] {
+export function hintsFor(
+  status: ClusterStatus,
+  leaf: ResourceState,
+  explanation: Explanation,
+): readonly string[] {
   const chosen = explanation.nodes.find(({ decision }) => decision.kind === "chosen");
   const { variant } = rootOf(leaf);
   const canMove = (variant === "primitive" || variant === "group") && explanation.nodes.length > 1;
-  if (chosen === undefined || !canMove || explanation.obstacles.length > 0) return [];
+  if (chosen === undefined || explanation.obstacles.length > 0) return [];
+  const timeout = afterTimeout(status, leaf, chosen);
+  if (!canMove) return timeout;
   return [
+    ...timeout,
     ...afterFailures(leaf, chosen),
     ...aboutBalance(leaf, explanation),
     ...aboutReturn(explanation, chosen),

@@ -169,7 +169,7 @@ export function paragraphsOf(
     ...shown.map(({ explanation, leaf }) => ({
       text: [
         explanationText(explanation, display),
-        ...hintsFor(leaf, explanation).map((hint) => `  note: ${visibleText(hint)}\n`),
+        ...hintsFor(status, leaf, explanation).map((hint) => `  note: ${visibleText(hint)}\n`),
       ].join(""),
       resource: leaf.id,
     })),

@@ -1,10 +1,13 @@
 /** The command that the guide recommends to end each temporary state. `quorate explain` and `quorate check` both take it from here. */
-import { dangers } from "../../base/suggested-command.ts";
+import { commandText, dangers } from "../../base/suggested-command.ts";
+import { intervalText } from "../../base/time/interval.ts";
 import { attr } from "../../base/xml/node.ts";
 import { banId, preferenceId } from "../cib/move-constraints.ts";
 import type { RiskyCommand } from "./last-resorts.ts";
+import { contextOf } from "./nvsets.ts";
+import { defineOperation } from "./operations.ts";
 import { restOfService, serviceOf } from "./services.ts";
-import type { ClusterStatus, ResourceState } from "./state.ts";
+import type { ClusterStatus, NodeState, Operation, ResourceState } from "./state.ts";
 import { leavesOf } from "./tree.ts";
 
 /** Returns the name to type for a resource: that of its service, if it is one of the groups or clones that `quorate service` made. */
@@ -33,6 +36,10 @@ export const endResourceMaintenance = (
 export const manageAgain = (status: ClusterStatus, resource: ResourceState): RiskyCommand =>
   afterWork("resource", "manage", nameInCommands(status, resource));
 
+/** A node that did not leave by itself may only be cut off. */
+export const BEFORE_START =
+  "first check its power and its network, and start the cluster only if it does not run there";
+
 export const endStandby = (node: string): readonly string[] => ["crm", "node", "online", node];
 
 /** Returns the command that removes a location constraint. `clear` would also lift other bans, which may keep a broken host unused. */
@@ -52,4 +59,16 @@ export function probeDanger({ cib }: Pick<ClusterStatus, "cib">, id: string): st
   return xml !== undefined && attr(xml, "resource-discovery") === "never"
     ? `only when ${attr(xml, "node") ?? "the node"} is able to run it: a probe that fails there can stop it on all nodes`
     : undefined;
+}
+
+/** Returns which timeout an operation has, and how to raise it. */
+export function timeoutHint(
+  status: ClusterStatus,
+  leaf: ResourceState,
+  node: NodeState,
+  { task, intervalMs }: Pick<Operation, "task" | "intervalMs">,
+): string {
+  const { meta } = defineOperation(contextOf(status), leaf, node, task, intervalMs);
+  const edit = commandText({ words: ["crm", "configure", "edit", leaf.name] });
+  return `if its ${task} just needs more than ${intervalText(Number(meta.get("timeout")))}, raise that timeout with ${edit}`;
 }

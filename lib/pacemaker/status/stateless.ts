@@ -9,7 +9,7 @@ import type { XmlElement } from "../../base/xml/node.ts";
 import { sectionOf } from "../cib/document.ts";
 import { ACCEPT_SPLIT, mentions, STATELESS } from "../cib/meta.ts";
 import { reportedLevel } from "./programs.ts";
-import type { NodeState, ResourceState } from "./state.ts";
+import type { ClusterStatus, NodeState, ResourceState } from "./state.ts";
 
 /** An option in the scheduler's input: a lost node still has time to give them up. */
 export const AWAITS_TAKEOVER = "quorate-awaits-takeover";
@@ -36,6 +36,13 @@ export function isLost(
   node: Pick<NodeState, "isRemote" | "online" | "expectedUp" | "lacksManager">,
 ): boolean {
   return !node.isRemote && node.expectedUp && (!node.online || node.lacksManager === "since-loss");
+}
+
+/** Returns a sentence, after a space, if only fencing could have made a lost node stop; else "". */
+export function twiceWarning({ options, quorate }: ClusterStatus): string {
+  return options.fencingEnabled || !(quorate || options.noQuorumPolicy === "ignore")
+    ? ""
+    : " Fencing is disabled, so its services may still run there, and thus on two nodes at once.";
 }
 
 /** Returns whether it also fails over where quorum does not make the other side stop. */

@@ -1,10 +1,18 @@
 /** Troubles that the status does not show: the history or the hosts reveal them. */
 import { expect, test } from "bun:test";
+import { element, mapElements } from "../../../lib/base/xml/node.ts";
 import type { Facts } from "../../../lib/findings/facts.ts";
+import { findings } from "../../../lib/findings/findings.ts";
+import { fencingBy } from "../../../lib/findings/mended.ts";
+import { servicePlan } from "../../../lib/findings/services.ts";
+import { stateFindings } from "../../../lib/findings/state.ts";
+import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { explain } from "../../../lib/pacemaker/explain/explain.ts";
 import { fencingLoopsIn } from "../../../lib/pacemaker/history/fencing-loops.ts";
 import type { HistoryEntry } from "../../../lib/pacemaker/history/record.ts";
+import { hintsFor } from "../../../lib/pacemaker/render/hints.ts";
 import { scheduleStatus } from "../../../lib/pacemaker/scheduler/schedule.ts";
+import { readStatus } from "../../../lib/pacemaker/status/status.ts";
 import { factsWith, reported } from "./sound-cluster.ts";
 
 function fencing(target: string, reason: string, isDone = true): readonly HistoryEntry[] {
@@ -62,4 +70,63 @@ test("without a majority, no host is blamed for its agent", () => {
   expect(reported(factsWith([], { a: host("1"), b: host("2"), c: host("3") }))).toContain(
     "warning: stonith:fence_x differs between a, b and c",
   );
+});
+
+const NO_FENCING = "set stonith-enabled=false";
+const find = (id: string, ...lines: readonly string[]) =>
+  findings(factsWith(lines, {})).find((one) => one.id === id);
+const planOf = (...lines: readonly string[]) =>
+  scheduleStatus(factsWith(lines, {}).cluster!.status, { traceCauses: true });
+
+test.each([
+  ["state c unclean", "the cluster then fences c"],
+  ["op R_stop_0@a=1", "the cluster then fences a"],
+  ["state c offline", undefined],
+])("the advice to enable fencing names its victim, as a trial does: %s", (line, expected) => {
+  const { danger } = find("fencing-disabled", NO_FENCING, line)!.remedies.at(-1)!;
+  expect(danger?.split(":")[0]).toBe(expected);
+  expect(fencingBy(servicePlan(planOf(NO_FENCING, line)), servicePlan(planOf(line)))).toBe(danger);
+});
+
+test("a node that was lost without fencing may still run the cluster and its services", () => {
+  const lost = [NO_FENCING, "state c unclean"];
+  expect(find("node-offline", ...lost)?.what).toBe("c is offline: it was lost");
+  expect(find("node-offline", ...lost)?.why).toMatch(/on two nodes.*only if it does not run there/);
+  expect(JSON.stringify(explain(planOf(...lost), "R", {}))).toContain("on c, which was lost");
+  expect(find("node-offline", NO_FENCING, "state c offline")?.why).not.toContain("two nodes");
+});
+
+test("a ring interface that is down is named", () => {
+  const a = { ringCutOff: [{ ip: "10.0.0.1", nic: "e0", reason: "e0 is down", isUp: false }] };
+  expect(reported(factsWith([], { a }))).toEqual([
+    "warning: a cannot reach the other nodes from its ring address 10.0.0.1: e0 is down",
+    "a# ip link set dev e0 up",
+  ]);
+});
+
+test("a probe that keeps a resource off a node is named", () => {
+  expect(find("probe-failed", "op R_monitor_0@c=5")?.what).toMatch(
+    /on c, so it cannot run there .not installed/i,
+  );
+});
+
+test("a unit that hides the end of its daemon is named", () => {
+  const unit = { load: "loaded", file: "disabled", active: "active", remainsAfterExit: true };
+  const facts = factsWith(["primitive U systemd:u"], { a: { units: { "systemd:u": unit } } });
+  expect(reported(facts)).toContain("notice: the unit u of U has RemainAfterExit=yes");
+});
+
+test("after a timeout, check and explain say how to raise it", () => {
+  const { root, status: before } = factsWith(["op R_monitor_10000@a=1", "failcount R a 1"], {})
+    .cluster!;
+  const timedOut = mapElements(root, (el) =>
+    el.attrs.get("rc-code") === "1"
+      ? element(el.name, { ...Object.fromEntries(el.attrs), "op-status": "2" })
+      : el,
+  );
+  const status = readStatus(cibDoc(timedOut), before.now);
+  const hint = "needs more than 20s, raise that timeout with crm configure edit R";
+  expect(stateFindings(status).find(({ id }) => id === "resource-failed")?.why).toContain(hint);
+  const [explanation] = explain(scheduleStatus(status, { traceCauses: true }), "R", {});
+  expect(hintsFor(status, status.resources.at(-1)!, explanation!).join()).toContain(hint);
 });

@@ -2,7 +2,7 @@
 
 import type { Session } from "../../../cli/tool.ts";
 import type { RemedyCommand } from "../../../findings/finding.ts";
-import { harmToServices } from "../../../findings/mended.ts";
+import { fencingBy, harmToServices } from "../../../findings/mended.ts";
 import { servicePlan } from "../../../findings/services.ts";
 import { HostAgents } from "../../../host/agents/agent-port.ts";
 import { clusterInstant } from "../../../host/local-time.ts";
@@ -41,6 +41,14 @@ function changesIn(remedies: readonly Remedy[]): readonly RemedyCommand[] | unde
   return changes.length > 0 && changes.every(isForCib) ? changes : undefined;
 }
 
+/** Adds a danger to the first command, and to its note, which every text shows. */
+function withDanger(remedies: readonly Remedy[], danger: string | undefined): readonly Remedy[] {
+  const [first, ...rest] = remedies;
+  if (first === undefined || danger === undefined) return remedies;
+  const after = (text: string | undefined): string => (text ? `${text}; and ${danger}` : danger);
+  return [{ ...first, note: after(first.note), danger: after(first.danger) }, ...rest];
+}
+
 /** @param doc the CIB as it is stored, of which `plan` is the schedule */
 export async function triedExplanations(
   session: Session,
@@ -51,6 +59,7 @@ export async function triedExplanations(
   const bench = { session, agents: new HostAgents(session) };
   /** By the commands. Instances and members of a group often have the same. */
   const objections = new Map<string, string | undefined>();
+  const dangers = new Map<string, string | undefined>();
   for (const { resource, obstacles } of explanations) {
     for (const obstacle of obstacles) {
       const [key, changes] = [keyOf(obstacle.remedies), changesIn(obstacle.remedies)];
@@ -64,13 +73,16 @@ export async function triedExplanations(
         traceCauses: true,
       });
       const isGone = isLifted(resource, obstacle, plan, after);
-      const harm = harmToServices(servicePlan(plan), servicePlan(after));
+      const plans = [servicePlan(plan), servicePlan(after)] as const;
+      const harm = harmToServices(...plans);
+      dangers.set(key, fencingBy(...plans));
       objections.set(key, isGone ? harm : "it does not help");
     }
   }
   const tried = <Part extends { readonly remedies: readonly Remedy[] }>(part: Part): Part => {
     const objection = objections.get(keyOf(part.remedies));
-    if (objection === undefined) return part;
+    if (objection === undefined)
+      return { ...part, remedies: withDanger(part.remedies, dangers.get(keyOf(part.remedies))) };
     const note = `no command is known; the usual one was tried on a copy, and ${objection}`;
     return { ...part, remedies: [{ command: undefined, note }] };
   };

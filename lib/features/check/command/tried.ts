@@ -7,6 +7,7 @@ import type { ClusterFacts } from "../../../findings/facts.ts";
 import type { CheckFinding, RemedyCommand } from "../../../findings/finding.ts";
 import {
   type Examination,
+  fencingBy,
   interruptionBy,
   NO_HELP,
   objectionTo,
@@ -159,9 +160,13 @@ class Trier {
     const costly = this.bench.costlyFindingsOf?.(wanted[0]!.id, facts) ?? [];
     if (remains(wanted, costly)) return { objection: NO_HELP };
     const after = this.examine(facts);
+    const dangers = [
+      fencingBy(this.before.plan, after.plan),
+      interruptionBy(this.before.plan, after.plan),
+    ].filter((one) => one !== undefined && !changes.some(({ danger }) => danger === one));
     return {
       objection: objectionTo(wanted, this.before, after),
-      danger: interruptionBy(this.before.plan, after.plan),
+      danger: dangers.join("; and ") || undefined,
     };
   }
 

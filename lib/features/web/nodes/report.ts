@@ -3,6 +3,7 @@
 import { countText } from "../../../base/count-text.ts";
 import { listText } from "../../../base/list-text.ts";
 import { commandText } from "../../../base/suggested-command.ts";
+import { BEFORE_START } from "../../../pacemaker/status/recommended.ts";
 import { endOfTurn } from "../../../pacemaker/status/turns.ts";
 import type { Advice, NodeRow } from "../now/snapshot-schema.ts";
 import { awayText, capital, numberWord, opening, subject } from "../now/words.ts";
@@ -45,6 +46,7 @@ function choicesFor({ id, condition, hasTurn, isReachable }: NodeRow): readonly 
         },
       ];
     case "silent":
+      return [{ note: `On ${id}, ${BEFORE_START}:`, command: "crm cluster start" }];
     case "stopped":
     case "off":
       return [{ note: `Once the host is up, on ${id}:`, command: "crm cluster start" }];

@@ -241,6 +241,7 @@ export class SimulatedHost {
     switch (effect.kind) {
       case "set-timer":
       case "cancel-timer":
+        this.dropExpiry(process, effect.name);
         this.out.push({ ...effect, process });
         break;
       case "log":
@@ -253,6 +254,14 @@ export class SimulatedHost {
         if (process === "pacemakerd") this.handover = undefined;
         this.exited(process, effect.code);
     }
+  }
+
+  /** As in the runtime, a timer that expired during a pause does not fire after it was set or cancelled. */
+  private dropExpiry(process: ProcessName, name: string): void {
+    const at = this.inbox.findIndex(
+      ({ to, event }) => to === process && event.kind === "timer" && event.name === name,
+    );
+    if (at >= 0) this.inbox.splice(at, 1);
   }
 
   private exited(process: ProcessName, code: number): void {

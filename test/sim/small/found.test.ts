@@ -28,6 +28,7 @@ test.each([
   ["readme", "longpause8 longpause7@2539"],
   ["readme", "cut7to6 cut8to7"],
   ["pair", "restart longpause7@2250"],
+  ["pair", "restart longpause7@1832"],
   ["fenced", "restart rename@1399"],
   ["migration", "standby7 manager6"],
   ["migration", "standby7 cut7@16037"],

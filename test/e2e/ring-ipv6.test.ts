@@ -70,7 +70,7 @@ for (const { transport, kinds, family } of cases) {
 
 test.skipIf(skip !== undefined)("a new ring takes the fixed address, not one that expires", () => {
   const lib = join(import.meta.dir, "../../lib");
-  const choose = `import { ringAddresses } from "${lib}/join/command/init.ts"; console.log(ringAddresses().join())`;
+  const choose = `import { ringAddresses } from "${lib}/features/join/command/init.ts"; console.log(ringAddresses().join())`;
   const script = `ip link add one type veth peer name two && ip link set one up && ip link set two up &&
     ip addr add fd77::6/64 dev one nodad && ip addr add fd77::aaaa/64 dev one nodad valid_lft 600 preferred_lft 500 &&
     exec "$0" -e "$1"`;

@@ -14,10 +14,13 @@ export interface Correction {
 
 export const CORRECTIONS: readonly Correction[] = [
   {
-    file: "lib/pacemaker/explain/explain.test.ts",
-    tests: ["the text says where a resource runs, why not elsewhere, and what would change that"],
+    file: "lib/join/command/services.test.ts",
+    tests: [
+      "a new cluster of quorate needs fencing: true",
+      "a new cluster of crm needs fencing: false",
+    ],
     reason:
-      "It said that a resource stays where it runs if nodes are equal, but the number of their resources decides first.",
+      "They ask an inner function for an option by its former name. The stored option is the same.",
   },
   {
     file: "lib/join/command/admission.test.ts",

@@ -175,6 +175,12 @@ describe.skipIf(skip !== undefined)("a monitor runs early", () => {
       "systemctl restart db; systemctl reload db; systemctl daemon-reload; systemctl stop db; systemctl start db",
     ));
 
+  test("also after a unit with an alias was stopped by hand for a while", async () => {
+    // Unused overrides are removed every ten seconds. Without its own, systemd would restart db.
+    await passesUnnoticed(["db"], "systemctl stop db; sleep 12; systemctl start db");
+    await recovers("db");
+  });
+
   test("also after systemd has restarted, and for what happened meanwhile", async () => {
     await passesUnnoticed(["db"], "systemctl daemon-reexec");
     await recovers("db");

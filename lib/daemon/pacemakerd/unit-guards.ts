@@ -57,23 +57,12 @@ function overriddenUnits(): readonly string[] {
     .filter((unit) => overridePaths(unit).some((path) => existsSync(path)));
 }
 
-/**
- * Returns the units whose override can go if systemd says that they are down. A unit has no
- * history if its resource was deleted, or names it by an alias.
- */
-function unitsLeftOverridden(
-  { doc, settings, self }: GuardSource,
-  overridden: readonly string[],
-): readonly string[] {
-  const histories = historiesOf(nodeState(doc, self.id)).filter((one) =>
-    ["systemd", "service"].includes(attr(one, "class") ?? ""),
-  );
-  const byUnit = Map.groupBy(histories, (one) => unitName(attr(one, "type") ?? ""));
-  const isStopped = (one: XmlElement): boolean =>
-    isKnownDown(one) && !settings.isUnmanaged(idOf(one), self.uname);
-  return overridden.filter(
-    (unit) => byUnit.get(unit)?.every(isStopped) ?? !settings.options.maintenanceMode,
-  );
+/** Returns the units that the cluster may run here, or has left to an administrator. */
+function unitsInUse({ doc, settings, self }: GuardSource): readonly string[] {
+  return historiesOf(nodeState(doc, self.id))
+    .filter((one) => ["systemd", "service"].includes(attr(one, "class") ?? ""))
+    .filter((one) => !isKnownDown(one) || settings.isUnmanaged(idOf(one), self.uname))
+    .flatMap((one) => unitName(attr(one, "type") ?? "") ?? []);
 }
 
 const systemctl = (verb: string) =>
@@ -132,8 +121,24 @@ export class UnitGuards {
     await this.liftOverrides();
   }
 
+  /** Returns the units whose override can go if systemd says that they are down. */
+  private async unitsLeftOverridden(): Promise<ReadonlySet<string>> {
+    if (!this.isActive || this.source.settings.options.maintenanceMode) return new Set();
+    const used = unitsInUse(this.source);
+    const left = new Set(overriddenUnits()).difference(new Set(used));
+    // A resource can name its unit by an alias, and the parts of a unit have no history.
+    for (const unit of used) {
+      if (left.size === 0) break;
+      const seen = await this.units.look(unit);
+      if (seen.kind === "unanswered") return new Set();
+      if (seen.kind !== "seen") continue;
+      for (const name of [seen.state.id, ...seen.state.parts]) left.delete(name);
+    }
+    return left;
+  }
+
   private async liftOverrides(): Promise<void> {
-    for (const unit of this.isActive ? unitsLeftOverridden(this.source, overriddenUnits()) : []) {
+    for (const unit of await this.unitsLeftOverridden()) {
       if (await this.units.liftUnused(unit))
         this.log("notice", `Removed the override of ${unit}: the cluster does not run it here`);
     }

@@ -88,9 +88,13 @@ describe.skipIf(skip !== undefined)("a host without new threads and processes", 
     for (const pid of before.keys()) writeFileSync(`${GROUP}/cgroup.procs`, pid);
     writeFileSync(`${GROUP}/pids.max`, "0");
     const work = `crm_attribute -n rack -v $n; corosync-quorumtool -s; corosync-qnetd-tool -s; ${SCRAPE}`;
-    await lab.must("server6", `set -e; for n in $(seq 25); do ${work}; sleep 1; done`, 150_000);
+    await lab.must("server6", `set -e; for n in $(seq 15); do ${work}; sleep 1; done`, 150_000);
+    // Monitors need no new process while the one that serves them lives.
+    expect(await lab.must("server7", "crm_mon -1")).not.toContain("EAGAIN");
+    for (const [pid, words] of before) if (words.includes(" agent")) process.kill(Number(pid));
+    await lab.until("server7", "crm_mon -1 | grep 'cannot be started: EAGAIN'");
+    await lab.must("server6", `set -e; for n in $(seq 10); do ${work}; sleep 1; done`, 150_000);
     expect(readFileSync(`${GROUP}/pids.events`, "utf8")).toMatch(/^max [1-9]/m);
-    expect(await lab.must("server7", "crm_mon -1")).toContain("cannot be started: EAGAIN");
     // An agent that was ready for the next monitor may have ended.
     const lasting = (all) => [...all].filter(([, words]) => !words.includes(" agent"));
     expect(lasting(await daemons())).toEqual(lasting(before));

@@ -113,7 +113,7 @@ export const TAKEN_BACK: readonly TakenBack[] = [
   },
   {
     name: "the default delay covers a link that fails",
-    ...edit("../status/takeover-delay", "?? otherSideMs(timers);", "?? timers.tokenMs;"),
+    ...edit("../status/takeover-delay", "?? otherSideMs(timers)", "?? timers.tokenMs"),
     where: ["default-timers", /^cut7and8/],
     violation: /the database is on/,
   },

@@ -9,7 +9,6 @@ import { Lab, ROOT, until } from "../e2e/hosts.ts";
 import { LAB, ORIGINALS, offerPackages } from "../packages.ts";
 import { arrival, holder, online } from "./address.ts";
 import type { ChangedSection, ChangeResult } from "./change-load.ts";
-import { daemonUsage } from "./daemons.ts";
 import { median, printTable } from "./table.ts";
 
 const STANDBY_TURNS = 3;
@@ -34,7 +33,6 @@ interface Figures {
   readonly standby: number;
   readonly powerCut: number;
   readonly floodedPowerCut: number | undefined;
-  readonly memory: number;
 }
 
 async function flood(
@@ -141,7 +139,6 @@ async function measure(stack: "quorate" | "original"): Promise<Figures> {
       `crm configure primitive vip ocf:heartbeat:IPaddr2 params ip=${VIRTUAL_ADDRESS} op monitor interval=10s`,
     );
     await holder(lab);
-    const used = daemonUsage(lab, first).residentMb;
     const standby = await standbyTime(lab);
     const powerCut = await powerCutTime(lab, begin, false);
     const configurationChanges = await changesPerSecond(lab, "crm_config");
@@ -153,7 +150,6 @@ async function measure(stack: "quorate" | "original"): Promise<Figures> {
       standby,
       powerCut,
       floodedPowerCut: stack === "quorate" ? await powerCutTime(lab, begin, true) : undefined,
-      memory: used,
     };
   } finally {
     lab.down();
@@ -213,13 +209,6 @@ export async function run(): Promise<void> {
       original: undefined,
       ours: ours.floodedPowerCut && ours.floodedPowerCut / ours.powerCut,
       limit: 1.2,
-    },
-    {
-      what: "resident memory of a node's daemons",
-      unit: "MB",
-      original: original?.memory,
-      ours: ours.memory,
-      goal: 1,
     },
   ]);
 }

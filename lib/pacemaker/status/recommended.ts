@@ -38,7 +38,7 @@ export const manageAgain = (status: ClusterStatus, resource: ResourceState): Ris
 
 /** A node that did not leave by itself may only be cut off. */
 export const BEFORE_START =
-  "first check its power and its network, and start the cluster only if it does not run there";
+  "first check its power and its network, and start the cluster only if you find it stopped";
 
 export const endStandby = (node: string): readonly string[] => ["crm", "node", "online", node];
 

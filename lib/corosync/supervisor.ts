@@ -5,7 +5,9 @@
  * move away. The same goes for a manager that somebody else has started in its place. With systemd, the start and the restarts are left
  * to pacemaker.service. A manager that hangs there is killed here too, whoever has started the unit: `WatchdogSec` cannot tell a pause from a hang.
  */
+
 import type { CancelTimer, LogEffect, Millis, SetTimer } from "../base/core.ts";
+import { durationText } from "../base/duration-text.ts";
 import { limits } from "../base/limits.ts";
 import type { CorosyncOptions, StartProcess, StopProcess } from "./api.ts";
 import { pluginLine } from "./log-lines.ts";
@@ -145,7 +147,7 @@ export class Supervisor {
     if (this.silentLooks < SILENT_LOOKS) return;
     this.silentLooks = 0;
     const pid = this.unitPid;
-    const text = `${pid ? "Process" : "Child process"} ${NAME} (pid=${pid ?? this.pid}) has not responded for ${(SILENT_LOOKS * LOOK_MS) / 1000} s, sending SIGKILL`;
+    const text = `${pid ? "Process" : "Child process"} ${NAME} (pid=${pid ?? this.pid}) has not responded for ${durationText(SILENT_LOOKS * LOOK_MS, "seconds")}, sending SIGKILL`;
     this.log("error", "pcmk_wait_dispatch", text);
     this.out.push({ kind: "stop-process", name: NAME, signal: "SIGKILL", ...(pid && { pid }) });
   }

@@ -1,5 +1,6 @@
 /** Names all that would keep a service down after the loss of its node, and the ways out. */
 
+import { durationText } from "../../base/duration-text.ts";
 import { listText } from "../../base/list-text.ts";
 import { moveKindOf } from "../../pacemaker/cib/move-constraints.ts";
 import { constraintScore, resourcesNamed } from "../../pacemaker/explain/explain.ts";
@@ -117,7 +118,7 @@ function fencingObstacles(loss: NodeLoss, parts: Parts): readonly TakeoverObstac
 function wordingOf({ before }: NodeLoss): Wording {
   const formatTime = (seconds: number): string => {
     const minutes = Math.ceil(Math.abs(seconds - before.now) / 60);
-    return `${minutes} min ${seconds < before.now ? "ago" : "from now"}`;
+    return `${durationText(minutes * 60_000, "age")} ${seconds < before.now ? "ago" : "from now"}`;
   };
   return { scoreOf: (id) => constraintScore(before, id), formatTime, avoidsOffline: true };
 }

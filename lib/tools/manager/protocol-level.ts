@@ -1,5 +1,6 @@
 /** Shows and changes the managers' protocol level, through settings in the CIB that the controller follows. */
 
+import { durationText } from "../../base/duration-text.ts";
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { listText } from "../../base/list-text.ts";
@@ -136,7 +137,7 @@ export class ProtocolLevel {
       await this.session.sleep(POLL_MS);
     }
     throw new CrmError(
-      `the setting is stored, but the level has not changed within ${CHANGE_MS / 1000} s: see crm_mon and the log`,
+      `the setting is stored, but the level has not changed within ${durationText(CHANGE_MS, "seconds")}: see crm_mon and the log`,
       Exit.timeout,
     );
   }

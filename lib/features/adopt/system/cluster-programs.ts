@@ -6,6 +6,7 @@
 
 import { existsSync, readdirSync, readlinkSync } from "node:fs";
 import { basename, dirname } from "node:path";
+import { durationText } from "../../../base/duration-text.ts";
 import { CrmError } from "../../../base/error.ts";
 import { CRMSH_LAYOUT, LAYOUT_FILE } from "../../../base/text-layout.ts";
 import { sleepMs } from "../../../runtime/clock.ts";
@@ -84,7 +85,9 @@ async function control(service: Service, action: "start" | "stop"): Promise<void
   const timeoutMs = action === "start" ? START_MS : SERVICE_MS;
   const done = await runProgram({ argv, env, timeoutMs, killOnlyProcess: true }).done;
   if (done.exit === 0) return;
-  const why = done.timedOut ? `no result within ${timeoutMs / 1000} s` : done.stderr.trim();
+  const why = done.timedOut
+    ? `no result within ${durationText(timeoutMs, "seconds")}`
+    : done.stderr.trim();
   throw new CrmError(
     `\`${argv.join(" ")}\` failed: ${why || (done.error ?? `exit code ${done.exit}`)}`,
   );
@@ -92,7 +95,7 @@ async function control(service: Service, action: "start" | "stop"): Promise<void
 
 async function until(what: string, isDone: () => boolean): Promise<void> {
   for (let left = CHANGE_MS; !isDone(); left -= POLL_MS) {
-    if (left <= 0) throw new CrmError(`${what} within ${CHANGE_MS / 1000} s`);
+    if (left <= 0) throw new CrmError(`${what} within ${durationText(CHANGE_MS, "seconds")}`);
     await sleepMs(POLL_MS);
   }
 }

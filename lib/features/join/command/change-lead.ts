@@ -1,5 +1,6 @@
 /** Leads a change of the ring to its end (CHANGES.md). The command that began it does this, and any manager if that is lost. */
 
+import { durationText } from "../../../base/duration-text.ts";
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import { listText } from "../../../base/list-text.ts";
@@ -239,7 +240,7 @@ class Lead {
     const isEarly = [...states.values()].some(({ ageMs }) => ageMs < ms);
     return isEarly || states.size < change.nodes.length
       ? waiting(why, ms + PATIENCE_MS)
-      : await this.takeBack(`${why} within ${ms / 1000} s`);
+      : await this.takeBack(`${why} within ${durationText(ms, "seconds")}`);
   }
 
   private async deleteFromCib(): Promise<ChangeOutcome | undefined> {

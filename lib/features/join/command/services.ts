@@ -1,5 +1,6 @@
 /** Starts the cluster on this host as its services do, and waits until this node is online. */
 
+import { durationText } from "../../../base/duration-text.ts";
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import type { ServiceVerb } from "../../../base/service-command.ts";
@@ -53,7 +54,7 @@ export async function startCluster(
     await check?.();
     await session.sleep(POLL_MS);
   }
-  const text = `the cluster was started, but ${least === 1 ? "this node" : "the other nodes"} cannot be seen after ${ONLINE_MS / 1000} s; "crm corosync log" shows why`;
+  const text = `the cluster was started, but ${least === 1 ? "this node" : "the other nodes"} cannot be seen after ${durationText(ONLINE_MS, "seconds")}; "crm corosync log" shows why`;
   throw new CrmError(text, Exit.timeout);
 }
 

@@ -1,4 +1,5 @@
 /** Answers load balancers in the HTTP process, from what the supervisor has told last. */
+import { durationText } from "../../../base/duration-text.ts";
 import { sleepMs } from "../../../runtime/clock.ts";
 import { machineMs } from "../../../runtime/ffi/machine-clock.ts";
 import {
@@ -17,7 +18,7 @@ import type { CheckRouteName } from "../routes.ts";
  * long, the last known state counts, and a load balancer does not send everybody away.
  */
 const STALE_MS = 10_000;
-const SILENCE = `nothing was heard for ${STALE_MS / 1000} s`;
+const SILENCE = `nothing was heard for ${durationText(STALE_MS, "seconds")}`;
 
 function resultOf({ status, text }: HealthAnswer): WebResult {
   const report: HealthReport = { ok: status === 200, text };

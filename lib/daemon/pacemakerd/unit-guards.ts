@@ -14,10 +14,10 @@ import type { Settings } from "../../pacemaker/manager/settings.ts";
 import { nodeState } from "../../pacemaker/manager/status-section.ts";
 import { isKnownDown } from "../../pacemaker/status/activity.ts";
 import { historiesOf } from "../../pacemaker/status/unreached.ts";
+import type { UnitEvent } from "../../pacemaker/systemd/action.ts";
 import { GUARD_FOLDER, type GuardedUnits, guardedUnits } from "../../pacemaker/systemd/guard.ts";
 import { unitName } from "../../pacemaker/systemd/names.ts";
 import { overridePaths, RUNTIME_UNITS } from "../../pacemaker/systemd/override.ts";
-import type { UnitState } from "../../pacemaker/systemd/state.ts";
 import { runProgram } from "../../runtime/spawn.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
 import { inBackground } from "./host-files.ts";
@@ -76,8 +76,8 @@ export class UnitGuards {
   private timer: NodeJS.Timeout | undefined;
   private readonly regularly: NodeJS.Timeout | undefined;
   private isComparisonDue = false;
-  /** What systemd has said about the guarded units since the last comparison. */
-  private readonly states = new Map<string, UnitState>();
+  /** What systemd has said about units since the last comparison. */
+  private readonly states = new Map<string, UnitEvent>();
 
   constructor(
     private readonly source: GuardSource,
@@ -121,6 +121,13 @@ export class UnitGuards {
     await this.liftOverrides();
   }
 
+  /** Asks systemd about a unit only once between two comparisons. */
+  private async look(unit: string): Promise<UnitEvent> {
+    const seen = this.states.get(unit) ?? (await this.units.look(unit));
+    if (seen.kind === "seen") this.states.set(unit, seen);
+    return seen;
+  }
+
   /** Returns the units whose override can go if systemd says that they are down. */
   private async unitsLeftOverridden(): Promise<ReadonlySet<string>> {
     if (!this.isActive || this.source.settings.options.maintenanceMode) return new Set();
@@ -129,7 +136,7 @@ export class UnitGuards {
     // A resource can name its unit by an alias, and the parts of a unit have no history.
     for (const unit of used) {
       if (left.size === 0) break;
-      const seen = await this.units.look(unit);
+      const seen = await this.look(unit);
       if (seen.kind === "unanswered") return new Set();
       if (seen.kind !== "seen") continue;
       for (const name of [seen.state.id, ...seen.state.parts]) left.delete(name);
@@ -148,12 +155,10 @@ export class UnitGuards {
   private async withParts(units: readonly string[]): Promise<GuardedUnits> {
     const guards = new Map(units.map((unit): [string, readonly string[]] => [unit, []]));
     for (const unit of units) {
-      if (!this.states.has(unit)) {
-        const seen = await this.units.look(unit);
-        if (seen.kind === "unanswered") throw new Error(`systemd does not respond: ${seen.reason}`);
-        if (seen.kind === "seen") this.states.set(unit, seen.state);
-      }
-      const { id = unit, parts = [] } = this.states.get(unit) ?? {};
+      const seen = await this.look(unit);
+      if (seen.kind === "unanswered") throw new Error(`systemd does not respond: ${seen.reason}`);
+      if (seen.kind !== "seen") continue;
+      const { id, parts } = seen.state;
       for (const part of parts) guards.set(part, [...(guards.get(part) ?? []), id]);
     }
     return guards;

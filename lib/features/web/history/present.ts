@@ -27,9 +27,13 @@ export interface PresentCluster extends PresentServices {
   readonly resources: readonly PresentResource[];
 }
 
-/** Whether a node that is away was fenced is known from the history. */
+/**
+ * Whether a node that is away was fenced is known from the history. The lanes have no state for a
+ * node that joins or leaves, so it has the one that it had before.
+ */
 function conditionOf(member: NodeView): NodeCondition {
-  return nodeCondition({ ...member, isRemote: false, lacksManager: "no" }, {});
+  const settled: NodeView = { ...member, pending: false, shutdown: false };
+  return nodeCondition({ ...settled, isRemote: false, lacksManager: "no" }, {});
 }
 
 function stateOn(part: PrimitiveView, isUnclean: boolean, isPromotable: boolean): ServiceState {

@@ -234,3 +234,18 @@ test.each([
     [true, false, false],
   );
 });
+
+test("a node that is joining is not online yet, and one that is leaving is still in standby", () => {
+  const view = clusterView(statusOf("nodes a b; state a offline; state b standby"));
+  const nodes = view.nodes.map((node) => ({
+    ...node,
+    pending: !node.online,
+    shutdown: node.online,
+  }));
+  const first = { kind: "node", event: "started", node: "c", at: 0 };
+  const times = nodeTimes([first], presentCluster({ ...view, nodes }, 1000).nodes, 1000, String);
+  expect([...times.values()].map((stretches) => stretches.at(-1)?.state)).toEqual([
+    "stopped",
+    "standby",
+  ]);
+});

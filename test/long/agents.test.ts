@@ -174,7 +174,11 @@ alert closed /var/lib/pacemaker/webhook.sh to "http://${RECEIVER}:8081/secret"`)
   });
 });
 
-test.skipIf(whyNotAsRoot() !== undefined)("carrier checks share a listing until a change", () => {
+// The test changes addresses and routes in a network namespace of its own, which takes root.
+const noRoot = whyNotAsRoot();
+if (noRoot !== undefined) console.log(`shared listings of carrier checks skipped: ${noRoot}`);
+
+test.skipIf(noRoot !== undefined)("carrier checks share a listing until a change", () => {
   const script = `
     import { programsFor } from "./agents/call.ts";
     import { SharedListings } from "./agents/ocf/network/shared-listings.ts";

@@ -38,7 +38,7 @@ describe.skipIf(skip !== undefined)("if a node were lost now", () => {
   });
   afterAll(() => lab?.down());
 
-  test("a ban of the standby is told, and so is its end", async () => {
+  test("a ban of the standby is reported, and so is its end", async () => {
     await lab.must("server6", "crm resource ban www server7");
     await alerted("at-risk: www runs, but .*cli-ban");
     await survives(0);
@@ -60,7 +60,7 @@ describe.skipIf(skip !== undefined)("if a node were lost now", () => {
     await lab.must("server6", "crm -w maintenance off");
   });
 
-  test("the loss of the quorum device is told, although the CIB stays the same", async () => {
+  test("the loss of the quorum device is reported, although the CIB stays the same", async () => {
     await lab.must("server8", "ip link set eth0 down");
     await alerted("at-risk: .*quorum device");
     await survives(0);

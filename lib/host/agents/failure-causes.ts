@@ -13,7 +13,7 @@ import { allSecrets } from "../secrets.ts";
 
 const READ_MS = 500;
 const MOST_BYTES = 1024 * 1024;
-/** A position in the log is shared only for so long, since the log may be rotated. */
+/** How long a position in the log is shared. The log may be rotated, so that is short. */
 const POSITION_MS = 5000;
 const JOURNAL_LINES = 100;
 /** Parameters with the file into which an agent sends the output of its service. */

@@ -1,4 +1,4 @@
-/** For tools that replace or upgrade the configuration exactly as they are told: what is lost. */
+/** Warns of what is lost when a tool replaces, erases or upgrades the configuration. */
 
 import { isRejection } from "../../base/error.ts";
 import { element, type XmlElement } from "../../base/xml/node.ts";

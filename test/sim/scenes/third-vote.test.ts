@@ -16,7 +16,7 @@ const open = (...lines) => Stage.open(lines.join("\n"), { nodes: 2, isTwoNode: t
 const stored = (stage) => writeXml(sectionOf(stage.view("server7").doc.root, "resources"));
 const requires = (stage, id) => stage.view("server7").context.settings.primitive(id).requires;
 
-/** A simulated corosync keeps its file, so the managers are told what a reload would tell them. */
+/** A simulated corosync keeps its file, so this gives the managers the news of a reload. */
 function reload(stage, votes) {
   for (const sim of stage.world.nodes)
     stage.world.toManager(sim, { ...stage.view(sim.name).context.reported, ...votes });

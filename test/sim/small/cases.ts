@@ -18,7 +18,7 @@ export const wordsOf = (text = ""): readonly string[] => text.split(" ").filter(
 export const wordFor = (name: string, afterMs?: number): string =>
   afterMs === undefined ? name : `${name}@${afterMs}`;
 
-/** Something to do so long after the event before. */
+/** Something to do, and its delay after the previous event. */
 export type Look = readonly [afterMs: number, look: () => void];
 
 function strike(trial: Trial, name: string): void {

@@ -15,7 +15,7 @@ export interface Thing {
   readonly ids: readonly string[];
   /** It is the promoted instance of a clone. */
   readonly isPromoted?: boolean;
-  /** How long its stop takes, if that is longer than the cluster is told to wait for it. */
+  /** How long its stop takes, if that is longer than the configured wait for it. */
   readonly slowStopMs?: number;
   /** The resource that a mandatory order keeps running until this has stopped. */
   readonly needs?: string;

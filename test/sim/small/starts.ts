@@ -21,7 +21,7 @@ export interface Start {
   readonly cluster: Cluster;
   /** The events that lead to the state, as a case is written (cases.ts). */
   readonly prepared?: string;
-  /** The state is so long after the last of them; otherwise it is at rest. */
+  /** The time from the last of those events to the state. Without it, the state is at rest. */
   readonly afterMs?: number;
   /** The events that are played from there; by default all. */
   readonly events?: RegExp;

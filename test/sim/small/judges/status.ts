@@ -17,7 +17,7 @@ export function isDisabled({ cluster }: Trial, { cib, time }: ClusterStatus): bo
     .some((resource) => targetRoleOf(resource) === Role.stopped);
 }
 
-/** `crm --wait` returns when the controller has been at rest for so long. */
+/** How long the controller must be at rest before `crm --wait` returns. */
 const WAIT_MS = 1000;
 
 export class TrueStatus implements Judge {

@@ -27,7 +27,7 @@ import { type Options, Settings } from "./settings.ts";
 import { ownWork, type SharedWork } from "./shared-work.ts";
 import type { NodeName } from "./status-section.ts";
 
-/** So many messages wait for each other, for so long at most. */
+/** A batch is sent when it has this many messages, or when its first one has waited this long. */
 const BATCH = 24;
 export const BATCH_MS = 250;
 

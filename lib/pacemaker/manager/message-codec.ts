@@ -62,7 +62,7 @@ export function batchOf(messages: readonly Message[]): Message {
 /** Returns each message of a batch, or why it is invalid. */
 export function messagesIn({ body }: MessageOf<"batch">): readonly (Message | Rejection)[] {
   const all = parseJson(body);
-  if (!v.is(v.array(anyObject), all)) return [reject("message", "a batch is no list of messages")];
+  if (!v.is(v.array(anyObject), all)) return [reject("message", "a batch is not a list")];
   return all.map(checked);
 }
 

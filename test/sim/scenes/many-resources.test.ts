@@ -10,6 +10,7 @@ import { Stage, WEB } from "./stage.ts";
 
 const LIMIT = 2;
 const NAMES = Array.from({ length: 40 }, (_, n) => `r${n}`);
+const MANY = Array.from({ length: 120 }, (_, n) => `r${n}`);
 
 const instructed = (stage: Stage) => stage.view("server7").executor.inFlight.length;
 
@@ -59,6 +60,29 @@ test("slow probes are not sent in advance, and their results cause no plan", () 
   stage.pass(15);
   expect(instructed(stage)).toBe(LIMIT);
   expect(stage.count("Calculated transition")).toBe(1);
+});
+
+/** Returns a cluster in which only server6 still has probes, and will have for about 8 s. */
+function unevenlyProbing(): Stage {
+  const web = WEB.replace("interval=10s", "interval=1s");
+  const stage = Stage.open(`property stonith-enabled=false node-action-limit=${LIMIT}\n${web}`);
+  stage.world.agents.durationOf = ({ action }, nodeId) =>
+    action === "monitor" && nodeId === 6 ? 150 : 1;
+  stage.configure(MANY.map((id) => `primitive ${id} ocf:pacemaker:Dummy`).join("\n"));
+  stage.pass(1);
+  return stage;
+}
+
+test("a start needs one plan for its probes and one for the rest, although some nodes have room", () => {
+  const stage = unevenlyProbing();
+  stage.until("all resources", () => MANY.every((id) => stage.hostsOf(id) !== ""));
+  expect(stage.count("Calculated transition")).toBe(2);
+});
+
+test("a service that fails during those probes does not wait for their end", () => {
+  const stage = unevenlyProbing();
+  stage.event(() => stage.world.agents.set(7, "web", false));
+  expect(stage.untilRuns("web", "server7")).toBeLessThan(4);
 });
 
 test("probes behind those that hang are given back, and run later", () => {

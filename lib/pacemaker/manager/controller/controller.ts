@@ -269,7 +269,7 @@ export class Controller {
     if (!this.membership.isSettled || this.membership.quorate === undefined) return false;
     const overlaps = this.mayOverlap && (isBusy || !this.inFlight.isEmpty);
     const isFull = (): boolean => this.running.isFull;
-    return !overlaps || this.overlap.mayPlan(this.demand.since, this.isFencingUrgent, isFull);
+    return !overlaps || this.overlap.mayPlan(this.demand, this.isFencingUrgent, isFull);
   }
 
   /** Asks the scheduler, or returns the hold that forbids it. */

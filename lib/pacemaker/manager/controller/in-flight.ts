@@ -70,6 +70,11 @@ export class InFlight {
     this.all.set(key, { nodeId, key, dueAt, began });
   }
 
+  /** Returns an operation in progress, if this member has seen its instruction. */
+  operationOf(key: string): AgentOperation | undefined {
+    return this.all.get(key)?.began?.operation;
+  }
+
   /** Returns whether the result was still awaited. */
   done(nodeId: number, key: string): boolean {
     const one = this.all.get(key);

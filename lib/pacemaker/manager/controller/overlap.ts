@@ -2,8 +2,12 @@
 import type { Millis } from "../../../base/core.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
+import type { TransitionGraph } from "../../scheduler/graph/model.ts";
+import { withoutInstance } from "../../status/tree.ts";
 import { BATCH_MS, type Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
+import { isProbe } from "../operations/history.ts";
+import type { Demand } from "./demand.ts";
 import { type IndependentPart, type InputFacts, independentPart } from "./independent-part.ts";
 import type { Unfinished } from "./unfinished.ts";
 
@@ -27,12 +31,28 @@ export function joined(rests: readonly (Rest | undefined)[]): Rest | undefined {
   };
 }
 
+/** Returns whether a plan concerns only resources that it probes on all of `members` nodes. */
+function isAllUnprobed({ synapses }: TransitionGraph, members: number): boolean {
+  const actions = synapses.flatMap(({ actions }) => actions);
+  const probes = Map.groupBy(actions.filter(isProbe), ({ primitive }) =>
+    withoutInstance(primitive?.id ?? ""),
+  );
+  return actions.every(
+    ({ kind, primitive }) =>
+      kind === "pseudo_event" ||
+      (primitive !== undefined &&
+        (probes.get(withoutInstance(primitive.id))?.length ?? 0) >= members),
+  );
+}
+
 export class Overlap {
   /** What the last plan has left waiting. */
   rest: Rest | undefined;
   private stirredAt: Millis = -Infinity;
   /** The last schedule had an action that needs no room on a node, such as fencing. */
   private hasEvents = false;
+  /** The last schedule had nothing to recover, only resources that no node has probed yet. */
+  private isAllUnprobed = false;
   private input: { readonly at: Millis; readonly situation: InputFacts } | undefined;
   private planMs: Millis = 0;
   /** For what waits without a link: the first plan that it was left out of. */
@@ -43,21 +63,26 @@ export class Overlap {
     private readonly membership: Membership,
   ) {}
 
-  /** An operation has begun or ended. @param isBatched its node may put off its result */
+  /** An operation has begun or ended. @param isBatched its node may put off results */
   stirred(isBatched = false): void {
     this.stirredAt = Math.max(this.stirredAt, this.context.now + (isBatched ? BATCH_MS : 0));
   }
 
   /**
    * Returns whether to plan now although something is unfinished; if that is only too early, there is another step in time.
-   * @param since when a reason for a plan came; undefined if there is none
    * @param isFull no node has room for another operation
    */
-  mayPlan(since: Millis | undefined, isUrgent: boolean, isFull: () => boolean): boolean {
+  mayPlan(
+    { since, isNeeded }: Pick<Demand, "since" | "isNeeded">,
+    isUrgent: boolean,
+    isFull: () => boolean,
+  ): boolean {
     if (since === undefined) return false;
     const { now } = this.context;
     const factor = !this.hasEvents && isFull() ? FACTOR_WITHOUT_ROOM : 1;
-    const latest = since + factor * Math.max(LONGEST_WAIT_MS, WAITS_PER_PLAN * this.planMs);
+    const longestMs = factor * Math.max(LONGEST_WAIT_MS, WAITS_PER_PLAN * this.planMs);
+    // The probes of a start end by themselves, and a plan in between would only compete with them.
+    const latest = this.isAllUnprobed && !isNeeded ? Infinity : since + longestMs;
     const dueAt = isUrgent ? now : Math.min(this.stirredAt + factor * QUIET_MS, latest);
     if (now < dueAt) this.context.after("overlap", dueAt - now);
     return now >= dueAt;
@@ -91,6 +116,7 @@ export class Overlap {
     this.hasEvents = result.graph.synapses.some(({ actions }) =>
       actions.some(({ kind }) => kind === "crm_event"),
     );
+    this.isAllUnprobed = !isBeside && isAllUnprobed(result.graph, this.membership.members.length);
     this.input = undefined;
     this.planMs = this.context.now - at;
     return part?.result ?? result;

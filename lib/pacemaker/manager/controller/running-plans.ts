@@ -184,8 +184,9 @@ export class RunningPlans {
   operationEnded(nodeId: number, key: string): boolean {
     const { inFlight, overlap, demand } = this.port;
     this.requestPass();
+    const isBatched = inFlight.operationOf(key)?.jobLimit !== undefined;
     if (!inFlight.done(nodeId, key)) return false;
-    overlap.stirred();
+    overlap.stirred(isBatched);
     if ((this.senderOf(key)?.engine.completion ?? "restart") === "restart") demand.progressed();
     return true;
   }

@@ -278,17 +278,17 @@ describe("when a plan is made", () => {
     const { member, overlap, plan } = open();
     member.wait(1000);
     plan([], 1, () => member.wait(planMs));
-    const since = member.context.now;
+    const demand = { since: member.context.now, isNeeded: true };
     member.wait(ms - 1);
     overlap.stirred();
     expect([
-      overlap.mayPlan(since, false, () => false),
-      overlap.mayPlan(since, true, () => false),
+      overlap.mayPlan(demand, false, () => false),
+      overlap.mayPlan(demand, true, () => false),
     ]).toEqual([false, true]);
     member.wait(1);
     expect([
-      overlap.mayPlan(since, false, () => false),
-      overlap.mayPlan(undefined, true, () => false),
+      overlap.mayPlan(demand, false, () => false),
+      overlap.mayPlan({ ...demand, since: undefined }, true, () => false),
     ]).toEqual([true, false]);
   });
 

@@ -367,4 +367,8 @@ export const resources: readonly Deliberate[] = [
     what: "The meta-data of an agent is read while its first operation runs.",
     why: "No start has to wait for it.",
   },
+  {
+    what: "A monitor with an interval of 10 s or more can come up to a second early, together with the others that are due in that second.",
+    why: "An idle node wakes up less often.",
+  },
 ];

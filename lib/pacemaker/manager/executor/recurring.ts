@@ -3,11 +3,24 @@
  * of their resource. The rules are in BEHAVIOUR.md "Running operations".
  */
 
+import type { Millis } from "../../../base/core.ts";
 import { OpStatus } from "../../status/history.ts";
 import { type AgentOperation, isFailure, type Outcome } from "../operations/history.ts";
 import { forgive } from "./misses.ts";
 import { type ExecutorPort, timerOf } from "./port.ts";
 import { type ExecutorCommand, type LocalResource, recurringName } from "./resource.ts";
+
+const SECOND_MS = 1000;
+/** From this interval on, a run that comes up to a second early loses at most a tenth of it. */
+const LEAST_ALIGNED_MS = 10 * SECOND_MS;
+
+/**
+ * Returns the wait for the next regular run. Those that are due in the same second run together at
+ * its beginning, since waking up costs an idle manager more than starting a further agent.
+ */
+function alignedWait(now: Millis, intervalMs: Millis): Millis {
+  return intervalMs < LEAST_ALIGNED_MS ? intervalMs : intervalMs - ((now + intervalMs) % SECOND_MS);
+}
 
 /** What recurring operations need from their executor. */
 export interface RecurringPort {
@@ -116,6 +129,8 @@ export class RecurringOperations {
       else this.executor.report(operation, { ...outcome, execMs: 0 }, "");
     }
     const repeat = (): void => this.repeatNow(resource, name);
-    this.port.context.after(this.timer(resource, name), againInMs ?? operation.intervalMs, repeat);
+    const { context } = this.port;
+    const waitMs = againInMs ?? alignedWait(context.now, operation.intervalMs);
+    context.after(this.timer(resource, name), waitMs, repeat);
   }
 }

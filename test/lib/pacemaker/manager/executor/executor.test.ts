@@ -8,6 +8,19 @@ import { Bench, given, UNIT } from "./bench.ts";
 const WEB = { resource: "web" };
 
 describe("operations", () => {
+  test.each([
+    { intervalMs: 10_000, endsAt: 1300, nextAt: 11_000 },
+    { intervalMs: 10_000, endsAt: 1999, nextAt: 11_000 },
+    { intervalMs: 10_000, endsAt: 2000, nextAt: 12_000 },
+    { intervalMs: 9000, endsAt: 1300, nextAt: 10_300 },
+  ])("a monitor runs with the others of its second, but never late: %j", (row) => {
+    const bench = new Bench().play("start=0");
+    bench.wait(row.endsAt - bench.context.now).play("monitor=0", { intervalMs: row.intervalMs });
+    const before = bench.runs.length;
+    expect(bench.wait(row.nextAt - row.endsAt - 1).runs).toHaveLength(before);
+    expect(bench.wait(1).runs).toHaveLength(before + 1);
+  });
+
   test("of one resource wait for each other, those of another do not", () => {
     const bench = new Bench().play("start promote notify").play("probe=7", WEB);
     const { executor } = bench;

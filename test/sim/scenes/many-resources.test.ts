@@ -62,28 +62,46 @@ test("slow probes are not sent in advance, and their results cause no plan", () 
   expect(stage.count("Calculated transition")).toBe(1);
 });
 
-/** Returns a cluster in which only server6 still has probes, and will have for about 8 s. */
-function unevenlyProbing(): Stage {
+/** Returns a cluster that has probed MANY for a second. @param probeMs by node id; otherwise 1 */
+function probing(probeMs: Record<number, number>): Stage {
   const web = WEB.replace("interval=10s", "interval=1s");
   const stage = Stage.open(`property stonith-enabled=false node-action-limit=${LIMIT}\n${web}`);
-  stage.world.agents.durationOf = ({ action }, nodeId) =>
-    action === "monitor" && nodeId === 6 ? 150 : 1;
+  stage.world.agents.durationOf = ({ action, resource }, nodeId) =>
+    action === "monitor" && resource !== "web" ? (probeMs[nodeId] ?? 1) : 1;
   stage.configure(MANY.map((id) => `primitive ${id} ocf:pacemaker:Dummy`).join("\n"));
   stage.pass(1);
   return stage;
 }
 
-test("a start needs one plan for its probes and one for the rest, although some nodes have room", () => {
-  const stage = unevenlyProbing();
-  stage.until("all resources", () => MANY.every((id) => stage.hostsOf(id) !== ""));
-  expect(stage.count("Calculated transition")).toBe(2);
-});
+const everywhere = (ms: number) => ({ 6: ms, 7: ms, 8: ms });
 
-test("a service that fails during those probes does not wait for their end", () => {
-  const stage = unevenlyProbing();
-  stage.event(() => stage.world.agents.set(7, "web", false));
-  expect(stage.untilRuns("web", "server7")).toBeLessThan(4);
-});
+test.each([{ 6: 150 }, everywhere(150)])(
+  "a start needs one plan for its probes and one for the rest: %j",
+  (probeMs) => {
+    const stage = probing(probeMs);
+    stage.until("all resources", () => MANY.every((id) => stage.hostsOf(id) !== ""));
+    expect(stage.count("Calculated transition")).toBe(2);
+  },
+);
+
+test.each([{ 6: 300 }, everywhere(150), everywhere(600)])(
+  "a service that fails during probes does not wait for their end: %j",
+  (probeMs) => {
+    const stage = probing(probeMs);
+    stage.event(() => stage.world.agents.set(7, "web", false));
+    expect(stage.untilRuns("web", "server7")).toBeLessThan(6);
+  },
+);
+
+test.each([{ 8: 300 }, everywhere(600)])(
+  "a failover does not wait for the end of probes, although a move does: %j",
+  (probeMs) => {
+    const stage = probing(probeMs);
+    stage.event(() => stage.world.crash(stage.node("server7")));
+    const isMoved = () => ["server6", "server8"].includes(stage.hostsOf("web"));
+    expect(stage.until("a failover", isMoved)).toBeLessThan(12);
+  },
+);
 
 test("probes behind those that hang are given back, and run later", () => {
   const stage = queued();

@@ -268,7 +268,7 @@ export class Controller {
     if (this.state !== "S_POLICY_ENGINE" && !(isBusy && this.mayOverlap)) return false;
     if (!this.membership.isSettled || this.membership.quorate === undefined) return false;
     const overlaps = this.mayOverlap && (isBusy || !this.inFlight.isEmpty);
-    const isFull = (): boolean => this.running.isFull;
+    const isFull = (countsProbes: boolean): boolean => this.running.isFull(countsProbes);
     return !overlaps || this.overlap.mayPlan(this.demand, this.isFencingUrgent, isFull);
   }
 

@@ -3,6 +3,7 @@ import type { CibDoc } from "../../cib/document.ts";
 import type { NodeItem, ResourceItem, ScheduleResult } from "../../scheduler/api.ts";
 import { type GraphAction, isFencing, type Synapse } from "../../scheduler/graph/model.ts";
 import { withoutInstance } from "../../status/tree.ts";
+import { isProbe } from "../operations/history.ts";
 import type { Settings } from "../settings.ts";
 import { attributeUses } from "./attribute-readers.ts";
 import { fencingNotifications } from "./fencing-notifications.ts";
@@ -92,9 +93,8 @@ class Waiting {
   }
 }
 
-/** Returns the resources that wait although nothing related to them is unfinished. */
-function waitingUnlinked(
-  { summary }: ScheduleResult,
+/** Returns the resources that wait for the readers or writers of a node attribute. */
+function waitingForAttributes(
   { doc, unfinished }: InputFacts,
   relations: Relations,
 ): readonly string[] {
@@ -103,16 +103,20 @@ function waitingUnlinked(
   const isBusy = (resource: string): boolean => busy.has(relations.circleOf(resource));
   const uses =
     services.length > 0 ? relations.configurations.flatMap((cib) => attributeUses(cib, doc)) : [];
-  // A fence device sets no attribute, but counts for the balance like any resource.
-  const isProbing = unfinished.some(({ isProbe }) => isProbe);
+  return uses.flatMap(({ readers, writers }) => {
+    if (writers === "all" || writers.some(isBusy)) return readers;
+    return readers.some(isBusy) ? writers : [];
+  });
+}
+
+/** Returns the healthy resources whose move waits for probes, also for those of fence devices. */
+function waitingForProbes(
+  { summary }: ScheduleResult,
+  { unfinished }: InputFacts,
+): readonly string[] {
+  if (!unfinished.some((one) => one.isProbe)) return [];
   const moves = summary.resources.filter(({ verb }) => verb === "Move" || verb === "Migrate");
-  return [
-    ...uses.flatMap(({ readers, writers }) => {
-      if (writers === "all" || writers.some(isBusy)) return readers;
-      return readers.some(isBusy) ? writers : [];
-    }),
-    ...(isProbing ? moves.map(({ resource }) => resource) : []),
-  ];
+  return moves.map(({ resource }) => resource);
 }
 
 /** Returns whether an action that belongs to no resource waits. @param holdsAll only fencing may begin */
@@ -182,26 +186,29 @@ export function independentPart(
   const result = withoutStartingNodes(whole, unfinished, isRemote);
   const { synapses } = result.graph;
   const relations = new Relations(situation.doc, unfinished);
-  const footprints = synapses.flatMap(({ actions }) => actions.map(footprintOf));
-  for (const one of [...unfinished, ...footprints]) relations.linkRemote(one, isRemote);
+  const all = synapses.flatMap(({ actions }) => actions);
+  for (const one of [...unfinished, ...all.map(footprintOf)]) relations.linkRemote(one, isRemote);
   const circleOf = (resource: string): string => relations.circleOf(resource);
   const waiting = new Waiting(synapses, relations);
   const busy = new Set(unfinished.flatMap(({ resource }) => resource ?? []).map(circleOf));
   const planned = new Set(waiting.planned.filter((circle) => !busy.has(circle)));
-  const others = waitingUnlinked(result, situation, relations).filter((resource) =>
-    planned.has(circleOf(resource)),
-  );
+  const isPlanned = (resource: string): boolean => planned.has(circleOf(resource));
+  const readers = waitingForAttributes(situation, relations).filter(isPlanned);
+  const moves = waitingForProbes(result, situation).filter(isPlanned);
   const events = (holdsAll: boolean): readonly Synapse[] =>
     synapses.filter(({ actions }) => actions.some((one) => eventWaits(one, situation, holdsAll)));
   const eventNames = events(false)
     .flatMap(({ actions }) => actions.filter((action) => !usesDevice(action)))
     .map(({ operation, node }) => `${operation} ${node?.name}`);
-  const unlinked = [...others, ...eventNames];
+  const unlinked = [...readers, ...moves, ...eventNames];
+  const isStarving = [...readers, ...eventNames].some(isOverdue);
+  // Only further probes can starve a move, so it holds up no failover.
+  const probes = moves.some(isOverdue) ? all.filter(isProbe) : [];
+  const others = [...readers, ...moves, ...probes.flatMap(({ primitive }) => primitive?.id ?? [])];
   const unnamed = unfinished.filter((one) => one.resource === undefined);
-  const holdsAll = unnamed.length > 0 || unlinked.some(isOverdue);
+  const holdsAll = unnamed.length > 0 || isStarving;
   // Stateless services do not wait for fencing, unless they are ordered after a step that does.
-  const isOnlyFencing =
-    unnamed.every(({ kind }) => kind === "fencing") && !unlinked.some(isOverdue);
+  const isOnlyFencing = unnamed.every(({ kind }) => kind === "fencing") && !isStarving;
   const isHeld = (resource: string | undefined): boolean =>
     holdsAll &&
     resource !== undefined &&

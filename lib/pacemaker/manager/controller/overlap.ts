@@ -2,7 +2,7 @@
 import type { Millis } from "../../../base/core.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
-import type { TransitionGraph } from "../../scheduler/graph/model.ts";
+import type { GraphAction, TransitionGraph } from "../../scheduler/graph/model.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import { BATCH_MS, type Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
@@ -31,17 +31,14 @@ export function joined(rests: readonly (Rest | undefined)[]): Rest | undefined {
   };
 }
 
-/** Returns whether a plan concerns only resources that it probes on all of `members` nodes. */
-function isAllUnprobed({ synapses }: TransitionGraph, members: number): boolean {
+/** Returns whether a plan concerns only resources that it probes on each of these nodes. */
+function isAllUnprobed({ synapses }: TransitionGraph, nodes: readonly string[]): boolean {
   const actions = synapses.flatMap(({ actions }) => actions);
-  const probes = Map.groupBy(actions.filter(isProbe), ({ primitive }) =>
-    withoutInstance(primitive?.id ?? ""),
-  );
+  const placeOf = ({ primitive }: GraphAction, node?: string): string =>
+    `${withoutInstance(primitive?.id ?? "")} on ${node}`;
+  const probed = new Set(actions.filter(isProbe).map((one) => placeOf(one, one.node?.name)));
   return actions.every(
-    ({ kind, primitive }) =>
-      kind === "pseudo_event" ||
-      (primitive !== undefined &&
-        (probes.get(withoutInstance(primitive.id))?.length ?? 0) >= members),
+    (one) => one.kind === "pseudo_event" || nodes.every((node) => probed.has(placeOf(one, node))),
   );
 }
 
@@ -75,14 +72,15 @@ export class Overlap {
   mayPlan(
     { since, isNeeded }: Pick<Demand, "since" | "isNeeded">,
     isUrgent: boolean,
-    isFull: () => boolean,
+    isFull: (countsProbes: boolean) => boolean,
   ): boolean {
     if (since === undefined) return false;
     const { now } = this.context;
-    const factor = !this.hasEvents && isFull() ? FACTOR_WITHOUT_ROOM : 1;
-    const longestMs = factor * Math.max(LONGEST_WAIT_MS, WAITS_PER_PLAN * this.planMs);
     // The probes of a start end by themselves, and a plan in between would only compete with them.
-    const latest = this.isAllUnprobed && !isNeeded ? Infinity : since + longestMs;
+    const isStarting = this.isAllUnprobed && !isNeeded;
+    const factor = !this.hasEvents && isFull(isStarting) ? FACTOR_WITHOUT_ROOM : 1;
+    const longestMs = factor * Math.max(LONGEST_WAIT_MS, WAITS_PER_PLAN * this.planMs);
+    const latest = isStarting ? Infinity : since + longestMs;
     const dueAt = isUrgent ? now : Math.min(this.stirredAt + factor * QUIET_MS, latest);
     if (now < dueAt) this.context.after("overlap", dueAt - now);
     return now >= dueAt;
@@ -116,7 +114,8 @@ export class Overlap {
     this.hasEvents = result.graph.synapses.some(({ actions }) =>
       actions.some(({ kind }) => kind === "crm_event"),
     );
-    this.isAllUnprobed = !isBeside && isAllUnprobed(result.graph, this.membership.members.length);
+    const members = this.membership.members.map((id) => this.membership.nameOf(id));
+    this.isAllUnprobed = !isBeside && isAllUnprobed(result.graph, members);
     this.input = undefined;
     this.planMs = this.context.now - at;
     return part?.result ?? result;

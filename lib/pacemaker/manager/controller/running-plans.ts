@@ -15,7 +15,8 @@ import { StartLimits } from "./start-limits.ts";
 import { Transition, type TransitionPlan, type TransitionPort } from "./transition.ts";
 import { type Unfinished, unfinishedOperation } from "./unfinished.ts";
 
-export interface RunningPlansPort extends Omit<TransitionPort, "limits" | "leaveAfterwards"> {
+export interface RunningPlansPort
+  extends Omit<TransitionPort, "limits" | "isAnyBeside" | "leaveAfterwards"> {
   readonly demand: Demand;
   readonly overlap: Overlap;
   readonly pacing: Pacing;
@@ -41,6 +42,7 @@ export class RunningPlans {
     this.shared = {
       ...port,
       limits: new StartLimits(membership, port.inFlight),
+      isAnyBeside: () => this.all.length > 1,
       leaveAfterwards: () => {
         this.leavesAfterwards = true;
       },
@@ -66,10 +68,16 @@ export class RunningPlans {
     return [...operations, ...this.all.flatMap((transition) => transition.unfinished)];
   }
 
-  /** Plans that go on take up all places on all members, so another could start no operation. */
-  get isFull(): boolean {
+  /**
+   * Returns whether plans that go on take up all places on all members, so that another could start
+   * no operation.
+   * @param countsProbes a plan that only probes counts too, although it would make room
+   */
+  isFull(countsProbes: boolean): boolean {
     const { all, shared, membership } = this;
-    if (all.length === 0 || all.some(({ engine }) => engine.isAborted)) return false;
+    const makesRoom = ({ engine, onlyProbes }: Transition): boolean =>
+      engine.isAborted || (onlyProbes && !countsProbes);
+    if (all.length === 0 || all.some(makesRoom)) return false;
     return membership.members.every((id) => shared.limits.takenOn(id) >= shared.throttle.most(id));
   }
 
@@ -106,7 +114,9 @@ export class RunningPlans {
   /** Carries out all plans as far as possible. */
   drive(): void {
     if (!this.membership.isSettled) return;
-    for (const transition of this.all) {
+    // Probes get a free place last, or a recovery would wait for all of them.
+    const inTurn = this.all.toSorted((a, b) => Number(a.onlyProbes) - Number(b.onlyProbes));
+    for (const transition of inTurn) {
       const wasAborted = transition.engine.isAborted;
       const result = transition.proceed();
       if (result !== undefined) {

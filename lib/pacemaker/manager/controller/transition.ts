@@ -56,6 +56,8 @@ export interface TransitionPort {
   readonly limits: StartLimits;
   readonly fencing: Fencing;
   readonly throttle: Throttle;
+  /** Returns whether several plans are being carried out. */
+  isAnyBeside(): boolean;
   /** Requests a new plan. */
   trigger(reason: string, cause?: string): void;
   /** The plan ends with the shutdown of this node, which leaves when everything else is done. */
@@ -100,6 +102,7 @@ export class Transition {
   rest: Rest | undefined;
   /** It does nothing but start and monitor resources. */
   readonly onlyStarts: boolean;
+  readonly onlyProbes: boolean;
   /** By member. A plan without limits has none. */
   private readonly windows: ReadonlyMap<number | undefined, ProbeWindow>;
 
@@ -120,6 +123,7 @@ export class Transition {
     // The engine counts only its own steps, and would make fencing wait, too.
     const isShared = plan.mayOverlap === true;
     this.onlyStarts = plan.graph.synapses.every(({ actions }) => actions.every(startsOrMonitors));
+    this.onlyProbes = plan.graph.synapses.every(({ actions }) => actions.every(isProbe));
     const limited = isUnlimited ? [] : membership.members;
     this.windows = new Map(limited.map((id) => [id, new ProbeWindow(context)]));
     const { throttle } = port;
@@ -129,9 +133,11 @@ export class Transition {
         isUnlimited
           ? Infinity
           : throttle.jobs(id, isShared && isLoaded(id) ? this.othersOn(id) : 0),
-      // On a loaded node, a queue would take the places that are kept for other plans.
+      // A queue would take the places that other plans wait for, or that a loaded node keeps for them.
       ahead: (id, action, taken) =>
-        isLoaded(id) ? 0 : (this.windows.get(id)?.extraFor(action, taken) ?? 0),
+        isLoaded(id) || port.isAnyBeside()
+          ? 0
+          : (this.windows.get(id)?.extraFor(action, taken) ?? 0),
       batch: isShared ? batch : 0,
       migrations: attributes.get("migration-limit"),
     };

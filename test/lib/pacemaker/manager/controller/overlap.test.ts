@@ -1,5 +1,7 @@
 /** What waits for unfinished operations: the tables of lib/pacemaker/manager/controller/OVERLAP.md. */
 import { describe, expect, test } from "bun:test";
+import { idOf, mapElements } from "../../../../../lib/base/xml/node.ts";
+import { cibDoc } from "../../../../../lib/pacemaker/cib/document.ts";
 import { attributeUses } from "../../../../../lib/pacemaker/manager/controller/attribute-readers.ts";
 import { joined, Overlap } from "../../../../../lib/pacemaker/manager/controller/overlap.ts";
 import { Relations } from "../../../../../lib/pacemaker/manager/controller/relations.ts";
@@ -225,6 +227,15 @@ test("once all that held something up at first has ended, nothing new begins bef
   const beside = (number: number) => text(plan([running("start", {}, number)], number + 1));
   expect([1, 2, 3].map(beside)).toEqual(["start ip", "start ip", ""]);
   expect([text(plan([], 5)), beside(5)]).toEqual(["start app, start db, start ip", "start ip"]);
+});
+
+test("a move that has waited too long holds back new probes, but no start", () => {
+  const { member, plan } = open(`${TWO}; ${WEB}; ${STATELESS}; ${MOVE}`);
+  const unprobed = (one) => (one.name === "lrm_resource" && idOf(one) === "ip" ? [] : one);
+  member.context.doc = cibDoc(mapElements(member.context.doc.root, unprobed));
+  const beside = (number: number) => text(plan([running("monitor", {}, number)], number + 1));
+  const all = "monitor ip, monitor ip, monitor ip, start ip, start web";
+  expect([1, 2, 3].map(beside)).toEqual([all, all, "start web"]);
 });
 
 test.each([

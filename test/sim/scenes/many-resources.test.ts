@@ -103,6 +103,21 @@ test.each([{ 8: 300 }, everywhere(600)])(
   },
 );
 
+test("probes, and the move that waits for them, do not wait for the slow starts of a later plan", () => {
+  const slow = (role: string) =>
+    Array.from({ length: 16 }, (_, n) => [
+      `primitive s${n} ocf:pacemaker:Dummy meta target-role=${role}`,
+      `location pin${n} s${n} inf: server8`,
+    ]).flat();
+  const options = `property stonith-enabled=false node-action-limit=${LIMIT}`;
+  const stage = Stage.open([options, WEB, ...slow("Stopped")].join("\n"));
+  stage.world.agents.durationOf = ({ action, resource }) =>
+    action === "start" && resource.startsWith("s") ? 15_000 : 300;
+  const added = NAMES.map((id) => `primitive ${id} ocf:pacemaker:Dummy`);
+  stage.configure([...slow("Started"), ...added, "location go web inf: server6"].join("\n"));
+  expect(stage.untilRuns("web", "server6")).toBeLessThan(15);
+});
+
 test("probes behind those that hang are given back, and run later", () => {
   const stage = queued();
   probesTake(stage, 15_000);

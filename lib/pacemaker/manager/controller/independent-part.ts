@@ -202,7 +202,7 @@ export function independentPart(
     .map(({ operation, node }) => `${operation} ${node?.name}`);
   const unlinked = [...readers, ...moves, ...eventNames];
   const isStarving = [...readers, ...eventNames].some(isOverdue);
-  // Only further probes can starve a move, so it holds up no failover.
+  // Only further probes can starve a move, so it holds up only those and what is related to them.
   const probes = moves.some(isOverdue) ? all.filter(isProbe) : [];
   const others = [...readers, ...moves, ...probes.flatMap(({ primitive }) => primitive?.id ?? [])];
   const unnamed = unfinished.filter((one) => one.resource === undefined);

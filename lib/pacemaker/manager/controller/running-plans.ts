@@ -16,7 +16,7 @@ import { Transition, type TransitionPlan, type TransitionPort } from "./transiti
 import { type Unfinished, unfinishedOperation } from "./unfinished.ts";
 
 export interface RunningPlansPort
-  extends Omit<TransitionPort, "limits" | "isAnyBeside" | "leaveAfterwards"> {
+  extends Omit<TransitionPort, "limits" | "plans" | "leaveAfterwards"> {
   readonly demand: Demand;
   readonly overlap: Overlap;
   readonly pacing: Pacing;
@@ -42,7 +42,7 @@ export class RunningPlans {
     this.shared = {
       ...port,
       limits: new StartLimits(membership, port.inFlight),
-      isAnyBeside: () => this.all.length > 1,
+      plans: () => this.all,
       leaveAfterwards: () => {
         this.leavesAfterwards = true;
       },
@@ -114,9 +114,7 @@ export class RunningPlans {
   /** Carries out all plans as far as possible. */
   drive(): void {
     if (!this.membership.isSettled) return;
-    // Probes get a free place last, or a recovery would wait for all of them.
-    const inTurn = this.all.toSorted((a, b) => Number(a.onlyProbes) - Number(b.onlyProbes));
-    for (const transition of inTurn) {
+    for (const transition of this.all) {
       const wasAborted = transition.engine.isAborted;
       const result = transition.proceed();
       if (result !== undefined) {

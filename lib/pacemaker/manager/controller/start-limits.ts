@@ -19,7 +19,8 @@ export interface PlanLimits {
   readonly migrations: string | undefined;
 }
 
-const isOfDevice = ({ primitive }: GraphAction): boolean => primitive?.standard === "stonith";
+export const isOfDevice = ({ primitive }: GraphAction): boolean =>
+  primitive?.standard === "stonith";
 
 /** Names the limits that apply to an action. */
 export function roomOf(action: GraphAction): string {
@@ -45,13 +46,19 @@ export class StartLimits {
   /**
    * Returns how many places on a member are taken. Fence devices take none from services: those
    * that do not answer would take all, just when their hosts are lost and services have to start.
+   * @param counts chooses among the operations by their transition keys
    */
-  takenOn(nodeId: number, countsDevices = false): number {
+  takenOn(
+    nodeId: number,
+    countsDevices = false,
+    counts: (key: string) => boolean = () => true,
+  ): number {
     let taken = 0;
-    for (const { began } of this.inFlight.awaitedOn(nodeId))
-      if (countsDevices || began?.operation.standard !== "stonith") taken++;
-    for (const one of this.sent.values())
-      if (one.nodeId === nodeId && (countsDevices || !isOfDevice(one.action))) taken++;
+    for (const { key, began } of this.inFlight.awaitedOn(nodeId))
+      if ((countsDevices || began?.operation.standard !== "stonith") && counts(key)) taken++;
+    for (const [key, one] of this.sent)
+      if (one.nodeId === nodeId && (countsDevices || !isOfDevice(one.action)) && counts(key))
+        taken++;
     return taken;
   }
 

@@ -27,7 +27,7 @@ import type { Fencing } from "./fencing.ts";
 import { type InFlight, resultWithin } from "./in-flight.ts";
 import type { Rest } from "./overlap.ts";
 import { ProbeWindow } from "./probe-window.ts";
-import { type PlanLimits, roomOf, type StartLimits } from "./start-limits.ts";
+import { isOfDevice, type PlanLimits, roomOf, type StartLimits } from "./start-limits.ts";
 import { waitsForUnit } from "./stopping-units.ts";
 import { batchLimit, type Throttle } from "./throttle.ts";
 import { type Unfinished, unfinishedAction } from "./unfinished.ts";
@@ -56,8 +56,8 @@ export interface TransitionPort {
   readonly limits: StartLimits;
   readonly fencing: Fencing;
   readonly throttle: Throttle;
-  /** Returns whether several plans are being carried out. */
-  isAnyBeside(): boolean;
+  /** Returns the plans that are being carried out. */
+  plans(): readonly Pick<Transition, "number">[];
   /** Requests a new plan. */
   trigger(reason: string, cause?: string): void;
   /** The plan ends with the shutdown of this node, which leaves when everything else is done. */
@@ -135,7 +135,7 @@ export class Transition {
           : throttle.jobs(id, isShared && isLoaded(id) ? this.othersOn(id) : 0),
       // A queue would take the places that other plans wait for, or that a loaded node keeps for them.
       ahead: (id, action, taken) =>
-        isLoaded(id) || port.isAnyBeside()
+        isLoaded(id) || port.plans().length > 1
           ? 0
           : (this.windows.get(id)?.extraFor(action, taken) ?? 0),
       batch: isShared ? batch : 0,
@@ -143,7 +143,10 @@ export class Transition {
     };
     this.engine = new TransitionEngine(plan.graph, {
       batchLimit: () => (isShared ? 0 : batch),
-      mayStart: (action) => !this.waitsForUnit(action) && port.limits.mayStart(action, limits),
+      mayStart: (action) =>
+        !this.waitsForUnit(action) &&
+        (isUnlimited || !this.leavesRoom(action)) &&
+        port.limits.mayStart(action, limits),
       roomOf: (action) => (this.waitsForUnit(action) ? String(action.id) : roomOf(action)),
     });
   }
@@ -152,10 +155,25 @@ export class Transition {
     return waitsForUnit(this.context, this.membership, action, this.plan.isUrgent === true);
   }
 
+  /**
+   * Returns whether a probe waits to leave half of its node's places to later plans. The oldest
+   * plan gets each free place, so a recovery would otherwise wait for all probes.
+   */
+  private leavesRoom(action: GraphAction): boolean {
+    const { limits, throttle, plans } = this.port;
+    if (!this.onlyProbes || !plans().some(({ number }) => number > this.number)) return false;
+    const nodeId = executorFor(action, this.membership);
+    if (nodeId === undefined || isOfDevice(action)) return false;
+    return limits.takenOn(nodeId, false, (key) => this.isOwn(key)) >= throttle.most(nodeId) / 2;
+  }
+
+  private isOwn(key: string): boolean {
+    const parsed = parseKey(key);
+    return parsed?.transition === this.number && parsed.uuid === this.plan.uuid;
+  }
+
   private othersOn(nodeId: number): number {
-    const keys = this.port.inFlight.on(nodeId).map(({ key }) => parseKey(key));
-    return keys.filter((key) => key?.transition !== this.number || key.uuid !== this.plan.uuid)
-      .length;
+    return this.port.inFlight.on(nodeId).filter(({ key }) => !this.isOwn(key)).length;
   }
 
   private get withoutRoom(): Rest {

@@ -45,7 +45,7 @@ function carryOut(
     inFlight,
     fencing: {} as Fencing,
     throttle: { jobs: () => jobs, most: () => jobs },
-    isAnyBeside: () => false,
+    plans: () => [],
     leaveAfterwards: () => {},
     limits: new StartLimits(members as unknown as Membership, inFlight),
     trigger: (reason: string) => triggers.push(reason),

@@ -118,6 +118,22 @@ test("probes, and the move that waits for them, do not wait for the slow starts 
   expect(stage.untilRuns("web", "server6")).toBeLessThan(15);
 });
 
+test.each(["server6", "server8"])(
+  "after a later plan on %s, probes pass one that hangs on server6",
+  (host) => {
+    const slow = (role: string) => `primitive s ocf:pacemaker:Dummy meta target-role=${role}`;
+    const options = `property stonith-enabled=false node-action-limit=${LIMIT}`;
+    const stage = Stage.open([options, slow("Stopped"), `location pin s inf: ${host}`].join("\n"));
+    stage.world.agents.durationOf = ({ resource }, nodeId) => {
+      if (resource === "s") return 3000;
+      return resource === "r4" && nodeId === 6 ? 19_000 : 300;
+    };
+    const added = NAMES.slice(0, 12).map((id) => `primitive ${id} ocf:pacemaker:Dummy`);
+    stage.configure([slow("Started"), ...added].join("\n"));
+    expect(stage.until("r9", () => stage.hostsOf("r9") !== "")).toBeLessThan(15);
+  },
+);
+
 test("probes behind those that hang are given back, and run later", () => {
   const stage = queued();
   probesTake(stage, 15_000);

@@ -75,8 +75,9 @@ export class RunningPlans {
    */
   isFull(countsProbes: boolean): boolean {
     const { all, shared, membership } = this;
+    const canShare = !countsProbes && membership.members.some((id) => shared.throttle.most(id) > 1);
     const makesRoom = ({ engine, onlyProbes }: Transition): boolean =>
-      engine.isAborted || (onlyProbes && !countsProbes);
+      engine.isAborted || (onlyProbes && canShare);
     if (all.length === 0 || all.some(makesRoom)) return false;
     return membership.members.every((id) => shared.limits.takenOn(id) >= shared.throttle.most(id));
   }
@@ -161,6 +162,8 @@ export class RunningPlans {
     this.context.cancelAll(`action:${transition.number}:`);
     this.port.history.ended(transition.number, reason);
     this.all = this.all.filter((other) => other !== transition);
+    // Probes may have left room for it.
+    this.requestPass();
   }
 
   /** Nothing waits for the last plan unless it is aborted. Another one would only repeat what has failed, such as hopeless fencing. */

@@ -57,7 +57,7 @@ export interface TransitionPort {
   readonly fencing: Fencing;
   readonly throttle: Throttle;
   /** Returns the plans that are being carried out. */
-  plans(): readonly Pick<Transition, "number">[];
+  plans(): readonly Pick<Transition, "number" | "executors">[];
   /** Requests a new plan. */
   trigger(reason: string, cause?: string): void;
   /** The plan ends with the shutdown of this node, which leaves when everything else is done. */
@@ -103,6 +103,8 @@ export class Transition {
   /** It does nothing but start and monitor resources. */
   readonly onlyStarts: boolean;
   readonly onlyProbes: boolean;
+  /** The members that carry out its actions. */
+  readonly executors: ReadonlySet<number | undefined>;
   /** By member. A plan without limits has none. */
   private readonly windows: ReadonlyMap<number | undefined, ProbeWindow>;
 
@@ -122,8 +124,10 @@ export class Transition {
     const batch = isUnlimited ? 0 : batchLimit(attributes.get("batch-limit"), isLegacy);
     // The engine counts only its own steps, and would make fencing wait, too.
     const isShared = plan.mayOverlap === true;
-    this.onlyStarts = plan.graph.synapses.every(({ actions }) => actions.every(startsOrMonitors));
-    this.onlyProbes = plan.graph.synapses.every(({ actions }) => actions.every(isProbe));
+    const actions = plan.graph.synapses.flatMap((synapse) => synapse.actions);
+    this.onlyStarts = actions.every(startsOrMonitors);
+    this.onlyProbes = actions.every(isProbe);
+    this.executors = new Set(actions.map((action) => executorFor(action, membership)));
     const limited = isUnlimited ? [] : membership.members;
     this.windows = new Map(limited.map((id) => [id, new ProbeWindow(context)]));
     const { throttle } = port;
@@ -161,9 +165,10 @@ export class Transition {
    */
   private leavesRoom(action: GraphAction): boolean {
     const { limits, throttle, plans } = this.port;
-    if (!this.onlyProbes || !plans().some(({ number }) => number > this.number)) return false;
+    if (!this.onlyProbes || isOfDevice(action)) return false;
     const nodeId = executorFor(action, this.membership);
-    if (nodeId === undefined || isOfDevice(action)) return false;
+    const isWanted = plans().some((one) => one.number > this.number && one.executors.has(nodeId));
+    if (nodeId === undefined || !isWanted) return false;
     return limits.takenOn(nodeId, false, (key) => this.isOwn(key)) >= throttle.most(nodeId) / 2;
   }
 

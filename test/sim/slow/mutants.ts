@@ -44,7 +44,7 @@ export const overlapMutants: readonly Mutant[] = [
     ...inRelations("if (hasCapacity && utilization.length > 0)", "if (false)"),
     also: withoutInputs("load_stopped"),
     violation: /: capacity: /,
-    seed: 113,
+    seed: 568,
   },
   { name: "the same resource", ...nothingWaits, violation: /: (limit|same resource): /, seed: 9 },
   { name: "probes", ...nothingWaits, violation: /: probe: /, seed: 3 },
@@ -72,9 +72,9 @@ export const overlapMutants: readonly Mutant[] = [
   },
   {
     name: "long waits",
-    ...inPart(" || unlinked.some(isOverdue);", ";"),
+    ...inPart("unnamed.length > 0 || isStarving;", "unnamed.length > 0;"),
     violation: /while others keep failing/,
-    seed: 3,
+    seed: 23,
   },
 ];
 

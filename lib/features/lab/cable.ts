@@ -32,10 +32,13 @@ export function rewire(
   const store = (what: keyof Wiring, value: string | undefined) =>
     value === undefined ? [] : [`echo ${value} > ${wiringFile(spec, host, what)}`];
   const words = [state, bridge === undefined ? undefined : `master ${bridge}`];
+  // Without the subshell, `sh -e` would ignore that a negated command has failed.
+  const isGone = `(! ip link show ${cableInterface(host)} > /dev/null 2>&1)`;
   return [
     ...store("bridge", bridge),
     ...store("state", state),
-    `! ip link show ${cableInterface(host)} > /dev/null 2>&1 || ip link set ${cableInterface(host)} ${words.filter((w) => w !== undefined).join(" ")}`,
+    // A host that is being fenced can lose its interface between the first two commands.
+    `${isGone} || ip link set ${cableInterface(host)} ${words.filter((w) => w !== undefined).join(" ")} || ${isGone}`,
   ].join("\n");
 }
 

@@ -7,6 +7,7 @@ import { ALIVE_STATUSES } from "../base/fitness.ts";
 import { canonicalIp } from "../base/ip-address.ts";
 import { lazy } from "../base/lazy.ts";
 import { wordsIn } from "../base/words.ts";
+import { unitParts, unitsPulledIn } from "../pacemaker/systemd/state.ts";
 import { sleepMs } from "../runtime/clock.ts";
 import { selfCommand } from "../runtime/command-line.ts";
 import { hostLinks } from "../runtime/ffi/links.ts";
@@ -53,13 +54,14 @@ export async function unitFacts(unit: string): Promise<UnitFacts> {
   );
   const names = (name: string): readonly string[] =>
     wordsIn(value(name).replaceAll('"', "").replaceAll("\\\\", "\\"));
-  const pulled = [...names("Wants"), ...names("Requires")];
+  const pulled = unitsPulledIn(names);
   // A unit such as nfs-server.service does its work in the kernel, and has helpers with other names.
   const runsNothing = /path=\S*\/true /.test(value("ExecStart")) || value("ExecStart") === "";
-  const isPart = (one: string): boolean =>
-    one.startsWith(value("Id").replace(/\.service$/, "@")) ||
-    (runsNothing && one.endsWith(".service") && pulled.includes(one));
-  const standsFor = value("Type") === "oneshot" ? names("ConsistsOf").filter(isPart) : [];
+  const parts = runsNothing ? unitParts(names) : [];
+  // An instance such as postgresql@15-main is the real server even if the unit does not start it.
+  const isReal = (one: string): boolean =>
+    parts.includes(one) || one.startsWith(value("Id").replace(/\.service$/, "@"));
+  const standsFor = value("Type") === "oneshot" ? names("ConsistsOf").filter(isReal) : [];
   const triggers: string[] = [];
   for (const trigger of names("TriggeredBy")) {
     const own = await propertiesOf(trigger, "UnitFileState,ActiveState");

@@ -46,6 +46,20 @@ const DOWN = ["inactive", "failed"];
 /** Types of services that never say that they are ready. */
 const SILENT_TYPES = ["simple", "exec", "idle", "forking"];
 
+/** Returns the units that one property of a unit lists, such as `Wants`. */
+type ListedUnits = (property: string) => readonly string[];
+
+/** Returns the units that systemd starts together with a unit. */
+export function unitsPulledIn(listed: ListedUnits): readonly string[] {
+  return [...listed("Wants"), ...listed("Requires")];
+}
+
+/** Returns the services that systemd both starts and stops together with a unit. */
+export function unitParts(listed: ListedUnits): readonly string[] {
+  const pulled = unitsPulledIn(listed);
+  return listed("ConsistsOf").filter((unit) => unit.endsWith(".service") && pulled.includes(unit));
+}
+
 /** Interprets the properties of a unit, in which structures are arrays. */
 export function unitState(properties: ReadonlyMap<string, unknown>): UnitState {
   const text = (name: string): string => String(properties.get(name) ?? "");
@@ -53,7 +67,7 @@ export function unitState(properties: ReadonlyMap<string, unknown>): UnitState {
   const active = text("ActiveState");
   // With KillMode=process, children are meant to stay, and SIGKILL has ended the main process.
   const keepsChildren = text("KillMode") === "process" && properties.get("SendSIGKILL") === true;
-  const pulled = [...list("Wants"), ...list("Requires")];
+  const names = (name: string): readonly string[] => list(name).map(String);
   return {
     id: text("Id"),
     load: text("LoadState"),
@@ -63,10 +77,8 @@ export function unitState(properties: ReadonlyMap<string, unknown>): UnitState {
     result: text("Result"),
     isActiveEarly: text("Id").endsWith(".service") && SILENT_TYPES.includes(text("Type")),
     isGivenUp: active === "failed" && text("Result") === "timeout" && !keepsChildren,
-    after: list("After").map(String),
-    parts: list("ConsistsOf")
-      .map(String)
-      .filter((unit) => unit.endsWith(".service") && pulled.includes(unit)),
-    dropIns: list("DropInPaths").map(String),
+    after: names("After"),
+    parts: unitParts(names),
+    dropIns: names("DropInPaths"),
   };
 }

@@ -99,6 +99,18 @@ export function wantedConfiguration(file: XmlElement, now: XmlElement): Edit {
   return { root, messages: warnings };
 }
 
+/**
+ * Like `wantedConfiguration`, but comments alone are no change to a configuration that has none.
+ * 0.4.0 stored no comments, and a file that it has applied must still match after an upgrade.
+ */
+export function wantedBeyondComments(file: XmlElement, now: XmlElement): Edit {
+  const wanted = wantedConfiguration(file, now);
+  const addsFirst = withoutComments(now) === now && withoutComments(wanted.root) !== wanted.root;
+  if (!addsFirst || wantedConfiguration(withoutComments(file), now).root !== now) return wanted;
+  const text = "the cluster does not have the file's comments; apply --yes stores them";
+  return { root: now, messages: [...wanted.messages, { level: "warning", text }] };
+}
+
 /** Returns why this is more likely a wrong, cut or old file than a wish; undefined if it is not. */
 export function whySuspect(
   content: FileContent,

@@ -181,6 +181,26 @@ test.each([
   expect([exit, err]).toEqual([2, expect.stringContaining("a comment needs a line of its own")]);
 });
 
+test("a file that was applied without its comments still matches, and --yes stores them", async () => {
+  const host = open();
+  const file = ["# the shop's data", DB, WEB];
+  for (const options of ["--check", "--check --yes", "--wait"]) {
+    expect(await apply(host, file, options)).toMatchObject({
+      exit: 0,
+      out: expect.stringContaining("Nothing differs"),
+      err: expect.stringContaining("apply --yes stores them"),
+    });
+  }
+  expect((await apply(host, [...file, MAIL], "--check")).exit).toBe(1);
+  expect((await host.type("export")).out).not.toContain(file[0]);
+
+  expect((await apply(host, file)).exit).toBe(0);
+  expect((await host.type("export")).out).toContain(file[0]);
+  expect(await apply(host, file, "--check")).toMatchObject({ exit: 0, err: "" });
+  expect((await apply(host, ["# other words", DB, WEB], "--check")).exit).toBe(1);
+  expect(host.actions).toEqual([]);
+});
+
 test("an export has neither temporary state nor passwords, and changes nothing", async () => {
   const host = open([dummy("db", "params passwd=hunter2 meta priority=3"), WEB]);
   await host.crm("resource stop web\nresource ban db server6\nnode standby\nmaintenance on");

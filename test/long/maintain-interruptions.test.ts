@@ -62,6 +62,8 @@ describe.each(["draining", "working", "rebooting", "off", "returning"])(
         expect(line.worked.filter((host) => host === "server6").length).toBeLessThan(2);
         expect(line.violations).toEqual([]);
         stage.untilRuns("web", "server6");
+        // The command removes the note of its wait as it exits, and the ring has yet to deliver that.
+        stage.pass(1);
         expect(stage.status("server7")).not.toMatch(/standby|Turns|OFFLINE/);
       },
       LIMIT_MS,

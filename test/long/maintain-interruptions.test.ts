@@ -2,8 +2,7 @@
 import { describe, expect, test } from "bun:test";
 import { Exit } from "../../lib/base/exit.ts";
 import { HOSTS, open, TIMEOUT_S, WEB } from "../sim/scenes/maintaining.ts";
-
-const LIMIT_MS = 60_000;
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 
 type Scene = ReturnType<typeof open>;
 const apart = ({ stage }: Scene, id: number, others: readonly number[]): void => {
@@ -66,7 +65,7 @@ describe.each(["draining", "working", "rebooting", "off", "returning"])(
         stage.pass(1);
         expect(stage.status("server7")).not.toMatch(/standby|Turns|OFFLINE/);
       },
-      LIMIT_MS,
+      COMPUTING_LIMIT_MS,
     );
   },
 );

@@ -5,6 +5,7 @@
 import { expect, test } from "bun:test";
 import { settingsFor } from "../matrix.ts";
 import { ANY_NODE, FAULTS, Migrating, STEPS } from "../sim/scenes/migrating.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 
 const ENDS = [
   ["server7", "server8"],
@@ -51,10 +52,14 @@ function scenesOf(source: string, target: string, turn: number) {
 
 for (const scene of ENDS.flatMap(([source, target], turn) => scenesOf(source, target, turn))) {
   const { source, target, victim, fault, step } = scene;
-  test(`from ${source} to ${target}: ${victim} ${fault} ${step}`, () => {
-    const migrating = new Migrating(scene);
-    migrating.interrupt();
-    const { hosts, shown } = migrating.finish();
-    expect([migrating.twice, hosts.length, shown]).toEqual([[], 1, hosts]);
-  }, 60_000);
+  test(
+    `from ${source} to ${target}: ${victim} ${fault} ${step}`,
+    () => {
+      const migrating = new Migrating(scene);
+      migrating.interrupt();
+      const { hosts, shown } = migrating.finish();
+      expect([migrating.twice, hosts.length, shown]).toEqual([[], 1, hosts]);
+    },
+    COMPUTING_LIMIT_MS,
+  );
 }

@@ -9,6 +9,7 @@ import { showText } from "../../lib/crm/show-text.ts";
 import { exportedConfiguration } from "../../lib/features/apply/exported.ts";
 import { loadAlone, wantedConfiguration } from "../../lib/features/apply/wanted.ts";
 import { cibDoc } from "../../lib/pacemaker/cib/document.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { areCasesMissing, CASES, caseFile } from "./data.ts";
 
 test.skipIf(areCasesMissing("quorate apply with the reference configurations"))(
@@ -33,5 +34,5 @@ test.skipIf(areCasesMissing("quorate apply with the reference configurations"))(
     });
     expect(problems).toEqual([]);
   },
-  120_000,
+  COMPUTING_LIMIT_MS,
 );

@@ -16,6 +16,7 @@ import { cibDoc } from "../../lib/pacemaker/cib/document.ts";
 import { schedule } from "../../lib/pacemaker/scheduler/schedule.ts";
 import { NOW, planOf } from "../lib/pacemaker/scheduler/support.ts";
 import { MemoryHost } from "../lib/support/memory-session.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { areCasesMissing, CASES, caseFile } from "./data.ts";
 
 const NOTE = element(COMMENT, {}, [], "# a note");
@@ -43,5 +44,5 @@ test.skipIf(areCasesMissing("comments in the reference configurations"))(
     }
     expect(differing).toEqual([]);
   },
-  120_000,
+  COMPUTING_LIMIT_MS,
 );

@@ -11,6 +11,7 @@ import { showText } from "../../lib/crm/show-text.ts";
 import { cibDoc, withSection } from "../../lib/pacemaker/cib/document.ts";
 import { validateCib } from "../../lib/pacemaker/cib/validate.ts";
 import { EMPTY } from "../lib/crm/memory-ports.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { areCasesMissing, CASES, caseFile } from "./data.ts";
 
 /** Elements whose ids people choose. The shell generates all other ids, and they have no meaning. */
@@ -99,5 +100,5 @@ test.skipIf(areCasesMissing("saving and loading real configurations"))(
     ]).filter(([, difference]) => difference !== "");
     expect(found).toEqual([]);
   },
-  60_000,
+  COMPUTING_LIMIT_MS,
 );

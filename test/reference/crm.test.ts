@@ -1,6 +1,7 @@
 /** The reference cases that our crm shell must match, and lists of those that it does not. */
 import { expect, test } from "bun:test";
 import { existsSync } from "node:fs";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { type CrmCase, type CrmData, playCase, readCases, usableCases } from "./crm-runner.ts";
 import { DATA } from "./data.ts";
 
@@ -60,15 +61,23 @@ if (!existsSync(`${FOLDER}/batch-golden-1.2.6.json`)) {
   console.log(`skipped: the cases in ${FOLDER}, which are not published`);
   test.skip("the shell matches its reference cases", () => {});
 } else {
-  test("the CIB and the output of show are those of crmsh 1.2.6", async () => {
-    const old = readCases(`${FOLDER}/batch-golden-1.2.6.json`);
-    const names = await failing(old, usableCases(old), "show");
-    expect(names.toSorted()).toEqual(Object.keys(DIFFERING).toSorted());
-  }, 120_000);
+  test(
+    "the CIB and the output of show are those of crmsh 1.2.6",
+    async () => {
+      const old = readCases(`${FOLDER}/batch-golden-1.2.6.json`);
+      const names = await failing(old, usableCases(old), "show");
+      expect(names.toSorted()).toEqual(Object.keys(DIFFERING).toSorted());
+    },
+    COMPUTING_LIMIT_MS,
+  );
 
-  test("the CIB and the exit code are those of crmsh 4.4.1", async () => {
-    const data = readCases(`${FOLDER}/batch-golden.json`);
-    const names = await failing(data, usableCases(data), "exit");
-    expect(names.toSorted()).toEqual(Object.keys(DIFFERING_NEW).toSorted());
-  }, 120_000);
+  test(
+    "the CIB and the exit code are those of crmsh 4.4.1",
+    async () => {
+      const data = readCases(`${FOLDER}/batch-golden.json`);
+      const names = await failing(data, usableCases(data), "exit");
+      expect(names.toSorted()).toEqual(Object.keys(DIFFERING_NEW).toSorted());
+    },
+    COMPUTING_LIMIT_MS,
+  );
 }

@@ -1,5 +1,6 @@
 /** Runs the scheduler's reference cases in this process, and compares summary, graph, dot and scores. */
 import { expect, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { areCasesMissing, CASES, furtherCases, hasCases } from "./data.ts";
 import { checkCase } from "./scheduler-runner.ts";
 
@@ -20,5 +21,5 @@ test.skipIf(areCasesMissing("the comparison of the scheduler's plans"))(
   () => {
     expect(CASES.flatMap(problemsOf)).toEqual([]);
   },
-  60_000,
+  COMPUTING_LIMIT_MS,
 );

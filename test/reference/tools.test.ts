@@ -4,6 +4,7 @@
  */
 import { expect, test } from "bun:test";
 import { existsSync } from "node:fs";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { DATA } from "./data.ts";
 import { differing } from "./tools-differing.ts";
 import { type CaseResult, ToolsRunner } from "./tools-runner.ts";
@@ -35,10 +36,14 @@ if (!existsSync(`${FOLDER}/manifest.json`)) {
   console.log(`skipped: the cases in ${FOLDER}, which are not published`);
   test.skip("the tools match the transcripts", () => {});
 } else {
-  test("the tools match the transcripts", async () => {
-    const runner = new ToolsRunner(FOLDER);
-    await check(runner, runner.groups);
-  }, 240_000);
+  test(
+    "the tools match the transcripts",
+    async () => {
+      const runner = new ToolsRunner(FOLDER);
+      await check(runner, runner.groups);
+    },
+    COMPUTING_LIMIT_MS,
+  );
   if (existsSync(`${PROGRAMS}/cibadmin`)) {
     test("the compiled program matches the transcripts", async () => {
       const runner = new ToolsRunner(FOLDER, PROGRAMS);

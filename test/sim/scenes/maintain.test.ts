@@ -3,12 +3,12 @@ import { expect, test } from "bun:test";
 import { Exit } from "../../../lib/base/exit.ts";
 import { attr, mapElements, withAttr } from "../../../lib/base/xml/node.ts";
 import type { WorldOptions } from "../../../lib/simulator/configuration.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { HOSTS, open, WEB } from "./maintaining.ts";
 import { DEVICE } from "./stage.ts";
 
 const DATABASE = `primitive p1 ocf:pacemaker:Dummy op monitor interval=2s op monitor interval=3s role=Promoted
 clone data p1 meta promotable=true`;
-const LIMIT_MS = 60_000;
 
 test.each<[string, Partial<WorldOptions>]>([
   ["three nodes", {}],
@@ -33,7 +33,7 @@ test.each<[string, Partial<WorldOptions>]>([
     stage.pass(1);
     expect(stage.status("server6")).not.toMatch(/standby|Turns/);
   },
-  LIMIT_MS,
+  COMPUTING_LIMIT_MS,
 );
 
 test("a failed command stops the line, also for those that come later, until --done", () => {
@@ -83,7 +83,7 @@ test(
     expect(ends(next)).toBe(Exit.ok);
     expect(stage.status("server8")).toContain("server6: standby");
   },
-  LIMIT_MS,
+  COMPUTING_LIMIT_MS,
 );
 
 test("without a command it drains until --done, however long that takes", () => {
@@ -175,7 +175,7 @@ test(
     expect(both.map(ends)).not.toContain(Exit.ok);
     expect(line.worked).toEqual([]);
   },
-  LIMIT_MS,
+  COMPUTING_LIMIT_MS,
 );
 
 test("a turn that a loaded configuration has removed is stored again while the command runs", () => {

@@ -14,6 +14,7 @@ import { explainResources } from "../../../../lib/pacemaker/explain/explain.ts";
 import type { Explanation, Reason } from "../../../../lib/pacemaker/explain/explanation.ts";
 import { type Schedule, schedule } from "../../../../lib/pacemaker/scheduler/schedule.ts";
 import { areCasesMissing, CASES, caseFile } from "../../../reference/data.ts";
+import { COMPUTING_LIMIT_MS } from "../../../suite/limits.ts";
 import { gapsInPage } from "../../features/web/why-gaps.ts";
 
 /** Returns whether a rule applies after the scheduler has noted the scores of a resource. */
@@ -93,5 +94,5 @@ test.skipIf(areCasesMissing("the search for gaps in explanations"))(
   () => {
     expect(CASES.flatMap(gapsOf)).toEqual([]);
   },
-  60_000,
+  COMPUTING_LIMIT_MS,
 );

@@ -80,8 +80,26 @@ function isExportOf(now: XmlElement, file: XmlElement): boolean {
   );
 }
 
-/** Returns what the configuration becomes; `now` itself if nothing differs. @param file from `loadAlone` */
-export function wantedConfiguration(file: XmlElement, now: XmlElement): Edit {
+/** Tools leave empty sets behind, which a text cannot have. So the texts are compared. */
+function isSame(now: XmlElement, merged: XmlElement, file: XmlElement): boolean {
+  return (
+    merged === now || configurationDifference(now, merged).length === 0 || isExportOf(now, file)
+  );
+}
+
+const OTHER_COMMENTS = "the file's comments differ from the cluster's; apply --yes stores them";
+
+/**
+ * Returns what the configuration becomes; `now` itself if nothing differs.
+ * @param file from `loadAlone`
+ * @param commentsAlone what it means if only comments differ. They change nothing that the cluster
+ *   does, so a job that watches for drift gets only a warning.
+ */
+export function wantedConfiguration(
+  file: XmlElement,
+  now: XmlElement,
+  commentsAlone: "change" | "warning" = "change",
+): Edit {
   const given = withoutOwnStops(configurationOf(spelledFor(file, file)));
   // A missing section is an empty one.
   const whole = loadXml(now, element("cib", {}, [given]), true);
@@ -91,24 +109,16 @@ export function wantedConfiguration(file: XmlElement, now: XmlElement): Edit {
   );
   const { root: kept, notes } = withPresent(unmasked, now);
   const merged = withCommentsOf(kept, withUnchangedParts(withoutComments(kept), now));
-  // Tools leave empty sets behind, which a text cannot have.
-  const isSame =
-    merged === now || configurationDifference(now, merged).length === 0 || isExportOf(now, whole);
-  const root = isSame ? now : withWholeStarts(now, withStopMarksOf(now, merged, whole));
-  const warnings = notes.map((text) => ({ level: "warning", text }) as const);
-  return { root, messages: warnings };
-}
-
-/**
- * Like `wantedConfiguration`, but comments alone are no change to a configuration that has none.
- * 0.4.0 stored no comments, and a file that it has applied must still match after an upgrade.
- */
-export function wantedBeyondComments(file: XmlElement, now: XmlElement): Edit {
-  const wanted = wantedConfiguration(file, now);
-  const addsFirst = withoutComments(now) === now && withoutComments(wanted.root) !== wanted.root;
-  if (!addsFirst || wantedConfiguration(withoutComments(file), now).root !== now) return wanted;
-  const text = "the cluster does not have the file's comments; apply --yes stores them";
-  return { root: now, messages: [...wanted.messages, { level: "warning", text }] };
+  const warnings = (texts: readonly string[]): Edit["messages"] =>
+    texts.map((text) => ({ level: "warning", text }));
+  if (isSame(now, merged, whole)) return { root: now, messages: warnings(notes) };
+  if (
+    commentsAlone === "warning" &&
+    isSame(withoutComments(now), withoutComments(merged), withoutComments(whole))
+  )
+    return { root: now, messages: warnings([...notes, OTHER_COMMENTS]) };
+  const root = withWholeStarts(now, withStopMarksOf(now, merged, whole));
+  return { root, messages: warnings(notes) };
 }
 
 /** Returns why this is more likely a wrong, cut or old file than a wish; undefined if it is not. */

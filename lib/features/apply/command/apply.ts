@@ -26,13 +26,7 @@ import { isTerminal } from "../../../runtime/terminal.ts";
 import { scriptText } from "../../../shell/host-port.ts";
 import { openPorts } from "../../../shell/ports.ts";
 import { IpcError } from "../../../wire/ipc/transport.ts";
-import {
-  type FileContent,
-  loadAlone,
-  wantedBeyondComments,
-  wantedConfiguration,
-  whySuspect,
-} from "../wanted.ts";
+import { type FileContent, loadAlone, wantedConfiguration, whySuspect } from "../wanted.ts";
 import { untilServicesRun } from "./wait.ts";
 
 type ApplyArgs = CommandArgs<"outputAs" | "timeout", "yes" | "check" | "force" | "wait">;
@@ -108,8 +102,11 @@ async function apply(args: ApplyArgs, session: Session, report: Report): Promise
   const file = loadAlone(content, live.root, providerLookup(ports.agents));
   report.messages(file.messages);
   if (hasErrors(file)) throw new CrmError(`${path} has errors; nothing was changed`);
-  const wantedBy = args.yes && !args.check ? wantedConfiguration : wantedBeyondComments;
-  const wanted = wantedBy(ports.cib.storable?.(file.root) ?? file.root, live.root);
+  const wanted = wantedConfiguration(
+    ports.cib.storable?.(file.root) ?? file.root,
+    live.root,
+    args.yes && !args.check ? "change" : "warning",
+  );
   const reviewed = await review(
     ports,
     "apply",

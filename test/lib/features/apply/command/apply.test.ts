@@ -181,9 +181,17 @@ test.each([
   expect([exit, err]).toEqual([2, expect.stringContaining("a comment needs a line of its own")]);
 });
 
-test("a file that was applied without its comments still matches, and --yes stores them", async () => {
+test.each([
+  { change: "the first comment", stored: [DB, WEB], file: ["# data", DB, WEB] },
+  { change: "a second comment", stored: ["# data", DB, WEB], file: ["# data", DB, "# shop", WEB] },
+  { change: "other words", stored: ["# data", DB, WEB], file: ["# orders", DB, WEB] },
+  { change: "a moved comment", stored: ["# data", DB, WEB], file: [DB, "# data", WEB] },
+  { change: "a deleted comment", stored: ["# data", DB, WEB], file: [DB, WEB] },
+])("with $change a file still matches, and only --yes stores that", async ({ stored, file }) => {
   const host = open();
-  const file = ["# the shop's data", DB, WEB];
+  const exported = async () => (await host.type("export")).out;
+  expect((await apply(host, stored)).exit).toBe(0);
+  const before = await exported();
   for (const options of ["--check", "--check --yes", "--wait"]) {
     expect(await apply(host, file, options)).toMatchObject({
       exit: 0,
@@ -192,12 +200,11 @@ test("a file that was applied without its comments still matches, and --yes stor
     });
   }
   expect((await apply(host, [...file, MAIL], "--check")).exit).toBe(1);
-  expect((await host.type("export")).out).not.toContain(file[0]);
+  expect(await exported()).toBe(before);
 
   expect((await apply(host, file)).exit).toBe(0);
-  expect((await host.type("export")).out).toContain(file[0]);
+  expect(await exported()).not.toBe(before);
   expect(await apply(host, file, "--check")).toMatchObject({ exit: 0, err: "" });
-  expect((await apply(host, ["# other words", DB, WEB], "--check")).exit).toBe(1);
   expect(host.actions).toEqual([]);
 });
 

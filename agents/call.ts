@@ -1,5 +1,6 @@
 /** The real `AgentCall`: reads parameters from OCF_RESKEY_*, runs programs on this machine, logs to stderr. */
 
+import { durationText } from "../lib/base/duration-text.ts";
 import { processLine } from "../lib/base/watched-process.ts";
 import { sleepMs } from "../lib/runtime/clock.ts";
 import { nodeFs } from "../lib/runtime/engine/builtin.ts";
@@ -101,7 +102,9 @@ export function programsFor(
         sparesBackground: true,
         env: { ...childEnv, ...options.env },
       }).done;
-      const late = done.timedOut ? `killed after ${(options.timeoutMs ?? 0) / 1000} s. ` : "";
+      const late = done.timedOut
+        ? `killed after ${durationText(options.timeoutMs ?? 0, "exact")}. `
+        : "";
       return {
         exit: done.exit ?? (done.error === undefined ? EXIT_SIGNALLED : EXIT_NOT_FOUND),
         stdout: done.stdout,

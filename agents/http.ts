@@ -1,5 +1,7 @@
 /** What agents that make HTTP requests share. A URL is often a secret, so their errors name only its host. */
+
 import { unescape as percentDecoded } from "node:querystring";
+import { durationText } from "../lib/base/duration-text.ts";
 
 /** Returns the header `Authorization` for the user and password in a URL; "" if it has none. */
 export function basicAuthorization(url: URL): string {
@@ -17,7 +19,7 @@ export function unreachableText(
   deadlineMs: number,
 ): string {
   return deadline.aborted
-    ? `${url.host} has not answered within ${deadlineMs / 1000} s`
+    ? `${url.host} has not answered within ${durationText(deadlineMs, "exact")}`
     : `${url.host} cannot be reached (${error.code ?? error.name})`;
 }
 

@@ -1,5 +1,6 @@
 /** Compares the hosts: versions, clocks, agents, services that start at boot, free space. */
 
+import { durationText } from "../base/duration-text.ts";
 import { listText } from "../base/list-text.ts";
 import { INFINITY, parseScore } from "../base/score.ts";
 import { compareNames } from "../base/sorting.ts";
@@ -78,18 +79,19 @@ function clockFinding(what: string, hosts: readonly (readonly [string, HostHealt
 function clockFindings(hosts: Hosts): readonly CheckFinding[] {
   const sorted = [...hosts].sort(([, a], [, b]) => a.clockAheadMs - b.clockAheadMs);
   const aheadOf = (host: (typeof sorted)[number] | undefined) => host?.[1].clockAheadMs ?? 0;
-  const secondsFrom = (ms: number, other: number) => Math.round(Math.abs(ms - other) / 1000);
+  const gapText = (ms: number, other: number): string =>
+    durationText(Math.round(Math.abs(ms - other) / 1000) * 1000, "exact");
   const middle = aheadOf(sorted[Math.floor(sorted.length / 2)]);
   const wrong = sorted.filter((host) => Math.abs(aheadOf(host) - middle) >= CLOCK_MS);
   if (sorted.length === 2 && wrong.length > 0) {
-    const seconds = secondsFrom(aheadOf(sorted[0]), middle);
+    const gap = gapText(aheadOf(sorted[0]), middle);
     const names = listText(sorted.map(([name]) => name));
-    return [clockFinding(`the clocks of ${names} differ by ${seconds} s`, sorted)];
+    return [clockFinding(`the clocks of ${names} differ by ${gap}`, sorted)];
   }
   // Most clocks are right, so the one in the middle is.
   return wrong.map((host) => {
     const side = aheadOf(host) > middle ? "ahead of" : "behind";
-    const what = `the clock of ${host[0]} is ${secondsFrom(aheadOf(host), middle)} s ${side} the others`;
+    const what = `the clock of ${host[0]} is ${gapText(aheadOf(host), middle)} ${side} the others`;
     return clockFinding(what, [host]);
   });
 }

@@ -4,6 +4,7 @@
  * would restart the daemon, its parent is a small shell script that does. systemd gets the same reports.
  */
 
+import { durationText } from "../base/duration-text.ts";
 import { Exit } from "../base/exit.ts";
 import { nodeFs } from "./engine/builtin.ts";
 import { noteOpenFiles } from "./open-files.ts";
@@ -83,7 +84,7 @@ export async function startDaemon(
       resolve({ exit, message, pid });
     };
     const timer = setTimeout(
-      () => finish(1, `not ready after ${Math.round(timeoutMs / 1000)} s`),
+      () => finish(1, `not ready after ${durationText(timeoutMs, "exact")}`),
       timeoutMs,
     );
     child.stdio[REPORT_DESCRIPTOR]?.on("data", (data: Uint8Array) => {

@@ -5,7 +5,9 @@
  *
  * A look counts from the moment at which it was requested, since a message may have arrived right after that (timing.ts).
  */
+
 import type { Core, LogLevel, Millis } from "../base/core.ts";
+import { durationText } from "../base/duration-text.ts";
 import {
   type InquisitorConfig,
   type InquisitorEffect,
@@ -231,7 +233,10 @@ export class Inquisitor implements Core<InquisitorEvent, InquisitorEffect> {
       return;
     }
     this.phase = "delayed";
-    this.log("notice", `The cluster can start in ${Math.ceil(delayMs / 1000)} s`);
+    this.log(
+      "notice",
+      `The cluster can start in ${durationText(Math.ceil(delayMs / 1000) * 1000, "exact")}`,
+    );
     this.timer("delay", delayMs);
   }
 
@@ -275,7 +280,7 @@ export class Inquisitor implements Core<InquisitorEvent, InquisitorEffect> {
       this.unsupportedAt = this.now;
       this.log(
         "crit",
-        `The watchdog resets this machine in ${this.watchdogMs / 1000} s: too few disks can be read, ` +
+        `The watchdog resets this machine in ${durationText(this.watchdogMs, "exact")}: too few disks can be read, ` +
           `and the cluster does not vouch for this node (${this.cluster.problem})`,
       );
     }
@@ -286,10 +291,10 @@ export class Inquisitor implements Core<InquisitorEvent, InquisitorEffect> {
     this.fedAt = this.now;
     this.effect({ kind: "feed-watchdog" });
     if (pauseMs <= LATE_SHARE * this.watchdogMs) return;
-    const [pause, limit] = [pauseMs, this.watchdogMs].map((ms) => (ms / 1000).toFixed(1));
+    const [pause, limit] = [pauseMs, this.watchdogMs].map((ms) => durationText(ms, "tenths"));
     this.log(
       "warning",
-      `The watchdog was not kept alive for ${pause} s; after ${limit} s it resets this machine`,
+      `The watchdog was not kept alive for ${pause}; after ${limit} it resets this machine`,
     );
   }
 

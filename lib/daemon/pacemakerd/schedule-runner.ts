@@ -3,6 +3,7 @@
  * fails or misses its deadline is reported to the core, and the next gets more time.
  */
 
+import { durationText } from "../../base/duration-text.ts";
 import { messageOf } from "../../base/error.ts";
 import type { Instant } from "../../base/time/instant.ts";
 import { writeXml } from "../../base/xml/write.ts";
@@ -93,7 +94,7 @@ export class ScheduleRunner {
     const end = (outcome: Outcome) => this.running === running && this.ended(effect, outcome);
     const fail = (reason: string) => end({ kind: "compute-failed", id, reason });
     const deadlineMs = this.times.deadlineMs * 2 ** Math.min(this.failures, MOST_DOUBLINGS);
-    this.after(deadlineMs, () => fail(`it takes more than ${deadlineMs / 1000} s`));
+    this.after(deadlineMs, () => fail(`it takes more than ${durationText(deadlineMs, "exact")}`));
     this.calculate(effect).then(
       (result) => end({ kind: "computed", id, result }),
       (error) => fail(messageOf(error)),

@@ -213,7 +213,7 @@ export function isAllClear(report: RehearsalReport): boolean {
 /** Prints what happened in a trial, with the seconds since the fault. */
 export function storyText({ events }: Pick<TrialStory, "events">): string {
   return events
-    .map(({ at, text }) => `${(at / 1000).toFixed(1).padStart(7)} s  ${text}\n`)
+    .map(({ at, text }) => `${durationText(at, "tenths").padStart(9)}  ${text}\n`)
     .join("");
 }
 

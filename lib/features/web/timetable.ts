@@ -21,8 +21,3 @@ export function axisFor({ rows }: TimetableView): TimetableAxis {
   const count = Math.ceil(end / step);
   return { lengthMs: count * step, marksMs: Array.from({ length: count }, (_, i) => i * step) };
 }
-
-/** Returns a time on the axis: "0.5 s", "3 s", "2 min". */
-export function axisText(ms: number): string {
-  return ms >= 60_000 ? `${ms / 60_000} min` : `${ms / 1000} s`;
-}

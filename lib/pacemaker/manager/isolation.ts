@@ -10,6 +10,7 @@
  */
 
 import type { Millis } from "../../base/core.ts";
+import { durationText } from "../../base/duration-text.ts";
 import type { GroupConfigurationEvent, GroupDeliverEvent, QuorumEvent } from "./api.ts";
 import type { Context } from "./context.ts";
 import { GroupPort } from "./group-port.ts";
@@ -86,7 +87,7 @@ export class Isolation {
     this.armQuestion();
     this.unanswered = this.isQuestionPending ? this.unanswered + 1 : 0;
     if (this.unanswered >= QUESTIONS && !this.context.isIsolated) {
-      this.begin(`Corosync has not answered for ${(this.context.lossMs / 1000).toFixed(1)} s`);
+      this.begin(`Corosync has not answered for ${durationText(this.context.lossMs, "tenths")}`);
       return;
     }
     if (this.isQuestionPending) return;

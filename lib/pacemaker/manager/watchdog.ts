@@ -8,7 +8,9 @@
  * reset still comes within its promise. The first is granted when a membership gains quorum, before any resource is started. A manager that restarts after a crash therefore leaves the watchdog alone until it has
  * rejoined the cluster; if that takes too long, the watchdog armed by its predecessor resets the machine.
  */
+
 import type { Millis } from "../../base/core.ts";
+import { durationText } from "../../base/duration-text.ts";
 import type { WatchdogConfig, WatchdogPromise } from "./api.ts";
 import type { Context } from "./context.ts";
 
@@ -97,10 +99,10 @@ export class Watchdog {
     this.lastFed = until;
     context.effect({ kind: "feed-watchdog", until });
     if (pauseMs <= LATE_SHARE * timeoutMs) return;
-    const [pause, limit] = [pauseMs, timeoutMs].map((ms) => (ms / 1000).toFixed(1));
+    const [pause, limit] = [pauseMs, timeoutMs].map((ms) => durationText(ms, "tenths"));
     context.log(
       "warning",
-      `The watchdog was not kept alive for ${pause} s; after ${limit} s it resets this machine`,
+      `The watchdog was not kept alive for ${pause}; after ${limit} it resets this machine`,
     );
   }
 

@@ -2,6 +2,7 @@
  * Helper processes for work that can hang forever, such as reading a lost disk. The daemon and the tool never do this themselves:
  * they send a request and stop waiting after a while. A helper ends with the process that has started it.
  */
+import { durationText } from "../../base/duration-text.ts";
 import { CrmError } from "../../base/error.ts";
 import { explainError } from "../../runtime/disk-error.ts";
 import { needNoNewThreads } from "../../runtime/engine/process-settings.ts";
@@ -76,7 +77,7 @@ export class Helper<Request, Answer> {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const reply = await new Promise<Reply<Answer>>((resolve) => {
       this.receive = resolve;
-      const problem = `no answer within ${limitMs / 1000} s`;
+      const problem = `no answer within ${durationText(limitMs, "exact")}`;
       timer = setTimeout(() => resolve({ problem }), limitMs);
       if (this.isRunning) this.child?.send(request);
       else resolve({ problem: this.absence });

@@ -2,6 +2,7 @@
 
 import { furtherStopsMs, otherSideMs } from "../../../base/address-times.ts";
 import type { Millis } from "../../../base/core.ts";
+import { durationText } from "../../../base/duration-text.ts";
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import { table } from "../../../base/table.ts";
@@ -171,15 +172,16 @@ async function failoverText(session: Session): Promise<string> {
       addresses > 1 ? `${addresses} addresses start, one after another` : "the address starts",
     ],
   ];
-  const tenths = (ms: Millis, round: (x: number) => number): number => round(ms / 100) / 10;
+  const tenths = (ms: Millis, round: (x: number) => number): string =>
+    durationText(round(ms / 100) * 100, "exact");
   const pauseMs = Math.min(survivedPauseMs(config), (guard?.resetMs ?? Infinity) / 2);
   return [
-    `The address of a lost host answers elsewhere within ${tenths(totalMs({ ...unguarded, waitMs }), Math.ceil)} s:`,
+    `The address of a lost host answers elsewhere within ${tenths(totalMs({ ...unguarded, waitMs }), Math.ceil)}:`,
     ...rows.flatMap(([ms, text]) =>
-      ms > 0 ? `${(ms / 1000).toFixed(2).padStart(7)} s  ${text}` : [],
+      ms > 0 ? `${durationText(ms, "hundredths").padStart(9)}  ${text}` : [],
     ),
     "A service that needs a fence device also waits for that.",
-    `A host stays in the cluster if it pauses for up to ${tenths(pauseMs, Math.floor)} s.\n`,
+    `A host stays in the cluster if it pauses for up to ${tenths(pauseMs, Math.floor)}.\n`,
   ].join("\n");
 }
 

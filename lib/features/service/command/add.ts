@@ -1,5 +1,6 @@
 /** `quorate service add` and `set`: asks the nodes, checks and plans the change, and waits for the service. */
 
+import { durationText } from "../../../base/duration-text.ts";
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import { listText } from "../../../base/list-text.ts";
@@ -115,7 +116,7 @@ function outageText(
       ),
     ),
   );
-  const time = `${Math.ceil(outageMs / 100) / 10} s`;
+  const time = durationText(Math.ceil(outageMs / 100) * 100, "exact");
   const plus = more.length === 0 ? "" : `, plus ${listText(more)}`;
   return `If its node fails, expect an outage of at most ${time}${plus}; see "quorate failover".`;
 }

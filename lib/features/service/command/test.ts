@@ -1,4 +1,5 @@
 /** `quorate service test`: moves a service to each node and back, and measures the outages. */
+import { durationText } from "../../../base/duration-text.ts";
 import { CrmError, Interrupted } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import { dateTimeText } from "../../../base/time/iso8601.ts";
@@ -95,7 +96,11 @@ class Tour {
     const health = serviceHealth(status, serviceParts(status, name));
     const hasArrived = health.node === node && health.condition === "healthy";
     if (hasArrived && outageMs !== undefined) {
-      printLine(session, "success", `${from} to ${node}: outage ${(outageMs / 1000).toFixed(2)} s`);
+      printLine(
+        session,
+        "success",
+        `${from} to ${node}: outage ${durationText(outageMs, "hundredths")}`,
+      );
       return true;
     }
     const what = hasArrived ? "runs there, but does not answer" : "does not work there";

@@ -3,7 +3,9 @@
  * stays, and tries again after a pause. Only nodes that must stop do not wait for that
  * (lib/SAFETY.md "Safety rules" 26).
  */
+
 import type { Millis } from "../../../base/core.ts";
+import { durationText } from "../../../base/duration-text.ts";
 import { messageOf } from "../../../base/error.ts";
 import { internalErrorText } from "../../../base/internal-error.ts";
 import { limits } from "../../../base/limits.ts";
@@ -107,10 +109,10 @@ export class Computation {
     const cause = shortened(reason, limits.exitReasonCharacters);
     this.failure = `${cause}; ${this.change}`;
     this.waitAtMost(this.port.patience(true));
-    const seconds = this.pacing.failed() / 1000;
+    const pause = durationText(this.pacing.failed(), "exact");
     this.context.log(
       "error",
-      `No plan can be made (${reason}), so nothing is started, moved or fenced: undo the last change of the configuration. Trying again in ${seconds} s`,
+      `No plan can be made (${reason}), so nothing is started, moved or fenced: undo the last change of the configuration. Trying again in ${pause}`,
     );
   }
 }

@@ -1,5 +1,6 @@
 /** The part of a plan that may be carried out now: every change that the controller makes to a graph is here or in overlap.ts. */
 
+import { durationText } from "../../../base/duration-text.ts";
 import {
   type GraphAction,
   isFencing,
@@ -102,8 +103,8 @@ export class Permit {
     const hold = holds.find(({ blocks }) => blocks === "starts");
     const allowed = hold === undefined ? graph : without(graph, bringsUp);
     if (allowed !== graph && !this.lacksStarts && hold?.until !== undefined) {
-      const seconds = Math.ceil((hold.until - this.context.now) / 1000);
-      const text = `Waiting up to ${seconds} s (dc-deadtime) for ${hold.shown.nodes.join(" ")} before starting resources that may be running there`;
+      const left = durationText(Math.ceil((hold.until - this.context.now) / 1000) * 1000, "exact");
+      const text = `Waiting up to ${left} (dc-deadtime) for ${hold.shown.nodes.join(" ")} before starting resources that may be running there`;
       this.context.log("notice", text);
     }
     this.lacksStarts = allowed !== graph;

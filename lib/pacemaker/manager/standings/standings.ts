@@ -3,8 +3,10 @@
  * been seen, is configured or has a state. Whoever waits for a node, fences it or takes over
  * from it asks here.
  */
+
 import { assert } from "../../../base/assert.ts";
 import type { Millis } from "../../../base/core.ts";
+import { durationText } from "../../../base/duration-text.ts";
 import { listText } from "../../../base/list-text.ts";
 import { attr, idOf } from "../../../base/xml/node.ts";
 import type { RingSeq } from "../../../wire/ring-seq.ts";
@@ -306,7 +308,7 @@ export class Standings {
         this.missed.includes(node) &&
         (was?.is !== node.is || was.until === undefined),
       (names) =>
-        `Lost contact with ${names}: waiting ${at.takeoverDelayMs / 1000} s (takeover-delay) before starting resources that ran there, ` +
+        `Lost contact with ${names}: waiting ${durationText(at.takeoverDelayMs, "exact")} (takeover-delay) before starting resources that ran there, ` +
         "so that they can stop first",
     );
     const expired = [...before.values()].filter(({ until = Infinity }) => until <= at.now);

@@ -1,6 +1,6 @@
 /** What the cluster is going to do, as rows and bars of a timetable. */
 import { expect, test } from "bun:test";
-import { axisFor, axisText } from "../../../../lib/features/web/timetable.ts";
+import { axisFor } from "../../../../lib/features/web/timetable.ts";
 import { timetableOf } from "../../../../lib/features/web/timetable-rows.ts";
 import { consequences } from "../../../../lib/pacemaker/simulate/consequences.ts";
 import type { DurationOf } from "../../../../lib/pacemaker/simulate/timetable.ts";
@@ -39,6 +39,5 @@ test("a step that has never run before makes the times a lower limit", () => {
 test("the axis has round marks and room for every bar", () => {
   const axis = axisFor(planned(MOVING));
   expect(axis).toEqual({ lengthMs: 6000, marksMs: [0, 2000, 4000] });
-  expect(axis.marksMs.map(axisText)).toEqual(["0 s", "2 s", "4 s"]);
   expect(axisFor({ rows: [], isComplete: true }).lengthMs).toBeGreaterThan(0);
 });

@@ -1,4 +1,5 @@
 /** The script inside the report, which replays a trial in the elements that ../page.ts has made. */
+import { durationText } from "../../../../base/duration-text.ts";
 import type { ReplayData, ShownFrame, ShownState } from "../replay-data.ts";
 
 const TICK_MS = 50;
@@ -18,7 +19,6 @@ const MARKS = {
 };
 
 const byId = (id: string): HTMLElement => document.getElementById(id)!;
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 const { services, stories }: ReplayData = JSON.parse(byId("stories").textContent);
 const slider = byId("time") as HTMLInputElement;
@@ -64,7 +64,7 @@ function showEvents(ms: number): void {
 function show(ms: number): void {
   shownMs = Math.min(ms, story.lengthMs);
   slider.valueAsNumber = shownMs;
-  byId("clock").textContent = seconds(shownMs);
+  byId("clock").textContent = durationText(shownMs, "tenths");
   showFrame(story.frames.findLast(({ at }) => at <= shownMs) ?? story.frames[0]!);
   showEvents(shownMs);
 }
@@ -94,7 +94,10 @@ function choose(number: number): void {
   slider.max = String(story.lengthMs);
   const items = story.events.map(({ at, tone, text }) => {
     const item = Object.assign(document.createElement("li"), { className: tone });
-    item.append(Object.assign(document.createElement("time"), { textContent: seconds(at) }), text);
+    item.append(
+      Object.assign(document.createElement("time"), { textContent: durationText(at, "tenths") }),
+      text,
+    );
     return item;
   });
   eventList.replaceChildren(...items);

@@ -1,8 +1,9 @@
 /** What a plan does over time: a row for each change, with a bar for each step. */
 
+import { durationText } from "../../../../base/duration-text.ts";
 import type { TimetableBar, TimetableRow, TimetableView } from "../../change/schemas.ts";
 import { nameWidthFor } from "../../column-layout.ts";
-import { axisFor, axisText } from "../../timetable.ts";
+import { axisFor } from "../../timetable.ts";
 import { useWidth } from "../width.ts";
 import { useFew } from "./few.tsx";
 import { Mark, type MarkName } from "./marks.tsx";
@@ -26,12 +27,12 @@ function Bar({ bar, lengthMs }: { readonly bar: TimetableBar; readonly lengthMs:
   const left = (100 * bar.beginMs) / lengthMs;
   const width = (100 * (bar.endMs - bar.beginMs)) / lengthMs;
   const isNamed = width >= LABEL_PERCENT;
-  const from = axisText(bar.beginMs);
+  const from = durationText(bar.beginMs, "exact");
   return (
     <span
       class={isNamed ? `${bar.kind} is-named` : bar.kind}
       style={{ left: `${left}%`, width: `${width}%` }}
-      title={`${bar.label}: ${from} to ${axisText(bar.endMs)}`}
+      title={`${bar.label}: ${from} to ${durationText(bar.endMs, "exact")}`}
     >
       {isNamed ? bar.label : <span class="unseen">{bar.label}</span>}
     </span>
@@ -65,7 +66,7 @@ export function Timetable({ plan }: { readonly plan: TimetableView }) {
             <th scope="col" class="axis">
               {marksMs.map((ms) => (
                 <span key={ms} style={{ left: `${(100 * ms) / lengthMs}%` }}>
-                  {axisText(ms)}
+                  {durationText(ms, "mark")}
                 </span>
               ))}
             </th>

@@ -1,5 +1,6 @@
 /** The selected event: what happened, what changed, what the cluster did, and how to take it back. */
 
+import { durationText } from "../../../../../base/duration-text.ts";
 import { clockText, dayText } from "../../../history/clock.ts";
 import type { EventDetail, StoryStep } from "../../../history/schemas.ts";
 import { logPath } from "../../../log/lines.ts";
@@ -8,9 +9,7 @@ import { Difference } from "../../parts/difference.tsx";
 import { compared, detail, timeline } from "./data.ts";
 
 function afterText({ after }: StoryStep): string {
-  if (after < 60_000) return `+${(after / 1000).toFixed(1)} s`;
-  const seconds = Math.round(after / 1000);
-  return `+${Math.floor(seconds / 60)} min ${seconds % 60} s`;
+  return `+${durationText(after, "offset")}`;
 }
 
 function Change({ change, trouble }: Pick<EventDetail, "change" | "trouble">) {

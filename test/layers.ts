@@ -196,7 +196,7 @@ const FEATURES: readonly Module[] = [
       "pacemaker/render",
     ],
   },
-  { folder: "features/web/page", mayImport: ["features/web", "control/forecast"] },
+  { folder: "features/web/page", mayImport: ["base", "features/web", "control/forecast"] },
   system("features/web/system", "features/web/backend"),
   command(
     "features/web/backend",

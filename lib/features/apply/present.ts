@@ -40,6 +40,7 @@ import { appendToSection, sectionOf, withSection } from "../../pacemaker/cib/doc
 import { withoutGuards } from "../../pacemaker/cib/guards.ts";
 import { rawClusterOption } from "../../pacemaker/cib/properties.ts";
 import { LEVEL_LIMIT, LEVEL_WAIVED } from "../../pacemaker/cib/protocol-settings.ts";
+import { sortedBlocks } from "../../pacemaker/rules/nvset.ts";
 import { OWN_STOP } from "../../pacemaker/status/roles.ts";
 
 type PairTest = (name: string, value: string) => boolean;
@@ -51,8 +52,42 @@ const pairsIn = (owner: XmlElement, setName: string): readonly XmlElement[] =>
     .filter(isPlainSet)
     .flatMap((set) => childrenOf(set, "nvpair"));
 
-const sharesName = (a: XmlElement, b: XmlElement): boolean =>
-  a.children.some((pair) => b.children.some((other) => attr(other, "name") === attr(pair, "name")));
+const sharesName = (set: XmlElement, pairs: readonly XmlElement[]): boolean =>
+  set.children.some((pair) => pairs.some((other) => attr(other, "name") === attr(pair, "name")));
+
+/** Returns the value that counts for each name, among the pairs of sets without a rule. */
+function valuesIn(
+  owner: XmlElement,
+  setName: string,
+  counts: (pair: XmlElement) => boolean,
+): ReadonlyMap<string, string> {
+  const sets = sortedBlocks(childrenOf(owner, setName).filter(isPlainSet), undefined);
+  const pairs = sets.flatMap((set) => set.children.filter(counts));
+  return new Map(pairs.map(pairOf).reverse());
+}
+
+/**
+ * Kept pairs can end up in other sets, or in another order. If one that was overridden in `old`
+ * would count in `owner`, it is dropped: it could start a resource that was stopped.
+ */
+function withoutOverridden(
+  owner: XmlElement,
+  old: XmlElement,
+  setName: string,
+  isKept: (pair: XmlElement) => boolean,
+): XmlElement {
+  const [before, after] = [valuesIn(old, setName, isKept), valuesIn(owner, setName, isKept)];
+  const isOverridden = (pair: XmlElement): boolean => {
+    const [name, value] = pairOf(pair);
+    return before.get(name) !== after.get(name) && value !== before.get(name);
+  };
+  const sets = owner.children.flatMap((set) => {
+    if (set.name !== setName || !isPlainSet(set)) return set;
+    const pairs = set.children.filter((pair) => !isOverridden(pair));
+    return pairs.length === 0 && set.children.length > 0 ? [] : withChildren(set, pairs);
+  });
+  return withChildren(owner, sets);
+}
 
 const isSteering: PairTest = (name, value) => isSwitch(name) && value !== OWN_STOP;
 const isSecret: PairTest = (name, value) =>
@@ -105,16 +140,23 @@ class Present {
       el.name === "nvpair" && !given.has(attr(el, "name")) && stays(...pairOf(el));
     const isNamed = setName === "cluster_property_set";
     const children = [...owner.children];
-    const sets = childrenOf(old, setName).filter(isPlainSet);
-    for (const set of sets) {
+    const sets = childrenOf(old, setName);
+    for (const set of sets.filter(isPlainSet)) {
       const kept = set.children.filter(isKept);
-      const isWhole = kept.length === set.children.length;
+      const rest = set.children.filter((pair) => !isKept(pair));
+      const isWhole = rest.length === 0;
       if (kept.length === 0 && !(isWhole && owner.attrs.size === 0)) continue;
-      const open = children.filter((one) => one.name === setName && isPlainSet(one));
+      // Each set of the file continues one old set at most, or their ranks would be lost.
+      const open = childrenOf(owner, setName).filter(
+        (one) => isPlainSet(one) && children.includes(one),
+      );
       const isApart = isNamed || (isWhole && sets.length > 1);
+      // A text's sets get their ids by position, so one with another score can be another set.
+      const isOther = (one: XmlElement): boolean =>
+        isApart && !isNamed && attr(one, "score") !== attr(set, "score");
       const target =
-        open.find((one) => idOf(one) === idOf(set)) ??
-        open.find((one) => !isNamed && !this.shared.has(idOf(one)) && sharesName(one, set)) ??
+        open.find((one) => idOf(one) === idOf(set) && !isOther(one)) ??
+        open.find((one) => !isNamed && !this.shared.has(idOf(one)) && sharesName(one, rest)) ??
         open.find((one) => !isApart && !this.shared.has(idOf(one)));
       if (target === undefined)
         children.splice(old.children.indexOf(set), 0, withChildren(set, kept));
@@ -127,7 +169,7 @@ class Present {
         children[children.indexOf(target)] = merged;
       }
     }
-    return withChildren(owner, children);
+    return withoutOverridden(withChildren(owner, children), old, setName, isKept);
   }
 
   /** A saved configuration has what agents knew then, and nobody can tell that from a decision. */

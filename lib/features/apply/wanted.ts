@@ -87,7 +87,7 @@ function isSame(now: XmlElement, merged: XmlElement, file: XmlElement): boolean 
   );
 }
 
-const OTHER_COMMENTS = "the file's comments differ from the cluster's; apply --yes stores them";
+const OTHER_COMMENTS = "only comments differ; apply --yes replaces the cluster's with the file's";
 
 /**
  * Returns what the configuration becomes; `now` itself if nothing differs.
@@ -112,11 +112,15 @@ export function wantedConfiguration(
   const warnings = (texts: readonly string[]): Edit["messages"] =>
     texts.map((text) => ({ level: "warning", text }));
   if (isSame(now, merged, whole)) return { root: now, messages: warnings(notes) };
+  const hasComments = [now, merged].some((one) => withoutComments(one) !== one);
   if (
-    commentsAlone === "warning" &&
+    hasComments &&
     isSame(withoutComments(now), withoutComments(merged), withoutComments(whole))
-  )
-    return { root: now, messages: warnings([...notes, OTHER_COMMENTS]) };
+  ) {
+    return commentsAlone === "warning"
+      ? { root: now, messages: warnings([...notes, OTHER_COMMENTS]) }
+      : { root: withCommentsOf(merged, now), messages: warnings(notes) };
+  }
   const root = withWholeStarts(now, withStopMarksOf(now, merged, whole));
   return { root, messages: warnings(notes) };
 }

@@ -89,11 +89,17 @@ async function isConfirmed({ isJson }: Report): Promise<boolean> {
   });
 }
 
-async function apply(args: ApplyArgs, session: Session, report: Report): Promise<number> {
+/** @throws CrmError */
+function checkedArguments(args: ApplyArgs): { path: string; limitMs: number | undefined } {
   const [path, ...rest] = args._;
   const limitMs = args.timeout === undefined ? undefined : (parseIntervalMs(args.timeout) ?? 0);
   if (path === undefined || rest.length > 0) throw new CrmError("give one file", Exit.usage);
   if (limitMs === 0) throw new CrmError("--timeout needs a time, such as 90s or 30min", Exit.usage);
+  return { path, limitMs };
+}
+
+async function apply(args: ApplyArgs, session: Session, report: Report): Promise<number> {
+  const { path, limitMs } = checkedArguments(args);
   const content = await readContent(session, path);
   const warn = (line: string): void =>
     report.messages([{ level: "warning", text: line.replace(/^cibadmin: /, "").trim() }]);
@@ -102,8 +108,9 @@ async function apply(args: ApplyArgs, session: Session, report: Report): Promise
   const file = loadAlone(content, live.root, providerLookup(ports.agents));
   report.messages(file.messages);
   if (hasErrors(file)) throw new CrmError(`${path} has errors; nothing was changed`);
+  const given = ports.cib.storable?.(file.root) ?? file.root;
   const wanted = wantedConfiguration(
-    ports.cib.storable?.(file.root) ?? file.root,
+    given,
     live.root,
     args.yes && !args.check ? "change" : "warning",
   );

@@ -196,7 +196,7 @@ test.each([
     expect(await apply(host, file, options)).toMatchObject({
       exit: 0,
       out: expect.stringContaining("Nothing differs"),
-      err: expect.stringContaining("apply --yes stores them"),
+      err: expect.stringContaining("only comments differ"),
     });
   }
   expect((await apply(host, [...file, MAIL], "--check")).exit).toBe(1);

@@ -55,6 +55,9 @@ const pairsIn = (owner: XmlElement, setName: string): readonly XmlElement[] =>
 const sharesName = (set: XmlElement, pairs: readonly XmlElement[]): boolean =>
   set.children.some((pair) => pairs.some((other) => attr(other, "name") === attr(pair, "name")));
 
+const hasOnly = (set: XmlElement, pairs: readonly XmlElement[]): boolean =>
+  String(set.children.map(pairOf).sort()) === String(pairs.map(pairOf).sort());
+
 /** Returns the value that counts for each name, among the pairs of sets without a rule. */
 function valuesIn(
   owner: XmlElement,
@@ -81,10 +84,12 @@ function withoutOverridden(
     const [name, value] = pairOf(pair);
     return before.get(name) !== after.get(name) && value !== before.get(name);
   };
-  const sets = owner.children.flatMap((set) => {
+  const sets = owner.children.map((set) => {
     if (set.name !== setName || !isPlainSet(set)) return set;
-    const pairs = set.children.filter((pair) => !isOverridden(pair));
-    return pairs.length === 0 && set.children.length > 0 ? [] : withChildren(set, pairs);
+    return withChildren(
+      set,
+      set.children.filter((pair) => !isOverridden(pair)),
+    );
   });
   return withChildren(owner, sets);
 }
@@ -151,11 +156,16 @@ class Present {
         (one) => isPlainSet(one) && children.includes(one),
       );
       const isApart = isNamed || (isWhole && sets.length > 1);
-      // A text's sets get their ids by position, so one with another score can be another set.
+      // A text's sets get their ids by position, so what a set contains says more than its id.
+      const alike = isNamed || isWhole ? [] : open.filter((one) => hasOnly(one, rest));
       const isOther = (one: XmlElement): boolean =>
-        isApart && !isNamed && attr(one, "score") !== attr(set, "score");
+        isWhole &&
+        !isNamed &&
+        !this.shared.has(idOf(one)) &&
+        sets.some((other) => other !== set && sharesName(one, other.children));
       const target =
-        open.find((one) => idOf(one) === idOf(set) && !isOther(one)) ??
+        (alike.length > 0 ? alike : open).find((one) => idOf(one) === idOf(set) && !isOther(one)) ??
+        alike.find((one) => !this.shared.has(idOf(one))) ??
         open.find((one) => !isNamed && !this.shared.has(idOf(one)) && sharesName(one, rest)) ??
         open.find((one) => !isApart && !this.shared.has(idOf(one)));
       if (target === undefined)

@@ -91,3 +91,24 @@ test.each([
   expect(configurationText(commented)).toContain("# the shop");
   expect(writeXml(withoutComments(commented))).toBe(writeXml(now));
 });
+
+test.each([
+  {
+    shape: "a set has the id of the file's second one",
+    sets: [{ id: SECOND, score: "10", pairs: STOPPED }],
+    file: "meta priority=1 meta priority=2",
+  },
+  {
+    shape: "the ids are in reverse order",
+    sets: [
+      { id: SECOND, pairs: { ...STOPPED, "failure-timeout": "9" } },
+      { id: FIRST, pairs: STOPPED },
+    ],
+    file: "meta 5: priority=1 meta priority=1 migration-threshold=1",
+  },
+])("a second apply changes nothing if $shape", ({ sets, file }) => {
+  const text = `primitive a ocf:pacemaker:Dummy ${file}`;
+  const once = applied(text, cibWith(sets));
+  expect(roleIn(once)).toBe("Stopped");
+  expect(writeXml(applied(text, once))).toBe(writeXml(once));
+});

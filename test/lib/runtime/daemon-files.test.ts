@@ -176,7 +176,7 @@ test("starting a daemon ends with its report, its exit or a timeout", async () =
   });
   expect(await daemon("exit 7")).toMatchObject({ exit: 7, message: "exited with 7" });
   const slow = await startDaemon(["/bin/sh", "-c", "sleep 1"], 50);
-  expect(slow).toMatchObject({ exit: 1, message: "not ready after 0 s" });
+  expect(slow).toMatchObject({ exit: 1, message: "not ready after 0.05 s" });
   const missing = await startDaemon(["/nonexistent"], 1000);
   expect(missing.exit).toBe(1);
 });

@@ -13,6 +13,7 @@ import { planReload } from "../../corosync/reload.ts";
 import { monotonicMs } from "../../runtime/clock.ts";
 import { readWhole } from "../../runtime/disk.ts";
 import type { CmapValue } from "../../wire/cmap.ts";
+import { decodeKnet } from "../../wire/knet.ts";
 import {
   KEY_HELD,
   KEY_IN_USE,
@@ -20,6 +21,7 @@ import {
   OLD_KEY_SECONDS,
   stagedKeyPath,
 } from "../../wire/ring-change.ts";
+import { decodeTotem } from "../../wire/totem.ts";
 import { Seals, type Secret } from "./seals.ts";
 
 /** Permission bits of group and others, who must not have access to the key. */
@@ -58,6 +60,9 @@ function stagedSecretOf(config: CorosyncConfig): Secret | undefined {
   return typeof key === "string" ? undefined : { cipher, hash, key };
 }
 
+const isKnetPacket = (data: Uint8Array): boolean => decodeKnet(data) !== undefined;
+const isTotemPacket = (data: Uint8Array): boolean => decodeTotem(data) !== undefined;
+
 export class Sealing {
   private readonly seals: Seals;
   private readonly log: (record: LogEffect) => void;
@@ -69,10 +74,11 @@ export class Sealing {
 
   /** Throws if the key cannot be used. */
   constructor(config: CorosyncConfig, log: (record: LogEffect) => void) {
-    this.seals = new Seals(secretOf(config));
+    const isKnet = config.totem.transport === "knet";
+    this.seals = new Seals(secretOf(config), isKnet ? isKnetPacket : isTotemPacket);
     this.seals.hold(stagedSecretOf(config));
     this.log = log;
-    this.subsystem = config.totem.transport === "knet" ? "KNET" : "TOTEM";
+    this.subsystem = isKnet ? "KNET" : "TOTEM";
   }
 
   /** Returns the fingerprints of the keys, for corosync's statistics. */

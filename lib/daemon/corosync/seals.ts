@@ -18,15 +18,31 @@ function isSame(one: Secret, other: Secret): boolean {
   return one.hash === "none" || Buffer.compare(one.key, other.key) === 0;
 }
 
+/** Ranks a secret by how much it verifies: a cipher and a hash, only a hash, or nothing. */
+function strictness({ cipher, hash }: Secret): number {
+  return Number(cipher !== "none") + Number(hash !== "none");
+}
+
+interface SecretSeal {
+  readonly secret: Secret;
+  readonly seal: Seal;
+}
+
 export class Seals implements Seal {
   private secret: Secret;
   private current: Seal;
-  private prepared: { readonly secret: Secret; readonly seal: Seal } | undefined;
-  private previous: Seal | undefined;
-  private held: { readonly secret: Secret; readonly seal: Seal } | undefined;
+  private prepared: SecretSeal | undefined;
+  private previous: SecretSeal | undefined;
+  private held: SecretSeal | undefined;
 
-  /** Throws like makeSeal. */
-  constructor(secret: Secret) {
+  /**
+   * Throws like makeSeal.
+   * @param isPacket returns whether bytes are a packet of the ring's transport
+   */
+  constructor(
+    secret: Secret,
+    private readonly isPacket: (data: Uint8Array) => boolean,
+  ) {
     this.secret = secret;
     this.current = makeSeal(secret.cipher, secret.hash, secret.key);
   }
@@ -50,7 +66,7 @@ export class Seals implements Seal {
   /** Changes to the prepared secret. Datagrams sealed with the previous one can still be opened. */
   usePrepared(): void {
     if (this.prepared === undefined) return;
-    this.previous = this.current;
+    this.previous = { secret: this.secret, seal: this.current };
     this.secret = this.prepared.secret;
     this.current = this.prepared.seal;
     this.prepared = undefined;
@@ -93,10 +109,15 @@ export class Seals implements Seal {
 
   open(datagram: Uint8Array): Uint8Array | undefined {
     const { current, prepared, previous } = this;
-    const other = prepared?.seal ?? previous;
+    const other = prepared ?? previous;
     if (other === undefined) return current.open(datagram);
-    // A seal without encryption accepts anything, so it comes last.
-    const [first, second] = this.isEncrypted ? [current, other] : [other, current];
-    return first.open(datagram) ?? second.open(datagram);
+    // The seal that verifies less can accept the other's datagrams too, so it comes last.
+    const isStricter = strictness(this.secret) >= strictness(other.secret);
+    const [first, second] = isStricter ? [current, other.seal] : [other.seal, current];
+    const packet = first.open(datagram);
+    // If only the cipher changes, both HMACs match, and the wrong cipher finds a valid padding in
+    // one of 256 datagrams.
+    if (packet !== undefined && this.isPacket(packet)) return packet;
+    return second.open(datagram) ?? packet;
   }
 }

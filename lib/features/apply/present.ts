@@ -157,11 +157,11 @@ class Present {
       );
       const isApart = isNamed || (isWhole && sets.length > 1);
       // A text's sets get their ids by position, so what a set contains says more than its id.
-      const alike = isNamed || isWhole ? [] : open.filter((one) => hasOnly(one, rest));
+      const goesById = isNamed || this.shared.has(idOf(set));
+      const alike = goesById || isWhole ? [] : open.filter((one) => hasOnly(one, rest));
       const isOther = (one: XmlElement): boolean =>
         isWhole &&
-        !isNamed &&
-        !this.shared.has(idOf(one)) &&
+        !goesById &&
         sets.some((other) => other !== set && sharesName(one, other.children));
       const target =
         (alike.length > 0 ? alike : open).find((one) => idOf(one) === idOf(set) && !isOther(one)) ??

@@ -112,3 +112,18 @@ test.each([
   expect(roleIn(once)).toBe("Stopped");
   expect(writeXml(applied(text, once))).toBe(writeXml(once));
 });
+
+test.each([
+  { shape: "only the role", pairs: STOPPED },
+  { shape: "what another set of the file has", pairs: { ...STOPPED, ...LASTING } },
+])("a set with $shape keeps its id if the file refers to it", ({ pairs }) => {
+  const text = `primitive a ocf:pacemaker:Dummy meta $id=m priority=2 meta priority=1
+primitive b ocf:pacemaker:Dummy meta $id-ref=m`;
+  const sets = [
+    { id: "x", pairs: { priority: "3" } },
+    { id: "m", pairs },
+  ];
+  const root = applied(text, cibWith(sets));
+  expect(roleIn(root)).toBe("Stopped");
+  expect(writeXml(root).match(/ id="m"/g)).toHaveLength(1);
+});

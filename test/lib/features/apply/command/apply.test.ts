@@ -203,6 +203,8 @@ test.each([
   expect(await exported()).toBe(before);
 
   expect((await apply(host, file)).exit).toBe(0);
+  const comments = (await exported()).split("\n").filter((line) => line.startsWith("#"));
+  expect(comments).toEqual(file.filter((line) => line.startsWith("#")));
   expect(await exported()).not.toBe(before);
   expect(await apply(host, file, "--check")).toMatchObject({ exit: 0, err: "" });
   expect(host.actions).toEqual([]);

@@ -8,6 +8,8 @@ import { startProcess } from "./start-process.ts";
 
 /** How long to wait when the child has not read enough of its input yet. */
 const FULL_PIPE_MS = 5;
+/** How long to wait when a polled pipe has nothing. It must not exceed the time between the looks for last output in spawn.ts. */
+const EMPTY_PIPE_MS = 5;
 /** As much as a pipe holds. */
 const scratch = new Uint8Array(64 * 1024);
 
@@ -55,7 +57,14 @@ export class PipedProcess {
 
   /** Passes on what the child writes. Resolves when no process has the stream open any more, or after `close`. */
   async read(stream: "stdout" | "stderr", take: (chunk: Uint8Array) => void): Promise<void> {
-    const reader = Bun.file(this.outputs[stream]).stream().getReader();
+    let reader: ReadableStreamDefaultReader<Uint8Array>;
+    try {
+      reader = Bun.file(this.outputs[stream]).stream().getReader();
+    } catch {
+      // Bun's reader needs a descriptor of its own. Without one, the pipe is polled, so that the child neither blocks nor loses output.
+      while (!this.isClosed && !this.readRest(stream, take)) await Bun.sleep(EMPTY_PIPE_MS);
+      return;
+    }
     this.readers.push(reader);
     try {
       for (let next = await reader.read(); !next.done; next = await reader.read()) take(next.value);

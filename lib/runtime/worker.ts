@@ -2,10 +2,12 @@
  * Worker threads, for long calculations and disks outside the event loop. A worker processes tasks one at a time and answers each
  * with one message. If it cannot start, or dies, the waiting tasks are rejected.
  */
+import { closeSync, openSync } from "node:fs";
 import { freemem } from "node:os";
 import { messageOf } from "../base/error.ts";
 import { monotonicMs } from "./clock.ts";
 import { isCompiled } from "./command-line.ts";
+import { diskErrorCode } from "./disk-error.ts";
 import { compileEarly } from "./engine/jit-policy.ts";
 
 /** Bun's name for the current thread, inside a Worker. */
@@ -45,6 +47,21 @@ function entryOf(path: string): string {
   return isCompiled() ? `./${path}` : new URL(`../../${path}`, import.meta.url).href;
 }
 
+/** A worker's event loop takes two descriptors, and other threads can take some while it starts. */
+const DESCRIPTORS_TO_START = 8;
+
+/** Bun ends the whole process if a new worker gets no descriptors. @throws the system's error if there are too few */
+function requireDescriptors(): void {
+  const taken: number[] = [];
+  try {
+    while (taken.length < DESCRIPTORS_TO_START) taken.push(openSync("/dev/null", "r"));
+  } catch (error) {
+    if (["EMFILE", "ENFILE"].includes(diskErrorCode(error))) throw error;
+  } finally {
+    for (const fd of taken) closeSync(fd);
+  }
+}
+
 class Link<Task, Result> implements WorkerLink<Task, Result> {
   private readonly path: string;
   private readonly waiting = new Map<
@@ -74,7 +91,11 @@ class Link<Task, Result> implements WorkerLink<Task, Result> {
   }
 
   prepare(): void {
-    this.worker ??= this.start();
+    try {
+      this.worker ??= this.start();
+    } catch {
+      // The first task tries again, and reports the error.
+    }
   }
 
   finish(ms: number): boolean {
@@ -91,6 +112,7 @@ class Link<Task, Result> implements WorkerLink<Task, Result> {
   }
 
   private start(): Worker {
+    requireDescriptors();
     const worker = new Worker(entryOf(this.path));
     worker.onmessage = ({ data }: MessageEvent<Answer>) => {
       const waiting = this.waiting.get(data.task);

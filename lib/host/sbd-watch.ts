@@ -20,7 +20,7 @@ let known: { readonly pid: number; readonly mode: SbdMode } | undefined;
 
 /** Returns how sbd runs. Its settings are read once for each process, as they take effect only at its start. */
 export function sbdMode(): SbdMode {
-  const pid = pidOfSbd();
+  const pid = pidOfSbd(known?.pid);
   if (pid === undefined) return "none";
   if (known?.pid !== pid) known = { pid, mode: hasDisks(pid) ? "disks" : "watchdog" };
   return known.mode;

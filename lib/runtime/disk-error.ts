@@ -58,6 +58,11 @@ export function diskErrorCode(error: unknown): string {
   return messageOf(error);
 }
 
+/** Returns whether a call has failed only because the process or the host has no descriptor left. */
+export function isLackOfDescriptors(error: unknown): boolean {
+  return ["EMFILE", "ENFILE"].includes(diskErrorCode(error));
+}
+
 /** Returns the system's message for a failed operation on `path`, and the exit code for tools. */
 export function diskErrorText(path: string, error: unknown): { text: string; exit: ExitCode } {
   const code = diskErrorCode(error);

@@ -16,6 +16,7 @@ import {
 } from "node:fs";
 import { basename, dirname } from "node:path";
 import { makeFolder, removeFile } from "./disk.ts";
+import { isLackOfDescriptors } from "./disk-error.ts";
 import { lockFile, lockHolder } from "./ffi/record-lock.ts";
 
 export const COROSYNC_PID_FILE = "/run/corosync.pid";
@@ -67,15 +68,20 @@ export function isClusterRunning(): boolean {
   return [COROSYNC_PID_FILE, PACEMAKERD_PID_FILE].some((path) => pidOfDaemon(path) !== undefined);
 }
 
-/** Returns the pid of sbd, ours or the original, which does not keep its pid file locked; undefined if it is not running. */
-export function pidOfSbd(): number | undefined {
+/**
+ * Returns the pid of sbd, ours or the original, which does not keep its pid file locked; undefined if it is not running.
+ * @param last an earlier result, which holds while no file can be opened and that process exists
+ */
+export function pidOfSbd(last?: number): number | undefined {
   try {
     const pid = Number(readFileSync(SBD_PID_FILE, "utf8"));
     if (!Number.isSafeInteger(pid) || pid < 1) return undefined;
     // After a crash, the number may belong to another process.
     return /\bsbd\b/.test(readFileSync(`/proc/${pid}/cmdline`, "utf8")) ? pid : undefined;
-  } catch {
-    return undefined;
+  } catch (error) {
+    return last !== undefined && isLackOfDescriptors(error) && isProcessRunning(last)
+      ? last
+      : undefined;
   }
 }
 

@@ -13,11 +13,25 @@ const EMPTY_PIPE_MS = 5;
 /** As much as a pipe holds. */
 const scratch = new Uint8Array(64 * 1024);
 
+interface PipeReader {
+  read(): Promise<{ done: false; value: Uint8Array } | { done: true }>;
+  cancel(): Promise<void>;
+}
+
+/** Returns undefined if Bun cannot make a reader, for which it needs a descriptor of its own. */
+function readerOf(fd: number): PipeReader | undefined {
+  try {
+    return Bun.file(fd).stream().getReader();
+  } catch {
+    return undefined;
+  }
+}
+
 export class PipedProcess {
   readonly child: Bun.Subprocess;
   private input: number | undefined;
   private readonly outputs: Readonly<Record<"stdout" | "stderr", number>>;
-  private readonly readers: { cancel(): Promise<void> }[] = [];
+  private readonly readers: PipeReader[] = [];
   private isClosed = false;
 
   /** Starts the process, which then waits for its input if `stdin` is set. @throws an error of the system */
@@ -57,11 +71,9 @@ export class PipedProcess {
 
   /** Passes on what the child writes. Resolves when no process has the stream open any more, or after `close`. */
   async read(stream: "stdout" | "stderr", take: (chunk: Uint8Array) => void): Promise<void> {
-    let reader: ReadableStreamDefaultReader<Uint8Array>;
-    try {
-      reader = Bun.file(this.outputs[stream]).stream().getReader();
-    } catch {
-      // Bun's reader needs a descriptor of its own. Without one, the pipe is polled, so that the child neither blocks nor loses output.
+    const reader = readerOf(this.outputs[stream]);
+    if (reader === undefined) {
+      // The pipe is polled, so that the child neither blocks nor loses output.
       while (!this.isClosed && !this.readRest(stream, take)) await Bun.sleep(EMPTY_PIPE_MS);
       return;
     }

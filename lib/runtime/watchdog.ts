@@ -104,10 +104,23 @@ export function resetScript(action: ResetAction, trigger = TRIGGER): string | un
   return existsSync(trigger) ? `printf ${triggerLetters[action]} > '${trigger}'` : undefined;
 }
 
+const heldTriggers = new Map<string, number>();
+
+/** Opens the trigger in advance, so that `resetMachine` works when descriptors have run out. */
+export function prepareReset(trigger = TRIGGER): void {
+  try {
+    if (!heldTriggers.has(trigger))
+      heldTriggers.set(trigger, openSync(trigger, constants.O_WRONLY));
+  } catch {
+    // The reset tries again.
+  }
+}
+
 /** Resets the machine, switches it off, or lets it write a crash dump, immediately; false if the kernel does not support that. */
 export function resetMachine(action: ResetAction, trigger = TRIGGER): boolean {
   if (!existsSync(trigger)) return false;
-  const fd = openSync(trigger, "w");
+  const fd = heldTriggers.get(trigger) ?? openSync(trigger, "w");
+  heldTriggers.delete(trigger);
   try {
     writeSync(fd, triggerLetters[action]);
     return true;

@@ -7,7 +7,7 @@ import { freemem } from "node:os";
 import { messageOf } from "../base/error.ts";
 import { monotonicMs } from "./clock.ts";
 import { isCompiled } from "./command-line.ts";
-import { diskErrorCode } from "./disk-error.ts";
+import { isLackOfDescriptors } from "./disk-error.ts";
 import { compileEarly } from "./engine/jit-policy.ts";
 
 /** Bun's name for the current thread, inside a Worker. */
@@ -56,7 +56,7 @@ function requireDescriptors(): void {
   try {
     while (taken.length < DESCRIPTORS_TO_START) taken.push(openSync("/dev/null", "r"));
   } catch (error) {
-    if (["EMFILE", "ENFILE"].includes(diskErrorCode(error))) throw error;
+    if (isLackOfDescriptors(error)) throw error;
   } finally {
     for (const fd of taken) closeSync(fd);
   }

@@ -12,6 +12,7 @@ import { openSyslog } from "../../runtime/syslog.ts";
 import {
   armWatchdog,
   canResetMachine,
+  prepareReset,
   resetMachine,
   type WatchdogDevice,
 } from "../../runtime/watchdog.ts";
@@ -45,6 +46,7 @@ class MachineStop {
       this.log("notice", `Using watchdog device '${watchdog}'`);
     } else if (canResetMachine()) {
       this.log("warning", "There is no watchdog: if this machine hangs, nothing stops it");
+      prepareReset();
     } else {
       throw new CrmError("nothing could stop this machine: it has neither a watchdog nor sysrq");
     }

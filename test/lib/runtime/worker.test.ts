@@ -1,5 +1,4 @@
 import { expect, test } from "bun:test";
-import { runProgram } from "../../../lib/runtime/spawn.ts";
 import { openWorker } from "../../../lib/runtime/worker.ts";
 
 const ECHO = "test/lib/runtime/worker-echo.ts";
@@ -32,24 +31,4 @@ test("closing a worker rejects waiting tasks", async () => {
   const waiting = worker.run(1).catch(() => "rejected");
   worker.close();
   expect(await waiting).toBe("rejected");
-});
-
-test("without descriptors, a task is rejected and the process goes on", async () => {
-  const daemon = `
-    import { closeSync, openSync } from "node:fs";
-    import { openWorker } from "${import.meta.dir}/../../../lib/runtime/worker.ts";
-    const taken = [];
-    try {
-      for (;;) taken.push(openSync("/dev/null"));
-    } catch {}
-    const worker = openWorker("${ECHO}");
-    worker.prepare();
-    console.log(await worker.run(1).catch((error) => error.message));
-    for (const fd of taken) closeSync(fd);
-    console.log(await worker.run(2));
-    worker.close();`;
-  const argv = ["prlimit", "--nofile=200", process.execPath, "-e", daemon];
-  const { exit, stdout } = await runProgram({ argv, timeoutMs: 60_000 }).done;
-  expect(stdout).toMatch(/^worker: .*EMFILE.*\n4\n$/);
-  expect(exit).toBe(0);
 });

@@ -93,20 +93,29 @@ export class LeaseKeeper {
   /** The watchdog that the settings name, on a host where sbd has no disks and so does not run. */
   private readonly own: { readonly device: string; readonly timeoutMs: number } | undefined;
   private readonly complain: (text: string) => void;
+  private sbd: { readonly pid: number; readonly timeoutMs: number } | undefined;
 
   constructor(env: Variables, complain: (text: string) => void) {
     this.complain = complain;
     const sbd = serviceVariables("sbd");
     const device = (watchdogSettings(env) ?? spareSettings(env, sbd))?.device;
     const timeoutMs = sbdTimeoutMs({ ...sbd, ...env });
-    const isUsable = device !== undefined && existsSync(device) && pidOfSbd() === undefined;
+    const isUsable =
+      this.timeoutOfSbd() === undefined && device !== undefined && existsSync(device);
     this.own = isUsable ? { device, timeoutMs } : undefined;
   }
 
   /** Returns the time after which the watchdog resets this host; undefined if none does. */
   watchdogMs(hasLeases: boolean): number | undefined {
-    if (pidOfSbd() !== undefined) return sbdTimeoutMs(serviceVariables("sbd"));
-    return hasLeases ? this.own?.timeoutMs : undefined;
+    return this.timeoutOfSbd() ?? (hasLeases ? this.own?.timeoutMs : undefined);
+  }
+
+  /** Returns undefined if sbd is not running. Its settings are read once for each process, as they take effect only at its start. */
+  private timeoutOfSbd(): number | undefined {
+    const pid = pidOfSbd(this.sbd?.pid);
+    if (pid === undefined) return undefined;
+    if (this.sbd?.pid !== pid) this.sbd = { pid, timeoutMs: sbdTimeoutMs(serviceVariables("sbd")) };
+    return this.sbd.timeoutMs;
   }
 
   /** Returns what guards this host. */

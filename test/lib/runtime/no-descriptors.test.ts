@@ -71,16 +71,18 @@ test("a reset that was prepared reaches the trigger", async () => {
 
 test.skipIf(skip !== undefined)("sbd counts as running until its process ends", async () => {
   const script = `import { sbdMode } from "${LIB}/host/sbd-watch.ts";
+    import { LeaseKeeper } from "${LIB}/daemon/remoted/lease-keeper.ts";
     const sbd = Bun.spawn(["sleep", "60"], { argv0: "sbd" });
     fs.writeFileSync("/run/sbd.pid", String(sbd.pid));
-    const before = sbdMode();
+    const keeper = new LeaseKeeper({}, console.log);
+    const [mode, ms] = [sbdMode(), keeper.watchdogMs(false)];
     useUp();
-    console.log(before !== "none", sbdMode() === before);
+    console.log(mode !== "none" && sbdMode() === mode, ms > 0 && keeper.watchdogMs(false) === ms);
     sbd.kill();
     await sbd.exited;
     useUp();
-    console.log(sbdMode());`;
-  expect(await outputOf(script, WITH_OWN_RUN)).toBe("true true\nnone\n");
+    console.log(sbdMode(), keeper.watchdogMs(false));`;
+  expect(await outputOf(script, WITH_OWN_RUN)).toBe("true true\nnone undefined\n");
 });
 
 test.skipIf(skip !== undefined)(

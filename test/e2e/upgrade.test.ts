@@ -73,9 +73,9 @@ describe.skipIf(skip)("beside earlier releases", () => {
     await expectRecovery("server7");
     await lab.must("server8", `crm_attribute -N server8 -n place -v "the shop's rack"`);
     const detail = await lab.must("server8", "crm_mon -1 --show-detail");
-    expect(detail).toContain("server6: Quorate 0.4.0 (commit 33c11060)\n");
+    expect(detail).toContain("server6: Quorate 0.5.0 (commit 07d72bd8)\n");
     expect(detail).toContain(`server8: Quorate ${VERSION} (commit `);
-    expect(detail).toContain("Protocol level: 7 (a higher one waits for server6 and server7)");
+    expect(detail).toContain("Protocol level: 8 (a higher one waits for server6 and server7)");
     await shows("server8", "quorate check", "different versions of Quorate");
 
     await changeTo(MAIN, "server6");
@@ -89,20 +89,20 @@ describe.skipIf(skip)("beside earlier releases", () => {
   test("a node that is down is waived, and stays out until it is upgraded", async () => {
     await shows("server6", "quorate check", "# quorate protocol waive server7");
     expect((await lab.sh("server6", "quorate protocol waive server8")).exit).toBe(113);
-    expect(await lab.must("server6", "quorate protocol waive server7")).toContain("level: 8\n");
+    expect(await lab.must("server6", "quorate protocol waive server7")).toContain("level: 9\n");
     await lab.power("on", "server7");
     await startNodes(lab, ["server7"]);
     await shows("server6", "quorate protocol", "server7 stays out of the cluster");
     await changeTo(MAIN, "server7");
     await runsOn("server7");
-    await shows("server6", "quorate protocol", "level: 8\n");
+    await shows("server6", "quorate protocol", "level: 9\n");
   });
 
   test("a rolling downgrade keeps every change", async () => {
-    const refused = await lab.sh("server7", "quorate protocol lower 6");
-    expect([refused.exit, refused.text]).toEqual([64, expect.stringContaining("through 0.4.0")]);
-    const lowered = await lab.must("server7", "quorate protocol lower 7 --output-as=json");
-    expect(JSON.parse(lowered)).toMatchObject({ format: 1, level: 7, limit: 7 });
+    const refused = await lab.sh("server7", "quorate protocol lower 7");
+    expect([refused.exit, refused.text]).toEqual([64, expect.stringContaining("through 0.5.0")]);
+    const lowered = await lab.must("server7", "quorate protocol lower 8 --output-as=json");
+    expect(JSON.parse(lowered)).toMatchObject({ format: 1, level: 8, limit: 8 });
     for (const host of lab.hosts) {
       await changeTo(LATEST_RELEASE, host);
       await allOnline(lab, host);
@@ -111,19 +111,19 @@ describe.skipIf(skip)("beside earlier releases", () => {
     await expectRecovery("server7");
   });
 
-  test("the way back leads on to level 6; from there, a full stop upgrades", async () => {
-    await lab.must("server6", "quorate protocol lower 6");
+  test("the way back leads on to level 7; from there, a full stop upgrades", async () => {
+    await lab.must("server6", "quorate protocol lower 7");
     await stopAll();
     for (const host of lab.hosts) await programs.install(host, MAIN);
     await startNodes(lab);
     await allOnline(lab, "server6");
     await expectRecovery("server7");
     for (const line of ["quorate protocol", "quorate check"]) {
-      await shows("server6", line, "7 (limited to 6 by an administrator, but the way");
+      await shows("server6", line, "8 (limited to 7 by an administrator, but the way");
     }
-    expect(await lab.must("server6", "quorate protocol raise")).toContain("level: 8\n");
-    const set = await lab.sh("server6", "crm -F configure property protocol-level-limit=6");
-    expect(set.text).toContain("through 0.4.0");
+    expect(await lab.must("server6", "quorate protocol raise")).toContain("level: 9\n");
+    const set = await lab.sh("server6", "crm -F configure property protocol-level-limit=7");
+    expect(set.text).toContain("through 0.5.0");
     await lab.must("server6", "quorate protocol raise");
 
     await lab.must("server6", "crm configure property stonith-enabled=false");
@@ -191,10 +191,10 @@ describe.skipIf(skip)("a new host with another release", () => {
     withCluster("server7", async (lab, line) => {
       const before = await lab.must("server6", `cat ${CONF}`);
       const { exit, text } = await lab.sh("server7", `${line} --force`);
-      expect([exit, text]).toEqual([1, expect.stringContaining("quorate protocol lower 7")]);
+      expect([exit, text]).toEqual([1, expect.stringContaining("quorate protocol lower 8")]);
       expect(await lab.must("server6", `cat ${CONF}`)).toBe(before);
       await lab.must("server7", "test ! -e /etc/corosync/authkey");
-      await lab.must("server6", "quorate protocol lower 7");
+      await lab.must("server6", "quorate protocol lower 8");
       await lab.must("server7", line);
       await allOnline(lab, "server6");
     }));

@@ -8,8 +8,8 @@ import { commandsOf } from "../e2e/manual.ts";
 import { debianSystem } from "../package/debian.ts";
 import { RELEASES, releaseProgram, whyNoRelease } from "../releases/build.ts";
 
-const COMMITS: Readonly<Record<string, string>> = { "0.3.0": RELEASES[3], "0.4.0": RELEASES[4] };
-const skip = whyNotAsRoot() ?? whyNoRelease(COMMITS["0.3.0"]);
+const COMMITS: Readonly<Record<string, string>> = { "0.4.0": RELEASES[4], "0.5.0": RELEASES[5] };
+const skip = whyNotAsRoot() ?? whyNoRelease(COMMITS["0.4.0"]);
 if (skip !== undefined) console.log(`skipped: the downgrade of hosts with systemd: ${skip}`);
 setDefaultTimeout(900_000);
 
@@ -55,23 +55,20 @@ describe.skipIf(skip !== undefined).each(Object.keys(COMMITS))("a cluster of %s"
 
   test("is upgraded", async () => {
     const [restart] = commandsOf("upgrade", "Node by node");
-    if (builder === "0.3.0") await changeTo("0.4.0", 7, restart);
-    await changeTo(VERSION, 8, restart);
+    if (builder === "0.4.0") await changeTo("0.5.0", 8, restart);
+    await changeTo(VERSION, 9, restart);
   });
 
-  test("goes back to 0.4.0 without a failed unit", async () => {
-    const [lower, restart] = commandsOf("upgrade", "Downgrade");
-    await must(lower);
-    await changeTo("0.4.0", 7, restart);
-  });
-
-  test("goes on to 0.3.0 without a failed unit, and can invite hosts", async () => {
-    const [lower, cancel, disable, restart] = commandsOf("upgrade", "Further back to 0.3.0");
-    await must(builder === "0.3.0" ? lower : `quorate service remove www && ${lower} && ${ADD}`);
-    await onAll(cancel);
-    await changeTo("0.3.0", 6, `${disable}\n${restart}`);
-    expect(await must("systemctl is-enabled corosync pacemaker | xargs")).toBe(
-      "enabled disabled\n",
-    );
-  });
+  test.each([
+    ["0.5.0", 8, "Downgrade"],
+    ["0.4.0", 7, "Further back"],
+  ])(
+    "goes back to %s without a failed unit, and can invite hosts",
+    async (version, level, section) => {
+      const [lower] = commandsOf("upgrade", section);
+      const [, restart] = commandsOf("upgrade", "Downgrade");
+      await must(lower);
+      await changeTo(version, level, restart);
+    },
+  );
 });

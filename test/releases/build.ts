@@ -10,6 +10,7 @@ export const RELEASES: readonly string[] = [
   "aac263c6580a21b573bcc7c58244b01f60838196",
   "af07602a5cad4e1cc0e0f72a3a34cd0a7f87e014",
   "33c110601f4b3001c9e3e16bf5791cbded42f899",
+  "07d72bd887976e4b82a758119e4d259bfdeaa1e9",
 ];
 
 export const LATEST_RELEASE: string = RELEASES.at(-1) ?? "";

@@ -237,7 +237,7 @@ const APPLIED = [
 
 /**
  * The commands that came with 0.3.0 and later. They change the cluster, so they follow all other questions. They leave a service, the cause of
- * a failure, a ticket, the result of `check standby` and a turn of `maintain` behind.
+ * a failure, a ticket, the result of `check standby`, a turn of `maintain`, a comment, an alert and the layout of `show` behind.
  */
 const CHANGES: readonly string[] = [
   "corosync-quorumtool -e 2",
@@ -279,6 +279,11 @@ const CHANGES: readonly string[] = [
   "quorate maintain --force --timeout=2min",
   ...inBothFormats(["crm_mon -1 --inactive"]),
   "quorate history --number=20000 --output-as=json",
+  "quorate check --takeovers",
+  "quorate service set www --force --without-quorum",
+  "printf '# Why it is off\\nprimitive noted ocf:pacemaker:Dummy meta target-role=Stopped\\n' | crm configure load update -",
+  "crm configure alert chat /usr/share/pacemaker/alerts/alert_webhook.sh.sample attributes webhook_format=slack select fencing",
+  "crm options text-layout 4.4.1",
   "corosync-quorumtool -e 3",
 ];
 

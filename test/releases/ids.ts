@@ -8,7 +8,6 @@ import { attr, child, idOf, type XmlElement } from "../../lib/base/xml/node.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
 import { RELEASES } from "./build.ts";
 import { Facts, type Note } from "./facts.ts";
-import { sourceIn } from "./layout.ts";
 
 /** Returns whether the ids of a release are promised, which they are from 0.4.0 on. */
 export const hasIds = (commit: string): boolean => RELEASES.indexOf(commit) >= 4;
@@ -152,8 +151,8 @@ async function noteCreated(facts: Facts, tree: string): Promise<void> {
       await load(host, (await host.type("import keepalived server6=k6 server7=k7")).out);
     });
   }
-  const wizards = await import(sourceIn(tree, "web/change/wizards.ts"));
-  const { commandOf } = await import(sourceIn(tree, "web/change/forms.ts"));
+  const wizards = await import(join(tree, "lib/features/web/change/wizards.ts"));
+  const { commandOf } = await import(join(tree, "lib/features/web/change/forms.ts"));
   for (const [name, answers] of Object.entries(WIZARDS)) {
     const text = wizards[name](answers).map(commandOf).join("\n");
     await observe(`the web UI's ${name}`, "resources", (host) =>

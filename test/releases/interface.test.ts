@@ -26,7 +26,6 @@ import { isReleaseMissing, LATEST_RELEASE, RELEASES, releaseDirectory } from "./
 import { Facts, fixture, lostSinceReleases } from "./facts.ts";
 import { hasIds, observeIds } from "./ids.ts";
 import { observeInvocations, SAMPLE } from "./invocations.ts";
-import { sourceIn } from "./layout.ts";
 import { noteOutput } from "./shapes.ts";
 import { CHANGE } from "./states.ts";
 import { observeTables } from "./tables.ts";
@@ -148,7 +147,7 @@ test("explain says what 2bc6a823 meant by verdicts, scores and the kinds of reme
 });
 
 describe.skipIf(isReleaseMissing("the latest release as a reader"))("the latest release", () => {
-  const old = (path) => import(sourceIn(releaseDirectory(LATEST_RELEASE), `${path}.ts`));
+  const old = (path) => import(`${releaseDirectory(LATEST_RELEASE)}/lib/${path}.ts`);
 
   test(
     "reads each step of a turn, and the wait for one",
@@ -190,14 +189,16 @@ describe.skipIf(isReleaseMissing("the latest release as a reader"))("the latest 
         kind: "request",
         request: ownRequest({ hostName: "n3" }, undefined, false),
       };
-      const { decodeInvitationMessage } = await old("join/invitation");
+      const { decodeInvitationMessage } = await old("features/join/invitation");
       expect(decodeInvitationMessage(encodeInvitationMessage(request))).toMatchObject(request);
       const end = { kind: "end", isDone: false, text: "why" };
-      expect((await old("adopt/messages")).decodeAdoption(encodeAdoption(end))).toEqual(end);
-      const withBoots = { ...record, boots: [{ node: "n1", bootId: "b" }] };
-      expect((await old("adopt/pause")).pauseRecord(pause(sample, withBoots))).toMatchObject(
-        record,
+      expect((await old("features/adopt/messages")).decodeAdoption(encodeAdoption(end))).toEqual(
+        end,
       );
+      const withBoots = { ...record, boots: [{ node: "n1", bootId: "b" }] };
+      expect(
+        (await old("features/adopt/pause")).pauseRecord(pause(sample, withBoots)),
+      ).toMatchObject(record);
     },
     SLOW_MS,
   );

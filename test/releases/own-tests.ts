@@ -9,15 +9,12 @@ import { runJob, skipNotes } from "../suite/job.ts";
 import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { ROOT } from "../suite/stages.ts";
 import type { Correction } from "./corrections.ts";
-import { linkFormerPlaces } from "./layout.ts";
 
 /** What the release gives to the tree. It has none of the program, so no test can pass by using the release's. */
 const OF_RELEASE = ["test", "docs", "README.md", "CHANGELOG.md", "bunfig.toml"];
 const PROGRAM = ["agents", "cmd", "lib", "build.ts", "package.json", "tsconfig.json"];
 /** These stand in for the machine, and so must fit the inside of today's program. */
 const MACHINE = ["test/sim", "test/lib/support"];
-/** That of 0.4.0 knows no date in the first nine days of a month. */
-const MATCHER = "test/e2e/match.ts";
 
 /** Fills an empty folder with the tests and pages of a release, and with today's sources and dist/ where they expect their own. */
 export function layTree(release: string, tree: string): void {
@@ -28,9 +25,8 @@ export function layTree(release: string, tree: string): void {
   // Some tests act as another user.
   chmodSync(tree, 0o755);
   for (const name of OF_RELEASE) copy(release, name);
-  for (const name of [...PROGRAM, ...MACHINE, MATCHER, "dist"]) copy(ROOT, name);
+  for (const name of [...PROGRAM, ...MACHINE, "dist"]) copy(ROOT, name);
   symlinkSync(join(ROOT, "node_modules"), join(tree, "node_modules"));
-  linkFormerPlaces(tree);
 }
 
 export interface Part {
@@ -75,7 +71,7 @@ export function partsOf(release: string): readonly Part[] {
       return isTyped ? "hosts" : "none";
     }
     if (!file.startsWith("cmd/") && !reaches(release, file, /^cmd\//)) return "none";
-    return /^lib\/(features\/)?rehearse\//.test(file) ? "rehearse" : "commands";
+    return /^lib\/features\/rehearse\//.test(file) ? "rehearse" : "commands";
   });
   return [
     { name: "commands", files: commands, isOnHosts: false },

@@ -1,16 +1,15 @@
-/** `bun test/releases/record.ts COMMIT`, as root: records the fixtures of a release in RELEASES, by building and running it. */
+/** `bun test/releases/record.ts COMMIT`, as root: records the fixtures of the latest release, by building and running it. */
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { parseXml } from "../../lib/base/xml/parse.ts";
 import { writeXml } from "../../lib/base/xml/write.ts";
 import { sectionOf } from "../../lib/pacemaker/cib/document.ts";
-import { RELEASES, releaseDirectory, releaseProgram } from "./build.ts";
+import { LATEST_RELEASE, releaseDirectory, releaseProgram } from "./build.ts";
 import { install, live, observeCluster, withLab } from "./cluster.ts";
 import { type Facts, fixture } from "./facts.ts";
-import { hasIds, observeIds } from "./ids.ts";
+import { observeIds } from "./ids.ts";
 import { observeInvocations, SAMPLE } from "./invocations.ts";
-import { sourceIn } from "./layout.ts";
 import { recordStates } from "./states.ts";
 import { observeStored, packStored } from "./stored.ts";
 import { observeTables } from "./tables.ts";
@@ -19,9 +18,9 @@ import { observeTables } from "./tables.ts";
 const RUNS = 3;
 
 const wanted = process.argv[2];
-const commit = RELEASES.find((one) => wanted !== undefined && one.startsWith(wanted));
-if (commit === undefined) {
-  console.error("Name a commit that is in RELEASES, in test/releases/build.ts.");
+const commit = LATEST_RELEASE;
+if (wanted === undefined || !commit.startsWith(wanted)) {
+  console.error("Name the last commit in RELEASES, in test/releases/build.ts.");
   process.exit(64);
 }
 const tree = releaseDirectory(commit);
@@ -31,17 +30,15 @@ const shared = (all: readonly Facts[]) => all.reduce((one, other) => one.sharedW
 
 /** Writes a configuration as `quorate adopt` leaves it in the middle of a change. A whole change would need the originals. */
 async function recordPause(): Promise<void> {
-  if (!existsSync(sourceIn(tree, "adopt/pause.ts"))) return;
-  const old = (name: string) => import(sourceIn(tree, `${name}.ts`));
-  const { pause, transientAttributes } = await old("adopt/pause");
-  // Up to 0.3.0, the function is in adopt, with another name.
-  const kept = transientAttributes ?? (await old("control/kept-attributes")).keptAttributes;
-  const { statusOf } = await old("adopt/checks");
-  const { runningServices } = await old("adopt/running");
+  const old = (name: string) => import(`${tree}/lib/${name}.ts`);
+  const { pause } = await old("features/adopt/pause");
+  const { keptAttributes } = await old("control/kept-attributes");
+  const { statusOf } = await old("features/adopt/checks");
+  const { runningServices } = await old("features/adopt/running");
   const root = parseXml(readFileSync(SAMPLE, "utf8"));
   const record = {
     services: runningServices(statusOf(root, 0)),
-    attributes: kept(root),
+    attributes: keptAttributes(root),
   };
   writeFileSync(path("paused.xml"), writeXml(sectionOf(pause(root, record), "crm_config")));
 }
@@ -50,7 +47,7 @@ mkdirSync(dirname(path("tables.txt")), { recursive: true });
 (await observeTables(tree)).write(path("tables.txt"));
 observeInvocations(tree).write(path("invocations.txt"));
 await recordPause();
-if (hasIds(commit)) (await observeIds(tree)).write(path("ids.txt"));
+(await observeIds(tree)).write(path("ids.txt"));
 await recordStates(tree, path("states"));
 
 const answers: Facts[] = [];

@@ -1,8 +1,7 @@
 /** Files that a node only has in states which the lab of `record.ts` does not get into. */
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { writeXml } from "../../lib/base/xml/write.ts";
-import { sourceIn } from "./layout.ts";
 
 /** A change of the ring with all its members. */
 export const CHANGE = {
@@ -29,7 +28,6 @@ const loaderOf = (tree: string) => (path: string) => import(`${tree}/${path}.ts`
  * and `up` runs on the remote node `far`, and the note of an unfinished change of the ring.
  */
 export async function recordStates(tree: string, folder: string): Promise<void> {
-  if (!existsSync(join(tree, "lib/pacemaker/manager/remote/store.ts"))) return;
   const old = loaderOf(tree);
   const { Stage } = await old("test/sim/scenes/stage");
   const { CIB_FOLDER } = await old("lib/simulator/disk");
@@ -41,7 +39,7 @@ export async function recordStates(tree: string, folder: string): Promise<void> 
   const note = (await old("lib/wire/ring-change")).readRingChange(JSON.stringify(CHANGE), "note");
   if (typeof note === "string") throw new Error(note);
   writeFileSync(join(folder, "corosync.conf.change"), JSON.stringify(note));
-  if (existsSync(sourceIn(tree, "maintain"))) await recordTurns(tree, folder);
+  await recordTurns(tree, folder);
 }
 
 /** Writes the CIB while server6 has its turn and server7 waits, the note of server7 for its next manager, and where the guard of a unit is. */

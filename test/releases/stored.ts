@@ -7,6 +7,7 @@ import { Facts } from "./facts.ts";
 const IMAGE = "/root/sbd.image";
 const PLACES = [
   "/etc/corosync",
+  "/etc/crm",
   "/etc/quorate",
   "/var/lib/corosync",
   "/var/lib/pacemaker",
@@ -31,6 +32,7 @@ const READINGS: readonly string[] = [
   "CIB_shadow=spare cibadmin -Q -o crm_config",
   `for file in ${CIBS}/cib-*.raw; do CIB_file=$file cibadmin -Q | grep -o ' epoch="[0-9]*"' || exit; done`,
   "crm options show | grep -e editor -e sort-elements -e check-mode",
+  "crm configure show noted chat",
   "md5sum /etc/corosync/authkey",
   // An installation reads its records and writes them again.
   "quorate install --sysv --prefix /opt/installed > /dev/null && cat /var/lib/quorate/folders",

@@ -7,11 +7,7 @@ import {
   LEVEL_WAIVED,
   settingSet,
 } from "../../lib/pacemaker/cib/protocol-settings.ts";
-import type {
-  JobDoneEvent,
-  PacemakerdConfig,
-  PacemakerdEffect,
-} from "../../lib/pacemaker/manager/api.ts";
+import type { PacemakerdConfig } from "../../lib/pacemaker/manager/api.ts";
 import { loadStored } from "../../lib/pacemaker/manager/cib/load.ts";
 import { LEVELS } from "../../lib/pacemaker/manager/gates.ts";
 import { Pacemakerd } from "../../lib/pacemaker/manager/pacemakerd.ts";
@@ -32,28 +28,6 @@ function programOf(commit: string) {
   return { version, commit: "", ...ofRelease("gates.ts", commit).LEVELS };
 }
 
-/**
- * In 0.4.0, `stop-wait` is not part of the manager: the runner of agents reports a unit as stopped
- * after `waitMs`. The simulator runs units as this tree does, so that report is added here.
- */
-function withStopWait(manager: Pacemakerd): Pacemakerd {
-  const step = manager.step.bind(manager);
-  const reports = new Map<string, JobDoneEvent>();
-  const success = { kind: "job-done", exit: 0, timedOut: false, stdout: "", stderr: "" } as const;
-  const withTimer = (effect: PacemakerdEffect & { waitMs?: number }): PacemakerdEffect[] => {
-    const { waitMs } = effect;
-    if (effect.kind !== "run" || effect.standard !== "systemd" || waitMs === undefined)
-      return [effect];
-    const name = `stop-wait:${effect.job}`;
-    reports.set(name, { ...success, job: effect.job, execMs: waitMs });
-    return [effect, { kind: "set-timer", name, delayMs: waitMs }];
-  };
-  // The manager ignores the second result of a job.
-  manager.step = (now, event) =>
-    step(now, (event.kind === "timer" && reports.get(event.name)) || event).flatMap(withTimer);
-  return manager;
-}
-
 function releasedManager(
   commit: string,
   config: PacemakerdConfig,
@@ -62,7 +36,7 @@ function releasedManager(
 ): Pacemakerd {
   const stored = ofRelease("cib/load.ts", commit).loadStored(CIB_FOLDER, read);
   const Manager = ofRelease("pacemakerd.ts", commit).Pacemakerd;
-  return withStopWait(new Manager({ ...config, program, stored }));
+  return new Manager({ ...config, program, stored });
 }
 
 /** Returns a manager that has found these files on its disk. */
@@ -89,14 +63,20 @@ export function installRelease(sim: SimNode, commit: string): void {
 }
 
 /** The releases that have no level in common with this tree. */
-export const FORMER_RELEASES = { "0.1.0": RELEASES[1], "0.2.0": RELEASES[2], "0.3.0": RELEASES[3] };
+export const FORMER_RELEASES = {
+  "0.1.0": RELEASES[1],
+  "0.2.0": RELEASES[2],
+  "0.3.0": RELEASES[3],
+  "0.4.0": RELEASES[4],
+};
 
 /** Like `install`, for one of these. */
 export function installFormer(sim: SimNode, version: keyof typeof FORMER_RELEASES): void {
-  const levels = version === "0.3.0" ? { lowest: 5, highest: 6 } : { lowest: 4, highest: 5 };
-  const program = { version, commit: "", ...levels };
+  const commit = FORMER_RELEASES[version];
+  const program =
+    version <= "0.2.0" ? { version, commit: "", lowest: 4, highest: 5 } : programOf(commit);
   sim.node.installed = (config) =>
-    releasedManager(FORMER_RELEASES[version], config, (path) => sim.disk.read(path), program);
+    releasedManager(commit, config, (path) => sim.disk.read(path), program);
 }
 
 /** Prepares a new cluster in which these nodes run the release, and the others keep to its level. */

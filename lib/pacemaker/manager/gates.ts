@@ -3,7 +3,7 @@ import type { LevelRange } from "../status/programs.ts";
 import type { Message } from "./messages.ts";
 
 /** The levels that this program speaks: that of the latest release, and one for everything that was added since. */
-export const LEVELS: LevelRange = { lowest: 7, highest: 8 };
+export const LEVELS: LevelRange = { lowest: 8, highest: 9 };
 
 /**
  * A manager that speaks this level keeps the comments of the configuration. They do not wait for the level of the cluster, which can

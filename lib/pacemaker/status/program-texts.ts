@@ -27,6 +27,7 @@ const FORMER_LEVELS = [
   { level: 4, release: "0.1.0", next: "0.2.0" },
   { level: 5, release: "0.2.0", next: "0.3.0" },
   { level: 6, release: "0.3.0", next: "0.4.0" },
+  { level: 7, release: "0.4.0", next: "0.5.0" },
 ] as const;
 
 const formerLevel = (wanted: number) => FORMER_LEVELS.find(({ level }) => level === wanted);

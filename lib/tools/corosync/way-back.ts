@@ -17,7 +17,7 @@ import { OUR_SCHEMA, schemaName, schemaOf } from "../../pacemaker/cib/schema.ts"
  * "parameter ocf:heartbeat:IPaddr2 new" or "option no-quorum-policy=new". The test
  * test/releases/way-back.test.ts derives these names from both, and prints those that are missing.
  */
-export const ADDITIONS: readonly string[] = ["meta without-quorum"];
+export const ADDITIONS: readonly string[] = [];
 
 const KINDS = table<string>({
   cluster_property_set: "option",

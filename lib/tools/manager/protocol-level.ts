@@ -10,7 +10,6 @@ import { type CommandArgs, outputFormat } from "../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../cli/tool.ts";
 import { type CibSource, openCib } from "../../client/cib-source.ts";
 import { clusterInstant } from "../../host/local-time.ts";
-import { withoutComments } from "../../pacemaker/cib/comments.ts";
 import { rawClusterOption } from "../../pacemaker/cib/properties.ts";
 import {
   LEVEL_LIMIT,
@@ -20,7 +19,7 @@ import {
   settingSet,
 } from "../../pacemaker/cib/protocol-settings.ts";
 import { CallOption, type CibRequest } from "../../pacemaker/cib/request.ts";
-import { COMMENTS_LEVEL, LEVELS } from "../../pacemaker/manager/gates.ts";
+import { LEVELS } from "../../pacemaker/manager/gates.ts";
 import { protocolJson, protocolText } from "../../pacemaker/render/versions.ts";
 import { limitProblem, rangeText } from "../../pacemaker/status/program-texts.ts";
 import { type ProtocolState, protocolState } from "../../pacemaker/status/programs.ts";
@@ -70,11 +69,6 @@ export class ProtocolLevel {
     if (found.length > 0) {
       const head = "the configuration uses what the earlier release lacks; remove that first:";
       throw new CrmError([head, ...found].join("\n  "), Exit.unsatisfied);
-    }
-    if (level < COMMENTS_LEVEL && withoutComments(root) !== root) {
-      this.session.warn(
-        'warning: the comments of the configuration are dropped when a node with the earlier release joins; "crm configure save FILE" keeps them\n',
-      );
     }
     await this.write(LEVEL_LIMIT, String(level));
     return await this.until((state) => state.level <= level);

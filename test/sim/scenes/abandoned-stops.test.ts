@@ -187,9 +187,9 @@ describe.skipIf(isReleaseMissing("a restart beside the latest release"))(
   "beside the latest release",
   () => {
     test.each([
-      ["on the other nodes, the author's manager ends the stop", ["server6", "server8"], "db"],
-      ["on the author's node, the stop stays", ["server7"], ""],
-    ])("%s", async (_, released, running) => {
+      ["on the other nodes, the author's manager ends the stop", ["server6", "server8"]],
+      ["on the author's node, its manager ends the stop", ["server7"]],
+    ])("%s", async (_, released) => {
       const stage = new Stage({}, 1);
       installBeside(stage.world, released);
       stage.start("server6", "server7", "server8");
@@ -202,7 +202,7 @@ describe.skipIf(isReleaseMissing("a restart beside the latest release"))(
       stage.world.after(3000, () => terminal.kill());
       await terminal.crm("resource restart db");
       stage.pass(20);
-      expect(stage.hostsOf("db")).toBe(running && "server6");
+      expect(stage.hostsOf("db")).toBe("server6");
       expect(stored({ stage }, "server6")).toEqual(stored({ stage }, "server7"));
     });
   },

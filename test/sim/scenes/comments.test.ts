@@ -12,7 +12,7 @@ import { loadStored } from "../../../lib/pacemaker/manager/cib/load.ts";
 import { CIB_FOLDER } from "../../../lib/simulator/disk.ts";
 import { dummy, SimulatedHost, Terminal, UNFENCED } from "../../lib/support/simulated-host.ts";
 import { isReleaseMissing } from "../../releases/build.ts";
-import { install, installBeside, ofRelease } from "../releases.ts";
+import { installBeside, ofRelease } from "../releases.ts";
 import { Stage } from "./stage.ts";
 
 const TEXT = `${UNFENCED}\n# the database\n${dummy("db")}\n${dummy("web")}\n# in this order\ngroup all db web`;
@@ -122,33 +122,11 @@ besideRelease("the latest release reads the files of a node that has comments", 
   expect(writeXml(cib.root)).toContain('<group id="all">');
 });
 
-besideRelease("beside it, crm says that they are not stored, and all have one CIB", async () => {
+besideRelease("beside it, they are stored on all nodes", async () => {
   const stage = new Stage({}, 1);
   installBeside(stage.world, ["server8"]);
   stage.start("server6", "server7", "server8");
   stage.pass(10);
-  expect((await load(stage, "server6", TEXT)).err).toContain("comments are not stored");
-  const { epoch } = stage.view("server6").doc.version;
   await load(stage, "server6", TEXT);
-  expect(stage.view("server8").doc.version.epoch).toBe(epoch);
-  expect([commentsOn(stage), stage.hostsOf("web") !== ""]).toEqual([
-    Array(3).fill(undefined),
-    true,
-  ]);
-});
-
-besideRelease("when it joins, they are dropped, and nothing else changes", () => {
-  const stage = Stage.open(`${TEXT}\nlocation home all 100: server6`);
-  stage.configure("property protocol-level-limit=7");
-  stage.pass(5);
-  const [sim, { epoch }] = [stage.node("server8"), stage.view("server6").doc.version];
-  stage.world.terminate(sim);
-  stage.pass(10);
-  install(sim, "release");
-  stage.event(() => stage.start("server8"));
-  stage.pass(20);
-  expect(stage.log).toContain("Dropping the comments");
-  expect(stage.log).not.toMatch(/Initiating (start|stop)|lost-|differ/);
-  expect(commentsOn(stage)).toEqual(Array(3).fill(undefined));
-  expect(stage.view("server8").doc.version.epoch).toBe(epoch);
+  expect(commentsOn(stage)).toEqual([BOTH, BOTH, BOTH]);
 });

@@ -100,15 +100,18 @@ test("a cause that persists leads to few rounds, and the others go on", () => {
   expect(expectHealed(stage).length).toBeGreaterThan(55);
 });
 
-describe.skipIf(isReleaseMissing("divergence from the latest release"))("beside 0.4.0", () => {
-  test.each([
-    ["0.4.0 misses a change", ["server8"], ["server8"], "server6"],
-    ["we miss a change", ["server6", "server7"], ["server8"], "server6"],
-  ])("%s", (_title, released, missing, origin) => {
-    const stage = open(released);
-    for (const name of missing) overlook(stage, name, "mark-2");
-    stage.workload.mark(stage.node(origin));
-    stage.pass(4);
-    expect(expectHealed(stage)).toContain("mark-2");
-  });
-});
+describe.skipIf(isReleaseMissing("divergence from the latest release"))(
+  "beside the release",
+  () => {
+    test.each([
+      ["it misses a change", ["server8"], ["server8"], "server6"],
+      ["we miss a change", ["server6", "server7"], ["server8"], "server6"],
+    ])("%s", (_title, released, missing, origin) => {
+      const stage = open(released);
+      for (const name of missing) overlook(stage, name, "mark-2");
+      stage.workload.mark(stage.node(origin));
+      stage.pass(4);
+      expect(expectHealed(stage)).toContain("mark-2");
+    });
+  },
+);

@@ -1,4 +1,4 @@
-/** Releases 0.1.0 to 0.3.0, and their protocol levels 4 to 6: what was stored opens, and meeting them is safe. */
+/** Releases 0.1.0 to 0.4.0, and their protocol levels 4 to 7: what was stored opens, and meeting them is safe. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { element } from "../../../lib/base/xml/node.ts";
 import { levelFindings } from "../../../lib/findings/protocol.ts";
@@ -14,9 +14,10 @@ setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const ALL = ["server6", "server7", "server8"];
 const THROUGH = {
-  4: "leads through 0.2.0, 0.3.0 and 0.4.0",
-  5: "leads through 0.3.0 and 0.4.0",
-  6: "leads through 0.4.0",
+  4: "leads through 0.2.0, 0.3.0, 0.4.0 and 0.5.0",
+  5: "leads through 0.3.0, 0.4.0 and 0.5.0",
+  6: "leads through 0.4.0 and 0.5.0",
+  7: "leads through 0.5.0",
 };
 const NO_FENCING = "property stonith-enabled=false";
 
@@ -25,7 +26,7 @@ function start(stage, version, ...names) {
   for (const name of names) {
     const sim = stage.node(name);
     if (version === "main") install(sim, "main");
-    else if (version === "0.4.0") install(sim, "release");
+    else if (version === "0.5.0") install(sim, "release");
     else installFormer(sim, version);
     stage.start(name);
   }
@@ -68,13 +69,15 @@ const skip = isReleaseMissing("scenes with release 0.1.0", FORMER_RELEASES["0.1.
 
 describe.skipIf(skip)("a cluster that was stopped", () => {
   test.each([
-    ["0.1.0", 4, false, 8],
-    ["0.1.0", 4, true, 7],
-    ["0.2.0", 4, true, 7],
-    ["0.2.0", 5, false, 8],
-    ["0.3.0", 5, true, 7],
-    ["0.3.0", 6, false, 8],
-    ["0.4.0", 6, true, 7],
+    ["0.1.0", 4, false, 9],
+    ["0.1.0", 4, true, 8],
+    ["0.2.0", 4, true, 8],
+    ["0.2.0", 5, false, 9],
+    ["0.3.0", 5, true, 8],
+    ["0.3.0", 6, false, 9],
+    ["0.4.0", 6, true, 8],
+    ["0.4.0", 7, false, 9],
+    ["0.5.0", 7, true, 8],
   ])(
     "by %s at level %d, with a limit: %p, opens at level %d",
     (version, former, isLimited, level) => {
@@ -100,7 +103,8 @@ describe.skipIf(skip)("a cluster that runs", () => {
     ["0.2.0", 4],
     ["0.2.0", 5],
     ["0.3.0", 6],
-    ["0.4.0", 6],
+    ["0.4.0", 7],
+    ["0.5.0", 7],
   ])("with %s at level %d keeps an upgraded node out", (version, level) => {
     const stage = open(version, DEVICE);
     limitTo(stage, level);
@@ -119,6 +123,7 @@ describe.skipIf(skip).each([
   ["0.1.0", 4],
   ["0.2.0", 5],
   ["0.3.0", 6],
+  ["0.4.0", 7],
 ])("a node with %s", (version, level) => {
   test.each([DEVICE, NO_FENCING])("is left out of a cluster that goes on: %s", (fencing) => {
     const stage = open(version, fencing);

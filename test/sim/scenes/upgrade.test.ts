@@ -74,75 +74,78 @@ function expectRecovery(stage) {
   stage.untilRuns("web", "server7", 30);
 }
 
-describe.skipIf(isReleaseMissing("scenes with the latest release"))("beside 0.4.0", () => {
-  test("the level rises with the last node; before, either side recovers and fences", () => {
-    const stage = open(release);
-    restart(stage, "server8", main);
-    expect([controller(stage), ...levels(stage)]).toEqual(["server6", 7, 7, 7]);
-    expectRecovery(stage);
-    restart(stage, "server6", main);
-    expect([controller(stage), ...levels(stage)]).toEqual(["server8", 7, 7, 7]);
-    expectRecovery(stage);
-    const status = stage.status("server6", { detail: true, summary: true });
-    expect(status).toContain("(version 2.1.5-quorate-0.5.0) - MIXED-VERSION");
-    expect(status).toMatch(/server6: Quorate 0\.5\.0 \(commit .*\n.* server7: Quorate 0\.4\.0/);
-    expect(status).toContain("Protocol level: 7 (a higher one waits for server7)");
-    restart(stage, "server7", main);
-    expect(levels(stage)).toEqual([8, 8, 8]);
-    expect(stage.status("server6", { summary: true })).not.toMatch(/MIXED|Quorate/);
-    expect(stage.hostsOf("web")).toBe("server7");
-  });
+describe.skipIf(isReleaseMissing("scenes with the latest release"))(
+  "beside the latest release",
+  () => {
+    test("the level rises with the last node; before, either side recovers and fences", () => {
+      const stage = open(release);
+      restart(stage, "server8", main);
+      expect([controller(stage), ...levels(stage)]).toEqual(["server6", 8, 8, 8]);
+      expectRecovery(stage);
+      restart(stage, "server6", main);
+      expect([controller(stage), ...levels(stage)]).toEqual(["server8", 8, 8, 8]);
+      expectRecovery(stage);
+      const status = stage.status("server6", { detail: true, summary: true });
+      expect(status).toContain("(version 2.1.5-quorate-0.6.0) - MIXED-VERSION");
+      expect(status).toMatch(/server6: Quorate 0\.6\.0 \(commit .*\n.* server7: Quorate 0\.5\.0/);
+      expect(status).toContain("Protocol level: 8 (a higher one waits for server7)");
+      restart(stage, "server7", main);
+      expect(levels(stage)).toEqual([9, 9, 9]);
+      expect(stage.status("server6", { summary: true })).not.toMatch(/MIXED|Quorate/);
+      expect(stage.hostsOf("web")).toBe("server7");
+    });
 
-  test("a node that is down holds the level until it is waived, and stays out if it returns as it was", () => {
-    const stage = open(release);
-    const up = ["server6", "server7"];
-    stop(stage, "server8");
-    for (const name of up) restart(stage, name, main);
-    expect(levels(stage, up)).toEqual([7, 7]);
-    set(stage, "server6", LEVEL_WAIVED, "server8");
-    expect(levels(stage, up)).toEqual([8, 8]);
-    expect(rawClusterOption(stage.view("server7").doc.root, LEVEL_WAIVED)).toBeUndefined();
-    stage.event(() => restart(stage, "server8"));
-    expect(stage.status("server6")).toMatch(/server8 stays out .*\n.*quorate protocol lower 7/);
-    expect(levels(stage, up)).toEqual([8, 8]);
-    restart(stage, "server8", main);
-    expect(levels(stage)).toEqual([8, 8, 8]);
-  });
+    test("a node that is down holds the level until it is waived, and stays out if it returns as it was", () => {
+      const stage = open(release);
+      const up = ["server6", "server7"];
+      stop(stage, "server8");
+      for (const name of up) restart(stage, name, main);
+      expect(levels(stage, up)).toEqual([8, 8]);
+      set(stage, "server6", LEVEL_WAIVED, "server8");
+      expect(levels(stage, up)).toEqual([9, 9]);
+      expect(rawClusterOption(stage.view("server7").doc.root, LEVEL_WAIVED)).toBeUndefined();
+      stage.event(() => restart(stage, "server8"));
+      expect(stage.status("server6")).toMatch(/server8 stays out .*\n.*quorate protocol lower 8/);
+      expect(levels(stage, up)).toEqual([9, 9]);
+      restart(stage, "server8", main);
+      expect(levels(stage)).toEqual([9, 9, 9]);
+    });
 
-  test.each([
-    ["an upgrade", release, main],
-    ["a downgrade", main, release],
-  ])("after %s, a node that is alone at first does not win the merge", (_, from, to) => {
-    const stage = open(from);
-    set(stage, "server6", LEVEL_LIMIT, "7");
-    for (const name of ["server8", "server6"]) stop(stage, name);
-    const { epoch } = stage.view("server7").doc.version;
-    stage.workload.mark(stage.node("server7"));
-    stage.world.network.partition(new Set([6]), new Set([7, 8]));
-    restart(stage, "server6", to);
-    stage.pass(10);
-    expect(stage.view("server6").doc.version.epoch).toBe(epoch);
-    stage.world.network.heal();
-    stage.untilRuns("web", "server7");
-    expect(rawClusterOption(stage.view("server6").doc.root, "mark-1")).toBe("1");
-    expect(stage.history("server7")).toEqual([]);
-  });
+    test.each([
+      ["an upgrade", release, main],
+      ["a downgrade", main, release],
+    ])("after %s, a node that is alone at first does not win the merge", (_, from, to) => {
+      const stage = open(from);
+      set(stage, "server6", LEVEL_LIMIT, "8");
+      for (const name of ["server8", "server6"]) stop(stage, name);
+      const { epoch } = stage.view("server7").doc.version;
+      stage.workload.mark(stage.node("server7"));
+      stage.world.network.partition(new Set([6]), new Set([7, 8]));
+      restart(stage, "server6", to);
+      stage.pass(10);
+      expect(stage.view("server6").doc.version.epoch).toBe(epoch);
+      stage.world.network.heal();
+      stage.untilRuns("web", "server7");
+      expect(rawClusterOption(stage.view("server6").doc.root, "mark-1")).toBe("1");
+      expect(stage.history("server7")).toEqual([]);
+    });
 
-  test("a limit lowers the level, and outlasts a power failure and a downgrade", () => {
-    const stage = open(main);
-    set(stage, "server8", LEVEL_LIMIT, "7");
-    expect(levels(stage)).toEqual([7, 7, 7]);
-    for (const name of ALL) stage.world.crash(stage.node(name));
-    stage.start(...ALL);
-    stage.pass(10);
-    expect(levels(stage)).toEqual([7, 7, 7]);
-    for (const name of ALL) restart(stage, name, release);
-    for (const name of ALL) restart(stage, name, main);
-    expect(levels(stage)).toEqual([7, 7, 7]);
-    set(stage, "server6", LEVEL_LIMIT, undefined);
-    expect(levels(stage)).toEqual([8, 8, 8]);
-  });
-});
+    test("a limit lowers the level, and outlasts a power failure and a downgrade", () => {
+      const stage = open(main);
+      set(stage, "server8", LEVEL_LIMIT, "8");
+      expect(levels(stage)).toEqual([8, 8, 8]);
+      for (const name of ALL) stage.world.crash(stage.node(name));
+      stage.start(...ALL);
+      stage.pass(10);
+      expect(levels(stage)).toEqual([8, 8, 8]);
+      for (const name of ALL) restart(stage, name, release);
+      for (const name of ALL) restart(stage, name, main);
+      expect(levels(stage)).toEqual([8, 8, 8]);
+      set(stage, "server6", LEVEL_LIMIT, undefined);
+      expect(levels(stage)).toEqual([9, 9, 9]);
+    });
+  },
+);
 
 const speaking = (lowest, highest) => (sim) => {
   sim.program = { version: `0.${highest - 3}.0`, commit: "", lowest, highest };
@@ -153,8 +156,8 @@ describe("beside a later release", () => {
   function ahead(configuration) {
     const stage = open(main, configuration);
     stop(stage, "server8");
-    for (const name of ["server6", "server7"]) restart(stage, name, speaking(8, 9));
-    expect(levels(stage, ["server6", "server7"])).toEqual([8, 8]);
+    for (const name of ["server6", "server7"]) restart(stage, name, speaking(9, 10));
+    expect(levels(stage, ["server6", "server7"])).toEqual([9, 9]);
     set(stage, "server6", LEVEL_WAIVED, "server8");
     stage.event(() => restart(stage, "server8"));
     return stage;
@@ -163,7 +166,7 @@ describe("beside a later release", () => {
   test("a waived node that returns stays out, and both sides say why", () => {
     const stage = ahead();
     const why =
-      /server8 stays out of the cluster: .* levels 7 to 8, but the cluster works at level 9/;
+      /server8 stays out of the cluster: .* levels 8 to 9, but the cluster works at level 10/;
     expect(stage.view("server6").membership.members).toEqual([6, 7]);
     for (const host of ["server6", "server8"]) {
       expect(stage.status(host)).toMatch(why);
@@ -178,8 +181,8 @@ describe("beside a later release", () => {
     expect([stage.workload.refused, stage.workload.acknowledged.length]).toEqual([1, 1]);
     expect([stage.hostsOf("web"), stage.count("Members:")]).toEqual(["server7", 0]);
     expect(stage.history("server6")).toEqual([]);
-    restart(stage, "server8", speaking(8, 9));
-    expect(levels(stage)).toEqual([9, 9, 9]);
+    restart(stage, "server8", speaking(9, 10));
+    expect(levels(stage)).toEqual([10, 10, 10]);
     expect(stage.status("server6")).not.toContain("stays out");
   });
 
@@ -187,20 +190,20 @@ describe("beside a later release", () => {
     const stage = ahead(`${NO_FENCING} no-quorum-policy=ignore\n${WEB}`);
     stage.pass(120);
     expect(stage.hostsOf("web")).toBe("server7");
-    set(stage, "server6", LEVEL_LIMIT, "8");
+    set(stage, "server6", LEVEL_LIMIT, "9");
     restart(stage, "server8");
     expect(stage.view("server6").membership.members).toEqual([6, 7, 8]);
-    expect(levels(stage)).toEqual([8, 8, 8]);
+    expect(levels(stage)).toEqual([9, 9, 9]);
   });
 
   test("a node that skips a release stays out, until the others have followed", () => {
     const stage = open(main, `${NO_FENCING}\n${WEB}`);
-    restart(stage, "server8", speaking(9, 10));
-    expect(stage.status("server6")).toContain("speaks protocol levels 9 to 10");
+    restart(stage, "server8", speaking(10, 11));
+    expect(stage.status("server6")).toContain("speaks protocol levels 10 to 11");
     for (const name of ["server6", "server7"]) stop(stage, name);
-    for (const name of ["server6", "server7"]) restart(stage, name, speaking(9, 10));
+    for (const name of ["server6", "server7"]) restart(stage, name, speaking(10, 11));
     stage.untilRuns("web", "server7");
-    expect(levels(stage)).toEqual([10, 10, 10]);
+    expect(levels(stage)).toEqual([11, 11, 11]);
   });
 
   test("the level outlasts a restart of all nodes, also if one of them stays down", () => {
@@ -208,7 +211,7 @@ describe("beside a later release", () => {
     for (const name of ALL) stage.world.crash(stage.node(name));
     stage.start("server6", "server7");
     stage.pass(8);
-    expect(levels(stage, ["server6", "server7"])).toEqual([8, 8]);
+    expect(levels(stage, ["server6", "server7"])).toEqual([9, 9]);
   });
 });
 

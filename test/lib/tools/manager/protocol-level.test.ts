@@ -63,17 +63,3 @@ test.each<[string, string, (level: ProtocolLevel) => Promise<unknown>, number, n
   const { root } = await source.document();
   expect([exit, levelLimit(root), [...waivedNodes(root)].join()]).toEqual(expected);
 });
-
-test.each([
-  ["<!--# the old one-->", LOW, true],
-  ["<!--# the old one-->", HIGH, false],
-  ["", LOW, false],
-])("with the comment %j, lowering to %d warns of its loss: %p", async (comment, level, warns) => {
-  const host = new MemoryHost();
-  const text = writeXml(cluster(at(LOW)).root);
-  host.files.set("cib", text.replace(/(<node [^>]*)\/>/, `$1>${comment}</node>`));
-  const warnings: string[] = [];
-  const session = { ...host.session("quorate"), warn: (line: string) => warnings.push(line) };
-  await new ProtocolLevel(session, await openCib(session, { file: "cib" })).lower(level);
-  expect(warnings.join().includes("comments of the configuration are dropped")).toBe(warns);
-});

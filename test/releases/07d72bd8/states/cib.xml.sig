@@ -1,0 +1,1 @@
+4d6cd4b46c825dac26c921c5e159aa8b

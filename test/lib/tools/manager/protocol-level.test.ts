@@ -1,13 +1,11 @@
 /** `quorate protocol` stores only possible settings, and succeeds only when the level has followed. */
 
 import { expect, test } from "bun:test";
-import { writeXml } from "../../../../lib/base/xml/write.ts";
 import { openCib } from "../../../../lib/client/cib-source.ts";
 import { levelLimit, waivedNodes } from "../../../../lib/pacemaker/cib/protocol-settings.ts";
 import { LEVELS } from "../../../../lib/pacemaker/manager/gates.ts";
 import { ProtocolLevel } from "../../../../lib/tools/manager/protocol-level.ts";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
-import { MemoryHost } from "../../support/memory-session.ts";
 import { FileHost } from "../effects.ts";
 
 const LOW = LEVELS.lowest;

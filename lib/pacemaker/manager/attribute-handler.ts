@@ -3,7 +3,6 @@ import type { CibDoc } from "../cib/document.ts";
 import { HOLDS_ATTRIBUTE } from "../status/holds.ts";
 import { REPORT_ATTRIBUTE } from "../status/programs.ts";
 import { applyAttribute, applyClearFailure } from "./cib/deliver.ts";
-import { isExpectedFitness } from "./controller/first-fitness.ts";
 import type { InstructionHandler } from "./instruction-handler.ts";
 import type { AttributeDelay, AttributesDue, AttributeUpdate, ClearFailure } from "./messages.ts";
 import type { Parts } from "./parts.ts";
@@ -57,10 +56,7 @@ export class AttributeHandler {
     if (this.parts.controller.running.last?.engine.isDownExpected(node.id)) return;
     // If the plan itself clears a failure, it is still valid, and the next plan takes the cleared failure into account. Aborted
     // between a demotion and the stop after it, a restart would be forgotten, because the history has the new parameters by then.
-    const isPlanned =
-      message.kind === "clear-failure"
-        ? message.dropEntry
-        : isExpectedFitness(this.parts, message, before);
+    const isPlanned = message.kind === "clear-failure" && message.dropEntry;
     const cause = `attribute ${message.kind === "attribute" ? message.name : "fail-count"} of ${node.uname}`;
     this.parts.controller.trigger("Transient attribute change", isPlanned ? 0 : undefined, cause);
   }

@@ -21,15 +21,11 @@ import type {
 import { ClusterClock } from "./clock.ts";
 import { isUnderstood } from "./gates.ts";
 import { GroupPort } from "./group-port.ts";
-import { batchOf, encodeMessage } from "./message-codec.ts";
+import { encodeMessage } from "./message-codec.ts";
 import type { Message } from "./messages.ts";
 import { type Options, Settings } from "./settings.ts";
 import { ownWork, type SharedWork } from "./shared-work.ts";
 import type { NodeName } from "./status-section.ts";
-
-/** A batch is sent when it has this many messages, or when its first one has waited this long. */
-const BATCH = 24;
-export const BATCH_MS = 250;
 
 interface Timer {
   readonly dueAt: Millis;
@@ -69,7 +65,6 @@ export class Context {
   /** When the first message was sent since the ring last delivered anything. */
   unansweredSince: Millis | undefined;
   private readonly ownMessages: Uint8Array[] = [];
-  private readonly batch: Message[] = [];
   readonly port: GroupPort;
   /** Results that other managers in this process may have computed already. */
   readonly shared: SharedWork;
@@ -220,27 +215,6 @@ export class Context {
 
   /** Multicasts a message to all members; it is delivered back to us, too. */
   multicast(message: Message): void {
-    this.sendBatch();
-    this.send(message);
-  }
-
-  /** Multicasts a message together with later ones, which saves rotations. The order is kept. */
-  multicastSoon(message: Message): void {
-    const count = this.batch.push(message);
-    if (count >= BATCH) this.sendBatch();
-    else if (count === 1) this.after("batch", BATCH_MS, () => this.sendBatch());
-  }
-
-  /** Multicasts the messages that are waiting for later ones. */
-  sendBatch(): void {
-    if (this.batch.length === 0) return;
-    this.cancel("batch");
-    const all = this.batch.splice(0);
-    if (all.length > 1 && isUnderstood("batch", this.level)) this.send(batchOf(all));
-    else for (const message of all) this.send(message);
-  }
-
-  private send(message: Message): void {
     assert(isUnderstood(message.kind, this.level), "a message needs a higher protocol level");
     const bytes = encodeMessage(message);
     // These can be huge, and other managers in this process need not decode them.

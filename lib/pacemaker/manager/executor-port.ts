@@ -2,7 +2,6 @@
 
 import { Exit } from "../../base/exit.ts";
 import { writeXml } from "../../base/xml/write.ts";
-import { OpStatus } from "../status/history.ts";
 import type { Remotes } from "./connections/remotes.ts";
 import type { ExecutorPort } from "./executor/port.ts";
 import { resultLine } from "./executor/result-log.ts";
@@ -59,10 +58,7 @@ export function executorPort(
         ...(outcome.endsWithinMs === 0 && outcome.rc === Exit.ok && { isForeseen: true }),
         body: writeXml(update, { indent: false }),
       };
-      const isExpected = outcome.status === OpStatus.done && outcome.rc === operation.targetRc;
-      const isOneOfMany = operation.jobLimit !== undefined && !parts.executor.probeQueue.isEmpty;
-      if (isExpected && isOneOfMany) context.multicastSoon(result);
-      else context.multicast(result);
+      context.multicast(result);
     },
   };
 }

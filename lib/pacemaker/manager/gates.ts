@@ -14,9 +14,6 @@ export const COMMENTS_LEVEL = 8;
 /** From this level on, a patch that would lower the version of the configuration is refused. */
 export const OLDER_PATCH_LEVEL = 8;
 
-/** From this level on, a node keeps its own limit among probes that were sent in advance. */
-export const PROBE_QUEUE_LEVEL = 8;
-
 /** The level that each kind of message needs, if that is not the lowest. */
 const kindLevels: Readonly<Partial<Record<Message["kind"], number>>> = { progress: 8, batch: 8 };
 

@@ -31,12 +31,12 @@ export class InstructionHandler {
 
   /** Applies a delivered instruction: every member records the operation as pending, and one carries it out. */
   apply(message: Instruction): void {
-    const { to, key, node, jobLimit } = message;
+    const { to, key, node } = message;
     const member = this.state.nameOf(to);
     const root = bodyOf(this.context, message, "an instruction");
     if (member === undefined || root === undefined) return;
-    const instruction = this.context.shared.result([root, key, member.uname, jobLimit], () =>
-      parseInstruction(root, key, member.uname, jobLimit),
+    const instruction = this.context.shared.result([root, key, member.uname], () =>
+      parseInstruction(root, key, member.uname),
     );
     if (instruction === undefined) return;
     const { operation } = instruction;

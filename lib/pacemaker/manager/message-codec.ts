@@ -29,8 +29,7 @@ export function encodeMessage(message: Message): Uint8Array {
   const line = `${JSON.stringify(header)}\n`;
   const bytes = new Uint8Array(Buffer.byteLength(line) + Buffer.byteLength(body));
   encoder.encodeInto(body, bytes.subarray(encoder.encodeInto(line, bytes).written));
-  // The messages of a batch are nearly the same, so it then fits into a datagram or two.
-  return bytes.length < LONG_BYTES && message.kind !== "batch" ? bytes : zstdCompressSync(bytes);
+  return bytes.length < LONG_BYTES ? bytes : zstdCompressSync(bytes);
 }
 
 /** Returns the bytes of a message as they were before they were compressed; undefined if they are damaged or too many. */
@@ -53,10 +52,6 @@ export function decodeMessage(received: Uint8Array): Message | Rejection {
   if (!v.is(anyObject, header)) return reject("message", "the header is not a JSON object");
   header["body"] = decoder.decode(bytes.subarray(end + 1));
   return checked(header);
-}
-
-export function batchOf(messages: readonly Message[]): Message {
-  return { kind: "batch", body: JSON.stringify(messages) };
 }
 
 /** Returns each message of a batch, or why it is invalid. */

@@ -47,7 +47,7 @@ export const messageSchemas = [
   /** A member's load level has changed. */
   message("load", { label, load: integer, cores: integer, actionLimit: v.optional(integer) }),
 
-  /** Several messages, which are applied one after the other. Body: a JSON array of them. */
+  /** Several messages, to be applied one after the other; only 0.5.0 sends it. Body: a JSON array of them. */
   message("batch", { body: text }),
 
   /** How many changes a member has applied since the round (backlog.ts). */
@@ -135,8 +135,6 @@ export const messageSchemas = [
     node: maybe(text),
     key: text,
     now: integer,
-    /** This probe waits while so many others are running (executor/probe-queue.ts). */
-    jobLimit: maybe(integer),
     body: text,
   }),
 

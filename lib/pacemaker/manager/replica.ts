@@ -283,7 +283,6 @@ export class Replica {
     this.negotiation.consider();
     this.controller.bootstrap.consider();
     this.withdrawal.consider();
-    this.executor.probeQueue.consider();
     this.controller.consider();
     this.staleness.consider(this.isAway);
     this.fencer.prepare();

@@ -1,9 +1,7 @@
-/** Many resources start at once (lib/pacemaker/manager/BEHAVIOUR.md "Probes in advance"). */
+/** Many resources start at once (lib/pacemaker/manager/controller/OVERLAP.md "Free places"). */
 import { expect, test } from "bun:test";
-import { idOf } from "../../../lib/base/xml/node.ts";
 import { serviceStatements } from "../../../lib/features/service/resources.ts";
 import { pendingEntries } from "../../../lib/pacemaker/manager/status-section.ts";
-import { historiesOf } from "../../../lib/pacemaker/status/unreached.ts";
 import { ServiceHosts } from "../service-hosts.ts";
 import { WWW } from "./serving.ts";
 import { Stage, WEB } from "./stage.ts";
@@ -12,24 +10,17 @@ const LIMIT = 2;
 const NAMES = Array.from({ length: 40 }, (_, n) => `r${n}`);
 const MANY = Array.from({ length: 120 }, (_, n) => `r${n}`);
 
-const instructed = (stage: Stage) => stage.view("server7").executor.inFlight.length;
-
 function probesTake(stage: Stage, ms: number): void {
   stage.world.agents.durationOf = ({ action, resource }) =>
     action === "monitor" && resource !== "web" ? ms : undefined;
 }
 
-function adding(probeMs: number): Stage {
+/** Returns a cluster in the middle of the probes of NAMES. */
+function adding(): Stage {
   const stage = Stage.open(`property stonith-enabled=false node-action-limit=${LIMIT}\n${WEB}`);
-  probesTake(stage, probeMs);
+  probesTake(stage, 50);
   stage.configure(NAMES.map((id) => `primitive ${id} ocf:pacemaker:Dummy`).join("\n"));
-  return stage;
-}
-
-/** Returns a cluster in which probes are waiting on server7. */
-function queued(): Stage {
-  const stage = adding(50);
-  stage.until("a queue", () => instructed(stage) > 4 * LIMIT);
+  stage.pass(0.5);
   return stage;
 }
 
@@ -49,23 +40,16 @@ function finish(stage: Stage): void {
   expect(pendingEntries(stage.view("server7").doc)).toEqual([]);
 }
 
-test("quick probes wait on their node, which keeps its limit", () => {
-  const stage = queued();
+test("a node keeps its limit, and expected results abort nothing", () => {
+  const stage = adding();
   finish(stage);
   expect(stage.count("aborted")).toBe(0);
 });
 
-test("slow probes are not sent in advance, and their results cause no plan", () => {
-  const stage = adding(1200);
-  stage.pass(15);
-  expect(instructed(stage)).toBe(LIMIT);
-  expect(stage.count("Calculated transition")).toBe(1);
-});
-
 /** Returns a cluster that has probed MANY for a second. @param probeMs by node id; otherwise 1 */
-function probing(probeMs: Record<number, number>): Stage {
+function probing(probeMs: Record<number, number>, limits = `node-action-limit=${LIMIT}`): Stage {
   const web = WEB.replace("interval=10s", "interval=1s");
-  const stage = Stage.open(`property stonith-enabled=false node-action-limit=${LIMIT}\n${web}`);
+  const stage = Stage.open(`property stonith-enabled=false ${limits}\n${web}`);
   stage.world.agents.durationOf = ({ action, resource }, nodeId) =>
     action === "monitor" && resource !== "web" ? (probeMs[nodeId] ?? 1) : 1;
   stage.configure(MANY.map((id) => `primitive ${id} ocf:pacemaker:Dummy`).join("\n"));
@@ -76,11 +60,12 @@ function probing(probeMs: Record<number, number>): Stage {
 const everywhere = (ms: number) => ({ 6: ms, 7: ms, 8: ms });
 
 test.each([{ 6: 150 }, everywhere(150)])(
-  "a start needs one plan for its probes and one for the rest: %j",
+  "results that keep coming cause a plan only every 2 s: %j",
   (probeMs) => {
     const stage = probing(probeMs);
-    stage.until("all resources", () => MANY.every((id) => stage.hostsOf(id) !== ""));
-    expect(stage.count("Calculated transition")).toBe(2);
+    const seconds = stage.until("all", () => MANY.every((id) => stage.hostsOf(id) !== ""));
+    expect(seconds).toBeLessThan(11);
+    expect(stage.count("Calculated transition")).toBeLessThanOrEqual(2 + seconds / 2);
   },
 );
 
@@ -88,6 +73,15 @@ test.each([{ 6: 300 }, everywhere(150), everywhere(600)])(
   "a service that fails during probes does not wait for their end: %j",
   (probeMs) => {
     const stage = probing(probeMs);
+    stage.event(() => stage.world.agents.set(7, "web", false));
+    expect(stage.untilRuns("web", "server7")).toBeLessThan(6);
+  },
+);
+
+test.each(["node-action-limit=1", "batch-limit=3"])(
+  "nor does it wait for probes that fill %s",
+  (limits) => {
+    const stage = probing(everywhere(300), limits);
     stage.event(() => stage.world.agents.set(7, "web", false));
     expect(stage.untilRuns("web", "server7")).toBeLessThan(6);
   },
@@ -134,56 +128,21 @@ test.each(["server6", "server8"])(
   },
 );
 
-test("probes behind those that hang are given back, and run later", () => {
-  const stage = queued();
-  probesTake(stage, 15_000);
-  stage.pass(3);
-  expect(instructed(stage)).toBe(LIMIT);
-  probesTake(stage, 50);
-  finish(stage);
-  expect(stage.count("server7: Result of probe operation")).toBe(NAMES.length);
-});
-
-test("a resource that is deleted after its probe was given back leaves no history", () => {
-  const stage = queued();
-  probesTake(stage, 5000);
-  stage.pass(2.5);
-  probesTake(stage, 50);
-  stage.replace(WEB);
-  stage.pass(10);
-  expect(historiesOf(stage.state("server7")).map(idOf)).toEqual(["web"]);
-});
-
-test("a probe that fails is reported at once", () => {
-  const stage = queued();
-  const { agents } = stage.world;
-  const [job] = [...agents.jobs.values()].filter(({ nodeId }) => nodeId === 7);
-  const failure = { exit: 1, timedOut: false, stdout: "", stderr: "", execMs: 1 };
-  stage.event(() =>
-    stage.world.toManager(stage.node("server7"), {
-      kind: "job-done",
-      job: job.effect.job,
-      ...failure,
-    }),
-  );
-  expect(stage.untilLogged("aborted: Event failed")).toBeLessThan(0.05);
-});
-
-test.each(["server6", "server7"])("a queue outlasts the manager of %s", (host) => {
-  const stage = queued();
+test.each(["server6", "server7"])("the probes outlast the manager of %s", (host) => {
+  const stage = adding();
   stage.world.killManager(stage.node(host));
   stage.pass(1);
   finish(stage);
 });
 
-test("a node with a queue behind hanging probes stops its service in time", () => {
-  const stage = queued();
+test("a node with hanging probes stops its service in time", () => {
+  const stage = adding();
   probesTake(stage, 15_000);
   stage.event(() => stage.world.killCorosync(stage.node("server7")));
   expect(stage.untilRuns("web", undefined)).toBeLessThan(3);
 });
 
-test("checks that find their nodes fit do not abort the plan that starts them", () => {
+test("the first scores of many checks abort plans, but stop nothing", () => {
   const stage = Stage.open("");
   const hosts = new ServiceHosts(stage.world);
   stage.world.agents.watch.started = () => {};
@@ -194,5 +153,5 @@ test("checks that find their nodes fit do not abort the plan that starts them", 
   stage.configure(statements.map(({ text }) => text).join("\n"));
   stage.pass(10);
   expect(addresses.map((ip) => hosts.holdersOf(ip).length)).toEqual(addresses.map(() => 1));
-  expect(stage.count("aborted")).toBe(0);
+  expect(stage.count("Initiating stop")).toBe(0);
 });

@@ -10,7 +10,6 @@ import { resolveRef } from "../../../base/xml/index.ts";
 import { attr, type XmlElement } from "../../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../../cib/document.ts";
 import type { Context } from "../context.ts";
-import { QUEUE_MS } from "../executor/probe-queue.ts";
 import { startDelay } from "../executor/resource.ts";
 import type { AgentOperation } from "../operations/history.ts";
 import { integerIn } from "../parse.ts";
@@ -19,14 +18,9 @@ import type { Options } from "../settings.ts";
 const DEFAULT_MS = 60_000;
 
 /** Returns how long the result of an action with these attributes may take. */
-export function resultWithin(
-  options: Options,
-  attributes: ReadonlyMap<string, string>,
-  jobLimit?: number,
-): Millis {
+export function resultWithin(options: Options, attributes: ReadonlyMap<string, string>): Millis {
   const own = Math.max(0, integerIn(attributes.get("CRM_meta_timeout"))) || DEFAULT_MS;
-  const queueMs = jobLimit === undefined ? 0 : QUEUE_MS;
-  return queueMs + startDelay({ attributes }) + own + options.clusterDelayMs;
+  return startDelay({ attributes }) + own + options.clusterDelayMs;
 }
 
 /** Returns the longest time that an option of any operation has, as an attribute of `op` or as a pair. */
@@ -41,7 +35,7 @@ function longest(root: XmlElement, node: XmlElement, name: string): Millis {
 function anyResultWithin(doc: CibDoc, options: Options): Millis {
   const all = sectionOf(doc.root, "configuration") ?? doc.root;
   const timeout = Math.max(DEFAULT_MS, longest(doc.root, all, "timeout"));
-  return QUEUE_MS + longest(doc.root, all, "start-delay") + timeout + options.clusterDelayMs;
+  return longest(doc.root, all, "start-delay") + timeout + options.clusterDelayMs;
 }
 
 /** The deadline of an operation whose instruction this member has not seen, until `expire` gives it one. */
@@ -68,11 +62,6 @@ export class InFlight {
 
   add(nodeId: number, key: string, dueAt: Millis = UNKNOWN, began?: Beginning): void {
     this.all.set(key, { nodeId, key, dueAt, began });
-  }
-
-  /** Returns an operation in progress, if this member has seen its instruction. */
-  operationOf(key: string): AgentOperation | undefined {
-    return this.all.get(key)?.began?.operation;
   }
 
   /** Returns whether the result was still awaited. */

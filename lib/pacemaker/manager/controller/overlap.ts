@@ -2,12 +2,8 @@
 import type { Millis } from "../../../base/core.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
-import type { GraphAction, TransitionGraph } from "../../scheduler/graph/model.ts";
-import { withoutInstance } from "../../status/tree.ts";
-import { BATCH_MS, type Context } from "../context.ts";
+import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
-import { isProbe } from "../operations/history.ts";
-import type { Demand } from "./demand.ts";
 import { type IndependentPart, type InputFacts, independentPart } from "./independent-part.ts";
 import type { Unfinished } from "./unfinished.ts";
 
@@ -16,8 +12,6 @@ const QUIET_MS = 200;
 /** Operations that keep ending put a plan off for this long, or for a multiple of the time that a plan takes. */
 const LONGEST_WAIT_MS = 2000;
 const WAITS_PER_PLAN = 10;
-/** While no node has room, a plan only tells the status what waits, so both times are longer. */
-const FACTOR_WITHOUT_ROOM = 10;
 
 export type Rest = Pick<IndependentPart, "resources" | "nodes">;
 
@@ -31,25 +25,10 @@ export function joined(rests: readonly (Rest | undefined)[]): Rest | undefined {
   };
 }
 
-/** Returns whether a plan concerns only resources that it probes on each of these nodes. */
-function isAllUnprobed({ synapses }: TransitionGraph, nodes: readonly string[]): boolean {
-  const actions = synapses.flatMap(({ actions }) => actions);
-  const placeOf = ({ primitive }: GraphAction, node?: string): string =>
-    `${withoutInstance(primitive?.id ?? "")} on ${node}`;
-  const probed = new Set(actions.filter(isProbe).map((one) => placeOf(one, one.node?.name)));
-  return actions.every(
-    (one) => one.kind === "pseudo_event" || nodes.every((node) => probed.has(placeOf(one, node))),
-  );
-}
-
 export class Overlap {
   /** What the last plan has left waiting. */
   rest: Rest | undefined;
   private stirredAt: Millis = -Infinity;
-  /** The last schedule had an action that needs no room on a node, such as fencing. */
-  private hasEvents = false;
-  /** The last schedule had nothing to recover, only resources that no node has probed yet. */
-  private isAllUnprobed = false;
   private input: { readonly at: Millis; readonly situation: InputFacts } | undefined;
   private planMs: Millis = 0;
   /** For what waits without a link: the first plan that it was left out of. */
@@ -60,28 +39,20 @@ export class Overlap {
     private readonly membership: Membership,
   ) {}
 
-  /** An operation has begun or ended. @param isBatched its node may put off results */
-  stirred(isBatched = false): void {
-    this.stirredAt = Math.max(this.stirredAt, this.context.now + (isBatched ? BATCH_MS : 0));
+  /** An operation has begun or ended. */
+  stirred(): void {
+    this.stirredAt = this.context.now;
   }
 
   /**
    * Returns whether to plan now although something is unfinished; if that is only too early, there is another step in time.
-   * @param isFull no node has room for another operation
+   * @param since when a reason for a plan came; undefined if there is none
    */
-  mayPlan(
-    { since, isNeeded }: Pick<Demand, "since" | "isNeeded">,
-    isUrgent: boolean,
-    isFull: (countsProbes: boolean) => boolean,
-  ): boolean {
+  mayPlan(since: Millis | undefined, isUrgent: boolean): boolean {
     if (since === undefined) return false;
     const { now } = this.context;
-    // The probes of a start end by themselves, and a plan in between would only compete with them.
-    const isStarting = this.isAllUnprobed && !isNeeded;
-    const factor = !this.hasEvents && isFull(isStarting) ? FACTOR_WITHOUT_ROOM : 1;
-    const longestMs = factor * Math.max(LONGEST_WAIT_MS, WAITS_PER_PLAN * this.planMs);
-    const latest = isStarting ? Infinity : since + longestMs;
-    const dueAt = isUrgent ? now : Math.min(this.stirredAt + factor * QUIET_MS, latest);
+    const latest = since + Math.max(LONGEST_WAIT_MS, WAITS_PER_PLAN * this.planMs);
+    const dueAt = isUrgent ? now : Math.min(this.stirredAt + QUIET_MS, latest);
     if (now < dueAt) this.context.after("overlap", dueAt - now);
     return now >= dueAt;
   }
@@ -111,11 +82,6 @@ export class Overlap {
     const { resources = [], nodes = new Set<string>(), unlinked = [] } = part ?? {};
     this.rest = resources.length + unlinked.length > 0 ? { resources, nodes } : undefined;
     this.waitingSince = new Map(unlinked.map((name) => [name, before.get(name) ?? number]));
-    this.hasEvents = result.graph.synapses.some(({ actions }) =>
-      actions.some(({ kind }) => kind === "crm_event"),
-    );
-    const members = this.membership.members.map((id) => this.membership.nameOf(id));
-    this.isAllUnprobed = !isBeside && isAllUnprobed(result.graph, members);
     this.input = undefined;
     this.planMs = this.context.now - at;
     return part?.result ?? result;

@@ -15,8 +15,7 @@ import { StartLimits } from "./start-limits.ts";
 import { Transition, type TransitionPlan, type TransitionPort } from "./transition.ts";
 import { type Unfinished, unfinishedOperation } from "./unfinished.ts";
 
-export interface RunningPlansPort
-  extends Omit<TransitionPort, "limits" | "plans" | "leaveAfterwards"> {
+export interface RunningPlansPort extends Omit<TransitionPort, "limits" | "leaveAfterwards"> {
   readonly demand: Demand;
   readonly overlap: Overlap;
   readonly pacing: Pacing;
@@ -42,7 +41,6 @@ export class RunningPlans {
     this.shared = {
       ...port,
       limits: new StartLimits(membership, port.inFlight),
-      plans: () => this.all,
       leaveAfterwards: () => {
         this.leavesAfterwards = true;
       },
@@ -68,20 +66,6 @@ export class RunningPlans {
     return [...operations, ...this.all.flatMap((transition) => transition.unfinished)];
   }
 
-  /**
-   * Returns whether plans that go on take up all places on all members, so that another could start
-   * no operation.
-   * @param countsProbes a plan that only probes counts too, although it would make room
-   */
-  isFull(countsProbes: boolean): boolean {
-    const { all, shared, membership } = this;
-    const canShare = !countsProbes && membership.members.some((id) => shared.throttle.most(id) > 1);
-    const makesRoom = ({ engine, onlyProbes }: Transition): boolean =>
-      engine.isAborted || (onlyProbes && canShare);
-    if (all.length === 0 || all.some(makesRoom)) return false;
-    return membership.members.every((id) => shared.limits.takenOn(id) >= shared.throttle.most(id));
-  }
-
   /** Begins the last plan. @param isFirstPart another plan has to follow it */
   begin(plan: Omit<TransitionPlan, "uuid" | "number">, isFirstPart: boolean): void {
     const { context, membership, shared, uuid, lastNumber: number } = this;
@@ -100,6 +84,7 @@ export class RunningPlans {
 
   /** Forgets all plans, because their membership is over. */
   suspend(): void {
+    for (const { number } of this.all) this.shared.limits.forget(number);
     this.all = [];
     this.context.cancelAll("action:");
     this.leavesAfterwards = false;
@@ -112,10 +97,10 @@ export class RunningPlans {
     for (const transition of this.all) transition.requestPass();
   }
 
-  /** Carries out all plans as far as possible. */
+  /** Carries out all plans as far as possible. The newest comes first, so it wins a tie for a free place (`StartLimits`). */
   drive(): void {
     if (!this.membership.isSettled) return;
-    for (const transition of this.all) {
+    for (const transition of this.all.toReversed()) {
       const wasAborted = transition.engine.isAborted;
       const result = transition.proceed();
       if (result !== undefined) {
@@ -162,7 +147,8 @@ export class RunningPlans {
     this.context.cancelAll(`action:${transition.number}:`);
     this.port.history.ended(transition.number, reason);
     this.all = this.all.filter((other) => other !== transition);
-    // Probes may have left room for it.
+    this.shared.limits.forget(transition.number);
+    // Others may have left a place to it.
     this.requestPass();
   }
 
@@ -183,21 +169,20 @@ export class RunningPlans {
   operationBegan(nodeId: number, operation: AgentOperation): void {
     const { inFlight, overlap } = this.port;
     const { doc, now, options } = this.context;
-    const dueAt = now + resultWithin(options, operation.attributes, operation.jobLimit);
+    const dueAt = now + resultWithin(options, operation.attributes);
     if (isAwaited(operation)) inFlight.add(nodeId, operation.key, dueAt, { operation, doc });
     // Only now would the next plan find it in the history.
     else this.senderOf(operation.key)?.confirm(parseKey(operation.key)!.action, false);
     this.shared.limits.sent.delete(operation.key);
-    overlap.stirred(operation.jobLimit !== undefined);
+    overlap.stirred();
   }
 
   /** Returns whether its result was still awaited. */
   operationEnded(nodeId: number, key: string): boolean {
     const { inFlight, overlap, demand } = this.port;
     this.requestPass();
-    const isBatched = inFlight.operationOf(key)?.jobLimit !== undefined;
     if (!inFlight.done(nodeId, key)) return false;
-    overlap.stirred(isBatched);
+    overlap.stirred();
     if ((this.senderOf(key)?.engine.completion ?? "restart") === "restart") demand.progressed();
     return true;
   }

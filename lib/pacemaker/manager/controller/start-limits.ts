@@ -4,23 +4,22 @@
  */
 import type { GraphAction } from "../../scheduler/graph/model.ts";
 import type { Membership } from "../membership.ts";
-import { executorFor } from "../operations/instructions.ts";
+import { executorFor, parseKey } from "../operations/instructions.ts";
 import type { InFlight } from "./in-flight.ts";
 import { mayMigrate, migrationEnds } from "./throttle.ts";
 
 export interface PlanLimits {
+  /** The number of the plan. */
+  readonly plan: number;
   /** Returns how many operations a member may carry out at once. */
   jobs(nodeId: number): number;
-  /** Returns how many more may wait on a member that has `taken` operations. */
-  ahead(nodeId: number, action: GraphAction, taken: number): number;
   /** How many operations the whole cluster may carry out at once; 0 = no limit. */
   readonly batch: number;
   /** The graph attribute migration-limit. */
   readonly migrations: string | undefined;
 }
 
-export const isOfDevice = ({ primitive }: GraphAction): boolean =>
-  primitive?.standard === "stonith";
+const isOfDevice = ({ primitive }: GraphAction): boolean => primitive?.standard === "stonith";
 
 /** Names the limits that apply to an action. */
 export function roomOf(action: GraphAction): string {
@@ -30,43 +29,48 @@ export function roomOf(action: GraphAction): string {
 export class StartLimits {
   /** The instructions that are sent but not delivered yet, by transition key. */
   readonly sent = new Map<string, { readonly nodeId: number; readonly action: GraphAction }>();
-  /** The limits (`roomOf`) that allow nothing more in this pass. */
-  private readonly full = new Set<string>();
+  /** By plan, the limits (`roomOf`) that it has waited for since its last pass began. */
+  private readonly waiting = new Map<number, Set<string>>();
 
   constructor(
     private readonly membership: Membership,
     private readonly inFlight: InFlight,
   ) {}
 
-  /** Another pass through a graph begins: results may have made room. */
-  passBegins(): void {
-    this.full.clear();
+  /** A plan has ended, or begins another pass through its graph: results may have made room. */
+  forget(plan: number): void {
+    this.waiting.delete(plan);
   }
 
   /**
-   * Returns how many places on a member are taken. Fence devices take none from services: those
-   * that do not answer would take all, just when their hosts are lost and services have to start.
-   * @param counts chooses among the operations by their transition keys
+   * Returns the transition keys of the operations that take places on a member. Fence devices take
+   * none from services: those that do not answer would take all, just when their hosts are lost and
+   * services have to start.
    */
-  takenOn(
-    nodeId: number,
-    countsDevices = false,
-    counts: (key: string) => boolean = () => true,
-  ): number {
-    let taken = 0;
+  private takenOn(nodeId: number, countsDevices: boolean): readonly string[] {
+    const taken: string[] = [];
     for (const { key, began } of this.inFlight.awaitedOn(nodeId))
-      if ((countsDevices || began?.operation.standard !== "stonith") && counts(key)) taken++;
+      if (countsDevices || began?.operation.standard !== "stonith") taken.push(key);
     for (const [key, one] of this.sent)
-      if (one.nodeId === nodeId && (countsDevices || !isOfDevice(one.action)) && counts(key))
-        taken++;
+      if (one.nodeId === nodeId && (countsDevices || !isOfDevice(one.action))) taken.push(key);
     return taken;
   }
 
+  /** A free place goes to the waiting plan that has the fewest, so that no plan waits for all operations of another. */
+  private hasTurn(plan: number, room: string, taken: readonly string[]): boolean {
+    const placesOf = (number: number): number =>
+      taken.filter((key) => parseKey(key)?.transition === number).length;
+    return this.waiting
+      .entries()
+      .every(([other, rooms]) => !rooms.has(room) || placesOf(other) >= placesOf(plan));
+  }
+
   /** Returns whether there is room for an action on its node. */
-  mayStart(action: GraphAction, { jobs, ahead, batch, migrations }: PlanLimits): boolean {
+  mayStart(action: GraphAction, { plan, jobs, batch, migrations }: PlanLimits): boolean {
     if (action.kind !== "rsc_op" || action.node === undefined) return true;
     const room = roomOf(action);
-    if (this.full.has(room)) return false;
+    const full = this.waiting.get(plan) ?? new Set();
+    if (full.has(room)) return false;
     const { inFlight, sent } = this;
     if (migrationEnds(action).length > 0) {
       const all = [
@@ -78,10 +82,12 @@ export class StartLimits {
     const nodeId = executorFor(action, this.membership);
     if (nodeId === undefined) return true;
     const taken = this.takenOn(nodeId, isOfDevice(action));
+    const most = jobs(nodeId);
     const hasRoom =
-      taken < jobs(nodeId) + ahead(nodeId, action, taken) &&
-      (batch === 0 || inFlight.operations.length + sent.size < batch);
-    if (!hasRoom) this.full.add(room);
+      taken.length < most &&
+      (batch === 0 || inFlight.operations.length + sent.size < batch) &&
+      (most === Infinity || this.hasTurn(plan, room, taken));
+    if (!hasRoom) this.waiting.set(plan, full.add(room));
     return hasRoom;
   }
 }

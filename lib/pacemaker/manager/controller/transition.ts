@@ -26,8 +26,7 @@ import { unlocking } from "../shutdown-locks.ts";
 import type { Fencing } from "./fencing.ts";
 import { type InFlight, resultWithin } from "./in-flight.ts";
 import type { Rest } from "./overlap.ts";
-import { ProbeWindow } from "./probe-window.ts";
-import { isOfDevice, type PlanLimits, roomOf, type StartLimits } from "./start-limits.ts";
+import { type PlanLimits, roomOf, type StartLimits } from "./start-limits.ts";
 import { waitsForUnit } from "./stopping-units.ts";
 import { batchLimit, type Throttle } from "./throttle.ts";
 import { type Unfinished, unfinishedAction } from "./unfinished.ts";
@@ -35,9 +34,6 @@ import { type Unfinished, unfinishedAction } from "./unfinished.ts";
 export const FENCING_FAILED = "Stonith failed";
 
 const endWords = { complete: "Complete", stopped: "Stopped", terminated: "Terminated" };
-
-const startsOrMonitors = ({ operation }: GraphAction): boolean =>
-  ["start", "running", "monitor"].includes(operation);
 
 function taskText(action: GraphAction): string {
   const meta = (name: string) => action.attributes.get(`CRM_meta_notify_${name}`);
@@ -56,8 +52,6 @@ export interface TransitionPort {
   readonly limits: StartLimits;
   readonly fencing: Fencing;
   readonly throttle: Throttle;
-  /** Returns the plans that are being carried out. */
-  plans(): readonly Pick<Transition, "number" | "executors">[];
   /** Requests a new plan. */
   trigger(reason: string, cause?: string): void;
   /** The plan ends with the shutdown of this node, which leaves when everything else is done. */
@@ -100,13 +94,6 @@ export class Transition {
   isLast: boolean;
   /** What waits for room while only other plans take it up. */
   rest: Rest | undefined;
-  /** It does nothing but start and monitor resources. */
-  readonly onlyStarts: boolean;
-  readonly onlyProbes: boolean;
-  /** The members that carry out its actions. */
-  readonly executors: ReadonlySet<number | undefined>;
-  /** By member. A plan without limits has none. */
-  private readonly windows: ReadonlyMap<number | undefined, ProbeWindow>;
 
   constructor(
     private readonly context: Context,
@@ -124,52 +111,26 @@ export class Transition {
     const batch = isUnlimited ? 0 : batchLimit(attributes.get("batch-limit"), isLegacy);
     // The engine counts only its own steps, and would make fencing wait, too.
     const isShared = plan.mayOverlap === true;
-    const actions = plan.graph.synapses.flatMap((synapse) => synapse.actions);
-    this.onlyStarts = actions.every(startsOrMonitors);
-    this.onlyProbes = actions.every(isProbe);
-    this.executors = new Set(actions.map((action) => executorFor(action, membership)));
-    const limited = isUnlimited ? [] : membership.members;
-    this.windows = new Map(limited.map((id) => [id, new ProbeWindow(context)]));
     const { throttle } = port;
     const isLoaded = (id: number): boolean => throttle.jobs(id) < throttle.most(id);
     const limits: PlanLimits = {
+      plan: plan.number,
       jobs: (id) =>
         isUnlimited
           ? Infinity
           : throttle.jobs(id, isShared && isLoaded(id) ? this.othersOn(id) : 0),
-      // A queue would take the places that other plans wait for, or that a loaded node keeps for them.
-      ahead: (id, action, taken) =>
-        isLoaded(id) || port.plans().length > 1
-          ? 0
-          : (this.windows.get(id)?.extraFor(action, taken) ?? 0),
       batch: isShared ? batch : 0,
       migrations: attributes.get("migration-limit"),
     };
     this.engine = new TransitionEngine(plan.graph, {
       batchLimit: () => (isShared ? 0 : batch),
-      mayStart: (action) =>
-        !this.waitsForUnit(action) &&
-        (isUnlimited || !this.leavesRoom(action)) &&
-        port.limits.mayStart(action, limits),
+      mayStart: (action) => !this.waitsForUnit(action) && port.limits.mayStart(action, limits),
       roomOf: (action) => (this.waitsForUnit(action) ? String(action.id) : roomOf(action)),
     });
   }
 
   private waitsForUnit(action: GraphAction): boolean {
     return waitsForUnit(this.context, this.membership, action, this.plan.isUrgent === true);
-  }
-
-  /**
-   * Returns whether a probe waits to leave half of its node's places to later plans. The oldest
-   * plan gets each free place, so a recovery would otherwise wait for all probes.
-   */
-  private leavesRoom(action: GraphAction): boolean {
-    const { limits, throttle, plans } = this.port;
-    if (!this.onlyProbes || isOfDevice(action)) return false;
-    const nodeId = executorFor(action, this.membership);
-    const isWanted = plans().some((one) => one.number > this.number && one.executors.has(nodeId));
-    if (nodeId === undefined || !isWanted) return false;
-    return limits.takenOn(nodeId, false, (key) => this.isOwn(key)) >= throttle.most(nodeId) / 2;
   }
 
   private isOwn(key: string): boolean {
@@ -227,10 +188,9 @@ export class Transition {
     if (!this.isPassDue) return undefined;
     this.isPassDue = false;
     for (;;) {
-      this.port.limits.passBegins();
+      this.port.limits.forget(this.number);
       const pass = this.engine.pass((action) => this.fire(action));
       if (pass.state === "active") {
-        this.context.sendBatch();
         this.rest = undefined;
         continue;
       }
@@ -260,18 +220,16 @@ export class Transition {
       this.port.trigger("Unknown node", `${actionText(action)}, which no member can carry out`);
       return "failed";
     }
-    const mayWait = this.windows.get(nodeId)?.sending(action) === true;
-    const jobLimit = mayWait ? this.port.throttle.most(nodeId) : undefined;
-    this.instruct(action, nodeId, jobLimit);
+    this.instruct(action, nodeId);
     if (isAwaited(action)) this.port.limits.sent.set(this.keyOf(action), { nodeId, action });
-    return this.awaitResult(action, jobLimit);
+    return this.awaitResult(action);
   }
 
-  private awaitResult(action: GraphAction, jobLimit?: number): FireResult {
+  private awaitResult(action: GraphAction): FireResult {
     const { context, number } = this;
     const waitMs = this.hurries(action)
       ? context.ringTimers.tokenMs / 2
-      : resultWithin(context.options, action.attributes, jobLimit);
+      : resultWithin(context.options, action.attributes);
     context.after(`action:${number}:${action.id}`, waitMs, () => {
       context.log(
         "error",
@@ -298,7 +256,7 @@ export class Transition {
     this.context.multicast({ kind: "remote-maintenance", label, entering, leaving });
   }
 
-  private instruct(action: GraphAction, nodeId: number, jobLimit: number | undefined): void {
+  private instruct(action: GraphAction, nodeId: number): void {
     this.lastSent = actionText(action);
     const key = this.keyOf(action);
     this.context.log(
@@ -306,7 +264,7 @@ export class Transition {
       `Initiating ${action.operation} operation ${action.operationKey} on ${action.node?.name} ` +
         `| action ${action.id}`,
     );
-    sendInstruction(this.context, this.membership, action, nodeId, key, jobLimit);
+    sendInstruction(this.context, this.membership, action, nodeId, key);
   }
 
   private keyOf(action: GraphAction): string {
@@ -353,7 +311,6 @@ export class Transition {
     if (this.engine.confirm(actionId, failed) !== "confirmed") return false;
     this.context.cancel(`action:${this.number}:${actionId}`);
     const action = this.engine.action(actionId)!;
-    this.windows.get(executorFor(action, this.membership))?.answered(actionId);
     this.outcomes.set(actionText(action), failed);
     this.isPassDue = true;
     return true;

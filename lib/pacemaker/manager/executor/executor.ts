@@ -42,7 +42,6 @@ import { lastResort } from "./last-resort.ts";
 import { fallOf } from "./misses.ts";
 import { OVERTAKES, overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
 import { type ExecutorPort, type JobEnd, timerOf } from "./port.ts";
-import { ProbeQueue } from "./probe-queue.ts";
 import { RecurringOperations } from "./recurring.ts";
 import {
   type ExecutorCommand,
@@ -72,7 +71,6 @@ export class Executor {
   private readonly recurring: RecurringOperations;
   readonly early: EarlyMonitors;
   readonly slowStops: SlowStops;
-  readonly probeQueue: ProbeQueue;
 
   /** By resource, the action during which the previous manager died. */
   private readonly interrupted: Map<string, string>;
@@ -94,14 +92,6 @@ export class Executor {
       abort: (command) => this.abort(command),
       report: (operation, outcome, onFail) => this.report(operation, outcome, onFail),
       dropped: (resource) => this.early.dropped(resource),
-    });
-    this.probeQueue = new ProbeQueue(port, {
-      advance: (resource) => this.advance(resource),
-      giveBack: (resource, { operation: { key } }) => {
-        resource.queue.shift();
-        this.forgetEntries(resource.id, (entry) => attr(entry, "transition-key") === key);
-        this.context.ack(key, 0, OpStatus.cancelled);
-      },
     });
     this.early = new EarlyMonitors(port, {
       repeatNow: (resource, name) => this.recurring.repeatNow(resource, name),
@@ -307,7 +297,6 @@ export class Executor {
       context.after(timer, command.notBefore - now, () => this.advance(resource));
       return;
     }
-    if (!this.probeQueue.admits(resource, command)) return;
     resource.queue.shift();
     resource.active = command;
     command.startedAt = now;
@@ -426,7 +415,6 @@ export class Executor {
 
   private next(resource: LocalResource): void {
     resource.active = undefined;
-    this.probeQueue.ended(resource);
     this.advance(resource);
     this.early.resume(resource);
   }

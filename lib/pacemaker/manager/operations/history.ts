@@ -35,8 +35,6 @@ export interface AgentOperation extends Agent {
   readonly attributes: ReadonlyMap<string, string>;
   /** Epoch seconds since which the resource is locked to this node. */
   readonly shutdownLock?: number;
-  /** This probe was sent in advance, and waits while so many others are running. */
-  readonly jobLimit?: number;
 }
 
 export interface Outcome extends AgentResult {

@@ -10,7 +10,6 @@ import type { GraphAction } from "../../scheduler/graph/model.ts";
 import { readAction } from "../../transition/read.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
-import type { Instruction } from "../messages.ts";
 import { integerIn } from "../parse.ts";
 import { LOCK } from "../shutdown-locks.ts";
 import { type AgentOperation, targetRcOf } from "./history.ts";
@@ -73,27 +72,23 @@ export function instructionXml(action: GraphAction, key: string): XmlElement {
   );
 }
 
-/** Multicasts an action as an instruction to the member with this id. With `jobLimit`, it joins a batch. */
+/** Multicasts an action as an instruction to the member with this id. */
 export function sendInstruction(
   context: Context,
   { label }: Membership,
   action: GraphAction,
   to: number,
   key: string,
-  jobLimit?: number,
 ): void {
-  const instruction: Instruction = {
+  context.multicast({
     kind: "order",
     label,
     to,
     ...(action.router !== undefined && action.node && { node: action.node.name }),
     key,
     now: context.epoch(),
-    ...(jobLimit !== undefined && { jobLimit }),
     body: writeXml(instructionXml(action, key), { indent: false }),
-  };
-  if (jobLimit === undefined) context.multicast(instruction);
-  else context.multicastSoon(instruction);
+  });
 }
 
 export interface ParsedInstruction {
@@ -109,7 +104,6 @@ export function parseInstruction(
   root: XmlElement,
   key: string,
   nodeName: string,
-  jobLimit?: number,
 ): ParsedInstruction | undefined {
   const action = readAction(root);
   if ("rejected" in action || action.primitive === undefined) return undefined;
@@ -130,7 +124,6 @@ export function parseInstruction(
       nodeName,
       attributes,
       ...(shutdownLock > 0 && { shutdownLock }),
-      ...(jobLimit !== undefined && { jobLimit }),
     },
     timeoutMs: Math.max(1, integerIn(attributes.get("CRM_meta_timeout"), 20000)),
     onFail: attributes.get("CRM_meta_on_fail") ?? "",

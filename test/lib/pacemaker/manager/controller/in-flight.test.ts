@@ -24,9 +24,9 @@ test.each([
   ["start", 5000, 4999, false, true],
   ["start", 5000, 5000, true, false],
   ["notify", 5000, 5000, false, false],
-  // Without its instruction, it gets the longest timeout, and the time in a queue of probes.
-  ["start", undefined, 361_999, false, true],
-  ["start", undefined, 362_000, true, false],
+  // Without its instruction, it gets the longest timeout of the configuration.
+  ["start", undefined, 359_999, false, true],
+  ["start", undefined, 360_000, true, false],
 ])(
   "a %s that is due at %p has failed at %i: %p, and is awaited: %p",
   (task, dueAt, ms, hasFailed, isAwaited) => {
@@ -49,7 +49,7 @@ test("the longest timeout can be a reference to a pair of another name", () => {
   const inFlight = new InFlight();
   inFlight.add(2, "key");
   inFlight.expire({ now: 0, doc, options: new Member("").context.options });
-  expect(inFlight.operations[0].dueAt).toBe(362_000);
+  expect(inFlight.operations[0].dueAt).toBe(360_000);
 });
 
 test("a round keeps what members still work on, with its deadline", () => {

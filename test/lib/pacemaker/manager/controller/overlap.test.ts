@@ -289,18 +289,15 @@ describe("when a plan is made", () => {
     const { member, overlap, plan } = open();
     member.wait(1000);
     plan([], 1, () => member.wait(planMs));
-    const demand = { since: member.context.now, isNeeded: true };
+    const since = member.context.now;
     member.wait(ms - 1);
     overlap.stirred();
-    expect([
-      overlap.mayPlan(demand, false, () => false),
-      overlap.mayPlan(demand, true, () => false),
-    ]).toEqual([false, true]);
+    expect([overlap.mayPlan(since, false), overlap.mayPlan(since, true)]).toEqual([false, true]);
     member.wait(1);
-    expect([
-      overlap.mayPlan(demand, false, () => false),
-      overlap.mayPlan({ ...demand, since: undefined }, true, () => false),
-    ]).toEqual([true, false]);
+    expect([overlap.mayPlan(since, false), overlap.mayPlan(undefined, true)]).toEqual([
+      true,
+      false,
+    ]);
   });
 
   test("nothing waits after a plan without the scheduler", () => {

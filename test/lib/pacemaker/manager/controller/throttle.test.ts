@@ -138,12 +138,31 @@ describe.each(["sent", "delivered"])("beside an instruction that is %s", (stage)
       else inFlight.add(1, "key", 9, { operation: KINDS[kind] });
       const mayStart = (one: string) =>
         limits.mayStart(action(one, name), {
+          plan: 1,
           jobs: () => 1,
-          ahead: () => 0,
           batch: 0,
           migrations: "1",
         });
       expect(["device", "migration", "service"].map(mayStart)).toEqual(expected);
     },
   );
+});
+
+describe("plan 1 asks for the last free place, for which plan 2 has waited", () => {
+  const action = { ...instruction("start"), kind: "rsc_op", node: { name: "a" } };
+  test.each([
+    { own: 2, other: 0, gets: false },
+    { own: 1, other: 1, gets: true },
+    { own: 0, other: 2, gets: true },
+    { own: 2, other: 0, hasEnded: true, gets: true },
+    { own: 2, other: 0, waitsOn: "b", gets: true },
+    { own: 2, other: 0, jobs: Infinity, gets: true },
+  ])("%j", ({ own, other, hasEnded = false, waitsOn = "a", jobs = 3, gets }) => {
+    const inFlight = new InFlight();
+    const limits = new StartLimits(new Member().meet("ab").membership, inFlight);
+    for (let n = 0; n < own + other; n++) inFlight.add(1, `${n}:${n < own ? 1 : 2}:0:uuid`);
+    limits.mayStart({ ...action, node: { name: waitsOn } }, { plan: 2, jobs: () => 0, batch: 0 });
+    if (hasEnded) limits.forget(2);
+    expect(limits.mayStart(action, { plan: 1, jobs: () => jobs, batch: 0 })).toBe(gets);
+  });
 });

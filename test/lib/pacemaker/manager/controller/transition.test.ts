@@ -45,7 +45,6 @@ function carryOut(
     inFlight,
     fencing: {} as Fencing,
     throttle: { jobs: () => jobs, most: () => jobs },
-    plans: () => [],
     leaveAfterwards: () => {},
     limits: new StartLimits(members as unknown as Membership, inFlight),
     trigger: (reason: string) => triggers.push(reason),

@@ -7,7 +7,7 @@ import { Facts } from "./facts.ts";
 const IMAGE = "/root/sbd.image";
 const PLACES = [
   "/etc/corosync",
-  "/etc/crm",
+  "/etc/crm/text-layout",
   "/etc/quorate",
   "/var/lib/corosync",
   "/var/lib/pacemaker",

@@ -154,6 +154,26 @@ export function readMigrateTo(reader: StatusReader, e: MigrationEntry): void {
   } else if (!sourceMoved) failAndStop(resource);
 }
 
+/**
+ * Reads a failed probe on a node that the resource has migrated away from, as after a stop that the death of a manager has cut short.
+ * Returns false for any other node. Differs: the original takes it for a second copy, and restarts the resource on its target.
+ */
+export function readFailedProbeOfSource(reader: StatusReader, e: MigrationEntry): boolean {
+  const source = e.node.name;
+  const hasArrivedOn = ({ name: target, online }: MutableNode): boolean => {
+    const from = partnerOf(reader, e, target, "migrate_from", { source, target });
+    return online && from?.rc === AgentRc.ok && !newerState(reader, e, target, from);
+  };
+  const isSettled = ({ task, status }: Operation): boolean =>
+    moves.has(task) && status !== OpStatus.pending;
+  if (!reader.options.isOurCluster || !e.resource.managed) return false;
+  if (entriesOn(reader, e, source).some(isSettled) || !reader.nodesByIndex.some(hasArrivedOn))
+    return false;
+  e.resource.role = Role.stopped;
+  addDanglingSource(reader, e);
+  return true;
+}
+
 /** Reads a failed migrate_to: the resource can be on either node. */
 export function readFailedMigrateTo(reader: StatusReader, e: MigrationEntry): void {
   const ends = endsOf(e);

@@ -12,7 +12,12 @@ import { requestFencing } from "./fence-request.ts";
 import { canFence } from "./fencing.ts";
 import { AgentRc, OpStatus } from "./history.ts";
 import { hasLauncherCycled } from "./launcher-history.ts";
-import { readFailedMigrateFrom, readFailedMigrateTo, readMigrateTo } from "./migration-history.ts";
+import {
+  readFailedMigrateFrom,
+  readFailedMigrateTo,
+  readFailedProbeOfSource,
+  readMigrateTo,
+} from "./migration-history.ts";
 import {
   AWAITED_DELAY_MS,
   defineOperation,
@@ -422,6 +427,12 @@ export function readEntry(reader: StatusReader, p: Progress, op: Operation): voi
     case OpStatus.done:
       updateForSuccess(reader, p, r, r.rc);
       return;
+    case OpStatus.error: {
+      const entry = { resource: p.resource, node: p.node, op, historyId: p.history.id };
+      if (!isProbe(op) || !readFailedProbeOfSource(reader, entry)) break;
+      recordFailure(reader, p, op);
+      return;
+    }
     case OpStatus.notInstalled:
       readNotInstalled(reader, p, r);
       return;

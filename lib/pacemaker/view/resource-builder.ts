@@ -97,9 +97,18 @@ function withoutPending(view: PrimitiveView, resource: ResourceState): Primitive
   return { ...ended, role, active: true, nodes: [place], current: place };
 }
 
+/** Returns a primitive that has left its source, but whose migration does not go on because it is unmanaged. */
+function withHaltedMigration(view: PrimitiveView, resource: ResourceState): PrimitiveView {
+  const { partialTarget: target, managed } = resource;
+  if (target === undefined || managed) return view;
+  const place = nodeRef(target);
+  const pending = { pendingAction: "migrate_from", pendingNode: target.name };
+  return { ...view, ...pending, nodes: [place], current: place };
+}
+
 /** Returns the view of a primitive, or of one instance of a cloned primitive. */
 export function primitiveView(resource: ResourceState, context: ViewContext): PrimitiveView {
-  const view = recordedView(resource, context);
+  const view = withHaltedMigration(recordedView(resource, context), resource);
   // On a node that is lost, the action never finishes, and "Stopped" would not be true.
   const isHidden = resource.hidesPending && resource.pendingNode?.unclean === false;
   return context.form === "classic" || isHidden ? withoutPending(view, resource) : view;

@@ -34,6 +34,8 @@ export interface WorldOptions {
   readonly tokenMs?: Millis;
   /** Instead, the timers of the ring and the device are those of `quorate failover`. */
   readonly failoverMs?: Millis;
+  /** Of a ring with a nodelist; by default udpu. The world only names knet in corosync.conf: its packets are up to `installedCorosync`. */
+  readonly transport?: "udpu" | "knet";
   /** By default "sim". */
   readonly clusterName?: string;
   /** An internal error that a daemon survives does not end the simulation. */
@@ -99,7 +101,7 @@ export function configurationText(
     "totem {",
     "  version: 2",
     `  cluster_name: ${clusterName}`,
-    "  transport: udpu",
+    `  transport: ${options.transport ?? "udpu"}`,
     `  token: ${tokenMs}`,
     "}",
   ];

@@ -62,6 +62,8 @@ export class SimulatedHost {
   manager: Pacemakerd | undefined;
   /** Makes the core of the next manager; it can be that of another release. */
   installed = (config: PacemakerdConfig): Pacemakerd => new Pacemakerd(config);
+  /** Makes the core of the next corosync; it can have a transport around it. */
+  installedCorosync = (options: CorosyncOptions): Corosync => new Corosync(options);
   /** The manager waits in the kernel, where not even SIGKILL ends it. */
   isManagerStuck = false;
   /**
@@ -85,7 +87,7 @@ export class SimulatedHost {
 
   /** Starts the first process, with its interface up. */
   startCorosync(now: Millis, options: CorosyncOptions): readonly NodeEffect[] {
-    this.corosync = new Corosync(options);
+    this.corosync = this.installedCorosync(options);
     this.heldForCorosync = undefined;
     this.inbox.push(
       { to: "corosync", event: { kind: "start" } },

@@ -213,12 +213,12 @@ export class Workload {
   }
 
   standby(sim: SimNode, target: SimNode, on: boolean): void {
+    this.switchNode(sim, target, "standby", on);
+  }
+
+  switchNode(sim: SimNode, target: SimNode, name: "standby" | "maintenance", on: boolean): void {
     const id = this.world.options.form === "legacy" ? target.name : String(target.id);
-    const pair = element("nvpair", {
-      id: `standby-${id}`,
-      name: "standby",
-      value: on ? "on" : "off",
-    });
+    const pair = element("nvpair", { id: `${name}-${id}`, name, value: on ? "on" : "off" });
     const set = element("instance_attributes", { id: `nodes-${id}` }, [pair]);
     const node = element("node", { id, uname: target.name }, [set]);
     this.request(sim, "cib_modify", "nodes", element("nodes", {}, [node]), "");

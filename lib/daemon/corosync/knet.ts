@@ -26,7 +26,7 @@ import { Sealing } from "./sealing.ts";
 import type { Transport, TransportListener } from "./transport.ts";
 
 /** Returns the links on which this node has an address, with the other nodes' addresses on them. */
-function linksOf(
+export function linksOf(
   config: CorosyncConfig,
   nodeId: number,
   nodes: readonly NodeConfig[],

@@ -30,6 +30,7 @@ import {
 } from "../../../lib/wire/ipc/pacemaker.ts";
 import { compare, listsInOrder } from "../../e2e/match.ts";
 import { auditFencedStart } from "../audits/one-copy.ts";
+import { OverKnet } from "../knet.ts";
 import { Workload } from "../workload.ts";
 
 const SETTLE_S = 6;
@@ -91,7 +92,10 @@ export class Stage {
       stepped: (sim) => this.read(sim),
     });
     this.workload = new Workload(this.world);
-    for (const sim of this.world.nodes) sim.clockMs = 0;
+    for (const sim of this.world.nodes) {
+      sim.clockMs = 0;
+      if (options.transport === "knet") sim.node.installedCorosync = (one) => new OverKnet(one);
+    }
     this.world.power.bootMs = undefined;
   }
 

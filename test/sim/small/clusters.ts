@@ -19,6 +19,15 @@ export interface Thing {
   readonly slowStopMs?: number;
   /** The resource that a mandatory order keeps running until this has stopped. */
   readonly needs?: string;
+  /** The resources that take it along when they stop or move. */
+  readonly follows?: readonly string[];
+  /** Of two copies, one stays. Otherwise both stop, as `multiple-active` has it by default. */
+  readonly keepsOne?: boolean;
+}
+
+/** Returns whether a thing is one of these resources, or follows one. */
+export function follows(thing: Thing, resources: readonly string[]): boolean {
+  return [...thing.ids, ...(thing.follows ?? [])].some((id) => resources.includes(id));
 }
 
 export interface Cluster {
@@ -27,6 +36,8 @@ export interface Cluster {
   /** The resource that an administrator names in commands. */
   readonly service: string;
   readonly things: readonly Thing[];
+  /** The resources besides the service that an administrator unmanages. */
+  readonly others?: readonly string[];
   /** Its things wait for fencing. */
   readonly isFenced?: boolean;
   /** The service also runs without quorum. */
@@ -52,8 +63,16 @@ const home = (id: string) => `location home-${id} ${id} 50: server7`;
 const dummy = (id: string, meta = "") =>
   `primitive ${id} ocf:pacemaker:Dummy meta resource-stickiness=100 ${meta} op monitor interval=10s`;
 
-const ADDRESS: Thing = { name: "the address", ids: ["www-address"] };
-const NGINX: Thing = { name: "the unit", ids: ["www-service"] };
+const OF_WWW = { follows: ["www", "www-address", "www-service", "www-service-2"], keepsOne: true };
+const ADDRESS: Thing = { ...OF_WWW, name: "the address", ids: ["www-address"] };
+const NGINX: Thing = { ...OF_WWW, name: "the unit", ids: ["www-service"] };
+const PRIMARY: Thing = {
+  name: "the primary",
+  ids: ["p1"],
+  isPromoted: true,
+  follows: ["led"],
+  keepsOne: true,
+};
 const DATABASE: Thing = { name: "the database", ids: ["db", "data"] };
 
 function serving(world: Partial<WorldOptions>, more: Partial<ServiceDescription>): Cluster {
@@ -68,7 +87,7 @@ function serving(world: Partial<WorldOptions>, more: Partial<ServiceDescription>
   };
 }
 
-export const README = serving({ nodes: 3 }, CHECKED);
+export const README = serving({ nodes: 3, transport: "knet" }, CHECKED);
 
 export const PAIR = serving(
   { nodes: 2, isTwoNode: true, waitsForAll: true },
@@ -85,16 +104,31 @@ export const FENCED: Cluster = {
   isFenced: true,
 };
 
+const led = (meta = "") => `${dummy("p1")} role=Unpromoted op monitor interval=9s role=Promoted
+    clone led p1 meta promotable=true ${meta}
+    location lead led rule role=Promoted 10: defined #uname
+    location lead-home led role=Promoted 20: server7`;
+
 export const PROMOTABLE: Cluster = {
   world: QUICK,
-  configuration: `${DEVICE}
-    ${dummy("p1")} role=Unpromoted op monitor interval=9s role=Promoted
-    clone led p1 meta promotable=true
-    location lead led rule role=Promoted 10: defined #uname
-    location lead-home led role=Promoted 20: server7`,
+  configuration: `${DEVICE}\n${led()}`,
   service: "led",
-  things: [{ name: "the primary", ids: ["p1"], isPromoted: true }],
+  things: [PRIMARY],
   isFenced: true,
+};
+
+/** The constraints of the recipe for PostgreSQL. Without fencing, a pause can leave two primaries. */
+export const REPLICATED: Cluster = {
+  world: DEFAULT_TIMERS,
+  configuration: `${NO_FENCING}
+    ${led("notify=true")}
+    primitive ip ocf:heartbeat:IPaddr2 params ip=192.0.2.1 op monitor interval=10s
+    colocation with-primary inf: ip led:Promoted
+    order up Mandatory: led:promote ip:start symmetrical=false
+    order down Mandatory: led:demote ip:stop symmetrical=false`,
+  service: "led",
+  things: [PRIMARY, { name: "the address", ids: ["ip"], follows: ["led", "p1"] }],
+  durations: { "demote p1": 1200 },
 };
 
 export const MIGRATING: Cluster = {
@@ -114,6 +148,28 @@ export const UNFENCED: Cluster = {
   things: [DATABASE],
 };
 
+/** The application cannot do without the database. The backup only comes after it. */
+export const ORDERED: Cluster = {
+  world: DEFAULT_TIMERS,
+  configuration: [
+    NO_FENCING,
+    ...["db", "app", "backup"].flatMap((id) => [
+      dummy(id),
+      home(id),
+      `location next-${id} ${id} 20: server8`,
+    ]),
+    "order app-after Mandatory: db app",
+    "order backup-after Optional: db backup",
+  ].join("\n"),
+  service: "db",
+  others: ["app", "backup"],
+  things: [
+    { name: "the database", ids: ["db"] },
+    { name: "the application", ids: ["app"], needs: "db", follows: ["db"] },
+    { name: "the backup", ids: ["backup"] },
+  ],
+};
+
 const CHAIN = Array.from({ length: 6 }, (_, at) => `ip${at + 1}`);
 
 export const CHAINED: Cluster = {
@@ -126,7 +182,11 @@ export const CHAINED: Cluster = {
     `order chain Mandatory: ${CHAIN.join(" ")}`,
   ].join("\n"),
   service: "ip1",
-  things: CHAIN.map((id) => ({ name: `the address ${id}`, ids: [id] })),
+  things: CHAIN.map((id, at) => ({
+    name: `the address ${id}`,
+    ids: [id],
+    follows: CHAIN.slice(0, at),
+  })),
 };
 
 export function withSlowStart(cluster: Cluster): Cluster {
@@ -172,7 +232,7 @@ export const DRAINING_AFTER_UNIT: Cluster = {
   configuration: serving({}, { units: ["php-fpm", "nginx"] }).configuration,
   things: [
     ADDRESS,
-    { name: "the backend", ids: ["www-service"], slowStopMs: 3 * RELOAD_MS + DRAIN_MS },
+    { ...NGINX, name: "the backend", slowStopMs: 3 * RELOAD_MS + DRAIN_MS },
     { ...DRAINING.things[1], ids: ["www-service-2"], needs: "www-service" },
   ],
 };

@@ -1,10 +1,13 @@
 /** What can happen to a small cluster. A name ends in the ids of its hosts: `off7`, `cut7and8`. */
+
 import { child, type XmlElement } from "../../../lib/base/xml/node.ts";
 import { locationsOfResource, withWholeServices } from "../../../lib/control/verbs/named.ts";
 import { survivedPauseMs } from "../../../lib/corosync/failover.ts";
 import { withMeta } from "../../../lib/crm/edit.ts";
 import { findObject } from "../../../lib/crm/objects.ts";
 import { deleteObjects, renameObject } from "../../../lib/crm/references.ts";
+import { mentions } from "../../../lib/pacemaker/cib/meta.ts";
+import type { ResourceState } from "../../../lib/pacemaker/status/state.ts";
 import { leavesOf } from "../../../lib/pacemaker/status/tree.ts";
 import { nodesOf } from "../../../lib/simulator/configuration.ts";
 import { DEVICE_HOST } from "../../../lib/simulator/quorum-device.ts";
@@ -152,14 +155,71 @@ function edit({ stage, world }: Trial, desk: SimNode, change: (root: XmlElement)
   stage.workload.request(desk, "cib_replace", "configuration", configuration, "");
 }
 
-const maintenance = (kind: string, isOn: boolean) =>
-  command(
-    kind,
-    ({ stage }, desk) => stage.workload.option(desk, "maintenance-mode", String(isOn)),
-    (trial, desk) => trial.statusOn(desk).options.maintenanceMode !== isOn,
+function switchMeta(
+  trial: Trial,
+  desk: SimNode,
+  ids: readonly string[],
+  name: string,
+  value: string,
+) {
+  const now = trial.world.view(desk).context.epoch();
+  edit(trial, desk, (root) =>
+    withMeta(root, withWholeServices(root, now, ids, name), name, () => value),
   );
+}
 
-export const MANAGE = maintenance("manage", false);
+const isInMaintenance = ({ world }: Trial, desk: SimNode) =>
+  world.view(desk).context.options.maintenanceMode;
+
+const MAINTENANCE = command(
+  "maintenance",
+  ({ stage }, desk) => stage.workload.option(desk, "maintenance-mode", "true"),
+  (trial, desk) => !isInMaintenance(trial, desk),
+);
+
+const isHomeInMaintenance = ({ world }: Trial, desk: SimNode) =>
+  world.view(desk).context.settings.isInMaintenance("server7");
+
+const HOME_IN_MAINTENANCE = command(
+  "maintenance",
+  ({ stage }, desk) => stage.workload.switchNode(desk, stage.node("server7"), "maintenance", true),
+  (trial, desk) => !isHomeInMaintenance(trial, desk),
+  7,
+);
+
+/** Returns the resources that are unmanaged by their own attribute. */
+function unmanagedIn({ world }: Trial, desk: SimNode): readonly string[] {
+  const { resources } = world.view(desk).context.settings;
+  const isOwn = ({ config }: ResourceState) => mentions(config.xml, "is-managed");
+  return resources.filter((one) => isOwn(one) && !one.managed).map(({ name }) => name);
+}
+
+/** `crm resource unmanage`, of the service or of another resource */
+const unmanage = (id: string, isService: boolean): SmallEvent => ({
+  ...command(
+    "unmanage",
+    (trial, desk) => switchMeta(trial, desk, [id], "is-managed", "false"),
+    (trial, desk) => isConfigured(trial, desk) && !unmanagedIn(trial, desk).includes(id),
+  ),
+  name: isService ? "unmanage" : `unmanage-${id}`,
+});
+
+/** Ends every kind of maintenance. */
+export const MANAGE = command(
+  "manage",
+  (trial, desk) => {
+    const { workload } = trial.stage;
+    const unmanaged = unmanagedIn(trial, desk);
+    if (unmanaged.length > 0) switchMeta(trial, desk, unmanaged, "is-managed", "true");
+    if (isHomeInMaintenance(trial, desk))
+      workload.switchNode(desk, trial.stage.node("server7"), "maintenance", false);
+    if (isInMaintenance(trial, desk)) workload.option(desk, "maintenance-mode", "false");
+  },
+  (trial, desk) =>
+    isInMaintenance(trial, desk) ||
+    isHomeInMaintenance(trial, desk) ||
+    (trial.has("unmanage") && unmanagedIn(trial, desk).length > 0),
+);
 
 const standby = (id: number) =>
   command(
@@ -197,12 +257,7 @@ const isConfigured = ({ world, cluster }: Trial, desk: SimNode) =>
 /** `crm resource stop` */
 const DISABLE = command(
   "disable",
-  (trial, desk) =>
-    edit(trial, desk, (root) => {
-      const now = trial.world.view(desk).context.epoch();
-      const ids = withWholeServices(root, now, [trial.cluster.service], "target-role");
-      return withMeta(root, ids, "target-role", () => "Stopped");
-    }),
+  (trial, desk) => switchMeta(trial, desk, [trial.cluster.service], "target-role", "Stopped"),
   (trial, desk) => isConfigured(trial, desk) && !trial.has("disable"),
 );
 
@@ -246,7 +301,10 @@ export function eventsOf(cluster: Cluster): readonly SmallEvent[] {
     REPAIR,
     standby(6),
     standby(7),
-    maintenance("maintenance", true),
+    MAINTENANCE,
+    HOME_IN_MAINTENANCE,
+    unmanage(cluster.service, true),
+    ...(cluster.others ?? []).map((id) => unmanage(id, false)),
     MANAGE,
     REFRESH,
     DISABLE,

@@ -175,6 +175,19 @@ export class Trial {
     return holders.map((id) => nodes.find((sim) => sim.id === id));
   }
 
+  /** Returns whether an administrator has told the manager of `viewer` to leave a thing on a host alone, or what needs it there. */
+  isLeftAlone(thing: Thing, host: SimNode, viewer: SimNode): boolean {
+    const settings = this.world.view(viewer)?.context.settings;
+    if (settings === undefined || !(this.has("maintenance") || this.has("unmanage"))) return false;
+    const users = this.cluster.things.filter(
+      (one) => thing.ids.includes(one.needs) && this.holdersOf(one).length > 0,
+    );
+    const ids = [thing, ...users].flatMap((one) => one.ids);
+    return (
+      settings.options.maintenanceMode || ids.some((id) => settings.isUnmanaged(id, host.name))
+    );
+  }
+
   statusOn(sim: SimNode): ClusterStatus {
     const { doc, context } = this.world.view(sim);
     return readStatus(doc, context.epoch());

@@ -10,6 +10,7 @@ import type { ClusterStatus } from "../../../../lib/pacemaker/status/state.ts";
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { decodeVotequorumInfo } from "../../../../lib/wire/ipc/services-votequorum.ts";
 import { Violation } from "../../audits/violation.ts";
+import type { Thing } from "../clusters.ts";
 import type { SmallEvent } from "../events.ts";
 import { isWhole, works } from "../hosts.ts";
 import type { Trial } from "../trial.ts";
@@ -23,6 +24,12 @@ export class Foresight implements Judge {
 
   constructor(private readonly trial: Trial) {
     this.restedAt = trial.world.now;
+  }
+
+  /** The service, without the resources that only come after it. */
+  private get things(): readonly Thing[] {
+    const { things, others = [] } = this.trial.cluster;
+    return things.filter(({ ids }) => !others.includes(ids[0]));
   }
 
   /** The search cuts the power at each rest, so the question can wait until then. */
@@ -40,7 +47,7 @@ export class Foresight implements Judge {
     if (foreseen === undefined) return;
     const isPromised = foreseen.answer === "yes";
     // Fencing boots the lost host, which may then get the service back.
-    const runs = trial.cluster.things.every((thing) =>
+    const runs = this.things.every((thing) =>
       trial.holdersOf(thing).some(({ name }) => isPromised || name !== foreseen.node),
     );
     if (runs !== isPromised) throw new Violation(`a wrong forecast: ${survivalText([foreseen])}`);
@@ -49,7 +56,7 @@ export class Foresight implements Judge {
   private answerOn(victim: SimNode): Survival | undefined {
     const { trial } = this;
     const { world, cluster } = trial;
-    if (!cluster.things.every((thing) => trial.holdersOf(thing).includes(victim))) return undefined;
+    if (!this.things.every((thing) => trial.holdersOf(thing).includes(victim))) return undefined;
     const status = trial.statusOn(victim);
     const facts = this.factsOn(victim, status);
     const names = [cluster.service, ...cluster.things[0].ids];

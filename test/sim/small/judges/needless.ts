@@ -1,5 +1,6 @@
 /**
- * Nothing is stopped, and no host is reset, without a reason. A reason lasts until the cluster is at rest without it.
+ * Nothing is stopped, and no host is reset, without a reason. A fault or a restart is one until the cluster is at rest without it. A second
+ * copy is one only for what follows that thing on those hosts, and for as long after its end as a host needs to give something up.
  *
  * A host is in trouble if a fault has hit it, or if it has no majority. A short pause and the crash of a manager are faults only if they
  * meet another fault, or a change of a resource. While a link between just two hosts fails, any other fault can keep all from forming a ring.
@@ -7,6 +8,7 @@
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { LostHosts } from "../../audits/lost-hosts.ts";
 import { Violation } from "../../audits/violation.ts";
+import { follows, type Thing } from "../clusters.ts";
 import type { SmallEvent } from "../events.ts";
 import { inMajority, isWhole, works } from "../hosts.ts";
 import type { Trial } from "../trial.ts";
@@ -17,17 +19,21 @@ const GRAVE = /^(off|corosync|longpause|hang|cut)$/;
 /** These can also make the ring change. */
 const ORDERLY = /^(stop|boot|repair)$/;
 const ENDING = /^(off|corosync|stop)$/;
-/** After these commands, a stop is right on any host. */
-const STOPPING = ["disable", "restart", "move", "rename", "delete"];
+
+interface Doubling {
+  readonly hosts: Set<SimNode>;
+  /** Those of them that have given up something of which one copy stays. */
+  readonly losers: Set<SimNode>;
+  until: number;
+}
 
 export class Needless implements Judge {
   private readonly resets: LostHosts;
   /** Since the last rest, with the faults that have lasted beyond it. */
   private events: SmallEvent[] = [];
   private readonly outvoted = new Set<SimNode>();
-  private wasTwice = false;
+  private readonly doublings = new Map<Thing, Doubling>();
   private wasChanging = false;
-  private hasArrived = false;
 
   constructor(private readonly trial: Trial) {
     this.resets = new LostHosts(trial.world);
@@ -43,37 +49,64 @@ export class Needless implements Judge {
     }
     this.events.push(event);
     this.wasChanging ||= agents.isChanging || nodes.some(({ systemd }) => systemd.isChanging);
-    // The probe after an interrupted action fails. On the source of a migration, that counts as a second copy (docs/reference/limits.md).
-    const isCutShort = ({ nodeId, effect }: (typeof agents.underWay)[number]) =>
-      event.hosts.includes(nodeId) && effect.action === "stop" && this.hasArrived;
-    this.wasTwice ||= event.kind === "manager" && agents.underWay.some(isCutShort);
     for (const sim of nodes) if (this.isHit(sim)) this.resets.suspect(sim.name);
   }
 
   ticked(): void {
     this.resets.auditCauses();
     this.noteMinority();
+    this.changed();
   }
 
   changed(): void {
-    const { trial } = this;
-    this.wasTwice ||= trial.cluster.things.some((thing) => trial.holdersOf(thing).length > 1);
+    const { trial, doublings } = this;
+    const { now } = trial.world;
+    for (const thing of trial.cluster.things) {
+      if (now > doublings.get(thing)?.until) doublings.delete(thing);
+      const holders = trial.holdersOf(thing);
+      if (holders.length < 2) continue;
+      const doubling = doublings.get(thing) ?? { hosts: new Set(), losers: new Set(), until: 0 };
+      for (const sim of holders) doubling.hosts.add(sim);
+      doubling.until = now + trial.givingUpMs;
+      doublings.set(thing, doubling);
+    }
   }
 
   acting(sim: SimNode, resource: string, action: string): void {
-    this.hasArrived ||= action === "migrate_from";
-    // Stickiness does not keep a primary from going to the host that is preferred for that role.
-    const preferred = this.trial.stage.node("server7");
-    const goesHome = sim !== preferred && inMajority(this.trial.world).includes(preferred);
-    if (action === "demote" && !goesHome) this.stopped(sim, resource);
+    if (action === "demote") this.judge(sim, resource, true);
   }
 
   stopped(sim: SimNode, resource: string): void {
+    this.judge(sim, resource, false);
+  }
+
+  private judge(sim: SimNode, resource: string, isDemotion: boolean): void {
     const thing = this.trial.cluster.things.find(({ ids }) => ids.includes(resource));
-    if (thing === undefined || this.mayStop(sim)) return;
-    throw new Violation(
-      `${thing.isPromoted ? resource : thing.name} stops on ${sim.name} needlessly`,
-    );
+    if (thing === undefined) return;
+    // A replica has no reason to stop when only its role is wrong.
+    const isOfReplica = thing.isPromoted && !isDemotion;
+    if (!isOfReplica && (this.endsCopy(sim, thing) || this.goesHome(sim, thing))) return;
+    if (this.isOrdered(sim, thing, resource) || this.isInTrouble(sim)) return;
+    const what = isOfReplica ? resource : thing.name;
+    throw new Violation(`${what} stops on ${sim.name} needlessly`);
+  }
+
+  private endsCopy(sim: SimNode, thing: Thing): boolean {
+    let isRight = false;
+    for (const [doubled, { hosts, losers }] of this.doublings) {
+      if (!hosts.has(sim) || !follows(thing, doubled.ids)) continue;
+      if (thing.keepsOne) losers.add(sim);
+      isRight ||= !thing.keepsOne || losers.size < hosts.size;
+    }
+    return isRight;
+  }
+
+  /** Stickiness does not keep a primary from going to the host that is preferred for that role. */
+  private goesHome(sim: SimNode, thing: Thing): boolean {
+    const { cluster, stage, world } = this.trial;
+    const preferred = stage.node("server7");
+    const isWithPrimary = cluster.things.some((one) => one.isPromoted && follows(thing, one.ids));
+    return isWithPrimary && sim !== preferred && inMajority(world).includes(preferred);
   }
 
   atRest(): void {
@@ -84,9 +117,8 @@ export class Needless implements Judge {
         : !MILD.test(kind) && world.nodes.some((sim) => hosts.includes(sim.id) && !works(sim));
     this.events = isWhole(world) ? [] : this.events.filter(lasts);
     this.outvoted.clear();
-    this.wasTwice = this.wasChanging = this.hasArrived = false;
+    this.wasChanging = false;
     this.noteMinority();
-    this.changed();
   }
 
   private noteMinority(): void {
@@ -110,12 +142,23 @@ export class Needless implements Judge {
     );
   }
 
-  private mayStop(sim: SimNode): boolean {
-    const { trial } = this;
-    const isLeaving = this.events.some(({ kind, hosts }) => kind === "stop" && hosts[0] === sim.id);
-    if (isLeaving || trial.has("standby", sim) || STOPPING.some((kind) => trial.has(kind)))
-      return true;
+  /** Returns whether an administrator has asked for this stop. */
+  private isOrdered(sim: SimNode, thing: Thing, resource: string): boolean {
+    const { trial, events } = this;
+    const isLeaving = events.some(({ kind, hosts }) => kind === "stop" && hosts[0] === sim.id);
+    if (isLeaving || trial.has("standby", sim)) return true;
+    if (!follows(thing, [trial.cluster.service])) return false;
+    const move = trial.events.findLast(({ kind }) => kind === "move");
+    return (
+      (move !== undefined && move.hosts[0] !== sim.id) ||
+      events.some(({ kind }) => kind === "restart") ||
+      ["disable", "delete"].some((kind) => trial.has(kind)) ||
+      (trial.has("rename") && resource === trial.cluster.service)
+    );
+  }
+
+  private isInTrouble(sim: SimNode): boolean {
     this.noteMinority();
-    return this.wasTwice || this.outvoted.has(sim) || this.isHit(sim);
+    return this.outvoted.has(sim) || this.isHit(sim);
   }
 }

@@ -3,11 +3,11 @@
  * and lib/SAFETY.md "Safety rules" 13), and each ends as soon after its cause as a host can give a copy up:
  *
  * - With `accept-split`, the two hosts do not reach each other.
- * - The hosts were not in one ring when the second copy was ordered, and one of them cannot stop its own: it is paused, or its manager has died.
- * - A machine has arrived while one end of its migration was out of the cluster, and the cluster is not whole again. On a target
- *   that is in the cluster, it is found by the timeout of `migrate_to`.
+ * - The hosts were not in one ring when the second copy was ordered, and one of them cannot stop its own: it is paused, both of its
+ *   daemons were killed, or its manager has just died.
+ * - A machine has arrived while one end of its migration was out of the cluster. It is found by the timeout of `migrate_to`.
  *
- * A unit that stops slowly has the time of that stop on top. Maintenance mode permits no second copy, but keeps one that is there.
+ * A unit that stops slowly has the time of that stop on top. Maintenance permits no second copy, but keeps one that is there.
  */
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { Violation } from "../../audits/violation.ts";
@@ -33,15 +33,17 @@ export class OneCopy implements Judge {
   private readonly overlaps = new Map<Thing, Map<string, Overlap>>();
   /** When each host was last unable to stop anything. */
   private readonly unableAt = new Map<SimNode, number>();
-  /** The hosts whose manager was killed, and whose next one has had no membership yet: until then, it can run no plan. */
-  private readonly bereft = new Set<SimNode>();
+  /** The hosts whose manager was killed, until the next one has a membership, and by when it must have one. */
+  private readonly restartsBy = new Map<SimNode, number>();
+  /** The hosts whose corosync was killed while they had no manager, until the cluster is started there. */
+  private readonly abandoned = new Set<SimNode>();
   /** By the ids of two hosts, when the first has last missed the second in its ring. */
   private readonly apartAt = new Map<string, number>();
   private splitAt = NEVER;
   private strayAt = NEVER;
-  private maintainedAt = NEVER;
-  /** The migration of a machine that has arrived like that, and when it times out. */
-  private stray: { readonly target: number; readonly endsBy: number } | undefined;
+  private readonly maintainedAt = new Map<Thing, number>();
+  /** When the migration times out whose machine has arrived like that. */
+  private strayUntil = NEVER;
   private arrived: unknown;
 
   constructor(private readonly trial: Trial) {
@@ -49,7 +51,10 @@ export class OneCopy implements Judge {
   }
 
   striking({ kind, hosts }: SmallEvent): void {
-    if (kind === "manager") this.bereft.add(this.trial.stage.node(`server${hosts[0]}`));
+    const { world, givingUpMs } = this.trial;
+    const sim = world.nodes.find(({ id }) => id === hosts[0]);
+    if (kind === "manager") this.restartsBy.set(sim, world.now + givingUpMs);
+    if (kind === "corosync" && this.restartsBy.has(sim)) this.abandoned.add(sim);
   }
 
   ticked(): void {
@@ -68,7 +73,10 @@ export class OneCopy implements Judge {
       for (const [at, newer] of holders.entries()) {
         for (const older of holders.slice(0, at)) {
           const key = [older.name, newer.name].sort().join(" and ");
-          overlaps.set(key, this.overlaps.get(thing)?.get(key) ?? this.overlap(older, newer));
+          overlaps.set(
+            key,
+            this.overlaps.get(thing)?.get(key) ?? this.overlap(thing, older, newer),
+          );
         }
       }
       this.overlaps.set(thing, overlaps);
@@ -78,7 +86,7 @@ export class OneCopy implements Judge {
 
   awaited(): string | undefined {
     this.noteCauses();
-    if (this.stray && this.isInCluster(this.stray.target)) return "a machine has to be found";
+    if (this.strayAt === this.trial.world.now) return "a machine has to be found";
     const all = [...this.overlaps.values()].flatMap((overlaps) => [...overlaps.values()]);
     const isDue = all.some(({ causeAt }) => causeAt() < this.trial.world.now);
     return isDue ? "a second copy has to end" : undefined;
@@ -88,15 +96,21 @@ export class OneCopy implements Judge {
     const { world } = this.trial;
     const { now, nodes } = world;
     for (const sim of nodes) {
-      if (sim.node.isManagerHeld || this.bereft.has(sim)) this.unableAt.set(sim, now);
+      if (sim.node.corosync !== undefined && !this.restartsBy.has(sim)) this.abandoned.delete(sim);
+      const isStarting = now < (this.restartsBy.get(sim) ?? NEVER);
+      const isAbandoned = this.abandoned.has(sim) && !sim.isUp;
+      if (sim.node.isManagerHeld || isStarting || isAbandoned) this.unableAt.set(sim, now);
       const isBack = world.view(sim)?.membership.isSynchronised === true;
       const ring = world.view(sim)?.membership.ringMembers ?? [];
       for (const { id } of nodes) if (!ring.includes(id)) this.apartAt.set(`${sim.id} ${id}`, now);
-      if (isBack || sim.bootedAt === undefined) this.bereft.delete(sim);
+      if (isBack || sim.bootedAt === undefined) this.restartsBy.delete(sim);
     }
     if (!areLinked(world, nodes[0].id, nodes[1].id)) this.splitAt = now;
-    if (nodes.some((sim) => world.view(sim)?.context.options.maintenanceMode))
-      this.maintainedAt = now;
+    for (const [thing, holders] of this.holders) {
+      const isKept = (host: SimNode) =>
+        holders.some((viewer) => this.trial.isLeftAlone(thing, host, viewer));
+      if (holders.length > 1 && holders.some(isKept)) this.maintainedAt.set(thing, now);
+    }
     this.noteArrival();
   }
 
@@ -106,13 +120,11 @@ export class OneCopy implements Judge {
     if (arrived !== undefined && arrived !== this.arrived) {
       const { source, target } = arrived;
       if (!this.isInCluster(source) || !this.isInCluster(target))
-        this.stray = { target, endsBy: world.now - ARRIVAL_MS + MIGRATION_TIMEOUT_MS + PROBE_MS };
+        this.strayUntil = world.now - ARRIVAL_MS + MIGRATION_TIMEOUT_MS + PROBE_MS;
     }
     this.arrived = arrived;
-    if (this.stray === undefined) return;
-    const isDue = world.now > this.stray.endsBy && this.isInCluster(this.stray.target);
-    if (isDue || isWhole(world)) this.stray = undefined;
-    else this.strayAt = world.now;
+    if (isWhole(world)) this.strayUntil = NEVER;
+    if (world.now <= this.strayUntil) this.strayAt = world.now;
   }
 
   private isInCluster(id: number): boolean {
@@ -121,7 +133,7 @@ export class OneCopy implements Judge {
     return membership?.quorate === true && membership.members.includes(id);
   }
 
-  private overlap(older: SimNode, newer: SimNode): Overlap {
+  private overlap(thing: Thing, older: SimNode, newer: SimNode): Overlap {
     const { world, cluster } = this.trial;
     const since = world.now;
     if (cluster.isFenced || older === newer) return { since, causeAt: () => NEVER };
@@ -137,7 +149,7 @@ export class OneCopy implements Judge {
         isLost ? Math.max(this.lastUnable(older), this.lastUnable(newer, since)) : NEVER,
         isLate ? this.lastUnable(newer) : NEVER,
         this.strayAt,
-        this.maintainedAt > since ? this.maintainedAt : NEVER,
+        this.maintainedAt.get(thing) > since ? this.maintainedAt.get(thing) : NEVER,
       );
     return { since, causeAt };
   }

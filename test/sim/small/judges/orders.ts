@@ -17,7 +17,8 @@ export class Orders implements Judge {
     const user = trial.cluster.things.find(
       (thing) => thing.needs === resource && trial.holdersOf(thing).includes(sim),
     );
-    if (user === undefined) return;
+    // As in Pacemaker, an unmanaged resource does not hold up the stop of what it is ordered after.
+    if (user === undefined || trial.isLeftAlone(user, sim, sim)) return;
     throw new Violation(`${resource} stops on ${sim.name} under ${user.name}`);
   }
 }

@@ -2,8 +2,9 @@
 import { findObject } from "../../../../lib/crm/objects.ts";
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { isQuorate } from "../../audits/quorum.ts";
-import { auditSettled, unrestOfMembers } from "../../audits/settled.ts";
+import { auditSettled, unrestOfMembers, unrestOfRing } from "../../audits/settled.ts";
 import { NotLive } from "../../audits/violation.ts";
+import { follows, type Thing } from "../clusters.ts";
 import { inMajority, isWhole, works } from "../hosts.ts";
 import type { Trial } from "../trial.ts";
 import type { Judge } from "./judge.ts";
@@ -13,7 +14,26 @@ import { isDisabled } from "./status.ts";
 const PATIENCE = 15;
 
 export class Recovery implements Judge {
-  constructor(private readonly trial: Trial) {}
+  /** By thing, the hosts on which it was left alone when they last had it, and that have not been back since. */
+  private readonly keepers = new Map<Thing, Set<SimNode>>();
+
+  constructor(private readonly trial: Trial) {
+    for (const thing of trial.cluster.things) this.keepers.set(thing, new Set());
+  }
+
+  striking(): void {
+    this.ticked();
+  }
+
+  ticked(): void {
+    const { trial } = this;
+    const { world } = trial;
+    for (const [thing, keepers] of this.keepers) {
+      if (isWhole(world) && unrestOfRing(world) === undefined) keepers.clear();
+      for (const host of trial.holdersOf(thing))
+        if (world.nodes.some((viewer) => trial.isLeftAlone(thing, host, viewer))) keepers.add(host);
+    }
+  }
 
   awaited(): string | undefined {
     const { world, struckAt, givingUpMs } = this.trial;
@@ -47,9 +67,7 @@ export class Recovery implements Judge {
     const { trial } = this;
     const { world, cluster, desk } = trial;
     const status = desk && trial.statusOn(desk);
-    if (status === undefined || status.options.maintenanceMode) return undefined;
-    // Without fencing, nobody can know that an unmanaged resource has ended on a lost host.
-    if (trial.has("maintenance") && !cluster.isFenced && !isWhole(world)) return undefined;
+    if (status === undefined) return undefined;
     const able = this.ableHosts();
     const isWilling = ({ name }: SimNode) => !status.nodes.find((n) => n.name === name)?.standby;
     // Over links that work one way, a ring can keep a host that has no full link to any other.
@@ -57,10 +75,20 @@ export class Recovery implements Judge {
       able.includes(sim) ||
       (works(sim) && able.some((one) => world.view(one).membership.members.includes(sim.id)));
     const isStopped = trial.has("disable") && isDisabled(trial, status);
+    const isKept = (thing: Thing) =>
+      trial.holdersOf(thing).some((host) => trial.isLeftAlone(thing, host, desk)) ||
+      // Without fencing, nobody can know that it has ended on a lost host.
+      (!cluster.isFenced && [...this.keepers.get(thing)].some((host) => !isWithAble(host)));
     for (const thing of cluster.things) {
+      const leaders = cluster.things.filter((one) => follows(thing, one.ids));
+      if (leaders.some(isKept)) continue;
       const holders = trial.holdersOf(thing);
-      const isWanted = !isStopped && thing.ids.some((id) => findObject(status.cib.doc.root, id));
-      if (isWanted && able.some(isWilling) && !holders.some(isWithAble))
+      const isWanted =
+        !(isStopped && follows(thing, [cluster.service])) &&
+        thing.ids.some((id) => findObject(status.cib.doc.root, id));
+      const mayStartOn = (host: SimNode) =>
+        isWilling(host) && !leaders.some((one) => trial.isLeftAlone(one, host, desk));
+      if (isWanted && able.some(mayStartOn) && !holders.some(isWithAble))
         return `${thing.name} is not recovered`;
       if (!isWanted && holders.length > 0 && isWhole(world))
         return `${thing.name} is not wanted, but stays on ${holders[0].name}`;

@@ -17,7 +17,7 @@ export class Route implements Judge {
     if (!cluster.hasHook) return undefined;
     const [holder, second] = trial.holdersOf(cluster.things[0]);
     if (holder === undefined || second !== undefined || !works(holder)) return undefined;
-    if (services.route === holder.name || trial.statusOn(holder).options.maintenanceMode)
+    if (services.route === holder.name || trial.isLeftAlone(cluster.things[0], holder, holder))
       return undefined;
     const text = `the provider routes to ${services.route}, and ${holder.name} serves`;
     const allowedMs = isWhole(world) ? AFTER_MERGE_MS : struckAt + FIRST_REPEAT_MS;

@@ -5,6 +5,7 @@ import { Role } from "../../../../lib/pacemaker/status/roles.ts";
 import type { ClusterStatus } from "../../../../lib/pacemaker/status/state.ts";
 import { auditStatus } from "../../audits/status.ts";
 import { Violation } from "../../audits/violation.ts";
+import { follows, type Thing } from "../clusters.ts";
 import { controllersOf } from "../hosts.ts";
 import type { Trial } from "../trial.ts";
 import type { Judge } from "./judge.ts";
@@ -36,12 +37,14 @@ export class TrueStatus implements Judge {
     const { trial } = this;
     for (const sim of controllersOf(trial.world)) {
       const { members } = trial.world.view(sim).membership;
-      const thing = trial.cluster.things.find((one) =>
-        trial.holdersOf(one).some(({ id }) => members.includes(id)),
-      );
+      const isDue = (thing: Thing) => {
+        const holders = trial.holdersOf(thing).filter(({ id }) => members.includes(id));
+        return holders.length > 0 && !holders.some((host) => trial.isLeftAlone(thing, host, sim));
+      };
+      const { things, service } = trial.cluster;
+      const thing = things.find((one) => follows(one, [service]) && isDue(one));
       if (thing === undefined || trial.unrestOn(sim) !== undefined) continue;
-      const status = trial.statusOn(sim);
-      if (status.options.maintenanceMode || !isDisabled(trial, status)) continue;
+      if (!isDisabled(trial, trial.statusOn(sim))) continue;
       return `${sim.name} shows the stop as done, while ${thing.name} runs`;
     }
     return undefined;
@@ -55,11 +58,7 @@ export class TrueStatus implements Judge {
       if (!controller.isIdle) continue;
       const { members } = membership;
       const part = world.nodes.filter(({ id }) => members.includes(id));
-      // Maintenance mode halts a migration halfway, which the status shows on both ends (docs/reference/limits.md).
-      const { options, resources } = this.trial.statusOn(sim);
-      const halted = resources.filter((one) => options.maintenanceMode && one.partialSource);
-      const audited = ids.filter((id) => !halted.some((one) => one.id === id));
-      auditStatus(world, part, audited, cluster.isFenced === true);
+      auditStatus(world, part, ids, cluster.isFenced === true);
     }
   }
 }

@@ -29,6 +29,22 @@ test("the manager of a third node hangs", () => {
   expect(stage.until("one copy is left", hasOneCopy(stage))).toBeLessThan(8);
 });
 
+test("the manager of a third node hangs, and another service needs fencing", () => {
+  const stage = Stage.open(`primitive web ocf:pacemaker:Dummy meta stateless=true
+    location home web 100: server7
+    location next web 50: server8
+    primitive db ocf:pacemaker:Dummy`);
+  stage.world.agents.watch.started = () => {};
+  stage.world.freezeCorosync(stage.node("server7"), 8000);
+  hang(stage, "server7", 8000);
+  stage.pass(7);
+  expect(stage.hostsOf("web")).toBe("server7 server8");
+  hang(stage, "server6", 600_000);
+  stage.pass(1);
+  stage.event(() => {});
+  expect(stage.until("one copy is left", hasOneCopy(stage))).toBeLessThan(8);
+});
+
 test("the manager of a third node has just died", () => {
   const stage = frozenAndTakenOver((stage) => {
     stage.node("server8").managerBlockedUntil = Number.POSITIVE_INFINITY;

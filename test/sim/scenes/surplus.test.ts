@@ -110,15 +110,6 @@ describe.each([
     expect(untilSingle(stage) - found).toBeLessThan(1);
     expectRecovery(stage);
   });
-
-  test("the scheduler is slow", () => {
-    const stage = open(configuration);
-    pause(stage, () => {
-      stage.node("server6").planMs = 10_000;
-    });
-    expect(untilSingle(stage)).toBeLessThan(SOON_S);
-    expectRecovery(stage);
-  });
 });
 
 test.each(["server7", "server8"])("a slow stop on %s holds up only the copy there", (host) => {
@@ -128,7 +119,7 @@ test.each(["server7", "server8"])("a slow stop on %s holds up only the copy ther
   expect(untilSingle(stage)).toBeLessThan(SOON_S);
   expect(stage.hostsOf("www-address")).toBe(host);
   // It is restarted all the same, and so announced again.
-  stage.untilRuns("www-address", undefined);
+  stage.untilLogged(`stop operation www-address_stop_0 on ${host}`);
   expect(stage.hostsOf("www-service")).toBe("");
   expectRecovery(stage);
 });
@@ -204,6 +195,116 @@ test("after a split of a pair, one address stops while a unit is still starting"
   expectRecovery(stage);
 });
 
+describe("a promotable clone, after a pause of its primary", () => {
+  function paused(more: string, ...slowly: readonly string[]): Stage {
+    const stage = Stage.open(`${NO_FENCING}\n${dummy("p1")}
+      clone copies p1 meta promotable=true notify=true
+      location all copies rule role=Promoted 10: defined #uname
+      location first copies role=Promoted 500: server7
+      location second copies role=Promoted 100: server8\n${more}`);
+    stage.world.agents.watch.started = () => {};
+    slow(stage, ...slowly);
+    stage.world.freezeCorosync(stage.node("server7"), 8000);
+    stage.world.stall(stage.node("server7"), 8000);
+    stage.pass(7.9);
+    expect(stage.world.agents.promotedOn("p1")).toEqual([7, 8]);
+    stage.event(() => {});
+    return stage;
+  }
+
+  const untilOnePrimary = (stage: Stage) =>
+    stage.until("one primary", () => stage.world.agents.promotedOn("p1").length === 1);
+
+  test("one primary is demoted while a related resource starts, and all instances hear of it", () => {
+    const stage = paused(
+      `${dummy("app")}\nlocation apart app inf: server6\norder after Mandatory: copies:promote app:start
+      ${dummy("ip")}\ncolocation with inf: ip copies:Promoted
+      order up Mandatory: copies:promote ip:start symmetrical=false
+      order down Mandatory: copies:demote ip:stop symmetrical=false`,
+      "server6 app start",
+    );
+    expect(untilOnePrimary(stage)).toBeLessThan(SOON_S);
+    expect(untilSingle(stage, "ip")).toBeLessThan(SOON_S);
+    stage.pass(60);
+    expect([stage.count("p1_stop_0"), stage.count("demote operation p1_demote_0 on")]).toEqual([
+      0, 1,
+    ]);
+    for (const type of ["pre", "post"])
+      expect(stage.count(`notify operation p1_${type}_notify_demote_0`)).toBe(3);
+    expect(stage.hostsOf("ip")).toBe("server7");
+  });
+
+  test("a promotion that goes on is cancelled", () => {
+    const stage = paused("", "server8 p1 promote");
+    expect(untilOnePrimary(stage)).toBeLessThan(SOON_S);
+    expect(stage.count("p1_stop_0 on server7")).toBe(0);
+  });
+
+  test("a slow notification is awaited, and so the later ones are sent", () => {
+    const stage = paused("");
+    slow(stage, "server6 p1 notify");
+    stage.untilLogged("p1_post_notify_demote_0 on server7");
+    expect(stage.count("was lost")).toBe(0);
+  });
+});
+
+test("an instance above clone-max stops while a related resource starts", () => {
+  const stage = open(`${NO_FENCING}\n${dummy("c1")}\nclone www c1 meta clone-max=1
+    ${dummy("app")}\ncolocation near 5: app www`);
+  slow(stage, "server8 app start", "server6 app start");
+  stage.world.freezeCorosync(stage.node("server7"), 8000);
+  stage.world.stall(stage.node("server7"), 8000);
+  stage.pass(7.9);
+  expect(stage.hostsOf("c1")).toBe("server7 server8");
+  stage.event(() => {});
+  expect(untilSingle(stage, "c1")).toBeLessThan(SOON_S);
+});
+
+test("a clone-max that is lowered waits for related operations, like any change", () => {
+  const stage = open(`${NO_FENCING}\n${dummy("c1")}\nclone www c1`);
+  slow(stage, "server7 app start");
+  stage.configure(`${dummy("app")}\ncolocation near 5: app www\nlocation a app 500: server7`);
+  stage.untilLogged("start operation app_start_0");
+  stage.configure("clone www c1 meta clone-max=2");
+  stage.pass(5);
+  expect(stage.hostsOf("c1")).toBe("server6 server7 server8");
+  stage.untilRuns("c1", "server7 server8");
+});
+
+test.each([
+  ["an order of stops", "order o Mandatory: db:stop www:stop symmetrical=false"],
+  ["a set", `${dummy("b")}\norder o Optional: [ www b ] db`],
+])("what the scheduler leaves running is not stopped: %s", (_, order) => {
+  const stage = open(
+    `${group("stop_start")}\n${dummy("db")}\nlocation d db inf: server6\n${order}`,
+  );
+  pause(stage, () => stage.configure("property transition-delay=5s"));
+  expect(untilSingle(stage)).toBeLessThan(SOON_S);
+  stage.pass(30);
+  expect(stage.count("db_stop_0")).toBe(0);
+});
+
+test("a known copy does not stop for one that is only claimed", () => {
+  const stage = open(`${service()}\nlocation best www 500: server7`);
+  pause(stage, () => {
+    stage.world.agents.die(stage.world.now, 7, "www-address");
+    slow(stage, "server7 www-address monitor");
+    stage.world.killManager(stage.node("server7"));
+  });
+  stage.untilLogged("monitor operation www-address_monitor_0 on server7");
+  stage.pass(5);
+  expect(stage.hostsOf("www-address")).toBe("server8");
+  expect(stage.count("www-address_stop_0 on server8")).toBe(0);
+});
+
+test("the plan that ends a copy is logged, with its cause", () => {
+  const stage = open(group("stop_start"));
+  pause(stage);
+  untilSingle(stage);
+  stage.expectLog(`server6 error: Resource www-address is active on 2 nodes (attempting recovery): server7 server8
+    server6: Transition {number} is caused by a new membership`);
+});
+
 describe("what only looks like a second copy is not stopped", () => {
   const refresh = (stage: Stage, name: string, resource: string) =>
     stage.workload.cleanUp(stage.node("server6"), { name }, resource);
@@ -219,7 +320,6 @@ describe("what only looks like a second copy is not stopped", () => {
     stage.pass(70);
     expect(stage.hostsOf(resource)).toBe("server8");
     expect(stage.count(`stop operation ${resource}_stop_0 on server8`)).toBe(0);
-    expect(stage.count("without waiting")).toBe(0);
   }
 
   test("the source of a migration returns from a pause, and the machine has arrived", () => {

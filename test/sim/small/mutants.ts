@@ -15,7 +15,11 @@ const edit = (file: string, from: string, to: string): Edit => ({
   to,
 });
 
-const NO_SURPLUS_STOP = edit("controller/controller", "this.surplus.consider();", "{}");
+const NO_SURPLUS_STOP = edit(
+  "controller/second-copies",
+  "if (!context.options.takesOverUnfenced) return undefined;",
+  "return undefined;",
+);
 
 export const TAKEN_BACK: readonly TakenBack[] = [
   {
@@ -65,29 +69,29 @@ export const TAKEN_BACK: readonly TakenBack[] = [
   },
   {
     name: "a surplus copy that is only claimed stops at once",
-    ...edit("controller/controller", "this.doubts.claims.unprobed(state)", "[]"),
+    ...edit("doubts/doubts", "return this.copiesOf(resource).length > 1;", "return false;"),
     where: ["slow-start-in-split", /^repair/, /^manager7@/],
     violation: /the address stays on/,
   },
   {
     name: "so does a copy of a machine that migrates between other nodes",
-    ...edit("controller/controller", "this.doubts.migrations.isOpenAt(resource, node)", "true"),
+    ...edit("doubts/doubts", "this.migrations.isOpenAt(resource, uname)", "true"),
     where: ["migration-under-way", /^longpause7/, /^manager6@6/],
     violation: /the machine stays on/,
   },
   {
     name: "of copies that are all only claimed, one stays",
     ...edit(
-      "controller/surplus",
-      "unprobed.filter((node) => node !== spared)",
-      "known.length > 0 ? unprobed : []",
+      "controller/copy-part",
+      "if (work.some(isStopping)) return;",
+      "if (work.some(isStopping) || work.filter((one) => one.isProbe).length > 1) return;",
     ),
     where: ["slow-start-in-split", /^repair/, /^refresh@/],
     violation: /the address stays on/,
   },
   {
     name: "a migration that a clean-up has left alone in a history is a copy",
-    ...edit("claims/claims", " || lastEntry(one) === undefined", ""),
+    ...NO_SURPLUS_STOP,
     where: ["migration-under-way", /^refresh/, /^longpause7@/],
     violation: /the machine stays on/,
   },

@@ -13,6 +13,7 @@ import {
 } from "../../transition/engine.ts";
 import { clearing } from "../cib/deliver.ts";
 import type { Context } from "../context.ts";
+import { STOPPING_OPERATIONS } from "../executor/overtaking.ts";
 import { isAwaited } from "../executor/resource.ts";
 import type { Membership } from "../membership.ts";
 import { isProbe } from "../operations/history.ts";
@@ -68,6 +69,8 @@ export interface TransitionPlan {
   readonly stopsAll: boolean;
   /** Other nodes may soon take over what it stops, so no limit applies. */
   readonly isUrgent?: boolean;
+  /** It ends second copies. Its stops do not wait for other operations, but nobody's takeover hurries its notifications. */
+  readonly endsCopies?: boolean;
   /** There is no one to notify, or no time for that. */
   readonly skipsNotifications?: boolean;
   /** Other plans may be carried out beside it. */
@@ -243,7 +246,7 @@ export class Transition {
 
   /** Without fencing, the other side takes over in a fixed time, however long a notification takes. */
   private hurries({ operation, primitive }: GraphAction): boolean {
-    if (!this.plan.isUrgent || operation !== "notify") return false;
+    if (!this.plan.isUrgent || this.plan.endsCopies || operation !== "notify") return false;
     return this.context.settings.isTakenOverUnfenced(primitive?.id ?? "");
   }
 
@@ -264,7 +267,8 @@ export class Transition {
       `Initiating ${action.operation} operation ${action.operationKey} on ${action.node?.name} ` +
         `| action ${action.id}`,
     );
-    sendInstruction(this.context, this.membership, action, nodeId, key);
+    const overtakes = this.plan.endsCopies === true && STOPPING_OPERATIONS.has(action.operation);
+    sendInstruction(this.context, this.membership, action, nodeId, key, overtakes);
   }
 
   private keyOf(action: GraphAction): string {

@@ -30,6 +30,7 @@ import {
   probes,
   withIgnored,
 } from "../operations/history.ts";
+import { OVERTAKES } from "../operations/instructions.ts";
 import { withLock } from "../shutdown-locks.ts";
 import { emptyLrm, hasFailure, historyIn, withHistory, withoutHistory } from "../status-section.ts";
 import { isOfAddresses, isOfHook } from "../watching/subjects.ts";
@@ -40,7 +41,7 @@ import { agentResult } from "./exit-status.ts";
 import { knownResult } from "./known-results.ts";
 import { lastResort } from "./last-resort.ts";
 import { fallOf } from "./misses.ts";
-import { OVERTAKES, overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
+import { overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
 import { type ExecutorPort, type JobEnd, timerOf } from "./port.ts";
 import { RecurringOperations } from "./recurring.ts";
 import {

@@ -5,9 +5,6 @@ import type { ExecutorCommand, LocalResource } from "./resource.ts";
 /** Operations that take a resource down. */
 export const STOPPING_OPERATIONS: ReadonlySet<string> = new Set(["stop", "demote"]);
 
-/** An attribute of an instruction that overtakes although its node has quorum. */
-export const OVERTAKES = "CRM_meta_quorate_overtakes";
-
 /** Returns whether an earlier operation of a resource only delays a new one that takes it down, or announces that. */
 function isObsolete(earlier: AgentOperation, next: AgentOperation): boolean {
   if (STOPPING_OPERATIONS.has(earlier.operation)) return false;

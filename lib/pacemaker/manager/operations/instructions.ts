@@ -14,6 +14,9 @@ import { integerIn } from "../parse.ts";
 import { LOCK } from "../shutdown-locks.ts";
 import { type AgentOperation, targetRcOf } from "./history.ts";
 
+/** An attribute of an instruction that overtakes although its node has quorum. */
+export const OVERTAKES = "CRM_meta_quorate_overtakes";
+
 /** Returns the transition key of an action. */
 export function transitionKey(action: GraphAction, transition: number, uuid: string): string {
   const target = action.attributes.get("CRM_meta_op_target_rc") ?? "0";
@@ -42,7 +45,7 @@ export function executorFor(
 }
 
 /** Returns the XML of an instruction. */
-export function instructionXml(action: GraphAction, key: string): XmlElement {
+export function instructionXml(action: GraphAction, key: string, overtakes = false): XmlElement {
   const { primitive } = action;
   const children: XmlElement[] = [];
   if (primitive !== undefined) {
@@ -56,7 +59,10 @@ export function instructionXml(action: GraphAction, key: string): XmlElement {
       }),
     );
   }
-  children.push(parametersElement(action.attributes));
+  const { attributes } = action;
+  children.push(
+    parametersElement(overtakes ? new Map(attributes).set(OVERTAKES, "true") : attributes),
+  );
   return element(
     "rsc_op",
     {
@@ -79,6 +85,7 @@ export function sendInstruction(
   action: GraphAction,
   to: number,
   key: string,
+  overtakes = false,
 ): void {
   context.multicast({
     kind: "order",
@@ -87,7 +94,7 @@ export function sendInstruction(
     ...(action.router !== undefined && action.node && { node: action.node.name }),
     key,
     now: context.epoch(),
-    body: writeXml(instructionXml(action, key), { indent: false }),
+    body: writeXml(instructionXml(action, key, overtakes), { indent: false }),
   });
 }
 

@@ -96,7 +96,8 @@ export class Standings {
 
   /** A node whose services were taken over without fencing is back with its manager. */
   get mayBringCopies(): boolean {
-    return this.in("presumed-down").some(
+    const unfenced = this.context.options.hasStateless ? this.in("unclean") : [];
+    return [...this.in("presumed-down"), ...unfenced].some(
       ({ nodeId = -1, recorded }) => recorded === "up" && this.membership.members.includes(nodeId),
     );
   }

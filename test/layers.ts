@@ -395,7 +395,7 @@ export const owned: readonly {
     // The others start only our own program, or a fixed tool of the system.
     what: "starts a program",
     word: /\bBun\.spawn\(/,
-    by: /^lib\/(features\/lab\/|.*\/(start-process|input-files|panic|lease-keeper|watchdog-keeper|helper|storage|supervisor)\.ts$)/,
+    by: /^lib\/(features\/lab\/|.*\/(start-process|input-files|panic|hang-watch|lease-keeper|watchdog-keeper|helper|storage|supervisor)\.ts$)/,
   },
 ];
 

@@ -109,8 +109,8 @@ export const limits = {
   cpgBuffers: 256,
   /** Scheduling delays of the ring's process that are kept for the statistics. */
   scheduleMisses: 10,
-  /** When pacemakerd stops, it first moves its resources away; after this time without a sign of life, it is killed. */
-  managerStopMs: 20 * 60 * 1000,
+  /** A pacemakerd that does not respond for this long is killed: before the other nodes would fence its node. */
+  managerHangMs: 40_000,
   /** Longest delay before pacemakerd is restarted. */
   managerBackoffMs: 10_000,
   /**

@@ -29,6 +29,8 @@ export interface CorosyncOptions {
   readonly linksOf?: (nodeId: number) => readonly NodeLink[] | undefined;
   /** Counters of the transport, by name below `stats.`, such as knet.node2.link0.up_count. */
   readonly transportStatistics?: () => ReadonlyMap<string, CmapValue>;
+  /** Returns whether a manager runs on this host, or has died without stopping its resources. */
+  readonly managerNeedsStop?: () => boolean;
   /** Decodes datagrams, if not the ring itself. */
   readonly decode?: TotemConfig["decode"];
 }
@@ -55,8 +57,6 @@ export type CorosyncEvent =
       readonly pid: number;
       readonly isDelegated?: boolean;
     }
-  /** The manager that pacemaker.service runs has made this connection. */
-  | { readonly kind: "unit-connected"; readonly pid: number; readonly client: number }
   /** `exit` is undefined if a signal ended the process or it could not be started. */
   | {
       readonly kind: "process-exited";
@@ -91,12 +91,10 @@ export interface StartProcess {
   readonly mayDelegate?: true;
 }
 
+/** Sends SIGTERM to a program that `start-process` has started. */
 export interface StopProcess {
   readonly kind: "stop-process";
   readonly name: string;
-  readonly signal: "SIGTERM" | "SIGKILL";
-  /** Only for a process that is not our child. */
-  readonly pid?: number;
 }
 
 /** Reads corosync.conf again and reports configuration-read. */

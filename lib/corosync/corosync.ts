@@ -198,7 +198,6 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
         break;
       case "process-started":
       case "process-exited":
-      case "unit-connected":
         this.onSupervisor(event);
         break;
       case "configuration-read":
@@ -462,8 +461,6 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
   private onFrontDoor(event: FrontDoorEvent): void {
     const found = this.clients.sender(event);
     if (found !== undefined) {
-      if (event.kind === "client-request") this.supervisor.heard(found.pid);
-      else if (event.kind === "client-gone") this.onSupervisor(event);
       this.services[found.service](event);
     } else if (event.kind === "client-connected") {
       this.out.push({ kind: "drop-client", client: event.client });

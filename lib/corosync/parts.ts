@@ -54,9 +54,10 @@ export function cfgOf(configuration: ActiveConfiguration, ring: TotemRing): Cfg 
 }
 
 export function supervisorOf(options: CorosyncOptions, cmap: CmapService): Supervisor {
-  return new Supervisor(supervisedEnvironment(options), () =>
-    cmap.map.get(SHUTDOWN_WAITS_KEY)?.value.toString(),
-  );
+  return new Supervisor(supervisedEnvironment(options), {
+    needsStop: () => options.managerNeedsStop?.() === true,
+    waitsFor: () => cmap.map.get(SHUTDOWN_WAITS_KEY)?.value.toString(),
+  });
 }
 
 export function statisticsOf(

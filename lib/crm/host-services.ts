@@ -1,6 +1,7 @@
 /** Starts and stops the cluster's services on this host, through systemd or init scripts. */
 
 import { CrmError } from "../base/error.ts";
+import { RESOURCES_MARK } from "../base/manager-environment.ts";
 import { commandOfService, type ServiceVerb } from "../base/service-command.ts";
 import { table } from "../base/table.ts";
 import { type CorosyncConfig, readConfig } from "../corosync/conf/config.ts";
@@ -57,6 +58,13 @@ async function notRunning(
   return undefined;
 }
 
+/** The init system does nothing for a service whose daemon has died, although its resources may be running. @throws CrmError */
+async function stopLeftovers({ system }: Ports): Promise<void> {
+  if (!system.exists(RESOURCES_MARK)) return;
+  const { exit, err } = await system.program(["pacemakerd", "--shutdown"]);
+  if (exit !== 0) throw new CrmError(`pacemakerd --shutdown failed (${exit}): ${err.trim()}`);
+}
+
 /** A manager removes the guards of units when it is stopped, but it may not have been running. */
 async function removeGuards({ system }: Ports): Promise<void> {
   const units = guardedUnits(system.names(GUARD_FOLDER), (path) => system.exists(path));
@@ -97,5 +105,7 @@ export async function switchServices(
     const cause = isStart ? missingFile(ports, file, config?.totem.encryption.keyFile) : undefined;
     throw new CrmError(cause === undefined ? failure : `${failure}\n${cause}`);
   }
-  if (verb === "stop") await removeGuards(ports);
+  if (verb !== "stop") return;
+  await stopLeftovers(ports);
+  await removeGuards(ports);
 }

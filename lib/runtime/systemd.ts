@@ -21,14 +21,10 @@ export function hasSystemd(): boolean {
   return fileExists("/run/systemd/system");
 }
 
-/** Returns the service in which a process runs; "" if there is none. */
-export function unitOf(pid: number | "self"): string {
-  const groups = kernelText(`/proc/${pid}/cgroup`);
-  return /\/([^/\n]+\.service)$/m.exec(groups)?.[1] ?? "";
-}
-
-/** Returns this process's service. The first answer stays, also if it leaves that control group. */
-export const ownUnit: () => string = lazy(() => unitOf("self"));
+/** Returns this process's service; "" if there is none. The first answer stays, also if it leaves that control group. */
+export const ownUnit: () => string = lazy(
+  () => /\/([^/\n]+\.service)$/m.exec(kernelText("/proc/self/cgroup"))?.[1] ?? "",
+);
 
 /** True if what this process writes to stderr goes to systemd's journal, which also gets what goes to syslog. */
 export function isStderrJournal(): boolean {

@@ -3,6 +3,7 @@
  * and killed separately; messages between them arrive within the same step.
  */
 import type { CommonEffect, LogEffect, Millis, PersistEffect } from "../base/core.ts";
+import { Exit } from "../base/exit.ts";
 import type { CorosyncEffect, CorosyncEvent, CorosyncOptions } from "../corosync/api.ts";
 import { Corosync } from "../corosync/corosync.ts";
 import { STOP_OTHER } from "../corosync/supervisor.ts";
@@ -75,6 +76,10 @@ export class SimulatedHost {
   private nextClient = 1;
   private handover: string | undefined;
   private managerPid = 0;
+  /** As in lib/runtime/resources-mark.ts. */
+  mayRunResources = false;
+  /** The manager was asked to end before it began. */
+  private isManagerLeaving = false;
   private now: Millis = 0;
   private out: NodeEffect[] = [];
   /** Events for a process that is suspended. */
@@ -87,7 +92,10 @@ export class SimulatedHost {
 
   /** Starts the first process, with its interface up. */
   startCorosync(now: Millis, options: CorosyncOptions): readonly NodeEffect[] {
-    this.corosync = this.installedCorosync(options);
+    this.corosync = this.installedCorosync({
+      ...options,
+      managerNeedsStop: () => this.mayRunResources || this.manager !== undefined,
+    });
     this.heldForCorosync = undefined;
     this.inbox.push(
       { to: "corosync", event: { kind: "start" } },
@@ -179,6 +187,8 @@ export class SimulatedHost {
     this.manager = undefined;
     this.heldForManager = undefined;
     this.isManagerStuck = false;
+    this.isManagerLeaving = false;
+    if (exit !== undefined && exit !== Exit.software) this.mayRunResources = false;
     this.wire?.disconnect();
     this.wire = undefined;
     this.reportExit(exit, signal);
@@ -234,9 +244,18 @@ export class SimulatedHost {
       } else {
         for (const effect of this.manager?.step(now, next.event) ?? [])
           this.onManagerEffect(effect);
+        this.leaveIfDue();
       }
     }
     return this.out;
+  }
+
+  /** As in the daemon, a manager that follows one that has died joins the others before it leaves. */
+  private leaveIfDue(): void {
+    if (!this.isManagerLeaving || this.manager === undefined) return;
+    if (this.mayRunResources && !this.manager.replica.canLeaveCleanly) return;
+    this.isManagerLeaving = false;
+    this.inbox.push({ to: "pacemakerd", event: { kind: "terminate" } });
   }
 
   private onCommonEffect(process: ProcessName, effect: CommonEffect): void {
@@ -288,13 +307,15 @@ export class SimulatedHost {
         break;
       case "start-process":
         if (!effect.args.includes(STOP_OTHER)) this.out.push({ kind: "start-manager" });
-        else if (this.manager === undefined) this.reportExit(0, undefined);
-        else this.inbox.push({ to: "pacemakerd", event: { kind: "terminate" } });
+        else if (this.manager === undefined) {
+          this.isManagerLeaving = true;
+          this.out.push({ kind: "start-manager" });
+        } else this.inbox.push({ to: "pacemakerd", event: { kind: "terminate" } });
         break;
       case "stop-process":
-        if (effect.signal === "SIGTERM") {
-          this.inbox.push({ to: "pacemakerd", event: { kind: "terminate" } });
-        } else if (!this.isManagerStuck) this.onManagerGone(undefined, effect.signal);
+        // A manager that has been started, and does not run yet, gets the signal when it does.
+        if (this.manager === undefined) this.isManagerLeaving = true;
+        else this.inbox.push({ to: "pacemakerd", event: { kind: "terminate" } });
         break;
       case "read-configuration":
       case "use-configuration":
@@ -318,6 +339,9 @@ export class SimulatedHost {
         this.inbox.push({ to: "corosync", event: { kind: "terminate", reason: "fenced" } });
         break;
       case "run":
+        this.mayRunResources = true;
+        this.out.push(effect);
+        break;
       case "kill":
       case "end-processes":
       case "remote-open":

@@ -129,6 +129,7 @@ export class SimNode implements SimulatedNode {
     this.clearTimers();
     this.crashAfterWrites = undefined;
     this.node.corosync = undefined;
+    this.node.mayRunResources = false;
     this.node.killManager(now);
   }
 

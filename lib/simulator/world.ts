@@ -6,6 +6,7 @@
 import type { CancelTimer, LogEffect, Millis, SetTimer } from "../base/core.ts";
 import { Heap } from "../base/heap.ts";
 import { isInternalErrorText } from "../base/internal-error.ts";
+import { limits } from "../base/limits.ts";
 import { Prng } from "../base/prng.ts";
 import type { CorosyncEvent } from "../corosync/api.ts";
 import type { TotemTimers } from "../corosync/totem/api.ts";
@@ -39,6 +40,7 @@ import { HardwareWatchdog } from "./watchdog.ts";
 
 /** Interval at which a manager reads its machine's clock. */
 const CLOCK_READ_MS = 10_000;
+const HANG_LOOK_MS = 5000;
 
 const encoder = new TextEncoder();
 
@@ -405,6 +407,20 @@ export class World {
       sim.unitJobs?.signal("release");
       this.perform(sim, sim.node.releaseManager(this.now));
     });
+    this.watchForHang(sim, this.now + forMs, 0);
+  }
+
+  /** Does what lib/daemon/pacemakerd/hang-watch.ts does, while the manager is suspended. */
+  private watchForHang(sim: SimNode, until: Millis, silentMs: Millis): void {
+    if (this.now >= until || sim.node.isManagerStuck) return;
+    if (silentMs >= limits.managerHangMs) {
+      this.note(sim, "pacemakerd does not respond");
+      this.killManager(sim);
+      return;
+    }
+    this.afterInManager(sim, HANG_LOOK_MS, () =>
+      this.watchForHang(sim, until, sim.node.isCorosyncHeld ? 0 : silentMs + HANG_LOOK_MS),
+    );
   }
 
   /** Does something after a delay, if the manager is still alive then. */

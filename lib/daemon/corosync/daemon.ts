@@ -34,7 +34,8 @@ import {
 import { type Host, runCore } from "../../runtime/host.ts";
 import { type IpcServer, serveIpc } from "../../runtime/ipc/server.ts";
 import { beKilledLast, withKillableChildren } from "../../runtime/oom.ts";
-import { PACEMAKERD_PID_FILE, signalDaemon } from "../../runtime/pidfile.ts";
+import { PACEMAKERD_PID_FILE, pidOfDaemon, signalDaemon } from "../../runtime/pidfile.ts";
+import { mayRunResources } from "../../runtime/resources-mark.ts";
 import { debugSignals, onSignals, onUncaught, REOPEN_SIGNAL } from "../../runtime/signals.ts";
 import { childEnvironment, ownUnit } from "../../runtime/systemd.ts";
 import { daemonCommand } from "../../runtime/tools-folder.ts";
@@ -45,7 +46,7 @@ import { claimedKind } from "../../wire/totem.ts";
 import { ConfigurationError, LiveConfiguration } from "./configuration.ts";
 import { openKnet } from "./knet.ts";
 import { LogSinks } from "./log-sinks.ts";
-import { isUnitManager, prepareManagerUnit } from "./manager-unit.ts";
+import { prepareManagerUnit } from "./manager-unit.ts";
 import { Reconfiguration } from "./reconfiguration.ts";
 import { SharedBuffers } from "./shared-buffers.ts";
 import { StateFiles } from "./state-files.ts";
@@ -119,9 +120,8 @@ class Children {
     });
   }
 
-  stop({ name, signal, pid }: StopProcess): void {
-    if (pid === undefined) this.running.get(name)?.kill(signal);
-    else if (isUnitManager(pid)) signalDaemon(PACEMAKERD_PID_FILE, signal);
+  stop({ name }: StopProcess): void {
+    this.running.get(name)?.kill("SIGTERM");
   }
 }
 
@@ -231,6 +231,7 @@ function createCore(options: DaemonOptions, transport: () => Transport | undefin
     storedRingSeq: stateFile(ringIdPath(config, localNode.nodeId), 8)?.u64any(0) ?? 0,
     storedExpectedVotes: stateFile(expectedVotesPath(config), 4)?.u32(0),
     boot: currentBoot(),
+    managerNeedsStop: () => mayRunResources() || pidOfDaemon(PACEMAKERD_PID_FILE) !== undefined,
     addressOf: (nodeId) => transport()?.addressOf(nodeId),
     linksOf: (nodeId) => transport()?.linksOf(nodeId),
     transportStatistics: () => transport()?.statistics() ?? new Map(),
@@ -273,11 +274,7 @@ function serve(
           account !== undefined && core.mayAccountConnect(account) ? 0 : -Errno.EACCES,
         );
     },
-    onEvent: (event) => {
-      onEvent(buffers.pass(event));
-      if (event.kind === "client-connected" && event.service === "cpg" && isUnitManager(event.pid))
-        onEvent({ kind: "unit-connected", pid: event.pid, client: event.client });
-    },
+    onEvent: (event) => onEvent(buffers.pass(event)),
     log: (text, isAdmitted) => log(isAdmitted ? "warning" : "debug", text),
   });
 }

@@ -6,19 +6,13 @@ import { realpathSync, writeFileSync } from "node:fs";
 import { MANAGER_ENVIRONMENT } from "../../base/manager-environment.ts";
 import { environmentFileText } from "../../runtime/environment-file.ts";
 import { fileExists } from "../../runtime/ffi/file.ts";
-import { PACEMAKERD_PID_FILE, pidOfDaemon } from "../../runtime/pidfile.ts";
 import { serviceVariables } from "../../runtime/service-settings.ts";
-import { childEnvironment, ownUnit, unitOf } from "../../runtime/systemd.ts";
+import { childEnvironment, ownUnit } from "../../runtime/systemd.ts";
 
 const UNIT = "pacemaker.service";
 /** systemd sets these for each service. */
 const OF_SYSTEMD =
   /^(INVOCATION_ID|JOURNAL_STREAM|SYSTEMD_EXEC_PID|RUNTIME_DIRECTORY|(WATCHDOG|MEMORY_PRESSURE)_\w+)$/;
-
-/** Returns whether a process is our manager in that unit, which starts it again if it is killed. */
-export function isUnitManager(pid: number): boolean {
-  return unitOf(pid) === UNIT && pidOfDaemon(PACEMAKERD_PID_FILE) === pid;
-}
 
 function isMasked(): boolean {
   const paths = ["/etc", "/run"].map((top) => `${top}/systemd/system/${UNIT}`);

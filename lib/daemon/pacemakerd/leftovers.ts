@@ -10,6 +10,7 @@ import type { Session } from "../../cli/tool.ts";
 import type { ManagerLog } from "../../host/manager-log.ts";
 import { CIB_FOLDER } from "../../host/stored-cib.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
+import { markedNodeName } from "../../runtime/resources-mark.ts";
 import { IpcError, type IpcTransport } from "../../wire/ipc/transport.ts";
 import { runManager } from "./manager.ts";
 import type { NodeIdentity } from "./ring-link.ts";
@@ -21,16 +22,17 @@ const NOBODY: IpcTransport = {
 /** Returns which node of the cluster this host was; undefined if it never was one. */
 async function formerPlace(session: Session): Promise<NodeIdentity | undefined> {
   const path = `${CIB_FOLDER}/cib.xml`;
+  const nodeName = markedNodeName() ?? session.hostName;
   try {
     const text = new TextDecoder().decode(await session.readFile(path));
     const nodes = sectionOf(parseXml(text, path), "nodes");
     const all = nodes === undefined ? [] : childrenOf(nodes, "node");
-    const own = all.find((node) => attr(node, "uname") === session.hostName);
+    const own = all.find((node) => attr(node, "uname") === nodeName);
     if (own === undefined) return undefined;
     const number = Number(idOf(own));
     return {
       nodeId: Number.isSafeInteger(number) ? number : 1,
-      nodeName: session.hostName,
+      nodeName,
       form: Number.isSafeInteger(number) ? "nodelist" : "legacy",
       clusterName: undefined,
       ringTimers: { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 },

@@ -33,6 +33,7 @@ import { lockProgram } from "../../runtime/ffi/memory-lock.ts";
 import { type Carriers, type Host, runCore } from "../../runtime/host.ts";
 import type { IpcServer } from "../../runtime/ipc/server.ts";
 import { beKilledLast } from "../../runtime/oom.ts";
+import { markResources, mayRunResources, unmarkResources } from "../../runtime/resources-mark.ts";
 import { claimSbd, releaseSbd } from "../../runtime/sbd-claim.ts";
 import { onSignals, onUncaught } from "../../runtime/signals.ts";
 import { UserDirectory } from "../../runtime/user-directory.ts";
@@ -71,6 +72,8 @@ const CIB_WRITERS = ["cib_rw", "cib_shm"];
 const LAST_WRITES_MS = 5000;
 /** How long a reset of the machine waits for the line that explains it. */
 const RESET_LOG_MS = 100;
+/** Longer than the others wait for a silent member of a round. */
+const JOIN_MS = 60_000;
 const EXIT_SOFTWARE = 70;
 
 export interface ManagerOptions {
@@ -82,6 +85,8 @@ export interface ManagerOptions {
   readonly tools: readonly string[];
   readonly startState?: StartState;
   readonly onReady: () => void;
+  /** The manager was asked to end before it began. */
+  readonly isLeaving?: boolean;
 }
 
 function ownerOf({ uid, gid }: ClusterAccounts): DurableOptions {
@@ -138,7 +143,10 @@ function configOf(
 
 /** The core, and the parts that carry out its effects on this machine. */
 class Manager {
-  private needsSbd = false;
+  private hasRunAgent = false;
+  /** The last manager has died, and may have left resources running. */
+  private readonly isHeir = mayRunResources();
+  private joinLimit: NodeJS.Timeout | undefined;
   private readonly options: ManagerOptions;
   private readonly directory: UserDirectory;
   private readonly accounts: ClusterAccounts;
@@ -222,7 +230,20 @@ class Manager {
 
   private post(event: PacemakerdEvent): void {
     this.host?.post(event);
+    if (this.joinLimit !== undefined && this.core.replica.canLeaveCleanly) this.terminate();
     this.guards.consider();
+  }
+
+  private terminate(): void {
+    clearTimeout(this.joinLimit);
+    this.joinLimit = undefined;
+    this.post({ kind: "terminate" });
+  }
+
+  /** After a manager that has died, this one joins the others before it leaves. Otherwise they would fence the node. */
+  private leave(): void {
+    if (!this.isHeir || this.core.replica.canLeaveCleanly) this.terminate();
+    else this.joinLimit ??= setTimeout(() => this.terminate(), JOIN_MS);
   }
 
   private holdBackWriters(isBusy: boolean): void {
@@ -249,8 +270,11 @@ class Manager {
       "leave-ring": () => ring.leave(),
       run: (effect) => {
         // Not at the start: a manager that is stopped while it starts would leave its claim behind.
-        if (!this.needsSbd) claimSbd();
-        this.needsSbd = true;
+        if (!this.hasRunAgent) {
+          claimSbd();
+          markResources(this.options.place.nodeName);
+        }
+        this.hasRunAgent = true;
         return agents.run(effect, () => this.post({ kind: "job-queued", job: effect.job }));
       },
       kill: (effect) => agents.kill(effect.job),
@@ -300,12 +324,16 @@ class Manager {
     try {
       host.post({ kind: "start", epochMs: epochMs() });
       this.postTime();
+      if (this.options.isLeaving) this.leave();
       stopSbd = watchSbd((event) => host.post(event), this.watchdog);
       await this.joinRing(host);
       await this.ring.answer();
       this.options.onReady();
       code = await host.done;
-      if (code !== EXIT_SOFTWARE) this.records.handOver(undefined);
+      if (code !== EXIT_SOFTWARE) {
+        this.records.handOver(undefined);
+        unmarkResources();
+      }
       await this.ring.flush();
       return code;
     } finally {
@@ -320,8 +348,8 @@ class Manager {
 
   /** Passes signals and the time to the core, until the returned function is called. An uncaught error ends the process. */
   private passEvents(): () => void {
-    const terminate = () => this.post({ kind: "terminate" });
-    const stopSignals = onSignals({ SIGTERM: terminate, SIGINT: terminate });
+    const leave = () => this.leave();
+    const stopSignals = onSignals({ SIGTERM: leave, SIGINT: leave });
     onUncaught((error) => {
       this.log("crit", `internal error: ${errorText(error)}`);
       void this.history.close();
@@ -330,6 +358,7 @@ class Manager {
     const clock = setInterval(() => this.postTime(), CLOCK_MS);
     return () => {
       clearInterval(clock);
+      clearTimeout(this.joinLimit);
       stopSignals();
     };
   }
@@ -352,7 +381,7 @@ class Manager {
       // Corosync has already gone: the core stops what a previous manager left running.
       if (error instanceof IpcError && ["refused", "closed"].includes(error.code)) {
         host.post({ kind: "ring-lost" });
-        await host.done;
+        if ((await host.done) !== EXIT_SOFTWARE) unmarkResources();
       }
       throw error;
     }

@@ -11,7 +11,7 @@ import { connectCfg } from "../../client/cfg.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import { connectLauncher } from "../../client/pacemakerd.ts";
 import { forgetDestroyedCluster } from "../../host/earlier-state.ts";
-import { openManagerLog } from "../../host/manager-log.ts";
+import { type ManagerLog, openManagerLog } from "../../host/manager-log.ts";
 import { type StartState, startStateOf } from "../../pacemaker/manager/start-state.ts";
 import { END_OF_TURN, startIfEnabled } from "../../runtime/at-boot.ts";
 import {
@@ -32,34 +32,45 @@ import {
   pidOfDaemon,
   signalDaemon,
 } from "../../runtime/pidfile.ts";
+import { mayRunResources } from "../../runtime/resources-mark.ts";
 import { debugSignals, onSignals } from "../../runtime/signals.ts";
 import { reportAlive } from "../../runtime/systemd.ts";
 import { daemonCommand } from "../../runtime/tools-folder.ts";
 import { IpcError, type IpcTransport } from "../../wire/ipc/transport.ts";
+import { watchForHang } from "./hang-watch.ts";
 import { stopLeftovers } from "./leftovers.ts";
 import { runManager } from "./manager.ts";
 import { type NodeIdentity, readNodeIdentity } from "./ring-link.ts";
 
 const EXIT_RUNNING = 100;
 const EXIT_DISCONNECTED = 102;
+const NOT_ROOT: ToolResult = { exit: 4, err: "pacemakerd: only root may run pacemakerd\n" };
 const FOLLOWER_NOTE = followerNote("pacemakerd");
 const START_MS = 60_000;
 const RETRY_MS = 200;
 /** After these tries (ten seconds), corosync is regarded as stopped, not as restarting. */
 const QUICK_TRIES = 50;
+/** Whoever restarts a dead manager has done so by then. */
+const RESTART_MS = 1000;
 
-/** Waits until corosync can report this node's id, name and address. */
+/** Waits until corosync can report this node's id, name and address. A manager that is to leave waits only for a corosync that runs. */
 async function waitForRing(
   session: Session,
   ipc: IpcTransport,
   note: (text: string) => void,
+  isLeaving: () => boolean,
   onAbsent: () => Promise<void>,
-): Promise<NodeIdentity> {
+): Promise<NodeIdentity | undefined> {
   for (let tries = 0; ; tries++) {
     try {
       return await readNodeIdentity(ipc, session.hostName);
     } catch (error) {
       if (!(error instanceof IpcError) && !(error instanceof CorosyncError)) throw error;
+      if (isLeaving() && !mayRunResources()) return undefined;
+      if (isLeaving() && (tries >= QUICK_TRIES || pidOfDaemon(COROSYNC_PID_FILE) === undefined)) {
+        await onAbsent();
+        return undefined;
+      }
       if (tries === 0) note(`Waiting for corosync: ${error.message}`);
       if (tries === QUICK_TRIES) await onAbsent();
       await session.sleep(tries < QUICK_TRIES ? RETRY_MS : 1000);
@@ -77,7 +88,29 @@ async function reopenCorosyncLog(ipc: IpcTransport): Promise<void> {
   }
 }
 
-async function runInForeground(session: Session, startState: StartState): Promise<ToolResult> {
+/** Handles signals, and reports to systemd, until the returned function is called. A running manager also hears SIGTERM itself. */
+function listen(session: Session, log: ManagerLog, onTerminate: () => void): () => void {
+  const stopReports = reportAlive();
+  const dropSignals = onSignals({
+    SIGTERM: onTerminate,
+    SIGHUP: () => {
+      log.reopen();
+      void reopenCorosyncLog(session.ipc);
+    },
+    ...debugSignals(log),
+  });
+  return () => {
+    dropSignals();
+    stopReports();
+  };
+}
+
+/** @param isForStop the manager only stops what a dead one has left running */
+async function runInForeground(
+  session: Session,
+  startState: StartState,
+  isForStop = false,
+): Promise<ToolResult> {
   const pidFile = lockPidFile(PACEMAKERD_PID_FILE);
   if (typeof pidFile === "number") {
     const text = `already running as process ${pidFile}`;
@@ -90,13 +123,10 @@ async function runInForeground(session: Session, startState: StartState): Promis
   const log = openManagerLog(session.env, session.hostName, terminal);
   const note = (level: "notice" | "error", text: string) =>
     log.write({ kind: "log", level, subsystem: "pacemakerd", text });
-  const stopReports = reportAlive();
-  const dropSignals = onSignals({
-    SIGHUP: () => {
-      log.reopen();
-      void reopenCorosyncLog(session.ipc);
-    },
-    ...debugSignals(log),
+  const stopWatch = watchForHang(FOLLOWER_NOTE, (text) => note("error", text));
+  let isLeaving = isForStop;
+  const stopListening = listen(session, log, () => {
+    isLeaving = true;
   });
   try {
     // Polling keeps the event loop free, so that resources are monitored even while corosync is slow to answer.
@@ -105,11 +135,13 @@ async function runInForeground(session: Session, startState: StartState): Promis
       session,
       ipc,
       (text) => note("notice", text),
+      () => isLeaving,
       () => {
         reportRunning("waiting for corosync");
         return stopLeftovers(session, log);
       },
     );
+    if (place === undefined) return { exit: 0 };
     const forgotten = forgetDestroyedCluster(session.now());
     if (forgotten !== undefined) note("notice", forgotten);
     const ringPid = pidOfDaemon(COROSYNC_PID_FILE);
@@ -120,13 +152,14 @@ async function runInForeground(session: Session, startState: StartState): Promis
       env: session.env,
       tools: session.tools.linked,
       startState,
+      isLeaving,
       onReady: () => {
         reportReady();
         // Only this host can tell that the process of a turn is gone.
-        void startIfEnabled(END_OF_TURN);
+        if (!isLeaving) void startIfEnabled(END_OF_TURN);
       },
     });
-    if (exit === EXIT_DISCONNECTED && isInBackground && ringPid !== undefined) {
+    if (exit === EXIT_DISCONNECTED && isInBackground && !isLeaving && ringPid !== undefined) {
       await followCorosync(FOLLOWER_NOTE, ringPid, daemonCommand("pacemakerd"));
     }
     return { exit };
@@ -137,34 +170,55 @@ async function runInForeground(session: Session, startState: StartState): Promis
     const isRefusal = error instanceof CrmError && error.exit === Exit.configError;
     return { exit: isRefusal ? error.exit : EXIT_DISCONNECTED, err: `pacemakerd: ${text}\n` };
   } finally {
-    dropSignals();
-    stopReports();
+    stopListening();
+    stopWatch();
     pidFile.drop();
     log.close();
   }
 }
 
-/** Stops the manager on this node, ours or Pacemaker's, and returns when it has stopped its resources and exited. */
-export async function stopManager(session: Session): Promise<ToolResult> {
+/** Asks the manager to stop, ours or Pacemaker's, and waits until it has gone. Returns false if there is none. */
+async function endManager(session: Session): Promise<boolean> {
+  const pid = pidOfDaemon(PACEMAKERD_PID_FILE);
   try {
     const launcher = await connectLauncher(session);
     await launcher.quit().finally(() => launcher.close());
   } catch (error) {
     if (!(error instanceof IpcError)) throw error;
+    if (pid === undefined) return false;
     // A manager that is still waiting for corosync accepts no clients yet, only signals.
-    if (pidOfDaemon(PACEMAKERD_PID_FILE) === undefined) {
-      removeFile(FOLLOWER_NOTE);
-      return { exit: 0, err: "pacemakerd: the manager is not running\n" };
-    }
     signalDaemon(PACEMAKERD_PID_FILE, "SIGTERM");
   }
-  while (await isRunning(session)) await session.sleep(RETRY_MS);
-  removeFile(FOLLOWER_NOTE);
-  return { exit: 0 };
+  while (pid === undefined ? await answers(session) : pidOfDaemon(PACEMAKERD_PID_FILE) === pid)
+    await session.sleep(RETRY_MS);
+  return true;
 }
 
-async function isRunning(session: Session): Promise<boolean> {
-  if (pidOfDaemon(PACEMAKERD_PID_FILE) !== undefined) return true;
+/**
+ * Stops the manager on this node, and succeeds when it has stopped its resources and exited. If it has died instead, and nothing
+ * restarts it, this process becomes the manager that stops them.
+ */
+export async function stopManager(session: Session): Promise<ToolResult> {
+  const wasRunning = await endManager(session);
+  removeFile(FOLLOWER_NOTE);
+  if (!mayRunResources())
+    return { exit: 0, ...(!wasRunning && { err: "pacemakerd: the manager is not running\n" }) };
+  if (session.user.uid !== 0) return NOT_ROOT;
+  if (wasRunning) {
+    await session.sleep(RESTART_MS);
+    return await stopManager(session);
+  }
+  useIdleDaemonSettings();
+  const { exit, err = "" } = await runInForeground(session, "default", true);
+  if (exit === EXIT_RUNNING) return await stopManager(session);
+  if (!mayRunResources()) return { exit: 0 };
+  return {
+    exit: Exit.error,
+    err: `${err}pacemakerd: resources may still be running on this host; see the log\n`,
+  };
+}
+
+async function answers(session: Session): Promise<boolean> {
   try {
     (await connectLauncher(session)).close();
     return true;
@@ -175,9 +229,7 @@ async function isRunning(session: Session): Promise<boolean> {
 }
 
 export async function startManager(options: ParsedOptions, session: Session): Promise<ToolResult> {
-  if (session.user.uid !== 0) {
-    return { exit: 4, err: "pacemakerd: only root may run pacemakerd\n" };
-  }
+  if (session.user.uid !== 0) return NOT_ROOT;
   if (options.flag("foreground")) useIdleDaemonSettings();
   const isStandby = options.flag("standby");
   const wanted = isStandby ? "standby" : session.env["PCMK_node_start_state"];

@@ -3,7 +3,11 @@
  * 3 not running.
  */
 
-import { COROSYNC_RUN_FOLDER, MANAGER_ENVIRONMENT } from "../../base/manager-environment.ts";
+import {
+  COROSYNC_RUN_FOLDER,
+  MANAGER_ENVIRONMENT,
+  RESOURCES_MARK,
+} from "../../base/manager-environment.ts";
 import { SHUTDOWN_WAITS_KEY } from "../../corosync/conf/keys.ts";
 import { DEFAULT_CONF_PATH, missingConfText } from "../../corosync/conf/path.ts";
 import { GIVING_UP_COROSYNC, NO_START_LIMIT, slowingDown } from "./restart-limits.ts";
@@ -55,9 +59,15 @@ stay_down() {
     rm -f "$pidfile"
 }
 
+# A corosync that has died has not waited for the resources.
+stop_leftovers() {
+    [ ! -e ${RESOURCES_MARK} ] || pacemakerd --shutdown
+}
+
 stop() {
     if ! running; then
         stay_down
+        stop_leftovers || return
         echo 'Corosync Cluster Engine (corosync) is stopped'
         stop_sbd
         return
@@ -74,6 +84,7 @@ stop() {
         sleep 0.2
     done
     stay_down
+    stop_leftovers || { echo '[FAILED]'; return 1; }
     echo '[  OK  ]'
     stop_sbd
 }`;
@@ -261,8 +272,21 @@ WantedBy=multi-user.target
 }
 
 /**
- * Returns pacemaker.service. As with corosync's own child, a manager that fails is always started again. One that hangs is killed by
- * corosync (lib/corosync/supervisor.ts): `WatchdogSec` would also kill a healthy one after a pause of the machine.
+ * Returns lines that stop what a dead manager has left running, unless the next manager is about to take it over. systemd restarts nothing
+ * during a stop, and calls every stop a success, so the stop lasts until this has worked. Without corosync there is only one try, as
+ * corosync's return can be waiting for it. The pause before a restart is made here, because a stop during systemd's own runs no command.
+ */
+function stoppingLeftovers(programs: string): string {
+  const hasRing = `${programs}/corosync --pid > /dev/null`;
+  const isDue = `sleep 0.1 && { ! ${hasRing} || systemctl list-jobs %n | grep -qw stop; }`;
+  const stop = `${programs}/pacemakerd --shutdown || { ${hasRing} && sleep 10; } || exit`;
+  return `ExecStopPost=/bin/sh -c 'while [ -e ${RESOURCES_MARK} ] && ${isDue}; do ${stop}; done'
+RestartSec=0`;
+}
+
+/**
+ * Returns pacemaker.service. As with corosync's own child, a manager that fails is always started again. One that hangs is killed by its
+ * own watcher (lib/daemon/pacemakerd/hang-watch.ts).
  */
 export function pacemakerUnit(programs: string): string {
   return `[Unit]
@@ -281,6 +305,7 @@ ${environmentLines(programs, "/run/pacemaker.env")}
 EnvironmentFile=-${MANAGER_ENVIRONMENT}
 ExecStart=${programs}/pacemakerd -f
 ${slowingDown("pacemaker")}
+${stoppingLeftovers(programs)}
 ${SPARING_SERVICES}
 NotifyAccess=main
 SuccessExitStatus=100

@@ -5,14 +5,18 @@ import { Supervisor, type SupervisorEvent } from "../../../lib/corosync/supervis
 class Run {
   now = 0;
   waitsFor: string | undefined;
-  readonly supervisor = new Supervisor({ QUORATE_LOGFORM: "legacy" }, () => this.waitsFor);
+  needsStop = false;
+  readonly supervisor = new Supervisor(
+    { QUORATE_LOGFORM: "legacy" },
+    { needsStop: () => this.needsStop, waitsFor: () => this.waitsFor },
+  );
 
   /** Returns the effects in short form, without log lines. */
   step(event: SupervisorEvent, at = this.now): readonly string[] {
     this.now = at;
     return this.supervisor.step(at, event).flatMap((effect) => {
       if (effect.kind === "set-timer") return [`${effect.name} in ${effect.delayMs}`];
-      if (effect.kind === "stop-process") return [effect.signal];
+      if (effect.kind === "stop-process") return ["SIGTERM"];
       if (effect.kind === "start-process" && effect.args[0] !== "-f") return effect.args;
       return effect.kind === "log" || effect.kind === "cancel-timer" ? [] : [effect.kind];
     });
@@ -43,78 +47,19 @@ test("a manager that fails is restarted at once, then after increasing pauses, a
   expect(run.exits(1, 500_000)).toEqual(["start-process"]);
 });
 
-test("a manager that hangs is killed, but not because the machine was paused", () => {
+test("a manager that was stopped on purpose is not restarted", () => {
   const run = new Run();
   run.step({ kind: "ready" });
-  expect(run.step({ kind: "process-started", pid: 5 })).toEqual(["supervisor.watch in 10000"]);
-  const looks = (count: number, pid?: number) =>
-    Array.from({ length: count }, () => {
-      if (pid !== undefined) run.supervisor.heard(pid);
-      return run.step({ kind: "timer", name: "supervisor.watch" }, run.now + 10_000);
-    }).flat();
-  expect(looks(20, 5)).not.toContain("SIGKILL");
-  // A single look, however late, says nothing.
-  run.now += 3_600_000;
-  expect(looks(3)).not.toContain("SIGKILL");
-  expect(looks(1, 5)).not.toContain("SIGKILL");
-  expect(looks(4, 77)).toContain("SIGKILL");
-  expect(run.exits(undefined, run.now)).toEqual(["start-process"]);
-});
-
-test.each([true, false])(
-  "so is the manager of pacemaker.service; corosync has started it: %p",
-  (isOurs) => {
-    const run = new Run();
-    if (isOurs) {
-      run.step({ kind: "ready" });
-      run.step({ kind: "process-started", pid: 5, isDelegated: true });
-      run.exits(0, 10);
-    }
-    const look = () => run.supervisor.step(run.now, { kind: "timer", name: "supervisor.watch" });
-    const kills = (looks) =>
-      Array.from({ length: looks }, look)
-        .flat()
-        .filter(({ kind }) => kind === "stop-process");
-    expect(run.step({ kind: "unit-connected", pid: 9, client: 3 })).toEqual([
-      "supervisor.watch in 10000",
-    ]);
-    run.now += 3_600_000;
-    expect(kills(3)).toEqual([]);
-    run.supervisor.heard(9);
-    run.step({ kind: "unit-connected", pid: 9, client: 4 });
-    run.step({ kind: "client-gone", client: 4 });
-    expect(kills(4)).toEqual([]);
-    expect(kills(1)).toMatchObject([{ signal: "SIGKILL", pid: 9 }]);
-    run.step({ kind: "client-gone", client: 3 });
-    expect(kills(8)).toEqual([]);
-  },
-);
-
-test("a manager that was stopped on purpose is not restarted, and one that took its place is stopped before corosync ends", () => {
-  const run = new Run();
-  run.step({ kind: "ready" });
-  run.step({ kind: "process-started", pid: 5 });
   expect(run.exits(0, 1000)).toEqual([]);
-  expect(run.step({ kind: "stop" })).toEqual([
-    "--shutdown",
-    `supervisor.escalate in ${limits.managerStopMs}`,
-    "supervisor.remind in 30000",
-  ]);
-  expect(run.exits(0, 2000)).toEqual(["stopped"]);
+  expect(run.step({ kind: "stop" })).toEqual(["stopped"]);
 });
 
-test.each([
-  ["still runs", false, ["--shutdown"]],
-  ["has made way", true, ["stopped"]],
-])("a stop after a start was refused because of a manager that %s", (_name, isHeard, next) => {
+test("a manager that is not corosync's child is stopped before corosync ends", () => {
   const run = new Run();
-  run.step({ kind: "ready" });
-  run.exits(100, 1);
-  run.step({ kind: "timer", name: "supervisor.respawn" });
-  run.step({ kind: "process-started", pid: 5 });
-  if (isHeard) run.supervisor.heard(5);
-  expect(run.step({ kind: "stop" })[0]).toBe("SIGTERM");
-  expect(run.exits(undefined, 2)).toEqual(next);
+  run.needsStop = true;
+  expect(run.step({ kind: "stop" })).toEqual(["--shutdown", "supervisor.remind in 30000"]);
+  run.needsStop = false;
+  expect(run.exits(0, 2000)).toEqual(["stopped"]);
 });
 
 test("while an earlier manager still stops its resources, the start is tried again every second", () => {
@@ -127,34 +72,29 @@ test("while an earlier manager still stops its resources, the start is tried aga
   expect(run.exits(1, 6)).toEqual(["start-process"]);
 });
 
-test("a stop sends SIGTERM to the manager, logs reminders, and finally kills it", () => {
+test("a stop sends SIGTERM to the manager, and logs reminders until it has ended", () => {
   const run = new Run();
   run.step({ kind: "ready" });
-  run.step({ kind: "process-started", pid: 5 });
-  expect(run.step({ kind: "stop" })).toEqual([
-    "SIGTERM",
-    `supervisor.escalate in ${limits.managerStopMs}`,
-    "supervisor.remind in 30000",
-  ]);
+  expect(run.step({ kind: "stop" })).toEqual(["SIGTERM", "supervisor.remind in 30000"]);
   expect(run.step({ kind: "stop" })).toEqual([]);
   expect(run.step({ kind: "timer", name: "supervisor.remind" })).toEqual([
     "supervisor.remind in 30000",
   ]);
-  expect(run.step({ kind: "timer", name: "supervisor.escalate" })).toEqual(["SIGKILL"]);
-  expect(run.exits(undefined, 5)).toEqual(["stopped"]);
+  expect(run.exits(0, 5)).toEqual(["stopped"]);
 });
 
-test("a manager that still works on its shutdown is not killed", () => {
+test("a stop does not end while a manager that has died may have left resources running", () => {
   const run = new Run();
   run.step({ kind: "ready" });
-  run.step({ kind: "process-started", pid: 5 });
+  run.needsStop = true;
   run.step({ kind: "stop" });
-  const isSpared = () =>
-    run.step({ kind: "timer", name: "supervisor.remind" }).join().includes("escalate");
-  run.supervisor.heard(5);
-  expect([isSpared(), isSpared()]).toEqual([true, false]);
-  run.waitsFor = "operation db_stop_0 on server6, which has been running for 35 s";
-  expect([isSpared(), isSpared()]).toEqual([true, false]);
+  for (const ms of [0, 1000, 2000]) {
+    expect(run.exits(undefined, 5)).toEqual([`supervisor.respawn in ${ms}`]);
+    expect(run.step({ kind: "stop" })).toEqual([]);
+    expect(run.step({ kind: "timer", name: "supervisor.respawn" })).toEqual(["--shutdown"]);
+  }
+  run.needsStop = false;
+  expect(run.exits(0, 6)).toEqual(["stopped"]);
 });
 
 test("the reminder names what the manager is waiting for", () => {
@@ -170,11 +110,15 @@ test("the reminder names what the manager is waiting for", () => {
   );
 });
 
-test("a stop is complete at once if the manager is waiting for its restart", () => {
+test.each([
+  ["has run nothing", false, "stopped"],
+  ["has left resources", true, "--shutdown"],
+])("a stop while a manager that %s is waiting for its restart", (_what, needsStop, next) => {
   const run = new Run();
   run.step({ kind: "ready" });
   run.exits(1, 1);
+  run.step({ kind: "timer", name: "supervisor.respawn" });
   run.exits(1, 2);
-  expect(run.step({ kind: "stop" })).toEqual(["stopped"]);
-  expect(run.step({ kind: "timer", name: "supervisor.respawn" })).toEqual([]);
+  run.needsStop = needsStop;
+  expect(run.step({ kind: "stop" })[0]).toBe(next);
 });

@@ -14,10 +14,10 @@ import type { Stage } from "./stage.ts";
 
 export const NO_FENCING = "property stonith-enabled=false";
 
-/** Without a supervisor, as when pacemakerd is a service of its own: nobody kills it. */
+/** The manager waits in the kernel, so SIGKILL does not end it. */
 export function hang(stage: Stage, name: string, ms: number): void {
   const sim = stage.node(name);
-  sim.node.corosync.supervisor.look = () => {};
+  sim.node.isManagerStuck = true;
   stage.world.stall(sim, ms);
 }
 

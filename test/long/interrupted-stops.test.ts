@@ -1,0 +1,95 @@
+/** Each way to stop the cluster ends the services, also if the manager dies or hangs. Only the host's own files tell what runs. */
+import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { dirname } from "node:path";
+import { BINARY, Lab, whyNotAsRoot } from "../e2e/hosts.ts";
+import { debianSystem } from "../package/debian.ts";
+
+const skip = whyNotAsRoot();
+if (skip !== undefined) console.log(`skipped: interrupted stops: ${skip}`);
+setDefaultTimeout(600_000);
+
+const STOP_MS = 120_000;
+/** Its stop lasts as long as /run/hold exists. */
+const AGENT = `mkdir -p /usr/lib/ocf/resource.d/test; cat > /usr/lib/ocf/resource.d/test/held <<'END'
+#!/bin/sh
+case $1 in
+  meta-data) echo '<resource-agent name="held"><parameters/><actions/></resource-agent>' ;;
+  start) touch /run/d ;;
+  stop) touch /run/stopping; while test -e /run/hold; do sleep 0.1; done; rm -f /run/d ;;
+  *) test -e /run/d || exit 7 ;;
+esac
+END
+chmod +x /usr/lib/ocf/resource.d/test/held`;
+const MANAGER = "$(cat /run/pacemakerd.pid)";
+const COROSYNC = "$(cat /run/corosync.pid)";
+/** systemd sends SIGCONT with its SIGTERM, so one SIGSTOP would not last. */
+const HANG = `kill -STOP ${MANAGER}; setsid sh -c "while kill -STOP ${MANAGER}; do sleep 0.005; done" > /dev/null 2>&1 &`;
+const KILL_DURING_STOP = `touch /run/hold; rm -f /run/stopping
+  (until test -e /run/stopping; do sleep 0.1; done; kill -9 ${MANAGER}; sleep 0.5; rm /run/hold) > /dev/null 2>&1 &`;
+
+describe.skipIf(skip !== undefined).each([
+  ["with systemd", "systemctl stop corosync", "systemctl stop pacemaker"],
+  ["without systemd", "service corosync stop", "service pacemaker stop"],
+])("%s", (init, stopCorosync, stopManager) => {
+  const hasSystemd = init === "with systemd";
+  let lab: Lab;
+  const must = (line) => lab.must("server6", line, STOP_MS);
+  const until = (line) => lab.until("server6", line, STOP_MS);
+
+  async function startWith(version: number): Promise<void> {
+    await must(`crm cluster stop && rm -f /run/pacemaker.failures
+      sed -i 's/ver: [01]/ver: ${version}/' /etc/corosync/corosync.conf && crm cluster start`);
+    await until("test -e /run/d && crm_resource --wait");
+  }
+
+  beforeAll(async () => {
+    const system = hasSystemd ? ["--root", debianSystem(), "--bind", dirname(BINARY)] : ["--bare"];
+    lab = Lab.open(`stops${process.pid}`, "1", ...system);
+    if (hasSystemd) await until("systemctl is-active multi-user.target");
+    const install = hasSystemd
+      ? `${BINARY} install --systemd`
+      : "cp -a /usr/lib/ocf/resource.d /run/ocf; mount --bind /run/ocf /usr/lib/ocf/resource.d";
+    await must(`set -e; ${install}; ${AGENT}
+      crm cluster init -y; crm -w configure primitive d ocf:test:held op stop timeout=60s`);
+  });
+  afterAll(() => lab?.down());
+
+  describe.each([0, 1])("and ver: %d", (version) => {
+    test.each(["crm cluster stop", "crm cluster stop --all", stopCorosync, stopManager])(
+      "%s ends the service, although the manager is killed meanwhile",
+      async (stop) => {
+        await startWith(version);
+        expect(await must(`${KILL_DURING_STOP}\n${stop} > /dev/null && ls /run`)).not.toMatch(
+          /^d$/m,
+        );
+      },
+    );
+
+    test.each(["crm cluster stop", stopCorosync])(
+      "%s ends the service, although both daemons have just been killed",
+      async (stop) => {
+        await startWith(version);
+        const files = await must(`kill -9 ${MANAGER} ${COROSYNC}; ${stop} > /dev/null && ls /run`);
+        expect(files).not.toMatch(/^d$/m);
+      },
+    );
+  });
+
+  test("a stop ends the service of a manager that hangs", async () => {
+    await startWith(hasSystemd ? 1 : 0);
+    expect(await must(`${HANG}\ncrm cluster stop && ls /run`)).not.toMatch(/^d$/m);
+  });
+
+  test("a manager that hangs is replaced, although corosync has crashed", async () => {
+    await startWith(hasSystemd ? 0 : 1);
+    const before = (await must(`echo ${MANAGER}; ${HANG}\nkill -9 ${COROSYNC}`)).trim();
+    await until(`test ! -e /proc/${before} && crm_mon -1 | grep 'Started server6'`);
+    await until("{ journalctl; cat /var/log/*/*.log; } | grep 'was ended with SIGKILL'");
+  });
+
+  test("in maintenance mode, the service stays", async () => {
+    await startWith(0);
+    await must(`crm -w configure property maintenance-mode=true; kill -9 ${MANAGER}`);
+    expect(await must("crm cluster stop && ls /run")).toMatch(/^d$/m);
+  });
+});

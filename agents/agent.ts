@@ -10,7 +10,7 @@ import { CrmError } from "../lib/base/error.ts";
 import { Exit } from "../lib/base/exit.ts";
 import { diskErrorCode, explainError } from "../lib/runtime/disk-error.ts";
 
-/** What the manager writes to the standard input of a process that it has started in advance (`quorate agent --ready`). */
+/** What the manager writes to the standard input of a process that it has started in advance (`quorate agent --ready=2`). */
 export interface AgentJob {
   /** Agent and action. */
   readonly words: readonly string[];

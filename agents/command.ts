@@ -4,8 +4,7 @@
  */
 
 import { Exit } from "../lib/base/exit.ts";
-import { formatOfJson, whyNewer } from "../lib/base/formats.ts";
-import type { AgentJob } from "./agent.ts";
+import { whyNewer } from "../lib/base/formats.ts";
 import { agentCall, programsFor } from "./call.ts";
 import { announce } from "./ocf/heartbeat/announce.ts";
 import type { AttributeSetter, CallMaker } from "./serving.ts";
@@ -56,23 +55,10 @@ async function runAgent(words: readonly string[], callOf: CallMaker): Promise<An
  * Refuses a job of a newer manager. Such a manager names the format when it starts the process, which then ends at once; so the manager
  * starts the agent in the usual way, and no action fails.
  */
-function refusal(format: unknown): Answer | undefined {
+function refusal(format: number): Answer | undefined {
   const why = whyNewer("agentJob", format, "the job");
   if (why === undefined) return undefined;
   return { exit: Exit.error, err: `ocf-exit-reason:${why}. Restart the cluster on this node\n` };
-}
-
-/** A manager of 0.4.0 or older has started this process for one job. Without a job, the manager is gone. */
-async function runNextJob(
-  readInput: () => Promise<string>,
-  setAttribute: AttributeSetter,
-): Promise<Answer> {
-  const text = await readInput();
-  if (text === "") return { exit: Exit.ok };
-  const job = JSON.parse(text) as AgentJob;
-  return (
-    refusal(formatOfJson(job)) ?? (await runAgent(job.words, callsWith(job.env, setAttribute)))
-  );
 }
 
 /** Runs an agent, a background program, or the job that the manager sends. */
@@ -87,13 +73,11 @@ export async function runAgentCommand(
   if (program !== undefined) {
     return await program.default({ args, env, readInput, run: programsFor(env).run });
   }
-  const ready = /^--ready(?:=(\d+))?$/.exec(name);
+  const ready = /^--ready=(\d+)$/.exec(name);
   if (ready === null) return await runAgent(positionals, callsWith(env, setAttribute));
-  const format = Number(ready[1] ?? 1);
-  const refused = refusal(format);
+  const refused = refusal(Number(ready[1]));
   if (refused !== undefined) return refused;
   await Promise.all(Object.values(builtinAgents).map((load) => load()));
-  if (format <= 1) return await runNextJob(readInput, setAttribute);
   const { JobServer } = await import("./serving.ts");
   return await new JobServer(runAgent, setAttribute).serve();
 }

@@ -33,8 +33,6 @@ export interface CibSource {
   readonly kind: "file" | "shadow" | "live";
   /** Whether it accepts a patchset that names only the version of the configuration. Known after the first answer. */
   readonly ignoresStatus: boolean;
-  /** Whether it stores the comments of the configuration. Known after the first answer. */
-  readonly keepsComments: boolean;
   /** Queries or changes the CIB. Rejects only if the connection is lost (IpcError) or a file cannot be written (CrmError). */
   apply(request: CibRequest): Promise<CibAnswer>;
   /** Returns the whole CIB. Rejects with CibSourceError. */
@@ -139,7 +137,6 @@ async function openFile(
 /** A CIB file, which is read once and written after each change. */
 class FileSource implements CibSource {
   readonly ignoresStatus = true;
-  readonly keepsComments = true;
   readonly kind: "file" | "shadow";
   private readonly session: Session;
   private readonly path: string;
@@ -224,10 +221,6 @@ class LiveSource implements CibSource {
 
   get ignoresStatus(): boolean {
     return this.client.isOwnManager;
-  }
-
-  get keepsComments(): boolean {
-    return this.client.keepsComments;
   }
 
   async apply(request: CibRequest): Promise<CibAnswer> {

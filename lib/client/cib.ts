@@ -6,14 +6,12 @@
 import { Errno } from "../base/errno.ts";
 import { fromLegacy } from "../base/result-code.ts";
 import { attr, child, element, type XmlElement } from "../base/xml/node.ts";
-import { hasCommentsMark } from "../pacemaker/cib/comments.ts";
 import { type CibDoc, cibDoc } from "../pacemaker/cib/document.ts";
 import {
   CallOption,
   type CIB_ACCEPT,
   CIB_AUTHOR,
   CIB_BY_AGENT,
-  CIB_COMMENTS,
   CIB_COMPANION,
   type CIB_HISTORY,
   CIB_NO_STATUS,
@@ -112,8 +110,6 @@ export class CibClient {
   private clientId: Promise<string> | undefined;
   /** True once an answer has shown that the manager is ours. */
   isOwnManager = false;
-  /** False if the last answer came from a cluster that drops the comments of the configuration. */
-  keepsComments = true;
   private readonly notes = new Set<string>();
   private callId = 1;
 
@@ -144,7 +140,6 @@ export class CibClient {
         cib_user: call.user,
         cib_callopt: String(options),
         [CIB_COMPANION]: call.withCompanion === true ? "1" : undefined,
-        [CIB_COMMENTS]: "1",
         [CIB_AUTHOR]: call.withAuthor === true ? "1" : undefined,
         [CIB_BY_AGENT]: this.connection.agentMark,
         [CIB_NO_STATUS]: call.withoutStatus === true ? "1" : undefined,
@@ -171,7 +166,6 @@ export class CibClient {
     const time = attr(answer, CIB_TIME);
     if (time !== undefined) {
       this.isOwnManager = true;
-      this.keepsComments = hasCommentsMark(answer);
       this.connection.host.setClusterTime?.(Number(time));
     }
     const note = attr(answer, CIB_NOTE);

@@ -38,8 +38,6 @@ export interface CibPort {
   query(): Promise<CibDoc>;
   /** Like `query`, but the status can be empty, which is quicker. */
   queryConfiguration(): Promise<CibDoc>;
-  /** Returns a CIB as `commit` would store it, and warns if that is without its comments. */
-  storable?(root: XmlElement): XmlElement;
   /** Sends the difference from `base` to `edited`, carrying the version of `base`. Only lib/control/change/commit.ts calls it. */
   commit(base: CibDoc, edited: CibDoc): Promise<CommitOutcome>;
 }

@@ -64,7 +64,7 @@ const hostQuestion = v.variant("ask", [
     resource: text,
     parameter: text,
     value: v.exactOptional(text),
-    // When the value was set, in epoch milliseconds. A node of 0.4.0 ignores this and the next.
+    // When the value was set, in epoch milliseconds.
     setAt: v.exactOptional(integer),
     // The sender may have missed a change, so a host keeps a value that was set later.
     isResent: v.exactOptional(v.boolean()),
@@ -88,8 +88,6 @@ const hostAnswer = v.object({
   ok: v.boolean(),
   /** The requested data, or the reason why there is none. */
   text,
-  /** The host answers each ChangeQuestion. Without it, tools of release 0.2.0 ask none. */
-  knowsChanges: v.exactOptional(v.boolean()),
   /** The host's version does not understand the question. */
   isUnknown: v.exactOptional(v.boolean()),
 });

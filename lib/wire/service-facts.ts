@@ -66,9 +66,9 @@ const serviceFacts = v.object({
   failedChecks: v.exactOptional(list(v.string())),
   /** The interface of the question is there, and up. */
   hasNic: v.exactOptional(v.boolean()),
-  /** The interfaces for the addresses that are InfiniBand. A node of 0.4.0 does not say. */
+  /** The interfaces for the addresses that are InfiniBand. */
   infiniBand: v.exactOptional(list(word)),
-  /** The interfaces that lead through Open vSwitch. A node of 0.4.0 does not say. */
+  /** The interfaces that lead through Open vSwitch. */
   openVSwitch: v.exactOptional(list(word)),
 });
 

@@ -170,15 +170,11 @@ describe.skipIf(skip)("a new host with another release", () => {
   const CONF = "/etc/corosync/corosync.conf";
 
   /** Founds a cluster on server6, while one of the two hosts has a release. */
-  async function withCluster(
-    released: string,
-    work: (lab: Lab, line: string) => Promise<void>,
-    commit = LATEST_RELEASE,
-  ) {
+  async function withCluster(released: string, work: (lab: Lab, line: string) => Promise<void>) {
     const folder = mkdtempSync(join(tmpdir(), "quorate-upgrade-"));
     const lab = Lab.open(`new${process.pid}`, "2", "--bare", `--bind=${folder}`);
     try {
-      await new Programs(lab, folder).install(released, commit);
+      await new Programs(lab, folder).install(released, LATEST_RELEASE);
       const [line] = /quorate join .*/.exec(await lab.must("server6", "quorate init --name web"));
       await work(lab, line);
     } finally {
@@ -204,18 +200,4 @@ describe.skipIf(skip)("a new host with another release", () => {
       await lab.must("server7", line);
       await allOnline(lab, "server6");
     }));
-
-  test("it leaves again with the reason if 0.3.0, which checks no level, has admitted it", () =>
-    withCluster(
-      "server6",
-      async (lab, line) => {
-        const { exit, text } = await lab.sh("server7", line);
-        expect([exit, text]).toEqual([
-          124,
-          expect.stringContaining("the cluster works at level 6"),
-        ]);
-        await lab.must("server7", `test ! -e ${CONF}`);
-      },
-      RELEASES[3],
-    ));
 });

@@ -19,14 +19,8 @@ import {
   writeCibFile,
 } from "../../client/cib-source.ts";
 import type { CibPort, CommitOutcome, ShadowPort } from "../../crm/ports.ts";
-import { COMMENTS_MARK, withoutComments } from "../../pacemaker/cib/comments.ts";
-import {
-  type CibDoc,
-  cibDoc,
-  raiseVersion,
-  sectionOf,
-  withSection,
-} from "../../pacemaker/cib/document.ts";
+import { COMMENTS_MARK } from "../../pacemaker/cib/comments.ts";
+import { type CibDoc, raiseVersion, sectionOf, withSection } from "../../pacemaker/cib/document.ts";
 import { emptyCib } from "../../pacemaker/cib/empty.ts";
 import { spelledFor } from "../../pacemaker/cib/spelling.ts";
 import { nodeFs } from "../../runtime/engine/builtin.ts";
@@ -34,8 +28,6 @@ import { IpcError } from "../../wire/ipc/transport.ts";
 
 /** How often a change is applied to a newer version before giving up. */
 const MAX_ATTEMPTS = 10;
-
-const NO_COMMENTS = "comments are not stored until all running nodes have Quorate 0.5.0 or later";
 
 /** The result code of a patchset, 0 for success, and the details of a failure if it has any. */
 type PatchResult = Pick<CibAnswer, "rc" | "why">;
@@ -49,8 +41,6 @@ interface Store {
   readConfiguration(): Promise<CibDoc>;
   /** Whether patchsets can leave out the version of the status, which changes all the time. */
   readonly ignoresStatus: boolean;
-  /** Returns a CIB as it can be stored there, and warns if that is without its comments. */
-  storable(root: XmlElement): XmlElement;
   patch(patchset: XmlElement): Promise<PatchResult>;
 }
 
@@ -74,14 +64,10 @@ function nextVersion(now: CibDoc, edited: CibDoc): XmlElement {
 /** Result codes for a patch that is based on another version. */
 const staleCodes = new Set<number>([Rc.diffFailed, Rc.oldData, Rc.diffResync]);
 
-async function commitTo(store: Store, base: CibDoc, given: CibDoc): Promise<CommitOutcome> {
-  const edited = cibDoc(store.storable(given.root));
-  if (edited.root !== given.root && sameConfiguration(base, edited)) return { kind: "done" };
-  // A cluster drops its comments without a new version when an older release joins, and the positions in a patch count them.
-  const isCertain = !store.live || withoutComments(base.root) === base.root;
+async function commitTo(store: Store, base: CibDoc, edited: CibDoc): Promise<CommitOutcome> {
   for (let attempt = 1; ; attempt++) {
     // Normally nothing has changed since the version was read; if it has, the patch is refused.
-    const now = attempt === 1 && isCertain ? base : await store.read();
+    const now = attempt === 1 ? base : await store.read();
     if (!sameConfiguration(base, now)) return { kind: "stale", read: base.version, current: now };
     const { makePatchset } = await import("../../base/xml/patch.ts");
     const versions = store.ignoresStatus ? "configuration" : true;
@@ -124,10 +110,6 @@ class FileStore implements Store {
     return { rc, why };
   }
 
-  storable(root: XmlElement): XmlElement {
-    return root;
-  }
-
   async write(doc: CibDoc): Promise<void> {
     await writeCibFile(this.session, this.path, doc);
   }
@@ -146,12 +128,6 @@ class LiveStore implements Store {
 
   get ignoresStatus(): boolean {
     return this.source?.ignoresStatus === true;
-  }
-
-  storable(root: XmlElement): XmlElement {
-    const kept = this.source?.keepsComments === false ? withoutComments(root) : root;
-    if (kept !== root) this.session.warn(`${NO_COMMENTS}\n`);
-    return kept;
   }
 
   /** Begins to connect, so that other work can be done in the meantime. */
@@ -250,10 +226,6 @@ export class ShellCib implements CibPort, ShadowPort {
 
   commit(base: CibDoc, edited: CibDoc): Promise<CommitOutcome> {
     return commitTo(this.store, base, edited);
-  }
-
-  storable(root: XmlElement): XmlElement {
-    return this.store.storable(root);
   }
 
   async list(): Promise<readonly string[]> {

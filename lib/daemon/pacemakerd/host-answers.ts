@@ -190,7 +190,7 @@ async function answer(
   if (isAboutChange(question)) return { ok: true, text: await changes.answer(question) };
   switch (question.ask) {
     case "configuration":
-      return { ok: true, text: await confText(options.confFile), knowsChanges: true };
+      return { ok: true, text: await confText(options.confFile) };
     case "history":
       return await history(question);
     case "configure":

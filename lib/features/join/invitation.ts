@@ -41,8 +41,6 @@ const joinRequest = v.object({
   networks: v.array(hostNetwork),
   /** If the administrator has chosen the addresses, one for each link. */
   chosen: v.exactOptional(texts),
-  /** It takes `HostSettings` over. A member with release 0.2.0 insists on that. */
-  takesSettings: maybeFlag,
   /** The administrator accepts all risks but a second copy of a service. */
   force: maybeFlag,
   /** Two nodes with only watchdogs get a warning, as in crmsh, instead of a refusal. */

@@ -29,11 +29,8 @@ export const commentsOf = (el: XmlElement | undefined): readonly XmlElement[] =>
 export const elementsIn = (el: XmlElement | undefined): readonly XmlElement[] =>
   el?.children.filter((one) => !isComment(one)) ?? [];
 
-/** In an answer or a patch: its sender counts comments. It is a comment itself, so that it is lost wherever they are dropped on the way. */
+/** In an answer or a patch: its sender counts comments. Without it, a tool or manager of 0.5.0 takes the sender for an earlier release. */
 export const COMMENTS_MARK: XmlElement = element(COMMENT, {}, [], "quorate-comments");
-
-export const hasCommentsMark = (el: XmlElement): boolean =>
-  commentsOf(el).some(({ text }) => text === COMMENTS_MARK.text);
 
 export function withComments(el: XmlElement, comments: readonly XmlElement[]): XmlElement {
   const own = commentsOf(el);

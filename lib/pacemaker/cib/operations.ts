@@ -99,7 +99,7 @@ export function applyRequest(
   const notes = verdict.notes.length === 0 ? {} : { aclNotes: verdict.notes };
   if (!verdict.allowed) return { ...refuse(Errno.EACCES), ...notes };
   // Whoever may start a service needs no permission for the rest of its stop.
-  const whole = context.keepsServiceStops ? edited.root : withWholeStarts(doc.root, edited.root);
+  const whole = withWholeStarts(doc.root, edited.root);
   const finished = finish(doc, whole, request, context);
   if (isRejection(finished)) return withReadableResult(finished, context, doc);
   const result = edited.result === undefined ? {} : { result: edited.result };
@@ -160,8 +160,7 @@ function finish(
   const configurationChanged =
     rewrites(doc, request, edited) || changedConfiguration(doc.root, edited);
   const given = cibDoc(edited);
-  const mayBeOlder = request.op === "cib_apply_diff" && context.takesOlderPatch === true;
-  if (!mayBeOlder && isOlder(doc, given)) {
+  if (isOlder(doc, given)) {
     const text = `${versionText(given.version)} is older than ${versionText(doc.version)}`;
     return refuse(Rc.oldData, text);
   }

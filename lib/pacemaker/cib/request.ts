@@ -44,7 +44,7 @@ export const CIB_NO_STATUS = "quorate-no-status";
 /** Attribute of a request, "1", and of its reply: the name under which the client can make a stop that ends with its connection. */
 export const CIB_AUTHOR = "quorate-author";
 
-/** Attribute of a request, "1": the reply shall have COMMENTS_MARK if the cluster keeps the comments of the configuration. */
+/** Attribute of a request, "1": the reply shall have COMMENTS_MARK, without which the tools of 0.5.0 store no comments. */
 export const CIB_COMMENTS = "quorate-comments";
 
 /** In a request: a resource agent has started the tool. */
@@ -82,10 +82,6 @@ export interface CibRequest {
 
 /** Circumstances of a request. */
 export interface CibContext {
-  /** A patch without versions can set an older one, as with 0.4.0. */
-  readonly takesOlderPatch?: boolean;
-  /** The start of a service leaves the stop of its other parts, as with 0.4.0. */
-  readonly keepsServiceStops?: boolean;
   /** Epoch seconds; for cib-last-written. */
   readonly now: number;
   /** Offset of the time printed in cib-last-written, seconds east of UTC. */

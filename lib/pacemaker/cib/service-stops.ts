@@ -20,9 +20,6 @@ import { nvpairValue } from "./attributes.ts";
 import { sectionOf, withSection } from "./document.ts";
 import { SERVICE_MARK } from "./meta.ts";
 
-/** From this protocol level on, all managers end such a stop. */
-export const SERVICE_STOP_LEVEL = 8;
-
 const ROLE = "target-role";
 const MARK_SUFFIX = "-stopped-with-service";
 

@@ -1,7 +1,6 @@
 /** Tells when clients have to wait, because a member is behind (BEHAVIOUR.md "Floods"). */
 import type { Millis } from "../../base/core.ts";
 import type { Context } from "./context.ts";
-import { isUnderstood } from "./gates.ts";
 import { longerPause } from "./growing-pause.ts";
 import type { Membership } from "./membership.ts";
 import type { MessageOf } from "./messages.ts";
@@ -38,8 +37,7 @@ export class Backlog {
     this.applied = 0;
     this.wantsPause = false;
     const first = { applied: 0, wantsPause: false, patienceMs: FIRST_PATIENCE_MS };
-    const reporting = isUnderstood("progress", this.context.level) ? this.membership.members : [];
-    this.members = new Map(reporting.map((nodeId) => [nodeId, { ...first }]));
+    this.members = new Map(this.membership.members.map((nodeId) => [nodeId, { ...first }]));
   }
 
   /** Call this before the change of a client is sent. */
@@ -55,8 +53,7 @@ export class Backlog {
   report(wantsPause: boolean): void {
     const { context, membership, applied } = this;
     this.wantsPause = wantsPause;
-    if (isUnderstood("progress", context.level))
-      context.multicast({ kind: "progress", label: membership.label, applied, wantsPause });
+    context.multicast({ kind: "progress", label: membership.label, applied, wantsPause });
   }
 
   onReport(nodeId: number, { applied, wantsPause }: MessageOf<"progress">): void {

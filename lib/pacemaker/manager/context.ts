@@ -1,6 +1,5 @@
 /** What all parts of pacemakerd share within one step: time, the list of effects, timers, names. It makes no decisions. */
 
-import { assert } from "../../base/assert.ts";
 import type { CancelTimer, LogLevel, Millis, SetTimer } from "../../base/core.ts";
 import type { LocalInstant } from "../../base/time/instant.ts";
 import { uuidOf } from "../../base/uuid.ts";
@@ -19,7 +18,6 @@ import type {
   WatchdogConfig,
 } from "./api.ts";
 import { ClusterClock } from "./clock.ts";
-import { isUnderstood } from "./gates.ts";
 import { GroupPort } from "./group-port.ts";
 import { encodeMessage } from "./message-codec.ts";
 import type { Message } from "./messages.ts";
@@ -58,8 +56,6 @@ export class Context {
   watchdog: WatchdogConfig | undefined;
   /** The protocol level of this membership (protocol/negotiation.ts). Whatever changes messages or replicated state depends on it. */
   level: number;
-  /** All members can keep the comments of the configuration. Otherwise the CIB has none. */
-  keepsComments = true;
   /** This node is isolated: its messages are delivered only to itself (isolation.ts). */
   isIsolated = false;
   /** When the first message was sent since the ring last delivered anything. */
@@ -215,7 +211,6 @@ export class Context {
 
   /** Multicasts a message to all members; it is delivered back to us, too. */
   multicast(message: Message): void {
-    assert(isUnderstood(message.kind, this.level), "a message needs a higher protocol level");
     const bytes = encodeMessage(message);
     // These can be huge, and other managers in this process need not decode them.
     if (message.kind === "publish" || message.kind === "state")

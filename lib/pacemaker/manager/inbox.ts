@@ -3,7 +3,6 @@
 import { isRejection, type Rejection } from "../../base/error.ts";
 import type { GroupMember } from "./api.ts";
 import type { Context } from "./context.ts";
-import { isUnderstood } from "./gates.ts";
 import { PART_BYTES } from "./group-port.ts";
 import type { Isolation } from "./isolation.ts";
 import type { Membership } from "./membership.ts";
@@ -23,7 +22,6 @@ export interface InboxParts {
 interface Queued {
   readonly from: GroupMember;
   readonly message: Message;
-  readonly isBatched: boolean;
   /**
    * It is meant for one membership, and its sender has begun another since. The label does not always tell: a manager that leaves the
    * group and joins again forms the same one twice.
@@ -66,8 +64,8 @@ export class Inbox {
     this.take(from, this.context.shared.message(body, decodeMessage));
   }
 
-  private take(from: GroupMember, message: Message | Rejection, isBatched = false): void {
-    if (!isRejection(message)) this.deliver(from, message, isBatched);
+  private take(from: GroupMember, message: Message | Rejection): void {
+    if (!isRejection(message)) this.deliver(from, message);
     else if (!this.refused.has(from.nodeId)) {
       this.refused.add(from.nodeId);
       const name = this.membership.nameOf(from.nodeId);
@@ -78,7 +76,7 @@ export class Inbox {
     }
   }
 
-  private deliver(from: GroupMember, message: Message, isBatched: boolean): void {
+  private deliver(from: GroupMember, message: Message): void {
     const { round, silence, isolation } = this.parts;
     this.wasRoutine = isRoutine(message, from.nodeId === this.context.config.nodeId);
     switch (message.kind) {
@@ -91,7 +89,7 @@ export class Inbox {
         return;
       case "batch":
         for (const one of this.context.shared.result([message], () => messagesIn(message)))
-          this.take(from, one, true);
+          this.take(from, one);
         return;
       case "state":
         round.onState(from, message);
@@ -105,15 +103,12 @@ export class Inbox {
         isolation.onNewRound(message);
         return;
       default:
-        if (this.membership.isSynchronised) this.apply({ from, message, isBatched });
-        else this.queue.push({ from, message, isBatched });
+        if (this.membership.isSynchronised) this.apply({ from, message });
+        else this.queue.push({ from, message });
     }
   }
 
-  private apply({ from, message, isBatched, isOutdated }: Queued): void {
-    // A round may have lowered the level for a member that cannot read the batch, and all must
-    // apply the same. The results are not lost: their sender publishes its history after the round.
-    if (isBatched && !isUnderstood("batch", this.context.level)) return;
+  private apply({ from, message, isOutdated }: Queued): void {
     if (isOutdated !== true) this.parts.handler.apply(from, message);
   }
 

@@ -7,7 +7,7 @@ import { limits } from "../../base/limits.ts";
 import type { RingSeq } from "../../wire/ring-seq.ts";
 import type { GroupConfigurationEvent, GroupMember, VotesKnown, WatchdogPromise } from "./api.ts";
 import { memberKey } from "./group-port.ts";
-import { candidatesIn, descendantsIn, knowAuthors } from "./identity/kinship.ts";
+import { candidatesIn, descendantsIn } from "./identity/kinship.ts";
 import type { Joined, Label, Statement } from "./messages.ts";
 import { votesOf } from "./votes.ts";
 
@@ -87,10 +87,7 @@ export function compareStatements(a: Statement, b: Statement): number {
  * Chooses the donor among the candidates (identity/kinship.ts): the highest state, then the lowest node id. Among copies that have diverged, a
  * higher version proves nothing, so the copy that most members have comes first.
  */
-export function chooseDonor(
-  statements: ReadonlyMap<number, Statement>,
-  isByHand = knowAuthors(statements),
-): DonorChoice {
+export function chooseDonor(statements: ReadonlyMap<number, Statement>): DonorChoice {
   const all = [...statements.values()];
   const diverged = all.every((s) => s.diverged === true);
   const copies = ({ digest }: Statement): number =>
@@ -101,8 +98,8 @@ export function chooseDonor(
     (a, b) => compare(statements.get(b)!, statements.get(a)!) || a - b,
   );
   const identical = new Set(all.map(statementText)).size === 1 && !diverged;
-  const later = !identical && !diverged ? descendantsIn(statements, donor, isByHand) : undefined;
-  const heir = later === undefined || later.size === 0 ? donor : chooseDonor(later, isByHand).heir;
+  const later = !identical && !diverged ? descendantsIn(statements, donor) : undefined;
+  const heir = later === undefined || later.size === 0 ? donor : chooseDonor(later).heir;
   return { donor, heir, identical, diverged };
 }
 

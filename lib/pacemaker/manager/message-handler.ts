@@ -229,7 +229,7 @@ export class MessageHandler {
   private applyRequest(request: MessageOf<"request">, node: NodeName, own: boolean): void {
     const { doc: before, shared } = this.context;
     const applied = shared.result([request, before, node.uname], () =>
-      applyRequestMessage(before, request, node.uname, this.context),
+      applyRequestMessage(before, request, node.uname),
     );
     const doc = withKnownNodes(before, applied.doc, request);
     const changed = this.state.set(request.op, doc);

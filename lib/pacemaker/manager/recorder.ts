@@ -75,7 +75,7 @@ export class Recorder {
 
   private add(id: string, facts: Facts<HistoryEntry>, version?: CibDoc): void {
     const entry = { ...facts, id, at: this.context.epochMs() };
-    // The history is read by 0.4.0 too, whose patches count no comments.
+    // The positions in the patches of the history count no comments, as in the files of earlier releases.
     const bare = version && { version: docWithoutComments(version) };
     this.context.effect({ kind: "record", entry, ...bare });
   }

@@ -75,9 +75,7 @@ export const roundSchemas = [
     ownClock: maybe(integer),
     /** What the former clock showed at the sender's steady time 0. */
     clockZero: maybe(integer),
-    /** Unless all members say so, release 0.2.0 applies no access rules for groups. */
-    knowsGroups: maybe(flag),
-    /** Unless all members say so, the edits of agents weigh as much as those of people (identity/authors.ts). */
+    /** Unless all members say so, release 0.5.0 weighs the edits of agents like those of people. */
     knowsAuthors: maybe(flag),
     /**
      * The lowest and highest protocol level that it speaks (gates.ts); missing = 1, and

@@ -6,7 +6,6 @@
 
 import { limits } from "../../base/limits.ts";
 import { writeXml } from "../../base/xml/write.ts";
-import { docWithoutComments } from "../cib/comments.ts";
 import { type CibDoc, cibDoc } from "../cib/document.ts";
 import type { GroupMember } from "./api.ts";
 import type { Durable, Rank } from "./cib/durable.ts";
@@ -24,9 +23,6 @@ import { remotesKnown } from "./remote/memory.ts";
 import type { ReplicatedState } from "./replicated-state.ts";
 import type { Standings } from "./standings/standings.ts";
 import type { Timekeeper } from "./timekeeper.ts";
-
-const COMMENTS_DROPPED =
-  "Dropping the comments of the configuration: a member runs a release that cannot keep them";
 
 /** With what a membership begins. */
 export interface RoundResult {
@@ -98,7 +94,6 @@ export class Round {
       clock: clock.agreed(now),
       ownClock: clock.own(now),
       clockZero: clock.agreed(0),
-      knowsGroups: true,
       ...this.port.negotiation.stated,
       ...lineage.stated,
       life: config.bootId,
@@ -189,13 +184,11 @@ export class Round {
     const { state } = this.port;
     this.isFirst = false;
     membership.complete(joined);
-    const shared = this.context.keepsComments ? base : docWithoutComments(base);
-    if (shared !== base) this.context.log("warning", COMMENTS_DROPPED);
-    const doc = this.adopted(shared);
+    const doc = this.adopted(base);
     const hasOurEdits = this.port.lineage.adopts(doc) || kept;
     state.privateDoc = adoptedPrivate(membership, (id) => state.nameOf(id));
     state.dampening.adopt(membership.members.flatMap((id) => membership.statementOf(id) ?? []));
-    this.port.roundEnded({ doc, kept: kept && shared === base, hasOurEdits, rank, isFirst });
+    this.port.roundEnded({ doc, kept, hasOurEdits, rank, isFirst });
   }
 
   /** Returns the CIB with which the new membership begins. */

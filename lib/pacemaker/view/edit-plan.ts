@@ -7,11 +7,10 @@ import { isRejection, type Rejection } from "../../base/error.ts";
 import type { Instant } from "../../base/time/instant.ts";
 import { attr, withAttr, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../cib/document.ts";
-import { SERVICE_STOP_LEVEL, withWholeStarts } from "../cib/service-stops.ts";
+import { withWholeStarts } from "../cib/service-stops.ts";
 import { upgradeRoot } from "../cib/upgrade.ts";
 import { type Consequence, consequences } from "../simulate/consequences.ts";
 import type { DurationOf, Outage } from "../simulate/timetable.ts";
-import { reportedLevel } from "../status/programs.ts";
 
 export interface EditPlan {
   /**
@@ -88,8 +87,7 @@ export function planChange(
   recorded?: DurationOf,
 ): EditPlan | Rejection {
   const before = upgradeRoot(live.root);
-  const startsWhole = reportedLevel(live.root) >= SERVICE_STOP_LEVEL;
-  const after = upgradeRoot(startsWhole ? withWholeStarts(live.root, changed) : changed);
+  const after = upgradeRoot(withWholeStarts(live.root, changed));
   if (isRejection(before)) return before;
   if (isRejection(after)) return after;
   const anyway = consequences(cibDoc(before.root), now, recorded);

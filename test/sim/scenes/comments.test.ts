@@ -3,11 +3,7 @@
 import { expect, test } from "bun:test";
 import { onDiskDigest } from "../../../lib/base/xml/digest.ts";
 import { parseXml } from "../../../lib/base/xml/parse.ts";
-import { makePatchset } from "../../../lib/base/xml/patch.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
-import { modifyGroup } from "../../../lib/crm/edit.ts";
-import { withoutComments } from "../../../lib/pacemaker/cib/comments.ts";
-import { raiseVersion } from "../../../lib/pacemaker/cib/document.ts";
 import { loadStored } from "../../../lib/pacemaker/manager/cib/load.ts";
 import { CIB_FOLDER } from "../../../lib/simulator/disk.ts";
 import { dummy, SimulatedHost, Terminal, UNFENCED } from "../../lib/support/simulated-host.ts";
@@ -56,20 +52,6 @@ test("a change of a comment restarts nothing, and a new member gets its place be
   await new Terminal(stage).crm("configure modgroup all add first before web");
   const { out } = await new Terminal(stage).crm("configure show all");
   expect(out).toBe("# in this order\ngroup all db first web\n");
-});
-
-test("a patch of a tool that has not seen them puts a member in its place too", async () => {
-  const host = new SimulatedHost([TEXT, dummy("first")]);
-  const bare = withoutComments(host.stage.view("server6").doc.root);
-  const edited = raiseVersion(
-    modifyGroup(bare, "all", "add", "first", { side: "after", of: "db" }).root,
-    true,
-  );
-  host.files.set("/patch", writeXml(makePatchset(bare, edited, { versions: "configuration" })));
-  expect((await host.type("cibadmin --patch --xml-file /patch")).exit).toBe(0);
-  expect((await host.crm("configure show all")).out).toBe(
-    "# in this order\ngroup all db first web\n",
-  );
 });
 
 test("access rules protect them", async () => {

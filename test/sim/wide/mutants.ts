@@ -16,8 +16,8 @@ export const invariantMutants = [
     name: "the common order of messages",
     ...edit(
       "inbox",
-      "else this.queue.push({ from, message, isBatched });",
-      "else if (this.context.config.nodeId !== 7) this.queue.push({ from, message, isBatched });",
+      "else this.queue.push({ from, message });",
+      "else if (this.context.config.nodeId !== 7) this.queue.push({ from, message });",
     ),
     violation: /recorded/,
     seed: 5,

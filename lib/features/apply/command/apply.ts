@@ -108,9 +108,8 @@ async function apply(args: ApplyArgs, session: Session, report: Report): Promise
   const file = loadAlone(content, live.root, providerLookup(ports.agents));
   report.messages(file.messages);
   if (hasErrors(file)) throw new CrmError(`${path} has errors; nothing was changed`);
-  const given = ports.cib.storable?.(file.root) ?? file.root;
   const wanted = wantedConfiguration(
-    given,
+    file.root,
     live.root,
     args.yes && !args.check ? "change" : "warning",
   );

@@ -11,7 +11,7 @@ import {
 import type { Session, ToolResult } from "../../../cli/tool.ts";
 import { selfCommand } from "../../../runtime/command-line.ts";
 import { entropyBytes } from "../../../runtime/entropy.ts";
-import { lockPidFile, pidOfDaemon, signalDaemon } from "../../../runtime/pidfile.ts";
+import { lockPidFile } from "../../../runtime/pidfile.ts";
 import { startBackground } from "../../../runtime/spawn.ts";
 import { isGuessable, TOKEN_BYTES, tokenText } from "../invitation.ts";
 import { OpenInvitations } from "../system/open-invitations.ts";
@@ -26,16 +26,9 @@ import {
 const FOLDER = "/run/quorate-invitations";
 const pidFileOf = (port: number): string => `${FOLDER}-${port}.pid`;
 const invitationsAt = (port: number): OpenInvitations => new OpenInvitations(`${FOLDER}/${port}`);
-/** That of release 0.3.0, whose process knows only its own token. */
-const EARLIER_PID_FILE = "/run/quorate-invitation.pid";
 /** What the process in the background prints when the port is open. */
 const OPENED = "open";
 const MOST_HOSTS = 31;
-
-async function closeEarlier(session: Session): Promise<void> {
-  signalDaemon(EARLIER_PID_FILE, "SIGTERM");
-  while (pidOfDaemon(EARLIER_PID_FILE) !== undefined) await session.sleep(20);
-}
 
 function newToken(): Uint8Array {
   const token = entropyBytes(TOKEN_BYTES);
@@ -85,7 +78,6 @@ export async function invite(
 ): Promise<string> {
   requireRoot(session);
   requireTls();
-  await closeEarlier(session);
   const { token = newToken(), hosts = 1 } = terms;
   invitationsAt(port).open(token, hosts, INVITATION_MINUTES);
   const answer = await startBackground(
@@ -151,7 +143,6 @@ export async function runInvitation(
       out: await invite(session, port, await invitationTerms(session, args)),
     };
   requireRoot(session);
-  await closeEarlier(session);
   new OpenInvitations(FOLDER).cancel();
   return succeed(session, "No invitation is open on this host any more.");
 }

@@ -3,9 +3,6 @@ import { rangeText } from "../../../pacemaker/status/program-texts.ts";
 import type { ProtocolState } from "../../../pacemaker/status/programs.ts";
 import type { JoinRequest } from "../invitation.ts";
 
-/** The best that a host can have which does not say what it runs. The request of 0.2.0 looks the same. */
-const UNSTATED = { version: "0.3.0", highest: 6 } as const;
-
 function remedy(name: string, highest: number, { level, programs }: ProtocolState): string {
   if (highest > level) {
     return `Install the nodes' version on ${name}, or bring the cluster to a higher level first: "quorate protocol" on a node shows what holds it back`;
@@ -23,11 +20,8 @@ export function levelRefusal(
   if (state === undefined) {
     return 'the protocol level of the cluster is not known. Try again when "quorate protocol" on a node shows it';
   }
-  const { version, highest } = program ?? UNSTATED;
-  if ((program?.lowest ?? 0) <= state.level && state.level <= highest) return undefined;
-  const speaks =
-    program === undefined
-      ? `${version} or older, speaks no protocol level above ${highest}`
-      : `${version}, speaks protocol ${rangeText(program)}`;
-  return `its Quorate, ${speaks}, but the cluster works at level ${state.level}. ${remedy(name, highest, state)}`;
+  if (program === undefined) return `its Quorate is too old. Upgrade Quorate on ${name}`;
+  const { version, lowest, highest } = program;
+  if (lowest <= state.level && state.level <= highest) return undefined;
+  return `its Quorate, ${version}, speaks protocol ${rangeText(program)}, but the cluster works at level ${state.level}. ${remedy(name, highest, state)}`;
 }

@@ -23,10 +23,8 @@ import { COROSYNC_PID_FILE, lockPidFile, pidOfDaemon } from "../../../runtime/pi
 import { startBackground } from "../../../runtime/spawn.ts";
 import type { InvitationMessage, JoinGrant, JoinRequest } from "../invitation.ts";
 import { ConnectionLost, callSealed, type SealedConnection } from "../system/sealed-connection.ts";
-import { currentProtocol } from "./cluster-facts.ts";
 import { checkSettings, installSettings, withWatchdog } from "./host-settings.ts";
 import { nextMessage, requireTls, sendMessage } from "./invitation.ts";
-import { levelRefusal } from "./levels.ts";
 import { offeredNetworks } from "./networks.ts";
 import { nodeOfOtherRing } from "./other-ring.ts";
 import { followQuorumDevice } from "./quorum-device.ts";
@@ -132,7 +130,6 @@ export function ownRequest(
   return {
     name: session.hostName,
     networks: offeredNetworks(interfaceAddresses()),
-    takesSettings: true,
     force,
     program: { version: VERSION, ...LEVELS },
     ...(chosen === undefined ? {} : { chosen }),
@@ -206,8 +203,7 @@ function explain({ reason, message }: ConnectionLost, host: string, port: number
     case "not-quorate":
       return new CrmError(`TCP port ${port} of ${host} belongs to another program`, Exit.protocol);
     default: {
-      const old = reason === "closed" ? ". If it runs Quorate 0.1.0, upgrade it first" : "";
-      const text = `${host} did not accept the token: it is wrong, expired or already used. "quorate invite" on ${host} prints a new one${old}`;
+      const text = `${host} did not accept the token: it is wrong, expired or already used. "quorate invite" on ${host} prints a new one`;
       return new CrmError(text, Exit.noPermission);
     }
   }
@@ -295,35 +291,19 @@ async function beAdmitted(
   }
 }
 
-/** It has the exit code of the wait that it cuts short. */
-class NoCommonLevel extends CrmError {}
-
-/** Members up to 0.3.0 admit a host whatever levels it speaks. Its manager then finds out. @throws CrmError */
-async function requireCommonLevel(session: Session, request: JoinRequest): Promise<void> {
-  // While the manager does not answer, the wait goes on until its deadline.
-  const state = await currentProtocol(session).catch(() => undefined);
-  const why = state && levelRefusal(request, state);
-  if (why !== undefined)
-    throw new NoCommonLevel(`${request.name} cannot take part: ${why}`, Exit.timeout);
-}
-
 /** Starts the cluster here. If no other node appears, this host leaves again and the members remove it. @throws CrmError */
-async function arrive(session: Session, request: JoinRequest, system: JoinSystem): Promise<void> {
+async function arrive(session: Session, system: JoinSystem): Promise<void> {
   const forgetAttempt = (): void => nodeFs().rmSync(joiningMarker(session), { force: true });
   const ports = ringPortsText(configOf(await readConf(session)));
   try {
-    await startCluster(session, LEAST_ONLINE, () => requireCommonLevel(session, request));
+    await startCluster(session, LEAST_ONLINE);
   } catch (error) {
     if (!(error instanceof CrmError)) throw error;
     const isMember = (await onlineCount(session)) >= LEAST_ONLINE;
     if (!isMember) await system.leaveCluster(session);
     forgetAttempt();
     if (isMember) throw error;
-    const hint =
-      error instanceof NoCommonLevel
-        ? ""
-        : `. Does a firewall close ${ports}, here or on the other nodes?`;
-    const text = `${error.message}. This host has left again, and can join with a new token${hint}`;
+    const text = `${error.message}. This host has left again, and can join with a new token. Does a firewall close ${ports}, here or on the other nodes?`;
     throw new CrmError(text, error.exit);
   }
   await followQuorumDevice(session).finally(forgetAttempt);
@@ -353,7 +333,7 @@ export async function joinCluster(
     );
     const text = `${invitation.host} has accepted ${request.name}. The cluster starts here.`;
     printLine(session, "success", text);
-    await arrive(session, request, system);
+    await arrive(session, system);
     await warnOfSplits(session, configOf(await readConf(session)));
   } finally {
     lock.drop();
@@ -377,7 +357,7 @@ export async function finishJoining(
       const invitation = { ...rest, token: Uint8Array.from(token), isEarly: false };
       await beAdmitted(session, request, invitation, system, () => undefined).catch(() => {});
     }
-    if (session.exists(confPath(session.env))) await arrive(session, request, system);
+    if (session.exists(confPath(session.env))) await arrive(session, system);
   } finally {
     lock.drop();
   }

@@ -27,14 +27,9 @@ export async function onlineCount(session: Session): Promise<number> {
 /**
  * Starts the cluster, now and at each boot, and waits for it.
  * @param least how many nodes must be online, this one included
- * @param check is called while they are not, and throws if waiting is of no use
  * @throws CrmError with what to do next
  */
-export async function startCluster(
-  session: Session,
-  least: number,
-  check?: () => Promise<void>,
-): Promise<void> {
+export async function startCluster(session: Session, least: number): Promise<void> {
   const run = async (verb: ServiceVerb): Promise<CrmError | undefined> => {
     const what = `the cluster could not be started (crm cluster ${verb})`;
     const done = await orError(serviceHere(session, verb, what));
@@ -51,7 +46,6 @@ export async function startCluster(
       if (notEnabled !== undefined) throw notEnabled;
       return;
     }
-    await check?.();
     await session.sleep(POLL_MS);
   }
   const text = `the cluster was started, but ${least === 1 ? "this node" : "the other nodes"} cannot be seen after ${durationText(ONLINE_MS, "seconds")}; "crm corosync log" shows why`;

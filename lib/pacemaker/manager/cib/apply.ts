@@ -10,9 +10,7 @@ import { withObjectComments } from "../../cib/comments.ts";
 import { type CibDoc, cibDoc } from "../../cib/document.ts";
 import { applyRequest, CallOption, operationNamed } from "../../cib/operations.ts";
 import { withStoredOptions } from "../../cib/plugin-stack.ts";
-import { SERVICE_STOP_LEVEL } from "../../cib/service-stops.ts";
 import type { Context } from "../context.ts";
-import { OLDER_PATCH_LEVEL } from "../gates.ts";
 import type { Request } from "../messages.ts";
 import { tryParse } from "../parse.ts";
 
@@ -27,8 +25,6 @@ export interface AppliedRequest {
 }
 
 interface Requester {
-  readonly takesOlderPatch?: boolean;
-  readonly keepsServiceStops?: boolean;
   readonly now: number;
   readonly offset?: number;
   readonly origin?: string;
@@ -108,14 +104,9 @@ export function modifyCib(
 }
 
 /** Applies a delivered request. `origin` is the name of the node that sent it. */
-export function applyRequestMessage(
-  doc: CibDoc,
-  request: Request,
-  origin: string,
-  { keepsComments, level }: Pick<Context, "keepsComments" | "level">,
-): AppliedRequest {
+export function applyRequestMessage(doc: CibDoc, request: Request, origin: string): AppliedRequest {
   const { body, op, section } = request;
-  const comments = keepsComments && body.includes("<!--");
+  const comments = body.includes("<!--");
   const parsed = body === "" ? undefined : tryParse(body, "call data", { comments });
   if (body !== "" && parsed === undefined) return invalid(doc);
   // The positions in a patch count every comment, so those that are not kept go only afterwards.
@@ -125,8 +116,6 @@ export function applyRequestMessage(
     now: request.now,
     offset: request.offset,
     origin,
-    takesOlderPatch: level < OLDER_PATCH_LEVEL,
-    keepsServiceStops: level < SERVICE_STOP_LEVEL,
     client: request.client,
     user: { name: request.user, groups: request.groups ?? [] },
   });

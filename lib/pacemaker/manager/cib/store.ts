@@ -38,7 +38,7 @@ export function storedVersion(doc: CibDoc, shared: SharedWork = ownWork): Stored
   return shared.result(inputs, () => versionOf(encoder.encode(writeXml(root)), root));
 }
 
-/** Returns the contents of a file, with the digest of the document in it. That leaves comments out, since 0.4.0 does not read them. */
+/** Returns the contents of a file, with the digest of the document in it. That leaves comments out, as in the files of every release. */
 export function versionOf(text: Uint8Array, root: XmlElement): StoredVersion {
   const bare = withoutComments(root);
   const { hex, isAgreed } = onDiskDigest(bare);

@@ -114,20 +114,8 @@ export function candidatesIn(statements: Statements): readonly number[] {
   );
 }
 
-/** Returns whether all members tell the edits of agents from those of people. Release 0.3.0 does not. */
-export function knowAuthors(statements: Statements): boolean {
-  return [...statements.values()].every(({ knowsAuthors }) => knowsAuthors === true);
-}
-
-/**
- * Returns the statements of the members whose copies have every edit of this one's, and more.
- * @param isByHand it is enough that this is true for the edits of people
- */
-export function descendantsIn(
-  statements: Statements,
-  nodeId: number,
-  isByHand = false,
-): Statements {
+/** Returns the statements of the members whose copies have every edit of this one's, and more. It is enough that this is true for the edits of people. */
+export function descendantsIn(statements: Statements, nodeId: number): Statements {
   const copies = copiesIn(statements);
   const own = copies.find((copy) => copy.nodeId === nodeId);
   if (own === undefined) return new Map();
@@ -135,7 +123,7 @@ export function descendantsIn(
   const isLater = ({ identity, statement }: Copy): boolean =>
     statement.adminEpoch >= own.statement.adminEpoch &&
     (descends(identity.trail, own.identity.trail) ||
-      (isByHand && descends(authorsOf(identity).byHand, authorsOf(own.identity).byHand)));
+      descends(authorsOf(identity).byHand, authorsOf(own.identity).byHand));
   const later = copies.filter((copy) => copy !== own && isLater(copy));
   return new Map(later.map((copy) => [copy.nodeId, copy.statement]));
 }

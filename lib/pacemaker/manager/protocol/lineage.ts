@@ -18,7 +18,7 @@ import {
   readIdentity,
   traitsOf,
 } from "../identity/identity.ts";
-import { adoptedIdentity, knowAuthors } from "../identity/kinship.ts";
+import { adoptedIdentity } from "../identity/kinship.ts";
 import { contains, hasOwnEdit, markOf, shortened, withEdit, withSame } from "../identity/trail.ts";
 import type { Membership } from "../membership.ts";
 import type { QuorumMark, Statement } from "../messages.ts";
@@ -123,7 +123,7 @@ export class Lineage {
     const [heir, donor] = [verdict!.heir, verdict!.donor].map((id) =>
       readIdentity(statements.get(id)!.identity),
     );
-    if (!heir || !donor?.authors || !knowAuthors(statements)) return undefined;
+    if (!heir || !donor?.authors) return undefined;
     return contains(heir.trail, donor.trail) ? undefined : [heir, donor];
   }
 

@@ -16,7 +16,6 @@ import { outsiderText, unusableText } from "../../status/program-texts.ts";
 import { type Program, REPORT_ATTRIBUTE, reportValue } from "../../status/programs.ts";
 import { modifyCib } from "../cib/apply.ts";
 import type { Context } from "../context.ts";
-import { COMMENTS_LEVEL } from "../gates.ts";
 import type { Membership } from "../membership.ts";
 import type { Statement } from "../messages.ts";
 import { admit, chooseLevel, type LevelClaim, negotiates, programOf } from "./admission.ts";
@@ -90,9 +89,6 @@ export class Negotiation {
     }
     if (this.isForeign && !context.isIsolated) this.comeBack();
     if (!this.isOutside) this.use(level);
-    context.keepsComments = insiders.every(
-      (id) => programOf(statements.get(id)!).highest >= COMMENTS_LEVEL,
-    );
     for (const id of outsiders) this.noteOutsider(id, level, foreigners.includes(id));
     if (outsiders.length === 0) return true;
     context.multicast({ kind: "anew", label, without: outsiders });

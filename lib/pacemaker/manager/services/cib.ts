@@ -36,7 +36,6 @@ import {
 import { linesWithoutCauses } from "../../history/masking.ts";
 import type { HistoryReadEvent } from "../api.ts";
 import { type AppliedRequest, sendRequest, tryRequest } from "../cib/apply.ts";
-import { countingComments } from "../cib/blind-patch.ts";
 import type { CommitResult } from "../cib/durable.ts";
 import { diffNotice, NOTICE_KINDS } from "../cib/notify.ts";
 import type { Request } from "../messages.ts";
@@ -172,9 +171,7 @@ export class CibService extends Service {
   private completed(message: ClientMessage): ClientMessage {
     const { root } = this.access.doc;
     const { op, data, user } = message;
-    if (data === undefined) return message;
-    if (op === "cib_apply_diff") return { ...message, data: countingComments(root, data) };
-    if (op !== "cib_replace" || isAdministrator(root, user)) return message;
+    if (data === undefined || op !== "cib_replace" || isAdministrator(root, user)) return message;
     return { ...message, data: withCausesOf(root, data) };
   }
 
@@ -239,8 +236,7 @@ export class CibService extends Service {
       this.clients.acknowledge(message, 0);
       return;
     }
-    const isAsked = attr(message.xml, CIB_COMMENTS) === "1";
-    const mark = isAsked && this.context.keepsComments ? [COMMENTS_MARK] : [];
+    const mark = attr(message.xml, CIB_COMMENTS) === "1" ? [COMMENTS_MARK] : [];
     const reply = element(
       "cib-reply",
       {

@@ -8,7 +8,6 @@ import { configuration, Member, statement } from "./member.ts";
 function open() {
   const member = new Member().meet("abc");
   member.membership.configuration(configuration([1, 2, 3], 9));
-  member.context.level = 8;
   const got: string[] = [];
   const heard: number[] = [];
   const inbox = new Inbox(member.context, member.membership, {
@@ -78,13 +77,4 @@ test.each([
   from(2, { kind: "batch", body });
   inbox.drain();
   expect(got).toEqual(expected);
-});
-
-test("a batch does not count after a round that has lowered the protocol level", () => {
-  const { member, inbox, got, from } = open();
-  from(2, { kind: "batch", body: '[{"kind":"goodbye"}]' });
-  from(3, { kind: "goodbye" });
-  member.context.level = 7;
-  inbox.drain();
-  expect(got).toEqual(["goodbye3"]);
 });

@@ -23,7 +23,7 @@ test.each([
 });
 
 test.each([
-  [undefined, 7, /0.3.0 or older, .* at level 7. Upgrade .* "quorate protocol lower 6"/],
+  [undefined, 7, /is too old. Upgrade Quorate on new$/],
   [5, 7, /levels 5 to 6, .* "quorate protocol lower 6"/],
   [4, 6, /levels 4 to 5, .* Upgrade Quorate on new$/],
   [7, 6, /levels 7 to 8, .* at level 6. Install the nodes' version/],

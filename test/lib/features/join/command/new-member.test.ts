@@ -9,7 +9,7 @@ import {
   ownRequest,
 } from "../../../../../lib/features/join/command/new-member.ts";
 import { ConnectionLost } from "../../../../../lib/features/join/system/sealed-connection.ts";
-import { atLevel, confOf, DEVICE, endOf, ScriptedHost } from "../scripted-host.ts";
+import { confOf, DEVICE, endOf, ScriptedHost } from "../scripted-host.ts";
 import { scriptedConnection } from "./scripted-connection.ts";
 
 const top = mkdtempSync(`${tmpdir()}/new-member-`);
@@ -124,13 +124,6 @@ test.each([
     "",
   ],
   [
-    "it has no level in common",
-    { online: "a", lines: atLevel(8) },
-    /^124: a cannot take part: .* with a new token$/,
-    `${READY}, close, ${START}, leave, unlock`,
-    "conf key",
-  ],
-  [
     "corosync does not start",
     { online: "", failing: "start corosync" },
     /^69: .* This host has left again/,
@@ -210,6 +203,5 @@ test.each([true, false])("the request has the chosen addresses, and force %p", (
     name: "a",
     chosen,
     force,
-    takesSettings: true,
   });
 });

@@ -22,7 +22,7 @@ function apply(user, xml: string, call = {}) {
   const before = cibDoc(withSection(member.context.doc.root, "acls", () => acls));
   const usual = { id: 1, op: "cib_create", section: "resources", callOptions: 0, client: "crm" };
   sendRequest(member.context, { ...usual, ...call }, user, parseXml(xml));
-  return { before, ...applyRequestMessage(before, member.sent("request")[0], "a", member.context) };
+  return { before, ...applyRequestMessage(before, member.sent("request")[0], "a") };
 }
 
 test.each([

@@ -234,13 +234,6 @@ describe("requests", () => {
   });
 });
 
-test("a member states that it checks groups, or those of 0.2.0 would ignore them", () => {
-  const [statement] = new Lone()
-    .join()
-    .effects.flatMap((e) => (e.kind === "multicast" ? [e.body] : []));
-  expect(new TextDecoder().decode(statement)).toContain('"knowsGroups":true');
-});
-
 test("with access rules, members of haclient may not use corosync, because they could stop it", () => {
   const lone = cluster();
   const openStates = () =>

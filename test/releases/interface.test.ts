@@ -21,6 +21,7 @@ import { guardedUnits } from "../../lib/pacemaker/systemd/guard.ts";
 import { readChangeNote } from "../../lib/runtime/ring-change-note.ts";
 import { encodeHostMessage } from "../../lib/wire/host-exchange.ts";
 import { BINARY, ROOT } from "../e2e/hosts.ts";
+import { Member } from "../lib/pacemaker/manager/member.ts";
 import { open } from "../sim/scenes/maintaining.ts";
 import { isReleaseMissing, LATEST_RELEASE, RELEASES, releaseDirectory } from "./build.ts";
 import { Facts, fixture, lostSinceReleases } from "./facts.ts";
@@ -87,6 +88,11 @@ test.each(withStates)("what a manager of %s knew of nodes and changes is still k
   const stored = loadStored(folder, (path) => (existsSync(path) ? readFileSync(path) : undefined));
   expect(stored).toMatchObject({ errors: [], managers: ["6", "7", "8"] });
   expect(`v1 ${stored.level}\n`).toBe(readFileSync(`${folder}/quorate.level`, "utf8"));
+  const { claims } = new Member("", { stored }).doubts;
+  expect(claims.managers).toEqual(["6", "7", "8"]);
+  expect([...claims.on("far").keys()]).toEqual(
+    existsSync(`${folder}/quorate.claims`) ? ["up"] : [],
+  );
   expect(stored.identity.standing).toBe("edited");
   expect(readFileSync(`${folder}/quorate.seq`, "utf8")).toContain(stored.identity.id);
   const [far] = stored.remotes.children;

@@ -441,7 +441,7 @@ export interface StoredState {
   readonly level?: number;
   /** What may be running on remote nodes (remote/store.ts). */
   readonly remotes?: XmlElement;
-  /** CIB ids of the nodes on which a manager has run (standings/former-managers.ts). */
+  /** CIB ids of the nodes on which a manager has run, as earlier releases store them (standings/former-managers.ts). */
   readonly managers?: readonly string[] | undefined;
   readonly claims?: StatedClaims;
   /** What cib.xml contains, if it is readable. */

@@ -127,8 +127,11 @@ export class Replica {
       this.stopAlone();
     });
     this.meeting = new FirstMeeting(context, membership, this.durable);
-    this.standings = new Standings(context, membership, (reason, cause) =>
-      this.controller.trigger(reason, INFINITE_PRIORITY, cause),
+    this.standings = new Standings(
+      context,
+      membership,
+      (reason, cause) => this.controller.trigger(reason, INFINITE_PRIORITY, cause),
+      () => this.controller.doubts.claims.managers,
     );
     this.fencer = this.newFencer();
     this.silence = new Silence(context, membership);

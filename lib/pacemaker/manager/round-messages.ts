@@ -6,6 +6,7 @@ import { flag, integers, label, maybe, message, pairs, text } from "./message-fi
 const names = v.array(v.strictTuple([integer, text]));
 /** A ring's number has 64 bits. */
 const ringSeq = v.pipe(text, v.regex(/^\d{1,20}$/));
+/** Release 0.5.0 refuses a loss without `takenOver`, so that is sent empty. */
 const loss = v.object({ id: text, ringSeq, stops: flag, takenOver: texts });
 
 const claim = v.object({
@@ -35,6 +36,8 @@ export const statedClaims = v.object({
       /** The claims about which the configuration says the rest. */
       plain: texts,
       claims: v.array(claim),
+      /** What has been started elsewhere since it was lost. */
+      takenOver: maybe(texts),
       /** The open migrations to it (doubts/migrations.ts). Only its own next manager reads them. */
       arrivals: maybe(v.array(v.object({ resource: text, source: text, key: text }))),
     }),
@@ -124,7 +127,7 @@ export const roundSchemas = [
     absent: maybe(pairs, []),
     /** What nodes that are away do by themselves (standings/losses.ts). */
     losses: maybe(v.array(loss)),
-    /** Its record of what may be running. Release 0.4.0 has none. */
+    /** Its record of what may be running. */
     claims: maybe(statedClaims),
     /** What it knows of remote nodes, as a `status` element (remote/memory.ts). */
     remotes: maybe(text),

@@ -1,5 +1,8 @@
 /** Services on remote nodes stop with their cluster, are never taken for stopped while they may run, and are left alone in maintenance. */
 import { describe, expect, test } from "bun:test";
+import { isReleaseMissing } from "../../releases/build.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
+import { install } from "../releases.ts";
 import { Stage } from "./stage.ts";
 
 const NO_FENCING = "property stonith-enabled=false";
@@ -146,6 +149,19 @@ describe("what may run on a remote node that nobody can reach", () => {
     scene.stage.pass(10);
     expect([scene.stage.status("server7").includes("UNCLEAN"), scene.db]).toEqual([false, [FAR]]);
   });
+
+  test.skipIf(isReleaseMissing("remote nodes after a downgrade"))(
+    "is remembered after a power cut and a downgrade",
+    () => {
+      const scene = new Scene(`${NO_FENCING} protocol-level-limit=8`);
+      scene.powerOff();
+      scene.cut([FAR], [6, 7, 8]);
+      for (const sim of scene.world.nodes) install(sim, "release");
+      scene.stage.start(...MEMBERS);
+      scene.staysFor(40);
+    },
+    COMPUTING_LIMIT_MS,
+  );
 
   test("starts elsewhere after a restart of all members only when the node is fenced", () => {
     const scene = new Scene(FENCING);

@@ -1,10 +1,19 @@
 /** Hosts on which only corosync runs, in a cluster without fencing. */
 import { expect, test } from "bun:test";
+import { element } from "../../../lib/base/xml/node.ts";
+import { writeXml } from "../../../lib/base/xml/write.ts";
+import { sectionOf } from "../../../lib/pacemaker/cib/document.ts";
+import { isReleaseMissing } from "../../releases/build.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
+import { FORMER_RELEASES, install, installFormer } from "../releases.ts";
 import { NO_FENCING, shown } from "./holding.ts";
 import { DEVICE, Stage, WEB } from "./stage.ts";
 
 const withoutManager = (stage, name) =>
   Object.assign(stage.node(name), { hasForeignManager: true });
+
+const remove = (stage, name, file) =>
+  stage.node(name).disk.persist(`/var/lib/pacemaker/cib/quorate.${file}`, undefined);
 
 test.each(["nodelist", "legacy"])(
   "one that never had a manager only gives its vote (%s)",
@@ -32,7 +41,8 @@ test.each(["nodelist", "legacy"])(
     stage.world.killManager(withoutManager(stage, "server7"));
     for (const name of ["server6", "server8"]) stage.world.crash(stage.node(name));
     // Only the member that is not the controller remembers it.
-    stage.node("server6").disk.persist("/var/lib/pacemaker/cib/quorate.managers", undefined);
+    for (const file of ["managers", "claims"]) remove(stage, "server6", file);
+    remove(stage, "server8", "managers");
     stage.start("server6", "server8");
     stage.pass(40);
     expect(stage.hostsOf("web")).toBe("server7");
@@ -41,6 +51,58 @@ test.each(["nodelist", "legacy"])(
     stage.event(() => stage.fence("server6", "confirm", "server7"));
     stage.until("web runs again", () => stage.hostsOf("web") !== "", 10);
   },
+);
+
+test("one whose manager has died keeps its service, also if the configuration has lost the node", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${WEB}`);
+  stage.world.killManager(withoutManager(stage, "server7"));
+  stage.pass(1);
+  stage.workload.request(
+    stage.node("server6"),
+    "cib_delete",
+    "nodes",
+    element("node", { id: "7" }),
+    "",
+  );
+  stage.pass(1);
+  for (const name of ["server6", "server8"]) stage.world.crash(stage.node(name));
+  stage.start("server6", "server8");
+  stage.pass(40);
+  expect(writeXml(sectionOf(stage.view("server6").doc.root, "nodes"))).not.toContain("server7");
+  expect(stage.hostsOf("web")).toBe("server7");
+});
+
+const put = (stage, name, version) =>
+  (version === "0.4.0" ? installFormer : install)(stage.node(name), version);
+
+test.skipIf(isReleaseMissing("dead managers across releases", FORMER_RELEASES["0.4.0"])).each([
+  ["0.4.0", "main", "main", ""],
+  ["release", "main", "main", ""],
+  ["release", "main", "release", "server6"],
+  ["main", "release", "release", ""],
+  ["main", "release", "main", "server6"],
+])(
+  "a manager has died under %s; its service stays when the others start with %s and %s, and %p has lost its files",
+  (before, first, second, forgetful) => {
+    const stage = new Stage({}, 1);
+    for (const { name } of stage.world.nodes) put(stage, name, before);
+    stage.start("server6", "server7", "server8");
+    stage.pass(6);
+    stage.configure(`${NO_FENCING} protocol-level-limit=8\n${WEB}`);
+    stage.untilRuns("web", "server7");
+    stage.pass(3);
+    stage.world.killManager(withoutManager(stage, "server7"));
+    for (const name of ["server6", "server8"]) stage.world.crash(stage.node(name));
+    if (forgetful) for (const file of ["managers", "claims"]) remove(stage, forgetful, file);
+    put(stage, "server6", first);
+    put(stage, "server8", second);
+    stage.start("server6", "server8");
+    stage.pass(40);
+    expect(stage.view("server6").membership.members).toEqual([6, 8]);
+    expect(stage.hostsOf("web")).toBe("server7");
+    expect(shown(stage, "server8", "web").check).toContain("web may be running on server7");
+  },
+  COMPUTING_LIMIT_MS,
 );
 
 test.each([NO_FENCING, DEVICE])(

@@ -30,14 +30,15 @@ export function readClaims(
 }
 
 export class ClaimsFile {
-  private exists: boolean;
+  /** Without a usable configuration, the record was not read. It stays for the repair, unless there is a new one. */
+  private isReplaced: boolean;
   private hasFailed = false;
 
   constructor(
     private readonly context: Context,
     private readonly contents: () => { readonly round: number; readonly record: StatedClaims },
   ) {
-    this.exists = context.config.stored.claims !== undefined;
+    this.isReplaced = context.config.stored.standing !== "unusable";
   }
 
   /** Has the record written soon. */
@@ -54,11 +55,11 @@ export class ClaimsFile {
     const { context } = this;
     context.cancel("claims");
     const contents = this.contents();
-    this.exists ||= contents.record.nodes.some(
+    this.isReplaced ||= contents.record.nodes.some(
       (one) => one.plain.length + one.claims.length > 0 || one.arrivals,
     );
     const text = `${FORMAT}${JSON.stringify(contents)}\n`;
-    if (this.exists) context.effect(fileEffect(context.config.cibFolder, CLAIMS_FILE, text));
+    if (this.isReplaced) context.effect(fileEffect(context.config.cibFolder, CLAIMS_FILE, text));
   }
 
   /** A file could not be written. Returns false if it is not ours. */

@@ -32,15 +32,17 @@ export interface NodeClaims {
   /** "away": what it keeps has been settled. */
   state: StatedNode["state"];
   stamp: Stamp;
-  /** Its boot id. */
+  /** Its boot id; undefined if no manager of it has been a member. */
   life: string | undefined;
   /** By the id of the history. */
   readonly claims: Map<string, Claim>;
+  /** What has been started elsewhere since it was lost. No later change makes the cluster wait for these again. */
+  readonly takenOver: Set<string>;
 }
 
 /** @param isDeleted the configuration no longer has the parameters of such a resource */
 export function statedNode(own: NodeClaims, isDeleted: (resource: string) => boolean): StatedNode {
-  const { node, state, stamp, life } = own;
+  const { node, state, stamp, life, takenOver } = own;
   const lasting = [...own.claims].filter(([, claim]) => !claim.endsWithManager);
   const { plain = [], whole = [] } = Object.groupBy(lasting, ([id, { kept }]) =>
     kept === undefined && !isDeleted(id) ? "plain" : "whole",
@@ -52,6 +54,7 @@ export function statedNode(own: NodeClaims, isDeleted: (resource: string) => boo
     ringSeq: String(stamp.ringSeq),
     round: stamp.round,
     ...(life !== undefined && { life }),
+    ...(takenOver.size > 0 && { takenOver: [...takenOver] }),
     plain: plain.map(([id]) => id),
     claims: whole.map(([resource, { launch, kept }]) => ({
       resource,
@@ -75,7 +78,8 @@ export function nodeClaims(stated: StatedNode): NodeClaims {
     const launch = own && { ...own, provider: own.provider, attributes: new Map(own.attributes) };
     claims.set(resource, { kept, launch });
   }
-  return { node: { id, uname }, state, stamp: { ringSeq: BigInt(ringSeq), round }, life, claims };
+  const stamp = { ringSeq: BigInt(ringSeq), round };
+  return { node: { id, uname }, state, stamp, life, claims, takenOver: new Set(stated.takenOver) };
 }
 
 /**
@@ -88,6 +92,7 @@ export function newer(ours: NodeClaims | undefined, theirs: NodeClaims): NodeCla
     Number(ours.stamp.ringSeq - theirs.stamp.ringSeq) || ours.stamp.round - theirs.stamp.round;
   if (lead !== 0) return lead > 0 ? ours : theirs;
   if (ours.state === "off" || theirs.state === "off") return ours.state === "off" ? ours : theirs;
+  for (const resource of theirs.takenOver) ours.takenOver.add(resource);
   for (const [resource, { launch, kept }] of theirs.claims) {
     const own = ours.claims.get(resource);
     // A node that has said goodbye knows more than a member that left before it.

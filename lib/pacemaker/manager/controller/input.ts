@@ -83,7 +83,7 @@ export interface SchedulingFacts {
   readonly beingFenced?: readonly NodeName[];
   readonly doubts?: readonly Doubt[];
   /** What a manager remembers beyond the CIB. */
-  readonly record?: Pick<Doubts, "claimedOn" | "replacements">;
+  readonly record?: Pick<Doubts, "claimedOn" | "claims" | "replacements">;
 }
 
 export interface SchedulerInput {
@@ -207,8 +207,8 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
     copy,
     unfenced.flatMap(({ cibIds }) => cibIds),
   );
-  const takenOver = new Map(standings.map((node) => [node.id, node.takenOver]));
-  const isOpen = ({ node, resource }: Doubt): boolean => !takenOver.get(node.id)?.has(resource);
+  const isOpen = ({ node, resource }: Doubt): boolean =>
+    !record?.claims.isTakenOver(node.id, resource);
   const unreached = [
     ...outOfReach(copy, unfenced, claimedOn, settings, isFencing),
     ...standings.flatMap((node) => statelessOn(copy, node, claimedOn(node), settings)),

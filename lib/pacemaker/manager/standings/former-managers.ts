@@ -1,6 +1,6 @@
 /**
- * Remembers on which nodes a manager may have left resources running. The status knows that, too, but is
- * lost when all other managers restart. Then this tells a node whose manager has died from a host that runs corosync only for its vote.
+ * The record of claims says on which nodes a manager may have left resources running. Release 0.5.0 does not look there, but in a file
+ * and an attribute. Without these, it would take a node whose manager has died for a host that runs corosync only for its vote.
  */
 
 import { idOf } from "../../../base/xml/node.ts";
@@ -9,11 +9,10 @@ import type { Context } from "../context.ts";
 import { fileEffect, type ReadFile, readText } from "../files.ts";
 import type { Membership } from "../membership.ts";
 import { nodeStates, transientAttributes } from "../status-section.ts";
-import { recordedIn } from "./standing.ts";
 
 /** Beside cib.xml; after the format, a CIB id on each line. */
 export const MANAGERS_FILE = "quorate.managers";
-/** With this transient attribute, a member tells the controller what only its file knows. */
+/** With this transient attribute, a member tells such a controller what is not in the status. */
 const ATTRIBUTE = "#quorate-managers";
 
 export function readManagers(folder: string, read: ReadFile): Pick<StoredState, "managers"> {
@@ -21,19 +20,15 @@ export function readManagers(folder: string, read: ReadFile): Pick<StoredState, 
 }
 
 export class FormerManagers {
-  /** CIB ids, sorted. */
-  private known: readonly string[];
+  /** The CIB ids in the file. */
+  private stored: readonly string[];
 
   constructor(
     private readonly context: Context,
     private readonly membership: Membership,
+    private readonly claimed: () => readonly string[],
   ) {
-    this.known = context.config.stored.managers ?? [];
-  }
-
-  private get memberIds(): readonly string[] {
-    const { context, membership } = this;
-    return membership.members.map((id) => context.cibName(id, membership.nameOf(id)).id);
+    this.stored = context.config.stored.managers ?? [];
   }
 
   /** Called once a membership is synchronised and before this member publishes its state, so the controller knows before it plans. */
@@ -41,25 +36,15 @@ export class FormerManagers {
     const { context } = this;
     const { doc } = context;
     const states = nodeStates(doc);
-    const down = states.filter((state) => recordedIn(state) === "down").map(idOf);
-    const kept = this.known.filter((id) => !down.includes(id));
-    const known = [...new Set([...kept, ...this.memberIds])].sort();
-    if (known.join() !== this.known.join()) {
+    const known = this.claimed().toSorted();
+    if (known.join() !== this.stored.join()) {
       const text = `${["v1", ...known].join("\n")}\n`;
       context.effect(fileEffect(context.config.cibFolder, MANAGERS_FILE, text));
     }
-    this.known = known;
+    this.stored = known;
     const isNeeded = this.membership.withoutManager.length > 0;
     const value = known.filter((id) => isNeeded && !states.some((s) => idOf(s) === id)).join(" ");
     if (value === (transientAttributes(doc, context.self.id).get(ATTRIBUTE) ?? "")) return;
     context.setAttribute(ATTRIBUTE, value);
-  }
-
-  /** The CIB ids of all such nodes that a member knows of. */
-  get all(): readonly string[] {
-    const told = this.memberIds.flatMap(
-      (id) => transientAttributes(this.context.doc, id).get(ATTRIBUTE)?.split(" ") ?? [],
-    );
-    return [...new Set([...this.known, ...told])];
   }
 }

@@ -11,8 +11,6 @@ import { otherSideStops } from "../votes.ts";
 export interface Loss {
   /** It has no quorum while we have, and stops its services then. */
   readonly stops: boolean;
-  /** What has been started elsewhere since. No later change makes the cluster wait for these again. */
-  readonly takenOver: ReadonlySet<string>;
 }
 
 interface SettledLoss extends Loss {
@@ -23,8 +21,7 @@ interface SettledLoss extends Loss {
 function merged(ours: SettledLoss | undefined, theirs: SettledLoss): SettledLoss {
   if (ours === undefined || theirs.ringSeq > ours.ringSeq) return theirs;
   if (ours.ringSeq > theirs.ringSeq) return ours;
-  const takenOver = new Set([...ours.takenOver, ...theirs.takenOver]);
-  return { ...ours, stops: ours.stops && theirs.stops, takenOver };
+  return { ...ours, stops: ours.stops && theirs.stops };
 }
 
 export class Losses {
@@ -39,17 +36,16 @@ export class Losses {
   /** What a node would do if it were lost now. */
   get present(): Loss {
     const { options, votes } = this.context;
-    return { stops: options.stopsWithoutQuorum && otherSideStops(votes), takenOver: new Set() };
+    return { stops: options.stopsWithoutQuorum && otherSideStops(votes) };
   }
 
   of(id: string): Loss | undefined {
     return this.known.get(id);
   }
 
-  /** A node has left the ring with this number. If no manager has run there since its last loss, what was taken over stays so. */
+  /** A node has left the ring with this number. */
   lost(id: string, ringSeq: RingSeq): void {
-    const takenOver = this.of(id)?.takenOver ?? new Set<string>();
-    this.known.set(id, { ...this.present, takenOver, ringSeq: BigInt(ringSeq) });
+    this.known.set(id, { ...this.present, ringSeq: BigInt(ringSeq) });
   }
 
   /** No member knows what a node has: the configuration with which the cluster first has quorum is the best guess. */
@@ -62,18 +58,12 @@ export class Losses {
     for (const id of this.known.keys()) if (!ids.includes(id)) this.known.delete(id);
   }
 
-  takeOver(id: string, resource: string): void {
-    const loss = this.known.get(id);
-    if (loss === undefined) return;
-    this.known.set(id, { ...loss, takenOver: new Set([...loss.takenOver, resource]) });
-  }
-
   get stated(): Pick<Statement, "losses"> {
-    const losses = [...this.known].map(([id, { ringSeq, stops, takenOver }]) => ({
+    const losses = [...this.known].map(([id, { ringSeq, stops }]) => ({
       id,
       ringSeq: String(ringSeq),
       stops,
-      takenOver: [...takenOver],
+      takenOver: [],
     }));
     return losses.length > 0 ? { losses } : {};
   }
@@ -82,9 +72,7 @@ export class Losses {
   resume(): void {
     const { membership, known } = this;
     const stated = membership.members.flatMap((id) => membership.statementOf(id)?.losses ?? []);
-    for (const { id, ringSeq, stops, takenOver } of stated) {
-      const theirs = { ringSeq: BigInt(ringSeq), stops, takenOver: new Set(takenOver) };
-      known.set(id, merged(known.get(id), theirs));
-    }
+    for (const { id, ringSeq, stops } of stated)
+      known.set(id, merged(known.get(id), { ringSeq: BigInt(ringSeq), stops }));
   }
 }

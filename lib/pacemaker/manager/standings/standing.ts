@@ -89,8 +89,6 @@ export interface Standing {
   readonly mayBeStopping?: boolean;
   /** Away, and nothing makes it stop: it may have quorum too, or the policy lets it go on. */
   readonly mayGoOn?: boolean;
-  /** What has been started elsewhere since it was lost. */
-  readonly takenOver?: ReadonlySet<string>;
 }
 
 type Next = Omit<Standing, "place" | "recorded" | "since">;
@@ -182,8 +180,7 @@ export function nextStanding(
     place === "group" ? { is: "member" } : (place === "ring" ? onRing : away)(was, seen, at, since);
   assert(next.is !== "down" || recorded === "down", "a node is down only with a proof");
   assert((next.until ?? Infinity) > at.now, "a deadline has passed without an effect");
-  const { stops, takenOver } = seen.loss;
   const mayBeUp = recorded === "up" || (recorded === "nothing" && seen.isConfigured);
-  const mayGoOn = place === "away" && mayBeUp && !stops;
-  return { ...next, place, recorded, since, mayGoOn, takenOver };
+  const mayGoOn = place === "away" && mayBeUp && !seen.loss.stops;
+  return { ...next, place, recorded, since, mayGoOn };
 }

@@ -64,10 +64,12 @@ export class Standings {
     private readonly membership: Membership,
     /** Requests a plan, with the reason for the log and the cause for the history. */
     private readonly trigger: (reason: string, cause?: string) => void,
+    /** Returns `Claims.managers`. */
+    private readonly managers: () => readonly string[],
   ) {
     this.absence = new Absence(context, membership);
     this.losses = new Losses(context, membership);
-    this.former = new FormerManagers(context, membership);
+    this.former = new FormerManagers(context, membership, managers);
   }
 
   in(...states: readonly StandingName[]): readonly NodeStanding[] {
@@ -132,18 +134,16 @@ export class Standings {
     this.update();
   }
 
-  /** A member starts a resource. Unless that is a clone, it is then taken over from any lost node that has it. Returns their CIB ids. */
-  started(resource: string): readonly string[] {
+  /** Returns the nodes that are away, and from which a start takes a resource over. Nothing is taken over from a clone. */
+  givingUp(resource: string): readonly NodeStanding[] {
     const { doc, settings } = this.context;
-    for (const { id, place, mayGoOn } of this.all) {
-      if (place !== "away") continue;
+    return this.all.filter(({ id, place, mayGoOn }) => {
+      if (place !== "away") return false;
       const state = nodeState(doc, id);
-      if (!(state === undefined ? mayGoOn : mayRun(state, resource))) continue;
+      if (!(state === undefined ? mayGoOn : mayRun(state, resource))) return false;
       const primitive = settings.primitive(resource);
-      if (primitive && rootOf(primitive).clone === undefined && !rootOf(primitive).bundle)
-        this.losses.takeOver(id, resource);
-    }
-    return this.all.flatMap(({ id }) => (this.losses.of(id)?.takenOver.has(resource) ? id : []));
+      return primitive && rootOf(primitive).clone === undefined && !rootOf(primitive).bundle;
+    });
   }
 
   /** Looks at all nodes again. During a round, nothing is known about them. */
@@ -238,7 +238,7 @@ export class Standings {
   private cibIdsOf(node: KnownNode): readonly string[] {
     if (!this.isAnonymous(node)) return [node.id];
     const isDown = (id: string): boolean => recordedIn(nodeState(this.context.doc, id)) === "down";
-    return this.former.all.filter(
+    return this.managers().filter(
       (id) => this.membership.nodeIdOf(id) === undefined && !isDown(id),
     );
   }
@@ -255,7 +255,7 @@ export class Standings {
       place,
       recorded: place === "group" ? "up" : recordedIn(state),
       isConfigured: node.isConfigured,
-      hadManager: place === "ring" && cibIds.some((id) => this.former.all.includes(id)),
+      hadManager: place === "ring" && cibIds.some((id) => this.managers().includes(id)),
       isJustLost: membership.lost.includes(nodeId),
       inquorateSince: this.absence.inquorateSince(node.nodeId),
       loss: this.losses.of(node.id) ?? this.losses.present,

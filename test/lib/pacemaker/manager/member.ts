@@ -131,7 +131,12 @@ export class Member {
     };
     this.context = new Context({ ...self, nodeName, ringTimers, ...usual, ...config });
     this.membership = new Membership(self, nodeName);
-    this.standings = new Standings(this.context, this.membership, this.trigger);
+    this.standings = new Standings(
+      this.context,
+      this.membership,
+      this.trigger,
+      () => this.doubts.claims.managers,
+    );
     this.doubts = new Doubts(this, this.trigger);
     this.configure(lines).votes({});
   }

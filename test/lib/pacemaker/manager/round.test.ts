@@ -40,7 +40,12 @@ class Member {
     this.context = new Context({ ...config, stored } as unknown as PacemakerdConfig);
     this.membership = new Membership(this.self, `n${nodeId}`);
     this.context.doc = cib;
-    const state = new ReplicatedState(this.context, this.membership, () => {});
+    const state = new ReplicatedState(
+      this.context,
+      this.membership,
+      () => {},
+      () => [],
+    );
     const durable = new Durable(this.context, this.membership, {
       identity: () => lineage.identity,
       diverged: () => {},

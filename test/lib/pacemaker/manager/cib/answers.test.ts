@@ -16,7 +16,7 @@ const MARK = { quorate: true, backed: true, needed: 2, votes: [] };
 function open(mark = {}, standing = "edited") {
   const member = new Member("", {
     cibFolder: "/cib",
-    stored: { ...RANK, promised: 4, withoutQuorum: "", backupSequence: 0 },
+    stored: { ...RANK, promised: 4, withoutQuorum: "", backupSequence: 0, standing },
   }).meet("abc");
   const [answers, diverged] = [[], []];
   const durable = new Durable(member.context, member.membership, {
@@ -182,7 +182,10 @@ const written = (member) =>
     .join(" ");
 
 test.each([
-  ["edited", "quorate.managers quorate.level quorate.seq cib.xml cib.xml.sig quorate.seq"],
+  [
+    "edited",
+    "quorate.claims quorate.managers quorate.level quorate.seq cib.xml cib.xml.sig quorate.seq",
+  ],
   ["unusable", "quorate.managers"],
 ])("a copy that is %s writes %s", (standing, expected) => {
   expect(written(open({}, standing).member.wait(20))).toBe(expected);

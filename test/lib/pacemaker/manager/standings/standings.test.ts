@@ -118,18 +118,14 @@ test("remote nodes have no standing", () => {
 });
 
 test.each([
-  [[], "", "voter", []],
-  [["b"], "", "voter", []],
-  [["c"], "", "unclean", ["#quorate-managers=c"]],
-  [[], "transient b '#quorate-managers=c'", "unclean", []],
-])(
-  "after a restart with the former managers %j and %p, a nameless host is %s",
-  (managers, lines, is, told) => {
-    const member = withoutState(new Member(lines, { stored: { managers } }), "c");
-    member.meet("ab", { ring: "abc" }).wait(20_000);
-    expect([of(member, "3").is, attributesSet(member)]).toEqual([is, told]);
-  },
-);
+  [[], "voter", []],
+  [["b"], "voter", []],
+  [["c"], "unclean", ["#quorate-managers=c"]],
+])("after a restart with the former managers %j, a nameless host is %s", (managers, is, told) => {
+  const member = withoutState(new Member("", { stored: { managers } }), "c");
+  member.meet("ab", { ring: "abc" }).wait(20_000);
+  expect([of(member, "3").is, attributesSet(member)]).toEqual([is, told]);
+});
 
 test.each([
   ["", "", ["ab"]],

@@ -53,8 +53,8 @@ export class NodeLoss {
   /** Explains the cluster as if quorum and fencing were granted, as these hide other obstacles. */
   get inquiry(): Inquiry {
     if (this.traced !== undefined) return this.traced;
-    const { unfenced, isStatelessHeld } = this.withQuorum;
-    const isGranted = unfenced.length === 0 && !isStatelessHeld;
+    const { unfenced, held } = this.withQuorum;
+    const isGranted = unfenced.length === 0 && held.length === 0;
     const { status } = isGranted
       ? this.withQuorum
       : outcomeOf({ ...this.question, lost: [], off: [this.node], isQuorate: true });

@@ -1,15 +1,12 @@
 /** Lets nodes that stay together do what they would do, on a copy of the CIB: with the controller's own input for the scheduler. */
 
 import type { Millis } from "../../base/core.ts";
-import { asLocal, type Instant } from "../../base/time/instant.ts";
+import { asLocal } from "../../base/time/instant.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import type { NodeGap } from "../../pacemaker/fencing/fencers.ts";
 import { workingFencers } from "../../pacemaker/fencing/fencers.ts";
 import { applyLoss, applyOff } from "../../pacemaker/manager/cib/deliver.ts";
-import { schedulerInput } from "../../pacemaker/manager/controller/input.ts";
-import { Settings } from "../../pacemaker/manager/settings.ts";
-import type { NodeStanding } from "../../pacemaker/manager/standings/standings.ts";
-import { type NodeName, withTransient } from "../../pacemaker/manager/status-section.ts";
+import { withTransient } from "../../pacemaker/manager/status-section.ts";
 import { isFencing } from "../../pacemaker/scheduler/graph/model.ts";
 import type { Schedule } from "../../pacemaker/scheduler/schedule.ts";
 import { type Consequence, consequencesOf } from "../../pacemaker/simulate/consequences.ts";
@@ -19,38 +16,30 @@ import { atRest, executePlan } from "../../pacemaker/simulate/settle.ts";
 import type { DurationOf } from "../../pacemaker/simulate/timetable.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
+import { type LossQuestion, LostNodes } from "./lost-nodes.ts";
 import { nodeNamed, PromotionScores, scoreName } from "./promotion-scores.ts";
 import { withRoleAttributes } from "./role-attributes.ts";
 import { Story } from "./story.ts";
 import { watchdogGuard } from "./timing.ts";
 
-export interface SideQuestion {
-  readonly doc: CibDoc;
-  readonly now: Instant;
-  /** Nodes that disappear without a word, seen from this side. */
-  readonly lost: readonly string[];
+export interface SideQuestion extends LossQuestion {
   /** Nodes that are known to be off, as after their fencing. */
   readonly off?: readonly string[];
   readonly standby: readonly string[];
   /** Failed operations, as crm_simulate injects them. */
   readonly operations: readonly string[];
-  readonly controller: string;
-  readonly isQuorate: boolean;
-  /** Two partitions cannot have quorum at once. */
-  readonly isQuorumUnique: boolean;
   readonly durationOf: DurationOf;
   /** How long the ring needs to exclude a node. */
   readonly lossMs: Millis;
 }
 
-interface LostSide {
+export interface SideOutcome {
   /** Quorum does not make a node that is cut off stop its services. */
   readonly lostMayGoOn: boolean;
-  /** Nothing fences such a node either, so its stateless services are not taken over. */
-  readonly isStatelessHeld: boolean;
-}
-
-export interface SideOutcome extends LostSide {
+  /** The primitives and bundles that start nowhere, because a lost node may still run them. */
+  readonly held: readonly string[];
+  /** The primitives that a lost node leaves alone, and those that they need. */
+  readonly leftAlone: readonly string[];
   /** Times are in milliseconds since the first plan. */
   readonly changes: readonly Consequence[];
   /** Why nodes stay unclean, so that nothing takes over from them. */
@@ -60,38 +49,20 @@ export interface SideOutcome extends LostSide {
   readonly status: ClusterStatus;
 }
 
-function goingOn(node: NodeName): NodeStanding {
-  const known = { ...node, nodeId: undefined, isConfigured: true, cibIds: [node.id] };
-  return { ...known, is: "unclean", place: "away", recorded: "up", since: 0, mayGoOn: true };
-}
-
-/** Returns what the controller of these nodes gives to its scheduler. */
-function inputOf(question: SideQuestion): LostSide & { readonly cib: CibDoc } {
-  const { now, lost, standby, operations, controller, isQuorate } = question;
+/** Returns the CIB of these nodes when they have noticed what has happened. */
+function noticed({ now, lost, off = [], standby, operations, ...question }: SideQuestion): CibDoc {
   let { doc } = inject(question.doc, { ...NO_INJECTIONS, operations }, asLocal(now).now);
   for (const name of lost) doc = applyLoss(doc, nodeNamed(doc, name), false);
-  for (const name of question.off ?? []) doc = applyOff(doc, nodeNamed(doc, name));
+  for (const name of off) doc = applyOff(doc, nodeNamed(doc, name));
   for (const name of standby) doc = withTransient(doc, nodeNamed(doc, name), "standby", "on");
-  const settings = new Settings({ doc, instant: () => asLocal(now) });
-  const { stopsWithoutQuorum, hasStateless } = settings.options;
-  const mayGoOn = !stopsWithoutQuorum || !question.isQuorumUnique;
-  // Its stateless services then stay where they are, unless fencing ends that.
-  const isHeld = hasStateless && mayGoOn && !settings.configured.status.fencingPossible;
-  const { cib } = schedulerInput(doc, {
-    settings,
-    standings: isHeld ? lost.map((name) => goingOn(nodeNamed(doc, name))) : [],
-    controllerId: nodeNamed(doc, controller).id,
-    quorate: isQuorate,
-    mayFenceItself: true,
-    hasWatchdog: settings.options.haveWatchdog,
-  });
-  return { cib, lostMayGoOn: mayGoOn, isStatelessHeld: isHeld };
+  return doc;
 }
 
 /** Returns what these nodes do, plan after plan, until nothing is left to do. */
 export function outcomeOf(question: SideQuestion): SideOutcome {
-  const { cib, ...lostSide } = inputOf(question);
-  const status = readStatus(cib, question.now);
+  const lost = new LostNodes(question);
+  let input = lost.input(noticed(question));
+  const status = readStatus(input.cib, question.now);
   const fencers = workingFencers(status);
   const present = fencers.members.filter(
     ({ name, online }) => online && !question.lost.includes(name),
@@ -120,7 +91,9 @@ export function outcomeOf(question: SideQuestion): SideOutcome {
       changes.filter(({ kind, from = "" }) => kind !== "fence" || !unfenced.has(from)),
       execution,
     );
-    const doc = withRoleAttributes(plan.status, execution.doc);
+    const next = lost.afterFencing(execution);
+    input = next ?? input;
+    const doc = withRoleAttributes(plan.status, next?.cib ?? execution.doc);
     return { ...execution, doc: agents.withScores(doc, starting) };
   };
   const after = atRest(status, { execute });
@@ -129,6 +102,10 @@ export function outcomeOf(question: SideQuestion): SideOutcome {
     unfenced: [...unfenced.values()],
     doc: after.cib.doc,
     status: after,
-    ...lostSide,
+    lostMayGoOn: lost.mayGoOn,
+    held: input.leftAlone
+      .filter(({ nodes }) => nodes.some((name) => question.lost.includes(name)))
+      .flatMap(({ resources = [] }) => resources),
+    leftAlone: lost.leftAlone,
   };
 }

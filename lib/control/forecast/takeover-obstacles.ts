@@ -11,7 +11,7 @@ import { command } from "../../pacemaker/explain/remedies.ts";
 import { decisionText, obstacleText, type Wording } from "../../pacemaker/render/causes.ts";
 import { allServices, rolesServed, serves } from "../../pacemaker/status/services.ts";
 import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.ts";
-import { acceptsSplit } from "../../pacemaker/status/stateless.ts";
+import { rootOf } from "../../pacemaker/status/tree.ts";
 import { turnOf } from "../../pacemaker/status/turns.ts";
 import type { NodeLoss } from "./node-loss.ts";
 
@@ -93,11 +93,32 @@ export function quorumObstacles(loss: NodeLoss, parts: Parts): readonly Takeover
   return [{ kind: "quorum", text: `${text}, because ${listText(causes)}`, remedies, isPlanned }];
 }
 
+function isHeld({ withQuorum: { held } }: NodeLoss, parts: Parts): boolean {
+  return parts.some((part) => held.includes(part.name) || held.includes(rootOf(part).name));
+}
+
+/** Says why the manager would not rely on the lost node to stop a service. */
+function keptObstacles(loss: NodeLoss, parts: Parts): readonly TakeoverObstacle[] {
+  const { lostMayGoOn, leftAlone } = loss.withQuorum;
+  if (lostMayGoOn || !isHeld(loss, parts)) return [];
+  const remedies = [command(["quorate", "check"])];
+  const text = "a node that is cut off might not stop it";
+  if (!parts.some(({ name }) => leftAlone.includes(name))) {
+    const why = "in time, as a service that needs fencing has to stop first";
+    return [{ kind: "fencing", text: `${text} ${why}`, remedies }];
+  }
+  const { running = [] } = loss.before.nodes.find(({ name }) => name === loss.node) ?? {};
+  const isPlanned = !running.some(({ blocked }) => blocked);
+  const state = isPlanned ? "unmanaged or in maintenance" : "blocked";
+  const why = `as it or something that needs it is ${state}`;
+  return [{ kind: "fencing", text: `${text}, ${why}`, remedies, isPlanned }];
+}
+
 function fencingObstacles(loss: NodeLoss, parts: Parts): readonly TakeoverObstacle[] {
   const outcome = loss.withQuorum;
   const isStateless = parts.every(({ stateless }) => stateless);
-  if (isStateless && (!outcome.lostMayGoOn || parts.every(acceptsSplit))) return [];
-  if (isStateless && outcome.isStatelessHeld) {
+  if (isStateless && !isHeld(loss, parts)) return [];
+  if (isStateless && outcome.lostMayGoOn && outcome.unfenced.length === 0) {
     const text = "nothing could tell a node that is off from one that is cut off and goes on";
     const note = "add a fence device, or make quorum decide with a third node or a quorum device";
     return [{ kind: "fencing", text, remedies: [advice(note)] }];
@@ -185,11 +206,13 @@ export function lossObstacles(
   service: string,
   parts: Parts,
 ): readonly TakeoverObstacle[] {
+  const own = ownObstacles(loss, service, parts);
   const found = [
     // If no node is left, that says more.
     ...(loss.votes.votes > 0 ? quorumObstacles(loss, parts) : []),
     ...fencingObstacles(loss, parts),
-    ...ownObstacles(loss, service, parts),
+    ...(own.some(({ kind }) => kind === "unmanaged") ? [] : keptObstacles(loss, parts)),
+    ...own,
   ];
   if (found.length > 0) return found;
   const remedies = [command(["quorate", "explain", service])];

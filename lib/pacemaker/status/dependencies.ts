@@ -47,11 +47,13 @@ function chainOf({ xml, sets }: Constraint): readonly Chain[] {
       isTrue(attr(set, "sequential"), true) ? members.map((id) => [id]) : [members],
     ),
   ];
-  // A set can override the constraint. The stricter of them then counts for the whole chain.
-  const parts = [xml, ...sets.map((set) => set.xml)].map((part) => ({
-    kind: kindIn(part) ?? kindIn(xml) ?? "Mandatory",
-    isSymmetrical: isTrue(attr(part, "symmetrical") ?? attr(xml, "symmetrical"), true),
-  }));
+  // A set can override the constraint. With several sets, the strictest counts for the whole chain.
+  const parts = [...(sets.length === 1 ? [] : [xml]), ...sets.map((set) => set.xml)].map(
+    (part) => ({
+      kind: kindIn(part) ?? kindIn(xml) ?? "Mandatory",
+      isSymmetrical: isTrue(attr(part, "symmetrical") ?? attr(xml, "symmetrical"), true),
+    }),
+  );
   const isReversed = parts.some(({ kind, isSymmetrical }) => isSymmetrical && kind !== "Serialize");
   const isOfRole = actions.some((action) => /^(promote|demote)$/i.test(action ?? ""));
   const isMandatory = parts.some(({ kind }) => kind === "Mandatory");
@@ -87,10 +89,18 @@ export function* dependenciesIn({ cib, resources }: ClusterStatus): Generator<St
   }
 }
 
-/** Returns these primitives, and all that cannot stop before they have. */
-export function withNeeded(status: ClusterStatus, names: readonly string[]): ReadonlySet<string> {
+/**
+ * Returns these primitives, and all that cannot stop before they have.
+ * @param areStaying they will not stop, so an optional order makes nothing wait for them
+ */
+export function withNeeded(
+  status: ClusterStatus,
+  names: readonly string[],
+  { areStaying = false } = {},
+): ReadonlySet<string> {
   const found = new Set(names);
-  const needs = Map.groupBy(dependenciesIn(status), ({ dependent }) => dependent);
+  const pairs = dependenciesIn(status).filter(({ needs }) => !areStaying || needs !== "nothing");
+  const needs = Map.groupBy(pairs, ({ dependent }) => dependent);
   for (const name of found) for (const { base } of needs.get(name) ?? []) found.add(base);
   return found;
 }

@@ -42,8 +42,8 @@ export function markBlocked(members: readonly NodeClaims[], doc: CibDoc, now: In
 
 /** Marks the claims of lost nodes: what they leave alone, what waits for their fencing, and all that these need. */
 export function settleKept(
-  lost: readonly NodeClaims[],
-  all: readonly NodeClaims[],
+  lost: readonly Pick<NodeClaims, "node" | "claims">[],
+  all: readonly Pick<NodeClaims, "claims">[],
   doc: CibDoc,
   settings: Settings,
 ): void {
@@ -75,7 +75,7 @@ export function settleKept(
       kept === "blocked" || isLeftAlone(settings, id, node.uname) ? id : [],
     );
     const alone = [...unmanaged.map(withoutInstance), ...(blocked.get(node.id) ?? [])];
-    const staying = alone.length > 0 ? withNeeded(status, alone) : new Set();
+    const staying = alone.length > 0 ? withNeeded(status, alone, { areStaying: true }) : new Set();
     for (const [id, claim] of claims) {
       if (claim.endsWithManager || claim.kept === "left") continue;
       if (staying.has(withoutInstance(id))) claim.kept = "unmanaged";

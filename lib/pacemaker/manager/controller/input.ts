@@ -83,7 +83,7 @@ export interface SchedulingFacts {
   readonly beingFenced?: readonly NodeName[];
   readonly doubts?: readonly Doubt[];
   /** What a manager remembers beyond the CIB. */
-  readonly record?: Pick<Doubts, "claimedOn" | "claims" | "replacements">;
+  readonly record?: Pick<Doubts, "claimedOn"> & Partial<Pick<Doubts, "claims" | "replacements">>;
 }
 
 export interface SchedulerInput {
@@ -208,13 +208,16 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
     unfenced.flatMap(({ cibIds }) => cibIds),
   );
   const isOpen = ({ node, resource }: Doubt): boolean =>
-    !record?.claims.isTakenOver(node.id, resource);
+    !record?.claims?.isTakenOver(node.id, resource);
   const unreached = [
     ...outOfReach(copy, unfenced, claimedOn, settings, isFencing),
     ...standings.flatMap((node) => statelessOn(copy, node, claimedOn(node), settings)),
     ...(freezes && mode !== "alone" ? failedProbes(copy) : []),
   ].filter(isOpen);
-  const held = [...unreached, ...(record?.replacements.doubtsLike(unreached).filter(isOpen) ?? [])];
+  const held = [
+    ...unreached,
+    ...(record?.replacements?.doubtsLike(unreached).filter(isOpen) ?? []),
+  ];
   const { instances = [], whole = [] } = Object.groupBy(held, (doubt) =>
     cloneOf(doubt, settings) ? "instances" : "whole",
   );

@@ -1,0 +1,109 @@
+/** What a lost node keeps (lib/pacemaker/manager/claims/kept.ts), and whether the forecast knows that beforehand. */
+import { expect, test } from "bun:test";
+import { survivalOf, survivalText } from "../../../lib/control/forecast/survival.ts";
+import { upgradedIfPossible } from "../../../lib/pacemaker/cib/upgrade.ts";
+import { readStatus } from "../../../lib/pacemaker/status/status.ts";
+import { votesFor } from "../../lib/features/web/votes.ts";
+import { DEVICE, Stage } from "./stage.ts";
+
+const NO_FENCING = "property stonith-enabled=false";
+const dummy = (id: string, more = "") => `primitive ${id} ocf:pacemaker:Dummy ${more}
+location home-${id} ${id} 100: server7`;
+const STATELESS = dummy("db", "meta stateless=true");
+const UNMANAGE = dummy("app", "meta is-managed=false");
+const MAINTAIN = "node server7 attributes maintenance=true";
+const ORDER = "order o Mandatory: db app";
+const device = (hosts: string) => `${DEVICE} params pcmk_host_list=${hosts}`;
+
+function open(lines: readonly string[], change = "", nodes = 3): Stage {
+  const stage = Stage.open(lines.join("\n"), { nodes, isTwoNode: nodes === 2 });
+  if (change !== "") stage.configure(change);
+  stage.pass(3);
+  expect(stage.hostsOf("db")).toBe("server7");
+  return stage;
+}
+
+function forecast(stage: Stage): string {
+  const { world } = stage;
+  const now = Math.floor(world.epochMs(stage.node("server6")) / 1000);
+  const status = readStatus(upgradedIfPossible(stage.view("server6").doc), now);
+  const names = world.nodes.map(({ name }) => name);
+  const votes = votesFor(names, { isTwoNode: names.length === 2 });
+  const answers = survivalOf(status, { votes, timers: world.timers });
+  return survivalText(answers.filter(({ service }) => service === "db"));
+}
+
+function cutOff(stage: Stage): void {
+  stage.world.network.partition(new Set([7]), new Set([6, 8]));
+  stage.pass(20);
+}
+
+test.each([
+  "order o Optional: db app",
+  "order o 0: db app",
+  "order o Optional: app:stop db:stop",
+  "order o Optional: db mid app",
+  "order o Optional: db mid\norder p Mandatory: mid app",
+  "order o Mandatory: db mid\norder p Optional: mid app",
+  'xml <rsc_order id="o"><resource_set id="s" kind="Optional"><resource_ref id="db"/><resource_ref id="app"/></resource_set></rsc_order>',
+  "order o Serialize: db app",
+  "order o Mandatory: db app symmetrical=false",
+  "colocation c 100: app db",
+  "colocation c inf: app db",
+])("an unmanaged app does not prevent the takeover of db: %s", (constraint) => {
+  const stage = open([NO_FENCING, dummy("db"), dummy("mid"), dummy("app"), constraint], UNMANAGE);
+  expect(forecast(stage)).toStartWith("db would run on");
+  cutOff(stage);
+  expect(stage.hostsOf("db")).toMatch(/^server[68]$/);
+});
+
+test.each([
+  ["Optional", /^server[68]$/, "db would run on"],
+  ["Mandatory", /^server7$/, "something that needs it is blocked"],
+])("a blocked app with the order %s leaves db on %p", (kind, hosts, said) => {
+  const app = dummy("app", "op monitor interval=1s on-fail=block");
+  const stage = open([NO_FENCING, dummy("db"), app, `order o ${kind}: db app`]);
+  stage.world.agents.die(stage.world.now, 7, "app");
+  stage.pass(3);
+  expect(forecast(stage)).toContain(said);
+  cutOff(stage);
+  expect(stage.hostsOf("db")).toMatch(hosts);
+});
+
+const KEPT = "something that needs it is unmanaged or in maintenance";
+
+test.each([
+  ["an unmanaged dependent", [NO_FENCING, dummy("db"), dummy("app"), ORDER], UNMANAGE, 3, KEPT],
+  ["a stateless service on a node in maintenance", [STATELESS], MAINTAIN, 3, KEPT],
+  ["no fencing and a node in maintenance", [NO_FENCING, dummy("db")], MAINTAIN, 3, KEPT],
+  [
+    "a pair with a device for the other node",
+    [STATELESS, device("server6")],
+    "",
+    2,
+    "no fence device can fence server7",
+  ],
+  ["a pair without a device", [STATELESS], "", 2, "nothing could tell"],
+  [
+    "a dependent that needs fencing",
+    [STATELESS, dummy("app"), ORDER, device("server6")],
+    "",
+    3,
+    "has to stop first",
+  ],
+  ["a pair with a device for both", [STATELESS, DEVICE], "", 2, undefined],
+  ["a dependent that gets its fencing", [STATELESS, dummy("app"), ORDER, DEVICE], "", 3, undefined],
+  [
+    "an unmanaged dependent and fencing",
+    [STATELESS, dummy("app"), ORDER, DEVICE],
+    UNMANAGE,
+    3,
+    undefined,
+  ],
+])("with %s, a power cut does what was forecast", (_, lines, change, nodes, obstacle) => {
+  const stage = open(lines, change, nodes);
+  expect(forecast(stage)).toContain(obstacle ?? "db would run on");
+  stage.world.crash(stage.node("server7"));
+  stage.pass(40);
+  expect(stage.hostsOf("db") === "").toBe(obstacle !== undefined);
+});

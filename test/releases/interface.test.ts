@@ -28,7 +28,7 @@ import { Facts, fixture, lostSinceReleases } from "./facts.ts";
 import { hasIds, observeIds } from "./ids.ts";
 import { observeInvocations, SAMPLE } from "./invocations.ts";
 import { noteOutput } from "./shapes.ts";
-import { CHANGE } from "./states.ts";
+import { CHANGE, observeAgentFiles } from "./states.ts";
 import { observeTables } from "./tables.ts";
 
 const SLOW_MS = 240_000;
@@ -59,6 +59,12 @@ test(
   },
   SLOW_MS,
 );
+
+test("the agents of a service keep their memory in the same files and members", async () => {
+  const name = "agent-files.txt";
+  const releases = RELEASES.slice(5);
+  expect(lostSinceReleases(name, await observeAgentFiles(ROOT), releases)).toEqual([]);
+});
 
 test("a member that is gone or has another type is noticed", () => {
   const [before, after] = [new Facts(), new Facts()];

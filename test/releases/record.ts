@@ -10,7 +10,7 @@ import { install, live, observeCluster, withLab } from "./cluster.ts";
 import { type Facts, fixture } from "./facts.ts";
 import { observeIds } from "./ids.ts";
 import { observeInvocations, SAMPLE } from "./invocations.ts";
-import { recordStates } from "./states.ts";
+import { observeAgentFiles, recordStates } from "./states.ts";
 import { observeStored, packStored } from "./stored.ts";
 import { observeTables } from "./tables.ts";
 
@@ -49,6 +49,7 @@ observeInvocations(tree).write(path("invocations.txt"));
 await recordPause();
 (await observeIds(tree)).write(path("ids.txt"));
 await recordStates(tree, path("states"));
+(await observeAgentFiles(tree)).write(path("agent-files.txt"));
 
 const answers: Facts[] = [];
 for (let run = 0; run < RUNS; run++) {

@@ -2,6 +2,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { writeXml } from "../../lib/base/xml/write.ts";
+import { Facts } from "./facts.ts";
+import { noteOutput } from "./shapes.ts";
 
 /** A change of the ring with all its members. */
 export const CHANGE = {
@@ -54,4 +56,14 @@ async function recordTurns(tree: string, folder: string): Promise<void> {
   writeFileSync(join(folder, "handover"), stage.node("server7").node.handover);
   const { guardPath } = await old("lib/pacemaker/systemd/guard");
   writeFileSync(join(folder, "guard.path"), guardPath("web.service"));
+}
+
+/** Returns the state files that the agents of a service have written on its node, with their members. */
+export async function observeAgentFiles(tree: string): Promise<Facts> {
+  const { serving, CHECKED } = await loaderOf(tree)("test/sim/scenes/serving");
+  const { stage, hosts } = serving(CHECKED);
+  const facts = new Facts();
+  for (const [path, text] of hosts.bootOf(stage.node("server6")).files)
+    noteOutput(facts.about(path), text);
+  return facts;
 }

@@ -116,7 +116,7 @@ export class ServiceHosts {
 
   // --- a host ---
 
-  private bootOf(sim: SimNode): Boot {
+  bootOf(sim: SimNode): Boot {
     if (this.boots.get(sim)?.number !== sim.boots) {
       const empty = { files: new Map(), addresses: [], watched: new Map(), hooks: new Set() };
       this.boots.set(sim, { number: sim.boots, ...empty, changes: new NetworkChanges() });

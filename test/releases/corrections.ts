@@ -12,4 +12,21 @@ export interface Correction {
   readonly reason: string;
 }
 
-export const CORRECTIONS: readonly Correction[] = [];
+export const CORRECTIONS: readonly Correction[] = [
+  {
+    file: "lib/features/join/command/new-member.test.ts",
+    tests: [
+      "a host joins, and it has no level in common",
+      "a call that ends with closed is explained",
+      "the request has the chosen addresses, and force true",
+      "the request has the chosen addresses, and force false",
+    ],
+    reason:
+      "They compare hints and a member of the request that were for members with 0.3.0 or older. Such a join still fails with the same exit code.",
+  },
+  {
+    file: "lib/tools/manager/protocol-level.test.ts",
+    tests: ['with the comment "<!--# the old one-->", lowering to 8 warns of its loss: true'],
+    reason: "It takes the lowest level for that of 0.4.0. At level 8, no comment is lost.",
+  },
+];

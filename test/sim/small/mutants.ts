@@ -43,7 +43,7 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     ...edit("claims/claims", "statements.flatMap(([, { claims }]) => claims ?? [])", "[]"),
     also: edit(
       "claims/claims-file",
-      "if (this.exists) context.effect",
+      "if (this.isReplaced) context.effect",
       "if (false) context.effect",
     ),
     where: ["unmanaged-holder-cut-off", /^manager6/, /^manager8/],

@@ -225,7 +225,8 @@ export const modules: readonly Module[] = [
   { folder: "pacemaker/manager", mayImport: ["base", "wire", ...PACEMAKER, "pacemaker/systemd"] },
   { folder: "pacemaker/remote", mayImport: ["base", "wire", ...PACEMAKER, "pacemaker/manager"] },
   { folder: "pacemaker/fencing", mayImport: ["base", ...PACEMAKER, "pacemaker/manager/fencer"] },
-  { folder: "pacemaker/view", mayImport: ["base", ...PACEMAKER] },
+  // The plan of an edit ends a loop as the controller does.
+  { folder: "pacemaker/view", mayImport: ["base", ...PACEMAKER, "pacemaker/manager/controller"] },
   // Graphs, summaries and statuses are already data, so renderers can use their types.
   {
     folder: "pacemaker/render",

@@ -43,6 +43,14 @@ function findingOf(hold: Hold): CheckFinding | undefined {
   };
 }
 
+/** Returns what the status is going to say about a loop. That is only a prediction, and so a notice. */
+export function loopFindings(resources: readonly string[]): readonly CheckFinding[] {
+  const found = resources.length > 0 && findingOf({ reason: "loop", nodes: [], resources });
+  return found
+    ? [{ ...found, level: "notice", what: `with this configuration, ${found.what}` }]
+    : [];
+}
+
 export function holdFindings(status: ClusterStatus): readonly CheckFinding[] {
   return [...holdsOf(status), ...turnHolds(status)].flatMap((hold) => findingOf(hold) ?? []);
 }

@@ -6,6 +6,7 @@ import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import type { NodeGap } from "../../pacemaker/fencing/fencers.ts";
 import { workingFencers } from "../../pacemaker/fencing/fencers.ts";
 import { applyLoss, applyOff } from "../../pacemaker/manager/cib/deliver.ts";
+import { predictedPlan } from "../../pacemaker/manager/controller/loops.ts";
 import { withTransient } from "../../pacemaker/manager/status-section.ts";
 import { isFencing } from "../../pacemaker/scheduler/graph/model.ts";
 import type { Schedule } from "../../pacemaker/scheduler/schedule.ts";
@@ -96,7 +97,7 @@ export function outcomeOf(question: SideQuestion): SideOutcome {
     const doc = withRoleAttributes(plan.status, next?.cib ?? execution.doc);
     return { ...execution, doc: agents.withScores(doc, starting) };
   };
-  const after = atRest(status, { execute });
+  const after = atRest(status, { plan: predictedPlan, execute });
   return {
     changes: story.changes,
     unfenced: [...unfenced.values()],

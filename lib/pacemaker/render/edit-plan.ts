@@ -2,6 +2,7 @@
 import { element, type XmlElement } from "../../base/xml/node.ts";
 import type { Consequence } from "../simulate/consequences.ts";
 import type { Outage } from "../simulate/timetable.ts";
+import { holdText } from "../status/holds.ts";
 import type { EditPlan } from "../view/edit-plan.ts";
 
 type Kind = Consequence["kind"];
@@ -82,6 +83,11 @@ function summary({ changes, prevented, longestOutage }: EditPlan): string {
   return parts.length === 0 ? "Nothing will stop, start or move" : parts.join(", ");
 }
 
+/** Returns what the status is going to say about a loop, if there is one. */
+export function loopTexts({ loop: resources }: EditPlan): readonly string[] {
+  return resources.length > 0 ? [holdText({ reason: "loop", nodes: [], resources }, String)] : [];
+}
+
 /** Returns the whole plan as text: a summary, one line for each change, and the id. */
 export function editPlanText(plan: EditPlan): string {
   const lines = [
@@ -89,6 +95,7 @@ export function editPlanText(plan: EditPlan): string {
     ...plan.changes.map((change) => `  ${changeText(change)}`),
     ...plan.prevented.map((change) => `  no longer planned: ${changeText(change)}`),
     ...(plan.others > 0 ? [`  ${countText(plan.others, "other change", "happen anyway")}`] : []),
+    ...loopTexts(plan).map((text) => `  then ${text}`),
     `Plan ${plan.id}`,
   ];
   return `${lines.join("\n")}\n`;
@@ -132,6 +139,7 @@ export function editPlanXml(plan: EditPlan): XmlElement {
   return element("plan", { ...attributes, ...outageAttributes(plan.longestOutage) }, [
     ...plan.changes.map((change) => changeXml("change", change)),
     ...plan.prevented.map((change) => changeXml("prevented", change)),
+    ...plan.loop.map((resource) => element("loop", { resource })),
   ]);
 }
 

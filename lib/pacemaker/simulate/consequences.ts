@@ -186,28 +186,40 @@ function impliedStops(action: GraphAction, { nodes }: ClusterStatus): readonly O
   });
 }
 
+export interface PredictedChanges {
+  readonly changes: readonly Consequence[];
+  /** The resources that the controller leaves in the best state of a loop. */
+  readonly loop: readonly string[];
+}
+
+type Planned = Schedule & { readonly loop?: { readonly held: readonly string[] } | undefined };
+
 /**
  * Returns what the cluster is going to do with this CIB, which must have the current schema. Each
- * resource has the changes of the first plan that concerns it.
+ * resource has the changes of the first plan that concerns it, and those on its way through a loop.
+ * @param plan makes a plan as the controller does
  * @param recorded durations of operations that the status no longer has
  */
 export function consequences(
   doc: CibDoc,
   now: Instant,
+  plan: (status: ClusterStatus, isFirst: boolean) => Planned,
   recorded: DurationOf = () => undefined,
-): readonly Consequence[] {
+): PredictedChanges {
   const known = pastDurations(doc);
   const durationOf: DurationOf = (...asked) => known(...asked) ?? recorded(...asked);
-  const found: Consequence[] = [];
-  const execute = (plan: Schedule): Execution => {
-    const changed = new Set(found.map(({ resource }) => resource));
-    found.push(
-      ...consequencesOf(plan, durationOf).filter(({ resource }) => !changed.has(resource)),
+  const changes: Consequence[] = [];
+  const loop = new Set<string>();
+  const execute = (one: Planned): Execution => {
+    const changed = new Set(one.loop ? [] : changes.map(({ resource }) => resource));
+    changes.push(
+      ...consequencesOf(one, durationOf).filter(({ resource }) => !changed.has(resource)),
     );
-    return executePlan(plan);
+    for (const id of one.loop?.held ?? []) loop.add(id);
+    return executePlan(one);
   };
-  atRest(readStatus(doc, now), { isHurried: true, execute });
-  return found;
+  atRest(readStatus(doc, now), { isHurried: true, plan, execute });
+  return { changes, loop: [...loop] };
 }
 
 /** Returns what the cluster is going to do according to a schedule. */

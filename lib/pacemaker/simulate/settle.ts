@@ -36,13 +36,15 @@ export function executePlan(
 export interface SettleOptions {
   /** Somebody waits for the answer. A large cluster then gets another plan only after failures were cleared. */
   readonly isHurried?: boolean;
+  /** Makes each plan, if the scheduler alone does not. */
+  readonly plan?: (status: ClusterStatus, isFirst: boolean) => Schedule;
   readonly execute?: (plan: Schedule) => Execution;
 }
 
 /** Returns the status of a cluster once it has done all that it can. */
 export function atRest(
   start: ClusterStatus,
-  { isHurried, execute = executePlan }: SettleOptions = {},
+  { isHurried, plan = (one) => scheduleStatus(one), execute = executePlan }: SettleOptions = {},
 ): ClusterStatus {
   const needsAnother =
     isHurried && isLargeCluster(start)
@@ -51,7 +53,7 @@ export function atRest(
       : (): boolean => true;
   let status = start;
   for (let count = 0; count < MOST_PLANS; count++) {
-    const { doc, steps } = execute(scheduleStatus(status));
+    const { doc, steps } = execute(plan(status, count === 0));
     // Some plans keep pseudo-actions for good.
     if (steps.every(({ kind }) => kind === "pseudo")) break;
     status = readStatus(doc, start.time, { pending: false });

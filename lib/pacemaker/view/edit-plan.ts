@@ -9,6 +9,7 @@ import { attr, withAttr, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../cib/document.ts";
 import { withWholeStarts } from "../cib/service-stops.ts";
 import { upgradeRoot } from "../cib/upgrade.ts";
+import { predictedPlan } from "../manager/controller/loops.ts";
 import { type Consequence, consequences } from "../simulate/consequences.ts";
 import type { DurationOf, Outage } from "../simulate/timetable.ts";
 
@@ -26,6 +27,8 @@ export interface EditPlan {
   readonly others: number;
   /** The longest interruption of a service that returns; undefined if there is none. */
   readonly longestOutage: Outage | undefined;
+  /** The resources that are then left in the best state of a loop. */
+  readonly loop: readonly string[];
 }
 
 const DIGEST_LENGTH = 4;
@@ -90,8 +93,8 @@ export function planChange(
   const after = upgradeRoot(withWholeStarts(live.root, changed));
   if (isRejection(before)) return before;
   if (isRejection(after)) return after;
-  const anyway = consequences(cibDoc(before.root), now, recorded);
-  const then = consequences(cibDoc(after.root), now, recorded);
+  const anyway = consequences(cibDoc(before.root), now, predictedPlan, recorded).changes;
+  const { changes: then, loop } = consequences(cibDoc(after.root), now, predictedPlan, recorded);
   const changes = without(then, anyway);
   const subjects = new Set(changes.map(subjectOf));
   const prevented = without(anyway, then).filter((change) => !subjects.has(subjectOf(change)));
@@ -104,5 +107,6 @@ export function planChange(
     prevented,
     others: then.length - changes.length,
     longestOutage: longest(changes),
+    loop,
   };
 }

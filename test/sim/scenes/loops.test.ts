@@ -1,5 +1,11 @@
 /** Configurations in which the scheduler undoes each plan with the next (lib/pacemaker/manager/BEHAVIOUR.md "Loops"). */
 import { describe, expect, test } from "bun:test";
+import { loopAhead } from "../../../lib/control/forecast/loop.ts";
+import { cibDoc, withEmptyStatus } from "../../../lib/pacemaker/cib/document.ts";
+import { editPlanText } from "../../../lib/pacemaker/render/edit-plan.ts";
+import { holdsOf, isLoop } from "../../../lib/pacemaker/status/holds.ts";
+import { readStatus } from "../../../lib/pacemaker/status/status.ts";
+import { planEdit } from "../../../lib/pacemaker/view/edit-plan.ts";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { SlowRun } from "../slow/run.ts";
 import { NO_FENCING, shown } from "./holding.ts";
@@ -68,8 +74,32 @@ test.each([
   expect(check).toMatch(/warning: further plans for/);
 });
 
+test.each([
+  ["a database loses its room", NO_ROOM],
+  ["two services swap their nodes", SWAP],
+  ["two services have two reasons to part", APART],
+])("the plan of the edit names the loop, and ends where the cluster does: %s", (_, text) => {
+  const stage = Stage.open(`${NO_FENCING}\n${plain("other")}`, { nodes: 2, isTwoNode: true });
+  const now = Math.floor(stage.world.epochMs(stage.node("server6")) / 1000);
+  const live = stage.view("server6").doc;
+  const before = readStatus(live, now);
+  stage.configure(text);
+  stage.pass(20);
+  const { doc } = stage.view("server6");
+  const held = holdsOf(readStatus(doc, now)).find(isLoop).resources;
+  const plan = planEdit(live, doc, now);
+  expect(plan.loop).toEqual(held);
+  expect(editPlanText(plan)).toMatch(/\n {2}then further plans for .* would undo the one before\n/);
+  for (const id of ["db", "web"]) {
+    const last = plan.changes.findLast(({ resource }) => resource === id);
+    expect(last?.to ?? "").toBe(stage.hostsOf(id));
+  }
+  expect(loopAhead(readStatus(cibDoc(withEmptyStatus(doc.root)), now))).toEqual(held);
+  expect([planEdit(doc, doc, now).others, loopAhead(before)]).toEqual([0, []]);
+});
+
 test(
-  "so it does if promotion scores abort each plan of the loop",
+  "the cluster also comes to rest if promotion scores abort each plan of the loop",
   () => {
     expect(() => new SlowRun(5421313, { plain: true }).run()).not.toThrow();
   },

@@ -13,6 +13,7 @@ import {
   liveLossFacts,
 } from "../../../control/command/live-survival.ts";
 import { NO_TAKEOVER, survivalFindings } from "../../../control/command/survival-findings.ts";
+import { loopAhead } from "../../../control/forecast/loop.ts";
 import type { LossFacts } from "../../../control/forecast/node-loss.ts";
 import { readConfig } from "../../../corosync/conf/config.ts";
 import { confPath } from "../../../corosync/conf/path.ts";
@@ -21,6 +22,7 @@ import { enabledAlerts } from "../../../findings/alerts.ts";
 import { agentName, type Facts, primitivesOf } from "../../../findings/facts.ts";
 import type { CheckFinding } from "../../../findings/finding.ts";
 import { bySeriousness, findings } from "../../../findings/findings.ts";
+import { loopFindings } from "../../../findings/holds.ts";
 import { clusterAddresses } from "../../../findings/networks.ts";
 import type { Unchecked } from "../../../findings/text.ts";
 import { HostAgents } from "../../../host/agents/agent-port.ts";
@@ -183,7 +185,8 @@ export function allFindings({
   loss,
 }: Pick<CollectedFacts, "facts" | "loss">): readonly CheckFinding[] {
   const answers = facts.cluster ? judgedSurvival(facts.cluster.status, loss) : [];
-  return bySeriousness([...findings(facts), ...survivalFindings(answers)]);
+  const loop = facts.cluster && facts.isSaved ? loopAhead(facts.cluster.status) : [];
+  return bySeriousness([...findings(facts), ...survivalFindings(answers), ...loopFindings(loop)]);
 }
 
 /** A saved status says nothing about the cluster as it is now, so it is no reason to fence a node or to clear a failure. */

@@ -18,6 +18,7 @@ import { isChanged } from "../../../crm/working-copy.ts";
 import { clusterInstant } from "../../../host/local-time.ts";
 import { type CibDoc, cibDoc } from "../../../pacemaker/cib/document.ts";
 import { versionName } from "../../../pacemaker/history/versions.ts";
+import { loopTexts } from "../../../pacemaker/render/edit-plan.ts";
 import { readStatus } from "../../../pacemaker/status/status.ts";
 import { partsOf } from "../../../pacemaker/view/activity.ts";
 import { clusterView } from "../../../pacemaker/view/cluster-builder.ts";
@@ -96,6 +97,7 @@ function changePlan(live: CibDoc, now: Instant, plan: EditPlan): ChangePlan {
     ...plan.prevented.map(
       ({ resource, from }) => `What was planned for ${resource ?? from} no longer happens.`,
     ),
+    ...loopTexts(plan).map((text) => `Then ${text}.`),
     ...(plan.others === 0
       ? []
       : [`The cluster is busy. Other changes that happen in any case: ${plan.others}.`]),

@@ -8,10 +8,13 @@ import type { Instant } from "../../../base/time/instant.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { ResourceItem, ScheduleOptions } from "../../scheduler/api.ts";
 import type { Colocation, Rsc } from "../../scheduler/model.ts";
-import { type Schedule, schedule } from "../../scheduler/schedule.ts";
+import { type Schedule, schedule, scheduleStatus } from "../../scheduler/schedule.ts";
 import { executeGraph } from "../../simulate/fake-executor.ts";
 import { namesOf } from "../../simulate/run.ts";
+import { isLargeCluster } from "../../simulate/settle.ts";
+import { holdsOf, isLoop } from "../../status/holds.ts";
 import { Role } from "../../status/roles.ts";
+import type { ClusterStatus } from "../../status/state.ts";
 import { leavesOf, rootOf, withoutInstance } from "../../status/tree.ts";
 import type { LookAhead, PlanResult } from "../api.ts";
 import { configured, withMeta } from "./overridden.ts";
@@ -166,7 +169,27 @@ export function planToRest(
   options: ScheduleOptions,
   lookAhead: LookAhead = "never",
 ): Schedule & PlanResult {
-  const plan = schedule(doc, now, options);
+  return toRest(schedule(doc, now, options), doc, options, lookAhead);
+}
+
+/** Returns the same for a prediction. Somebody waits for that, so it does not look ahead in a large cluster. */
+export function predictedPlan(status: ClusterStatus, isFirst: boolean): Schedule & PlanResult {
+  const usual = isFirst && !holdsOf(status).some(isLoop) ? "unless-urgent" : "always";
+  return toRest(
+    scheduleStatus(status),
+    status.cib.doc,
+    {},
+    isLargeCluster(status) ? "never" : usual,
+  );
+}
+
+function toRest(
+  plan: Schedule,
+  doc: CibDoc,
+  options: ScheduleOptions,
+  lookAhead: LookAhead,
+): Schedule & PlanResult {
+  const now = plan.status.time;
   if (lookAhead === "never" || stepsOf(plan).length === 0) return plan;
   if (lookAhead === "unless-urgent" && isUrgent(plan)) return plan;
   const present = new Placement(plan);

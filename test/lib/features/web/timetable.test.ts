@@ -2,6 +2,7 @@
 import { expect, test } from "bun:test";
 import { axisFor } from "../../../../lib/features/web/timetable.ts";
 import { timetableOf } from "../../../../lib/features/web/timetable-rows.ts";
+import { predictedPlan } from "../../../../lib/pacemaker/manager/controller/loops.ts";
 import { consequences } from "../../../../lib/pacemaker/simulate/consequences.ts";
 import type { DurationOf } from "../../../../lib/pacemaker/simulate/timetable.ts";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
@@ -11,7 +12,7 @@ const NOW = 1_700_000_600;
 const durations: DurationOf = (_primitive, operation) => ({ start: 2000, stop: 1000 })[operation];
 
 function planned(text: string, known: DurationOf = durations) {
-  return timetableOf(consequences(cluster(text), NOW, known));
+  return timetableOf(consequences(cluster(text), NOW, predictedPlan, known).changes);
 }
 
 const MOVING =

@@ -47,7 +47,6 @@ export class UnitJobs {
       isUnmanaged,
       isHurried,
       liftsLater: false,
-      daemonUnit: "",
     };
     const carryOut = (one: Effect): void => {
       if (one.kind === "done") this.end(job, { result: one.result, stderr: one.complaint });

@@ -75,6 +75,12 @@ describe.skipIf(skip !== undefined).each([
     );
   });
 
+  test("a stop waits for the service, although corosync is killed meanwhile", async () => {
+    await startWith(0);
+    const kill = KILL_DURING_STOP.replace(`${MANAGER}; sleep 0.5`, `${COROSYNC}; sleep 3`);
+    expect(await must(`${kill}\n${stopCorosync} > /dev/null && ls /run`)).not.toMatch(/^d$/m);
+  });
+
   test("a stop ends the service of a manager that hangs", async () => {
     await startWith(hasSystemd ? 1 : 0);
     expect(await must(`${HANG}\ncrm cluster stop && ls /run`)).not.toMatch(/^d$/m);

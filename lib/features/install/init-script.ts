@@ -10,6 +10,7 @@ import {
 } from "../../base/manager-environment.ts";
 import { SHUTDOWN_WAITS_KEY } from "../../corosync/conf/keys.ts";
 import { DEFAULT_CONF_PATH, missingConfText } from "../../corosync/conf/path.ts";
+import { RUNTIME_UNITS } from "../../pacemaker/systemd/override.ts";
 import { GIVING_UP_COROSYNC, NO_START_LIMIT, slowingDown } from "./restart-limits.ts";
 import { sbdFunctions } from "./sbd-service.ts";
 import { END_IF_REMOVED, scriptWords } from "./script-words.ts";
@@ -231,6 +232,19 @@ const NEEDS_CONF = [
   "exit 255",
 ].join("; ");
 
+const WANTS_FOLDER = `${RUNTIME_UNITS}/corosync.service.d`;
+const WANTS_FILE = `${WANTS_FOLDER}/50-wants-pacemaker.conf`;
+
+/**
+ * Lines with which a corosync that starts the manager wants its unit while it runs. A start of corosync that cancels a stop then also
+ * cancels the manager's. A link in corosync.service.wants would make pacemaker.service count as enabled.
+ */
+const WANTING_MANAGER = `ExecStartPost=-/bin/sh -c '[ ! -e ${MANAGER_ENVIRONMENT} ] || { mkdir -p ${WANTS_FOLDER}; { echo "[Unit]"; echo Wants=pacemaker.service; } > ${WANTS_FILE}; systemctl daemon-reload; }'
+ExecStopPost=-/bin/sh -c 'if rm ${WANTS_FILE} 2> /dev/null; then systemctl daemon-reload; fi'`;
+
+/** If corosync dies during a stop, systemd would report the end of that stop while the manager's is still going on. */
+const AWAITING_MANAGER = `ExecStopPost=-/bin/sh -c 'while [ $$(systemctl list-jobs %n pacemaker.service | grep -cw stop) = 2 ]; do sleep 0.2; done'`;
+
 /**
  * Returns corosync.service. It counts as started once the ring is there, or corosync waits for something. With `ver: 0` corosync starts
  * pacemaker.service, which is stopped when corosync has ended: its restart would bring back a corosync that has left on purpose.
@@ -256,6 +270,8 @@ ExecStart=${programs}/corosync -f $COROSYNC_OPTIONS
 ExecStartPost=-/bin/sh -c 'if rm ${FIRST_START} 2> /dev/null && systemctl -q is-enabled pacemaker; then systemctl start --no-block pacemaker; fi'
 ExecStopPost=-/bin/sh -c '[ $$SERVICE_RESULT = success ] || [ ! -e ${MANAGER_ENVIRONMENT} ] || systemctl stop --no-block pacemaker'
 ${GIVING_UP_COROSYNC}
+${WANTING_MANAGER}
+${AWAITING_MANAGER}
 RuntimeDirectory=${COROSYNC_RUN_FOLDER}
 ${SPARING_SERVICES}
 TimeoutStopSec=60min

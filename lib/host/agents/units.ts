@@ -1,7 +1,6 @@
 /** Carries out actions on systemd units for the core in lib/pacemaker/systemd: asks systemd, and writes the overrides. */
 import { readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { messageOf } from "../../base/error.ts";
-import { MANAGER_ENVIRONMENT } from "../../base/manager-environment.ts";
 import {
   UnitAction,
   type UnitEffect,
@@ -14,9 +13,7 @@ import { type Override, overrideFolder, overridePaths } from "../../pacemaker/sy
 import { UNIT_PROPERTIES, unitState } from "../../pacemaker/systemd/state.ts";
 import { sleepMs } from "../../runtime/clock.ts";
 import { makeFolder } from "../../runtime/disk.ts";
-import { fileExists } from "../../runtime/ffi/file.ts";
 import { type Host, runCore } from "../../runtime/host.ts";
-import { ownUnit } from "../../runtime/systemd.ts";
 import { SystemdLink } from "../../runtime/systemd-link.ts";
 
 const SIGKILL = 9;
@@ -76,7 +73,7 @@ export class UnitRunner {
   });
 
   /** @param queued called when systemd has got the job of a stop with `isHurried` */
-  run(request: Omit<UnitRequest, "daemonUnit">, queued = (): void => {}): RunningAction {
+  run(request: UnitRequest, queued = (): void => {}): RunningAction {
     clearTimeout(this.lifts.get(request.unit));
     this.lifts.delete(request.unit);
     const names = new Set([request.unit]);
@@ -93,7 +90,7 @@ export class UnitRunner {
       resolve(end);
     };
     const host = runCore<UnitEvent, UnitEffect>(
-      new UnitAction({ ...request, daemonUnit: startingUnit() }),
+      new UnitAction(request),
       { look: ask, "set-override": ask, "queue-job": ask, queued, done, log: () => {} },
       { onError: reject },
     );
@@ -159,9 +156,4 @@ export class UnitRunner {
     if (processes.kind !== "accepted") return processes;
     return { ...seen, survivors: (processes.values[0] as unknown[]).length };
   }
-}
-
-/** Returns the unit that has started this daemon: with `ver: 0` that of corosync. */
-function startingUnit(): string {
-  return fileExists(MANAGER_ENVIRONMENT) ? "corosync.service" : ownUnit();
 }

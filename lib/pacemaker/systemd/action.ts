@@ -18,8 +18,6 @@ export interface UnitRequest {
   readonly isHurried?: boolean;
   /** The caller lifts an override that `done` names, unless another action follows at once. */
   readonly liftsLater: boolean;
-  /** The unit that has started this daemon. */
-  readonly daemonUnit: string;
 }
 
 export interface UnitResult {
@@ -171,7 +169,7 @@ export class UnitAction implements Core<UnitEvent, UnitEffect> {
     this.wasDown ||= state.phase !== "up";
     if (!this.isQueued) {
       // This reloads, so it also finds a unit file that has only just appeared, as on shared storage.
-      const setting = this.setOverride(overrideFor(state, this.request.daemonUnit), seen);
+      const setting = this.setOverride(overrideFor(state), seen);
       if (setting !== undefined) return setting;
       if (state.phase === "up" && !state.hasJob && !this.wasDown) return this.end(OK);
       const missing = notInstalled(state);
@@ -217,7 +215,7 @@ export class UnitAction implements Core<UnitEvent, UnitEffect> {
     // No start precedes a unit that is found running, and no stop follows a probe that finds it stopped.
     if (!isUp) return this.endDown(result, seen);
     this.atDeadline = result;
-    return this.setOverride(overrideFor(state, this.request.daemonUnit), seen) ?? this.end(result);
+    return this.setOverride(overrideFor(state), seen) ?? this.end(result);
   }
 
   /** Ends for a unit that is down. If it has crashed, a start usually follows, and two reloads would be most of its outage. */

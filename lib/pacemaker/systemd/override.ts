@@ -14,6 +14,7 @@ const LAST_FILE = "zz-pacemaker.conf";
 const MANAGER = "pacemaker.service";
 const REMOTE = "pacemaker_remote.service";
 const COROSYNC = "corosync.service";
+const DLM = "dlm.service";
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
@@ -29,11 +30,11 @@ export function overridePaths(unit: string): readonly string[] {
   return [FILE, LAST_FILE].map((name) => `${overrideFolder(unit)}/${name}`);
 }
 
-/** Returns the override of a running unit. @param daemonUnit the unit that has started this daemon */
-export function overrideFor({ id, after, dropIns }: UnitState, daemonUnit: string): Override {
+/** Returns the override of a running unit. */
+export function overrideFor({ id, after, dropIns }: UnitState): Override {
   // The manager stops before corosync. If it were named itself, its restart would wait for each unit that is starting or stopping.
-  const isByCorosync = daemonUnit === COROSYNC && !after.includes(COROSYNC);
-  const daemons = isByCorosync && !after.includes(MANAGER) ? [COROSYNC, REMOTE] : [MANAGER, REMOTE];
+  const followsRing = [COROSYNC, DLM, MANAGER].some((unit) => after.includes(unit));
+  const daemons = [followsRing ? MANAGER : COROSYNC, REMOTE];
   // In a cycle, systemd would drop one of the stops, maybe that of the cluster.
   const before = daemons.filter((daemon) => !after.includes(daemon));
   const text = `[Unit]

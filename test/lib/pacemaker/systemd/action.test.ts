@@ -20,7 +20,6 @@ function play(action, before, after = [], { answers = {}, files = new Map(), ...
     action,
     timeoutMs: 20_000,
     isUnmanaged: false,
-    daemonUnit: "",
     ...request,
   });
   const [timers, changes] = [new Map(), []];
@@ -228,18 +227,15 @@ test("an action that units lack returns OCF code 3", () => {
 });
 
 describe("the override", () => {
-  const of = (more, daemonUnit = "") =>
-    play("status", [is("active", more)], [], { daemonUnit }).override;
-  const before = (...given) => /^Before=(.*)$/m.exec(of(...given).get(FILE))[1];
+  const of = (more) => play("status", [is("active", more)]).override;
 
-  test("puts the unit before the one with the manager, unless that makes a cycle", () => {
-    const daemons = "pacemaker.service pacemaker_remote.service";
-    expect(before({}, "pacemaker.service")).toBe(daemons);
-    expect(before({}, "corosync.service")).toBe("corosync.service pacemaker_remote.service");
-    expect(before({ After: ["pacemaker.service"] }, "corosync.service")).toBe(
-      "pacemaker_remote.service",
-    );
-    expect(before({ After: ["corosync.service"] }, "corosync.service")).toBe(daemons);
+  test.each([
+    [[], "corosync.service pacemaker_remote.service"],
+    [["corosync.service"], "pacemaker.service pacemaker_remote.service"],
+    [["dlm.service"], "pacemaker.service pacemaker_remote.service"],
+    [["pacemaker.service"], "pacemaker_remote.service"],
+  ])("puts a unit that comes after %p before the cluster, without a cycle", (After, before) => {
+    expect(of({ After }).get(FILE)).toContain(`\nBefore=${before}\n`);
   });
 
   test("forbids restarts of services, also against a later drop-in", () => {

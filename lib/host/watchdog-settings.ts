@@ -3,6 +3,9 @@
  * running, otherwise this manager if `SBD_WATCHDOG_DEV` is set for it (in /etc/default/pacemaker). A watchdog is never
  * opened unless it has been configured: the one in sbd's own file only if the cluster relies on watchdogs.
  */
+import { parseArgs } from "node:util";
+import { isTrue } from "../base/truth.ts";
+import type { SbdMode } from "../pacemaker/manager/api/fencer.ts";
 import type { WatchdogConfig } from "../pacemaker/manager/api.ts";
 import type { Variables } from "../runtime/service-settings.ts";
 
@@ -26,20 +29,43 @@ function secondsOf(variables: Variables, byDefault: number): number {
 /** Returns the time after which sbd with these settings resets the machine. */
 export const sbdTimeoutMs = (sbd: Variables): number => 1000 * secondsOf(sbd, SBD_DEFAULT_SECONDS);
 
+export interface RunningSbd {
+  readonly mode: Exclude<SbdMode, "none">;
+  /** After this time without being fed, its watchdog resets the machine; undefined if that is unknown, or it has none. */
+  readonly timeoutMs: number | undefined;
+}
+
+/** The options of the original sbd that take a value. */
+const SBD_OPTIONS = Object.fromEntries(
+  [..."dnwSp12345CIstFr"].map((letter) => [letter, { type: "string" } as const]),
+);
+
+/** Returns the timeout that the original sbd is going to set, if it has been started like this; undefined if that does not tell. */
+export function startingSbdMs(args: readonly string[], env: Variables): number | undefined {
+  const given = parseArgs({ args: [...args], options: SBD_OPTIONS, strict: false, tokens: true });
+  const valuesOf = (letter: string): readonly string[] =>
+    given.tokens.flatMap((one) =>
+      one.kind === "option" && one.name === letter ? (one.value ?? "") : [],
+    );
+  const device = valuesOf("w").at(-1) ?? env["SBD_WATCHDOG_DEV"];
+  const isOff =
+    device === NONE || valuesOf("W").length > 1 || !isTrue(env["SBD_WATCHDOG"] || "yes");
+  // Disks have their own timeout, and -T keeps that of the device.
+  if (isOff || env["SBD_DEVICE"] || [...valuesOf("d"), ...valuesOf("T")].length > 0)
+    return undefined;
+  const text = valuesOf("1").at(-1) ?? (env["SBD_WATCHDOG_TIMEOUT"] || String(SBD_DEFAULT_SECONDS));
+  return /^[1-9]\d*$/.test(text) ? 1000 * Number(text) : undefined;
+}
+
 /**
- * Returns the watchdog settings; undefined if this node does not reset itself when it loses quorum.
+ * Returns the watchdog settings; undefined if this node does not reset itself when it loses quorum, or nobody knows when.
  * @param env environment of this process.
- * @param sbd settings of sbd if it is running here.
  */
-export function watchdogSettings(env: Variables, sbd?: Variables): WatchdogSettings | undefined {
+export function watchdogSettings(env: Variables, sbd?: RunningSbd): WatchdogSettings | undefined {
   if (sbd !== undefined) {
     // If sbd uses disks, it keeps a node without quorum alive as long as it can read them.
-    if ((sbd["SBD_DEVICE"] ?? "") !== "") return undefined;
-    return {
-      keeper: "sbd",
-      timeoutMs: sbdTimeoutMs(sbd),
-      device: undefined,
-    };
+    if (sbd.mode === "disks" || sbd.timeoutMs === undefined) return undefined;
+    return { keeper: "sbd", timeoutMs: sbd.timeoutMs, device: undefined };
   }
   const device = env["SBD_WATCHDOG_DEV"] ?? "";
   if (device === "" || device === NONE) return undefined;

@@ -23,6 +23,7 @@ export class WatchdogDevice {
   private readonly seconds: number;
   private readonly setSeconds: typeof setWatchdogSeconds;
   private fd: number | undefined;
+  private reserved: number | undefined;
 
   /** @param setSeconds sets the timeout; replaced for a pipe or file that stands in for the device. */
   constructor(path: string, seconds: number, setSeconds = setWatchdogSeconds) {
@@ -45,7 +46,14 @@ export class WatchdogDevice {
     return this.fd;
   }
 
+  /** Keeps a descriptor free for the device, which may be opened much later. */
+  reserve(): void {
+    this.reserved ??= openSync("/dev/null", "r");
+  }
+
   private open(): number {
+    if (this.reserved !== undefined) closeSync(this.reserved);
+    this.reserved = undefined;
     // A file at its path would keep the kernel from making the device.
     const fd = openSync(this.path, constants.O_WRONLY);
     const seconds = this.setSeconds(fd, this.seconds);

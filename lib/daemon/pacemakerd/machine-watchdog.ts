@@ -1,14 +1,14 @@
 /** The manager's watchdog on a real machine: its settings, the device, and the messages if the device fails. */
 import { existsSync } from "node:fs";
 import { messageOf } from "../../base/error.ts";
+import { runningSbd } from "../../host/sbd-watch.ts";
 import {
   spareSettings,
   type WatchdogSettings,
   watchdogSettings,
 } from "../../host/watchdog-settings.ts";
-import { pidOfSbd } from "../../runtime/pidfile.ts";
 import { serviceVariables, type Variables } from "../../runtime/service-settings.ts";
-import { WatchdogDevice } from "../../runtime/watchdog.ts";
+import { prepareReset, WatchdogDevice } from "../../runtime/watchdog.ts";
 import { WatchdogKeeper } from "../../runtime/watchdog-keeper.ts";
 import { type PanicAction, panic, panicAction } from "./panic.ts";
 
@@ -27,15 +27,23 @@ export class MachineWatchdog {
   constructor(env: Variables, log: Log) {
     this.log = log;
     this.panicAction = panicAction(env, (text) => log("warning", text));
+    prepareReset();
     const sbd = serviceVariables("sbd");
-    const isRunning = pidOfSbd() !== undefined;
+    const running = runningSbd();
+    const isRunning = running !== undefined;
     if (!isRunning && (sbd["SBD_DEVICE"] ?? "") !== "") {
       log(
         "error",
         "Other nodes cannot fence this one through its disks (SBD_DEVICE), because sbd is not running; `service corosync restart` starts it",
       );
     }
-    this.settings = watchdogSettings(env, isRunning ? sbd : undefined);
+    if (running?.mode === "watchdog" && running.timeoutMs === undefined) {
+      log(
+        "error",
+        "Other nodes cannot rely on this one's watchdog, because sbd has none open, or runs with other settings than those in its file; `crm cluster restart` starts it again",
+      );
+    }
+    this.settings = watchdogSettings(env, running);
     const spare = isRunning ? undefined : spareSettings(env, sbd);
     // Packages name a device whether or not it exists. Without one, this node tells the others that nothing guards it.
     this.spare = spare?.device !== undefined && existsSync(spare.device) ? spare : undefined;
@@ -43,7 +51,9 @@ export class MachineWatchdog {
     const { device, timeoutMs } = this.settings ?? spare ?? { device: undefined, timeoutMs: 0 };
     if (device === undefined) return;
     const warn = (text: string) => log("error", text);
-    this.keeper = new WatchdogKeeper(new WatchdogDevice(device, timeoutMs / 1000), warn);
+    const watchdog = new WatchdogDevice(device, timeoutMs / 1000);
+    watchdog.reserve();
+    this.keeper = new WatchdogKeeper(watchdog, warn);
   }
 
   /** The timeout of the spare, once a device that was missing is there. */

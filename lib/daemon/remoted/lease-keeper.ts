@@ -6,12 +6,11 @@
 
 import { existsSync } from "node:fs";
 import { messageOf } from "../../base/error.ts";
-import { sbdMode } from "../../host/sbd-watch.ts";
+import { runningSbd, sbdMode } from "../../host/sbd-watch.ts";
 import { sbdTimeoutMs, spareSettings, watchdogSettings } from "../../host/watchdog-settings.ts";
 import { monotonicMs } from "../../runtime/clock.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { machineMs } from "../../runtime/ffi/machine-clock.ts";
-import { pidOfSbd } from "../../runtime/pidfile.ts";
 import { serviceVariables, type Variables } from "../../runtime/service-settings.ts";
 import { canResetMachine, resetMachine, WatchdogDevice } from "../../runtime/watchdog.ts";
 import { NO_LEASE, type RemoteGuard } from "../../wire/remote/lease.ts";
@@ -93,37 +92,25 @@ export class LeaseKeeper {
   /** The watchdog that the settings name, on a host where sbd has no disks and so does not run. */
   private readonly own: { readonly device: string; readonly timeoutMs: number } | undefined;
   private readonly complain: (text: string) => void;
-  private sbd: { readonly pid: number; readonly timeoutMs: number } | undefined;
 
   constructor(env: Variables, complain: (text: string) => void) {
     this.complain = complain;
     const sbd = serviceVariables("sbd");
     const device = (watchdogSettings(env) ?? spareSettings(env, sbd))?.device;
     const timeoutMs = sbdTimeoutMs({ ...sbd, ...env });
-    const isUsable =
-      this.timeoutOfSbd() === undefined && device !== undefined && existsSync(device);
+    const isUsable = runningSbd() === undefined && device !== undefined && existsSync(device);
     this.own = isUsable ? { device, timeoutMs } : undefined;
   }
 
-  /** Returns the time after which the watchdog resets this host; undefined if none does. */
+  /** Returns the time after which the watchdog resets this host; undefined if none is known to. */
   watchdogMs(hasLeases: boolean): number | undefined {
-    return this.timeoutOfSbd() ?? (hasLeases ? this.own?.timeoutMs : undefined);
-  }
-
-  /** Returns undefined if sbd is not running. Its settings are read once for each process, as they take effect only at its start. */
-  private timeoutOfSbd(): number | undefined {
-    const pid = pidOfSbd(this.sbd?.pid);
-    if (pid === undefined) return undefined;
-    if (this.sbd?.pid !== pid) this.sbd = { pid, timeoutMs: sbdTimeoutMs(serviceVariables("sbd")) };
-    return this.sbd.timeoutMs;
+    return runningSbd()?.timeoutMs ?? (hasLeases ? this.own?.timeoutMs : undefined);
   }
 
   /** Returns what guards this host. */
   guard(): Omit<RemoteGuard, "now"> {
-    const mode = sbdMode();
-    const hasWatchdog = mode !== "none" || this.own !== undefined;
-    const canReset = hasWatchdog && !this.hasFailed && canResetMachine();
-    return { hasDisks: mode === "disks", canReset };
+    const canReset = this.watchdogMs(true) !== undefined && !this.hasFailed && canResetMachine();
+    return { hasDisks: sbdMode() === "disks", canReset };
   }
 
   /** @param until on this process's clock */

@@ -242,7 +242,7 @@ export class Remoted implements Core<RemotedEvent, RemotedEffect>, RemotedContex
     if (ownMs !== undefined && (isTwice || ownMs < timeoutMs)) return;
     const why =
       ownMs === undefined
-        ? `sbd is not running here${hasLeases ? ", and SBD_WATCHDOG_DEV names no watchdog" : ""}`
+        ? `sbd is not running here with a watchdog whose timeout is known${hasLeases ? ", and SBD_WATCHDOG_DEV names no watchdog" : ""}`
         : `the watchdog takes ${ownMs / 1000}s to reset this host`;
     this.log(
       "error",

@@ -1,8 +1,11 @@
 /** Whether sbd or the manager feeds the watchdog, depending on their settings. */
 
 import { expect, test } from "bun:test";
-import { spareSettings, watchdogSettings } from "../../../lib/host/watchdog-settings.ts";
-import { parseEnvironmentFile } from "../../../lib/runtime/environment-file.ts";
+import {
+  spareSettings,
+  startingSbdMs,
+  watchdogSettings,
+} from "../../../lib/host/watchdog-settings.ts";
 
 test("the manager opens a watchdog only if one is configured for it", () => {
   expect(watchdogSettings({})).toBeUndefined();
@@ -16,14 +19,29 @@ test("the manager opens a watchdog only if one is configured for it", () => {
 
 test("sbd has its own timeout; if it watches disks, it keeps nodes without quorum alive", () => {
   const env = { SBD_WATCHDOG_DEV: "/dev/watchdog" };
-  const text =
-    "# comment\nSBD_DEVICE=\"\"\nexport SBD_WATCHDOG_TIMEOUT=7 # seconds\nSBD_OPTS='-W -P'\n";
-  const sbd = Object.fromEntries(parseEnvironmentFile(text).variables);
-  expect(sbd).toEqual({ SBD_DEVICE: "", SBD_WATCHDOG_TIMEOUT: "7", SBD_OPTS: "-W -P" });
-  const byOther = { keeper: "sbd", timeoutMs: 7000, device: undefined } as const;
-  expect(watchdogSettings(env, sbd)).toEqual(byOther);
-  expect(watchdogSettings(env, {})).toEqual({ ...byOther, timeoutMs: 5000 });
-  expect(watchdogSettings(env, { SBD_DEVICE: "/dev/sdb" })).toBeUndefined();
+  expect(watchdogSettings(env, { mode: "watchdog", timeoutMs: 7000 })).toEqual({
+    keeper: "sbd",
+    timeoutMs: 7000,
+    device: undefined,
+  });
+  expect(watchdogSettings(env, { mode: "watchdog", timeoutMs: undefined })).toBeUndefined();
+  expect(watchdogSettings(env, { mode: "disks", timeoutMs: 7000 })).toBeUndefined();
+});
+
+test.each([
+  ["watch", {}, 5000],
+  ["-W -P -p /run/sbd.pid watch", { SBD_WATCHDOG_TIMEOUT: "90" }, 90_000],
+  ["-1 70 watch", { SBD_WATCHDOG_TIMEOUT: "90" }, 70_000],
+  ["-P170 watch", {}, 70_000],
+  ["watch", { SBD_WATCHDOG_TIMEOUT: "2min" }, undefined],
+  ["watch", { SBD_WATCHDOG_DEV: "/dev/null" }, undefined],
+  ["-w /dev/null watch", {}, undefined],
+  ["-WW watch", {}, undefined],
+  ["-T watch", {}, undefined],
+  ["-d /dev/sdb watch", {}, undefined],
+  ["watch", { SBD_DEVICE: "/dev/sdb" }, undefined],
+])("sbd %s with %j is going to set %p ms", (line, env, ms) => {
+  expect(startingSbdMs(line.split(" "), env)).toBe(ms);
 });
 
 test("the settings of an sbd without disks name a spare watchdog", () => {

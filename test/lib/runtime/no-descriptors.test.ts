@@ -69,16 +69,30 @@ test("a reset that was prepared reaches the trigger", async () => {
   }
 });
 
+test("a watchdog for which a descriptor was reserved is opened", async () => {
+  const output = await outputOf(`import { WatchdogDevice } from "${LIB}/runtime/watchdog.ts";
+    const device = new WatchdogDevice("/dev/zero", 5, (_fd, seconds) => seconds);
+    device.reserve();
+    useUp();
+    device.feed();
+    giveBack();
+    console.log(fs.readlinkSync("/proc/self/fd/" + device.descriptor()));`);
+  expect(output).toBe("/dev/zero\n");
+});
+
 test.skipIf(skip !== undefined)("sbd counts as running until its process ends", async () => {
   const script = `import { sbdMode } from "${LIB}/host/sbd-watch.ts";
     import { LeaseKeeper } from "${LIB}/daemon/remoted/lease-keeper.ts";
-    const sbd = Bun.spawn(["sleep", "60"], { argv0: "sbd" });
-    fs.writeFileSync("/run/sbd.pid", String(sbd.pid));
+    // Like the original before it has opened the watchdog: a daemon below the command that has started it.
+    const daemon = "(exec -a sbd sleep 60) & echo $! > /run/sbd.pid; echo; wait";
+    const sbd = Bun.spawn(["bash", "-c", daemon], { argv0: "sbd" });
+    await sbd.stdout.getReader().read();
+    const pid = Number(fs.readFileSync("/run/sbd.pid", "utf8"));
     const keeper = new LeaseKeeper({}, console.log);
     const [mode, ms] = [sbdMode(), keeper.watchdogMs(false)];
     useUp();
     console.log(mode !== "none" && sbdMode() === mode, ms > 0 && keeper.watchdogMs(false) === ms);
-    sbd.kill();
+    process.kill(pid);
     await sbd.exited;
     useUp();
     console.log(sbdMode(), keeper.watchdogMs(false));`;

@@ -75,6 +75,27 @@ END`);
     expect(stderr).toContain("with the watchdog; the least time is 43.4s");
   });
 
+  test.each([
+    [
+      "INT",
+      "maintenance mode has begun",
+      "crm configure show | grep -q 'maintenance-mode=.\\?true'",
+      20,
+    ],
+    ["KILL", "the manager here has left", "! test -e /run/pacemakerd.pid", 21],
+    ["KILL", "corosync here has left", "! test -e /run/corosync.pid", 22],
+  ])(
+    "SIG%s to the command when %s leaves no maintenance mode",
+    async (signal, _when, isDue, seconds) => {
+      await run(`env --default-signal=INT crm -F sbd configure watchdog-timeout=${seconds} > /dev/null 2>&1 &
+      until ${isDue}; do sleep 0.02; done; kill -${signal} $!; ! wait $!`);
+      const isManaged = "crm configure show | grep 'maintenance-mode=.\\?false'";
+      await lab.until("server6", `! pgrep -f 'finish-sb[d]' && ${isManaged}`, SLOW_MS);
+      await expectCalm();
+      expect(await run("crm sbd configure show", "server8")).toContain(`TIMEOUT=${seconds}\n`);
+    },
+  );
+
   test("disks replace the watchdogs, and can be added, retimed and removed", async () => {
     const [one, two] = disks.map(({ path }) => path);
     expect(await refusal(`crm cluster init sbd -s ${one} -y`)).toContain("set up already");

@@ -43,6 +43,7 @@ import {
   suspension,
 } from "./sbd-reliance.ts";
 import { unfenceable } from "./sbd-report.ts";
+import { type SbdRestart, StandIn } from "./sbd-stand-in.ts";
 
 const GUARD_MS = 30_000;
 export const NO_FENCING =
@@ -218,31 +219,52 @@ function needsMaintenance({ force }: Setup, { status }: Running): boolean {
   throw new CrmError(text, Exit.unsafe);
 }
 
-/** Runs work that restarts the cluster. @param again the command that finishes it after a failure */
-async function aroundRestart(
-  setup: Setup,
-  isMaintained: boolean,
-  again: string,
-  work: () => Promise<void>,
-): Promise<void> {
-  const maintain = (isOn: boolean) =>
-    crm(setup.session, "-F", "configure", "property", `maintenance-mode=${isOn}`);
-  if (isMaintained) {
-    setup.info("services keep running in maintenance mode");
-    await maintain(true);
-  }
-  const status = isMaintained ? await statusHere(setup.session) : undefined;
-  const names = (status ? connectedNodes(status) : []).map(({ node }) => node);
-  const remote = await noteCarried(setup, names);
+export function setMaintenance({ session }: Setup, isOn: boolean): Promise<unknown> {
+  return crm(session, "-F", "configure", "property", `maintenance-mode=${isOn}`);
+}
+
+/** Leads to the planned state from any other in which all nodes are online. @throws CrmError */
+export async function restartWith(setup: Setup, restart: SbdRestart): Promise<void> {
+  const { session } = setup;
+  const { nodes, plan } = restart;
+  const hosts = new Map(restart.hosts);
+  const [root, now] = [await rootHere(session), clusterInstant(session)];
+  await runAll(session, plan ? suspension(root, now) : abandonment(root, now).commands);
+  if (plan) await storePlan(setup, nodes, hosts, plan);
+  else await askEvery(setup, nodes, { do: "sbd-purge" });
+  await restartAll(setup, nodes, hosts);
+  if (plan) await relyOn(setup, hosts, plan);
+}
+
+/** @throws CrmError that says how to finish the change */
+async function restartOrAdvise(setup: Setup, restart: SbdRestart, last = ""): Promise<void> {
   try {
-    await work();
+    await restartWith(setup, restart);
   } catch (error) {
     if (!(error instanceof CrmError)) throw error;
-    const last = isMaintained ? ', and "crm maintenance off"' : "";
+    const again = restart.plan ? commandsFor(restart.plan) : '"crm sbd purge"';
     const text = `${error.message}\nThe change is not finished, and sbd fences no node. When all nodes are online, run ${again}${last}`;
     throw new CrmError(text, error.exit);
   }
-  if (isMaintained) await endMaintenance(setup, remote, () => maintain(false));
+}
+
+/** Restarts the cluster while its services keep running. If this process is killed, its stand-in goes on. @throws CrmError */
+async function restartInMaintenance(setup: Setup, restart: SbdRestart): Promise<void> {
+  const standIn = new StandIn(setup.usesAgent);
+  try {
+    setup.info("services keep running in maintenance mode");
+    await setMaintenance(setup, true);
+    const status = await statusHere(setup.session);
+    const remotes = (status ? connectedNodes(status) : []).map(({ node }) => node);
+    const names = restart.nodes.map(({ name }) => name);
+    const remote = await noteCarried(setup, remotes);
+    standIn.tell({ restart, remote, members: await noteCarried(setup, names) });
+    await restartOrAdvise(setup, restart, ', and "crm maintenance off"');
+    standIn.tell({ remote });
+    await endMaintenance(setup, remote, () => setMaintenance(setup, false));
+  } finally {
+    standIn.dismiss();
+  }
 }
 
 /** @throws CrmError if a daemon has not taken the new settings */
@@ -291,12 +313,8 @@ export async function changeSbd(setup: Setup, request: SbdSetupRequest): Promise
   const isMaintained = needsMaintenance(setup, running);
   await confirmDisks(setup, request, plan);
   await createDisks(setup, plan, () => lookAt(setup, nodes, request));
-  await aroundRestart(setup, isMaintained, commandsFor(plan), async () => {
-    await runAll(setup.session, suspension(root, clusterInstant(setup.session)));
-    await storePlan(setup, nodes, hosts, plan);
-    await restartAll(setup, nodes, hosts);
-    await relyOn(setup, hosts, plan);
-  });
+  const restart = { nodes, hosts: [...hosts], plan };
+  await (isMaintained ? restartInMaintenance : restartOrAdvise)(setup, restart);
 }
 
 /** @throws CrmError */
@@ -312,12 +330,9 @@ export async function purgeSbd(setup: Setup): Promise<void> {
   );
   if (!isUsed && suspension(root, clusterInstant(setup.session)).length === 0)
     throw new CrmError("sbd is not set up", Exit.noSuch);
-  const { commands, canFence } = abandonment(root, clusterInstant(setup.session));
-  await aroundRestart(setup, needsMaintenance(setup, running), '"crm sbd purge"', async () => {
-    await runAll(setup.session, commands);
-    await askEvery(setup, nodes, { do: "sbd-purge" });
-    await restartAll(setup, nodes, hosts);
-  });
+  const { canFence } = abandonment(root, clusterInstant(setup.session));
+  const restart = { nodes, hosts: [...hosts] };
+  await (needsMaintenance(setup, running) ? restartInMaintenance : restartOrAdvise)(setup, restart);
   setup.info("the cluster uses neither sbd nor watchdogs any more");
   if (!canFence) setup.warn(NO_FENCING);
 }

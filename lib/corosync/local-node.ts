@@ -57,9 +57,13 @@ function findByNetwork(
   usedBefore: (nodeId: number) => boolean,
   clearHighBit: boolean,
 ): LocalAddress | undefined {
-  const exact = addresses.find((a) => a.address === bind);
+  const network = withoutZone(bind);
+  // Every interface is on the link-local network, so a zone chooses among them.
+  const inZone = addresses.filter((a) => isAddressOf(bind, { ...a, address: network }));
+  const exact = inZone.find((a) => a.address === network);
   if (exact !== undefined) return exact;
-  const matching = usable(addresses).filter((a) => isSameNetwork(a.address, bind, a.netmask));
+  const candidates = isLinkLocal(network) ? inZone : usable(addresses);
+  const matching = candidates.filter((a) => isSameNetwork(a.address, network, a.netmask));
   return matching.find((a) => usedBefore(automaticNodeId(a.address, clearHighBit))) ?? matching[0];
 }
 
@@ -177,5 +181,7 @@ export function findLocalNode(
     return reject("no-node-id", text);
   }
   const nodeId = totem.nodeid ?? automaticNodeId(local.address, clear);
-  return { ...local, ...resolved, nodeId };
+  // With its zone, the address is bound on that interface, even if others have it too.
+  const zone = bindnetaddr.slice(withoutZone(bindnetaddr).length);
+  return { ...local, ...resolved, address: local.address + zone, nodeId };
 }

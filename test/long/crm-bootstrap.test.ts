@@ -71,6 +71,15 @@ describe.skipIf(skip !== undefined)("init and join", () => {
     await lab.until("server6", "crm sbd status && crm_mon -1 | grep 'stonith-sbd.*Started'");
   });
 
+  test("-i takes link-local addresses", async () => {
+    for (const host of lab.hosts)
+      await run(`ip addr add fe80::${host.at(-1)}/64 dev eth0 nodad`, host);
+    await run("crm cluster init -y -i fe80::6");
+    await run("crm cluster join -y -c server6 -i fe80::7%eth0", "server7");
+    await settled(lab, ["server6", "server7"]);
+    expect(await run(`cat ${CONF}`)).toMatch(/fe80::6%eth0.*fe80::7%eth0/s);
+  });
+
   test("two hosts join a ring on IPv6 at once, and rsctest reaches them", async () => {
     for (const host of lab.hosts)
       await run(`ip addr add fd00::${host.at(-1)}/64 dev eth0 nodad`, host);

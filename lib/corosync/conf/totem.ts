@@ -1,5 +1,5 @@
 /** Reads the totem section, and checks that its entries fit together and match the form of the file. */
-import { isLinkLocal, isMulticast, withoutZone } from "../../base/ip-address.ts";
+import { isMulticast } from "../../base/ip-address.ts";
 import { type Values, valuesOf } from "./entry.ts";
 import type { ConfForm } from "./form.ts";
 import { LINKS } from "./nodes.ts";
@@ -139,13 +139,6 @@ function checkMulticast(
   problems.push({ line, severity: "error", text });
 }
 
-/** Differs: the originals accept a link-local network, although every interface is on it. */
-function checkBindAddress({ line, bindnetaddr = "" }: InterfaceConfig, problems: Problem[]): void {
-  if (!isLinkLocal(withoutZone(bindnetaddr))) return;
-  const text = `totem.interface.bindnetaddr ${bindnetaddr} is a link-local address; remove it, and list the nodes in a nodelist`;
-  problems.push({ line, severity: "error", text });
-}
-
 /** Reads and checks the section; errors are added to `problems`. */
 export function readTotem(
   children: readonly ConfNode[],
@@ -160,7 +153,6 @@ export function readTotem(
   const given = valuesOf(totemEntries, totem);
   const [asked, transport] = [askedTransport(children), transportOf(children)];
   const interfaces = readInterfaces(children, transport, problems);
-  checkBindAddress(interfaces[0], problems);
   if (transport === "udp") checkMulticast(totem, interfaces[0], problems);
   const ip_version = given.ip_version ?? (asked === "udp" || form === "legacy" ? "ipv4" : "ipv6-4");
   const encryption = readEncryption(totem, given, asked, problems);

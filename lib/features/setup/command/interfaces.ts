@@ -3,6 +3,7 @@ import { CrmError } from "../../../base/error.ts";
 import {
   canonicalIp,
   ipText,
+  isAddressOf,
   isIpv4,
   isIpv6,
   isLinkLocal,
@@ -26,20 +27,25 @@ export function chosenAddresses(
   words: readonly string[],
   wantsIpv6: boolean,
 ): readonly string[] | undefined {
-  const usable = found.filter(
-    ({ address, loopback }) =>
-      !loopback && !isLinkLocal(address) && (!wantsIpv6 || isIpv6(address)),
+  const ofFamily = found.filter(
+    ({ address, loopback }) => !loopback && (!wantsIpv6 || isIpv6(address)),
   );
+  const usable = ofFamily.filter(({ address }) => !isLinkLocal(address));
   const what = wantsIpv6 ? "IPv6 address" : "address";
-  if (words.length === 0 && !wantsIpv6) return undefined;
-  if (usable.length === 0) throw new CrmError(`this host has no ${what} that others could reach`);
-  if (words.length === 0) return ringNetworks(usable).map(({ address }) => address);
+  if (words.length === 0) {
+    if (!wantsIpv6) return undefined;
+    if (usable.length > 0) return ringNetworks(usable).map(({ address }) => address);
+    throw new CrmError(`this host has no ${what} that others could reach`);
+  }
   const chosen = words.map((word) => {
-    const plain = isIpv6(word) ? canonicalIp(word) : word;
-    const named = usable.filter((one) => namesOf(one).includes(plain));
+    const isNamed = (one: InterfaceNetwork): boolean => namesOf(one).includes(canonicalIp(word));
+    const named = usable.filter(isNamed);
     const first = named.find(({ address }) => isIpv4(address)) ?? named[0];
     if (first !== undefined) return first.address;
-    const known = usable.map((one) => `${one.interfaceName} (${one.address})`).join(", ");
+    // An interface has a link-local address before it is configured, so that one must be named itself.
+    const onLink = ofFamily.find((one) => isAddressOf(canonicalIp(word), one));
+    if (onLink !== undefined) return `${onLink.address}%${onLink.interfaceName}`;
+    const known = usable.map((one) => `${one.interfaceName} (${one.address})`).join(", ") || "none";
     throw new CrmError(`-i ${word}: no such interface with an ${what}; this host has ${known}`);
   });
   if (new Set(chosen).size === chosen.length) return chosen;

@@ -67,6 +67,22 @@ describe("IPv6 in corosync.conf", () => {
     },
   );
 
+  test.each([
+    ["fe80::", "docker0", "fe80::1"],
+    ["fe80::%eth0", "eth0", "fe80::2%eth0"],
+    ["fe80::2", "eth0", "fe80::2"],
+    ["fe80::%eth1", undefined, undefined],
+  ])("bindnetaddr %s chooses %p", (bind, interfaceName, address) => {
+    const totem = `version: 2\nnodeid: 1\nip_version: ipv6\ninterface {\nbindnetaddr: ${bind}\n}`;
+    const { config } = readConfig(`totem {\n${totem}\n}\n`, "corosync.conf");
+    const own = [
+      { interfaceName: "docker0", address: "fe80::1", netmask: "ffff:ffff:ffff:ffff::" },
+      { interfaceName: "eth0", address: "fe80::2", netmask: "ffff:ffff:ffff:ffff::" },
+    ];
+    const found = findLocalNode(config, own, canonicalIp, () => false);
+    expect([found.interfaceName, found.address]).toEqual([interfaceName, address]);
+  });
+
   test("is refused with the line where it cannot work", () => {
     expect(problems("udp", "fd77::1", "fd77::2")[0]).toBe(
       "7: ring0_addr fd77::1 is not an ipv4 address, as totem.ip_version requires",

@@ -105,6 +105,8 @@ test("-i takes names and addresses, and -I IPv6", () => {
     ["eth0", "fd00::1"],
     ["eth0", "10.0.0.1"],
     ["eth1", "10.1.0.1"],
+    ["eth0", "fe80::1"],
+    ["eth1", "fe80::1"],
   ].map(([interfaceName, address]) => ({
     interfaceName,
     address,
@@ -114,6 +116,10 @@ test("-i takes names and addresses, and -I IPv6", () => {
   expect(chosenAddresses(found, ["10.1.0.1", "eth0"], false)).toEqual(["10.1.0.1", "10.0.0.1"]);
   expect(chosenAddresses(found, ["10.1.0.0"], false)).toEqual(["10.1.0.1"]);
   expect(chosenAddresses(found, [], true)).toEqual(["fd00::1"]);
+  expect(chosenAddresses(found, ["FE80::1", "fe80::1%eth1"], false)).toEqual([
+    "fe80::1%eth0",
+    "fe80::1%eth1",
+  ]);
   expect(() => chosenAddresses(found, ["eth1"], true)).toThrow("no such interface");
 });
 

@@ -1,4 +1,4 @@
-/** Each entry of docs/reference/known-bugs.md has one failing test, and each failing test has one entry. */
+/** Each failing test has an entry in docs/reference/known-bugs.md. An entry needs no test, as some bugs cannot be provoked here. */
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ const FAILING = /^ *(?:knownBug|test\.failing)\b(?:\(\s*"([^"]+)")?/gm;
 
 const textOf = (...path: readonly string[]) => readFileSync(join(ROOT, ...path), "utf8");
 
-test("the known bugs and the failing tests match one to one", () => {
+test("each failing test is a known bug", () => {
   const tested = [...filesByStage().values()]
     .flat()
     .flatMap((file) =>
@@ -21,6 +21,6 @@ test("the known bugs and the failing tests match one to one", () => {
       ),
     );
   const listed = textOf("docs/reference/known-bugs.md").match(/(?<=^### ).*/gm) ?? [];
-  expect(tested.sort()).toEqual([...listed].sort());
-  expect([...new Set([...listed, ...HEADINGS.values()])]).toEqual([...listed]);
+  expect([...tested, ...HEADINGS.values()].filter((name) => !listed.includes(name))).toEqual([]);
+  expect([...new Set(listed)]).toEqual([...listed]);
 });

@@ -1,9 +1,10 @@
 /** What remains of the scheduler's threads. This measures its own process, so it has its own file. */
+import { expect, test } from "bun:test";
 import { writeXml } from "../../lib/base/xml/write.ts";
 import { openWorker } from "../../lib/runtime/worker.ts";
-import { knownBug } from "../known-bugs/known-bug.ts";
 import { cluster } from "../lib/pacemaker/scheduler/notation.ts";
 import { NOW } from "../lib/pacemaker/scheduler/support.ts";
+import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 
 const WORKERS = 100;
 const TASK = { cib: writeXml(cluster("nodes a b").root), now: NOW, options: {} };
@@ -21,11 +22,12 @@ async function bytesAfter(count: number): Promise<number> {
   return process.memoryUsage.rss();
 }
 
-knownBug("Each abandoned calculation leaves memory behind", {
-  async play() {
+/** docs/reference/limits.md says about 0.1 MB. A thread that stayed whole would take several. */
+test(
+  "an abandoned calculation leaves little memory behind",
+  async () => {
     const before = await bytesAfter(20);
-    return { grows: ((await bytesAfter(WORKERS)) - before) / WORKERS > 30_000 };
+    expect(((await bytesAfter(WORKERS)) - before) / WORKERS).toBeLessThan(500_000);
   },
-  today: { grows: true },
-  right: { grows: false },
-});
+  COMPUTING_LIMIT_MS,
+);

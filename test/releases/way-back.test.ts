@@ -83,6 +83,7 @@ test.skipIf(isMissing)(
       ...["", "secauth: on", "rrp_mode: active"].map((one) => totem(`transport: udpu\n${one}`)),
       "totem {\nversion: 2\ntransport: udpu\ninterface {\nmember {\nmemberaddr: a\n}\n}\n}\n",
       totem("interface {\nbindnetaddr: 10.0.0.0\n}").replace("nodeid: 1", ""),
+      "totem {\nversion: 2\nnodeid: 1\nip_version: ipv6\ninterface {\nbindnetaddr: fe80::\n}\n}\n",
       ...[
         "logging {\nto_logfile: yes\n}\n",
         "amf {\nmode: disable\n}\n",

@@ -10,7 +10,6 @@ import {
 } from "../../base/manager-environment.ts";
 import { SHUTDOWN_WAITS_KEY } from "../../corosync/conf/keys.ts";
 import { DEFAULT_CONF_PATH, missingConfText } from "../../corosync/conf/path.ts";
-import { RUNTIME_UNITS } from "../../pacemaker/systemd/override.ts";
 import { GIVING_UP_COROSYNC, NO_START_LIMIT, slowingDown } from "./restart-limits.ts";
 import { sbdFunctions } from "./sbd-service.ts";
 import { END_IF_REMOVED, scriptWords } from "./script-words.ts";
@@ -232,7 +231,7 @@ const NEEDS_CONF = [
   "exit 255",
 ].join("; ");
 
-const WANTS_FOLDER = `${RUNTIME_UNITS}/corosync.service.d`;
+const WANTS_FOLDER = "/run/systemd/system/corosync.service.d";
 const WANTS_FILE = `${WANTS_FOLDER}/50-wants-pacemaker.conf`;
 
 /**

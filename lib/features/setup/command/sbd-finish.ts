@@ -11,7 +11,7 @@ import { waitUntil } from "./follow.ts";
 import { changeServices } from "./node-services.ts";
 import type { Setup } from "./nodes.ts";
 import { restartWith, setMaintenance } from "./sbd-change.ts";
-import type { Progress } from "./sbd-stand-in.ts";
+import type { SbdProgress } from "./sbd-stand-in.ts";
 import { Ssh } from "./ssh.ts";
 
 /** What the command had begun goes on for a moment, such as the stop of a daemon. */
@@ -47,7 +47,7 @@ async function gather(setup: Setup, nodes: readonly NamedNode[]): Promise<void> 
   throw new CrmError(`${namesText(missing)} is not online, so maintenance mode stays on`);
 }
 
-async function finish(setup: Setup, { restart, members, remote }: Progress): Promise<void> {
+async function finish(setup: Setup, { restart, members, remote }: SbdProgress): Promise<void> {
   await setup.session.sleep(AFTERMATH_MS);
   if (restart !== undefined) {
     await gather(setup, restart.nodes);
@@ -68,7 +68,7 @@ export async function finishSbdChange(session: Session): Promise<ToolResult> {
   const lines = new TextDecoder().decode(await session.readStdin(inputs.text)).split("\n");
   const last = lines.at(-2);
   if (last === undefined) return { exit: Exit.ok };
-  const progress = JSON.parse(last) as Progress;
+  const progress = JSON.parse(last) as SbdProgress;
   const log = openSyslog("quorate", "daemon");
   const setup: Setup = {
     session: { ...session, print: () => {}, warn: () => {} },

@@ -15,7 +15,7 @@ export interface SbdRestart {
 }
 
 /** How far the command has come. The stand-in reads one line for each step, and the end of its input tells it that the command has gone. */
-export interface Progress {
+export interface SbdProgress {
   readonly usesAgent: boolean;
   /** What is left to do before maintenance mode can end. */
   readonly restart?: SbdRestart;
@@ -24,22 +24,22 @@ export interface Progress {
 }
 
 export class StandIn {
-  private readonly process: PipedProcess;
+  private readonly piped: PipedProcess;
 
   /** @throws an error of the system */
   constructor(private readonly usesAgent: boolean) {
     const argv = [...selfCommand(), "join", "--finish-sbd"];
-    this.process = new PipedProcess({ argv, cwd: "/", stdin: "" });
+    this.piped = new PipedProcess({ argv, cwd: "/", stdin: "" });
     this.tell({});
   }
 
-  tell(progress: Omit<Progress, "usesAgent">): void {
+  tell(progress: Omit<SbdProgress, "usesAgent">): void {
     const line = JSON.stringify({ ...progress, usesAgent: this.usesAgent });
-    this.process.send(Buffer.from(`${line}\n`), { isLast: false });
+    this.piped.send(Buffer.from(`${line}\n`), { isLast: false });
   }
 
   dismiss(): void {
-    this.process.child.kill("SIGKILL");
-    this.process.close();
+    this.piped.child.kill("SIGKILL");
+    this.piped.close();
   }
 }

@@ -172,3 +172,16 @@ test.each([
     expect(member.wait(1000).standings.absence.of(undefined)).toBe(ms);
   },
 );
+
+test("a takeover is passed on to a new member, is not taken from the file, and ends with the node's return", () => {
+  const first = new Member().meet("abc").meet("ab");
+  first.doubts.claims.takeOver({ id: "c", uname: "c" }, "db");
+  const claims = first.doubts.claims.stated;
+  const next = new Member("", { stored: { claims } });
+  const isKnown = () => next.doubts.claims.isTakenOver("c", "db");
+  expect(isKnown()).toBe(false);
+  next.meet("ab", { says: { b: { claims } } });
+  expect(isKnown()).toBe(true);
+  next.meet("abc");
+  expect(isKnown()).toBe(false);
+});

@@ -1,7 +1,7 @@
 /** `no-quorum-policy` applies at once and in dependency order, whatever else is going on. So does the stop after corosync's death. */
 import { expect, test } from "bun:test";
 import { hang, NO_FENCING, shown, takes } from "./holding.ts";
-import { Stage } from "./stage.ts";
+import { Stage, WEB } from "./stage.ts";
 
 const dummy = (id: string, more = "") => `primitive ${id} ocf:pacemaker:Dummy ${more}
 location at-${id} ${id} 100: server7`;
@@ -114,4 +114,19 @@ test("a manager that starts without quorum does not take its working ring for br
   stage.pass(30);
   expect(stage.view("server7").membership.quorate).toBe(false);
   expect(stage.count("isolated")).toBe(0);
+});
+
+test.each([
+  [2, "server7"],
+  [60, ""],
+])("all managers crash, and the others return after %d s: the service is on %p", (seconds, host) => {
+  const stage = Stage.open(`${NO_FENCING}\n${WEB}`);
+  stage.event(() => {
+    for (const sim of stage.world.nodes) {
+      if (sim.name !== "server7") sim.managerBlockedUntil = stage.world.now + 1000 * seconds;
+      stage.world.killManager(sim);
+    }
+  });
+  stage.pass(25);
+  expect([stage.hostsOf("web"), stage.count("web_stop_0 on") > 0]).toEqual([host, host === ""]);
 });

@@ -117,10 +117,11 @@ export const PROMOTABLE: Cluster = {
   isFenced: true,
 };
 
-/** The constraints of the recipe for PostgreSQL. Without fencing, a pause can leave two primaries. */
+/** The constraints of the recipe for PostgreSQL. Without fencing, a pause can leave two primaries. The delay allows for the demotion. */
 export const REPLICATED: Cluster = {
   world: DEFAULT_TIMERS,
   configuration: `${NO_FENCING}
+    property takeover-delay=6500ms
     ${led("notify=true")}
     primitive ip ocf:heartbeat:IPaddr2 params ip=192.0.2.1 op monitor interval=10s
     colocation with-primary inf: ip led:Promoted

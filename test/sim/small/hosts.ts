@@ -20,8 +20,8 @@ export function areLinked({ network }: World, a: number, b: number): boolean {
 }
 
 /** Returns the hosts that have a majority of the votes together with a working one that they reach. Two votes are one in every small cluster. */
-export function inMajority(world: World): readonly SimNode[] {
-  const hosts = world.nodes.filter(works);
+export function inMajority(world: World, counts = works): readonly SimNode[] {
+  const hosts = world.nodes.filter(counts);
   const voters = [...hosts.map(({ id }) => id), ...(world.device ? [DEVICE_HOST] : [])];
   return hosts.filter(({ id }) => voters.some((one) => one !== id && areLinked(world, id, one)));
 }

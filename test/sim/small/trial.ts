@@ -152,6 +152,9 @@ export class Trial {
     Object.assign(agents.watch, {
       started: changed,
       crashed: changed,
+      acted: (_nodeId: number, _resource: string, action: string) => {
+        if (action === "demote") changed();
+      },
       stopped: (nodeId: number, resource: string) => {
         for (const judge of this.judges) judge.stopped?.(hostOf(nodeId), resource);
         changed();

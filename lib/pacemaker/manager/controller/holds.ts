@@ -131,8 +131,10 @@ const ROWS: readonly Row[] = [
     nodes: ({ standings }) =>
       standings.in("no-manager", "reported-off").filter((n) => !standings.deferred.includes(n)),
     // Without fencing, nothing else would end a second copy. With it, any plan would fence that node.
-    blocks: ({ mayRunTwice, context }) =>
-      mayRunTwice && !context.options.fencingEnabled ? "nothing" : "all-but-probes",
+    blocks: ({ mayRunTwice, context, membership }) =>
+      mayRunTwice && !context.options.fencingEnabled && membership.quorate
+        ? "nothing"
+        : "all-but-probes",
     yieldsToStops: true,
   },
   {

@@ -125,7 +125,8 @@ export class Needless implements Judge {
     const { world, cluster } = this.trial;
     if (cluster.acceptsSplit) return;
     if (!this.events.some(({ kind }) => GRAVE.test(kind) || ORDERLY.test(kind))) return;
-    const majority = inMajority(world);
+    // A manager that has crashed is back in a moment.
+    const majority = inMajority(world, ({ node }) => node.corosync && !node.isCorosyncHeld && !node.isManagerHeld);
     for (const sim of world.nodes) if (!majority.includes(sim)) this.outvoted.add(sim);
   }
 
@@ -136,10 +137,9 @@ export class Needless implements Judge {
     const isAlone = faults.length === 1 && !this.wasChanging;
     if (faults.length > 1 && faults.some(({ kind, hosts }) => kind === "cut" && hosts.length > 1))
       return true;
-    return faults.some(
-      ({ kind, hosts }) =>
-        hosts.includes(id) && (GRAVE.test(kind) || (MILD.test(kind) && !isAlone)),
-    );
+    const isGrave = (kind: string) =>
+      GRAVE.test(kind) || (kind === "pause" && !isAlone) || (kind === "manager" && this.wasChanging);
+    return faults.some(({ kind, hosts }) => hosts.includes(id) && isGrave(kind));
   }
 
   /** Returns whether an administrator has asked for this stop. */

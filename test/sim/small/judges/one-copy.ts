@@ -7,6 +7,7 @@
  *   daemons were killed, or its manager has just died.
  * - A machine has arrived while one end of its migration was out of the cluster. It is found by the timeout of `migrate_to`.
  *
+ * A further fault that breaks the ring before such a copy has ended begins that time anew.
  * A unit that stops slowly has the time of that stop on top. Maintenance permits no second copy, but keeps one that is there.
  */
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
@@ -40,6 +41,7 @@ export class OneCopy implements Judge {
   /** By the ids of two hosts, when the first has last missed the second in its ring. */
   private readonly apartAt = new Map<string, number>();
   private splitAt = NEVER;
+  private brokenAt = NEVER;
   private strayAt = NEVER;
   private readonly maintainedAt = new Map<Thing, number>();
   /** When the migration times out whose machine has arrived like that. */
@@ -53,6 +55,7 @@ export class OneCopy implements Judge {
   striking({ kind, hosts }: SmallEvent): void {
     const { world, givingUpMs } = this.trial;
     const sim = world.nodes.find(({ id }) => id === hosts[0]);
+    if (/^(cut|off|corosync|(long)?pause)$/.test(kind)) this.brokenAt = world.now;
     if (kind === "manager") this.restartsBy.set(sim, world.now + givingUpMs);
     if (kind === "corosync" && this.restartsBy.has(sim)) this.abandoned.add(sim);
   }
@@ -149,6 +152,7 @@ export class OneCopy implements Judge {
         isLost ? Math.max(this.lastUnable(older), this.lastUnable(newer, since)) : NEVER,
         isLate ? this.lastUnable(newer) : NEVER,
         this.strayAt,
+        this.brokenAt > since ? this.brokenAt : NEVER,
         this.maintainedAt.get(thing) > since ? this.maintainedAt.get(thing) : NEVER,
       );
     return { since, causeAt };

@@ -7,7 +7,7 @@ import { type DebianPackage, LAB, ORIGINALS, requirePackages } from "../packages
 import { clients } from "./outage/clients.ts";
 import { failover } from "./outage/failover.ts";
 import { faults } from "./outage/faults.ts";
-import { load, memory, size } from "./outage/load.ts";
+import { copies, load, memory, size } from "./outage/load.ts";
 import type { Options } from "./outage/options.ts";
 import { apply, services } from "./outage/services.ts";
 import { unit } from "./outage/unit.ts";
@@ -27,6 +27,7 @@ export const PARTS: Readonly<Record<string, Part>> = {
   clients: { measure: clients, packages: ["debootstrap", "nftables"] },
   load: { measure: load },
   size: { measure: size },
+  copies: { measure: copies },
   services: { measure: services },
   apply: { measure: apply },
   memory: { measure: memory },

@@ -1,4 +1,5 @@
 /** Clusters that keep the processor busy: many resources, ten times as many, and many failovers. Only one of them runs at a time. */
+import { until } from "../../e2e/wait.ts";
 import { type Contender, columns } from "../contenders.ts";
 import { daemonUsage, idleUsage, type Usage } from "../daemons.ts";
 import { type Measure, mean, onlyOurs } from "../table.ts";
@@ -120,6 +121,38 @@ export function size({ stacks, resources }: Options): Promise<readonly Measure[]
     const all = Array.from({ length: count }, (_, at) => markerXml(`r${at}`, undefined));
     return MarkerCluster.use(who, HOSTS, (cluster) => cluster.startAll(all));
   });
+}
+
+/** Returns how long a resource stays on two hosts after one of them has paused until it was taken over. */
+async function secondCopySeconds(cluster: MarkerCluster, count: number): Promise<number> {
+  const { lab } = cluster;
+  const last = lab.hosts.at(-1)!;
+  await cluster.startAll(Array.from({ length: count }, (_, at) => markerXml(`r${at}`, MONITOR_S)));
+  await cluster.run(
+    "crm configure rsc_defaults resource-stickiness=100 multiple-active=stop_unexpected",
+  );
+  await cluster.settle();
+  const held = cluster.running().filter(({ host }) => host === last).length;
+  const pids = await lab.must(last, "pgrep -d ' ' -f '^[^ ]*(quorate )?(corosync|pacemakerd)'");
+  await cluster.timed(
+    `all resources of ${last} are taken over`,
+    async () => void (await lab.must(last, `kill -STOP ${pids}`)),
+    (running) => running.length === count + held,
+  );
+  await cluster.settle();
+  const from = performance.now();
+  await lab.must(last, `kill -CONT ${pids}`);
+  const hasEnded = () => cluster.running().length < count + held;
+  await until("a second copy has ended", 60_000, hasEnded, undefined, 10);
+  return (performance.now() - from) / 1000;
+}
+
+export async function copies({ stacks, resources }: Options): Promise<readonly Measure[]> {
+  const times: Partial<Record<Contender, number>> = {};
+  for (const who of stacks.filter((one) => one !== "original"))
+    times[who] = await MarkerCluster.use(who, HOSTS, (one) => secondCopySeconds(one, resources));
+  const what = `${HOSTS} nodes, ${resources} resources: from the end of a pause to the first stop of a second copy`;
+  return [{ what, unit: "s", ...columns((who) => times[who]) }];
 }
 
 /** Returns the memory of the largest node after each tenth of the failovers. Each is a plan of its own, which moves one resource. */

@@ -1,7 +1,8 @@
 /** Which primitives have to go down before which others, whatever the rules say at this moment. */
 import { parseScore } from "../../base/score.ts";
 import { isTrue } from "../../base/truth.ts";
-import { attr, type XmlElement } from "../../base/xml/node.ts";
+import { resolveRef } from "../../base/xml/index.ts";
+import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import type { Cib, Constraint } from "../cib/model.ts";
 import type { ClusterStatus, ResourceState } from "./state.ts";
 import { leavesOf } from "./tree.ts";
@@ -33,14 +34,29 @@ function kindIn(xml: XmlElement): string | undefined {
   return attr(xml, "kind") ?? (score && (parseScore(score) === 0 ? "Optional" : "Mandatory"));
 }
 
+const takesDown = (action: string | undefined): boolean => /^(stop|demote)$/i.test(action ?? "");
+
+function actionsOf(xml: XmlElement, sets: readonly XmlElement[]): readonly (string | undefined)[] {
+  const first = attr(xml, "first-action");
+  if (sets.length === 0) return [first, attr(xml, "then-action") ?? first];
+  return sets.map((set) => attr(set, "action"));
+}
+
+/** Returns whether a constraint makes a stop or demotion wait for a start or promotion. */
+export function stopsAfterStart(root: XmlElement, constraint: XmlElement): boolean {
+  if (constraint.name !== "rsc_order") return false;
+  const sets = childrenOf(constraint, "resource_set").map((set) => resolveRef(root, set) ?? set);
+  const downs = actionsOf(constraint, sets).map(takesDown);
+  return downs.includes(false) && downs.indexOf(false) < downs.lastIndexOf(true);
+}
+
 /** Returns the chain of an order; none if it says nothing about stops or demotions. */
 function chainOf({ xml, sets }: Constraint): readonly Chain[] {
-  const first = attr(xml, "first-action");
-  const actions =
-    sets.length === 0
-      ? [first, attr(xml, "then-action") ?? first]
-      : sets.map((set) => attr(set.xml, "action"));
-  const downs = actions.filter((action) => /^(stop|demote)$/i.test(action ?? "")).length;
+  const actions = actionsOf(
+    xml,
+    sets.map((set) => set.xml),
+  );
+  const downs = actions.filter(takesDown).length;
   const stages = [
     ...["first", "then"].flatMap((name) => attr(xml, name) ?? []).map((id) => [id]),
     ...sets.flatMap(({ xml: set, members }) =>

@@ -119,14 +119,32 @@ test("a manager that starts without quorum does not take its working ring for br
 test.each([
   [2, "server7"],
   [60, ""],
-])("all managers crash, and the others return after %d s: the service is on %p", (seconds, host) => {
-  const stage = Stage.open(`${NO_FENCING}\n${WEB}`);
-  stage.event(() => {
-    for (const sim of stage.world.nodes) {
-      if (sim.name !== "server7") sim.managerBlockedUntil = stage.world.now + 1000 * seconds;
-      stage.world.killManager(sim);
-    }
-  });
+])(
+  "all managers crash, and the others return after %d s: the service is on %p",
+  (seconds, host) => {
+    const stage = Stage.open(`${NO_FENCING}\n${WEB}`);
+    stage.event(() => {
+      for (const sim of stage.world.nodes) {
+        if (sim.name !== "server7") sim.managerBlockedUntil = stage.world.now + 1000 * seconds;
+        stage.world.killManager(sim);
+      }
+    });
+    stage.pass(25);
+    expect([stage.hostsOf("web"), stage.count("web_stop_0 on") > 0]).toEqual([host, host === ""]);
+  },
+);
+
+test.each([
+  "order o Mandatory: app:start web:stop symmetrical=false",
+  "order o Mandatory: app:start web:stop",
+  "order o Mandatory: other app web:stop symmetrical=false",
+])("a node that is cut off stops without waiting for a start: %s", (order) => {
+  const stage = Stage.open(`${NO_FENCING}\n${WEB}
+    primitive other ocf:pacemaker:Dummy
+    primitive app ocf:pacemaker:Dummy
+    location near app 100: server7
+    ${order}`);
+  stage.world.network.partition(new Set([7]), new Set([6, 8]));
   stage.pass(25);
-  expect([stage.hostsOf("web"), stage.count("web_stop_0 on") > 0]).toEqual([host, host === ""]);
+  expect([stage.hostsOf("web"), stage.hostsOf("app")].join()).toMatch(/^server[68],server[68]$/);
 });

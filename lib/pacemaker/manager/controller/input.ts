@@ -18,6 +18,7 @@ import { namesOfOption } from "../../cib/option-names.ts";
 import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import { upgradedIfPossible } from "../../cib/upgrade.ts";
 import { isKnownDown } from "../../status/activity.ts";
+import { stopsAfterStart } from "../../status/dependencies.ts";
 import { MAY_STOP, OUT_OF_REACH } from "../../status/held-instances.ts";
 import { HOLDS_ATTRIBUTE, type Hold, reportedHolds } from "../../status/holds.ts";
 import { AWAITS_TAKEOVER } from "../../status/stateless.ts";
@@ -163,6 +164,18 @@ function withHeld(doc: CibDoc, held: readonly string[], facts: SchedulingFacts):
   );
 }
 
+/** A partition that must stop starts nothing, so a stop that is ordered after a start would never come. */
+function withoutStopsAfterStarts({ root }: CibDoc): CibDoc {
+  const isKept = (constraint: XmlElement): boolean => !stopsAfterStart(root, constraint);
+  return cibDoc(
+    withSection(
+      root,
+      "constraints",
+      (all) => all && withChildren(all, all.children.filter(isKept)),
+    ),
+  );
+}
+
 /** Returns the document with what only the controller knows about the cluster and its nodes. */
 function withCluster(doc: CibDoc, facts: SchedulingFacts): CibDoc {
   const { standings = [], beingFenced = [], quorate } = facts;
@@ -201,7 +214,7 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
   });
 
   let copy = withCluster(withDoubts(doc, doubts), facts);
-  if (mode !== "normal") copy = withoutUnreachedNodes(copy);
+  if (mode !== "normal") copy = withoutStopsAfterStarts(withoutUnreachedNodes(copy));
   copy = withoutSilentHosts(withoutFormerConnections(copy), options);
   copy = withoutConnectionsOf(
     copy,

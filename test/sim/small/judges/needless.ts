@@ -126,7 +126,10 @@ export class Needless implements Judge {
     if (cluster.acceptsSplit) return;
     if (!this.events.some(({ kind }) => GRAVE.test(kind) || ORDERLY.test(kind))) return;
     // A manager that has crashed is back in a moment.
-    const majority = inMajority(world, ({ node }) => node.corosync && !node.isCorosyncHeld && !node.isManagerHeld);
+    const majority = inMajority(
+      world,
+      ({ node }) => node.corosync && !node.isCorosyncHeld && !node.isManagerHeld,
+    );
     for (const sim of world.nodes) if (!majority.includes(sim)) this.outvoted.add(sim);
   }
 
@@ -138,7 +141,9 @@ export class Needless implements Judge {
     if (faults.length > 1 && faults.some(({ kind, hosts }) => kind === "cut" && hosts.length > 1))
       return true;
     const isGrave = (kind: string) =>
-      GRAVE.test(kind) || (kind === "pause" && !isAlone) || (kind === "manager" && this.wasChanging);
+      GRAVE.test(kind) ||
+      (kind === "pause" && !isAlone) ||
+      (kind === "manager" && this.wasChanging);
     return faults.some(({ kind, hosts }) => hosts.includes(id) && isGrave(kind));
   }
 

@@ -225,7 +225,7 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
   /** Watches for a ring that does not form. None is expected before the first interface is up or after this node has left. */
   private watchRing(): void {
     const hasRing = this.ring.state === "operational" || !this.ring.isActive;
-    this.out.push(...this.ringWatch.update(hasRing, this.ring.timers));
+    this.out.push(...this.ringWatch.update(this.now, hasRing, this.ring));
   }
 
   private onTimer(name: string): void {

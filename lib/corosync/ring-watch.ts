@@ -6,6 +6,7 @@
  */
 import type { CancelTimer, LogEffect, Millis, SetTimer } from "../base/core.ts";
 import type { TotemTimers } from "./totem/api.ts";
+import type { TotemRing } from "./totem/ring.ts";
 
 /** The composing core forwards this timer. */
 export const RING_WATCH_TIMER = "corosync.no-ring";
@@ -26,6 +27,10 @@ export function patienceMs({ tokenMs, consensusMs, joinMs }: TotemTimers): Milli
 export class RingWatch {
   private isArmed = false;
   private expired = false;
+  private visits = 0;
+  private visitAt: Millis = 0;
+  /** All members have passed the token on since then. The last visit proves nothing: the token may have waited for this process. */
+  private formerVisitAt: Millis = 0;
 
   /** True once no ring has formed for too long. */
   get isWithoutRing(): boolean {
@@ -33,16 +38,39 @@ export class RingWatch {
   }
 
   /** Starts or stops the timer; must be called after every step. `hasRing` is also true while no ring is expected yet. */
-  update(hasRing: boolean, timers: TotemTimers): readonly (SetTimer | CancelTimer)[] {
+  update(
+    now: Millis,
+    hasRing: boolean,
+    { timers, statistics }: Pick<TotemRing, "timers" | "statistics">,
+  ): readonly (SetTimer | CancelTimer)[] {
+    const visits = statistics["orf_token_rx"] ?? 0;
+    if (visits !== this.visits) {
+      this.visits = visits;
+      this.formerVisitAt = this.visitAt;
+      this.visitAt = now;
+    }
     if (hasRing === !this.isArmed) return [];
     this.isArmed = !hasRing;
     if (hasRing) {
       this.expired = false;
       return [{ kind: "cancel-timer", name: RING_WATCH_TIMER }];
     }
+    return [{ kind: "set-timer", name: RING_WATCH_TIMER, delayMs: this.waitMs(now, timers) }];
+  }
+
+  /** Returns how long the next ring may take, now that the last one is lost. */
+  private waitMs(now: Millis, timers: TotemTimers): Millis {
+    const { tokenMs, consensusMs, holdMs, joinMs } = timers;
     // The token timeout had already passed when the loss was noticed.
-    const delayMs = patienceMs(timers) - timers.tokenMs;
-    return [{ kind: "set-timer", name: RING_WATCH_TIMER, delayMs }];
+    const usualMs = patienceMs(timers) - tokenMs;
+    // With a short consensus, counting pauses gains little, and a row of them would cost quorum more often.
+    if (this.visits === 0 || consensusMs <= 2 * tokenMs) return usualMs;
+    // The others have been waiting while this host was paused.
+    const restMs = this.formerVisitAt + holdMs + patienceMs(timers) - now;
+    // All hosts may have paused, and then need time to wake and to form a ring.
+    const hasJustWoken = now - this.visitAt > 2 * tokenMs;
+    const attemptMs = (hasJustWoken ? 2 : 1) * tokenMs + joinMs;
+    return Math.min(usualMs, Math.max(restMs, attemptMs));
   }
 
   /** Handles the timer: no ring has formed in time. */

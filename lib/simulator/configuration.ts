@@ -32,6 +32,8 @@ export interface WorldOptions {
   readonly watchdogMs?: Millis;
   /** The token timeout of a ring with a nodelist; by default 1000. */
   readonly tokenMs?: Millis;
+  /** Further lines for its section `totem`. */
+  readonly totem?: readonly string[];
   /** Instead, the timers of the ring and the device are those of `quorate failover`. */
   readonly failoverMs?: Millis;
   /** Of a ring with a nodelist; by default udpu. The world only names knet in corosync.conf: its packets are up to `installedCorosync`. */
@@ -103,6 +105,7 @@ export function configurationText(
     `  cluster_name: ${clusterName}`,
     `  transport: ${options.transport ?? "udpu"}`,
     `  token: ${tokenMs}`,
+    ...(options.totem ?? []),
     "}",
   ];
   const waits = `  wait_for_all: ${options.waitsForAll === true ? 1 : 0}`;

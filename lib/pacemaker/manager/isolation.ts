@@ -22,7 +22,7 @@ import type { RepeatRound } from "./messages.ts";
  * Questions that corosync must leave unanswered before it counts as silent. Counted, not timed: if this process itself was
  * suspended, the whole timeout would appear to have passed at once.
  */
-const QUESTIONS = 4;
+const LEAST_QUESTIONS = 4;
 
 export interface IsolationPort {
   /** Quorum is lost or this node is shutting down: both require a ring that delivers our messages. */
@@ -57,9 +57,15 @@ export class Isolation {
     this.listener = new GroupPort(context.config);
   }
 
+  /** The silence can begin one interval before a question, and the others wait only a token timeout for that. */
+  private get questions(): number {
+    const { lossMs, ringTimers } = this.context;
+    return Math.max(LEAST_QUESTIONS, Math.ceil(lossMs / ringTimers.tokenMs));
+  }
+
   /** This node is isolated because its own corosync does not answer, which says nothing about the other nodes. */
   get isCorosyncSilent(): boolean {
-    return this.context.isIsolated && this.unanswered >= QUESTIONS;
+    return this.context.isIsolated && this.unanswered >= this.questions;
   }
 
   /** Takes a quorum report; from the first one on, corosync is expected to answer. */
@@ -78,7 +84,8 @@ export class Isolation {
   }
 
   private armQuestion(): void {
-    this.context.after("ring-question", this.context.lossMs / QUESTIONS, () => this.question());
+    const intervalMs = this.context.lossMs / this.questions;
+    this.context.after("ring-question", intervalMs, () => this.question());
   }
 
   // --- does corosync answer? ---
@@ -86,13 +93,13 @@ export class Isolation {
   private question(): void {
     this.armQuestion();
     this.unanswered = this.isQuestionPending ? this.unanswered + 1 : 0;
-    if (this.unanswered >= QUESTIONS && !this.context.isIsolated) {
+    if (this.unanswered >= this.questions && !this.context.isIsolated) {
       this.begin(`Corosync has not answered for ${durationText(this.context.lossMs, "tenths")}`);
       return;
     }
     if (this.isQuestionPending) return;
     this.context.effect({ kind: "ask-ring" });
-    this.trustedAfterAnswer = this.context.now + this.context.lossMs * (1 + 1 / QUESTIONS);
+    this.trustedAfterAnswer = this.context.now + this.context.lossMs * (1 + 1 / this.questions);
     this.trustedUntil = Math.min(this.trustedUntil, this.context.now + this.context.lossMs);
     this.isQuestionPending = true;
   }
@@ -101,7 +108,7 @@ export class Isolation {
   onAnswer(): void {
     this.isQuestionPending = false;
     this.trustedUntil = this.trustedAfterAnswer;
-    const wasSilent = this.unanswered >= QUESTIONS;
+    const wasSilent = this.unanswered >= this.questions;
     this.unanswered = 0;
     if (this.context.isIsolated && wasSilent) this.requestNewRound();
   }

@@ -204,6 +204,66 @@ test("twelve addresses that were added later have all stopped before the first o
   expect(stage.hostsOf("www-address-12")).toMatch(/^server[68]$/);
 });
 
+describe("with a long consensus", () => {
+  const TIMERS = { tokenMs: 540, totem: ["consensus: 4560", "token_coefficient: 0"] };
+  const ROUNDS = 4 * SEEDS;
+
+  /** Plays a scene several times, each at another moment. Returns what ran twice, and how many stops there were. */
+  function play(scene: (stage: Stage, statedMs: number, holder: number) => void) {
+    const stage = Stage.open(VIP, TIMERS);
+    const doubled = secondCopies(stage);
+    const { world } = stage;
+    const result = { doubled: 0, stops: 0, moves: 0 };
+    for (let round = 0; round < ROUNDS; round++) {
+      const holder = 6 + (round % 2);
+      place(stage, holder);
+      doubled.length = 0;
+      stage.event(() => scene(stage, survivedPauseMs(world.startOptions.config), holder));
+      stage.pass(12);
+      result.doubled += doubled.length;
+      result.stops += stage.count("Initiating stop");
+      result.moves += Number(stage.hostsOf("vip") !== `server${holder}`);
+      world.network.heal();
+      stage.pass(12);
+    }
+    return result;
+  }
+
+  function pause({ world }: Stage, id: number, ms: number): void {
+    const sim = world.nodes.find((one) => one.id === id);
+    world.freezeCorosync(sim, ms);
+    world.stall(sim, ms);
+  }
+
+  test("a holder whose corosync hangs gives the address up in time", () => {
+    const result = play((stage, _, id) =>
+      stage.world.freezeCorosync(stage.node(`server${id}`), 15_000),
+    );
+    expect(result).toMatchObject({ doubled: 0, moves: ROUNDS });
+  });
+
+  test.each([0.3, 0.9])("so does one that is cut off after %d of the stated pause", (part) => {
+    const result = play((stage, statedMs, id) => {
+      pause(stage, id, part * statedMs);
+      stage.world.network.partition(new Set([id]), new Set([13 - id, 8]));
+    });
+    expect(result).toMatchObject({ doubled: 0, moves: ROUNDS });
+  });
+
+  test("a holder that only pauses keeps it", () => {
+    const result = play((stage, statedMs, id) => pause(stage, id, statedMs));
+    expect(result).toEqual({ doubled: 0, stops: 0, moves: 0 });
+  });
+
+  test("nothing stops if all hosts pause for longer, and wake at different times", () => {
+    const result = play((stage, statedMs) => {
+      for (const { id } of stage.world.nodes)
+        pause(stage, id, 2 * statedMs + 0.9 * TIMERS.tokenMs * stage.world.prng.fraction());
+    });
+    expect(result).toEqual({ doubled: 0, stops: 0, moves: 0 });
+  });
+});
+
 test.each(clusters)("%s: the stated pause loses no node, and a longer one does", (_, options) => {
   const stage = open(options, 1);
   const pause = (id: number, ms: number, holder = id): number => {

@@ -1,7 +1,7 @@
 /** Starts and stops the cluster's services on this host, through systemd or init scripts. */
 
 import { CrmError } from "../base/error.ts";
-import { RESOURCES_MARK } from "../base/manager-environment.ts";
+import { RESOURCES_MARK, UNSTOPPED_NOTE } from "../base/manager-environment.ts";
 import { commandOfService, type ServiceVerb } from "../base/service-command.ts";
 import { table } from "../base/table.ts";
 import { type CorosyncConfig, readConfig } from "../corosync/conf/config.ts";
@@ -58,9 +58,9 @@ async function notRunning(
   return undefined;
 }
 
-/** The init system does nothing for a service whose daemon has died, although its resources may be running. @throws CrmError */
+/** systemd does nothing for a service whose daemon has died, and reports success even if a resource did not stop. @throws CrmError */
 async function stopLeftovers({ system }: Ports): Promise<void> {
-  if (!system.exists(RESOURCES_MARK)) return;
+  if (![RESOURCES_MARK, UNSTOPPED_NOTE].some((path) => system.exists(path))) return;
   const { exit, err } = await system.program(["pacemakerd", "--shutdown"]);
   if (exit !== 0) throw new CrmError(`pacemakerd --shutdown failed (${exit}): ${err.trim()}`);
 }

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { dirname } from "node:path";
 import { BINARY, Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { debianSystem } from "../package/debian.ts";
+import { whyNoPackages } from "../packages.ts";
 
 const skip = whyNotAsRoot();
 if (skip !== undefined) console.log(`skipped: interrupted stops: ${skip}`);
@@ -15,7 +16,7 @@ const AGENT = `mkdir -p /usr/lib/ocf/resource.d/test; cat > /usr/lib/ocf/resourc
 case $1 in
   meta-data) echo '<resource-agent name="held"><parameters/><actions/></resource-agent>' ;;
   start) touch /run/d ;;
-  stop) touch /run/stopping; while test -e /run/hold; do sleep 0.1; done; rm -f /run/d ;;
+  stop) test ! -e /run/fail || exit 1; touch /run/stopping; while test -e /run/hold; do sleep 0.1; done; rm -f /run/d ;;
   *) test -e /run/d || exit 7 ;;
 esac
 END
@@ -93,9 +94,40 @@ describe.skipIf(skip !== undefined).each([
     await until("{ journalctl; cat /var/log/*/*.log; } | grep 'was ended with SIGKILL'");
   });
 
+  test("a stop fails if the service does not stop", async () => {
+    await startWith(0);
+    await must("crm -w configure property shutdown-escalation=3s; touch /run/fail");
+    const { exit, stderr } = await lab.sh("server6", "crm cluster stop", undefined, STOP_MS);
+    expect([exit, stderr]).toEqual([1, expect.stringContaining("d could not be stopped")]);
+    await must("rm /run/fail; crm cluster start");
+    await until("crm resource cleanup && crm -w configure property shutdown-escalation=20min");
+  });
+
   test("in maintenance mode, the service stays", async () => {
     await startWith(0);
     await must(`crm -w configure property maintenance-mode=true; kill -9 ${MANAGER}`);
     expect(await must("crm cluster stop && ls /run")).toMatch(/^d$/m);
   });
 });
+
+const noOriginal = skip ?? whyNoPackages(["corosync"]);
+if (noOriginal !== undefined) console.log(`skipped: beside the original corosync: ${noOriginal}`);
+
+test.skipIf(noOriginal !== undefined)(
+  "a manager that hangs is replaced beside the original corosync",
+  async () => {
+    const lab = Lab.open(`stops${process.pid}`, "1", "--bare", "--originals");
+    try {
+      const host = lab.host("server6");
+      await host.must(`set -e; crm cluster init -y; crm cluster stop
+        sed -i '/^service {/,/^}/d' /etc/corosync/corosync.conf; /usr/sbin/corosync; service pacemaker start`);
+      await host.until("it answers", "crm -w configure primitive d ocf:pacemaker:Dummy");
+      expect(await host.must(`readlink /proc/${COROSYNC}/exe`)).toBe("/usr/sbin/corosync\n");
+      const before = (await host.must(`echo ${MANAGER}; kill -STOP ${MANAGER}`)).trim();
+      await host.until("it is killed", `test ! -e /proc/${before}`);
+      await host.until("the next one runs", "crm_mon -1 | grep 'Started server6'");
+    } finally {
+      lab.down();
+    }
+  },
+);

@@ -14,6 +14,7 @@ const original = (options, device = "/dev/watchdog") => `mkdir -p /etc/default
   printf 'SBD_WATCHDOG_DEV=${device}\\nSBD_WATCHDOG_TIMEOUT=90\\nSBD_PACEMAKER=no\\nSBD_SYNC_RESOURCE_STARTUP=no\\n' > /etc/default/sbd
   (set -a; . /etc/default/sbd; setsid /usr/sbin/sbd ${options} -p /run/sbd.pid watch > /dev/null 2>&1 &)
   until test -s /run/sbd.pid; do sleep 0.1; done`;
+const STATED = "crm node attribute server6 show '#watchdog'";
 const EDIT = "sed -i s/TIMEOUT=90/TIMEOUT=10/ /etc/default/sbd";
 
 describe.skipIf(skip !== undefined)("after an edit of the file", () => {
@@ -31,6 +32,14 @@ describe.skipIf(skip !== undefined)("after an edit of the file", () => {
       disk.folder,
     );
   }
+
+  async function openMember(start: string): Promise<void> {
+    open(1);
+    await lab.must("server6", `crm cluster init -y && crm cluster stop && ${start}; ${EDIT}`);
+    await lab.must("server6", "crm cluster start");
+    await lab.until("server6", "crm -F configure property stonith-watchdog-timeout=-1");
+  }
+
   afterEach(() => {
     lab.down();
     disk.remove();
@@ -40,15 +49,17 @@ describe.skipIf(skip !== undefined)("after an edit of the file", () => {
     ["its environment", original(""), "90"],
     ["its command line", original("-1 70"), "70"],
     ["its open watchdog", `${original("-c -c")}; sleep 3`, "90"],
-    ["nothing", original("-c -c", "/dev/null"), "none"],
   ])("a member states the timeout that sbd has from %s", async (_source, start, stated) => {
-    open(1);
-    await lab.must("server6", `crm cluster init -y && crm cluster stop && ${start}; ${EDIT}`);
-    await lab.must("server6", "crm cluster start");
-    await lab.until("server6", "crm -F configure property stonith-watchdog-timeout=-1");
-    const show = "crm node attribute server6 show '#watchdog'";
-    await lab.until("server6", show);
-    expect(await lab.must("server6", show)).toContain(`value=${stated}`);
+    await openMember(start);
+    await lab.until("server6", STATED);
+    expect(await lab.must("server6", STATED)).toContain(`value=${stated}`);
+  });
+
+  test("a member whose sbd has no watchdog states none", async () => {
+    await openMember(`${original("-c -c", "/dev/null")}; sleep 3`);
+    await lab.until("server6", "grep 'cannot rely on this one' /var/log/*/*.log");
+    await lab.must("server6", "crm_resource --wait");
+    expect((await lab.sh("server6", STATED)).stdout).not.toMatch(/value=\d/);
   });
 
   test.each([

@@ -13,6 +13,7 @@ import type { ManagerLog } from "../../host/manager-log.ts";
 import { watchSbd } from "../../host/sbd-watch.ts";
 import { CIB_FOLDER, readStored } from "../../host/stored-cib.ts";
 import { hasRecord, UNFINISHED } from "../../pacemaker/cib/adoption-mark.ts";
+import { upgradedIfPossible } from "../../pacemaker/cib/upgrade.ts";
 import type {
   AlertEffect,
   PacemakerdConfig,
@@ -25,6 +26,9 @@ import { LEVELS } from "../../pacemaker/manager/gates.ts";
 import { Pacemakerd } from "../../pacemaker/manager/pacemakerd.ts";
 import { ENDPOINTS } from "../../pacemaker/manager/services/endpoints.ts";
 import type { StartState } from "../../pacemaker/manager/start-state.ts";
+import type { NodeState } from "../../pacemaker/status/state.ts";
+import { readStatus } from "../../pacemaker/status/status.ts";
+import { leavesOf } from "../../pacemaker/status/tree.ts";
 import { bootIdentity } from "../../runtime/boot-identity.ts";
 import { epochMs, sleepMs } from "../../runtime/clock.ts";
 import { type DurableOptions, makeFolder } from "../../runtime/disk.ts";
@@ -332,7 +336,7 @@ class Manager {
       code = await host.done;
       if (code !== EXIT_SOFTWARE) {
         this.records.handOver(undefined);
-        unmarkResources();
+        unmarkResources(this.unstopped);
       }
       await this.ring.flush();
       return code;
@@ -343,6 +347,22 @@ class Manager {
       const lastWrites = Promise.all([written(), this.guards.close(code === 0)]);
       await Promise.race([lastWrites, sleepMs(LAST_WRITES_MS)]);
       this.close();
+    }
+  }
+
+  /** The resources that are still active here after a failure. Those that are left on purpose, as in maintenance mode, do not count. */
+  private get unstopped(): readonly string[] {
+    const { context, executor } = this.core.replica;
+    if (executor.runningResources.length === 0) return [];
+    const isHere = ({ name }: NodeState) => name === this.options.place.nodeName;
+    try {
+      return readStatus(upgradedIfPossible(context.doc), context.instant())
+        .resources.flatMap(leavesOf)
+        .filter((one) => one.failed && (one.managed || one.blocked) && !one.maintenance)
+        .flatMap(({ id, active }) => (active.some(isHere) ? id : []));
+    } catch {
+      // A configuration that cannot be read must not keep this manager from ending.
+      return executor.runningResources;
     }
   }
 
@@ -381,7 +401,7 @@ class Manager {
       // Corosync has already gone: the core stops what a previous manager left running.
       if (error instanceof IpcError && ["refused", "closed"].includes(error.code)) {
         host.post({ kind: "ring-lost" });
-        if ((await host.done) !== EXIT_SOFTWARE) unmarkResources();
+        if ((await host.done) !== EXIT_SOFTWARE) unmarkResources(this.unstopped);
       }
       throw error;
     }

@@ -32,7 +32,7 @@ import {
   pidOfDaemon,
   signalDaemon,
 } from "../../runtime/pidfile.ts";
-import { mayRunResources } from "../../runtime/resources-mark.ts";
+import { mayRunResources, unstoppedText } from "../../runtime/resources-mark.ts";
 import { debugSignals, onSignals } from "../../runtime/signals.ts";
 import { reportAlive } from "../../runtime/systemd.ts";
 import { daemonCommand } from "../../runtime/tools-folder.ts";
@@ -194,6 +194,13 @@ async function endManager(session: Session): Promise<boolean> {
   return true;
 }
 
+/** Returns the result of a stop after which no manager has anything left to do. */
+function stopped(remark: string): ToolResult {
+  const problem = unstoppedText();
+  if (problem !== undefined) return { exit: Exit.error, err: `pacemakerd: ${problem}\n` };
+  return { exit: 0, ...(remark !== "" && { err: remark }) };
+}
+
 /**
  * Stops the manager on this node, and succeeds when it has stopped its resources and exited. If it has died instead, and nothing
  * restarts it, this process becomes the manager that stops them.
@@ -202,7 +209,7 @@ export async function stopManager(session: Session): Promise<ToolResult> {
   const wasRunning = await endManager(session);
   removeFile(FOLLOWER_NOTE);
   if (!mayRunResources())
-    return { exit: 0, ...(!wasRunning && { err: "pacemakerd: the manager is not running\n" }) };
+    return stopped(wasRunning ? "" : "pacemakerd: the manager is not running\n");
   if (session.user.uid !== 0) return NOT_ROOT;
   if (wasRunning) {
     await session.sleep(RESTART_MS);
@@ -211,7 +218,7 @@ export async function stopManager(session: Session): Promise<ToolResult> {
   useIdleDaemonSettings();
   const { exit, err = "" } = await runInForeground(session, "default", true);
   if (exit === EXIT_RUNNING) return await stopManager(session);
-  if (!mayRunResources()) return { exit: 0 };
+  if (!mayRunResources()) return stopped("");
   return {
     exit: Exit.error,
     err: `${err}pacemakerd: resources may still be running on this host; see the log\n`,

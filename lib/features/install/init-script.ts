@@ -7,6 +7,7 @@ import {
   COROSYNC_RUN_FOLDER,
   MANAGER_ENVIRONMENT,
   RESOURCES_MARK,
+  UNSTOPPED_NOTE,
 } from "../../base/manager-environment.ts";
 import { SHUTDOWN_WAITS_KEY } from "../../corosync/conf/keys.ts";
 import { DEFAULT_CONF_PATH, missingConfText } from "../../corosync/conf/path.ts";
@@ -59,9 +60,9 @@ stay_down() {
     rm -f "$pidfile"
 }
 
-# A corosync that has died has not waited for the resources.
+# A corosync that has died has not waited for the resources, and none tells that a stop has failed.
 stop_leftovers() {
-    [ ! -e ${RESOURCES_MARK} ] || pacemakerd --shutdown
+    [ ! -e ${RESOURCES_MARK} ] && [ ! -e ${UNSTOPPED_NOTE} ] || pacemakerd --shutdown
 }
 
 stop() {
@@ -214,8 +215,9 @@ start() {
 
 stop() {
     printf 'Stopping Pacemaker and its resources: '
-    if "$daemon" --shutdown 2> /dev/null; then echo '[  OK  ]'; return 0; fi
+    if why=$("$daemon" --shutdown 2>&1 > /dev/null); then echo '[  OK  ]'; return 0; fi
     echo '[FAILED]'
+    echo "$why" >&2
     return 1
 }
 

@@ -12,8 +12,8 @@ import type { NodeStanding } from "../standings/standings.ts";
 import { hasFailure, nodeState } from "../status-section.ts";
 import type { Claim, NodeClaims } from "./node-claims.ts";
 
-/** Returns whether the cluster does not stop a resource on a node. That may be one that is deleted. */
-export function isLeftAlone(settings: Settings, resource: string, uname: string): boolean {
+/** Returns whether the cluster does not stop a resource on a node, or on any. That may be one that is deleted. */
+export function isLeftAlone(settings: Settings, resource: string, uname = ""): boolean {
   const { maintenanceMode, stopRemovedResources } = settings.options;
   if (maintenanceMode || settings.isUnmanaged(resource, uname)) return true;
   return settings.primitive(resource) === undefined && !stopRemovedResources;
@@ -86,13 +86,14 @@ export function settleKept(
 
 /** Returns the resources among the claims on a node that must start nowhere else. */
 export function keptOn(
-  { is, uname, mayGoOn }: NodeStanding,
+  { is, mayGoOn }: NodeStanding,
   claims: ReadonlyMap<string, Readonly<Claim>>,
   settings: Settings,
 ): readonly string[] {
   const counts = ([id, { kept }]: readonly [string, Readonly<Claim>]): boolean => {
     // What was left running on purpose is no news before the cluster manages it again.
-    if (kept === "left") return !isLeftAlone(settings, id, uname);
+    // The maintenance of its node does not keep it from starting on another.
+    if (kept === "left") return !isLeftAlone(settings, id);
     // Nobody relies on the stops of a node that may go on.
     return !mayGoOn && (kept === "needed" ? settings.options.fencingEnabled : kept !== undefined);
   };

@@ -97,7 +97,8 @@ export function outOfReach(
       const { is, id: own, uname, mayRun } = node;
       const claimed = claimedOn(node);
       // What was left running on purpose is no news before the cluster manages it again.
-      const isNews = (one: string) => is !== "left-running" || !settings.isUnmanaged(one, uname);
+      const isNews = (one: string) =>
+        is !== "left-running" || settings.primitive(one)?.managed !== false;
       const resources =
         mayRun || is === "left-running"
           ? mayRunOn(id, doc, settings, claimed).filter(isNews)

@@ -27,6 +27,8 @@ const LEAST_QUESTIONS = 4;
 export interface IsolationPort {
   /** Quorum is lost or this node is shutting down: both require a ring that delivers our messages. */
   needsRing(): boolean;
+  /** Resources are being stopped that others will take over after a fixed time. */
+  isStopping(): boolean;
   /** The others have left this manager out, because it was silent for too long. */
   givenUp(): void;
   /** Begins a round with this configuration, which does not come from the ring. */
@@ -47,6 +49,8 @@ export class Isolation {
   private echoes = 0;
   /** The echo was sent with quorum, so each report decides anew how long it may take. */
   private isPatient = false;
+  /** A ring of this node alone has formed, which it has not joined yet. */
+  private isPutOff = false;
   /** Reads what the ring delivers while we are isolated. */
   private listener: GroupPort;
 
@@ -73,6 +77,7 @@ export class Isolation {
     if (!this.context.isSet("ring-question")) this.armQuestion();
     if (this.awaited !== undefined && this.isPatient) this.awaitEcho();
     if (!this.context.isIsolated && this.hasNoRing(report)) this.begin("No ring can be formed");
+    else if (this.isPutOff) this.requestNewRound();
     else this.check();
   }
 
@@ -110,7 +115,7 @@ export class Isolation {
     this.trustedUntil = this.trustedAfterAnswer;
     const wasSilent = this.unanswered >= this.questions;
     this.unanswered = 0;
-    if (this.context.isIsolated && wasSilent) this.requestNewRound();
+    if (this.context.isIsolated && (wasSilent || this.isPutOff)) this.requestNewRound();
   }
 
   // --- does the ring deliver our messages? ---
@@ -131,7 +136,10 @@ export class Isolation {
   private awaitEcho(): void {
     const { tokenMs, consensusMs } = this.context.ringTimers;
     this.isPatient = this.context.reported?.quorate === true && this.last !== undefined;
-    const hasTime = this.isPatient || this.last === undefined;
+    // The services that an earlier manager has left cannot wait for that.
+    const isHurried =
+      this.context.config.hasPredecessor && this.context.reported?.quorate === false;
+    const hasTime = this.isPatient || (this.last === undefined && !isHurried);
     const waitMs = hasTime ? this.context.lossMs + consensusMs : tokenMs / 2;
     this.context.after("ring-echo", waitMs, () => this.echoIsDue());
   }
@@ -180,19 +188,25 @@ export class Isolation {
 
   private end(): void {
     if (!this.context.isIsolated) return;
-    this.context.isIsolated = false;
+    this.context.isIsolated = this.isPutOff = false;
     this.context.log("notice", "The ring is back: this node has rejoined the cluster");
     // This ring may fail before corosync reports on its quorum, and stops must not wait for it.
     this.check();
   }
 
-  /** A configuration from the ring ends the isolation. */
-  onConfiguration(event: GroupConfigurationEvent): void {
+  /**
+   * A configuration from the ring ends the isolation; returns false if that is put off. On a link that works in part, a ring of one
+   * fails again at once, and would hold up the stops until that is noticed.
+   */
+  onConfiguration(event: GroupConfigurationEvent): boolean {
     const unsent = this.last === undefined ? this.awaited : undefined;
     this.last = event;
+    this.isPutOff = this.context.isIsolated && event.members.length === 1 && this.port.isStopping();
+    if (this.isPutOff) return false;
     this.end();
     // Before its first configuration, a manager can send nothing.
     if (unsent !== undefined) this.context.multicastOnRing({ kind: "echo", number: unsent });
+    return true;
   }
 
   /**
@@ -209,6 +223,7 @@ export class Isolation {
   private askedAt = Number.NEGATIVE_INFINITY;
 
   private requestNewRound(): void {
+    if (this.isPutOff && this.port.isStopping()) return;
     if (this.last === undefined || this.context.now - this.askedAt < this.context.lossMs) return;
     this.askedAt = this.context.now;
     this.context.multicastOnRing({ kind: "anew", label: labelOf(this.last) });

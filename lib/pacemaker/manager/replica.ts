@@ -138,6 +138,10 @@ export class Replica {
     this.staleness = new Staleness(context, membership, this.silence);
     this.isolation = new Isolation(context, {
       needsRing: () => context.reported?.quorate === false || this.departure.isLeaving,
+      isStopping: () =>
+        context.reported?.quorate === false &&
+        context.options.takesOverUnfenced &&
+        this.controller.running.all.length > 0,
       givenUp: () => this.rejoin(),
       begin: (event, request) => this.begin(event, request),
     });
@@ -219,8 +223,7 @@ export class Replica {
         if (this.isAway) return;
         this.controller.stopAll(false);
         this.leftOut = [];
-        this.isolation.onConfiguration(event);
-        this.configuration(event);
+        if (this.isolation.onConfiguration(event)) this.configuration(event);
         return;
       case "group-vacated":
         this.isAway = false;

@@ -2,7 +2,14 @@
 import { parseScore } from "../../base/score.ts";
 import { isTrue } from "../../base/truth.ts";
 import { resolveRef } from "../../base/xml/index.ts";
-import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
+import {
+  attr,
+  childrenOf,
+  idOf,
+  withAttr,
+  withChildren,
+  type XmlElement,
+} from "../../base/xml/node.ts";
 import type { Cib, Constraint } from "../cib/model.ts";
 import type { ClusterStatus, ResourceState } from "./state.ts";
 import { leavesOf } from "./tree.ts";
@@ -42,12 +49,16 @@ function actionsOf(xml: XmlElement, sets: readonly XmlElement[]): readonly (stri
   return sets.map((set) => attr(set, "action"));
 }
 
-/** Returns whether a constraint makes a stop or demotion wait for a start or promotion. */
-export function stopsAfterStart(root: XmlElement, constraint: XmlElement): boolean {
-  if (constraint.name !== "rsc_order") return false;
-  const sets = childrenOf(constraint, "resource_set").map((set) => resolveRef(root, set) ?? set);
-  const downs = actionsOf(constraint, sets).map(takesDown);
-  return downs.includes(false) && downs.indexOf(false) < downs.lastIndexOf(true);
+/** Returns what is left of a constraint if no stop or demotion waits for a start or promotion. */
+export function withoutStopAfterStart(root: XmlElement, order: XmlElement): readonly XmlElement[] {
+  if (order.name !== "rsc_order") return [order];
+  const sets = childrenOf(order, "resource_set").map((set) => resolveRef(root, set) ?? set);
+  const downs = actionsOf(order, sets).map(takesDown);
+  const at = downs.findIndex((isDown, place) => isDown && downs[place - 1] === false);
+  if (at < 0) return [order];
+  if (sets.length === 0) return [];
+  const rest = withChildren(withAttr(order, "id", `${idOf(order)}-rest`), sets.slice(at));
+  return [withChildren(order, sets.slice(0, at)), ...withoutStopAfterStart(root, rest)];
 }
 
 /** Returns the chain of an order; none if it says nothing about stops or demotions. */

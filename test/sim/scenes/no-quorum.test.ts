@@ -148,3 +148,15 @@ test.each([
   stage.pass(25);
   expect([stage.hostsOf("web"), stage.hostsOf("app")].join()).toMatch(/^server[68],server[68]$/);
 });
+
+test("the rest of such an order still holds", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${WEB}
+    primitive fs ocf:pacemaker:Dummy
+    primitive old ocf:pacemaker:Dummy meta target-role=Stopped
+    location near fs 100: server7
+    order o Mandatory: fs:start web:start old:stop`);
+  stage.world.network.partition(new Set([7]), new Set([6, 8]));
+  stage.untilRuns("fs", undefined);
+  stage.expectLog(`server7: Result of stop operation for web on server7: ok | call={number} key=web_stop_0 rc=0
+    server7: Initiating stop operation fs_stop_0 on server7 | action {number}`);
+});

@@ -18,7 +18,7 @@ import { namesOfOption } from "../../cib/option-names.ts";
 import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import { upgradedIfPossible } from "../../cib/upgrade.ts";
 import { isKnownDown } from "../../status/activity.ts";
-import { stopsAfterStart } from "../../status/dependencies.ts";
+import { withoutStopAfterStart } from "../../status/dependencies.ts";
 import { MAY_STOP, OUT_OF_REACH } from "../../status/held-instances.ts";
 import { HOLDS_ATTRIBUTE, type Hold, reportedHolds } from "../../status/holds.ts";
 import { AWAITS_TAKEOVER } from "../../status/stateless.ts";
@@ -166,14 +166,12 @@ function withHeld(doc: CibDoc, held: readonly string[], facts: SchedulingFacts):
 
 /** A partition that must stop starts nothing, so a stop that is ordered after a start would never come. */
 function withoutStopsAfterStarts({ root }: CibDoc): CibDoc {
-  const isKept = (constraint: XmlElement): boolean => !stopsAfterStart(root, constraint);
-  return cibDoc(
-    withSection(
-      root,
-      "constraints",
-      (all) => all && withChildren(all, all.children.filter(isKept)),
-    ),
-  );
+  const without = (all: XmlElement): XmlElement =>
+    withChildren(
+      all,
+      all.children.flatMap((one) => withoutStopAfterStart(root, one)),
+    );
+  return cibDoc(withSection(root, "constraints", (all) => all && without(all)));
 }
 
 /** Returns the document with what only the controller knows about the cluster and its nodes. */

@@ -42,6 +42,19 @@ test.each([
   ["draining-after-unit", "disable corosync7@12"],
   ["migration-under-way", "longpause7@500 refresh@6043"],
   ["migration-under-way", "refresh@500 longpause7@11"],
+  ["readme", "stop7 manager7@11"],
+  ["readme", "maintenance7 off7"],
+  ["readme", "maintenance7 stop7"],
+  ["ordered", "unmanage-backup cut7"],
+  ["ordered", "unmanage-app off7"],
+  ["ordered", "maintenance7 stop7"],
+  ["ordered", "off7 maintenance7@10"],
+  ["ordered", "off7 unmanage-app@10"],
+  ["ordered", "unmanage stop7"],
+  ["replicated", "off8 cut6to7@10"],
+  ["replicated", "stop7 maintenance7@1305"],
+  ["replicated", "stop7 cut7and8@11"],
+  ["replicated", "manager7 cut7and8@10"],
 ])("no judge objects to %s, %s", async (name, events) => {
   const start = startNamed(name);
   const trial = await Trial.open(start.cluster, { judges: JUDGES });

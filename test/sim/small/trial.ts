@@ -178,14 +178,10 @@ export class Trial {
     return holders.map((id) => nodes.find((sim) => sim.id === id));
   }
 
-  /** Returns whether an administrator has told the manager of `viewer` to leave a thing on a host alone, or what needs it there. */
-  isLeftAlone(thing: Thing, host: SimNode, viewer: SimNode): boolean {
+  /** Returns whether an administrator has told the manager of `viewer` to leave a thing on a host alone. */
+  isLeftAlone({ ids }: Thing, host: SimNode, viewer: SimNode): boolean {
     const settings = this.world.view(viewer)?.context.settings;
     if (settings === undefined || !(this.has("maintenance") || this.has("unmanage"))) return false;
-    const users = this.cluster.things.filter(
-      (one) => thing.ids.includes(one.needs) && this.holdersOf(one).length > 0,
-    );
-    const ids = [thing, ...users].flatMap((one) => one.ids);
     return (
       settings.options.maintenanceMode || ids.some((id) => settings.isUnmanaged(id, host.name))
     );
@@ -235,6 +231,9 @@ export class Trial {
     if (nodes.some(isEndingAlone)) return "a manager has outlived its corosync";
     if (power.underWay.size > 0 || this.hypervisor.sending) return "a device is at work";
     if (controllersOf(world).some((sim) => this.isStalled(sim))) return "a ring is stalled";
+    const isUnaware = (sim: SimNode) =>
+      world.view(sim).membership.members.some((id) => !nodes.find((one) => one.id === id).isUp);
+    if (controllersOf(world).some(isUnaware)) return "a loss has not been noticed";
     // A part that may start nothing has no waits, but can keep looking for a machine that is on its way.
     const mayStart = (sim: SimNode) => this.cluster.acceptsSplit || isQuorate(world.view(sim));
     for (const sim of controllersOf(world).filter(mayStart)) {

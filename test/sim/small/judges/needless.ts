@@ -34,6 +34,7 @@ export class Needless implements Judge {
   private readonly outvoted = new Set<SimNode>();
   private readonly doublings = new Map<Thing, Doubling>();
   private wasChanging = false;
+  private isRested = true;
 
   constructor(private readonly trial: Trial) {
     this.resets = new LostHosts(trial.world);
@@ -48,6 +49,7 @@ export class Needless implements Judge {
       this.events = this.events.filter((one) => !hasEnded(one));
     }
     this.events.push(event);
+    this.isRested = false;
     this.wasChanging ||= agents.isChanging || nodes.some(({ systemd }) => systemd.isChanging);
     for (const sim of nodes) if (this.isHit(sim)) this.resets.suspect(sim.name);
   }
@@ -86,7 +88,11 @@ export class Needless implements Judge {
     // A replica has no reason to stop when only its role is wrong.
     const isOfReplica = thing.isPromoted && !isDemotion;
     if (!isOfReplica && (this.endsCopy(sim, thing) || this.goesHome(sim, thing))) return;
-    if (this.isOrdered(sim, thing, resource) || this.isInTrouble(sim)) return;
+    // It cannot go on if what it needs is on such a host.
+    const needed = this.trial.cluster.things.filter(({ ids }) => ids.includes(thing.needs));
+    const hosts = [sim, ...needed.flatMap((one) => this.trial.holdersOf(one))];
+    if (hosts.some((host) => this.isOrdered(host, thing, resource) || this.isInTrouble(host)))
+      return;
     const what = isOfReplica ? resource : thing.name;
     throw new Violation(`${what} stops on ${sim.name} needlessly`);
   }
@@ -103,10 +109,15 @@ export class Needless implements Judge {
 
   /** Stickiness does not keep a primary from going to the host that is preferred for that role. */
   private goesHome(sim: SimNode, thing: Thing): boolean {
-    const { cluster, stage, world } = this.trial;
+    const { cluster, stage } = this.trial;
     const preferred = stage.node("server7");
     const isWithPrimary = cluster.things.some((one) => one.isPromoted && follows(thing, one.ids));
-    return isWithPrimary && sim !== preferred && inMajority(world).includes(preferred);
+    return isWithPrimary && sim !== preferred && this.canTake(preferred);
+  }
+
+  private canTake(sim: SimNode): boolean {
+    const { trial } = this;
+    return inMajority(trial.world).includes(sim) && !trial.has("standby", sim);
   }
 
   atRest(): void {
@@ -118,6 +129,7 @@ export class Needless implements Judge {
     this.events = isWhole(world) ? [] : this.events.filter(lasts);
     this.outvoted.clear();
     this.wasChanging = false;
+    this.isRested = true;
     this.noteMinority();
   }
 
@@ -138,8 +150,9 @@ export class Needless implements Judge {
       [MILD, GRAVE, ORDERLY].some((k) => k.test(kind)),
     );
     const isAlone = faults.length === 1 && !this.wasChanging;
-    if (faults.length > 1 && faults.some(({ kind, hosts }) => kind === "cut" && hosts.length > 1))
-      return true;
+    const isPartlyCut = faults.some(({ kind, hosts }) => kind === "cut" && hosts.length > 1);
+    const others = faults.filter(({ kind }) => kind !== "repair");
+    if (isPartlyCut && others.length > 1 && !this.isRested) return true;
     const isGrave = (kind: string) =>
       GRAVE.test(kind) ||
       (kind === "pause" && !isAlone) ||
@@ -154,8 +167,9 @@ export class Needless implements Judge {
     if (isLeaving || trial.has("standby", sim)) return true;
     if (!follows(thing, [trial.cluster.service])) return false;
     const move = trial.events.findLast(({ kind }) => kind === "move");
+    const target = move && trial.stage.node(`server${move.hosts[0]}`);
     return (
-      (move !== undefined && move.hosts[0] !== sim.id) ||
+      (target !== undefined && target !== sim && (events.includes(move) || this.canTake(target))) ||
       events.some(({ kind }) => kind === "restart") ||
       ["disable", "delete"].some((kind) => trial.has(kind)) ||
       (trial.has("rename") && resource === trial.cluster.service)

@@ -2,7 +2,7 @@
 import { findObject } from "../../../../lib/crm/objects.ts";
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { isQuorate } from "../../audits/quorum.ts";
-import { auditSettled, unrestOfMembers, unrestOfRing } from "../../audits/settled.ts";
+import { auditSettled, unrestOfMembers } from "../../audits/settled.ts";
 import { NotLive } from "../../audits/violation.ts";
 import { follows, type Thing } from "../clusters.ts";
 import { inMajority, isWhole, works } from "../hosts.ts";
@@ -14,11 +14,11 @@ import { isDisabled } from "./status.ts";
 const PATIENCE = 15;
 
 export class Recovery implements Judge {
-  /** By thing, the hosts on which it was left alone when they last had it, and that have not been back since. */
-  private readonly keepers = new Map<Thing, Set<SimNode>>();
+  /** By thing, the hosts that have had it since they were last seen without it, and whether it was left alone there. */
+  private readonly hosts = new Map<Thing, Map<SimNode, boolean>>();
 
   constructor(private readonly trial: Trial) {
-    for (const thing of trial.cluster.things) this.keepers.set(thing, new Set());
+    for (const thing of trial.cluster.things) this.hosts.set(thing, new Map());
   }
 
   striking(): void {
@@ -27,11 +27,22 @@ export class Recovery implements Judge {
 
   ticked(): void {
     const { trial } = this;
-    const { world } = trial;
-    for (const [thing, keepers] of this.keepers) {
-      if (isWhole(world) && unrestOfRing(world) === undefined) keepers.clear();
-      for (const host of trial.holdersOf(thing))
-        if (world.nodes.some((viewer) => trial.isLeftAlone(thing, host, viewer))) keepers.add(host);
+    const { world, cluster, desk } = trial;
+    const sees = (viewer: SimNode | undefined, { id }: SimNode) =>
+      viewer !== undefined && world.view(viewer)?.membership.members.includes(id);
+    for (const [thing, hosts] of this.hosts) {
+      const holders = trial.holdersOf(thing);
+      // What an unmanaged resource needs stays with it.
+      const users = cluster.things.filter((one) => one === thing || thing.ids.includes(one.needs));
+      for (const host of new Set([...holders, ...hosts.keys()])) {
+        const isPresent = works(host) && sees(desk, host) && world.network.isSound;
+        const isLeftAlone = world.nodes.some(
+          (viewer) =>
+            sees(viewer, host) && users.some((one) => trial.isLeftAlone(one, host, viewer)),
+        );
+        if (isPresent && !holders.includes(host) && !isLeftAlone) hosts.delete(host);
+        else hosts.set(host, isLeftAlone || (!isPresent && hosts.get(host)));
+      }
     }
   }
 
@@ -78,7 +89,8 @@ export class Recovery implements Judge {
     const isKept = (thing: Thing) =>
       trial.holdersOf(thing).some((host) => trial.isLeftAlone(thing, host, desk)) ||
       // Without fencing, nobody can know that it has ended on a lost host.
-      (!cluster.isFenced && [...this.keepers.get(thing)].some((host) => !isWithAble(host)));
+      (!cluster.isFenced &&
+        [...this.hosts.get(thing)].some(([host, isLeftAlone]) => isLeftAlone && !isWithAble(host)));
     for (const thing of cluster.things) {
       const leaders = cluster.things.filter((one) => follows(thing, one.ids));
       if (leaders.some(isKept)) continue;

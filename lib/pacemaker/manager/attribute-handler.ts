@@ -1,8 +1,10 @@
 /** What delivered changes of transient attributes and fail counts do (BEHAVIOUR.md "Transient attributes", "Fail counts"). */
+
 import type { CibDoc } from "../cib/document.ts";
 import { HOLDS_ATTRIBUTE } from "../status/holds.ts";
 import { REPORT_ATTRIBUTE } from "../status/programs.ts";
 import { applyAttribute, applyClearFailure } from "./cib/deliver.ts";
+import { ATTRIBUTE_CHANGE } from "./controller/controller.ts";
 import type { InstructionHandler } from "./instruction-handler.ts";
 import type { AttributeDelay, AttributesDue, AttributeUpdate, ClearFailure } from "./messages.ts";
 import type { Parts } from "./parts.ts";
@@ -58,7 +60,7 @@ export class AttributeHandler {
     // between a demotion and the stop after it, a restart would be forgotten, because the history has the new parameters by then.
     const isPlanned = message.kind === "clear-failure" && message.dropEntry;
     const cause = `attribute ${message.kind === "attribute" ? message.name : "fail-count"} of ${node.uname}`;
-    this.parts.controller.trigger("Transient attribute change", isPlanned ? 0 : undefined, cause);
+    this.parts.controller.trigger(ATTRIBUTE_CHANGE, isPlanned ? 0 : undefined, cause);
   }
 
   /** Runs the alerts for the attributes of a node that have changed since `before`. */

@@ -149,10 +149,72 @@ test("what uses the service from a third node stops before the last copy", () =>
   pause(stage, () => slow(stage, "server6 app stop"));
   expect(untilSingle(stage)).toBeLessThan(SOON_S);
   stage.pass(5);
-  expect(stage.hostsOf("www-address")).toMatch(/^server\d$/);
-  stage.untilRuns("www-address", undefined);
+  expect(stage.hostsOf("www-address")).toBe("server8");
+  stage.untilLogged("stop operation www-address_stop_0 on server8");
   expect(stage.hostsOf("app")).toBe("");
   expectRecovery(stage);
+});
+
+test.each(["stop", "monitor"])(
+  "a third node is busy with a %s of what uses the service",
+  (action) => {
+    const stage = open(`${group("stop_start")}\n${dummy("app")}
+    order first Mandatory: www app\nlocation third app inf: server6`);
+    pause(stage, () => {
+      slow(stage, `server6 app ${action}`);
+      if (action === "stop") stage.configure(dummy("app", "meta target-role=Stopped"));
+      else stage.workload.cleanUp(stage.node("server6"), { name: "server6" }, "app");
+    });
+    expect(stage.untilRuns("www-address", "server8")).toBeLessThan(SOON_S);
+  },
+);
+
+test("attributes change faster than plans are made", () => {
+  const stage = open(group("stop_start"));
+  pause(stage, () => {
+    stage.node("server6").planMs = 400;
+    stage.configure("property transition-delay=20s");
+  });
+  for (let count = 0; count < 10; count++) {
+    stage.attribute("server8", "server8", "load", String(count));
+    stage.pass(0.3);
+  }
+  expect(stage.hostsOf("www-address")).toBe("");
+});
+
+test("a stop that fails holds up only what needs it on its own host", () => {
+  const stage = open(group("stop_start"));
+  pause(stage, () => stage.world.agents.broken.add("7 www-service stop"));
+  stage.pass(10);
+  expect([stage.hostsOf("www-address"), stage.hostsOf("www-service")]).toEqual([
+    "server7",
+    "server7",
+  ]);
+});
+
+test("a membership ends before the stops are delivered", () => {
+  const stage = open(group("stop_start"), { nodes: 4, failoverMs: 3000 });
+  pause(stage, () => stage.configure("property transition-delay=20s"));
+  const { computation } = stage.view("server6").controller;
+  const { finished } = computation;
+  computation.finished = (...words) => {
+    computation.finished = finished;
+    stage.world.killManager(stage.node("server9"));
+    computation.finished(...words);
+  };
+  expect(untilSingle(stage)).toBeLessThan(SOON_S);
+  expect(computation.finished).toBe(finished);
+});
+
+test("an instance of a globally unique clone is on two hosts", () => {
+  const stage = open(`${NO_FENCING}\n${dummy("u")}
+    clone www u meta globally-unique=true clone-max=1`);
+  stage.world.freezeCorosync(stage.node("server7"), 8000);
+  stage.world.stall(stage.node("server7"), 8000);
+  stage.pass(7);
+  expect(stage.hostsOf("u:0")).toBe("server7 server8");
+  stage.event(() => stage.configure("property transition-delay=20s"));
+  expect(untilSingle(stage, "u:0")).toBeLessThan(SOON_S);
 });
 
 test.each([
@@ -232,6 +294,20 @@ describe("a promotable clone, after a pause of its primary", () => {
     for (const type of ["pre", "post"])
       expect(stage.count(`notify operation p1_${type}_notify_demote_0`)).toBe(3);
     expect(stage.hostsOf("ip")).toBe("server7");
+  });
+
+  test("a replica on a third node is stopping", () => {
+    const stage = paused("", "server6 p1 stop");
+    stage.configure("location off copies -inf: server6");
+    expect(untilOnePrimary(stage)).toBeLessThan(SOON_S);
+  });
+
+  test("what uses the primary that stays is slow to stop", () => {
+    const stage = paused(
+      `${dummy("fs")}\ncolocation with inf: fs copies:Promoted\norder o Mandatory: copies:promote fs:start`,
+    );
+    slow(stage, "server7 fs stop");
+    expect(untilOnePrimary(stage)).toBeLessThan(SOON_S);
   });
 
   test("a promotion that goes on is cancelled", () => {

@@ -69,7 +69,7 @@ export const TAKEN_BACK: readonly TakenBack[] = [
   },
   {
     name: "a surplus copy that is only claimed stops at once",
-    ...edit("doubts/doubts", "return this.copiesOf(resource).length > 1;", "return false;"),
+    ...edit("doubts/doubts", "return isSingle &&", "return false &&"),
     where: ["slow-start-in-split", /^repair/, /^manager7@/],
     violation: /the address stays on/,
   },
@@ -83,8 +83,8 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     name: "of copies that are all only claimed, one stays",
     ...edit(
       "controller/copy-part",
-      "if (work.some(isStopping)) return;",
-      "if (work.some(isStopping) || work.filter((one) => one.isProbe).length > 1) return;",
+      "claimed.length > 0 ? claimed : copies",
+      "claimed.length > 1 ? [] : claimed.length > 0 ? claimed : copies",
     ),
     where: ["slow-start-in-split", /^repair/, /^refresh@/],
     violation: /the address stays on/,

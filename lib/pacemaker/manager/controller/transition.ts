@@ -176,14 +176,15 @@ export class Transition {
    * completely.
    */
   abort(priority: number, reason: string): void {
-    const { stopsAll } = this.plan;
+    // After half a restart, the next plan would see only one copy, and keep it. The loss of quorum stops both anyway.
+    const goesOn = this.plan.stopsAll || (this.plan.endsCopies && this.membership.quorate);
     this.isPassDue = true;
     this.rest = undefined;
-    if (!this.engine.isAborted && !stopsAll && priority > 0) {
+    if (!this.engine.isAborted && !goesOn && priority > 0) {
       this.context.log("info", `Transition ${this.number} aborted: ${reason}`);
     }
     // A plan that stops everything is carried out completely before the next one is made.
-    this.engine.abort(stopsAll ? 0 : priority, "restart", reason);
+    this.engine.abort(goesOn ? 0 : priority, "restart", reason);
   }
 
   /** Starts whatever can start now. Returns what was done once the transition is over, otherwise undefined. */

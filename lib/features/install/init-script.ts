@@ -234,7 +234,7 @@ const NEEDS_CONF = [
 ].join("; ");
 
 const WANTS_FOLDER = "/run/systemd/system/corosync.service.d";
-const WANTS_FILE = `${WANTS_FOLDER}/50-wants-pacemaker.conf`;
+const WANTS_FILE = `${WANTS_FOLDER}/50-wants-manager.conf`;
 
 /**
  * Lines with which a corosync that starts the manager wants its unit while it runs. A start of corosync that cancels a stop then also

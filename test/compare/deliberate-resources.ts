@@ -56,8 +56,12 @@ export const resources: readonly Deliberate[] = [
     why: "Pacemaker can stop a virtual machine, and boot it elsewhere, only because a node has joined.",
   },
   {
-    what: "After a live migration, a clean-up of the target or a restart of its manager leaves the resource running. Pacemaker restarts it.",
-    why: "The probe has found it there, and its source has stopped it.",
+    what: "After a live migration, a clean-up of the target or a restart of its manager leaves the resource running, and so does a probe that fails on the source before its stop. Pacemaker restarts it.",
+    why: "The resource is known to run there, and its source stops it.",
+  },
+  {
+    what: "If maintenance halts a live migration after `migrate_to`, the status shows the resource as `Migrating` on its target. Pacemaker shows it as started on both nodes.",
+    why: "It has left its source.",
   },
   {
     what: "Without fencing, if a resource may be on two nodes and a probe of it has not answered, the unprobed copy stops and the other one stays, whatever `multiple-active` says, except for `block`.",

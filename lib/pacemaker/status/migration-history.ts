@@ -109,6 +109,12 @@ function wasFoundOn(reader: StatusReader, e: MigrationEntry, node: string): bool
   return reader.options.isOurCluster && entriesOn(reader, e, node).some(hasFound);
 }
 
+/** Returns whether the resource has migrated further from its target, as while the source was paused. So it had arrived. */
+function hasMovedOn(reader: StatusReader, e: MigrationEntry, node: string): boolean {
+  const isLater = (op: Operation): boolean => op.task === "migrate_to" && compareAge(op, e.op) > 0;
+  return reader.options.isOurCluster && entriesOn(reader, e, node).some(isLater);
+}
+
 function failAndStop(resource: MutableResource): void {
   resource.failed = true;
   resource.stopIfFailed = true;
@@ -131,7 +137,8 @@ export function readMigrateTo(reader: StatusReader, e: MigrationEntry): void {
   if (sourceMoved && (from !== undefined || wasFoundOn(reader, e, ends.target))) return;
   const targetChanged = newerState(reader, e, ends.target, from);
   if (sourceMoved && targetChanged) return;
-  if (from !== undefined && from.rc === AgentRc.ok && from.status === OpStatus.done) {
+  const isConfirmed = from?.rc === AgentRc.ok && from.status === OpStatus.done;
+  if (isConfirmed || hasMovedOn(reader, e, ends.target)) {
     resource.role = Role.stopped;
     addDanglingSource(reader, e);
     return;

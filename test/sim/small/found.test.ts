@@ -42,6 +42,7 @@ test.each([
   ["draining-after-unit", "disable corosync7@12"],
   ["migration-under-way", "longpause7@500 refresh@6043"],
   ["migration-under-way", "refresh@500 longpause7@11"],
+  ["migration-under-way", "manager8@500 longpause7@15016"],
   ["readme", "stop7 manager7@11"],
   ["readme", "maintenance7 off7"],
   ["readme", "maintenance7 stop7"],

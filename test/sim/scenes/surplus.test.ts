@@ -373,6 +373,18 @@ test("a known copy does not stop for one that is only claimed", () => {
   expect(stage.count("www-address_stop_0 on server8")).toBe(0);
 });
 
+test("nor if the probe answers while the plan is being made", () => {
+  const stage = open(group("stop_start"));
+  pause(stage, () => {
+    for (const id of ["www-address", "www-service"]) stage.world.agents.die(stage.world.now, 7, id);
+    stage.world.agents.durationOf = (_, nodeId) => (nodeId === 7 ? 700 : undefined);
+    stage.node("server6").planMs = 600;
+    stage.world.killManager(stage.node("server7"));
+  });
+  expectRecovery(stage);
+  expect(stage.count("_stop_0 on server8")).toBe(0);
+});
+
 test("the plan that ends a copy is logged, with its cause", () => {
   const stage = open(group("stop_start"));
   pause(stage);

@@ -43,6 +43,8 @@ test.each([
   ["migration-under-way", "longpause7@500 refresh@6043"],
   ["migration-under-way", "refresh@500 longpause7@11"],
   ["migration-under-way", "manager8@500 longpause7@15016"],
+  ["migration-under-way", "cut8@500 repair@22561"],
+  ["migration-under-way", "cut8@500 longpause8@16295"],
   ["readme", "stop7 manager7@11"],
   ["readme", "maintenance7 off7"],
   ["readme", "maintenance7 stop7"],

@@ -97,6 +97,7 @@ export class SimulatedHost {
       managerNeedsStop: () => this.mayRunResources || this.manager !== undefined,
     });
     this.heldForCorosync = undefined;
+    this.isManagerLeaving = false;
     this.inbox.push(
       { to: "corosync", event: { kind: "start" } },
       { to: "corosync", event: { kind: "interface", up: true, address: options.address } },

@@ -361,6 +361,9 @@ export class Replica {
 
   private configuration(event: GroupConfigurationEvent, diverged = false): void {
     const { label, isSynchronised } = this.membership;
+    // The changes of others would make an empty copy an edited one, of another cluster.
+    if (this.lineage.isEmpty)
+      this.inbox.drop(this.membership.members.filter((id) => id !== this.config.nodeId));
     this.inbox.drain();
     this.membership.configuration(event);
     this.door.clients.membersChanged(this.membership.members);

@@ -294,3 +294,19 @@ test.skipIf(isReleaseMissing("identities after an upgrade"))(
     expect(resources(stage, "server8")).toHaveLength(4);
   },
 );
+
+test("a new node stays one of the cluster if a change comes during a round that never ends", () => {
+  const stage = new Stage({ nodes: 4 }, 1);
+  stage.start(...ALL);
+  stage.configure(service("db"));
+  stage.pass(5);
+  stage.world.stall(stage.node("server7"), 600_000);
+  stage.start("server9");
+  stage.pass(3);
+  stage.workload.mark(stage.node("server6"));
+  stage.pass(1);
+  stage.world.killManager(stage.node("server7"));
+  stage.pass(5);
+  expect(stage.view("server9").membership.members).toEqual([6, 7, 8, 9]);
+  expect(writeXml(stage.view("server9").doc.root)).toContain('id="mark-1"');
+});

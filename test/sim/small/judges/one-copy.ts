@@ -55,7 +55,9 @@ export class OneCopy implements Judge {
   striking({ kind, hosts }: SmallEvent): void {
     const { world, givingUpMs } = this.trial;
     const sim = world.nodes.find(({ id }) => id === hosts[0]);
-    if (/^(cut|off|corosync|(long)?pause)$/.test(kind)) this.brokenAt = world.now;
+    // On a link that works in part, a host needs one more token timeout to give up on its ring.
+    const noticingMs = kind === "cut" && hosts.length > 1 ? world.timers.tokenMs : 0;
+    if (/^(cut|off|corosync|(long)?pause)$/.test(kind)) this.brokenAt = world.now + noticingMs;
     if (kind === "manager") this.restartsBy.set(sim, world.now + givingUpMs);
     if (kind === "corosync" && this.restartsBy.has(sim)) this.abandoned.add(sim);
   }

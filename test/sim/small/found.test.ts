@@ -55,6 +55,7 @@ test.each([
   ["ordered", "off7 unmanage-app@10"],
   ["ordered", "unmanage stop7"],
   ["replicated", "off8 cut6to7@10"],
+  ["replicated", "unmanage disable"],
   ["replicated", "longpause7 cut6and7@22142"],
   ["replicated", "stop7 maintenance7@1305"],
   ["replicated", "stop7 cut7and8@11"],

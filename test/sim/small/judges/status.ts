@@ -3,6 +3,7 @@ import { resourcesNamed } from "../../../../lib/control/verbs/named.ts";
 import { targetRoleOf } from "../../../../lib/pacemaker/status/resources.ts";
 import { Role } from "../../../../lib/pacemaker/status/roles.ts";
 import type { ClusterStatus } from "../../../../lib/pacemaker/status/state.ts";
+import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { auditStatus } from "../../audits/status.ts";
 import { Violation } from "../../audits/violation.ts";
 import { follows, type Thing } from "../clusters.ts";
@@ -37,11 +38,13 @@ export class TrueStatus implements Judge {
     const { trial } = this;
     for (const sim of controllersOf(trial.world)) {
       const { members } = trial.world.view(sim).membership;
+      const { things, service } = trial.cluster;
       const isDue = (thing: Thing) => {
         const holders = trial.holdersOf(thing).filter(({ id }) => members.includes(id));
-        return holders.length > 0 && !holders.some((host) => trial.isLeftAlone(thing, host, sim));
+        const leaders = things.filter((one) => follows(thing, one.ids));
+        const isKept = (host: SimNode) => leaders.some((one) => trial.isLeftAlone(one, host, sim));
+        return holders.length > 0 && !holders.some(isKept);
       };
-      const { things, service } = trial.cluster;
       const thing = things.find((one) => follows(one, [service]) && isDue(one));
       if (thing === undefined || trial.unrestOn(sim) !== undefined) continue;
       if (!isDisabled(trial, trial.statusOn(sim))) continue;

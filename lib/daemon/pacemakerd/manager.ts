@@ -5,6 +5,7 @@
 
 import { cpus, loadavg } from "node:os";
 import type { LogLevel } from "../../base/core.ts";
+import { isTrue } from "../../base/truth.ts";
 import { COMMIT, VERSION } from "../../base/version.ts";
 import { agentDefaults } from "../../host/agents/agent-defaults.ts";
 import { AgentRecords } from "../../host/agents/agent-records.ts";
@@ -13,7 +14,7 @@ import type { ManagerLog } from "../../host/manager-log.ts";
 import { watchSbd } from "../../host/sbd-watch.ts";
 import { CIB_FOLDER, readStored } from "../../host/stored-cib.ts";
 import { hasRecord, UNFINISHED } from "../../pacemaker/cib/adoption-mark.ts";
-import { upgradedIfPossible } from "../../pacemaker/cib/upgrade.ts";
+import { leftRunning } from "../../pacemaker/manager/activity.ts";
 import type {
   AlertEffect,
   PacemakerdConfig,
@@ -22,13 +23,12 @@ import type {
   StoredState,
 } from "../../pacemaker/manager/api.ts";
 import { loadStored } from "../../pacemaker/manager/cib/load.ts";
+import { isLeftAlone } from "../../pacemaker/manager/claims/kept.ts";
 import { LEVELS } from "../../pacemaker/manager/gates.ts";
 import { Pacemakerd } from "../../pacemaker/manager/pacemakerd.ts";
 import { ENDPOINTS } from "../../pacemaker/manager/services/endpoints.ts";
 import type { StartState } from "../../pacemaker/manager/start-state.ts";
-import type { NodeState } from "../../pacemaker/status/state.ts";
-import { readStatus } from "../../pacemaker/status/status.ts";
-import { leavesOf } from "../../pacemaker/status/tree.ts";
+import { nodeState, transientAttributes } from "../../pacemaker/manager/status-section.ts";
 import { bootIdentity } from "../../runtime/boot-identity.ts";
 import { epochMs, sleepMs } from "../../runtime/clock.ts";
 import { type DurableOptions, makeFolder } from "../../runtime/disk.ts";
@@ -150,6 +150,9 @@ class Manager {
   private hasRunAgent = false;
   /** The last manager has died, and may have left resources running. */
   private readonly isHeir = mayRunResources();
+  private isLeaving = false;
+  /** The node has the transient attribute `maintenance`, which is gone by the time that the manager ends. */
+  private leavesInMaintenance = false;
   private joinLimit: NodeJS.Timeout | undefined;
   private readonly options: ManagerOptions;
   private readonly directory: UserDirectory;
@@ -233,7 +236,11 @@ class Manager {
   }
 
   private post(event: PacemakerdEvent): void {
+    const { context, door } = this.core.replica;
+    const own = transientAttributes(context.doc, context.self.id);
+    if (own.has("shutdown")) this.leavesInMaintenance = isTrue(own.get("maintenance"));
     this.host?.post(event);
+    if (door.launcher.isQuitRequested) this.leave();
     if (this.joinLimit !== undefined && this.core.replica.canLeaveCleanly) this.terminate();
     this.guards.consider();
   }
@@ -246,8 +253,10 @@ class Manager {
 
   /** After a manager that has died, this one joins the others before it leaves. Otherwise they would fence the node. */
   private leave(): void {
+    if (this.isLeaving) return;
+    this.isLeaving = true;
     if (!this.isHeir || this.core.replica.canLeaveCleanly) this.terminate();
-    else this.joinLimit ??= setTimeout(() => this.terminate(), JOIN_MS);
+    else this.joinLimit = setTimeout(() => this.terminate(), JOIN_MS);
   }
 
   private holdBackWriters(isBusy: boolean): void {
@@ -350,16 +359,15 @@ class Manager {
     }
   }
 
-  /** The resources that are still active here after a failure. Those that are left on purpose, as in maintenance mode, do not count. */
+  /** The resources that may still be running here. Those that are left on purpose, as in maintenance mode, do not count. */
   private get unstopped(): readonly string[] {
     const { context, executor } = this.core.replica;
-    if (executor.runningResources.length === 0) return [];
-    const isHere = ({ name }: NodeState) => name === this.options.place.nodeName;
+    if (executor.runningResources.length === 0 || this.leavesInMaintenance) return [];
+    const { doc, self, settings } = context;
     try {
-      return readStatus(upgradedIfPossible(context.doc), context.instant())
-        .resources.flatMap(leavesOf)
-        .filter((one) => one.failed && (one.managed || one.blocked) && !one.maintenance)
-        .flatMap(({ id, active }) => (active.some(isHere) ? id : []));
+      return leftRunning(nodeState(doc, self.id)).filter(
+        (id) => !isLeftAlone(settings, id, self.uname),
+      );
     } catch {
       // A configuration that cannot be read must not keep this manager from ending.
       return executor.runningResources;

@@ -57,7 +57,6 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
   private decide(): void {
     this.undecided = 0;
     this.replica.context.cancel(END_OF_BATCH);
-    if (this.replica.door.launcher.isQuitRequested) this.terminate();
     considerSpareWatchdog(this.replica);
     this.containment.decide(() => this.replica.finishStep());
     if (this.replica.isBelievedOff && this.ending === undefined) this.stopEverything(Exit.fatal);

@@ -321,13 +321,6 @@ describe("the end", () => {
     ).toHaveLength(1);
   });
 
-  test("a tool can stop the manager, like SIGTERM", () => {
-    const alone = new Lone();
-    alone.schedules = true;
-    alone.ask("pacemakerd", '<x t="pacemakerd" crm_task="quit" reference="r"/>');
-    expect(alone.effects).toContainEqual({ kind: "exit", code: 0 });
-  });
-
   test("with another manager in the ring, nothing is scheduled, and the log says why", () => {
     const lone = new Lone();
     lone.post({ kind: "foreign-groups", groups: ["crmd"] });

@@ -7,6 +7,7 @@
 
 import type { CancelTimer, LogEffect, Millis, SetTimer } from "../base/core.ts";
 import { limits } from "../base/limits.ts";
+import { AWAITING_STOPS } from "../base/manager-environment.ts";
 import type { CorosyncOptions, StartProcess, StopProcess } from "./api.ts";
 import { pluginLine } from "./log-lines.ts";
 
@@ -145,8 +146,7 @@ export class Supervisor {
   /** The child has ended during the shutdown. Its exit code does not tell whether the resources have stopped. */
   private continueStop(): void {
     if (this.manager.needsStop()) {
-      const text = `Resources may still be running: starting ${NAME} ${STOP_OTHER}`;
-      this.log("warning", "pcmk_shutdown", text);
+      this.log("warning", "pcmk_shutdown", AWAITING_STOPS);
       this.out.push({ kind: "set-timer", name: RESPAWN, delayMs: this.nextBackoff() });
       return;
     }

@@ -1,15 +1,56 @@
 /** Starts and stops the cluster's services on this host, through systemd or init scripts. */
 
 import { CrmError } from "../base/error.ts";
-import { RESOURCES_MARK, UNSTOPPED_NOTE } from "../base/manager-environment.ts";
+import { AWAITING_STOPS, RESOURCES_MARK, UNSTOPPED_NOTE } from "../base/manager-environment.ts";
 import { commandOfService, type ServiceVerb } from "../base/service-command.ts";
 import { table } from "../base/table.ts";
 import { type CorosyncConfig, readConfig } from "../corosync/conf/config.ts";
 import { confPath, missingConfText } from "../corosync/conf/path.ts";
 import { GUARD_FOLDER, guardedUnits, guardPath } from "../pacemaker/systemd/guard.ts";
-import type { Ports } from "./ports.ts";
+import type { Ports, ProgramResult, SystemPort } from "./ports.ts";
 
 const QDEVICE = "corosync-qdevice";
+const LOOK_MS = 100;
+/** A manager that has died is back sooner. */
+const QUIET_LOOKS = 50;
+const ANSWER_MS = 3000;
+
+type Files = Pick<SystemPort, "exists">;
+
+/** The last manager has ended in order, but has failed to stop a resource. */
+function hasEndedUnstopped(files: Files): boolean {
+  return files.exists(UNSTOPPED_NOTE) && !files.exists(RESOURCES_MARK);
+}
+
+/** Waits for the stop of a restart. A resource that has not stopped must not keep the cluster down. @throws CrmError */
+export async function beforeRestart(
+  stop: Promise<unknown>,
+  files: Files,
+  warn: (text: string) => void,
+): Promise<void> {
+  try {
+    await stop;
+  } catch (error) {
+    if (!(error instanceof CrmError && hasEndedUnstopped(files))) throw error;
+    warn("a resource could not be stopped, and may still be running; the restart goes on");
+  }
+}
+
+/** Runs a command that stops a service, and says why it waits if there is no manager. */
+async function runStop(
+  { system, host, tools }: Ports,
+  command: readonly string[],
+  print: (text: string) => void,
+): Promise<ProgramResult> {
+  const done = system.program(command);
+  for (let look = 1; system.exists(RESOURCES_MARK); look++) {
+    if (await Promise.race([done, host.sleep(LOOK_MS)])) break;
+    if (look % QUIET_LOOKS !== 0 || (await tools.answers("launcher", ANSWER_MS))) continue;
+    if (system.exists(RESOURCES_MARK)) print(`${AWAITING_STOPS}\n`);
+    break;
+  }
+  return await done;
+}
 
 /** Returns the services in the right order: the others need a running ring, and the manager its quorum. */
 function servicesFor(
@@ -93,7 +134,9 @@ export async function switchServices(
         `${service}: there is no such service on this host; ${missingServiceHints[service]}`,
       );
     }
-    const { exit, out, err } = await ports.system.program(command);
+    const { exit, out, err } = await (verb === "stop"
+      ? runStop(ports, command, print)
+      : ports.system.program(command));
     if (out.trim() !== "") print(out);
     const isStart = verb === "start";
     const units = isStart && command[0] === "systemctl" ? services.slice(0, at + 1) : [];
@@ -101,7 +144,8 @@ export async function switchServices(
       exit === 0
         ? await notRunning(ports, units)
         : `${command.join(" ")} failed (${exit}): ${err.trim()}`;
-    if (failure === undefined) continue;
+    // What has not stopped is reported at the end, when corosync has stopped too.
+    if (failure === undefined || (verb === "stop" && hasEndedUnstopped(ports.system))) continue;
     const cause = isStart ? missingFile(ports, file, config?.totem.encryption.keyFile) : undefined;
     throw new CrmError(cause === undefined ? failure : `${failure}\n${cause}`);
   }

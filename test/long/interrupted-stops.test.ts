@@ -103,10 +103,90 @@ describe.skipIf(skip !== undefined).each([
     await until("crm resource cleanup && crm -w configure property shutdown-escalation=20min");
   });
 
+  test.each([
+    ["crm cluster restart", 0],
+    ["crm cluster restart", 1],
+    ["crm cluster stop || crm cluster restart --all", 0],
+    ["service corosync restart", 1],
+    ["service pacemaker restart", 1],
+  ])("%s goes on if the service does not stop (ver: %d)", async (restart, version) => {
+    await startWith(version);
+    await must("crm -w configure property shutdown-escalation=1s; touch /run/fail");
+    const before = (await must(`echo ${MANAGER}; (${restart}) > /dev/null`)).trim();
+    await until(`test ! -e /proc/${before} && crmadmin --pacemakerd`);
+    await must("rm /run/fail");
+    await until("crm resource cleanup && crm -w configure property shutdown-escalation=20min");
+  });
+
+  test("a stop says why it waits if no manager can start", async () => {
+    await startWith(0);
+    const advice = "stop them by hand and remove /run/pacemakerd.has-resources";
+    await must(`mv /var/lib/pacemaker/pengine /run/pengine; touch /var/lib/pacemaker/pengine
+      kill -9 ${MANAGER}; (crm cluster stop; echo "exit $?") > /run/printed 2>&1 &`);
+    await until(`grep '${advice}' /run/printed`);
+    await until(`{ journalctl; cat /var/log/*/*.log; } | grep '${advice}'`);
+    await must("rm /run/d /run/pacemakerd.has-resources");
+    await until("grep 'exit 0' /run/printed");
+    await must("rm /var/lib/pacemaker/pengine; mv /run/pengine /var/lib/pacemaker");
+  });
+
   test("in maintenance mode, the service stays", async () => {
     await startWith(0);
     await must(`crm -w configure property maintenance-mode=true; kill -9 ${MANAGER}`);
     expect(await must("crm cluster stop && ls /run")).toMatch(/^d$/m);
+  });
+});
+
+describe.skipIf(skip !== undefined)("among three nodes without fencing", () => {
+  let lab: Lab;
+  const must = (line, host = "server6") => lab.must(host, line, STOP_MS);
+  const until = (line, host = "server6") => lab.until(host, line, STOP_MS);
+  const isWhole = "crm_mon -1 | grep 'Online:.*server6 server7 server8' && crm_resource --wait";
+  const IS_BASE_HERE = "ls /run/*/Dummy-a.state";
+
+  beforeAll(async () => {
+    lab = Lab.open(`stops${process.pid}`, "3", "--form", "nodelist");
+    const agents =
+      "cp -a /usr/lib/ocf/resource.d /run/ocf; mount --bind /run/ocf /usr/lib/ocf/resource.d";
+    for (const host of lab.hosts) await must(`${agents}; ${AGENT}\ncrm cluster start`, host);
+    await until(isWhole);
+    await must(`crm -w configure <<END
+      property stonith-enabled=false shutdown-escalation=3s
+      primitive a ocf:pacemaker:Dummy
+      primitive d ocf:test:held
+      group g a d
+      location near g 100: server8
+END`);
+    await until(`${IS_BASE_HERE} && test -e /run/d`, "server8");
+  });
+  afterAll(() => lab?.down());
+
+  test.each([
+    ["does not stop", "touch /run/fail", "rm /run/fail", "d could not"],
+    ["is unmanaged", "crm -w resource unmanage d", "crm resource manage d", "a could not"],
+    ["is on a node in maintenance", "crm_attribute -l reboot -n maintenance -v true", "true", ""],
+  ])("the last member of a group %s, and nobody takes over", async (_, trouble, repair, text) => {
+    await must(trouble, "server8");
+    const { exit, stderr } = await lab.sh("server8", "crm cluster stop", undefined, STOP_MS);
+    expect([exit, stderr]).toEqual([text === "" ? 0 : 1, expect.stringContaining(text)]);
+    await must("test -e /run/d", "server8");
+    // Longer than the others wait for the stops of a lost node.
+    await must("sleep 15");
+    for (const host of ["server6", "server7"])
+      await must(`! ${IS_BASE_HERE} && test ! -e /run/d`, host);
+    await must("crm cluster start", "server8");
+    await until(`crm_mon -1 | grep 'Online:.*server8'`);
+    await must(`${repair}; crm resource cleanup`, "server8");
+    await until(isWhole);
+  });
+
+  test("pacemakerd --shutdown just after a crash of the manager leaves the node clean", async () => {
+    await must(
+      `kill -9 ${MANAGER}; until crmadmin --pacemakerd; do :; done; pacemakerd --shutdown`,
+      "server8",
+    );
+    await until("crm_mon -1 | grep -E 'd.*Started server[67]'");
+    expect(await must("crm_mon -1")).not.toContain("UNCLEAN");
   });
 });
 

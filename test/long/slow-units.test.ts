@@ -45,6 +45,15 @@ describe.skipIf(skip !== undefined)("on a host", () => {
         "systemctl is-active pacemaker && systemctl is-active slow",
       );
 
+      for (const stop of ["systemctl stop pacemaker", "pacemakerd --shutdown"]) {
+        await host.must(stop);
+        await host.until("its unit has stopped", "systemctl is-active pacemaker | grep inactive");
+        await host.must("systemctl start corosync");
+        expect((await host.sh("systemctl is-active pacemaker")).stdout).toBe("inactive\n");
+        await host.must("systemctl start pacemaker");
+        expect(await host.must("systemctl show -p Wants corosync")).toContain("pacemaker");
+      }
+
       await host.must("crm cluster disable");
       expect((await host.sh("systemctl is-enabled pacemaker")).stdout).toBe("disabled\n");
       await host.must(`crm cluster stop && ${WITHOUT_VER_0} && systemctl start corosync; sleep 2`);

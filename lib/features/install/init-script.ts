@@ -4,7 +4,9 @@
  */
 
 import {
+  AWAITING_STOPS,
   COROSYNC_RUN_FOLDER,
+  ENDED_UNSTOPPED,
   MANAGER_ENVIRONMENT,
   RESOURCES_MARK,
   UNSTOPPED_NOTE,
@@ -100,8 +102,9 @@ const RESTART_FUNCTIONS = `has_separate_manager() {
 restart() {
     corosync-qdevice --pid > /dev/null 2>&1 && device=/etc/init.d/corosync-qdevice || device=
     has_separate_manager && manager=/etc/init.d/pacemaker || manager=
-    [ ! -x "$manager" ] || "$manager" stop || return
-    stop && start || return
+    [ ! -x "$manager" ] || "$manager" stop || ${ENDED_UNSTOPPED} || return
+    stop || ${ENDED_UNSTOPPED} || return
+    start || return
     [ ! -x "$device" ] || "$device" restart || return
     [ ! -x "$manager" ] || "$manager" start
 }`;
@@ -221,7 +224,7 @@ stop() {
     return 1
 }
 
-${scriptWords(["if running; then echo 'Pacemaker is running'; exit 0; fi", "echo 'Pacemaker is stopped'", "exit 3"])}
+${scriptWords(["if running; then echo 'Pacemaker is running'; exit 0; fi", "echo 'Pacemaker is stopped'", "exit 3"], `stop || ${ENDED_UNSTOPPED}`)}
 `;
 }
 
@@ -237,11 +240,14 @@ const WANTS_FOLDER = "/run/systemd/system/corosync.service.d";
 const WANTS_FILE = `${WANTS_FOLDER}/50-wants-manager.conf`;
 
 /**
- * Lines with which a corosync that starts the manager wants its unit while it runs. A start of corosync that cancels a stop then also
+ * A line with which a corosync that starts the manager wants its unit while both run. A start of corosync that cancels a stop then also
  * cancels the manager's. A link in corosync.service.wants would make pacemaker.service count as enabled.
  */
-const WANTING_MANAGER = `ExecStartPost=-/bin/sh -c '[ ! -e ${MANAGER_ENVIRONMENT} ] || { mkdir -p ${WANTS_FOLDER}; { echo "[Unit]"; echo Wants=pacemaker.service; } > ${WANTS_FILE}; systemctl daemon-reload; }'
-ExecStopPost=-/bin/sh -c 'if rm ${WANTS_FILE} 2> /dev/null; then systemctl daemon-reload; fi'`;
+const WANTING_MANAGER = `ExecStartPost=-/bin/sh -c '[ ! -e ${MANAGER_ENVIRONMENT} ] || [ -e ${WANTS_FILE} ] || { mkdir -p ${WANTS_FOLDER}; { echo "[Unit]"; echo Wants=pacemaker.service; } > ${WANTS_FILE}; systemctl daemon-reload; }'`;
+const END_WANTING = `if rm ${WANTS_FILE} 2> /dev/null; then systemctl daemon-reload; fi`;
+
+/** A manager that was stopped alone must stay down, also if a unit that requires corosync is started. */
+const STAYING_DOWN = `ExecStopPost=-/bin/sh -c '[ $$SERVICE_RESULT != success ] || systemctl list-jobs corosync.service | grep -qw stop || ${END_WANTING}'`;
 
 /** If corosync dies during a stop, systemd would report the end of that stop while the manager's is still going on. */
 const AWAITING_MANAGER = `ExecStopPost=-/bin/sh -c 'while [ $$(systemctl list-jobs %n pacemaker.service | grep -cw stop) = 2 ]; do sleep 0.2; done'`;
@@ -272,6 +278,7 @@ ExecStartPost=-/bin/sh -c 'if rm ${FIRST_START} 2> /dev/null && systemctl -q is-
 ExecStopPost=-/bin/sh -c '[ $$SERVICE_RESULT = success ] || [ ! -e ${MANAGER_ENVIRONMENT} ] || systemctl stop --no-block pacemaker'
 ${GIVING_UP_COROSYNC}
 ${WANTING_MANAGER}
+ExecStopPost=-/bin/sh -c '${END_WANTING}'
 ${AWAITING_MANAGER}
 RuntimeDirectory=${COROSYNC_RUN_FOLDER}
 ${SPARING_SERVICES}
@@ -296,7 +303,7 @@ WantedBy=multi-user.target
 function stoppingLeftovers(programs: string): string {
   const hasRing = `${programs}/corosync --pid > /dev/null`;
   const isDue = `sleep 0.1 && { ! ${hasRing} || systemctl list-jobs %n | grep -qw stop; }`;
-  const stop = `${programs}/pacemakerd --shutdown || { ${hasRing} && sleep 10; } || exit`;
+  const stop = `${programs}/pacemakerd --shutdown || { [ -e ${RESOURCES_MARK} ] && echo "${AWAITING_STOPS}" && ${hasRing} && sleep 10; } || exit`;
   return `ExecStopPost=/bin/sh -c 'while [ -e ${RESOURCES_MARK} ] && ${isDue}; do ${stop}; done'
 RestartSec=0`;
 }
@@ -321,6 +328,8 @@ Type=notify
 ${environmentLines(programs, "/run/pacemaker.env")}
 EnvironmentFile=-${MANAGER_ENVIRONMENT}
 ExecStart=${programs}/pacemakerd -f
+${WANTING_MANAGER}
+${STAYING_DOWN}
 ${slowingDown("pacemaker")}
 ${stoppingLeftovers(programs)}
 ${SPARING_SERVICES}

@@ -11,8 +11,9 @@ esac`;
 /**
  * Returns the lines that call the shell functions `start` and `stop`.
  * @param status the lines for `status`, which print the state and exit with its LSB code
+ * @param stop the command that must succeed for a restart to go on
  */
-export function scriptWords(status: readonly string[]): string {
+export function scriptWords(status: readonly string[], stop = "stop"): string {
   return `case "$1" in
 start)
     start
@@ -21,7 +22,7 @@ stop)
     stop
     ;;
 restart | force-reload)
-    stop && start
+    ${stop} && start
     ;;
 status)
 ${status.map((line) => `    ${line}`).join("\n")}

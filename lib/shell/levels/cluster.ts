@@ -3,7 +3,7 @@
 import { EXIT_NOT_QUORATE } from "../../base/exit.ts";
 import type { ServiceVerb } from "../../base/service-command.ts";
 import { parseConf } from "../../corosync/conf/tree.ts";
-import { switchServices } from "../../crm/host-services.ts";
+import { beforeRestart, switchServices } from "../../crm/host-services.ts";
 import { setupCommands } from "./cluster-setup.ts";
 import { corosyncFile, hasDevice, RENAME_WITH_DEVICE, setValue } from "./corosync.ts";
 import { remoteCommands } from "./remote-commands.ts";
@@ -32,6 +32,13 @@ async function waitForManager(shell: Shell): Promise<void> {
   }
 }
 
+async function switchHere(shell: Shell, verb: ServiceVerb): Promise<void> {
+  const isFresh = verb === "start" && !(await hasRing(shell));
+  await switchServices(shell.ports, verb, (text) => shell.print(text));
+  if (isFresh) await waitForManager(shell);
+  shell.info(doneMessages[verb]);
+}
+
 function serviceCommand(name: ServiceVerb | "restart", summary: string, help: string): Command {
   return {
     name,
@@ -48,12 +55,11 @@ function serviceCommand(name: ServiceVerb | "restart", summary: string, help: st
         return true;
       }
       if (name === "stop" || name === "restart") await (await setupIfAny(shell))?.checkStop();
-      for (const verb of name === "restart" ? (["stop", "start"] as const) : [name]) {
-        const isFresh = verb === "start" && !(await hasRing(shell));
-        await switchServices(shell.ports, verb, (text) => shell.print(text));
-        if (isFresh) await waitForManager(shell);
-        shell.info(doneMessages[verb]);
-      }
+      if (name === "restart")
+        await beforeRestart(switchHere(shell, "stop"), shell.ports.system, (text) =>
+          shell.warn(text),
+        );
+      await switchHere(shell, name === "restart" ? "start" : name);
       return true;
     },
     complete: async (shell) => ["--all", ...(await listedNodeNames(shell))],

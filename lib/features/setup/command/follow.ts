@@ -3,6 +3,7 @@
 import { CrmError } from "../../../base/error.ts";
 import type { Session } from "../../../cli/tool.ts";
 import { connectCpg } from "../../../client/cpg.ts";
+import { beforeRestart } from "../../../crm/host-services.ts";
 import { selfCommand } from "../../../runtime/command-line.ts";
 import { lockPidFile, type PidFile, signalDaemon } from "../../../runtime/pidfile.ts";
 import { startBackground } from "../../../runtime/spawn.ts";
@@ -33,6 +34,20 @@ export async function waitUntil(
     await session.sleep(POLL_MS);
   }
   return true;
+}
+
+/** Locks a pid file; undefined if another process has held it all the time. */
+export async function awaitLock(
+  session: Session,
+  path: string,
+  limitMs: number,
+): Promise<PidFile | undefined> {
+  const locks: PidFile[] = [];
+  await waitUntil(session, limitMs, async () => {
+    const lock = lockPidFile(path);
+    return typeof lock !== "number" && locks.push(lock) > 0;
+  });
+  return locks[0];
 }
 
 /** Returns the managers on the ring. @throws IpcError if corosync does not run */
@@ -68,19 +83,17 @@ export const cancelFollowing = (): void => signalDaemon(PID_FILE, "SIGTERM");
 /** The process in the background. Nobody reads more than its first line, so it logs what fails. */
 export async function followHere(session: Session, { managers, restarts }: Follow): Promise<void> {
   cancelFollowing();
-  const locks: PidFile[] = [];
-  const isOnly = async (): Promise<boolean> => {
-    const lock = lockPidFile(PID_FILE);
-    return typeof lock !== "number" && locks.push(lock) > 0;
-  };
-  if (!(await waitUntil(session, REPLACE_MS, isOnly))) return;
+  const lock = await awaitLock(session, PID_FILE, REPLACE_MS);
+  if (lock === undefined) return;
   session.print(`${WAITING}\n`);
   try {
     const haveEnded = async () => (await remainingManagers(session, managers)).length === 0;
     if (!(await waitUntil(session, STOP_MS, haveEnded))) {
       throw new CrmError("some of the managers that were to stop still run");
     }
-    await serviceHere(session, "stop");
+    const stop = serviceHere(session, "stop");
+    // The manager has logged what it could not stop.
+    await (restarts ? beforeRestart(stop, session, () => {}) : stop);
     if (restarts) await serviceHere(session, "start");
   } catch (error) {
     if (!(error instanceof CrmError || error instanceof IpcError)) throw error;
@@ -88,6 +101,6 @@ export async function followHere(session: Session, { managers, restarts }: Follo
     log.write("error", `crm cluster ${restarts ? "restart" : "stop"}: ${error.message}`);
     log.close();
   } finally {
-    locks[0]?.drop();
+    lock.drop();
   }
 }

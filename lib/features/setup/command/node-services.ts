@@ -3,6 +3,7 @@
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import { listText } from "../../../base/list-text.ts";
+import { ENDED_UNSTOPPED } from "../../../base/manager-environment.ts";
 import { resultText } from "../../../base/result-code.ts";
 import type { ServiceVerb } from "../../../base/service-command.ts";
 import { shellQuote } from "../../../base/shell-quote.ts";
@@ -18,6 +19,7 @@ import {
   orError,
   statusHere,
 } from "../../../control/command/named-nodes.ts";
+import { beforeRestart } from "../../../crm/host-services.ts";
 import { CallOption } from "../../../pacemaker/cib/request.ts";
 import { nodeState, withTransient } from "../../../pacemaker/manager/status-section.ts";
 import type { ClusterStatus, NodeState } from "../../../pacemaker/status/state.ts";
@@ -84,15 +86,22 @@ async function reach(
 }
 
 /** Runs `crm cluster VERB` on all at once. @throws CrmError that names those on which it has failed */
-async function onEach(setup: Setup, verb: ServiceVerb, targets: readonly Target[]): Promise<void> {
+async function onEach(
+  setup: Setup,
+  verb: ServiceVerb,
+  targets: readonly Target[],
+  restarts = false,
+): Promise<void> {
   const { session, ssh } = setup;
-  const line = `${verb === "start" ? `${AFTER_FOLLOWING}; ` : ""}crm cluster ${verb}`;
+  const line = `${verb === "start" ? `${AFTER_FOLLOWING}; ` : ""}crm cluster ${verb}${restarts ? ` || ${ENDED_UNSTOPPED}` : ""}`;
   // Over the ring, nodes stop and start only by following the managers.
   const isAtBoot = verb === "enable" || verb === "disable";
   const answers = isAtBoot
     ? await askOverRing(session, targets.filter(isOverRing), { do: verb })
     : undefined;
   const run = async (target: Target): Promise<unknown> => {
+    if (target.isHere && restarts)
+      return await beforeRestart(serviceHere(session, verb), session, setup.warn);
     if (target.isHere) return await serviceHere(session, verb);
     if (target.login !== undefined) return await ssh.must(target.login, line);
     if (answers === undefined) return undefined;
@@ -190,6 +199,7 @@ async function stopTogether(
     setup,
     "stop",
     targets.filter(({ login }) => login !== undefined),
+    restarts,
   );
   // This host goes last, so that it sees the others leave.
   let staying = followers;
@@ -202,21 +212,27 @@ async function stopTogether(
     setup,
     "stop",
     targets.filter(({ isHere }) => isHere),
+    restarts,
   );
   if (staying.length === 0) return;
   throw new CrmError(`corosync still runs on ${namesText(staying)}; run "crm cluster stop" there`);
 }
 
 /** Stops nodes while this one's manager does not run. A node whose manager does takes the lead. */
-async function stopFromOutside(setup: Setup, targets: readonly Target[]): Promise<void> {
+async function stopFromOutside(
+  setup: Setup,
+  targets: readonly Target[],
+  restarts: boolean,
+): Promise<void> {
   const others = targets.flatMap(({ name, login }) => (login ? { name, login } : []));
   const line = `crm cluster stop ${others.map(({ name }) => shellQuote(name)).join(" ")}`;
   for (const { login } of others.length > 1 ? others : []) {
     if ((await setup.ssh.run(login, "crmadmin --pacemakerd")).exit !== 0) continue;
-    await setup.ssh.must(login, line);
+    // For a restart, the stop of each node below tells whether it can go on.
+    await (restarts ? setup.ssh.run(login, line) : setup.ssh.must(login, line));
     break;
   }
-  await onEach(setup, "stop", targets);
+  await onEach(setup, "stop", targets, restarts);
 }
 
 /** Waits until the nodes are online, if this one can see them. @throws CrmError */
@@ -248,7 +264,7 @@ export async function changeServices(
   if (verb === "stop" || verb === "restart") {
     await checkStop(setup, names);
     const status = await statusHere(setup.session);
-    if (status === undefined) await stopFromOutside(setup, targets);
+    if (status === undefined) await stopFromOutside(setup, targets, verb === "restart");
     else await stopTogether(setup, status, targets, verb === "restart");
   }
   if (verb === "start" || verb === "restart") {

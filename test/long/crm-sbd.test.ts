@@ -96,6 +96,16 @@ END`);
     },
   );
 
+  test("a command that is repeated at once waits for the stand-in of the first", async () => {
+    const command = "crm -F sbd configure watchdog-timeout=23";
+    const printed = await run(`env --default-signal=INT ${command} > /dev/null 2>&1 &
+      until crm configure show | grep -q 'maintenance-mode=.\\?true'; do sleep 0.02; done
+      kill -INT $!; sleep 0.3; ${command} 2>&1`);
+    expect(printed).toContain("waiting for an earlier change of sbd");
+    expect(await run("crm configure show")).toMatch(/maintenance-mode=.?false/);
+    await expectCalm();
+  });
+
   test("disks replace the watchdogs, and can be added, retimed and removed", async () => {
     const [one, two] = disks.map(({ path }) => path);
     expect(await refusal(`crm cluster init sbd -s ${one} -y`)).toContain("set up already");

@@ -43,7 +43,7 @@ import {
   suspension,
 } from "./sbd-reliance.ts";
 import { unfenceable } from "./sbd-report.ts";
-import { type SbdRestart, StandIn } from "./sbd-stand-in.ts";
+import { asOnlyChange, type SbdRestart, StandIn } from "./sbd-stand-in.ts";
 
 const GUARD_MS = 30_000;
 export const NO_FENCING =
@@ -252,6 +252,7 @@ async function restartOrAdvise(setup: Setup, restart: SbdRestart, last = ""): Pr
 async function restartInMaintenance(setup: Setup, restart: SbdRestart): Promise<void> {
   const standIn = new StandIn(setup.usesAgent);
   try {
+    await standIn.begin(setup.session);
     setup.info("services keep running in maintenance mode");
     await setMaintenance(setup, true);
     const status = await statusHere(setup.session);
@@ -292,7 +293,7 @@ function commandsFor({ devices, timeouts }: SbdPlan): string {
 }
 
 /** @throws CrmError */
-export async function changeSbd(setup: Setup, request: SbdSetupRequest): Promise<void> {
+async function change(setup: Setup, request: SbdSetupRequest): Promise<void> {
   const running = await wholeCluster(setup.session);
   const { nodes, root, status } = running;
   const remote = status.nodes.find(
@@ -318,7 +319,7 @@ export async function changeSbd(setup: Setup, request: SbdSetupRequest): Promise
 }
 
 /** @throws CrmError */
-export async function purgeSbd(setup: Setup): Promise<void> {
+async function purge(setup: Setup): Promise<void> {
   const running = await wholeCluster(setup.session);
   const { nodes, root } = running;
   const hosts = await lookAt(setup, nodes);
@@ -335,4 +336,14 @@ export async function purgeSbd(setup: Setup): Promise<void> {
   await (needsMaintenance(setup, running) ? restartInMaintenance : restartOrAdvise)(setup, restart);
   setup.info("the cluster uses neither sbd nor watchdogs any more");
   if (!canFence) setup.warn(NO_FENCING);
+}
+
+/** @throws CrmError */
+export function changeSbd(setup: Setup, request: SbdSetupRequest): Promise<void> {
+  return asOnlyChange(setup, () => change(setup, request));
+}
+
+/** @throws CrmError */
+export function purgeSbd(setup: Setup): Promise<void> {
+  return asOnlyChange(setup, () => purge(setup));
 }

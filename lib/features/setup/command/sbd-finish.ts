@@ -4,14 +4,15 @@ import { Exit } from "../../../base/exit.ts";
 import { inputs } from "../../../base/input-kinds.ts";
 import type { Session, ToolResult } from "../../../cli/tool.ts";
 import { type NamedNode, namesText, statusHere } from "../../../control/command/named-nodes.ts";
+import { beforeRestart } from "../../../crm/host-services.ts";
 import { openSyslog } from "../../../runtime/syslog.ts";
 import { serviceHere } from "../../../shell/service-here.ts";
 import { endMaintenance, restoreCarried } from "./carry-over.ts";
-import { waitUntil } from "./follow.ts";
+import { awaitLock, waitUntil } from "./follow.ts";
 import { changeServices } from "./node-services.ts";
 import type { Setup } from "./nodes.ts";
 import { restartWith, setMaintenance } from "./sbd-change.ts";
-import type { SbdProgress } from "./sbd-stand-in.ts";
+import { type SbdProgress, STAND_IN_LOCK, STAND_IN_START_MS } from "./sbd-stand-in.ts";
 import { Ssh } from "./ssh.ts";
 
 /** What the command had begun goes on for a moment, such as the stop of a daemon. */
@@ -33,7 +34,7 @@ async function gather(setup: Setup, nodes: readonly NamedNode[]): Promise<void> 
     try {
       if ((await statusHere(session)) === undefined) {
         // The manager can have left without corosync, which then starts no other.
-        await serviceHere(session, "stop");
+        await beforeRestart(serviceHere(session, "stop"), session, setup.warn);
         await serviceHere(session, "start");
       }
       if (await waitUntil(session, RETURN_MS, isWhole)) return;
@@ -65,6 +66,8 @@ async function finish(setup: Setup, { restart, members, remote }: SbdProgress): 
 
 /** `quorate join --finish-sbd`: waits until the command has gone, and does what it has left undone. */
 export async function finishSbdChange(session: Session): Promise<ToolResult> {
+  // The lock ends with this process.
+  if (!(await awaitLock(session, STAND_IN_LOCK, STAND_IN_START_MS))) return { exit: Exit.error };
   const lines = new TextDecoder().decode(await session.readStdin(inputs.text)).split("\n");
   const last = lines.at(-2);
   if (last === undefined) return { exit: Exit.ok };

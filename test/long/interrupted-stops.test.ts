@@ -181,6 +181,11 @@ END`);
   });
 
   test("pacemakerd --shutdown just after a crash of the manager leaves the node clean", async () => {
+    // The next manager answers clients, but cannot join before this one goes on.
+    await must(
+      `kill -STOP ${MANAGER}; (sleep 4; kill -CONT ${MANAGER}) > /dev/null 2>&1 &`,
+      "server7",
+    );
     await must(
       `kill -9 ${MANAGER}; until crmadmin --pacemakerd; do :; done; pacemakerd --shutdown`,
       "server8",

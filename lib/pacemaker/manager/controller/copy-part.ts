@@ -7,7 +7,7 @@ import { STOPPING_OPERATIONS } from "../executor/overtaking.ts";
 import { isProbe } from "../operations/history.ts";
 import type { Unfinished } from "./unfinished.ts";
 
-export type Work = Pick<Unfinished, "resource" | "operation" | "isProbe" | "nodes">;
+export type OpenOperation = Pick<Unfinished, "resource" | "operation" | "isProbe" | "nodes">;
 
 /** Returns whether what happens on a node concerns one particular copy. */
 type Concerns = (node: string) => boolean;
@@ -16,20 +16,20 @@ const historyOf = ({ primitive }: GraphAction): string => primitive?.id ?? "";
 const nameOf = (action: GraphAction): string => withoutInstance(historyOf(action));
 const nodeOf = ({ node }: GraphAction): string => node?.name ?? "";
 const isNotification = ({ operation }: GraphAction): boolean => operation === "notify";
-const isStopping = ({ operation }: Pick<Work, "operation">): boolean =>
+const isStopping = ({ operation }: Pick<OpenOperation, "operation">): boolean =>
   STOPPING_OPERATIONS.has(operation ?? "");
 
 export class CopyPart {
   private readonly steps: ReadonlyMap<number, Synapse>;
   private readonly byName: ReadonlyMap<string, readonly GraphAction[]>;
-  private readonly unfinished: ReadonlyMap<string, readonly Work[]>;
+  private readonly unfinished: ReadonlyMap<string, readonly OpenOperation[]>;
   /** The operations of the part, and on which nodes each waits for others. */
   private readonly part = new Map<GraphAction, Concerns>();
 
   constructor(
     synapses: readonly Synapse[],
     excesses: readonly Excess[],
-    unfinished: readonly Work[],
+    unfinished: readonly OpenOperation[],
     private readonly doubts: Pick<Doubts, "isClaimed" | "mayBeSecond">,
   ) {
     this.steps = new Map(synapses.flatMap((one) => one.actions.map(({ id }) => [id, one])));
@@ -51,7 +51,7 @@ export class CopyPart {
     });
   }
 
-  private workOn(name: string, node: string): readonly Work[] {
+  private workOn(name: string, node: string): readonly OpenOperation[] {
     return (this.unfinished.get(name) ?? []).filter(({ nodes }) => nodes[0] === node);
   }
 

@@ -125,12 +125,13 @@ test("a script without #! runs with sh, but neither an empty file nor a foreign 
 });
 
 test("an agent's output is whole if our descriptors run out while it works", async () => {
+  // The input comes once the start is complete. Without descriptors, the start itself would fail.
   const agent =
-    "prlimit -p $PPID --nofile=3:; sleep 1; head -c 100000 /dev/zero; echo err >&2; exit 7";
+    "read go; prlimit -p $PPID --nofile=3:; sleep 1; head -c 100000 /dev/zero; echo err >&2; exit 7";
   const daemon = `
     import { runProgram } from "${import.meta.dir}/../../../lib/runtime/spawn.ts";
     const argv = ["/bin/sh", "-c", ${JSON.stringify(agent)}];
-    const { exit, stdout, stderr } = await runProgram({ argv, isAgent: true, outputBytes: 200_000 }).done;
+    const { exit, stdout, stderr } = await runProgram({ argv, stdin: "go", isAgent: true, outputBytes: 200_000 }).done;
     console.log(exit, stdout.length, stderr.trim());`;
   const result = await runProgram({ argv: [process.execPath, "-e", daemon], timeoutMs: 60_000 })
     .done;

@@ -45,6 +45,7 @@ test.each([
   ["migration-under-way", "manager8@500 longpause7@15016"],
   ["migration-under-way", "cut8@500 repair@22561"],
   ["migration-under-way", "cut8@500 longpause8@16295"],
+  ["pair", "maintenance7 corosync7"],
   ["readme", "stop7 manager7@11"],
   ["readme", "maintenance7 off7"],
   ["readme", "maintenance7 stop7"],

@@ -110,7 +110,10 @@ export class OneCopy implements Judge {
       for (const { id } of nodes) if (!ring.includes(id)) this.apartAt.set(`${sim.id} ${id}`, now);
       if (isBack || sim.bootedAt === undefined) this.restartsBy.delete(sim);
     }
-    if (!areLinked(world, nodes[0].id, nodes[1].id)) this.splitAt = now;
+    // A host in maintenance keeps its services when its corosync dies, which the other cannot tell from a split.
+    const isSilent = (sim: SimNode) =>
+      this.trial.has("maintenance", sim) && this.trial.has("corosync", sim) && !sim.isUp;
+    if (!areLinked(world, nodes[0].id, nodes[1].id) || nodes.some(isSilent)) this.splitAt = now;
     for (const [thing, holders] of this.holders) {
       const isKept = (host: SimNode) =>
         holders.some((viewer) => this.trial.isLeftAlone(thing, host, viewer));

@@ -30,7 +30,7 @@ export class OverKnet extends Corosync {
     if (event.kind === "start") return [...this.toRing(now, event), ...this.toKnet(now, event)];
     if (event.kind === "timer" && event.name === "knet") return this.toKnet(now, event);
     if (event.kind !== "datagram") return this.toRing(now, event);
-    // What the ring sends to its own node is no packet of knet.
+    // Datagrams that the ring sends to its own node bypass knet.
     const from = this.knetLink.peers.get(decodeKnet(event.data)?.nodeId);
     if (from === undefined) return this.toRing(now, event);
     return this.toKnet(now, { kind: "packet", link: 0, from, data: event.data });

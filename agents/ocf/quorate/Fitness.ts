@@ -41,6 +41,14 @@ const CARRIER_RISE_MS = 500;
 /** An unchanged result is published again, in case somebody has deleted the attribute. */
 const REFRESH_MS = 30_000;
 const LONGEST_CAUSE = 200;
+/** The pauses between the retries of a failed repeat grow up to this one, since providers limit the calls. */
+const LONGEST_RETRY_MS = 15 * 60_000;
+
+interface FailingRepeat {
+  readonly since: number;
+  readonly retryAt: number;
+  readonly text: string;
+}
 
 interface StoredFitness extends FitnessMemory {
   readonly isRunning: boolean;
@@ -49,7 +57,7 @@ interface StoredFitness extends FitnessMemory {
   readonly publishedAt?: number | undefined;
   /** For a hook: the manager's occasion at its last run. */
   readonly occasion?: string | undefined;
-  readonly hasRepeatFailed?: boolean;
+  readonly failing?: FailingRepeat | undefined;
   /** The hook has begun, and its end has not been seen. */
   readonly isInHook?: boolean;
 }
@@ -125,19 +133,24 @@ function* runHook(
   return yield* lasting(host, forMs, () => host.check(patienceMs(call, ACTION_S) / 2), MISS_MS);
 }
 
-function isRepeatDue(call: AgentCall, was: StoredFitness): boolean {
-  if (!call.flag("once") || !was.passes || call.parameter("CRM_meta_is_managed") === "false")
-    return false;
-  return was.hasRepeatFailed || !["", was.occasion].includes(call.parameter(HOOK_OCCASION));
-}
+const isRepeatable = (call: AgentCall, was: StoredFitness): boolean =>
+  call.flag("once") && was.passes === true && call.parameter("CRM_meta_is_managed") !== "false";
 
 /** A failure leaves the score alone. The route is probably right, and a move would take the addresses away from it. */
 function* repeatHook(call: AgentCall, host: FitnessHost, was: StoredFitness): Steps<number> {
-  const problem = yield* runHook(call, host, was, was.hasRepeatFailed ? 0 : 2 * MISS_MS);
-  const occasion = call.parameter(HOOK_OCCASION);
-  yield* judge(call, host, { ...was, occasion, hasRepeatFailed: problem !== undefined });
-  return problem
-    ? call.fail(Exit.degraded, `the hook fails when it is repeated: ${problem.text}`)
+  const given = call.parameter(HOOK_OCCASION);
+  const isNew = given !== "" && given !== was.occasion;
+  let { failing } = was;
+  if (isNew || (failing && host.uptimeMs() >= failing.retryAt)) {
+    const problem = yield* runHook(call, host, was, failing ? 0 : 2 * MISS_MS);
+    const now = host.uptimeMs();
+    const since = failing && !isNew ? failing.since : now;
+    const retryAt = now + Math.min((now - since) / 2, LONGEST_RETRY_MS);
+    failing = problem && { since, retryAt, text: problem.text };
+  }
+  yield* judge(call, host, { ...was, occasion: given || was.occasion, failing });
+  return failing
+    ? call.fail(Exit.degraded, `the hook fails when it is repeated: ${failing.text}`)
     : Exit.ok;
 }
 
@@ -269,7 +282,7 @@ function* monitor(call: AgentCall, host: FitnessHost): Steps<number> {
   if (!was.isRunning) return Exit.notRunning;
   if (!call.isProbe)
     return (
-      validate(call) || (yield* (isRepeatDue(call, was) ? repeatHook : judge)(call, host, was))
+      validate(call) || (yield* (isRepeatable(call, was) ? repeatHook : judge)(call, host, was))
     );
   // A manager that has restarted may have lost the attribute, and plans right after this probe.
   try {
@@ -353,7 +366,7 @@ export default defineAgent({
       type: "boolean",
       default: "false",
       short: "Run the script until it succeeds",
-      long: "For a script that does something, such as telling a provider where the address is. After a success, it is run again only when a node has joined, or while one is missing.",
+      long: "For a script that does something, such as telling a provider where the address is. After a success, it is run again only if a node was out of sight.",
     },
     stateParameter("state", "a file in /run/resource-agents"),
   ],

@@ -42,7 +42,6 @@ import { Lineage } from "./protocol/lineage.ts";
 import { Negotiation } from "./protocol/negotiation.ts";
 import { Quorum } from "./quorum.ts";
 import { Recorder } from "./recorder.ts";
-import { isRemote } from "./remote/state.ts";
 import { withStoredRemotes } from "./remote/store.ts";
 import { ReplicatedState } from "./replicated-state.ts";
 import { Round, type RoundResult } from "./round.ts";
@@ -395,14 +394,14 @@ export class Replica {
     this.alerts.nodes(membership.ringMembers, (id) => membership.nameOf(id));
     timekeeper.roundEnded();
     this.standings.roundEnded();
+    this.executor.early.hooks.roundEnded(membership, this.standings);
     this.controller.resume();
     this.fencer.resume();
     this.returning.resume();
     this.logController();
     this.quorum.roundEnded();
     this.inbox.drain();
-    const members = this.state.configuredNodes().filter(({ uname }) => !isRemote(doc, uname));
-    this.executor.early.membershipChanged(membership.ringMembers.length, members.length);
+    this.executor.early.membershipChanged();
     if (isFirst) {
       this.setStartState();
       this.executor.continueDevices(devicesOn(doc, this.context.self.id, this.context.settings));

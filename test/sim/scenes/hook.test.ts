@@ -83,6 +83,44 @@ test("a whole cluster at rest does not repeat the hook", () => {
   expect(hosts.hookRuns).toEqual([]);
 });
 
+test("the route returns at once to a paused host if the other has taken it and is off", () => {
+  const scene = pair();
+  const { stage, hosts } = scene;
+  stage.world.freezeCorosync(stage.node("server6"), 30_000);
+  stage.world.stall(stage.node("server6"), 30_000);
+  stage.pass(29);
+  expect(hosts.route).toBe("server7");
+  stage.world.crash(stage.node("server7"));
+  stage.pass(12);
+  expectRouted(scene);
+});
+
+test("a clean restart of each host repeats no hook", () => {
+  const { stage, hosts } = pair();
+  hosts.hookRuns.length = 0;
+  for (const name of ["server7", "server6"]) {
+    stage.world.terminate(stage.node(name));
+    stage.until(`${name} is down`, () => !stage.node(name).isUp);
+    stage.pass(100);
+    stage.start(name);
+    stage.pass(100);
+  }
+  // The service has moved once.
+  expect(hosts.hookRuns).toEqual(["server7"]);
+});
+
+test("the retries of a failed repeat get rarer", () => {
+  const scene = splitPair();
+  const { stage, hosts } = scene;
+  hosts.hookAnswer = () => "wrong";
+  rebootStandby(scene);
+  stage.pass(30);
+  hosts.hookRuns.length = 0;
+  stage.pass(1200);
+  expect(hosts.hookRuns.length).toBeWithin(5, 12);
+  expect(healthOn(stage, "server6").condition).toBe("degraded");
+});
+
 test("a paused host does not take the route back with its stale copy", () => {
   const scene = serving(HOOKED);
   const { stage, hosts } = scene;

@@ -114,8 +114,8 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     name: "the hook is repeated after a merge",
     ...edit(
       "executor/hook-repeats",
-      "const { at, name, isWhole, hasShrunk } = this.round;",
-      'return ""; const { at, name, isWhole, hasShrunk } = this.round;',
+      "if (!isAnyLost(standings)) return name;",
+      'if (!isAnyLost(standings)) return "";',
     ),
     where: ["pair", /^cut7$/, /^off/],
     violation: /the provider routes/,
@@ -124,8 +124,8 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     name: "the hook is repeated while a node is missing",
     ...edit(
       "executor/hook-repeats",
-      "if (now < at + (hasShrunk ? MINUTE_MS : AFTER_MEETING_MS))",
-      "if (!isWhole || now < at + AFTER_MEETING_MS)",
+      "const minutes = (now - at) / MINUTE_MS;",
+      "const minutes = 0;",
     ),
     where: ["pair", /^cut7$/, /^off/],
     violation: /the provider routes/,

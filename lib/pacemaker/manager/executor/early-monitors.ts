@@ -79,7 +79,7 @@ export class EarlyMonitors {
   private readonly aheadUntil = new Map<string, Millis>();
   private readonly context: Context;
   readonly failures: EarlyFailures;
-  readonly hooks = new HookRepeats();
+  readonly hooks: HookRepeats;
 
   constructor(
     private readonly port: ExecutorPort,
@@ -87,6 +87,7 @@ export class EarlyMonitors {
   ) {
     this.context = port.context;
     this.failures = new EarlyFailures(port.context);
+    this.hooks = new HookRepeats(port.context);
   }
 
   /** Returns the outcome of any operation; if that is a monitor that has failed before its time, with how early it was. */
@@ -194,8 +195,7 @@ export class EarlyMonitors {
   }
 
   /** Clients that were cut off with another node may still send to that one. */
-  membershipChanged(present: number, configured: number): void {
-    this.hooks.roundEnded(this.context.now, `${this.context.epoch()}`, present, configured);
+  membershipChanged(): void {
     const announcing = () =>
       [...this.watched.values()].flatMap(({ resource }) => {
         const monitor = mostFrequentMonitor(resource)?.command.operation;

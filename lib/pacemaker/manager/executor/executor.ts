@@ -339,7 +339,7 @@ export class Executor {
   private marked(command: ExecutorCommand): AgentOperation {
     const { operation } = command;
     const { standard, resource, attributes } = operation;
-    const { settings, self, now } = this.context;
+    const { settings, self } = this.context;
     const isUnit = operation.operation === "monitor" && ["systemd", "service"].includes(standard);
     const isAddresses =
       operation.intervalMs > 0 && checksRunning(command) && isOfAddresses(operation);
@@ -354,7 +354,10 @@ export class Executor {
     // Somebody may have moved or routed the addresses of an unmanaged service by hand.
     if (settings.isUnmanaged(resource, this.port.remote ?? self.uname))
       return withMark(IS_MANAGED, "false");
-    if (isOfHook(operation)) return withMark(HOOK_OCCASION, this.early.hooks.occasion(now));
+    if (isOfHook(operation)) {
+      const occasion = this.early.hooks.occasion(operation.operation === "start");
+      return withMark(HOOK_OCCASION, this.port.mustStop() ? "" : occasion);
+    }
     const local = isAddresses ? this.resources.get(resource) : undefined;
     const mayPutBack = local && !this.port.mustStop() && this.early.restartsHere(local);
     return mayPutBack ? withMark(MAY_PUT_BACK, "true") : operation;

@@ -56,7 +56,7 @@ export const resources: readonly Deliberate[] = [
     why: "Pacemaker can stop a virtual machine, and boot it elsewhere, only because a node has joined.",
   },
   {
-    what: "After a live migration, a clean-up of the target or a restart of its manager leaves the resource running, and so does a probe that fails on the source before its stop. Pacemaker restarts it.",
+    what: "After a live migration, a clean-up of the target leaves the resource running, and so does a probe that fails on the source before its stop. Pacemaker restarts it.",
     why: "The resource is known to run there, and its source stops it.",
   },
   {

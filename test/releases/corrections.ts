@@ -14,6 +14,12 @@ export interface Correction {
 
 export const CORRECTIONS: readonly Correction[] = [
   {
+    file: "lib/crm/host-levels.test.ts",
+    tests: ["a start waits for the manager only if it is due: corosync was running already"],
+    reason:
+      "The command said that the cluster had started where only corosync ran. It now looks for the manager, with the same exit code.",
+  },
+  {
     file: "lib/features/join/command/new-member.test.ts",
     tests: [
       "a host joins, and it has no level in common",

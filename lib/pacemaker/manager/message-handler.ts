@@ -141,7 +141,7 @@ export class MessageHandler {
         if (own) {
           this.parts.recorder.node("stopped");
           if (!this.parts.withdrawal.keepWord()) this.parts.watchdog.release();
-          this.controller.doubts.claims.file.flush();
+          this.controller.doubts.claims.close();
           this.parts.durable.writer.copyNow();
           this.context.effect({ kind: "exit", code: 0 });
         }

@@ -183,7 +183,7 @@ export class Pacemakerd implements Core<PacemakerdEvent, PacemakerdEffect> {
       context.log("warning", `Left running on this node, unmanaged or impossible to stop: ${left}`);
       withdrawal.keepWord();
     }
-    this.replica.controller.doubts.claims.file.flush();
+    this.replica.controller.doubts.claims.close();
     durable.writer.copyNow();
     context.effect({ kind: "exit", code });
   }

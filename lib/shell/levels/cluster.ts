@@ -25,18 +25,22 @@ async function hasRing({ ports }: Shell): Promise<boolean> {
 }
 
 /** With `ver: 0`, corosync starts the manager when it has its first ring, and at no other time. */
-async function waitForManager(shell: Shell): Promise<void> {
-  for (let look = 0; look < MANAGER_LOOKS && (await hasRing(shell)); look++) {
-    if (await shell.ports.tools.answers("launcher", LOOK_MS)) return;
+async function lacksManager(shell: Shell): Promise<boolean> {
+  for (let look = 0; await hasRing(shell); look++) {
+    if (await shell.ports.tools.answers("launcher", LOOK_MS)) return false;
+    if (look === MANAGER_LOOKS) return true;
     await shell.ports.host.sleep(LOOK_MS);
   }
+  return false;
 }
 
 async function switchHere(shell: Shell, verb: ServiceVerb): Promise<void> {
-  const isFresh = verb === "start" && !(await hasRing(shell));
   await switchServices(shell.ports, verb, (text) => shell.print(text));
-  if (isFresh) await waitForManager(shell);
-  shell.info(doneMessages[verb]);
+  if (verb === "start" && (await lacksManager(shell)))
+    shell.warn(
+      'corosync runs, but Pacemaker does not answer; if that stays, run "crm cluster restart"',
+    );
+  else shell.info(doneMessages[verb]);
 }
 
 function serviceCommand(name: ServiceVerb | "restart", summary: string, help: string): Command {

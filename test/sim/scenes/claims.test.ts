@@ -369,3 +369,24 @@ test.skipIf(isReleaseMissing("claims beside the latest release"))(
     expectHeld(stage);
   },
 );
+
+test.each([0, 5000])(
+  "a stop that fails after %i ms is remembered by the nodes that leave at the same time",
+  (ms) => {
+    const stage = Stage.open(`${NO_FENCING} dc-deadtime=2s\n${on8("web")}`);
+    stage.untilRuns("web", "server8");
+    const { world } = stage;
+    takes(stage, { "web stop": ms });
+    world.agents.failureRateOf = ({ action }) => Number(action === "stop");
+    stage.event(() => {
+      for (const sim of world.nodes) world.terminate(sim);
+    });
+    const others = ["server6", "server7"];
+    stage.until("they have left", () => others.every((n) => !stage.node(n).node.corosync), 30);
+    FAULTS["is cut off"](stage, "server8");
+    for (const name of others) world.crash(stage.node(name));
+    stage.event(() => stage.start(...others));
+    stage.pass(60);
+    expect(stage.hostsOf("web")).toBe("server8");
+  },
+);

@@ -88,7 +88,8 @@ export async function followHere(session: Session, { managers, restarts }: Follo
   session.print(`${WAITING}\n`);
   try {
     const haveEnded = async () => (await remainingManagers(session, managers)).length === 0;
-    if (!(await waitUntil(session, STOP_MS, haveEnded))) {
+    // A restart must not leave the cluster down because one node cannot stop.
+    if (!(await waitUntil(session, STOP_MS, haveEnded)) && !restarts) {
       throw new CrmError("some of the managers that were to stop still run");
     }
     const stop = serviceHere(session, "stop");

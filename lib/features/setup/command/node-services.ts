@@ -138,6 +138,7 @@ async function awaitManagers(
   setup: Setup,
   managers: readonly ManagerProcess[],
   states: readonly NodeState[],
+  restarts: boolean,
 ): Promise<void> {
   const { session } = setup;
   let names = "";
@@ -150,6 +151,7 @@ async function awaitManagers(
   if (await waitUntil(session, PATIENCE_MS, haveEnded)) return;
   setup.info(`waiting for the services on ${names} to stop; "crm status" there shows them`);
   if (await waitUntil(session, STOP_MS, haveEnded)) return;
+  if (restarts) return setup.warn(`${names} has not stopped; the restart goes on`);
   const text = `${names} has not stopped; "crm status" there shows why. Run this command again when that is fixed`;
   throw new CrmError(text, Exit.timeout);
 }
@@ -194,7 +196,7 @@ async function stopTogether(
   if (silent.length > 0)
     throw new CrmError(`${namesText(silent)} does not answer; nothing was stopped`);
   if (states.length > 0) await askToLeave(session, states);
-  await awaitManagers(setup, managers, states);
+  await awaitManagers(setup, managers, states, restarts);
   await onEach(
     setup,
     "stop",

@@ -38,24 +38,35 @@ function without(graph: TransitionGraph, isMeant: (one: GraphAction) => boolean)
   return { ...graph, synapses: acts ? kept : [] };
 }
 
+/** A fencing can wait for a node to leave, and a stop for that fencing. */
+function stopsOfLeaving({ synapses }: TransitionGraph): readonly GraphAction[] {
+  const all = synapses.flatMap(({ actions }) => actions);
+  const leaving = all.flatMap((one) => (one.operation === "do_shutdown" ? one.node?.id : []));
+  if (all.some(isFencing)) return [];
+  return all.filter(({ operation, node }) => operation === "stop" && leaving.includes(node?.id));
+}
+
 /**
  * Returns the plan with two more orders. A node leaves only after its probes, which may find
  * something to stop; not after those that need unfencing, which may never come. A failure is
  * cleared only after its stop, or an abort in between would leave a dead resource as running.
+ * @param leaveTogether nodes that leave also wait for each other's stops, to remember one that fails
  */
-export function withSafeSequence(graph: TransitionGraph): TransitionGraph {
+export function withSafeSequence(graph: TransitionGraph, leaveTogether = false): TransitionGraph {
   if (!graph.synapses.some(({ actions }) => actions.some(comesLast))) return graph;
   const first = graph.synapses.flatMap(({ actions, inputs }) =>
     actions.filter((one) => one.operation === "stop" || (isProbe(one) && inputs.length === 0)),
   );
   const byPlace = Map.groupBy(first, (one) => (isProbe(one) ? one.node?.id : placeOf(one)));
   const awaited = new Set(graph.synapses.flatMap(({ inputs }) => inputs.map(({ id }) => id)));
+  const shared = leaveTogether ? stopsOfLeaving(graph) : [];
   const synapses = graph.synapses.map((synapse) => {
     const own = synapse.actions.find(comesLast);
     // If something waits for the clearing, that could be the stop.
     if (own === undefined || (own.primitive && awaited.has(own.id))) return synapse;
     const before = byPlace.get(own.primitive ? placeOf(own) : own.node?.id) ?? [];
-    return { ...synapse, inputs: [...synapse.inputs, ...before] };
+    const others = own.primitive ? [] : shared.filter(({ node }) => node?.id !== own.node?.id);
+    return { ...synapse, inputs: [...synapse.inputs, ...before, ...others] };
   });
   return { ...graph, synapses };
 }

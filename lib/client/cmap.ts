@@ -16,6 +16,11 @@ import {
 import type { IpcConnection, IpcTransport } from "../wire/ipc/transport.ts";
 import { CorosyncError, exchange, exchangeOk } from "./corosync.ts";
 
+interface ListedNode {
+  readonly name: string | undefined;
+  readonly address: string;
+}
+
 export type CmapListener = (change: CmapTrackEvent) => void;
 
 const NUMBER_BYTES = 8;
@@ -87,6 +92,30 @@ export class CmapClient {
     }
     await this.exchange({ op: "iterate-end", handle });
     return keys;
+  }
+
+  /** Returns the nodes in the nodelist of corosync.conf, by node id, with the address on their first link. */
+  async listedNodes(): Promise<ReadonlyMap<number, ListedNode>> {
+    const nodes = new Map<number, ListedNode>();
+    for (const key of (await this.keys("nodelist.node.")).toSorted()) {
+      const path = /^(nodelist\.node\.\d+\.)ring\d_addr$/.exec(key)?.[1];
+      if (path === undefined) continue;
+      const id = await this.getNumber(`${path}nodeid`);
+      const address = await this.getString(key);
+      if (id === undefined || address === undefined || nodes.has(id)) continue;
+      nodes.set(id, { name: await this.getString(`${path}name`), address });
+    }
+    return nodes;
+  }
+
+  /** Returns the nodes of the nodelist that are not on the ring, by node id: their name, or else their address. */
+  async absentNodes(): Promise<ReadonlyMap<number, string>> {
+    const absent = new Map<number, string>();
+    for (const [id, { name, address }] of await this.listedNodes()) {
+      const status = await this.getString(`runtime.members.${id}.status`);
+      if (status !== "joined") absent.set(id, name ?? address);
+    }
+    return absent;
   }
 
   /** Returns the ids of all nodes that have ever been members, in ascending order. */

@@ -7,6 +7,7 @@ import type { FencingLoops } from "../pacemaker/history/fencing-loops.ts";
 import type { AgentInfo } from "../pacemaker/ocf/metadata.ts";
 import { protocolState } from "../pacemaker/status/programs.ts";
 import type { QuorumDeviceState } from "../pacemaker/status/quorum-device.ts";
+import type { RingVotes } from "../pacemaker/status/ring-votes.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import type { HostHealth } from "../wire/host-health.ts";
 import type { SbdHealth } from "../wire/sbd-health.ts";
@@ -23,6 +24,8 @@ export interface ClusterFacts {
   readonly agents: ReadonlyMap<string, AgentInfo>;
   /** Nothing lists the nodes, so the status has supposed ones, and any name can be a node. */
   readonly hasSupposedNodes?: boolean;
+  /** Only a running cluster can say this. */
+  readonly votes?: RingVotes | undefined;
   /** Only a running cluster that has a quorum device can say this. */
   readonly quorumDevice?: QuorumDeviceState | undefined;
 }

@@ -50,6 +50,7 @@ function evaluate(facts: Facts): readonly CheckFinding[] {
       ? setAsideFindings(status)
       : stateFindings(status, config, cluster?.quorumDevice, {
           answering,
+          votes: cluster?.votes,
           loops: facts.fencingLoops,
         });
   const found = [

@@ -174,7 +174,7 @@ function agentFindings(hosts: Hosts, cib: Cib): readonly CheckFinding[] {
       isList: true,
       subjects: names,
       what: `${listText(names)} ${how}`,
-      why: "Resources can behave differently after they have moved. Install the same packages on all hosts.",
+      why: "Resources can behave differently after they have moved. Find out which version works, which need not be the newer one, and install that on all hosts.",
       remedies: [],
     });
   }

@@ -1,5 +1,6 @@
 /** Checks that the quorum device votes for every member of the ring. */
 import { DEVICE_STATUS, type MissingVote } from "../pacemaker/status/quorum-device.ts";
+import { type RingVotes, votesNote } from "../pacemaker/status/ring-votes.ts";
 import { type CheckFinding, crm, inquiry, type RemedyCommand } from "./finding.ts";
 
 /** `crm cluster start` starts only the daemons that do not run, with any init system. */
@@ -10,7 +11,7 @@ export function deviceRemedies({ nodes }: MissingVote): readonly RemedyCommand[]
   ]);
 }
 
-export function deviceFinding(missing: MissingVote): CheckFinding {
+export function deviceFinding(missing: MissingVote, votes: RingVotes | undefined): CheckFinding {
   return {
     topic: "state",
     level: "warning",
@@ -18,7 +19,7 @@ export function deviceFinding(missing: MissingVote): CheckFinding {
     isList: true,
     subjects: missing.nodes.map(({ name }) => name),
     what: missing.what,
-    why: `Without that vote, the loss of a node can cost the others their quorum. ${missing.hint}`,
+    why: `Without that vote, the loss of a node can cost the others their quorum${votesNote(votes)}. ${missing.hint}`,
     remedies: deviceRemedies(missing),
   };
 }

@@ -13,6 +13,7 @@ import {
   type CheckFinding,
   crm,
   grouped,
+  INTERRUPTION,
   inquiry,
   type RemedyCommand,
   template,
@@ -30,6 +31,10 @@ const RELOAD = crm("corosync", "reload");
 const RESTART_ALL = {
   ...crm("cluster", "restart", "--all"),
   danger: "this interrupts all services",
+};
+const RESTART = {
+  ...crm("cluster", "restart"),
+  danger: `${INTERRUPTION}: this stops or moves the services of that host`,
 };
 const EDIT = template(crm("corosync", "edit"));
 
@@ -238,48 +243,87 @@ function linkFinding(config: CorosyncConfig): CheckFinding | undefined {
   };
 }
 
+/** Returns the command that gives a name its address. The first line of /etc/hosts that has a name counts. */
+const naming = (on: string, name: string, address: string | undefined): RemedyCommand => ({
+  on,
+  words: ["sed", "-i", `1i ${address ?? "ADDRESS"} ${name}`, "/etc/hosts"],
+  ...(address === undefined && { isTemplate: true }),
+});
+
+/**
+ * Finds hosts whose corosync uses an address that the node does not have.
+ * @param known the addresses of the node; empty if it cannot be asked
+ */
+function usedAddressFindings(
+  hosts: Facts["hosts"],
+  name: string,
+  known: readonly string[],
+): readonly (readonly [host: string, finding: CheckFinding])[] {
+  return [...hosts].flatMap(([on, { names, ring }]) => {
+    const used = table(ring?.addresses ?? {})[name];
+    const resolved = table(names)[name] ?? [];
+    const right = known.length > 0 ? known : resolved.filter((one) => !isLoopback(one));
+    if (used === undefined || right.includes(used)) return [];
+    if (right.length === 0 && !isLoopback(used)) return [];
+    const isMended = resolved.some((address) => right.includes(address));
+    const effect = isLoopback(used) ? "No other host can reach that address. " : "";
+    const finding: CheckFinding = {
+      topic,
+      level: isLoopback(used) && hosts.size === 1 ? "error" : "warning",
+      id: "name-not-resolved",
+      subjects: [name],
+      what: `corosync on ${on} uses the wrong address ${used} for ${name}`,
+      why: `${effect}Corosync keeps the address that a name had at its start.`,
+      remedies: [...(isMended ? [] : [naming(on, name, right[0])]), { on, ...RESTART }],
+    };
+    return [[on, finding] as const];
+  });
+}
+
 /** Finds names that a host cannot resolve, or resolves to an address that the node does not have. */
 function nameFindings(
   hosts: Facts["hosts"],
   config: CorosyncConfig | undefined,
 ): readonly CheckFinding[] {
-  const [own] = hosts.values();
+  const [here] = hosts.values();
   const inRing = new Set(config?.nodes.flatMap(({ links }) => links));
-  return Object.keys(own?.names ?? {}).flatMap((name) => {
+  return Object.keys(here?.names ?? {}).flatMap((name) => {
     const links = config?.nodes.find((node) => node.name === name)?.links ?? [];
-    const all = [...links, ...(hosts.get(name)?.addresses ?? [])];
+    const own = hosts.get(name)?.addresses ?? [];
+    // A name that stands for one link must not lead to the address of another.
+    const all = inRing.has(name) ? own.filter((one) => !links.includes(one)) : [...links, ...own];
     const known = all.flatMap((one) =>
       one !== undefined && isNodeAddress(one) ? withoutZone(one) : [],
     );
     const results = [...hosts].map(
       ([host, { names }]) => [host, table(names)[name] ?? []] as const,
     );
+    const inUse = new Map(
+      config?.nodes.length === 1 ? [] : usedAddressFindings(hosts, name, known),
+    );
     const wrong = results.filter(([host, addresses]) => {
+      if (inUse.has(host)) return false;
       if (addresses.length === 0) return true;
       // Debian gives each host's own name a loopback address. That only matters if the ring uses the name.
       if (host === name && !inRing.has(name) && addresses.every(isLoopback)) return false;
       return known.length > 0 && !addresses.some((address) => known.includes(address));
     });
     const groups = grouped(wrong.map(([host, addresses]) => [host, addresses.join(", ")]));
-    return groups.map(([addresses, where]) => {
+    const coming = groups.map(([addresses, where]): CheckFinding => {
       const result = addresses === "" ? "no address" : `the wrong address ${addresses}`;
       return {
         topic,
-        level: inRing.has(name) ? ("warning" as const) : ("notice" as const),
+        level: inRing.has(name) ? "warning" : "notice",
         id: "name-not-resolved",
         subjects: [name],
         what: `on ${listText(where)}, ${name} has ${result}`,
         why: inRing.has(name)
           ? "Corosync will not find the node after a restart."
           : "Agents and administrators that use the name do not reach the node.",
-        // The first line that contains a name counts.
-        remedies: where.map((on) => ({
-          on,
-          words: ["sed", "-i", `1i ${known[0] ?? "ADDRESS"} ${name}`, "/etc/hosts"],
-          ...(known.length === 0 && { isTemplate: true }),
-        })),
+        remedies: where.map((on) => naming(on, name, known[0])),
       };
     });
+    return [...inUse.values(), ...coming];
   });
 }
 

@@ -32,6 +32,13 @@ import {
   timeoutHint,
 } from "../pacemaker/status/recommended.ts";
 import { isMaskedProbe, isProbe } from "../pacemaker/status/results.ts";
+import {
+  type RingVotes,
+  removeVoter,
+  staleVoter,
+  unknownVotersText,
+  votesNote,
+} from "../pacemaker/status/ring-votes.ts";
 import { permanentAttributes, setAsideBy } from "../pacemaker/status/set-aside.ts";
 import type {
   ClusterStatus,
@@ -61,6 +68,7 @@ const topic = "state";
 interface Observations {
   /** The nodes that are not members, although their corosync answers. */
   readonly answering?: readonly string[];
+  readonly votes?: RingVotes | undefined;
   readonly loops?: FencingLoops | undefined;
 }
 
@@ -129,14 +137,39 @@ function lastResort(when: string, { words, danger }: RiskyCommand): RemedyComman
   return { words, danger: `only if ${when}, and ${danger}` };
 }
 
+/** Finds the nodes that only corosync counts, in a cluster that has quorum. */
+function voterFindings({ votes, answering = [] }: Observations): readonly CheckFinding[] {
+  if (votes === undefined) return [];
+  const isRemovable = staleVoter(votes) !== undefined;
+  return votes.unknown.map((name) => ({
+    topic,
+    level: "warning",
+    id: "node-offline",
+    subjects: [name],
+    what: `${name} is offline, and has a vote although it is no node of the cluster`,
+    why: `The cluster can survive fewer failures than planned${votesNote(votes)}${isRemovable ? "" : `; ${unknownVotersText(votes)}`}.`,
+    remedies: answering.includes(name)
+      ? [inquiry("quorate", "check", "ring")]
+      : isRemovable
+        ? [removeVoter(name)]
+        : [],
+  }));
+}
+
 function quorumFindings(
   status: ClusterStatus,
   ring: CorosyncConfig | undefined,
   missing: MissingVote | undefined,
-  answering: readonly string[],
+  { answering = [], votes }: Observations,
 ): readonly CheckFinding[] {
-  const ofDevice = missing === undefined ? [] : [deviceFinding(missing)];
-  if (status.quorate) return ofDevice;
+  const ofDevice = missing === undefined ? [] : [deviceFinding(missing, votes)];
+  if (status.quorate) return [...ofDevice, ...voterFindings({ answering, votes })];
+  const known = absentVoters(status).map(({ name }) => name);
+  const absent = [...new Set([...known, ...(votes?.missing ?? [])])];
+  const stale = votes !== undefined && votes.unknown.length > 0;
+  // Before the first quorum, no service waits, and the others may have started a cluster of their own.
+  const isNew = stale && known.length === 0 && status.resources.length === 0;
+  const alone = answering.length > 0 || isNew ? [] : goOnAlone(status);
   const hint = missing === undefined ? "" : ` Also, ${missing.what}. ${missing.hint}`;
   const when = `the others cannot be started${missing ? " and the quorum device cannot be repaired" : ""}`;
   return [
@@ -145,27 +178,38 @@ function quorumFindings(
       level: "error",
       id: "no-quorum",
       subjects: [],
-      what: "this part of the cluster has no quorum",
+      what: `this part of the cluster has no quorum${votesNote(votes)}`,
       why:
-        withoutQuorum[status.noQuorumPolicy] + hint + unreachableHint("on the other nodes", ring),
+        withoutQuorum[status.noQuorumPolicy] +
+        hint +
+        (stale && !isNew ? ` Also, ${unknownVotersText(votes)}.` : "") +
+        unreachableHint("on the other nodes", ring),
       remedies: [
         ...(missing === undefined ? [] : deviceRemedies(missing)),
-        ...absentVoters(status)
-          .filter(({ name }) => !answering.includes(name))
-          .map(({ name }) => ({ on: name, ...crm("cluster", "start") })),
-        ...(answering.length > 0 ? [] : goOnAlone(status)).map((one) => lastResort(when, one)),
+        ...absent
+          .filter((name) => !answering.includes(name))
+          .map((on) => ({ on, ...crm("cluster", "start") })),
+        ...alone.map((one) => lastResort(when, one)),
       ],
     },
     ...ofDevice,
   ];
 }
 
+function servicesOn({ resources }: ClusterStatus, node: NodeState): readonly string[] {
+  const there = resources
+    .flatMap((one) => leavesOf(one))
+    .filter(({ active, fenceDevice }) => active.includes(node) && !fenceDevice);
+  return [...new Set(there.map(({ name }) => name))];
+}
+
 function nodeFinding(
   node: NodeState,
   status: ClusterStatus,
   ring: CorosyncConfig | undefined,
+  votes: RingVotes | undefined,
 ): CheckFinding | undefined {
-  const { options, fencingPossible, quorate, resources } = status;
+  const { options, fencingPossible, quorate } = status;
   const { name } = node;
   const fences = options.fencingEnabled && fencingPossible;
   const start = { on: name, ...crm("cluster", "start") };
@@ -179,10 +223,7 @@ function nodeFinding(
       : start;
     // The cluster refuses a confirmation for a node that it can still see.
     const confirm = node.online || node.isGuest ? [] : [confirmation(name)];
-    const there = resources
-      .flatMap((one) => leavesOf(one))
-      .filter(({ active, fenceDevice }) => active.includes(node) && !fenceDevice);
-    const services = listText([...new Set(there.map((leaf) => leaf.name))]);
+    const services = listText(servicesOn(status, node));
     const affected = services === "" ? "" : ` Last seen there, and possibly down: ${services}.`;
     return {
       topic,
@@ -198,10 +239,11 @@ function nodeFinding(
     };
   }
   if (!node.online && node.kind === "member") {
-    const first = isLost(node)
+    // A node that was lost has had the right key, and has passed the firewalls.
+    const advice = isLost(node)
       ? `${twiceWarning(status)} It may only be cut off: ${BEFORE_START}.`
-      : " If the host is off, as it can be after fencing, turn it on first.";
-    const why = `The cluster can survive fewer failures than planned.${first}${unreachableHint("there", ring)}`;
+      : ` If the host is off, as it can be after fencing, turn it on first.${unreachableHint("there", ring)}`;
+    const why = `The cluster can survive fewer failures than planned${votesNote(quorate ? votes : undefined)}.${advice}`;
     const states = setAsideBy(status, node);
     const hasTurn = permanentAttributes(status, name).has(TURN_ATTRIBUTE);
     const ends = {
@@ -218,7 +260,7 @@ function nodeFinding(
       remedies: [start, ...states.map((state) => ends[state])],
     };
   }
-  return setAsideFinding(node, node.attributes.has(TURN_ATTRIBUTE));
+  return setAsideFinding(node, node.attributes.has(TURN_ATTRIBUTE), servicesOn(status, node));
 }
 
 /** Takes the usual commands from the finding about a node where they are known not to help. */
@@ -243,11 +285,15 @@ function withKnownCause(
 function setAsideFinding(
   node: Pick<NodeState, "name" | "standby" | "standbyOnFail" | "pending" | "maintenance">,
   hasTurn: boolean,
+  active: readonly string[] = [],
 ): CheckFinding | undefined {
   const { name } = node;
   // A node that is joining counts as in standby for a moment.
   if (node.standby && !node.pending) {
-    const why = "It runs no resources, so it cannot take over any.";
+    const why =
+      active.length === 0
+        ? "It runs no resources, so it cannot take over any."
+        : `It cannot take over any resource. Still active there: ${listText(active, 5)}.`;
     const remedies = node.standbyOnFail ? [] : [{ words: endStandby(name) }];
     return {
       topic,
@@ -391,7 +437,7 @@ export function stateFindings(
   status: ClusterStatus,
   ring?: CorosyncConfig,
   device?: QuorumDeviceState,
-  { answering = [], loops }: Observations = {},
+  { answering = [], loops, votes }: Observations = {},
 ): readonly CheckFinding[] {
   const protocol = protocolState(status);
   // Such a node does not know the state of the cluster.
@@ -402,10 +448,10 @@ export function stateFindings(
     ...looping,
     ...outsiderFindings(status),
     ...holdFindings(status),
-    ...quorumFindings(status, ring, missingVote(status, device), answering),
+    ...quorumFindings(status, ring, missingVote(status, device), { answering, votes }),
     ...optionFindings(status),
     ...others.flatMap((node) => {
-      const found = nodeFinding(node, status, ring);
+      const found = nodeFinding(node, status, ring, votes);
       return found === undefined ? [] : withKnownCause(status, found, node, answering, looping);
     }),
     ...missingFindings(status),

@@ -14,7 +14,7 @@ import {
   statSync,
 } from "node:fs";
 import { inputs } from "../base/input-kinds.ts";
-import { canonicalIp } from "../base/ip-address.ts";
+import { canonicalIp, isNodeAddress, withoutZone } from "../base/ip-address.ts";
 import { decodeText } from "../base/text-bytes.ts";
 import { visibleText } from "../base/visible-text.ts";
 import { noEffectText } from "../base/without-effect.ts";
@@ -201,6 +201,23 @@ function absentNodes(
   );
 }
 
+async function addressesInUse(
+  cfg: CfgClient,
+  { nodes }: CorosyncConfig,
+): Promise<{ readonly addresses?: Record<string, string> }> {
+  const found: (readonly [name: string, address: string])[] = [];
+  for (const { nodeId, links } of nodes) {
+    const names = links.filter((link) => link !== undefined);
+    if (nodeId === undefined || names.every(isNodeAddress)) continue;
+    const used = await cfg.nodeAddresses(nodeId);
+    // A name that was not found leaves a gap, and the addresses do not say where.
+    if (used.length !== names.length) continue;
+    for (const [at, name] of names.entries())
+      if (!isNodeAddress(name)) found.push([name, canonicalIp(withoutZone(used[at]!))]);
+  }
+  return found.length === 0 ? {} : { addresses: Object.fromEntries(found) };
+}
+
 /** Asks corosync. Returns nothing if it does not answer, or if its file cannot be used. */
 async function ringFacts(
   ipc: IpcTransport,
@@ -214,9 +231,12 @@ async function ringFacts(
     opened.push(cmap);
     const notInUse = await keysNotInUse(cmap, config);
     const keys = await keyFacts(ipc, stored);
-    if (config.totem.transport !== "knet") return { ring: { notInUse, brokenLinks: [], keys } };
     const cfg = await connectCfg(ipc);
     opened.push(cfg);
+    // With another list in the file, its names do not belong to these addresses.
+    const isSameList = !notInUse.some((key) => key.startsWith("nodelist."));
+    const ring = { notInUse, keys, ...(isSameList && (await addressesInUse(cfg, config))) };
+    if (config.totem.transport !== "knet") return { ring: { ...ring, brokenLinks: [] } };
     const members = await cmap.memberIds();
     const broken = await brokenLinks(cfg, config, members);
     const states = await Promise.all(
@@ -224,7 +244,7 @@ async function ringFacts(
     );
     const present = members.filter((_, at) => states[at] === "joined");
     const absent = await absentNodes(cfg, config, present);
-    return { ring: { notInUse, brokenLinks: broken, ...(absent.length > 0 && { absent }), keys } };
+    return { ring: { ...ring, brokenLinks: broken, ...(absent.length > 0 && { absent }) } };
   } catch (error) {
     if (error instanceof IpcError || error instanceof CorosyncError) return {};
     throw error;

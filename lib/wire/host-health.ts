@@ -70,6 +70,8 @@ const hostHealth = v.object({
       brokenLinks: list(brokenLink),
       /** The nodes that are not members, and whether a link to them works. Only knet knows that. */
       absent: v.exactOptional(list(absentNode)),
+      /** By the names that corosync.conf has for links: the address that corosync has found for it at its start. */
+      addresses: v.exactOptional(byName(line)),
       /** No key is in use if the ring is not encrypted. */
       keys: v.exactOptional(keyFacts),
     }),

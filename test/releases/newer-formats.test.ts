@@ -9,6 +9,7 @@ import healthCheck from "../../agents/ocf/quorate/HealthCheck.ts";
 import { formatOfLines, whyNewer } from "../../lib/base/formats.ts";
 import { writeXml } from "../../lib/base/xml/write.ts";
 import { connectCpg } from "../../lib/client/cpg.ts";
+import { lastStandbyResult } from "../../lib/control/command/standby-result.ts";
 import { HistoryFiles } from "../../lib/daemon/pacemakerd/history-files.ts";
 import { answerHosts } from "../../lib/daemon/pacemakerd/host-answers.ts";
 import { useFiles } from "../../lib/daemon/pacemakerd/host-files.ts";
@@ -21,7 +22,6 @@ import { OpenInvitations } from "../../lib/features/join/system/open-invitations
 import { callSealed } from "../../lib/features/join/system/sealed-connection.ts";
 import { labFolder, readLab, removeEmptyParents } from "../../lib/features/lab/system/lab.ts";
 import { withTurn } from "../../lib/features/maintain/turn-edit.ts";
-import { lastStandbyResult } from "../../lib/features/web/backend/standby-result.ts";
 import { standbyMetrics } from "../../lib/features/web/metrics/standby-metrics.ts";
 import { TokenFile } from "../../lib/features/web/system/tokens.ts";
 import { TURN_ATTRIBUTE } from "../../lib/pacemaker/cib/attributes.ts";

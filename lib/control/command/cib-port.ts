@@ -176,7 +176,9 @@ class LiveStore implements Store {
 
   private open(): Promise<CibSource> {
     // Changes by crm are recorded as made by cibadmin, because the original crm runs cibadmin for them.
-    const program = this.session.program === "crm_resource" ? "crm_resource" : "cibadmin";
+    const name = this.session.program;
+    const traditional = name === "crm_resource" ? name : "cibadmin";
+    const program = /^(crm|cibadmin)|[_-]/.test(name) ? traditional : `quorate ${name}`;
     return openCib({ ...this.session, program }, { ignoreShadow: true });
   }
 }

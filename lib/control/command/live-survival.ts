@@ -1,5 +1,6 @@
 /** Feeds the forecast for the loss of a node with the present, and says which "no" is meant. */
 
+import { durationText } from "../../base/duration-text.ts";
 import type { Session } from "../../cli/tool.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import { connectQuorum } from "../../client/quorum.ts";
@@ -11,8 +12,9 @@ import type { ClusterStatus, NodeState } from "../../pacemaker/status/state.ts";
 import { rootOf } from "../../pacemaker/status/tree.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import type { LossFacts } from "../forecast/node-loss.ts";
-import { type Survival, survivalOf, survivalText } from "../forecast/survival.ts";
+import { isDoubtful, type Survival, survivalOf, survivalText } from "../forecast/survival.ts";
 import { ringKnowledge } from "./ring-knowledge.ts";
+import { lastStandbyResult } from "./standby-result.ts";
 
 export interface JudgedSurvival extends Survival {
   /** Why a "no" raises no alarm. */
@@ -22,7 +24,16 @@ export interface JudgedSurvival extends Survival {
 const votersOf = ({ nodes }: ClusterStatus): readonly NodeState[] =>
   nodes.filter(({ kind }) => kind === "member");
 
-/** Returns what corosync knows now; undefined if it does not answer this user. */
+async function standbyErrors(session: Session): Promise<LossFacts["standby"]> {
+  const last = await lastStandbyResult(session);
+  if (typeof last !== "object") return undefined;
+  const errors = last.findings.filter(({ level }) => level === "error");
+  // Each new text makes the web UI compute its forecast again.
+  const minutes = Math.max(1, Math.round((session.now() - last.at) / 60_000));
+  return errors.length === 0 ? undefined : { errors, age: durationText(minutes * 60_000, "age") };
+}
+
+/** Returns what corosync and the last standby check know; undefined if corosync does not answer this user. */
 export async function liveLossFacts(
   session: Session,
   status: ClusterStatus,
@@ -30,8 +41,10 @@ export async function liveLossFacts(
   try {
     const quorum = await connectQuorum(session.ipc);
     const countsVotes = await quorum.useModelOne().finally(() => quorum.close());
-    if (!countsVotes) return alwaysQuorate(status);
-    return await ringKnowledge(session, votersOf(status));
+    const ring = countsVotes
+      ? await ringKnowledge(session, votersOf(status))
+      : alwaysQuorate(status);
+    return { ...ring, standby: await standbyErrors(session) };
   } catch (error) {
     if (error instanceof IpcError || error instanceof CorosyncError) return undefined;
     throw error;
@@ -73,10 +86,18 @@ export function judgedSurvival(
 /** An answer as programs get it. */
 export interface SurvivalJson extends Pick<JudgedSurvival, "answer" | "node" | "intent"> {
   readonly to?: string;
+  readonly isDoubtful?: boolean;
   readonly text: string;
 }
 
 export function survivalJson(one: JudgedSurvival): SurvivalJson {
   const { answer, node, to, intent } = one;
-  return { answer, node, ...(to && { to }), ...(intent && { intent }), text: survivalText([one]) };
+  return {
+    answer,
+    node,
+    ...(to && { to }),
+    ...(intent && { intent }),
+    ...(isDoubtful(one) && { isDoubtful: true }),
+    text: survivalText([one]),
+  };
 }

@@ -8,6 +8,7 @@ import { connectVotequorum } from "../../client/votequorum.ts";
 import { type DeviceConfig, heartbeatOf } from "../../corosync/conf/device.ts";
 import type { LossTimers } from "../../corosync/failover.ts";
 import type { ChosenNode } from "../../corosync/quorum/tally.ts";
+import type { RingVotes } from "../../pacemaker/status/ring-votes.ts";
 import type { NodeState } from "../../pacemaker/status/state.ts";
 import { readDeviceKeys } from "../../qdevice/client/settings.ts";
 import { VotequorumFlag, type VotequorumInfo } from "../../wire/ipc/services-votequorum.ts";
@@ -88,6 +89,8 @@ export interface RingKnowledge {
   readonly timers: LossTimers;
   /** The nodes on the ring, also those that only vote. */
   readonly members: readonly string[];
+  /** Undefined if corosync counts no votes. */
+  readonly count?: RingVotes | undefined;
 }
 
 const ringIdOf = ({ id }: NodeState, at: number): number =>
@@ -122,6 +125,24 @@ export function voteKnowledge(
   };
 }
 
+async function countVotes(
+  cmap: CmapClient,
+  nodes: readonly NodeState[],
+  members: readonly string[],
+  { totalVotes: present, highestExpected: expected, quorum }: VotequorumInfo,
+): Promise<RingVotes> {
+  const names = nodes.map(({ name }) => name);
+  const listed = [...(await cmap.absentNodes())].map(
+    ([id, name]) => nodes.find((node) => node.id === String(id))?.name ?? name,
+  );
+  // A ring without a nodelist knows only how many votes it expects.
+  const isUnlisted = listed.length === 0 && present < expected;
+  const missing = isUnlisted ? names.filter((name) => !members.includes(name)) : listed;
+  const waitsForAll = (await cmap.getNumber("runtime.votequorum.wait_for_all_status")) === 1;
+  const unknown = missing.filter((name) => !names.includes(name));
+  return { present, expected, needed: waitsForAll ? expected : quorum, missing, unknown };
+}
+
 /** Returns what corosync knows. */
 export async function ringKnowledge(
   session: Session,
@@ -135,8 +156,10 @@ export async function ringKnowledge(
     const timers = await readRingTimers(cmap, DEFAULT_TOKEN_MS);
     const device = await deviceOf(cmap, all.find(hasDeviceVote));
     const chosen = isBroken ? await tieBreaker(cmap) : undefined;
+    const known = voteKnowledge(nodes, infos, { device: device?.facts, tieBreaker: chosen });
     return {
-      ...voteKnowledge(nodes, infos, { device: device?.facts, tieBreaker: chosen }),
+      ...known,
+      count: all[0] && (await countVotes(cmap, nodes, known.members, all[0])),
       timers: { ...timers, heartbeatMs: device?.heartbeatMs },
     };
   } finally {

@@ -5,7 +5,7 @@ import { type CheckFinding, inquiry, type RemedyCommand } from "../../findings/f
 import type { Remedy } from "../../pacemaker/explain/explanation.ts";
 import { BEFORE_START } from "../../pacemaker/status/recommended.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
-import { obstaclesText, survivalText } from "../forecast/survival.ts";
+import { isDoubtful, obstaclesText, survivalText } from "../forecast/survival.ts";
 import type { JudgedSurvival } from "./live-survival.ts";
 
 export const NO_TAKEOVER = "no-takeover";
@@ -43,12 +43,15 @@ function findingOf(same: readonly JudgedSurvival[]): CheckFinding {
   const way = notes.length > 0 ? ` What to do: ${notes.slice(0, MOST_REMEDIES).join("; ")}.` : "";
   const hasStart = steps.some(({ command }) => command === "crm cluster start");
   const first = hasStart ? ` For a missing node, ${BEFORE_START}.` : "";
+  const risk = hasStart
+    ? "A second failover is at risk while a node is missing."
+    : `The loss of one node ${isDoubtful(same[0]!) ? "could" : "would"} be an outage.`;
   const commands = steps.flatMap(commandOf);
   return {
     id: NO_TAKEOVER,
     ...about,
     level: "warning",
-    why: `The loss of one node would be an outage.${first}${way}`,
+    why: `${risk}${first}${way}`,
     remedies: steps.length === 0 || commands.length > MOST_REMEDIES ? [explain] : commands,
   };
 }

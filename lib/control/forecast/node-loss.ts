@@ -2,12 +2,20 @@
 
 import { Inquiry } from "../../pacemaker/explain/inquiry.ts";
 import { scheduleStatus } from "../../pacemaker/scheduler/schedule.ts";
+import type { RingVotes } from "../../pacemaker/status/ring-votes.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
+import type { StandbyResult } from "../../wire/standby-facts.ts";
 import { Forecast, type WhatIfFacts } from "./forecast.ts";
 import { outcomeOf, type SideOutcome, type SideQuestion } from "./side.ts";
 import type { SideVotes } from "./votes.ts";
 
-export type LossFacts = Pick<WhatIfFacts, "votes" | "timers" | "members">;
+export interface LossFacts extends Pick<WhatIfFacts, "votes" | "timers" | "members"> {
+  readonly count?: RingVotes | undefined;
+  /** The errors of the last `quorate check standby`, if it has found any, and its age as text. */
+  readonly standby?:
+    | { readonly errors: StandbyResult["findings"]; readonly age: string }
+    | undefined;
+}
 
 export class NodeLoss {
   /** The votes of the nodes that are left. */

@@ -18,7 +18,12 @@ import type { ClusterStatus, NodeState, ResourceState } from "../../pacemaker/st
 import { leavesOf } from "../../pacemaker/status/tree.ts";
 import { turnHolds } from "../../pacemaker/status/turns.ts";
 import { type LossFacts, NodeLoss } from "./node-loss.ts";
-import { lossObstacles, quorumObstacles, type TakeoverObstacle } from "./takeover-obstacles.ts";
+import {
+  lossObstacles,
+  quorumObstacles,
+  standbyObstacles,
+  type TakeoverObstacle,
+} from "./takeover-obstacles.ts";
 
 export interface Survival {
   readonly service: string;
@@ -96,6 +101,11 @@ function forecastAnswer(loss: NodeLoss, service: string, parts: Parts): Answer {
   if (missing.size > 0 || heir === undefined) {
     return { answer: "no", obstacles: lossObstacles(loss, service, parts) };
   }
+  const obstacles = standbyObstacles(
+    loss,
+    survivors.filter((part) => !isWatcher(part)),
+  );
+  if (obstacles.length > 0) return { answer: "no", obstacles };
   if (lacksReplica(parts, heir)) {
     const text = `${heir.name} has no replica yet, and its agent may refuse to promote a new one`;
     return unknown("not-computed", text);
@@ -160,6 +170,11 @@ export function obstaclesText({ obstacles }: Survival): string {
   return obstacles.map(({ text }) => text).join("; ");
 }
 
+/** Returns whether a "no" rests only on obstacles that may not hold. */
+export function isDoubtful({ answer, obstacles }: Survival): boolean {
+  return answer === "no" && obstacles.every((one) => one.isDoubtful);
+}
+
 /** Returns a sentence, without its full stop, about services that have the same answer. */
 export function survivalText(same: readonly Survival[]): string {
   const first = same[0]!;
@@ -168,7 +183,7 @@ export function survivalText(same: readonly Survival[]): string {
   const node = same.every((one) => one.node === first.node) ? first.node : "their node";
   const texts = {
     yes: `${services} would run on ${first.to} if ${node} were lost`,
-    no: `${services} would not run again if ${node} were lost`,
+    no: `${services} ${isDoubtful(first) ? "may" : "would"} not run again if ${node} were lost`,
     unknown: `it is not known whether ${services} would run again if ${node} were lost`,
   };
   return [texts[first.answer], obstaclesText(first)].filter((text) => text !== "").join(": ");

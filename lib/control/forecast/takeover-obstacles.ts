@@ -7,10 +7,18 @@ import { constraintScore, resourcesNamed } from "../../pacemaker/explain/explain
 import type { NodeExplanation, Obstacle, Remedy } from "../../pacemaker/explain/explanation.ts";
 import { explainNodes } from "../../pacemaker/explain/nodes.ts";
 import { easiest, obstaclesOf } from "../../pacemaker/explain/obstacles.ts";
-import { command } from "../../pacemaker/explain/remedies.ts";
+import { command, risky } from "../../pacemaker/explain/remedies.ts";
+import { Fencers } from "../../pacemaker/fencing/fencers.ts";
 import { decisionText, obstacleText, type Wording } from "../../pacemaker/render/causes.ts";
+import {
+  type RingVotes,
+  removeVoter,
+  staleVoter,
+  unknownVotersText,
+  votesNote,
+} from "../../pacemaker/status/ring-votes.ts";
 import { allServices, rolesServed, serves } from "../../pacemaker/status/services.ts";
-import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.ts";
+import type { ClusterStatus, NodeState, ResourceState } from "../../pacemaker/status/state.ts";
 import { rootOf } from "../../pacemaker/status/tree.ts";
 import { turnOf } from "../../pacemaker/status/turns.ts";
 import type { NodeLoss } from "./node-loss.ts";
@@ -22,6 +30,7 @@ export interface TakeoverObstacle {
     | "placement"
     | "unmanaged"
     | "unfit"
+    | "standby"
     | "unsettled"
     | "no-votes"
     | "not-computed";
@@ -30,6 +39,8 @@ export interface TakeoverObstacle {
   readonly remedies: readonly Remedy[];
   /** It ends with maintenance that an administrator has begun. */
   readonly isPlanned?: boolean;
+  /** Only the loss itself would show whether it holds. */
+  readonly isDoubtful?: boolean;
 }
 
 type Parts = readonly ResourceState[];
@@ -59,6 +70,13 @@ function isMaintained({ nodes, now }: ClusterStatus, name: string): boolean {
   return node.maintenance || (turnOf(node, now)?.step ?? "stopped") !== "stopped";
 }
 
+function staleVoterRemedies(count: RingVotes | undefined): readonly Remedy[] {
+  if (count === undefined || count.unknown.length === 0) return [];
+  const stale = staleVoter(count);
+  if (stale === undefined) return [advice(unknownVotersText(count))];
+  return [risky(removeVoter(stale))];
+}
+
 export function quorumObstacles(loss: NodeLoss, parts: Parts): readonly TakeoverObstacle[] {
   const { before, facts, votes } = loss;
   const voters = before.nodes.filter(({ kind }) => kind === "member");
@@ -68,29 +86,31 @@ export function quorumObstacles(loss: NodeLoss, parts: Parts): readonly Takeover
   const absent = voters.flatMap(({ name, online }) =>
     online || facts.members?.includes(name) ? [] : name,
   );
-  const { withoutDevice = [] } = facts.votes;
-  const device =
-    withoutDevice.length > 0 && `the quorum device gives no vote to ${listText(withoutDevice)}`;
+  const {
+    count,
+    votes: { withoutDevice = [] },
+  } = facts;
+  const lacking = listText(withoutDevice);
   const causes = [
-    ...absent.map((name) => `the vote of ${name} is missing`),
-    ...(device ? [device] : []),
+    ...(count === undefined ? absent.map((name) => `the vote of ${name} is missing`) : []),
+    ...(lacking === "" ? [] : [`the quorum device gives no vote to ${lacking}`]),
   ];
-  const text = "the cluster would lose its quorum";
-  if (causes.length === 0) {
-    return [{ kind: "quorum", text, remedies: [advice("add a node or a quorum device")] }];
-  }
+  const because = causes.length === 0 ? "" : `, because ${listText(causes)}`;
   const remedies = [
     ...absent.map((name) => command(["crm", "cluster", "start"], `on ${name}`)),
-    ...(device
-      ? [
-          advice(
-            `see that corosync-qdevice runs on ${listText(withoutDevice)}, and reaches corosync-qnetd`,
-          ),
-        ]
-      : []),
+    ...staleVoterRemedies(count),
+    ...(lacking === ""
+      ? []
+      : [advice(`see that corosync-qdevice runs on ${lacking}, and reaches corosync-qnetd`)]),
   ];
-  const isPlanned = absent.some((name) => isMaintained(before, name));
-  return [{ kind: "quorum", text: `${text}, because ${listText(causes)}`, remedies, isPlanned }];
+  return [
+    {
+      kind: "quorum",
+      text: `the cluster would lose its quorum${because}${votesNote(count)}`,
+      remedies: remedies.length > 0 ? remedies : [advice("add a node or a quorum device")],
+      isPlanned: absent.some((name) => isMaintained(before, name)),
+    },
+  ];
 }
 
 function isHeld({ withQuorum: { held } }: NodeLoss, parts: Parts): boolean {
@@ -123,8 +143,12 @@ function fencingObstacles(loss: NodeLoss, parts: Parts): readonly TakeoverObstac
     const note = "add a fence device, or make quorum decide with a third node or a quorum device";
     return [{ kind: "fencing", text, remedies: [advice(note)] }];
   }
+  // The fencer still tries a device that has failed, and it may answer again.
+  const fencers = new Fencers(loss.before);
+  const rest = fencers.members.filter(({ name, online }) => online && name !== loss.node);
   return outcome.unfenced.map((gap) => ({
     kind: "fencing",
+    isDoubtful: gap.kind === "banned" && fencers.obstacleTo(gap.node, rest) === undefined,
     text:
       gap.kind === "banned"
         ? `fencing needs ${listText(gap.devices)}, which has failed or is banned on the other nodes`
@@ -133,6 +157,40 @@ function fencingObstacles(loss: NodeLoss, parts: Parts): readonly TakeoverObstac
       command(device ? ["quorate", "explain", device] : ["quorate", "check", "fencing"]),
     ),
   }));
+}
+
+/**
+ * Returns what the last standby check has found against a takeover that the plan allows.
+ * @param after the parts of the service where the plan puts them
+ */
+export function standbyObstacles(loss: NodeLoss, after: Parts): readonly TakeoverObstacle[] {
+  if (loss.facts.standby === undefined) return [];
+  const { errors, age } = loss.facts.standby;
+  const has = (id: string, resource: string, node: string): boolean =>
+    errors.some((one) => one.id === id && one.resource === resource && one.node === node);
+  const found = (what: string, isDoubtful: boolean): TakeoverObstacle => ({
+    kind: "standby",
+    text: `${age} ago, the standby check found that ${what}`,
+    remedies: [command(["quorate", "check", "standby"])],
+    isDoubtful,
+  });
+  const { nodes, options } = loss.before;
+  const rest = nodes.filter(
+    ({ name, online, standby }) => online && !standby && name !== loss.node,
+  );
+  const starts = after.flatMap(({ name, active }) => {
+    const fails = (node: NodeState): boolean =>
+      has("standby-cannot-start", name, node.name) &&
+      !node.running.some((one) => one.name === name);
+    const heir = rest.find((node) => fails(node) && active.some((one) => one.name === node.name));
+    // After a failed start, it depends on the agent's exit code whether another node is tried.
+    return heir ? found(`${name} cannot start on ${heir.name}`, !rest.every(fails)) : [];
+  });
+  const isFenced =
+    options.fencingEnabled &&
+    after.some(({ stateless, requires }) => !stateless && requires.endsWith("fencing"));
+  if (!isFenced || !has("fence-device-unreachable", "", loss.node)) return starts;
+  return [found(`no fence device for ${loss.node} answers`, true), ...starts];
 }
 
 /** An alert or a page is read in any time zone, so times are given from now. */

@@ -1,8 +1,9 @@
 /**
  * Gets the report on takeovers from a process of low priority, so that it never delays a plan.
- * The last report is used again for as long as the CIB and the votes are the same.
+ * The last report is used again for as long as the CIB, the votes and the last standby check are the same.
  */
 
+import { stat } from "node:fs/promises";
 import { messageOf } from "../../base/error.ts";
 import { connectVotequorum, type VotequorumClient } from "../../client/votequorum.ts";
 import type { ForecastEffect, ForecastEvent } from "../../pacemaker/manager/api.ts";
@@ -10,6 +11,7 @@ import { monotonicMs } from "../../runtime/clock.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { type RunningProgram, runProgram } from "../../runtime/spawn.ts";
 import type { IpcTransport } from "../../wire/ipc/transport.ts";
+import { STANDBY_RESULT_FILE } from "../../wire/standby-facts.ts";
 import { readTakeoverReport, type TakeoverReport } from "../../wire/takeover-report.ts";
 
 const TIMEOUT_MS = 60_000;
@@ -32,7 +34,8 @@ export class ForecastRunner {
     if (this.isBusy) return;
     this.isBusy = true;
     try {
-      const inputs = `${state} ${await this.votesOf(voters)}`;
+      const checked = await stat(STANDBY_RESULT_FILE).catch(() => undefined);
+      const inputs = `${state} ${checked?.mtimeMs} ${await this.votesOf(voters)}`;
       const { validMs = Number.POSITIVE_INFINITY } = this.last.report;
       if (inputs !== this.last.inputs || monotonicMs() >= this.last.at + validMs) {
         // A forecast that fails is not tried again at once.

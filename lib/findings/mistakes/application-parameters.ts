@@ -1,4 +1,5 @@
 /** Parameters of databases, SAP, machines and containers that their agents refuse, or that defeat their purpose. */
+import { noFencingText } from "../../pacemaker/status/stateless.ts";
 import { usesDocker } from "../facts.ts";
 import { editing, template } from "../finding.ts";
 import { isDockerDaemon, isReplicatingPgsql, runs } from "./agents.ts";
@@ -74,7 +75,7 @@ export const applicationParameterMistakes: readonly Mistake[] = [
       (one, { status }) =>
         one.flag("two_node_mode") &&
         !status.options.fencingEnabled && [
-          "has two_node_mode=true, but fencing is disabled",
+          `has two_node_mode=true, but ${noFencingText(status)}`,
           setParameter(one.id, "two_node_mode", "false"),
         ],
     ),

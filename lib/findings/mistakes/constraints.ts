@@ -234,6 +234,8 @@ export const constraintMistakes: readonly Mistake[] = [
     why: "The first resource of a colocation depends on the second. If that one cannot run, or is assigned to a node with an outdated copy, there is no primary.",
     find: (survey) =>
       followingOne(survey, (tie) => tie.dependentRole === Role.promoted)
+        // Each instance of conntrackd has the connections, and the one with the address has to use them.
+        .filter(({ one }) => one.agent !== "conntrackd")
         // In a stack, the second resource is itself led by a primary below.
         .filter(
           ({ other }) =>

@@ -1,6 +1,7 @@
 /** Fence devices that cannot reach their hardware, cannot log in, or are pointed at the wrong node. */
 
 import { INFINITY } from "../../base/score.ts";
+import { noFencingText } from "../../pacemaker/status/stateless.ts";
 import { crm, editing, template } from "../finding.ts";
 import { runs, type ServiceTest } from "./agents.ts";
 import {
@@ -126,12 +127,12 @@ export const fenceAccessMistakes: readonly Mistake[] = [
     id: "quorum-policy-needs-fencing",
     level: "warning",
     why: "Without fencing, the cluster stops the services instead, and a node that hangs keeps them.",
-    find: inCluster(({ status: { options } }) => {
-      const policy = options.texts.get("no-quorum-policy") ?? "";
+    find: inCluster(({ status }) => {
+      const policy = status.options.texts.get("no-quorum-policy") ?? "";
       return (
-        !options.fencingEnabled &&
+        !status.options.fencingEnabled &&
         /^(suicide|fence)$/i.test(policy) && [
-          `no-quorum-policy is ${policy}, but fencing is disabled`,
+          `no-quorum-policy is ${policy}, but ${noFencingText(status)}`,
           setProperty("no-quorum-policy", "stop"),
         ]
       );

@@ -6,6 +6,7 @@ import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { STATELESS } from "../../pacemaker/cib/meta.ts";
 import { intervalOf, isEnabled, operationsOf } from "../../pacemaker/status/operations.ts";
 import { parseRole, Role } from "../../pacemaker/status/roles.ts";
+import { noFencingText } from "../../pacemaker/status/stateless.ts";
 import { crm, editing, type RemedyCommand } from "../finding.ts";
 import { monitorsOf } from "../resources.ts";
 import {
@@ -125,7 +126,7 @@ export const operationMistakes: readonly Mistake[] = [
           [...monitorReactions(one), reactionTo(one, "start"), reactionTo(one, "stop")].includes(
             "fence",
           ),
-        "fencing is disabled, but on-fail=fence applies to",
+        `${noFencingText(survey.status)}, but on-fail=fence applies to`,
       ),
   },
   {

@@ -26,6 +26,7 @@ const plainTriggers = table<string>({
   "Status change": "a change of the status",
   "Stonith failed": "failed fencing",
   "Takeover delay expired": "the end of the wait for a lost node",
+  "the last plan": "the results of the plan before",
   "Transient attribute change": "a change of a node attribute",
   "Unexpected event": "a result that no plan has asked for",
   "Unknown node": "an unknown node",

@@ -10,6 +10,7 @@ import { sectionOf } from "../cib/document.ts";
 import { ACCEPT_SPLIT, mentions, STATELESS } from "../cib/meta.ts";
 import { reportedLevel } from "./programs.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "./state.ts";
+import { leavesOf } from "./tree.ts";
 
 /** An option in the scheduler's input: a lost node still has time to give them up. */
 export const AWAITS_TAKEOVER = "quorate-awaits-takeover";
@@ -39,11 +40,19 @@ export function isLost(
 }
 
 /** Returns a sentence, after a space, if only fencing could have made a lost node stop; else "". */
-export function twiceWarning({ options, quorate }: ClusterStatus): string {
-  return options.fencingEnabled || !(quorate || options.noQuorumPolicy === "ignore")
-    ? ""
-    : " Fencing is disabled, so its services may still run there, and thus on two nodes at once.";
+export function twiceWarning({ options, quorate, resources }: ClusterStatus): string {
+  if (options.fencingEnabled || !(quorate || options.noQuorumPolicy === "ignore")) return "";
+  const twice = "may still run there, and thus on two nodes at once.";
+  if (!options.isFencingIdle) return ` Fencing is disabled, so its services ${twice}`;
+  // Other stateless services move only if a node that is cut off stops them.
+  return resources.flatMap(leavesOf).some(acceptsSplit)
+    ? ` Services that accept a split ${twice}`
+    : "";
 }
+
+/** Says why nothing is fenced, where `fencingEnabled` is false. */
+export const noFencingText = ({ options }: ClusterStatus): string =>
+  options.isFencingIdle ? "there is no fence device" : "fencing is disabled";
 
 /** Returns whether it also fails over where quorum does not make the other side stop. */
 export function acceptsSplit({ meta }: ResourceState): boolean {

@@ -10,15 +10,7 @@ import { CsError } from "../../wire/ipc/cs-error.ts";
 import type { LinkStatus } from "../../wire/ipc/services-cfg.ts";
 import type { IpcTransport } from "../../wire/ipc/transport.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
-import {
-  connectOrFail,
-  errorCode,
-  errorName,
-  failed,
-  isResult,
-  listedNodes,
-  wholeNumber,
-} from "./services.ts";
+import { connectOrFail, errorCode, errorName, failed, isResult, wholeNumber } from "./services.ts";
 
 const INIT = "Could not initialize corosync configuration API error";
 const KILL_REASON = "killed by administrator";
@@ -34,7 +26,7 @@ async function heading(cfg: CfgClient, cmap: CmapClient): Promise<string> {
 
 /** Returns the nodes to show: those in the nodelist or, without one, all that have ever been members. */
 async function nodeIds(cmap: CmapClient): Promise<readonly number[]> {
-  const listed = [...(await listedNodes(cmap)).keys()];
+  const listed = [...(await cmap.listedNodes()).keys()];
   return listed.length > 0 ? listed.toSorted((a, b) => a - b) : cmap.memberIds();
 }
 

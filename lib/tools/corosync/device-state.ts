@@ -9,7 +9,6 @@ import { configuredDevice, MEMBER_STATE } from "../../control/command/ring-knowl
 import type { NodeWithoutVote, QuorumDeviceState } from "../../pacemaker/status/quorum-device.ts";
 import { VotequorumFlag } from "../../wire/ipc/services-votequorum.ts";
 import { IpcError, type IpcTransport } from "../../wire/ipc/transport.ts";
-import { listedNodes } from "./services.ts";
 
 function clientState(flags: number): NodeWithoutVote["client"] {
   if ((flags & VotequorumFlag.deviceRegistered) === 0) return "stopped";
@@ -27,7 +26,7 @@ export async function readDeviceState(
   for (const id of await cmap.memberIds()) {
     const { state, flags = 0 } = (await votes.info(id)) ?? {};
     if (state !== MEMBER_STATE || (flags & VotequorumFlag.deviceCastsVote) !== 0) continue;
-    const listed = (await listedNodes(cmap)).get(id);
+    const listed = (await cmap.listedNodes()).get(id);
     const name = listed?.name ?? listed?.address ?? String(id);
     withoutVote.push({ id, name, client: clientState(flags) });
   }

@@ -16,14 +16,7 @@ import { hostNameOf } from "../../runtime/host-name.ts";
 import type { QuorumNotification } from "../../wire/ipc/services-quorum.ts";
 import { VotequorumFlag, type VotequorumInfo } from "../../wire/ipc/services-votequorum.ts";
 import type { RingId } from "../../wire/totem.ts";
-import {
-  connectOrFail,
-  errorName,
-  failed,
-  isResult,
-  listedNodes,
-  wholeNumber,
-} from "./services.ts";
+import { connectOrFail, errorName, failed, isResult, wholeNumber } from "./services.ts";
 
 const ACTIONS = ["status", "monitor", "list", "votes", "expected", "device"];
 const STATE_WAIT_MS = 10_000;
@@ -83,7 +76,7 @@ async function readStatus(
   const cfg = await connectCfg(session.ipc);
   const state = await currentState(quorum, session);
   const localNodeId = await cfg.localNodeId();
-  const listed = await listedNodes(cmap);
+  const listed = await cmap.listedNodes();
   const rows: Row[] = [];
   for (const nodeId of state.members) {
     const info = await votequorum.info(nodeId);

@@ -1,6 +1,5 @@
 /** Shared by corosync's tools: errors of its services, and names of nodes. */
 import type { ToolResult } from "../../cli/tool.ts";
-import type { CmapClient } from "../../client/cmap.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import { CsError } from "../../wire/ipc/cs-error.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
@@ -62,20 +61,4 @@ export function wholeNumber(word: string, minimum: 0 | 1): number | undefined {
 
 export function isResult(value: object): value is ToolResult {
   return "exit" in value;
-}
-
-/** Returns the nodes in the nodelist of corosync.conf, by node id, with the address on their first link. */
-export async function listedNodes(
-  cmap: CmapClient,
-): Promise<ReadonlyMap<number, { readonly name: string | undefined; readonly address: string }>> {
-  const nodes = new Map<number, { name: string | undefined; address: string }>();
-  for (const key of (await cmap.keys("nodelist.node.")).toSorted()) {
-    const path = /^(nodelist\.node\.\d+\.)ring\d_addr$/.exec(key)?.[1];
-    if (path === undefined) continue;
-    const id = await cmap.getNumber(`${path}nodeid`);
-    const address = await cmap.getString(key);
-    if (id === undefined || address === undefined || nodes.has(id)) continue;
-    nodes.set(id, { name: await cmap.getString(`${path}name`), address });
-  }
-  return nodes;
 }

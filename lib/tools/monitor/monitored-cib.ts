@@ -3,16 +3,20 @@
 import { Errno } from "../../base/errno.ts";
 import { CrmError } from "../../base/error.ts";
 import { Exit, type ExitCode } from "../../base/exit.ts";
+import { isNodeAddress } from "../../base/ip-address.ts";
 import { exitOfResult } from "../../base/result-code.ts";
-import { attr } from "../../base/xml/node.ts";
+import { isTrue } from "../../base/truth.ts";
+import { attr, element, idOf, withAppended } from "../../base/xml/node.ts";
 import { parseXmlBytes } from "../../base/xml/parse.ts";
 import type { Session } from "../../cli/tool.ts";
 import { type CibClient, connectCib, type StatusReply } from "../../client/cib.ts";
 import { resultCodeOf } from "../../client/cib-error.ts";
 import { cibFileFromEnvironment } from "../../client/cib-source.ts";
+import { connectCmap } from "../../client/cmap.ts";
+import { CorosyncError } from "../../client/corosync.ts";
 import { readInputFile } from "../../client/input-file.ts";
 import { connectLauncher, launcherStates } from "../../client/pacemakerd.ts";
-import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
+import { type CibDoc, cibDoc, sectionOf, withSection } from "../../pacemaker/cib/document.ts";
 import { CallOption } from "../../pacemaker/cib/request.ts";
 import { HOLDS_ATTRIBUTE, reportedHolds } from "../../pacemaker/status/holds.ts";
 import type { FencingView } from "../../pacemaker/view/fencing.ts";
@@ -44,6 +48,17 @@ function stateText(state: string): string {
 /** Changes within this time are shown together. */
 const SETTLE_MS = 100;
 const HOLDS = `/cib/status/node_state/transient_attributes/*/nvpair[@name="${HOLDS_ATTRIBUTE}"]`;
+
+/** Adds the nodes that the CIB lacks. One that has only an address has no name until it joins. */
+export function withListedNodes(doc: CibDoc, listed: ReadonlyMap<number, string>): CibDoc {
+  const known = sectionOf(doc.root, "nodes")?.children ?? [];
+  const added = [...listed]
+    .filter(([, name]) => !isNodeAddress(name))
+    .filter(([id, name]) => !known.some((el) => idOf(el) === `${id}` || attr(el, "uname") === name))
+    .map(([id, uname]) => element("node", { id: String(id), uname }));
+  if (added.length === 0) return doc;
+  return cibDoc(withSection(doc.root, "nodes", (nodes) => nodes && withAppended(nodes, ...added)));
+}
 
 async function fileCib(session: Session, path: string): Promise<MonitoredCib> {
   const root = parseXmlBytes(await readInputFile(session, path), path);
@@ -103,11 +118,11 @@ class LiveCib implements MonitoredCib {
       this.hasChanged = false;
       this.client ??= await this.open();
       const user = this.session.env["CIB_user"];
-      if (this.follow) return await this.client.document(user);
+      if (this.follow) return await this.shown(await this.client.document(user));
       const { doc, companion } = await this.client.status(user);
       this.companion = companion;
       this.daemonState = stateText(companion?.launcher ?? (await this.askLauncher()));
-      return doc;
+      return await this.shown(doc);
     } catch (error) {
       if (!(error instanceof IpcError)) throw error;
       this.reason = error.message;
@@ -115,6 +130,20 @@ class LiveCib implements MonitoredCib {
       this.client?.close();
       this.client = undefined;
       return undefined;
+    }
+  }
+
+  /** Only a cluster with quorum writes the nodes of corosync.conf that it has never seen into the CIB. Access rules do not cover them. */
+  private async shown(doc: CibDoc): Promise<CibDoc> {
+    const { actsFor, env, ipc } = this.session;
+    const isForOther = actsFor !== undefined || env["CIB_user"] !== undefined;
+    if (isTrue(attr(doc.root, "have-quorum")) || isForOther) return doc;
+    try {
+      const cmap = await connectCmap(ipc);
+      return withListedNodes(doc, await cmap.absentNodes().finally(() => cmap.close()));
+    } catch (error) {
+      if (error instanceof IpcError || error instanceof CorosyncError) return doc;
+      throw error;
     }
   }
 

@@ -4,6 +4,7 @@ import { expect, test } from "bun:test";
 import { withAttr } from "../../../lib/base/xml/node.ts";
 import { judgedSurvival } from "../../../lib/control/command/live-survival.ts";
 import { isAlarming, survivalFindings } from "../../../lib/control/command/survival-findings.ts";
+import type { LossFacts } from "../../../lib/control/forecast/node-loss.ts";
 import { forecastExpiry, survivalText } from "../../../lib/control/forecast/survival.ts";
 import type { VoteFacts } from "../../../lib/control/forecast/votes.ts";
 import { remedyLines } from "../../../lib/findings/text.ts";
@@ -21,11 +22,15 @@ const FENCED = ["nodes a b", "set stonith-enabled=true", "primitive F stonith:fe
 const dummy = (id: string) => [`primitive ${id} ocf:pacemaker:Dummy`, `run ${id} a`];
 const PAIR = [...FENCED, ...dummy("web")];
 
-function ask(lines: readonly string[], more: Partial<VoteFacts> = {}) {
+function ask(
+  lines: readonly string[],
+  more: Partial<VoteFacts> = {},
+  known: Partial<LossFacts> = {},
+) {
   const status = readStatus(cluster(lines.join("\n")), NOW);
   const names = status.nodes.map(({ name }) => name);
   const votes = votesFor(names, { expected: 3, device: DEVICE, ...more });
-  const answers = judgedSurvival(status, { votes, timers: TIMERS });
+  const answers = judgedSurvival(status, { votes, timers: TIMERS, ...known });
   return {
     answers,
     text: answers.map((one) => survivalText([one])).join("\n"),
@@ -69,6 +74,42 @@ test.each([
   expect(findings).toMatchObject([{ level: "warning", what: expect.stringContaining(obstacle) }]);
   expect(remedyLines(findings[0])).toContain(way);
   expect(alarms).toBe(1);
+});
+
+const THREE = ["nodes a b c", ...PAIR.slice(1)];
+
+test("a voter that only corosync has is named, and removed instead of outvoted", () => {
+  const count = { present: 3, expected: 4, needed: 3, missing: ["old"], unknown: ["old"] };
+  const [found] = ask(THREE, { expected: 4, device: undefined }, { count }).findings;
+  expect(found.what).toEndWith("lose its quorum (now 3 of 4 votes, 3 needed; missing: old)");
+  expect(found.why).not.toContain("add a node");
+  expect(remedyLines(found)).toContain("# quorate remove old");
+});
+
+test("while a node is missing, what is at risk is a second failover", () => {
+  expect(ask([...PAIR, "state b offline"]).findings[0].why).toStartWith("A second failover");
+});
+
+test("a fence device that has failed may still fence, and one that is banned does not", () => {
+  const failed = ask([...PAIR, "op F_start_0@b=1", "failcount F b INFINITY"]);
+  expect(failed.text).toStartWith("web may not run again");
+  expect(ask([...PAIR, "location f F -inf: b"]).text).toStartWith("web would not run again");
+});
+
+test.each([
+  [PAIR, "standby-cannot-start web b", /^web would not .*: 5 min ago, .* web cannot start on b$/],
+  [THREE, "standby-cannot-start web c", /^web may not .* web cannot start on c$/],
+  [PAIR, "fence-device-unreachable  a", /^web may not .* no fence device for a answers$/],
+  [PAIR, "standby-cannot-start web a", /^web would run on b/],
+  [PAIR, "standby-cannot-start other b", /^web would run on b/],
+  [PAIR, "fence-device-unreachable  b", /^web would run on b/],
+])("the forecast knows the last standby check: %#", (lines, error, expected) => {
+  const [id, resource, node] = error.split(" ");
+  const errors = [{ id, level: "error" as const, resource, node }];
+  const { text, findings } = ask(lines, {}, { standby: { errors, age: "5 min" } });
+  expect(text).toMatch(expected);
+  const remedies = text.includes(" not ") ? ["# quorate check standby"] : [];
+  expect(findings.flatMap(remedyLines)).toEqual(remedies);
 });
 
 test("a lost quorum hides neither the fence device nor the health of the standby", () => {

@@ -105,6 +105,16 @@ async function ownNode(session: Session, isSaved: boolean): Promise<string | und
   }
 }
 
+interface Wanted {
+  readonly file: string | undefined;
+  readonly conf?: string | undefined;
+  readonly version: string;
+  /** The CIB is read with the rights of this session. */
+  readonly reader?: Session;
+  /** The result of the last standby check is about to be replaced, and does not count. */
+  readonly checksStandbys?: boolean;
+}
+
 /**
  * Collects the facts about the running cluster, or about the configuration in a file.
  * @param conf the corosync.conf that belongs to the file
@@ -112,18 +122,7 @@ async function ownNode(session: Session, isSaved: boolean): Promise<string | und
  */
 export async function collectFacts(
   session: Session,
-  {
-    file,
-    conf,
-    version,
-    reader = session,
-  }: {
-    readonly file: string | undefined;
-    readonly conf?: string | undefined;
-    readonly version: string;
-    /** The CIB is read with the rights of this session. */
-    readonly reader?: Session;
-  },
+  { file, conf, version, reader = session, checksStandbys = false }: Wanted,
 ): Promise<CollectedFacts> {
   const doc = await readCib(reader, file);
   const agents = new HostAgents(session);
@@ -166,9 +165,9 @@ export async function collectFacts(
   ]);
   return {
     agents,
-    loss,
+    loss: loss && checksStandbys ? { ...loss, standby: undefined } : loss,
     facts: {
-      cluster: cluster && { ...cluster, quorumDevice },
+      cluster: cluster && { ...cluster, quorumDevice, votes: loss?.count },
       isSaved,
       hosts: new Map([[here, own], ...hosts]),
       sbd: isSaved ? undefined : cluster && (await askSbd(session, cluster)),

@@ -72,9 +72,10 @@ export async function check(args: CheckArgs, session: Session): Promise<ToolResu
   if (args.acknowledge.length + args.withdraw.length > 0) {
     return await changeAcknowledgements(args, session);
   }
-  const collected = await collectFacts(session, { file, conf, version: VERSION });
+  const checksStandbys = topics.includes("standby");
+  const collected = await collectFacts(session, { file, conf, version: VERSION, checksStandbys });
   const { facts, unchecked } = collected;
-  const standby = topics.includes("standby") ? await standbyCheck() : undefined;
+  const standby = checksStandbys ? await standbyCheck() : undefined;
   const isWanted = ({ id, topic }: CheckFinding): boolean =>
     topics.length === 0 || topics.includes(topic) || (!!standby && AGAINST_TAKEOVER.test(id));
   const all = [

@@ -1,6 +1,7 @@
 /** Answers Prometheus. Nearly everything comes from state that is kept in memory, and it waits for no program. */
 
 import type { Session } from "../../../cli/tool.ts";
+import { lastStandbyResult } from "../../../control/command/standby-result.ts";
 import { isAlarming } from "../../../control/command/survival-findings.ts";
 import type { CheckFinding } from "../../../findings/finding.ts";
 import { alertFindings, bareFacts } from "../../../findings/selections.ts";
@@ -22,7 +23,6 @@ import { storageMetrics } from "../metrics/storage-metrics.ts";
 import { survivalMetrics } from "../metrics/survival-metrics.ts";
 import type { MonitoredState } from "./monitor.ts";
 import type { RouteHandler } from "./route-handler.ts";
-import { lastStandbyResult } from "./standby-result.ts";
 
 /** Returns what a question is answered with, and how long that took. */
 async function timed<T>(session: Session, answer: Promise<T>) {

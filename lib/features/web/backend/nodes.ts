@@ -3,6 +3,7 @@
 import { listText } from "../../../base/list-text.ts";
 import { table } from "../../../base/table.ts";
 import { VERSION } from "../../../base/version.ts";
+import { lastStandbyResult } from "../../../control/command/standby-result.ts";
 import { byAcknowledgement } from "../../../findings/acknowledged.ts";
 import { versionsOf } from "../../../findings/facts.ts";
 import type { StandbyResult } from "../../../wire/standby-facts.ts";
@@ -15,7 +16,6 @@ import type { Concern, Snapshot } from "../now/snapshot-schema.ts";
 import { awayText, capital, numberWord } from "../now/words.ts";
 import { readingSession, seesOnlyPart } from "./rights.ts";
 import type { RouteHandler } from "./route-handler.ts";
-import { lastStandbyResult } from "./standby-result.ts";
 
 export const answerNodes: RouteHandler = async (context) => {
   const { live, monitor, request } = context;

@@ -13,7 +13,6 @@ import { type RingKnowledge, ringKnowledge } from "../../../control/command/ring
 import type { NodeState } from "../../../pacemaker/status/state.ts";
 import { hostNameOf } from "../../../runtime/host-name.ts";
 import { readDeviceState } from "../../../tools/corosync/device-state.ts";
-import { listedNodes } from "../../../tools/corosync/services.ts";
 import type { QuorumNotification } from "../../../wire/ipc/services-quorum.ts";
 import { VotequorumFlag } from "../../../wire/ipc/services-votequorum.ts";
 import { IpcError } from "../../../wire/ipc/transport.ts";
@@ -162,7 +161,7 @@ export class RingWatcher {
     if (isKnown && session.now() - members.at < MEMBERS_MAX_AGE_MS) return members;
     const { cfg, map, votes } = clients;
     const localId = await cfg.localNodeId();
-    const listed = await listedNodes(map);
+    const listed = await map.listedNodes();
     const keys = await map.keys("runtime.members.");
     const seen = keys.flatMap((key) => /^runtime\.members\.(\d+)\.status$/.exec(key)?.[1] ?? []);
     const ids = [...new Set([...listed.keys(), ...seen.map(Number)])].sort((a, b) => a - b);

@@ -48,6 +48,15 @@ const SEVERITY = ["failed", "blocked", "silent", "off", "attention", "by-hand"] 
 const rankOf = ({ mark, finding }: Concern): number =>
   finding === "no-takeover" ? SEVERITY.length : SEVERITY.indexOf(mark);
 
+/** What makes a failover possible again is often what brings a node back. */
+function withoutRepeatedAdvice(concern: Concern, ofNodes: readonly Concern[]): Concern {
+  if (concern.finding !== "no-takeover") return concern;
+  const given = new Set(
+    ofNodes.flatMap(({ advice }) => advice.flatMap((one) => one.command ?? [])),
+  );
+  return { ...concern, advice: concern.advice.filter(({ command = "" }) => !given.has(command)) };
+}
+
 /** Returns how many votes the quorum needs. Of two nodes, one can be enough (two_node in corosync.conf). */
 function usualQuorum(voters: number): number | undefined {
   return voters === 2 ? undefined : Math.floor(voters / 2) + 1;
@@ -120,11 +129,12 @@ export function clusterSnapshot(facts: SnapshotFacts): Snapshot {
   const down = new Set(serviceStates(situation).down.map(({ id }) => `resource ${id}`));
   const byNeed = (a: Concern, b: Concern): number =>
     Number(down.has(b.id)) - Number(down.has(a.id)) || rankOf(a) - rankOf(b);
+  const ofNodes = nodes.filter(isTakingPart).flatMap((node) => nodeConcern(status, node) ?? []);
   const concerns = [
     ...failures,
     ...resourceConcerns(status, situation, failures),
-    ...nodes.filter(isTakingPart).flatMap((node) => nodeConcern(status, node) ?? []),
-    ...findings.map(findingConcern),
+    ...ofNodes,
+    ...findings.map((one) => withoutRepeatedAdvice(findingConcern(one), ofNodes)),
   ].toSorted(byNeed);
   const controller = nodes.find(({ row }) => row.isController);
   const voters = situation.nodes.filter(({ isVoter }) => isVoter);

@@ -151,13 +151,15 @@ function nodeStatements(situation: Situation): Statement[] {
 }
 
 /** Returns what would turn the next loss of a node into an outage. */
-function riskStatements(concerns: readonly Concern[]): Statement[] {
+function riskStatements({ nodes }: Situation, concerns: readonly Concern[]): Statement[] {
   const about = (id: string): readonly Concern[] =>
     concerns.filter(({ finding }) => finding === id);
   const names = [...new Set(about("no-takeover").flatMap(({ subjects = [] }) => subjects))];
+  const isSecond = nodes.some(({ isVoter, condition }) => isVoter && isAway(condition));
+  const risk = `${isSecond ? "a second" : "a"} failover of ${listText(names, 3)} is at risk`;
   const texts = [
     ...(about("quorum-device-not-voting").length > 0 ? ["the quorum device gives no vote"] : []),
-    ...(names.length > 0 ? [`${listText(names, 3)} cannot fail over now`] : []),
+    ...(names.length > 0 ? [risk] : []),
   ];
   return texts.map((text) => ({
     lead: `Everything runs, but ${text}.`,
@@ -271,7 +273,7 @@ export function headlineOf(
     ...lackStatements(situation, states),
     ...(situation.isQuorate ? nodeStatements(situation) : []),
     ...failureStatements(failures),
-    ...riskStatements(concerns),
+    ...riskStatements(situation, concerns),
     ...purposeStatements(situation, states),
   ];
   if (first === undefined) return quietHeadline(situation, concerns);

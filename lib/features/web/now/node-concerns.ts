@@ -103,8 +103,9 @@ function setAside(
   { node, row, past }: NodeFacts,
   state: "standby" | "maintenance",
 ): Concern {
-  const effect =
-    state === "standby" ? "It runs no services." : "Its services are not monitored or recovered.";
+  const isEmpty = node.running.every(({ fenceDevice }) => fenceDevice);
+  const standby = isEmpty ? "It runs no services." : "Some services are still active there.";
+  const effect = state === "standby" ? standby : "Its services are not monitored or recovered.";
   const who =
     past.set === undefined || past.setBy === undefined || past.setBy === ""
       ? ""

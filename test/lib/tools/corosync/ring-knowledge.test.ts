@@ -36,6 +36,13 @@ test.each([
       "runtime.config.totem.join": 60,
     }),
   ).toEqual({
+    count: {
+      present: 3,
+      expected: 6,
+      needed: "twoNode" in options ? 1 : 4,
+      missing: ["c"],
+      unknown: [],
+    },
     members: ["a", "b"],
     timers: { tokenMs: 3000, consensusMs: 3600, holdMs: 561, joinMs: 60 },
     votes: { ...PLAIN, nodes: voters([1, 5, 7], [1, 2]), expected: 6, ...facts },

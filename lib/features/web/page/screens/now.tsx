@@ -92,7 +92,7 @@ function LargeCluster({ state }: { readonly state: Snapshot }) {
         {selected?.length === 0 && <p class="note">No resource matches.</p>}
       </section>
       <Legend />
-      <Failover survivals={state.survivals} />
+      <Failover state={state} />
     </>
   );
 }
@@ -111,7 +111,7 @@ function SmallCluster({ state }: { readonly state: Snapshot }) {
               Add a resource
             </a>
           )}
-          <Failover survivals={state.survivals} />
+          <Failover state={state} />
         </section>
         <Needs state={state} />
       </div>

@@ -1,10 +1,10 @@
 /** Routes pass their parameters on, and what the backend keeps in memory follows the cluster. */
 import { expect, test } from "bun:test";
 import { writeXml } from "../../../../../lib/base/xml/write.ts";
+import { lastStandbyResult } from "../../../../../lib/control/command/standby-result.ts";
 import { WebBackend } from "../../../../../lib/features/web/backend/backend.ts";
 import { HistoryFollower } from "../../../../../lib/features/web/backend/history-follower.ts";
 import { RecentHistory } from "../../../../../lib/features/web/backend/recent-history.ts";
-import { lastStandbyResult } from "../../../../../lib/features/web/backend/standby-result.ts";
 import type { Timeline } from "../../../../../lib/features/web/history/schemas.ts";
 import type { WebRequest, WebResult } from "../../../../../lib/features/web/messages.ts";
 import { STANDBY_RESULT_FILE } from "../../../../../lib/wire/standby-facts.ts";

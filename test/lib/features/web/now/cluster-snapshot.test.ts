@@ -156,7 +156,7 @@ test.each([
 });
 
 test.each([
-  ["no-takeover", "Everything runs, but web cannot fail over now."],
+  ["no-takeover", "Everything runs, but a failover of web is at risk."],
   ["quorum-device-not-voting", "Everything runs, but the quorum device gives no vote."],
 ] as const)("the finding %s is the headline", (id, headline) => {
   const finding = {

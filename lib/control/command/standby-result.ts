@@ -1,13 +1,13 @@
 /** Reads what the last `quorate check standby` has left on this host. */
-import { CrmError } from "../../../base/error.ts";
-import { formatOfJson, whyNewer } from "../../../base/formats.ts";
-import { parseJson } from "../../../base/json.ts";
-import type { Session } from "../../../cli/tool.ts";
+import { CrmError } from "../../base/error.ts";
+import { formatOfJson, whyNewer } from "../../base/formats.ts";
+import { parseJson } from "../../base/json.ts";
+import type { Session } from "../../cli/tool.ts";
 import {
   isStandbyResult,
   STANDBY_RESULT_FILE,
   type StandbyResult,
-} from "../../../wire/standby-facts.ts";
+} from "../../wire/standby-facts.ts";
 
 /** Returns undefined if there was none, or it is damaged; a text that says so if a newer version has written it. */
 export async function lastStandbyResult(

@@ -11,6 +11,7 @@ export default defineCommand({
     details: `Topics: ${TOPICS.join(", ")} (default: all but standby).
 
 standby compares each node that may take a service over with the one that runs it, and asks the fence devices. Only root can do that.
+In trouble, the cause comes first. On a terminal, the rest is then shortened to fit the screen, unless you name a topic.
 The exit code is 0 if there are at most notices, 1 for warnings, and 2 for errors.
 Commands that change the configuration are tried on a copy first. Those marked as a template need data of your site.
 Other hosts can be checked only if the ring is encrypted.`,
@@ -36,7 +37,10 @@ Other hosts can be checked only if the ring is encrypted.`,
     outputAs: value("text|json", "Output format"),
     thisHost: flag("Print what other hosts ask for", { hidden: true }),
     takeovers: flag("Print what the manager asks for", { hidden: true }),
+    evidence: flag("Collect or read the evidence of failures", { hidden: true }),
   },
   run: async (args, session) =>
-    (await import("../../lib/features/check/command/report.ts")).check(args, session),
+    args.evidence
+      ? (await import("../../lib/features/check/system/evidence-tasks.ts")).performTasks(session)
+      : (await import("../../lib/features/check/command/report.ts")).check(args, session),
 });

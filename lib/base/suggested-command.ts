@@ -21,6 +21,8 @@ export interface RemedyCommand {
   readonly isTried?: boolean;
   /** When it may be used, and what it can destroy: "only if ...". */
   readonly danger?: string;
+  /** `danger` says only when the command helps. */
+  readonly isCondition?: boolean;
 }
 
 /** A line break would end the line that people copy, and other control characters would reach their terminal. */

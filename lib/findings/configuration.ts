@@ -1,8 +1,9 @@
 /** The findings that follow from a configuration alone. check, rehearse, `crm configure verify` and the web UI all start from them. */
 
+import { configuredIds, withConfiguredIds } from "../pacemaker/cib/upgrade-3.ts";
 import { type ClusterFacts, primitivesOf } from "./facts.ts";
 import { fencingFindings } from "./fencing.ts";
-import { type CheckFinding, crm } from "./finding.ts";
+import { type CheckFinding, crm, editing } from "./finding.ts";
 import { knownMistakes, mistakeFindings } from "./mistakes/all.ts";
 import { classFindings, droppedFindings } from "./obsolete.ts";
 import { resourceFindings } from "./resources.ts";
@@ -32,6 +33,16 @@ function withoutMootRoles(
   );
 }
 
+/** The scheduler has a location for each rule of the user's. To delete the user's would remove its other rules too. */
+function asConfigured({ root }: ClusterFacts, finding: CheckFinding): CheckFinding {
+  const isMade = (id: unknown): boolean => typeof id === "string" && configuredIds(root, id) !== id;
+  if (!finding.subjects.some(isMade)) return finding;
+  const remedies = finding.remedies.map((one) =>
+    one.words.some(isMade) ? editing(String(one.words.find(isMade))) : one,
+  );
+  return withConfiguredIds(root, { ...finding, remedies, alternatives: [] });
+}
+
 /**
  * @param ring corosync.conf, if it is known, and the commands that apply a change to it
  * @param isSought says which kinds of findings the caller needs; it may get others too
@@ -52,5 +63,6 @@ export function configurationFindings(
       ...idleSettingFindings(facts),
     ]);
   const hasNodes = cluster.status.nodes.some(({ kind }) => kind === "member");
-  return hasNodes ? findingsOf(cluster) : findingsForAnyNodes(cluster, config, findingsOf);
+  const found = hasNodes ? findingsOf(cluster) : findingsForAnyNodes(cluster, config, findingsOf);
+  return found.map((one) => asConfigured(cluster, one));
 }

@@ -89,7 +89,7 @@ export const FORMER_IDS: ReadonlyMap<string, string> = new Map([
 /** Returns a finding as JSON has it: with each command as a line for the shell. */
 export function findingJson<Finding extends CheckFinding>(finding: Finding) {
   const remedies = finding.remedies.map((remedy) => {
-    const { words: _words, input: _input, ...rest } = remedy;
+    const { words: _words, input: _input, isCondition: _isCondition, ...rest } = remedy;
     return { command: commandText(remedy), ...rest };
   });
   const { isList: _isList, alternatives: _alternatives, ...shown } = finding;

@@ -8,7 +8,9 @@ import type { CorosyncConfig } from "../corosync/conf/config.ts";
 import { ringPortsText } from "../corosync/conf/ports.ts";
 import { hasRecord, UNFINISHED } from "../pacemaker/cib/adoption-mark.ts";
 import { TURN_ATTRIBUTE } from "../pacemaker/cib/attributes.ts";
+import { lastFailure } from "../pacemaker/explain/failures.ts";
 import type { FencingLoops } from "../pacemaker/history/fencing-loops.ts";
+import { TROUBLE } from "../pacemaker/ocf/cause.ts";
 import { isAtThreshold, leafFailCount } from "../pacemaker/status/failcounts.ts";
 import { OpStatus } from "../pacemaker/status/history.ts";
 import {
@@ -335,6 +337,9 @@ function lastFailed(
 
 const reasonOf = ({ xml, rc }: Operation): string => attr(xml, "exit-reason") || exitCode(rc).text;
 
+const saidIn = (status: ClusterStatus, leaf: ResourceState, node: NodeState): string =>
+  lastFailure(status, leaf, node)?.operation?.cause.join("\n") ?? "";
+
 /** Returns a sentence, after a space, if the last failure on one of the nodes was a timeout. */
 function timeoutAdvice(
   status: ClusterStatus,
@@ -343,7 +348,8 @@ function timeoutAdvice(
 ): string {
   for (const node of status.nodes.filter(({ name }) => names.includes(name))) {
     const last = lastFailed(status, node, leaf);
-    if (last?.status === OpStatus.timeout)
+    // An agent that has complained was not just slow.
+    if (last?.status === OpStatus.timeout && !TROUBLE.test(saidIn(status, leaf, node)))
       return ` It has timed out: ${timeoutHint(status, leaf, node, last)}.`;
   }
   return "";

@@ -18,26 +18,30 @@ export interface CheckReport {
   readonly acknowledged?: readonly CheckFinding[];
   readonly unchecked?: Unchecked | undefined;
   /** What the members of a running cluster run, as a sentence. */
-  readonly versions?: string;
+  readonly versions?: string | undefined;
 }
 
 /** Returns the lines that follow a finding's reason: its commands, each after its danger, or why there is none. */
 export function remedyLines({ remedies, withheld }: CheckFinding): readonly string[] {
   const lines = remedies.flatMap((remedy) => {
-    const { on, danger, isTemplate } = remedy;
+    const { on, danger, isTemplate, isCondition } = remedy;
     const host = on === undefined ? "" : `[${visibleText(on)}]`;
     return [
-      ...(danger === undefined ? [] : [`Danger: ${visibleText(danger)}.`]),
+      ...(danger === undefined
+        ? []
+        : [`${isCondition ? "Note" : "Danger"}: ${visibleText(danger)}.`]),
       `${host}# ${commandText(remedy)}${isTemplate === true ? TEMPLATE_MARK : ""}`,
     ];
   });
   return withheld === undefined ? lines : [visibleText(withheldText(withheld)), ...lines];
 }
 
-function findingText(finding: CheckFinding): string {
+/** @param details what the hosts and the scheduler know of it */
+export function findingText(finding: CheckFinding, details: readonly string[] = []): string {
   const { level, what, why } = finding;
   const id = `id: ${visibleText(shownName(finding))}`;
-  const lines = [visibleText(why), ...remedyLines(finding), id].map((line) => `  ${line}\n`);
+  const reasons = [...details, why].map(visibleText);
+  const lines = [...reasons, ...remedyLines(finding), id].map((line) => `  ${line}\n`);
   return `${level}: ${visibleText(what)}\n${lines.join("")}\n`;
 }
 
@@ -67,7 +71,11 @@ function countText(found: readonly CheckFinding[]): string {
 }
 
 /** Returns the report as text: each finding with its reason and the commands that fix it, then a summary. */
-export function reportText({
+export function reportText(report: CheckReport): string {
+  return report.findings.map((one) => findingText(one)).join("") + summaryText(report);
+}
+
+export function summaryText({
   findings,
   acknowledged = [],
   unchecked,
@@ -78,5 +86,5 @@ export function reportText({
       ? ""
       : `Files, clock, services and disks of ${listText(unchecked.hosts)} were not checked: ${unchecked.reason}.\n`;
   const running = versions === undefined ? "" : `${versions}\n`;
-  return `${findings.map(findingText).join("")}${running}${countText(findings)}\n${acknowledgedLine(acknowledged.length)}${missing}`;
+  return `${running}${countText(findings)}\n${acknowledgedLine(acknowledged.length)}${missing}`;
 }

@@ -130,7 +130,7 @@ export interface Parameters {
 }
 
 /** Returns the parameters of a call by name. */
-function parametersOf({ environment, input }: Parameters): ReadonlyMap<string, string> {
+export function parametersOf({ environment, input }: Parameters): ReadonlyMap<string, string> {
   const variables = Object.entries(environment)
     .filter(([name]) => VARIABLE.test(name))
     .map(([name, value]) => [name.replace(VARIABLE, ""), value] as const);

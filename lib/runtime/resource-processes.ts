@@ -14,7 +14,7 @@ export const RESOURCE_MARK = "QUORATE_RESOURCE";
  * A pid file is only trusted if it was written when the process started; later the pid may belong to another process.
  */
 const PID_FILE_SECONDS = 60;
-const TICKS_PER_SECOND = 100;
+export const TICKS_PER_SECOND = 100;
 /** Interval and number of checks for processes that a killed one has started in the meantime. */
 const CHECK_INTERVAL_MS = 50;
 const MAX_CHECKS = 40;
@@ -35,7 +35,7 @@ function markOf(pid: string, resource: string): Process["mark"] {
 }
 
 /** Returns the fields of /proc/PID/stat from the state on; undefined if the process has ended. */
-function statFields(pid: string): readonly string[] | undefined {
+export function statFields(pid: string): readonly string[] | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "latin1");
     // The name before it may contain anything, even brackets.

@@ -21,7 +21,9 @@ function commandOf({ words, danger, note = "" }: Remedy): readonly RemedyCommand
   if (words[0] === "quorate" && /^(check|explain)$/.test(words[1]!)) return [inquiry(...words)];
   const on = /^on ([^\s;,]+)/.exec(note)?.[1];
   const caution = danger ?? (on === undefined && note);
-  return [{ words, ...(on && { on }), ...(caution && { danger: caution }) }];
+  const isCondition = caution && danger === undefined && !note.startsWith("only");
+  const said = { ...(caution && { danger: caution }), ...(isCondition && { isCondition }) };
+  return [{ words, ...(on && { on }), ...said }];
 }
 
 function findingOf(same: readonly JudgedSurvival[]): CheckFinding {

@@ -14,14 +14,17 @@ import type {
   RunEffect,
 } from "../../pacemaker/manager/api.ts";
 import { linesToLog } from "../../pacemaker/manager/operations/agent-log.ts";
+import { watchedService } from "../../pacemaker/ocf/evidence.ts";
 import { FENCE_PLUGIN_PROGRAM } from "../../pacemaker/ocf/fence-agent.ts";
+import { OpStatus } from "../../pacemaker/status/history.ts";
 import { monotonicMs } from "../../runtime/clock.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { makeFolder } from "../../runtime/disk.ts";
 import { killProcesses, RESOURCE_MARK } from "../../runtime/resource-processes.ts";
 import { type RunningProgram, runProgram } from "../../runtime/spawn.ts";
 import { childEnvironment } from "../../runtime/systemd.ts";
-import { secretValues, withSecrets } from "../secrets.ts";
+import { EvidenceKeeper } from "../evidence/keeper.ts";
+import { parametersOf, secretValues, withSecrets } from "../secrets.ts";
 import { addressVariables } from "./address-variables.ts";
 import { agentCommand, agentUnit, isBuiltin } from "./agent-command.ts";
 import type { AgentRecords } from "./agent-records.ts";
@@ -81,6 +84,8 @@ export class AgentRunner {
   private readonly running = new Map<number, Pick<RunningProgram, "kill">>();
   readonly units = new UnitRunner();
   private readonly causes = new FailureCauses();
+  /** Only a daemon keeps evidence. */
+  private readonly evidence: EvidenceKeeper | undefined;
   private readonly post: (event: JobDoneEvent) => void;
   private readonly environment: Readonly<Record<string, string>>;
   /** The dot also asks whether this user may enter the folder. */
@@ -95,6 +100,7 @@ export class AgentRunner {
     records?: AgentRecords,
   ) {
     this.records = records;
+    this.evidence = records && new EvidenceKeeper();
     this.post = post;
     this.environment = { ...childEnvironment(), ...environment };
     this.readyAgent = new ReadyAgent({ argv: selfCommand(), env: this.environment, cwd: this.cwd });
@@ -158,16 +164,26 @@ export class AgentRunner {
           ...(input === undefined ? {} : { stdin: input }),
         });
     this.running.set(job, program);
+    const ended = this.evidence?.began({
+      ...effect,
+      isBuiltin: isBuiltin(argv) || standard === "stonith",
+      service: () => watchedService({ resource, agent, secrets }, parametersOf(effect)),
+      pid: () => program.pid,
+    });
     const records = standard === "stonith" ? undefined : this.records;
     records?.began(resource, action, program.pid);
     const result = await program.done;
     records?.ended(resource, action);
     this.running.delete(job);
     const [path = ""] = argv;
-    if (result.error !== undefined) return startFailure(path, result.error);
+    if (result.error !== undefined) {
+      ended?.({ exit: undefined, timedOut: false, cause: "" });
+      return startFailure(path, result.error);
+    }
     const { exit, timedOut, stdout, ms: execMs } = result;
     const stderr = maskValues(result.stderr, secrets);
     const cause = await findCause(result, program.pid);
+    ended?.({ exit, timedOut, cause });
     return { exit, timedOut, stdout, stderr, cause, execMs, pid: program.pid };
   }
 
@@ -183,13 +199,16 @@ export class AgentRunner {
     const request = { unit, action, timeoutMs, isUnmanaged, isHurried, liftsLater: true };
     const running = this.units.run(request, queued);
     this.running.set(job, running);
+    const service = () => ({ resource, agent: effect.agent, unit, paths: [], secrets: [] });
+    const ended = this.evidence?.began({ ...effect, service });
     const end = await running.done;
     this.running.delete(job);
     this.records?.ended(resource, action);
     const execMs = monotonicMs() - started;
+    const cause = end ? await findCause(end.result.rc).catch(() => "") : "";
+    ended?.({ exit: end?.result.rc, timedOut: end?.result.status === OpStatus.timeout, cause });
     if (end === undefined) return { execMs };
     const { result, complaint: stderr } = end;
-    const cause = await findCause(result.rc).catch(() => "");
     return { result, stderr, cause, execMs };
   }
 

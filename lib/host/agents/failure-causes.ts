@@ -9,10 +9,10 @@ import { causeIn, journaled, logged, printed, type Utterance } from "../../pacem
 import { epochMs, monotonicMs, sleepMs } from "../../runtime/clock.ts";
 import { type RunResult, runProgram } from "../../runtime/spawn.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
+import { fileEnd, trustedPath } from "../evidence/logs.ts";
 import { allSecrets } from "../secrets.ts";
 
 const READ_MS = 500;
-const MOST_BYTES = 1024 * 1024;
 /** How long a position in the log is shared. The log may be rotated, so that is short. */
 const POSITION_MS = 5000;
 const JOURNAL_LINES = 100;
@@ -35,10 +35,8 @@ function follow(path: string): () => Promise<string> {
     () => 0,
   );
   const read = async (): Promise<string> => {
-    const [start, now] = [await before, await stat(path)];
-    if (!now.isFile()) return "";
-    const from = Math.max(start > now.size ? 0 : start, now.size - MOST_BYTES);
-    return Bun.file(path).slice(from, now.size).text();
+    const [start, real] = [await before, await trustedPath(path)];
+    return (real && (await fileEnd(real, ({ size }) => (start > size ? 0 : start)))) ?? "";
   };
   return () => inTime(read());
 }

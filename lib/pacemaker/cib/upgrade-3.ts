@@ -294,3 +294,19 @@ function findNodes(root: XmlElement): readonly XmlElement[] {
   const nodes = sectionOf(root, "nodes");
   return nodes?.children ?? [];
 }
+
+/** Returns a text with the ids that the user knows, in place of those that `splitRules` has made for a copy of this CIB. */
+export function configuredIds(stored: XmlElement, text: string): string {
+  return text.replace(/pcmk__3_10_upgrade-([\w.-]+)-\d+\b/g, (made, id: string) =>
+    findById(stored, made, "rsc_location") === undefined ? id : made,
+  );
+}
+
+/** Does that for all texts in some data. */
+export function withConfiguredIds<Data>(stored: XmlElement, data: Data): Data {
+  if (typeof data === "string") return configuredIds(stored, data) as Data;
+  if (Array.isArray(data)) return data.map((one) => withConfiguredIds(stored, one)) as Data;
+  if (typeof data !== "object" || data === null) return data;
+  const entries = Object.entries(data).map(([key, one]) => [key, withConfiguredIds(stored, one)]);
+  return Object.fromEntries(entries);
+}

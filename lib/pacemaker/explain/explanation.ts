@@ -54,6 +54,8 @@ export interface LastFailure {
         readonly reason: string;
         /** The errors that the agent has logged or printed, or the end of a unit's journal. */
         readonly cause: readonly string[];
+        /** Text for people about what the service has written meanwhile; only a running cluster has it. */
+        readonly evidence?: readonly string[];
       }
     | undefined;
   /** Epoch seconds; undefined when unknown. */
@@ -156,10 +158,19 @@ export interface FailedFencing {
   readonly reason?: string;
 }
 
+/** What a host has kept of a failed action or fencing, or what a replica has written lately, as text for people. */
+export interface Evidence {
+  readonly kind: "failure" | "fencing" | "replica";
+  readonly resource: string;
+  readonly node: string;
+  readonly lines: readonly string[];
+}
+
 /** What a live cluster knows besides the CIB. */
 export interface LiveFacts {
   /** By node name. */
   readonly failedFencings?: ReadonlyMap<string, FailedFencing>;
+  readonly evidence?: readonly Evidence[];
   /** Groups of another cluster manager on the same ring. */
   readonly otherManagers?: readonly string[];
   readonly quorumDevice?: QuorumDeviceState | undefined;

@@ -13,7 +13,7 @@ import type {
   ResourceState,
 } from "../status/state.ts";
 import { withoutInstance } from "../status/tree.ts";
-import type { LastFailure } from "./explanation.ts";
+import type { Evidence, LastFailure } from "./explanation.ts";
 
 function isNewer(a: FailedOperation, b: FailedOperation | undefined): boolean {
   return (a.operation.lastRcChange ?? 0) >= (b?.operation.lastRcChange ?? 0);
@@ -42,6 +42,7 @@ export function lastFailure(
   status: ClusterStatus,
   resource: ResourceState,
   node: NodeState,
+  evidence: readonly Evidence[] = [],
 ): LastFailure | undefined {
   let found: FailedOperation | undefined;
   for (const failure of status.failures) {
@@ -58,6 +59,9 @@ export function lastFailure(
   const entries = operationsOn(status, node, resource);
   // With symmetric-cluster=false, the status does not list "not installed", although it counts.
   const operation = found?.operation ?? entries.findLast(({ rc }) => rc === AgentRc.notInstalled);
+  const kept = evidence.find(
+    (one) => one.kind === "failure" && one.resource === resource.name && one.node === node.name,
+  );
   return {
     operation:
       operation === undefined
@@ -69,10 +73,16 @@ export function lastFailure(
             status: operation.status,
             reason: attr(operation.xml, "exit-reason") ?? "",
             cause: causeOf(entries, operation),
+            ...(kept && { evidence: kept.lines }),
           },
     at: operation?.lastRcChange ?? (last > 0 ? last : undefined),
     failCount: count,
     threshold: resource.migrationThreshold,
     expires: expires ? last + timeout : undefined,
   };
+}
+
+/** Returns the cause of a failure, and then its evidence. */
+export function saidLines({ operation }: LastFailure): readonly string[] {
+  return [...(operation?.cause ?? []), ...(operation?.evidence ?? [])];
 }

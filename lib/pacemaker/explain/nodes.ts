@@ -268,7 +268,7 @@ export function explainNodes(inquiry: Inquiry, leaf: ResourceState): NodeExplana
       node: node.name,
       score: account.score,
       decision,
-      lastFailure: lastFailure(inquiry.status, leaf, node),
+      lastFailure: lastFailure(inquiry.status, leaf, node, inquiry.live.evidence),
       reasons: account.reasons,
       ...(coming.length > 0 && { coming }),
       remedies: aimedRemedies(inquiry, leaf, node, decision).map(({ remedy }) => remedy),

@@ -214,7 +214,8 @@ function blocked(inquiry: Inquiry, leaf: ResourceState): Obstacle[] {
     return [{ kind: "needs", chain: [twice.id], constraint: undefined, because, remedies }];
   }
   const node = failedOn(inquiry, leaf);
-  const failure = node === undefined ? undefined : lastFailure(inquiry.status, leaf, node);
+  const failure =
+    node === undefined ? undefined : lastFailure(inquiry.status, leaf, node, inquiry.live.evidence);
   const where = node?.name ?? leaf.active[0]?.name ?? "";
   return [
     { kind: "blocked", node: node?.name, failure, remedies: [cleanup(inquiry, leaf, where)] },
@@ -236,7 +237,7 @@ function stoppedAfterFailure(inquiry: Inquiry, leaf: ResourceState): Obstacle[] 
     ? serveElsewhere(inquiry, leaf)
     : undefined;
   const remedies = elsewhere ?? nodes.map(({ name }) => cleanup(inquiry, leaf, name));
-  const failure = lastFailure(inquiry.status, leaf, from);
+  const failure = lastFailure(inquiry.status, leaf, from, inquiry.live.evidence);
   return [{ kind: "stopped-after-failure", node: from.name, failure, remedies }];
 }
 
@@ -310,12 +311,16 @@ function noNode(inquiry: Inquiry, leaf: ResourceState): Obstacle[] {
   return [{ kind: "no-node", nodes, remedies: easiest(all) }];
 }
 
-/** Returns what makes one node able to run the resource: one that is up, if possible, and with as few steps as possible. */
+/**
+ * Returns what makes one node able to run the resource: one that is up, if possible, and with as few steps as possible. Somebody has
+ * written a constraint on purpose, so its deletion comes last.
+ */
 export function easiest(nodes: readonly NodeExplanation[]): readonly Remedy[] {
   const effort = ({ decision, remedies }: NodeExplanation): number => {
     const isDown = decision.kind === "node" && decision.state !== "standby";
     const isByHand = remedies.some((one) => one.command === undefined);
-    return remedies.length + (isByHand ? 10 : 0) + (isDown ? 100 : 0);
+    const deletes = remedies.some(({ words = [] }) => words[2] === "delete");
+    return remedies.length + (isByHand ? 10 : 0) + (isDown ? 100 : 0) + (deletes ? 1000 : 0);
   };
   const possible = nodes.filter(({ remedies }) => remedies.length > 0);
   return possible.sort((a, b) => effort(a) - effort(b))[0]?.remedies ?? [];

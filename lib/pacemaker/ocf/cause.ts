@@ -13,7 +13,7 @@ export interface Utterance {
 }
 
 const FIRST_LINES = 2;
-const MOST_LINES = 5;
+export const MOST_LINES = 5;
 /** What is kept of a long line: before its first word of trouble, from there on, and at its end. */
 const BEFORE = 100;
 const AFTER = 300;
@@ -21,7 +21,7 @@ const TAIL = 100;
 /** How much of an output is searched, from its end. */
 const MOST_CHARACTERS = 64 * 1024;
 
-const TROUBLE =
+export const TROUBLE =
   /\b(err(or)?s?|fatal|panic|emerg|alert|crit|fail(ed|ure)?|cannot|can't|could ?n[o']t|unable|denied|refused|invalid|unknown|unrecognized|unexpected|no such|no space|not (found|exist|permitted)|missing|wrong|bad|in use)\b/i;
 /** The manager shows these as the exit reason. */
 const EXIT_REASON = /ocf-exit-reason:(.*)/g;
@@ -50,7 +50,7 @@ export function logged(log: string, isOwn: (line: string) => boolean): readonly 
   });
 }
 
-function shortLine(line: string): string {
+export function shortLine(line: string): string {
   const isLong = line.length > BEFORE + AFTER + TAIL;
   const from = isLong ? Math.max(0, line.search(TROUBLE) - BEFORE) : 0;
   const rest = `${from > 0 ? "… " : ""}${line.slice(from)}`;
@@ -67,7 +67,7 @@ function maskedEnds(text: string): string {
 }
 
 /** Returns the lines of a text without its secrets, which must go before anything is cut. */
-function plainLines(text: string, secrets: readonly string[]): readonly string[] {
+export function plainLines(text: string, secrets: readonly string[]): readonly string[] {
   // ocf_run joins the words of an output with single spaces.
   const values = secrets.flatMap((secret) => [secret, secret.replace(/\s+/g, " ")]);
   const known = maskValues(withoutColours(text), values);
@@ -95,19 +95,4 @@ export function causeIn(said: readonly Utterance[], secrets: readonly string[]):
     .filter((line) => kept.has(line))
     .map(shortLine)
     .join("\n");
-}
-
-/** Returns the last different messages that the agent of a resource has written into a shared log. */
-export function lastMessages(
-  log: string,
-  resource: string,
-  secrets: readonly string[],
-): readonly string[] {
-  const messages = log.split("\n").flatMap((line) => {
-    const [, name, text = ""] =
-      /\(([^():\s]+)(?::\d+)?\)\[\d+\]:.*?\b((?:CRIT|ERROR|WARN|NOTICE|INFO)\w*: .*)/.exec(line) ??
-      [];
-    return name === resource ? plainLines(text, secrets) : [];
-  });
-  return [...new Set(messages.toReversed())].slice(0, MOST_LINES).toReversed().map(shortLine);
 }

@@ -151,8 +151,12 @@ function scoreLines(
 }
 
 function causeLines(failure: LastFailure | undefined, lead: string): string[] {
-  const lines = failure?.operation?.cause ?? [];
-  return lines.map((line, i) => `${i === 0 ? lead : " ".repeat(lead.length)}${line}`);
+  const { cause = [], evidence = [] } = failure?.operation ?? {};
+  const indent = lead.slice(0, lead.search(/\S/));
+  return [
+    ...cause.map((line, i) => `${i === 0 ? lead : " ".repeat(lead.length)}${line}`),
+    ...evidence.map((line) => `${indent}${line}`),
+  ];
 }
 
 /** Returns the cause of the failure of another resource, if that is what holds this one back. */
@@ -161,7 +165,7 @@ function neededCauseLines(obstacle: Obstacle): string[] {
   if (first === undefined) return [];
   if ("failure" in first) return causeLines(first.failure, "  cause: ");
   const nodes = first.kind === "no-node" ? first.nodes : [];
-  const failed = nodes.find(({ lastFailure }) => lastFailure?.operation?.cause.length);
+  const failed = nodes.find(({ lastFailure }) => causeLines(lastFailure, "").length > 0);
   return causeLines(failed?.lastFailure, `  cause on ${failed?.node}: `);
 }
 

@@ -31,6 +31,8 @@ const storedHold = v.object({
   cause: v.exactOptional(v.string()),
   /** Epoch seconds at which that is tried again. */
   retryAt: v.exactOptional(epochSeconds),
+  /** The node of a fencing takes part in the cluster, so nobody can confirm that it is off. */
+  isMember: v.exactOptional(v.boolean()),
 });
 
 export type Hold = Checked<typeof storedHold>;
@@ -201,7 +203,9 @@ const holdKinds = {
 export type HoldReason = keyof typeof holdKinds;
 
 /** Returns the kind of a hold. One that a later release reports is shown, too. */
-export function kindOf({ reason, resources }: Hold): HoldKind {
+export function kindOf({ reason, resources, isMember }: Hold): HoldKind {
+  if (reason === "fencing" && isMember)
+    return { ...holdKinds.fencing, advice: "repair the device" };
   const isPartial = resources && (reason === "operations" || reason === "takeover");
   if (isPartial) return { ...holdKinds[reason], affects: "some" };
   if (Object.hasOwn(holdKinds, reason)) return holdKinds[reason as HoldReason];

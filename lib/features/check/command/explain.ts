@@ -3,6 +3,7 @@
 import { CrmError, isRejection } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import { didYouMean } from "../../../base/nearest.ts";
+import { visibleText } from "../../../base/visible-text.ts";
 import { type CommandArgs, outputFormat } from "../../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../../cli/tool.ts";
 import { openCib } from "../../../client/cib-source.ts";
@@ -18,7 +19,7 @@ import { paragraphsOf } from "../../../pacemaker/render/whole.ts";
 import { schedule } from "../../../pacemaker/scheduler/schedule.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { leavesOf } from "../../../pacemaker/status/tree.ts";
-import { agentMessages } from "./agent-messages.ts";
+import { evidenceFor } from "./evidence.ts";
 import { liveFacts } from "./live-facts.ts";
 import { triedExplanations } from "./tried-explanations.ts";
 
@@ -47,8 +48,11 @@ export async function explainResource(args: ExplainArgs, session: Session): Prom
     const plan = schedule(cibDoc(upgraded.root), now, { traceCauses: true });
     const isLive = args.xmlFile === undefined && session.env["CIB_file"] === undefined;
     const live = isLive ? await liveFacts(session, plan.status) : {};
+    const evidence = isLive ? await evidenceFor(session, plan, name) : [];
     const takeovers = new Takeovers(plan.status, now);
-    const explained = explain(plan, name, live).map((e) => takeovers.withProspects(e));
+    const explained = explain(plan, name, { ...live, evidence }).map((e) =>
+      takeovers.withProspects(e),
+    );
     const found = await triedExplanations(session, doc, plan, explained);
     if (found.length === 0) {
       const names = plan.status.resources
@@ -74,7 +78,9 @@ export async function explainResource(args: ExplainArgs, session: Session): Prom
         return last === undefined ? text : `${text}  last change: ${last}\n`;
       }),
     );
-    const messages = isLive ? await agentMessages(session, plan.status, found) : [];
+    const messages = evidence.flatMap(({ kind, lines }) =>
+      kind === "failure" ? [] : `${lines.map(visibleText).join("\n")}\n`,
+    );
     const loops = isLive ? await loopParagraphs(session, plan.status) : [];
     return { exit: Exit.ok, out: [...loops, ...texts, ...messages].join("\n") };
   } finally {

@@ -8,9 +8,10 @@ import { acknowledgements, byAcknowledgement } from "../../../findings/acknowled
 import { versionsOf } from "../../../findings/facts.ts";
 import { type CheckFinding, findingJson, LEVELS, TOPICS } from "../../../findings/finding.ts";
 import { versionsSentence } from "../../../findings/protocol.ts";
-import { acknowledgedText, reportText } from "../../../findings/text.ts";
+import { acknowledgedText } from "../../../findings/text.ts";
 import { protocolState } from "../../../pacemaker/status/programs.ts";
 import { allFindings, collectFacts, withTriedAdvice } from "./check.ts";
+import { diagnosisText } from "./diagnosis.ts";
 
 type CheckArgs = CommandArgs<
   "xmlFile" | "corosyncConf" | "outputAs",
@@ -114,5 +115,6 @@ export async function check(args: CheckArgs, session: Session): Promise<ToolResu
   const protocol =
     needsHosts && file === undefined && facts.cluster && protocolState(facts.cluster.status);
   const versions = protocol && { versions: versionsSentence(protocol) };
-  return { exit, out: reportText({ ...report, ...versions }) };
+  const out = await diagnosisText(session, facts, { ...report, ...versions }, topics.length === 0);
+  return { exit, out };
 }

@@ -8,8 +8,10 @@ import { HostAgents } from "../../../host/agents/agent-port.ts";
 import { clusterInstant } from "../../../host/local-time.ts";
 import type { CibDoc } from "../../../pacemaker/cib/document.ts";
 import { upgradedIfPossible } from "../../../pacemaker/cib/upgrade.ts";
+import { configuredIds, withConfiguredIds } from "../../../pacemaker/cib/upgrade-3.ts";
 import { explain } from "../../../pacemaker/explain/explain.ts";
 import type { Explanation, Obstacle, Remedy } from "../../../pacemaker/explain/explanation.ts";
+import { remark } from "../../../pacemaker/explain/remedies.ts";
 import { type Schedule, schedule } from "../../../pacemaker/scheduler/schedule.ts";
 import { withoutInstance } from "../../../pacemaker/status/tree.ts";
 import { changedCopy, isForCib } from "./tried.ts";
@@ -49,13 +51,29 @@ function withDanger(remedies: readonly Remedy[], danger: string | undefined): re
   return [{ ...first, note: after(first.note), danger: after(first.danger) }, ...rest];
 }
 
+/** The scheduler has a location for each rule of the user's. To delete the user's would remove its other rules too. */
+function asConfigured({ root }: CibDoc, explanation: Explanation): Explanation {
+  const mended = <Part extends { readonly remedies: readonly Remedy[] }>(part: Part): Part => ({
+    ...part,
+    remedies: part.remedies.map((one) => {
+      const [, , verb, id = ""] = one.words ?? [];
+      if (verb !== "delete" || configuredIds(root, id) === id) return one;
+      return remark([`correct the location ${id}`, one.note ?? []].flat().join(", "));
+    }),
+  });
+  const { obstacles, nodes } = explanation;
+  const whole = { ...explanation, obstacles: obstacles.map(mended), nodes: nodes.map(mended) };
+  return withConfiguredIds(root, whole);
+}
+
 /** @param doc the CIB as it is stored, of which `plan` is the schedule */
 export async function triedExplanations(
   session: Session,
   doc: CibDoc,
   plan: Schedule,
-  explanations: readonly Explanation[],
+  given: readonly Explanation[],
 ): Promise<readonly Explanation[]> {
+  const explanations = given.map((one) => asConfigured(doc, one));
   const bench = { session, agents: new HostAgents(session) };
   /** By the commands. Instances and members of a group often have the same. */
   const objections = new Map<string, string | undefined>();

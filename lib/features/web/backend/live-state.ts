@@ -31,6 +31,7 @@ import { outlooksOf } from "../now/outlooks.ts";
 import type { Outlook, Snapshot } from "../now/snapshot-schema.ts";
 import { linkSummary } from "../ring.ts";
 import { snapshotChange } from "../snapshot.ts";
+import { EvidenceWatcher } from "./evidence-watcher.ts";
 import { Glance } from "./glance.ts";
 import { RecentHistory } from "./recent-history.ts";
 import type { RingWatcher } from "./ring-facts.ts";
@@ -79,6 +80,7 @@ class Follower {
   private readonly history: RecentHistory | undefined;
   private readonly ring: RingWatcher | undefined;
   private readonly glance: Glance;
+  private readonly evidence: EvidenceWatcher | undefined;
   private readonly survival: SurvivalWatcher | undefined;
   private first: Promise<Snapshot> | undefined;
   /** What the pages show. */
@@ -112,6 +114,7 @@ class Follower {
     this.send = send;
     this.survival = seesAll ? new SurvivalWatcher(session) : undefined;
     this.glance = new Glance(session);
+    this.evidence = sight === "administrator" ? new EvidenceWatcher(session) : undefined;
     this.history = seesAll ? new RecentHistory(session) : undefined;
   }
 
@@ -247,7 +250,8 @@ class Follower {
     });
     const isQuiet = ring !== undefined && present.concerns.length <= risks.length;
     const outlooks = isQuiet ? await this.outlooks({ ...present, survivals }, status, hasTime) : [];
-    const snapshot = { ...present, outlooks, survivals };
+    const concerns = this.evidence?.addedTo(present.concerns, status) ?? present.concerns;
+    const snapshot = { ...present, concerns, outlooks, survivals };
     this.known = { snapshot, at };
     return snapshot;
   }

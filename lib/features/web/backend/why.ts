@@ -17,6 +17,7 @@ import { planChange } from "../../../pacemaker/view/edit-plan.ts";
 import { tryCommands } from "../../../shell/draft.ts";
 import { openPorts } from "../../../shell/ports.ts";
 import { recordedDurations, resourceHistory } from "../../../tools/history/latest.ts";
+import { evidenceFor } from "../../check/command/evidence.ts";
 import { liveFacts } from "../../check/command/live-facts.ts";
 import { triedExplanations } from "../../check/command/tried-explanations.ts";
 import { priceOf } from "../change/price.ts";
@@ -63,19 +64,23 @@ export const answerWhy: RouteHandler = async (context) => {
   const now = clusterInstant(session);
   const plan = schedule(cibDoc(upgraded.root), now, { traceCauses: true });
   const reading = await readingSession(context);
-  const found = explain(plan, name, await liveFacts(reading, plan.status));
+  const isAdministrator = (await writeAccess(context)) === "all";
+  const evidence = isAdministrator ? await evidenceFor(reading, plan, name) : [];
+  const found = explain(plan, name, { ...(await liveFacts(reading, plan.status)), evidence });
   const explanations = await triedExplanations(session, doc, plan, found);
   const main = mainExplanation(explanations);
   if (main === undefined) {
     return { status: 404, body: JSON.stringify({ error: `there is no resource ${name}` }) };
   }
   const recorded = await resourceHistory(reading, withoutInstance(main.resource));
-  const history = (await writeAccess(context)) === "all" ? recorded : recorded.map(withoutCause);
+  const history = isAdministrator ? recorded : recorded.map(withoutCause);
   const facts = { status: plan.status, explanations, history, formatTime: localTime };
   const view = whyView(foresee(main, plan.status, now), facts);
   const ports = openPorts(session);
   const pricing = { session, ports, doc, durations: await recordedDurations(reading) };
   const options: WhyOption[] = [];
   for (const option of view.options) options.push(await priced(option, pricing));
-  return { status: 200, body: JSON.stringify({ ...view, options }) };
+  const written = evidence.flatMap(({ kind, lines }) => (kind === "failure" ? [] : lines));
+  const more = written.length > 0 && { written };
+  return { status: 200, body: JSON.stringify({ ...view, options, ...more }) };
 };

@@ -12,9 +12,9 @@ import type { Advice, Concern } from "./snapshot-schema.ts";
 
 /** The note has all that a person must know, also for programs that show nothing else. */
 function adviceFor(remedy: RemedyCommand): Advice {
-  const { on, danger, isTemplate, isInquiry } = remedy;
+  const { on, danger, isTemplate, isInquiry, isCondition } = remedy;
   const notes = [
-    ...(danger === undefined ? [] : [`Danger: ${danger}`]),
+    ...(danger === undefined ? [] : [`${isCondition ? "Note" : "Danger"}: ${danger}`]),
     ...(isTemplate === true ? ["A template, which needs data of your site"] : []),
     ...(isInquiry === true && on === undefined ? ["For details"] : []),
     ...(on === undefined ? [] : [`On ${on}`]),

@@ -76,6 +76,9 @@ export const whyViewSchema = record({
     record({ node: text(), lines: list(text()) }),
     "For each of the failures, the errors that the agent or the unit has logged or printed",
   ),
+  written: optional(
+    list(text(), "What a failing fence agent, or a replica that is not promoted, has written"),
+  ),
   options: list(whyOption, "What would change that"),
   companions: list(companion, "Resources that go along, in the order in which they start"),
   companionText: text(),

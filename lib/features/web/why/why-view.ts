@@ -4,6 +4,7 @@ import { commandText } from "../../../base/suggested-command.ts";
 import type { Instant } from "../../../base/time/instant.ts";
 import { constraintScore } from "../../../pacemaker/explain/explain.ts";
 import type { Explanation } from "../../../pacemaker/explain/explanation.ts";
+import { saidLines } from "../../../pacemaker/explain/failures.ts";
 import { Takeovers } from "../../../pacemaker/explain/takeovers.ts";
 import type { HistoryEntry } from "../../../pacemaker/history/record.ts";
 import { failureText, type Wording } from "../../../pacemaker/render/causes.ts";
@@ -98,7 +99,7 @@ export function whyView({ explanation: e, foresight }: Foreseen, facts: WhyFacts
       lastFailure === undefined ? [] : [`${node}: ${failureText(lastFailure, wording)}`],
     ),
     causes: e.nodes.flatMap(({ node, lastFailure }) =>
-      lastFailure === undefined ? [] : [{ node, lines: lastFailure.operation?.cause ?? [] }],
+      lastFailure === undefined ? [] : [{ node, lines: saidLines(lastFailure) }],
     ),
     options: optionsOf(e, leaf),
     ...companionsOf(status, leaf),

@@ -217,6 +217,7 @@ export class Fencing {
     return [...this.failing].map(([target, { cause, retryAt }]) => ({
       reason: "fencing",
       nodes: [target],
+      ...(this.membership.isMember(target) && { isMember: true }),
       ...(retryAt === undefined
         ? { cause: `${cause}; it is being tried again` }
         : { cause, retryAt }),

@@ -4,6 +4,7 @@
  */
 
 import type { Millis } from "../../../base/core.ts";
+import { TROUBLE } from "../../ocf/cause.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { JobDoneEvent, RunEffect } from "../api.ts";
 import type { Context } from "../context.ts";
@@ -65,7 +66,9 @@ export function resultOf(event: JobDoneEvent, agent: string, timeoutMs: Millis):
   const { exit, stdout: output, pid } = event;
   const isDone = exit === 0 && !event.timedOut && event.missing === undefined;
   const common = { isDone, exit, output, pid, event };
-  const lastLine = linesToLog(event.stderr).at(-1)?.trim() ?? "";
+  // Many agents end with a hint about their usage.
+  const lines = linesToLog(event.stderr);
+  const error = (lines.findLast((line) => TROUBLE.test(line)) ?? lines.at(-1) ?? "").trim();
   if (event.missing !== undefined) {
     const { status, exitReason } = notStarted(event, agent);
     return { ...common, status, reason: exitReason };
@@ -77,7 +80,7 @@ export function resultOf(event: JobDoneEvent, agent: string, timeoutMs: Millis):
   if (exit === undefined) {
     return { ...common, status: OpStatus.error, reason: `${agent} was killed by a signal` };
   }
-  return { ...common, status: OpStatus.done, reason: exit === 0 ? "" : lastLine };
+  return { ...common, status: OpStatus.done, reason: exit === 0 ? "" : error };
 }
 
 export class FenceCalls {

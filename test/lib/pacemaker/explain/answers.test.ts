@@ -2,7 +2,6 @@
 import { expect, test } from "bun:test";
 import { stateFindings } from "../../../../lib/findings/state.ts";
 import { explain } from "../../../../lib/pacemaker/explain/explain.ts";
-import { lastMessages } from "../../../../lib/pacemaker/ocf/cause.ts";
 import { paragraphsOf } from "../../../../lib/pacemaker/render/whole.ts";
 import { type Schedule, schedule } from "../../../../lib/pacemaker/scheduler/schedule.ts";
 import { cluster } from "../scheduler/notation.ts";
@@ -215,18 +214,5 @@ test("the check ends the standby of an offline node too", () => {
   expect(finding.remedies.map(({ words }) => words.join(" "))).toEqual([
     "crm cluster start",
     "crm node online b",
-  ]);
-});
-
-test("an agent's last messages are its own, each once, and without secrets", () => {
-  const log = [
-    "Jan 01 03:00:01 pgsql(db)[7]: WARNING: the data is old",
-    "Jan 01 03:00:02 pgsql(db2)[8]: ERROR: another resource",
-    "Jan 01 03:00:03 pgsql(db:1)[9]: INFO: tried hunter22",
-    "Jan 01 03:00:04 pgsql(db)[10]: WARNING: the data is old",
-  ].join("\n");
-  expect(lastMessages(log, "db", ["hunter22"])).toEqual([
-    expect.stringMatching(/^INFO: tried \W+$/),
-    "WARNING: the data is old",
   ]);
 });

@@ -51,6 +51,7 @@ export function WhySide({ view }: { readonly view: WhyView }) {
           ))}
         </>
       )}
+      {view.written !== undefined && <blockquote>{view.written.join("\n")}</blockquote>}
       {moves.length > 0 && (
         <>
           <h3>Recent moves</h3>

@@ -1,0 +1,83 @@
+/** Words the report of `quorate check`. In trouble, it begins with the cause and its evidence. */
+import type { Session } from "../../../cli/tool.ts";
+import type { Facts } from "../../../findings/facts.ts";
+import { type CheckReport, reportText, summaryText } from "../../../findings/text.ts";
+import { localTime } from "../../../host/local-time.ts";
+import { configuredIds } from "../../../pacemaker/cib/upgrade-3.ts";
+import { resourcesNamed } from "../../../pacemaker/explain/explain.ts";
+import type { Evidence } from "../../../pacemaker/explain/explanation.ts";
+import { lastFailure } from "../../../pacemaker/explain/failures.ts";
+import { type Schedule, scheduleStatus } from "../../../pacemaker/scheduler/schedule.ts";
+import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
+import { topOf } from "../../../pacemaker/status/tree.ts";
+import { screenText, wholeText } from "../screen.ts";
+import { diagnose, type Trouble } from "../trouble.ts";
+import { askEvidence, failedActions, failedFencings, unwillingReplicas } from "./evidence.ts";
+
+const ABOUT_REPLICAS = /^(no-primary|no-takeover)$/;
+
+/** Returns what the status and the host have of the newest failure that a finding is about. Other nodes mostly say the same. */
+function failureLines(
+  status: ClusterStatus,
+  [name = "", ...nodes]: readonly string[],
+  evidence: readonly Evidence[],
+): readonly string[] {
+  const [leaf] = resourcesNamed(status, name);
+  const failures = status.nodes.flatMap((node) => {
+    if (leaf === undefined || !nodes.includes(node.name)) return [];
+    const last = lastFailure(status, leaf, node, evidence);
+    return last?.operation ? { node, at: last.at ?? 0, ...last.operation } : [];
+  });
+  const [newest] = failures.toSorted(
+    (a, b) => Number(b.node.online) - Number(a.node.online) || b.at - a.at,
+  );
+  if (newest === undefined) return [];
+  const { node, task, cause, evidence: written = [] } = newest;
+  const said = cause.length === 0 ? [] : [`The output of the failed ${task} on ${node.name}:`];
+  return [...said, ...cause.map((line) => `  ${line}`), ...written];
+}
+
+/** @param isWhole no topic was named, so that standing advice may be shortened */
+export async function diagnosisText(
+  session: Session,
+  { cluster, isSaved }: Facts,
+  report: CheckReport,
+  isWhole: boolean,
+): Promise<string> {
+  let plan: Schedule | undefined;
+  const planOf = (): Schedule | undefined =>
+    (plan ??= cluster && scheduleStatus(cluster.status, { traceCauses: true }));
+  const diagnosis = diagnose(report.findings, planOf, localTime);
+  if (diagnosis.troubles.length === 0) return reportText(report);
+  const leavesOf = ({ finding: { id, subjects } }: Trouble) =>
+    plan && ABOUT_REPLICAS.test(id) ? subjects.flatMap((n) => resourcesNamed(plan!.status, n)) : [];
+  const clones = [...new Set(diagnosis.troubles.flatMap(leavesOf).map(topOf))];
+  const evidence =
+    plan === undefined || isSaved
+      ? []
+      : await askEvidence(session, plan.status, [
+          ...failedFencings(plan.status),
+          ...failedActions(plan.status),
+          ...unwillingReplicas(plan, clones),
+        ]);
+  const detailsOf = (trouble: Trouble): readonly string[] => {
+    const { finding, obstacle } = trouble;
+    if (cluster === undefined) return [];
+    if (/^(resource|probe)-failed$/.test(finding.id))
+      return failureLines(cluster.status, finding.subjects, evidence);
+    if (finding.id === "hold-fencing")
+      return evidence.find(({ kind }) => kind === "fencing")?.lines ?? [];
+    const isOwn = ({ kind, resource }: Evidence): boolean =>
+      kind === "replica" && leavesOf(trouble).some(({ name }) => name === resource);
+    const reason = obstacle === undefined ? [] : [`Why: ${configuredIds(cluster.root, obstacle)}.`];
+    return [...reason, ...evidence.filter(isOwn).flatMap(({ lines }) => lines)];
+  };
+  return session.columns && isWhole
+    ? screenText(
+        diagnosis,
+        detailsOf,
+        summaryText({ ...report, versions: undefined }),
+        session.columns,
+      )
+    : wholeText(diagnosis, detailsOf) + summaryText(report);
+}

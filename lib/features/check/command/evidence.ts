@@ -1,0 +1,189 @@
+/** Asks the hosts what services have written during their failures (docs/reference/status.md "Evidence"). Only administrators may get it. */
+import * as v from "valibot";
+import { durationText } from "../../../base/duration-text.ts";
+import { parseJson } from "../../../base/json.ts";
+import { maskValues, secretsIn } from "../../../base/secrets.ts";
+import { attr } from "../../../base/xml/node.ts";
+import type { Session } from "../../../cli/tool.ts";
+import { askHostsIfPossible } from "../../../client/host-exchange.ts";
+import { EVIDENCE_FOLDER, runEvidenceTask } from "../../../host/evidence/tasks.ts";
+import { localTime } from "../../../host/local-time.ts";
+import { explain, explainResources, resourcesNamed } from "../../../pacemaker/explain/explain.ts";
+import type { Evidence } from "../../../pacemaker/explain/explanation.ts";
+import { watchedService } from "../../../pacemaker/ocf/evidence.ts";
+import type { Schedule } from "../../../pacemaker/scheduler/schedule.ts";
+import { holdsOf } from "../../../pacemaker/status/holds.ts";
+import type { ClusterStatus, NodeState, ResourceState } from "../../../pacemaker/status/state.ts";
+import { leavesOf, topOf } from "../../../pacemaker/status/tree.ts";
+import {
+  type EvidenceAnswer,
+  type EvidenceQuestion,
+  evidenceAnswer,
+} from "../../../wire/evidence.ts";
+
+const PATIENCE_MS = 3000;
+const MOST_WANTED = 30;
+/** The cluster tries a failed fencing again within two minutes. */
+const FENCING_S = 600;
+/** The status has the times in whole seconds, by the clock of the cluster. */
+const SLACK_S = 10;
+
+export interface WantedEvidence {
+  readonly kind: Evidence["kind"];
+  readonly leaf: ResourceState;
+  readonly node: NodeState;
+  readonly ask: EvidenceQuestion["wanted"][number];
+  /** The end of a sentence that begins with "written". */
+  readonly when: string;
+  /** Older evidence is that of another failure. */
+  readonly notBefore: number;
+}
+
+const leavesIn = ({ resources }: ClusterStatus): readonly ResourceState[] =>
+  resources.flatMap((one) => leavesOf(one));
+
+const parametersOf = ({ config }: ResourceState): readonly (readonly [string, string])[] =>
+  config.parameters
+    .flatMap(({ children }) => children)
+    .map((pair) => [attr(pair, "name") ?? "", attr(pair, "value") ?? ""]);
+
+const secretsOf = (leaf: ResourceState): string[] =>
+  parametersOf(leaf).flatMap(([name, value]) => secretsIn(name, value));
+
+/** Returns the last failure of each resource on each node. */
+export function failedActions({ failures }: ClusterStatus): readonly WantedEvidence[] {
+  const byTime = failures.toSorted(
+    (a, b) => (a.operation.lastRcChange ?? 0) - (b.operation.lastRcChange ?? 0),
+  );
+  const last = new Map(byTime.map((one) => [`${one.resource.name} ${one.node.name}`, one]));
+  return [...last.values()].reverse().map(({ resource: leaf, node, operation }) => ({
+    kind: "failure",
+    leaf,
+    node,
+    // A fence device starts with its monitor.
+    ask: { resource: leaf.name, actions: [leaf.fenceDevice ? "monitor" : operation.task] },
+    when: `during the failed ${operation.task}`,
+    notBefore: operation.lastRcChange ?? 0,
+  }));
+}
+
+/** Returns each device on each member, if a fencing fails. */
+export function failedFencings(status: ClusterStatus): readonly WantedEvidence[] {
+  if (!holdsOf(status).some(({ reason }) => reason === "fencing")) return [];
+  const devices = new Map(
+    leavesIn(status).flatMap((leaf) => (leaf.fenceDevice ? [[leaf.name, leaf]] : [])),
+  );
+  const members = status.nodes.filter(({ kind, online }) => kind === "member" && online);
+  return [...devices.values()].flatMap((leaf) =>
+    members.map((node) => ({
+      kind: "fencing" as const,
+      leaf,
+      node,
+      ask: { resource: leaf.name, actions: ["on", "off", "reboot"] },
+      when: `during a failed call of ${leaf.name}`,
+      notBefore: status.now - FENCING_S,
+    })),
+  );
+}
+
+/** Returns the instances of those of the clones whose agent will not have one of them promoted. No action fails for that. */
+export function unwillingReplicas(
+  plan: Schedule,
+  clones: readonly ResourceState[],
+): readonly WantedEvidence[] {
+  const isUnwilling = (clone: ResourceState): boolean =>
+    explainResources(plan, [clone]).some(({ promotion, current }) =>
+      promotion?.reasons.some(
+        ({ cause, change }) => cause.kind === "promotion-score" && change < 0 && current.length > 0,
+      ),
+    );
+  const leaves = clones
+    .filter((one) => one.promotable && isUnwilling(one))
+    .flatMap((one) => leavesOf(one));
+  return leaves.flatMap((leaf) => {
+    const agent = leaf.config.kind === "primitive" ? leaf.config.agent : "";
+    const known = { resource: leaf.name, agent, secrets: secretsOf(leaf) };
+    const ask = watchedService(known, new Map(parametersOf(leaf)));
+    const when = `lately by ${leaf.name} and its agent`;
+    return leaf.active.map((node) => ({ kind: "replica", leaf, node, ask, when, notBefore: 0 }));
+  });
+}
+
+/** Root reads this host itself, which needs no encrypted ring. */
+async function answerOf(
+  session: Session,
+  node: NodeState,
+  wanted: EvidenceQuestion["wanted"],
+): Promise<EvidenceAnswer | undefined> {
+  const isLive = wanted.some((one) => !("actions" in one));
+  let answer: unknown;
+  if (node.name === session.hostName && session.user.uid === 0) {
+    if (!isLive && !session.exists(EVIDENCE_FOLDER)) return { now: 0, found: [] };
+    const { promise: late, resolve } = Promise.withResolvers<undefined>();
+    setTimeout(resolve, PATIENCE_MS).unref();
+    answer = await Promise.race([runEvidenceTask({ do: "tell", wanted }), late]);
+  } else if (node.kind === "member" && node.online) {
+    const question = { ask: "evidence", wanted } as const;
+    const { answers } = await askHostsIfPossible(session, question, [node.name], PATIENCE_MS);
+    answer = parseJson(answers[0]?.text ?? "");
+  }
+  return v.is(evidenceAnswer, answer) ? answer : undefined;
+}
+
+function linesOf(
+  { kind, node, when, notBefore }: WantedEvidence,
+  answer: EvidenceAnswer | undefined,
+  at: number,
+  now: number,
+): readonly string[] {
+  const kept = answer?.found[at];
+  if (answer === undefined)
+    return kind === "fencing" ? [] : [`For what was written ${when}, ask as root on ${node.name}.`];
+  const ageMs = Math.max(0, answer.now - (kept?.at ?? 0));
+  if (!kept || now - ageMs / 1000 < notBefore - SLACK_S) return [];
+  if (kept.lines.length === 0)
+    return [`Nothing was found in the service's own logs on ${node.name} ${when}.`];
+  const age = kind === "replica" ? "" : `, ${durationText(ageMs, "age")} ago`;
+  const clock = (ms: number): string => /\d\d:\d\d:\d\d/.exec(localTime(Math.floor(ms / 1000)))![0];
+  const lines = kept.lines.map(({ at, source, text }) => `  ${clock(at)} ${source}: ${text}`);
+  return [`Written on ${node.name} ${when}${age}:`, ...lines];
+}
+
+export async function askEvidence(
+  session: Session,
+  status: ClusterStatus,
+  all: readonly WantedEvidence[],
+): Promise<readonly Evidence[]> {
+  // A host knows only the passwords of the resource that has failed.
+  const secrets = all.length === 0 ? [] : leavesIn(status).flatMap(secretsOf);
+  const found: Evidence[] = [];
+  const end = session.now() + 2 * PATIENCE_MS;
+  // One process can be in the group of the hosts only once.
+  for (const [node, wanted] of Map.groupBy(all.slice(0, MOST_WANTED), (one) => one.node)) {
+    const asks = wanted.map(({ ask }) => ask);
+    const answer = session.now() < end ? await answerOf(session, node, asks) : undefined;
+    for (const [at, one] of wanted.entries()) {
+      const lines = linesOf(one, answer, at, status.now).map((line) => maskValues(line, secrets));
+      found.push({ kind: one.kind, resource: one.leaf.name, node: node.name, lines });
+    }
+  }
+  return found.filter(({ lines }) => lines.length > 0);
+}
+
+/** Returns the evidence for the explanation of a resource, which includes that of what it needs. */
+export function evidenceFor(
+  session: Session,
+  plan: Schedule,
+  name: string,
+): Promise<readonly Evidence[]> {
+  const { status } = plan;
+  const obstacles = explain(plan, name).flatMap((one) => one.obstacles);
+  const needed = obstacles.flatMap((one) => (one.kind === "needs" ? one.chain : []));
+  const leaves = [...new Set([name, ...needed])].flatMap((one) => resourcesNamed(status, one));
+  const isHeld = obstacles.some(({ kind }) => kind === "held-back" || kind === "not-fenced");
+  return askEvidence(session, status, [
+    ...(isHeld ? failedFencings(status) : []),
+    ...failedActions(status).filter(({ leaf }) => leaves.some((one) => one.name === leaf.name)),
+    ...unwillingReplicas(plan, [...new Set(leaves.map(topOf))]),
+  ]);
+}

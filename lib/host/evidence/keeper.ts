@@ -1,0 +1,117 @@
+/** Decides when a host collects evidence. Neither a kill nor a recovery ever waits for it. */
+import { Exit } from "../../base/exit.ts";
+import { epochMs, MAX_TIMEOUT_MS } from "../../runtime/clock.ts";
+import type { EvidenceLine, WatchedService } from "../../wire/evidence.ts";
+import { type EvidenceTask, runEvidenceTask } from "./tasks.ts";
+
+/** How long before a timeout the processes are read. */
+const BEFORE_TIMEOUT_MS = 1000;
+/** A service opens its logs a moment after its start, and many starts can share one look. */
+const TRACE_MS = 2000;
+/** A service's last words can reach its log after the end of the action. */
+const LATE_MS = 300;
+const FENCING = /^(on|off|reboot)$/;
+const WATCHED =
+  /^(start|stop|monitor|promote|demote|migrate_to|migrate_from|reload.*|on|off|reboot)$/;
+
+export interface WatchedAction {
+  readonly standard: string;
+  readonly resource: string;
+  readonly action: string;
+  readonly timeoutMs: number;
+  /** It leaves no process behind. */
+  readonly isBuiltin?: boolean;
+  service(): WatchedService;
+  pid?(): number;
+}
+
+export interface ActionEnd {
+  /** Undefined after a kill. */
+  readonly exit: number | undefined;
+  readonly timedOut: boolean;
+  readonly cause: string;
+}
+
+const GOOD: ReadonlySet<number | undefined> = new Set([
+  Exit.ok,
+  Exit.promoted,
+  Exit.degraded,
+  Exit.degradedPromoted,
+]);
+
+/** What a probe finds where a resource does not run. 3 is that of an init script. */
+const ABSENT: ReadonlySet<number | undefined> = new Set([Exit.notRunning, Exit.notInstalled, 3]);
+
+export class EvidenceKeeper {
+  /** By running resource, when its last good action began. A monitor often fails long after the service has said why. */
+  private readonly wellSince = new Map<string, number>();
+  /** The resources whose last action was a failed monitor. The first failure has the evidence. */
+  private readonly failing = new Set<string>();
+  private readonly untraced = new Map<string, WatchedService>();
+
+  constructor(private readonly run: (task: EvidenceTask) => Promise<unknown> = runEvidenceTask) {}
+
+  /** Call this when an action begins, and the function that it returns at its end. */
+  began(given: WatchedAction): (end: ActionEnd) => void {
+    const isMonitor = given.action === "status" && given.standard !== "stonith";
+    const watched = isMonitor ? { ...given, action: "monitor" } : given;
+    const { action, timeoutMs } = watched;
+    if (!WATCHED.test(action)) return () => {};
+    const began = epochMs();
+    let hanging: Promise<unknown> | undefined;
+    const runMs = Math.min(timeoutMs - Math.min(BEFORE_TIMEOUT_MS, timeoutMs / 2), MAX_TIMEOUT_MS);
+    const timer = setTimeout(() => {
+      const service = watched.service();
+      hanging = this.run({ do: "look", service, action, runMs, pid: watched.pid?.() });
+    }, runMs);
+    return (end) => {
+      clearTimeout(timer);
+      if (GOOD.has(end.exit) && !end.timedOut) this.succeeded(watched, began);
+      else if (end.exit !== undefined || end.timedOut)
+        void this.failed(watched, began, end, hanging);
+    };
+  }
+
+  private succeeded({ resource, action, isBuiltin, service }: WatchedAction, began: number): void {
+    const isNew = action === "start" || !this.wellSince.has(resource);
+    this.failing.delete(resource);
+    if (action === "stop") this.wellSince.delete(resource);
+    else this.wellSince.set(resource, began);
+    if (action === "stop" || !isNew || isBuiltin) return;
+    if (this.untraced.size === 0) setTimeout(() => this.trace(), TRACE_MS).unref();
+    this.untraced.set(resource, service());
+  }
+
+  private trace(): void {
+    for (const service of this.untraced.values()) void this.run({ do: "trace", service });
+    this.untraced.clear();
+  }
+
+  private async failed(
+    { resource, action, service }: WatchedAction,
+    began: number,
+    { exit, timedOut, cause }: ActionEnd,
+    looked: Promise<unknown> | undefined,
+  ): Promise<void> {
+    const wellSince = this.wellSince.get(resource);
+    if (action === "monitor") {
+      const isAbsent = wellSince === undefined && ABSENT.has(exit);
+      if (isAbsent || this.failing.has(resource)) return;
+      this.failing.add(resource);
+    } else this.failing.delete(resource);
+    const [since, until] = [
+      action === "monitor" ? (wellSince ?? began) : began,
+      epochMs() + LATE_MS,
+    ];
+    const found = timedOut ? await looked : undefined;
+    const hanging = Array.isArray(found) ? (found as EvidenceLine[]) : [];
+    const isFencing = FENCING.test(action);
+    const printed = (isFencing ? (cause.match(/.+/g) ?? []) : []).map((text) => ({
+      at: until,
+      source: "agent",
+      text,
+    }));
+    const failure = { action, since, until, hanging, printed, cause: isFencing ? "" : cause };
+    await this.run({ do: "keep", service: service(), ...failure });
+  }
+}

@@ -34,9 +34,9 @@ function withoutMootRoles(
 }
 
 /** The scheduler has a location for each rule of the user's. To delete the user's would remove its other rules too. */
-function asConfigured({ root }: ClusterFacts, finding: CheckFinding): CheckFinding {
+export function asConfigured({ root }: ClusterFacts, finding: CheckFinding): CheckFinding {
   const isMade = (id: unknown): boolean => typeof id === "string" && configuredIds(root, id) !== id;
-  if (!finding.subjects.some(isMade)) return finding;
+  if (![finding.what, ...finding.subjects].some(isMade)) return finding;
   const remedies = finding.remedies.map((one) =>
     one.words.some(isMade) ? editing(String(one.words.find(isMade))) : one,
   );

@@ -22,12 +22,20 @@ meta-data) echo '<resource-agent name="Blab" version="1"><parameters/><actions/>
 start) exec /usr/local/bin/blab agent ;;
 monitor) exit 7 ;;
 esac`,
+  "/usr/lib/ocf/resource.d/test/Scribe": `case $1 in
+meta-data) echo '<resource-agent name="Scribe" version="1"><parameters/><actions/></resource-agent>' ;;
+start) (umask 077; echo "$(date) error: $(cat /etc/key)-file $OCF_RESKEY_password" >> /var/log/scribe.log)
+  perl -e 'sleep 60' "$(cat /etc/key)-process" "$OCF_RESKEY_password"; exit 1 ;;
+monitor) exit 7 ;;
+esac`,
   "/usr/local/bin/alert": "env | grep ^CRM_alert >> /var/tmp/alerts",
 };
 
 const SET_UP = `${shellQuote(BINARY)} install --systemd
 (umask 077; echo Sesame > /etc/key)
 printf '[Service]\\nType=oneshot\\nExecStart=/usr/local/bin/blab journal\\n' > /etc/systemd/system/blab.service
+printf '[Service]\\nExecStart=/bin/sh -c "until [ -e /run/crash ]; do sleep 0.2; done; /usr/local/bin/blab neighbour"\\n' > /etc/systemd/system/broker.service
+printf '[Unit]\\nBindsTo=broker.service\\nAfter=broker.service\\n[Service]\\nExecStart=/bin/sleep 999\\n' > /etc/systemd/system/client.service
 echo 'server { listen 81; if (-e /run/broken) { return 500 Sesame-page; } return 200; }' > /etc/nginx/conf.d/blab.conf
 systemctl daemon-reload; systemctl restart nginx
 useradd -M -G haclient anna
@@ -45,9 +53,14 @@ touch /run/broken
 crm resource restart hook || true
 crm -F configure primitive agent ocf:test:Blab
 crm -F configure primitive journal systemd:blab
+crm -F configure primitive scribe ocf:test:Scribe params password=Opensesame op start timeout=4s
+crm -w -F configure primitive client systemd:client op monitor interval=2s on-fail=block
+touch /run/crash
 systemd-run quorate web`;
 
-const NAMES = ["agent", "command", "hook", "journal", "page"];
+const NAMES = ["agent", "command", "hook", "journal", "page", "scribe", "client"];
+/** These stay on their host. */
+const EVIDENCE = ["file", "neighbour", "process"];
 /** Nobody gets the text of a page. */
 const SHOWN = ["agent", "command", "hook", "journal"];
 
@@ -110,12 +123,18 @@ describe.skipIf(skip !== undefined)("what root has read", () => {
 
   test("administrators get it", async () => {
     const state = `${await curlAs("hacluster")}/api/state`;
-    expect(await shownBy([...COMMANDS, state])).toMatchObject({
+    const all = [...SHOWN, ...EVIDENCE].sort().join();
+    await until("the page has it all", 30_000, async () =>
+      sourcesIn(await output(state)).join() === all ? true : undefined,
+    );
+    expect(await output("quorate explain scribe")).not.toContain("Opensesame");
+    expect(await shownBy(COMMANDS)).toMatchObject({
       "cibadmin -Q": SHOWN,
       "quorate service list": ["hook"],
       "quorate check": expect.arrayContaining(["hook"]),
       ...Object.fromEntries(SHOWN.map((name) => [`quorate explain ${name}`, [name]])),
-      [state]: SHOWN,
+      "quorate explain scribe": ["file", "process"],
+      "quorate explain client": ["neighbour"],
     });
     expect(await output("crm_mon -1A")).toContain("exited with 1: refused Sesame-hook\\x07");
   });

@@ -16,6 +16,7 @@ export interface ToolOutput {
 
 /** Files, environment and time that the tools of one test share. */
 export class MemoryHost {
+  columns: number | undefined;
   readonly files = new Map<string, string>();
   /** This host runs no programs, so it must not find the agents of the machine. */
   readonly env: Record<string, string | undefined> = { OCF_ROOT: "/nowhere" };
@@ -48,7 +49,7 @@ export class MemoryHost {
       hostName: "node1",
       pid: 4711,
       tools: toolbox,
-      columns: undefined,
+      columns: this.columns,
       now: () => this.nowMs,
       clusterTime: () => Math.floor(this.nowMs / 1000),
       setClusterTime: () => {},

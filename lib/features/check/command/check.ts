@@ -19,6 +19,7 @@ import { readConfig } from "../../../corosync/conf/config.ts";
 import { confPath } from "../../../corosync/conf/path.ts";
 import type { AgentPort } from "../../../crm/ports.ts";
 import { enabledAlerts } from "../../../findings/alerts.ts";
+import { asConfigured } from "../../../findings/configuration.ts";
 import { agentName, type Facts, primitivesOf } from "../../../findings/facts.ts";
 import type { CheckFinding } from "../../../findings/finding.ts";
 import { bySeriousness, findings } from "../../../findings/findings.ts";
@@ -185,7 +186,8 @@ export function allFindings({
 }: Pick<CollectedFacts, "facts" | "loss">): readonly CheckFinding[] {
   const answers = facts.cluster ? judgedSurvival(facts.cluster.status, loss) : [];
   const loop = facts.cluster && facts.isSaved ? loopAhead(facts.cluster.status) : [];
-  return bySeriousness([...findings(facts), ...survivalFindings(answers), ...loopFindings(loop)]);
+  const risks = survivalFindings(answers).map((one) => asConfigured(facts.cluster!, one));
+  return bySeriousness([...findings(facts), ...risks, ...loopFindings(loop)]);
 }
 
 /** A saved status says nothing about the cluster as it is now, so it is no reason to fence a node or to clear a failure. */

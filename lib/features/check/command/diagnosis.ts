@@ -16,6 +16,8 @@ import { askEvidence, failedActions, failedFencings, unwillingReplicas } from ".
 
 const ABOUT_REPLICAS = /^(no-primary|no-takeover)$/;
 
+const isOfFencing = ({ kind }: Evidence): boolean => kind === "fencing";
+
 /** Returns what the status and the host have of the newest failure that a finding is about. Other nodes mostly say the same. */
 function failureLines(
   status: ClusterStatus,
@@ -56,21 +58,27 @@ export async function diagnosisText(
     plan === undefined || isSaved
       ? []
       : await askEvidence(session, plan.status, [
-          ...failedFencings(plan.status),
+          ...failedFencings(plan),
           ...failedActions(plan.status),
           ...unwillingReplicas(plan, clones),
         ]);
+  const [waitingForFence] = ["hold-fencing", "node-unclean", "not-running"].flatMap((id) =>
+    diagnosis.troubles.filter(({ finding }) => finding.id === id),
+  );
   const detailsOf = (trouble: Trouble): readonly string[] => {
     const { finding, obstacle } = trouble;
     if (cluster === undefined) return [];
     if (/^(resource|probe)-failed$/.test(finding.id))
       return failureLines(cluster.status, finding.subjects, evidence);
-    if (finding.id === "hold-fencing")
-      return evidence.find(({ kind }) => kind === "fencing")?.lines ?? [];
     const isOwn = ({ kind, resource }: Evidence): boolean =>
       kind === "replica" && leavesOf(trouble).some(({ name }) => name === resource);
     const reason = obstacle === undefined ? [] : [`Why: ${configuredIds(cluster.root, obstacle)}.`];
-    return [...reason, ...evidence.filter(isOwn).flatMap(({ lines }) => lines)];
+    const fencing = trouble === waitingForFence ? evidence.find(isOfFencing) : undefined;
+    return [
+      ...reason,
+      ...(fencing?.lines ?? []),
+      ...evidence.filter(isOwn).flatMap(({ lines }) => lines),
+    ];
   };
   return session.columns && isWhole
     ? screenText(

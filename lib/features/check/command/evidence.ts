@@ -12,7 +12,6 @@ import { explain, explainResources, resourcesNamed } from "../../../pacemaker/ex
 import type { Evidence } from "../../../pacemaker/explain/explanation.ts";
 import { watchedService } from "../../../pacemaker/ocf/evidence.ts";
 import type { Schedule } from "../../../pacemaker/scheduler/schedule.ts";
-import { holdsOf } from "../../../pacemaker/status/holds.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../../../pacemaker/status/state.ts";
 import { leavesOf, topOf } from "../../../pacemaker/status/tree.ts";
 import {
@@ -67,9 +66,9 @@ export function failedActions({ failures }: ClusterStatus): readonly WantedEvide
   }));
 }
 
-/** Returns each device on each member, if a fencing fails. */
-export function failedFencings(status: ClusterStatus): readonly WantedEvidence[] {
-  if (!holdsOf(status).some(({ reason }) => reason === "fencing")) return [];
+/** Returns each device on each member, if a node has yet to be fenced or unfenced. */
+export function failedFencings({ status, summary }: Schedule): readonly WantedEvidence[] {
+  if (!summary.nodes.some(({ kind }) => kind === "fence")) return [];
   const devices = new Map(
     leavesIn(status).flatMap((leaf) => (leaf.fenceDevice ? [[leaf.name, leaf]] : [])),
   );
@@ -180,9 +179,8 @@ export function evidenceFor(
   const obstacles = explain(plan, name).flatMap((one) => one.obstacles);
   const needed = obstacles.flatMap((one) => (one.kind === "needs" ? one.chain : []));
   const leaves = [...new Set([name, ...needed])].flatMap((one) => resourcesNamed(status, one));
-  const isHeld = obstacles.some(({ kind }) => kind === "held-back" || kind === "not-fenced");
   return askEvidence(session, status, [
-    ...(isHeld ? failedFencings(status) : []),
+    ...failedFencings(plan),
     ...failedActions(status).filter(({ leaf }) => leaves.some((one) => one.name === leaf.name)),
     ...unwillingReplicas(plan, [...new Set(leaves.map(topOf))]),
   ]);

@@ -78,9 +78,8 @@ export async function explainResource(args: ExplainArgs, session: Session): Prom
         return last === undefined ? text : `${text}  last change: ${last}\n`;
       }),
     );
-    const messages = evidence.flatMap(({ kind, lines }) =>
-      kind === "failure" ? [] : `${lines.map(visibleText).join("\n")}\n`,
-    );
+    const written = evidence.flatMap(({ kind, lines }) => (kind === "failure" ? [] : lines));
+    const messages = written.length === 0 ? [] : [`${written.map(visibleText).join("\n")}\n`];
     const loops = isLive ? await loopParagraphs(session, plan.status) : [];
     return { exit: Exit.ok, out: [...loops, ...texts, ...messages].join("\n") };
   } finally {

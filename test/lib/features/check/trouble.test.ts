@@ -1,0 +1,83 @@
+/** In trouble, `quorate check` begins with the cause, and fits a terminal (docs/reference/check.md). */
+import { expect, test } from "bun:test";
+import check from "../../../../cmd/quorate/check.ts";
+import explain from "../../../../cmd/quorate/explain.ts";
+import { writeXml } from "../../../../lib/base/xml/write.ts";
+import { holdAdvice } from "../../../../lib/pacemaker/status/holds.ts";
+import { cluster } from "../../pacemaker/scheduler/notation.ts";
+import { MemoryHost } from "../../support/memory-session.ts";
+
+const NAMES = ["fs", "db", "ip", "web"];
+const SITE = `nodes a b
+${NAMES.map((name) => `primitive ${name} ocf:pacemaker:Dummy`).join("\n")}
+group site ${NAMES.join(" ")}`;
+const FAILED = "op fs_start_0@a=1\nfailcount fs a 1000000";
+
+async function printed(lines, columns, command = check, ...words) {
+  const host = new MemoryHost();
+  host.env.OCF_ROOT = "/nonexistent";
+  host.columns = columns;
+  const xml = writeXml(cluster(`${SITE}\n${lines}`).root);
+  host.files.set("cib.xml", xml.replace('rc-code="1"', '$& quorate-cause="bad superblock"'));
+  return (await host.run(command, ...words, "-x", "cib.xml")).out;
+}
+
+const headings = (text) => text.match(/^(error|warning|notice): .*/gm);
+
+test("a failure comes first with its output, and what follows from it is folded", async () => {
+  const screen = await printed(`${FAILED}\nstate b standby`, 80);
+  expect(screen).toStartWith("warning: fs has failed on a");
+  expect(screen).toContain("    bad superblock\n");
+  expect(screen).toContain("With it: db, ip and web are not running anywhere.");
+  const rows = screen.split("\n").map((line) => Math.ceil(line.length / 80) || 1);
+  expect(rows.reduce((a, b) => a + b)).toBeLessThanOrEqual(23);
+});
+
+test("a pipe gets every finding of the JSON in full", async () => {
+  const text = await printed(FAILED, undefined);
+  const { findings } = JSON.parse(await printed(FAILED, 80, check, "--output-as=json"));
+  expect(headings(text).sort()).toEqual(findings.map((one) => `${one.level}: ${one.what}`).sort());
+});
+
+test("without a failure, the resource that holds the others back comes first, with its obstacle", async () => {
+  const screen = await printed("location off db -inf: a\nstate b standby\nrun fs a", 80);
+  expect(screen).toMatch(/^error: db is not running anywhere\n {2}Why: .*location off/);
+  expect(screen).toContain("With it: ip and web are not running anywhere.");
+});
+
+test("a cluster without trouble gets its advice in full", async () => {
+  const running = NAMES.map((name) => `run ${name} a`).join("\n");
+  const lines = `${running}\nset no-quorum-policy=ignore`;
+  expect(await printed(lines, 80)).toBe(await printed(lines, undefined));
+});
+
+test.each([
+  ["op fs_start_0@b=1\nfailcount fs b 1000000", "crm resource cleanup"],
+  ["state b standby", "crm node online b"],
+  ["state b offline", "crm cluster start"],
+])("with %p, advice does not open by deleting a ban", async (lines, first) => {
+  const text = await printed(`location off fs -inf: a\n${lines}`, undefined, explain, "fs");
+  expect(/to change this: (.*)/.exec(text)[1]).toStartWith(first);
+});
+
+test("a location with two rules keeps its name", async () => {
+  const host = new MemoryHost();
+  const rules = "rule -inf: not_defined link rule link: defined link";
+  const xml = writeXml(cluster(`${SITE}\nlocation linked fs ${rules}`).root)
+    .replace(/<\/rsc_location>\s*<rsc_location [^>]*>/, "")
+    .replace(/pcmk__3_10_upgrade-linked-1/, "linked")
+    .replace(/validate-with="[^"]*"/, 'validate-with="pacemaker-3.9"');
+  host.files.set("cib.xml", xml);
+  const texts = [
+    (await host.run(check, "-x", "cib.xml")).out,
+    (await host.run(explain, "fs", "-x", "cib.xml")).out,
+  ];
+  for (const text of texts)
+    expect([/linked/.test(text), /pcmk__/.test(text)]).toEqual([true, false]);
+});
+
+test("nobody is told to confirm that a member is off", () => {
+  const hold = { reason: "fencing", nodes: ["a"] };
+  expect(holdAdvice(hold)).toContain("--confirm");
+  expect(holdAdvice({ ...hold, isMember: true })).toBe("repair the device");
+});

@@ -90,7 +90,10 @@ const FEATURES: readonly Module[] = [
       "pacemaker/manager/fencer",
     ],
   },
-  { folder: "features/check", mayImport: ["base", "wire", "findings", ...PACEMAKER] },
+  {
+    folder: "features/check",
+    mayImport: ["base", "wire", "findings", ...PACEMAKER, "pacemaker/explain", "pacemaker/render"],
+  },
   system("features/check/system", "findings", "host", "pacemaker"),
   command("features/check/command", "features/check/system", "findings", "shell"),
 

@@ -8,10 +8,10 @@ import type { CorosyncConfig } from "../corosync/conf/config.ts";
 import { ringPortsText } from "../corosync/conf/ports.ts";
 import { hasRecord, UNFINISHED } from "../pacemaker/cib/adoption-mark.ts";
 import { TURN_ATTRIBUTE } from "../pacemaker/cib/attributes.ts";
-import { lastFailure } from "../pacemaker/explain/failures.ts";
 import type { FencingLoops } from "../pacemaker/history/fencing-loops.ts";
 import { TROUBLE } from "../pacemaker/ocf/cause.ts";
 import { isAtThreshold, leafFailCount } from "../pacemaker/status/failcounts.ts";
+import { causeOf } from "../pacemaker/status/failure-cause.ts";
 import { OpStatus } from "../pacemaker/status/history.ts";
 import {
   absentVoters,
@@ -337,9 +337,6 @@ function lastFailed(
 
 const reasonOf = ({ xml, rc }: Operation): string => attr(xml, "exit-reason") || exitCode(rc).text;
 
-const saidIn = (status: ClusterStatus, leaf: ResourceState, node: NodeState): string =>
-  lastFailure(status, leaf, node)?.operation?.cause.join("\n") ?? "";
-
 /** Returns a sentence, after a space, if the last failure on one of the nodes was a timeout. */
 function timeoutAdvice(
   status: ClusterStatus,
@@ -349,7 +346,7 @@ function timeoutAdvice(
   for (const node of status.nodes.filter(({ name }) => names.includes(name))) {
     const last = lastFailed(status, node, leaf);
     // An agent that has complained was not just slow.
-    if (last?.status === OpStatus.timeout && !TROUBLE.test(saidIn(status, leaf, node)))
+    if (last?.status === OpStatus.timeout && !TROUBLE.test(causeOf(status, node, last).join()))
       return ` It has timed out: ${timeoutHint(status, leaf, node, last)}.`;
   }
   return "";

@@ -124,8 +124,11 @@ describe.skipIf(skip !== undefined)("what root has read", () => {
   test("administrators get it", async () => {
     const state = `${await curlAs("hacluster")}/api/state`;
     const all = [...SHOWN, ...EVIDENCE].sort().join();
-    await until("the page has it all", 30_000, async () =>
-      sourcesIn(await output(state)).join() === all ? true : undefined,
+    await until(
+      "the page has it all",
+      30_000,
+      async () => (sourcesIn(await output(state)).join() === all ? true : undefined),
+      () => output("quorate explain client; quorate explain scribe"),
     );
     expect(await output("quorate explain scribe")).not.toContain("Opensesame");
     expect(await shownBy(COMMANDS)).toMatchObject({

@@ -15,7 +15,7 @@ import { connectCpg } from "../../client/cpg.ts";
 import { isRingEncrypted } from "../../client/host-exchange.ts";
 import { readConfig } from "../../corosync/conf/config.ts";
 import { DEFAULT_CONF_PATH } from "../../corosync/conf/path.ts";
-import { runEvidenceTask } from "../../host/evidence/tasks.ts";
+import { evidenceHere } from "../../host/evidence/tasks.ts";
 import { hostHealth } from "../../host/host-health.ts";
 import { hostLog } from "../../host/host-log.ts";
 import { CONF_MODE } from "../../host/ring-files.ts";
@@ -214,7 +214,7 @@ async function answer(
       return { ok: true, text: JSON.stringify(log) };
     }
     case "evidence": {
-      const found = await runEvidenceTask({ do: "tell", wanted: question.wanted });
+      const found = await evidenceHere(question.wanted);
       return { ok: Boolean(found), text: JSON.stringify(found ?? null) };
     }
     case "service":

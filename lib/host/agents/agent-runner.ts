@@ -14,7 +14,6 @@ import type {
   RunEffect,
 } from "../../pacemaker/manager/api.ts";
 import { linesToLog } from "../../pacemaker/manager/operations/agent-log.ts";
-import { watchedService } from "../../pacemaker/ocf/evidence.ts";
 import { FENCE_PLUGIN_PROGRAM } from "../../pacemaker/ocf/fence-agent.ts";
 import { OpStatus } from "../../pacemaker/status/history.ts";
 import { monotonicMs } from "../../runtime/clock.ts";
@@ -24,6 +23,7 @@ import { killProcesses, RESOURCE_MARK } from "../../runtime/resource-processes.t
 import { type RunningProgram, runProgram } from "../../runtime/spawn.ts";
 import { childEnvironment } from "../../runtime/systemd.ts";
 import { EvidenceKeeper } from "../evidence/keeper.ts";
+import { watchedService } from "../evidence/lines.ts";
 import { parametersOf, secretValues, withSecrets } from "../secrets.ts";
 import { addressVariables } from "./address-variables.ts";
 import { agentCommand, agentUnit, isBuiltin } from "./agent-command.ts";

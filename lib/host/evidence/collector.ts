@@ -3,7 +3,6 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs"
 import * as v from "valibot";
 import { parseJson, texts } from "../../base/json.ts";
 import { encodeText } from "../../base/text-bytes.ts";
-import { pathsIn, pickedLines, shownLine, stemsOf } from "../../pacemaker/ocf/evidence.ts";
 import { epochMs } from "../../runtime/clock.ts";
 import { writeNamedFile } from "../../runtime/disk.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
@@ -17,6 +16,7 @@ import {
 } from "../../wire/evidence.ts";
 import { logFileOf } from "../manager-log.ts";
 import { allSecrets } from "../secrets.ts";
+import { pathsIn, pickedLines, shownLine, stemsOf } from "./lines.ts";
 import { agentLines, fileLines, journalLines, unitWords } from "./logs.ts";
 import { allProcesses, type HostProcess, hangingLines, tracesOf } from "./processes.ts";
 import { EVIDENCE_FOLDER, type EvidenceTask, type FailedAction } from "./tasks.ts";

@@ -6,10 +6,10 @@ import { constants, type Stats } from "node:fs";
 import { lstat, open, readdir, readlink, realpath } from "node:fs/promises";
 import { dirname } from "node:path";
 import { parseJson } from "../../base/json.ts";
-import { datedLines } from "../../pacemaker/ocf/evidence.ts";
 import { sleepMs } from "../../runtime/clock.ts";
 import { runProgram } from "../../runtime/spawn.ts";
 import type { EvidenceLine } from "../../wire/evidence.ts";
+import { datedLines } from "./lines.ts";
 
 const SOURCE_MS = 2000;
 const MOST_BYTES = 1024 * 1024;
@@ -168,7 +168,9 @@ export async function journalLines(
   const entries = await outputLines("journalctl", ...options, from, ...matches);
   return entries.toReversed().flatMap((json) => {
     const entry = (parseJson(json) ?? {}) as Readonly<Record<string, unknown>>;
-    const { MESSAGE: text, UNIT, _SYSTEMD_UNIT, SYSLOG_IDENTIFIER, __REALTIME_TIMESTAMP } = entry;
+    const { MESSAGE, UNIT, _SYSTEMD_UNIT, SYSLOG_IDENTIFIER, __REALTIME_TIMESTAMP } = entry;
+    // A message with colours comes as bytes.
+    const text = Array.isArray(MESSAGE) ? Buffer.from(MESSAGE).toString() : MESSAGE;
     if (typeof text !== "string") return [];
     const name = matches[0]?.startsWith("--unit") ? (UNIT ?? _SYSTEMD_UNIT) : SYSLOG_IDENTIFIER;
     const at = Math.floor(Number(__REALTIME_TIMESTAMP) / 1000);

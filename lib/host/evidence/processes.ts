@@ -2,6 +2,7 @@
 import { constants, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { uptime } from "node:os";
 import { durationText } from "../../base/duration-text.ts";
+import { table } from "../../base/table.ts";
 import { RESOURCE_MARK, statFields, TICKS_PER_SECOND } from "../../runtime/resource-processes.ts";
 import type { EvidenceLine, WatchedService } from "../../wire/evidence.ts";
 
@@ -10,11 +11,11 @@ const MOST_PROCESSES = 50;
 const MOST_DESCRIPTORS = 200;
 /** A younger process is the latest of an agent's attempts, such as a `sleep` in a loop. */
 const HANGS_AFTER_MS = 5000;
-const STATES: Readonly<Record<string, string>> = {
+const STATES = table<string>({
   D: "blocked in the kernel",
   T: "stopped by a signal",
   R: "running",
-};
+});
 
 export interface HostProcess {
   readonly pid: number;

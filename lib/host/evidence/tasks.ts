@@ -53,3 +53,14 @@ export function runEvidenceTask(task: EvidenceTask): Promise<unknown> {
   if (waiting.push({ task, resolve }) === 1) void sleepMs(20).then(collect);
   return promise;
 }
+
+/** Resolves with what this host has; with undefined if that takes too long. */
+export function evidenceHere(
+  wanted: EvidenceQuestion["wanted"],
+  ms = COLLECTOR_MS,
+): Promise<unknown> {
+  const { promise, resolve } = Promise.withResolvers<unknown>();
+  const timer = setTimeout(resolve, ms);
+  void runEvidenceTask({ do: "tell", wanted }).then(resolve);
+  return promise.finally(() => clearTimeout(timer));
+}

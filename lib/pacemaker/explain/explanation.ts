@@ -6,6 +6,7 @@ import type { Hold } from "../status/holds.ts";
 import type { PlacementStrategy } from "../status/options.ts";
 import type { Program } from "../status/programs.ts";
 import type { QuorumDeviceState } from "../status/quorum-device.ts";
+import type { RingVotes } from "../status/ring-votes.ts";
 import type { SetAside } from "../status/set-aside.ts";
 
 /** What determined a score before the scheduler's rules. */
@@ -171,6 +172,7 @@ export interface LiveFacts {
   /** By node name. */
   readonly failedFencings?: ReadonlyMap<string, FailedFencing>;
   readonly evidence?: readonly Evidence[];
+  readonly votes?: RingVotes | undefined;
   /** Groups of another cluster manager on the same ring. */
   readonly otherManagers?: readonly string[];
   readonly quorumDevice?: QuorumDeviceState | undefined;

@@ -1,8 +1,8 @@
 /** The last failure of a resource on a node, with what it means for the resource. */
 
 import { attr } from "../../base/xml/node.ts";
-import { CAUSE } from "../cib/causes.ts";
 import { leafFailCount, neverExpire, secondsOf } from "../status/failcounts.ts";
+import { causeOf } from "../status/failure-cause.ts";
 import { AgentRc } from "../status/history.ts";
 import type {
   ClusterStatus,
@@ -28,13 +28,6 @@ function operationsOn(
   const isOwn = (history: ResourceHistory) =>
     history.node === node && (unique ? history.id === id : withoutInstance(history.id) === name);
   return histories.filter(isOwn).flatMap(({ operations }) => operations);
-}
-
-/** Of the two entries of a failed operation, only that of the last failure has the cause. */
-function causeOf(entries: readonly Operation[], { key, callId }: Operation): readonly string[] {
-  return entries
-    .filter((one) => one.key === key && one.callId === callId)
-    .flatMap(({ xml }) => attr(xml, CAUSE)?.match(/.+/g) ?? []);
 }
 
 /** Returns the last failure; undefined if none is known, or if it has expired. */
@@ -72,7 +65,7 @@ export function lastFailure(
             rc: operation.rc,
             status: operation.status,
             reason: attr(operation.xml, "exit-reason") ?? "",
-            cause: causeOf(entries, operation),
+            cause: causeOf(status, node, operation),
             ...(kept && { evidence: kept.lines }),
           },
     at: operation?.lastRcChange ?? (last > 0 ? last : undefined),

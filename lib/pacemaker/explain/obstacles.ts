@@ -15,6 +15,7 @@ import {
   manageAgain,
   nameInCommands,
 } from "../status/recommended.ts";
+import { votesNote } from "../status/ring-votes.ts";
 import { OWN_STOP, parseRole, Role } from "../status/roles.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
 import { isLost } from "../status/stateless.ts";
@@ -100,7 +101,8 @@ function notFenced({ status, live }: Inquiry, leaf: ResourceState): Obstacle[] {
 function withoutQuorum({ status, live }: Inquiry, leaf: ResourceState): Obstacle[] {
   const policy = status.options.noQuorumPolicy;
   if (status.quorate || policy === "ignore" || leaf.requires === "nothing") return [];
-  const absent = listText(absentVoters(status).map(({ name }) => name)) || "the other nodes";
+  const names = live.votes?.missing ?? absentVoters(status).map(({ name }) => name);
+  const absent = `${listText(names) || "the other nodes"}${votesNote(live.votes)}`;
   const condition = status.nodes.some(isLost) ? `; for a lost node, ${BEFORE_START}` : "";
   const note = `on ${absent}${condition}; the next steps are only for nodes that are off for good`;
   const alone = goOnAlone(status).map(({ words, danger }) => dangerous(words, danger));

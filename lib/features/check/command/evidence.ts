@@ -6,11 +6,11 @@ import { maskValues, secretsIn } from "../../../base/secrets.ts";
 import { attr } from "../../../base/xml/node.ts";
 import type { Session } from "../../../cli/tool.ts";
 import { askHostsIfPossible } from "../../../client/host-exchange.ts";
-import { EVIDENCE_FOLDER, runEvidenceTask } from "../../../host/evidence/tasks.ts";
+import { watchedService } from "../../../host/evidence/lines.ts";
+import { EVIDENCE_FOLDER, evidenceHere } from "../../../host/evidence/tasks.ts";
 import { localTime } from "../../../host/local-time.ts";
 import { explain, explainResources, resourcesNamed } from "../../../pacemaker/explain/explain.ts";
 import type { Evidence } from "../../../pacemaker/explain/explanation.ts";
-import { watchedService } from "../../../pacemaker/ocf/evidence.ts";
 import type { Schedule } from "../../../pacemaker/scheduler/schedule.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../../../pacemaker/status/state.ts";
 import { leavesOf, topOf } from "../../../pacemaker/status/tree.ts";
@@ -118,9 +118,7 @@ async function answerOf(
   let answer: unknown;
   if (node.name === session.hostName && session.user.uid === 0) {
     if (!isLive && !session.exists(EVIDENCE_FOLDER)) return { now: 0, found: [] };
-    const { promise: late, resolve } = Promise.withResolvers<undefined>();
-    setTimeout(resolve, PATIENCE_MS).unref();
-    answer = await Promise.race([runEvidenceTask({ do: "tell", wanted }), late]);
+    answer = await evidenceHere(wanted, PATIENCE_MS);
   } else if (node.kind === "member" && node.online) {
     const question = { ask: "evidence", wanted } as const;
     const { answers } = await askHostsIfPossible(session, question, [node.name], PATIENCE_MS);

@@ -3,6 +3,7 @@
 import type { Session } from "../../../cli/tool.ts";
 import { CorosyncError } from "../../../client/corosync.ts";
 import { connectCpg } from "../../../client/cpg.ts";
+import { liveLossFacts } from "../../../control/command/live-survival.ts";
 import type { LiveFacts } from "../../../pacemaker/explain/explanation.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { askDeviceState } from "../../../tools/corosync/device-state.ts";
@@ -37,6 +38,7 @@ export async function liveFacts(session: Session, status: ClusterStatus): Promis
   return {
     otherManagers: await otherManagers(session),
     ...(status.quorate ? {} : { quorumDevice: await askDeviceState(session.ipc) }),
+    ...(status.quorate ? {} : { votes: (await liveLossFacts(session, status))?.count }),
     ...(isLost ? { failedFencings: await failedFencings(session) } : {}),
   };
 }

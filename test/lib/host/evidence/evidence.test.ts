@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Collector } from "../../../../lib/host/evidence/collector.ts";
 import { EvidenceKeeper } from "../../../../lib/host/evidence/keeper.ts";
-import { datedLines, stemsOf, watchedService } from "../../../../lib/pacemaker/ocf/evidence.ts";
+import { datedLines, stemsOf, watchedService } from "../../../../lib/host/evidence/lines.ts";
 import { runProgram } from "../../../../lib/runtime/spawn.ts";
 
 const top = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "evidence-")));
@@ -16,7 +16,7 @@ beforeEach(() => {
   fs.mkdirSync(`${home}/logs`);
 });
 
-const stamp = (agoS = 0) => new Date(Date.now() - agoS * 1000).toISOString().replace("T", " ");
+const stamp = (agoS = 0) => new Date(Date.now() - 1000 * agoS).toISOString().replace("T", " ");
 const write = (name, text, agoS = 0) =>
   fs.appendFileSync(`${home}/${name}`, `${stamp(agoS)} ${text}\n`);
 const serviceAt = (...paths) => ({ resource: "db", agent: "Zzz", paths, secrets: ["hunter22"] });

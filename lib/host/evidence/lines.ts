@@ -2,8 +2,10 @@
  * Picks the few lines that matter from what a service has written during a failure. On a busy host, the time alone would select
  * thousands of lines, so only the service's own sources count, and among their lines those with a word of trouble.
  */
+
+import { withoutColours } from "../../base/program-output.ts";
+import { MOST_LINES, plainLines, shortLine, TROUBLE } from "../../pacemaker/ocf/cause.ts";
 import type { EvidenceLine, WatchedService } from "../../wire/evidence.ts";
-import { MOST_LINES, plainLines, shortLine, TROUBLE } from "./cause.ts";
 
 const DAY_S = 86_400;
 /** All time zones are multiples of this. */
@@ -22,7 +24,8 @@ const GRAVE = /\b(fatal|panic|emerg|alert|crit|seg(v|fault)|killed|dumped|signal
 const MILD = /\b(warn(ing)?|note|notice|info|debug)\b/i;
 /** What stops a unit also stops those that require it. */
 const STOPPED = /^(Stopp(ing|ed)|Unmount(ing|ed)) /;
-const ROUTINE = /^(Start(ing|ed)|Mount(ing|ed)) |: (Consumed|Deactivated) |^pam_unix\S+ session /;
+const ROUTINE =
+  /^(Start(ing|ed)|Mount(ing|ed)) |: (Consumed|Deactivated|Failed with result) |^pam_unix\S+ session /;
 /** A request has the address of a visitor, and can have the key of a session. */
 const REQUEST = /"[A-Z]{3,8} \S+( HTTP\/[\d.]+)?" \d{3}\b/;
 
@@ -90,7 +93,7 @@ function shapeOf({ source, text }: EvidenceLine): string {
 }
 
 function weightOf({ text }: EvidenceLine): number {
-  const head = text.slice(0, 1000);
+  const head = withoutColours(text.slice(0, 1000));
   if (!GRAVE.test(head) && !TROUBLE.test(head) && !STOPPED.test(head)) return 0;
   return (GRAVE.test(head) ? 5 : 4) - (MILD.test(head.slice(0, HEAD)) ? 1 : 0);
 }
@@ -98,7 +101,8 @@ function weightOf({ text }: EvidenceLine): number {
 /** Returns a line as it is stored and shown: without secrets, and without the time that it begins with. */
 export function shownLine(line: EvidenceLine, secrets: readonly string[]): EvidenceLine {
   const plain = plainLines(line.text, secrets).join(" ");
-  const time = /^\[?[\w ,/:-]{0,24}?\d:\d\d:\d\d[\d.,:Z+-]*( \d{4}| [A-Z]{3,4}(?= \[))?\]?:? /;
+  const time =
+    /^\[?[\w ,/:-]{0,24}?\d:\d\d:\d\d[\d.,:Z+-]*(( [A-Z]{3,4})? \d{4}| [A-Z]{3,4}(?= \[))?\]?:? /;
   return { ...line, text: shortLine(plain.replace(time, "")) };
 }
 

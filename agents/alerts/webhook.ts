@@ -1,11 +1,29 @@
 /** The alert agent that posts each event as JSON to a URL. The URL is often the secret, so errors name only its host. */
 
 import { CrmError } from "../../lib/base/error.ts";
+import { monotonicMs, sleepMs } from "../../lib/runtime/clock.ts";
 import { nodeFs } from "../../lib/runtime/engine/builtin.ts";
 import { basicAuthorization, unreachableText, withoutLogin } from "../http.ts";
 import type { AgentProgram, ProgramCall } from "../program.ts";
 import { DEADLINE_MS, defineAlert } from "./alert.ts";
 import { webhookBody } from "./webhook-bodies.ts";
+
+/** The alerts of one move come together, and a chat may take one a second, so each waits for another time. */
+const PAUSE_MS = 1000;
+const LAST_TRY_MS = 500;
+/** No connection was made, so nothing has arrived. */
+const UNSENT =
+  /^(ConnectionRefused|FailedToOpenSocket|E(CONNREFUSED|HOSTUNREACH|NETUNREACH|NETDOWN|NOTFOUND|AI_AGAIN))$/;
+
+type FetchError = Error & { readonly code?: string };
+
+/** Returns how long to wait before the next attempt; Infinity if there must be none. */
+function pauseAfter(answer: Response | FetchError): number {
+  const random = PAUSE_MS * (0.5 + 1.5 * Math.random());
+  if (!(answer instanceof Response)) return UNSENT.test(answer.code ?? "") ? random : Infinity;
+  if (answer.status !== 429 && answer.status < 500) return Infinity;
+  return random + (Number(answer.headers.get("retry-after")) || 0) * 1000;
+}
 
 function headersFor(url: URL, env: ProgramCall["env"]): Record<string, string> {
   const authorization = env["webhook_authorization"] || basicAuthorization(url);
@@ -22,18 +40,27 @@ export function webhookAgent(deadlineMs: number): AgentProgram {
     }
     const authority = env["webhook_ca_file"];
     const signal = AbortSignal.timeout(deadlineMs);
-    const answer = await fetch(withoutLogin(url), {
+    const end = monotonicMs() + deadlineMs;
+    const request: BunFetchRequestInit = {
       method: "POST",
       headers: headersFor(url, env),
       body: webhookBody(env["webhook_format"] || "event", alert),
       // A redirection would turn the request into a GET, or hand the event to another host.
       redirect: "manual",
+      // On a connection that is used again, nobody could tell whether a request that fails has arrived.
+      keepalive: false,
       signal,
       ...(authority ? { tls: { ca: nodeFs().readFileSync(authority, "utf8") } } : {}),
-    }).catch((error: Error) => {
-      throw new CrmError(unreachableText(url, error, signal, deadlineMs));
-    });
-    if (!answer.ok) throw new CrmError(`${url.host} has answered with the status ${answer.status}`);
+    };
+    for (;;) {
+      const answer = await fetch(withoutLogin(url), request).catch((error: FetchError) => error);
+      if (answer instanceof Response && answer.ok) return;
+      const pauseMs = pauseAfter(answer);
+      if (monotonicMs() + pauseMs + LAST_TRY_MS < end) await sleepMs(pauseMs);
+      else if (answer instanceof Response)
+        throw new CrmError(`${url.host} has answered with the status ${answer.status}`);
+      else throw new CrmError(unreachableText(url, answer, signal, deadlineMs));
+    }
   });
 }
 

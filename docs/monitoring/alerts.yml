@@ -1,4 +1,5 @@
 # Alert rules for Prometheus. Every node tells the state of the whole cluster, so the rules first choose the worst answer.
+# A node whose manager has stopped or is cut off goes on telling its last values, which "unless" leaves out.
 groups:
   - name: quorate
     rules:
@@ -27,7 +28,7 @@ groups:
           description: "Services are stopped. Start the missing nodes, or see: quorate check"
 
       - alert: ClusterQuorumDeviceNotVoting
-        expr: max by (job, subject) (quorate_finding{finding="quorum-device-not-voting"}) == 1
+        expr: max by (job, subject) (quorate_finding{finding="quorum-device-not-voting"} unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 1
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -35,7 +36,7 @@ groups:
           description: "The loss of a node can now stop all services. See why: quorate check state"
 
       - alert: ClusterNodeUnclean
-        expr: max by (job, node) (ha_cluster_pacemaker_nodes{status="unclean"}) == 1
+        expr: max by (job, node) (ha_cluster_pacemaker_nodes{status="unclean"} unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 1
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -43,7 +44,7 @@ groups:
           description: "Its services wait until it is fenced. Run stonith_admin --confirm {{ $labels.node }} only if you are sure that it is off: otherwise services can run twice and destroy data."
 
       - alert: ClusterResourceFailed
-        expr: max by (job, resource, node) (ha_cluster_pacemaker_resources{status=~"failed|blocked"}) == 1
+        expr: max by (job, resource, node) (ha_cluster_pacemaker_resources{status=~"failed|blocked"} unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 1
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -51,7 +52,7 @@ groups:
           description: "Find out why: quorate explain {{ $labels.resource }}"
 
       - alert: ClusterWithoutPrimary
-        expr: max by (job, subject) (quorate_finding{finding="no-primary"}) == 1
+        expr: max by (job, subject) (quorate_finding{finding="no-primary"} unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 1
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -59,7 +60,7 @@ groups:
           description: "Find out why: quorate explain {{ $labels.subject }}"
 
       - alert: ClusterResourceDown
-        expr: max by (job, subject) (quorate_finding{finding="not-running"}) == 1
+        expr: max by (job, subject) (quorate_finding{finding="not-running"} unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 1
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -67,7 +68,7 @@ groups:
           description: "Find out why: quorate explain {{ $labels.subject }}"
 
       - alert: ClusterServiceAtRisk
-        expr: count by (job) (max by (job, resource) (quorate_service_at_risk) == 1)
+        expr: count by (job) (max by (job, resource) (quorate_service_at_risk unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 1)
         for: 15s
         labels: { severity: warning }
         annotations:
@@ -75,7 +76,7 @@ groups:
           description: "They still run. For the obstacles and the way out, see: quorate check state"
 
       - alert: ClusterServiceUnhealthy
-        expr: max by (job, finding, subject) (quorate_finding{finding=~"service-unhealthy|service-degraded"}) == 1
+        expr: max by (job, finding, subject) (quorate_finding{finding=~"service-unhealthy|service-degraded"} unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 1
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -83,7 +84,7 @@ groups:
           description: "Find out why: quorate explain {{ $labels.subject }}"
 
       - alert: ClusterNodeUnfit
-        expr: max by (job, subject) (quorate_finding{finding="node-unfit"}) == 1
+        expr: max by (job, subject) (quorate_finding{finding="node-unfit"} unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 1
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -92,15 +93,16 @@ groups:
 
       # This rule covers the errors about the state that have no rule of their own.
       - alert: ClusterStateError
-        expr: max by (job, finding, subject) (quorate_finding{level="error", topic="state", finding!~"not-running|no-primary|service-unhealthy|service-degraded|node-unclean|hold-.*"}) == 1
+        expr: max by (job, finding, subject) (quorate_finding{level="error", topic="state", finding!~"not-running|no-primary|service-unhealthy|service-degraded|node-unclean|hold-.*"} unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 1
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: "A node reports the error {{ $labels.finding }} {{ $labels.subject }}"
           description: "See what to do: quorate check state"
 
+      # A node that was away during the last check keeps an older result.
       - alert: ClusterStandbyNotReady
-        expr: max by (job, finding, resource, node) (quorate_standby_finding{level="error"}) == 1
+        expr: max by (job, finding, resource, node) (quorate_standby_finding{level="error"} unless on (job, instance) (quorate_standby_check_age_seconds > on (job) group_left () min by (job) (quorate_standby_check_age_seconds) + 60)) == 1
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -108,7 +110,7 @@ groups:
           description: "See why, and renew the result after the repair: quorate check standby"
 
       - alert: ClusterResourceLeftAlone
-        expr: max by (job, subject) (quorate_finding{finding=~"resource-unmanaged|resource-in-maintenance"}) == 1
+        expr: max by (job, subject) (quorate_finding{finding=~"resource-unmanaged|resource-in-maintenance"} unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 1
         for: 4h
         labels: { severity: warning }
         annotations:
@@ -116,7 +118,7 @@ groups:
           description: "It has been unmanaged or in maintenance for hours. See: quorate check state"
 
       - alert: ClusterConfigurationRisk
-        expr: max by (job, finding, subject) (quorate_finding{topic!="state", finding!="fencing-disabled"}) == 1
+        expr: max by (job, finding, subject) (quorate_finding{topic!="state", finding!="fencing-disabled"} unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 1
         for: 1h
         labels: { severity: warning }
         annotations:
@@ -131,7 +133,7 @@ groups:
           description: "What happened: quorate history"
 
       - alert: ClusterLinkDown
-        expr: min by (job, node, link) (quorate_link_up) == 0 and on (job, node) max by (job, node) (quorate_link_up) == 1
+        expr: min by (job, node, link) (quorate_link_up unless on (job, instance) quorate_ring_up == 0) == 0 and on (job, node) max by (job, node) (quorate_link_up unless on (job, instance) quorate_ring_up == 0) == 1
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -139,7 +141,7 @@ groups:
           description: "Another link carries on. If that breaks too, the node is lost."
 
       - alert: ClusterFenceDeviceUnchecked
-        expr: max by (job, device) (quorate_fence_device_check_age_seconds) > 3600
+        expr: max by (job, device) (quorate_fence_device_check_age_seconds unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) > 3600
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -147,7 +149,7 @@ groups:
           description: "If it does not work, services wait when a node is lost. Give it a monitor, and start it."
 
       - alert: ClusterFencingDisabled
-        expr: max by (job) (ha_cluster_pacemaker_stonith_enabled) == 0
+        expr: max by (job) (ha_cluster_pacemaker_stonith_enabled unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 0
         for: 1h
         labels: { severity: warning }
         annotations:
@@ -170,7 +172,7 @@ groups:
           description: "Decide which copy to keep, connect the others with --discard-my-data, and delete the files in /run/drbd/splitbrain."
 
       - alert: ClusterDrbdSilent
-        expr: ha_cluster_scrape_success{collector="drbd"} == 0 and on (job) count by (job) (ha_cluster_pacemaker_resources{agent=~".+:drbd"})
+        expr: ha_cluster_scrape_success{collector="drbd"} == 0 and on (job) count by (job) (ha_cluster_pacemaker_resources{agent=~".+:drbd"} unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1))
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -186,7 +188,7 @@ groups:
           description: "If the other copies are lost, so are the newest changes. See how it is: drbdadm status {{ $labels.resource }}"
 
       - alert: ClusterDiskTrouble
-        expr: max by (job, node) (quorate_disk_trouble) == 1
+        expr: max by (job, node) (quorate_disk_trouble unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 1
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -194,7 +196,7 @@ groups:
           description: "Make room in /var/lib/pacemaker."
 
       - alert: ClusterHeldBack
-        expr: max by (job, reason, nodes) (quorate_held_back or quorate_status_stale) == 1
+        expr: max by (job, reason, nodes) ((quorate_held_back or quorate_status_stale) unless on (job, instance) quorate_manager_up == 0) == 1
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -202,7 +204,7 @@ groups:
           description: "Services may not be started or recovered meanwhile. See why: quorate check"
 
       - alert: ClusterInMaintenance
-        expr: max by (job) (ha_cluster_pacemaker_maintenance_mode_enabled) == 1
+        expr: max by (job) (ha_cluster_pacemaker_maintenance_mode_enabled unless on (job, instance) (quorate_manager_up == 0 or quorate_status_stale == 1)) == 1
         for: 4h
         labels: { severity: warning }
         annotations:

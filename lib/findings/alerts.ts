@@ -10,7 +10,7 @@ import type { Cib } from "../pacemaker/cib/model.ts";
 import type { AskedAlert } from "../wire/host-health.ts";
 import type { Facts } from "./facts.ts";
 import type { CheckFinding } from "./finding.ts";
-import { editing, grouped } from "./finding.ts";
+import { editing, grouped, inquiry } from "./finding.ts";
 
 /** Returns the alerts that are not turned off. */
 export function enabledAlerts(root: XmlElement): readonly AskedAlert[] {
@@ -40,7 +40,17 @@ export function deliveryFindings(hosts: Facts["hosts"], { doc }: Cib): readonly 
     const troubles = [...hosts].flatMap(([node, { alerts }]) =>
       alerts?.[id] ? [[node, alerts[id]] as const] : [],
     );
-    return grouped(troubles).map(
+    const losses = [...hosts].flatMap(([node, { alerts, lostAlerts }]): readonly CheckFinding[] => {
+      const loss = alerts?.[id] ? undefined : lostAlerts?.[id];
+      const what = `a message of the alert ${id} was lost on ${node}: ${loss}`;
+      const why =
+        "The last delivery has succeeded. quorate history shows what happened at that time.";
+      const about = { id: "alert-lost", subjects: [id, node], topic: "hosts" } as const;
+      return loss
+        ? [{ ...about, level: "notice", what, why, remedies: [inquiry("quorate", "history")] }]
+        : [];
+    });
+    const failing = grouped(troubles).map(
       ([trouble, nodes]): CheckFinding => ({
         id: "alert-undeliverable",
         subjects: [id],
@@ -51,5 +61,6 @@ export function deliveryFindings(hosts: Facts["hosts"], { doc }: Cib): readonly 
         remedies: [editing(id)],
       }),
     );
+    return [...failing, ...losses];
   });
 }

@@ -42,7 +42,7 @@ import { IpcError, type IpcTransport } from "../wire/ipc/transport.ts";
 import { type KeyFacts, pendingChangePath } from "../wire/ring-change.ts";
 import type { UnitFacts } from "../wire/service-facts.ts";
 import { agentCommand, agentUnit } from "./agents/agent-command.ts";
-import { alertTrouble } from "./agents/alert-results.ts";
+import { alertLoss, alertTrouble } from "./agents/alert-results.ts";
 import { enabledServices, hasOwnUnit, isUnitUsable } from "./agents/unit-files.ts";
 import { dlmFencing } from "./dlm-fencing.ts";
 import { interfaceFacts } from "./network-owners.ts";
@@ -72,12 +72,22 @@ export interface HealthOptions {
   ) => Promise<HealthFiles>;
 }
 
+function byAlert(
+  alerts: readonly AskedAlert[],
+  textOf: (alert: AskedAlert) => string | undefined,
+): Record<string, string> {
+  return Object.fromEntries(
+    alerts.map((one) => [one.id, visibleText(textOf(one) ?? "").slice(0, LONGEST_TROUBLE)]),
+  );
+}
+
 type FromFiles =
   | "idleVariables"
   | "configuration"
   | "unfinished"
   | "agents"
   | "alerts"
+  | "lostAlerts"
   | "bootServices"
   | "dlm"
   | "serviceTool"
@@ -280,9 +290,8 @@ export function healthFiles(
     keys: config === undefined ? {} : keysOnDisk(config),
     ...unfinishedChange(confFile),
     agents: Object.fromEntries(agents.map((agent) => [agent, agentDigest(agent)])),
-    alerts: Object.fromEntries(
-      alerts.map((one) => [one.id, visibleText(alertTrouble(one) ?? "").slice(0, LONGEST_TROUBLE)]),
-    ),
+    alerts: byAlert(alerts, alertTrouble),
+    lostAlerts: byAlert(alerts, alertLoss),
     dlm: dlmFencing(),
     bootServices: [
       ...new Set([...enabledServices(), ...startedScripts(), ...startedByScript("/etc/rc.local")]),

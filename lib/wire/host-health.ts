@@ -84,6 +84,8 @@ const hostHealth = v.object({
   units: v.exactOptional(byName(unitFactsSchema)),
   /** By the id of an alert: why it cannot be delivered from this host. */
   alerts: v.exactOptional(byName(line)),
+  /** By the id of an alert: when and why one of its messages was lost. */
+  lostAlerts: v.exactOptional(byName(line)),
   /** Names of the variables in the files of its services that have no effect. */
   idleVariables: v.exactOptional(list(line)),
   /** Undefined without DLM. */

@@ -190,6 +190,26 @@ test("the webhook posts JSON, follows no redirection, gives up, and keeps its UR
   expect(got).toEqual([[`Basic ${btoa("u:p@")}`, body]]);
 });
 
+test("the webhook is repeated after 429, 5xx or a refused connection, but not after a lost answer", async () => {
+  const listen = (port, data) => Bun.listen({ hostname: "127.0.0.1", port, socket: { data } });
+  const [answers, got] = [[429, 503, 200, undefined], []];
+  const probe = listen(0, () => {});
+  const { port } = probe;
+  probe.stop(true);
+  const post = () => send(webhookAgent(20_000), `http://127.0.0.1:${port}/`, NODE);
+  const first = post();
+  await Bun.sleep(100);
+  using _server = listen(port, (socket, bytes) => {
+    if (!bytes.toString().endsWith("}")) return;
+    const status = answers[got.length];
+    got.push(status);
+    socket.end(status ? `HTTP/1.1 ${status} X\r\nContent-Length: 0\r\n\r\n` : "");
+  });
+  expect((await first).exit).toBe(0);
+  expect((await post()).exit).not.toBe(0);
+  expect(got).toEqual(answers);
+}, 20_000);
+
 test("each chat service gets its own body, in which text stays text", async () => {
   let got = "";
   await using server = Bun.serve({

@@ -41,6 +41,17 @@ withPromtool(
   SLOW_MS,
 );
 
+function expectRules(tests: readonly object[]): void {
+  const folder = mkdtempSync(join(tmpdir(), "alerts-"));
+  try {
+    const file = join(folder, "test.yml");
+    writeFileSync(file, JSON.stringify({ rule_files: [RULES], evaluation_interval: "4m", tests }));
+    expectSuccess("test", "rules", file);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
 type Kind = Pick<CheckFinding, "id" | "topic" | "level">;
 
 /** The level of many findings depends on the case, so each id of the manual is taken as an error. */
@@ -95,18 +106,51 @@ withPromtool(
       eval_time: "64m",
       exp_samples: [],
     };
-    const tests = [{ interval: "4m", input_series: inputs, promql_expr_test: [silent] }];
-    const folder = mkdtempSync(join(tmpdir(), "alerts-"));
-    try {
-      const file = join(folder, "test.yml");
-      writeFileSync(
-        file,
-        JSON.stringify({ rule_files: [RULES], evaluation_interval: "4m", tests }),
-      );
-      expectSuccess("test", "rules", file);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    expectRules([{ interval: "4m", input_series: inputs, promql_expr_test: [silent] }]);
+  },
+  SLOW_MS,
+);
+
+withPromtool(
+  "no rule fires for the last values of a stopped node, or for an older check of the standbys",
+  () => {
+    const last = [
+      ...possibleErrors()
+        .filter(({ id }) => id !== "cluster-not-running")
+        .map(sampleOf),
+      'quorate_finding{finding="resource-unmanaged",topic="state"} 1',
+      'quorate_finding{finding="node-unfit",topic="state"} 1',
+      'ha_cluster_pacemaker_resources{status="failed",agent="ocf:linbit:drbd"} 1',
+      "ha_cluster_pacemaker_maintenance_mode_enabled{} 1",
+      'ha_cluster_scrape_success{collector="drbd"} 0',
+      "ha_cluster_corosync_quorate{} 0",
+      "quorate_service_at_risk{} 1",
+      "quorate_status_stale{} 1",
+      "quorate_fence_device_check_age_seconds{} 9999",
+      "quorate_standby_check_age_seconds{} 9999",
+      'quorate_link_up{link="0"} 0',
+      'quorate_link_up{link="1"} 1',
+      "quorate_manager_up{} 0",
+      "quorate_ring_up{} 0",
+    ];
+    const present = [
+      "quorate_manager_up{} 1",
+      "quorate_ring_up{} 1",
+      "ha_cluster_corosync_quorate{} 1",
+      "quorate_standby_check_age_seconds{} 5",
+    ];
+    const inputs = Object.entries({ last, present }).flatMap(([instance, samples]) =>
+      [...new Set(samples)].map((sample) => {
+        const [series, value] = sample.replace("{", `{job="c",instance="${instance}",`).split(" ");
+        return { series, values: `${value}+0x70` };
+      }),
+    );
+    const others = {
+      expr: 'ALERTS{alertname!="ClusterManagerDown"}',
+      eval_time: "260m",
+      exp_samples: [],
+    };
+    expectRules([{ interval: "4m", input_series: inputs, promql_expr_test: [others] }]);
   },
   SLOW_MS,
 );

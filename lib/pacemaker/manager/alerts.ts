@@ -23,9 +23,10 @@ import { statusAt } from "../status/status.ts";
 import type { ForecastEvent } from "./api.ts";
 import type { Context } from "./context.ts";
 import { endSentence, type FencingOperation, OperationState } from "./fencer/operations.ts";
+import { ALERTS_FROM_HOLDER } from "./gates.ts";
 import type { Membership } from "./membership.ts";
 import { type AgentOperation, type Outcome, probes } from "./operations/history.ts";
-import { ServiceNews } from "./service-news.ts";
+import { ServiceNews, type ServiceReport } from "./service-news.ts";
 import { entriesIn, type NodeName, transientAttributes } from "./status-section.ts";
 import { TakeoverNews } from "./takeover-news.ts";
 
@@ -126,7 +127,7 @@ export class Alerts {
 
   constructor(
     private readonly context: Context,
-    private readonly membership: Pick<Membership, "isController" | "isSynchronised">,
+    private readonly membership: Pick<Membership, "isController" | "isSynchronised" | "isMember">,
     private readonly isAtRest: () => boolean,
   ) {}
 
@@ -152,8 +153,18 @@ export class Alerts {
     const events = membership.isSynchronised
       ? this.news.see(context.now, statusAt(context.doc.root, context.instant()))
       : [];
-    for (const event of membership.isController ? events : []) this.run("service", { ...event });
+    for (const event of membership.isController ? events : []) {
+      // The node that has got a service has just proved its network. The controller's may be why the service has left.
+      const isUp = event.task === "moved" || event.task === "back";
+      if (isUp && context.level >= ALERTS_FROM_HOLDER && membership.isMember(event.node))
+        context.multicast({ kind: "service-alert", ...event });
+      else this.service(event);
+    }
     if (this.news.isWaiting || !membership.isSynchronised) this.cibChanged();
+  }
+
+  service({ task, rsc, node, desc }: Readonly<Record<keyof ServiceReport, string>>): void {
+    this.run("service", { task, rsc, node, desc });
   }
 
   private lookAtTakeovers(): void {

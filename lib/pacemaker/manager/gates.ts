@@ -3,3 +3,6 @@ import type { LevelRange } from "../status/programs.ts";
 
 /** The levels that this program speaks: that of the latest release, and one for everything that was added since. */
 export const LEVELS: LevelRange = { lowest: 8, highest: 9 };
+
+/** Members take the message `service-alert`. */
+export const ALERTS_FROM_HOLDER = 9;

@@ -196,6 +196,9 @@ export class MessageHandler {
       case "plan":
         this.parts.recorder.plan(node.uname, message);
         return;
+      case "service-alert":
+        if (message.node === this.context.config.nodeName) this.parts.alerts.service(message);
+        return;
       case "plan-end":
         this.parts.recorder.planEnd(node.uname, message);
         return;

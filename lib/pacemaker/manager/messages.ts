@@ -281,6 +281,9 @@ export const messageSchemas = [
   /** The plan has reached `do_shutdown`: the node may leave. */
   message("leave-granted", { label, to: integer }),
 
+  /** Lets a member send the alert about a service that it has got. From level 9. */
+  message("service-alert", { task: text, rsc: text, node: text, desc: text }),
+
   /** Requests the fencing of a node (fencer/fencer.ts). */
   message("fence-ask", {
     id: text,

@@ -26,7 +26,10 @@ const noResults = () => new Map<string, number>(OPERATION_RESULTS.map((result) =
 const RECOVERY = /^\s*(Fence|Move|Recover)\b/;
 /** Steps that do so if a node was lost before. Its resources are not running anywhere, so they only start. */
 const TAKEOVER = /^\s*(Start|Promote)\b/;
-const BY_CONFIGURATION = /^configuration /;
+/** What a person has done is not a fault. */
+const PLANNED = /^(configuration |attribute (shutdown|standby) of )/;
+/** Such a plan goes on with what came before it. */
+const SEQUEL = /^(the last plan|a new membership|.* gone|node state|quorum \w+)$/i;
 
 export class HistoryTally {
   /** Epoch milliseconds. */
@@ -43,6 +46,7 @@ export class HistoryTally {
   /** The nodes whose last attempt to write the configuration has failed. */
   readonly fullDisks = new Set<string>();
   private isAfterLoss = false;
+  private isPlanned = false;
 
   /**
    * Takes the next entries of the history.
@@ -51,8 +55,10 @@ export class HistoryTally {
   add(entries: readonly HistoryEntry[], isNew: boolean): void {
     for (const entry of entries) {
       if (entry.kind === "plan") this.addPlan(entry);
-      else if (entry.kind === "members") this.isAfterLoss = entry.lost.length > 0;
-      else if (entry.kind === "node") {
+      else if (entry.kind === "members") {
+        this.isAfterLoss = entry.lost.length > 0;
+        this.isPlanned = !this.isAfterLoss;
+      } else if (entry.kind === "node") {
         if (entry.event === "disk-trouble") this.fullDisks.add(entry.node);
         else this.fullDisks.delete(entry.node);
       } else if (entry.kind === "plan-end") {
@@ -69,8 +75,8 @@ export class HistoryTally {
   private addPlan({ at, cause, steps }: PlanEntry): void {
     const isTakeover = this.isAfterLoss && steps.some((step) => TAKEOVER.test(step));
     this.isAfterLoss = false;
-    // What a person has changed is not a fault.
-    if (BY_CONFIGURATION.test(cause)) return;
+    this.isPlanned = PLANNED.test(cause) || (this.isPlanned && SEQUEL.test(cause));
+    if (this.isPlanned) return;
     if (isTakeover || steps.some((step) => RECOVERY.test(step))) this.lastFailoverAt = at;
   }
 

@@ -168,11 +168,12 @@ export function standbyObstacles(loss: NodeLoss, after: Parts): readonly Takeove
   const { errors, age } = loss.facts.standby;
   const has = (id: string, resource: string, node: string): boolean =>
     errors.some((one) => one.id === id && one.resource === resource && one.node === node);
-  const found = (what: string, isDoubtful: boolean): TakeoverObstacle => ({
+  const found = (what: string): TakeoverObstacle => ({
     kind: "standby",
     text: `${age} ago, the standby check found that ${what}`,
     remedies: [command(["quorate", "check", "standby"])],
-    isDoubtful,
+    // It may have been repaired since.
+    isDoubtful: true,
   });
   const { nodes, options } = loss.before;
   const rest = nodes.filter(
@@ -183,14 +184,13 @@ export function standbyObstacles(loss: NodeLoss, after: Parts): readonly Takeove
       has("standby-cannot-start", name, node.name) &&
       !node.running.some((one) => one.name === name);
     const heir = rest.find((node) => fails(node) && active.some((one) => one.name === node.name));
-    // After a failed start, it depends on the agent's exit code whether another node is tried.
-    return heir ? found(`${name} cannot start on ${heir.name}`, !rest.every(fails)) : [];
+    return heir ? found(`${name} cannot start on ${heir.name}`) : [];
   });
   const isFenced =
     options.fencingEnabled &&
     after.some(({ stateless, requires }) => !stateless && requires.endsWith("fencing"));
   if (!isFenced || !has("fence-device-unreachable", "", loss.node)) return starts;
-  return [found(`no fence device for ${loss.node} answers`, true), ...starts];
+  return [found(`no fence device for ${loss.node} answers`), ...starts];
 }
 
 /** An alert or a page is read in any time zone, so times are given from now. */

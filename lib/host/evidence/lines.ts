@@ -16,7 +16,8 @@ const HEAD = 120;
 const CLOCK = /(?:(?<![\d:])|(?<=\/\d{4}:))(\d?\d):([0-5]\d):([0-5]\d)(?![:\d])/;
 const DATE = /\d{4}[-/]\d\d[-/]\d\d|\d\d?[ /-][A-Z][a-z]{2}\b|\b[A-Z][a-z]{2} +\d\d?\b/;
 /** Nothing says how old the lines of a log without times are. */
-const UNDATED_LINES = 3;
+const UNDATED_LINES = 5;
+const CRASH_LINES = 100;
 const QUIET_LINES = 2;
 const MOST_CANDIDATES = 2000;
 
@@ -27,7 +28,7 @@ const STOPPED = /^(Stopp(ing|ed)|Unmount(ing|ed)) /;
 const ROUTINE =
   /^(Start(ing|ed)|Mount(ing|ed)) |: (Consumed|Deactivated|Failed with result) |^pam_unix\S+ session /;
 /** A request has the address of a visitor, and can have the key of a session. */
-const REQUEST = /"[A-Z]{3,8} \S+( HTTP\/[\d.]+)?" \d{3}\b/;
+const REQUEST = /"[A-Z]{3,8} \S+" \d{3}\b|(?<!: )"[A-Z]{3,8} \S+ HTTP\/[\d.]+"/;
 
 /** Below these folders, the next name is that of a program or its package. */
 const HOMES =
@@ -60,30 +61,46 @@ export function watchedService(
 }
 
 /**
- * Returns the lines of a log with their times. The newest time in it stands for the last change of the file, so the time zone of the
- * log does not matter. A line without a time has that of the line above.
+ * Returns the lines of a log with their times. If its last line has a time, that stands for the last change of the file, so the time
+ * zone of the log does not matter. A line without a time has that of the line above, but a crash at the end has that of the file.
+ * @param offsetS of this host's time zone
  */
-export function datedLines(source: string, log: string, changedAt: number): EvidenceLine[] {
+export function datedLines(
+  source: string,
+  log: string,
+  changedAt: number,
+  offsetS = 0,
+): EvidenceLine[] {
   const dated: EvidenceLine[] = [];
+  const changed = Math.floor(changedAt / 1000);
+  const backBy = (gap: number, period: number): number => modulo(gap + DISORDER_S, period) - DISORDER_S;
   let undated: string[] = [];
   let later: { clock: number; date: string | undefined; at: number } | undefined;
+  const add = (texts: readonly string[], at: number): void => {
+    for (const text of texts) dated.push({ at: at * 1000, source, text });
+  };
   for (const text of log.split("\n").reverse()) {
-    if (text.trim() !== "") undated.push(text);
     const found = CLOCK.exec(text.slice(0, HEAD));
-    if (found === null) continue;
+    if (found === null) {
+      if (text.trim() !== "") undated.push(text);
+      continue;
+    }
     const clock = Number(found[1]) * 3600 + Number(found[2]) * 60 + Number(found[3]);
     const date = DATE.exec(text.slice(0, HEAD))?.[0];
-    const changed = Math.floor(changedAt / 1000);
-    const gap = later ? later.clock - clock : changed - clock;
-    const back = modulo(gap + DISORDER_S, later ? DAY_S : ZONE_S) - DISORDER_S;
+    const gap = (later?.clock ?? changed) - clock;
     const isOtherDay = date !== undefined && (later?.date ?? date) !== date;
     if (isOtherDay && gap >= -DISORDER_S) break;
+    let back = backBy(gap, later ? DAY_S : ZONE_S);
+    if (later === undefined && undated.length > 0) {
+      back = Math.min(backBy(gap, DAY_S), backBy(gap + offsetS, DAY_S));
+      add(undated.splice(0).slice(0, CRASH_LINES), changed);
+    }
     later = { clock, date: date ?? later?.date, at: (later?.at ?? changed) - back };
-    for (const one of undated) dated.push({ at: later.at * 1000, source, text: one });
+    add([...undated, text], later.at);
     undated = [];
   }
-  const last = later === undefined ? undated.slice(0, UNDATED_LINES) : [];
-  return [...dated, ...last.map((text) => ({ at: Math.floor(changedAt), source, text }))].reverse();
+  if (later === undefined) add(undated.slice(0, UNDATED_LINES), changed);
+  return dated.reverse();
 }
 
 /** Returns a line without its numbers, paths and quotations. */

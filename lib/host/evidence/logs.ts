@@ -8,6 +8,7 @@ import { dirname } from "node:path";
 import { parseJson } from "../../base/json.ts";
 import { sleepMs } from "../../runtime/clock.ts";
 import { runProgram } from "../../runtime/spawn.ts";
+import { zoneOffset } from "../../runtime/zone.ts";
 import type { EvidenceLine } from "../../wire/evidence.ts";
 import { datedLines } from "./lines.ts";
 
@@ -20,6 +21,8 @@ const LOG_FOLDER = "/var/log";
 const LOG_NAME = /[._-](log|err|out)$|^(error|log)s?$/;
 /** Access logs name visitors. The cluster's own logs are about all resources. */
 const SKIPPED = /access|^\/var\/log\/(pacemaker|corosync|cluster|journal)\b/i;
+
+const offsetAt = (ms: number): number => zoneOffset(Math.floor(ms / 1000));
 
 function inTime<Item>(work: Promise<readonly Item[]>): Promise<readonly Item[]> {
   return Promise.race([work.catch(() => []), sleepMs(SOURCE_MS).then(() => [])]);
@@ -123,7 +126,7 @@ export async function fileLines(places: LogPlaces, since: number): Promise<Evide
   const lines = changed
     .slice(0, MOST_FILES)
     .map(({ path, mtimeMs }) =>
-      inTime(fileEnd(path, () => 0).then((text = "") => datedLines(path, text, mtimeMs))),
+      inTime(fileEnd(path, () => 0).then((text = "") => datedLines(path, text, mtimeMs, offsetAt(mtimeMs)))),
     );
   return (await Promise.all(lines)).flat();
 }
@@ -135,7 +138,7 @@ export function agentLines(file: string, resource: string): Promise<readonly Evi
       await fileEnd(await realpath(file), () => 0),
       await lstat(file),
     ];
-    return datedLines("agent", log, mtimeMs).flatMap((line) => {
+    return datedLines("agent", log, mtimeMs, offsetAt(mtimeMs)).flatMap((line) => {
       const [, name, text = ""] = /\(([^():\s]+)(?::\d+)?\)\[\d+\]:\s*(.*)/.exec(line.text) ?? [];
       return name === resource ? { ...line, text: text.replace(/^.*?(?=\b[A-Z]{4,}: )/, "") } : [];
     });

@@ -7,7 +7,7 @@ import {
   fencingLoopsIn,
   LOOP_MINUTES,
 } from "../../pacemaker/history/fencing-loops.ts";
-import type { ActionTries, HistoryEntry } from "../../pacemaker/history/record.ts";
+import type { ActionTries, HistoryEntry, OperationEntry } from "../../pacemaker/history/record.ts";
 import { historyLines, isExpected } from "../../pacemaker/history/sentences.ts";
 import { type HistoryQuestion, mergeEntries } from "../../pacemaker/history/timeline.ts";
 import { triesOf } from "../../pacemaker/history/tries.ts";
@@ -107,4 +107,12 @@ export async function fencingLoops(session: Session): Promise<FencingLoops> {
     OPERATION_ENTRIES,
   );
   return fencingLoopsIn(entries);
+}
+
+/** Returns the stops that have failed since a time. A fencing erases them from the status. */
+export async function failedStops(session: Session, from: number): Promise<readonly OperationEntry[]> {
+  const { entries } = await latest(session, { kinds: ["operation"], from }, OPERATION_ENTRIES);
+  return entries.flatMap((one) =>
+    one.kind === "operation" && one.operation === "stop" && !isExpected(one) ? one : [],
+  );
 }

@@ -13,7 +13,7 @@ import { explain, explainResources, resourcesNamed } from "../../../pacemaker/ex
 import type { Evidence } from "../../../pacemaker/explain/explanation.ts";
 import type { Schedule } from "../../../pacemaker/scheduler/schedule.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../../../pacemaker/status/state.ts";
-import { leavesOf, topOf } from "../../../pacemaker/status/tree.ts";
+import { leavesOf, topOf, withoutInstance } from "../../../pacemaker/status/tree.ts";
 import {
   type EvidenceAnswer,
   type EvidenceQuestion,
@@ -24,8 +24,11 @@ const PATIENCE_MS = 3000;
 const MOST_WANTED = 30;
 /** The cluster tries a failed fencing again within two minutes. */
 const FENCING_S = 600;
+const STOPS_S = 86_400;
 /** The status has the times in whole seconds, by the clock of the cluster. */
 const SLACK_S = 10;
+
+const NOTHING: EvidenceAnswer = { now: 0, found: [] };
 
 export interface WantedEvidence {
   readonly kind: Evidence["kind"];
@@ -36,6 +39,8 @@ export interface WantedEvidence {
   readonly when: string;
   /** Older evidence is that of another failure. */
   readonly notBefore: number;
+  /** What the history has of it. */
+  readonly recorded?: string;
 }
 
 const leavesIn = ({ resources }: ClusterStatus): readonly ResourceState[] =>
@@ -64,6 +69,30 @@ export function failedActions({ failures }: ClusterStatus): readonly WantedEvide
     when: `during the failed ${operation.task}`,
     notBefore: operation.lastRcChange ?? 0,
   }));
+}
+
+/** Returns the stops that have lately failed, and that a fencing has erased from the status. */
+export async function erasedStops(session: Session, status: ClusterStatus): Promise<readonly WantedEvidence[]> {
+  if (!status.options.fencingEnabled) return [];
+  const { failedStops } = await import("../../../tools/history/latest.ts");
+  const stops = await failedStops(session, (status.now - STOPS_S) * 1000);
+  const last = new Map(stops.map((one) => [`${withoutInstance(one.resource)} ${one.node}`, one]));
+  return [...last.values()].flatMap(({ resource, node: name, at, reason }) => {
+    const [leaf] = resourcesNamed(status, withoutInstance(resource));
+    const node = status.nodes.find((one) => one.name === name);
+    const isKnown = status.failures.some((one) => one.node === node && one.resource.name === leaf?.name);
+    if (leaf === undefined || node === undefined || isKnown) return [];
+    const age = durationText(status.now * 1000 - at, "age");
+    return {
+      kind: "stop",
+      leaf,
+      node,
+      ask: { resource: leaf.name, actions: ["stop"] },
+      when: "during that stop",
+      notBefore: at / 1000,
+      recorded: `The stop of ${leaf.name} failed on ${name} ${age} ago, for which a node is fenced${reason ? `: ${reason}` : "."}`,
+    };
+  });
 }
 
 /** Returns each device on each member, if a node has yet to be fenced or unfenced. */
@@ -117,12 +146,13 @@ async function answerOf(
   const isLive = wanted.some((one) => !("actions" in one));
   let answer: unknown;
   if (node.name === session.hostName && session.user.uid === 0) {
-    if (!isLive && !session.exists(EVIDENCE_FOLDER)) return { now: 0, found: [] };
+    if (!isLive && !session.exists(EVIDENCE_FOLDER)) return NOTHING;
     answer = await evidenceHere(wanted, PATIENCE_MS);
   } else if (node.kind === "member" && node.online) {
     const question = { ask: "evidence", wanted } as const;
     const { answers } = await askHostsIfPossible(session, question, [node.name], PATIENCE_MS);
-    answer = parseJson(answers[0]?.text ?? "");
+    // An earlier release keeps none.
+    answer = answers[0]?.isUnknown ? NOTHING : parseJson(answers[0]?.text ?? "");
   }
   return v.is(evidenceAnswer, answer) ? answer : undefined;
 }
@@ -139,7 +169,7 @@ function linesOf(
   const ageMs = Math.max(0, answer.now - (kept?.at ?? 0));
   if (!kept || now - ageMs / 1000 < notBefore - SLACK_S) return [];
   if (kept.lines.length === 0)
-    return [`Nothing was found in the service's own logs on ${node.name} ${when}.`];
+    return [`Nothing more was found in the service's own logs on ${node.name} ${when}.`];
   const age = kind === "replica" ? "" : `, ${durationText(ageMs, "age")} ago`;
   const clock = (ms: number): string => /\d\d:\d\d:\d\d/.exec(localTime(Math.floor(ms / 1000)))![0];
   const lines = kept.lines.map(({ at, source, text }) => `  ${clock(at)} ${source}: ${text}`);
@@ -160,7 +190,7 @@ export async function askEvidence(
     const asks = wanted.map(({ ask }) => ask);
     const answer = session.now() < end ? await answerOf(session, node, asks) : undefined;
     for (const [at, one] of wanted.entries()) {
-      const lines = linesOf(one, answer, at, status.now).map((line) => maskValues(line, secrets));
+      const lines = [one.recorded ?? [], linesOf(one, answer, at, status.now)].flat().map((line) => maskValues(line, secrets));
       found.push({ kind: one.kind, resource: one.leaf.name, node: node.name, lines });
     }
   }
@@ -168,7 +198,7 @@ export async function askEvidence(
 }
 
 /** Returns the evidence for the explanation of a resource, which includes that of what it needs. */
-export function evidenceFor(
+export async function evidenceFor(
   session: Session,
   plan: Schedule,
   name: string,
@@ -177,9 +207,10 @@ export function evidenceFor(
   const obstacles = explain(plan, name).flatMap((one) => one.obstacles);
   const needed = obstacles.flatMap((one) => (one.kind === "needs" ? one.chain : []));
   const leaves = [...new Set([name, ...needed])].flatMap((one) => resourcesNamed(status, one));
-  return askEvidence(session, status, [
+  const failures = [...failedActions(status), ...(await erasedStops(session, status))];
+  return await askEvidence(session, status, [
     ...failedFencings(plan),
-    ...failedActions(status).filter(({ leaf }) => leaves.some((one) => one.name === leaf.name)),
+    ...failures.filter(({ leaf }) => leaves.some((one) => one.name === leaf.name)),
     ...unwillingReplicas(plan, [...new Set(leaves.map(topOf))]),
   ]);
 }

@@ -60,6 +60,7 @@ test("access logs, links and pipes are not read", async () => {
   await runProgram({ argv: ["mkfifo", `${home}/pipe.log`] }).done;
   write("access.log", "error Sesame");
   write("mixed.log", '10.0.0.1 "GET /error?key=Sesame HTTP/1.1" 500 3');
+  write("proxy.log", '10.0.0.1:5 web web/a 0/0/0/1/1 503 9 - - SC-- "GET /?key=Sesame HTTP/1.1"');
   expect(await kept(serviceAt(home, secret, `${home}/pipe.log`))).toEqual([]);
 });
 
@@ -118,6 +119,12 @@ test.each([
 test("the same time of an earlier day is not taken for today's", () => {
   const log = "2027-01-01 09:59:58 old\n2027-01-02 10:00:00 new";
   expect(datedLines("", log, Date.parse("2027-01-02T10:00:00Z"))).toHaveLength(1);
+});
+
+test("a crash without times at the end of a log is new, and the error before it is not", async () => {
+  write("db.log", "FATAL: three hours ago", 3 * 3600);
+  fs.appendFileSync(`${home}/db.log`, "Traceback:\nOSError: No space left on device\n");
+  expect(await kept()).toEqual(["db.log: OSError: No space left on device"]);
 });
 
 test("a service is known by its agent and its paths, and a file system by none of its files", () => {

@@ -73,7 +73,8 @@ export function datedLines(
 ): EvidenceLine[] {
   const dated: EvidenceLine[] = [];
   const changed = Math.floor(changedAt / 1000);
-  const backBy = (gap: number, period: number): number => modulo(gap + DISORDER_S, period) - DISORDER_S;
+  const backBy = (gap: number, period: number): number =>
+    modulo(gap + DISORDER_S, period) - DISORDER_S;
   let undated: string[] = [];
   let later: { clock: number; date: string | undefined; at: number } | undefined;
   const add = (texts: readonly string[], at: number): void => {

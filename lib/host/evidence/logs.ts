@@ -126,7 +126,11 @@ export async function fileLines(places: LogPlaces, since: number): Promise<Evide
   const lines = changed
     .slice(0, MOST_FILES)
     .map(({ path, mtimeMs }) =>
-      inTime(fileEnd(path, () => 0).then((text = "") => datedLines(path, text, mtimeMs, offsetAt(mtimeMs)))),
+      inTime(
+        fileEnd(path, () => 0).then((text = "") =>
+          datedLines(path, text, mtimeMs, offsetAt(mtimeMs)),
+        ),
+      ),
     );
   return (await Promise.all(lines)).flat();
 }

@@ -110,7 +110,10 @@ export async function fencingLoops(session: Session): Promise<FencingLoops> {
 }
 
 /** Returns the stops that have failed since a time. A fencing erases them from the status. */
-export async function failedStops(session: Session, from: number): Promise<readonly OperationEntry[]> {
+export async function failedStops(
+  session: Session,
+  from: number,
+): Promise<readonly OperationEntry[]> {
   const { entries } = await latest(session, { kinds: ["operation"], from }, OPERATION_ENTRIES);
   return entries.flatMap((one) =>
     one.kind === "operation" && one.operation === "stop" && !isExpected(one) ? one : [],

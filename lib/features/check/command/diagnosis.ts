@@ -12,7 +12,13 @@ import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { topOf } from "../../../pacemaker/status/tree.ts";
 import { screenText, wholeText } from "../screen.ts";
 import { diagnose, type Trouble } from "../trouble.ts";
-import { askEvidence, erasedStops, failedActions, failedFencings, unwillingReplicas } from "./evidence.ts";
+import {
+  askEvidence,
+  erasedStops,
+  failedActions,
+  failedFencings,
+  unwillingReplicas,
+} from "./evidence.ts";
 
 const ABOUT_REPLICAS = /^(no-primary|no-takeover)$/;
 
@@ -60,7 +66,9 @@ export async function diagnosisText(
       : await askEvidence(session, plan.status, [
           ...failedFencings(plan),
           ...failedActions(plan.status),
-          ...(plan.status.nodes.every(({ online }) => online) ? [] : await erasedStops(session, plan.status)),
+          ...(plan.status.nodes.every(({ online }) => online)
+            ? []
+            : await erasedStops(session, plan.status)),
           ...unwillingReplicas(plan, clones),
         ]);
   const [waitingForFence] = ["hold-fencing", "node-unclean", "not-running"].flatMap((id) =>
@@ -72,7 +80,10 @@ export async function diagnosisText(
     if (/^(resource|probe)-failed$/.test(finding.id))
       return failureLines(cluster.status, finding.subjects, evidence);
     if (finding.id === "node-offline")
-      return evidence.findLast(({ kind, node }) => kind === "stop" && node === finding.subjects[0])?.lines ?? [];
+      return (
+        evidence.findLast(({ kind, node }) => kind === "stop" && node === finding.subjects[0])
+          ?.lines ?? []
+      );
     const isOwn = ({ kind, resource }: Evidence): boolean =>
       kind === "replica" && leavesOf(trouble).some(({ name }) => name === resource);
     const reason = obstacle === undefined ? [] : [`Why: ${configuredIds(cluster.root, obstacle)}.`];

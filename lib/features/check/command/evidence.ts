@@ -72,7 +72,10 @@ export function failedActions({ failures }: ClusterStatus): readonly WantedEvide
 }
 
 /** Returns the stops that have lately failed, and that a fencing has erased from the status. */
-export async function erasedStops(session: Session, status: ClusterStatus): Promise<readonly WantedEvidence[]> {
+export async function erasedStops(
+  session: Session,
+  status: ClusterStatus,
+): Promise<readonly WantedEvidence[]> {
   if (!status.options.fencingEnabled) return [];
   const { failedStops } = await import("../../../tools/history/latest.ts");
   const stops = await failedStops(session, (status.now - STOPS_S) * 1000);
@@ -80,7 +83,9 @@ export async function erasedStops(session: Session, status: ClusterStatus): Prom
   return [...last.values()].flatMap(({ resource, node: name, at, reason }) => {
     const [leaf] = resourcesNamed(status, withoutInstance(resource));
     const node = status.nodes.find((one) => one.name === name);
-    const isKnown = status.failures.some((one) => one.node === node && one.resource.name === leaf?.name);
+    const isKnown = status.failures.some(
+      (one) => one.node === node && one.resource.name === leaf?.name,
+    );
     if (leaf === undefined || node === undefined || isKnown) return [];
     const age = durationText(status.now * 1000 - at, "age");
     return {
@@ -190,7 +195,9 @@ export async function askEvidence(
     const asks = wanted.map(({ ask }) => ask);
     const answer = session.now() < end ? await answerOf(session, node, asks) : undefined;
     for (const [at, one] of wanted.entries()) {
-      const lines = [one.recorded ?? [], linesOf(one, answer, at, status.now)].flat().map((line) => maskValues(line, secrets));
+      const lines = [one.recorded ?? [], linesOf(one, answer, at, status.now)]
+        .flat()
+        .map((line) => maskValues(line, secrets));
       found.push({ kind: one.kind, resource: one.leaf.name, node: node.name, lines });
     }
   }

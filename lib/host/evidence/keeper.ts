@@ -1,6 +1,6 @@
 /** Decides when a host collects evidence. Neither a kill nor a recovery ever waits for it. */
 import { Exit } from "../../base/exit.ts";
-import { epochMs, MAX_TIMEOUT_MS } from "../../runtime/clock.ts";
+import { epochMs, MAX_TIMEOUT_MS, sleepMs } from "../../runtime/clock.ts";
 import type { EvidenceLine, WatchedService } from "../../wire/evidence.ts";
 import { type EvidenceTask, runEvidenceTask } from "./tasks.ts";
 
@@ -8,7 +8,7 @@ import { type EvidenceTask, runEvidenceTask } from "./tasks.ts";
 const BEFORE_TIMEOUT_MS = 1000;
 /** A service opens its logs a moment after its start, and many starts can share one look. */
 const TRACE_MS = 2000;
-/** A service's last words can reach its log after the end of the action. */
+/** A service's last words can reach its log after the end of the action. Meanwhile, the recovery has the processor to itself. */
 const LATE_MS = 300;
 const FENCING = /^(on|off|reboot)$/;
 const WATCHED =
@@ -112,6 +112,7 @@ export class EvidenceKeeper {
       text,
     }));
     const failure = { action, since, until, hanging, printed, cause: isFencing ? "" : cause };
+    await sleepMs(LATE_MS);
     await this.run({ do: "keep", service: service(), ...failure });
   }
 }

@@ -49,7 +49,6 @@ async function collect(): Promise<void> {
 export function runEvidenceTask(task: EvidenceTask): Promise<unknown> {
   const { promise, resolve } = Promise.withResolvers<unknown>();
   if (waiting.length >= MOST_WAITING) return Promise.resolve(undefined);
-  // The result of the action goes first.
   if (waiting.push({ task, resolve }) === 1) void sleepMs(20).then(collect);
   return promise;
 }

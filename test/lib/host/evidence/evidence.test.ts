@@ -101,6 +101,7 @@ test("a monitor looks back to the last good one, and only its first failure is k
   await Bun.sleep(20);
   run("monitor", 7);
   run("monitor", 7);
+  while (tasks.length === 0) await Bun.sleep(50);
   expect(tasks).toMatchObject([{ do: "keep", action: "monitor" }]);
   expect(tasks[0].since).toBeWithin(before, after + 1);
 });

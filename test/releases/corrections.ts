@@ -12,12 +12,22 @@ export interface Correction {
   readonly reason: string;
 }
 
+/** Where source files are today that those tests import. */
+export const MOVED_FILES: Readonly<Record<string, string>> = {
+  "lib/features/web/backend/standby-result.ts": "lib/control/command/standby-result.ts",
+};
+
 export const CORRECTIONS: readonly Correction[] = [
   {
-    file: "lib/crm/host-levels.test.ts",
-    tests: ["a start waits for the manager only if it is due: corosync was running already"],
-    reason:
-      "The command said that the cluster had started where only corosync ran. It now looks for the manager, with the same exit code.",
+    file: "lib/tools/corosync/ring-knowledge.test.ts",
+    tests: [
+      '{"twoNode":true} and {"quorum.auto_tie_breaker_node":"highest"}',
+      '{"lastManStanding":true} and {}',
+      '{"autoTieBreaker":true} and {}',
+      '{"autoTieBreaker":true} and {"quorum.auto_tie_breaker_node":"highest"}',
+      '{"autoTieBreaker":true} and {"quorum.auto_tie_breaker_node":"7  5"}',
+    ].map((settings) => `${settings}, beside a node that only votes and a dead one`),
+    reason: "They compare the whole result of an inner function, which has got one more member.",
   },
   {
     file: "lib/features/join/command/new-member.test.ts",

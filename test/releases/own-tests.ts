@@ -8,7 +8,7 @@ import { FOR_SOURCES } from "../suite/engine.ts";
 import { runJob, skipNotes } from "../suite/job.ts";
 import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { ROOT } from "../suite/stages.ts";
-import type { Correction } from "./corrections.ts";
+import { type Correction, MOVED_FILES } from "./corrections.ts";
 
 /** What the release gives to the tree. It has none of the program, so no test can pass by using the release's. */
 const OF_RELEASE = ["test", "docs", "README.md", "CHANGELOG.md", "bunfig.toml"];
@@ -26,6 +26,8 @@ export function layTree(release: string, tree: string): void {
   chmodSync(tree, 0o755);
   for (const name of OF_RELEASE) copy(release, name);
   for (const name of [...PROGRAM, ...MACHINE, "dist"]) copy(ROOT, name);
+  for (const [former, now] of Object.entries(MOVED_FILES))
+    symlinkSync(join(tree, now), join(tree, former));
   symlinkSync(join(ROOT, "node_modules"), join(tree, "node_modules"));
 }
 

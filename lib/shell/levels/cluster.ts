@@ -24,6 +24,10 @@ async function hasRing({ ports }: Shell): Promise<boolean> {
   return [0, EXIT_NOT_QUORATE].includes((await ports.tools.ringStatus("quorum")).exit);
 }
 
+async function hasManager({ ports }: Shell): Promise<boolean> {
+  return (await ports.system.program(["crmadmin", "--pacemakerd"])).exit === 0;
+}
+
 /** With `ver: 0`, corosync starts the manager when it has its first ring, and at no other time. */
 async function lacksManager(shell: Shell): Promise<boolean> {
   for (let look = 0; await hasRing(shell); look++) {
@@ -35,8 +39,9 @@ async function lacksManager(shell: Shell): Promise<boolean> {
 }
 
 async function switchHere(shell: Shell, verb: ServiceVerb): Promise<void> {
+  const wasUp = verb === "start" && (await hasRing(shell)) && (await hasManager(shell));
   await switchServices(shell.ports, verb, (text) => shell.print(text));
-  if (verb === "start" && (await lacksManager(shell)))
+  if (verb === "start" && !wasUp && (await lacksManager(shell)))
     shell.warn(
       'corosync runs, but Pacemaker does not answer; if that stays, run "crm cluster restart"',
     );

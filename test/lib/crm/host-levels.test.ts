@@ -185,9 +185,9 @@ test("a start succeeds only if all services run afterwards", async () => {
 
 test.each([
   ["has just begun", false, true, 3],
-  ["was running already", true, true, 3],
+  ["was running already", true, true, 0],
   ["still waits for its address", false, false, 0],
-])("a start waits for the manager if there is a ring: corosync %s", async (_, was, is, wanted) => {
+])("a start waits for the manager only if it is due: corosync %s", async (_, was, is, wanted) => {
   cluster.files.set("/etc/init.d/corosync", "");
   cluster.files.set(FILE, `${CONF}service {\n\tname: pacemaker\n\tver: 0\n}\n`);
   let [hasRing, looks] = [was, 0];

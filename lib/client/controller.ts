@@ -24,6 +24,8 @@ export interface ControllerNode {
   readonly name: string;
   /** "member" or "lost". */
   readonly state: string;
+  /** It is a member of the ring without a manager. */
+  readonly onlyVotes?: true;
 }
 
 export interface ClusterNodeInfo {
@@ -103,6 +105,7 @@ export class ControllerClient {
       id: attr(node, "id") ?? "",
       name: attr(node, "uname") ?? "",
       state: attr(node, "in_ccm") ?? "",
+      ...(attr(node, "only-votes") !== undefined && { onlyVotes: true }),
     }));
   }
 

@@ -259,7 +259,7 @@ export function missingFindings(status: ClusterStatus): readonly CheckFinding[] 
 /** Finds resources that the cluster has given up on after a failure. */
 export function blockedFindings(status: ClusterStatus): readonly CheckFinding[] {
   const isFailed = (leaf: ResourceState): boolean => leaf.blocked && leaf.failed;
-  return partsOf(status)
+  return [...partsOf(status), ...status.resources.filter(({ removed }) => removed)]
     .filter((part) => leavesOf(part).some(isFailed))
     .map(({ name }) => ({
       id: "resource-blocked",

@@ -9,9 +9,8 @@ import { ringPortsText } from "../corosync/conf/ports.ts";
 import { hasRecord, UNFINISHED } from "../pacemaker/cib/adoption-mark.ts";
 import { TURN_ATTRIBUTE } from "../pacemaker/cib/attributes.ts";
 import type { FencingLoops } from "../pacemaker/history/fencing-loops.ts";
-import { TROUBLE } from "../pacemaker/ocf/cause.ts";
 import { isAtThreshold, leafFailCount } from "../pacemaker/status/failcounts.ts";
-import { causeOf } from "../pacemaker/status/failure-cause.ts";
+import { causeOf, hasComplained } from "../pacemaker/status/failure-cause.ts";
 import { OpStatus } from "../pacemaker/status/history.ts";
 import {
   absentVoters,
@@ -131,7 +130,7 @@ function unreachableHint(where: string, ring: CorosyncConfig | undefined): strin
     keyFile === undefined
       ? ""
       : `look for "did not match our key" in crm corosync log, which means that ${keyFile} differs between the nodes. Otherwise `;
-  return ` If the cluster already runs ${where}, ${key}check the network, and that firewalls allow ${ringPortsText(ring)}.`;
+  return ` If the cluster already runs ${where}, ${key}check the network, that corosync.conf is the same there, and that firewalls allow ${ringPortsText(ring)}.`;
 }
 
 /** Returns a command that overrides a safeguard, for when the commands before it cannot work. */
@@ -347,8 +346,7 @@ function timeoutAdvice(
 ): string {
   for (const node of status.nodes.filter(({ name }) => names.includes(name))) {
     const last = lastFailed(status, node, leaf);
-    // An agent that has complained was not just slow.
-    if (last?.status === OpStatus.timeout && !TROUBLE.test(causeOf(status, node, last).join()))
+    if (last?.status === OpStatus.timeout && !hasComplained(causeOf(status, node, last)))
       return ` It has timed out: ${timeoutHint(status, leaf, node, last)}.`;
   }
   return "";

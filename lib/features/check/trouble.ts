@@ -138,7 +138,8 @@ export function diagnose(
     if (FAILED.test(id) && led.has(one)) return led.get(one)!.some((o) => IDLE.test(o.id)) ? 0 : 4;
     if (id === "no-takeover" && led.has(one)) return 5;
     if (led.has(one)) return id === "hold-fencing" ? 0 : level === "error" ? 2 : 3;
-    if (STANDING.test(id) || (level === "notice" && id !== "probe-failed")) return undefined;
+    if (STANDING.test(id)) return undefined;
+    if (level === "notice") return sharesSubject(one, names) ? 4.75 : undefined;
     if (topic === "ring" && isApart) return 1;
     if (topic === "fencing" && isFencing) return 2.5;
     return sharesSubject(one, names) ? 4.5 : level === "error" ? 6 : undefined;

@@ -1,5 +1,6 @@
 /** Decides when a host collects evidence. Neither a kill nor a recovery ever waits for it. */
 import { Exit } from "../../base/exit.ts";
+import { MOST_LINES } from "../../pacemaker/ocf/cause.ts";
 import { epochMs, MAX_TIMEOUT_MS, sleepMs } from "../../runtime/clock.ts";
 import type { EvidenceLine, WatchedService } from "../../wire/evidence.ts";
 import { type EvidenceTask, runEvidenceTask } from "./tasks.ts";
@@ -10,7 +11,8 @@ const BEFORE_TIMEOUT_MS = 1000;
 const TRACE_MS = 2000;
 /** A service's last words can reach its log after the end of the action. Meanwhile, the recovery has the processor to itself. */
 const LATE_MS = 300;
-const FENCING = /^(on|off|reboot)$/;
+/** The fencer repeats a call that has failed, and the last attempt often gets too little time to say why. */
+const ATTEMPTS_MS = 60_000;
 const WATCHED =
   /^(start|stop|monitor|promote|demote|migrate_to|migrate_from|reload.*|on|off|reboot)$/;
 
@@ -47,6 +49,8 @@ export class EvidenceKeeper {
   private readonly wellSince = new Map<string, number>();
   /** The resources whose last action was a failed monitor. The first failure has the evidence. */
   private readonly failing = new Set<string>();
+  /** By fence device, what its agent has lately printed. */
+  private readonly printed = new Map<string, readonly EvidenceLine[]>();
   private readonly untraced = new Map<string, WatchedService>();
 
   constructor(private readonly run: (task: EvidenceTask) => Promise<unknown> = runEvidenceTask) {}
@@ -82,19 +86,29 @@ export class EvidenceKeeper {
     this.untraced.set(resource, service());
   }
 
+  private printedBy(device: string, output: string, at: number): readonly EvidenceLine[] {
+    const lines = (output.match(/.+/g) ?? []).map((text) => ({ at, source: "agent", text }));
+    const earlier = (this.printed.get(device) ?? []).filter(
+      (one) => one.at > at - ATTEMPTS_MS && !output.includes(one.text.slice(-40)),
+    );
+    this.printed.set(device, [...earlier, ...lines].slice(-MOST_LINES));
+    return this.printed.get(device)!;
+  }
+
   private trace(): void {
     for (const service of this.untraced.values()) void this.run({ do: "trace", service });
     this.untraced.clear();
   }
 
   private async failed(
-    { resource, action, service }: WatchedAction,
+    { standard, resource, action, service }: WatchedAction,
     began: number,
     { exit, timedOut, cause }: ActionEnd,
     looked: Promise<unknown> | undefined,
   ): Promise<void> {
     const wellSince = this.wellSince.get(resource);
-    if (action === "monitor") {
+    const isFence = standard === "stonith";
+    if (action === "monitor" && !isFence) {
       const isAbsent = wellSince === undefined && ABSENT.has(exit);
       if (isAbsent || this.failing.has(resource)) return;
       this.failing.add(resource);
@@ -105,13 +119,10 @@ export class EvidenceKeeper {
     ];
     const found = timedOut ? await looked : undefined;
     const hanging = Array.isArray(found) ? (found as EvidenceLine[]) : [];
-    const isFencing = FENCING.test(action);
-    const printed = (isFencing ? (cause.match(/.+/g) ?? []) : []).map((text) => ({
-      at: until,
-      source: "agent",
-      text,
-    }));
-    const failure = { action, since, until, hanging, printed, cause: isFencing ? "" : cause };
+    const printed = isFence ? this.printedBy(resource, cause, until) : [];
+    // The status has no place for the cause of a failed fencing.
+    const known = isFence && action !== "monitor" ? "" : cause;
+    const failure = { action, since, until, hanging, printed, cause: known };
     await sleepMs(LATE_MS);
     await this.run({ do: "keep", service: service(), ...failure });
   }

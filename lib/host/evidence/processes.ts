@@ -9,7 +9,8 @@ import type { EvidenceLine, WatchedService } from "../../wire/evidence.ts";
 const MOST_HANGING = 3;
 const MOST_PROCESSES = 50;
 const MOST_DESCRIPTORS = 200;
-/** A younger process is the latest of an agent's attempts, such as a `sleep` in a loop. */
+/** An agent that tries something again and again is mostly found in these, which say nothing while they are young. */
+const BETWEEN_ATTEMPTS = /^(sleep|(ba|da)?sh)\n/;
 const HANGS_AFTER_MS = 5000;
 const STATES = table<string>({
   D: "blocked in the kernel",
@@ -122,7 +123,8 @@ export function hangingLines(
       ? ofService.filter(({ ageMs }) => action === "stop" || ageMs <= runMs)
       : withDescendants(all, [agent]).filter(({ pid }) => pid !== agent || action !== "monitor");
   const isLast = ({ pid, ageMs }: HostProcess): boolean =>
-    ageMs >= Math.min(HANGS_AFTER_MS, runMs / 2) && !all.some(({ parent }) => parent === pid);
+    !all.some(({ parent }) => parent === pid) &&
+    (ageMs >= Math.min(HANGS_AFTER_MS, runMs / 2) || !BETWEEN_ATTEMPTS.test(read(pid, "comm")));
   const stuck = ofService.filter(({ state }) => state === "D" || state === "T");
   const hanging = new Set([...stuck, ...awaited.filter(isLast).reverse()]);
   return [...hanging].slice(0, MOST_HANGING).map(({ pid, state, ageMs }) => {

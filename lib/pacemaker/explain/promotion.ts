@@ -11,7 +11,7 @@ import { detailed, remediesFor } from "./bans.ts";
 import type { InstancePromotion, Promotion, Reason, Remedy } from "./explanation.ts";
 import { agentOf, type Inquiry, wholeOf } from "./inquiry.ts";
 import { command, remark } from "./remedies.ts";
-import { promotionReasons } from "./scores.ts";
+import { accountOf, promotionReasons } from "./scores.ts";
 
 /** What common agents wait for before they give a promotion score. */
 const CONDITIONS: ReadonlyMap<string, string> = new Map([
@@ -120,6 +120,7 @@ export function primaryRemedies(inquiry: Inquiry, leaf: ResourceState): Remedy[]
   const steps = allowPromotion(inquiry, ...best);
   const absent = inquiry.status.nodes
     .filter((node) => !node.isRemote && !placed.some(([, one]) => one === node))
+    .filter((node) => !accountOf(inquiry, leaf, node).bans.some(({ kind }) => kind === "location"))
     .map(({ name }) => name);
   const isComplete = absent.length === 0 || placed.length >= (clone.clone?.max ?? 0);
   if (isComplete || agentScore(inquiry, best[0]) >= 0) return steps;

@@ -2,6 +2,7 @@
 import { commandText } from "../../base/suggested-command.ts";
 import { attr } from "../../base/xml/node.ts";
 import { banId } from "../cib/move-constraints.ts";
+import { hasComplained } from "../status/failure-cause.ts";
 import { AgentRc, OpStatus } from "../status/history.ts";
 import { timeoutHint } from "../status/recommended.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
@@ -32,7 +33,7 @@ function logHint(leaf: ResourceState): string {
 function resultHint({ status }: Inquiry, leaf: ResourceState, name: string): string {
   const node = status.nodes.find((one) => one.name === name);
   const failed = node && lastFailure(status, leaf, node)?.operation;
-  if (node && failed?.status === OpStatus.timeout)
+  if (node && failed?.status === OpStatus.timeout && !hasComplained(failed.cause))
     return `; ${timeoutHint(status, leaf, node, failed)}`;
   if (failed?.rc !== AgentRc.notInstalled) return "";
   return `; ${name} lacks ${agentOf(leaf)}, or a program or file that it needs; quorate check compares the agents of the hosts`;

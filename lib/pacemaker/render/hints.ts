@@ -2,6 +2,7 @@
 import { INFINITY, type Score } from "../../base/score.ts";
 import { commandText } from "../../base/suggested-command.ts";
 import type { Explanation, NodeExplanation } from "../explain/explanation.ts";
+import { hasComplained } from "../status/failure-cause.ts";
 import { OpStatus } from "../status/history.ts";
 import { timeoutHint } from "../status/recommended.ts";
 import type { ClusterStatus, ResourceState } from "../status/state.ts";
@@ -29,7 +30,7 @@ function afterTimeout(
 ): string[] {
   const failed = chosen.lastFailure?.operation;
   const node = status.nodes.find(({ name }) => name === chosen.node);
-  return node && failed?.status === OpStatus.timeout
+  return node && failed?.status === OpStatus.timeout && !hasComplained(failed.cause)
     ? [timeoutHint(status, leaf, node, failed)]
     : [];
 }

@@ -12,13 +12,7 @@ import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { topOf } from "../../../pacemaker/status/tree.ts";
 import { screenText, wholeText } from "../screen.ts";
 import { diagnose, type Trouble } from "../trouble.ts";
-import {
-  askEvidence,
-  erasedStops,
-  failedActions,
-  failedFencings,
-  unwillingReplicas,
-} from "./evidence.ts";
+import { askEvidence, erasedStops, failedActions, failedFencings, replicasOf } from "./evidence.ts";
 
 const ABOUT_REPLICAS = /^(no-primary|no-takeover)$/;
 
@@ -69,7 +63,7 @@ export async function diagnosisText(
           ...(plan.status.nodes.every(({ online }) => online)
             ? []
             : await erasedStops(session, plan.status)),
-          ...unwillingReplicas(plan, clones),
+          ...replicasOf(plan, clones),
         ]);
   const [waitingForFence] = ["hold-fencing", "node-unclean", "not-running"].flatMap((id) =>
     diagnosis.troubles.filter(({ finding }) => finding.id === id),

@@ -11,6 +11,7 @@ import { EVIDENCE_FOLDER, evidenceHere } from "../../../host/evidence/tasks.ts";
 import { localTime } from "../../../host/local-time.ts";
 import { explain, explainResources, resourcesNamed } from "../../../pacemaker/explain/explain.ts";
 import type { Evidence } from "../../../pacemaker/explain/explanation.ts";
+import { TROUBLE } from "../../../pacemaker/ocf/cause.ts";
 import type { Schedule } from "../../../pacemaker/scheduler/schedule.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../../../pacemaker/status/state.ts";
 import { leavesOf, topOf, withoutInstance } from "../../../pacemaker/status/tree.ts";
@@ -39,6 +40,8 @@ export interface WantedEvidence {
   readonly when: string;
   /** Older evidence is that of another failure. */
   readonly notBefore: number;
+  /** Nothing is known to be wrong, so only errors are worth a line. */
+  readonly isRoutine?: boolean;
   /** What the history has of it. */
   readonly recorded?: string;
 }
@@ -119,8 +122,8 @@ export function failedFencings({ status, summary }: Schedule): readonly WantedEv
   );
 }
 
-/** Returns the instances of those of the clones whose agent will not have one of them promoted. No action fails for that. */
-export function unwillingReplicas(
+/** Returns the instances of promotable clones. No action fails if an agent will not have one promoted, or if its replication ends. */
+export function replicasOf(
   plan: Schedule,
   clones: readonly ResourceState[],
 ): readonly WantedEvidence[] {
@@ -130,15 +133,16 @@ export function unwillingReplicas(
         ({ cause, change }) => cause.kind === "promotion-score" && change < 0 && current.length > 0,
       ),
     );
-  const leaves = clones
-    .filter((one) => one.promotable && isUnwilling(one))
-    .flatMap((one) => leavesOf(one));
+  const promotable = clones.filter((one) => one.promotable);
+  const unwilling = promotable.filter(isUnwilling);
+  const leaves = promotable.flatMap((one) => leavesOf(one));
   return leaves.flatMap((leaf) => {
     const agent = leaf.config.kind === "primitive" ? leaf.config.agent : "";
     const known = { resource: leaf.name, agent, secrets: secretsOf(leaf) };
     const ask = watchedService(known, new Map(parametersOf(leaf)));
     const when = `lately by ${leaf.name} and its agent`;
-    return leaf.active.map((node) => ({ kind: "replica", leaf, node, ask, when, notBefore: 0 }));
+    const about = { leaf, ask, when, notBefore: 0, isRoutine: !unwilling.includes(topOf(leaf)) };
+    return leaf.active.map((node) => ({ kind: "replica", node, ...about }));
   });
 }
 
@@ -163,12 +167,13 @@ async function answerOf(
 }
 
 function linesOf(
-  { kind, node, when, notBefore }: WantedEvidence,
+  { kind, node, when, notBefore, isRoutine }: WantedEvidence,
   answer: EvidenceAnswer | undefined,
   at: number,
   now: number,
 ): readonly string[] {
   const kept = answer?.found[at];
+  if (isRoutine && !kept?.lines.some(({ text }) => TROUBLE.test(text))) return [];
   if (answer === undefined)
     return kind === "fencing" ? [] : [`For what was written ${when}, ask as root on ${node.name}.`];
   const ageMs = Math.max(0, answer.now - (kept?.at ?? 0));
@@ -218,6 +223,6 @@ export async function evidenceFor(
   return await askEvidence(session, status, [
     ...failedFencings(plan),
     ...failures.filter(({ leaf }) => leaves.some((one) => one.name === leaf.name)),
-    ...unwillingReplicas(plan, [...new Set(leaves.map(topOf))]),
+    ...replicasOf(plan, [...new Set(leaves.map(topOf))]),
   ]);
 }

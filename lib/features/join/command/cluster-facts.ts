@@ -35,7 +35,7 @@ export async function currentProtocol(session: Session): Promise<ProtocolState |
 export async function onlineNodes(session: Session): Promise<readonly string[]> {
   const controller = await connectController(session);
   const nodes = await controller.nodes().finally(() => controller.close());
-  return nodes.flatMap(({ name, state }) => (state === "member" ? name : [])).sort();
+  return nodes.flatMap((one) => (one.state === "member" && !one.onlyVotes ? one.name : [])).sort();
 }
 
 /** Returns the names of the nodes for which the device does not vote. */

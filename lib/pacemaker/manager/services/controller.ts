@@ -103,11 +103,14 @@ export class ControllerService extends Service {
   private nodeList({ user }: ClientMessage): XmlElement {
     const nodes = entriesIn(this.access.visibleTo(user), "nodes", "node").map((entry) => {
       const { id, uname } = nameIn(entry);
-      const state = this.membership.isMember(uname) ? "member" : "lost";
+      const nodeId = this.membership.nodeIdOf(uname) ?? id;
+      // Agents take a node that is not listed for one that is off, so the ring counts, not the manager.
+      const state = this.membership.ringMembers.includes(Number(nodeId)) ? "member" : "lost";
       return element("node", {
-        id: String(this.membership.nodeIdOf(uname) ?? id),
+        id: String(nodeId),
         uname,
         in_ccm: state,
+        ...(state === "member" && !this.membership.isMember(uname) && { "only-votes": "true" }),
       });
     });
     return element("nodes", {}, nodes);

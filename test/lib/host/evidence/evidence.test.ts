@@ -106,6 +106,19 @@ test("a monitor looks back to the last good one, and only its first failure is k
   expect(tasks[0].since).toBeWithin(before, after + 1);
 });
 
+test("a fence agent's last attempt keeps what the one before has said", async () => {
+  const tasks = [];
+  const keeper = new EvidenceKeeper(async (task) => tasks.push(task));
+  const call = { standard: "stonith", resource: "bmc", action: "monitor", timeoutMs: 9000 };
+  for (const end of [
+    { exit: 1, cause: "no session" },
+    { timedOut: true, cause: "" },
+  ])
+    keeper.began({ ...call, service: serviceAt })(end);
+  while (tasks.length < 2) await Bun.sleep(50);
+  expect(tasks[1].printed).toMatchObject([{ text: "no session" }]);
+});
+
 test.each([
   ["2027-01-02 09:59:50.1 UTC [7] old", "2027-01-02 10:00:00.2 UTC [7] new"],
   ["[Sat Jan 02 15:29:50.1 2027] old", "[Sat Jan 02 15:30:00.2 2027] new"],

@@ -190,14 +190,16 @@ export class NodeOutlook {
       .filter((clone) => (ready[clone] ?? 0) < (replicas[clone] ?? 0));
   }
 
-  /** Returns a sentence for each service that has left another node, or has arrived there, with a failed check. */
+  /** Returns a sentence for each service that has left another node, or has arrived there, with a failed check. A turn may store it. */
   failedElsewhere(): readonly string[] {
     const { status, node } = this;
     return addedServices(status).flatMap((name) => {
       const moving = serviceParts(status, name).filter((part) => !isCloned(part));
       return status.nodes.flatMap((other) => {
         const why = other === node ? undefined : whyUnfit(moving, other);
-        return why === undefined ? [] : `${name} has failed on ${other.name}: ${why}`;
+        return why === undefined
+          ? []
+          : `${name} has failed on ${other.name}: ${withoutOutput(why)}`;
       });
     });
   }

@@ -62,6 +62,15 @@ test("nodes are listed with their ring ids", () => {
   ]);
 });
 
+test("a node on the ring is a member, also without a manager", () => {
+  const a = serving();
+  a.membership.ringMembers = [1, 2, 3];
+  expect(events(a.ask(crmd("list-nodes")))[0].crm_xml[0].nodes[0].node[2]).toMatchObject({
+    in_ccm: "member",
+    "only-votes": "true",
+  });
+});
+
 test.each([
   ["", "ann", true, { id: "1", uname: "a" }],
   ['id="2"', "ann", true, {}],

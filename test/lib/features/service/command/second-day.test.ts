@@ -215,6 +215,7 @@ test.each([
 
 test("maintain does not drain the only node that is fit", async () => {
   const host = open();
+  host.stage.attribute("server7", "server7", "www-check-cause", "it has exited with 1: Sesame");
   for (const node of ["server7", "server8"]) score(host, node, 10_000);
   const status = statusOf(host);
   const outlook = new NodeOutlook(status, status.nodes[0], {
@@ -222,7 +223,7 @@ test("maintain does not drain the only node that is fit", async () => {
     controller: "S_IDLE",
   });
   expect(outlook.serviceObstacles()[0].text).toStartWith("a healthy www could run nowhere");
-  expect(outlook.failedElsewhere()[0]).toStartWith("www has failed on server7");
+  expect(outlook.failedElsewhere()[0]).toBe("www has failed on server7: it has exited with 1");
 });
 
 test("a stopped service stays stopped when its units are to run everywhere", async () => {

@@ -97,7 +97,7 @@ test("a fence device that has failed may still fence, and one that is banned doe
 });
 
 test.each([
-  [PAIR, "standby-cannot-start web b", /^web would not .*: 5 min ago, .* web cannot start on b$/],
+  [PAIR, "standby-cannot-start web b", /^web may not .*: 5 min ago, .* web cannot start on b$/],
   [THREE, "standby-cannot-start web c", /^web may not .* web cannot start on c$/],
   [PAIR, "fence-device-unreachable  a", /^web may not .* no fence device for a answers$/],
   [PAIR, "standby-cannot-start web a", /^web would run on b/],

@@ -27,15 +27,13 @@ const rowsOf = (text: string, columns: number): number =>
 function followerLines(followers: readonly CheckFinding[], width: number): readonly string[] {
   const restOf = ({ what, subjects: [name = ""] }: CheckFinding): string =>
     what.startsWith(`${name} is `) ? what.slice(name.length + " is ".length) : "";
-  const lines = [...Map.groupBy(followers, (one) => restOf(one) || one.what)].map(([rest, same]) =>
-    same.length === 1
-      ? same[0]!.what
-      : `${listText(
-          same.map(({ subjects: [name = ""] }) => name),
-          MOST_NAMES,
-        )} are ${rest}`,
-  );
-  return lines.slice(0, MOST_FOLLOWERS).map((line) => cut(`With it: ${line}.`, width));
+  const groups = [...Map.groupBy(followers, (one) => restOf(one) || one.what)];
+  return groups.slice(0, MOST_FOLLOWERS).map(([rest, same]) => {
+    const names = same.map(({ subjects: [name = ""] }) => name);
+    const { level, what } = same[0]!;
+    const text = same.length === 1 ? what : `${listText(names, MOST_NAMES)} are ${rest}`;
+    return cut(`With it (${level}): ${text}.`, width);
+  });
 }
 
 /** Returns all findings in full, the causes first. */

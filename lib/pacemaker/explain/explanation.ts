@@ -161,7 +161,7 @@ export interface FailedFencing {
 
 /** What a host has kept of a failed action or fencing, or what a replica has written lately, as text for people. */
 export interface Evidence {
-  readonly kind: "failure" | "stop" | "fencing" | "replica";
+  readonly kind: "failure" | "erased" | "fencing" | "replica";
   readonly resource: string;
   readonly node: string;
   readonly lines: readonly string[];

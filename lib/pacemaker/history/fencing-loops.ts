@@ -1,5 +1,6 @@
 /** Finds resources that get nodes fenced repeatedly. Each fencing erases that from the status. */
-import type { HistoryEntry } from "./record.ts";
+import type { HistoryEntry, OperationEntry } from "./record.ts";
+import { isExpected } from "./sentences.ts";
 
 /** By resource, the target of each fencing that one of its failures has caused. */
 export type FencingLoops = ReadonlyMap<string, readonly string[]>;
@@ -23,4 +24,19 @@ export function fencingLoopsIn(entries: readonly HistoryEntry[]): FencingLoops {
     if (cause !== undefined) targets.set(cause, [...(targets.get(cause) ?? []), entry.target]);
   }
   return new Map([...targets].filter(([, nodes]) => nodes.length > 1));
+}
+
+/** A fence device can take a while, and be tried more than once. */
+const FENCING_MS = 5 * 60_000;
+
+/** Returns for each fencing the last operation that has failed on its node shortly before. */
+export function failuresBeforeFencing(entries: readonly HistoryEntry[]): readonly OperationEntry[] {
+  const last = new Map<string, OperationEntry>();
+  return entries.flatMap((entry) => {
+    if (entry.kind === "operation" && !isExpected(entry)) last.set(entry.node, entry);
+    if (entry.kind !== "fencing" || !entry.isDone || entry.action === "on") return [];
+    const failure = last.get(entry.target);
+    last.delete(entry.target);
+    return failure !== undefined && entry.at - failure.at < FENCING_MS ? failure : [];
+  });
 }

@@ -283,7 +283,7 @@ export function unpromotedText({ score, reasons }: Promotion, wording: Wording):
   const texts = against.map((cause) =>
     cause.kind === "promotion-score"
       ? `its agent's promotion score ${cause.detail}`
-      : `${causeText(cause, wording)} counts against it`,
+      : `${causeText(cause, wording).replace(/, which .*/, "$&,")} counts against it`,
   );
   return texts.join(", and ") || `its promotion score is ${scoreText(score)}`;
 }

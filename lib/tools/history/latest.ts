@@ -4,6 +4,7 @@ import { CrmError } from "../../base/error.ts";
 import type { Session } from "../../cli/tool.ts";
 import {
   type FencingLoops,
+  failuresBeforeFencing,
   fencingLoopsIn,
   LOOP_MINUTES,
 } from "../../pacemaker/history/fencing-loops.ts";
@@ -109,13 +110,11 @@ export async function fencingLoops(session: Session): Promise<FencingLoops> {
   return fencingLoopsIn(entries);
 }
 
-/** Returns the stops that have failed since a time. A fencing erases them from the status. */
-export async function failedStops(
+/** Returns the failures since a time after which their node was fenced. That erases them from the status. */
+export async function fencedFailures(
   session: Session,
   from: number,
 ): Promise<readonly OperationEntry[]> {
-  const { entries } = await latest(session, { kinds: ["operation"], from }, OPERATION_ENTRIES);
-  return entries.flatMap((one) =>
-    one.kind === "operation" && one.operation === "stop" && !isExpected(one) ? one : [],
-  );
+  const question = { kinds: ["operation", "fencing"], from } as const;
+  return failuresBeforeFencing((await latest(session, question, OPERATION_ENTRIES)).entries);
 }

@@ -8,7 +8,10 @@ import { servicePlan } from "../../../lib/findings/services.ts";
 import { stateFindings } from "../../../lib/findings/state.ts";
 import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { explain } from "../../../lib/pacemaker/explain/explain.ts";
-import { fencingLoopsIn } from "../../../lib/pacemaker/history/fencing-loops.ts";
+import {
+  failuresBeforeFencing,
+  fencingLoopsIn,
+} from "../../../lib/pacemaker/history/fencing-loops.ts";
 import type { HistoryEntry } from "../../../lib/pacemaker/history/record.ts";
 import { hintsFor } from "../../../lib/pacemaker/render/hints.ts";
 import { scheduleStatus } from "../../../lib/pacemaker/scheduler/schedule.ts";
@@ -31,6 +34,12 @@ test("a loop of fencings is ended by maintenance, not by another fencing", () =>
   expect(lines).toContain("warning: R has caused 2 fencings of a and b in the last 60 minutes");
   expect(lines).toContain("# crm resource maintenance R on");
   expect(lines).not.toContain("# crm node fence a");
+});
+
+test("the failure before a fencing is found, if it was on that node", () => {
+  const failed = (node) => ({ kind: "operation", at: 0, node, rc: 1, expectedRc: 0, status: 0 });
+  const entries = [failed("a"), failed("b"), ...FIRST, ...FIRST];
+  expect(failuresBeforeFencing(entries)).toEqual([failed("a")]);
 });
 
 test("failed attempts and fencings of lost nodes make no loop", () => {

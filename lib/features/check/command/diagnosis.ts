@@ -12,7 +12,13 @@ import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { topOf } from "../../../pacemaker/status/tree.ts";
 import { screenText, wholeText } from "../screen.ts";
 import { diagnose, type Trouble } from "../trouble.ts";
-import { askEvidence, erasedStops, failedActions, failedFencings, replicasOf } from "./evidence.ts";
+import {
+  askEvidence,
+  erasedFailures,
+  failedActions,
+  failedFencings,
+  replicasOf,
+} from "./evidence.ts";
 
 const ABOUT_REPLICAS = /^(no-primary|no-takeover)$/;
 
@@ -62,7 +68,7 @@ export async function diagnosisText(
           ...failedActions(plan.status),
           ...(plan.status.nodes.every(({ online }) => online)
             ? []
-            : await erasedStops(session, plan.status)),
+            : await erasedFailures(session, plan.status)),
           ...replicasOf(plan, clones),
         ]);
   const [waitingForFence] = ["hold-fencing", "node-unclean", "not-running"].flatMap((id) =>
@@ -75,7 +81,7 @@ export async function diagnosisText(
       return failureLines(cluster.status, finding.subjects, evidence);
     if (finding.id === "node-offline")
       return (
-        evidence.findLast(({ kind, node }) => kind === "stop" && node === finding.subjects[0])
+        evidence.findLast(({ kind, node }) => kind === "erased" && node === finding.subjects[0])
           ?.lines ?? []
       );
     const isOwn = ({ kind, resource }: Evidence): boolean =>

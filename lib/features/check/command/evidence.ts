@@ -25,7 +25,7 @@ const PATIENCE_MS = 3000;
 const MOST_WANTED = 30;
 /** The cluster tries a failed fencing again within two minutes. */
 const FENCING_S = 600;
-const STOPS_S = 86_400;
+const ERASED_S = 86_400;
 /** The status has the times in whole seconds, by the clock of the cluster. */
 const SLACK_S = 10;
 
@@ -74,16 +74,18 @@ export function failedActions({ failures }: ClusterStatus): readonly WantedEvide
   }));
 }
 
-/** Returns the stops that have lately failed, and that a fencing has erased from the status. */
-export async function erasedStops(
+/** Returns the failures that a fencing has lately erased from the status. */
+export async function erasedFailures(
   session: Session,
   status: ClusterStatus,
 ): Promise<readonly WantedEvidence[]> {
   if (!status.options.fencingEnabled) return [];
-  const { failedStops } = await import("../../../tools/history/latest.ts");
-  const stops = await failedStops(session, (status.now - STOPS_S) * 1000);
-  const last = new Map(stops.map((one) => [`${withoutInstance(one.resource)} ${one.node}`, one]));
-  return [...last.values()].flatMap(({ resource, node: name, at, reason }) => {
+  const { fencedFailures } = await import("../../../tools/history/latest.ts");
+  const failures = await fencedFailures(session, (status.now - ERASED_S) * 1000);
+  const last = new Map(
+    failures.map((one) => [`${withoutInstance(one.resource)} ${one.node}`, one]),
+  );
+  return [...last.values()].flatMap(({ resource, node: name, operation, at, reason }) => {
     const [leaf] = resourcesNamed(status, withoutInstance(resource));
     const node = status.nodes.find((one) => one.name === name);
     const isKnown = status.failures.some(
@@ -92,13 +94,13 @@ export async function erasedStops(
     if (leaf === undefined || node === undefined || isKnown) return [];
     const age = durationText(status.now * 1000 - at, "age");
     return {
-      kind: "stop",
+      kind: "erased",
       leaf,
       node,
-      ask: { resource: leaf.name, actions: ["stop"] },
-      when: "during that stop",
+      ask: { resource: leaf.name, actions: [operation] },
+      when: `during that ${operation}`,
       notBefore: at / 1000,
-      recorded: `The stop of ${leaf.name} failed on ${name} ${age} ago, for which a node is fenced${reason ? `: ${reason}` : "."}`,
+      recorded: `${name} was fenced after the ${operation} of ${leaf.name} had failed there, ${age} ago${reason ? `: ${reason}` : "."}`,
     };
   });
 }
@@ -219,7 +221,7 @@ export async function evidenceFor(
   const obstacles = explain(plan, name).flatMap((one) => one.obstacles);
   const needed = obstacles.flatMap((one) => (one.kind === "needs" ? one.chain : []));
   const leaves = [...new Set([name, ...needed])].flatMap((one) => resourcesNamed(status, one));
-  const failures = [...failedActions(status), ...(await erasedStops(session, status))];
+  const failures = [...failedActions(status), ...(await erasedFailures(session, status))];
   return await askEvidence(session, status, [
     ...failedFencings(plan),
     ...failures.filter(({ leaf }) => leaves.some((one) => one.name === leaf.name)),

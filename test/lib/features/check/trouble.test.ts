@@ -28,7 +28,7 @@ test("a failure comes first with its output, and what follows from it is folded"
   const screen = await printed(`${FAILED}\nstate b standby`, 80);
   expect(screen).toStartWith("warning: fs has failed on a");
   expect(screen).toContain("    bad superblock\n");
-  expect(screen).toContain("With it: db, ip and web are not running anywhere.");
+  expect(screen).toContain("With it (error): db, ip and web are not running anywhere.");
   const rows = screen.split("\n").map((line) => Math.ceil(line.length / 80) || 1);
   expect(rows.reduce((a, b) => a + b)).toBeLessThanOrEqual(23);
 });
@@ -42,7 +42,7 @@ test("a pipe gets every finding of the JSON in full", async () => {
 test("without a failure, the resource that holds the others back comes first, with its obstacle", async () => {
   const screen = await printed("location off db -inf: a\nstate b standby\nrun fs a", 80);
   expect(screen).toMatch(/^error: db is not running anywhere\n {2}Why: .*location off/);
-  expect(screen).toContain("With it: ip and web are not running anywhere.");
+  expect(screen).toContain("With it (error): ip and web are not running anywhere.");
 });
 
 test("a cluster without trouble gets its advice in full", async () => {

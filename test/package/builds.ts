@@ -1,6 +1,7 @@
 /** Builds packages from this tree, from a copy of it to compare them byte by byte, and from the latest release for upgrades. */
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   readFileSync,
@@ -67,6 +68,7 @@ function addRelease(folder: string): PackageNames {
   const built = join(tree, "dist/packages");
   if (!existsSync(join(built, "SHA256SUMS"))) build(tree, join(tree, "node_modules/.bin/bun"));
   for (const name of [names.debian, names.rpm]) copyFileSync(join(built, name), join(folder, name));
+  cpSync(join(built, "dummy"), join(folder, "released-dummy"), { recursive: true });
   return names;
 }
 

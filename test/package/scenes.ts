@@ -7,6 +7,7 @@ import { settingsFor } from "../matrix.ts";
 import type { Packages } from "./builds.ts";
 import { debianSystem, derivedSystem, ORIGINALS } from "./debian.ts";
 import { useDpkg } from "./dpkg.ts";
+import { useDummies } from "./dummies.ts";
 import { installCommand } from "./manual.ts";
 import { replaceRpms } from "./rpm-neighbours.ts";
 import { check } from "./run.ts";
@@ -359,6 +360,7 @@ export const scenes: Readonly<Record<string, (packages: Packages) => Promise<voi
   "the first cluster of the guide": firstCluster,
   "install, start, remove and purge": installAndRemove,
   "install over corosync, reconfigure and remove with dpkg alone": useDpkg,
+  "the dummy corosync calls corosync.conf changed, and never touches it": useDummies,
   "upgrade a running cluster from the latest release node by node, and downgrade it":
     upgradeAndDowngrade,
   "install, upgrade and remove the RPM package": useRpm,

@@ -43,7 +43,7 @@ import {
   debianOverrides,
   debianScripts,
 } from "../debian.ts";
-import { DUMMIES, dummyControl, dummyScripts } from "../dummies.ts";
+import { DUMMIES, dummyControl, dummyScripts, LISTED_FILE } from "../dummies.ts";
 import type { PackageFacts } from "../facts.ts";
 import { LICENSE_FOLDER, rpmSpec } from "../rpm.ts";
 import { runBuildTool, whyMissing } from "./programs.ts";
@@ -209,6 +209,7 @@ function writeDummies(build: Build): readonly string[] {
   return DUMMIES.map((dummy) => {
     const folder = join(build.work, "dummy", dummy.name);
     write(join(folder, "DEBIAN/control"), dummyControl(dummy, build.facts));
+    if (dummy.name === LISTED_FILE.dummy) write(join(folder, LISTED_FILE.path), LISTED_FILE.text);
     for (const [script, text] of Object.entries(dummyScripts(dummy)))
       write(join(folder, "DEBIAN", script), text, 0o755);
     const name = `dummy/${dummy.name}_${dummy.version}_all.deb`;

@@ -202,6 +202,10 @@ function explain({ reason, message }: ConnectionLost, host: string, port: number
     }
     case "not-quorate":
       return new CrmError(`TCP port ${port} of ${host} belongs to another program`, Exit.protocol);
+    case "timeout": {
+      const text = `the connection to ${host} took too long. One of the two hosts may be overloaded, or the network loses packets. Try again with the same token`;
+      return new CrmError(text, Exit.unavailable);
+    }
     default: {
       const text = `${host} did not accept the token: it is wrong, expired or already used. "quorate invite" on ${host} prints a new one`;
       return new CrmError(text, Exit.noPermission);
@@ -244,7 +248,7 @@ async function callMember(
     } catch (error) {
       const mayCome =
         error instanceof ConnectionLost &&
-        ["no-listener", "no-answer", "closed"].includes(error.reason);
+        ["no-listener", "no-answer", "closed", "timeout"].includes(error.reason);
       if (!mayCome || monotonicMs() >= end) throw error;
     }
     sayOnce();

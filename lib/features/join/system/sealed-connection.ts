@@ -1,10 +1,13 @@
 /** TCP connections between two hosts that share a short secret (runtime/tls-channel.ts), with limits on time, size and number. */
 import { connect, createServer, type Socket } from "node:net";
+import { monotonicMs } from "../../../runtime/clock.ts";
 import { anyAddress } from "../../../runtime/ffi/socket.ts";
 import { TlsChannel } from "../../../runtime/tls-channel.ts";
 
 /** How long the other side can take for its greeting and its first message. */
 const PROOF_MS = 10_000;
+/** A timer can fire a little early, and the clocks of two hosts differ in speed. */
+const TIMER_SLACK_MS = 100;
 const MOST_STRANGERS = 16;
 /** Larger than any configuration with its secrets. */
 const MOST_BYTES = 4 * 1024 * 1024;
@@ -40,11 +43,17 @@ export class SealedConnection {
     private readonly socket: Socket,
     private readonly channel: TlsChannel,
     private readonly opened: (error?: ConnectionLost) => void,
+    calledAtMs = monotonicMs(),
   ) {
     this.remoteAddress = socket.remoteAddress ?? "";
     socket.on("data", (data: Buffer) => this.onData(data));
-    socket.on("error", (error) => this.end("closed", error.message));
-    socket.on("close", () => this.end("closed", "the other side closed the connection"));
+    // The side that gives up on a slow handshake just closes the connection, so only the time tells that from a refusal.
+    const reason = (): ConnectionLost["reason"] =>
+      !this.proven && monotonicMs() - calledAtMs >= PROOF_MS - TIMER_SLACK_MS
+        ? "timeout"
+        : "closed";
+    socket.on("error", (error) => this.end(reason(), error.message));
+    socket.on("close", () => this.end(reason(), "the other side closed the connection"));
   }
 
   private onData(data: Uint8Array): void {
@@ -122,6 +131,7 @@ export async function callSealed(
   secret: Uint8Array,
 ): Promise<SealedConnection> {
   const channel = new TlsChannel(secret, "caller", MOST_BYTES);
+  const calledAtMs = monotonicMs();
   const socket = connect({ host, port, timeout: PROOF_MS });
   await new Promise<void>((resolve, reject) => {
     const fail = (reason: ConnectionLost["reason"], text: string) => {
@@ -138,11 +148,12 @@ export async function callSealed(
   socket.setTimeout(0);
   return await new Promise((resolve, reject) => {
     const timer = setTimeout(() => socket.destroy(), PROOF_MS);
-    const connection: SealedConnection = new SealedConnection(socket, channel, (error) => {
+    const opened = (error?: ConnectionLost): void => {
       clearTimeout(timer);
       if (error === undefined) resolve(connection);
       else reject(error);
-    });
+    };
+    const connection = new SealedConnection(socket, channel, opened, calledAtMs);
     connection.flush();
   });
 }

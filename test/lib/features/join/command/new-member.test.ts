@@ -178,6 +178,7 @@ test.each([
   ["no-answer", /^69: b does not answer at TCP port 5405 \(why\)/],
   ["not-quorate", /^76: TCP port 5405 of b belongs to another program$/],
   ["wrong-secret", /^77: b did not accept the token: .* prints a new one$/],
+  ["timeout", /^69: the connection to b took too long.* the same token$/],
   ["closed", /^77: b did not accept the token: .* prints a new one$/],
 ])("a call that ends with %s is explained", async (reason, end) => {
   expect((await open({ answers: [new ConnectionLost(reason, "why")] }).join())[0]).toMatch(end);

@@ -7,6 +7,12 @@ import { need } from "./run.ts";
 import { configure, onAll, onDebian, settled } from "./stage.ts";
 
 const UNIT = "/usr/lib/systemd/system/sbd.service";
+const SETTINGS = ["corosync", "corosync-qdevice", "corosync-qnetd", "pacemaker", "sbd"];
+const ARE_EDITED = `for name in ${SETTINGS.join(" ")}; do test "$(cat /etc/sysconfig/$name)" = '# edited'; done`;
+
+/** Returns the end of a spec file for a package with this one file. */
+const having = (path: string, mark = ""): string =>
+  `%install\ninstall -D /dev/null %{buildroot}${path}\n%files\n${mark}${path}`;
 
 /** The lines of each spec file before its description, and those after it. */
 const SPECS: Readonly<Record<string, readonly [head: string, body?: string]>> = {
@@ -15,15 +21,23 @@ const SPECS: Readonly<Record<string, readonly [head: string, body?: string]>> = 
     `%install
 mkdir -p %{buildroot}/usr/lib/systemd/system
 printf '[Service]\\nExecStart=/bin/true\\n[Install]\\nRequiredBy=corosync.service\\n' > %{buildroot}${UNIT}
+install -D /dev/null %{buildroot}/etc/sysconfig/sbd
 %preun
 systemctl disable sbd
 %files
+%config(noreplace) /etc/sysconfig/sbd
 ${UNIT}`,
   ],
-  dlm: [
-    "",
-    "%install\ninstall -D /dev/null %{buildroot}/usr/sbin/dlm_controld\n%files\n/usr/sbin/dlm_controld",
-  ],
+  ...Object.fromEntries(
+    SETTINGS.filter((name) => name !== "sbd").map((name) => [
+      name,
+      ["", having(`/etc/sysconfig/${name}`, "%config(noreplace) ")] as const,
+    ]),
+  ),
+  dlm: ["", having("/usr/sbin/dlm_controld")],
+  "ha-cluster-bootstrap": ["", having("/usr/sbin/ha-cluster-init")],
+  booth: ["Requires: pacemaker-ticket-support >= 2.0"],
+  "SAPHanaSR-angi": ["Requires: pacemaker > 2.1.2, crmsh >= 4.4.2+20250526.46896f4"],
   "pacemaker-schemas": [""],
   "pacemaker-libs": ["Requires: pacemaker-schemas = 1-1"],
   "pcs-0-11": [
@@ -49,16 +63,19 @@ export async function replaceRpms(packages: Packages): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-rpms-"));
   try {
     buildNeighbours(folder);
+    const originals = SETTINGS.map((name) => `${folder}/${name}.rpm`).join(" ");
     await onDebian(packages, { count: 1, bind: [folder] }, async (lab) => {
       await onAll(
         lab,
         packages,
         `set -ex; apt-get install rpm
-        rpm --install --nodeps ${folder}/sbd.rpm ${folder}/pacemaker-*.rpm; systemctl enable sbd
+        rpm --install --nodeps ${originals} ${folder}/pacemaker-*.rpm ${folder}/ha-*.rpm; systemctl enable sbd
+        for file in /etc/sysconfig/*; do echo '# edited' > $file; done
         mkdir /etc/crm; : > /etc/crm/crm.conf
         rpm --upgrade --nodeps ${packages.current.rpm}
-        if rpm --query sbd || rpm --query pacemaker-schemas; then exit 1; fi
-        rpm --verify pacemaker-libs; rpm --install ${folder}/pcs-*.rpm
+        ${ARE_EDITED}; rpm --verify --nodeps quorate
+        if rpm --query ha-cluster-bootstrap || rpm --query sbd || rpm --query pacemaker-schemas; then exit 1; fi
+        rpm --verify pacemaker-libs; rpm --install ${folder}/pcs-*.rpm ${folder}/booth.rpm ${folder}/SAP*.rpm
         if rpm --install ${folder}/sbd.rpm || rpm --upgrade ${folder}/sbd.rpm; then exit 1; fi
         rpm --query quorate; test "$(crm options text-layout)" = 4.4.1
         systemctl is-enabled sbd
@@ -73,6 +90,11 @@ export async function replaceRpms(packages: Packages): Promise<void> {
         lab,
         packages,
         "rpm --erase --nodeps quorate && test ! -L /usr/local/sbin/dlm_stonith && ! find /etc/systemd/system -name 'sbd*' | grep .",
+      );
+      await onAll(
+        lab,
+        packages,
+        `set -ex; ${ARE_EDITED}; rpm --install --nodeps ${originals}; ${ARE_EDITED}`,
       );
     });
   } finally {

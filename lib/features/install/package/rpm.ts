@@ -22,6 +22,17 @@ const SBD_UNITS = "sbd sbd_remote";
 
 /** The oldest Pacemaker that pcs 0.12 accepts. */
 const PACEMAKER_3 = "3.0.0";
+/** SUSE's agents for SAP HANA require a later crmsh than 4.4.2. */
+const LATER_CRMSH = "4.5.0";
+
+/**
+ * rpm renames the changed settings of a package that it removes, unless another package lists them. As ghosts, they are never
+ * created, changed or removed.
+ */
+const SETTINGS = ["corosync", "corosync-qdevice", "corosync-qnetd", "pacemaker", "sbd"].map(
+  (name) =>
+    `%ghost %config(noreplace) %verify(not mode user group) %attr(0644, root, root) /etc/sysconfig/${name}`,
+);
 
 /** Returns the lines by which the package takes the place of the originals, also for packages that require them. */
 function replacementLines(): string {
@@ -35,6 +46,12 @@ function replacementLines(): string {
   );
   return [
     ...new Set(versions),
+    `Provides: crmsh = ${LATER_CRMSH}`,
+    // For booth.
+    "Provides: pacemaker-ticket-support = 2.0",
+    // On SUSE, it has ha-cluster-init and its siblings.
+    "Provides: ha-cluster-bootstrap",
+    "Obsoletes: ha-cluster-bootstrap < 99",
     // Without a version, as pacemaker-libs requires its own, and stays for the programs that are linked with it.
     "Provides: pacemaker-schemas",
     `Provides: user(${CLUSTER_USER}), group(${CLUSTER_GROUP})`,
@@ -65,7 +82,7 @@ function fileList(steps: readonly InstallStep[]): string {
     const config = step.path.startsWith("/etc/") ? "%config(noreplace) " : "";
     return [`${config}%attr(${octal(step.mode)}, root, root) ${step.path}`];
   });
-  return [...folders, ...files].join("\n");
+  return [...folders, ...files, ...SETTINGS].join("\n");
 }
 
 /**

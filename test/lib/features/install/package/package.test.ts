@@ -51,9 +51,10 @@ test("every file in /etc but those for apt survives an upgrade if an administrat
 
 test("on RPM systems, the package replaces everything it provides, also in newer versions", () => {
   const spec = rpmSpec(facts, steps, "/staged");
-  const provided = [...spec.matchAll(/^Provides: ((?!pcmk)[\w-]+)( = \S+)?$/gm)].map(
-    ([, name]) => `${name} < 99`,
-  );
+  // No package is called pcmk-cluster-manager or pacemaker-ticket-support.
+  const provided = [
+    ...spec.matchAll(/^Provides: ((?!pcmk|pacemaker-ticket)[\w-]+)( = \S+)?$/gm),
+  ].map(([, name]) => `${name} < 99`);
   const obsoleted = [...spec.matchAll(/^Obsoletes: (.+)$/gm)].map(([, range]) => range);
   expect(provided).toContain("pacemaker-cli < 99");
   expect(new Set(obsoleted)).toEqual(new Set(provided));

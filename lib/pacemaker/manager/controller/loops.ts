@@ -46,6 +46,12 @@ function isUrgent(plan: Schedule): boolean {
   });
 }
 
+/** A remote node's request to shut down ends with its connection. On the copy it would stay, and stop the connection after each start. */
+function releasesRemote(plan: Schedule): boolean {
+  const leaving = plan.status.nodes.filter((node) => node.isRemote && node.shutdown);
+  return stepsOf(plan).some(({ resource }) => leaving.some(({ name }) => name === resource));
+}
+
 /** The resources in one status of the look-ahead. Anonymous instances can swap their numbers, so those do not count. */
 class Placement {
   private readonly byName: ReadonlyMap<string, readonly Rsc[]>;
@@ -190,7 +196,7 @@ function toRest(
   lookAhead: LookAhead,
 ): Schedule & PlanResult {
   const now = plan.status.time;
-  if (lookAhead === "never" || stepsOf(plan).length === 0) return plan;
+  if (lookAhead === "never" || stepsOf(plan).length === 0 || releasesRemote(plan)) return plan;
   if (lookAhead === "unless-urgent" && isUrgent(plan)) return plan;
   const present = new Placement(plan);
   const loop = loopFrom(present, doc, now);

@@ -19,6 +19,42 @@ import { unitFindings } from "./units.ts";
 const topic = "hosts";
 type Hosts = Facts["hosts"];
 
+function clusterRestart(health: HostHealth | undefined): readonly string[] {
+  const maintain = ["quorate", "maintain", "--"];
+  // The host has not said which init system it has, and crm finds that out there.
+  if (health?.serviceTool === undefined) return [...maintain, "crm", "cluster", "restart"];
+  return health.serviceTool === "systemctl"
+    ? [...maintain, "systemctl", "restart", "corosync"]
+    : [...maintain, "service", "corosync", "restart"];
+}
+
+/** The services that a restart of corosync includes, and those that can restart alone. */
+const WITH_COROSYNC = ["corosync", "pacemaker", "sbd", "sbd_remote", "quorate-sbd"];
+const ON_THEIR_OWN = ["quorate-web", "corosync-qdevice", "corosync-qnetd"];
+
+/** Only a notice: every rolling upgrade passes through this state, and its gates must not fail. */
+function replacedFindings(hosts: Hosts): readonly CheckFinding[] {
+  return [...hosts].flatMap(([on, health]) => {
+    const names = (health.replaced ?? []).map(({ pid, service = "" }) =>
+      [...WITH_COROSYNC, ...ON_THEIR_OWN].includes(service) ? service : `process ${pid}`,
+    );
+    if (names.length === 0) return [];
+    const alone = ON_THEIR_OWN.filter((name) => names.includes(name));
+    const restarts = WITH_COROSYNC.some((name) => names.includes(name))
+      ? [clusterRestart(health)]
+      : alone.map((name) => ["systemctl", "restart", name]);
+    return {
+      topic,
+      level: "notice",
+      id: "program-replaced",
+      subjects: [on],
+      what: `on ${on}, the program from before the last installation still runs in ${listText([...new Set(names)].sort(compareNames))}`,
+      why: "The installed release, with its fixes, takes effect there only after a restart.",
+      remedies: restarts.map((words) => ({ on, words })),
+    } satisfies CheckFinding;
+  });
+}
+
 function versionFindings(
   versions: ReadonlyMap<string, string>,
   hosts: ReadonlyMap<string, HostHealth>,
@@ -31,14 +67,6 @@ function versionFindings(
     .sort(compareNames)
     .at(-1);
   const others = [...versions].filter(([, version]) => version !== newest);
-  const restartOf = (host: string): readonly string[] => {
-    const tool = hosts.get(host)?.serviceTool;
-    // The host has not said which init system it has, and crm finds that out there.
-    if (tool === undefined) return ["crm", "cluster", "restart"];
-    return tool === "systemctl"
-      ? ["systemctl", "restart", "corosync"]
-      : ["service", "corosync", "restart"];
-  };
   return [
     {
       topic,
@@ -48,10 +76,7 @@ function versionFindings(
       subjects: others.map(([host]) => host),
       what: `the hosts run different versions of Quorate: ${parts.join(", ")}`,
       why: `That is fine only during an update. Install ${newest} everywhere, then restart one host after the other.`,
-      remedies: others.map(([on]) => ({
-        on,
-        words: ["quorate", "maintain", "--", ...restartOf(on)],
-      })),
+      remedies: others.map(([on]) => ({ on, words: clusterRestart(hosts.get(on)) })),
     },
   ];
 }
@@ -355,6 +380,7 @@ export function hostFindings(
     ...spaceFindings(hosts),
     ...clockFindings(hosts),
     ...versionFindings(versionsOf(facts), hosts),
+    ...replacedFindings(hosts),
     ...(cib === undefined
       ? []
       : [agentFindings, unitFindings, deliveryFindings].flatMap((find) => find(hosts, cib))),

@@ -46,6 +46,7 @@ import { alertLoss, alertTrouble } from "./agents/alert-results.ts";
 import { enabledServices, hasOwnUnit, isUnitUsable } from "./agents/unit-files.ts";
 import { dlmFencing } from "./dlm-fencing.ts";
 import { interfaceFacts } from "./network-owners.ts";
+import { replacedProcesses } from "./replaced-program.ts";
 import { keyFacts, keysNotInUse, keysOnDisk, pendingChange } from "./ring-files.ts";
 import { unitFacts } from "./service-facts.ts";
 
@@ -83,6 +84,7 @@ function byAlert(
 
 type FromFiles =
   | "idleVariables"
+  | "replaced"
   | "configuration"
   | "unfinished"
   | "agents"
@@ -297,6 +299,7 @@ export function healthFiles(
       ...new Set([...enabledServices(), ...startedScripts(), ...startedByScript("/etc/rc.local")]),
     ].sort(),
     idleVariables: idleVariables(),
+    replaced: [...replacedProcesses()],
     serviceTool: serviceTool(),
     folders: FOLDERS.filter((path) => existsSync(path)).map(spaceOf),
   };

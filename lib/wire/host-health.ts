@@ -56,6 +56,9 @@ const lackingNetworkSettings = v.object({
 /** An address of a resource, with its `nic` or "". That of a service is put back without a restart. */
 const askedAddress = v.object({ ip: line, nic: v.string(), isPutBack: v.boolean() });
 
+/** A process whose program has been replaced, with its systemd service. */
+const replacedProcess = v.object({ pid: number, service: v.exactOptional(line) });
+
 const hostHealth = v.object({
   version: line,
   /** By how much the host's clock is ahead of the one in the question. */
@@ -88,6 +91,7 @@ const hostHealth = v.object({
   lostAlerts: v.exactOptional(byName(line)),
   /** Names of the variables in the files of its services that have no effect. */
   idleVariables: v.exactOptional(list(line)),
+  replaced: v.exactOptional(list(replacedProcess)),
   /** Undefined without DLM. */
   dlm: v.optional(dlmFencing),
   /** Services that start when the host boots. */
@@ -133,6 +137,7 @@ export type AskedAddress = Checked<typeof askedAddress>;
 export type LackingNetworkSettings = Checked<typeof lackingNetworkSettings>;
 export type AbsentNode = Checked<typeof absentNode>;
 export type FolderSpace = Checked<typeof folderSpace>;
+export type ReplacedProcess = Checked<typeof replacedProcess>;
 export type BrokenLink = Checked<typeof brokenLink>;
 export type DlmFencing = Checked<typeof dlmFencing>;
 export type HostHealth = Checked<typeof hostHealth>;

@@ -9,6 +9,7 @@ import { debianSystem, derivedSystem, ORIGINALS } from "./debian.ts";
 import { useDpkg } from "./dpkg.ts";
 import { useDummies } from "./dummies.ts";
 import { installCommand } from "./manual.ts";
+import { upgradeAllProcesses } from "./processes.ts";
 import { replaceRpms } from "./rpm-neighbours.ts";
 import { check } from "./run.ts";
 import {
@@ -364,6 +365,7 @@ export const scenes: Readonly<Record<string, (packages: Packages) => Promise<voi
   "upgrade a running cluster from the latest release node by node, and downgrade it":
     upgradeAndDowngrade,
   "install, upgrade and remove the RPM package": useRpm,
+  "after an upgrade, no process runs the replaced program": upgradeAllProcesses,
   "an update of a library restarts no service": updateLibrary,
   "take over from corosync and Pacemaker, and go back": takeOverAndGoBack,
   "replace RPM packages, and satisfy those that require them": replaceRpms,

@@ -21,7 +21,7 @@ export interface Diagnosis {
 
 /** These are as true of a cluster that works. */
 const STANDING =
-  /^(fencing-disabled|ring-not-encrypted|single-link|cluster-not-at-boot|plain-password|short-timeouts|no-(promoted-)?monitor|no-(stickiness|migration-threshold|failure-timeout)|not-checked|takeover-unknown)$/;
+  /^(fencing-disabled|ring-not-encrypted|single-link|cluster-not-at-boot|program-replaced|plain-password|short-timeouts|no-(promoted-)?monitor|no-(stickiness|migration-threshold|failure-timeout)|not-checked|takeover-unknown)$/;
 const IDLE = /^(not-running|no-primary|resource-blocked)$/;
 const FAILED = /^(resource|probe)-failed$/;
 const APART =

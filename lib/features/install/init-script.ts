@@ -253,6 +253,12 @@ const STAYING_DOWN = `ExecStopPost=-/bin/sh -c '[ $$SERVICE_RESULT != success ] 
 const AWAITING_MANAGER = `ExecStopPost=-/bin/sh -c 'while [ $$(systemctl list-jobs %n pacemaker.service | grep -cw stop) = 2 ]; do sleep 0.2; done'`;
 
 /**
+ * After an upgrade, the web service restarts with corosync, and so on one host at a time. An installation on all hosts at once must
+ * not restart it, since load balancers ask it where the services run.
+ */
+const RENEWING_WEB = `ExecStartPost=-/bin/sh -c 'case $$(readlink /proc/$$(systemctl show --value -p MainPID quorate-web)/exe) in *"(deleted)") systemctl try-restart --no-block quorate-web ;; esac'`;
+
+/**
  * Returns corosync.service. It counts as started once the ring is there, or corosync waits for something. With `ver: 0` corosync starts
  * pacemaker.service, which is stopped when corosync has ended: its restart would bring back a corosync that has left on purpose.
  * Corosync is restarted after a signal or an internal error (70), with a delay so that the other nodes
@@ -278,6 +284,7 @@ ExecStartPost=-/bin/sh -c 'if rm ${FIRST_START} 2> /dev/null && systemctl -q is-
 ExecStopPost=-/bin/sh -c '[ $$SERVICE_RESULT = success ] || [ ! -e ${MANAGER_ENVIRONMENT} ] || systemctl stop --no-block pacemaker'
 ${GIVING_UP_COROSYNC}
 ${WANTING_MANAGER}
+${RENEWING_WEB}
 ExecStopPost=-/bin/sh -c '${END_WANTING}'
 ${AWAITING_MANAGER}
 RuntimeDirectory=${COROSYNC_RUN_FOLDER}

@@ -147,3 +147,19 @@ test.each([
   const unused = findings.find(({ id }) => id === "corosync-conf-not-in-use");
   expect(unused?.remedies[0]?.words).toContain(remedy);
 });
+
+test.each([
+  [["quorate-web"], "quorate-web", "b# systemctl restart quorate-web"],
+  [
+    ["quorate-web", "corosync", "corosync"],
+    "corosync and quorate-web",
+    "b# quorate maintain -- systemctl restart corosync",
+  ],
+  [["cron", undefined], "process 100 and process 101", ""],
+])("a replaced program in the services %p is a notice", (services, names, commands) => {
+  const replaced = services.map((service, at) => ({ pid: 100 + at, service }));
+  const findings = found({ b: { replaced, serviceTool: "systemctl" } });
+  expect(briefly(findings)).toBe("notice program-replaced b");
+  expect(findings[0].what).toEndWith(`still runs in ${names}`);
+  expect(commandsOf(findings)).toBe(commands);
+});

@@ -243,9 +243,7 @@ function nodeFinding(
     // A node that was lost has had the right key, and has passed the firewalls.
     const advice = isLost(node)
       ? `${twiceWarning(status)} It may only be cut off: ${BEFORE_START}.`
-      : votes?.missing.length === 0
-        ? " Its corosync runs, but its Pacemaker does not."
-        : ` If the host is off, as it can be after fencing, turn it on first.${unreachableHint("there", ring)}`;
+      : ` If the host is off, as it can be after fencing, turn it on first.${unreachableHint("there", ring)}`;
     const why = `The cluster can survive fewer failures than planned${votesNote(quorate ? votes : undefined)}.${advice}`;
     const states = setAsideBy(status, node);
     const hasTurn = permanentAttributes(status, name).has(TURN_ATTRIBUTE);

@@ -7,13 +7,15 @@ import { stat } from "node:fs/promises";
 import { messageOf } from "../../base/error.ts";
 import { connectVotequorum, type VotequorumClient } from "../../client/votequorum.ts";
 import type { ForecastEffect, ForecastEvent } from "../../pacemaker/manager/api.ts";
-import { monotonicMs } from "../../runtime/clock.ts";
+import { monotonicMs, sleepMs } from "../../runtime/clock.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { type RunningProgram, runProgram } from "../../runtime/spawn.ts";
 import type { IpcTransport } from "../../wire/ipc/transport.ts";
 import { STANDBY_RESULT_FILE } from "../../wire/standby-facts.ts";
 import { readTakeoverReport, type TakeoverReport } from "../../wire/takeover-report.ts";
 
+/** A disk that hangs can hold all threads that read files. */
+const DISK_MS = 1000;
 const TIMEOUT_MS = 60_000;
 const REPORT_BYTES = 4 * 1024 * 1024;
 const NO_REPORT: TakeoverReport = { services: [], validMs: 60_000 };
@@ -34,7 +36,10 @@ export class ForecastRunner {
     if (this.isBusy) return;
     this.isBusy = true;
     try {
-      const checked = await stat(STANDBY_RESULT_FILE).catch(() => undefined);
+      const checked = await Promise.race([
+        stat(STANDBY_RESULT_FILE).catch(() => undefined),
+        sleepMs(DISK_MS).then(() => undefined),
+      ]);
       const inputs = `${state} ${checked?.mtimeMs} ${await this.votesOf(voters)}`;
       const { validMs = Number.POSITIVE_INFINITY } = this.last.report;
       if (inputs !== this.last.inputs || monotonicMs() >= this.last.at + validMs) {

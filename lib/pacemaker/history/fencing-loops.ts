@@ -8,35 +8,43 @@ export type FencingLoops = ReadonlyMap<string, readonly string[]>;
 /** The period that is looked at is long enough for several boots of a slow server. */
 export const LOOP_MINUTES = 60;
 
-/** @param entries plans and fencings, the newest last */
-export function fencingLoopsIn(entries: readonly HistoryEntry[]): FencingLoops {
+interface CausedFencing {
+  readonly resource: string;
+  readonly node: string;
+  /** The entry of the failure, if there is one. */
+  readonly failure: OperationEntry | undefined;
+  /** Whether the node has joined again. */
+  isOver: boolean;
+}
+
+/** Returns the fencings that the failure of a resource has caused. @param entries the newest last */
+export function causedFencings(entries: readonly HistoryEntry[]): readonly CausedFencing[] {
   const causes = new Map<string, string>();
-  const targets = new Map<string, readonly string[]>();
+  const failures = new Map<string, OperationEntry>();
+  const found: CausedFencing[] = [];
   for (const entry of entries) {
     for (const step of entry.kind === "plan" ? entry.steps : []) {
       const [, node, resource] =
         /^Fence \(\w+\) (\S+) '(\S+?)(?::\d+)? failed there/.exec(step) ?? [];
       if (node !== undefined && resource !== undefined) causes.set(node, resource);
     }
+    if (entry.kind === "operation" && !isExpected(entry))
+      failures.set(`${entry.resource.replace(/:\d+$/, "")} ${entry.node}`, entry);
+    if (entry.kind === "members")
+      for (const one of found) one.isOver ||= entry.joined.includes(one.node);
     if (entry.kind !== "fencing" || !entry.isDone || entry.action === "on") continue;
-    const cause = causes.get(entry.target);
-    causes.delete(entry.target);
-    if (cause !== undefined) targets.set(cause, [...(targets.get(cause) ?? []), entry.target]);
+    const [node, resource] = [entry.target, causes.get(entry.target)];
+    causes.delete(node);
+    if (resource !== undefined)
+      found.push({ resource, node, failure: failures.get(`${resource} ${node}`), isOver: false });
   }
-  return new Map([...targets].filter(([, nodes]) => nodes.length > 1));
+  return found;
 }
 
-/** A fence device can take a while, and be tried more than once. */
-const FENCING_MS = 5 * 60_000;
-
-/** Returns for each fencing the last operation that has failed on its node shortly before. */
-export function failuresBeforeFencing(entries: readonly HistoryEntry[]): readonly OperationEntry[] {
-  const last = new Map<string, OperationEntry>();
-  return entries.flatMap((entry) => {
-    if (entry.kind === "operation" && !isExpected(entry)) last.set(entry.node, entry);
-    if (entry.kind !== "fencing" || !entry.isDone || entry.action === "on") return [];
-    const failure = last.get(entry.target);
-    last.delete(entry.target);
-    return failure !== undefined && entry.at - failure.at < FENCING_MS ? failure : [];
-  });
+/** @param entries plans and fencings, the newest last */
+export function fencingLoopsIn(entries: readonly HistoryEntry[]): FencingLoops {
+  const repeated = [...Map.groupBy(causedFencings(entries), ({ resource }) => resource)].filter(
+    ([, same]) => same.length > 1,
+  );
+  return new Map(repeated.map(([resource, same]) => [resource, same.map(({ node }) => node)]));
 }

@@ -3,8 +3,8 @@
 import { CrmError } from "../../base/error.ts";
 import type { Session } from "../../cli/tool.ts";
 import {
+  causedFencings,
   type FencingLoops,
-  failuresBeforeFencing,
   fencingLoopsIn,
   LOOP_MINUTES,
 } from "../../pacemaker/history/fencing-loops.ts";
@@ -110,11 +110,16 @@ export async function fencingLoops(session: Session): Promise<FencingLoops> {
   return fencingLoopsIn(entries);
 }
 
-/** Returns the failures since a time after which their node was fenced. That erases them from the status. */
+/**
+ * Returns the failures since a time for which their node was fenced. That erases them from the status.
+ * @param onlyAway leaves out those of nodes that have joined again
+ */
 export async function fencedFailures(
   session: Session,
   from: number,
+  onlyAway: boolean,
 ): Promise<readonly OperationEntry[]> {
-  const question = { kinds: ["operation", "fencing"], from } as const;
-  return failuresBeforeFencing((await latest(session, question, OPERATION_ENTRIES)).entries);
+  const question = { kinds: ["operation", "plan", "fencing", "members"], from } as const;
+  const found = causedFencings((await latest(session, question, OPERATION_ENTRIES)).entries);
+  return found.flatMap(({ failure, isOver }) => (onlyAway && isOver ? [] : (failure ?? [])));
 }

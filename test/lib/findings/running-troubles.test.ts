@@ -8,10 +8,7 @@ import { servicePlan } from "../../../lib/findings/services.ts";
 import { stateFindings } from "../../../lib/findings/state.ts";
 import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { explain } from "../../../lib/pacemaker/explain/explain.ts";
-import {
-  failuresBeforeFencing,
-  fencingLoopsIn,
-} from "../../../lib/pacemaker/history/fencing-loops.ts";
+import { causedFencings, fencingLoopsIn } from "../../../lib/pacemaker/history/fencing-loops.ts";
 import type { HistoryEntry } from "../../../lib/pacemaker/history/record.ts";
 import { hintsFor } from "../../../lib/pacemaker/render/hints.ts";
 import { scheduleStatus } from "../../../lib/pacemaker/scheduler/schedule.ts";
@@ -36,10 +33,11 @@ test("a loop of fencings is ended by maintenance, not by another fencing", () =>
   expect(lines).not.toContain("# crm node fence a");
 });
 
-test("the failure before a fencing is found, if it was on that node", () => {
-  const failed = (node) => ({ kind: "operation", at: 0, node, rc: 1, expectedRc: 0, status: 0 });
-  const entries = [failed("a"), failed("b"), ...FIRST, ...FIRST];
-  expect(failuresBeforeFencing(entries)).toEqual([failed("a")]);
+test("a fencing is put down to a failure only if the plan says so, and until the node returns", () => {
+  const failure = { kind: "operation", node: "a", resource: "R", rc: 1, expectedRc: 0, status: 0 };
+  const later = [{ kind: "members", joined: ["a"] }, ...fencing("a", "node is unclean")];
+  expect(causedFencings([failure, ...FIRST])).toMatchObject([{ failure, isOver: false }]);
+  expect(causedFencings([failure, ...FIRST, ...later])).toMatchObject([{ isOver: true }]);
 });
 
 test("failed attempts and fencings of lost nodes make no loop", () => {

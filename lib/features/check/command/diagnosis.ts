@@ -68,7 +68,7 @@ export async function diagnosisText(
           ...failedActions(plan.status),
           ...(plan.status.nodes.every(({ online }) => online)
             ? []
-            : await erasedFailures(session, plan.status)),
+            : await erasedFailures(session, plan.status, true)),
           ...replicasOf(plan, clones),
         ]);
   const [waitingForFence] = ["hold-fencing", "node-unclean", "not-running"].flatMap((id) =>

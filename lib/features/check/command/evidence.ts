@@ -78,10 +78,11 @@ export function failedActions({ failures }: ClusterStatus): readonly WantedEvide
 export async function erasedFailures(
   session: Session,
   status: ClusterStatus,
+  onlyAway = false,
 ): Promise<readonly WantedEvidence[]> {
   if (!status.options.fencingEnabled) return [];
   const { fencedFailures } = await import("../../../tools/history/latest.ts");
-  const failures = await fencedFailures(session, (status.now - ERASED_S) * 1000);
+  const failures = await fencedFailures(session, (status.now - ERASED_S) * 1000, onlyAway);
   const last = new Map(
     failures.map((one) => [`${withoutInstance(one.resource)} ${one.node}`, one]),
   );

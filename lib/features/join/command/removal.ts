@@ -82,7 +82,7 @@ export async function removeNode(
         : `${name} is this host; run "quorate remove ${name}" on another node`;
     throw new CrmError(text, Exit.usage);
   }
-  if (!nodes.some((node) => (node.name ?? node.address) === name)) {
+  if (!nodes.some((node) => node.name === name)) {
     const known = nodes.map((node) => node.name ?? node.address).join(", ");
     throw new CrmError(
       `there is no node ${name} in ${file.path}; it has ${known || "none"}`,

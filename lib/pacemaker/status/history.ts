@@ -107,6 +107,13 @@ function comparePending(a: Operation, b: Operation): number {
   return left.transition < right.transition ? -1 : 1;
 }
 
+/** Returns whether one controller has asked for `a` in a later plan than for `b`. The time of a result can be that of a pause's end. */
+export function isOfLaterPlan(a: Operation, b: Operation): boolean {
+  const [left, right] = [a, b].map(({ xml }) => parseMagic(attr(xml, "transition-magic")));
+  if (left === undefined || right === undefined || left.uuid !== right.uuid) return false;
+  return right.transition >= 0 && left.transition > right.transition;
+}
+
 /** Returns a negative number if a is older. */
 export function compareAge(a: Operation, b: Operation): number {
   const sameNode = attr(a.xml, "on_node") === attr(b.xml, "on_node");

@@ -3,7 +3,7 @@
 import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import { addActive } from "./active.ts";
 import { provesStopped } from "./activity.ts";
-import { AgentRc, compareAge, OpStatus, parseOperation } from "./history.ts";
+import { AgentRc, compareAge, isOfLaterPlan, OpStatus, parseOperation } from "./history.ts";
 import { HOST } from "./node-state.ts";
 import type { StatusReader } from "./reader.ts";
 import { Role } from "./roles.ts";
@@ -23,6 +23,9 @@ interface Ends {
 }
 
 const moves = new Set(["start", "stop", "migrate_to", "migrate_from"]);
+
+const hasFound = (op: Operation): boolean =>
+  op.task === "monitor" && op.intervalMs === 0 && op.rc === AgentRc.ok;
 
 /** Returns source and target of a migration if the entry names both and was recorded on the right one. */
 function endsOf(e: MigrationEntry): Ends | undefined {
@@ -104,15 +107,18 @@ function isOnline(reader: StatusReader, node: MutableNode | undefined): node is 
  * Differs: the original takes the migration for unfinished, and restarts the resource.
  */
 function wasFoundOn(reader: StatusReader, e: MigrationEntry, node: string): boolean {
-  const hasFound = (op: Operation): boolean =>
-    op.task === "monitor" && op.intervalMs === 0 && op.rc === AgentRc.ok;
   return reader.options.isOurCluster && entriesOn(reader, e, node).some(hasFound);
 }
 
-/** Returns whether the resource has migrated further from its target, as while the source was paused. So it had arrived. */
+/** Returns whether the resource has left its target again, as while the source was paused: by a migration, or by a stop after it was found there. */
 function hasMovedOn(reader: StatusReader, e: MigrationEntry, node: string): boolean {
-  const isLater = (op: Operation): boolean => op.task === "migrate_to" && compareAge(op, e.op) > 0;
-  return reader.options.isOurCluster && entriesOn(reader, e, node).some(isLater);
+  const entries = reader.options.isOurCluster ? entriesOn(reader, e, node) : [];
+  const found = entries.find((op) => hasFound(op) && isOfLaterPlan(op, e.op));
+  return entries.some((op) =>
+    op.task === "migrate_to"
+      ? compareAge(op, e.op) > 0
+      : op.task === "stop" && op.rc === AgentRc.ok && found && compareAge(op, found) > 0,
+  );
 }
 
 function failAndStop(resource: MutableResource): void {

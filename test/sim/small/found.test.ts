@@ -60,6 +60,7 @@ test.each([
   ["replicated", "longpause7 cut6and7@22142"],
   ["replicated", "stop7 maintenance7@1305"],
   ["replicated", "stop7 cut7and8@11"],
+  ["migration-from-hanging-source", "cut7@400 repair@2682"],
   ["replicated", "manager7 cut7and8@10"],
 ])("no judge objects to %s, %s", async (name, events) => {
   const start = startNamed(name);

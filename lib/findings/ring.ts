@@ -264,7 +264,8 @@ function usedAddressFindings(
     const resolved = table(names)[name] ?? [];
     const right = known.length > 0 ? known : resolved.filter((one) => !isLoopback(one));
     if (used === undefined || right.includes(used)) return [];
-    if (right.length === 0 && !isLoopback(used)) return [];
+    // Only the node itself can tell whether the name or corosync has the wrong one.
+    if (known.length === 0 && !isLoopback(used)) return [];
     const isMended = resolved.some((address) => right.includes(address));
     const effect = isLoopback(used) ? "No other host can reach that address. " : "";
     const finding: CheckFinding = {

@@ -139,10 +139,17 @@ async function countVotes(
   const isUnlisted = listed.length === 0 && present < expected;
   const missing = isUnlisted ? names.filter((name) => !members.includes(name)) : listed;
   const waitsForAll = (await cmap.getNumber("runtime.votequorum.wait_for_all_status")) === 1;
-  // `quorate remove` refuses an entry that has only an address.
   const named = [...(await cmap.listedNodes()).values()].map(({ name }) => name);
-  const unknown = missing.filter((name) => !names.includes(name) && named.includes(name));
-  return { present, expected, needed: waitsForAll ? expected : quorum, missing, unknown };
+  const unknown = missing.filter((name) => !names.includes(name));
+  const hasNameless = unknown.some((name) => !named.includes(name));
+  return {
+    present,
+    expected,
+    needed: waitsForAll ? expected : quorum,
+    missing,
+    unknown,
+    ...(hasNameless && { hasNameless }),
+  };
 }
 
 /** Returns what corosync knows. */

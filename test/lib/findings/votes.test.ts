@@ -69,6 +69,14 @@ test.each([
   expect(commands(found[0])).toEqual(expected);
 });
 
+test("a ring that works is not restarted because a name now leads elsewhere", () => {
+  const configuration = CONF.replace("ring0_addr: 10.0.0.2", "ring0_addr: b-ring");
+  const ring = { notInUse: [], brokenLinks: [], addresses: { "b-ring": "10.0.0.2" } };
+  const host = { configuration, ring, names: { "b-ring": ["10.9.9.9"] } };
+  const found = findings(factsWith([], { a: host, b: host, c: host }));
+  expect(found.flatMap(commands).join()).not.toContain("cluster restart");
+});
+
 test.each([
   ["true", "stateless=true", /^The cluster can survive [^.]*\. It may only be cut off[^.]*\.$/],
   ["true", "stateless=true accept-split=true", /Services that accept a split may still run/],

@@ -147,7 +147,7 @@ function voterFindings({ votes, answering = [] }: Observations): readonly CheckF
     level: "warning",
     id: "node-offline",
     subjects: [name],
-    what: `${name} is offline, and has a vote although it is no node of the cluster`,
+    what: `${name} is offline and still has a vote, although it is not a node of the cluster`,
     why: `The cluster can survive fewer failures than planned${votesNote(votes)}${isRemovable ? "" : `; ${unknownVotersText(votes)}`}.`,
     remedies: answering.includes(name)
       ? [inquiry("quorate", "check", "ring")]

@@ -137,6 +137,7 @@ describe.skipIf(skip !== undefined).each([
   });
 });
 
+// Skipped where no lab can run; the top of this file prints why.
 describe.skipIf(skip !== undefined)("among three nodes without fencing", () => {
   let lab: Lab;
   const must = (line, host = "server6") => lab.must(host, line, STOP_MS);

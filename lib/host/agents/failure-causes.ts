@@ -9,6 +9,7 @@ import { causeIn, journaled, logged, printed, type Utterance } from "../../pacem
 import { epochMs, monotonicMs, sleepMs } from "../../runtime/clock.ts";
 import { type RunResult, runProgram } from "../../runtime/spawn.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
+import { GOOD } from "../evidence/keeper.ts";
 import { fileEnd, trustedPath } from "../evidence/logs.ts";
 import { allSecrets } from "../secrets.ts";
 
@@ -20,8 +21,6 @@ const JOURNAL_LINES = 100;
 const SERVICE_LOG = /^OCF_RESKEY_(err(or)?_?)?log(_?file)?$/;
 /** Some agents report a start before the service has read its configuration. A monitor fails then. */
 const STARTING_MS = 120_000;
-/** Successes, also promoted and degraded ones. */
-const GOOD: ReadonlySet<number | undefined> = new Set([0, 8, 190, 191]);
 
 /** A source that fails, or hangs on its disk, has said nothing. */
 function inTime(text: Promise<string>): Promise<string> {

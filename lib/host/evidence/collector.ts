@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs"
 import * as v from "valibot";
 import { parseJson, texts } from "../../base/json.ts";
 import { encodeText } from "../../base/text-bytes.ts";
+import { withoutInstance } from "../../pacemaker/status/tree.ts";
 import { epochMs } from "../../runtime/clock.ts";
 import { writeNamedFile } from "../../runtime/disk.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
@@ -122,7 +123,7 @@ export class Collector {
 
   /** Instances of a clone swap their numbers. */
   private pathOf(resource: string, kind: string): string {
-    return `${this.folder}/${encodeURIComponent(`${resource.replace(/:\d+$/, "")} ${kind}`)}.json`;
+    return `${this.folder}/${encodeURIComponent(`${withoutInstance(resource)} ${kind}`)}.json`;
   }
 
   private read(resource: string, kind: string): unknown {

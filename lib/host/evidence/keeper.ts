@@ -34,7 +34,8 @@ export interface ActionEnd {
   readonly cause: string;
 }
 
-const GOOD: ReadonlySet<number | undefined> = new Set([
+/** Successes, also promoted and degraded ones. */
+export const GOOD: ReadonlySet<number | undefined> = new Set([
   Exit.ok,
   Exit.promoted,
   Exit.degraded,

@@ -87,7 +87,7 @@ function appendedFiles(pid: number): readonly string[] {
   }
 }
 
-/** What a running service shows of itself, and would take along in a crash. */
+/** The programs and log files of a running service. After a crash, /proc no longer has them. */
 export interface ServiceTraces {
   readonly programs: readonly string[];
   readonly files: readonly string[];

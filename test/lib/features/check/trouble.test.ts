@@ -76,7 +76,7 @@ test("a location with two rules keeps its name", async () => {
     expect([/linked/.test(text), /pcmk__/.test(text)]).toEqual([true, false]);
 });
 
-test("nobody is told to confirm that a member is off", () => {
+test("the advice for a member leaves out stonith_admin --confirm", () => {
   const hold = { reason: "fencing", nodes: ["a"] };
   expect(holdAdvice(hold)).toContain("--confirm");
   expect(holdAdvice({ ...hold, isMember: true })).toBe("repair the device");

@@ -83,7 +83,8 @@ export class RemoteStore {
     this.states = states;
     this.shift = shift;
     const isSame = states.length === before.length && states.every((one, at) => one === before[at]);
-    if (isSame && shift === shiftBefore) return;
+    // A CIB without states may be one that could not be read, so another clock must not remove the file.
+    if (isSame && (shift === shiftBefore || states.length === 0)) return;
     const phase = (state?: XmlElement) =>
       state && `${attr(state, "in_ccm")} ${attr(state, SERIAL)}`;
     // The timer is set while a write is in progress, or has failed.

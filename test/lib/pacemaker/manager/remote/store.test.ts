@@ -38,6 +38,15 @@ test("after a restart, nobody is connected to a configured node, and its resourc
   expect(storing({ remotes }).writes()).toEqual([]);
 });
 
+test("if the clock is set while the CIB is unusable, and so has no states, the file stays", () => {
+  const { remotes } = storing().read();
+  const { context } = new Member(DB, { cibFolder: "/cib", stored: { remotes } });
+  context.clock.hold();
+  context.clock.setOwn(0, context.clock.own(0) + 60_000);
+  new RemoteStore(context).consider();
+  expect(context.end().filter(({ kind }) => kind === "persist")).toEqual([]);
+});
+
 test("changes wait for a write in progress, but the end of a connection does not", () => {
   const { member, writes, read } = storing();
   writes();

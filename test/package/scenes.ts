@@ -170,7 +170,8 @@ async function firstCluster(packages: Packages): Promise<void> {
       crm configure group site address service`,
     );
     await settled(lab, first, "service");
-    const page = `curl -fs --retry 5 --retry-all-errors http://${VIRTUAL_ADDRESS}/ | grep -qi '<html'`;
+    // With -q, grep could close the pipe early, and curl would repeat its request for that error.
+    const page = `curl -fs --retry 5 --retry-all-errors http://${VIRTUAL_ADDRESS}/ | grep -i '<html'`;
     await lab.must(OUTSIDE, page);
     console.log(
       `  from a bare Debian to a fenced web server: ${Math.round((performance.now() - started) / 1000)} s`,

@@ -8,7 +8,7 @@ import { measured } from "./process-cost.ts";
 import { type Measure, printTable } from "./table.ts";
 
 const NODES = 8;
-/** The check finds errors, because no generated clone is promoted. */
+/** The check finds errors, because no generated clone is promoted, or no service runs. */
 const ERRORS_FOUND = 2;
 
 const builds = (tool: string): readonly string[] =>
@@ -17,6 +17,23 @@ const builds = (tool: string): readonly string[] =>
 function row(what: string, goal: number, costs: ReturnType<typeof measured>): Measure {
   const [ours, release, original] = costs.map((cost) => cost && 1000 * cost.seconds);
   return { what, unit: "ms", original, release, ours, goal };
+}
+
+/** Returns a cluster in which no service runs, because each is colocated with a disk that is banned from the only node. */
+function withBannedDisks(services: number): string {
+  const each = (text: (at: number) => string): string =>
+    Array.from({ length: services }, (_, at) => text(at)).join("\n");
+  const agent = 'class="ocf" provider="pacemaker" type="Dummy"';
+  const resources = each(
+    (at) => `<primitive id="app${at}" ${agent}/><primitive id="disk${at}" ${agent}/>`,
+  );
+  const constraints = each(
+    (at) => `<rsc_colocation id="with${at}" score="INFINITY" rsc="app${at}" with-rsc="disk${at}"/>
+      <rsc_location id="ban${at}" score="-INFINITY" rsc="disk${at}" node="node001"/>`,
+  );
+  return generateCib({ nodes: 1, resources: 0 }, true)
+    .replace("<resources>", `<resources>${resources}`)
+    .replace("<constraints>", `<constraints>${constraints}`);
 }
 
 export async function run(): Promise<void> {
@@ -30,8 +47,14 @@ export async function run(): Promise<void> {
       const costs = measured(programs, ["-x", file, "-Q", "-G", join(directory, "graph.xml")]);
       rows.push(row(`crm_simulate, 200 resources ${isRunning ? "run" : "start"}`, 0.8, costs));
     }
-    await Bun.write(file, generateCib({ nodes: NODES, resources: 2000 }, true));
-    const costs = measured(builds("quorate"), ["check", "--xml-file", file], ERRORS_FOUND);
-    printTable([...rows, row("quorate check, 2,000 resources", 0.35, costs)]);
+    for (const [what, cib] of Object.entries({
+      "2,000 resources": generateCib({ nodes: NODES, resources: 2000 }, true),
+      "300 services that lack their disks": withBannedDisks(300),
+    })) {
+      await Bun.write(file, cib);
+      const costs = measured(builds("quorate"), ["check", "--xml-file", file], ERRORS_FOUND);
+      rows.push(row(`quorate check, ${what}`, 1.2, costs));
+    }
+    printTable(rows);
   });
 }

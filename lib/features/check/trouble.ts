@@ -1,6 +1,6 @@
 /** Puts the findings of a cluster in trouble into the order of a diagnosis: the causes, what only follows from them, and standing advice. */
 import type { CheckFinding } from "../../findings/finding.ts";
-import { constraintScore, explain } from "../../pacemaker/explain/explain.ts";
+import { constraintScore, explain, resourcesNamed } from "../../pacemaker/explain/explain.ts";
 import type { Obstacle } from "../../pacemaker/explain/explanation.ts";
 import { obstacleText, type Wording } from "../../pacemaker/render/causes.ts";
 import type { Schedule } from "../../pacemaker/scheduler/schedule.ts";
@@ -58,7 +58,8 @@ function reasonOfIdle(
   const isFailure = ({ id, subjects }: CheckFinding): boolean =>
     FAILED.test(id) && names.has(withoutInstance(subjects[0] ?? ""));
   const isNeeded = ({ id, subjects: [name = ""] }: CheckFinding): boolean =>
-    IDLE.test(id) && explain(plan, name).some(({ resource }) => parts[0]?.resource === resource);
+    IDLE.test(id) &&
+    resourcesNamed(plan.status, name).some((leaf) => leaf.id === parts[0]?.resource);
   const others = all.filter((one) => one !== idle);
   // A replica that has once failed is seldom why none is promoted.
   const mayFollowFailure = root?.kind !== "not-promoted" && root?.kind !== "target-role";

@@ -13,7 +13,7 @@ import { restOfService } from "../status/services.ts";
 import type { ClusterStatus, ResourceState } from "../status/state.ts";
 import { leavesOf, withoutInstance } from "../status/tree.ts";
 import type { Explanation, LiveFacts, NextStep } from "./explanation.ts";
-import { Inquiry } from "./inquiry.ts";
+import { Inquiry, withParts } from "./inquiry.ts";
 import { explainNodes } from "./nodes.ts";
 import { obstaclesOf } from "./obstacles.ts";
 import { promotionOf } from "./promotion.ts";
@@ -53,11 +53,14 @@ function explainLeaf(inquiry: Inquiry, leaf: ResourceState): Explanation {
   };
 }
 
+const allResources = memoized(({ resources }: ClusterStatus): readonly ResourceState[] =>
+  resources.flatMap((r) => withParts(r)),
+);
+
 /** Returns the primitives that a name stands for: itself, all members of a group or a service, or all instances of a clone. */
 export function resourcesNamed(status: ClusterStatus, asked: string): readonly ResourceState[] {
   const name = presentId(status.cib.doc.root, asked);
-  const walk = (r: ResourceState): ResourceState[] => [r, ...r.children.flatMap(walk)];
-  const all = status.resources.flatMap(walk);
+  const all = allResources(status);
   const exact = all.filter((r) => r.id === name);
   const found =
     exact.length > 0 ? exact : all.filter((r) => r.name === name || withoutInstance(r.id) === name);

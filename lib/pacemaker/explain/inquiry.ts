@@ -1,4 +1,5 @@
 /** A schedule with what explanations look up again and again. */
+import { memoized } from "../../base/memoized.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import type { Contribution } from "../scheduler/api.ts";
 import type { Action, Rsc } from "../scheduler/model.ts";
@@ -9,47 +10,45 @@ import type { NodeState, ResourceState } from "../status/state.ts";
 import { rootOf } from "../status/tree.ts";
 import type { LiveFacts } from "./explanation.ts";
 
-function groupBy<T>(
-  items: readonly T[],
-  nameOf: (item: T) => string | undefined,
-): Map<string, T[]> {
-  const found = new Map<string, T[]>();
-  for (const item of items) {
-    const name = nameOf(item);
-    if (name === undefined) continue;
-    const list = found.get(name);
-    if (list === undefined) found.set(name, [item]);
-    else list.push(item);
-  }
-  return found;
-}
-
-function withParts<R extends ResourceState>(resource: R): R[] {
+export function withParts<R extends ResourceState>(resource: R): R[] {
   return [resource, ...resource.children.flatMap((c) => withParts(c as R))];
 }
+
+interface Index {
+  readonly leaves: readonly ResourceState[];
+  readonly rules: ReadonlyMap<string, XmlElement | undefined>;
+  readonly contributions: ReadonlyMap<string | undefined, readonly Contribution[]>;
+  readonly actions: ReadonlyMap<string | undefined, readonly Action[]>;
+  readonly resources: ReadonlyMap<string, ResourceState>;
+  readonly plans: ReadonlyMap<string, Rsc>;
+}
+
+/** The index covers the whole cluster, so all inquiries about one schedule share it. */
+const indexOf = memoized(({ status, contributions, actions, resources }: Schedule): Index => {
+  const all = status.resources.flatMap((r) => withParts(r));
+  const locations = status.cib.constraints.filter((one) => one.kind === "location");
+  return {
+    leaves: all.filter(({ variant, removed }) => variant === "primitive" && !removed),
+    rules: new Map(locations.map(({ id, rule }) => [id, rule])),
+    contributions: Map.groupBy(contributions, ({ resource }) => resource),
+    actions: Map.groupBy(actions, ({ rsc }) => rsc?.id),
+    resources: new Map(all.map((r) => [r.id, r])),
+    plans: new Map(resources.flatMap((r) => withParts(r)).map((r) => [r.id, r])),
+  };
+});
 
 export class Inquiry {
   readonly schedule: Schedule;
   readonly live: LiveFacts;
   /** All configured primitives, with each instance of those that are cloned. */
   readonly leaves: readonly ResourceState[];
-  private readonly rules: ReadonlyMap<string, XmlElement | undefined>;
-  private readonly contributions: ReadonlyMap<string, readonly Contribution[]>;
-  private readonly actions: ReadonlyMap<string, readonly Action[]>;
-  private readonly resources: ReadonlyMap<string, ResourceState>;
-  private readonly plans: ReadonlyMap<string, Rsc>;
+  private readonly index: Index;
 
   constructor(schedule: Schedule, live: LiveFacts) {
     this.schedule = schedule;
     this.live = live;
-    this.contributions = groupBy(schedule.contributions, (c) => c.resource);
-    this.actions = groupBy(schedule.actions, (action) => action.rsc?.id);
-    const all = schedule.status.resources.flatMap((r) => withParts(r));
-    this.leaves = all.filter(({ variant, removed }) => variant === "primitive" && !removed);
-    const locations = schedule.status.cib.constraints.filter((one) => one.kind === "location");
-    this.rules = new Map(locations.map(({ id, rule }) => [id, rule]));
-    this.resources = new Map(all.map((r) => [r.id, r]));
-    this.plans = new Map(schedule.resources.flatMap((r) => withParts(r)).map((r) => [r.id, r]));
+    this.index = indexOf(schedule);
+    this.leaves = this.index.leaves;
   }
 
   get status() {
@@ -58,16 +57,16 @@ export class Inquiry {
 
   /** Returns a resource with its state before the plan. */
   resource(id: string): ResourceState | undefined {
-    return this.resources.get(id);
+    return this.index.resources.get(id);
   }
 
   /** Returns a resource as planned. */
   planned(id: string): Rsc | undefined {
-    return this.plans.get(id);
+    return this.index.plans.get(id);
   }
 
   ruleOf(location: string): XmlElement | undefined {
-    return this.rules.get(location);
+    return this.index.rules.get(location);
   }
 
   parameter(leaf: ResourceState, node: NodeState, name: string): string | undefined {
@@ -75,11 +74,11 @@ export class Inquiry {
   }
 
   contributionsTo(resource: string): readonly Contribution[] {
-    return this.contributions.get(resource) ?? [];
+    return this.index.contributions.get(resource) ?? [];
   }
 
   actionsOf(resource: string): readonly Action[] {
-    return this.actions.get(resource) ?? [];
+    return this.index.actions.get(resource) ?? [];
   }
 }
 

@@ -47,13 +47,13 @@ export async function run(): Promise<void> {
       const costs = measured(programs, ["-x", file, "-Q", "-G", join(directory, "graph.xml")]);
       rows.push(row(`crm_simulate, 200 resources ${isRunning ? "run" : "start"}`, 0.8, costs));
     }
-    for (const [what, cib] of Object.entries({
-      "2,000 resources": generateCib({ nodes: NODES, resources: 2000 }, true),
-      "300 services that lack their disks": withBannedDisks(300),
-    })) {
+    for (const [what, goal, cib] of [
+      ["2,000 resources", 0.35, generateCib({ nodes: NODES, resources: 2000 }, true)],
+      ["300 services that lack their disks", 1.2, withBannedDisks(300)],
+    ] as const) {
       await Bun.write(file, cib);
       const costs = measured(builds("quorate"), ["check", "--xml-file", file], ERRORS_FOUND);
-      rows.push(row(`quorate check, ${what}`, 1.2, costs));
+      rows.push(row(`quorate check, ${what}`, goal, costs));
     }
     printTable(rows);
   });

@@ -11,9 +11,9 @@ import { unreached } from "../scheduler/graph/standstill.ts";
 import type { Schedule } from "../scheduler/schedule.ts";
 import { restOfService } from "../status/services.ts";
 import type { ClusterStatus, ResourceState } from "../status/state.ts";
-import { leavesOf, withoutInstance } from "../status/tree.ts";
+import { allResources, leavesOf, withoutInstance } from "../status/tree.ts";
 import type { Explanation, LiveFacts, NextStep } from "./explanation.ts";
-import { Inquiry, withParts } from "./inquiry.ts";
+import { Inquiry } from "./inquiry.ts";
 import { explainNodes } from "./nodes.ts";
 import { obstaclesOf } from "./obstacles.ts";
 import { promotionOf } from "./promotion.ts";
@@ -52,10 +52,6 @@ function explainLeaf(inquiry: Inquiry, leaf: ResourceState): Explanation {
     nodes: explainNodes(inquiry, leaf),
   };
 }
-
-const allResources = memoized(({ resources }: ClusterStatus): readonly ResourceState[] =>
-  resources.flatMap((r) => withParts(r)),
-);
 
 /** Returns the primitives that a name stands for: itself, all members of a group or a service, or all instances of a clone. */
 export function resourcesNamed(status: ClusterStatus, asked: string): readonly ResourceState[] {

@@ -7,12 +7,8 @@ import type { Schedule } from "../scheduler/schedule.ts";
 import { contextOf } from "../status/nvsets.ts";
 import { parametersOf } from "../status/parameters.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
-import { rootOf } from "../status/tree.ts";
+import { allResources, rootOf, withParts } from "../status/tree.ts";
 import type { LiveFacts } from "./explanation.ts";
-
-export function withParts<R extends ResourceState>(resource: R): R[] {
-  return [resource, ...resource.children.flatMap((c) => withParts(c as R))];
-}
 
 interface Index {
   readonly leaves: readonly ResourceState[];
@@ -25,7 +21,7 @@ interface Index {
 
 /** The index covers the whole cluster, so all inquiries about one schedule share it. */
 const indexOf = memoized(({ status, contributions, actions, resources }: Schedule): Index => {
-  const all = status.resources.flatMap((r) => withParts(r));
+  const all = allResources(status);
   const locations = status.cib.constraints.filter((one) => one.kind === "location");
   return {
     leaves: all.filter(({ variant, removed }) => variant === "primitive" && !removed),

@@ -1,6 +1,7 @@
 /** Walks resource trees without changing them. */
+import { memoized } from "../../base/memoized.ts";
 import { Role } from "./roles.ts";
-import type { NodeState, ResourceState } from "./state.ts";
+import type { ClusterStatus, NodeState, ResourceState } from "./state.ts";
 
 /**
  * Returns the top-level ancestor; inside a bundle, the ancestor directly below it, such as the clone of a contained
@@ -18,6 +19,16 @@ export function rootOf<R extends ResourceState>(resource: R): R {
   while (at.parent !== undefined) at = at.parent as R;
   return at;
 }
+
+/** Returns a resource and all that is in it, parents before their children. */
+export function withParts<R extends ResourceState>(resource: R): R[] {
+  return [resource, ...resource.children.flatMap((c) => withParts(c as R))];
+}
+
+/** Returns all resources, parents before their children. */
+export const allResources = memoized(({ resources }: ClusterStatus): readonly ResourceState[] =>
+  resources.flatMap((r) => withParts(r)),
+);
 
 /** Returns all primitives in a resource, in order; for a primitive itself. */
 export function leavesOf<R extends ResourceState>(resource: R): R[] {

@@ -15,7 +15,7 @@ import { formerIds } from "../../pacemaker/cib/former-ids.ts";
 import type { CibRequest } from "../../pacemaker/cib/operations.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
-import { topOf, withoutInstance } from "../../pacemaker/status/tree.ts";
+import { allResources, topOf, withoutInstance } from "../../pacemaker/status/tree.ts";
 import { logStatus } from "../monitor/status-log.ts";
 import { callTool } from "../output/capture.ts";
 import type { ToolOutput } from "../output/tool-output.ts";
@@ -29,12 +29,6 @@ export interface ResourceContext {
   readonly status: ClusterStatus;
 }
 
-/** Returns all resources, parents before their children. */
-export function allResources(status: ClusterStatus): ResourceState[] {
-  const walk = (r: ResourceState): ResourceState[] => [r, ...r.children.flatMap(walk)];
-  return status.resources.flatMap(walk);
-}
-
 const resourcesByName = new WeakMap<
   ClusterStatus,
   ReadonlyMap<string | undefined, ResourceState>
@@ -45,7 +39,7 @@ export function findResource(status: ClusterStatus, name: string): ResourceState
   const known = resourcesByName.get(status);
   if (known !== undefined) return known.get(name);
   // Later entries win.
-  const all = allResources(status).reverse();
+  const all = allResources(status).toReversed();
   const byName = new Map<string | undefined, ResourceState>();
   for (const r of all) byName.set(withoutInstance(r.id), r);
   for (const r of all) byName.set(r.name, r).set(r.historyId, r);

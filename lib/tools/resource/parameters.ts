@@ -9,10 +9,9 @@ import { CallOption } from "../../pacemaker/cib/operations.ts";
 import { stopMarkChanges } from "../../pacemaker/cib/service-stops.ts";
 import { switchedWith } from "../../pacemaker/status/services.ts";
 import type { ResourceState } from "../../pacemaker/status/state.ts";
-import { topOf } from "../../pacemaker/status/tree.ts";
+import { allResources, topOf } from "../../pacemaker/status/tree.ts";
 import { colocationsOf } from "./constraints.ts";
 import {
-  allResources,
   change,
   configId,
   failure,

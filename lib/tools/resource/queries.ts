@@ -21,7 +21,7 @@ import { locationsOf } from "../../pacemaker/status/locations.ts";
 import { contextOf } from "../../pacemaker/status/nvsets.ts";
 import { parametersOf } from "../../pacemaker/status/parameters.ts";
 import type { Operation, ResourceHistory, ResourceState } from "../../pacemaker/status/state.ts";
-import { currentNode } from "../../pacemaker/status/tree.ts";
+import { allResources, currentNode } from "../../pacemaker/status/tree.ts";
 import { clusterView } from "../../pacemaker/view/cluster-builder.ts";
 import { defaultDisplay } from "../../pacemaker/view/display.ts";
 import {
@@ -30,13 +30,7 @@ import {
   viewContextOf,
 } from "../../pacemaker/view/resource-builder.ts";
 import { cdataElement } from "../output/tool-output.ts";
-import {
-  allResources,
-  findResource,
-  queriedResource,
-  type ResourceContext,
-  wantedNode,
-} from "./context.ts";
+import { findResource, queriedResource, type ResourceContext, wantedNode } from "./context.ts";
 
 const display = { ...defaultDisplay, inactive: true };
 

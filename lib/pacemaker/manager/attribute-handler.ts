@@ -32,7 +32,7 @@ export class AttributeHandler {
   }
 
   private write(message: AttributeUpdate | ClearFailure): void {
-    const { state } = this.parts;
+    const { state, controller } = this.parts;
     const node = state.nodeByUname(message.node);
     if (node === undefined) return;
     if (message.kind === "attribute" && this.isPrivate(node, message)) {
@@ -55,12 +55,19 @@ export class AttributeHandler {
       return;
     this.report(node, before);
     // A node that the plan takes down is expected to lose its attributes.
-    if (this.parts.controller.running.last?.engine.isDownExpected(node.id)) return;
+    if (controller.running.last?.engine.isDownExpected(node.id)) return;
+    const name = message.kind === "attribute" ? message.name : "fail-count";
+    const cause = `attribute ${name} of ${node.uname}`;
     // If the plan itself clears a failure, it is still valid, and the next plan takes the cleared failure into account. Aborted
     // between a demotion and the stop after it, a restart would be forgotten, because the history has the new parameters by then.
-    const isPlanned = message.kind === "clear-failure" && message.dropEntry;
-    const cause = `attribute ${message.kind === "attribute" ? message.name : "fail-count"} of ${node.uname}`;
-    this.parts.controller.trigger(ATTRIBUTE_CHANGE, isPlanned ? 0 : undefined, cause);
+    if (message.kind === "clear-failure")
+      controller.trigger(ATTRIBUTE_CHANGE, message.dropEntry ? 0 : undefined, cause);
+    else if (this.parts.membership.isController) {
+      const [was, is] = [before, state.doc].map((doc) =>
+        transientAttributes(doc, node.id).get(name),
+      );
+      controller.attributeChanged({ node: node.uname, name, before: was, after: is, cause });
+    }
   }
 
   /** Runs the alerts for the attributes of a node that have changed since `before`. */

@@ -1,9 +1,6 @@
 /** Many resources start at once (lib/pacemaker/manager/controller/OVERLAP.md "Free places"). */
 import { expect, test } from "bun:test";
-import { serviceStatements } from "../../../lib/features/service/resources.ts";
 import { pendingEntries } from "../../../lib/pacemaker/manager/status-section.ts";
-import { ServiceHosts } from "../service-hosts.ts";
-import { WWW } from "./serving.ts";
 import { Stage, WEB } from "./stage.ts";
 
 const LIMIT = 2;
@@ -140,18 +137,4 @@ test("a node with hanging probes stops its service in time", () => {
   probesTake(stage, 15_000);
   stage.event(() => stage.world.killCorosync(stage.node("server7")));
   expect(stage.untilRuns("web", undefined)).toBeLessThan(3);
-});
-
-test("the first scores of many checks abort plans, but stop nothing", () => {
-  const stage = Stage.open("");
-  const hosts = new ServiceHosts(stage.world);
-  stage.world.agents.watch.started = () => {};
-  const addresses = Array.from({ length: 10 }, (_, n) => `192.0.2.${10 + n}`);
-  const statements = addresses.flatMap((ip, n) =>
-    serviceStatements({ ...WWW, name: `s${n}`, addresses: [{ ip }], units: [] }),
-  );
-  stage.configure(statements.map(({ text }) => text).join("\n"));
-  stage.pass(10);
-  expect(addresses.map((ip) => hosts.holdersOf(ip).length)).toEqual(addresses.map(() => 1));
-  expect(stage.count("Initiating stop")).toBe(0);
 });

@@ -8,9 +8,9 @@ import { type IndependentPart, type InputFacts, independentPart } from "./indepe
 import type { Unfinished } from "./unfinished.ts";
 
 /** Most operations end sooner than this, and then one plan does the work of two. */
-const QUIET_MS = 200;
+export const QUIET_MS = 200;
 /** Operations that keep ending put a plan off for this long, or for a multiple of the time that a plan takes. */
-const LONGEST_WAIT_MS = 2000;
+export const LONGEST_WAIT_MS = 2000;
 const WAITS_PER_PLAN = 10;
 
 export type Rest = Pick<IndependentPart, "resources" | "nodes">;

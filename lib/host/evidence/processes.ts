@@ -117,13 +117,17 @@ export function hangingLines(
   at: number,
 ): readonly EvidenceLine[] {
   const ofService = processesOfService(all, service);
+  // The process of built-in agents is also the parent of what it has started for other resources.
+  const related = all.filter(({ resource = service.resource }) => resource === service.resource);
   // A unit has no agent: the commands of its action are in the unit, and its stop waits for all that is there.
   const awaited =
     agent === undefined
       ? ofService.filter(({ ageMs }) => action === "stop" || ageMs <= runMs)
-      : withDescendants(all, [agent]).filter(({ pid }) => pid !== agent || action !== "monitor");
+      : withDescendants(related, [agent]).filter(
+          ({ pid }) => pid !== agent || action !== "monitor",
+        );
   const isLast = ({ pid, ageMs }: HostProcess): boolean =>
-    !all.some(({ parent }) => parent === pid) &&
+    !related.some(({ parent }) => parent === pid) &&
     (ageMs >= Math.min(HANGS_AFTER_MS, runMs / 2) || !BETWEEN_ATTEMPTS.test(read(pid, "comm")));
   const stuck = ofService.filter(({ state }) => state === "D" || state === "T");
   const hanging = new Set([...stuck, ...awaited.filter(isLast).reverse()]);

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { Collector } from "../../../../lib/host/evidence/collector.ts";
 import { EvidenceKeeper } from "../../../../lib/host/evidence/keeper.ts";
 import { datedLines, stemsOf, watchedService } from "../../../../lib/host/evidence/lines.ts";
+import { allProcesses } from "../../../../lib/host/evidence/processes.ts";
 import { runProgram } from "../../../../lib/runtime/spawn.ts";
 
 const top = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "evidence-")));
@@ -84,6 +85,16 @@ test("the process in which an agent hangs is named with its state, and without i
   expect(await kept(serviceAt(), { hanging })).toEqual([
     expect.stringMatching(/^process \d+ \(state S, .*\): cat \S+\/pipe -- --password=\*{6}$/),
   ]);
+});
+
+test("an agent does not hang in what its process has started for another resource", async () => {
+  const agent = runProgram({ argv: ["sh", "-c", "QUORATE_RESOURCE=web tail -f /dev/null & wait"] });
+  while (!allProcesses().some(({ parent, resource }) => parent === agent.pid && resource === "web"))
+    await Bun.sleep(5);
+  const slow = { action: "start", runMs: 0, pid: agent.pid };
+  const hanging = await perform({ do: "look", service: serviceAt(), ...slow });
+  agent.kill();
+  expect(hanging).toMatchObject([{ source: expect.stringContaining(`process ${agent.pid} `) }]);
 });
 
 test("a monitor looks back to the last good one, and only its first failure is kept", async () => {

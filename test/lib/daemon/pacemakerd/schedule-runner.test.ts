@@ -1,5 +1,5 @@
 /** No schedule is calculated on the manager's thread, and none keeps the Worker for good. */
-import { expect, test } from "bun:test";
+import { expect, jest, spyOn, test } from "bun:test";
 import { ScheduleRunner } from "../../../../lib/daemon/pacemakerd/schedule-runner.ts";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
 import { NOW } from "../../pacemaker/scheduler/support.ts";
@@ -9,7 +9,7 @@ const HUGE = `${SMALL}\nclone C P meta clone-max=1024 clone-node-max=1024 global
 
 function start(times) {
   const results = [];
-  const all = { deadlineMs: 600_000, outdatedMs: 1, ...times };
+  const all = times && { deadlineMs: 600_000, outdatedMs: 1, ...times };
   const runner = new ScheduleRunner((event) => results.push(event), all);
   const run = (id, text, options = { transitionId: id }) =>
     runner.run({ kind: "compute", id, cib: cluster(text), now: NOW, options });
@@ -31,6 +31,22 @@ test("a plan replaces an older one that takes long, but not a schedule that expl
   expect(results[0].result.summary.resources).toMatchObject([{ verb: "Start", resource: "P" }]);
   runner.close();
 }, 30_000);
+
+test("an outdated plan keeps its Worker for some seconds, but not until its deadline", () => {
+  using ending = spyOn(Worker.prototype, "terminate");
+  jest.useFakeTimers();
+  const { runner, run } = start();
+  try {
+    for (const id of [1, 2]) run(id, SMALL);
+    jest.advanceTimersByTime(5000);
+    expect(ending).toHaveBeenCalledTimes(0);
+    jest.advanceTimersByTime(5000);
+    expect(ending).toHaveBeenCalledTimes(1);
+  } finally {
+    runner.close();
+    jest.useRealTimers();
+  }
+});
 
 test("a schedule that misses its deadline is reported, and the next gets more time", async () => {
   const { runner, run, results } = start({ deadlineMs: 5 });

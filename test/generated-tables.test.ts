@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { builtinAgents } from "../agents/table.ts";
 import { LEVELS } from "../lib/pacemaker/manager/gates.ts";
 import { kindOf } from "../lib/pacemaker/status/holds.ts";
+import { rangeText } from "../lib/pacemaker/status/program-texts.ts";
 
 interface GeneratedTable {
   readonly page: string;
@@ -112,7 +113,7 @@ test.each([
     FORMAT_ROWS[name] ?? name,
     number,
   ]),
-  ["messages between managers", `level ${LEVELS.highest}, also speaks ${LEVELS.lowest}`],
+  ["messages between managers", rangeText(LEVELS)],
 ])("the format of %s has the number of the code", (row, number) => {
   expectMade(
     "test/releases/README.md",

@@ -4,6 +4,7 @@ import { rawClusterOption } from "../pacemaker/cib/properties.ts";
 import { LEVEL_LIMIT } from "../pacemaker/cib/protocol-settings.ts";
 import {
   conditionText,
+  isLimited,
   levelText,
   outsiderRemedy,
   outsiderText,
@@ -40,11 +41,10 @@ export function outsiderFindings(status: ClusterStatus): readonly CheckFinding[]
 }
 
 function heldLevel(state: ProtocolState): readonly CheckFinding[] {
-  const { level, highest, limit, awaited, programs } = state;
-  if (level >= highest) return [];
+  const { awaited, programs } = state;
   const finding = { topic: "hosts", level: "notice" } as const;
   const what = `the cluster works at protocol level ${levelText(state)}`;
-  if (limit !== undefined && limit <= level) {
+  if (isLimited(state)) {
     const why = "That is needed only until a downgrade is over.";
     return [{ id: "protocol-limited", subjects: [], ...finding, what, why, remedies: [RAISE] }];
   }

@@ -73,9 +73,9 @@ describe.skipIf(skip)("beside earlier releases", () => {
     await expectRecovery("server7");
     await lab.must("server8", `crm_attribute -N server8 -n place -v "the shop's rack"`);
     const detail = await lab.must("server8", "crm_mon -1 --show-detail");
-    expect(detail).toContain("server6: Quorate 0.5.0 (commit 07d72bd8)\n");
+    expect(detail).toContain("server6: Quorate 0.6.0 (commit 9fa16619)\n");
     expect(detail).toContain(`server8: Quorate ${VERSION} (commit `);
-    expect(detail).toContain("Protocol level: 8 (a higher one waits for server6 and server7)");
+    expect(detail).toContain("Protocol level: 9\n");
     await shows("server8", "quorate check", "different versions of Quorate");
 
     await changeTo(MAIN, "server6");
@@ -86,23 +86,22 @@ describe.skipIf(skip)("beside earlier releases", () => {
     await shows("server6", "crm_resource -r web --locate", "running on: server");
   });
 
-  test("a node that is down is waived, and stays out until it is upgraded", async () => {
-    await shows("server6", "quorate check", "# quorate protocol waive server7");
+  test("a node that is down needs no waiver, and joins before it is upgraded", async () => {
     expect((await lab.sh("server6", "quorate protocol waive server8")).exit).toBe(113);
-    expect(await lab.must("server6", "quorate protocol waive server7")).toContain("level: 9\n");
+    expect(await lab.must("server6", "quorate protocol waive server7")).toEndWith("level: 9\n");
     await lab.power("on", "server7");
     await startNodes(lab, ["server7"]);
-    await shows("server6", "quorate protocol", "server7 stays out of the cluster");
+    await allOnline(lab, "server6");
     await changeTo(MAIN, "server7");
     await runsOn("server7");
-    await shows("server6", "quorate protocol", "level: 9\n");
+    await shows("server6", "quorate protocol", `server7: Quorate ${VERSION}`);
   });
 
   test("a rolling downgrade keeps every change", async () => {
-    const refused = await lab.sh("server7", "quorate protocol lower 7");
-    expect([refused.exit, refused.text]).toEqual([64, expect.stringContaining("through 0.5.0")]);
-    const lowered = await lab.must("server7", "quorate protocol lower 8 --output-as=json");
-    expect(JSON.parse(lowered)).toMatchObject({ format: 1, level: 8, limit: 8 });
+    const refused = await lab.sh("server7", "quorate protocol lower 8");
+    expect([refused.exit, refused.text]).toEqual([64, expect.stringContaining("through 0.6.0")]);
+    const lowered = await lab.must("server7", "quorate protocol lower 9 --output-as=json");
+    expect(JSON.parse(lowered)).toMatchObject({ format: 1, level: 9, limit: 9 });
     for (const host of lab.hosts) {
       await changeTo(LATEST_RELEASE, host);
       await allOnline(lab, host);
@@ -111,19 +110,19 @@ describe.skipIf(skip)("beside earlier releases", () => {
     await expectRecovery("server7");
   });
 
-  test("the way back leads on to level 7; from there, a full stop upgrades", async () => {
-    await lab.must("server6", "quorate protocol lower 7");
+  test("the way back leads on to level 8; from there, a full stop upgrades", async () => {
+    await lab.must("server6", "quorate protocol lower 8");
     await stopAll();
     for (const host of lab.hosts) await programs.install(host, MAIN);
     await startNodes(lab);
     await allOnline(lab, "server6");
     await expectRecovery("server7");
     for (const line of ["quorate protocol", "quorate check"]) {
-      await shows("server6", line, "8 (limited to 7 by an administrator, but the way");
+      await shows("server6", line, "9 (limited to 8 by an administrator, but the way");
     }
     expect(await lab.must("server6", "quorate protocol raise")).toContain("level: 9\n");
-    const set = await lab.sh("server6", "crm -F configure property protocol-level-limit=7");
-    expect(set.text).toContain("through 0.5.0");
+    const set = await lab.sh("server6", "crm -F configure property protocol-level-limit=8");
+    expect(set.text).toContain("through 0.6.0");
     await lab.must("server6", "quorate protocol raise");
 
     await lab.must("server6", "crm configure property stonith-enabled=false");
@@ -170,33 +169,39 @@ describe.skipIf(skip)("a new host with another release", () => {
   const CONF = "/etc/corosync/corosync.conf";
 
   /** Founds a cluster on server6, while one of the two hosts has a release. */
-  async function withCluster(released: string, work: (lab: Lab, line: string) => Promise<void>) {
+  async function withCluster(
+    released: string,
+    commit: string,
+    work: (lab: Lab, line: string, programs: Programs) => Promise<void>,
+  ) {
     const folder = mkdtempSync(join(tmpdir(), "quorate-upgrade-"));
     const lab = Lab.open(`new${process.pid}`, "2", "--bare", `--bind=${folder}`);
     try {
-      await new Programs(lab, folder).install(released, LATEST_RELEASE);
+      const programs = new Programs(lab, folder);
+      await programs.install(released, commit);
       const [line] = /quorate join .*/.exec(await lab.must("server6", "quorate init --name web"));
-      await work(lab, line);
+      await work(lab, line, programs);
     } finally {
       lab.down();
       rmSync(folder, { recursive: true });
     }
   }
 
-  test("one that is too old gets neither key nor vote, until the level is lowered", () =>
-    withCluster("server7", async (lab, line) => {
+  test("one that is too old gets neither key nor vote, until it has the latest release", () =>
+    withCluster("server7", RELEASES.at(-2), async (lab, line, programs) => {
       const before = await lab.must("server6", `cat ${CONF}`);
       const { exit, text } = await lab.sh("server7", `${line} --force`);
-      expect([exit, text]).toEqual([1, expect.stringContaining("quorate protocol lower 8")]);
+      expect([exit, text]).toEqual([1, expect.stringContaining("Upgrade Quorate on server7")]);
+      expect(text).not.toContain("quorate protocol lower");
       expect(await lab.must("server6", `cat ${CONF}`)).toBe(before);
       await lab.must("server7", "test ! -e /etc/corosync/authkey");
-      await lab.must("server6", "quorate protocol lower 8");
+      await programs.install("server7", LATEST_RELEASE);
       await lab.must("server7", line);
       await allOnline(lab, "server6");
     }));
 
   test("this version joins a cluster of the release", () =>
-    withCluster("server6", async (lab, line) => {
+    withCluster("server6", LATEST_RELEASE, async (lab, line) => {
       await lab.must("server7", line);
       await allOnline(lab, "server6");
     }));

@@ -9,7 +9,7 @@ import { commandsOf } from "../e2e/manual.ts";
 import { MAIN, Programs } from "../e2e/programs.ts";
 import { isReleaseMissing, RELEASES } from "../releases/build.ts";
 
-const [RELEASE_3, RELEASE_4, RELEASE_5] = RELEASES.slice(3);
+const [RELEASE_3, RELEASE_4, RELEASE_5, RELEASE_6] = RELEASES.slice(3);
 const noLab = process.getuid?.() === 0 ? whyNot() : "it needs root";
 if (noLab !== undefined) console.log(`the conversion of services is skipped: ${noLab}`);
 const skip = noLab !== undefined || isReleaseMissing("the conversion of services", RELEASE_3);
@@ -84,6 +84,7 @@ describe.skipIf(skip)("services of earlier releases", () => {
     await add("shop", 21);
     await load(ownLines("shop", "shop-address", "shop"));
     await upgrade(RELEASE_5, 8);
+    await upgrade(RELEASE_6, 9);
     await upgrade(MAIN, 9);
     expect(await type("crm_resource --list-raw")).toContain("www-address-2");
   });

@@ -128,7 +128,7 @@ describe.skipIf(skip !== undefined || isReleaseMissing(mixed))("with the latest 
     const lab = Lab.open(`mixed${process.pid}`, "3", "--bare", "--bind", folder);
     try {
       await new Programs(lab, folder).install("server7", LATEST_RELEASE);
-      await lab.must("server6", "quorate init --name web && quorate protocol lower 8");
+      await lab.must("server6", "quorate init --name web");
       await lab.must("server7", await joinLine(lab, "server6"));
       await lab.must("server8", await joinLine(lab, "server7"));
       await settled(lab, lab.hosts);

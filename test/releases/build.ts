@@ -11,6 +11,7 @@ export const RELEASES: readonly string[] = [
   "af07602a5cad4e1cc0e0f72a3a34cd0a7f87e014",
   "33c110601f4b3001c9e3e16bf5791cbded42f899",
   "07d72bd887976e4b82a758119e4d259bfdeaa1e9",
+  "9fa1661995ee05338535d69287fb36de2018c8ec",
 ];
 
 export const LATEST_RELEASE: string = RELEASES.at(-1) ?? "";

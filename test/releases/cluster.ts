@@ -266,6 +266,7 @@ const CHANGES: readonly string[] = [
   "quorate apply --check /root/all.crm",
   "crm_ticket --grant --force -t gold && crm_resource --wait",
   "quorate explain broken --output-as=json",
+  `${CURL} ${SITE}/api/why/broken`,
   "quorate check standby --output-as=json",
   // Each turn would wait a minute for the monitors of its replicas.
   "crm --wait resource stop dbs",

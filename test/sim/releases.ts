@@ -68,6 +68,7 @@ export const FORMER_RELEASES = {
   "0.2.0": RELEASES[2],
   "0.3.0": RELEASES[3],
   "0.4.0": RELEASES[4],
+  "0.5.0": RELEASES[5],
 };
 
 /** Like `install`, for one of these. */

@@ -7,7 +7,7 @@ import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { exitOfResult, Rc, resultText } from "../../base/result-code.ts";
 import { sameXml } from "../../base/xml/diff.ts";
-import { attr, withAppended, withAttr, type XmlElement } from "../../base/xml/node.ts";
+import { attr, withAttr, type XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
 import {
   type CibAnswer,
@@ -19,7 +19,6 @@ import {
   writeCibFile,
 } from "../../client/cib-source.ts";
 import type { CibPort, CommitOutcome, ShadowPort } from "../../crm/ports.ts";
-import { COMMENTS_MARK } from "../../pacemaker/cib/comments.ts";
 import { type CibDoc, raiseVersion, sectionOf, withSection } from "../../pacemaker/cib/document.ts";
 import { emptyCib } from "../../pacemaker/cib/empty.ts";
 import { spelledFor } from "../../pacemaker/cib/spelling.ts";
@@ -146,8 +145,7 @@ class LiveStore implements Store {
   }
 
   async patch(patchset: XmlElement): Promise<PatchResult> {
-    const data = this.ignoresStatus ? withAppended(patchset, COMMENTS_MARK) : patchset;
-    const request = { op: "cib_apply_diff", data } as const;
+    const request = { op: "cib_apply_diff", data: patchset } as const;
     const { rc, why } = await (await this.opened()).apply(request);
     return { rc, why };
   }

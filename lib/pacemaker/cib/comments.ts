@@ -3,14 +3,7 @@
  * directly inside an object, and no others, so that only the readers of objects have to pass over them.
  */
 import { memoized } from "../../base/memoized.ts";
-import {
-  COMMENT,
-  element,
-  idOf,
-  mapElements,
-  withChildren,
-  type XmlElement,
-} from "../../base/xml/node.ts";
+import { COMMENT, idOf, mapElements, withChildren, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "./document.ts";
 
 const OBJECTS =
@@ -28,9 +21,6 @@ export const commentsOf = (el: XmlElement | undefined): readonly XmlElement[] =>
 /** Returns the children that are not comments. */
 export const elementsIn = (el: XmlElement | undefined): readonly XmlElement[] =>
   el?.children.filter((one) => !isComment(one)) ?? [];
-
-/** In an answer or a patch: its sender counts comments. Without it, a tool or manager of 0.5.0 takes the sender for an earlier release. */
-export const COMMENTS_MARK: XmlElement = element(COMMENT, {}, [], "quorate-comments");
 
 export function withComments(el: XmlElement, comments: readonly XmlElement[]): XmlElement {
   const own = commentsOf(el);

@@ -44,9 +44,6 @@ export const CIB_NO_STATUS = "quorate-no-status";
 /** Attribute of a request, "1", and of its reply: the name under which the client can make a stop that ends with its connection. */
 export const CIB_AUTHOR = "quorate-author";
 
-/** Attribute of a request, "1": the reply shall have COMMENTS_MARK, without which the tools of 0.5.0 store no comments. */
-export const CIB_COMMENTS = "quorate-comments";
-
 /** In a request: a resource agent has started the tool. */
 export const CIB_BY_AGENT = "quorate-by-agent";
 

@@ -23,7 +23,6 @@ import { statusAt } from "../status/status.ts";
 import type { ForecastEvent } from "./api.ts";
 import type { Context } from "./context.ts";
 import { endSentence, type FencingOperation, OperationState } from "./fencer/operations.ts";
-import { ALERTS_FROM_HOLDER } from "./gates.ts";
 import type { Membership } from "./membership.ts";
 import { type AgentOperation, type Outcome, probes } from "./operations/history.ts";
 import { ServiceNews, type ServiceReport } from "./service-news.ts";
@@ -156,7 +155,7 @@ export class Alerts {
     for (const event of membership.isController ? events : []) {
       // The node that has got a service has just proved its network. The controller's may be why the service has left.
       const isUp = event.task === "moved" || event.task === "back";
-      if (isUp && context.level >= ALERTS_FROM_HOLDER && membership.isMember(event.node))
+      if (isUp && membership.isMember(event.node))
         context.multicast({ kind: "service-alert", ...event });
       else this.service(event);
     }

@@ -6,7 +6,7 @@ import type { Context } from "./context.ts";
 import { PART_BYTES } from "./group-port.ts";
 import type { Isolation } from "./isolation.ts";
 import type { Membership } from "./membership.ts";
-import { decodeMessage, messagesIn } from "./message-codec.ts";
+import { decodeMessage } from "./message-codec.ts";
 import type { MessageHandler } from "./message-handler.ts";
 import type { Message } from "./messages.ts";
 import type { Round } from "./round.ts";
@@ -36,7 +36,7 @@ interface Queued {
 function isRoutine(message: Message, isOwn: boolean): boolean {
   if (message.kind === "request") return message.id !== 0;
   if (message.kind === "attribute") return !isOwn;
-  return ["order", "result", "batch", "progress", "seen", "persisted"].includes(message.kind);
+  return ["order", "result", "progress", "seen", "persisted"].includes(message.kind);
 }
 
 export class Inbox {
@@ -86,10 +86,6 @@ export class Inbox {
         }
         round.onStatement(from, message);
         silence.check();
-        return;
-      case "batch":
-        for (const one of this.context.shared.result([message], () => messagesIn(message)))
-          this.take(from, one);
         return;
       case "state":
         round.onState(from, message);

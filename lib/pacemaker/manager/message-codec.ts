@@ -10,7 +10,7 @@ import * as v from "valibot";
 import { isRejection, type Rejection, reject } from "../../base/error.ts";
 import { anyObject, parseJson } from "../../base/json.ts";
 import { limits } from "../../base/limits.ts";
-import { type Message, type MessageOf, messageSchemas } from "./messages.ts";
+import { type Message, messageSchemas } from "./messages.ts";
 
 const schemasByKind = Map.groupBy(messageSchemas, ({ entries }): unknown => entries.kind.literal);
 
@@ -52,13 +52,6 @@ export function decodeMessage(received: Uint8Array): Message | Rejection {
   if (!v.is(anyObject, header)) return reject("message", "the header is not a JSON object");
   header["body"] = decoder.decode(bytes.subarray(end + 1));
   return checked(header);
-}
-
-/** Returns each message of a batch, or why it is invalid. */
-export function messagesIn({ body }: MessageOf<"batch">): readonly (Message | Rejection)[] {
-  const all = parseJson(body);
-  if (!v.is(v.array(anyObject), all)) return [reject("message", "a batch is not a list")];
-  return all.map(checked);
 }
 
 function checked(header: Record<string, unknown>): Message | Rejection {

@@ -48,9 +48,6 @@ export const messageSchemas = [
   /** A member's load level has changed. */
   message("load", { label, load: integer, cores: integer, actionLimit: v.optional(integer) }),
 
-  /** Several messages, to be applied one after the other; only 0.5.0 sends it. Body: a JSON array of them. */
-  message("batch", { body: text }),
-
   /** How many changes a member has applied since the round (backlog.ts). */
   message("progress", { label, applied: integer, wantsPause: flag }),
 
@@ -266,7 +263,7 @@ export const messageSchemas = [
     number: integer,
     cause: text,
     steps: texts,
-    facts: maybe(planFacts),
+    facts: planFacts,
     /** Name of the file with the scheduler's input; "" = none. */
     input: text,
   }),
@@ -283,7 +280,7 @@ export const messageSchemas = [
   /** The plan has reached `do_shutdown`: the node may leave. */
   message("leave-granted", { label, to: integer }),
 
-  /** Lets a member send the alert about a service that it has got. From level 9. */
+  /** Lets a member send the alert about a service that it has got. */
   message("service-alert", { task: text, rsc: text, node: text, desc: text }),
 
   /** Requests the fencing of a node (fencer/fencer.ts). */

@@ -20,7 +20,6 @@ import { AgentEdits } from "./agent-edits.ts";
 import type { DeviceVoteEvent, GroupMember } from "./api.ts";
 import type { Context } from "./context.ts";
 import { type FencingOperation, OperationState } from "./fencer/operations.ts";
-import { ROUND_TIMES } from "./gates.ts";
 import type { Membership } from "./membership.ts";
 import type { MissAck, PlanEnded, PlanMade, Result } from "./messages.ts";
 import { isFailure } from "./operations/history.ts";
@@ -153,7 +152,7 @@ export class Recorder {
   membersKnown(): void {
     const { membership, members: before, leaving } = this;
     const time = membership.statementOf(membership.controller ?? 0)?.ownClock ?? 0;
-    this.roundTime = this.context.level >= ROUND_TIMES ? `/${time.toString(36)}` : "";
+    this.roundTime = `/${time.toString(36)}`;
     const now = membership.members.map((id) => membership.nameOf(id));
     this.members = now;
     this.leaving = new Set();

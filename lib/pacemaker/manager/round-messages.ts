@@ -6,7 +6,7 @@ import { flag, integers, label, maybe, message, pairs, text } from "./message-fi
 const names = v.array(v.strictTuple([integer, text]));
 /** A ring's number has 64 bits. */
 const ringSeq = v.pipe(text, v.regex(/^\d{1,20}$/));
-/** Release 0.5.0 refuses a loss without `takenOver`, so that is sent empty. */
+/** Releases 0.5.0 and 0.6.0 refuse a loss without `takenOver`, so that is sent empty. */
 const loss = v.object({ id: text, ringSeq, stops: flag, takenOver: texts });
 
 const claim = v.object({
@@ -78,8 +78,6 @@ export const roundSchemas = [
     ownClock: maybe(integer),
     /** What the former clock showed at the sender's steady time 0. */
     clockZero: maybe(integer),
-    /** Unless all members say so, release 0.5.0 weighs the edits of agents like those of people. */
-    knowsAuthors: maybe(flag),
     /**
      * The lowest and highest protocol level that it speaks (gates.ts); missing = 1, and
      * only the lowest.

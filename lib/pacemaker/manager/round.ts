@@ -12,7 +12,6 @@ import type { Durable, Rank } from "./cib/durable.ts";
 import { adoptedCib, adoptedPrivate, wholeDigest } from "./cib/join.ts";
 import { withConfigurationOf } from "./cib/pushed.ts";
 import type { Context } from "./context.ts";
-import { SHIFTED_REMOTES } from "./gates.ts";
 import { Handover } from "./handover.ts";
 import type { Membership } from "./membership.ts";
 import type { Joined, State, Statement } from "./messages.ts";
@@ -201,14 +200,13 @@ export class Round {
       const { fresh, body, remotes, quorateSeq } = membership.statementOf(nodeId)!;
       return { nodeId, fresh, body, remotes, quorateSeq, shift: timekeeper.shiftOf(nodeId) };
     });
-    const shiftsRemotes = this.context.level >= SHIFTED_REMOTES;
     const { ringMembers, names } = membership;
-    const inputs = JSON.stringify([shift, brought, ringMembers, names, shiftsRemotes]);
+    const inputs = JSON.stringify([shift, brought, ringMembers, names]);
     return this.context.shared.result([base, inputs], () => {
       const own = brought.map(({ nodeId, fresh, body, shift }) => {
         const parsed = body === "" ? undefined : tryParse(body, "transient attributes");
         const element = parsed && shiftedTimes(parsed, shift);
-        return { nodeId, fresh, element, remotesShift: shiftsRemotes ? shift : 0 };
+        return { nodeId, fresh, element, remotesShift: shift };
       });
       const timed = withShiftedTimes(base, shift);
       return adoptedCib(timed, membership, own, (id) => state.nameOf(id));

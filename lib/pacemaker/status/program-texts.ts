@@ -28,6 +28,7 @@ const FORMER_LEVELS = [
   { level: 5, release: "0.2.0", next: "0.3.0" },
   { level: 6, release: "0.3.0", next: "0.4.0" },
   { level: 7, release: "0.4.0", next: "0.5.0" },
+  { level: 8, release: "0.5.0", next: "0.6.0" },
 ] as const;
 
 const formerLevel = (wanted: number) => FORMER_LEVELS.find(({ level }) => level === wanted);
@@ -60,7 +61,7 @@ export function outsiderRemedy(name: string, program: Program, level: number): s
   const former = formerLevel(level);
   if (former !== undefined && program.lowest > level) {
     const rest = program.lowest > level + 1 ? "do the same with each later release, " : "";
-    return `bring the other nodes to level ${program.lowest} (${wayText(level)}): upgrade them to ${former.next}, run "quorate protocol raise" and "quorate protocol waive ${name}" there, ${rest}and restart the cluster on ${name}`;
+    return `bring the other nodes to level ${program.lowest} (${wayText(level)}): upgrade them to ${former.next} if they are older, run "quorate protocol raise" and "quorate protocol waive ${name}" there, ${rest}and restart the cluster on ${name}`;
   }
   if (formerLevel(program.highest) !== undefined) {
     return `stop the cluster on ${name}, and upgrade Quorate there (${wayText(program.highest)})`;
@@ -90,12 +91,26 @@ export function conditionText({ condition }: ProtocolState): string | undefined 
     : "No resources are started or moved until that node is upgraded or stopped, as it may still run some";
 }
 
+const wayToLimit = ({ level, limit }: ProtocolState): string | undefined =>
+  limit !== undefined && limit < level ? wayText(limit) : undefined;
+
+/**
+ * Returns whether the limit matters. One below our levels does so at the highest level too: members with the latest release follow it
+ * as soon as they are among themselves, and then keep this one out.
+ */
+export function isLimited(state: ProtocolState): boolean {
+  const { level, highest, limit } = state;
+  return (
+    wayToLimit(state) !== undefined || (level < highest && limit !== undefined && limit <= level)
+  );
+}
+
 /** Returns the level, and why it is not higher. */
-export function levelText({ level, highest, limit, awaited }: ProtocolState): string {
-  if (level >= highest) return String(level);
-  const way = limit !== undefined && limit < level ? wayText(limit) : undefined;
+export function levelText(state: ProtocolState): string {
+  const { level, limit, awaited } = state;
+  const way = wayToLimit(state);
   if (way !== undefined) return `${level} (limited to ${limit} by an administrator, but ${way})`;
-  if (limit !== undefined && limit <= level) return `${level} (limited by an administrator)`;
+  if (isLimited(state)) return `${level} (limited by an administrator)`;
   return awaited.length === 0
     ? String(level)
     : `${level} (a higher one waits for ${listText(awaited)})`;

@@ -1,6 +1,5 @@
 /** What a configuration uses and the latest release lacks: an obstacle to a downgrade. */
 import { inputs } from "../../base/input-kinds.ts";
-import { isLinkLocal, withoutZone } from "../../base/ip-address.ts";
 import { commandText } from "../../base/suggested-command.ts";
 import { table } from "../../base/table.ts";
 import { decodeText } from "../../base/text-bytes.ts";
@@ -99,8 +98,7 @@ export function confObstacles(
       if (child.kind === "remark") return [];
       if (child.kind === "section") return added(child.children, `${path}${child.name}.`);
       const uses = withValue(`setting ${path}${child.key}`, child.value);
-      const isOnLink = child.key === "bindnetaddr" && isLinkLocal(withoutZone(child.value));
-      const use = isOnLink ? uses.at(-1) : uses.find((one) => additions.includes(one));
+      const use = uses.find((one) => additions.includes(one));
       return use === undefined ? [] : [{ line: child.line, text: use }];
     });
   const problems = added(parseConf(text).children, "");

@@ -65,7 +65,8 @@ export class ProtocolLevel {
       throw new CrmError(text, Exit.usage);
     }
     const { root } = await this.source.configuration();
-    const found = level < LEVELS.highest ? await obstacles(this.session, root) : [];
+    // The latest release speaks our lowest level, which may be our only one.
+    const found = level === LEVELS.lowest ? await obstacles(this.session, root) : [];
     if (found.length > 0) {
       const head = "the configuration uses what the earlier release lacks; remove that first:";
       throw new CrmError([head, ...found].join("\n  "), Exit.unsatisfied);

@@ -1,4 +1,4 @@
-/** Releases 0.1.0 to 0.4.0, and their protocol levels 4 to 7: what was stored opens, and meeting them is safe. */
+/** Releases 0.1.0 to 0.5.0, and their protocol levels 4 to 8: what was stored opens, and meeting them is safe. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { element } from "../../../lib/base/xml/node.ts";
 import { levelFindings } from "../../../lib/findings/protocol.ts";
@@ -14,10 +14,11 @@ setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 const ALL = ["server6", "server7", "server8"];
 const THROUGH = {
-  4: "leads through 0.2.0, 0.3.0, 0.4.0 and 0.5.0",
-  5: "leads through 0.3.0, 0.4.0 and 0.5.0",
-  6: "leads through 0.4.0 and 0.5.0",
-  7: "leads through 0.5.0",
+  4: "leads through 0.2.0, 0.3.0, 0.4.0, 0.5.0 and 0.6.0",
+  5: "leads through 0.3.0, 0.4.0, 0.5.0 and 0.6.0",
+  6: "leads through 0.4.0, 0.5.0 and 0.6.0",
+  7: "leads through 0.5.0 and 0.6.0",
+  8: "leads through 0.6.0",
 };
 const NO_FENCING = "property stonith-enabled=false";
 
@@ -26,7 +27,7 @@ function start(stage, version, ...names) {
   for (const name of names) {
     const sim = stage.node(name);
     if (version === "main") install(sim, "main");
-    else if (version === "0.5.0") install(sim, "release");
+    else if (version === "0.6.0") install(sim, "release");
     else installFormer(sim, version);
     stage.start(name);
   }
@@ -69,32 +70,31 @@ const skip = isReleaseMissing("scenes with release 0.1.0", FORMER_RELEASES["0.1.
 
 describe.skipIf(skip)("a cluster that was stopped", () => {
   test.each([
-    ["0.1.0", 4, false, 9],
-    ["0.1.0", 4, true, 8],
-    ["0.2.0", 4, true, 8],
-    ["0.2.0", 5, false, 9],
-    ["0.3.0", 5, true, 8],
-    ["0.3.0", 6, false, 9],
-    ["0.4.0", 6, true, 8],
-    ["0.4.0", 7, false, 9],
-    ["0.5.0", 7, true, 8],
-  ])(
-    "by %s at level %d, with a limit: %p, opens at level %d",
-    (version, former, isLimited, level) => {
-      const stage = open(version, DEVICE);
-      if (isLimited) limitTo(stage, former);
-      expect(stage.view("server6").context.level ?? 4).toBe(former);
-      stop(stage, ...ALL);
-      stage.event(() => start(stage, "main", ...ALL));
-      stage.untilRuns("web", "server7");
-      stage.pass(40);
-      expect(levels(stage)).toEqual([level, level, level]);
-      expect(stage.history("server6")).toEqual([]);
-      expect(stage.status("server6", { detail: true }).includes(THROUGH[former])).toBe(isLimited);
-      const found = levelFindings(readStatus(stage.view("server6").doc, 0));
-      expect(found.some(({ what }) => what.includes(THROUGH[former]))).toBe(isLimited);
-    },
-  );
+    ["0.1.0", 4, false],
+    ["0.1.0", 4, true],
+    ["0.2.0", 4, true],
+    ["0.2.0", 5, false],
+    ["0.3.0", 5, true],
+    ["0.3.0", 6, false],
+    ["0.4.0", 6, true],
+    ["0.4.0", 7, false],
+    ["0.5.0", 7, true],
+    ["0.5.0", 8, false],
+    ["0.6.0", 8, true],
+  ])("by %s at level %d, with a limit: %p, opens at level 9", (version, former, isLimited) => {
+    const stage = open(version, DEVICE);
+    if (isLimited) limitTo(stage, former);
+    expect(stage.view("server6").context.level ?? 4).toBe(former);
+    stop(stage, ...ALL);
+    stage.event(() => start(stage, "main", ...ALL));
+    stage.untilRuns("web", "server7");
+    stage.pass(40);
+    expect(levels(stage)).toEqual([9, 9, 9]);
+    expect(stage.history("server6")).toEqual([]);
+    expect(stage.status("server6", { detail: true }).includes(THROUGH[former])).toBe(isLimited);
+    const found = levelFindings(readStatus(stage.view("server6").doc, 0));
+    expect(found.some(({ what }) => what.includes(THROUGH[former]))).toBe(isLimited);
+  });
 });
 
 describe.skipIf(skip)("a cluster that runs", () => {
@@ -105,6 +105,8 @@ describe.skipIf(skip)("a cluster that runs", () => {
     ["0.3.0", 6],
     ["0.4.0", 7],
     ["0.5.0", 7],
+    ["0.5.0", 8],
+    ["0.6.0", 8],
   ])("with %s at level %d keeps an upgraded node out", (version, level) => {
     const stage = open(version, DEVICE);
     limitTo(stage, level);
@@ -124,6 +126,7 @@ describe.skipIf(skip).each([
   ["0.2.0", 5],
   ["0.3.0", 6],
   ["0.4.0", 7],
+  ["0.5.0", 8],
 ])("a node with %s", (version, level) => {
   test.each([DEVICE, NO_FENCING])("is left out of a cluster that goes on: %s", (fencing) => {
     const stage = open(version, fencing);

@@ -153,7 +153,7 @@ describe("what may run on a remote node that nobody can reach", () => {
   test.skipIf(isReleaseMissing("remote nodes after a downgrade"))(
     "is remembered after a power cut and a downgrade",
     () => {
-      const scene = new Scene(`${NO_FENCING} protocol-level-limit=8`);
+      const scene = new Scene(`${NO_FENCING} protocol-level-limit=9`);
       scene.powerOff();
       scene.cut([FAR], [6, 7, 8]);
       for (const sim of scene.world.nodes) install(sim, "release");

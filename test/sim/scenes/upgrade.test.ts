@@ -77,38 +77,54 @@ function expectRecovery(stage) {
 describe.skipIf(isReleaseMissing("scenes with the latest release"))(
   "beside the latest release",
   () => {
-    test("the level rises with the last node; before, either side recovers and fences", () => {
+    test("during an upgrade, either side recovers and fences", () => {
       const stage = open(release);
       restart(stage, "server8", main);
-      expect([controller(stage), ...levels(stage)]).toEqual(["server6", 8, 8, 8]);
+      expect([controller(stage), ...levels(stage)]).toEqual(["server6", 9, 9, 9]);
       expectRecovery(stage);
       restart(stage, "server6", main);
-      expect([controller(stage), ...levels(stage)]).toEqual(["server8", 8, 8, 8]);
+      expect([controller(stage), ...levels(stage)]).toEqual(["server8", 9, 9, 9]);
       expectRecovery(stage);
       const status = stage.status("server6", { detail: true, summary: true });
-      expect(status).toContain("(version 2.1.5-quorate-0.6.0) - MIXED-VERSION");
-      expect(status).toMatch(/server6: Quorate 0\.6\.0 \(commit .*\n.* server7: Quorate 0\.5\.0/);
-      expect(status).toContain("Protocol level: 8 (a higher one waits for server7)");
+      expect(status).toContain("(version 2.1.5-quorate-0.7.0) - MIXED-VERSION");
+      expect(status).toMatch(/server6: Quorate 0\.7\.0 \(commit .*\n.* server7: Quorate 0\.6\.0/);
+      expect(status).toContain("Protocol level: 9\n");
       restart(stage, "server7", main);
-      expect(levels(stage)).toEqual([9, 9, 9]);
       expect(stage.status("server6", { summary: true })).not.toMatch(/MIXED|Quorate/);
       expect(stage.hostsOf("web")).toBe("server7");
     });
 
-    test("a node that is down holds the level until it is waived, and stays out if it returns as it was", () => {
+    test("a node that was down during the upgrade returns as it was", () => {
       const stage = open(release);
-      const up = ["server6", "server7"];
       stop(stage, "server8");
-      for (const name of up) restart(stage, name, main);
-      expect(levels(stage, up)).toEqual([8, 8]);
-      set(stage, "server6", LEVEL_WAIVED, "server8");
-      expect(levels(stage, up)).toEqual([9, 9]);
-      expect(rawClusterOption(stage.view("server7").doc.root, LEVEL_WAIVED)).toBeUndefined();
-      stage.event(() => restart(stage, "server8"));
-      expect(stage.status("server6")).toMatch(/server8 stays out .*\n.*quorate protocol lower 8/);
-      expect(levels(stage, up)).toEqual([9, 9]);
-      restart(stage, "server8", main);
+      for (const name of ["server6", "server7"]) restart(stage, name, main);
+      restart(stage, "server8");
+      expect(stage.view("server6").membership.members).toEqual([6, 7, 8]);
       expect(levels(stage)).toEqual([9, 9, 9]);
+    });
+
+    test("a cluster that is held at level 8 keeps an upgraded node out, until it follows the advice", () => {
+      const stage = open(release);
+      set(stage, "server6", LEVEL_LIMIT, "8");
+      restart(stage, "server8", main);
+      expect(stage.view("server6").membership.members).toEqual([6, 7]);
+      expect(stage.status("server8")).toMatch(
+        /speaks protocol level 9, but the cluster works at level 8\n.*"quorate protocol raise"/,
+      );
+      set(stage, "server6", LEVEL_LIMIT, undefined);
+      set(stage, "server6", LEVEL_WAIVED, "server8");
+      restart(stage, "server8");
+      expect(stage.view("server6").membership.members).toEqual([6, 7, 8]);
+      expect(levels(stage)).toEqual([9, 9, 9]);
+    });
+
+    test("a limit of 8 is shown, because the release follows it once the upgraded node has left", () => {
+      const stage = open(release);
+      restart(stage, "server8", main);
+      set(stage, "server6", LEVEL_LIMIT, "8");
+      expect(stage.status("server8", { detail: true })).toContain("level: 9 (limited to 8 by");
+      stop(stage, "server8");
+      expect(levels(stage, ["server6", "server7"])).toEqual([8, 8]);
     });
 
     test.each([
@@ -116,7 +132,7 @@ describe.skipIf(isReleaseMissing("scenes with the latest release"))(
       ["a downgrade", main, release],
     ])("after %s, a node that is alone at first does not win the merge", (_, from, to) => {
       const stage = open(from);
-      set(stage, "server6", LEVEL_LIMIT, "8");
+      set(stage, "server6", LEVEL_LIMIT, "9");
       for (const name of ["server8", "server6"]) stop(stage, name);
       const { epoch } = stage.view("server7").doc.version;
       stage.workload.mark(stage.node("server7"));
@@ -130,49 +146,71 @@ describe.skipIf(isReleaseMissing("scenes with the latest release"))(
       expect(stage.history("server7")).toEqual([]);
     });
 
-    test("a limit lowers the level, and outlasts a power failure and a downgrade", () => {
+    test("a downgrade keeps the level, even without a limit", () => {
       const stage = open(main);
-      set(stage, "server8", LEVEL_LIMIT, "8");
-      expect(levels(stage)).toEqual([8, 8, 8]);
-      for (const name of ALL) stage.world.crash(stage.node(name));
-      stage.start(...ALL);
-      stage.pass(10);
-      expect(levels(stage)).toEqual([8, 8, 8]);
-      for (const name of ALL) restart(stage, name, release);
-      for (const name of ALL) restart(stage, name, main);
-      expect(levels(stage)).toEqual([8, 8, 8]);
-      set(stage, "server6", LEVEL_LIMIT, undefined);
-      expect(levels(stage)).toEqual([9, 9, 9]);
+      for (const name of ALL) {
+        restart(stage, name, release);
+        expect(levels(stage)).toEqual([9, 9, 9]);
+      }
+      expect(stage.history("server6")).toEqual([]);
+      expectRecovery(stage);
     });
   },
 );
 
 const speaking = (lowest, highest) => (sim) => {
-  sim.program = { version: `0.${highest - 3}.0`, commit: "", lowest, highest };
+  sim.program = { version: `0.${highest - 2}.0`, commit: "", lowest, highest };
 };
 
 describe("beside a later release", () => {
-  /** server8 was waived while the others went to level 9. */
+  test("the level rises with the last node", () => {
+    const stage = open(main);
+    for (const name of ["server8", "server6"]) restart(stage, name, speaking(9, 10));
+    expect(levels(stage)).toEqual([9, 9, 9]);
+    expect(stage.status("server6", { detail: true })).toContain(
+      "Protocol level: 9 (a higher one waits for server7)",
+    );
+    restart(stage, "server7", speaking(9, 10));
+    expect(levels(stage)).toEqual([10, 10, 10]);
+  });
+
+  test("a limit lowers the level, and outlasts a power failure and a downgrade", () => {
+    const stage = open(speaking(9, 10));
+    set(stage, "server8", LEVEL_LIMIT, "9");
+    expect(levels(stage)).toEqual([9, 9, 9]);
+    for (const name of ALL) stage.world.crash(stage.node(name));
+    stage.start(...ALL);
+    stage.pass(10);
+    expect(levels(stage)).toEqual([9, 9, 9]);
+    for (const name of ALL) restart(stage, name, speaking(9, 9));
+    for (const name of ALL) restart(stage, name, speaking(9, 10));
+    expect(levels(stage)).toEqual([9, 9, 9]);
+    set(stage, "server6", LEVEL_LIMIT, undefined);
+    expect(levels(stage)).toEqual([10, 10, 10]);
+  });
+
+  /** server8 was waived while the others went to level 10. */
   function ahead(configuration) {
     const stage = open(main, configuration);
     stop(stage, "server8");
     for (const name of ["server6", "server7"]) restart(stage, name, speaking(9, 10));
     expect(levels(stage, ["server6", "server7"])).toEqual([9, 9]);
     set(stage, "server6", LEVEL_WAIVED, "server8");
+    expect(rawClusterOption(stage.view("server7").doc.root, LEVEL_WAIVED)).toBeUndefined();
     stage.event(() => restart(stage, "server8"));
     return stage;
   }
 
   test("a waived node that returns stays out, and both sides say why", () => {
     const stage = ahead();
-    const why =
-      /server8 stays out of the cluster: .* levels 8 to 9, but the cluster works at level 10/;
+    const why = /server8 stays out of the cluster: .* level 9, but the cluster works at level 10/;
     expect(stage.view("server6").membership.members).toEqual([6, 7]);
     for (const host of ["server6", "server8"]) {
       expect(stage.status(host)).toMatch(why);
       expect(explained(stage, host)).toMatch(why);
       expect(outsiderFindings(readStatus(stage.view(host).doc, 0))[0].what).toMatch(why);
     }
+    expect(stage.status("server6")).toContain("quorate protocol lower 9");
     expect(stage.status("server8")).toContain("does not know what the other nodes run");
     stage.workload.mark(stage.node("server8"));
     stage.workload.mark(stage.node("server6"));
@@ -207,11 +245,11 @@ describe("beside a later release", () => {
   });
 
   test("the level outlasts a restart of all nodes, also if one of them stays down", () => {
-    const stage = open(main);
+    const stage = open(speaking(9, 10));
     for (const name of ALL) stage.world.crash(stage.node(name));
     stage.start("server6", "server7");
     stage.pass(8);
-    expect(levels(stage, ["server6", "server7"])).toEqual([9, 9]);
+    expect(levels(stage, ["server6", "server7"])).toEqual([10, 10]);
   });
 });
 

@@ -73,10 +73,11 @@ test("one whose manager has died keeps its service, also if the configuration ha
 });
 
 const put = (stage, name, version) =>
-  (version === "0.4.0" ? installFormer : install)(stage.node(name), version);
+  (version in FORMER_RELEASES ? installFormer : install)(stage.node(name), version);
 
 test.skipIf(isReleaseMissing("dead managers across releases", FORMER_RELEASES["0.4.0"])).each([
   ["0.4.0", "main", "main", ""],
+  ["0.5.0", "main", "main", ""],
   ["release", "main", "main", ""],
   ["release", "main", "release", "server6"],
   ["main", "release", "release", ""],
@@ -88,7 +89,7 @@ test.skipIf(isReleaseMissing("dead managers across releases", FORMER_RELEASES["0
     for (const { name } of stage.world.nodes) put(stage, name, before);
     stage.start("server6", "server7", "server8");
     stage.pass(6);
-    stage.configure(`${NO_FENCING} protocol-level-limit=8\n${WEB}`);
+    stage.configure(`${NO_FENCING}\n${WEB}`);
     stage.untilRuns("web", "server7");
     stage.pass(3);
     stage.world.killManager(withoutManager(stage, "server7"));

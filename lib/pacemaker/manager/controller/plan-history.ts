@@ -8,7 +8,6 @@ import { defaultOf } from "../../cib/option-defaults.ts";
 import type { ScheduleResult } from "../../scheduler/api.ts";
 import type { InputSeries } from "../api.ts";
 import type { Context } from "../context.ts";
-import { PLAN_FACTS } from "../gates.ts";
 import type { Membership } from "../membership.ts";
 import { factsOfPlan, planSteps } from "./plan-log.ts";
 
@@ -65,8 +64,7 @@ export class PlanHistory {
     this.context.log("notice", `Transition ${number} is caused by ${cause}`);
     const input = this.keep(cib, seriesOf(result));
     const { label } = this.membership;
-    const facts = this.context.level >= PLAN_FACTS && { facts: factsOfPlan(result) };
-    const plan = { number, cause, steps, ...facts, input: input ?? "" };
+    const plan = { number, cause, steps, facts: factsOfPlan(result), input: input ?? "" };
     this.context.multicast({ kind: "plan", label, ...plan });
     return input && `${this.context.config.inputs?.folder}/${input}`;
   }

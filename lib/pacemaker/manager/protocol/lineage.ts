@@ -86,7 +86,6 @@ export class Lineage {
     const { problem } = config.stored;
     return {
       identity: identityWord(this.identity),
-      knowsAuthors: true,
       ...traits,
       hasRingName: clusterName === this.ringName,
       ageMs: Math.floor(now - this.startedAt),

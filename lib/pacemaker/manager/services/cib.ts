@@ -18,7 +18,6 @@ import {
 } from "../../cib/acl.ts";
 import { needsTrial } from "../../cib/admission.ts";
 import { withCausesOf } from "../../cib/causes.ts";
-import { COMMENTS_MARK } from "../../cib/comments.ts";
 import { type CibDoc, versionText, withEmptyStatus } from "../../cib/document.ts";
 import { maskRefusal } from "../../cib/masks.ts";
 import { CallOption } from "../../cib/operations.ts";
@@ -26,7 +25,6 @@ import {
   CIB_ACCEPT,
   CIB_AUTHOR,
   CIB_BY_AGENT,
-  CIB_COMMENTS,
   CIB_COMPANION,
   CIB_HISTORY,
   CIB_NO_STATUS,
@@ -236,7 +234,6 @@ export class CibService extends Service {
       this.clients.acknowledge(message, 0);
       return;
     }
-    const mark = attr(message.xml, CIB_COMMENTS) === "1" ? [COMMENTS_MARK] : [];
     const reply = element(
       "cib-reply",
       {
@@ -250,11 +247,7 @@ export class CibService extends Service {
         [CIB_AUTHOR]: attr(message.xml, CIB_AUTHOR) && this.clients.authorOf(message.client),
         [CIB_TIME]: String(this.context.epoch()),
       },
-      [
-        ...(output === undefined ? [] : [element("cib_calldata", {}, [output])]),
-        ...companions,
-        ...mark,
-      ],
+      [...(output === undefined ? [] : [element("cib_calldata", {}, [output])]), ...companions],
     );
     if ((options & CallOption.sync) !== 0 && message.wantsResponse) {
       this.clients.respond(message, reply);

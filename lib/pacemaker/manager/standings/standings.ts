@@ -69,7 +69,7 @@ export class Standings {
   ) {
     this.absence = new Absence(context, membership);
     this.losses = new Losses(context, membership);
-    this.former = new FormerManagers(context, membership, managers);
+    this.former = new FormerManagers(context, managers);
   }
 
   in(...states: readonly StandingName[]): readonly NodeStanding[] {

@@ -206,29 +206,20 @@ test("a forecast is not used again if an attribute had another value while it wa
   expect(stateAfter(10_000)).toBe(second);
 });
 
-test.each([
-  [8, 0, 1],
-  [9, 1, 0],
-])(
-  "at level %i, a move is passed to its new node %i times, and reported here %i times",
-  (level, passed, here) => {
-    const member = new Member();
-    const membership = { isController: true, isSynchronised: true, isMember: () => true };
-    const alerts = new Alerts(member.context, membership, () => false);
-    const { root } = configured(
-      MAIL.replace('name="timeout" value="7s"', 'name="select-services" value="true"'),
-    );
-    const runOn = (node) => {
-      const { context } = member.configure(`primitive www ocf:pacemaker:Dummy\nrun www ${node}`);
-      context.level = level;
-      context.doc = cibDoc(
-        withSection(context.doc.root, "alerts", () => sectionOf(root, "alerts")),
-      );
-      alerts.cibChanged();
-      return [1, 2, 3, 4, 5].flatMap(() => effectsOf(member.wait(1000), "alert"));
-    };
-    runOn("a");
-    const texts = new Set(runOn("b").map(({ environment }) => environment.CRM_alert_desc));
-    expect([member.sent("service-alert").length, texts.size]).toEqual([passed, here]);
-  },
-);
+test("a move is passed to its new node, and not reported here", () => {
+  const member = new Member();
+  const membership = { isController: true, isSynchronised: true, isMember: () => true };
+  const alerts = new Alerts(member.context, membership, () => false);
+  const { root } = configured(
+    MAIL.replace('name="timeout" value="7s"', 'name="select-services" value="true"'),
+  );
+  const runOn = (node) => {
+    const { context } = member.configure(`primitive www ocf:pacemaker:Dummy\nrun www ${node}`);
+    context.doc = cibDoc(withSection(context.doc.root, "alerts", () => sectionOf(root, "alerts")));
+    alerts.cibChanged();
+    return [1, 2, 3, 4, 5].flatMap(() => effectsOf(member.wait(1000), "alert"));
+  };
+  runOn("a");
+  const texts = new Set(runOn("b").map(({ environment }) => environment.CRM_alert_desc));
+  expect([member.sent("service-alert").length, texts.size]).toEqual([1, 0]);
+});

@@ -66,15 +66,3 @@ test("unreadable messages are logged once for each sender", () => {
     ),
   );
 });
-
-test.each([
-  ['[{"kind":"audit","label":"l"},{"kind":"goodbye"}]', ["audit2", "goodbye2"]],
-  ['[{"kind":"audit"},{"kind":"goodbye"}]', ["goodbye2"]],
-  ["[1]", []],
-  ["[", []],
-])("of the batch %s, %p is applied", (body, expected) => {
-  const { inbox, got, from } = open();
-  from(2, { kind: "batch", body });
-  inbox.drain();
-  expect(got).toEqual(expected);
-});

@@ -36,20 +36,16 @@ test("a member has left only if it has said goodbye in its last membership", () 
   ]);
 });
 
-test.each([
-  [8, 1],
-  [9, 2],
-])("at level %i, two rounds with the same number and members have %i ids", (level, count) => {
+test("two rounds with the same number and members have different ids", () => {
   const { member, recorder, entries } = open();
-  const { membership, context } = member;
-  context.level = level;
+  const { membership } = member;
   for (const ownClock of [1000, 2000]) {
     const { controller } = membership;
     membership.statements.set(controller, { ...membership.statementOf(controller), ownClock });
     recorder.membersKnown();
     recorder.fencing({ id: "x", target: "c", reason: "" });
   }
-  expect(new Set(entries().map(({ id }) => id)).size).toBe(count);
+  expect(new Set(entries().map(({ id }) => id)).size).toBe(2);
 });
 
 test("quorum and disks are recorded when they change", () => {

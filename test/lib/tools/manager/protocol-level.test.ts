@@ -12,6 +12,7 @@ const LOW = LEVELS.lowest;
 const HIGH = LOW + 1;
 const at = (level: number, lowest = LOW): string =>
   `nodes a\ntransient a "#quorate=program=1/x/${lowest}-${HIGH} level=${level}"`;
+const ONLY = at(LOW).replace(`-${HIGH}`, `-${LOW}`);
 const DOWN = "nodes b c d\nstate b offline\nstate c offline\nstate d offline";
 const LIMIT = `set protocol-level-limit=${LOW}`;
 
@@ -21,6 +22,9 @@ test.each<[string, string, (level: ProtocolLevel) => Promise<unknown>, number, n
   ["lower, and nothing follows", at(HIGH), (p) => p.lower(LOW), 124, LOW, ""],
   ["lower to a level above all", at(HIGH), (p) => p.lower(HIGH + 1), 64, undefined, ""],
   ["lower to a level that a member lacks", at(HIGH, HIGH), (p) => p.lower(LOW), 64, undefined, ""],
+  ["lower to the only level", ONLY, (p) => p.lower(LOW), 0, LOW, ""],
+  ["lower to a former level", at(LOW, LOW - 1), (p) => p.lower(LOW - 1), 64, undefined, ""],
+  ["raise at the only level", `${ONLY}\n${LIMIT}`, (p) => p.raise(), 0, undefined, ""],
   ["raise without a report", `nodes a\n${LIMIT}`, (p) => p.raise(), 113, LOW, ""],
   ["raise at the top", at(HIGH), (p) => p.raise(), 0, undefined, ""],
   [

@@ -37,14 +37,12 @@ test.each([
   expect(member.sent("plan").flatMap(({ input }) => input || [])).toEqual(names);
 });
 
-test.each([
-  [8, undefined],
-  [9, { fencings: [], changes: [expect.objectContaining({ verb: "Start", resource: "db" })] }],
-])("at level %d, a plan has the facts %j", (level, facts) => {
+test("a plan is sent with its facts", () => {
   const { member, make } = open("");
-  member.context.level = level;
   make(1);
-  expect(member.sent("plan").map((plan) => plan.facts)).toEqual([facts]);
+  expect(member.sent("plan").map((plan) => plan.facts)).toEqual([
+    { fencings: [], changes: [expect.objectContaining({ verb: "Start", resource: "db" })] },
+  ]);
 });
 
 test("the first reason is the cause, also of the steps that have waited", () => {

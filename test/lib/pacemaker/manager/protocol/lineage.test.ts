@@ -165,7 +165,6 @@ test.each([
   lineage.start();
   member.wait(50);
   expect(lineage.stated).toEqual({
-    knowsAuthors: true,
     identity: identityWord({ ...OURS, ...own }),
     clusterName: "",
     nodes: [..."abc"],

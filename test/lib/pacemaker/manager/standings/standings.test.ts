@@ -4,7 +4,7 @@ import { expect, test } from "bun:test";
 import { idOf } from "../../../../../lib/base/xml/node.ts";
 import { readManagers } from "../../../../../lib/pacemaker/manager/standings/former-managers.ts";
 import { withEntries } from "../../../../../lib/pacemaker/manager/status-section.ts";
-import { attributesSet, effectsOf } from "../effects.ts";
+import { effectsOf } from "../effects.ts";
 import { configuration, DB, FENCING, Member, STATELESS } from "../member.ts";
 
 const of = (member: Member, name: string) =>
@@ -118,13 +118,13 @@ test("remote nodes have no standing", () => {
 });
 
 test.each([
-  [[], "voter", []],
-  [["b"], "voter", []],
-  [["c"], "unclean", ["#quorate-managers=c"]],
-])("after a restart with the former managers %j, a nameless host is %s", (managers, is, told) => {
+  [[], "voter"],
+  [["b"], "voter"],
+  [["c"], "unclean"],
+])("after a restart with the former managers %j, a nameless host is %s", (managers, is) => {
   const member = withoutState(new Member("", { stored: { managers } }), "c");
   member.meet("ab", { ring: "abc" }).wait(20_000);
-  expect([of(member, "3").is, attributesSet(member)]).toEqual([is, told]);
+  expect(of(member, "3").is).toBe(is);
 });
 
 test.each([
@@ -140,7 +140,7 @@ test.each([
     const stored = effectsOf(member, "persist")
       .filter(({ path }) => path.endsWith(".managers"))
       .map(({ data }) => readManagers("", () => data).managers.join(""));
-    expect([stored, attributesSet(member)]).toEqual([expected, []]);
+    expect(stored).toEqual(expected);
   },
 );
 

@@ -10,6 +10,7 @@ import { World } from "../../lib/simulator/world.ts";
 import { CommonHistory } from "./audits/common-history.ts";
 import { auditAction } from "./audits/copies.ts";
 import { Durability } from "./audits/durability.ts";
+import { FailedActions } from "./audits/failed-actions.ts";
 import { auditFailureAges } from "./audits/failure-age.ts";
 import { auditFencedStart, auditRemoteStart, auditStart } from "./audits/one-copy.ts";
 import { OneLevel } from "./audits/one-level.ts";
@@ -17,6 +18,7 @@ import { Overlap } from "./audits/overlap.ts";
 import { SameState } from "./audits/same-state.ts";
 import { auditSettled, unrest } from "./audits/settled.ts";
 import { NotLive, Violation } from "./audits/violation.ts";
+import { Witnesses } from "./audits/witnesses.ts";
 import { deviceFaults, faults, remoteFaults, switchFaults } from "./faults.ts";
 import { ForeignManager } from "./foreign-manager.ts";
 import { install, isTooOld, releaseFaults, restartWith } from "./releases.ts";
@@ -78,7 +80,9 @@ export class Run {
   private readonly oneLevel = new OneLevel();
   private readonly durability = new Durability();
   private readonly history = new CommonHistory();
-  readonly overlap: Overlap;
+  private readonly witnesses = new Witnesses();
+  private readonly failures = new FailedActions();
+  private readonly overlap: Overlap;
   private readonly foreign: ForeignManager | undefined;
   private injected = 0;
 
@@ -99,7 +103,9 @@ export class Run {
         started: (nodeId, resource) => {
           const isFenced = this.hasFencing && !this.isStateless(resource);
           if (isFenced) auditFencedStart(this.world, nodeId, resource);
-          else if (this.world.power.lies.size === 0) auditStart(this.world, nodeId, resource);
+          else if (this.world.power.lies.size === 0) {
+            auditStart(this.world, this.witnesses, nodeId, resource);
+          }
           auditRemoteStart(this.world, nodeId, resource);
           this.foreign?.auditStart(nodeId, resource);
         },
@@ -107,6 +113,8 @@ export class Run {
         acting: (nodeId, resource, action) => {
           if (options.fencing === true) auditAction(this.world, nodeId, resource, action);
         },
+        acted: (...end) => this.failures.acted(...end),
+        crashed: (nodeId) => this.failures.crashed(nodeId),
         clientMessage: (sim, client, message) => this.workload.answer(sim, client, message),
         scheduled: (sim, effect) => auditFailureAges(this.world, sim, effect),
         recorded: (sim, entry) => {
@@ -116,6 +124,7 @@ export class Run {
         stepped: (sim) => {
           this.sameState.check(this.world, sim);
           this.oneLevel.check(this.world, sim);
+          this.witnesses.stepped(this.world, sim);
           this.durability.check(this.world, sim, this.workload);
           // With fencing nothing ever starts a second time, so there is no overlap to measure.
           if (options.fencing !== true) this.overlap.check(this.world);
@@ -178,7 +187,7 @@ export class Run {
     }
     this.chaos(world.now + millisecondsOf(this.options.minutes), resources);
     const settledMs = this.heal();
-    auditSettled(world, workload.acknowledged, resources);
+    auditSettled(world, workload.acknowledged, resources, this.failures);
     return {
       hash: world.hash.toString(16).padStart(8, "0"),
       steps: world.steps,

@@ -29,7 +29,7 @@ export function auditAction(world: World, nodeId: number, resource: string, acti
 function auditOrder(world: World, nodeId: number, resource: string, action: string): void {
   const { agents, now } = world;
   const position = Number(/^g(\d)$/.exec(resource)?.[1]);
-  if (!(position > 0) || agents.failureRate > 0 || now - agents.lastDeath < NOTICE_MS) return;
+  if (!(position > 0) || now - agents.lastDeath < NOTICE_MS) return;
   const runs = (at: number) => agents.isRunning(nodeId, `g${at}`);
   // No monitor reports a death if the controller stands still between a start and its first monitor.
   const seemsToRun = (at: number) => runs(at) || agents.unmonitored.has(`${nodeId} g${at}`);

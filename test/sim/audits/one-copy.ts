@@ -1,29 +1,17 @@
 /**
  * There are never two copies of a primitive: a start must not begin while the resource really runs on another node of the
  * same ring, whether the manager there is alive or not (lib/SAFETY.md "Safety rules" 9). Without fencing, the parts of a
- * split ring cannot know about each other. Nor can a cluster know what runs on a node whose manager has been silent since all
- * the others started, once it has waited for that manager.
+ * split ring cannot know about each other. Nor can a cluster know of a copy on a node without a manager, if none of its
+ * members is a witness of it (witnesses.ts).
  */
 
-import { attr, child } from "../../../lib/base/xml/node.ts";
-import type { Replica } from "../../../lib/pacemaker/manager/replica.ts";
-import { nodeState } from "../../../lib/pacemaker/manager/status-section.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
 import { Violation } from "./violation.ts";
+import type { Witnesses } from "./witnesses.ts";
 
 /** Resources that can run more than once. `www-carrier` is the clone that each service has on all nodes. */
 export const MANY: ReadonlySet<string> = new Set(["c1", "p1", "l1", "www-carrier"]);
-
-/**
- * Whether a node's manager has been away for long, and no living member knows what runs there: either they never received it,
- * or all they know is from before the node was lost.
- */
-function isForgotten(world: World, sim: SimNode, view: Replica): boolean {
-  if (world.view(sim) !== undefined) return false;
-  const state = nodeState(view.doc, view.context.cibName(sim.id, sim.name).id);
-  return state === undefined || child(state, "lrm") === undefined || attr(state, "join") === "down";
-}
 
 /**
  * Returns those of `nodes`, other than `nodeId` itself, that have no excuse for running a copy. With fencing, the only excuse
@@ -53,16 +41,22 @@ export function auditFencedStart(world: World, nodeId: number, resource: string)
   throw new Violation(`${resource} starts on server${nodeId} while it runs on ${other.name}`);
 }
 
-export function auditStart(world: World, nodeId: number, resource: string): void {
+export function auditStart(
+  world: World,
+  witnesses: Witnesses,
+  nodeId: number,
+  resource: string,
+): void {
   if (MANY.has(resource)) return;
   const self = world.nodes.find((n) => n.id === nodeId);
   const view = self === undefined ? undefined : world.view(self);
   if (self === undefined || view === undefined) return;
+  const members = world.nodes.filter(({ id }) => view.membership.members.includes(id));
   for (const other of world.agents.nodesOf(resource)) {
     if (other === nodeId || !view.membership.ringMembers.includes(other)) continue;
     const sim: SimNode | undefined = world.nodes.find((n) => n.id === other);
     if (sim?.node.corosync === undefined) continue;
-    if (isForgotten(world, sim, view)) continue;
+    if (world.view(sim) === undefined && !witnesses.canKnow(members, sim, resource)) continue;
     const theirs = world.view(sim)?.membership.ringSeq ?? view.membership.ringSeq;
     if (theirs !== view.membership.ringSeq) continue;
     throw new Violation(

@@ -1,7 +1,7 @@
 /**
  * Without fencing, a resource can run on both sides of a split for a moment. This audit limits how long. It counts only the
  * time in which the managers of both hosts could act: one that is dead or stalled stops nothing, and only fencing helps
- * against that.
+ * against that. A new manager gets the whole time anew; one that was stalled goes on with what is left of it.
  *
  * A single fault costs no more than the time of a stop: the losing side gives up its quorum before the majority takes over,
  * or, if no ring forms there, at that moment. The limit allows for two faults at the worst time: corosync stalls just before
@@ -24,13 +24,15 @@ export function givingUpMs({ tokenMs, consensusMs }: TotemTimers): number {
 interface Pair {
   readonly resource: string;
   readonly nodes: readonly number[];
-  since: number;
+  /** How much of its time counts. */
+  lastedMs: number;
+  checkedAt: number;
+  /** Whether a manager was stalled at the last check. */
+  isStalled: boolean;
 }
 
 export class Overlap {
   private readonly pairs = new Map<string, Pair>();
-  /** The longest overlap so far. */
-  longestMs = 0;
 
   /** The longest time allowed from both running to one stopped. */
   private readonly boundMs: number;
@@ -40,14 +42,19 @@ export class Overlap {
   }
 
   check(world: World): void {
-    if (world.agents.failureRate > 0) return;
     const seen = new Set<string>();
     for (const resource of world.agents.running.keys()) {
       const nodes = world.agents.nodesOf(resource);
       if (nodes.length < 2 || MANY.has(resource)) continue;
       const key = `${resource} ${nodes.join(" ")}`;
       seen.add(key);
-      this.measure(world, key, { resource, nodes, since: world.now });
+      this.measure(world, key, {
+        resource,
+        nodes,
+        lastedMs: 0,
+        checkedAt: world.now,
+        isStalled: false,
+      });
     }
     for (const key of [...this.pairs.keys()]) if (!seen.has(key)) this.pairs.delete(key);
   }
@@ -56,18 +63,19 @@ export class Overlap {
     const pair = this.pairs.get(key) ?? fresh;
     this.pairs.set(key, pair);
     const holders = world.nodes.filter((n) => fresh.nodes.includes(n.id));
-    if (!holders.every((sim) => this.canAct(world, sim))) pair.since = world.now;
-    const lasted = world.now - pair.since;
-    this.longestMs = Math.max(this.longestMs, lasted);
-    if (lasted <= this.boundMs) return;
+    const isStalled = holders.some(({ node }) => node.isManagerHeld);
+    if (!holders.every((sim) => this.hasManager(world, sim))) pair.lastedMs = 0;
+    else if (!isStalled && !pair.isStalled) pair.lastedMs += world.now - pair.checkedAt;
+    pair.checkedAt = world.now;
+    pair.isStalled = isStalled;
+    if (pair.lastedMs <= this.boundMs) return;
     throw new Violation(
-      `${fresh.resource} has run on nodes ${fresh.nodes.join(" ")} at once for ${Math.round(lasted)} ms`,
+      `${fresh.resource} has run on nodes ${fresh.nodes.join(" ")} at once for ${Math.round(pair.lastedMs)} ms`,
     );
   }
 
-  private canAct(world: World, sim: SimNode): boolean {
+  private hasManager(world: World, sim: SimNode): boolean {
     const view = world.view(sim);
-    if (view === undefined || view.membership.phase === "none") return false;
-    return !sim.node.isManagerHeld && sim.disk.slowMs === 0;
+    return view !== undefined && view.membership.phase !== "none";
   }
 }

@@ -14,6 +14,7 @@ import { isLoop, parseHolds, reportedHolds } from "../../../lib/pacemaker/status
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
 import type { Acknowledged } from "../workload.ts";
+import { FailedActions } from "./failed-actions.ts";
 import { isQuorate } from "./quorum.ts";
 import { Violation } from "./violation.ts";
 
@@ -62,10 +63,12 @@ function stepsOf({ graph }: ScheduleResult): readonly string[] {
     .filter((key) => !key.endsWith("_clear_failcount_0"));
 }
 
+/** @param failures those of agents, unless they have all been cleaned up */
 export function auditSettled(
   world: World,
   acknowledged: readonly Acknowledged[],
   resources: readonly string[],
+  failures = new FailedActions(),
 ): void {
   const digests = new Set<string>();
   for (const sim of world.nodes) {
@@ -94,7 +97,7 @@ export function auditSettled(
   const now = Math.floor(world.epochMs(controllerNode!) / 1000);
   const plan = planToRest(input, now, {}, hasLoop ? "always" : "never");
   // After a failed promotion another node is promoted, until the next plan gives the preferred one a second chance.
-  const canDiffer = world.agents.failureRate > 0 ? /^(led|p1)_/ : /^$/;
+  const canDiffer = failures.hasFailedPromotion ? /^(led|p1)_/ : /^$/;
   const left = stepsOf(plan).filter((key) => !canDiffer.test(key));
   if (left.length > 0) throw new Violation(`at rest, but still to do: ${left.join(" ")}`);
   const isStandby = ({ id, name }: SimNode) =>
@@ -102,11 +105,13 @@ export function auditSettled(
       const pair = findById(doc.root, `standby-${one}`);
       return pair !== undefined && attr(pair, "value") === "on";
     });
-  const placed = !world.nodes.every(isStandby);
+  const members = world.nodes.filter((sim) => !isStandby(sim));
+  // The connection to a remote host needs a member.
+  const hosts = members.length > 0 ? [...members, ...world.remotes.hosts] : [];
   for (const resource of resources) {
     const nodes = world.agents.nodesOf(resource);
     if (nodes.length > 1) throw new Violation(`${resource} runs on nodes ${nodes.join(" ")}`);
-    if (nodes.length === 0 && placed && world.agents.failureRate === 0) {
+    if (nodes.length === 0 && hosts.some(({ id }) => !failures.bans(id, resource))) {
       throw new Violation(`${resource} runs nowhere`);
     }
   }

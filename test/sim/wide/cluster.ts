@@ -20,6 +20,7 @@ import { auditSettled, unrest, unrestOfMembers, unrestOfRing } from "../audits/s
 import { auditStatus } from "../audits/status.ts";
 import { UnexplainedWait } from "../audits/unexplained-wait.ts";
 import { NotLive, Violation } from "../audits/violation.ts";
+import { Witnesses } from "../audits/witnesses.ts";
 import { install } from "../releases.ts";
 import { Twins } from "../spelling/twins.ts";
 import { LOOK_MS, until } from "../until.ts";
@@ -81,6 +82,7 @@ export class Cluster {
   beforeHealing: (() => void) | undefined;
   /** Hosts that have been rebooted since they lost their storage. */
   private readonly rebooted = new Set<SimNode | RemoteHost>();
+  private readonly witnesses = new Witnesses();
 
   constructor(
     seed: number,
@@ -130,7 +132,9 @@ export class Cluster {
           waits.check(world, sim);
           interference.stepped(sim);
           durability.check(world, sim, this.workload);
-          if (!this.hasFencing) overlap.check(world);
+          if (this.hasFencing) return;
+          overlap.check(world);
+          this.witnesses.stepped(world, sim);
         },
       },
     );
@@ -180,7 +184,7 @@ export class Cluster {
     const { world } = this;
     if (!/^[rgcplnau]\d$/.test(resource)) throw new Violation(`the foreign ${resource} is started`);
     if (this.hasFencing || this.isEverythingKnown) auditFencedStart(world, nodeId, resource);
-    else auditStart(world, nodeId, resource);
+    else auditStart(world, this.witnesses, nodeId, resource);
     auditRemoteStart(world, nodeId, resource);
   }
 

@@ -1,11 +1,17 @@
 /** What releases have stored opens whole, and what their clusters have answered is still answered (test/releases/README.md). */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync } from "node:fs";
-import { isReleaseMissing, LATEST_RELEASE, RELEASES, releaseProgram } from "../releases/build.ts";
+import {
+  isReleaseMissing,
+  LATEST_RELEASE,
+  RELEASES,
+  releaseDirectory,
+  releaseProgram,
+} from "../releases/build.ts";
 import { HOST, install, live, observeCluster, withLab } from "../releases/cluster.ts";
 import { Facts, fixture, lostSinceReleases } from "../releases/facts.ts";
 import { observeRunning, observeStored, packStored } from "../releases/stored.ts";
-import { whyNot } from "./hosts.ts";
+import { ROOT, whyNot } from "./hosts.ts";
 import { whyNoLoopDevices } from "./rights.ts";
 
 const skip = whyNot() ?? whyNoLoopDevices();
@@ -39,6 +45,26 @@ describe.skipIf(skip !== undefined)("releases", () => {
       return await observeStored(lab, stored.archive);
     });
     expect(stored.facts.lostIn(read)).toEqual([]);
+  });
+
+  const notes = "notes in /run pass between the latest release and this version";
+  test.skipIf(isReleaseMissing(notes))(notes, () => {
+    const trees = [releaseDirectory(LATEST_RELEASE), ROOT];
+    const inOwnRun = [
+      "unshare",
+      "--mount",
+      "sh",
+      "-c",
+      'mount -t tmpfs tmpfs /run && exec "$@"',
+      "sh",
+    ];
+    for (const order of [trees, trees.toReversed()]) {
+      const argv = [...inOwnRun, process.execPath, `${ROOT}/test/releases/run-files.ts`, ...order];
+      const { stdout, stderr } = Bun.spawnSync(argv);
+      expect(`${stderr}${stdout}`).toMatch(
+        /^.* ago, .* has timed out\nat its last delivery, .* has failed\nn1\nweb db could not be stopped/,
+      );
+    }
   });
 
   test("corosync does not start with a state file in another format, and leaves it as it is", async () => {

@@ -13,6 +13,7 @@ import { observeInvocations, SAMPLE } from "./invocations.ts";
 import { observeAgentFiles, recordStates } from "./states.ts";
 import { observeStored, packStored } from "./stored.ts";
 import { observeTables } from "./tables.ts";
+import { recordTroubles } from "./troubles.ts";
 
 /** Answers of a cluster depend on timing; only what all runs have shown is promised. */
 const RUNS = 3;
@@ -49,6 +50,7 @@ observeInvocations(tree).write(path("invocations.txt"));
 await recordPause();
 (await observeIds(tree)).write(path("ids.txt"));
 await recordStates(tree, path("states"));
+await recordTroubles(tree, path("troubles"));
 (await observeAgentFiles(tree)).write(path("agent-files.txt"));
 
 const answers: Facts[] = [];

@@ -23,7 +23,7 @@ primitive far ocf:pacemaker:remote
 primitive up ocf:pacemaker:Dummy
 location home up 100: far`;
 
-const loaderOf = (tree: string) => (path: string) => import(`${tree}/${path}.ts`);
+export const loaderOf = (tree: string) => (path: string) => import(`${tree}/${path}.ts`);
 
 /**
  * Writes the files of a simulated manager of the release in `tree`, while three nodes are at work

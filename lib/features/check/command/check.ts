@@ -28,7 +28,6 @@ import { clusterAddresses } from "../../../findings/networks.ts";
 import type { Unchecked } from "../../../findings/text.ts";
 import { HostAgents } from "../../../host/agents/agent-port.ts";
 import { hostHealth } from "../../../host/host-health.ts";
-import { replacedProcesses } from "../../../host/replaced-program.ts";
 import type { CibDoc } from "../../../pacemaker/cib/document.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { askDeviceState } from "../../../tools/corosync/device-state.ts";
@@ -158,9 +157,7 @@ export async function collectFacts(
     others.length === 0
       ? { hosts: new Map<string, HostHealth>(), reason: "" }
       : await askManagers(session, [here, ...others], question);
-  const told = hosts.get(here) ?? (await hostHealth(session.ipc, question, { version, confFile }));
-  // A manager of 0.5.0 does not look for them.
-  const own = { ...told, replaced: told.replaced ?? [...replacedProcesses()] };
+  const own = hosts.get(here) ?? (await hostHealth(session.ipc, question, { version, confFile }));
   const missing = others.filter((name) => !hosts.has(name));
   const quorumDevice = isSaved ? undefined : await askDeviceState(session.ipc);
   const [disks, loops] = await Promise.all([

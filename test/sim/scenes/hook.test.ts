@@ -32,11 +32,10 @@ test.each<[string, (scene: Serving) => void]>([
   ["has rebooted", rebootStandby],
   [
     "was stopped cleanly",
-    ({ stage }) => {
-      stage.world.terminate(stage.node("server7"));
-      stage.until("server7 is down", () => !stage.node("server7").isUp);
-      stage.world.network.heal();
-      stage.start("server7");
+    (scene) => {
+      stopCleanly(scene, "server7");
+      scene.stage.world.network.heal();
+      scene.stage.start("server7");
     },
   ],
   [
@@ -95,12 +94,47 @@ test("the route returns at once to a paused host if the other has taken it and i
   expectRouted(scene);
 });
 
-test("a clean restart of each host repeats no hook", () => {
-  const { stage, hosts } = pair();
+/** A host that boots alone has no quorum. */
+const waitingPair = (): Serving =>
+  serving(
+    { ...HOOKED, acceptsSplit: true, needsNoQuorum: true },
+    { nodes: 2, isTwoNode: true, waitsForAll: true },
+  );
+
+function stopCleanly({ stage }: Serving, name: string): void {
+  stage.world.terminate(stage.node(name));
+  stage.until(`${name} is down`, () => !stage.node(name).isUp);
+}
+
+test.each([
+  ["has quorum, and the standby joins", false, true],
+  ["has quorum, and the standby stays off", false, false],
+  ["has booted alone too", true, false],
+])("a standby that has booted alone took the route; the holder %s", (_, isAlone, joins) => {
+  const scene = waitingPair();
+  const { stage, hosts } = scene;
+  stopCleanly(scene, "server7");
+  if (isAlone) {
+    stopCleanly(scene, "server6");
+    stage.start("server6");
+    stage.untilRuns("www-hook", "server6");
+  }
+  stage.world.network.partition(new Set([6]), new Set([7]));
+  stage.start("server7");
+  stage.until("server7 takes the route", () => hosts.route === "server7");
+  stopCleanly(scene, "server7");
+  stage.world.network.heal();
+  if (joins) stage.start("server7");
+  stage.pass(joins ? 20 : 180);
+  expectRouted(scene);
+});
+
+test("a clean restart of each host repeats no hook of a service that needs quorum", () => {
+  const scene = serving(HOOKED);
+  const { stage, hosts } = scene;
   hosts.hookRuns.length = 0;
   for (const name of ["server7", "server6"]) {
-    stage.world.terminate(stage.node(name));
-    stage.until(`${name} is down`, () => !stage.node(name).isUp);
+    stopCleanly(scene, name);
     stage.pass(100);
     stage.start(name);
     stage.pass(100);

@@ -354,8 +354,9 @@ export class Executor {
     if (settings.isUnmanaged(resource, this.port.remote ?? self.uname))
       return withMark(IS_MANAGED, "false");
     if (isOfHook(operation)) {
-      const occasion = this.early.hooks.occasion(operation.operation === "start");
-      return withMark(HOOK_OCCASION, this.port.mustStop() ? "" : occasion);
+      const kind = settings.primitive(resource)?.requires === "nothing" ? "nothing" : "quorum";
+      const occasion = this.early.hooks.occasion(kind, operation.operation === "start");
+      return withMark(HOOK_OCCASION, kind === "quorum" && this.port.mustStop() ? "" : occasion);
     }
     const local = isAddresses ? this.resources.get(resource) : undefined;
     const mayPutBack = local && !this.port.mustStop() && this.early.restartsHere(local);

@@ -15,12 +15,26 @@ const MINUTE_MS = 60_000;
 /** While a node is lost, the pauses double up to this one: in a split, each repeat breaks the connections to the other side. */
 const LONGEST_PAUSE_MINUTES = 15;
 
-const isAnyLost = (standings: Standings): boolean =>
-  standings.in("unseen", "lost", "unclean", "presumed-down").some(({ place }) => place === "away");
+/** What a hook needs in order to run. */
+type HookKind = "quorum" | "nothing";
+
+/** Without quorum, a host serves as soon as it has booted, so even one that has left cleanly may be serving. */
+function isAnyLost(standings: Standings, kind: HookKind): boolean {
+  const open =
+    kind === "nothing" ? standings.all : standings.in("unseen", "lost", "unclean", "presumed-down");
+  return open.some(({ place }) => place === "away");
+}
+
+interface Round {
+  readonly name: string;
+  readonly at: Millis;
+  readonly from: Millis;
+  readonly standings: Standings;
+}
 
 export class HookRepeats {
   /** The last round before which the route may have been taken. */
-  private round: { name: string; at: Millis; from: Millis; standings: Standings } | undefined;
+  private readonly rounds = new Map<HookKind, Round>();
 
   constructor(private readonly context: Context) {}
 
@@ -38,21 +52,26 @@ export class HookRepeats {
         (fresh && isUp(this.context.cibName(id, uname).id)) ||
         (isServing && wasApart(id, self) && !membership.statementOf(self)?.fresh),
     );
-    if (!wasOutOfSight && !isAnyLost(standings)) return;
     const isMeeting = statements.some(([id]) => wasApart(id, self) || wasApart(self, id));
-    const from = Math.max(this.round?.from ?? 0, now + (isMeeting ? AFTER_MEETING_MS : 0));
-    this.round = { name: `${this.context.epoch()}`, at: now, from, standings };
+    const earliest = now + (isMeeting ? AFTER_MEETING_MS : 0);
+    for (const kind of ["quorum", "nothing"] as const) {
+      const mayBeTaken = wasOutOfSight || (isMeeting && kind === "nothing");
+      if (!mayBeTaken && !isAnyLost(standings, kind)) continue;
+      const from = Math.max(this.rounds.get(kind)?.from ?? 0, earliest);
+      this.rounds.set(kind, { name: `${this.context.epoch()}`, at: now, from, standings });
+    }
   }
 
   /**
    * Returns a text that changes whenever a repeat is due; "" while none may begin. The agent remembers the one for which it has run.
    * @param isStart the hook runs anyway
    */
-  occasion(isStart: boolean): string {
+  occasion(kind: HookKind, isStart: boolean): string {
     const { now } = this.context;
-    if (this.round === undefined || (now < this.round.from && !isStart)) return "";
-    const { name, at, standings } = this.round;
-    if (!isAnyLost(standings)) return name;
+    const round = this.rounds.get(kind);
+    if (round === undefined || (now < round.from && !isStart)) return "";
+    const { name, at, standings } = round;
+    if (!isAnyLost(standings, kind)) return name;
     const minutes = (now - at) / MINUTE_MS;
     const doublings = Math.floor(Math.log2(1 + Math.min(minutes, LONGEST_PAUSE_MINUTES)));
     return `${name}+${doublings + Math.floor(minutes / LONGEST_PAUSE_MINUTES)}`;

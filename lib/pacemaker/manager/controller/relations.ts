@@ -1,3 +1,4 @@
+import { memoized } from "../../../base/memoized.ts";
 import { idOf } from "../../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withEmptyStatus } from "../../cib/document.ts";
 import type { Cib } from "../../cib/model.ts";
@@ -101,3 +102,8 @@ export class Relations {
     return name;
   }
 }
+
+/** Returns the relations in one document. */
+export const relationsIn: (doc: CibDoc) => Relations = memoized(
+  (doc: CibDoc) => new Relations(doc, []),
+);

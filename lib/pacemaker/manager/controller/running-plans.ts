@@ -69,8 +69,8 @@ export class RunningPlans {
   /** Begins the last plan. @param isFirstPart another plan has to follow it */
   begin(plan: Omit<TransitionPlan, "uuid" | "number">, isFirstPart: boolean): void {
     const { context, membership, shared, uuid, lastNumber: number } = this;
-    // Instructions of an earlier membership are never delivered.
-    if (this.all.length === 0) shared.limits.sent.clear();
+    // Only a side that must stop can have discarded a plan whose instructions are on their way.
+    if (this.all.length === 0 && !plan.isUrgent) shared.limits.sent.clear();
     // A notification that writes an attribute would abort every plan before the stop.
     const skipsNotifications = this.port.mustStop() && this.port.pacing.isRepeating;
     const whole = { ...plan, uuid, number, skipsNotifications };
@@ -86,6 +86,8 @@ export class RunningPlans {
   suspend(): void {
     for (const { number } of this.all) this.shared.limits.forget(number);
     this.all = [];
+    // Instructions of an earlier membership are never delivered.
+    this.shared.limits.sent.clear();
     this.context.cancelAll("action:");
     this.leavesAfterwards = false;
     this.port.history.forget();

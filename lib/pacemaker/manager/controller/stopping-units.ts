@@ -10,10 +10,10 @@ import { historiesOf } from "../../status/unreached.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
 import { nameIn, nodeStates } from "../status-section.ts";
-import { Relations } from "./relations.ts";
+import { relationsIn } from "./relations.ts";
 
 const TAKES_DOWN = ["stop", "demote", "migrate_to"];
-const BRINGS_UP = ["start", "promote"];
+export const BRINGS_UP: readonly string[] = ["start", "promote"];
 
 const isStopping = memoized((history: XmlElement) => stoppingUntil(history) !== undefined);
 const stoppingOn = memoized((state: XmlElement) =>
@@ -22,7 +22,6 @@ const stoppingOn = memoized((state: XmlElement) =>
     .map((history) => ({ id: withoutInstance(idOf(history)), node: nameIn(state).uname })),
 );
 const stoppingIn = memoized((doc: CibDoc) => nodeStates(doc).flatMap(stoppingOn));
-const relationsIn = memoized((doc: CibDoc) => new Relations(doc, []));
 
 /**
  * What such a unit needs stays up on any node, and nothing that is related to it starts on its own node.

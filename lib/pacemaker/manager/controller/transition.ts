@@ -24,6 +24,7 @@ import {
   transitionKey,
 } from "../operations/instructions.ts";
 import { unlocking } from "../shutdown-locks.ts";
+import { type EarlierOperation, waitsForEarlierStart } from "./earlier-starts.ts";
 import type { Fencing } from "./fencing.ts";
 import { type InFlight, resultWithin } from "./in-flight.ts";
 import type { Rest } from "./overlap.ts";
@@ -127,13 +128,29 @@ export class Transition {
     };
     this.engine = new TransitionEngine(plan.graph, {
       batchLimit: () => (isShared ? 0 : batch),
-      mayStart: (action) => !this.waitsForUnit(action) && port.limits.mayStart(action, limits),
-      roomOf: (action) => (this.waitsForUnit(action) ? String(action.id) : roomOf(action)),
+      mayStart: (action) => !this.waits(action) && port.limits.mayStart(action, limits),
+      roomOf: (action) => (this.waits(action) ? String(action.id) : roomOf(action)),
     });
   }
 
-  private waitsForUnit(action: GraphAction): boolean {
-    return waitsForUnit(this.context, this.membership, action, this.plan.isUrgent === true);
+  private waits(action: GraphAction): boolean {
+    const isUrgent = this.plan.isUrgent === true;
+    return (
+      waitsForUnit(this.context, this.membership, action, isUrgent) ||
+      (isUrgent && waitsForEarlierStart(this.doc, action, () => this.earlierOperations))
+    );
+  }
+
+  private get earlierOperations(): readonly EarlierOperation[] {
+    const { inFlight, limits } = this.port;
+    const begun = inFlight.operations.filter(({ key }) => !this.isOwn(key));
+    const sent = [...limits.sent].flatMap(([key, { action }]) => (this.isOwn(key) ? [] : action));
+    return [
+      ...begun.map(
+        ({ began }) => began?.operation ?? { operation: undefined, resource: undefined },
+      ),
+      ...sent.map(({ operation, primitive }) => ({ operation, resource: primitive?.id })),
+    ];
   }
 
   private isOwn(key: string): boolean {

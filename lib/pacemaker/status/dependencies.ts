@@ -29,9 +29,11 @@ export interface StopSequence {
   readonly dependent: string;
   /** What the dependent cannot do without. An optional order only gives the sequence. */
   readonly needs: "nothing" | "start" | "promotion";
+  /** The order that it comes from; none for a group or a container. */
+  readonly order?: "symmetrical" | "one-way" | undefined;
 }
 
-interface Chain extends Pick<StopSequence, "needs"> {
+interface Chain extends Pick<StopSequence, "needs" | "order"> {
   /** As they start. */
   readonly stages: readonly (readonly string[])[];
 }
@@ -85,8 +87,9 @@ function chainOf({ xml, sets }: Constraint): readonly Chain[] {
   const isOfRole = actions.some((action) => /^(promote|demote)$/i.test(action ?? ""));
   const isMandatory = parts.some(({ kind }) => kind === "Mandatory");
   const needs = isMandatory ? (isOfRole ? "promotion" : "start") : "nothing";
-  if (downs === 0) return isReversed ? [{ stages, needs }] : [];
-  return downs === actions.length ? [{ stages: stages.toReversed(), needs }] : [];
+  if (downs === 0) return isReversed ? [{ stages, needs, order: "symmetrical" }] : [];
+  const order = parts.every(({ isSymmetrical }) => isSymmetrical) ? "symmetrical" : "one-way";
+  return downs === actions.length ? [{ stages: stages.toReversed(), needs, order }] : [];
 }
 
 /** Yields the pairs of primitives of which one has to go down before the other. */
@@ -107,29 +110,42 @@ export function* dependenciesIn({ cib, resources }: ClusterStatus): Generator<St
       chains.push({ stages: children.map((member) => [member.name]), needs: "start" });
     if (launcher !== undefined) chains.push({ stages: [[launcher.name], [name]], needs: "start" });
   }
-  for (const { needs, ...chain } of chains) {
+  for (const { needs, order, ...chain } of chains) {
     const stages = chain.stages.map(primitivesIn).filter(({ size }) => size > 0);
     for (const [at, later] of stages.slice(1).entries()) {
       for (const base of stages[at]!)
-        for (const dependent of later) yield { base, dependent, needs };
+        for (const dependent of later) yield { base, dependent, needs, order };
     }
   }
 }
 
-/**
- * Returns these primitives, and all that cannot stop before they have.
- * @param areStaying they will not stop, so an optional order makes nothing wait for them
- */
-export function withNeeded(
-  status: ClusterStatus,
-  names: readonly string[],
-  { areStaying = false } = {},
-): ReadonlySet<string> {
+function withBases(names: readonly string[], pairs: Iterable<StopSequence>): ReadonlySet<string> {
   const found = new Set(names);
-  const pairs = dependenciesIn(status).filter(({ needs }) => !areStaying || needs !== "nothing");
   const needs = Map.groupBy(pairs, ({ dependent }) => dependent);
   for (const name of found) for (const { base } of needs.get(name) ?? []) found.add(base);
   return found;
+}
+
+/** Returns these primitives, and all that cannot stop before they have. */
+export function withNeeded(status: ClusterStatus, names: readonly string[]): ReadonlySet<string> {
+  return withBases(names, dependenciesIn(status));
+}
+
+/** Returns what the scheduler leaves running on a node that has to stop everything, but not these primitives. */
+export function withHeldUp(
+  status: ClusterStatus,
+  unmanaged: readonly string[],
+  blocked: readonly string[],
+): ReadonlySet<string> {
+  const pairs = [...dependenciesIn(status)].filter(({ needs }) => needs !== "nothing");
+  if (blocked.length > 0) return withBases([...unmanaged, ...blocked], pairs);
+  const alone = new Set(unmanaged);
+  // A symmetrical order does not wait for what is only unmanaged, but for what that holds up.
+  const held = pairs.flatMap(({ base, dependent, order }) => {
+    const waits = order === "one-way" || (order === undefined && !alone.has(base));
+    return waits && alone.has(dependent) ? base : [];
+  });
+  return withBases(held, pairs).union(alone);
 }
 
 /** Returns how many of these primitives have to go down one after another, at most. */

@@ -2,9 +2,9 @@
 import type { Instant } from "../../../base/time/instant.ts";
 import { idOf } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
-import { withNeeded } from "../../status/dependencies.ts";
+import { withHeldUp, withNeeded } from "../../status/dependencies.ts";
 import { leftAloneOn } from "../../status/left-alone.ts";
-import type { ClusterStatus } from "../../status/state.ts";
+import type { ClusterStatus, ResourceState } from "../../status/state.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import type { Settings } from "../settings.ts";
@@ -21,7 +21,7 @@ export function isLeftAlone(settings: Settings, resource: string, uname = ""): b
 
 /** Marks the claims that a failure has blocked, since the status ends with the last member. Returns whether a mark has changed. */
 export function markBlocked(members: readonly NodeClaims[], doc: CibDoc, now: Instant): boolean {
-  let alone: ReadonlyMap<string, readonly string[]>;
+  let alone: ReturnType<typeof leftAloneOn>;
   try {
     alone = leftAloneOn(doc, [], now);
   } catch {
@@ -32,7 +32,8 @@ export function markBlocked(members: readonly NodeClaims[], doc: CibDoc, now: In
   for (const { node, claims } of members) {
     const failed = historiesOf(nodeState(doc, node.id)).filter(hasFailure).map(idOf);
     for (const [id, claim] of claims) {
-      const isBlocked = failed.includes(id) && alone.get(node.id)?.includes(withoutInstance(id));
+      const isOwn = ({ name }: ResourceState): boolean => name === withoutInstance(id);
+      const isBlocked = failed.includes(id) && alone.get(node.id)?.some(isOwn);
       hasChanged ||= (claim.kept === "blocked") !== (isBlocked === true);
       claim.kept = isBlocked ? "blocked" : undefined;
     }
@@ -59,7 +60,7 @@ export function settleKept(
     return;
   }
   const ids = busy.map(({ node }) => node.id);
-  const blocked = leftAloneOn(doc, ids, settings.surroundings.time);
+  const leftAlone = leftAloneOn(doc, ids, settings.surroundings.time);
   // Where there is fencing, the stops of other services may take any time, or wait for it.
   const fenced = all.flatMap(({ claims }) => [...claims.keys()]);
   const slow = withNeeded(
@@ -71,11 +72,17 @@ export function settleKept(
     const hasHistory = historiesOf(nodeState(doc, node.id)).length > 0;
     for (const one of claims.values())
       if (hasHistory && one.kept === "blocked") one.kept = undefined;
-    const unmanaged = [...claims].flatMap(([id, { kept }]) =>
-      kept === "blocked" || isLeftAlone(settings, id, node.uname) ? id : [],
-    );
-    const alone = [...unmanaged.map(withoutInstance), ...(blocked.get(node.id) ?? [])];
-    const staying = alone.length > 0 ? withNeeded(status, alone, { areStaying: true }) : new Set();
+    const shown = leftAlone.get(node.id) ?? [];
+    const unmanaged = [
+      ...claims.keys().filter((id) => isLeftAlone(settings, id, node.uname)),
+      ...shown.map(({ name }) => name),
+    ].map(withoutInstance);
+    const blocked = [
+      ...claims.keys().filter((id) => claims.get(id)!.kept === "blocked"),
+      ...shown.flatMap((one) => (one.blocked ? one.name : [])),
+    ].map(withoutInstance);
+    const isAny = unmanaged.length + blocked.length > 0;
+    const staying = isAny ? withHeldUp(status, unmanaged, blocked) : new Set();
     for (const [id, claim] of claims) {
       if (claim.endsWithManager || claim.kept === "left") continue;
       if (staying.has(withoutInstance(id))) claim.kept = "unmanaged";

@@ -385,6 +385,7 @@ export class Replica {
     for (const one of [this.executor, ...this.remotes.executors]) one.shiftTimes(shift);
     this.state.set("cib_replace", doc);
     this.controller.doubts.claims.roundEnded();
+    this.controller.doubts.migrations.roundEnded(membership);
     this.divergence.roundEnded();
     this.backlog.roundEnded();
     this.durable.adopted(kept, hasOurEdits, rank);

@@ -27,7 +27,7 @@ import { FITNESS_AGENT } from "../cib/service-agents.ts";
 import { upgradedIfPossible } from "../cib/upgrade.ts";
 import { missThreshold } from "../status/miss-threshold.ts";
 import { contextOf } from "../status/nvsets.ts";
-import { intervalOf, operationsOf } from "../status/operations.ts";
+import { defineOperation, intervalOf, operationsOf } from "../status/operations.ts";
 import { optionsIn } from "../status/option-values.ts";
 import type { ClusterOptions } from "../status/options.ts";
 import { parametersOf } from "../status/parameters.ts";
@@ -229,6 +229,14 @@ export class Settings {
     return check && runsAgent(check, FITNESS_AGENT) && forgives(check.config.xml)
       ? this.missThreshold(historyId, intervalMs)
       : undefined;
+  }
+
+  /** Returns the timeout of an operation that does not recur; undefined if the resource is not configured. */
+  timeoutOf(historyId: string, task: string): Millis | undefined {
+    const primitive = this.primitive(historyId);
+    if (primitive === undefined) return undefined;
+    const { meta } = defineOperation(this.surroundings, primitive, undefined, task, 0);
+    return Number(meta.get("timeout"));
   }
 
   /** Returns at which miss in a row a recurring monitor fails. */

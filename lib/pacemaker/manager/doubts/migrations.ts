@@ -16,6 +16,7 @@ import { historiesOf } from "../../status/unreached.ts";
 import { agentOf, mayRun } from "../activity.ts";
 import type { Claims } from "../claims/claims.ts";
 import type { Context } from "../context.ts";
+import type { Membership } from "../membership.ts";
 import type { Result } from "../messages.ts";
 import type { AgentOperation } from "../operations/history.ts";
 import { integerIn } from "../parse.ts";
@@ -176,6 +177,17 @@ export class Migrations {
     }
   }
 
+  /** Takes over the migrations that their targets have stated. If the source is away and all managers are new, nobody else knows them. */
+  roundEnded(membership: Membership): void {
+    for (const id of membership.members) {
+      const { uname: target, claims } = membership.statementOf(id)!;
+      for (const arrival of claims?.nodes.flatMap(({ arrivals = [] }) => arrivals) ?? []) {
+        if (!this.all.some(({ key }) => key === arrival.key))
+          this.open({ ...arrival, target, endsBy: undefined });
+      }
+    }
+  }
+
   /** Takes a delivered instruction. */
   began(instruction: AgentOperation, node: string): void {
     const { resource, operation, intervalMs, attributes, key } = instruction;
@@ -207,7 +219,8 @@ export class Migrations {
   private suspend(migration: Migration): void {
     const { context } = this;
     Object.assign(migration, { proof: undefined, isSuspended: true });
-    migration.endsBy ??= context.now + context.options.clusterDelayMs;
+    const timeoutMs = context.settings.timeoutOf(migration.resource, "migrate_to");
+    migration.endsBy ??= context.now + (timeoutMs ?? context.options.clusterDelayMs);
     if (migration.endsBy <= context.now) return;
     context.at(`migration:${migration.key}`, migration.endsBy, () => {
       migration.isSuspended = false;

@@ -8,7 +8,7 @@ import { firstSeed } from "./sim/jobs.ts";
 import { answerHelp } from "./suite/help.ts";
 import type { Step } from "./suite/routine.ts";
 import { chosenSteps, openRoutine, refuse, runSteps } from "./suite/routine-command.ts";
-import { seededSteps } from "./suite/seeded-steps.ts";
+import { seededSteps, sequencesStep } from "./suite/seeded-steps.ts";
 
 const USAGE = "usage: npm run test:search -- [--seed N] [WORD…]";
 answerHelp(USAGE);
@@ -20,7 +20,8 @@ const canRun = ({ name }: Step): boolean =>
 const words = process.argv
   .slice(2)
   .filter((word, at, all) => ![word, all[at - 1]].includes("--seed"));
-const steps = chosenSteps(seededSteps(firstSeed()), words, USAGE).filter(canRun);
+const seed = firstSeed();
+const steps = chosenSteps([...seededSteps(seed), sequencesStep(seed)], words, USAGE).filter(canRun);
 if (steps.length === 0) process.exit(2);
 const routine = openRoutine("search");
 await runSteps(routine, steps);

@@ -105,7 +105,7 @@ export class SimulatedHost {
     return this.drain(now);
   }
 
-  /** Starts the second process; corosync must be running. */
+  /** Starts the second process. Without corosync, it only stops what runs here. */
   startManager(now: Millis, config: PacemakerdConfig, epochMs: number): readonly NodeEffect[] {
     this.manager = this.installed({ ...config, handover: this.handover });
     this.managerPid = config.processId;
@@ -121,7 +121,8 @@ export class SimulatedHost {
         event: { kind: "process-started", name: "pacemakerd", pid: config.processId },
       },
     );
-    this.wire.connect(now);
+    if (this.corosync === undefined) this.onCorosyncGone(now);
+    else this.wire.connect(now);
     return this.drain(now);
   }
 

@@ -190,6 +190,15 @@ export class World {
       });
       return;
     }
+    this.runManager(sim);
+  }
+
+  /** Does what `pacemaker.service` does on a host whose daemons have both died (lib/daemon/pacemakerd/leftovers.ts). */
+  stopLeftovers(sim: SimNode): void {
+    if (!sim.isUp && sim.node.mayRunResources) this.runManager(sim);
+  }
+
+  private runManager(sim: SimNode): void {
     const hasPredecessor = sim.hadManager;
     sim.beginManager(this.now, this.newWrites(sim));
     if (this.options.hasSystemd === true) sim.unitJobs = this.newUnitJobs(sim);
@@ -239,6 +248,7 @@ export class World {
   }
 
   toManager(sim: SimNode, event: PacemakerdEvent): void {
+    if (event.kind === "job-done") this.watch.answered?.(sim, event);
     this.perform(sim, sim.node.toManager(this.now, event));
   }
 
@@ -305,6 +315,7 @@ export class World {
       case "run":
       case "kill":
       case "end-processes":
+        if (effect.kind === "run") this.watch.asked?.(sim, effect);
         if (!sim.unitJobs?.perform(effect)) this.toAgents(sim, effect);
         break;
       case "remote-open":

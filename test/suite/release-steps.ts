@@ -9,7 +9,7 @@ import { scenes as machineScenes } from "../machines/scenes.ts";
 import { FOR_SOURCES } from "./engine.ts";
 import { reaches } from "./inputs.ts";
 import type { Step } from "./routine.ts";
-import { seededSteps } from "./seeded-steps.ts";
+import { SEQUENCES, seededSteps, sequencesStep } from "./seeded-steps.ts";
 import { engineOf, filesByStage, ROOT, type Stage } from "./stages.ts";
 import { commandStep, filesStep } from "./step.ts";
 
@@ -174,6 +174,12 @@ function smallCaseSteps(): readonly Step[] {
   );
 }
 
+/** Each version draws sequences that no other has drawn, and the same ones in every run. */
+export function firstSequenceOf(version: string): number {
+  const parts = version.split(".").map((part) => Number.parseInt(part, 10));
+  return SEQUENCES * parts.reduce((number, part) => 100 * number + part, 0);
+}
+
 export function releaseSteps(isFull: boolean): readonly Step[] {
   const suite = [...filesByStage()].flatMap(([stage, files]) => stageSteps(stage!, files, isFull));
   return [
@@ -186,6 +192,11 @@ export function releaseSteps(isFull: boolean): readonly Step[] {
     ...referenceSteps(isFull),
     ...seededSteps(SEED),
     ...smallCaseSteps(),
+    sequencesStep(firstSequenceOf(VERSION)),
+    commandStep("sim: against the latest release", "npm run test:sim -- --small --versus", {
+      runsOn: "machine",
+      isGate: true,
+    }),
     ...suite.filter(({ runsOn }) => runsOn === "machine"),
     // It builds the program anew, and runs several labs itself.
     onHosts("tests of the latest release", "npm run test:compat -- --changed", {

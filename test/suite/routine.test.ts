@@ -4,13 +4,14 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { lazy } from "../../lib/base/lazy.ts";
+import { VERSION } from "../../lib/base/version.ts";
 import { scripts } from "../../package.json";
 import { until } from "../e2e/hosts.ts";
 import { isMissing, isPathMissing } from "../missing.ts";
 import { choose } from "./choice.ts";
 import { OwnFiles } from "./inputs.ts";
 import { COMPUTING_LIMIT_MS } from "./limits.ts";
-import { releaseSteps } from "./release-steps.ts";
+import { firstSequenceOf, releaseSteps } from "./release-steps.ts";
 import { Routine, type Step } from "./routine.ts";
 import { ROOT } from "./stages.ts";
 
@@ -145,6 +146,14 @@ describe("the steps of a release", () => {
       "01234567",
       1,
     ]);
+  });
+
+  test("draw other sequences for each version", () => {
+    const firsts = ["0.7.0", "0.7.1", "0.8.0", "1.0.0"].map(firstSequenceOf);
+    expect(firsts).toEqual([7_000_000, 7_010_000, 8_000_000, 100_000_000]);
+    expect(lines).toContain(
+      `npm run test:sim -- --small --sample 10000 --seed ${firstSequenceOf(VERSION)}`,
+    );
   });
 
   test("each program of tests has an npm script", () => {

@@ -15,6 +15,8 @@ const SIMULATIONS = {
   additions: "--additions --count 20",
 };
 
+export const SEQUENCES = 10_000;
+
 const FUZZERS = {
   datagrams: "--count 300000",
   requests: "requests --count 30000",
@@ -26,6 +28,16 @@ const FUZZERS = {
   "reference plans": "plans --reference --count 1000",
   properties: "properties --count 1",
 };
+
+/** The search divides the sequences among all cores. */
+export const sequencesStep = (seed: number): Step =>
+  commandStep(
+    "sim: sequences",
+    `npm run test:sim -- --small --sample ${SEQUENCES} --seed ${seed}`,
+    {
+      runsOn: "machine",
+    },
+  );
 
 export function seededSteps(seed: number): readonly Step[] {
   return [

@@ -13,6 +13,7 @@ export class LostHosts {
   private readonly losses = new Map<string, Loss>();
 
   private readonly suspects = new Set<string>();
+  private auditedCalls = 0;
 
   constructor(private readonly world: World) {}
 
@@ -22,10 +23,18 @@ export class LostHosts {
     for (const { name } of [{ name: host }, ...this.world.remotes.hosts]) this.suspects.add(name);
   }
 
+  /** That reason is over. */
+  acquit(host: string): void {
+    this.auditCauses();
+    this.suspects.delete(host);
+  }
+
   auditCauses(): void {
-    const innocent = this.world.power.calls.find(
-      ({ action, target }) => action !== "on" && !this.suspects.has(target),
-    );
+    const { calls } = this.world.power;
+    const innocent = calls
+      .slice(this.auditedCalls)
+      .find(({ action, target }) => action !== "on" && !this.suspects.has(target));
+    this.auditedCalls = calls.length;
     if (innocent !== undefined) throw new Violation(`${innocent.target} is fenced without a cause`);
   }
 

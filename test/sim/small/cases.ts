@@ -5,7 +5,7 @@
 
 import { NotLive } from "../audits/violation.ts";
 import { checkpoint, type Restore } from "./checkpoint.ts";
-import { eventsOf, MANAGE, REPAIR, type SmallEvent } from "./events.ts";
+import { eventsOf, MANAGE, REFRESH, REPAIR, type SmallEvent } from "./events.ts";
 import { isWhole } from "./hosts.ts";
 import type { Start } from "./starts.ts";
 import type { Trial } from "./trial.ts";
@@ -21,11 +21,16 @@ export const wordFor = (name: string, afterMs?: number): string =>
 /** Something to do, and its delay after the previous event. */
 export type Look = readonly [afterMs: number, look: () => void];
 
-function strike(trial: Trial, name: string): void {
+export function strikeNamed(trial: Trial, name: string): void {
   const event = eventsOf(trial.cluster).find((one) => one.name === name);
   if (event === undefined) throw new Error(`this cluster has no event ${name}`);
   if (!event.isPossible(trial)) throw new Error(`${name} cannot happen at that time`);
   trial.strike(event);
+}
+
+/** Returns the events of a start that can happen now. */
+export function possibleEvents(trial: Trial, { events = /^/ }: Start): readonly SmallEvent[] {
+  return eventsOf(trial.cluster).filter((one) => events.test(one.name) && one.isPossible(trial));
 }
 
 /** Divides the events that prepare a start, and these, into the bursts that begin at rest. There is at least one. */
@@ -38,7 +43,12 @@ function burstsOf({ prepared }: Start, words: readonly string[]): readonly strin
   return bursts;
 }
 
-async function playBurst(trial: Trial, burst: readonly string[], looks: readonly Look[] = []) {
+async function playBurst(
+  trial: Trial,
+  burst: readonly string[],
+  looks: readonly Look[] = [],
+  strike = strikeNamed,
+) {
   const agenda: Look[] = [];
   const lastMs = () => agenda.at(-1)?.[0] ?? 0;
   for (const [name, ms] of burst.map((word) => word.split("@")))
@@ -47,10 +57,15 @@ async function playBurst(trial: Trial, burst: readonly string[], looks: readonly
 }
 
 /** Plays the events that prepare a start and then these, up to the last one. */
-export async function play(trial: Trial, start: Start, words: readonly string[]): Promise<void> {
+export async function play(
+  trial: Trial,
+  start: Start,
+  words: readonly string[],
+  strike = strikeNamed,
+): Promise<void> {
   for (const [at, burst] of burstsOf(start, words).entries()) {
     if (at > 0) await trial.rest();
-    await playBurst(trial, burst);
+    await playBurst(trial, burst, [], strike);
   }
 }
 
@@ -96,12 +111,22 @@ const RETURN: SmallEvent = {
 
 /** Repairs everything in a cluster at rest. */
 export async function finish(trial: Trial): Promise<void> {
+  trial.failures.end();
   for (let repairs = 0; !isWhole(trial.world); repairs++) {
     if (repairs === MOST_REPAIRS) throw new NotLive("the hosts do not stay in the cluster");
     trial.strike(RETURN);
     await trial.rest();
   }
-  if (!MANAGE.isPossible(trial)) return;
-  trial.strike(MANAGE);
+  if (MANAGE.isPossible(trial)) {
+    trial.strike(MANAGE);
+    await trial.rest();
+  }
+  if (trial.failures.standing.length > 0) {
+    trial.strike(REFRESH);
+    await trial.rest();
+  }
+  // A host whose stop was held up leaves only now.
+  if (isWhole(trial.world)) return;
+  trial.strike(RETURN);
   await trial.rest();
 }

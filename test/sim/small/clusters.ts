@@ -15,6 +15,8 @@ export interface Thing {
   readonly ids: readonly string[];
   /** It is the promoted instance of a clone. */
   readonly isPromoted?: boolean;
+  /** It is a unit of systemd. */
+  readonly isUnit?: boolean;
   /** How long its stop takes, if that is longer than the configured wait for it. */
   readonly slowStopMs?: number;
   /** The resource that a mandatory order keeps running until this has stopped. */
@@ -65,7 +67,7 @@ const dummy = (id: string, meta = "") =>
 
 const OF_WWW = { follows: ["www", "www-address", "www-service", "www-service-2"], keepsOne: true };
 const ADDRESS: Thing = { ...OF_WWW, name: "the address", ids: ["www-address"] };
-const NGINX: Thing = { ...OF_WWW, name: "the unit", ids: ["www-service"] };
+const NGINX: Thing = { ...OF_WWW, name: "the unit", ids: ["www-service"], isUnit: true };
 const PRIMARY: Thing = {
   name: "the primary",
   ids: ["p1"],

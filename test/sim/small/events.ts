@@ -13,6 +13,7 @@ import { nodesOf } from "../../../lib/simulator/configuration.ts";
 import { DEVICE_HOST } from "../../../lib/simulator/quorum-device.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import { type Cluster, MIGRATING } from "./clusters.ts";
+import { failureEvents } from "./failures.ts";
 import { areLinked, works } from "./hosts.ts";
 import type { Trial } from "./trial.ts";
 
@@ -21,6 +22,8 @@ export interface SmallEvent {
   readonly kind: string;
   /** The ids of the hosts that it hits. */
   readonly hosts: readonly number[];
+  /** It takes effect with a later action, so the search need not place it after each step. */
+  readonly isDeferred?: boolean;
   readonly isPossible: (trial: Trial) => boolean;
   readonly happen: (trial: Trial) => void;
 }
@@ -32,6 +35,8 @@ interface OnHost {
 
 /** Less than the time after which a manager that hangs is killed, and more than a migration takes. */
 const HANG_MS = 30_000;
+/** How long systemd needs to start a manager that stops what a dead one has left. */
+const LEFTOVERS_MS = 300;
 
 function pause(trial: Trial, sim: SimNode, ms: number): void {
   trial.world.freezeCorosync(sim, ms);
@@ -51,7 +56,13 @@ const ON_HOSTS: Readonly<Record<string, OnHost>> = {
   stop: { isPossible: hasCorosync, happen: ({ world }, sim) => world.terminate(sim) },
   /** It is started again at once. */
   manager: { isPossible: works, happen: ({ world }, sim) => world.killManager(sim) },
-  corosync: { isPossible: hasCorosync, happen: ({ world }, sim) => world.killCorosync(sim) },
+  corosync: {
+    isPossible: hasCorosync,
+    happen: ({ world }, sim) => {
+      world.killCorosync(sim);
+      world.after(LEFTOVERS_MS, () => world.stopLeftovers(sim));
+    },
+  },
   /** As long as the manual says that a member survives. */
   pause: {
     isPossible: works,
@@ -242,10 +253,11 @@ const move = (id: number) =>
     id,
   );
 
-const REFRESH = command("refresh", (trial, desk) => {
+export const REFRESH = command("refresh", (trial, desk) => {
   const { nodes, resources } = trial.statusOn(desk);
   const leaves = resources.flatMap(leavesOf).filter(({ fenceDevice }) => !fenceDevice);
   for (const node of nodes.filter(({ online }) => online)) {
+    trial.failures.cleanedUp(node.name);
     for (const id of new Set(leaves.map(({ name }) => name)))
       trial.stage.workload.cleanUp(desk, node, id);
   }
@@ -310,6 +322,7 @@ export function eventsOf(cluster: Cluster): readonly SmallEvent[] {
     DISABLE,
     RESTART,
     ...namings(cluster),
+    ...failureEvents(cluster),
     ...(cluster === MIGRATING ? [move(6), move(8), onHost("hang", 7, HANG)] : []),
   ];
 }

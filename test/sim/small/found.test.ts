@@ -1,4 +1,4 @@
-/** Cases of two events that the search has found. It plays all pairs only for a release. */
+/** Cases that the search has found. It plays all pairs, and a sample of longer sequences, only for a release. */
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { finish, play, wordsOf } from "./cases.ts";
@@ -62,6 +62,9 @@ test.each([
   ["replicated", "stop7 cut7and8@11"],
   ["migration-from-hanging-source", "cut7@400 repair@2682"],
   ["replicated", "manager7 cut7and8@10"],
+  ["pair", "stop6 cut7 boot6 stop6 repair boot6"],
+  ["ordered", "unmanage-app cut7"],
+  ["migration-from-hanging-source", "cut7@400 manager6@13 manager8@22"],
 ])("no judge objects to %s, %s", async (name, events) => {
   const start = startNamed(name);
   const trial = await Trial.open(start.cluster, { judges: JUDGES });

@@ -4,7 +4,10 @@
  * of the later ones: that with the number of `--share`, from 0. `--all` prints every case that fails. With `--mixed`, server6 runs the latest release's manager.
  * With `--release`, all hosts do.
  *
- * `--from START --case "EVENT…" [--log]` replays one case (cases.ts).
+ * `--walks` plays the pair's sequences of up to four stops, boots, cuts and repairs instead, and `--sample N [--seed S]` so many drawn
+ * sequences of three to six events (sample.ts). `--versus` holds the single events and the walks against the latest release (versus.ts).
+ *
+ * `--from START --case "EVENT…" [--log]` replays one case (cases.ts); with `--versus`, it prints the counts of both programs.
  */
 
 import { spawn } from "node:child_process";
@@ -12,27 +15,23 @@ import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { createInterface } from "node:readline";
 import { FOR_SOURCES } from "../../suite/engine.ts";
-import { option, printLog, textOption } from "../jobs.ts";
-import { install, installBeside } from "../releases.ts";
+import { firstSeed, option, printLog, textOption } from "../jobs.ts";
+import { installBeside } from "../releases.ts";
 import { wordsOf } from "./cases.ts";
 import { Findings } from "./findings.ts";
 import { JUDGES } from "./judges/all.ts";
+import { sample } from "./sample.ts";
 import { fromBoot, type Outcome, search } from "./search.ts";
-import { STARTS, startNamed } from "./starts.ts";
+import { STARTS, startNamed, WALK_REACH, WALKS } from "./starts.ts";
 import type { Setup } from "./trial.ts";
+import { compared, ON_RELEASE, versus } from "./versus.ts";
 
 const has = (name: string) => process.argv.includes(`--${name}`);
 
 const today: Setup = { judges: JUDGES, keepLogs: has("log") };
 const setups: Readonly<Record<string, Setup>> = {
   mixed: { ...today, hasHiddenState: true, install: (world) => installBeside(world, ["server6"]) },
-  release: {
-    ...today,
-    hasHiddenState: true,
-    install: (world) => {
-      for (const sim of world.nodes) install(sim, "release");
-    },
-  },
+  release: { ...today, ...ON_RELEASE },
 };
 const chosen = Object.keys(setups).find(has);
 const setup = chosen === undefined ? today : setups[chosen];
@@ -46,6 +45,12 @@ async function replay(events: string): Promise<number> {
   return verdict === undefined ? 0 : 1;
 }
 
+async function replayVersus(events: string): Promise<number> {
+  const failures = await compared(starts[0], wordsOf(events), console.log);
+  console.log(failures.length > 0 ? `worse: ${failures.join("; ")}` : "passed");
+  return failures.length > 0 ? 1 : 0;
+}
+
 /** A crash never counts as the release's fault, because the test itself may have crashed. */
 async function isFaultOfRelease({ start, words, failure }: Outcome): Promise<boolean> {
   if (chosen !== "mixed" || failure === undefined || failure.startsWith("crash")) return false;
@@ -53,25 +58,35 @@ async function isFaultOfRelease({ start, words, failure }: Outcome): Promise<boo
   return verdict === failure;
 }
 
-/** Plays a share of the cases, and prints each outcome as JSON. */
-async function searchPart(part: number, parts: number): Promise<void> {
-  const reach = {
+function outcomesOf(share: { part: number; parts: number }): AsyncIterable<Outcome> {
+  if (has("versus")) return versus(starts, share);
+  if (has("walks")) return search([WALKS], setup, { ...WALK_REACH, ...share });
+  if (has("sample"))
+    return sample(starts, setup, { seed: firstSeed(), count: option("sample", 100), ...share });
+  return search(starts, setup, {
+    ...share,
     depth: option("events", 1),
     isAtRest: has("at-rest"),
     first: new RegExp(textOption("first") ?? ""),
     later: new RegExp(textOption("later") ?? ""),
     oneIn: option("one-in", 1),
     share: option("share", 0),
-  };
-  for await (const outcome of search(starts, setup, { ...reach, part, parts }))
+  });
+}
+
+/** Plays a share of the cases, and prints each outcome as JSON. */
+async function searchPart(part: number, parts: number): Promise<void> {
+  for await (const outcome of outcomesOf({ part, parts }))
     console.log(JSON.stringify({ ...outcome, isFaultOfRelease: await isFaultOfRelease(outcome) }));
 }
 
 /** Each part is one process for the whole search, because a process becomes several times as fast in its first minute. */
 async function searchAll(parts: number): Promise<number> {
-  const findings = new Findings(chosen ? ` --${chosen}` : "", has("all"), console.log);
+  const mode = has("versus") ? "versus" : chosen;
+  const findings = new Findings(mode ? ` --${mode}` : "", has("all"), console.log);
+  const seed = has("sample") ? ["--seed", `${firstSeed()}`] : [];
   const runPart = async (part: number) => {
-    const words = [...process.argv.slice(1), "--jobs", `${parts}`, "--part", `${part}`];
+    const words = [...process.argv.slice(1), ...seed, "--jobs", `${parts}`, "--part", `${part}`];
     const child = spawn(process.execPath, [...process.execArgv, ...words], {
       env: { ...FOR_SOURCES, ...process.env },
       stdio: ["ignore", "pipe", "inherit"],
@@ -91,7 +106,7 @@ async function searchAll(parts: number): Promise<number> {
 /** Returns the exit code. */
 export async function runSmall(): Promise<number> {
   const events = textOption("case");
-  if (events !== undefined) return await replay(events);
+  if (events !== undefined) return await (has("versus") ? replayVersus : replay)(events);
   const parts = option("jobs", availableParallelism());
   if (!has("part")) return await searchAll(parts);
   await searchPart(option("part", 0), parts);

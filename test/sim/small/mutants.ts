@@ -216,6 +216,24 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     where: ["device", /^cutdevice/, /^off7/],
     violation: /a wrong forecast/,
   },
+  {
+    name: "a start without quorum waits for that of an earlier plan",
+    ...edit(
+      "controller/transition",
+      "(isUrgent && waitsForEarlierStart(",
+      "(false && waitsForEarlierStart(",
+    ),
+    where: ["alone-with-slow-plans", /^refresh/],
+    violation: /is sent again|overlaps with the start/,
+  },
+  {
+    name: "a lost node does not keep what an unmanaged resource is ordered after",
+    file: "pacemaker/status/dependencies.ts",
+    from: "if (blocked.length > 0) return",
+    to: "return",
+    where: ["ordered", /^unmanage-app/, /^cut7$/],
+    violation: /the database is not recovered/,
+  },
 ];
 
 async function hunt({ where, violation }: TakenBack): Promise<void> {

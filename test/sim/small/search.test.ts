@@ -4,9 +4,13 @@ import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { play, wordsOf } from "./cases.ts";
 import { Findings } from "./findings.ts";
 import { JUDGES } from "./judges/all.ts";
-import { search } from "./search.ts";
+import { Starts } from "./judges/starts.ts";
+import { OUTAGE, Tally } from "./judges/tally.ts";
+import { sample } from "./sample.ts";
+import { fromBoot, search } from "./search.ts";
 import { startNamed } from "./starts.ts";
 import { Trial } from "./trial.ts";
+import { worseIn } from "./versus.ts";
 
 setDefaultTimeout(COMPUTING_LIMIT_MS);
 
@@ -55,10 +59,65 @@ test.each([
   expect(traceOf(replayed)).toEqual(traceOf(searched));
 });
 
+test("a seed decides its sequence, whose words are a case", async () => {
+  const start = startNamed("fenced");
+  const drawn = (seed: number, count: number) =>
+    Array.fromAsync(sample([start], SETUP, { seed, count }));
+  const all = await drawn(1, 4);
+  expect(new Set(all.map(({ words }) => words.join())).size).toBe(4);
+  expect(all.filter(({ words }) => words.length < 3 || words.length > 6)).toEqual([]);
+  expect(await drawn(3, 2)).toEqual(all.slice(2));
+  expect((await fromBoot(start, SETUP, all[3].words)).verdict).toBe(all[3].failure);
+});
+
+test.each([
+  ["fenced", "failmonitor", { "stop of db": 1, "start of db": 1, fencing: 0 }],
+  ["fenced", "hangstart standby7", { "stop of db": 2, "start of db": 2, fencing: 0 }],
+  ["fenced", "failstop standby7", { "stop of db": 1, "start of db": 1, fencing: 1 }],
+  ["promotable", "failpromote standby7", { "promote of p1": 2 }],
+])("an agent fails as its event says: %s, %s", async (name, events, counts) => {
+  const { judges } = await after(name, events, { judges: [(one) => new Tally(one), ...JUDGES] });
+  expect(Object.fromEntries((judges[0] as Tally).counts)).toMatchObject(counts);
+});
+
+test("the release objects to a further action, and to an outage that is clearly longer", () => {
+  const counts = (starts: number, short: number, long: number) =>
+    new Map([
+      ["start of db", starts],
+      [`${OUTAGE} a`, short],
+      [`${OUTAGE} b`, long],
+    ]);
+  const before = counts(1, 500, 20_000);
+  expect(worseIn(counts(0, 1500, 24_000), before)).toEqual([]);
+  expect(worseIn(counts(2, 1501, 24_001), before)).toEqual([...before.keys()]);
+  expect(worseIn(new Map([["fencing", 1]]), before)).toEqual(["fencing"]);
+});
+
+test.each([
+  ["7 db", "the start of db on server7 is sent again"],
+  ["8 db, 8 db", "the start of db on server8 is sent again"],
+  ["8 db, 6 backup", "the start of backup on server6 overlaps with the start of db"],
+])("the judge of starts objects to %s", async (starts, verdict) => {
+  const trial = await after("ordered", "");
+  const judge = new Starts(trial);
+  const send = () => {
+    for (const [id, resource] of starts.split(", ").map(wordsOf))
+      judge.asked(trial.stage.node(`server${id}`), { action: "start", resource });
+  };
+  expect(send).toThrow(verdict);
+});
+
+test("the judge of starts objects to one without what it needs", async () => {
+  const trial = await after("ordered", "disable");
+  const send = () => new Starts(trial).asked(trial.desk, { action: "start", resource: "app" });
+  expect(send).toThrow("comes without the start of db");
+});
+
 const unheard = ({ world }: Trial, nodeId: number, id: string) =>
   world.agents.running.get(id).delete(nodeId);
 
 function failStarts(trial: Trial): void {
+  trial.world.agents.failedStartsRun = false;
   for (const { id } of trial.world.nodes) {
     trial.world.agents.broken.add(`${id} db start`);
     unheard(trial, id, "db");

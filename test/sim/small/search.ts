@@ -3,8 +3,7 @@
  * A case goes on from a checkpoint. Each that fails, and a sample of the others, is played again from the boot on, and must be the same run.
  */
 import { NotLive, Violation } from "../audits/violation.ts";
-import { finish, type Look, play, Rewinder, wordFor } from "./cases.ts";
-import { eventsOf } from "./events.ts";
+import { finish, type Look, play, possibleEvents, Rewinder, wordFor } from "./cases.ts";
 import type { Start } from "./starts.ts";
 import { type Setup, Trial } from "./trial.ts";
 
@@ -43,7 +42,7 @@ export interface Outcome {
   readonly isFaultOfRelease?: boolean;
 }
 
-function failureText(error: unknown): string {
+export function failureText(error: unknown): string {
   const isVerdict = error instanceof Violation || error instanceof NotLive;
   return isVerdict ? error.message : `crash: ${String(error).split("\n")[0]}`;
 }
@@ -72,6 +71,20 @@ export async function fromBoot(start: Start, setup: Setup, words: Words): Promis
   } catch (error) {
     return { trial, error, verdict: failureText(error) };
   }
+}
+
+/** Returns how a case that has just been played from a checkpoint differs from its replay, if it does. */
+export async function unlikeReplay(
+  played: Trial,
+  start: Start,
+  setup: Setup,
+  words: Words,
+  failure?: string,
+): Promise<string | undefined> {
+  if (setup.hasHiddenState) return undefined;
+  const { trial, verdict } = await fromBoot(start, setup, words);
+  const [first, second] = [traceOf(played, failure), traceOf(trial, verdict)];
+  return first === second ? undefined : `a checkpoint misses state: ${first}; replay: ${second}`;
 }
 
 class Cases {
@@ -116,12 +129,9 @@ class Cases {
     }
   }
 
-  /** Returns how the case that has just been played differs from its replay, if it does. */
   private async unlikeReplay(words: Words, failure?: string): Promise<string | undefined> {
-    if (this.rewinder === undefined || this.setup.hasHiddenState) return undefined;
-    const { trial, verdict } = await fromBoot(this.start, this.setup, words);
-    const [first, second] = [traceOf(this.rewinder.trial, failure), traceOf(trial, verdict)];
-    return first === second ? undefined : `a checkpoint misses state: ${first}; replay: ${second}`;
+    const { start, setup, rewinder } = this;
+    return rewinder && (await unlikeReplay(rewinder.trial, start, setup, words, failure));
   }
 
   private async opened(): Promise<Rewinder> {
@@ -140,9 +150,8 @@ class Cases {
 
   /** Returns the cases that add an event which is possible now. */
   private longer(words: Words, trial: Trial, afterMs?: number): readonly Words[] {
-    const { cluster, events = /^/ } = this.start;
-    return eventsOf(cluster)
-      .filter((event) => events.test(event.name) && event.isPossible(trial))
+    return possibleEvents(trial, this.start)
+      .filter(({ isDeferred }) => !isDeferred || afterMs === undefined)
       .map(({ name }) => [...words, wordFor(name, afterMs)]);
   }
 

@@ -103,7 +103,30 @@ export const STARTS: readonly Start[] = [
     cluster: DRAINING_AFTER_UNIT,
     events: /^((stop|corosync|standby)7$|manager6|disable)/,
   },
+  ...(
+    [
+      ["failing-start", README, "failstart"],
+      ["failing-start-of-unit", PAIR, "failstart-unit"],
+      ["failing-stop", README, "failstop"],
+      ["failing-stop-with-fencing", FENCED, "failstop"],
+      ["hanging-stop", UNFENCED, "hangstop"],
+      ["failing-promotion", PROMOTABLE, "failpromote"],
+    ] as const
+  ).map(([name, cluster, prepared]) => ({
+    name,
+    cluster,
+    prepared,
+    events: /^((off|boot|stop|cut|standby)7$|manager[67]|repair|refresh|failmonitor$)/,
+  })),
 ];
+
+/** Its sequences of up to four events are few enough to play them all, each event at rest. */
+export const WALKS: Start = {
+  name: "pair",
+  cluster: PAIR,
+  events: /^((stop|boot)[67]|cut7|repair)$/,
+};
+export const WALK_REACH = { depth: 4, isAtRest: true } as const;
 
 export function startNamed(name: string): Start {
   const found = STARTS.find((one) => one.name === name);

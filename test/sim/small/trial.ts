@@ -3,13 +3,14 @@
 import { unrest } from "../../../lib/control/rest.ts";
 import { failoverTimers } from "../../../lib/corosync/failover.ts";
 import { versionText } from "../../../lib/pacemaker/cib/document.ts";
-import type { RunEffect } from "../../../lib/pacemaker/manager/api.ts";
+import type { JobDoneEvent, RunEffect } from "../../../lib/pacemaker/manager/api.ts";
 import type { ClusterStatus } from "../../../lib/pacemaker/status/state.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
 import { CIB_FOLDER } from "../../../lib/simulator/disk.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
 import { Terminal } from "../../lib/support/simulated-host.ts";
+import { FailedActions } from "../audits/failed-actions.ts";
 import { isProbing } from "../audits/interference.ts";
 import { givingUpMs } from "../audits/overlap.ts";
 import { isQuorate } from "../audits/quorum.ts";
@@ -19,6 +20,7 @@ import { Stage } from "../scenes/stage.ts";
 import { ServiceHosts } from "../service-hosts.ts";
 import { ARRIVAL_MS, type Cluster, type Thing, USUAL_MS } from "./clusters.ts";
 import type { SmallEvent } from "./events.ts";
+import { AgentFailures, type Failure } from "./failures.ts";
 import { controllersOf, isEndingAlone, works } from "./hosts.ts";
 import type { Judge } from "./judges/judge.ts";
 
@@ -30,6 +32,8 @@ export interface Setup {
   /** These programs keep state in closures, which no checkpoint restores, so each case boots. */
   readonly hasHiddenState?: boolean;
   readonly keepLogs?: boolean;
+  /** By default 1. */
+  readonly seed?: number;
 }
 
 const TICK_MS = 100;
@@ -56,6 +60,8 @@ export class Trial {
   readonly world: World;
   readonly services: ServiceHosts;
   readonly hypervisor: Hypervisor;
+  readonly failures: AgentFailures;
+  readonly failedActions = new FailedActions();
   /** How long a host needs at most to notice that it must stop something, and to do so. */
   readonly givingUpMs: number;
   /** The events so far. */
@@ -67,19 +73,20 @@ export class Trial {
   /** Whether a command is typed that has not ended. */
   isTyping = false;
   private command: (() => Promise<unknown>) | undefined;
-  private judges: readonly Judge[] = [];
+  judges: readonly Judge[] = [];
   private quietAt = 0;
   private readonly memberships = new Map<SimNode, string>();
 
   private constructor(
     readonly cluster: Cluster,
-    { install, keepLogs = false }: Setup,
+    { install, keepLogs = false, seed = 1 }: Setup,
   ) {
-    this.stage = new Stage({ ...cluster.world, keepLogs, sharesWork: install === undefined }, 1);
+    this.stage = new Stage({ ...cluster.world, keepLogs, sharesWork: install === undefined }, seed);
     this.world = this.stage.world;
     this.givingUpMs = givingUpMs(this.world.timers);
     this.services = new ServiceHosts(this.world);
     this.hypervisor = new Hypervisor(this.world, ARRIVAL_MS);
+    this.failures = new AgentFailures(this);
     this.world.power.callMs = SWITCH_MS;
     install?.(this.world);
     for (const sim of this.world.nodes) cluster.prepare?.(sim);
@@ -128,7 +135,7 @@ export class Trial {
   }
 
   private observe(): void {
-    const { world, cluster, hypervisor } = this;
+    const { world, cluster, hypervisor, failures } = this;
     const { agents, power } = world;
     const hostOf = (id: number) => world.nodes.find((sim) => sim.id === id);
     const changed = () => {
@@ -143,6 +150,7 @@ export class Trial {
       for (const judge of this.judges) judge.acting?.(hostOf(nodeId), resource, action);
       // The role changes right after this call.
       if (action === "promote") world.after(0, changed);
+      if (failures.timesOut(effect)) return Number.POSITIVE_INFINITY;
       return cluster.durations?.[`${action} ${resource}`] ?? USUAL_MS[action] ?? BRIEF_MS;
     };
     power.relay = (call, _, pass) => {
@@ -150,9 +158,24 @@ export class Trial {
       pass(call);
     };
     Object.assign(agents.watch, {
-      started: changed,
-      crashed: changed,
-      acted: (_nodeId: number, _resource: string, action: string) => {
+      asked: (sim: SimNode, effect: RunEffect) => {
+        failures.asked(sim, effect);
+        for (const judge of this.judges) judge.asked?.(sim, effect);
+      },
+      answered: (sim: SimNode, event: JobDoneEvent) => {
+        failures.answered(sim, event);
+        for (const judge of this.judges) judge.answered?.(sim, event);
+      },
+      started: (nodeId: number, resource: string) => {
+        failures.started(hostOf(nodeId), resource);
+        changed();
+      },
+      crashed: (nodeId: number) => {
+        this.failedActions.crashed(nodeId);
+        changed();
+      },
+      acted: (nodeId: number, id: string, action: string, isDone: boolean, isAborted: boolean) => {
+        this.failedActions.acted(nodeId, id, action, isDone, isAborted);
         if (action === "demote") changed();
       },
       stopped: (nodeId: number, resource: string) => {
@@ -228,6 +251,7 @@ export class Trial {
     if (world.now < this.quietAt) return "the cluster keeps acting";
     if (agents.underWay.some(({ effect }) => changes(effect))) return "an agent is at work";
     if (nodes.some(({ systemd }) => systemd.isChanging)) return "a unit starts or stops";
+    if (this.failures.isAwaited) return "a monitor is about to fail";
     if (nodes.some(isEndingAlone)) return "a manager has outlived its corosync";
     if (power.underWay.size > 0 || this.hypervisor.sending) return "a device is at work";
     if (controllersOf(world).some((sim) => this.isStalled(sim))) return "a ring is stalled";
@@ -245,7 +269,7 @@ export class Trial {
 
   // --- time ---
 
-  private step(): void {
+  step(): void {
     const { now } = this.world;
     this.quietAt = Math.max(this.quietAt, now + QUIET_MS);
     const ms = Math.ceil(now - this.struckAt);
@@ -267,6 +291,13 @@ export class Trial {
     for (const judge of this.judges) judge.striking?.(event);
     event.happen(this);
     for (const judge of this.judges) judge.ticked?.();
+  }
+
+  /** An agent has been made to fail. */
+  failing(failure: Failure): void {
+    this.world.note(failure.sim, `FAILURE of ${failure.action} ${failure.resource}`);
+    this.step();
+    for (const judge of this.judges) judge.failing?.(failure);
   }
 
   private tick(): void {

@@ -7,11 +7,13 @@ import { OneCopy } from "./one-copy.ts";
 import { Orders } from "./orders.ts";
 import { Recovery } from "./recovery.ts";
 import { Route } from "./route.ts";
+import { Starts } from "./starts.ts";
 import { TrueStatus } from "./status.ts";
 
 export const JUDGES: Setup["judges"] = [
   OneCopy,
   Orders,
+  Starts,
   Needless,
   Recovery,
   Route,

@@ -41,6 +41,11 @@ export class Foresight implements Judge {
     this.foreseen = victim && this.answerOn(victim);
   }
 
+  /** No forecast knows that an agent will fail. */
+  failing(): void {
+    this.foreseen = undefined;
+  }
+
   atRest(): void {
     const { trial, foreseen } = this;
     this.restedAt = trial.world.now;
@@ -57,6 +62,8 @@ export class Foresight implements Judge {
     const { trial } = this;
     const { world, cluster } = trial;
     if (!this.things.every((thing) => trial.holdersOf(thing).includes(victim))) return undefined;
+    // What has failed to stop is not shown as running, so nobody asks about it.
+    if (this.things.some((thing) => trial.failures.isStuck(victim, thing))) return undefined;
     const status = trial.statusOn(victim);
     const facts = this.factsOn(victim, status);
     const names = [cluster.service, ...cluster.things[0].ids];

@@ -1,15 +1,18 @@
 /**
  * Nothing is stopped, and no host is reset, without a reason. A fault or a restart is one until the cluster is at rest without it. A second
  * copy is one only for what follows that thing on those hosts, and for as long after its end as a host needs to give something up.
+ * So is a failed action, on its host and until the next rest.
  *
  * A host is in trouble if a fault has hit it, or if it has no majority. A short pause and the crash of a manager are faults only if they
  * meet another fault, or a change of a resource. While a link between just two hosts fails, any other fault can keep all from forming a ring.
  */
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { LostHosts } from "../../audits/lost-hosts.ts";
+import { isQuorate } from "../../audits/quorum.ts";
 import { Violation } from "../../audits/violation.ts";
 import { follows, type Thing } from "../clusters.ts";
 import type { SmallEvent } from "../events.ts";
+import type { Failure } from "../failures.ts";
 import { inMajority, isWhole, works } from "../hosts.ts";
 import type { Trial } from "../trial.ts";
 import type { Judge } from "./judge.ts";
@@ -33,6 +36,11 @@ export class Needless implements Judge {
   private events: SmallEvent[] = [];
   private readonly outvoted = new Set<SimNode>();
   private readonly doublings = new Map<Thing, Doubling>();
+  private failures: Failure[] = [];
+  /** The things that have left a host for the preferred one since the last event. */
+  private readonly goneHome = new Set<Thing>();
+  /** The things that a host in trouble has had since the last rest. */
+  private readonly endangered = new Set<Thing>();
   private wasChanging = false;
   private isRested = true;
 
@@ -50,13 +58,21 @@ export class Needless implements Judge {
     }
     this.events.push(event);
     this.isRested = false;
+    this.goneHome.clear();
     this.wasChanging ||= agents.isChanging || nodes.some(({ systemd }) => systemd.isChanging);
     for (const sim of nodes) if (this.isHit(sim)) this.resets.suspect(sim.name);
+    this.noteEndangered();
+  }
+
+  failing(failure: Failure): void {
+    this.failures.push(failure);
+    if (failure.action === "stop") this.resets.suspect(failure.sim.name);
   }
 
   ticked(): void {
     this.resets.auditCauses();
     this.noteMinority();
+    this.noteEndangered();
     this.changed();
   }
 
@@ -88,6 +104,7 @@ export class Needless implements Judge {
     // A replica has no reason to stop when only its role is wrong.
     const isOfReplica = thing.isPromoted && !isDemotion;
     if (!isOfReplica && (this.endsCopy(sim, thing) || this.goesHome(sim, thing))) return;
+    if (this.hasFailed(sim, thing) || this.losesBase(thing)) return;
     // It cannot go on if what it needs is on such a host.
     const needed = this.trial.cluster.things.filter(({ ids }) => ids.includes(thing.needs));
     const hosts = [sim, ...needed.flatMap((one) => this.trial.holdersOf(one))];
@@ -95,6 +112,34 @@ export class Needless implements Judge {
       return;
     const what = isOfReplica ? resource : thing.name;
     throw new Violation(`${what} stops on ${sim.name} needlessly`);
+  }
+
+  /** The address stays while its unit is restarted. It leaves a host that the unit avoids as soon as there is another. */
+  private hasFailed(sim: SimNode, thing: Thing): boolean {
+    const { trial } = this;
+    const avoids = (one: Thing) =>
+      trial.failures.isWornOut(sim, one) && !trial.holdersOf(one).includes(sim);
+    if (trial.cluster.things.some((one) => one !== thing && follows(thing, one.ids) && avoids(one)))
+      return true;
+    const takesAlong = ({ thing: failed }: Failure) =>
+      failed === thing ||
+      (follows(thing, failed.ids) &&
+        (!failed.isUnit || this.trial.failures.isWornOut(sim, failed)));
+    return this.failures.some((one) => one.sim === sim && takesAlong(one));
+  }
+
+  /** A mandatory order stops a thing on any host when what it comes after is lost. */
+  private losesBase(thing: Thing): boolean {
+    const isBase = (one: Thing) => one !== thing && follows(thing, one.ids);
+    return !thing.keepsOne && this.endangered.values().some(isBase);
+  }
+
+  private noteEndangered(): void {
+    const { trial, outvoted } = this;
+    for (const thing of trial.cluster.things) {
+      if (trial.holdersOf(thing).some((sim) => outvoted.has(sim) || this.isHit(sim)))
+        this.endangered.add(thing);
+    }
   }
 
   private endsCopy(sim: SimNode, thing: Thing): boolean {
@@ -107,12 +152,15 @@ export class Needless implements Judge {
     return isRight;
   }
 
-  /** Stickiness does not keep a primary from going to the host that is preferred for that role. */
+  /** Stickiness does not keep a primary from going to the host that is preferred for that role. It goes once. */
   private goesHome(sim: SimNode, thing: Thing): boolean {
     const { cluster, stage } = this.trial;
     const preferred = stage.node("server7");
     const isWithPrimary = cluster.things.some((one) => one.isPromoted && follows(thing, one.ids));
-    return isWithPrimary && sim !== preferred && this.canTake(preferred);
+    if (!isWithPrimary || sim === preferred || !this.canTake(preferred)) return false;
+    const isFirst = !this.goneHome.has(thing);
+    this.goneHome.add(thing);
+    return isFirst;
   }
 
   private canTake(sim: SimNode): boolean {
@@ -121,13 +169,22 @@ export class Needless implements Judge {
   }
 
   atRest(): void {
-    const { world } = this.trial;
+    const { world, failures } = this.trial;
     const lasts = ({ kind, hosts }: SmallEvent) =>
       kind === "cut"
         ? !world.network.isSound
         : !MILD.test(kind) && world.nodes.some((sim) => hosts.includes(sim.id) && !works(sim));
     this.events = isWhole(world) ? [] : this.events.filter(lasts);
+    // What is left alone or blocked is recovered later.
+    const isOpen = ({ sim, thing }: Failure) =>
+      failures.isStuck(sim, thing) || this.trial.isLeftAlone(thing, sim, sim);
+    this.failures = this.failures.filter(isOpen);
+    for (const sim of world.nodes) {
+      const isFine = works(sim) && world.network.isSound && isQuorate(world.view(sim));
+      if (isFine && !this.failures.some((one) => one.sim === sim)) this.resets.acquit(sim.name);
+    }
     this.outvoted.clear();
+    this.endangered.clear();
     this.wasChanging = false;
     this.isRested = true;
     this.noteMinority();

@@ -3,9 +3,10 @@
  * and lib/SAFETY.md "Safety rules" 13), and each ends as soon after its cause as a host can give a copy up:
  *
  * - With `accept-split`, the two hosts do not reach each other.
- * - The hosts were not in one ring when the second copy was ordered, and one of them cannot stop its own: it is paused, both of its
- *   daemons were killed, or its manager has just died.
- * - A machine has arrived while one end of its migration was out of the cluster. It is found by the timeout of `migrate_to`.
+ * - The hosts were not in one ring when the second copy was ordered, and one of them cannot stop its own: it is paused, its
+ *   manager has just died, or the stop has failed and is not cleaned up.
+ * - A machine has arrived while one end of its migration was out of the cluster. It is found by the timeout of `migrate_to`,
+ *   which begins anew for a manager that is new.
  *
  * A further fault that breaks the ring before such a copy has ended begins that time anew.
  * A unit that stops slowly has the time of that stop on top. Maintenance permits no second copy, but keeps one that is there.
@@ -36,10 +37,10 @@ export class OneCopy implements Judge {
   private readonly unableAt = new Map<SimNode, number>();
   /** The hosts whose manager was killed, until the next one has a membership, and by when it must have one. */
   private readonly restartsBy = new Map<SimNode, number>();
-  /** The hosts whose corosync was killed while they had no manager, until the cluster is started there. */
-  private readonly abandoned = new Set<SimNode>();
   /** By the ids of two hosts, when the first has last missed the second in its ring. */
   private readonly apartAt = new Map<string, number>();
+  /** When the last manager that replaced a killed one has got its membership. */
+  private renewedAt = NEVER;
   private splitAt = NEVER;
   private brokenAt = NEVER;
   private strayAt = NEVER;
@@ -59,7 +60,6 @@ export class OneCopy implements Judge {
     const noticingMs = kind === "cut" && hosts.length > 1 ? world.timers.tokenMs : 0;
     if (/^(cut|off|corosync|(long)?pause)$/.test(kind)) this.brokenAt = world.now + noticingMs;
     if (kind === "manager") this.restartsBy.set(sim, world.now + givingUpMs);
-    if (kind === "corosync" && this.restartsBy.has(sim)) this.abandoned.add(sim);
   }
 
   ticked(): void {
@@ -98,16 +98,16 @@ export class OneCopy implements Judge {
   }
 
   private noteCauses(): void {
-    const { world } = this.trial;
+    const { world, cluster, failures } = this.trial;
     const { now, nodes } = world;
     for (const sim of nodes) {
-      if (sim.node.corosync !== undefined && !this.restartsBy.has(sim)) this.abandoned.delete(sim);
       const isStarting = now < (this.restartsBy.get(sim) ?? NEVER);
-      const isAbandoned = this.abandoned.has(sim) && !sim.isUp;
-      if (sim.node.isManagerHeld || isStarting || isAbandoned) this.unableAt.set(sim, now);
+      const isStuck = cluster.things.some((thing) => failures.isStuck(sim, thing));
+      if (sim.node.isManagerHeld || isStarting || isStuck) this.unableAt.set(sim, now);
       const isBack = world.view(sim)?.membership.isSynchronised === true;
       const ring = world.view(sim)?.membership.ringMembers ?? [];
       for (const { id } of nodes) if (!ring.includes(id)) this.apartAt.set(`${sim.id} ${id}`, now);
+      if (isBack && this.restartsBy.has(sim)) this.renewedAt = now;
       if (isBack || sim.bootedAt === undefined) this.restartsBy.delete(sim);
     }
     // A host in maintenance keeps its services when its corosync dies, which the other cannot tell from a split.
@@ -128,7 +128,8 @@ export class OneCopy implements Judge {
     if (arrived !== undefined && arrived !== this.arrived) {
       const { source, target } = arrived;
       if (!this.isInCluster(source) || !this.isInCluster(target))
-        this.strayUntil = world.now - ARRIVAL_MS + MIGRATION_TIMEOUT_MS + PROBE_MS;
+        this.strayUntil =
+          Math.max(world.now - ARRIVAL_MS, this.renewedAt) + MIGRATION_TIMEOUT_MS + PROBE_MS;
     }
     this.arrived = arrived;
     if (isWhole(world)) this.strayUntil = NEVER;

@@ -1,5 +1,6 @@
 /** The service comes to run if there are hosts that may run it. What was stopped or deleted runs nowhere once all are back. */
 import { findObject } from "../../../../lib/crm/objects.ts";
+import { hasFailures } from "../../../../lib/pacemaker/status/failcounts.ts";
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { isQuorate } from "../../audits/quorum.ts";
 import { auditSettled, unrestOfMembers } from "../../audits/settled.ts";
@@ -27,23 +28,27 @@ export class Recovery implements Judge {
 
   ticked(): void {
     const { trial } = this;
-    const { world, cluster, desk } = trial;
+    const { world, desk } = trial;
     const sees = (viewer: SimNode | undefined, { id }: SimNode) =>
       viewer !== undefined && world.view(viewer)?.membership.members.includes(id);
     for (const [thing, hosts] of this.hosts) {
       const holders = trial.holdersOf(thing);
-      // What an unmanaged resource needs stays with it.
-      const users = cluster.things.filter((one) => one === thing || thing.ids.includes(one.needs));
       for (const host of new Set([...holders, ...hosts.keys()])) {
         const isPresent = works(host) && sees(desk, host) && world.network.isSound;
         const isLeftAlone = world.nodes.some(
-          (viewer) =>
-            sees(viewer, host) && users.some((one) => trial.isLeftAlone(one, host, viewer)),
+          (viewer) => sees(viewer, host) && this.staysOn(thing, host, viewer),
         );
         if (isPresent && !holders.includes(host) && !isLeftAlone) hosts.delete(host);
         else hosts.set(host, isLeftAlone || (!isPresent && hosts.get(host)));
       }
     }
+  }
+
+  /** Without fencing, what has failed to stop is blocked. */
+  private staysOn(thing: Thing, host: SimNode, viewer: SimNode): boolean {
+    const { trial } = this;
+    const isBlocked = !trial.cluster.isFenced && trial.failures.isStuck(host, thing);
+    return isBlocked || trial.isLeftAlone(thing, host, viewer);
   }
 
   awaited(): string | undefined {
@@ -55,8 +60,8 @@ export class Recovery implements Judge {
   }
 
   atRest(): void {
-    const { world } = this.trial;
-    if (isWhole(world)) auditSettled(world, [], []);
+    const { world, failedActions } = this.trial;
+    if (isWhole(world)) auditSettled(world, [], [], failedActions);
   }
 
   /** If a link between two hosts fails, either can be the one that keeps quorum. */
@@ -80,14 +85,19 @@ export class Recovery implements Judge {
     const status = desk && trial.statusOn(desk);
     if (status === undefined) return undefined;
     const able = this.ableHosts();
-    const isWilling = ({ name }: SimNode) => !status.nodes.find((n) => n.name === name)?.standby;
+    // A ban ends with its fail count, which expires or is cleaned up.
+    const isWilling = (host: SimNode, leaders: readonly Thing[]) => {
+      const node = status.nodes.find(({ name }) => name === host.name);
+      const isWornOut = leaders.some((one) => trial.failures.isWornOut(host, one));
+      return node === undefined || !(node.standby || (isWornOut && hasFailures(node)));
+    };
     // Over links that work one way, a ring can keep a host that has no full link to any other.
     const isWithAble = (sim: SimNode) =>
       able.includes(sim) ||
       (works(sim) && able.some((one) => world.view(one).membership.members.includes(sim.id)));
     const isStopped = trial.has("disable") && isDisabled(trial, status);
     const isKept = (thing: Thing) =>
-      trial.holdersOf(thing).some((host) => trial.isLeftAlone(thing, host, desk)) ||
+      trial.holdersOf(thing).some((host) => this.staysOn(thing, host, desk)) ||
       // Without fencing, nobody can know that it has ended on a lost host.
       (!cluster.isFenced &&
         [...this.hosts.get(thing)].some(([host, isLeftAlone]) => isLeftAlone && !isWithAble(host)));
@@ -99,7 +109,7 @@ export class Recovery implements Judge {
         !(isStopped && follows(thing, [cluster.service])) &&
         thing.ids.some((id) => findObject(status.cib.doc.root, id));
       const mayStartOn = (host: SimNode) =>
-        isWilling(host) && !leaders.some((one) => trial.isLeftAlone(one, host, desk));
+        isWilling(host, leaders) && !leaders.some((one) => trial.isLeftAlone(one, host, desk));
       if (isWanted && able.some(mayStartOn) && !holders.some(isWithAble))
         return `${thing.name} is not recovered`;
       if (!isWanted && holders.length > 0 && isWhole(world))

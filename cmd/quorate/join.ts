@@ -29,15 +29,9 @@ already; with --if-needed, only if that is not the cluster of HOST.`,
     thisHost: flag("Continue if the command is interrupted", { hidden: true }),
     finish: flag("Finish an interrupted change of the ring", { hidden: true }),
     task: flag("Do the task on stdin, for crm on another host", { hidden: true }),
-    finishSbd: flag("Finish a change of sbd if its command is killed", { hidden: true }),
   },
-  async run(args, session) {
-    if (args.task)
-      return (await import("../../lib/features/setup/command/tasks.ts")).doTaskOnStdin(session);
-    if (args.finishSbd) {
-      const { finishSbdChange } = await import("../../lib/features/setup/command/sbd-finish.ts");
-      return finishSbdChange(session);
-    }
-    return (await import("../../lib/features/join/command/join.ts")).join(args, session);
-  },
+  run: async (args, session) =>
+    args.task
+      ? (await import("../../lib/features/setup/command/tasks.ts")).doTaskOnStdin(session)
+      : (await import("../../lib/features/join/command/join.ts")).join(args, session),
 });

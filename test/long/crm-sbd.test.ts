@@ -10,6 +10,9 @@ const skip = whyNoSsh() ?? whyNoWatchdogs() ?? whyNoLoopDevices();
 if (skip !== undefined) console.log(`crm sbd skipped: ${skip}`);
 setDefaultTimeout(SLOW_MS);
 
+const IS_PAUSED = "crm configure show | grep -q 'maintenance-mode=.\\?true'";
+const HAS_NO_MANAGER = "! test -e /run/pacemakerd.pid";
+
 describe.skipIf(skip !== undefined)("sbd through crm", () => {
   let lab: Lab;
   let disks: SharedDisk[];
@@ -25,6 +28,23 @@ describe.skipIf(skip !== undefined)("sbd through crm", () => {
     await lab.until("server7", "crm sbd status && crm_mon -1 | grep -q 'web.*Started server8$'");
     expect(await noted(lab)).toEqual([]);
     expect(lab.hosts.map((host) => lab.pidOf(host))).toEqual(pids);
+  };
+
+  /** Sends a signal to a command when a condition holds. Returns the commands that it has advised. */
+  const interrupt = async (command: string, signal: string, isDue: string): Promise<string[]> => {
+    const printed = await run(`env --default-signal=INT ${command} > /run/printed 2>&1 &
+      until ${isDue}; do sleep 0.02; done; kill -${signal} $!; ! wait $! && cat /run/printed`);
+    expect(printed).toContain("maintenance mode stays on");
+    return printed.match(/(?<=^ {4}).+/gm) ?? [];
+  };
+  const finishByHand = async (steps: readonly string[]): Promise<void> => {
+    const isOnline = "crm_mon -1 | grep -q ' Online:.*server6'";
+    await run(`${isOnline} || crm cluster restart`);
+    await lab.until("server6", "crm_mon -1 | grep -q 'Online:.*server6 server7 server8'", SLOW_MS);
+    await run(IS_PAUSED);
+    for (const step of steps) await run(step);
+    await run(`! ${IS_PAUSED}`);
+    await expectCalm();
   };
 
   beforeAll(async () => {
@@ -76,35 +96,19 @@ END`);
   });
 
   test.each([
-    [
-      "INT",
-      "maintenance mode has begun",
-      "crm configure show | grep -q 'maintenance-mode=.\\?true'",
-      20,
-    ],
-    ["KILL", "the manager here has left", "! test -e /run/pacemakerd.pid", 21],
+    ["INT", "maintenance mode has begun", IS_PAUSED, 15],
+    ["KILL", "the manager here has left", HAS_NO_MANAGER, 21],
     ["KILL", "corosync here has left", "! test -e /run/corosync.pid", 22],
   ])(
-    "SIG%s to the command when %s leaves no maintenance mode",
+    "after SIG%s when %s, the printed commands finish the change",
     async (signal, _when, isDue, seconds) => {
-      await run(`env --default-signal=INT crm -F sbd configure watchdog-timeout=${seconds} > /dev/null 2>&1 &
-      until ${isDue}; do sleep 0.02; done; kill -${signal} $!; ! wait $!`);
-      const isManaged = "crm configure show | grep 'maintenance-mode=.\\?false'";
-      await lab.until("server6", `! pgrep -f 'finish-sb[d]' && ${isManaged}`, SLOW_MS);
-      await expectCalm();
-      expect(await run("crm sbd configure show", "server8")).toContain(`TIMEOUT=${seconds}\n`);
+      const command = `crm -F sbd configure watchdog-timeout=${seconds}`;
+      await finishByHand(await interrupt(command, signal, isDue));
+      expect(await run("crm sbd configure show", "server8")).toMatch(
+        new RegExp(`TIMEOUT=${seconds}\n.*watchdog-timeout=${2 * seconds}\n`, "s"),
+      );
     },
   );
-
-  test("a command that is repeated at once waits for the stand-in of the first", async () => {
-    const command = "crm -F sbd configure watchdog-timeout=23";
-    const printed = await run(`env --default-signal=INT ${command} > /dev/null 2>&1 &
-      until crm configure show | grep -q 'maintenance-mode=.\\?true'; do sleep 0.02; done
-      kill -INT $!; sleep 0.3; ${command} 2>&1`);
-    expect(printed).toContain("waiting for an earlier change of sbd");
-    expect(await run("crm configure show")).toMatch(/maintenance-mode=.?false/);
-    await expectCalm();
-  });
 
   test("disks replace the watchdogs, and can be added, retimed and removed", async () => {
     const [one, two] = disks.map(({ path }) => path);
@@ -126,6 +130,16 @@ END`);
     await run(`crm -F sbd device remove ${one}`);
     await expectCalm();
     expect(await run("crm configure show stonith-sbd")).not.toMatch(/target-role|\/disk/);
+  });
+
+  test("the printed commands finish a change of the disks and of their timeouts", async () => {
+    const [one] = disks.map(({ path }) => path);
+    await finishByHand(await interrupt(`crm -F sbd device add ${one}`, "KILL", HAS_NO_MANAGER));
+    const retime = "crm -F sbd configure watchdog-timeout=9";
+    await finishByHand(await interrupt(retime, "INT", HAS_NO_MANAGER));
+    const dump = await run("crm sbd configure show disk_metadata", "server7");
+    expect(dump.match(/msgwait\) +: 18\n/g)).toHaveLength(2);
+    expect(await run("crm configure show stonith-sbd")).not.toContain("target-role");
   });
 
   test("the disk then fences a node, and no change is made without it", async () => {

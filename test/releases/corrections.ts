@@ -15,4 +15,19 @@ export interface Correction {
 /** Where source files are today that those tests import. */
 export const MOVED_FILES: Readonly<Record<string, string>> = {};
 
-export const CORRECTIONS: readonly Correction[] = [];
+export const CORRECTIONS: readonly Correction[] = [
+  {
+    file: "long/crm-sbd.test.ts",
+    tests: [
+      "SIGINT to the command when maintenance mode has begun leaves no maintenance mode",
+      "SIGKILL to the command when the manager here has left leaves no maintenance mode",
+      "SIGKILL to the command when corosync here has left leaves no maintenance mode",
+      "a command that is repeated at once waits for the stand-in of the first",
+      "disks replace the watchdogs, and can be added, retimed and removed",
+      "the disk then fences a node, and no change is made without it",
+      "purge leaves nothing that relies on sbd",
+    ].map((title) => `sbd through crm > ${title}`),
+    reason:
+      "A hidden process finished an interrupted change, and so could end the administrator's maintenance mode. The last three tests fail only because they share a cluster with the others, which leave it stopped.",
+  },
+];

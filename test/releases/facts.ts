@@ -102,6 +102,8 @@ const CORRECTED: readonly RegExp[] = [
   / \| quorate explain dbs --output-as=json \| \[\]\.obstacles\[\]/,
   // These were never ids of findings. The recorder took them from the text of a table.
   / \| findings \| (clone-max|resource-stickiness) \| /,
+  // Only crm called this hidden option, for a process that overruled the administrator.
+  / \| quorate join \| lost: --finish-sbd$/,
 ];
 
 /** Returns what any release has in a fixture, and today's program lacks. */

@@ -15,7 +15,7 @@ export interface ReachedNode {
   readonly host?: string;
 }
 
-const HOLD_PREFIX = "quorate-adopt-hold-";
+export const HOLD_PREFIX = "quorate-adopt-hold-";
 
 export function connectedNodes({ nodes }: ClusterStatus): readonly ReachedNode[] {
   return nodes

@@ -26,6 +26,7 @@ import { endMaintenance, noteCarried } from "./carry-over.ts";
 import { waitUntil } from "./follow.ts";
 import { changeServices } from "./node-services.ts";
 import { askEvery, type Setup } from "./nodes.ts";
+import { adviceText, maintenanceSteps, PURGE_STEPS, stepsTo } from "./sbd-advice.ts";
 import { changeTimeouts } from "./sbd-host.ts";
 import {
   planSbd,
@@ -43,7 +44,6 @@ import {
   suspension,
 } from "./sbd-reliance.ts";
 import { unfenceable } from "./sbd-report.ts";
-import { asOnlyChange, type SbdRestart, StandIn } from "./sbd-stand-in.ts";
 
 const GUARD_MS = 30_000;
 export const NO_FENCING =
@@ -219,53 +219,41 @@ function needsMaintenance({ force }: Setup, { status }: Running): boolean {
   throw new CrmError(text, Exit.unsafe);
 }
 
-export function setMaintenance({ session }: Setup, isOn: boolean): Promise<unknown> {
-  return crm(session, "-F", "configure", "property", `maintenance-mode=${isOn}`);
-}
-
-/** Leads to the planned state from any other in which all nodes are online. @throws CrmError */
-export async function restartWith(setup: Setup, restart: SbdRestart): Promise<void> {
-  const { session } = setup;
-  const { nodes, plan } = restart;
-  const hosts = new Map(restart.hosts);
-  const [root, now] = [await rootHere(session), clusterInstant(session)];
-  await runAll(session, plan ? suspension(root, now) : abandonment(root, now).commands);
-  if (plan) await storePlan(setup, nodes, hosts, plan);
-  else await askEvery(setup, nodes, { do: "sbd-purge" });
-  await restartAll(setup, nodes, hosts);
-  if (plan) await relyOn(setup, hosts, plan);
-}
-
-/** @throws CrmError that says how to finish the change */
-async function restartOrAdvise(setup: Setup, restart: SbdRestart, last = ""): Promise<void> {
+/**
+ * Runs work that restarts the cluster. It first says how to finish the change, since a command that is killed can say nothing more.
+ * @param steps the commands that do the work again
+ * @param isMaintained the services are to keep running
+ * @throws CrmError
+ */
+async function aroundRestart(
+  setup: Setup,
+  { status }: Running,
+  isMaintained: boolean,
+  steps: readonly string[],
+  work: () => Promise<void>,
+): Promise<void> {
+  const maintain = (isOn: boolean): Promise<string> =>
+    crm(setup.session, "-F", "configure", "property", `maintenance-mode=${isOn}`);
+  const advice = adviceText([...steps, ...(isMaintained ? maintenanceSteps(status) : [])]);
+  const left = isMaintained ? ", and maintenance mode stays on" : "";
+  setup.info(
+    `if this command is interrupted, nothing finishes the change: sbd may fence no node${left}.\n${advice}`,
+  );
+  if (isMaintained) {
+    setup.info("services keep running in maintenance mode");
+    await maintain(true);
+  }
+  const paused = isMaintained ? await statusHere(setup.session) : undefined;
+  const names = (paused ? connectedNodes(paused) : []).map(({ node }) => node);
+  const remote = await noteCarried(setup, names);
   try {
-    await restartWith(setup, restart);
+    await work();
   } catch (error) {
     if (!(error instanceof CrmError)) throw error;
-    const again = restart.plan ? commandsFor(restart.plan) : '"crm sbd purge"';
-    const text = `${error.message}\nThe change is not finished, and sbd fences no node. When all nodes are online, run ${again}${last}`;
+    const text = `${error.message}\nThe change is not finished, and sbd fences no node.\n${advice}`;
     throw new CrmError(text, error.exit);
   }
-}
-
-/** Restarts the cluster while its services keep running. If this process is killed, its stand-in goes on. @throws CrmError */
-async function restartInMaintenance(setup: Setup, restart: SbdRestart): Promise<void> {
-  const standIn = new StandIn(setup.usesAgent);
-  try {
-    await standIn.begin(setup.session);
-    setup.info("services keep running in maintenance mode");
-    await setMaintenance(setup, true);
-    const status = await statusHere(setup.session);
-    const remotes = (status ? connectedNodes(status) : []).map(({ node }) => node);
-    const names = restart.nodes.map(({ name }) => name);
-    const remote = await noteCarried(setup, remotes);
-    standIn.tell({ restart, remote, members: await noteCarried(setup, names) });
-    await restartOrAdvise(setup, restart, ', and "crm maintenance off"');
-    standIn.tell({ remote });
-    await endMaintenance(setup, remote, () => setMaintenance(setup, false));
-  } finally {
-    standIn.dismiss();
-  }
+  if (isMaintained) await endMaintenance(setup, remote, () => maintain(false));
 }
 
 /** @throws CrmError if a daemon has not taken the new settings */
@@ -286,14 +274,8 @@ async function restartAll(
   );
 }
 
-/** Returns the commands that lead to the planned state from any other. */
-function commandsFor({ devices, timeouts }: SbdPlan): string {
-  const disks = devices.map((path) => `-s ${path}`).join(" ") || "-S";
-  return `"crm -F cluster init sbd ${disks}", check the timeout of ${timeouts.watchdog} s with "crm sbd status"`;
-}
-
 /** @throws CrmError */
-async function change(setup: Setup, request: SbdSetupRequest): Promise<void> {
+export async function changeSbd(setup: Setup, request: SbdSetupRequest): Promise<void> {
   const running = await wholeCluster(setup.session);
   const { nodes, root, status } = running;
   const remote = status.nodes.find(
@@ -314,12 +296,18 @@ async function change(setup: Setup, request: SbdSetupRequest): Promise<void> {
   const isMaintained = needsMaintenance(setup, running);
   await confirmDisks(setup, request, plan);
   await createDisks(setup, plan, () => lookAt(setup, nodes, request));
-  const restart = { nodes, hosts: [...hosts], plan };
-  await (isMaintained ? restartInMaintenance : restartOrAdvise)(setup, restart);
+  const steps = stepsTo(request, plan, status.options.fencingEnabled);
+  await aroundRestart(setup, running, isMaintained, steps, async () => {
+    const { session } = setup;
+    await runAll(session, suspension(await rootHere(session), clusterInstant(session)));
+    await storePlan(setup, nodes, hosts, plan);
+    await restartAll(setup, nodes, hosts);
+    await relyOn(setup, hosts, plan);
+  });
 }
 
 /** @throws CrmError */
-async function purge(setup: Setup): Promise<void> {
+export async function purgeSbd(setup: Setup): Promise<void> {
   const running = await wholeCluster(setup.session);
   const { nodes, root } = running;
   const hosts = await lookAt(setup, nodes);
@@ -331,19 +319,12 @@ async function purge(setup: Setup): Promise<void> {
   );
   if (!isUsed && suspension(root, clusterInstant(setup.session)).length === 0)
     throw new CrmError("sbd is not set up", Exit.noSuch);
-  const { canFence } = abandonment(root, clusterInstant(setup.session));
-  const restart = { nodes, hosts: [...hosts] };
-  await (needsMaintenance(setup, running) ? restartInMaintenance : restartOrAdvise)(setup, restart);
+  const { commands, canFence } = abandonment(root, clusterInstant(setup.session));
+  await aroundRestart(setup, running, needsMaintenance(setup, running), PURGE_STEPS, async () => {
+    await runAll(setup.session, commands);
+    await askEvery(setup, nodes, { do: "sbd-purge" });
+    await restartAll(setup, nodes, hosts);
+  });
   setup.info("the cluster uses neither sbd nor watchdogs any more");
   if (!canFence) setup.warn(NO_FENCING);
-}
-
-/** @throws CrmError */
-export function changeSbd(setup: Setup, request: SbdSetupRequest): Promise<void> {
-  return asOnlyChange(setup, () => change(setup, request));
-}
-
-/** @throws CrmError */
-export function purgeSbd(setup: Setup): Promise<void> {
-  return asOnlyChange(setup, () => purge(setup));
 }

@@ -7,7 +7,7 @@ import { type DiskTimeouts, isSameName } from "../../../sbd/disk.ts";
 import { newTimeouts, timeoutProblem } from "../../../sbd/timing.ts";
 
 /** As in crmsh. */
-const WATCHDOG_SECONDS = 15;
+export const WATCHDOG_SECONDS = 15;
 const MOST_DISKS = 3;
 
 export interface DiskFacts {

@@ -10,8 +10,11 @@ import { hasOwnStop, withoutOwnStops, writerOfConstraint, writerOfOption } from 
 
 /** What users can ask for. "attributes" is all that agents write, and that nobody can tell from it. */
 export const FACT_KINDS = ["nodes", "attributes", "secrets"] as const;
-/** "passwords" are the secrets that neither version keeps in files. */
-export type FactKind = (typeof FACT_KINDS)[number] | "passwords";
+/**
+ * "passwords" are the secrets that neither version keeps in files. "takeover-delay" must fit the timers in corosync.conf,
+ * which no undo changes.
+ */
+export type FactKind = (typeof FACT_KINDS)[number] | "passwords" | "takeover-delay";
 
 const itemsOf = (root: XmlElement, section: string) => sectionOf(root, section)?.children ?? [];
 
@@ -41,12 +44,17 @@ function withNodes(wanted: XmlElement, now: XmlElement, asked: readonly FactKind
   return withItems(wanted, "nodes", nodes);
 }
 
-function withProperties(wanted: XmlElement, now: XmlElement, keepsAgents: boolean): XmlElement {
+function withProperties(
+  wanted: XmlElement,
+  now: XmlElement,
+  keeps: (kind: FactKind) => boolean,
+): XmlElement {
   const isFact = (pair: XmlElement) => {
     const name = attr(pair, "name");
     if (name === undefined) return false;
+    if (name === "takeover-delay") return keeps(name);
     const writer = writerOfOption(name);
-    return writer === "cluster" || (keepsAgents && writer === "agent");
+    return writer === "cluster" || (keeps("attributes") && writer === "agent");
   };
   const [old, present] = [itemsOf(wanted, "crm_config"), itemsOf(now, "crm_config")];
   const sets = old.flatMap((set) => {
@@ -97,6 +105,6 @@ export function withPresentFacts(
   let root = withCommentsOf(now, wanted);
   if (keeps("secrets")) root = withSecrets(root, now, keeps("passwords"));
   if (!hasOwnStop(now)) root = withoutOwnStops(root);
-  root = withProperties(withNodes(root, now, asked), now, keeps("attributes"));
+  root = withProperties(withNodes(root, now, asked), now, keeps);
   return keeps("attributes") ? withAgentConstraints(root, now) : root;
 }

@@ -85,7 +85,7 @@ function reverted(states: States<XmlElement>): XmlElement | undefined {
 }
 
 /**
- * Returns `now` without the change from `before` to `after`. Whoever names a change means the attributes and passwords in it too.
+ * Returns `now` without the change from `before` to `after`. Whoever names a change means the attributes, passwords and `takeover-delay` in it too.
  * @throws CrmError if a later change has touched the same thing
  */
 export function withoutChange(
@@ -94,7 +94,7 @@ export function withoutChange(
   now: XmlElement,
   asked: readonly FactKind[] = [],
 ): XmlElement {
-  const kinds = [...asked, "attributes", "passwords"] as const;
+  const kinds = [...asked, "attributes", "passwords", "takeover-delay"] as const;
   const roots = [before, after, now].map(withoutComments);
   const [a, b, c] = roots.map((root) => sectionOf(root, "configuration"));
   const [x, y, z] = roots.map((root) => attr(root, "validate-with"));

@@ -62,9 +62,13 @@ const FACT_NAMES: Readonly<Record<(typeof FACT_KINDS)[number], string>> = {
 
 /** Returns a line for each kind of fact that would make a difference. */
 function keptText(root: XmlElement, including: (kind: FactKind) => XmlElement): string {
-  return FACT_KINDS.filter((kind) => !isSame(root, including(kind)))
-    .map((kind) => `Left as it is: ${FACT_NAMES[kind]} (--with ${kind} changes that back too)\n`)
-    .join("");
+  const differs = (kind: FactKind) => !isSame(root, including(kind));
+  const kept = FACT_KINDS.filter(differs).map(
+    (kind) => `${FACT_NAMES[kind]} (--with ${kind} changes that back too)`,
+  );
+  if (differs("takeover-delay"))
+    kept.push(`takeover-delay, like the ring's timers ("quorate failover TIME" changes both)`);
+  return kept.map((text) => `Left as it is: ${text}\n`).join("");
 }
 
 /** A deleted resource has lost its orders and timeouts, so it is stopped first wherever the cluster can do that. */

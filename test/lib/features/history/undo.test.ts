@@ -11,6 +11,7 @@ import { dummy, SimulatedHost, UNFENCED } from "../../support/simulated-host.ts"
 const rootOf = (lines: string) => cluster(lines.replaceAll("; ", "\n")).root;
 const textOf = (root: ReturnType<typeof rootOf>) => writeXml(configurationOf(root));
 const db = (parameters: string) => `primitive db ocf:pacemaker:Dummy params ${parameters}`;
+const delay = (time: string) => `nodes a; set takeover-delay=${time}`;
 const plain = (...ids: string[]) =>
   ids.map((id) => `primitive ${id} ocf:pacemaker:Dummy`).join("; ");
 
@@ -82,6 +83,7 @@ describe("revert", () => {
     ["an order", plain("A", "B"), plain("B", "A"), plain("B", "A", "C"), plain("A", "B", "C")],
     ["standby", "nodes a", "nodes a; state a standby", "nodes a b; state a standby", "nodes a b"],
     ["a password", db("passwd=1"), db("passwd=2"), db("passwd=2"), db("passwd=1")],
+    ["takeover-delay", delay("1s"), delay("4s"), delay("4s"), delay("1s")],
     ["no stash", db("passwd=1"), db("passwd=lrm://"), db("passwd=lrm://"), db("passwd=lrm://")],
     ["no join", "nodes a", "nodes a b", "nodes a b", "nodes a b"],
   ])("takes back %s", (_, before, after, now, expected) => {
@@ -103,6 +105,17 @@ test("a restore keeps what agents wrote, once, also in a set that it shares with
   expect(textOf(withPresentFacts(rootOf(old), rootOf(`${facts} batch-limit=5`)))).toBe(
     textOf(rootOf(facts)),
   );
+});
+
+test("a restore says that it leaves takeover-delay, and an exact one changes it back", async () => {
+  const host = new SimulatedHost([`${UNFENCED} takeover-delay=1s`]);
+  const version = { entry: { version: "0.1" }, doc: host.stage.view("server6").doc };
+  const restore = (isExact: boolean) =>
+    restoreVersion(host.session("history"), version, { force: true, asked: [] }, isExact);
+  await host.crm("configure property takeover-delay=4s");
+  expect(await restore(false)).toMatch(/^Left as it is: takeover-delay.*\nNothing to do/);
+  await restore(true);
+  expect(await host.configuration()).toMatch(/takeover-delay="?1s/);
 });
 
 test("a restore renames a running service only if it can stop it first", async () => {
@@ -133,6 +146,9 @@ test.each([
     `${plain("A", "db")}; location drbd-fence-by-handler-r0-db db -inf: a`,
     plain("A"),
   ],
+  ["takeover-delay", delay("1s"), delay("4s"), delay("4s")],
+  ["a new takeover-delay", "nodes a", delay("4s"), delay("4s")],
+  ["the default of takeover-delay", delay("1s"), "nodes a", "nodes a"],
   ["no ban by a user", plain("db"), `${plain("db")}; location l db -inf: a`, plain("db")],
   ["no new set of options", "nodes a", "nodes a; property $id=more batch-limit=5", "nodes a"],
 ])("a restore keeps %s", (_, old, now, expected) => {

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import type { Lab } from "../e2e/hosts.ts";
 import { CONF, SLOW_MS, settled } from "./changing-hosts.ts";
-import { NOTING_AGENT, noted, sshLab, whyNoSsh } from "./ssh-hosts.ts";
+import { BLOCKED_RESOURCE, NOTING_AGENT, noted, sshLab, whyNoSsh } from "./ssh-hosts.ts";
 
 const skip = whyNoSsh();
 if (skip !== undefined) console.log(`crm cluster skipped: ${skip}`);
@@ -136,6 +136,23 @@ describe.skipIf(skip !== undefined)("a cluster that crm sets up", () => {
     await run("kill $(cat dlm.pid); crm -F cluster restart", "server7");
     await lab.until("server6", "crm_mon -1r | grep -q 'dlm.*Stopped'");
     await run("crm configure delete dlm");
+    await settled(lab, ALL);
+  });
+
+  test("a restart of all refuses if a blocked resource would hold it up, unless it is forced", async () => {
+    await run(BLOCKED_RESOURCE);
+    await lab.until("server6", STARTED);
+    await noted(lab);
+    expect(await refusal("crm cluster restart --all")).toContain(
+      "nothing was stopped: bad would hold up the restart of server6",
+    );
+    await settled(lab, ALL);
+    expect(await noted(lab)).toEqual([]);
+    const printed = await run(`crm -F cluster restart --all > /run/printed 2>&1 &
+      while test -e /run/noting; do sleep 0.2; done
+      crm resource cleanup bad && wait $! && cat /run/printed`);
+    expect(printed).toContain("WARNING: bad would hold up");
+    await run("crm -w resource stop bad && crm configure delete bad");
     await settled(lab, ALL);
   });
 

@@ -4,7 +4,7 @@ import type { Lab } from "../e2e/hosts.ts";
 import { whyNoLoopDevices, whyNoWatchdogs } from "../e2e/rights.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
 import { SLOW_MS } from "./changing-hosts.ts";
-import { NOTING_AGENT, noted, sshLab, whyNoSsh } from "./ssh-hosts.ts";
+import { BLOCKED_RESOURCE, NOTING_AGENT, noted, sshLab, whyNoSsh } from "./ssh-hosts.ts";
 
 const skip = whyNoSsh() ?? whyNoWatchdogs() ?? whyNoLoopDevices();
 if (skip !== undefined) console.log(`crm sbd skipped: ${skip}`);
@@ -109,6 +109,16 @@ END`);
       );
     },
   );
+
+  test("a blocked resource needs maintenance mode too, since it would hold up the restart", async () => {
+    await run(`crm -w resource stop web; ${BLOCKED_RESOURCE}`);
+    const change = "sbd configure watchdog-timeout=23";
+    expect(await refusal(`crm ${change}`)).toMatch(/nothing was changed.*bad would hold up/);
+    await run(`crm -F ${change} && crm -w resource stop bad && crm configure delete bad`);
+    await run("crm -w resource start web");
+    expect(await noted(lab)).toEqual(["start", "stop"]);
+    await expectCalm();
+  });
 
   test("disks replace the watchdogs, and can be added, retimed and removed", async () => {
     const [one, two] = disks.map(({ path }) => path);

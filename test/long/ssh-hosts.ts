@@ -34,6 +34,13 @@ esac
 END
 chmod +x /etc/init.d/noting; touch /run/noted`;
 
+/** Makes the resource "bad" on server6, and waits until it has failed and is blocked. */
+export const BLOCKED_RESOURCE = `crm -w configure <<END
+  primitive bad ocf:pacemaker:Dummy params state=/run/bad op monitor interval=1s on-fail=block
+  location bad-here bad inf: server6
+END
+until rm /run/bad; do sleep 0.2; done; until crm_mon -1 | grep -q 'bad.*blocked'; do sleep 0.2; done`;
+
 /** Returns what the agent has done on all hosts since the last call. */
 export async function noted(lab) {
   const texts = await Promise.all(

@@ -10,7 +10,7 @@ import { shellQuote } from "../../../base/shell-quote.ts";
 import { child, element } from "../../../base/xml/node.ts";
 import type { Session } from "../../../cli/tool.ts";
 import { failWith } from "../../../client/cib-error.ts";
-import { currentCib, openCib } from "../../../client/cib-source.ts";
+import { openCib } from "../../../client/cib-source.ts";
 import { connectCmap } from "../../../client/cmap.ts";
 import { checkStop } from "../../../control/command/dlm.ts";
 import {
@@ -21,7 +21,7 @@ import {
 } from "../../../control/command/named-nodes.ts";
 import { beforeRestart } from "../../../crm/host-services.ts";
 import { CallOption } from "../../../pacemaker/cib/request.ts";
-import { nodeState, withTransient } from "../../../pacemaker/manager/status-section.ts";
+import { nodeState } from "../../../pacemaker/manager/status-section.ts";
 import type { ClusterStatus, NodeState } from "../../../pacemaker/status/state.ts";
 import { serviceHere } from "../../../shell/service-here.ts";
 import type { ManagerProcess } from "../../../wire/setup-task.ts";
@@ -34,6 +34,7 @@ import {
   STOP_MS,
   waitUntil,
 } from "./follow.ts";
+import { cibWithLeaving, restartObstacles } from "./leaving.ts";
 import { askOverRing, loginTo, type Setup, withoutErrors } from "./nodes.ts";
 import type { Login } from "./ssh.ts";
 
@@ -114,10 +115,9 @@ async function onEach(
 
 /** Lets the managers of these nodes end. One change marks them all, so that no plan moves a service from one to another. */
 async function askToLeave(session: Session, states: readonly NodeState[]): Promise<void> {
-  const doc = await currentCib(session);
-  const time = String(Math.max(1, session.clusterTime()));
-  const entries = states.map(({ id, name }) => {
-    const marked = nodeState(withTransient(doc, { id, uname: name }, "shutdown", time), id);
+  const doc = await cibWithLeaving(session, states);
+  const entries = states.map(({ id }) => {
+    const marked = nodeState(doc, id);
     const sets = (marked && child(marked, "transient_attributes")?.children) ?? [];
     const only = sets.flatMap((set) => {
       const pairs = set.children.filter((pair) => pair.attrs.get("name") === "shutdown");
@@ -254,6 +254,15 @@ async function awaitOnline({ session }: Setup, targets: readonly Target[]): Prom
   throw new CrmError(text, Exit.timeout);
 }
 
+/** The nodes that have left stay down until the last one has. @throws CrmError if one could not leave */
+async function checkRestart(setup: Setup, names: readonly string[]): Promise<void> {
+  const obstacles = await restartObstacles(setup.session, names);
+  if (obstacles === undefined) return;
+  if (setup.force) return setup.warn(obstacles);
+  const advice = `In maintenance mode, a restart waits for no resource. "crm -F" goes on anyway, and services can then be down for ${STOP_MS / 60_000} minutes`;
+  throw new CrmError(`nothing was stopped: ${obstacles}\n${advice}`, Exit.unsafe);
+}
+
 /** Returns the nodes on which it was done. @throws CrmError */
 export async function changeServices(
   setup: Setup,
@@ -262,6 +271,7 @@ export async function changeServices(
 ): Promise<readonly NamedNode[]> {
   const targets = await reach(setup, verb, nodes);
   const names = targets.map(({ name }) => name);
+  if (verb === "restart") await checkRestart(setup, names);
   const carried = verb === "restart" ? await noteCarried(setup, names) : undefined;
   if (verb === "stop" || verb === "restart") {
     await checkStop(setup, names);

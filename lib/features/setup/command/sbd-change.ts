@@ -24,6 +24,7 @@ import { connectedNodes } from "../../adopt/hold.ts";
 import { crm } from "../../join/command/services.ts";
 import { endMaintenance, noteCarried } from "./carry-over.ts";
 import { waitUntil } from "./follow.ts";
+import { restartObstacles } from "./leaving.ts";
 import { changeServices } from "./node-services.ts";
 import { askEvery, type Setup } from "./nodes.ts";
 import { adviceText, maintenanceSteps, PURGE_STEPS, stepsTo } from "./sbd-advice.ts";
@@ -204,7 +205,10 @@ async function wholeCluster(session: Session): Promise<Running> {
 }
 
 /** Returns whether maintenance mode must be turned on for a restart. @throws CrmError if services would suffer */
-function needsMaintenance({ force }: Setup, { status }: Running): boolean {
+async function needsMaintenance(
+  { session, force }: Setup,
+  { nodes, status }: Running,
+): Promise<boolean> {
   const active = status.resources
     .flatMap(leavesOf)
     .filter((one) => !one.fenceDevice && one.active.length > 0);
@@ -214,8 +218,13 @@ function needsMaintenance({ force }: Setup, { status }: Running): boolean {
     throw new CrmError(text, Exit.unsafe);
   }
   const managed = [...new Set(active.filter((one) => one.managed).map(({ name }) => name))];
-  if (managed.length === 0 || force) return managed.length > 0;
-  const text = `nothing was changed: the cluster must restart, which would stop ${listText(managed, 3)}. With "crm -F", the services keep running in maintenance mode, unprotected for a moment`;
+  const names = nodes.map(({ name }) => name);
+  const harm =
+    managed.length > 0
+      ? `which would stop ${listText(managed, 3)}`
+      : await restartObstacles(session, names).then((text) => text && `but ${text}`);
+  if (harm === undefined || force) return harm !== undefined;
+  const text = `nothing was changed: the cluster must restart, ${harm}. With "crm -F", the services keep running in maintenance mode, unprotected for a moment`;
   throw new CrmError(text, Exit.unsafe);
 }
 
@@ -293,7 +302,7 @@ export async function changeSbd(setup: Setup, request: SbdSetupRequest): Promise
     hosts,
     setup.force,
   );
-  const isMaintained = needsMaintenance(setup, running);
+  const isMaintained = await needsMaintenance(setup, running);
   await confirmDisks(setup, request, plan);
   await createDisks(setup, plan, () => lookAt(setup, nodes, request));
   const steps = stepsTo(request, plan, status.options.fencingEnabled);
@@ -320,7 +329,8 @@ export async function purgeSbd(setup: Setup): Promise<void> {
   if (!isUsed && suspension(root, clusterInstant(setup.session)).length === 0)
     throw new CrmError("sbd is not set up", Exit.noSuch);
   const { commands, canFence } = abandonment(root, clusterInstant(setup.session));
-  await aroundRestart(setup, running, needsMaintenance(setup, running), PURGE_STEPS, async () => {
+  const isMaintained = await needsMaintenance(setup, running);
+  await aroundRestart(setup, running, isMaintained, PURGE_STEPS, async () => {
     await runAll(setup.session, commands);
     await askEvery(setup, nodes, { do: "sbd-purge" });
     await restartAll(setup, nodes, hosts);

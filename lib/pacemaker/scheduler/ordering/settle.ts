@@ -148,6 +148,19 @@ function applyBack(
   }
 }
 
+/** Returns whether a relation makes its second action impossible, because the first is the stop of a blocked resource. */
+export function waitsForBlockedStop(rel: Relation): boolean {
+  const { first } = rel;
+  return (
+    rel.has(Rel.firstImpliesThen | Rel.thenImpliesFirst | Rel.restart) &&
+    first.rsc !== undefined &&
+    !first.rsc.managed &&
+    first.rsc.blocked &&
+    !first.runnable &&
+    first.task === Task.stop
+  );
+}
+
 function evaluate(plan: Plan, rel: Relation, firstFlags: number): RelationChange {
   const change: RelationChange = { first: false, then: false };
   const { first, then } = rel;
@@ -181,16 +194,7 @@ function evaluate(plan: Plan, rel: Relation, firstFlags: number): RelationChange
   }
   if (first.runnable && rel.has(Rel.graphsThen) && !first.optional) then.alwaysInGraph = true;
   if (rel.has(Rel.graphsFirst) && !then.optional) first.alwaysInGraph = true;
-  const strong = Rel.firstImpliesThen | Rel.thenImpliesFirst | Rel.restart;
-  if (
-    rel.has(strong) &&
-    first.rsc !== undefined &&
-    !first.rsc.managed &&
-    first.rsc.blocked &&
-    !first.runnable &&
-    first.task === Task.stop &&
-    then.runnable
-  ) {
+  if (waitsForBlockedStop(rel) && then.runnable) {
     then.runnable = false;
     change.then = true;
   }

@@ -151,6 +151,7 @@ export const STAGES: readonly Stage[] = [
       "sbd",
       "snmp",
       "snmptrapd",
+      "strace",
     ),
     suite: "long",
   },

@@ -1,6 +1,6 @@
 /** A lab that is set up as a user would for a quick failover: one stateless address on three votes. */
 import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
-import { Lab } from "../e2e/hosts.ts";
+import { BINARY, Lab } from "../e2e/hosts.ts";
 import { joinLine } from "./changing-hosts.ts";
 
 export const FAILOVER_S = 3;
@@ -22,10 +22,10 @@ export async function whole(lab: Lab, nodes: readonly string[]): Promise<void> {
 export async function withFailoverLab<T>(
   nodes: readonly string[],
   work: (lab: Lab) => Promise<T>,
-  words: readonly string[] = [],
-  failoverS = FAILOVER_S,
+  { program = BINARY, words = [] as readonly string[], failoverS = FAILOVER_S } = {},
 ): Promise<T> {
-  const lab = Lab.open(
+  const lab = Lab.openWith(
+    program,
     `fo${nodes.length}${failoverS}-${process.pid}`,
     "3",
     "--bare",

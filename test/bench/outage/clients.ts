@@ -1,5 +1,6 @@
 /** Faults of a floating address as a client sees them. keepalived meets each on the same hosts, at the same moment. */
 import { OUTSIDE, until } from "../../e2e/hosts.ts";
+import { programOf } from "../contenders.ts";
 import { type Measure, median } from "../table.ts";
 import type { Options } from "./options.ts";
 import { Rivals, type RivalsLayout } from "./rivals.ts";
@@ -176,14 +177,14 @@ async function measure(rivals: Rivals, fault: ClientFault, turns: number): Promi
 }
 
 /** `FAULTS=PATTERN` plays only the rows that match. */
-export async function clients({ strikes }: Options): Promise<readonly Measure[]> {
+export async function clients({ build, strikes }: Options): Promise<readonly Measure[]> {
   const wanted = new RegExp(process.env["FAULTS"] ?? "");
   const play = async (labs: (typeof LANES)[number], at: number) => {
     const measures: Measure[] = [];
     for (const [layout, ...all] of labs) {
       const faults = all.filter(({ what }) => wanted.test(what));
       if (faults.length === 0) continue;
-      await Rivals.use(`clients${at}`, layout, async (rivals) => {
+      await Rivals.use(programOf(build), `clients${at}`, layout, async (rivals) => {
         for (const fault of faults) measures.push(await measure(rivals, fault, strikes));
       });
     }

@@ -1,6 +1,7 @@
 /** A power cut with `quorate failover 3s` and `2s`, beside keepalived. It hits whoever has the address. */
 import { VIRTUAL_ADDRESS } from "../../../lib/features/lab/spec.ts";
 import { FAILOVER_S, LAYOUTS, whole, withFailoverLab } from "../../long/failover-hosts.ts";
+import { programOf } from "../contenders.ts";
 import { idleUsage } from "../daemons.ts";
 import { type Measure, onlyOurs } from "../table.ts";
 import { Client, installService, spreadMean } from "./client.ts";
@@ -17,7 +18,11 @@ const CASES = [
   { ...LAYOUTS[0], failoverS: 2, advertS: 0.1 },
 ];
 
-function play({ nodes, failoverS }: (typeof CASES)[number], directory: string, turns: number) {
+function play(
+  { nodes, failoverS }: (typeof CASES)[number],
+  directory: string,
+  { build, turns }: Options,
+) {
   const { program, words } = installService(directory);
   const serve = `setsid -f ${program} ${words} > /dev/null 2>&1`;
   return withFailoverLab(
@@ -41,19 +46,19 @@ function play({ nodes, failoverS }: (typeof CASES)[number], directory: string, t
       });
       return { mean, longest, idle };
     },
-    ["--bind", directory],
-    failoverS,
+    { program: programOf(build), words: ["--bind", directory], failoverS },
   );
 }
 
-export async function failover({ stacks, turns }: Options): Promise<readonly Measure[]> {
+export async function failover(options: Options): Promise<readonly Measure[]> {
+  const { stacks, turns } = options;
   const intervals = stacks.includes("original")
     ? [...new Set(CASES.map((one) => one.advertS))]
     : [];
   const theirs = await allEnded(
     intervals.map((advertS) => inDirectory((one) => playKeepalived(one, turns, [FAULT], advertS))),
   );
-  const ours = await allEnded(CASES.map((each) => inDirectory((one) => play(each, one, turns))));
+  const ours = await allEnded(CASES.map((each) => inDirectory((one) => play(each, one, options))));
   return CASES.flatMap(({ title, failoverS, advertS }, at): Measure[] => {
     const { mean, longest, idle } = ours[at]!;
     const what = `${FAULT}, failover ${failoverS}s, ${title}, beside advert_int ${advertS}`;

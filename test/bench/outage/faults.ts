@@ -3,9 +3,9 @@
  * clusters fence, and the faults spare their controller, whose loss would cost each stack extra time.
  */
 import { VIRTUAL_ADDRESS } from "../../../lib/features/lab/spec.ts";
-import type { Stack } from "../../compare/systems.ts";
 import { Lab } from "../../e2e/hosts.ts";
 import { online } from "../address.ts";
+import type { Contender } from "../contenders.ts";
 import { besideController, controllerOf, fenceAddress, switched } from "../power-cut.ts";
 import type { Measure } from "../table.ts";
 import { Client, installService, MONITOR_S, spreadMean } from "./client.ts";
@@ -178,14 +178,14 @@ pgrep -x keepalived || keepalived --use-file /etc/keepalived.conf`,
   }
 }
 
-export async function faults({ stacks, turns }: Options): Promise<readonly Measure[]> {
-  const onStack = (stack: Stack) =>
+export async function faults({ stacks, build, turns }: Options): Promise<readonly Measure[]> {
+  const onStack = (stack: Contender) =>
     inDirectory((shared) =>
       MarkerCluster.use(stack, HOSTS, (one) => playAll(one, shared, turns), "--bind", shared),
     );
   const hasOthers = stacks.includes("original");
   const [ours, original, keepalived] = await allEnded([
-    onStack("quorate"),
+    onStack(build),
     ...(hasOthers
       ? [
           onStack("original"),

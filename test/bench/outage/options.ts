@@ -4,6 +4,8 @@ import type { Contender } from "../contenders.ts";
 export interface Options {
   /** The original comes first, if it is measured. */
   readonly stacks: readonly Contender[];
+  /** The build whose outages are measured. */
+  readonly build: Exclude<Contender, "original">;
   readonly resources: number;
   readonly failovers: number;
   /** How often each fault strikes without a slow start. */

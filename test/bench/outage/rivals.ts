@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { shellQuote } from "../../../lib/base/shell-quote.ts";
-import { BINARY, Lab, OUTSIDE, until } from "../../e2e/hosts.ts";
+import { Lab, OUTSIDE, until } from "../../e2e/hosts.ts";
 import { joinLine } from "../../long/changing-hosts.ts";
 import { systemWithStockServices } from "../../package/debian.ts";
 import { Client, installService, PORT } from "./client.ts";
@@ -52,6 +52,7 @@ export class Rivals {
   ) {}
 
   static use<T>(
+    binary: string,
     name: string,
     layout: RivalsLayout,
     work: (rivals: Rivals) => Promise<T>,
@@ -61,16 +62,16 @@ export class Rivals {
         "--root",
         systemWithStockServices(),
         "--bind",
-        dirname(BINARY),
+        dirname(binary),
         "--bind",
         directory,
       ];
       const rivals = new Rivals(
-        Lab.open(`${name}-${process.pid}`, `${layout.hosts}`, ...words),
+        Lab.openWith(binary, `${name}-${process.pid}`, `${layout.hosts}`, ...words),
         directory,
       );
       try {
-        await rivals.setUp(layout);
+        await rivals.setUp(binary, layout);
         return await work(rivals);
       } finally {
         rivals.lab.down();
@@ -82,7 +83,10 @@ export class Rivals {
     writeFileSync(join(this.directory, "status"), `${status}`);
   }
 
-  private async setUp({ options, addresses, hasSecondNetwork }: RivalsLayout): Promise<void> {
+  private async setUp(
+    binary: string,
+    { options, addresses, hasSecondNetwork }: RivalsLayout,
+  ): Promise<void> {
     const { lab, directory } = this;
     const [theirs, ours] = [addressesFrom(130, addresses), addressesFrom(100, addresses)];
     const { program } = installService(directory);
@@ -93,7 +97,7 @@ ExecStop=/bin/sh -c "test ! -e /run/frozen || sleep 15"\n[Install]\nWantedBy=mul
       await lab.until(host, "systemctl is-active multi-user.target");
       await lab.must(
         host,
-        `${shellQuote(BINARY)} install --systemd; echo '${unit}' > /etc/systemd/system/echo@.service
+        `${shellQuote(binary)} install --systemd; echo '${unit}' > /etc/systemd/system/echo@.service
 echo '${keepalivedConf(200 - 50 * at, theirs)}' > /etc/keepalived/keepalived.conf; systemctl enable --now echo@${THEIR_PORT} keepalived`,
       );
       if (!hasSecondNetwork) continue;

@@ -14,7 +14,7 @@ import { allEnded, inDirectory } from "./scratch.ts";
 const FIRST = "server6";
 const SETTLE_MS = 20_000;
 const IDLE_S = 40;
-const APPLY_LIMIT_S = 120;
+const APPLY_LIMIT_S = 300;
 /** The exit code of `timeout`. */
 const TIMED_OUT = 124;
 

@@ -1,9 +1,9 @@
 /** A systemd service that is killed again and again, as a client sees it. */
 import { labHosts } from "../../../lib/features/lab/spec.ts";
 import { Cluster } from "../../compare/cluster.ts";
-import { type Stack, systemFor } from "../../compare/systems.ts";
-import { BINARY } from "../../e2e/hosts.ts";
+import { systemFor } from "../../compare/systems.ts";
 import { online } from "../address.ts";
+import { type Contender, programOf, stackOf } from "../contenders.ts";
 import type { Measure } from "../table.ts";
 import { Client, installService, MONITOR_S, spreadMean } from "./client.ts";
 import type { Options } from "./options.ts";
@@ -11,10 +11,11 @@ import { allEnded } from "./scratch.ts";
 
 const HOME = labHosts(2)[1]!;
 
-async function meanOutage(stack: Stack, kills: number): Promise<number> {
+async function meanOutage(who: Contender, kills: number): Promise<number> {
+  const stack = stackOf(who);
   const cluster = await Cluster.open(`unit-${stack}${process.pid}`, {
     system: systemFor(12, stack),
-    ...(stack === "quorate" ? { program: BINARY } : {}),
+    ...(stack === "quorate" ? { program: programOf(who) } : {}),
   });
   const { lab } = cluster;
   try {
@@ -45,15 +46,15 @@ END`,
   }
 }
 
-export async function unit({ stacks: all, kills }: Options): Promise<readonly Measure[]> {
-  const stacks = all.filter((who) => who !== "release");
+export async function unit({ stacks: all, build, kills }: Options): Promise<readonly Measure[]> {
+  const stacks = all.filter((who) => who === "original" || who === build);
   const outages = await allEnded(stacks.map((stack) => meanOutage(stack, kills)));
   return [
     {
       what: `killed systemd service, monitor every ${MONITOR_S} s, mean of ${kills}`,
       unit: "s",
       original: outages[stacks.indexOf("original")],
-      ours: outages[stacks.indexOf("quorate")],
+      ours: outages[stacks.indexOf(build)],
       goal: 0.1,
     },
   ];

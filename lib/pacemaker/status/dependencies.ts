@@ -92,19 +92,32 @@ function chainOf({ xml, sets }: Constraint): readonly Chain[] {
   return downs === actions.length ? [{ stages: stages.toReversed(), needs, order }] : [];
 }
 
-/** Yields the pairs of primitives of which one has to go down before the other. */
-export function* dependenciesIn({ cib, resources }: ClusterStatus): Generator<StopSequence> {
+function resourcesByName({ resources }: ClusterStatus): ReadonlyMap<string, ResourceState> {
   const byName = new Map<string, ResourceState>();
   const visit = (resource: ResourceState): void => {
     byName.set(resource.name, resource);
     resource.children.forEach(visit);
   };
   resources.forEach(visit);
-  const primitivesIn = (ids: readonly string[]): ReadonlySet<string> => {
-    const named = withMembers(cib, ids).flatMap((id) => byName.get(id) ?? []);
+  return byName;
+}
+
+/** Returns a function that finds the primitives which the ids in a constraint stand for. */
+export function primitivesNamed(
+  status: ClusterStatus,
+  byName = resourcesByName(status),
+): (ids: readonly string[]) => ReadonlySet<string> {
+  return (ids) => {
+    const named = withMembers(status.cib, ids).flatMap((id) => byName.get(id) ?? []);
     return new Set(named.flatMap(leavesOf).map(({ name }) => name));
   };
-  const chains = cib.constraints.filter(({ kind }) => kind === "order").flatMap(chainOf);
+}
+
+/** Yields the pairs of primitives of which one has to go down before the other. */
+export function* dependenciesIn(status: ClusterStatus): Generator<StopSequence> {
+  const byName = resourcesByName(status);
+  const primitivesIn = primitivesNamed(status, byName);
+  const chains = status.cib.constraints.filter(({ kind }) => kind === "order").flatMap(chainOf);
   for (const { name, variant, ordered, children, launcher } of byName.values()) {
     if (variant === "group" && ordered)
       chains.push({ stages: children.map((member) => [member.name]), needs: "start" });

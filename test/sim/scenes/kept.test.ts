@@ -73,7 +73,20 @@ test.each([
 const KEPT = "something that needs it is unmanaged or in maintenance";
 
 test.each([
-  ["an unmanaged dependent", [NO_FENCING, dummy("db"), dummy("app"), ORDER], UNMANAGE, 3, KEPT],
+  [
+    "an unmanaged dependent",
+    [NO_FENCING, dummy("db"), dummy("app"), ORDER],
+    UNMANAGE,
+    3,
+    undefined,
+  ],
+  [
+    "an unmanaged member after it",
+    [NO_FENCING, dummy("db"), dummy("app"), "group g db app"],
+    UNMANAGE,
+    3,
+    KEPT,
+  ],
   ["a stateless service on a node in maintenance", [STATELESS], MAINTAIN, 3, KEPT],
   ["no fencing and a node in maintenance", [NO_FENCING, dummy("db")], MAINTAIN, 3, KEPT],
   [
@@ -106,4 +119,35 @@ test.each([
   stage.world.crash(stage.node("server7"));
   stage.pass(40);
   expect(stage.hostsOf("db") === "").toBe(obstacle !== undefined);
+});
+
+const BLOCKING = "op monitor interval=1s on-fail=block";
+const FREEZE = "rsc_ticket t T: app loss-policy=freeze";
+
+function failMonitors(stage: Stage): void {
+  stage.world.agents.exitOf = ({ resource, action }, usual) =>
+    resource === "app" && action === "monitor" && usual === 0 ? 1 : usual;
+}
+
+test.each([
+  ["is unmanaged, and fails with on-fail=block", dummy("app", `${BLOCKING} meta is-managed=false`)],
+  ["is frozen by a ticket", FREEZE],
+  ["is unmanaged, and frozen by a ticket", `${UNMANAGE}\n${FREEZE}`],
+])("a lost node keeps a service whose dependent %s", (_, change) => {
+  const stage = open([NO_FENCING, dummy("db"), dummy("app"), ORDER], change);
+  stage.world.network.partition(new Set([7]), new Set([6, 8]));
+  stage.pass(1);
+  failMonitors(stage);
+  stage.pass(20);
+  expect(stage.hostsOf("db")).toBe("server7");
+});
+
+test("a lost node keeps a service whose dependent is blocked on a node that is lost with it", () => {
+  const app = dummy("app", BLOCKING).replace("server7", "server8");
+  const stage = open([NO_FENCING, dummy("db"), app, ORDER], "", 5);
+  failMonitors(stage);
+  stage.pass(3);
+  stage.world.network.partition(new Set([7, 8]), new Set([6, 9, 10]));
+  stage.pass(30);
+  expect(stage.hostsOf("db")).toBe("server7");
 });

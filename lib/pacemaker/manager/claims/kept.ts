@@ -3,8 +3,8 @@ import type { Instant } from "../../../base/time/instant.ts";
 import { idOf } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { withHeldUp, withNeeded } from "../../status/dependencies.ts";
-import { leftAloneOn } from "../../status/left-alone.ts";
-import type { ClusterStatus, ResourceState } from "../../status/state.ts";
+import { blockableIn, type LeftAlone, leftAloneOn } from "../../status/left-alone.ts";
+import type { ClusterStatus } from "../../status/state.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import type { Settings } from "../settings.ts";
@@ -32,13 +32,47 @@ export function markBlocked(members: readonly NodeClaims[], doc: CibDoc, now: In
   for (const { node, claims } of members) {
     const failed = historiesOf(nodeState(doc, node.id)).filter(hasFailure).map(idOf);
     for (const [id, claim] of claims) {
-      const isOwn = ({ name }: ResourceState): boolean => name === withoutInstance(id);
+      const isOwn = ({ name }: LeftAlone): boolean => name === withoutInstance(id);
       const isBlocked = failed.includes(id) && alone.get(node.id)?.some(isOwn);
       hasChanged ||= (claim.kept === "blocked") !== (isBlocked === true);
       claim.kept = isBlocked ? "blocked" : undefined;
     }
   }
   return hasChanged;
+}
+
+interface Alone {
+  readonly unmanaged: readonly string[];
+  readonly blocked: readonly string[];
+}
+
+/** Returns what a lost node leaves alone, by its claims and by what its history shows. */
+function aloneOn(
+  { node, claims }: Pick<NodeClaims, "node" | "claims">,
+  shown: readonly LeftAlone[],
+  doc: CibDoc,
+  settings: Settings,
+): Alone {
+  // Its history knows better, since a failure may have expired.
+  const hasHistory = historiesOf(nodeState(doc, node.id)).length > 0;
+  for (const one of claims.values()) if (hasHistory && one.kept === "blocked") one.kept = undefined;
+  return {
+    unmanaged: [
+      ...claims.keys().filter((id) => isLeftAlone(settings, id, node.uname)),
+      ...shown.map(({ name }) => name),
+    ].map(withoutInstance),
+    blocked: [
+      ...claims.keys().filter((id) => claims.get(id)!.kept === "blocked"),
+      ...shown.flatMap(({ name, isBlocked }) => (isBlocked ? name : [])),
+    ].map(withoutInstance),
+  };
+}
+
+/** An unmanaged resource counts as blocked if it can become so while its node is out of sight. */
+function stayingFor(status: ClusterStatus, { unmanaged, blocked }: Alone): ReadonlySet<string> {
+  if (unmanaged.length + blocked.length === 0) return new Set();
+  const blockable = blockableIn(status).intersection(new Set(unmanaged));
+  return withHeldUp(status, unmanaged, [...blocked, ...blockable]);
 }
 
 /** Marks the claims of lost nodes: what they leave alone, what waits for their fencing, and all that these need. */
@@ -67,22 +101,15 @@ export function settleKept(
     status,
     fenced.filter((id) => !settings.isTakenOverUnfenced(id)).map(withoutInstance),
   );
-  for (const { node, claims } of busy) {
-    // Its history knows better, since a failure may have expired.
-    const hasHistory = historiesOf(nodeState(doc, node.id)).length > 0;
-    for (const one of claims.values())
-      if (hasHistory && one.kept === "blocked") one.kept = undefined;
-    const shown = leftAlone.get(node.id) ?? [];
-    const unmanaged = [
-      ...claims.keys().filter((id) => isLeftAlone(settings, id, node.uname)),
-      ...shown.map(({ name }) => name),
-    ].map(withoutInstance);
-    const blocked = [
-      ...claims.keys().filter((id) => claims.get(id)!.kept === "blocked"),
-      ...shown.flatMap((one) => (one.blocked ? one.name : [])),
-    ].map(withoutInstance);
-    const isAny = unmanaged.length + blocked.length > 0;
-    const staying = isAny ? withHeldUp(status, unmanaged, blocked) : new Set();
+  const alone = busy.map((one) => aloneOn(one, leftAlone.get(one.node.id) ?? [], doc, settings));
+  // Nodes that are lost together may form a ring, in which a resource on one holds up a stop on another.
+  const onAny = {
+    unmanaged: alone.flatMap(({ unmanaged }) => unmanaged),
+    blocked: alone.flatMap(({ blocked }) => blocked),
+  };
+  const heldByAny = stayingFor(status, onAny).difference(new Set(Object.values(onAny).flat()));
+  for (const [at, { claims }] of busy.entries()) {
+    const staying = stayingFor(status, alone[at]!).union(heldByAny);
     for (const [id, claim] of claims) {
       if (claim.endsWithManager || claim.kept === "left") continue;
       if (staying.has(withoutInstance(id))) claim.kept = "unmanaged";

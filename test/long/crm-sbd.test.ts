@@ -120,6 +120,15 @@ END`);
     await expectCalm();
   });
 
+  test("a second command waits for the first", async () => {
+    const printed = await run(`crm -F sbd configure watchdog-timeout=23 > /dev/null 2>&1 &
+      until ${IS_PAUSED}; do sleep 0.02; done
+      crm -F sbd configure watchdog-timeout=24 2>&1 && wait $!`);
+    expect(printed).toContain("waiting for an earlier change of sbd");
+    await run(`! ${IS_PAUSED}`);
+    await expectCalm();
+  });
+
   test("disks replace the watchdogs, and can be added, retimed and removed", async () => {
     const [one, two] = disks.map(({ path }) => path);
     expect(await refusal(`crm cluster init sbd -s ${one} -y`)).toContain("set up already");

@@ -37,7 +37,7 @@ export async function waitUntil(
 }
 
 /** Locks a pid file; undefined if another process has held it all the time. */
-async function awaitLock(
+export async function awaitLock(
   session: Session,
   path: string,
   limitMs: number,

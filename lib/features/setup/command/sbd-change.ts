@@ -29,6 +29,7 @@ import { changeServices } from "./node-services.ts";
 import { askEvery, type Setup } from "./nodes.ts";
 import { adviceText, maintenanceSteps, PURGE_STEPS, stepsTo } from "./sbd-advice.ts";
 import { changeTimeouts } from "./sbd-host.ts";
+import { asOnlyChange } from "./sbd-lock.ts";
 import {
   planSbd,
   requireSameDisks,
@@ -284,7 +285,7 @@ async function restartAll(
 }
 
 /** @throws CrmError */
-export async function changeSbd(setup: Setup, request: SbdSetupRequest): Promise<void> {
+async function change(setup: Setup, request: SbdSetupRequest): Promise<void> {
   const running = await wholeCluster(setup.session);
   const { nodes, root, status } = running;
   const remote = status.nodes.find(
@@ -316,7 +317,7 @@ export async function changeSbd(setup: Setup, request: SbdSetupRequest): Promise
 }
 
 /** @throws CrmError */
-export async function purgeSbd(setup: Setup): Promise<void> {
+async function purge(setup: Setup): Promise<void> {
   const running = await wholeCluster(setup.session);
   const { nodes, root } = running;
   const hosts = await lookAt(setup, nodes);
@@ -337,4 +338,14 @@ export async function purgeSbd(setup: Setup): Promise<void> {
   });
   setup.info("the cluster uses neither sbd nor watchdogs any more");
   if (!canFence) setup.warn(NO_FENCING);
+}
+
+/** @throws CrmError */
+export function changeSbd(setup: Setup, request: SbdSetupRequest): Promise<void> {
+  return asOnlyChange(setup, () => change(setup, request));
+}
+
+/** @throws CrmError */
+export function purgeSbd(setup: Setup): Promise<void> {
+  return asOnlyChange(setup, () => purge(setup));
 }

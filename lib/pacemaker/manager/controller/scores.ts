@@ -87,7 +87,12 @@ export class Scores {
 
   /** Returns the service whose score has this name, which is also the id of the check. */
   private checkedBy(name: string): string | undefined {
-    const check = this.context.settings.primitive(name);
-    return check && runsAgent(check, FITNESS_AGENT) ? serviceOf(check) : undefined;
+    try {
+      const check = this.context.settings.primitive(name);
+      return check && runsAgent(check, FITNESS_AGENT) ? serviceOf(check) : undefined;
+    } catch {
+      // No plan can be made either, which the log says.
+      return undefined;
+    }
   }
 }

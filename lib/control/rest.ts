@@ -25,7 +25,10 @@ export function unrest(controller: string | undefined, status?: ClusterStatus): 
     (one) =>
       one.until !== undefined || isStale(one) || (!isIdle && kindOf(one).affects === "plans"),
   );
-  if (hold !== undefined) return holdText({ reason: hold.reason, nodes: hold.nodes }, String);
+  if (hold !== undefined) {
+    const { reason, nodes, resources = [] } = hold;
+    return holdText({ reason, nodes, resources }, String);
+  }
   if (isIdle) return undefined;
   if (controller === undefined) return "the controller does not answer";
   const operations = (status ? pendingIn(status) : []).map(

@@ -67,7 +67,9 @@ function keptText(root: XmlElement, including: (kind: FactKind) => XmlElement): 
     (kind) => `${FACT_NAMES[kind]} (--with ${kind} changes that back too)`,
   );
   if (differs("takeover-delay"))
-    kept.push(`takeover-delay, like the ring's timers ("quorate failover TIME" changes both)`);
+    kept.push(
+      `takeover-delay, like the ring's timers ("quorate failover TIME" changes both, and "quorate history revert" undoes a change of the delay alone)`,
+    );
   return kept.map((text) => `Left as it is: ${text}\n`).join("");
 }
 

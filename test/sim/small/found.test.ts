@@ -64,6 +64,9 @@ test.each([
   ["replicated", "manager7 cut7and8@10"],
   ["pair", "stop6 cut7 boot6 stop6 repair boot6"],
   ["ordered", "unmanage-app cut7"],
+  ["draining-after-database", "refresh standby7 corosync7@2057"],
+  ["draining-after-database", "refresh disable stop7@139 corosync7@45"],
+  ["replicated", "failstop stop8"],
   ["migration-from-hanging-source", "cut7@400 manager6@13 manager8@22"],
 ])("no judge objects to %s, %s", async (name, events) => {
   const start = startNamed(name);

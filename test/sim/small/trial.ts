@@ -4,13 +4,13 @@ import { unrest } from "../../../lib/control/rest.ts";
 import { failoverTimers } from "../../../lib/corosync/failover.ts";
 import { versionText } from "../../../lib/pacemaker/cib/document.ts";
 import type { JobDoneEvent, RunEffect } from "../../../lib/pacemaker/manager/api.ts";
+import { hasFailures } from "../../../lib/pacemaker/status/failcounts.ts";
 import type { ClusterStatus } from "../../../lib/pacemaker/status/state.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
 import { CIB_FOLDER } from "../../../lib/simulator/disk.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";
 import { Terminal } from "../../lib/support/simulated-host.ts";
-import { FailedActions } from "../audits/failed-actions.ts";
 import { isProbing } from "../audits/interference.ts";
 import { givingUpMs } from "../audits/overlap.ts";
 import { isQuorate } from "../audits/quorum.ts";
@@ -61,7 +61,6 @@ export class Trial {
   readonly services: ServiceHosts;
   readonly hypervisor: Hypervisor;
   readonly failures: AgentFailures;
-  readonly failedActions = new FailedActions();
   /** How long a host needs at most to notice that it must stop something, and to do so. */
   readonly givingUpMs: number;
   /** The events so far. */
@@ -170,12 +169,8 @@ export class Trial {
         failures.started(hostOf(nodeId), resource);
         changed();
       },
-      crashed: (nodeId: number) => {
-        this.failedActions.crashed(nodeId);
-        changed();
-      },
-      acted: (nodeId: number, id: string, action: string, isDone: boolean, isAborted: boolean) => {
-        this.failedActions.acted(nodeId, id, action, isDone, isAborted);
+      crashed: changed,
+      acted: (_nodeId: number, _resource: string, action: string) => {
         if (action === "demote") changed();
       },
       stopped: (nodeId: number, resource: string) => {
@@ -233,6 +228,16 @@ export class Trial {
     return unrest(controller.state, controller.isIdle ? this.statusOn(sim) : undefined);
   }
 
+  /** Returns whether a controller leaves a plan undone because it would only repeat what a failed agent has caused. */
+  putsOff(sim: SimNode): boolean {
+    const { controller } = this.world.view(sim);
+    return (
+      controller.isIdle &&
+      controller.pacing.holds.some(({ reason }) => reason === "unsettled") &&
+      this.statusOn(sim).nodes.some(hasFailures)
+    );
+  }
+
   /** Over a link that works one way, a ring can keep some members waiting for a message until it is formed anew. */
   private isStalled(controller: SimNode): boolean {
     const { world } = this;
@@ -255,14 +260,17 @@ export class Trial {
     if (nodes.some(isEndingAlone)) return "a manager has outlived its corosync";
     if (power.underWay.size > 0 || this.hypervisor.sending) return "a device is at work";
     if (controllersOf(world).some((sim) => this.isStalled(sim))) return "a ring is stalled";
+    const membersOf = (sim: SimNode) => world.view(sim).membership.members;
+    const hasLeft = (one: SimNode, { id }: SimNode) =>
+      !one.isUp || (works(one) && !membersOf(one).includes(id));
     const isUnaware = (sim: SimNode) =>
-      world.view(sim).membership.members.some((id) => !nodes.find((one) => one.id === id).isUp);
+      nodes.some((one) => membersOf(sim).includes(one.id) && hasLeft(one, sim));
     if (controllersOf(world).some(isUnaware)) return "a loss has not been noticed";
     // A part that may start nothing has no waits, but can keep looking for a machine that is on its way.
     const mayStart = (sim: SimNode) => this.cluster.acceptsSplit || isQuorate(world.view(sim));
     for (const sim of controllersOf(world).filter(mayStart)) {
       const reason = this.unrestOn(sim);
-      if (reason !== undefined) return `on ${sim.name}, ${reason}`;
+      if (reason !== undefined && !this.putsOff(sim)) return `on ${sim.name}, ${reason}`;
     }
     return this.judges.map((judge) => judge.awaited?.()).find((what) => what !== undefined);
   }

@@ -9,7 +9,7 @@ import { DIFFERENCES } from "./differences.ts";
 import type { Judge } from "./judges/judge.ts";
 import { Recovery } from "./judges/recovery.ts";
 import { Route } from "./judges/route.ts";
-import { OUTAGE, Tally } from "./judges/tally.ts";
+import { AT_REST, OUTAGE, Tally } from "./judges/tally.ts";
 import { fromBoot, type Outcome, type Reach, search } from "./search.ts";
 import { type Start, WALK_REACH, WALKS } from "./starts.ts";
 import type { Setup } from "./trial.ts";
@@ -66,6 +66,9 @@ async function countsOf(start: Start, setup: Setup, words: readonly string[]): P
 /** Returns the measures in which `now` is worse than `before`. */
 export function worseIn(now: Counts, before: Counts): readonly string[] {
   return [...now.keys()].filter((measure) => {
+    // An outage that the release has not ended by a rest is longer than it has counted.
+    const rests = measure.replace(OUTAGE, AT_REST);
+    if (measure !== rests && (before.get(rests) ?? 0) > (now.get(rests) ?? 0)) return false;
     const [value, old] = [now.get(measure), before.get(measure) ?? 0];
     return value > (measure.startsWith(OUTAGE) ? Math.max(old + LONGER_MS, LONGER_BY * old) : old);
   });

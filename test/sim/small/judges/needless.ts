@@ -41,6 +41,8 @@ export class Needless implements Judge {
   private readonly goneHome = new Set<Thing>();
   /** The things that a host in trouble has had since the last rest. */
   private readonly endangered = new Set<Thing>();
+  /** The hosts that have begun a demotion since the last rest. */
+  private readonly demoted = new Set<SimNode>();
   private wasChanging = false;
   private isRested = true;
 
@@ -91,7 +93,9 @@ export class Needless implements Judge {
   }
 
   acting(sim: SimNode, resource: string, action: string): void {
-    if (action === "demote") this.judge(sim, resource, true);
+    if (action !== "demote") return;
+    this.judge(sim, resource, true);
+    this.demoted.add(sim);
   }
 
   stopped(sim: SimNode, resource: string): void {
@@ -105,6 +109,7 @@ export class Needless implements Judge {
     const isOfReplica = thing.isPromoted && !isDemotion;
     if (!isOfReplica && (this.endsCopy(sim, thing) || this.goesHome(sim, thing))) return;
     if (this.hasFailed(sim, thing) || this.losesBase(thing)) return;
+    if (isOfReplica && this.seemsFailed(sim)) return;
     // It cannot go on if what it needs is on such a host.
     const needed = this.trial.cluster.things.filter(({ ids }) => ids.includes(thing.needs));
     const hosts = [sim, ...needed.flatMap((one) => this.trial.holdersOf(one))];
@@ -126,6 +131,11 @@ export class Needless implements Judge {
       (follows(thing, failed.ids) &&
         (!failed.isUnit || this.trial.failures.isWornOut(sim, failed)));
     return this.failures.some((one) => one.sim === sim && takesAlong(one));
+  }
+
+  /** Pacemaker's history keeps a failure, but only the last operation after it. If that is a demotion, the failure reads as not recovered. */
+  private seemsFailed(sim: SimNode): boolean {
+    return this.demoted.has(sim) && this.trial.failures.standing.some((one) => one.sim === sim);
   }
 
   /** A mandatory order stops a thing on any host when what it comes after is lost. */
@@ -183,6 +193,9 @@ export class Needless implements Judge {
       const isFine = works(sim) && world.network.isSound && isQuorate(world.view(sim));
       if (isFine && !this.failures.some((one) => one.sim === sim)) this.resets.acquit(sim.name);
     }
+    // What has ended by now was not given up for a copy that is left.
+    for (const { losers } of this.doublings.values()) losers.clear();
+    this.demoted.clear();
     this.outvoted.clear();
     this.endangered.clear();
     this.wasChanging = false;

@@ -7,6 +7,7 @@
  *   manager has just died, or the stop has failed and is not cleaned up.
  * - A machine has arrived while one end of its migration was out of the cluster. It is found by the timeout of `migrate_to`,
  *   which begins anew for a manager that is new.
+ * - A unit is starting, and only its probe can show that, which answers at the end. A known copy does not stop for a guess.
  *
  * A further fault that breaks the ring before such a copy has ended begins that time anew.
  * A unit that stops slowly has the time of that stop on top. Maintenance permits no second copy, but keeps one that is there.
@@ -35,12 +36,16 @@ export class OneCopy implements Judge {
   private readonly overlaps = new Map<Thing, Map<string, Overlap>>();
   /** When each host was last unable to stop anything. */
   private readonly unableAt = new Map<SimNode, number>();
+  /** When each host's manager was last not paused. */
+  private readonly ranAt = new Map<SimNode, number>();
   /** The hosts whose manager was killed, until the next one has a membership, and by when it must have one. */
   private readonly restartsBy = new Map<SimNode, number>();
   /** By the ids of two hosts, when the first has last missed the second in its ring. */
   private readonly apartAt = new Map<string, number>();
   /** When the last manager that replaced a killed one has got its membership. */
   private renewedAt = NEVER;
+  /** When a unit was last starting whose history a new manager and a refresh have deleted. */
+  private guessedAt = NEVER;
   private splitAt = NEVER;
   private brokenAt = NEVER;
   private strayAt = NEVER;
@@ -104,6 +109,9 @@ export class OneCopy implements Judge {
       const isStarting = now < (this.restartsBy.get(sim) ?? NEVER);
       const isStuck = cluster.things.some((thing) => failures.isStuck(sim, thing));
       if (sim.node.isManagerHeld || isStarting || isStuck) this.unableAt.set(sim, now);
+      if (!sim.node.isManagerHeld) this.ranAt.set(sim, now);
+      const isForgotten = this.trial.has("manager", sim) && this.trial.has("refresh");
+      if (isForgotten && sim.systemd.isChanging) this.guessedAt = now;
       const isBack = world.view(sim)?.membership.isSynchronised === true;
       const ring = world.view(sim)?.membership.ringMembers ?? [];
       for (const { id } of nodes) if (!ring.includes(id)) this.apartAt.set(`${sim.id} ${id}`, now);
@@ -147,8 +155,10 @@ export class OneCopy implements Judge {
     const since = world.now;
     if (cluster.isFenced || older === newer) return { since, causeAt: () => NEVER };
     // A start that was ordered while they were apart can take effect a moment after they have met.
+    // A takeover is final, even if the corosync of a manager that hangs has returned.
     const misses = (one: SimNode, other: SimNode) =>
-      (this.apartAt.get(`${one.id} ${other.id}`) ?? NEVER) > since - this.trial.givingUpMs;
+      (this.apartAt.get(`${one.id} ${other.id}`) ?? NEVER) >
+      Math.min(since - this.trial.givingUpMs, this.ranAt.get(other));
     const isLost = misses(newer, older);
     // A host that wakes up finishes the start that it had begun, before it knows that it was taken over.
     const isLate = !isLost && misses(older, newer);
@@ -158,6 +168,7 @@ export class OneCopy implements Judge {
         isLost ? Math.max(this.lastUnable(older), this.lastUnable(newer, since)) : NEVER,
         isLate ? this.lastUnable(newer) : NEVER,
         this.strayAt,
+        thing.isUnit && this.guessedAt > since ? this.guessedAt : NEVER,
         this.brokenAt > since ? this.brokenAt : NEVER,
         this.maintainedAt.get(thing) > since ? this.maintainedAt.get(thing) : NEVER,
       );

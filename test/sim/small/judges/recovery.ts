@@ -6,7 +6,7 @@ import { isQuorate } from "../../audits/quorum.ts";
 import { auditSettled, unrestOfMembers } from "../../audits/settled.ts";
 import { NotLive } from "../../audits/violation.ts";
 import { follows, type Thing } from "../clusters.ts";
-import { inMajority, isWhole, works } from "../hosts.ts";
+import { controllersOf, inMajority, isWhole, works } from "../hosts.ts";
 import type { Trial } from "../trial.ts";
 import type { Judge } from "./judge.ts";
 import { isDisabled } from "./status.ts";
@@ -31,10 +31,11 @@ export class Recovery implements Judge {
     const { world, desk } = trial;
     const sees = (viewer: SimNode | undefined, { id }: SimNode) =>
       viewer !== undefined && world.view(viewer)?.membership.members.includes(id);
+    const isSettled = world.network.isSound && desk && world.view(desk).membership.isSettled;
     for (const [thing, hosts] of this.hosts) {
       const holders = trial.holdersOf(thing);
       for (const host of new Set([...holders, ...hosts.keys()])) {
-        const isPresent = works(host) && sees(desk, host) && world.network.isSound;
+        const isPresent = isSettled && works(host) && sees(desk, host);
         const isLeftAlone = world.nodes.some(
           (viewer) => sees(viewer, host) && this.staysOn(thing, host, viewer),
         );
@@ -45,10 +46,13 @@ export class Recovery implements Judge {
   }
 
   /** Without fencing, what has failed to stop is blocked. */
+  private isBlocked(thing: Thing, host: SimNode): boolean {
+    const { cluster, failures } = this.trial;
+    return !cluster.isFenced && failures.isStuck(host, thing);
+  }
+
   private staysOn(thing: Thing, host: SimNode, viewer: SimNode): boolean {
-    const { trial } = this;
-    const isBlocked = !trial.cluster.isFenced && trial.failures.isStuck(host, thing);
-    return isBlocked || trial.isLeftAlone(thing, host, viewer);
+    return this.isBlocked(thing, host) || this.trial.isLeftAlone(thing, host, viewer);
   }
 
   awaited(): string | undefined {
@@ -60,8 +64,10 @@ export class Recovery implements Judge {
   }
 
   atRest(): void {
-    const { world, failedActions } = this.trial;
-    if (isWhole(world)) auditSettled(world, [], [], failedActions);
+    const { trial } = this;
+    const { world } = trial;
+    if (isWhole(world) && !controllersOf(world).some((sim) => trial.putsOff(sim)))
+      auditSettled(world, [], []);
   }
 
   /** If a link between two hosts fails, either can be the one that keeps quorum. */
@@ -98,6 +104,8 @@ export class Recovery implements Judge {
     const isStopped = trial.has("disable") && isDisabled(trial, status);
     const isKept = (thing: Thing) =>
       trial.holdersOf(thing).some((host) => this.staysOn(thing, host, desk)) ||
+      // An instance that is blocked may be in any role.
+      (thing.isPromoted && world.nodes.some((host) => this.isBlocked(thing, host))) ||
       // Without fencing, nobody can know that it has ended on a lost host.
       (!cluster.isFenced &&
         [...this.hosts.get(thing)].some(([host, isLeftAlone]) => isLeftAlone && !isWithAble(host)));

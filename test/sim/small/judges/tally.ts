@@ -7,6 +7,8 @@ import type { Judge } from "./judge.ts";
 
 /** Begins the measures that are times. */
 export const OUTAGE = "milliseconds without";
+/** Begins those that count the rests at which a thing was down. */
+export const AT_REST = "rests without";
 
 export class Tally implements Judge {
   /** By measure, such as `start of www-address`. */
@@ -42,7 +44,7 @@ export class Tally implements Judge {
     const { world } = this.trial;
     this.ticked();
     for (const thing of this.downSince.keys()) {
-      this.add(`rests without ${thing.name}`, 1);
+      this.add(`${AT_REST} ${thing.name}`, 1);
       this.downSince.set(thing, world.now);
     }
     this.counts.set("fencing", world.power.calls.length);

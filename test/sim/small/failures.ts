@@ -41,6 +41,9 @@ export class AgentFailures {
   /** The failed stops that have been neither cleaned up nor tried again. */
   private stuck: Failure[] = [];
 
+  /** When a failure has last begun or ended. */
+  lastAt = 0;
+
   constructor(private readonly trial: Trial) {
     const { agents } = trial.world;
     const { failureRateOf } = agents;
@@ -65,6 +68,10 @@ export class AgentFailures {
       this.armed.entries().some(isDue) ||
       this.doomed.values().some(({ sim, life }) => sim.managerLife === life)
     );
+  }
+
+  get isAnyStuck(): boolean {
+    return this.stuck.some(({ sim, boots }) => sim.boots === boots);
   }
 
   /** Returns whether the last stop of a thing on a host has failed, or is about to. */
@@ -119,6 +126,7 @@ export class AgentFailures {
     for (const [effect, one] of this.doomed) {
       if (one.sim !== sim || effect.job !== job) continue;
       this.doomed.delete(effect);
+      this.lastAt = this.trial.world.now;
       this.trial.step();
     }
   }
@@ -137,6 +145,7 @@ export class AgentFailures {
   private fail(fault: Fault, sim: SimNode, resource: string): Failure {
     const failure = { ...fault, sim, resource, boots: sim.boots };
     this.armed.delete(fault);
+    this.lastAt = this.trial.world.now;
     this.all.push(failure);
     if (fault.action === "stop") this.stuck.push(failure);
     this.trial.failing(failure);

@@ -177,7 +177,10 @@ export class Trial {
         for (const judge of this.judges) judge.stopped?.(hostOf(nodeId), resource);
         changed();
       },
-      scheduled: () => this.step(),
+      scheduled: () => {
+        this.step();
+        for (const judge of this.judges) judge.planned?.();
+      },
       stepped: (sim: SimNode) => {
         const membership = world.view(sim)?.membership;
         const state = `${membership?.label} ${membership?.quorate}`;

@@ -62,14 +62,14 @@ export class Foresight implements Judge {
     const { trial } = this;
     const { world, cluster } = trial;
     if (!this.things.every((thing) => trial.holdersOf(thing).includes(victim))) return undefined;
-    // What has failed to stop is not shown as running, so nobody asks about it.
-    if (this.things.some((thing) => trial.failures.isStuck(victim, thing))) return undefined;
     const status = trial.statusOn(victim);
     const facts = this.factsOn(victim, status);
     const names = [cluster.service, ...cluster.things[0].ids];
     const found = survivalOf(status, facts).find(({ service }) => names.includes(service));
     if (found === undefined || found.answer === "unknown") {
-      if (isWhole(world)) throw new Violation("no forecast in a cluster that is whole and at rest");
+      // Nobody knows what has become of something that has failed to stop.
+      if (isWhole(world) && !trial.failures.isAnyStuck)
+        throw new Violation("no forecast in a cluster that is whole and at rest");
       return undefined;
     }
     // A host that this ring cannot reach may do better than the ring can know.

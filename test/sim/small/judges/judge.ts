@@ -23,4 +23,6 @@ export interface Judge {
   /** Returns what the cluster still has time for. There is no rest until then, so the judge must keep a deadline. */
   awaited?(): string | undefined;
   atRest?(): void;
+  /** A controller has made a plan. */
+  planned?(): void;
 }

@@ -2,7 +2,8 @@
  * Each thing exists once. With fencing there is no exception. Otherwise there are those that the manual promises (docs/reference/limits.md,
  * and lib/SAFETY.md "Safety rules" 13), and each ends as soon after its cause as a host can give a copy up:
  *
- * - With `accept-split`, the two hosts do not reach each other.
+ * - With `accept-split`, the two hosts do not reach each other, or one has just woken up alone.
+ * - A host was told to leave its copy alone while the other was away, and has not met it since.
  * - The hosts were not in one ring when the second copy was ordered, and one of them cannot stop its own: it is paused, its
  *   manager has just died, or the stop has failed and is not cleaned up.
  * - A machine has arrived while one end of its migration was out of the cluster. It is found by the timeout of `migrate_to`,
@@ -16,7 +17,7 @@ import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { Violation } from "../../audits/violation.ts";
 import { ARRIVAL_MS, MIGRATION_TIMEOUT_MS, type Thing } from "../clusters.ts";
 import type { SmallEvent } from "../events.ts";
-import { areLinked, isWhole } from "../hosts.ts";
+import { areLinked, isWhole, works } from "../hosts.ts";
 import type { Trial } from "../trial.ts";
 import type { Judge } from "./judge.ts";
 
@@ -46,6 +47,10 @@ export class OneCopy implements Judge {
   private renewedAt = NEVER;
   /** When a unit was last starting whose history a new manager and a refresh have deleted. */
   private guessedAt = NEVER;
+  /** By host that leaves something alone, the hosts that have heard of that. */
+  private readonly toldOf = new Map<SimNode, Set<SimNode>>();
+  /** When there was last such a host in a cluster that is not whole. */
+  private partedAt = NEVER;
   private splitAt = NEVER;
   private brokenAt = NEVER;
   private strayAt = NEVER;
@@ -70,6 +75,11 @@ export class OneCopy implements Judge {
   ticked(): void {
     this.noteCauses();
     for (const thing of this.overlaps.keys()) this.audit(thing);
+  }
+
+  /** A host can learn of maintenance and leave within one tick. */
+  planned(): void {
+    this.noteLeftRunning();
   }
 
   changed(): void {
@@ -127,7 +137,22 @@ export class OneCopy implements Judge {
         holders.some((viewer) => this.trial.isLeftAlone(thing, host, viewer));
       if (holders.length > 1 && holders.some(isKept)) this.maintainedAt.set(thing, now);
     }
+    this.noteLeftRunning();
     this.noteArrival();
+  }
+
+  private noteLeftRunning(): void {
+    const { trial, toldOf } = this;
+    const { world, cluster } = trial;
+    for (const host of world.nodes) {
+      const knows = (viewer: SimNode) =>
+        cluster.things.some((thing) => trial.isLeftAlone(thing, host, viewer));
+      if (knows(host)) toldOf.set(host, toldOf.get(host) ?? new Set());
+      else if (works(host)) toldOf.delete(host);
+      for (const viewer of toldOf.has(host) ? world.nodes.filter(knows) : [])
+        toldOf.get(host).add(viewer);
+    }
+    if (toldOf.size > 0 && !isWhole(world)) this.partedAt = world.now;
   }
 
   private noteArrival(): void {
@@ -162,9 +187,13 @@ export class OneCopy implements Judge {
     const isLost = misses(newer, older);
     // A host that wakes up finishes the start that it had begun, before it knows that it was taken over.
     const isLate = !isLost && misses(older, newer);
+    const isUntold = isLost && this.toldOf.get(older)?.has(newer) === false;
     const causeAt = () =>
       Math.max(
-        cluster.acceptsSplit ? this.splitAt : NEVER,
+        cluster.acceptsSplit
+          ? Math.max(this.splitAt, isLost ? this.lastUnable(newer) : NEVER)
+          : NEVER,
+        isUntold ? this.partedAt : NEVER,
         isLost ? Math.max(this.lastUnable(older), this.lastUnable(newer, since)) : NEVER,
         isLate ? this.lastUnable(newer) : NEVER,
         this.strayAt,

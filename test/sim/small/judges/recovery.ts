@@ -56,9 +56,12 @@ export class Recovery implements Judge {
   }
 
   awaited(): string | undefined {
-    const { world, struckAt, givingUpMs } = this.trial;
+    const { world, struckAt, failures, givingUpMs } = this.trial;
     const complaint = this.aboutRing() ?? this.aboutThings();
-    if (complaint !== undefined && world.now > struckAt + PATIENCE * givingUpMs)
+    if (
+      complaint !== undefined &&
+      world.now > Math.max(struckAt, failures.lastAt) + PATIENCE * givingUpMs
+    )
       throw new NotLive(complaint);
     return complaint;
   }

@@ -42,7 +42,11 @@ export class TrueStatus implements Judge {
       const isDue = (thing: Thing) => {
         const holders = trial.holdersOf(thing).filter(({ id }) => members.includes(id));
         const leaders = things.filter((one) => follows(thing, one.ids));
-        const isKept = (host: SimNode) => leaders.some((one) => trial.isLeftAlone(one, host, sim));
+        // The status shows a stop that has failed.
+        const isKept = (host: SimNode) =>
+          leaders.some(
+            (one) => trial.isLeftAlone(one, host, sim) || trial.failures.isStuck(host, one),
+          );
         return holders.length > 0 && !holders.some(isKept);
       };
       const thing = things.find((one) => follows(one, [service]) && isDue(one));

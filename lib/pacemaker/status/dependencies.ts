@@ -151,11 +151,16 @@ export function withHeldUp(
   blocked: readonly string[],
 ): ReadonlySet<string> {
   const pairs = [...dependenciesIn(status)].filter(({ needs }) => needs !== "nothing");
-  if (blocked.length > 0) return withBases([...unmanaged, ...blocked], pairs);
-  const alone = new Set(unmanaged);
+  const alone = new Set([...unmanaged, ...blocked]);
+  const turned = pairs.map((one) => ({ ...one, base: one.dependent, dependent: one.base }));
+  // Among what is tied to a blocked resource in either direction, every order may wait.
+  const nearBlocked = withBases(blocked, [...pairs, ...turned]);
   // A symmetrical order does not wait for what is only unmanaged, but for what that holds up.
   const held = pairs.flatMap(({ base, dependent, order }) => {
-    const waits = order === "one-way" || (order === undefined && !alone.has(base));
+    const waits =
+      nearBlocked.has(dependent) ||
+      order === "one-way" ||
+      (order === undefined && !alone.has(base));
     return waits && alone.has(dependent) ? base : [];
   });
   return withBases(held, pairs).union(alone);

@@ -6,6 +6,7 @@ import { upgradedIfPossible } from "../cib/upgrade.ts";
 import { primitivesNamed } from "./dependencies.ts";
 import { contextOf } from "./nvsets.ts";
 import { defineOperation, intervalOf, operationsOf } from "./operations.ts";
+import { parseRole, Role } from "./roles.ts";
 import type { ClusterStatus, ResourceState } from "./state.ts";
 import { readStatus } from "./status.ts";
 import { leavesOf } from "./tree.ts";
@@ -18,14 +19,26 @@ export interface LeftAlone {
   readonly isBlocked: boolean;
 }
 
-/** Returns the primitives that the scheduler blocks without their ticket, among those whose ticket is `isMeant`. */
-function frozenBy(status: ClusterStatus, isMeant: (ticket: string) => boolean): Set<string> {
-  const ids = status.cib.constraints.flatMap((one) => {
-    if (one.kind !== "ticket" || !isMeant(one.ticket ?? "")) return [];
-    if (attr(one.xml, "loss-policy")?.toLowerCase() !== "freeze") return [];
-    return [one.resource ?? [], ...one.sets.map(({ members }) => members)].flat();
+/** A primitive that the scheduler blocks while it lacks a ticket. */
+interface Freeze {
+  readonly name: string;
+  readonly ticket: string;
+  /** Undefined for any. */
+  readonly role: Role | undefined;
+}
+
+function freezesIn(status: ClusterStatus): readonly Freeze[] {
+  return status.cib.constraints.flatMap((one) => {
+    const { xml, sets } = one;
+    if (one.kind !== "ticket" || attr(xml, "loss-policy")?.toLowerCase() !== "freeze") return [];
+    const parts = sets.length > 0 ? sets : [{ xml, members: [one.resource ?? ""] }];
+    return parts.flatMap((part) => {
+      const given = parseRole(attr(part.xml, "role") ?? attr(xml, "rsc-role") ?? "");
+      const role = given === Role.started || given === Role.unknown ? undefined : given;
+      const names = [...primitivesNamed(status)(part.members)];
+      return names.map((name) => ({ name, ticket: one.ticket ?? "", role }));
+    });
   });
-  return new Set(ids.length > 0 ? primitivesNamed(status)(ids) : []);
 }
 
 /** Returns by node id the resources that are unmanaged or blocked there, as these nodes read it. */
@@ -42,9 +55,11 @@ export function leftAloneOn(
     (all) => all && withChildren(all, all.children.map(online)),
   );
   const status = readStatus(upgradedIfPossible(cibDoc(root)), now);
-  const frozen = frozenBy(status, (ticket) => status.tickets.get(ticket)?.granted !== true);
-  const leftAlone = ({ managed, blocked, name }: ResourceState): readonly LeftAlone[] => {
-    const isBlocked = blocked || frozen.has(name);
+  const frozen = freezesIn(status).filter(({ ticket }) => !status.tickets.get(ticket)?.granted);
+  const leftAlone = (resource: ResourceState): readonly LeftAlone[] => {
+    const { managed, blocked, name, role } = resource;
+    const isFrozen = frozen.some((one) => one.name === name && (one.role ?? role) === role);
+    const isBlocked = blocked || isFrozen;
     return managed && !isBlocked ? [] : [{ name, isBlocked }];
   };
   return new Map(status.nodes.map(({ id, running }) => [id, running.flatMap(leftAlone)]));
@@ -53,7 +68,7 @@ export function leftAloneOn(
 /** Returns the primitives that a failed monitor or a lost ticket blocks, even while they are unmanaged. */
 export function blockableIn(status: ClusterStatus): ReadonlySet<string> {
   const context = contextOf(status);
-  const found = frozenBy(status, () => true);
+  const found = new Set(freezesIn(status).map(({ name }) => name));
   for (const leaf of status.resources.flatMap(leavesOf)) {
     const blocks = (op: XmlElement): boolean => {
       if (attr(op, "name") !== "monitor") return false;

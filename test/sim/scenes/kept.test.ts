@@ -81,8 +81,13 @@ test.each([
     undefined,
   ],
   [
-    "an unmanaged member after it",
-    [NO_FENCING, dummy("db"), dummy("app"), "group g db app"],
+    "an unmanaged resource that must stop first",
+    [
+      NO_FENCING,
+      dummy("db"),
+      dummy("app"),
+      "order o Mandatory: app:stop db:stop symmetrical=false",
+    ],
     UNMANAGE,
     3,
     KEPT,
@@ -150,4 +155,35 @@ test("a lost node keeps a service whose dependent is blocked on a node that is l
   stage.world.network.partition(new Set([7, 8]), new Set([6, 9, 10]));
   stage.pass(30);
   expect(stage.hostsOf("db")).toBe("server7");
+});
+
+test("a lost node keeps a service whose dependent was unmanaged during a stop that then fails", () => {
+  const app = (meta: string) => dummy("app", `op stop timeout=100s interval=0 meta ${meta}`);
+  const stage = open([NO_FENCING, dummy("db"), app("priority=0"), ORDER]);
+  stage.world.agents.durationOf = ({ action }) => (action === "stop" ? 4000 : undefined);
+  stage.world.agents.exitOf = ({ resource, action }, usual) =>
+    resource === "app" ? Number(action === "stop") : usual;
+  stage.configure(app("target-role=Stopped"));
+  stage.pass(1.5);
+  stage.configure(app("target-role=Stopped is-managed=false"));
+  stage.pass(2);
+  cutOff(stage);
+  expect(stage.hostsOf("db")).toBe("server7");
+});
+
+test.each([
+  [
+    "a ticket freezes only the promoted role of its dependent",
+    "primitive p1 ocf:pacemaker:Stateful\nclone ms p1 meta promotable=true\nrsc_ticket t T: ms:Promoted loss-policy=freeze\norder o Mandatory: db ms",
+    "",
+  ],
+  [
+    "its dependent is unmanaged, and an unrelated resource can be blocked",
+    `${dummy("app")}\n${dummy("x", BLOCKING)}\n${ORDER}`,
+    `${UNMANAGE}\n${dummy("x", `${BLOCKING} meta is-managed=false`)}`,
+  ],
+])("a service is taken over if %s", (_, more, change) => {
+  const stage = open([NO_FENCING, dummy("db"), more], change);
+  cutOff(stage);
+  expect(stage.hostsOf("db")).toMatch(/^server[68]$/);
 });

@@ -229,8 +229,8 @@ export const TAKEN_BACK: readonly TakenBack[] = [
   {
     name: "a lost node does not keep what an unmanaged resource is ordered after",
     file: "pacemaker/status/dependencies.ts",
-    from: "if (blocked.length > 0) return",
-    to: "return",
+    from: "nearBlocked.has(dependent)",
+    to: "true",
     where: ["ordered", /^unmanage-app/, /^cut7$/],
     violation: /the database is not recovered/,
   },

@@ -1,6 +1,6 @@
 /** What a node that is away does not stop when it loses quorum. It hears of no later change, so that is settled when it is lost. */
 import type { Instant } from "../../../base/time/instant.ts";
-import { idOf } from "../../../base/xml/node.ts";
+import { attr, idOf } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { withHeldUp, withNeeded } from "../../status/dependencies.ts";
 import { blockableIn, type LeftAlone, leftAloneOn } from "../../status/left-alone.ts";
@@ -9,7 +9,7 @@ import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import type { Settings } from "../settings.ts";
 import type { NodeStanding } from "../standings/standings.ts";
-import { hasFailure, nodeState } from "../status-section.ts";
+import { hasFailure, nodeState, pendingEntries } from "../status-section.ts";
 import type { Claim, NodeClaims } from "./node-claims.ts";
 
 /** Returns whether the cluster does not stop a resource on a node, or on any. That may be one that is deleted. */
@@ -56,12 +56,18 @@ function aloneOn(
   // Its history knows better, since a failure may have expired.
   const hasHistory = historiesOf(nodeState(doc, node.id)).length > 0;
   for (const one of claims.values()) if (hasHistory && one.kept === "blocked") one.kept = undefined;
+  const unmanaged = [
+    ...claims.keys().filter((id) => isLeftAlone(settings, id, node.uname)),
+    ...shown.map(({ name }) => name),
+  ].map(withoutInstance);
+  // An action that began before its resource was unmanaged can still fail.
+  const busy = pendingEntries(doc)
+    .filter((one) => one.node.id === node.id && attr(one.entry, "operation") !== "monitor")
+    .map(({ resource }) => withoutInstance(resource));
   return {
-    unmanaged: [
-      ...claims.keys().filter((id) => isLeftAlone(settings, id, node.uname)),
-      ...shown.map(({ name }) => name),
-    ].map(withoutInstance),
+    unmanaged,
     blocked: [
+      ...busy.filter((name) => unmanaged.includes(name)),
       ...claims.keys().filter((id) => claims.get(id)!.kept === "blocked"),
       ...shown.flatMap(({ name, isBlocked }) => (isBlocked ? name : [])),
     ].map(withoutInstance),
@@ -84,15 +90,22 @@ export function settleKept(
 ): void {
   const busy = lost.filter(({ claims }) => claims.values().some((one) => !one.endsWithManager));
   if (busy.length === 0) return;
-  let status: ClusterStatus;
   try {
-    status = settings.configured.status;
+    markKept(busy, all, doc, settings);
   } catch {
     // The round must go on, or a side without quorum would not stop. Any of these may be unmanaged.
     for (const claim of busy.flatMap(({ claims }) => [...claims.values()]))
       if (!claim.endsWithManager) claim.kept ??= "unmanaged";
-    return;
   }
+}
+
+function markKept(
+  busy: readonly Pick<NodeClaims, "node" | "claims">[],
+  all: readonly Pick<NodeClaims, "claims">[],
+  doc: CibDoc,
+  settings: Settings,
+): void {
+  const { status } = settings.configured;
   const ids = busy.map(({ node }) => node.id);
   const leftAlone = leftAloneOn(doc, ids, settings.surroundings.time);
   // Where there is fencing, the stops of other services may take any time, or wait for it.

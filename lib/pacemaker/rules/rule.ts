@@ -16,6 +16,8 @@ export type Lookup = (name: string) => string | undefined;
 export interface RuleContext extends LocalInstant {
   /** The document, for id-ref. */
   readonly document?: XmlElement;
+  /** The rules that are being evaluated through an id-ref. */
+  readonly referred?: readonly string[];
   readonly nodeAttribute?: Lookup;
   readonly resourceParameter?: Lookup;
   readonly resourceMeta?: Lookup;
@@ -66,7 +68,9 @@ export function evaluateRule(rule: XmlElement, context: RuleContext): RuleResult
     const target =
       context.document === undefined ? undefined : findById(context.document, ref, "rule");
     if (target === undefined || target === rule) return broken(`no rule with id '${ref}'`);
-    return evaluateRule(target, context);
+    const { referred = [] } = context;
+    if (referred.includes(ref)) return broken(`the rule '${ref}' refers to itself`);
+    return evaluateRule(target, { ...context, referred: [...referred, ref] });
   }
   if (attr(rule, "id") === undefined) return broken("a rule has no id");
   const booleanOp = (attr(rule, "boolean-op") ?? "and").toLowerCase();

@@ -114,3 +114,11 @@ test("the value that applies: by score, then from the last set, then the first p
   expect(Object.fromEntries(into)).toEqual({ kept: "1", x: "tie2", y: "low", z: "ref", w: "low" });
   expect(next).toBe(86_401);
 });
+
+test("a rule that refers to itself is broken, and does not pass", () => {
+  const document = parseXml(`<m><rule id="r"><rule id-ref="r"/></rule></m>`);
+  expect(evaluateRule(document.children[0], { now: 0, document })).toMatchObject({
+    passes: false,
+    problem: "the rule 'r' refers to itself",
+  });
+});

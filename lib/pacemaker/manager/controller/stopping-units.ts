@@ -1,6 +1,6 @@
 /** Which actions wait for the real end of a stop that has outlasted its `stop-wait` (BEHAVIOUR.md "Units"). */
 import { memoized } from "../../../base/memoized.ts";
-import { idOf, type XmlElement } from "../../../base/xml/node.ts";
+import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { GraphAction } from "../../scheduler/graph/model.ts";
 import { withNeeded } from "../../status/dependencies.ts";
@@ -9,7 +9,7 @@ import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
-import { nameIn, nodeStates } from "../status-section.ts";
+import { nameIn, nodeStates, pendingEntries } from "../status-section.ts";
 import { relationsIn } from "./relations.ts";
 
 const TAKES_DOWN = ["stop", "demote", "migrate_to"];
@@ -22,6 +22,11 @@ const stoppingOn = memoized((state: XmlElement) =>
     .map((history) => ({ id: withoutInstance(idOf(history)), node: nameIn(state).uname })),
 );
 const stoppingIn = memoized((doc: CibDoc) => nodeStates(doc).flatMap(stoppingOn));
+const busyIn = memoized((doc: CibDoc) =>
+  pendingEntries(doc)
+    .filter(({ entry }) => attr(entry, "interval") === "0")
+    .map(({ resource, node }) => ({ id: withoutInstance(resource), node: node.uname })),
+);
 
 /**
  * What such a unit needs stays up on any node, and nothing that is related to it starts on its own node.
@@ -34,7 +39,11 @@ export function waitsForUnit(
   isUrgent: boolean,
 ): boolean {
   if (!options.hasStateless || primitive === undefined) return false;
-  const units = stoppingIn(doc).filter((unit) => membership.isMember(unit.node));
+  // An urgent plan waits for no earlier one, and after a lost history nothing else shows that a unit is still there.
+  const busy = isUrgent && TAKES_DOWN.includes(operation) ? busyIn(doc) : [];
+  const units = [...stoppingIn(doc), ...busy.filter(({ id }) => settings.isStateless(id))].filter(
+    (unit) => membership.isMember(unit.node),
+  );
   if (units.length === 0) return false;
   const name = withoutInstance(primitive.id);
   const isHere = (unit: { readonly node: string }): boolean => unit.node === node?.name;

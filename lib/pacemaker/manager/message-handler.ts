@@ -186,7 +186,7 @@ export class MessageHandler {
         return;
       case "state-question":
         if (message.to === this.context.config.nodeId) {
-          const { state } = this.controller;
+          const state = this.controller.shownState;
           this.context.multicast({ kind: "state-answer", key: message.key, state });
         }
         return;

@@ -66,6 +66,10 @@ test.each([
   ["ordered", "unmanage-app cut7"],
   ["draining-after-database", "refresh standby7 corosync7@2057"],
   ["draining-after-database", "refresh disable stop7@139 corosync7@45"],
+  ["draining-after-database", "stop7 refresh@649 corosync7@514"],
+  ["draining-after-database", "stop7 manager7@108 stop7@69 corosync7@21"],
+  ["draining-after-database", "disable refresh@133 corosync7@387"],
+  ["draining-after-database", "manager6 manager6 disable@85"],
   ["replicated", "failstop stop8"],
   ["migration-from-hanging-source", "cut7@400 manager6@13 manager8@22"],
 ])("no judge objects to %s, %s", async (name, events) => {

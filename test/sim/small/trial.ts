@@ -228,7 +228,11 @@ export class Trial {
   unrestOn(sim: SimNode): string | undefined {
     const { controller, membership } = this.world.view(sim);
     if (!membership.isSettled) return "the managers have not met";
-    return unrest(controller.state, controller.isIdle ? this.statusOn(sim) : undefined);
+    // The latest release has only the one state.
+    return unrest(
+      controller.shownState ?? controller.state,
+      controller.isIdle ? this.statusOn(sim) : undefined,
+    );
   }
 
   /** Returns whether a controller leaves a plan undone because it would only repeat what a failed agent has caused. */

@@ -22,6 +22,8 @@ export class HeldBack {
   private lastText = "";
   /** From when each reason is shown. */
   private shownFrom: ReadonlyMap<string, Millis> = new Map();
+  /** A wait that will end by itself is too young for the status. */
+  hidesWait = false;
   /** The update that is under way. */
   private sent = "";
 
@@ -30,6 +32,7 @@ export class HeldBack {
   /** Makes this node's attribute say what is held back, whoever has changed it. @param label of the membership */
   report(label: string, holds: readonly Hold[]): void {
     const shown = this.lasting(holds);
+    this.hidesWait = holds.some((one) => one.until !== undefined && !shown.includes(one));
     const wanted = shown.length === 0 ? "" : JSON.stringify(shown);
     const { self, doc } = this.context;
     const stored = transientAttributes(doc, self.id).get(HOLDS_ATTRIBUTE) ?? "";

@@ -86,7 +86,7 @@ export class ControllerService extends Service {
       const response = { crm_subsystem: subsystem, crmd_state: state, result: "ok", cib_age };
       this.reply(message, element("ping_response", response), subsystem, this.membership.uname(id));
     };
-    if (id === this.context.config.nodeId) reply(this.parts.controller.state);
+    if (id === this.context.config.nodeId) reply(this.parts.controller.shownState);
     else if (this.membership.members.includes(id)) this.clients.ask(message.client, id, reply);
   }
 

@@ -62,7 +62,8 @@ export class Needless implements Judge {
     this.isRested = false;
     this.goneHome.clear();
     this.wasChanging ||= agents.isChanging || nodes.some(({ systemd }) => systemd.isChanging);
-    for (const sim of nodes) if (this.isHit(sim)) this.resets.suspect(sim.name);
+    for (const sim of nodes)
+      if (this.isHit(sim) || this.isUnproven(sim)) this.resets.suspect(sim.name);
     this.noteEndangered();
   }
 
@@ -110,6 +111,8 @@ export class Needless implements Judge {
     if (!isOfReplica && (this.endsCopy(sim, thing) || this.goesHome(sim, thing))) return;
     if (this.hasFailed(sim, thing) || this.losesBase(thing)) return;
     if (isOfReplica && this.seemsFailed(sim)) return;
+    // The demotion was judged, and what runs with the primary follows it.
+    if (!thing.isPromoted && this.demoted.has(sim)) return;
     // It cannot go on if what it needs is on such a host.
     const needed = this.trial.cluster.things.filter(({ ids }) => ids.includes(thing.needs));
     const hosts = [sim, ...needed.flatMap((one) => this.trial.holdersOf(one))];
@@ -131,6 +134,13 @@ export class Needless implements Judge {
       (follows(thing, failed.ids) &&
         (!failed.isUnit || this.trial.failures.isWornOut(sim, failed)));
     return this.failures.some((one) => one.sim === sim && takesAlong(one));
+  }
+
+  /** A host that has stopped cleanly may have left something running, or be one that the new managers have never seen. */
+  private isUnproven(sim: SimNode): boolean {
+    const { trial } = this;
+    const isAway = this.events.some(({ kind, hosts }) => kind === "stop" && hosts[0] === sim.id);
+    return isAway && ["maintenance", "unmanage", "manager", "boot"].some((one) => trial.has(one));
   }
 
   /** Pacemaker's history keeps a failure, but only the last operation after it. If that is a demotion, the failure reads as not recovered. */

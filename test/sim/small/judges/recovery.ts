@@ -1,6 +1,7 @@
 /** The service comes to run if there are hosts that may run it. What was stopped or deleted runs nowhere once all are back. */
 import { findObject } from "../../../../lib/crm/objects.ts";
 import { hasFailures } from "../../../../lib/pacemaker/status/failcounts.ts";
+import { leavesOf } from "../../../../lib/pacemaker/status/tree.ts";
 import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { isQuorate } from "../../audits/quorum.ts";
 import { auditSettled, unrestOfMembers } from "../../audits/settled.ts";
@@ -105,12 +106,15 @@ export class Recovery implements Judge {
       able.includes(sim) ||
       (works(sim) && able.some((one) => world.view(one).membership.members.includes(sim.id)));
     const isStopped = trial.has("disable") && isDisabled(trial, status);
+    // As in Pacemaker, fencing waits until there is a resource to manage.
+    const mayFence =
+      cluster.isFenced && status.resources.flatMap(leavesOf).some(({ managed }) => managed);
     const isKept = (thing: Thing) =>
       trial.holdersOf(thing).some((host) => this.staysOn(thing, host, desk)) ||
       // An instance that is blocked may be in any role.
       (thing.isPromoted && world.nodes.some((host) => this.isBlocked(thing, host))) ||
       // Without fencing, nobody can know that it has ended on a lost host.
-      (!cluster.isFenced &&
+      (!mayFence &&
         [...this.hosts.get(thing)].some(([host, isLeftAlone]) => isLeftAlone && !isWithAble(host)));
     for (const thing of cluster.things) {
       const leaders = cluster.things.filter((one) => follows(thing, one.ids));

@@ -478,10 +478,9 @@ export class Executor {
       if (active !== undefined && !STOPPING_OPERATIONS.has(active.operation.operation)) {
         this.abort(active);
       }
-      if (!isBusy && !this.hasFailed(resource.id)) continue;
-      const isStopping = aborted !== active || stoppingUntil(historyIn(this.lrm, resource.id));
-      const entry = isStopping ? `${resource.id}_last_failure_0` : "";
-      this.lrm = withoutHistory(this.lrm, resource.id, entry);
+      if (isBusy || this.hasFailed(resource.id)) {
+        this.lrm = withoutHistory(this.lrm, resource.id, "");
+      }
     }
   }
 

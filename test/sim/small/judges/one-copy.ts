@@ -45,7 +45,7 @@ export class OneCopy implements Judge {
   private readonly apartAt = new Map<string, number>();
   /** When the last manager that replaced a killed one has got its membership. */
   private renewedAt = NEVER;
-  /** When a unit was last starting whose history a new manager and a refresh have deleted. */
+  /** When a unit was last starting on a host whose manager is new. */
   private guessedAt = NEVER;
   /** By host that leaves something alone, the hosts that have heard of that. */
   private readonly toldOf = new Map<SimNode, Set<SimNode>>();
@@ -120,8 +120,7 @@ export class OneCopy implements Judge {
       const isStuck = cluster.things.some((thing) => failures.isStuck(sim, thing));
       if (sim.node.isManagerHeld || isStarting || isStuck) this.unableAt.set(sim, now);
       if (!sim.node.isManagerHeld) this.ranAt.set(sim, now);
-      const isForgotten = this.trial.has("manager", sim) && this.trial.has("refresh");
-      if (isForgotten && sim.systemd.isChanging) this.guessedAt = now;
+      if (this.trial.has("manager", sim) && sim.systemd.isChanging) this.guessedAt = now;
       const isBack = world.view(sim)?.membership.isSynchronised === true;
       const ring = world.view(sim)?.membership.ringMembers ?? [];
       for (const { id } of nodes) if (!ring.includes(id)) this.apartAt.set(`${sim.id} ${id}`, now);

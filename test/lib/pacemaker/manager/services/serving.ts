@@ -32,7 +32,7 @@ export class Serving extends Member {
   );
   readonly fencer = new Fencer(this.context, this.membership, { absence: this.standings.absence });
   readonly staleness = { shown: () => this.context.doc };
-  readonly controller = { state: "S_IDLE" };
+  readonly controller = { shownState: "S_IDLE" };
   readonly meeting = { isOver: true };
   readonly negotiation = { refusal: () => undefined };
   readonly backlog = new Backlog(this.context, this.membership);

@@ -193,6 +193,10 @@ export function releaseSteps(isFull: boolean): readonly Step[] {
     ...seededSteps(SEED),
     ...smallCaseSteps(),
     sequencesStep(firstSequenceOf(VERSION)),
+    commandStep("sim: walks", "npm run test:sim -- --small --walks", {
+      runsOn: "machine",
+      isGate: true,
+    }),
     commandStep("sim: against the latest release", "npm run test:sim -- --small --versus", {
       runsOn: "machine",
       isGate: true,

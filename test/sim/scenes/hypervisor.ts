@@ -42,12 +42,14 @@ export class Hypervisor {
       ),
     );
     const migration = { source: source.id, target: target.id };
+    const { boots } = target;
     this.sending = migration;
     this.arrived = undefined;
     world.after(this.arrivalMs, () => {
       if (this.sending !== migration) return;
       this.sending = undefined;
-      if (!target.isUp) return;
+      // The process that receives it does not outlast a boot.
+      if (!target.isUp || target.boots !== boots) return;
       this.arrived = migration;
       world.agents.die(world.now, source.id, "vm");
       world.agents.startByHand(target.id, "vm");

@@ -114,8 +114,8 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     name: "the hook is repeated",
     ...edit(
       "executor/hook-repeats",
-      "const { name, at, standings } = this.round;",
-      'return ""; const { name, at, standings } = this.round;',
+      "const { name, at, standings } = round;",
+      'return ""; const { name, at, standings } = round;',
     ),
     where: ["pair", /^cut7$/, /^off/],
     violation: /the provider routes/,
@@ -223,7 +223,7 @@ export const TAKEN_BACK: readonly TakenBack[] = [
       "(isUrgent && waitsForEarlierStart(",
       "(false && waitsForEarlierStart(",
     ),
-    where: ["alone-with-slow-plans", /^refresh/],
+    where: ["alone-in-slow-start", /^standby6/],
     violation: /is sent again|overlaps with the start/,
   },
   {

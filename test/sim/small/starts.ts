@@ -89,6 +89,13 @@ export const STARTS: readonly Start[] = [
     events: /^(boot|manager|pause|standby6|maintenance|manage|refresh)/,
   },
   {
+    name: "alone-in-slow-start",
+    cluster: withSlowStart(PAIR),
+    prepared: "off6 off7 boot7",
+    afterMs: 4000,
+    events: /^(boot6|standby6|refresh|maintenance$|manage$)/,
+  },
+  {
     name: "draining",
     cluster: DRAINING,
     events: /^((stop|cut|manager|corosync|standby)7$|manager6|repair|disable|restart)/,

@@ -63,7 +63,7 @@ export const TAKEN_BACK: readonly TakenBack[] = [
   },
   {
     name: "the target of a migration remembers it",
-    ...edit("doubts/migrations", "claims.arrivals.map(", "[].map("),
+    ...edit("claims/claims", "(own.arrivals ?? [])", "[]"),
     where: ["migration-under-way", /^cut8/, /^manager8@/],
     violation: /the machine stays on/,
   },

@@ -48,6 +48,7 @@ describe.skipIf(skip !== undefined)("releases", () => {
   });
 
   const notes = "notes in /run pass between the latest release and this version";
+  // The release is built from the git history, which a shallow clone lacks.
   test.skipIf(isReleaseMissing(notes))(notes, () => {
     const trees = [releaseDirectory(LATEST_RELEASE), ROOT];
     const inOwnRun = [

@@ -26,6 +26,7 @@ const START_MS = (2 * limits.managerHangMs) / CHECKS;
 const FORKS = "vfork,clone,clone3";
 const SLOW_DOWN = `strace -o /dev/null -e trace=${FORKS} -e inject=${FORKS}:delay_exit=${START_MS}ms -p ${MANAGER}`;
 
+// Only strace can slow the start of each process, and it needs root for that.
 test.skipIf(skip !== undefined)(
   "100 checks that hang at once do not get the manager killed, and a resource can be started meanwhile",
   async () => {

@@ -23,7 +23,7 @@ describe.each(withTroubles)("what %s has stored in trouble", (commit) => {
   const folder = fixture(commit, "troubles");
   const stored = (name: string): string => readFileSync(join(folder, name), "utf8");
 
-  test("the evidence of a failure is told", async () => {
+  test("the evidence of a failure is shown", async () => {
     const wanted = [{ resource: SERVICE.resource, actions: ["start"] }];
     const results = await new Collector(folder).perform([{ do: "tell", wanted }]);
     expect(results).toMatchObject([{ found: [FAILURE] }]);

@@ -25,7 +25,7 @@ export interface Failure extends Fault {
   readonly boots: number;
 }
 
-/** A unit that fails to start lives for so long. */
+/** How long a unit runs before its start fails. */
 const CRASH_MS = 10;
 const THRESHOLD = Number(AFTER_FAILURES["migration-threshold"]);
 /** Longer than the interval of any monitor. */

@@ -6,7 +6,7 @@ import { upgradedIfPossible } from "../cib/upgrade.ts";
 import { primitivesNamed } from "./dependencies.ts";
 import { contextOf } from "./nvsets.ts";
 import { defineOperation, intervalOf, operationsOf } from "./operations.ts";
-import { parseRole, Role } from "./roles.ts";
+import { Role, ticketRole } from "./roles.ts";
 import type { ClusterStatus, ResourceState } from "./state.ts";
 import { readStatus } from "./status.ts";
 import { leavesOf } from "./tree.ts";
@@ -23,20 +23,19 @@ export interface LeftAlone {
 interface Freeze {
   readonly name: string;
   readonly ticket: string;
-  /** Undefined for any. */
-  readonly role: Role | undefined;
+  readonly role: Role;
 }
 
 function freezesIn(status: ClusterStatus): readonly Freeze[] {
+  let named: ReturnType<typeof primitivesNamed> | undefined;
   return status.cib.constraints.flatMap((one) => {
     const { xml, sets } = one;
     if (one.kind !== "ticket" || attr(xml, "loss-policy")?.toLowerCase() !== "freeze") return [];
-    const parts = sets.length > 0 ? sets : [{ xml, members: [one.resource ?? ""] }];
+    const parts = sets.length > 0 ? sets : [{ xml: undefined, members: [one.resource ?? ""] }];
     return parts.flatMap((part) => {
-      const given = parseRole(attr(part.xml, "role") ?? attr(xml, "rsc-role") ?? "");
-      const role = given === Role.started || given === Role.unknown ? undefined : given;
-      const names = [...primitivesNamed(status)(part.members)];
-      return names.map((name) => ({ name, ticket: one.ticket ?? "", role }));
+      const role = ticketRole(xml, part.xml);
+      named ??= primitivesNamed(status);
+      return [...named(part.members)].map((name) => ({ name, ticket: one.ticket ?? "", role }));
     });
   });
 }
@@ -58,7 +57,9 @@ export function leftAloneOn(
   const frozen = freezesIn(status).filter(({ ticket }) => !status.tickets.get(ticket)?.granted);
   const leftAlone = (resource: ResourceState): readonly LeftAlone[] => {
     const { managed, blocked, name, role } = resource;
-    const isFrozen = frozen.some((one) => one.name === name && (one.role ?? role) === role);
+    const isFrozen = frozen.some(
+      (one) => one.name === name && [Role.unknown, role].includes(one.role),
+    );
     const isBlocked = blocked || isFrozen;
     return managed && !isBlocked ? [] : [{ name, isBlocked }];
   };

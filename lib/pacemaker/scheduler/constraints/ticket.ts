@@ -2,7 +2,7 @@
 
 import { attr } from "../../../base/xml/node.ts";
 import type { TicketConstraint } from "../../cib/model.ts";
-import { parseRole, Role } from "../../status/roles.ts";
+import { Role, ticketRole } from "../../status/roles.ts";
 import { leavesOf } from "../../status/tree.ts";
 import { fenceNode } from "../actions/fence.ts";
 import { actionsOfTask } from "../actions/table.ts";
@@ -75,11 +75,9 @@ export function unpackTicket(plan: Plan, constraint: TicketConstraint): void {
   const { xml } = constraint;
   if (constraint.ticket === undefined) return;
   const state = plan.status.tickets.get(constraint.ticket);
-  const use = (id: string, roleText: string | undefined): void => {
+  const use = (id: string, role: Role): void => {
     const rsc = constraintResource(plan, id);
     if (rsc === undefined) return;
-    const parsed = roleText === undefined ? Role.unknown : parseRole(roleText);
-    const role = parsed === undefined || parsed === Role.started ? Role.unknown : parsed;
     const made: TicketUse = {
       ticket: constraint.ticket!,
       role,
@@ -98,11 +96,11 @@ export function unpackTicket(plan: Plan, constraint: TicketConstraint): void {
   };
   if (constraint.sets.length > 0) {
     for (const set of constraint.sets) {
-      const role = attr(set.xml, "role") ?? attr(xml, "rsc-role");
+      const role = ticketRole(xml, set.xml);
       for (const id of expandMembers(plan, set)) use(id, role);
     }
     return;
   }
   if (constraint.resource === undefined) return;
-  for (const id of expandName(plan, constraint.resource)) use(id, attr(xml, "rsc-role"));
+  for (const id of expandName(plan, constraint.resource)) use(id, ticketRole(xml));
 }

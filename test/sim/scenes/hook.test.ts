@@ -129,6 +129,34 @@ test.each([
   expectRouted(scene);
 });
 
+const needingNoQuorum = (): Serving =>
+  serving({ ...HOOKED, acceptsSplit: true, needsNoQuorum: true }, { nodes: 3 });
+
+test("a holder that is cut off from a majority leaves the route to it", () => {
+  const scene = needingNoQuorum();
+  const { stage, hosts } = scene;
+  stage.world.network.partition(new Set([6]), new Set([7, 8]));
+  stage.until("the majority takes the route", () => hosts.route !== "server6");
+  hosts.hookRuns.length = 0;
+  stage.pass(8 * 60);
+  expect(hosts.hookRuns).not.toContain("server6");
+  stage.world.network.heal();
+  stage.pass(25);
+  expectRouted(scene);
+});
+
+test("the last of three hosts takes the route back from one that has booted alone", () => {
+  const scene = needingNoQuorum();
+  const { stage, hosts } = scene;
+  for (const name of ["server7", "server8"]) stopCleanly(scene, name);
+  stage.world.network.partition(new Set([6]), new Set([7, 8]));
+  stage.start("server7");
+  stage.until("server7 takes the route", () => hosts.route === "server7");
+  stopCleanly(scene, "server7");
+  stage.pass(240);
+  expectRouted(scene);
+});
+
 test("a clean restart of each host repeats no hook of a service that needs quorum", () => {
   const scene = serving(HOOKED);
   const { stage, hosts } = scene;

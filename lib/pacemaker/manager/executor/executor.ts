@@ -355,8 +355,11 @@ export class Executor {
       return withMark(IS_MANAGED, "false");
     if (isOfHook(operation)) {
       const kind = settings.primitive(resource)?.requires === "nothing" ? "nothing" : "quorum";
-      const occasion = this.early.hooks.occasion(kind, operation.operation === "start");
-      return withMark(HOOK_OCCASION, kind === "quorum" && this.port.mustStop() ? "" : occasion);
+      const isStart = operation.operation === "start";
+      return withMark(
+        HOOK_OCCASION,
+        this.early.hooks.occasion(kind, isStart, this.port.mustStop()),
+      );
     }
     const local = isAddresses ? this.resources.get(resource) : undefined;
     const mayPutBack = local && !this.port.mustStop() && this.early.restartsHere(local);

@@ -8,6 +8,7 @@ import type { Membership } from "../membership.ts";
 import { recordedIn } from "../standings/standing.ts";
 import type { Standings } from "../standings/standings.ts";
 import { nodeState } from "../status-section.ts";
+import { otherSideStops, votesOf } from "../votes.ts";
 
 /** A stale copy is stopped meanwhile, so that its hook does not take the route back. */
 export const AFTER_MEETING_MS = 5000;
@@ -62,15 +63,29 @@ export class HookRepeats {
     }
   }
 
+  /** Returns whether a host without quorum has lost nodes that can have it. The route then belongs to them. */
+  private isOutvoted(standings: Standings): boolean {
+    const { votes, neededVotes = 0, expectedVotes = 0 } = this.context.votes;
+    const others = standings.all.filter(
+      ({ place, recorded }) => place !== "away" || recorded !== "up",
+    );
+    if (others.length === standings.all.length || !otherSideStops(this.context.votes)) return false;
+    // What is left of the expected votes includes that of a quorum device.
+    const ids = others.map(({ id, nodeId }) => nodeId ?? Number(id));
+    return expectedVotes - votesOf(ids, votes) >= neededVotes;
+  }
+
   /**
    * Returns a text that changes whenever a repeat is due; "" while none may begin. The agent remembers the one for which it has run.
    * @param isStart the hook runs anyway
+   * @param mustStop this side has no quorum, and stops what needs it
    */
-  occasion(kind: HookKind, isStart: boolean): string {
+  occasion(kind: HookKind, isStart: boolean, mustStop: boolean): string {
     const { now } = this.context;
     const round = this.rounds.get(kind);
     if (round === undefined || (now < round.from && !isStart)) return "";
     const { name, at, standings } = round;
+    if (mustStop && (kind === "quorum" || this.isOutvoted(standings))) return "";
     if (!isAnyLost(standings, kind)) return name;
     const minutes = (now - at) / MINUTE_MS;
     const doublings = Math.floor(Math.log2(1 + Math.min(minutes, LONGEST_PAUSE_MINUTES)));

@@ -8,18 +8,18 @@ import { rawClusterOption } from "../pacemaker/cib/properties.ts";
 import { byAcknowledgement } from "./acknowledged.ts";
 import { configurationFindings } from "./configuration.ts";
 import type { ClusterFacts } from "./facts.ts";
-import { type CheckFinding, folded, LEVELS } from "./finding.ts";
+import { type CheckFinding, folded, idSet, LEVELS } from "./finding.ts";
 
 /** The nodes can say what guards them only after the commit. */
-export const UNCONFIRMED = ["sbd-unconfirmed", "watchdog-unconfirmed"];
+export const UNCONFIRMED = idSet("sbd-unconfirmed", "watchdog-unconfirmed");
 
 /** Guides for the plugin stack take these steps, and show that the shell says nothing. */
-const USUAL_WITH_PLUGIN = [
+const USUAL_WITH_PLUGIN = idSet(
   "fencing-disabled",
   "no-monitor",
   "short-timeouts",
   "address-without-service",
-];
+);
 
 /** Returns the errors and warnings of a changed configuration. A commit has checked its schema. */
 export function changeFindings(
@@ -27,9 +27,9 @@ export function changeFindings(
   config: CorosyncConfig | undefined,
 ): readonly CheckFinding[] {
   const isPlugin = isPluginStack(rawClusterOption(facts.root, "cluster-infrastructure"));
-  const unsaid = ["schema-violation", ...UNCONFIRMED, ...(isPlugin ? USUAL_WITH_PLUGIN : [])];
+  const unsaid = idSet("schema-violation", ...UNCONFIRMED, ...(isPlugin ? USUAL_WITH_PLUGIN : []));
   const isSought = ({ id, level }: Pick<CheckFinding, "id" | "level">): boolean =>
-    level !== "notice" && !unsaid.includes(id);
+    level !== "notice" && !unsaid.has(id);
   const found = configurationFindings(facts, { config }, isSought).filter(isSought);
   return byAcknowledgement(facts.root, found).open;
 }

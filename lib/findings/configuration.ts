@@ -3,7 +3,7 @@
 import { configuredIds, withConfiguredIds } from "../pacemaker/cib/upgrade-3.ts";
 import { type ClusterFacts, primitivesOf } from "./facts.ts";
 import { fencingFindings } from "./fencing.ts";
-import { type CheckFinding, crm, editing } from "./finding.ts";
+import { type CheckFinding, crm, editing, idSet } from "./finding.ts";
 import { knownMistakes, mistakeFindings } from "./mistakes/all.ts";
 import { classFindings, droppedFindings } from "./obsolete.ts";
 import { resourceFindings } from "./resources.ts";
@@ -15,7 +15,7 @@ import { idleSettingFindings } from "./without-effect.ts";
 const APPLYING = [crm("corosync", "push"), crm("corosync", "reload")];
 
 /** Their advice would add to a promotion that should not be there at all. */
-const ABOUT_ROLES: ReadonlySet<string> = new Set(["no-promoted-monitor", "no-unpromoted-monitor"]);
+const ABOUT_ROLES = idSet("no-promoted-monitor", "no-unpromoted-monitor");
 
 function withoutMootRoles(
   { status }: ClusterFacts,

@@ -19,7 +19,7 @@ export function dlmFindings({ cluster, hosts }: Facts): readonly CheckFinding[] 
   const users = [...hosts].filter(([, host]) => isResource || host.bootServices.includes("dlm"));
   const report = (
     kind: DlmFencing,
-    describe: (names: readonly string[]) => Omit<CheckFinding, "topic">,
+    describe: (names: readonly string[]) => Omit<CheckFinding<"fencing">, "topic">,
   ): readonly CheckFinding[] => {
     const names = users.filter(([, { dlm }]) => dlm === kind).map(([name]) => name);
     return names.length === 0 ? [] : [{ topic, ...describe(names) }];

@@ -1,19 +1,33 @@
 /** What `quorate check` reports, and with it rehearse, `crm configure verify` and the web UI. */
 import { commandText, type RemedyCommand } from "../base/suggested-command.ts";
+import type { HoldReason } from "../pacemaker/status/holds.ts";
+import { type FindingRole, type RuleIdOf, rowOf, TOPICS, type Topic } from "./ids.ts";
 
-export { commandText, type RemedyCommand };
+export { commandText, type RemedyCommand, TOPICS, type Topic };
 
 /** error: data or a service is at risk; warning: a likely fault would do more damage than necessary; notice: worth knowing. */
 export const LEVELS = ["error", "warning", "notice"] as const;
 export type FindingLevel = (typeof LEVELS)[number];
 
-/** What a check is about, in the order of the report. */
-export const TOPICS = ["state", "fencing", "ring", "hosts", "resources", "standby"] as const;
-export type Topic = (typeof TOPICS)[number];
-
 /** Words that begin findings. All others are names of objects, options or programs. */
 const ORDINARY =
   /^(an?|all|both|each|every|fencing|if|link|no|nothing|on|only|the|there|this|two|with) /;
+
+/** The ids that have no row in ids.ts, by topic. mistakes/all.ts adds those of the mistakes, which cannot be imported here without a cycle. */
+export interface OtherIds {
+  readonly state: `hold-${HoldReason}`;
+}
+
+type IdOf<Name extends Topic> =
+  | Exclude<RuleIdOf<Name>, "hold-REASON">
+  | (Name extends keyof OtherIds ? OtherIds[Name] : never);
+
+/** An id, in kebab-case, with one of the topics of its row. Scripts and acknowledgements rely on an id, so it never changes. */
+export type FindingKind<Name = Topic> = Name extends Topic
+  ? { readonly id: IdOf<Name>; readonly topic: Name }
+  : never;
+
+export type FindingId<Name = Topic> = FindingKind<Name>["id"];
 
 /** The kinds of findings that only `quorate rehearse` can have. */
 export const TRIAL_IDS = [
@@ -28,17 +42,19 @@ export const TRIAL_IDS = [
   "clone-not-interleaved",
 ] as const;
 
-export interface CheckFinding {
-  /** The kind of finding, in kebab-case. Scripts and acknowledgements rely on it, so it never changes. */
-  readonly id: string;
+/** What a finding says of its case. */
+export interface FindingCase {
   /** The ids of the objects, or the names of the nodes, that it is about, the main one first; none for the whole cluster. */
   readonly subjects: readonly string[];
   /** It applies to each of its subjects alike, and none is the main one. */
   readonly isList?: boolean;
-  readonly topic: Topic;
   readonly level: FindingLevel;
   /** What is wrong, and where. */
   readonly what: string;
+  /** What `what` says of the main subject after "is". Findings with the same words can share a line. */
+  readonly state?: string;
+  /** The nodes whose absence is a reason for it. */
+  readonly missingNodes?: readonly string[];
   /** What it can lead to. */
   readonly why: string;
   /** They belong together, in this sequence. */
@@ -47,6 +63,23 @@ export interface CheckFinding {
   readonly alternatives?: readonly (readonly RemedyCommand[])[];
   /** Why the usual command is not offered, as a phrase about "it". */
   readonly withheld?: string | undefined;
+}
+
+export type CheckFinding<Name = Topic> = FindingKind<Name> & FindingCase;
+
+/** Returns a set that the compiler allows only real ids in. */
+export const idSet = (...ids: readonly FindingId[]): ReadonlySet<FindingId> => new Set(ids);
+
+/** These waits mean that nodes do not meet. */
+const APART = idSet("hold-unseen", "hold-isolated", "hold-round");
+
+export function roleOf({ id }: FindingKind): FindingRole {
+  return APART.has(id) ? "apart" : (rowOf(id)?.role ?? "plain");
+}
+
+/** Returns the members of a finding that says what state its main subject is in. */
+export function stating(name: string, state: string): Pick<FindingCase, "what" | "state"> {
+  return { what: `${name} is ${state}`, state };
 }
 
 /** Begins the danger of a command that restarts, moves or stops a service. */
@@ -82,7 +115,7 @@ export const withheldText = (reason: string): string =>
   `The usual command is not offered, because ${reason.replace(/[.?]$/, "")}.`;
 
 /** By the id of a finding, another one under which an earlier release has reported it. */
-export const FORMER_IDS: ReadonlyMap<string, string> = new Map([
+export const FORMER_IDS: ReadonlyMap<FindingId, string> = new Map([
   ["fence-device-only-on-target", "fence-device-confined"],
 ]);
 
@@ -92,7 +125,13 @@ export function findingJson<Finding extends CheckFinding>(finding: Finding) {
     const { words: _words, input: _input, isCondition: _isCondition, ...rest } = remedy;
     return { command: commandText(remedy), ...rest };
   });
-  const { isList: _isList, alternatives: _alternatives, ...shown } = finding;
+  const {
+    isList: _isList,
+    alternatives: _alternatives,
+    state: _state,
+    missingNodes: _missingNodes,
+    ...shown
+  } = finding;
   const formerId = FORMER_IDS.get(finding.id);
   return { ...shown, ...(formerId && { formerId }), remedies };
 }
@@ -116,8 +155,7 @@ function foldedKind(same: readonly CheckFinding[], why: string): readonly CheckF
   const { id, topic, level } = next;
   const subjects = [...new Set(rest.flatMap((one) => one.subjects.slice(0, 1)))];
   const more = {
-    id,
-    topic,
+    ...({ id, topic } as FindingKind),
     level,
     subjects,
     isList: true,

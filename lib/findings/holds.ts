@@ -2,6 +2,7 @@
 import { formatTime } from "../base/time/pattern.ts";
 import {
   type Hold,
+  type HoldReason,
   holdAdvice,
   holdsOf,
   holdText,
@@ -35,7 +36,8 @@ function findingOf(hold: Hold): CheckFinding | undefined {
   return {
     topic: "state",
     level: isRoutine(hold) ? "notice" : isError ? "error" : "warning",
-    id: `hold-${hold.reason}`,
+    // A later release can have other reasons.
+    id: `hold-${hold.reason as HoldReason}`,
     subjects: [...hold.nodes, ...(hold.resources ?? [])],
     what: holdText(hold, utcTime),
     why: effects[affects] + (advice === undefined ? "" : ` To change this, ${advice}.`),

@@ -245,7 +245,7 @@ function disableCommand({ serviceTool }: HostHealth, service: string): readonly 
 function bootFinding(
   hosts: Hosts,
   service: string,
-  text: Pick<CheckFinding, "id" | "subjects" | "level" | "what" | "why">,
+  text: Pick<CheckFinding<"hosts">, "id" | "subjects" | "level" | "what" | "why">,
 ): readonly CheckFinding[] {
   const where = [...hosts].filter(([, { bootServices }]) => bootServices.includes(service));
   if (where.length === 0) return [];

@@ -1,6 +1,6 @@
 /** Judges advice that was applied to a copy: its finding must be gone, and nothing worse may have come. */
 import { listText } from "../base/list-text.ts";
-import { type CheckFinding, INTERRUPTION, LEVELS } from "./finding.ts";
+import { type CheckFinding, INTERRUPTION, idSet, LEVELS } from "./finding.ts";
 import type { ServicePlan } from "./services.ts";
 
 /** What is known about a configuration, before or after advice. */
@@ -11,7 +11,7 @@ export interface Examination {
 }
 
 /** A copy keeps the old status, because no cluster reacts to it. The plan says more about these than the status does. */
-const OF_OLD_STATUS: ReadonlySet<string> = new Set(["not-running", "no-primary"]);
+const OF_OLD_STATUS = idSet("not-running", "no-primary");
 
 /** Returns the keys by which a finding is recognised in another configuration. */
 function keysOf({ id, subjects, isList }: CheckFinding): readonly string[] {

@@ -23,7 +23,9 @@ export function outsiderFindings(status: ClusterStatus): readonly CheckFinding[]
   const state = protocolState(status);
   if (state === undefined) return [];
   const effect = conditionText(state) ?? "It cannot take over any resource";
-  const texts = [...state.outsiders].map(([name, program]) => ({
+  const texts: Pick<CheckFinding<"state">, "id" | "subjects" | "what" | "why">[] = [
+    ...state.outsiders,
+  ].map(([name, program]) => ({
     id: "node-outside-protocol",
     subjects: [name],
     what: outsiderText(name, program, state.level),

@@ -6,7 +6,7 @@ import { byAcknowledgement } from "./acknowledged.ts";
 import { UNCONFIRMED } from "./changes.ts";
 import { configurationFindings } from "./configuration.ts";
 import type { ClusterFacts, Facts } from "./facts.ts";
-import { type CheckFinding, folded } from "./finding.ts";
+import { type CheckFinding, folded, idSet } from "./finding.ts";
 import { findings } from "./findings.ts";
 import { stateFindings } from "./state.ts";
 
@@ -44,10 +44,10 @@ export function errorsBeyondCib(facts: Facts): readonly CheckFinding[] {
 }
 
 /** Half of all new configurations have these. The full check lists them. */
-const ROUTINE = ["no-monitor", "no-promoted-monitor", "schema-violation"];
+const ROUTINE = idSet("no-monitor", "no-promoted-monitor", "schema-violation");
 
 /** The page has its own concerns about these, with their history. */
-const TOLD_BY_PAGE: ReadonlySet<string> = new Set([
+const TOLD_BY_PAGE = idSet(
   "no-quorum",
   "node-unclean",
   "node-offline",
@@ -57,9 +57,9 @@ const TOLD_BY_PAGE: ReadonlySet<string> = new Set([
   "resource-failed",
   "resource-blocked",
   ...ROUTINE,
-]);
+);
 /** Notices that explain what the board shows. */
-const EXPLAINING: ReadonlySet<string> = new Set(["leftover-move", "waits-for-ticket"]);
+const EXPLAINING = idSet("leftover-move", "waits-for-ticket");
 
 /** Returns what the first screen of the web UI adds to its own concerns. */
 export function glanceFindings(facts: ClusterFacts): readonly CheckFinding[] {
@@ -70,7 +70,7 @@ export function glanceFindings(facts: ClusterFacts): readonly CheckFinding[] {
 }
 
 /** verify has messages of its own about these, or they are what its user has just asked for. */
-const KNOWN_TO_VERIFY: ReadonlySet<string> = new Set([
+const KNOWN_TO_VERIFY = idSet(
   "fencing-disabled",
   "quorum-ignored",
   "leftover-ban",
@@ -85,7 +85,7 @@ const KNOWN_TO_VERIFY: ReadonlySet<string> = new Set([
   // Resources are defined and verified one by one, before they are tied together.
   "address-without-service",
   "filesystem-without-service",
-]);
+);
 
 /** Returns what `crm configure verify` adds to its own messages. */
 export function verifyFindings(facts: ClusterFacts): readonly CheckFinding[] {

@@ -9,8 +9,10 @@ interface Meaning {
   readonly level?: FindingLevel;
 }
 
-/** Undefined for what is valid: the shell mentions it once when it is typed, and cron should not do so every day. */
-const meanings: Readonly<Record<MessageKind | "invalid-setting", Meaning | undefined>> = {
+/** These are valid: the shell mentions them once when they are typed, and cron should not do so every day. */
+type Valid = "group-member" | "unadvertised-role";
+
+const meanings: Readonly<Record<Exclude<MessageKind, Valid> | "invalid-setting", Meaning>> = {
   "misspelt-setting": {
     why: "The cluster ignores a name that it does not know, and uses the default.",
     level: "warning",
@@ -35,17 +37,16 @@ const meanings: Readonly<Record<MessageKind | "invalid-setting", Meaning | undef
   "unknown-node": { why: "That part of the configuration applies to no node." },
   "unknown-resource": { why: "The cluster ignores what refers to a missing resource." },
   "invalid-setting": { why: "The object may not work as it was meant to." },
-  "group-member": undefined,
-  "unadvertised-role": undefined,
 };
 
 /** Timeouts and settings without effect have their own checks. */
 export function settingFindings({ messages }: ClusterFacts): readonly CheckFinding[] {
   return messages.flatMap(({ object, message }): readonly CheckFinding[] => {
     const { kind: id = "invalid-setting", level, text, isShortTimeout, isWithoutEffect } = message;
+    if (id === "group-member" || id === "unadvertised-role") return [];
     const meaning = meanings[id];
     const isElsewhere = isShortTimeout === true || isWithoutEffect === true;
-    if (meaning === undefined || isElsewhere || level === "info") return [];
+    if (isElsewhere || level === "info") return [];
     const about = { id, subjects: [object], topic: "resources" } as const;
     return [{ ...about, level, what: text, ...meaning, remedies: [editing(object)] }];
   });

@@ -15,7 +15,7 @@ const WAITS = "After the loss of a node, it waits until that is fenced or confir
 /** Returns a finding about these resources, if there are any. */
 function about(
   some: readonly ResourceState[],
-  describe: (names: string, ids: string[]) => Omit<CheckFinding, "topic" | "subjects">,
+  describe: (names: string, ids: string[]) => Omit<CheckFinding<"fencing">, "topic" | "subjects">,
 ): CheckFinding[] {
   const ids = [...new Set(some.map(({ name }) => name))];
   if (ids.length === 0) return [];

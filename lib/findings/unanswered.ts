@@ -1,11 +1,12 @@
 /** Reports what a host has left out of its answer, so that silence does not pass for health. */
 import { listText } from "../base/list-text.ts";
 import type { Facts } from "./facts.ts";
-import type { CheckFinding, Topic } from "./finding.ts";
+import type { CheckFinding } from "./finding.ts";
+import type { TopicOf } from "./ids.ts";
 import { clusterAddresses } from "./networks.ts";
 
 function notChecked(
-  topic: Topic,
+  topic: TopicOf<"not-checked">,
   part: string,
   nodes: readonly (readonly [name: string, answer: unknown])[],
   why: string,

@@ -13,14 +13,14 @@ import {
   grouped,
   inquiry,
   type RemedyCommand,
-  type Topic,
   template,
 } from "./finding.ts";
+import type { TopicOf } from "./ids.ts";
 
 const WHY = "It does no harm, but the cluster does not do what it asks for.";
 
 function notice(
-  topic: Topic,
+  topic: TopicOf<"setting-without-effect">,
   subjects: readonly string[],
   what: string,
   remedy: RemedyCommand,
@@ -59,7 +59,7 @@ export function idleSettingFindings({ root, messages }: ClusterFacts): readonly 
 /** Returns one finding for each text, with all hosts that have it. */
 function onHosts(
   hosts: Facts["hosts"],
-  topic: Topic,
+  topic: TopicOf<"setting-without-effect">,
   remedy: RemedyCommand,
   textsOf: (host: HostHealth) => readonly string[],
 ): readonly CheckFinding[] {

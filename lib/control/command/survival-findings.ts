@@ -53,6 +53,7 @@ function findingOf(same: readonly JudgedSurvival[]): CheckFinding {
     id: NO_TAKEOVER,
     ...about,
     level: "warning",
+    missingNodes: same[0]!.obstacles.flatMap(({ missingNodes = [] }) => missingNodes),
     why: `${risk}${first}${way}`,
     remedies: steps.length === 0 || commands.length > MOST_REMEDIES ? [explain] : commands,
   };

@@ -2,6 +2,7 @@
 
 import { durationText } from "../../base/duration-text.ts";
 import { listText } from "../../base/list-text.ts";
+import type { RuleId } from "../../findings/ids.ts";
 import { moveKindOf } from "../../pacemaker/cib/move-constraints.ts";
 import { constraintScore, resourcesNamed } from "../../pacemaker/explain/explain.ts";
 import type { NodeExplanation, Obstacle, Remedy } from "../../pacemaker/explain/explanation.ts";
@@ -37,6 +38,8 @@ export interface TakeoverObstacle {
   /** It does not name the service, so that all services with this obstacle have the same text. */
   readonly text: string;
   readonly remedies: readonly Remedy[];
+  /** The nodes whose absence is a reason for it. */
+  readonly missingNodes?: readonly string[];
   /** It ends with maintenance that an administrator has begun. */
   readonly isPlanned?: boolean;
   /** Only the loss itself would show whether it holds. */
@@ -108,6 +111,7 @@ export function quorumObstacles(loss: NodeLoss, parts: Parts): readonly Takeover
       kind: "quorum",
       text: `the cluster would lose its quorum${because}${votesNote(count)}`,
       remedies: remedies.length > 0 ? remedies : [advice("add a node or a quorum device")],
+      missingNodes: count?.missing ?? absent,
       isPlanned: absent.some((name) => isMaintained(before, name)),
     },
   ];
@@ -166,7 +170,7 @@ function fencingObstacles(loss: NodeLoss, parts: Parts): readonly TakeoverObstac
 export function standbyObstacles(loss: NodeLoss, after: Parts): readonly TakeoverObstacle[] {
   if (loss.facts.standby === undefined) return [];
   const { errors, age } = loss.facts.standby;
-  const has = (id: string, resource: string, node: string): boolean =>
+  const has = (id: RuleId, resource: string, node: string): boolean =>
     errors.some((one) => one.id === id && one.resource === resource && one.node === node);
   const found = (what: string): TakeoverObstacle => ({
     kind: "standby",
@@ -217,6 +221,7 @@ function nodesObstacle(loss: NodeLoss, leaf: ResourceState): TakeoverObstacle {
     kind: "placement",
     text: texts.join("; ") || "there is no other node",
     remedies: presentRemedies(loss, easiest(nodes)),
+    missingNodes: loss.before.nodes.flatMap(({ name, online }) => (online ? [] : name)),
     isPlanned: nodes.some(returnsSoon),
   };
 }

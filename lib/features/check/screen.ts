@@ -25,9 +25,7 @@ const rowsOf = (text: string, columns: number): number =>
 
 /** Returns a line for each thing that follows, with all that it is true of. */
 function followerLines(followers: readonly CheckFinding[], width: number): readonly string[] {
-  const restOf = ({ what, subjects: [name = ""] }: CheckFinding): string =>
-    what.startsWith(`${name} is `) ? what.slice(name.length + " is ".length) : "";
-  const groups = [...Map.groupBy(followers, (one) => restOf(one) || one.what)];
+  const groups = [...Map.groupBy(followers, (one) => one.state ?? one.what)];
   return groups.slice(0, MOST_FOLLOWERS).map(([rest, same]) => {
     const names = same.map(({ subjects: [name = ""] }) => name);
     const { level, what } = same[0]!;

@@ -1,5 +1,5 @@
 /** Puts the findings of a cluster in trouble into the order of a diagnosis: the causes, what only follows from them, and standing advice. */
-import type { CheckFinding } from "../../findings/finding.ts";
+import { type CheckFinding, type FindingId, idSet, roleOf } from "../../findings/finding.ts";
 import { constraintScore, explain, resourcesNamed } from "../../pacemaker/explain/explain.ts";
 import type { Obstacle } from "../../pacemaker/explain/explanation.ts";
 import { obstacleText, type Wording } from "../../pacemaker/render/causes.ts";
@@ -19,22 +19,42 @@ export interface Diagnosis {
   readonly advice: readonly CheckFinding[];
 }
 
-/** These are as true of a cluster that works. */
-const STANDING =
-  /^(fencing-disabled|ring-not-encrypted|single-link|cluster-not-at-boot|program-replaced|plain-password|short-timeouts|no-(promoted-)?monitor|no-(stickiness|migration-threshold|failure-timeout)|not-checked|takeover-unknown)$/;
-const IDLE = /^(not-running|no-primary|resource-blocked)$/;
-const FAILED = /^(resource|probe)-failed$/;
-const APART =
-  /^(cluster-not-running|no-quorum|node-(offline|unclean)|hold-(unseen|isolated|round))$/;
+/** The places in a diagnosis, from the top. */
+const RANKS = [
+  /** A failure that keeps a resource from running, or a fencing that holds everything back. */
+  "cause",
+  /** A flaw of the ring, while nodes do not meet. */
+  "ring",
+  "error",
+  /** A flaw of the fencing, while a node has to be fenced. */
+  "fencing",
+  "warning",
+  /** A failure that has been recovered from explains nothing that is wrong now. */
+  "recovered",
+  /** A flaw of a resource that is in trouble. */
+  "related",
+  "related-notice",
+  "next-loss",
+  /** An error that has nothing to do with the trouble. */
+  "unrelated-error",
+] as const;
+type Rank = (typeof RANKS)[number];
+
+const AWAITS_FENCING = idSet("hold-fencing", "node-unclean");
 
 /** By obstacle, the findings that report it. */
-const REPORTED_BY: Readonly<Partial<Record<Obstacle["kind"], RegExp>>> = {
-  "no-quorum": /^no-quorum$/,
-  "not-fenced": /^(hold-fencing|node-unclean)$/,
-  "no-fencing": /^no-fence-device$/,
-  "stop-all": /^all-resources-stopped$/,
-  maintenance: /-in-maintenance$/,
+const REPORTED_BY: Readonly<Partial<Record<Obstacle["kind"], ReadonlySet<FindingId>>>> = {
+  "no-quorum": idSet("no-quorum"),
+  "not-fenced": AWAITS_FENCING,
+  "no-fencing": idSet("no-fence-device"),
+  "stop-all": idSet("all-resources-stopped"),
+  maintenance: idSet("cluster-in-maintenance", "node-in-maintenance", "resource-in-maintenance"),
 };
+
+const isApart = (one: CheckFinding): boolean => roleOf(one) === "apart";
+const isFailed = (one: CheckFinding): boolean => roleOf(one) === "failed";
+const isIdle = (one: CheckFinding): boolean => roleOf(one) === "idle";
+const mainOf = ({ subjects: [main = ""] }: CheckFinding): string => main;
 
 const sharesSubject = (finding: CheckFinding, names: ReadonlySet<string>): boolean =>
   finding.subjects.some((name) => names.has(name));
@@ -46,25 +66,27 @@ function reasonOfIdle(
   plan: Schedule,
   wording: Wording,
 ): CheckFinding | string | undefined {
-  const explanations = explain(plan, idle.subjects[0] ?? "");
+  const explanations = explain(plan, mainOf(idle));
   const own = explanations.find(({ obstacles }) => obstacles.length > 0) ?? explanations[0];
   const [first] = own?.obstacles ?? [];
   const root = first?.kind === "needs" ? first.because[0] : first;
   const needed = first?.kind === "needs" ? first.chain.at(-1) : undefined;
   const parts = needed === undefined ? explanations : explain(plan, needed);
   const names = new Set(parts.map(({ resource }) => withoutInstance(resource)));
-  const pattern = root?.kind === "held-back" ? RegExp(`^hold-${root.reason}$`) : undefined;
-  const reporting = pattern ?? (root && REPORTED_BY[root.kind]);
-  const isFailure = ({ id, subjects }: CheckFinding): boolean =>
-    FAILED.test(id) && names.has(withoutInstance(subjects[0] ?? ""));
-  const isNeeded = ({ id, subjects: [name = ""] }: CheckFinding): boolean =>
-    IDLE.test(id) &&
-    resourcesNamed(plan.status, name).some((leaf) => leaf.id === parts[0]?.resource);
+  const reports = ({ id }: CheckFinding): boolean =>
+    root?.kind === "held-back"
+      ? id === `hold-${root.reason}`
+      : !!root && !!REPORTED_BY[root.kind]?.has(id);
+  const isFailure = (one: CheckFinding): boolean =>
+    isFailed(one) && names.has(withoutInstance(mainOf(one)));
+  const isNeeded = (one: CheckFinding): boolean =>
+    isIdle(one) &&
+    resourcesNamed(plan.status, mainOf(one)).some((leaf) => leaf.id === parts[0]?.resource);
   const others = all.filter((one) => one !== idle);
   // A replica that has once failed is seldom why none is promoted.
   const mayFollowFailure = root?.kind !== "not-promoted" && root?.kind !== "target-role";
   return (
-    others.find(({ id }) => reporting?.test(id)) ??
+    others.find(reports) ??
     (mayFollowFailure ? others.find(isFailure) : undefined) ??
     (needed === undefined ? undefined : others.find(isNeeded)) ??
     (first && obstacleText(first, wording))
@@ -73,20 +95,19 @@ function reasonOfIdle(
 
 /** Returns the finding from which one about nodes, or about the next loss, follows. */
 function leaderOf(finding: CheckFinding, all: readonly CheckFinding[]): CheckFinding | undefined {
-  const { id, what } = finding;
+  const { id, subjects, missingNodes = [] } = finding;
   if (id === "node-offline" || id === "hold-unseen") return all.find((o) => o.id === "no-quorum");
-  if (id !== "no-takeover") return undefined;
-  const words = new Set(what.split(/: (.*)/s)[1]?.split(/[^\w.-]+/));
-  return all.find(({ id: other, subjects: [main = ""] }) =>
-    FAILED.test(other) ? finding.subjects.includes(main) : APART.test(other) && words.has(main),
+  if (roleOf(finding) !== "next-loss") return undefined;
+  return all.find((one) =>
+    isFailed(one)
+      ? subjects.includes(mainOf(one))
+      : isApart(one) && missingNodes.includes(mainOf(one)),
   );
 }
 
 /** Returns the resources that are in trouble, with all that they are part of. */
 function troubledNames(state: readonly CheckFinding[], plan?: Schedule): ReadonlySet<string> {
-  const named = new Set(
-    state.flatMap(({ id, subjects }) => (APART.test(id) ? [] : subjects.slice(0, 1))),
-  );
+  const named = new Set(state.flatMap((one) => (isApart(one) ? [] : one.subjects.slice(0, 1))));
   const leaves = plan?.status.resources.flatMap((one) => leavesOf(one)) ?? [];
   const lines = leaves.map((leaf) => [leaf.name, leaf.parent?.name ?? "", rootOf(leaf).name]);
   return new Set([...named, ...lines.filter((line) => line.some((one) => named.has(one))).flat()]);
@@ -106,6 +127,32 @@ function firstCause(finding: CheckFinding, reasons: Reasons): CheckFinding {
   return finding;
 }
 
+/** Returns the place of a finding that follows from no other. */
+function rankOfLeader(one: CheckFinding, followers: readonly CheckFinding[]): Rank {
+  if (isFailed(one)) return followers.some(isIdle) ? "cause" : "recovered";
+  if (roleOf(one) === "next-loss") return "next-loss";
+  if (one.id === "hold-fencing") return "cause";
+  return one.level === "error" ? "error" : "warning";
+}
+
+interface PresentTrouble {
+  readonly names: ReadonlySet<string>;
+  readonly isApart: boolean;
+  readonly awaitsFencing: boolean;
+}
+
+/** Returns the place of a finding that is not itself a trouble; undefined for standing advice. */
+function rankBeside(one: CheckFinding, trouble: PresentTrouble): Rank | undefined {
+  const { topic, level } = one;
+  if (roleOf(one) === "standing") return undefined;
+  const isRelated = sharesSubject(one, trouble.names);
+  if (level === "notice") return isRelated ? "related-notice" : undefined;
+  if (topic === "ring" && trouble.isApart) return "ring";
+  if (topic === "fencing" && trouble.awaitsFencing) return "fencing";
+  if (isRelated) return "related";
+  return level === "error" ? "unrelated-error" : undefined;
+}
+
 /** More would cost time, and nobody reads them on one screen. */
 const MOST_EXPLAINED = 50;
 
@@ -117,7 +164,7 @@ export function diagnose(
 ): Diagnosis {
   const state = all.filter(({ topic, level }) => topic === "state" && level !== "notice");
   if (state.length === 0) return { troubles: [], advice: all };
-  const idle = state.filter(({ id }) => IDLE.test(id));
+  const idle = state.filter(isIdle);
   const plan = planOf();
   const reasons = new Map<CheckFinding, CheckFinding | string | undefined>(
     state.map((one) => [one, leaderOf(one, state)]),
@@ -128,28 +175,21 @@ export function diagnose(
       reasons.set(one, reasonOfIdle(one, all, plan, wording));
   }
   const names = troubledNames(state, plan);
-  const isApart = state.some(({ id }) => APART.test(id));
-  const isFencing = state.some(({ id }) => /^(hold-fencing|node-unclean)$/.test(id));
   const led = Map.groupBy(state, (one) => firstCause(one, reasons));
-  /** Returns the place of a finding in the diagnosis; undefined for standing advice. */
-  const rankOf = (one: CheckFinding): number | undefined => {
-    const { id, topic, level } = one;
-    if (state.includes(one) && !led.has(one)) return undefined;
-    // A failure that has been recovered from explains nothing that is wrong now.
-    if (FAILED.test(id) && led.has(one)) return led.get(one)!.some((o) => IDLE.test(o.id)) ? 0 : 4;
-    if (id === "no-takeover" && led.has(one)) return 5;
-    if (led.has(one)) return id === "hold-fencing" ? 0 : level === "error" ? 2 : 3;
-    if (STANDING.test(id)) return undefined;
-    if (level === "notice") return sharesSubject(one, names) ? 4.75 : undefined;
-    if (topic === "ring" && isApart) return 1;
-    if (topic === "fencing" && isFencing) return 2.5;
-    return sharesSubject(one, names) ? 4.5 : level === "error" ? 6 : undefined;
+  const trouble = {
+    names,
+    isApart: state.some(isApart),
+    awaitsFencing: state.some(({ id }) => AWAITS_FENCING.has(id)),
   };
   const ranked = all.flatMap((finding) => {
-    const [rank, reason] = [rankOf(finding), reasons.get(finding)];
-    const followers = (led.get(finding) ?? []).filter((one) => one !== finding);
+    const followers = led.get(finding)?.filter((one) => one !== finding);
+    if (followers === undefined && reasons.has(finding)) return [];
+    const rank = followers ? rankOfLeader(finding, followers) : rankBeside(finding, trouble);
+    const reason = reasons.get(finding);
     const obstacle = typeof reason === "string" ? reason : undefined;
-    return rank === undefined ? [] : { rank, finding, obstacle, followers };
+    return rank === undefined
+      ? []
+      : { rank: RANKS.indexOf(rank), finding, obstacle, followers: followers ?? [] };
   });
   const placed = new Set([...state, ...ranked.map(({ finding }) => finding)]);
   return {

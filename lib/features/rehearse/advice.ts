@@ -9,7 +9,14 @@ import { findObject } from "../../crm/objects.ts";
 import { shownName } from "../../findings/acknowledged.ts";
 import { configurationFindings } from "../../findings/configuration.ts";
 import type { ClusterFacts } from "../../findings/facts.ts";
-import { type CheckFinding, crm, editing, LEVELS, template } from "../../findings/finding.ts";
+import {
+  type CheckFinding,
+  crm,
+  editing,
+  idSet,
+  LEVELS,
+  template,
+} from "../../findings/finding.ts";
 import { optionOrDefault } from "../../pacemaker/status/option-values.ts";
 import { rehearsedFaults } from "./faults.ts";
 import { type AdviceFacts, linesOf, type RehearsalAdvice, type TrialAdvice } from "./lines.ts";
@@ -28,13 +35,9 @@ const FENCING: ReadonlySet<MissingService["kind"]> = new Set([
   "no-quorum",
   "blocked",
 ]);
-const UNWATCHED: ReadonlySet<string> = new Set(["no-monitor", "no-promoted-monitor"]);
+const UNWATCHED = idSet("no-monitor", "no-promoted-monitor");
 /** Kinds of findings that say the same about each of their objects. */
-const MERGED: ReadonlySet<string> = new Set([
-  ...UNWATCHED,
-  "short-timeouts",
-  "node-without-fence-device",
-]);
+const MERGED = idSet(...UNWATCHED, "short-timeouts", "node-without-fence-device");
 
 /** Returns the configuration that a finding is about: its objects, or the settings that its commands change. */
 function linesFor(
@@ -56,12 +59,12 @@ function linesFor(
 }
 
 /** The trials can find these by themselves, and then say which service it costs. */
-const SHOWN_BY_TRIALS: ReadonlySet<string> = new Set([
+const SHOWN_BY_TRIALS = idSet(
   "colocation-contradiction",
   "no-node-allowed",
   "utilization-fits-nowhere",
   "no-spare-capacity",
-]);
+);
 
 /** Returns the findings about the configuration that matter for failures. Failures that add up over years are beyond any trial. */
 export function configuredAdvice({ facts, config }: AdviceFacts): readonly RehearsalAdvice[] {

@@ -17,19 +17,19 @@ import type { RehearsedCluster } from "./cluster.ts";
 import type { Trial } from "./trial.ts";
 
 /** A finding with the configuration that it is about. */
-export interface RehearsalAdvice extends CheckFinding {
+export type RehearsalAdvice = CheckFinding & {
   /** As `crm configure show` prints it. */
   readonly lines: readonly string[];
-}
+};
 
 /** Advice about something that went wrong in trials. */
-export interface TrialAdvice extends RehearsalAdvice {
+export type TrialAdvice = RehearsalAdvice & {
   readonly id: (typeof TRIAL_IDS)[number];
   /** The trials in which it did. */
   readonly evidence: readonly Trial[];
   /** What it has in common with findings that follow from the same flaw. */
   readonly causes?: readonly string[];
-}
+};
 
 /** What advice is made of. */
 export interface AdviceFacts {

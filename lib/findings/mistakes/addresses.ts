@@ -41,7 +41,7 @@ export function addressesOfNodes(survey: ConfigSurvey): ReadonlySet<string> {
   return new Set([...links, ...remotes].map(withoutZone).map(canonicalIp));
 }
 
-export const addressMistakes: readonly Mistake[] = [
+export const addressMistakes = [
   {
     id: "address-malformed",
     level: "error",
@@ -149,4 +149,4 @@ export const addressMistakes: readonly Mistake[] = [
       },
     ),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -5,7 +5,7 @@ import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { editing, template } from "../finding.ts";
 import { inCluster, type Mistake, setProperty } from "./mistake.ts";
 
-export const administrationMistakes: readonly Mistake[] = [
+export const administrationMistakes = [
   {
     id: "access-rules-not-enabled",
     level: "warning",
@@ -41,4 +41,4 @@ export const administrationMistakes: readonly Mistake[] = [
           remedies: [editing(id)],
         })),
   },
-];
+] as const satisfies readonly Mistake[];

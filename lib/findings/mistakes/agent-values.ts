@@ -134,7 +134,7 @@ const STRAY: readonly (readonly [RegExp, string])[] = [
   [/^\{\{.*\}\}$/, "a variable that was not filled in"],
 ];
 
-export const agentValueMistakes: readonly Mistake[] = [
+export const agentValueMistakes = [
   {
     id: "parameter-malformed",
     level: "warning",
@@ -181,4 +181,4 @@ export const agentValueMistakes: readonly Mistake[] = [
           })[0],
     ),
   },
-];
+] as const satisfies readonly Mistake[];

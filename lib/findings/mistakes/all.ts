@@ -2,7 +2,7 @@
 
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import type { ClusterFacts } from "../facts.ts";
-import type { CheckFinding, Topic } from "../finding.ts";
+import type { CheckFinding, FindingKind } from "../finding.ts";
 import { addressMistakes } from "./addresses.ts";
 import { administrationMistakes } from "./administration.ts";
 import { agentValueMistakes } from "./agent-values.ts";
@@ -44,23 +44,62 @@ import { ConfigSurvey } from "./survey.ts";
 import { ticketMistakes } from "./tickets.ts";
 import { timeoutMistakes } from "./timeouts.ts";
 
-const under = (topic: Topic, ...subjects: readonly (readonly Mistake[])[]) =>
-  subjects.flat().map((mistake) => ({ ...mistake, topic }));
+const BY_TOPIC = {
+  fencing: [
+    fenceDeviceMistakes,
+    fenceLevelMistakes,
+    fenceAgentMistakes,
+    fenceTimingMistakes,
+    fenceAccessMistakes,
+    reservationMistakes,
+  ],
+  ring: [ringOptionMistakes, ringNodeMistakes, cloudRingMistakes],
+  resources: [
+    dependencyMistakes,
+    constraintMistakes,
+    locationMistakes,
+    cloneMistakes,
+    operationMistakes,
+    optionMistakes,
+    sensorMistakes,
+    duplicateMistakes,
+    storageMistakes,
+    exportMistakes,
+    addressMistakes,
+    databaseMistakes,
+    sapMistakes,
+    machineMistakes,
+    ticketMistakes,
+    networkParameterMistakes,
+    storageParameterMistakes,
+    applicationParameterMistakes,
+    monitorMistakes,
+    timeoutMistakes,
+    agentValueMistakes,
+    misplacedSettingMistakes,
+    locationRuleMistakes,
+    instanceMistakes,
+    mountMistakes,
+    cloudMistakes,
+    sapInstanceMistakes,
+    scoreMistakes,
+    administrationMistakes,
+  ],
+} as const;
 
-export const knownMistakes: readonly (Mistake & { readonly topic: Topic })[] = [
-  ...under("fencing", fenceDeviceMistakes, fenceLevelMistakes, fenceAgentMistakes),
-  ...under("fencing", fenceTimingMistakes, fenceAccessMistakes, reservationMistakes),
-  ...under("ring", ringOptionMistakes, ringNodeMistakes, cloudRingMistakes),
-  ...under("resources", dependencyMistakes, constraintMistakes, locationMistakes, cloneMistakes),
-  ...under("resources", operationMistakes, optionMistakes, sensorMistakes, duplicateMistakes),
-  ...under("resources", storageMistakes, exportMistakes, addressMistakes, databaseMistakes),
-  ...under("resources", sapMistakes, machineMistakes, ticketMistakes),
-  ...under("resources", networkParameterMistakes, storageParameterMistakes),
-  ...under("resources", applicationParameterMistakes, monitorMistakes, timeoutMistakes),
-  ...under("resources", agentValueMistakes, misplacedSettingMistakes, locationRuleMistakes),
-  ...under("resources", instanceMistakes, mountMistakes, cloudMistakes, sapInstanceMistakes),
-  ...under("resources", scoreMistakes, administrationMistakes),
-];
+type IdsUnder<Name extends keyof typeof BY_TOPIC> = (typeof BY_TOPIC)[Name][number][number]["id"];
+
+declare module "../finding.ts" {
+  interface OtherIds {
+    readonly fencing: IdsUnder<"fencing">;
+    readonly ring: IdsUnder<"ring">;
+    readonly resources: IdsUnder<"resources">;
+  }
+}
+
+export const knownMistakes = Object.entries(BY_TOPIC).flatMap(([topic, subjects]) =>
+  subjects.flat().map((mistake: Mistake) => ({ ...mistake, topic })),
+) as readonly (Omit<Mistake, "id"> & FindingKind)[];
 
 /**
  * @param ring corosync.conf, if it is known
@@ -73,11 +112,11 @@ export function mistakeFindings(
 ): readonly CheckFinding[] {
   if (sought.length === 0) return [];
   const survey = new ConfigSurvey(facts, ring);
-  return sought.flatMap(({ find, id, level, why, topic }) => {
+  return sought.flatMap(({ find, when: _when, ...kind }) => {
     const cases = find(survey);
     if (cases.length === 0) return [];
     return firstOfEach(cases, ({ what }) => what).map((one) =>
-      forRunningCluster(survey, { id, level, why, topic, ...one }),
+      forRunningCluster(survey, { ...kind, ...one }),
     );
   });
 }

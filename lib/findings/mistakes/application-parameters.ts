@@ -31,7 +31,7 @@ function pgsqlRefusal(one: ConfiguredService): string | false {
   );
 }
 
-export const applicationParameterMistakes: readonly Mistake[] = [
+export const applicationParameterMistakes = [
   {
     id: "pgsql-parameters-refused",
     level: "error",
@@ -190,4 +190,4 @@ export const applicationParameterMistakes: readonly Mistake[] = [
         "has a name, but its clone allows several instances on a node",
     ),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -134,7 +134,7 @@ function mountsOn(survey: ConfigSurvey, drbd: ConfiguredService): readonly Confi
 export const followsAnother = ({ services, ties }: ConfigSurvey, one: ConfiguredService): boolean =>
   services.some((other) => other.top !== one.top && ties.follows(one, other));
 
-export const cloneMistakes: readonly Mistake[] = [
+export const cloneMistakes = [
   {
     id: "local-filesystem-cloned",
     level: "error",
@@ -465,7 +465,7 @@ export const cloneMistakes: readonly Mistake[] = [
           ),
         ),
   },
-];
+] as const satisfies readonly Mistake[];
 
 /** Returns the orders by which a change of one instance of a clone restarts all instances of another. */
 export function uninterleavedPairs(ties: Ties): readonly {

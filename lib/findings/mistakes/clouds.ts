@@ -58,7 +58,7 @@ const mayAnswerProbes = runs("azure-lb gcp-ilb anything haproxy unit:.*");
 /** The agents of the provider gcp, which Google's earlier guides use. */
 const isOlderAnnouncer = runs("alias route");
 
-export const cloudMistakes: readonly Mistake[] = [
+export const cloudMistakes = [
   {
     id: "cloud-address-not-announced",
     level: "warning",
@@ -122,9 +122,9 @@ export const cloudMistakes: readonly Mistake[] = [
       return near && `has ip=${address}, next to the address ${near} of a node`;
     }),
   },
-];
+] as const satisfies readonly Mistake[];
 
-export const cloudRingMistakes: readonly Mistake[] = [
+export const cloudRingMistakes = [
   {
     id: "cloud-token-short",
     level: "notice",
@@ -153,4 +153,4 @@ export const cloudRingMistakes: readonly Mistake[] = [
       );
     }),
   },
-];
+] as const satisfies readonly Mistake[];

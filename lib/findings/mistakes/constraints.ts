@@ -79,7 +79,7 @@ function followingOne(survey: ConfigSurvey, test: (tie: ColocationTie) => boolea
     );
 }
 
-export const constraintMistakes: readonly Mistake[] = [
+export const constraintMistakes = [
   {
     id: "order-cycle",
     level: "error",
@@ -362,4 +362,4 @@ export const constraintMistakes: readonly Mistake[] = [
         return { subjects: [constraint, one.top], what, remedies: [editing(constraint)] };
       }),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -27,7 +27,7 @@ function listedNodes(one: ConfiguredService): readonly [string, readonly string[
   return ["wsrep_cluster_address", names.map(nodeOf)];
 }
 
-export const databaseMistakes: readonly Mistake[] = [
+export const databaseMistakes = [
   {
     id: "database-lists-other-nodes",
     level: "error",
@@ -182,4 +182,4 @@ export const databaseMistakes: readonly Mistake[] = [
       );
     }),
   },
-];
+] as const satisfies readonly Mistake[];

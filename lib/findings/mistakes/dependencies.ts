@@ -189,7 +189,7 @@ function leftAlone(
   });
 }
 
-export const dependencyMistakes: readonly Mistake[] = [
+export const dependencyMistakes = [
   {
     id: "dependency-not-colocated",
     level: "error",
@@ -378,7 +378,7 @@ export const dependencyMistakes: readonly Mistake[] = [
       }));
     },
   },
-];
+] as const satisfies readonly Mistake[];
 
 /** Returns the ids of what starts a service after another one: their group, or orders. */
 function startTiesOf({ ties }: ConfigSurvey, later: ConfiguredService, earlier: ConfiguredService) {

@@ -150,7 +150,7 @@ function clashes(
   });
 }
 
-export const duplicateMistakes: readonly Mistake[] = [
+export const duplicateMistakes = [
   {
     id: "managed-twice",
     level: "error",
@@ -187,4 +187,4 @@ export const duplicateMistakes: readonly Mistake[] = [
       return other && `runs a service that ${other.id} (${other.agent}) manages too`;
     }),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -25,7 +25,7 @@ const waitsForLease = (one: ConfiguredService): boolean =>
 /** The kernel's default. */
 const NFS_LEASE_MS = 90_000;
 
-export const exportMistakes: readonly Mistake[] = [
+export const exportMistakes = [
   {
     id: "address-before-export",
     level: "warning",
@@ -204,4 +204,4 @@ export const exportMistakes: readonly Mistake[] = [
         );
     },
   },
-];
+] as const satisfies readonly Mistake[];

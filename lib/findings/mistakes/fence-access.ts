@@ -18,7 +18,7 @@ import { about, inCluster, inEach, type Mistake, setParameter, setProperty } fro
 const isDevice: ServiceTest = ({ leaf }) => leaf.fenceDevice;
 const PROOFS = ["password", "passwd", "password_script", "passwd_script", "identity_file"];
 
-export const fenceAccessMistakes: readonly Mistake[] = [
+export const fenceAccessMistakes = [
   {
     id: "fence-plug-of-other-node",
     level: "warning",
@@ -210,4 +210,4 @@ export const fenceAccessMistakes: readonly Mistake[] = [
         return about(one, `${what}, but reboots its nodes`, keeping, deleting);
       }),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -50,7 +50,7 @@ function misnaming(
   );
 }
 
-export const fenceAgentMistakes: readonly Mistake[] = [
+export const fenceAgentMistakes = [
   {
     id: "fence-monitor-frequent",
     level: "notice",
@@ -126,4 +126,4 @@ export const fenceAgentMistakes: readonly Mistake[] = [
       return user && `has an sbd disk that belongs to ${user.id}`;
     }),
   },
-];
+] as const satisfies readonly Mistake[];

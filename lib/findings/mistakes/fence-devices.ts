@@ -89,7 +89,7 @@ function longestDelayMs({ devices, members }: ConfigSurvey): number {
   return Math.max(0, ...delays);
 }
 
-export const fenceDeviceMistakes: readonly Mistake[] = [
+export const fenceDeviceMistakes = [
   {
     id: "fence-same-machine",
     level: "warning",
@@ -353,7 +353,7 @@ export const fenceDeviceMistakes: readonly Mistake[] = [
           about(one, `${one.id} has two sbd disks`, template(crm("sbd", "device", "add", "DISK"))),
         ),
   },
-];
+] as const satisfies readonly Mistake[];
 
 /** Returns whether a fencing level names a device, and so says what it is for. */
 export function isInLevel(survey: ConfigSurvey, { id }: ConfiguredService): boolean {

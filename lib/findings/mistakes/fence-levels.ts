@@ -66,7 +66,7 @@ const known = (level: Arrangement["levels"][number]): readonly ConfiguredService
 const isReal = (level: Arrangement["levels"][number]): boolean =>
   !known(level).some(isKdump) && level.some((one) => one === undefined || !isWitness(one));
 
-export const fenceLevelMistakes: readonly Mistake[] = [
+export const fenceLevelMistakes = [
   {
     id: "kdump-only",
     level: "error",
@@ -242,4 +242,4 @@ export const fenceLevelMistakes: readonly Mistake[] = [
         (ids) => newLevels(...ids),
       ),
   },
-];
+] as const satisfies readonly Mistake[];

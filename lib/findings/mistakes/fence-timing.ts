@@ -36,7 +36,7 @@ function watchdogWaitMs({ status }: ConfigSurvey): number {
   return watchdogTimeout === "twice" ? 0 : watchdogTimeout;
 }
 
-export const fenceTimingMistakes: readonly Mistake[] = [
+export const fenceTimingMistakes = [
   {
     id: "fence-delay-missing",
     level: "notice",
@@ -215,4 +215,4 @@ export const fenceTimingMistakes: readonly Mistake[] = [
       );
     }),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -31,7 +31,7 @@ const isSingular = runs("galera SAPHanaTopology SAPInstance Route rabbitmq-clust
 const roomOf = (one: ConfiguredService, survey: ConfigSurvey): number =>
   survey.nodesOf(one).length * (one.clone?.clone?.nodeMax ?? 1);
 
-export const instanceMistakes: readonly Mistake[] = [
+export const instanceMistakes = [
   {
     id: "instances-share-node",
     level: "warning",
@@ -183,7 +183,7 @@ export const instanceMistakes: readonly Mistake[] = [
       },
     ),
   },
-];
+] as const satisfies readonly Mistake[];
 
 function isStopped({ leaf }: ConfiguredService): boolean {
   return targetRoleOf(leaf) === Role.stopped;

@@ -96,7 +96,7 @@ function slipIn(expression: XmlElement, { hosts, lasting }: ConfigSurvey): strin
   );
 }
 
-export const locationRuleMistakes: readonly Mistake[] = [
+export const locationRuleMistakes = [
   {
     id: "rule-has-one-result",
     level: "warning",
@@ -169,4 +169,4 @@ export const locationRuleMistakes: readonly Mistake[] = [
       );
     }),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -151,7 +151,7 @@ function moreCapacity(
 const NEVER_RUNS = "It never runs.";
 const SOME_STAY_STOPPED = "After that failure, the services with the lowest priority stay stopped.";
 
-export const locationMistakes: readonly Mistake[] = [
+export const locationMistakes = [
   {
     id: "opt-in-without-location",
     level: "error",
@@ -358,4 +358,4 @@ export const locationMistakes: readonly Mistake[] = [
           return { subjects: [id, rsc.name], what, remedies: [editing(id)] };
         }),
   },
-];
+] as const satisfies readonly Mistake[];

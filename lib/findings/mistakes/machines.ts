@@ -12,7 +12,7 @@ import { Firmness } from "./ties.ts";
 /** Half of what the agent advises. */
 const LEAST_MIGRATION_MS = 60_000;
 
-export const machineMistakes: readonly Mistake[] = [
+export const machineMistakes = [
   {
     id: "migration-not-supported",
     level: "warning",
@@ -214,4 +214,4 @@ export const machineMistakes: readonly Mistake[] = [
       },
     ),
   },
-];
+] as const satisfies readonly Mistake[];

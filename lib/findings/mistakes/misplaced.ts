@@ -61,7 +61,7 @@ function acceptsReaction({ isPromotable }: ConfiguredService, op: XmlElement): b
   return isPromotable && (task === "promote" || isOfPrimary);
 }
 
-export const misplacedSettingMistakes: readonly Mistake[] = [
+export const misplacedSettingMistakes = [
   {
     id: "meta-attribute-as-parameter",
     level: "warning",
@@ -186,4 +186,4 @@ export const misplacedSettingMistakes: readonly Mistake[] = [
       return op && `has on-fail=${attr(op, "on-fail")} in its operation ${attr(op, "name")}`;
     }),
   },
-];
+] as const satisfies readonly Mistake[];

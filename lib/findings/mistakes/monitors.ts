@@ -27,7 +27,7 @@ function depthOf(op: XmlElement): string | undefined {
 const depthsOf = (one: ConfiguredService): readonly (string | undefined)[] =>
   monitorsOf(one.leaf).map((op) => depthOf(op) ?? one.value(DEPTH, "0"));
 
-export const monitorMistakes: readonly Mistake[] = [
+export const monitorMistakes = [
   {
     id: "ethmonitor-outlasts-monitor",
     level: "warning",
@@ -149,4 +149,4 @@ export const monitorMistakes: readonly Mistake[] = [
         return about(one, what, editing(one.id));
       }),
   },
-];
+] as const satisfies readonly Mistake[];

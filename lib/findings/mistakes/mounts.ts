@@ -24,7 +24,7 @@ const SYSTEM_DIRECTORY = /^\/+((etc|usr|var|var\/lib|var\/log|run|tmp|boot|root)
 /** A disk or a partition, as opposed to what another layer makes of it. */
 const PLAIN_DISK = /^\/dev\/((s|v|xv)d[a-z]+\d*|nvme\d+n\d+(p\d+)?)$/;
 
-export const mountMistakes: readonly Mistake[] = [
+export const mountMistakes = [
   {
     id: "device-of-other-type",
     level: "error",
@@ -171,4 +171,4 @@ export const mountMistakes: readonly Mistake[] = [
         ],
     ),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -39,7 +39,7 @@ const setsDefaultSource = (one: ConfiguredService): boolean =>
 const statusParameterOf = ({ agent }: ConfiguredService): string =>
   agent === "apache" ? "statusurl" : "status10url";
 
-export const networkParameterMistakes: readonly Mistake[] = [
+export const networkParameterMistakes = [
   {
     id: "address-parameters-refused",
     level: "error",
@@ -160,4 +160,4 @@ export const networkParameterMistakes: readonly Mistake[] = [
         ],
     ),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -57,7 +57,7 @@ function reacting(survey: ConfigSurvey, test: (one: ConfiguredService) => boolea
 const shortestIntervalMs = ({ leaf }: ConfiguredService): number =>
   Math.min(...monitorsOf(leaf).map(intervalOf));
 
-export const operationMistakes: readonly Mistake[] = [
+export const operationMistakes = [
   {
     id: "stop-failure-ignored",
     level: "error",
@@ -320,4 +320,4 @@ export const operationMistakes: readonly Mistake[] = [
         "on-fail=restart applies to the stop of",
       ),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -28,7 +28,7 @@ const DEFAULTS = table<readonly [section: string, name: string]>({
 
 const isOwnDaemon = runs("unit:(corosync|pacemaker|pacemaker_remote|sbd|corosync-qdevice|openais)");
 
-export const optionMistakes: readonly Mistake[] = [
+export const optionMistakes = [
   {
     id: "startup-fencing-off",
     level: "warning",
@@ -219,4 +219,4 @@ export const optionMistakes: readonly Mistake[] = [
           remedies: [editing(id)],
         })),
   },
-];
+] as const satisfies readonly Mistake[];

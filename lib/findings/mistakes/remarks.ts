@@ -3,18 +3,23 @@
  * a change, but not what an agent does. So a command that changes the work of an agent is offered
  * only if it was played with the real agent and service. Any other becomes a remark.
  */
-import { table } from "../../base/table.ts";
-import { type CheckFinding, editing, INTERRUPTION, type RemedyCommand } from "../finding.ts";
+import {
+  type CheckFinding,
+  editing,
+  type FindingId,
+  INTERRUPTION,
+  type RemedyCommand,
+} from "../finding.ts";
 import type { ConfigSurvey } from "./survey.ts";
 
 /** By the id of a mistake, the agent with which test/long/advice.test.ts plays its remedy. */
-const PLAYED = table<string>({
+const PLAYED: Readonly<Partial<Record<FindingId, string>>> = {
   "address-without-network": "IPaddr2",
   "not-cloned": "ping",
   "notify-missing": "redis",
   "ping-list-with-commas": "ping",
   "unmount-hurried": "Filesystem",
-});
+};
 
 /** Agents read these meta attributes, or get other actions because of them. */
 const FOR_AGENT = /^(notify|promotable|globally-unique|provides|(clone|promoted|master)-.*max)$/;

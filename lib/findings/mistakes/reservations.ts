@@ -6,7 +6,7 @@ import { mayFence, takesDisksAway } from "./fence-devices.ts";
 import { idsOf, inEach, type Mistake, setParameter } from "./mistake.ts";
 import { isVolumeLocking, makersOf } from "./needs.ts";
 
-export const reservationMistakes: readonly Mistake[] = [
+export const reservationMistakes = [
   {
     id: "reservation-disks-wrong",
     level: "warning",
@@ -67,4 +67,4 @@ export const reservationMistakes: readonly Mistake[] = [
       );
     }),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -9,7 +9,7 @@ import { inRing, type Mistake } from "./mistake.ts";
 const nameOf = ({ name, address }: NodeConfig): string => name ?? address;
 const namesOf = (nodes: readonly NodeConfig[]): string => listText(nodes.map(nameOf), 6);
 
-export const ringNodeMistakes: readonly Mistake[] = [
+export const ringNodeMistakes = [
   {
     id: "node-not-in-ring",
     level: "warning",
@@ -163,4 +163,4 @@ export const ringNodeMistakes: readonly Mistake[] = [
       );
     }),
   },
-];
+] as const satisfies readonly Mistake[];

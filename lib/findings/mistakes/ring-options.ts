@@ -41,7 +41,7 @@ function tunedLinks(ring: CorosyncConfig) {
   });
 }
 
-export const ringOptionMistakes: readonly Mistake[] = [
+export const ringOptionMistakes = [
   {
     id: "consensus-below-token",
     level: "warning",
@@ -216,4 +216,4 @@ export const ringOptionMistakes: readonly Mistake[] = [
     why: "It fills the disk, and slows the ring down when it is busiest.",
     find: inRing(({ logging }) => logging.debug && "logging.debug is on in corosync.conf"),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -18,7 +18,7 @@ const LEAST_DUPLICATE_SECONDS = 900;
 const partsOf = (one: ConfiguredService): readonly string[] =>
   one.value("InstanceName")?.split("_") ?? [];
 
-export const sapInstanceMistakes: readonly Mistake[] = [
+export const sapInstanceMistakes = [
   {
     id: "sap-profile-of-other-instance",
     level: "warning",
@@ -173,4 +173,4 @@ export const sapInstanceMistakes: readonly Mistake[] = [
         !isTrue(one.operation("start").get("record-pending"), true) && "has record-pending=false",
     ),
   },
-];
+] as const satisfies readonly Mistake[];

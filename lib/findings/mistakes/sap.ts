@@ -77,7 +77,7 @@ function handOvers({ status }: ConfigSurvey, { central, replica }: EnqueuePair) 
   );
 }
 
-export const sapMistakes: readonly Mistake[] = [
+export const sapMistakes = [
   {
     id: "hana-without-topology",
     level: "error",
@@ -280,4 +280,4 @@ export const sapMistakes: readonly Mistake[] = [
         );
       }),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -25,7 +25,7 @@ function scoresOf(survey: ConfigSurvey, one: ConfiguredService) {
     );
 }
 
-export const scoreMistakes: readonly Mistake[] = [
+export const scoreMistakes = [
   {
     id: "preferred-node-banned",
     level: "notice",
@@ -110,4 +110,4 @@ export const scoreMistakes: readonly Mistake[] = [
         },
       ),
   },
-];
+] as const satisfies readonly Mistake[];

@@ -143,7 +143,7 @@ function isUnset(survey: ConfigSurvey, name: string): boolean {
 
 const isBan = (score: number): boolean => score <= -INFINITY;
 
-export const sensorMistakes: readonly Mistake[] = [
+export const sensorMistakes = [
   {
     id: "ping-unused",
     level: "warning",
@@ -414,4 +414,4 @@ export const sensorMistakes: readonly Mistake[] = [
       );
     }),
   },
-];
+] as const satisfies readonly Mistake[];

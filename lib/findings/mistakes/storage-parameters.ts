@@ -21,7 +21,7 @@ const isWinbind = runs("unit:winbindd?");
 const isGfs2: ServiceTest = (one) =>
   isFilesystem(one) && one.value("fstype") === "gfs2" && one.value("options", "") !== undefined;
 
-const mountMistakes: readonly Mistake[] = [
+const mountMistakes = [
   {
     id: "cluster-filesystem-checked",
     level: "warning",
@@ -110,9 +110,9 @@ const mountMistakes: readonly Mistake[] = [
       return other && `runs the service drbd, although ${other.id} manages DRBD`;
     }),
   },
-];
+] as const satisfies readonly Mistake[];
 
-const serverMistakes: readonly Mistake[] = [
+const serverMistakes = [
   {
     id: "export-fsid-refused",
     level: "error",
@@ -240,6 +240,6 @@ const serverMistakes: readonly Mistake[] = [
       return local && `has its ctdb_recovery_lock on ${local.id}, which is no cluster file system`;
     }),
   },
-];
+] as const satisfies readonly Mistake[];
 
-export const storageParameterMistakes: readonly Mistake[] = [...mountMistakes, ...serverMistakes];
+export const storageParameterMistakes = [...mountMistakes, ...serverMistakes];

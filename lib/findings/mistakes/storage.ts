@@ -36,7 +36,7 @@ function lockingWith(agents: string, mode: string): ServiceTest {
 const needsClvmd = lockingWith("clvmd?", "clvmd");
 const needsLvmlockd = lockingWith("(unit:)?lvmlockd", "lvmlockd");
 
-export const storageMistakes: readonly Mistake[] = [
+export const storageMistakes = [
   {
     id: "lock-manager-missing",
     level: "warning",
@@ -293,4 +293,4 @@ export const storageMistakes: readonly Mistake[] = [
           ),
         ),
   },
-];
+] as const satisfies readonly Mistake[];

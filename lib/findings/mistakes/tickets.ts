@@ -11,7 +11,7 @@ const isBooth = runs("booth-site");
 const ticketsOf = ({ status }: ConfigSurvey): readonly TicketConstraint[] =>
   status.cib.constraints.filter((one) => one.kind === "ticket");
 
-export const ticketMistakes: readonly Mistake[] = [
+export const ticketMistakes = [
   {
     id: "ticket-loss-freezes",
     level: "warning",
@@ -72,4 +72,4 @@ export const ticketMistakes: readonly Mistake[] = [
           ),
         ),
   },
-];
+] as const satisfies readonly Mistake[];

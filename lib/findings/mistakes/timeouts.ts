@@ -38,7 +38,7 @@ const MINUTE_MS = 60_000;
 const optionMs = ({ status }: ConfigSurvey, name: ClusterOptionName): number =>
   parseIntervalMs(writtenOption(status.options.texts, name) ?? "") ?? Number.NaN;
 
-export const timeoutMistakes: readonly Mistake[] = [
+export const timeoutMistakes = [
   {
     id: "agent-wait-outlasts-timeout",
     level: "warning",
@@ -181,4 +181,4 @@ export const timeoutMistakes: readonly Mistake[] = [
       );
     },
   },
-];
+] as const satisfies readonly Mistake[];

@@ -9,14 +9,15 @@ import { findingKinds } from "../../../lib/manual/findings-page.ts";
 const root = join(import.meta.dir, "../../..");
 const code = ["findings", "features/check", "features/rehearse", "control/command"]
   .flatMap((folder) => [...new Bun.Glob(`lib/${folder}/**/*.ts`).scanSync(root)])
+  .filter((path) => path !== "lib/findings/ids.ts")
   .map((path) => readFileSync(join(root, path), "utf8"))
   .join("");
-const listed = findingKinds.flatMap(({ ids }) => ids.split(" "));
+const listed = findingKinds.map(({ id }) => id);
 
 test("the manual has each id of the rules once, and no other", () => {
   const ofRules = [...code.match(/(?<=\bid: ")[a-z\d-]+(?=")/g), ...TRIAL_IDS];
   expect(ofRules.filter((id) => !listed.includes(id))).toEqual([]);
-  expect(listed.filter((id) => !code.includes(`"${id}"`))).toEqual(["hold-REASON"]);
+  expect(listed.filter((id) => !code.includes(`"${id}"`))).toEqual([]);
   expect([...new Set(listed)]).toEqual(listed);
 });
 

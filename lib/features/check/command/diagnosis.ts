@@ -1,6 +1,7 @@
 /** Words the report of `quorate check`. In trouble, it begins with the cause and its evidence. */
 import type { Session } from "../../../cli/tool.ts";
 import type { Facts } from "../../../findings/facts.ts";
+import { idSet, roleOf } from "../../../findings/finding.ts";
 import { type CheckReport, reportText, summaryText } from "../../../findings/text.ts";
 import { localTime } from "../../../host/local-time.ts";
 import { configuredIds } from "../../../pacemaker/cib/upgrade-3.ts";
@@ -20,7 +21,7 @@ import {
   replicasOf,
 } from "./evidence.ts";
 
-const ABOUT_REPLICAS = /^(no-primary|no-takeover)$/;
+const ABOUT_REPLICAS = idSet("no-primary", "no-takeover");
 
 const isOfFencing = ({ kind }: Evidence): boolean => kind === "fencing";
 
@@ -58,7 +59,7 @@ export async function diagnosisText(
   const diagnosis = diagnose(report.findings, planOf, localTime);
   if (diagnosis.troubles.length === 0) return reportText(report);
   const leavesOf = ({ finding: { id, subjects } }: Trouble) =>
-    plan && ABOUT_REPLICAS.test(id) ? subjects.flatMap((n) => resourcesNamed(plan!.status, n)) : [];
+    plan && ABOUT_REPLICAS.has(id) ? subjects.flatMap((n) => resourcesNamed(plan!.status, n)) : [];
   const clones = [...new Set(diagnosis.troubles.flatMap(leavesOf).map(topOf))];
   const evidence =
     plan === undefined || isSaved
@@ -71,13 +72,13 @@ export async function diagnosisText(
             : await erasedFailures(session, plan.status, true)),
           ...replicasOf(plan, clones),
         ]);
-  const [waitingForFence] = ["hold-fencing", "node-unclean", "not-running"].flatMap((id) =>
-    diagnosis.troubles.filter(({ finding }) => finding.id === id),
+  const [waitingForFence] = [...idSet("hold-fencing", "node-unclean", "not-running")].flatMap(
+    (id) => diagnosis.troubles.filter(({ finding }) => finding.id === id),
   );
   const detailsOf = (trouble: Trouble): readonly string[] => {
     const { finding, obstacle } = trouble;
     if (cluster === undefined) return [];
-    if (/^(resource|probe)-failed$/.test(finding.id))
+    if (roleOf(finding) === "failed")
       return failureLines(cluster.status, finding.subjects, evidence);
     if (finding.id === "node-offline")
       return (

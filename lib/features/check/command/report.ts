@@ -6,7 +6,14 @@ import { type CommandArgs, outputFormat } from "../../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../../cli/tool.ts";
 import { acknowledgements, byAcknowledgement } from "../../../findings/acknowledged.ts";
 import { versionsOf } from "../../../findings/facts.ts";
-import { type CheckFinding, findingJson, LEVELS, TOPICS } from "../../../findings/finding.ts";
+import {
+  type CheckFinding,
+  findingJson,
+  idSet,
+  LEVELS,
+  TOPICS,
+} from "../../../findings/finding.ts";
+import { rowOf } from "../../../findings/ids.ts";
 import { versionsSentence } from "../../../findings/protocol.ts";
 import { acknowledgedText } from "../../../findings/text.ts";
 import { protocolState } from "../../../pacemaker/status/programs.ts";
@@ -26,10 +33,21 @@ function exitOf(found: readonly CheckFinding[]): ExitCode {
 }
 
 const standbyCheck = () => import("./standby.ts");
-const STANDBY_ID = /^(standby-|fence-device-unreachable)/;
 /** Findings of other topics that also keep a standby from taking over. */
-const AGAINST_TAKEOVER =
-  /^(cluster-not-running|no-takeover|quorum-device-not-voting|sbd-disk-unreadable|service-starts-at-boot|leftover-ban|resource-failed|(no|node-without)-fence-device|fence-(device-(stopped|only-on-target)|host-map-unclear))$/;
+const AGAINST_TAKEOVER = idSet(
+  "cluster-not-running",
+  "no-takeover",
+  "quorum-device-not-voting",
+  "sbd-disk-unreadable",
+  "service-starts-at-boot",
+  "leftover-ban",
+  "resource-failed",
+  "no-fence-device",
+  "node-without-fence-device",
+  "fence-device-stopped",
+  "fence-device-only-on-target",
+  "fence-host-map-unclear",
+);
 
 /** Carries out --acknowledge and --withdraw. */
 async function changeAcknowledgements(args: CheckArgs, session: Session): Promise<ToolResult> {
@@ -43,7 +61,8 @@ async function changeAcknowledgements(args: CheckArgs, session: Session): Promis
   if (added.length > 0) {
     const { facts, loss } = await collectFacts(session, { file: undefined, version: VERSION });
     const isChecked = !args.force && facts.cluster !== undefined;
-    const isOfStandby = isChecked && added.some((name) => STANDBY_ID.test(name));
+    const isOfStandby =
+      isChecked && added.some((name) => rowOf(name.replace(/\/.*/, ""))?.topics[0] === "standby");
     const more = isOfStandby ? await (await standbyCheck()).checkStandbys(session, facts) : [];
     await acknowledge(
       session,
@@ -78,7 +97,7 @@ export async function check(args: CheckArgs, session: Session): Promise<ToolResu
   const { facts, unchecked } = collected;
   const standby = checksStandbys ? await standbyCheck() : undefined;
   const isWanted = ({ id, topic }: CheckFinding): boolean =>
-    topics.length === 0 || topics.includes(topic) || (!!standby && AGAINST_TAKEOVER.test(id));
+    topics.length === 0 || topics.includes(topic) || (!!standby && AGAINST_TAKEOVER.has(id));
   const all = [
     ...allFindings(collected).filter(isWanted),
     ...((await standby?.checkStandbys(session, facts)) ?? []),

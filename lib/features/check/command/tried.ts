@@ -4,7 +4,7 @@ import type { Session } from "../../../cli/tool.ts";
 import { listObjects } from "../../../crm/objects.ts";
 import type { AgentPort } from "../../../crm/ports.ts";
 import type { ClusterFacts } from "../../../findings/facts.ts";
-import type { CheckFinding, RemedyCommand } from "../../../findings/finding.ts";
+import type { CheckFinding, FindingId, RemedyCommand } from "../../../findings/finding.ts";
 import {
   type Examination,
   fencingBy,
@@ -103,7 +103,7 @@ export interface Bench {
   factsOf(doc: CibDoc): Promise<ClusterFacts>;
   findingsOf(facts: ClusterFacts): readonly CheckFinding[];
   /** Returns findings of a kind that `findingsOf` leaves out, because they need a forecast. */
-  costlyFindingsOf?(id: string, facts: ClusterFacts): readonly CheckFinding[];
+  costlyFindingsOf?(id: FindingId, facts: ClusterFacts): readonly CheckFinding[];
 }
 
 /** Returns the copy after some commands, or the objection that one of them fails. */

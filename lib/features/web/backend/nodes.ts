@@ -6,6 +6,7 @@ import { VERSION } from "../../../base/version.ts";
 import { lastStandbyResult } from "../../../control/command/standby-result.ts";
 import { byAcknowledgement } from "../../../findings/acknowledged.ts";
 import { versionsOf } from "../../../findings/facts.ts";
+import type { RuleId } from "../../../findings/ids.ts";
 import type { StandbyResult } from "../../../wire/standby-facts.ts";
 import { allFindings, collectFacts, withTriedAdvice } from "../../check/command/check.ts";
 import { ago } from "../ages.ts";
@@ -37,7 +38,7 @@ const STANDBY_VERDICTS = table<string>({
   "standby-unknown": "is unknown on",
   "replica-not-ready": "is behind on",
   "no-replica-ready": "cannot be promoted on",
-});
+} satisfies Partial<Record<RuleId, string>>);
 
 function standbyText(result: StandbyResult | string | undefined): string {
   if (typeof result === "string") return `The state of the standbys is unknown: ${result}.`;

@@ -3,6 +3,7 @@
 import {
   type CheckFinding,
   commandText,
+  idSet,
   type RemedyCommand,
   titleOf,
   withheldText,
@@ -27,7 +28,7 @@ function adviceFor(remedy: RemedyCommand): Advice {
   };
 }
 
-const UNMANAGED: ReadonlySet<string> = new Set(["resource-unmanaged", "resource-in-maintenance"]);
+const UNMANAGED = idSet("resource-unmanaged", "resource-in-maintenance");
 
 export function findingConcern(finding: CheckFinding): Concern {
   const { id, subjects, what, why, level, remedies, withheld } = finding;

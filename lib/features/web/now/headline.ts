@@ -4,6 +4,7 @@
  */
 
 import { listText } from "../../../base/list-text.ts";
+import type { FindingId } from "../../../findings/finding.ts";
 import type { NoQuorumPolicy } from "../../../pacemaker/status/options.ts";
 import { ageText, ago, literally } from "../ages.ts";
 import { isAway, nodeWord } from "../node-text.ts";
@@ -152,7 +153,7 @@ function nodeStatements(situation: Situation): Statement[] {
 
 /** Returns what would turn the next loss of a node into an outage. */
 function riskStatements({ nodes }: Situation, concerns: readonly Concern[]): Statement[] {
-  const about = (id: string): readonly Concern[] =>
+  const about = (id: FindingId): readonly Concern[] =>
     concerns.filter(({ finding }) => finding === id);
   const names = [...new Set(about("no-takeover").flatMap(({ subjects = [] }) => subjects))];
   const isSecond = nodes.some(({ isVoter, condition }) => isVoter && isAway(condition));

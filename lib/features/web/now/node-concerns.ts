@@ -10,7 +10,7 @@ import { ageText, ago, clockAt } from "../ages.ts";
 import { nodeWord } from "../node-text.ts";
 import { adviceOf } from "../why/options.ts";
 import { lossBeforeFencing, type NodePast } from "./node-rows.ts";
-import type { Advice, Concern, NodeRow } from "./snapshot-schema.ts";
+import type { Advice, Concern, ConcernKind, NodeRow } from "./snapshot-schema.ts";
 
 /** A node with its column and what happened to it. */
 export interface NodeFacts {
@@ -24,7 +24,7 @@ const startOn = (name: string, when: string): Advice => ({
   note: `${when}, on ${name}:`,
 });
 
-const about = (row: NodeRow, finding: string) => ({
+const about = (row: NodeRow, finding: ConcernKind) => ({
   id: `node ${row.id}`,
   finding,
   subjects: [row.id],

@@ -1,5 +1,16 @@
 /** What the web UI shows at a glance, in the order in which it shows it. Texts can contain times too: lib/features/web/ages.ts. */
-import { flag, list, number, type Output, oneOf, optional, record, text } from "../schema.ts";
+import type { FindingId } from "../../../findings/finding.ts";
+import {
+  flag,
+  list,
+  number,
+  type Output,
+  oneOf,
+  optional,
+  record,
+  type Schema,
+  text,
+} from "../schema.ts";
 
 export const time = () => number("Milliseconds since 1970, by the cluster's clock");
 
@@ -112,10 +123,15 @@ export type Advice = Output<typeof adviceSchema>;
 export const logSubject = record({ resource: text(), node: text() });
 export type LogSubject = Output<typeof logSubject>;
 
+/** The check calls the last one hold-maintain-stopped. */
+export type ConcernKind = FindingId | "maintain-stopped";
+
 /** Something that needs a person. */
 export const concernSchema = record({
   id: text(),
-  finding: optional(text("The id of this kind of finding in `quorate check`")),
+  finding: optional(
+    text("The id of this kind of finding in `quorate check`") as Schema<ConcernKind>,
+  ),
   subjects: optional(list(text())),
   mark: oneOf({
     failed: "",

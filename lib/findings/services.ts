@@ -13,7 +13,7 @@ import { serviceOf } from "../pacemaker/status/services.ts";
 import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
 import { leavesOf, topOf } from "../pacemaker/status/tree.ts";
 import { primitivesOf } from "./facts.ts";
-import { type CheckFinding, crm, inquiry, stating } from "./finding.ts";
+import { type CheckFinding, crm, inquiry } from "./finding.ts";
 
 const topic = "state";
 
@@ -150,14 +150,8 @@ function withEnd(status: ClusterStatus, part: ResourceState, finding: CheckFindi
   );
   const ends = change?.effect === (finding.id === "no-primary" ? "role" : "start");
   if (change === undefined || !ends || change.nodes.length === 0 || !status.quorate) return finding;
-  const end = `; ${timedChangeText(change, "it")}`;
-  const { what, state } = finding;
-  return {
-    ...finding,
-    what: what + end,
-    ...(state && { state: state + end }),
-    ...(change.isTimeOnly && { level: "notice" }),
-  };
+  const what = `${finding.what}; ${timedChangeText(change, "it")}`;
+  return { ...finding, what, ...(change.isTimeOnly && { level: "notice" }) };
 }
 
 /** A date that is further away, such as 2099, mostly stands for "never". */
@@ -208,12 +202,7 @@ export function missingFindings(status: ClusterStatus): readonly CheckFinding[] 
   const among = (some: readonly ResourceState[], names: ReadonlySet<string>): ResourceState[] =>
     some.filter((part) => leavesOf(part).some(({ name }) => names.has(name)));
   const waiting = new Set([...among(idle, toStart), ...among(leaderless, toPromote)]);
-  const errors = (
-    some: readonly ResourceState[],
-    id: "not-running" | "no-primary",
-    say: (name: string) => Pick<CheckFinding, "what" | "state">,
-    why: string,
-  ) =>
+  const errors = (some: readonly ResourceState[], id: string, text: string, why: string) =>
     some
       .filter((part) => !waiting.has(part))
       .map((part): CheckFinding => {
@@ -224,7 +213,7 @@ export function missingFindings(status: ClusterStatus): readonly CheckFinding[] 
           subjects: [name],
           topic,
           level: "error",
-          ...say(name),
+          what: `${name} ${text}`,
           why,
           remedies,
         });
@@ -241,26 +230,26 @@ export function missingFindings(status: ClusterStatus): readonly CheckFinding[] 
     remedies: [inquiry("crm_ticket", "--info")],
   };
   const [absence, effect] = status.quorate
-    ? ["not running anywhere", "Its service is not available."]
+    ? ["is not running anywhere", "Its service is not available."]
     : [
-        "not running in this part of the cluster",
+        "is not running in this part of the cluster",
         "Its service is not available, unless nodes that this part cannot reach run it.",
       ];
   const { managed = [], unmanaged = [] } = Object.groupBy(idle, (part) =>
     leavesOf(part).some((leaf) => leaf.managed) ? "managed" : "unmanaged",
   );
   return [
-    ...errors(managed, "not-running", (name) => stating(name, absence), effect),
+    ...errors(managed, "not-running", absence, effect),
     ...errors(
       unmanaged,
       "not-running",
-      (name) => stating(name, "not known to run anywhere"),
+      "is not known to run anywhere",
       "The cluster does not manage it now. It may still run on a node that has left, or that has not checked it since.",
     ),
     ...errors(
       leaderless,
       "no-primary",
-      (name) => ({ what: `${name} has no primary: none of its instances is promoted` }),
+      "has no primary: none of its instances is promoted",
       "Nothing can write to it, and what depends on the primary does not run.",
     ),
     ...(names.length === 0 ? [] : [standby]),
@@ -277,7 +266,7 @@ export function blockedFindings(status: ClusterStatus): readonly CheckFinding[] 
       subjects: [name],
       topic,
       level: "error",
-      ...stating(name, "blocked after a failure"),
+      what: `${name} is blocked after a failure`,
       why: "The cluster neither restarts nor moves it, and what depends on it waits too.",
       remedies: [inquiry("quorate", "explain", name)],
     }));

@@ -51,14 +51,7 @@ import { isLost, twiceWarning } from "../pacemaker/status/stateless.ts";
 import { leavesOf } from "../pacemaker/status/tree.ts";
 import { endOfTurn } from "../pacemaker/status/turns.ts";
 import { loopFindings } from "./fencing-loops.ts";
-import {
-  type CheckFinding,
-  crm,
-  grouped,
-  inquiry,
-  type RemedyCommand,
-  stating,
-} from "./finding.ts";
+import { type CheckFinding, crm, grouped, inquiry, type RemedyCommand } from "./finding.ts";
 import { holdFindings } from "./holds.ts";
 import { outsiderFindings } from "./protocol.ts";
 import { deviceFinding, deviceRemedies } from "./quorum-device.ts";
@@ -154,7 +147,7 @@ function voterFindings({ votes, answering = [] }: Observations): readonly CheckF
     level: "warning",
     id: "node-offline",
     subjects: [name],
-    ...stating(name, "offline and still has a vote, although it is not a node of the cluster"),
+    what: `${name} is offline and still has a vote, although it is not a node of the cluster`,
     why: `The cluster can survive fewer failures than planned${votesNote(votes)}${isRemovable ? "" : `; ${unknownVotersText(votes)}`}.`,
     remedies: answering.includes(name)
       ? [inquiry("quorate", "check", "ring")]
@@ -263,10 +256,7 @@ function nodeFinding(
       level: "warning",
       id: "node-offline",
       subjects: [name],
-      ...stating(
-        name,
-        `${listText(["offline", ...states.map((state) => `in ${state}`)])}${isLost(node) ? ": it was lost" : ""}`,
-      ),
+      what: `${name} is ${listText(["offline", ...states.map((state) => `in ${state}`)])}${isLost(node) ? ": it was lost" : ""}`,
       why,
       remedies: [start, ...states.map((state) => ends[state])],
     };

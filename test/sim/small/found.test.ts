@@ -72,6 +72,7 @@ test.each([
   ["draining-after-database", "manager6 manager6 disable@85"],
   ["replicated", "failstop stop8"],
   ["migration-from-hanging-source", "cut7@400 manager6@13 manager8@22"],
+  ["unmanaged-holder-cut-off-in-refresh", "manage rename manager8@336 manager6@36 manager8@438"],
 ])("no judge objects to %s, %s", async (name, events) => {
   const start = startNamed(name);
   const trial = await Trial.open(start.cluster, { judges: JUDGES });

@@ -12,7 +12,7 @@ import {
 } from "../../base/xml/node.ts";
 import type { Cib, Constraint } from "../cib/model.ts";
 import type { ClusterStatus, ResourceState } from "./state.ts";
-import { leavesOf } from "./tree.ts";
+import { leavesOf, topOf } from "./tree.ts";
 
 /** Returns these ids, and those of the resources that tags and templates among them stand for. */
 export function withMembers(cib: Cib, ids: readonly string[]): readonly string[] {
@@ -109,7 +109,9 @@ export function primitivesNamed(
 ): (ids: readonly string[]) => ReadonlySet<string> {
   return (ids) => {
     const named = withMembers(status.cib, ids).flatMap((id) => byName.get(id) ?? []);
-    return new Set(named.flatMap(leavesOf).map(({ name }) => name));
+    // A constraint on a part of a clone applies to the whole clone.
+    const wholes = named.map((one) => (topOf(one).variant === "clone" ? topOf(one) : one));
+    return new Set(wholes.flatMap(leavesOf).map(({ name }) => name));
   };
 }
 
@@ -117,6 +119,13 @@ export function primitivesNamed(
 export function* dependenciesIn(status: ClusterStatus): Generator<StopSequence> {
   const byName = resourcesByName(status);
   const primitivesIn = primitivesNamed(status, byName);
+  const leavesNamed = (names: readonly string[]): ReadonlySet<string> =>
+    new Set(
+      names
+        .flatMap((name) => byName.get(name) ?? [])
+        .flatMap(leavesOf)
+        .map(({ name }) => name),
+    );
   const chains = status.cib.constraints.filter(({ kind }) => kind === "order").flatMap(chainOf);
   for (const { name, variant, ordered, children, launcher } of byName.values()) {
     if (variant === "group" && ordered)
@@ -124,8 +133,11 @@ export function* dependenciesIn(status: ClusterStatus): Generator<StopSequence> 
     if (launcher !== undefined) chains.push({ stages: [[launcher.name], [name]], needs: "start" });
   }
   for (const { needs, order, ...chain } of chains) {
-    const stages = chain.stages.map(primitivesIn).filter(({ size }) => size > 0);
+    const stages = chain.stages
+      .map(order ? primitivesIn : leavesNamed)
+      .filter(({ size }) => size > 0);
     for (const [at, later] of stages.slice(1).entries()) {
+      if (later.isSubsetOf(stages[at]!)) continue;
       for (const base of stages[at]!)
         for (const dependent of later) yield { base, dependent, needs, order };
     }
@@ -155,13 +167,13 @@ export function withHeldUp(
   const turned = pairs.map((one) => ({ ...one, base: one.dependent, dependent: one.base }));
   // Among what is tied to a blocked resource in either direction, every order may wait.
   const nearBlocked = withBases(blocked, [...pairs, ...turned]);
+  const inGroups = pairs.filter(({ order }) => order === undefined);
+  const followsManaged = (name: string): boolean => !withBases([name], inGroups).isSubsetOf(alone);
   // A symmetrical order does not wait for what is only unmanaged, but for what that holds up.
   const held = pairs.flatMap(({ base, dependent, order }) => {
-    const waits =
-      nearBlocked.has(dependent) ||
-      order === "one-way" ||
-      (order === undefined && !alone.has(base));
-    return waits && alone.has(dependent) ? base : [];
+    if (!alone.has(dependent)) return [];
+    const waits = nearBlocked.has(dependent) || order === "one-way" || followsManaged(dependent);
+    return waits ? base : [];
   });
   return withBases(held, pairs).union(alone);
 }

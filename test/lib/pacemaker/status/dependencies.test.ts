@@ -88,6 +88,9 @@ test.each([
   ["group g a b c meta ordered=false", "b", "", "b"],
   [`group g b c; ${ORDER} a g`, "b", "", "b"],
   [`group g b c; ${ORDER} a g`, "c", "", "abc"],
+  [`group g b c; ${ORDER} a c`, "c", "", "abc"],
+  [`group g b c; ${ORDER} a b`, "b", "", "b"],
+  [`group g b c; clone k g; ${ORDER} d:stop b:stop symmetrical=false`, "d", "", "bcd"],
   [`clone k b; ${ORDER} a k`, "b", "", "b"],
   ["colocation x inf: b a", "b", "", "b"],
 ])("with %s, %p unmanaged and %p blocked, a node keeps %s", (lines, unmanaged, blocked, stays) => {
@@ -95,7 +98,7 @@ test.each([
   expect(kept(lines, [...unmanaged], [...blocked])).toEqual(expected);
 });
 
-/** Each has its outermost resources, in the order of their start. */
+/** Each has the resources that orders can name, in the order of their start. */
 const LAYOUTS = [
   ["", "abcde"],
   ["group g b c", "agde"],
@@ -105,6 +108,16 @@ const LAYOUTS = [
   ["group g b c; clone k g", "akde"],
   ["clone k b meta interleave=true; clone l d meta interleave=true", "akcle"],
   ["group g b c meta ordered=false", "agde"],
+  ["group g b c meta ordered=false", "abcde"],
+  ["group g b c meta ordered=false; clone k g", "akde"],
+  ["group g b c", "abcde"],
+  ["group g b c d", "abcde"],
+  ["group g a b; group h d e", "abcde"],
+  ["group g b c; clone k g", "abcde"],
+  ["group g b c; clone k g", "agde"],
+  ["clone k c", "abcde"],
+  ["colocation x inf: c a; colocation y inf: e b", "abcde"],
+  ["group g b c; colocation x inf: e g", "agde"],
 ];
 const ORDERS = [
   (first, then) => `Mandatory: ${first} ${then}`,
@@ -126,7 +139,7 @@ test("the rule never keeps less than the scheduler", () => {
       fc.constantFrom(...LAYOUTS),
       orders,
       some(3),
-      some(1),
+      some(2),
       some(2),
       ([layout, tops], drawn, unmanaged, blocked, failed) => {
         const lines = drawn.map(([text, one, other], at) => {
@@ -143,6 +156,6 @@ test("the rule never keeps less than the scheduler", () => {
         expect([...byScheduler].filter((name) => !byRule.includes(name))).toEqual([]);
       },
     ),
-    { numRuns: 200 },
+    { numRuns: 300 },
   );
 });

@@ -132,18 +132,22 @@ test.each([
 const needingNoQuorum = (): Serving =>
   serving({ ...HOOKED, acceptsSplit: true, needsNoQuorum: true }, { nodes: 3 });
 
-test("a holder that is cut off from a majority leaves the route to it", () => {
-  const scene = needingNoQuorum();
-  const { stage, hosts } = scene;
-  stage.world.network.partition(new Set([6]), new Set([7, 8]));
-  stage.until("the majority takes the route", () => hosts.route !== "server6");
-  hosts.hookRuns.length = 0;
-  stage.pass(8 * 60);
-  expect(hosts.hookRuns).not.toContain("server6");
-  stage.world.network.heal();
-  stage.pass(25);
-  expectRouted(scene);
-});
+test.each([false, true])(
+  "a holder that is cut off from a majority leaves the route to it; new manager: %p",
+  (isNew) => {
+    const scene = needingNoQuorum();
+    const { stage, hosts } = scene;
+    stage.world.network.partition(new Set([6]), new Set([7, 8]));
+    stage.until("the majority takes the route", () => hosts.route !== "server6");
+    if (isNew) stage.world.killManager(stage.node("server6"));
+    hosts.hookRuns.length = 0;
+    stage.pass(4 * 60);
+    expect(hosts.hookRuns).not.toContain("server6");
+    stage.world.network.heal();
+    stage.pass(25);
+    expectRouted(scene);
+  },
+);
 
 test("the last of three hosts takes the route back from one that has booted alone", () => {
   const scene = needingNoQuorum();

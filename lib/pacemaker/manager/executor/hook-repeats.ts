@@ -63,11 +63,11 @@ export class HookRepeats {
     }
   }
 
-  /** Returns whether a host without quorum has lost nodes that can have it. The route then belongs to them. */
+  /** Returns whether the nodes that are away, and have not left cleanly, can have quorum. The route then belongs to them. */
   private isOutvoted(standings: Standings): boolean {
     const { votes, neededVotes = 0, expectedVotes = 0 } = this.context.votes;
     const others = standings.all.filter(
-      ({ place, recorded }) => place !== "away" || recorded !== "up",
+      ({ place, recorded }) => place !== "away" || recorded === "down",
     );
     if (others.length === standings.all.length || !otherSideStops(this.context.votes)) return false;
     // What is left of the expected votes includes that of a quorum device.

@@ -112,6 +112,9 @@ const quorumDevice = entry("quorum-device", { node: text, hasVote: flag });
 /** A ticket has become "granted", "revoked" or "standby". Renewals are not recorded. */
 const ticket = entry("ticket", { ticket: text, state: text, user: text, client: text, node: text });
 
+/** Somebody has cleared the failures of a resource on a node, or with "" those of all resources. */
+const cleanup = entry("cleanup", { node: text, resource: text });
+
 /** The end of a fencing operation. */
 const fencing = entry("fencing", {
   target: text,
@@ -143,6 +146,7 @@ const entries = [
   miss,
   ticket,
   quorumDevice,
+  cleanup,
 ];
 
 export type HistoryEntry = Checked<(typeof entries)[number]>;
@@ -156,6 +160,7 @@ export type MembersEntry = Checked<typeof members>;
 export type QuorumEntry = Checked<typeof quorum>;
 export type FencingEntry = Checked<typeof fencing>;
 export type TicketEntry = Checked<typeof ticket>;
+export type CleanupEntry = Checked<typeof cleanup>;
 export type NodeEntry = Checked<typeof node>;
 
 /** How many entries the manager gives to users who cannot read its files. */

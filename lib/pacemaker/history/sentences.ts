@@ -82,7 +82,7 @@ function operationText(entry: OperationEntry): string {
   return `${resource} failed on ${node}: ${operation} ${resultText(entry)}`;
 }
 
-function resultText({
+export function resultText({
   status,
   rc,
   reason,
@@ -191,6 +191,8 @@ function plainSentence(entry: HistoryEntry, nodeName: NodeNaming): string {
         : `the quorum device gives no vote to ${entry.node}`;
     case "ticket":
       return `${ticketText(entry)} by ${entry.user} with ${entry.client} on ${entry.node}`;
+    case "cleanup":
+      return `the failures of ${entry.resource || "all resources"} on ${entry.node} were cleared`;
     case "fencing":
       return fencingText(entry);
     case "node":

@@ -18,6 +18,8 @@ export interface HistoryQuestion {
   /** The ids of these nodes in the configuration. */
   readonly nodeIds?: readonly string[] | undefined;
   readonly kinds?: readonly HistoryEntry["kind"][] | undefined;
+  /** Of the entries of operations, only those of these are selected. */
+  readonly operations?: readonly string[] | undefined;
   /** Number of a plan. Its beginning and its end are selected. */
   readonly plan?: number | undefined;
 }
@@ -95,6 +97,7 @@ function isAboutResource(entry: HistoryEntry, id: string, isBundle: boolean): bo
   switch (entry.kind) {
     case "operation":
     case "miss":
+    case "cleanup":
       return isNamed(entry.resource);
     case "plan":
       return entry.steps.some(isNamed);
@@ -117,6 +120,7 @@ function isAboutNode(entry: HistoryEntry, name: string): boolean {
       return changes(entry, name);
     case "operation":
     case "miss":
+    case "cleanup":
     case "quorum-device":
     case "node":
       return entry.node === name;
@@ -131,6 +135,8 @@ export function isAnswer(entry: HistoryEntry, question: HistoryQuestion): boolea
   if (from !== undefined && entry.at < from) return false;
   if (to !== undefined && entry.at > to) return false;
   if (kinds !== undefined && !kinds.includes(entry.kind)) return false;
+  if (entry.kind === "operation" && question.operations?.includes(entry.operation) === false)
+    return false;
   if (question.plan !== undefined && !("number" in entry && entry.number === question.plan)) {
     return false;
   }

@@ -123,7 +123,10 @@ export class MessageHandler {
       case "attribute":
       case "attribute-delay":
       case "attributes-due":
+        this.attributes.apply(message);
+        return;
       case "clear-failure":
+        this.parts.recorder.cleanup(message);
         this.attributes.apply(message);
         return;
       case "executor-request":

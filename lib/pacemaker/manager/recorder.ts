@@ -21,7 +21,7 @@ import type { DeviceVoteEvent, GroupMember } from "./api.ts";
 import type { Context } from "./context.ts";
 import { type FencingOperation, OperationState } from "./fencer/operations.ts";
 import type { Membership } from "./membership.ts";
-import type { MissAck, PlanEnded, PlanMade, Result } from "./messages.ts";
+import type { ClearFailure, MissAck, PlanEnded, PlanMade, Result } from "./messages.ts";
 import { isFailure } from "./operations/history.ts";
 
 /** The fields of an entry that its kind defines. */
@@ -137,6 +137,12 @@ export class Recorder {
 
   ticket(facts: Omit<TicketEntry, "kind" | "id" | "at">): void {
     this.add(`${this.common}/${facts.ticket}`, { kind: "ticket", ...facts });
+  }
+
+  /** Records a tool's cleanup if it covers failed starts. The cluster's own clearing of an expired failure also drops its entry. */
+  cleanup({ node, resource, operation, dropEntry }: ClearFailure): void {
+    if (!dropEntry && (operation === "" || operation === "start"))
+      this.add(this.common, { kind: "cleanup", node, resource });
   }
 
   miss({ kind: _kind, key: _key, exitReason, ...miss }: MissAck): void {

@@ -9,7 +9,7 @@ import type { Session } from "../../cli/tool.ts";
 import { type CibDoc, cibDoc } from "../../pacemaker/cib/document.ts";
 import type { NodeNaming } from "../../pacemaker/history/changes.ts";
 import { maskStashed, type Stashed, withoutStashed } from "../../pacemaker/history/masking.ts";
-import type { HistoryEntry } from "../../pacemaker/history/record.ts";
+import { ENTRY_KINDS, type HistoryEntry } from "../../pacemaker/history/record.ts";
 import { timeText } from "../../pacemaker/history/sentences.ts";
 import {
   clockSteps,
@@ -39,6 +39,9 @@ const REST_MS = 1500;
 const MOST_FROM_PEERS = 5000;
 /** They are asked only for the last times at which this host was away. */
 const MOST_ABSENCES = 10;
+
+/** One cleanup has an entry for each resource and node, which would push the events out of sight. */
+const EVENTS = ENTRY_KINDS.filter((kind) => kind !== "cleanup");
 
 export interface HistoryAnswer {
   /** By time, the newest last. */
@@ -93,7 +96,12 @@ export class History {
   /** Finds the newest entries that answer a question, at most `limit`. */
   async find(asked: HistoryQuestion, limit: number): Promise<HistoryAnswer> {
     const nodeIds = await this.nodeIds(asked.nodes);
-    const question = { ...asked, ...(await this.members(asked.resources)), nodeIds };
+    const question = {
+      ...asked,
+      kinds: asked.kinds ?? EVENTS,
+      ...(await this.members(asked.resources)),
+      nodeIds,
+    };
     const found = await Promise.all(this.nodes.map((node) => search(node, question, limit)));
     const isCut = found.some(({ entries }) => entries.length >= limit);
     const first = isCut ? Math.min(...found.flatMap(({ entries }) => entries[0]?.at ?? [])) : 0;

@@ -123,3 +123,14 @@ export async function fencedFailures(
   const found = causedFencings((await latest(session, question, OPERATION_ENTRIES)).entries);
   return found.flatMap(({ failure, isOver }) => (onlyAway && isOver ? [] : (failure ?? [])));
 }
+
+/** Returns the last results of some operations, and the cleanups between them, the newest last. */
+export async function operationsAndCleanups(
+  session: Session,
+  operations: readonly string[],
+  from: number | undefined,
+  limit: number,
+): Promise<readonly HistoryEntry[]> {
+  return (await latest(session, { kinds: ["operation", "cleanup"], operations, from }, limit))
+    .entries;
+}

@@ -115,12 +115,16 @@ function needlesFor({
   nodes,
   nodeIds = [],
   kinds,
+  operations,
   plan,
 }: HistoryQuestion): readonly string[] {
   if (plan !== undefined) return [`"number":${plan},`];
   if (resources !== undefined) return resources;
   if (nodes !== undefined) return [...nodes, ...nodeIds.map((id) => `/node[@id='${id}']`)];
-  return kinds?.map((kind) => `"kind":"${kind}"`) ?? [ANY_LINE];
+  const ofKind = (kind: string): string | readonly string[] =>
+    (kind === "operation" && operations?.map((name) => `"operation":"${name}"`)) ||
+    `"kind":"${kind}"`;
+  return kinds?.flatMap(ofKind) ?? [ANY_LINE];
 }
 
 /** Returns whether an entry is also in the file before: each file begins with the last version of the configuration. */

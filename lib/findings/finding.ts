@@ -51,8 +51,6 @@ export interface FindingCase {
   readonly level: FindingLevel;
   /** What is wrong, and where. */
   readonly what: string;
-  /** What `what` says of the main subject after "is". Findings with the same words can share a line. */
-  readonly state?: string;
   /** The nodes whose absence is a reason for it. */
   readonly missingNodes?: readonly string[];
   /** What it can lead to. */
@@ -77,16 +75,18 @@ export function roleOf({ id }: FindingKind): FindingRole {
   return APART.has(id) ? "apart" : (rowOf(id)?.role ?? "plain");
 }
 
-/** Returns the members of a finding that says what state its main subject is in. */
-export function stating(name: string, state: string): Pick<FindingCase, "what" | "state"> {
-  return { what: `${name} is ${state}`, state };
-}
-
 /** Begins the danger of a command that restarts, moves or stops a service. */
 export const INTERRUPTION = "only when an interruption is acceptable";
 
 /** Returns a command of the crm shell. */
 export const crm = (...words: readonly string[]): RemedyCommand => ({ words: ["crm", ...words] });
+
+/** Returns the command that makes the cluster forget a failure, where the reason of the finding does not say what comes first. */
+export const cleanupAfterRepair = (...words: readonly string[]): RemedyCommand => ({
+  ...crm("resource", "cleanup", ...words),
+  danger: "repair the cause first, since a cleanup only makes the cluster forget the failure",
+  isCondition: true,
+});
 
 /** Marks a command as one that needs the site's data. */
 export const template = (remedy: RemedyCommand): RemedyCommand => ({ ...remedy, isTemplate: true });
@@ -128,7 +128,6 @@ export function findingJson<Finding extends CheckFinding>(finding: Finding) {
   const {
     isList: _isList,
     alternatives: _alternatives,
-    state: _state,
     missingNodes: _missingNodes,
     ...shown
   } = finding;

@@ -15,6 +15,8 @@ export type FindingRole =
   | "failed"
   /** A resource does not serve, and the scheduler can say why. */
   | "idle"
+  /** Something has failed in the past, and may have been repaired since. */
+  | "doubt"
   /** It is about the next loss of a node, not about the present. */
   | "next-loss"
   /** It is as true of a cluster that works. */
@@ -110,6 +112,11 @@ export const FINDINGS = {
     "The cluster has given up on a resource after a failure.",
   ),
   "probe-failed": row(["state"], "failed", "A probe has failed without raising a fail count."),
+  "past-failure": row(
+    ["state"],
+    "doubt",
+    "A start that has failed and expired, or an error of the last standby check, casts doubt on a node.",
+  ),
   "resource-unmanaged": row(
     ["state"],
     "plain",
@@ -410,7 +417,7 @@ export const FINDINGS = {
     "No replica could take over. Acknowledge that if they are asynchronous on purpose.",
   ),
   "replica-not-ready": row(
-    ["standby"],
+    ["standby", "state"],
     "plain",
     "A replica could not take over. Acknowledge one that is asynchronous on purpose.",
   ),

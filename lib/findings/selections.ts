@@ -8,7 +8,7 @@ import { configurationFindings } from "./configuration.ts";
 import type { ClusterFacts, Facts } from "./facts.ts";
 import { type CheckFinding, folded, idSet } from "./finding.ts";
 import { findings } from "./findings.ts";
-import { stateFindings } from "./state.ts";
+import { type Observations, stateFindings } from "./state.ts";
 
 /** Returns the facts about a CIB without those that need the meta-data of agents. */
 export function bareFacts(status: ClusterStatus, quorumDevice?: QuorumDeviceState): ClusterFacts {
@@ -46,26 +46,24 @@ export function errorsBeyondCib(facts: Facts): readonly CheckFinding[] {
 /** Half of all new configurations have these. The full check lists them. */
 const ROUTINE = idSet("no-monitor", "no-promoted-monitor", "schema-violation");
 
-/** The page has its own concerns about these, with their history. */
-const TOLD_BY_PAGE = idSet(
-  "no-quorum",
-  "node-unclean",
-  "node-offline",
+/** Notices that explain what the board shows. */
+const EXPLAINING = idSet(
+  "leftover-move",
+  "waits-for-ticket",
   "node-in-standby",
   "node-in-maintenance",
-  "not-running",
-  "resource-failed",
-  "resource-blocked",
-  ...ROUTINE,
+  "probe-failed",
 );
-/** Notices that explain what the board shows. */
-const EXPLAINING = idSet("leftover-move", "waits-for-ticket");
 
-/** Returns what the first screen of the web UI adds to its own concerns. */
-export function glanceFindings(facts: ClusterFacts): readonly CheckFinding[] {
-  const shown = openIn(facts, cibFindings(facts)).filter(
-    ({ id, level }) => EXPLAINING.has(id) || (level !== "notice" && !TOLD_BY_PAGE.has(id)),
-  );
+/** Returns what the first screen of the web UI shows. It tells some states in its own words, and must know if those are acknowledged. */
+export function glanceFindings(
+  facts: ClusterFacts,
+  seen: Observations = {},
+): readonly CheckFinding[] {
+  const shown = [
+    ...stateFindings(facts.status, undefined, facts.quorumDevice, seen),
+    ...openIn(facts, configurationFindings(facts)),
+  ].filter(({ id, level }) => EXPLAINING.has(id) || (level !== "notice" && !ROUTINE.has(id)));
   return folded(shown, "The checks under Nodes list all of them.");
 }
 

@@ -202,7 +202,12 @@ export function missingFindings(status: ClusterStatus): readonly CheckFinding[] 
   const among = (some: readonly ResourceState[], names: ReadonlySet<string>): ResourceState[] =>
     some.filter((part) => leavesOf(part).some(({ name }) => names.has(name)));
   const waiting = new Set([...among(idle, toStart), ...among(leaderless, toPromote)]);
-  const errors = (some: readonly ResourceState[], id: string, text: string, why: string) =>
+  const errors = (
+    some: readonly ResourceState[],
+    id: "not-running" | "no-primary",
+    text: string,
+    why: string,
+  ) =>
     some
       .filter((part) => !waiting.has(part))
       .map((part): CheckFinding => {

@@ -66,7 +66,7 @@ import {
 const topic = "state";
 
 /** What the hosts and the history know beyond the status. */
-interface Observations {
+export interface Observations {
   /** The nodes that are not members, although their corosync answers. */
   readonly answering?: readonly string[];
   readonly votes?: RingVotes | undefined;

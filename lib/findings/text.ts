@@ -70,11 +70,6 @@ function countText(found: readonly CheckFinding[]): string {
   return counts.length === 0 ? "Nothing needs attention." : `${listText(counts)}.`;
 }
 
-/** Returns the report as text: each finding with its reason and the commands that fix it, then a summary. */
-export function reportText(report: CheckReport): string {
-  return report.findings.map((one) => findingText(one)).join("") + summaryText(report);
-}
-
 export function summaryText({
   findings,
   acknowledged = [],

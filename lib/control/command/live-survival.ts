@@ -1,6 +1,5 @@
 /** Feeds the forecast for the loss of a node with the present, and says which "no" is meant. */
 
-import { durationText } from "../../base/duration-text.ts";
 import type { Session } from "../../cli/tool.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import { connectQuorum } from "../../client/quorum.ts";
@@ -13,8 +12,8 @@ import { rootOf } from "../../pacemaker/status/tree.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import type { LossFacts } from "../forecast/node-loss.ts";
 import { isDoubtful, type Survival, survivalOf, survivalText } from "../forecast/survival.ts";
+import { PastReader } from "./past-reader.ts";
 import { ringKnowledge } from "./ring-knowledge.ts";
-import { lastStandbyResult } from "./standby-result.ts";
 
 export interface JudgedSurvival extends Survival {
   /** Why a "no" raises no alarm. */
@@ -24,16 +23,7 @@ export interface JudgedSurvival extends Survival {
 const votersOf = ({ nodes }: ClusterStatus): readonly NodeState[] =>
   nodes.filter(({ kind }) => kind === "member");
 
-async function standbyErrors(session: Session): Promise<LossFacts["standby"]> {
-  const last = await lastStandbyResult(session);
-  if (typeof last !== "object") return undefined;
-  const errors = last.findings.filter(({ level }) => level === "error");
-  // Each new text makes the web UI compute its forecast again.
-  const minutes = Math.max(1, Math.round((session.now() - last.at) / 60_000));
-  return errors.length === 0 ? undefined : { errors, age: durationText(minutes * 60_000, "age") };
-}
-
-/** Returns what corosync and the last standby check know; undefined if corosync does not answer this user. */
+/** Returns what corosync knows; undefined if it does not answer this user. */
 export async function liveLossFacts(
   session: Session,
   status: ClusterStatus,
@@ -41,14 +31,21 @@ export async function liveLossFacts(
   try {
     const quorum = await connectQuorum(session.ipc);
     const countsVotes = await quorum.useModelOne().finally(() => quorum.close());
-    const ring = countsVotes
-      ? await ringKnowledge(session, votersOf(status))
-      : alwaysQuorate(status);
-    return { ...ring, standby: await standbyErrors(session) };
+    return countsVotes ? await ringKnowledge(session, votersOf(status)) : alwaysQuorate(status);
   } catch (error) {
     if (error instanceof IpcError || error instanceof CorosyncError) return undefined;
     throw error;
   }
+}
+
+/** Adds the doubts about the nodes. They raise no alarm, so the manager's alerts do without them. */
+export async function lossFactsWithPast(
+  session: Session,
+  status: ClusterStatus,
+  reader = new PastReader(session),
+): Promise<LossFacts | undefined> {
+  const facts = await liveLossFacts(session, status);
+  return facts && { ...facts, past: await reader.failures(status) };
 }
 
 /** Returns facts with which any node keeps quorum, for a ring or a saved CIB without votes. */

@@ -31,6 +31,10 @@ function findingOf(same: readonly JudgedSurvival[]): CheckFinding {
   const subjects = same.map((one) => one.service);
   const about = { subjects, isList: true, topic: "state", what: survivalText(same) } as const;
   const explain = inquiry("quorate", "explain", service);
+  if (answer === "unknown" && isDoubtful(same[0]!)) {
+    const why = "Unless that has been repaired, the loss of one node could be an outage.";
+    return { id: NO_TAKEOVER, ...about, level: "notice", why, remedies: [explain] };
+  }
   if (answer === "unknown") {
     const why = "Nothing warns you if no other node could take over.";
     return { id: "takeover-unknown", ...about, level: "notice", why, remedies: [explain] };

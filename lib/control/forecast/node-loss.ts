@@ -4,17 +4,14 @@ import { Inquiry } from "../../pacemaker/explain/inquiry.ts";
 import { scheduleStatus } from "../../pacemaker/scheduler/schedule.ts";
 import type { RingVotes } from "../../pacemaker/status/ring-votes.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
-import type { StandbyResult } from "../../wire/standby-facts.ts";
 import { Forecast, type WhatIfFacts } from "./forecast.ts";
+import type { PastFailure } from "./past-failures.ts";
 import { outcomeOf, type SideOutcome, type SideQuestion } from "./side.ts";
 import type { SideVotes } from "./votes.ts";
 
 export interface LossFacts extends Pick<WhatIfFacts, "votes" | "timers" | "members"> {
   readonly count?: RingVotes | undefined;
-  /** The errors of the last `quorate check standby`, if it has found any, and its age as text. */
-  readonly standby?:
-    | { readonly errors: StandbyResult["findings"]; readonly age: string }
-    | undefined;
+  readonly past?: readonly PastFailure[] | undefined;
 }
 
 export class NodeLoss {

@@ -20,8 +20,8 @@ import { turnHolds } from "../../pacemaker/status/turns.ts";
 import { type LossFacts, NodeLoss } from "./node-loss.ts";
 import {
   lossObstacles,
+  pastObstacles,
   quorumObstacles,
-  standbyObstacles,
   type TakeoverObstacle,
 } from "./takeover-obstacles.ts";
 
@@ -101,11 +101,17 @@ function forecastAnswer(loss: NodeLoss, service: string, parts: Parts): Answer {
   if (missing.size > 0 || heir === undefined) {
     return { answer: "no", obstacles: lossObstacles(loss, service, parts) };
   }
-  const obstacles = standbyObstacles(
+  const answer = answerWith(heir, parts, after);
+  const doubts = pastObstacles(
     loss,
     survivors.filter((part) => !isWatcher(part)),
   );
-  if (obstacles.length > 0) return { answer: "no", obstacles };
+  if (doubts.length === 0 || answer.answer === "no") return answer;
+  return { answer: "unknown", obstacles: [...doubts, ...answer.obstacles] };
+}
+
+/** Returns what is known of the node to which the plan gives a service. */
+function answerWith(heir: NodeState, parts: Parts, after: Parts): Answer {
   if (lacksReplica(parts, heir)) {
     const text = `${heir.name} has no replica yet, and its agent may refuse to promote a new one`;
     return unknown("not-computed", text);
@@ -170,9 +176,10 @@ export function obstaclesText({ obstacles }: Survival): string {
   return obstacles.map(({ text }) => text).join("; ");
 }
 
-/** Returns whether a "no" rests only on obstacles that may not hold. */
+/** Returns whether something speaks against the takeover, but only what may not hold. */
 export function isDoubtful({ answer, obstacles }: Survival): boolean {
-  return answer === "no" && obstacles.every((one) => one.isDoubtful);
+  const isOpen = ({ isDoubtful }: TakeoverObstacle): boolean => isDoubtful === true;
+  return answer === "no" ? obstacles.every(isOpen) : obstacles.some(isOpen);
 }
 
 /** Returns a sentence, without its full stop, about services that have the same answer. */
@@ -183,8 +190,11 @@ export function survivalText(same: readonly Survival[]): string {
   const node = same.every((one) => one.node === first.node) ? first.node : "their node";
   const texts = {
     yes: `${services} would run on ${first.to} if ${node} were lost`,
-    no: `${services} ${isDoubtful(first) ? "may" : "would"} not run again if ${node} were lost`,
+    no: `${services} would not run again if ${node} were lost`,
     unknown: `it is not known whether ${services} would run again if ${node} were lost`,
   };
-  return [texts[first.answer], obstaclesText(first)].filter((text) => text !== "").join(": ");
+  const doubt = `${services} may not run again if ${node} were lost`;
+  return [isDoubtful(first) ? doubt : texts[first.answer], obstaclesText(first)]
+    .filter((text) => text !== "")
+    .join(": ");
 }

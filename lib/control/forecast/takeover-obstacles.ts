@@ -2,7 +2,6 @@
 
 import { durationText } from "../../base/duration-text.ts";
 import { listText } from "../../base/list-text.ts";
-import type { RuleId } from "../../findings/ids.ts";
 import { moveKindOf } from "../../pacemaker/cib/move-constraints.ts";
 import { constraintScore, resourcesNamed } from "../../pacemaker/explain/explain.ts";
 import type { NodeExplanation, Obstacle, Remedy } from "../../pacemaker/explain/explanation.ts";
@@ -19,10 +18,11 @@ import {
   votesNote,
 } from "../../pacemaker/status/ring-votes.ts";
 import { allServices, rolesServed, serves } from "../../pacemaker/status/services.ts";
-import type { ClusterStatus, NodeState, ResourceState } from "../../pacemaker/status/state.ts";
+import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.ts";
 import { rootOf } from "../../pacemaker/status/tree.ts";
 import { turnOf } from "../../pacemaker/status/turns.ts";
 import type { NodeLoss } from "./node-loss.ts";
+import type { PastFailure } from "./past-failures.ts";
 
 export interface TakeoverObstacle {
   readonly kind:
@@ -31,7 +31,7 @@ export interface TakeoverObstacle {
     | "placement"
     | "unmanaged"
     | "unfit"
-    | "standby"
+    | "past"
     | "unsettled"
     | "no-votes"
     | "not-computed";
@@ -164,37 +164,21 @@ function fencingObstacles(loss: NodeLoss, parts: Parts): readonly TakeoverObstac
 }
 
 /**
- * Returns what the last standby check has found against a takeover that the plan allows.
+ * Returns the doubts about a takeover that the plan allows.
  * @param after the parts of the service where the plan puts them
  */
-export function standbyObstacles(loss: NodeLoss, after: Parts): readonly TakeoverObstacle[] {
-  if (loss.facts.standby === undefined) return [];
-  const { errors, age } = loss.facts.standby;
-  const has = (id: RuleId, resource: string, node: string): boolean =>
-    errors.some((one) => one.id === id && one.resource === resource && one.node === node);
-  const found = (what: string): TakeoverObstacle => ({
-    kind: "standby",
-    text: `${age} ago, the standby check found that ${what}`,
-    remedies: [command(["quorate", "check", "standby"])],
-    // It may have been repaired since.
-    isDoubtful: true,
-  });
-  const { nodes, options } = loss.before;
-  const rest = nodes.filter(
-    ({ name, online, standby }) => online && !standby && name !== loss.node,
+export function pastObstacles(loss: NodeLoss, after: Parts): readonly TakeoverObstacle[] {
+  const isFenced = after.some(
+    ({ stateless, requires }) => !stateless && requires.endsWith("fencing"),
   );
-  const starts = after.flatMap(({ name, active }) => {
-    const fails = (node: NodeState): boolean =>
-      has("standby-cannot-start", name, node.name) &&
-      !node.running.some((one) => one.name === name);
-    const heir = rest.find((node) => fails(node) && active.some((one) => one.name === node.name));
-    return heir ? found(`${name} cannot start on ${heir.name}`) : [];
-  });
-  const isFenced =
-    options.fencingEnabled &&
-    after.some(({ stateless, requires }) => !stateless && requires.endsWith("fencing"));
-  if (!isFenced || !has("fence-device-unreachable", "", loss.node)) return starts;
-  return [found(`no fence device for ${loss.node} answers`), ...starts];
+  const concerns = ({ resource, node }: PastFailure): boolean =>
+    resource === ""
+      ? isFenced && node === loss.node
+      : after.some(
+          ({ name, active }) => name === resource && active.some((one) => one.name === node),
+        );
+  const found = loss.facts.past?.filter(concerns) ?? [];
+  return found.map(({ text }) => ({ kind: "past", text, remedies: [], isDoubtful: true }));
 }
 
 /** An alert or a page is read in any time zone, so times are given from now. */

@@ -1,9 +1,11 @@
 /** Puts the findings of a cluster in trouble into the order of a diagnosis: the causes, what only follows from them, and standing advice. */
+
 import { type CheckFinding, type FindingId, idSet, roleOf } from "../../findings/finding.ts";
 import { constraintScore, explain, resourcesNamed } from "../../pacemaker/explain/explain.ts";
 import type { Obstacle } from "../../pacemaker/explain/explanation.ts";
 import { obstacleText, type Wording } from "../../pacemaker/render/causes.ts";
 import type { Schedule } from "../../pacemaker/scheduler/schedule.ts";
+import { serviceParts } from "../../pacemaker/status/services.ts";
 import { leavesOf, rootOf, withoutInstance } from "../../pacemaker/status/tree.ts";
 
 export interface Trouble {
@@ -21,6 +23,8 @@ export interface Diagnosis {
 
 /** The places in a diagnosis, from the top. */
 const RANKS = [
+  /** The failed connection of a remote node that has to be fenced because of it. */
+  "connection",
   /** A failure that keeps a resource from running, or a fencing that holds everything back. */
   "cause",
   /** A flaw of the ring, while nodes do not meet. */
@@ -94,9 +98,21 @@ function reasonOfIdle(
 }
 
 /** Returns the finding from which one about nodes, or about the next loss, follows. */
-function leaderOf(finding: CheckFinding, all: readonly CheckFinding[]): CheckFinding | undefined {
+function leaderOf(
+  finding: CheckFinding,
+  all: readonly CheckFinding[],
+  plan: Schedule | undefined,
+): CheckFinding | undefined {
   const { id, subjects, missingNodes = [] } = finding;
   if (id === "node-offline" || id === "hold-unseen") return all.find((o) => o.id === "no-quorum");
+  if (id === "node-unfit" && plan !== undefined) {
+    // A check fails as well when the unit that it asks has not started.
+    const [service = "", node = ""] = subjects;
+    const parts = new Set(serviceParts(plan.status, service).map(({ name }) => name));
+    return all.find(
+      (one) => isFailed(one) && parts.has(mainOf(one)) && one.subjects.includes(node),
+    );
+  }
   if (roleOf(finding) !== "next-loss") return undefined;
   return all.find((one) =>
     isFailed(one)
@@ -128,7 +144,13 @@ function firstCause(finding: CheckFinding, reasons: Reasons): CheckFinding {
 }
 
 /** Returns the place of a finding that follows from no other. */
-function rankOfLeader(one: CheckFinding, followers: readonly CheckFinding[]): Rank {
+function rankOfLeader(
+  one: CheckFinding,
+  followers: readonly CheckFinding[],
+  { unfenced }: PresentTrouble,
+): Rank {
+  // A remote node has the name of its connection.
+  if (isFailed(one) && unfenced.has(mainOf(one))) return "connection";
   if (isFailed(one)) return followers.some(isIdle) ? "cause" : "recovered";
   if (roleOf(one) === "next-loss") return "next-loss";
   if (one.id === "hold-fencing") return "cause";
@@ -138,17 +160,18 @@ function rankOfLeader(one: CheckFinding, followers: readonly CheckFinding[]): Ra
 interface PresentTrouble {
   readonly names: ReadonlySet<string>;
   readonly isApart: boolean;
-  readonly awaitsFencing: boolean;
+  /** The nodes that have yet to be fenced. */
+  readonly unfenced: ReadonlySet<string>;
 }
 
 /** Returns the place of a finding that is not itself a trouble; undefined for standing advice. */
 function rankBeside(one: CheckFinding, trouble: PresentTrouble): Rank | undefined {
   const { topic, level } = one;
   if (roleOf(one) === "standing") return undefined;
-  const isRelated = sharesSubject(one, trouble.names);
+  const isRelated = sharesSubject(one, trouble.names) || roleOf(one) === "doubt";
   if (level === "notice") return isRelated ? "related-notice" : undefined;
   if (topic === "ring" && trouble.isApart) return "ring";
-  if (topic === "fencing" && trouble.awaitsFencing) return "fencing";
+  if (topic === "fencing" && trouble.unfenced.size > 0) return "fencing";
   if (isRelated) return "related";
   return level === "error" ? "unrelated-error" : undefined;
 }
@@ -167,7 +190,7 @@ export function diagnose(
   const idle = state.filter(isIdle);
   const plan = planOf();
   const reasons = new Map<CheckFinding, CheckFinding | string | undefined>(
-    state.map((one) => [one, leaderOf(one, state)]),
+    state.map((one) => [one, leaderOf(one, state, plan)]),
   );
   if (plan !== undefined) {
     const wording = { scoreOf: (id: string) => constraintScore(plan.status, id), formatTime };
@@ -179,12 +202,16 @@ export function diagnose(
   const trouble = {
     names,
     isApart: state.some(isApart),
-    awaitsFencing: state.some(({ id }) => AWAITS_FENCING.has(id)),
+    unfenced: new Set(
+      state.flatMap(({ id, subjects }) => (AWAITS_FENCING.has(id) ? subjects : [])),
+    ),
   };
   const ranked = all.flatMap((finding) => {
     const followers = led.get(finding)?.filter((one) => one !== finding);
     if (followers === undefined && reasons.has(finding)) return [];
-    const rank = followers ? rankOfLeader(finding, followers) : rankBeside(finding, trouble);
+    const rank = followers
+      ? rankOfLeader(finding, followers, trouble)
+      : rankBeside(finding, trouble);
     const reason = reasons.get(finding);
     const obstacle = typeof reason === "string" ? reason : undefined;
     return rank === undefined

@@ -12,6 +12,8 @@ export interface CloneReplica {
   readonly node: string;
   readonly isPrimary: boolean;
   readonly isReady: boolean;
+  /** Its agent will not have it promoted now. */
+  readonly isRefused: boolean;
   /** Its agent forbids a promotion for good, as for an asynchronous copy. */
   readonly isExcluded: boolean;
 }
@@ -33,7 +35,8 @@ export function replicasOf({ resources }: Schedule): readonly CloneReplica[] {
       const isPrimary = role === Role.promoted;
       // Without any score above 0, the scores tell nothing, so all instances count.
       const isReady = isPrimary || best <= 0 || score >= least;
-      return { clone, node: node.name, isPrimary, isReady, isExcluded: score <= -INFINITY };
+      const [isRefused, isExcluded] = [!isPrimary && score < 0, score <= -INFINITY];
+      return { clone, node: node.name, isPrimary, isReady, isRefused, isExcluded };
     });
   });
 }

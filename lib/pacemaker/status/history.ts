@@ -45,6 +45,12 @@ export function reasonWithCause(exitReason = "", cause = ""): string {
   return [exitReason, ...cause.split("\n")].filter((text) => text !== "").join(" | ");
 }
 
+/** Returns the lines of the cause in such a text. */
+export function causeInReason(reason = "", exitReason = ""): readonly string[] {
+  const cause = reason.startsWith(exitReason) ? reason.slice(exitReason.length) : reason;
+  return cause.split(" | ").filter((line) => line !== "");
+}
+
 /** Returns an attribute as an integer, or `fallback` if it is missing or not a number. */
 function integer(node: XmlElement, name: string, fallback: number): number {
   const value = Number.parseInt(attr(node, name) ?? "", 10);

@@ -5,6 +5,7 @@ import { withAttr } from "../../../lib/base/xml/node.ts";
 import { judgedSurvival } from "../../../lib/control/command/live-survival.ts";
 import { isAlarming, survivalFindings } from "../../../lib/control/command/survival-findings.ts";
 import type { LossFacts } from "../../../lib/control/forecast/node-loss.ts";
+import { pastFailures } from "../../../lib/control/forecast/past-failures.ts";
 import { forecastExpiry, survivalText } from "../../../lib/control/forecast/survival.ts";
 import type { VoteFacts } from "../../../lib/control/forecast/votes.ts";
 import { remedyLines } from "../../../lib/findings/text.ts";
@@ -105,11 +106,12 @@ test.each([
   [PAIR, "fence-device-unreachable  b", /^web would run on b/],
 ])("the forecast knows the last standby check: %#", (lines, error, expected) => {
   const [id, resource, node] = error.split(" ");
-  const errors = [{ id, level: "error" as const, resource, node }];
-  const { text, findings } = ask(lines, {}, { standby: { errors, age: "5 min" } });
+  const last = { at: (NOW - 300) * 1000, findings: [{ id, level: "error", resource, node }] };
+  const past = pastFailures(readStatus(cluster(lines.join("\n")), NOW), [], last);
+  const { text, findings, alarms } = ask(lines, {}, { past });
   expect(text).toMatch(expected);
-  const remedies = text.includes(" not ") ? ["# quorate check standby"] : [];
-  expect(findings.flatMap(remedyLines)).toEqual(remedies);
+  expect(findings.map(({ level }) => level)).toEqual(text.includes(" not ") ? ["notice"] : []);
+  expect(alarms).toBe(0);
 });
 
 test("a lost quorum hides neither the fence device nor the health of the standby", () => {

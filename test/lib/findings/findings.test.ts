@@ -2,11 +2,14 @@
 import { expect, test } from "bun:test";
 import { pause } from "../../../lib/features/adopt/pause.ts";
 import { findings } from "../../../lib/findings/findings.ts";
-import { reportText } from "../../../lib/findings/text.ts";
+import { findingText, summaryText } from "../../../lib/findings/text.ts";
 import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
 import { NOW } from "../pacemaker/scheduler/support.ts";
 import { CONF, DISK, factsWith, type Hosts, MONITOR, reported } from "./sound-cluster.ts";
+
+const reportText = (report) =>
+  report.findings.map((one) => findingText(one)).join("") + summaryText(report);
 
 test("nothing is reported about a cluster without faults", () => {
   const facts = factsWith([], {});

@@ -10,8 +10,9 @@ import { clusterFacts } from "../../../control/command/cluster-facts.ts";
 import {
   alwaysQuorate,
   judgedSurvival,
-  liveLossFacts,
+  lossFactsWithPast,
 } from "../../../control/command/live-survival.ts";
+import { pastFinding } from "../../../control/command/past-findings.ts";
 import { NO_TAKEOVER, survivalFindings } from "../../../control/command/survival-findings.ts";
 import { loopAhead } from "../../../control/forecast/loop.ts";
 import type { LossFacts } from "../../../control/forecast/node-loss.ts";
@@ -35,6 +36,7 @@ import { fencingLoops, fullDisks } from "../../../tools/history/latest.ts";
 import { localName } from "../../../tools/host/local-name.ts";
 import { type HealthQuestion, type HostHealth, readHealth } from "../../../wire/host-health.ts";
 import { IpcError } from "../../../wire/ipc/transport.ts";
+import { refusedReplicaFindings } from "../standby/replicas.ts";
 import { readConfiguration, readText } from "./configuration-file.ts";
 import { askSbd } from "./sbd-health.ts";
 import { changesOf, isForCib, triedFindings } from "./tried.ts";
@@ -112,7 +114,7 @@ interface Wanted {
   readonly version: string;
   /** The CIB is read with the rights of this session. */
   readonly reader?: Session;
-  /** The result of the last standby check is about to be replaced, and does not count. */
+  /** A standby check is about to replace the doubts about the nodes, so they do not count. */
   readonly checksStandbys?: boolean;
 }
 
@@ -131,7 +133,7 @@ export async function collectFacts(
   const isSaved = (file ?? cibFileFromEnvironment(session)) !== undefined;
   const loss =
     cluster &&
-    (isSaved ? alwaysQuorate(cluster.status) : await liveLossFacts(session, cluster.status));
+    (isSaved ? alwaysQuorate(cluster.status) : await lossFactsWithPast(session, cluster.status));
   const here =
     cluster === undefined || file !== undefined
       ? session.hostName
@@ -166,7 +168,7 @@ export async function collectFacts(
   ]);
   return {
     agents,
-    loss: loss && checksStandbys ? { ...loss, standby: undefined } : loss,
+    loss: loss && checksStandbys ? { ...loss, past: undefined } : loss,
     facts: {
       cluster: cluster && { ...cluster, quorumDevice, votes: loss?.count },
       isSaved,
@@ -180,14 +182,17 @@ export async function collectFacts(
 }
 
 /** Returns everything that needs attention, with what the loss of each node would do. */
-export function allFindings({
-  facts,
-  loss,
-}: Pick<CollectedFacts, "facts" | "loss">): readonly CheckFinding[] {
+export function allFindings(
+  { facts, loss }: Pick<CollectedFacts, "facts" | "loss">,
+  checksStandbys = false,
+): readonly CheckFinding[] {
   const answers = facts.cluster ? judgedSurvival(facts.cluster.status, loss) : [];
   const loop = facts.cluster && facts.isSaved ? loopAhead(facts.cluster.status) : [];
   const risks = survivalFindings(answers).map((one) => asConfigured(facts.cluster!, one));
-  return bySeriousness([...findings(facts), ...risks, ...loopFindings(loop)]);
+  const past = loss?.past?.map(pastFinding) ?? [];
+  // The standby check says more about replicas.
+  const replicas = facts.cluster && !checksStandbys ? refusedReplicaFindings(facts.cluster) : [];
+  return bySeriousness([...findings(facts), ...replicas, ...past, ...risks, ...loopFindings(loop)]);
 }
 
 /** A saved status says nothing about the cluster as it is now, so it is no reason to fence a node or to clear a failure. */

@@ -1,8 +1,10 @@
 /** Words the report of `quorate check`. In trouble, it begins with the cause and its evidence. */
+
 import type { Session } from "../../../cli/tool.ts";
-import type { Facts } from "../../../findings/facts.ts";
-import { idSet, roleOf } from "../../../findings/finding.ts";
-import { type CheckReport, reportText, summaryText } from "../../../findings/text.ts";
+import { pastFailureOf } from "../../../control/command/past-findings.ts";
+import type { PastFailure } from "../../../control/forecast/past-failures.ts";
+import { type CheckFinding, idSet, roleOf } from "../../../findings/finding.ts";
+import { type CheckReport, summaryText } from "../../../findings/text.ts";
 import { localTime } from "../../../host/local-time.ts";
 import { configuredIds } from "../../../pacemaker/cib/upgrade-3.ts";
 import { resourcesNamed } from "../../../pacemaker/explain/explain.ts";
@@ -13,6 +15,7 @@ import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { topOf } from "../../../pacemaker/status/tree.ts";
 import { screenText, wholeText } from "../screen.ts";
 import { diagnose, type Trouble } from "../trouble.ts";
+import type { CollectedFacts } from "./check.ts";
 import {
   askEvidence,
   erasedFailures,
@@ -20,6 +23,7 @@ import {
   failedFencings,
   replicasOf,
 } from "./evidence.ts";
+import { failureDetails, pastActions, pastDetails } from "./past-evidence.ts";
 
 const ABOUT_REPLICAS = idSet("no-primary", "no-takeover");
 
@@ -42,14 +46,13 @@ function failureLines(
   );
   if (newest === undefined) return [];
   const { node, task, cause, evidence: written = [] } = newest;
-  const said = cause.length === 0 ? [] : [`The output of the failed ${task} on ${node.name}:`];
-  return [...said, ...cause.map((line) => `  ${line}`), ...written];
+  return failureDetails(task, node.name, cause, written);
 }
 
 /** @param isWhole no topic was named, so that standing advice may be shortened */
 export async function diagnosisText(
   session: Session,
-  { cluster, isSaved }: Facts,
+  { facts: { cluster, isSaved }, loss }: Pick<CollectedFacts, "facts" | "loss">,
   report: CheckReport,
   isWhole: boolean,
 ): Promise<string> {
@@ -57,27 +60,34 @@ export async function diagnosisText(
   const planOf = (): Schedule | undefined =>
     (plan ??= cluster && scheduleStatus(cluster.status, { traceCauses: true }));
   const diagnosis = diagnose(report.findings, planOf, localTime);
-  if (diagnosis.troubles.length === 0) return reportText(report);
+  const pastOf = (finding: CheckFinding): PastFailure | undefined =>
+    roleOf(finding) === "doubt" ? pastFailureOf(loss?.past ?? [], finding.subjects) : undefined;
+  const past = report.findings.flatMap((finding) => pastOf(finding) ?? []);
   const leavesOf = ({ finding: { id, subjects } }: Trouble) =>
     plan && ABOUT_REPLICAS.has(id) ? subjects.flatMap((n) => resourcesNamed(plan!.status, n)) : [];
   const clones = [...new Set(diagnosis.troubles.flatMap(leavesOf).map(topOf))];
-  const evidence =
+  const wanted =
     plan === undefined || isSaved
       ? []
-      : await askEvidence(session, plan.status, [
+      : [
           ...failedFencings(plan),
           ...failedActions(plan.status),
           ...(plan.status.nodes.every(({ online }) => online)
             ? []
             : await erasedFailures(session, plan.status, true)),
           ...replicasOf(plan, clones),
-        ]);
+        ];
+  const evidence = cluster
+    ? await askEvidence(session, cluster.status, [...wanted, ...pastActions(cluster.status, past)])
+    : [];
   const [waitingForFence] = [...idSet("hold-fencing", "node-unclean", "not-running")].flatMap(
     (id) => diagnosis.troubles.filter(({ finding }) => finding.id === id),
   );
   const detailsOf = (trouble: Trouble): readonly string[] => {
     const { finding, obstacle } = trouble;
     if (cluster === undefined) return [];
+    const doubt = pastOf(finding);
+    if (doubt !== undefined) return pastDetails(doubt, evidence);
     if (roleOf(finding) === "failed")
       return failureLines(cluster.status, finding.subjects, evidence);
     if (finding.id === "node-offline")
@@ -95,7 +105,7 @@ export async function diagnosisText(
       ...evidence.filter(isOwn).flatMap(({ lines }) => lines),
     ];
   };
-  return session.columns && isWhole
+  return session.columns && isWhole && diagnosis.troubles.length > 0
     ? screenText(
         diagnosis,
         detailsOf,

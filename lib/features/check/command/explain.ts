@@ -7,7 +7,9 @@ import { visibleText } from "../../../base/visible-text.ts";
 import { type CommandArgs, outputFormat } from "../../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../../cli/tool.ts";
 import { openCib } from "../../../client/cib-source.ts";
+import { pastFinding } from "../../../control/command/past-findings.ts";
 import { loopFindings } from "../../../findings/fencing-loops.ts";
+import type { CheckFinding } from "../../../findings/finding.ts";
 import { remedyLines } from "../../../findings/text.ts";
 import { clusterInstant, localTime } from "../../../host/local-time.ts";
 import { cibDoc } from "../../../pacemaker/cib/document.ts";
@@ -19,18 +21,36 @@ import { paragraphsOf } from "../../../pacemaker/render/whole.ts";
 import { schedule } from "../../../pacemaker/scheduler/schedule.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { leavesOf } from "../../../pacemaker/status/tree.ts";
-import { evidenceFor } from "./evidence.ts";
+import { askEvidence, evidenceFor } from "./evidence.ts";
 import { liveFacts } from "./live-facts.ts";
+import { pastActions, pastDetails, pastFailuresOf } from "./past-evidence.ts";
 import { triedExplanations } from "./tried-explanations.ts";
 
 type ExplainArgs = CommandArgs<"xmlFile" | "outputAs", "scores">;
 
+function paragraphOf(finding: CheckFinding, details: readonly string[] = []): string {
+  const texts = [`${finding.what}.`, ...details, finding.why].map(visibleText);
+  return `${[...texts, ...remedyLines(finding)].join("\n  ")}\n`;
+}
+
 /** A loop of fencings interrupts every resource, so each explanation begins with it. */
 async function loopParagraphs(session: Session, status: ClusterStatus): Promise<readonly string[]> {
   const { fencingLoops } = await import("../../../tools/history/latest.ts");
-  return loopFindings(status, await fencingLoops(session)).map(
-    (one) => `${[`${one.what}.`, one.why, ...remedyLines(one)].join("\n  ")}\n`,
+  return loopFindings(status, await fencingLoops(session)).map((one) => paragraphOf(one));
+}
+
+/** The scheduler counts on a node as soon as a failure there has expired. */
+async function pastParagraphs(
+  session: Session,
+  status: ClusterStatus,
+  name: string,
+  node: string | undefined,
+): Promise<readonly string[]> {
+  const past = (await pastFailuresOf(session, status, name)).filter(
+    (one) => one.node === (node ?? one.node),
   );
+  const evidence = await askEvidence(session, status, pastActions(status, past));
+  return past.map((one) => paragraphOf(pastFinding(one), pastDetails(one, evidence)));
 }
 
 export async function explainResource(args: ExplainArgs, session: Session): Promise<ToolResult> {
@@ -81,7 +101,8 @@ export async function explainResource(args: ExplainArgs, session: Session): Prom
     const written = evidence.flatMap(({ kind, lines }) => (kind === "failure" ? [] : lines));
     const messages = written.length === 0 ? [] : [`${written.map(visibleText).join("\n")}\n`];
     const loops = isLive ? await loopParagraphs(session, plan.status) : [];
-    return { exit: Exit.ok, out: [...loops, ...texts, ...messages].join("\n") };
+    const past = isLive ? await pastParagraphs(session, plan.status, name, node) : [];
+    return { exit: Exit.ok, out: [...loops, ...texts, ...past, ...messages].join("\n") };
   } finally {
     source.close();
   }

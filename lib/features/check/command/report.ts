@@ -99,7 +99,7 @@ export async function check(args: CheckArgs, session: Session): Promise<ToolResu
   const isWanted = ({ id, topic }: CheckFinding): boolean =>
     topics.length === 0 || topics.includes(topic) || (!!standby && AGAINST_TAKEOVER.has(id));
   const all = [
-    ...allFindings(collected).filter(isWanted),
+    ...allFindings(collected, checksStandbys).filter(isWanted),
     ...((await standby?.checkStandbys(session, facts)) ?? []),
   ].toSorted((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
   const { open, acknowledged } = byAcknowledgement(facts.cluster?.root, all);
@@ -134,6 +134,11 @@ export async function check(args: CheckArgs, session: Session): Promise<ToolResu
   const protocol =
     needsHosts && file === undefined && facts.cluster && protocolState(facts.cluster.status);
   const versions = protocol && { versions: versionsSentence(protocol) };
-  const out = await diagnosisText(session, facts, { ...report, ...versions }, topics.length === 0);
+  const out = await diagnosisText(
+    session,
+    collected,
+    { ...report, ...versions },
+    topics.length === 0,
+  );
   return { exit, out };
 }

@@ -10,7 +10,7 @@ import { NO_QUORUM } from "../../../control/change/review.ts";
 import {
   type JudgedSurvival,
   judgedSurvival,
-  liveLossFacts,
+  lossFactsWithPast,
   type SurvivalJson,
   survivalJson,
 } from "../../../control/command/live-survival.ts";
@@ -146,7 +146,10 @@ export async function listServices(args: ServiceArgs, session: Session): Promise
   const status = statusIn(session, doc);
   for (const name of args._) new ServiceInCluster(session, [name]).partsIn(doc);
   const isLive = cibFileFromEnvironment(session) === undefined && addedServices(status).length > 0;
-  const answers = judgedSurvival(status, isLive ? await liveLossFacts(session, status) : undefined);
+  const answers = judgedSurvival(
+    status,
+    isLive ? await lossFactsWithPast(session, status) : undefined,
+  );
   const services = (args._.length > 0 ? args._ : addedServices(status)).map((name) =>
     listed(status, name, answers),
   );

@@ -1,8 +1,12 @@
 /** Asks the hosts for the evidence of new failures. The state of the cluster never waits for them, so it has the answer a moment later. */
+
 import type { Session } from "../../../cli/tool.ts";
+import { pastFailureOf } from "../../../control/command/past-findings.ts";
+import type { PastFailure } from "../../../control/forecast/past-failures.ts";
 import type { Evidence } from "../../../pacemaker/explain/explanation.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { askEvidence, failedActions } from "../../check/command/evidence.ts";
+import { pastActions, pastCause, pastWritten } from "../../check/command/past-evidence.ts";
 import type { Concern } from "../now/snapshot-schema.ts";
 
 /** A host needs a moment to collect it. */
@@ -15,8 +19,12 @@ export class EvidenceWatcher {
 
   constructor(private readonly session: Session) {}
 
-  addedTo(concerns: readonly Concern[], status: ClusterStatus): readonly Concern[] {
-    const wanted = failedActions(status);
+  addedTo(
+    concerns: readonly Concern[],
+    status: ClusterStatus,
+    past: readonly PastFailure[],
+  ): readonly Concern[] {
+    const wanted = [...failedActions(status), ...pastActions(status, past)];
     const failures = wanted
       .map((one) => `${one.leaf.name} ${one.node.name} ${one.notBefore}`)
       .join();
@@ -34,7 +42,12 @@ export class EvidenceWatcher {
       ask().catch(() => {});
     }
     return concerns.map((concern) => {
-      const { log, quote } = concern;
+      const { log, quote, finding, subjects = [] } = concern;
+      const doubt = finding === "past-failure" ? pastFailureOf(past, subjects) : undefined;
+      if (doubt?.start !== undefined) {
+        const lines = [...pastCause(doubt), ...pastWritten(doubt, this.found)];
+        return lines.length === 0 ? concern : { ...concern, quote: lines.join("\n") };
+      }
       const kept = this.found.find(
         (one) => one.resource === log?.resource && one.node === log.node,
       );

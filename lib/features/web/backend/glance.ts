@@ -4,6 +4,7 @@ import type { Session } from "../../../cli/tool.ts";
 import { statusIn } from "../../../control/command/status-in.ts";
 import type { CheckFinding } from "../../../findings/finding.ts";
 import { bareFacts, cibFindings, glanceFindings } from "../../../findings/selections.ts";
+import type { Observations } from "../../../findings/state.ts";
 import { HostAgents } from "../../../host/agents/agent-port.ts";
 import type { QuorumDeviceState } from "../../../pacemaker/status/quorum-device.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
@@ -22,6 +23,7 @@ export class Glance {
   async findings(
     status: ClusterStatus,
     device?: QuorumDeviceState,
+    seen: Observations = {},
   ): Promise<readonly CheckFinding[]> {
     const { session, tried } = this;
     const { adminEpoch, epoch } = status.cib.doc.version;
@@ -30,7 +32,7 @@ export class Glance {
     if (state !== this.state) tried.clear();
     this.state = state;
     const facts = bareFacts(status, device);
-    const found = new Map(glanceFindings(facts).map((one) => [JSON.stringify(one), one]));
+    const found = new Map(glanceFindings(facts, seen).map((one) => [JSON.stringify(one), one]));
     const fresh = [...found].filter(([key]) => !tried.has(key));
     if (fresh.length > 0) {
       const results = await triedFindings(

@@ -8,8 +8,10 @@ import { sameXml } from "../../../base/xml/diff.ts";
 import type { XmlElement } from "../../../base/xml/node.ts";
 import type { Session } from "../../../cli/tool.ts";
 import { ManagerError } from "../../../client/pacemaker.ts";
-import { survivalJson } from "../../../control/command/live-survival.ts";
+import { type JudgedSurvival, survivalJson } from "../../../control/command/live-survival.ts";
+import { pastFinding } from "../../../control/command/past-findings.ts";
 import { isAlarming, survivalFindings } from "../../../control/command/survival-findings.ts";
+import { isDoubtful } from "../../../control/forecast/survival.ts";
 import { clusterInstant } from "../../../host/local-time.ts";
 import {
   aclsEnabled,
@@ -21,6 +23,7 @@ import {
 import { withoutCauses } from "../../../pacemaker/cib/causes.ts";
 import { type CibDoc, sectionOf } from "../../../pacemaker/cib/document.ts";
 import { upgradedIfPossible } from "../../../pacemaker/cib/upgrade.ts";
+import { fencingLoopsIn, LOOP_MINUTES } from "../../../pacemaker/history/fencing-loops.ts";
 import { withoutCause } from "../../../pacemaker/history/masking.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { readStatus } from "../../../pacemaker/status/status.ts";
@@ -230,8 +233,20 @@ class Follower {
     const ring = await this.ring?.facts();
     const answers = (await this.survival?.current(status, hasTime)) ?? [];
     const survivals = answers.map((one) => ({ id: one.service, ...survivalJson(one) }));
-    const risks = survivalFindings(answers.filter((one) => isAlarming(status, one)));
-    const findings = [...(await this.glance.findings(status, ring?.device)), ...risks];
+    const isRisk = (one: JudgedSurvival): boolean =>
+      isAlarming(status, one) || (one.answer === "unknown" && isDoubtful(one));
+    const risks = survivalFindings(answers.filter(isRisk));
+    const { past = [], count: votes } = this.survival?.facts ?? {};
+    const seen = {
+      answering: ring?.answering ?? [],
+      votes,
+      loops: fencingLoopsIn(entries.filter((one) => one.at >= at - LOOP_MINUTES * 60_000)),
+    };
+    const findings = [
+      ...(await this.glance.findings(status, ring?.device, seen)),
+      ...past.map(pastFinding),
+      ...risks,
+    ];
     const present = clusterSnapshot({
       status,
       entries,
@@ -250,7 +265,7 @@ class Follower {
     });
     const isQuiet = ring !== undefined && present.concerns.length <= risks.length;
     const outlooks = isQuiet ? await this.outlooks({ ...present, survivals }, status, hasTime) : [];
-    const concerns = this.evidence?.addedTo(present.concerns, status) ?? present.concerns;
+    const concerns = this.evidence?.addedTo(present.concerns, status, past) ?? present.concerns;
     const snapshot = { ...present, concerns, outlooks, survivals };
     this.known = { snapshot, at };
     return snapshot;

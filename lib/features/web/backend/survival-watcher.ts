@@ -4,8 +4,10 @@ import type { Session } from "../../../cli/tool.ts";
 import {
   type JudgedSurvival,
   judgedSurvival,
-  liveLossFacts,
+  lossFactsWithPast,
 } from "../../../control/command/live-survival.ts";
+import { PastReader } from "../../../control/command/past-reader.ts";
+import type { LossFacts } from "../../../control/forecast/node-loss.ts";
 import { forecastExpiry } from "../../../control/forecast/survival.ts";
 import { RelevantChanges } from "../../../pacemaker/status/relevant-changes.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
@@ -14,6 +16,8 @@ import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 const MAX_AGE_MS = 5000;
 
 export class SurvivalWatcher {
+  /** What the last answers rest on. */
+  facts: LossFacts | undefined;
   private answers: readonly JudgedSurvival[] = [];
   private readonly changes = new RelevantChanges();
   private nodes = "";
@@ -21,7 +25,11 @@ export class SurvivalWatcher {
   private askedAt = Number.NEGATIVE_INFINITY;
   private expiry: number | undefined;
 
-  constructor(private readonly session: Session) {}
+  private readonly reader: PastReader;
+
+  constructor(private readonly session: Session) {
+    this.reader = new PastReader(session);
+  }
 
   /** @param isUrgent the last answers are not good enough, even if they are recent */
   async current(status: ClusterStatus, isUrgent = false): Promise<readonly JudgedSurvival[]> {
@@ -29,7 +37,8 @@ export class SurvivalWatcher {
     const nodes = status.nodes.map(({ online, standby }) => online && !standby).join();
     const isRecent = nodes === this.nodes && Math.abs(session.now() - this.askedAt) < MAX_AGE_MS;
     if (isRecent && !isUrgent) return this.answers;
-    const facts = await liveLossFacts(session, status);
+    const facts = await lossFactsWithPast(session, status, this.reader);
+    this.facts = facts;
     const votes = [...(facts?.votes.nodes ?? [])];
     const inputs = JSON.stringify([this.changes.see(status.cib.doc.root), facts, votes]);
     if (inputs !== this.inputs || status.now >= (this.expiry ?? Number.POSITIVE_INFINITY)) {

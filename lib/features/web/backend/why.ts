@@ -3,6 +3,7 @@
 import { CrmError, isRejection } from "../../../base/error.ts";
 import type { Session } from "../../../cli/tool.ts";
 import { currentCib } from "../../../client/cib-source.ts";
+import { pastFinding } from "../../../control/command/past-findings.ts";
 import { splitWords } from "../../../crm/language/lexer.ts";
 import type { Ports } from "../../../crm/ports.ts";
 import { clusterInstant, localTime } from "../../../host/local-time.ts";
@@ -17,8 +18,9 @@ import { planChange } from "../../../pacemaker/view/edit-plan.ts";
 import { tryCommands } from "../../../shell/draft.ts";
 import { openPorts } from "../../../shell/ports.ts";
 import { recordedDurations, resourceHistory } from "../../../tools/history/latest.ts";
-import { evidenceFor } from "../../check/command/evidence.ts";
+import { askEvidence, evidenceFor } from "../../check/command/evidence.ts";
 import { liveFacts } from "../../check/command/live-facts.ts";
+import { pastActions, pastDetails, pastFailuresOf } from "../../check/command/past-evidence.ts";
 import { triedExplanations } from "../../check/command/tried-explanations.ts";
 import { priceOf } from "../change/price.ts";
 import type { WhyOption } from "../why/schema.ts";
@@ -75,12 +77,22 @@ export const answerWhy: RouteHandler = async (context) => {
   const recorded = await resourceHistory(reading, withoutInstance(main.resource));
   const history = isAdministrator ? recorded : recorded.map(withoutCause);
   const facts = { status: plan.status, explanations, history, formatTime: localTime };
-  const view = whyView(foresee(main, plan.status, now), facts);
+  const past = await pastFailuresOf(reading, plan.status, name);
+  const view = whyView(foresee(main, plan.status, now), { ...facts, past });
   const ports = openPorts(session);
   const pricing = { session, ports, doc, durations: await recordedDurations(reading) };
   const options: WhyOption[] = [];
   for (const option of view.options) options.push(await priced(option, pricing));
-  const written = evidence.flatMap(({ kind, lines }) => (kind === "failure" ? [] : lines));
+  const kept = isAdministrator
+    ? await askEvidence(reading, plan.status, pastActions(plan.status, past))
+    : [];
+  const written = [
+    ...past.flatMap((one) => [
+      `${pastFinding(one).what}.`,
+      ...(isAdministrator ? pastDetails(one, kept) : []),
+    ]),
+    ...evidence.flatMap(({ kind, lines }) => (kind === "failure" ? [] : lines)),
+  ];
   const more = written.length > 0 && { written };
   return { status: 200, body: JSON.stringify({ ...view, options, ...more }) };
 };

@@ -7,16 +7,16 @@ import type { HistoryEntry } from "../../../pacemaker/history/record.ts";
 import { protocolState } from "../../../pacemaker/status/programs.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { isAway } from "../node-text.ts";
-import { findingConcern } from "./finding-concerns.ts";
-import { headlineOf, silentHeadline } from "./headline.ts";
+import { headlineOf, silentHeadline, withoutPassing } from "./headline.ts";
 import { momentsOf } from "./moments.ts";
 import { recentMoves } from "./moves.ts";
 import { type NodeFacts, nodeConcern } from "./node-concerns.ts";
 import { nodeRow, pastOf, shownNodes } from "./node-rows.ts";
 import { failureConcerns, resourceConcerns } from "./resource-concerns.ts";
 import { resourceRows } from "./resource-rows.ts";
-import { type Situation, serviceStates } from "./situation.ts";
+import { idleDevices, type Situation, serviceStates } from "./situation.ts";
 import type { ClusterRow, Concern, NodeRow, ResourceRow, Snapshot } from "./snapshot-schema.ts";
+import { concernsOf } from "./told-concerns.ts";
 
 const MINUTE_MS = 60_000;
 /** How long the page shows where a resource came from. */
@@ -28,7 +28,7 @@ export interface SnapshotFacts {
   readonly status: ClusterStatus;
   /** From the history, the newest last: everything of the last hour, and earlier events about nodes. */
   readonly entries: readonly HistoryEntry[];
-  /** What `quorate check` finds that matters now. */
+  /** What `quorate check` finds that matters now, also what is acknowledged. */
   readonly findings: readonly CheckFinding[];
   /** What is known of the ring's links. */
   readonly links?: ClusterRow["links"];
@@ -47,15 +47,6 @@ const SEVERITY = ["failed", "blocked", "silent", "off", "attention", "by-hand"] 
 /** That a service cannot fail over follows from another concern, and so comes after it. */
 const rankOf = ({ mark, finding }: Concern): number =>
   finding === "no-takeover" ? SEVERITY.length : SEVERITY.indexOf(mark);
-
-/** What makes a failover possible again is often what brings a node back. */
-function withoutRepeatedAdvice(concern: Concern, ofNodes: readonly Concern[]): Concern {
-  if (concern.finding !== "no-takeover") return concern;
-  const given = new Set(
-    ofNodes.flatMap(({ advice }) => advice.flatMap((one) => one.command ?? [])),
-  );
-  return { ...concern, advice: concern.advice.filter(({ command = "" }) => !given.has(command)) };
-}
 
 /** Returns how many votes the quorum needs. Of two nodes, one can be enough (two_node in corosync.conf). */
 function usualQuorum(voters: number): number | undefined {
@@ -130,19 +121,23 @@ export function clusterSnapshot(facts: SnapshotFacts): Snapshot {
   const byNeed = (a: Concern, b: Concern): number =>
     Number(down.has(b.id)) - Number(down.has(a.id)) || rankOf(a) - rankOf(b);
   const ofNodes = nodes.filter(isTakingPart).flatMap((node) => nodeConcern(status, node) ?? []);
-  const concerns = [
-    ...failures,
-    ...resourceConcerns(status, situation, failures),
-    ...ofNodes,
-    ...findings.map((one) => withoutRepeatedAdvice(findingConcern(one), ofNodes)),
-  ].toSorted(byNeed);
+  const stories = [...failures, ...resourceConcerns(status, situation, failures), ...ofNodes];
+  const services = withoutPassing(serviceStates(situation), stories);
+  const isAllDown = !situation.isQuorate || situation.isStopAll;
+  const passing = new Set([
+    ...nodes.map(({ row }) => `node ${row.id}`),
+    ...(isAllDown ? [] : [...services.starting, ...idleDevices(situation)]).map(
+      ({ id }) => `resource ${id}`,
+    ),
+  ]);
+  const concerns = concernsOf(status, stories, findings, passing).toSorted(byNeed);
   const controller = nodes.find(({ row }) => row.isController);
   const voters = situation.nodes.filter(({ isVoter }) => isVoter);
   const names = new Map(status.nodes.map(({ id, name }) => [id, name]));
   return {
     cluster: {
       name: status.options.clusterName ?? source,
-      ...headlineOf(situation, concerns, failures),
+      ...headlineOf(situation, concerns, failures, services),
       source,
       ...lastChange(status, entries),
       isQuorate: status.quorate,

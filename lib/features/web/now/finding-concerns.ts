@@ -30,11 +30,17 @@ function adviceFor(remedy: RemedyCommand): Advice {
 
 const UNMANAGED = idSet("resource-unmanaged", "resource-in-maintenance");
 
+/** An id stays while its concern does, so it must not have an age in it. */
+function concernId({ id, subjects, what }: CheckFinding): string {
+  if (UNMANAGED.has(id)) return `unmanaged ${subjects.join()}`;
+  return id === "past-failure" ? `${id} ${subjects.join()}` : what;
+}
+
 export function findingConcern(finding: CheckFinding): Concern {
-  const { id, subjects, what, why, level, remedies, withheld } = finding;
+  const { id, subjects, why, level, remedies, withheld } = finding;
   const isByHand = UNMANAGED.has(id) || id === "waits-for-ticket";
   return {
-    id: UNMANAGED.has(id) ? `unmanaged ${subjects.join()}` : what,
+    id: concernId(finding),
     finding: id,
     subjects,
     mark: level === "error" ? "failed" : isByHand ? "by-hand" : "attention",

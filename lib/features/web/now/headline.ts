@@ -9,15 +9,9 @@ import type { NoQuorumPolicy } from "../../../pacemaker/status/options.ts";
 import { ageText, ago, literally } from "../ages.ts";
 import { isAway, nodeWord } from "../node-text.ts";
 import { lossBeforeFencing } from "./node-rows.ts";
-import {
-  isRunning,
-  namesOf,
-  nodesOf,
-  type ServiceStates,
-  type Situation,
-  serviceStates,
-} from "./situation.ts";
+import { isRunning, namesOf, nodesOf, type ServiceStates, type Situation } from "./situation.ts";
 import type { ClusterRow, Concern, NodeRow, ResourceRow } from "./snapshot-schema.ts";
+import type { Story } from "./told-concerns.ts";
 import { awayText, capital, capitalised, numberWord, opening, subject } from "./words.ts";
 
 export type Headline = Pick<ClusterRow, "headline" | "detail" | "brief">;
@@ -169,7 +163,7 @@ function riskStatements({ nodes }: Situation, concerns: readonly Concern[]): Sta
 }
 
 /** Returns failures after which the cluster could carry on. */
-function failureStatements(failures: readonly Concern[]): Statement[] {
+function failureStatements(failures: readonly Story[]): Statement[] {
   return failures.slice(0, 1).map(({ title }) => ({
     lead: `Everything runs, but ${title}.`,
     also: `${title}.`,
@@ -242,9 +236,9 @@ function emptyHeadline({ nodes, resources }: Situation): Headline {
   };
 }
 
-/** A service that is down without a concern is on its way to another node, or starts in a moment. */
-function withoutPassing(states: ServiceStates, concerns: readonly Concern[]): ServiceStates {
-  const held = new Set(concerns.map(({ id }) => id));
+/** A service that is down without a story is on its way to another node, or starts in a moment. */
+export function withoutPassing(states: ServiceStates, stories: readonly Story[]): ServiceStates {
+  const held = new Set(stories.map(({ id }) => id));
   const isHeld = ({ id }: ResourceRow) => held.has(`resource ${id}`);
   return {
     ...states,
@@ -260,9 +254,9 @@ function withoutPassing(states: ServiceStates, concerns: readonly Concern[]): Se
 export function headlineOf(
   situation: Situation,
   concerns: readonly Concern[],
-  failures: readonly Concern[],
+  failures: readonly Story[],
+  states: ServiceStates,
 ): Headline {
-  const states = withoutPassing(serviceStates(situation), concerns);
   const urgent = [...quorumStatement(situation), ...settingStatements(situation)];
   const isEmpty = !situation.resources.some(({ section }) => section !== "fencing");
   if (isEmpty && urgent.length === 0) return emptyHeadline(situation);

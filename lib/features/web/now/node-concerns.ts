@@ -1,16 +1,15 @@
-/** Nodes that need a person: those that are lost or off, and those that somebody has set aside. */
+/** What the page tells of nodes that need a person: those that are lost or off, and those that somebody has set aside. */
 
 import { commandText } from "../../../base/suggested-command.ts";
-import { confirmOff, nodeRemedies } from "../../../pacemaker/explain/remedies.ts";
 import type { ClusterStatus, NodeState } from "../../../pacemaker/status/state.ts";
 import { twiceWarning } from "../../../pacemaker/status/stateless.ts";
 import type { Turn } from "../../../pacemaker/status/turns.ts";
-import { endOfTurn, turnOf } from "../../../pacemaker/status/turns.ts";
-import { ageText, ago, clockAt } from "../ages.ts";
+import { turnOf } from "../../../pacemaker/status/turns.ts";
+import { ageText, ago, clockAt, literally } from "../ages.ts";
 import { nodeWord } from "../node-text.ts";
-import { adviceOf } from "../why/options.ts";
 import { lossBeforeFencing, type NodePast } from "./node-rows.ts";
-import type { Advice, Concern, ConcernKind, NodeRow } from "./snapshot-schema.ts";
+import type { ConcernKind, NodeRow } from "./snapshot-schema.ts";
+import type { Story } from "./told-concerns.ts";
 
 /** A node with its column and what happened to it. */
 export interface NodeFacts {
@@ -19,11 +18,6 @@ export interface NodeFacts {
   readonly past: NodePast;
 }
 
-const startOn = (name: string, when: string): Advice => ({
-  command: "crm cluster start",
-  note: `${when}, on ${name}:`,
-});
-
 const about = (row: NodeRow, finding: ConcernKind) => ({
   id: `node ${row.id}`,
   finding,
@@ -31,10 +25,8 @@ const about = (row: NodeRow, finding: ConcernKind) => ({
   title: `${row.id} is ${nodeWord(row)}`,
 });
 
-const AFTER_BOOT = "If it is up and does not rejoin";
-
-function silent(status: ClusterStatus, { node, row }: NodeFacts): Concern {
-  const { id, since, isReachable } = row;
+function silent(status: ClusterStatus, { node, row }: NodeFacts): Story {
+  const { since, isReachable } = row;
   const common = {
     ...about(row, node.unclean ? "node-unclean" : "node-offline"),
     mark: "silent",
@@ -45,25 +37,18 @@ function silent(status: ClusterStatus, { node, row }: NodeFacts): Concern {
     const text = status.quorate
       ? `${loss}, and did not shut down cleanly. Check its power and its network.${twiceWarning(status)}`
       : `${loss}, and may still run services. Check the network between the nodes, and its power.`;
-    return { ...common, text, advice: [startOn(id, AFTER_BOOT)] };
+    return { ...common, text };
   }
-  const fence = {
-    command: commandText({ words: ["crm", "node", "fence", id] }),
-    note: "To fence it now:",
-  };
-  const canFence = status.options.fencingEnabled && status.fencingPossible;
   const state = isReachable
     ? "It responds, but must be fenced"
     : `${loss}, and may still run services`;
   return {
     ...common,
     text: `${state}. Its services start elsewhere once it is fenced.`,
-    // The cluster refuses a confirmation for a node that it can still see.
-    advice: [...(canFence ? [fence] : []), ...(isReachable ? [] : [adviceOf(confirmOff(id))])],
   };
 }
 
-function off({ row, past }: NodeFacts): Concern {
+function off({ row, past }: NodeFacts): Story {
   const { id } = row;
   const { fenced, isSwitchedOff } = past;
   const lost = lossBeforeFencing(past);
@@ -72,19 +57,19 @@ function off({ row, past }: NodeFacts): Concern {
   const story = isLost
     ? `It was lost at ${clockAt(lost)}, and fenced ${fenced - lost < 1000 ? "at once" : `${ageText(fenced - lost)} later`}. Check its power, its network and its log.`
     : fencing;
-  const power = {
-    command: commandText({ words: ["stonith_admin", "--unfence", id] }),
-    note: "After the repair, power it on:",
-  };
+  const unfence = commandText({ words: ["stonith_admin", "--unfence", id] });
+  const power =
+    isSwitchedOff === true
+      ? ` It stays off until it is powered on, as with "${literally(unfence)}".`
+      : "";
   return {
     ...about(row, "node-offline"),
     mark: "off",
-    text: story,
-    advice: [...(isSwitchedOff === true ? [power] : []), startOn(id, AFTER_BOOT)],
+    text: story + power,
   };
 }
 
-function stopped({ row, past }: NodeFacts): Concern {
+function stopped({ row, past }: NodeFacts): Story {
   const { left = 0, lost = 0, joined = 0 } = past;
   const hasLeft = left > Math.max(lost, joined);
   return {
@@ -93,16 +78,11 @@ function stopped({ row, past }: NodeFacts): Concern {
     text: hasLeft
       ? `It left the cluster with a clean shutdown ${ago(left)} ago.`
       : "It has not joined the cluster. Check its power and its network.",
-    advice: [startOn(row.id, "To bring it online")],
   };
 }
 
 /** Standby and maintenance. */
-function setAside(
-  status: ClusterStatus,
-  { node, row, past }: NodeFacts,
-  state: "standby" | "maintenance",
-): Concern {
+function setAside({ node, row, past }: NodeFacts, state: "standby" | "maintenance"): Story {
   const isEmpty = node.running.every(({ fenceDevice }) => fenceDevice);
   const standby = isEmpty ? "It runs no services." : "Some services are still active there.";
   const effect = state === "standby" ? standby : "Its services are not monitored or recovered.";
@@ -110,34 +90,27 @@ function setAside(
     past.set === undefined || past.setBy === undefined || past.setBy === ""
       ? ""
       : ` Set by ${past.setBy} ${ago(past.set)} ago.`;
-  const [remedy] = nodeRemedies({ status }, state, node);
-  const command = remedy?.command;
   return {
     ...about(row, `node-in-${state}`),
     mark: node.standbyOnFail ? "failed" : "by-hand",
     text: effect + who,
-    advice: command === undefined ? [] : [{ command, note: `To end the ${state}:` }],
   };
 }
 
 /** `quorate maintain` needs a person only at the steps that have no deadline. */
-function inTurn({ row }: NodeFacts, { step, cause, until }: Turn): Concern | undefined {
+function inTurn({ row }: NodeFacts, { step, cause, until }: Turn): Story | undefined {
   if (until !== undefined) return undefined;
-  const command = commandText({ words: endOfTurn(row.id).words });
   const isStopped = step === "stopped";
   return {
     ...about(row, isStopped ? "maintain-stopped" : "node-in-standby"),
     mark: isStopped ? "failed" : "by-hand",
     title: `quorate maintain has ${isStopped ? "stopped at" : "drained"} ${row.id}`,
     text: `${cause === undefined ? "" : `Cause: ${cause}. `}The other hosts wait until it is back.`,
-    advice: [
-      { command, note: isStopped ? "After the repair:" : "When the work on it is finished:" },
-    ],
   };
 }
 
 /** Returns what a node needs; undefined if it is well, or if it only needs a moment. */
-export function nodeConcern(status: ClusterStatus, facts: NodeFacts): Concern | undefined {
+export function nodeConcern(status: ClusterStatus, facts: NodeFacts): Story | undefined {
   const { condition } = facts.row;
   // The connections of remote and guest nodes are resources, and tell why they do not run.
   const isMember = facts.node.kind === "member";
@@ -153,7 +126,7 @@ export function nodeConcern(status: ClusterStatus, facts: NodeFacts): Concern | 
       return isMember ? stopped(facts) : undefined;
     case "standby":
     case "maintenance":
-      return setAside(status, facts, condition);
+      return setAside(facts, condition);
     default:
       return undefined;
   }

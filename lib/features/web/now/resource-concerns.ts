@@ -1,7 +1,6 @@
-/** Resources that need a person: those that have failed, and those that do not run for another reason. */
+/** What the page tells of resources that need a person: those that have failed, and those that do not run for another reason. */
 
 import { listText } from "../../../base/list-text.ts";
-import { commandText } from "../../../base/suggested-command.ts";
 import { constraintScore, explainResources } from "../../../pacemaker/explain/explain.ts";
 import type { LastFailure } from "../../../pacemaker/explain/explanation.ts";
 import { lastFailure } from "../../../pacemaker/explain/failures.ts";
@@ -10,10 +9,10 @@ import { scheduleStatus } from "../../../pacemaker/scheduler/schedule.ts";
 import type { ClusterStatus, NodeState } from "../../../pacemaker/status/state.ts";
 import { leavesOf } from "../../../pacemaker/status/tree.ts";
 import { clockAt, literally } from "../ages.ts";
-import { adviceOf } from "../why/options.ts";
 import { hasFailed } from "./resource-rows.ts";
 import { idleDevices, isRunning, type Situation, serviceStates } from "./situation.ts";
-import type { CellCondition, Concern, ResourceRow } from "./snapshot-schema.ts";
+import type { CellCondition, ResourceRow } from "./snapshot-schema.ts";
+import type { Story } from "./told-concerns.ts";
 import { capitalised } from "./words.ts";
 
 interface Failure {
@@ -59,18 +58,13 @@ function consequence(situation: Situation, row: ResourceRow, failed: readonly Fa
   return others.length === 0 ? "" : `It runs on ${listText(others, 3)}.`;
 }
 
-function failureConcern(
-  situation: Situation,
-  row: ResourceRow,
-  failed: readonly Failure[],
-): Concern {
+function failureConcern(situation: Situation, row: ResourceRow, failed: readonly Failure[]): Story {
   const newest = failed.reduce((a, b) => ((b.last.at ?? 0) > (a.last.at ?? 0) ? b : a));
   const { operation, at } = newest.last;
   const nodes = failed.map(({ node }) => node.name);
   const isOpen =
     failed.some(({ cell }) => cell === "failed" || cell === "blocked") || !isRunning(row);
   const isBlocked = failed.some(({ cell }) => cell === "blocked");
-  const where = nodes.length === 1 ? nodes : [];
   const when = at === undefined ? "" : ` at ${clockAt(at * 1000)}`;
   return {
     id: `resource ${row.id}`,
@@ -86,17 +80,11 @@ function failureConcern(
           log: { resource: row.id, node: newest.node.name },
           source: `The ${operation.task} failed on ${newest.node.name}${when}.`,
         }),
-    advice: [
-      {
-        command: commandText({ words: ["crm", "resource", "cleanup", row.id, ...where] }),
-        note: "Fix the cause, then clear the failure:",
-      },
-    ],
   };
 }
 
 /** Returns what keeps resources from running that have not failed. */
-function idleConcerns(status: ClusterStatus, rows: readonly ResourceRow[]): readonly Concern[] {
+function idleConcerns(status: ClusterStatus, rows: readonly ResourceRow[]): readonly Story[] {
   if (rows.length === 0) return [];
   const wanted = new Set(rows.map(({ id }) => id));
   const leaves = status.resources
@@ -113,7 +101,7 @@ function idleConcerns(status: ClusterStatus, rows: readonly ResourceRow[]): read
       return times.at(-1)!;
     },
   };
-  return explainResources(schedule, first).flatMap(({ obstacles: [obstacle] }, i): Concern[] => {
+  return explainResources(schedule, first).flatMap(({ obstacles: [obstacle] }, i): Story[] => {
     const leaf = first[i];
     // Without an obstacle, it starts in a moment.
     if (leaf === undefined || obstacle === undefined) return [];
@@ -125,13 +113,6 @@ function idleConcerns(status: ClusterStatus, rows: readonly ResourceRow[]): read
         mark: "blocked",
         title: `${leaf.name} does not run`,
         text: `${capitalised(literally(obstacleText(obstacle, wording), times))}.`,
-        advice: [
-          ...obstacle.remedies.slice(0, 2).map(adviceOf),
-          {
-            command: commandText({ words: ["quorate", "explain", leaf.name] }),
-            note: "All reasons:",
-          },
-        ],
       },
     ];
   });
@@ -142,7 +123,7 @@ export function failureConcerns(
   status: ClusterStatus,
   nodes: readonly NodeState[],
   situation: Situation,
-): readonly Concern[] {
+): readonly Story[] {
   const rows = situation.resources.filter(({ cells }) => cells.length > 0);
   return rows.flatMap((row) => {
     const failed = failuresOf(status, nodes, row);
@@ -154,8 +135,8 @@ export function failureConcerns(
 export function resourceConcerns(
   status: ClusterStatus,
   situation: Situation,
-  failures: readonly Concern[],
-): readonly Concern[] {
+  failures: readonly Story[],
+): readonly Story[] {
   const explained = new Set(failures.map(({ id }) => id));
   // Without quorum, or if everything is stopped, the headline says it once for all.
   const isExpected = !situation.isQuorate || situation.isStopAll;

@@ -187,7 +187,7 @@ const survival = record({
       maintenance: "The obstacles end with the maintenance",
     }),
   ),
-  isDoubtful: optional(flag("A no that only the loss itself would confirm")),
+  isDoubtful: optional(flag("Something speaks against it that only the loss itself would confirm")),
   text: text("The answer with its obstacles"),
 });
 

@@ -1,5 +1,7 @@
 /** Why a resource runs where it does, as a sentence to read aloud, and what to add to it. */
+
 import { listText } from "../../../base/list-text.ts";
+import type { PastFailure } from "../../../control/forecast/past-failures.ts";
 import type {
   Explanation,
   NodeExplanation,
@@ -91,14 +93,22 @@ function takeoverText({ chosen }: Explanation, { afterFailure, afterStandby }: T
 }
 
 /** Returns what else to know: where it would rather be, and where it would go next. */
-export function whyDetail(e: Explanation, foresight: Foresight): string {
+export function whyDetail(
+  e: Explanation,
+  foresight: Foresight,
+  past: readonly PastFailure[],
+): string {
   if (!isSettled(e)) return "";
-  const { home } = foresight;
+  const { home, afterFailure, afterStandby } = foresight;
   const leader = leaderOf(e);
+  const doubts = past.filter(
+    ({ resource, node }) => resource !== "" && [afterFailure, afterStandby].includes(node),
+  );
   return [
     ...(leader === undefined ? [] : [`It follows whenever ${leader} moves.`]),
     ...(home === undefined ? [] : [`It prefers ${home} and will go back when that is available.`]),
     takeoverText(e, foresight),
+    ...doubts.map(({ resource, node }) => `But ${resource} may not start on ${node}.`),
   ].join(" ");
 }
 

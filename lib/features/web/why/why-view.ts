@@ -2,6 +2,7 @@
 
 import { commandText } from "../../../base/suggested-command.ts";
 import type { Instant } from "../../../base/time/instant.ts";
+import type { PastFailure } from "../../../control/forecast/past-failures.ts";
 import { constraintScore } from "../../../pacemaker/explain/explain.ts";
 import type { Explanation } from "../../../pacemaker/explain/explanation.ts";
 import { saidLines } from "../../../pacemaker/explain/failures.ts";
@@ -31,6 +32,8 @@ export interface WhyFacts {
   readonly explanations: readonly Explanation[];
   /** Of the one that is explained, the newest last. */
   readonly history: readonly HistoryEntry[];
+  /** The doubts about the nodes that concern it. */
+  readonly past?: readonly PastFailure[];
   readonly formatTime: Wording["formatTime"];
 }
 
@@ -75,7 +78,7 @@ export function foresee(e: Explanation, status: ClusterStatus, now: Instant): Fo
 
 /** Returns the view for one of the explanations. */
 export function whyView({ explanation: e, foresight }: Foreseen, facts: WhyFacts): WhyView {
-  const { status, explanations, history, formatTime } = facts;
+  const { status, explanations, history, past = [], formatTime } = facts;
   const leaf = leafNamed(status, e.resource);
   const wording = {
     scoreOf: (id: string) => constraintScore(status, id),
@@ -87,7 +90,7 @@ export function whyView({ explanation: e, foresight }: Foreseen, facts: WhyFacts
     within: [...new Set(around(leaf))],
     parts: explanations.length < 2 ? [] : explanations.map(partOf),
     headline: whyHeadline(e, foresight, wording),
-    detail: whyDetail(e, foresight),
+    detail: whyDetail(e, foresight, past),
     obstacles: e.obstacles.map((obstacle) => ({
       text: obstacleSentence(obstacle, wording),
       advice: obstacle.remedies.map(adviceOf),

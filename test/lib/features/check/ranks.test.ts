@@ -16,6 +16,7 @@ const diagnosisOf = (all) => diagnose(all, () => undefined, String);
 const orderOf = (all) => diagnosisOf(all).troubles.map((one) => one.finding);
 
 const RANKED = Object.entries({
+  connection: finding("resource-failed", "warning", "b", "a"),
   cause: finding("hold-fencing", "error", "b"),
   ring: finding("link-down", "warning", "c"),
   error: finding("node-unclean", "error", "b"),

@@ -11,7 +11,7 @@ const NAMES = ["fs", "db", "ip", "web"];
 const SITE = `nodes a b
 ${NAMES.map((name) => `primitive ${name} ocf:pacemaker:Dummy`).join("\n")}
 group site ${NAMES.join(" ")}`;
-const FAILED = "op fs_start_0@a=1\nfailcount fs a 1000000";
+const FAILED = "op fs_start_0@a=1\nop fs_stop_0@a=0\nfailcount fs a 1000000";
 
 async function printed(lines, columns, command = check, ...words) {
   const host = new MemoryHost();
@@ -23,12 +23,59 @@ async function printed(lines, columns, command = check, ...words) {
 }
 
 const headings = (text) => text.match(/^(error|warning|notice): .*/gm);
+const downLine = (name) => `error: ${name} is not running anywhere`;
 
-test("a failure comes first with its output, and what follows from it is folded", async () => {
+test.each([3, 40])(
+  "with %d more services down, each error has its line before any notice",
+  async (count) => {
+    const names = Array.from({ length: count }, (_, at) => `s${at}`);
+    const failing = names.map(
+      (name) => `primitive ${name} ocf:pacemaker:Dummy\n${FAILED.replaceAll("fs", name)}`,
+    );
+    const lines = `${failing.join("\n")}\n${FAILED}\nstate b standby`;
+    const shown = headings(await printed(lines, 80));
+    const beforeNotices = shown.slice(
+      0,
+      shown.findLastIndex((line) => line.startsWith("error")) + 1,
+    );
+    expect(beforeNotices.filter((line) => /^(error|notice)/.test(line)).sort()).toEqual(
+      [...NAMES, ...names].map(downLine).sort(),
+    );
+  },
+);
+
+test("a long line of a failure keeps its end", async () => {
+  const host = new MemoryHost();
+  host.columns = 40;
+  const xml = writeXml(cluster(`${SITE}\n${FAILED}\nstate b standby`).root);
+  host.files.set(
+    "cib.xml",
+    xml.replace('rc-code="1"', `$& quorate-cause="${"/long".repeat(36)}: no such user"`),
+  );
+  expect((await host.run(check, "-x", "cib.xml")).out).toMatch(/: no such user\n/);
+});
+
+test.each([
+  ["-1000", "", 1],
+  ["-INFINITY", "", 1],
+  ["5", "", 0],
+  ["-1000", "location l dbs role=Promoted -inf: b", 0],
+])("a replica with the promotion score %s %s", async (score, more, count) => {
+  const database = `primitive pg ocf:pacemaker:Stateful\nclone dbs pg meta promotable=true\n${more}`;
+  const state = `run pg a promoted\nrun pg b\nattr a master-pg=10\nattr b master-pg=${score}`;
+  const found = headings(await printed(`${database}\n${state}`, undefined)).filter((line) =>
+    line.includes("replica on"),
+  );
+  expect(found).toEqual(
+    Array(count).fill("notice: pg: the replica on b is not ready to be promoted"),
+  );
+});
+
+test("a failure comes first with its output, and what follows from it has one line each", async () => {
   const screen = await printed(`${FAILED}\nstate b standby`, 80);
   expect(screen).toStartWith("warning: fs has failed on a");
   expect(screen).toContain("    bad superblock\n");
-  expect(screen).toContain("With it (error): db, ip and web are not running anywhere.");
+  expect(headings(screen).slice(1, 5)).toEqual(NAMES.map(downLine));
   const rows = screen.split("\n").map((line) => Math.ceil(line.length / 80) || 1);
   expect(rows.reduce((a, b) => a + b)).toBeLessThanOrEqual(23);
 });
@@ -42,7 +89,7 @@ test("a pipe gets every finding of the JSON in full", async () => {
 test("without a failure, the resource that holds the others back comes first, with its obstacle", async () => {
   const screen = await printed("location off db -inf: a\nstate b standby\nrun fs a", 80);
   expect(screen).toMatch(/^error: db is not running anywhere\n {2}Why: .*location off/);
-  expect(screen).toContain("With it (error): ip and web are not running anywhere.");
+  expect(headings(screen).slice(1, 3)).toEqual(["ip", "web"].map(downLine));
 });
 
 test("a cluster without trouble gets its advice in full", async () => {

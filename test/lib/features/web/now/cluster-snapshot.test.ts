@@ -1,8 +1,10 @@
 /** The rarer states of the first screen: its cells, nodes, concerns and events. */
+
 import { expect, test } from "bun:test";
 import { clusterSnapshot } from "../../../../../lib/features/web/now/cluster-snapshot.ts";
 import { momentsOf } from "../../../../../lib/features/web/now/moments.ts";
 import type { Snapshot } from "../../../../../lib/features/web/now/snapshot-schema.ts";
+import { stateFindings } from "../../../../../lib/findings/state.ts";
 import { statusOf } from "../../../findings/short-cluster.ts";
 import { historyOf } from "../history/short-entries.ts";
 
@@ -10,7 +12,7 @@ const shown = (text: string, history = ""): Snapshot =>
   clusterSnapshot({
     status: statusOf(text),
     entries: historyOf(history),
-    findings: [],
+    findings: stateFindings(statusOf(text)).filter(({ id }) => id.startsWith("node-")),
     source: "a",
     at: 100_000,
   });
@@ -55,13 +57,13 @@ const START = "crm cluster start";
 
 test.each([
   ["offline", "1 lost c; 2 fenced c", "off 2000", START],
-  ["offline", "2 fenced c off", "off 2000", `stonith_admin --unfence c,${START}`],
+  ["offline", "2 fenced c off", "off 2000", START],
   ["offline", "2 fenced c off; 3 fenced c on", "off 2000", START],
   ["offline", "1 lost c; 2 unfenceable c; 3 fenced b", "stopped 1000", START],
   ["offline", "1 fenced c; 2 joined c; 3 lost c", "stopped 3000", START],
   ["offline", "1 fenced c; 2 left c", "stopped 2000", START],
-  ["unclean", "1 joined c; 2 lost c", "silent 2000", "stonith_admin --confirm c"],
-  ["unclean; no-quorum", "2 lost c", "silent 2000", START],
+  ["unclean", "1 joined c; 2 lost c", "silent 2000", `${START},stonith_admin --confirm c`],
+  ["unclean; no-quorum", "2 lost c", "silent 2000", `${START},stonith_admin --confirm c`],
   ["shutdown", "1 joined c", "leaving 1000", ""],
 ])("a node that is %s after %s is shown as %s", (state, history, condition, commands) => {
   const { nodes, concerns, cluster } = shown(`set stonith-enabled=true; state c ${state}`, history);
@@ -170,4 +172,12 @@ test.each([
   } as const;
   const facts = { status: statusOf(WEB), entries: [], findings: [finding], source: "a", at: 0 };
   expect(clusterSnapshot(facts).cluster.headline).toBe(headline);
+});
+
+test.each([
+  ["2 fenced c off", true],
+  ["2 fenced c off; 3 fenced c on", false],
+])("after %s, the page says how to power the node on: %p", (history, says) => {
+  const [{ text }] = shown("set stonith-enabled=true; state c offline", history).concerns;
+  expect(text.includes("stonith_admin --unfence c")).toBe(says);
 });

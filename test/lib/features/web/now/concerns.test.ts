@@ -23,7 +23,7 @@ const cases: readonly (readonly [
     ["attention: mail failed on a", "crm resource cleanup mail a"],
   ],
   [
-    "a failure on all nodes is one concern",
+    "a failure on all nodes is one concern, beside the outage",
     [
       "-run mail",
       "defaults migration-threshold=1",
@@ -31,7 +31,12 @@ const cases: readonly (readonly [
       "failcount mail b 1",
       "failcount mail c 1",
     ],
-    ["failed: mail failed on a, b and c", "crm resource cleanup mail"],
+    [
+      "failed: mail failed on a, b and c",
+      ...[..."abc"].map((node) => `crm resource cleanup mail ${node}`),
+      "failed: mail is not running anywhere",
+      "quorate explain mail",
+    ],
   ],
   [
     "a silent node can be fenced, or confirmed to be off",
@@ -51,7 +56,7 @@ const cases: readonly (readonly [
   [
     "a resource that cannot run has its obstacle",
     ["-run mail", ...["a", "b", "c"].map((node) => `location L${node} mail -inf: ${node}`)],
-    ["blocked: mail does not run", "crm configure delete La", "quorate explain mail"],
+    ["blocked: mail does not run", "quorate explain mail"],
   ],
   [
     "a resource that is not managed can be managed again",

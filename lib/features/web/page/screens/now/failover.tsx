@@ -11,9 +11,9 @@ const ANSWERS = { yes: "Ready", no: "Not possible", unknown: "Unknown" } as cons
 /** What needs attention comes first, because only the first few are shown. */
 const TONES = ["bad", "idle", "run"] as const;
 
-function toneOf({ answer, intent }: Survival): (typeof TONES)[number] {
+function toneOf({ answer, intent, isDoubtful }: Survival): (typeof TONES)[number] {
   if (answer === "yes") return "run";
-  return answer === "no" && intent === undefined ? "bad" : "idle";
+  return (answer === "no" || isDoubtful) && intent === undefined ? "bad" : "idle";
 }
 
 export function Failover({ state }: { readonly state: Snapshot }) {

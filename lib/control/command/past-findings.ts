@@ -1,0 +1,35 @@
+/** Reports each doubt about a node as a notice, since it may have been repaired long ago. */
+import { type CheckFinding, cleanupAfterRepair, inquiry } from "../../findings/finding.ts";
+import type { PastFailure } from "../forecast/past-failures.ts";
+
+export function pastFinding({ resource, node, text, start }: PastFailure): CheckFinding {
+  const about = { id: "past-failure", topic: "state", level: "notice" } as const;
+  const recheck = inquiry("quorate", "check", "standby");
+  if (resource === "") {
+    const why = "Unless that has been repaired, no node takes over when it fails.";
+    return {
+      ...about,
+      subjects: [node],
+      what: `${node} may not be fenced: ${text}`,
+      why,
+      remedies: [recheck],
+    };
+  }
+  const since =
+    start === undefined ? "It has" : "The failure no longer counts, but the resource has";
+  return {
+    ...about,
+    subjects: [resource, node],
+    what: `${resource} may not start on ${node}: ${text}`,
+    why: `${since} not run there since. Unless the cause has been repaired, a move to ${node} fails.`,
+    remedies: [start === undefined ? recheck : cleanupAfterRepair(resource, node)],
+  };
+}
+
+/** Returns the doubt about a start that a finding with these subjects reports. */
+export function pastFailureOf(
+  past: readonly PastFailure[],
+  [resource, node]: readonly string[],
+): PastFailure | undefined {
+  return past.find((one) => one.resource === resource && one.node === node);
+}

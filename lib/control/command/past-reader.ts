@@ -1,0 +1,39 @@
+/** Reads what the history and the last standby check have seen of the nodes. */
+import type { Session } from "../../cli/tool.ts";
+import type { HistoryEntry } from "../../pacemaker/history/record.ts";
+import { mergeEntries } from "../../pacemaker/history/timeline.ts";
+import type { ClusterStatus } from "../../pacemaker/status/state.ts";
+import { leavesOf } from "../../pacemaker/status/tree.ts";
+import { ARRIVALS, type PastFailure, pastFailures } from "../forecast/past-failures.ts";
+import { lastStandbyResult } from "./standby-result.ts";
+
+const MOST_ENTRIES = 10_000;
+/** An entry is written a moment after its time, and this host may have been away for a moment. */
+const OVERLAP_MS = 60_000;
+
+/** Whoever asks again and again keeps one of these, which then reads only the end of the history. */
+export class PastReader {
+  private entries: readonly HistoryEntry[] = [];
+  /** By the cluster's clock. */
+  private readAt: number | undefined;
+
+  constructor(private readonly session: Session) {}
+
+  async failures(status: ClusterStatus): Promise<readonly PastFailure[]> {
+    const { session, readAt } = this;
+    const last = await lastStandbyResult(session);
+    const standby = typeof last === "object" ? last : undefined;
+    const mayExpire = status.resources
+      .flatMap(leavesOf)
+      .some(({ failureTimeoutMs }) => failureTimeoutMs > 0);
+    if (!mayExpire && !standby?.findings.some(({ level }) => level === "error")) return [];
+    const { operationsAndCleanups } = await import("../../tools/history/latest.ts");
+    const now = status.now * 1000;
+    const from = readAt === undefined ? undefined : Math.min(readAt, now) - OVERLAP_MS;
+    const news = await operationsAndCleanups(session, ARRIVALS, from, MOST_ENTRIES);
+    this.entries = mergeEntries([this.entries, news]).slice(-MOST_ENTRIES);
+    // Without quorum, this host misses what the others record, and can fetch that only later.
+    if (status.quorate) this.readAt = now;
+    return pastFailures(status, this.entries, standby);
+  }
+}

@@ -35,6 +35,26 @@ export async function askHostsIfPossible(
 const TIMEOUT_MS = 10_000;
 const POLL_MS = 20;
 
+/** The questions that are open or waiting, the oldest first. A process can be in the group of the hosts only once. */
+const questions = new Set<{ readonly asker: string }>();
+
+/** Runs `ask` once the earlier questions of this process have ended. */
+async function inTurn<Result>(session: Session, ask: () => Promise<Result>): Promise<Result> {
+  const mine = { asker: `${session.hostName} ${session.pid}` };
+  const isFirst = (): boolean => [...questions].find(({ asker }) => asker === mine.asker) === mine;
+  questions.add(mine);
+  try {
+    for (let left = TIMEOUT_MS; !isFirst(); left -= POLL_MS) {
+      if (left <= 0)
+        throw new CrmError("the hosts have not yet answered an earlier question", Exit.timeout);
+      await session.sleep(POLL_MS);
+    }
+    return await ask();
+  } finally {
+    questions.delete(mine);
+  }
+}
+
 /** Returns whether the ring's traffic is both encrypted and authenticated. */
 export async function isRingEncrypted(ipc: IpcTransport): Promise<boolean> {
   const cmap = await connectCmap(ipc);
@@ -53,7 +73,7 @@ export async function isRingEncrypted(ipc: IpcTransport): Promise<boolean> {
  * Sends a question to other hosts and returns the answers that arrive in time.
  * @param to names of the nodes to ask; all except this host by default
  * @param restMs how long the others can take after the first answer, so that nobody waits long for a host that hangs
- * @throws CrmError if the ring is not encrypted, IpcError if corosync is not running
+ * @throws CrmError if the ring is not encrypted or an earlier question of this process does not end, IpcError if corosync is not running
  */
 export async function askHosts(
   session: Session,
@@ -67,6 +87,16 @@ export async function askHosts(
       "the ring is not encrypted, so nothing was sent; see crypto_cipher and crypto_hash in corosync.conf";
     throw new CrmError(text, Exit.unimplemented);
   }
+  return await inTurn(session, () => exchange(session, question, to, timeoutMs, restMs));
+}
+
+async function exchange(
+  session: Session,
+  question: HostQuestion,
+  to: readonly string[] | undefined,
+  timeoutMs: number,
+  restMs: number,
+): Promise<readonly HostAnswer[]> {
   const cpg = await connectCpg(session.ipc);
   const id = `${session.hostName}-${session.pid}-${session.now()}`;
   const answers = new Map<number, HostAnswer>();

@@ -229,6 +229,29 @@ test("a host that does not answer is not waited for beyond the timeout", async (
   expect(answers).toEqual([]);
 });
 
+test("two questions of one process take turns, since it can join the group only once", async () => {
+  const members: number[] = [];
+  ring.addHost(4, "n4", () => {
+    members.push(ring.members.filter(({ pid }) => pid === session().pid).length);
+    return { ok: true, text: "" };
+  });
+  const ask = () => askHosts(session(), { ask: "configuration" }, ["n4"]);
+  expect((await Promise.all([ask(), ask()])).flat()).toHaveLength(2);
+  expect(members).toEqual([1, 1]);
+});
+
+test("a question does not wait for ever for its turn", async () => {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const stuck = { ...session(), sleep: () => promise };
+  const first = askHosts(stuck, { ask: "configuration" }, ["nobody"], 60);
+  await Bun.sleep(10);
+  const hurried = { ...session(), sleep: async () => {} };
+  const { reason } = await askHostsIfPossible(hurried, { ask: "configuration" });
+  resolve();
+  await first;
+  expect(reason).toBe("the hosts have not yet answered an earlier question");
+});
+
 test("after the first answer, a host that hangs holds nobody up for long", async () => {
   let waitedMs = 0;
   const sleep = (ms: number) => {

@@ -1,5 +1,5 @@
 /**
- * Finds and kills the processes of a resource that its agent could not stop. Agents start daemons that outlive
+ * Finds the processes of a resource, and kills those that its agent could not stop. Agents start daemons that outlive
  * them, so a process belongs to the resource if its environment contains the mark that every agent gets. Some
  * servers overwrite their environment with their title; these are recognised by a parent that belongs to the
  * resource, or by the agent's pid file.
@@ -14,28 +14,36 @@ export const RESOURCE_MARK = "QUORATE_RESOURCE";
  * A pid file is only trusted if it was written when the process started; later the pid may belong to another process.
  */
 const PID_FILE_SECONDS = 60;
-export const TICKS_PER_SECOND = 100;
+const TICKS_PER_SECOND = 100;
 /** Interval and number of checks for processes that a killed one has started in the meantime. */
 const CHECK_INTERVAL_MS = 50;
 const MAX_CHECKS = 40;
 
-interface Process {
+const MARK = new RegExp(`(?:^|\0)${RESOURCE_MARK}=([^\0]*)`);
+
+export interface HostProcess {
   readonly pid: number;
   readonly parent: number;
+  readonly state: string;
   /** Start time in seconds since the machine booted. */
   readonly started: number;
-  /** "mine", "other": according to its environment; "unknown": it has overwritten that. */
-  readonly mark: "mine" | "other" | "unknown";
+  /** The one that its environment names. */
+  readonly resource: string | undefined;
+  /** It has overwritten its environment, which therefore does not say whose it is. */
+  readonly isAnonymous: boolean;
 }
 
-function markOf(pid: string, resource: string): Process["mark"] {
-  const words = readFileSync(`/proc/${pid}/environ`, "latin1").split("\0");
-  if (words.includes(`${RESOURCE_MARK}=${Buffer.from(resource).toString("latin1")}`)) return "mine";
-  return words.some((word) => /^\w+=/.test(word)) ? "other" : "unknown";
+/** Returns a file of a process in /proc; undefined if the process has ended, or the file may not be read. */
+export function processFile(pid: number, name: string): string | undefined {
+  try {
+    return readFileSync(`/proc/${pid}/${name}`, "utf8");
+  } catch {
+    return undefined;
+  }
 }
 
 /** Returns the fields of /proc/PID/stat from the state on; undefined if the process has ended. */
-export function statFields(pid: string): readonly string[] | undefined {
+function statFields(pid: string): readonly string[] | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "latin1");
     // The name before it may contain anything, even brackets.
@@ -58,35 +66,50 @@ export function sessionOf(pid: number): number | undefined {
   return fields && Number(fields[3]);
 }
 
-function readProcess(pid: string, resource: string): Process | undefined {
-  const fields = statFields(pid);
-  if (fields === undefined) return undefined;
-  try {
+export function allProcesses(): readonly HostProcess[] {
+  return readdirSync("/proc").flatMap((name) => {
+    const fields = /^\d+$/.test(name) ? statFields(name) : undefined;
+    if (fields === undefined) return [];
+    const environment = processFile(Number(name), "environ");
     return {
-      pid: Number(pid),
+      pid: Number(name),
       parent: Number(fields[1]),
+      state: fields[0] ?? "",
       started: Number(fields[19]) / TICKS_PER_SECOND,
-      mark: markOf(pid, resource),
+      resource: MARK.exec(environment ?? "")?.[1],
+      isAnonymous: environment !== undefined && !/(^|\0)\w+=/.test(environment),
     };
-  } catch {
-    // It has just ended.
-    return undefined;
+  });
+}
+
+/** Returns the pids, and those of their descendants among the candidates. */
+export function withDescendants(
+  pids: readonly number[],
+  candidates: readonly HostProcess[],
+): ReadonlySet<number> {
+  const own = new Set(pids);
+  for (let before = -1; before !== own.size; ) {
+    before = own.size;
+    for (const { pid, parent } of candidates) if (own.has(parent)) own.add(pid);
   }
+  return own;
 }
 
 /** Returns this process and all its ancestors. */
-function selfAndAncestors(all: ReadonlyMap<number, Process>): ReadonlySet<number> {
+function selfAndAncestors(all: readonly HostProcess[]): ReadonlySet<number> {
   const line = new Set([0, 1]);
-  for (let pid = process.pid; !line.has(pid); pid = all.get(pid)?.parent ?? 0) line.add(pid);
+  const parentOf = (child: number): number => all.find(({ pid }) => pid === child)?.parent ?? 0;
+  for (let pid = process.pid; !line.has(pid); pid = parentOf(pid)) line.add(pid);
   return line;
 }
 
 /** Returns the process for which a pid file was written, if it is still running. */
-function fromPidFile(path: string, all: ReadonlyMap<number, Process>): number | undefined {
+function fromPidFile(path: string, candidates: readonly HostProcess[]): number | undefined {
   try {
-    const found = all.get(Number.parseInt(readFileSync(path, "latin1"), 10));
+    const named = Number.parseInt(readFileSync(path, "latin1"), 10);
+    const found = candidates.find(({ pid }) => pid === named);
     const booted = Number(/^btime (\d+)$/m.exec(readFileSync("/proc/stat", "latin1"))?.[1]);
-    if (found === undefined || found.mark === "other") return undefined;
+    if (found === undefined) return undefined;
     const age = statSync(path).mtimeMs / 1000 - (booted + found.started);
     return Math.abs(age) <= PID_FILE_SECONDS ? found.pid : undefined;
   } catch {
@@ -95,26 +118,22 @@ function fromPidFile(path: string, all: ReadonlyMap<number, Process>): number | 
 }
 
 /** Returns the pids of a resource's processes. `pidFiles` are those that its agent writes. */
-export function processesOf(resource: string, pidFiles: readonly string[]): readonly number[] {
-  const all = new Map<number, Process>();
-  for (const name of readdirSync("/proc")) {
-    const found = /^\d+$/.test(name) ? readProcess(name, resource) : undefined;
-    if (found !== undefined) all.set(found.pid, found);
-  }
+export function processesOf(
+  resource: string,
+  pidFiles: readonly string[],
+  all = allProcesses(),
+): readonly number[] {
+  const anonymous = all.filter(({ isAnonymous }) => isAnonymous);
+  const marked = all.filter((one) => one.resource === resource).map(({ pid }) => pid);
+  const named = pidFiles.flatMap((path) => fromPidFile(path, anonymous) ?? []);
   const spared = selfAndAncestors(all);
-  const own = new Set<number>();
-  for (const { pid, mark } of all.values()) if (mark === "mine") own.add(pid);
-  for (const path of pidFiles) {
-    const pid = fromPidFile(path, all);
-    if (pid !== undefined) own.add(pid);
-  }
-  for (let before = -1; before !== own.size; ) {
-    before = own.size;
-    for (const { pid, parent, mark } of all.values()) {
-      if (mark === "unknown" && own.has(parent)) own.add(pid);
-    }
-  }
-  return [...own].filter((pid) => !spared.has(pid));
+  return [...withDescendants([...marked, ...named], anonymous)].filter((pid) => !spared.has(pid));
+}
+
+/** Returns the pids in the control group of a unit, which has its real name. */
+export function processesOfUnit(unit: string, all: readonly HostProcess[]): readonly number[] {
+  const isInUnit = (pid: number) => processFile(pid, "cgroup")?.split(/[/\n]/).includes(unit);
+  return all.map(({ pid }) => pid).filter(isInUnit);
 }
 
 /** Kills all processes of a resource. Returns how many were killed, and which are still there after two seconds. */

@@ -17,7 +17,14 @@ const service = v.object({
 /** Times are in epoch milliseconds, by the clock of the host. */
 const line = v.object({ at: integer, source: text, text });
 
-export const keptEvidence = v.object({ at: integer, lines: v.array(line) });
+export const keptEvidence = v.object({
+  at: integer,
+  lines: v.array(line),
+  /** Where the host has looked, if it has neither a line nor a cause. */
+  searched: v.optional(texts),
+  /** The sources that did not answer in time. */
+  late: v.optional(texts),
+});
 
 export const evidenceQuestion = v.object({
   wanted: v.array(

@@ -21,7 +21,11 @@ const TAKE_PORT = `systemd-run --unit=taker systemd-socket-activate --listen=0.0
 until ss -Hltn sport = 80 | grep -q .; do sleep 0.1; done`;
 const MOUNT = `printf '[Mount]\\nWhat=none\\nWhere=/mnt\\nType=tmpfs\\nOptions=sise=1\\n' > /etc/systemd/system/mnt.mount`;
 const TALKATIVE = `printf '[Service]\\nType=oneshot\\nExecStart=sh -c "seq 150; echo FATAL: the last word; false"\\n' > /etc/systemd/system/talkative.service`;
-const MEND = `systemctl stop taker; cp -a /root/etc/* /etc; mkdir -p /var/log/nginx; chown postgres ${DATA}; chmod 700 ${DATA}`;
+const ALIAS = `${TALKATIVE}; ln -s talkative.service /etc/systemd/system/chatty.service`;
+/** Before systemd 245, --reverse with --lines skips the newest lines, and before 254, so does --since. */
+const OLD_JOURNALCTL = `printf '#!/bin/sh\\ncase "$*" in *--reverse*|*--since*) exit;; esac\\nexec /bin/journalctl "$@"\\n' > /usr/local/bin/journalctl; chmod +x /usr/local/bin/journalctl`;
+const OWN_LOG = `mkdir -p /home/data/log; printf '[Service]\\nType=oneshot\\nEnvironment=DATA=/home/data\\nExecStart=sh -c "cd $$DATA; echo FATAL: no rules > log/today.log; false"\\n' > /etc/systemd/system/reticent.service`;
+const MEND = `rm -f /usr/local/bin/journalctl; systemctl stop taker; cp -a /root/etc/* /etc; mkdir -p /var/log/nginx; chown postgres ${DATA}; chmod 700 ${DATA}`;
 
 const nginxTypo = "echo 'lisen 8080;' >> /etc/nginx/nginx.conf";
 const postgresTypo = `echo 'shared_bufers = 1' >> ${SETTINGS}`;
@@ -43,6 +47,8 @@ const CASES: readonly (readonly [agent: string, cause: string, breakage: string]
   ["systemd:postgresql@15-main", "must not be owned by root", `chown root ${DATA}`],
   ["systemd:mnt.mount", "wrong fs type", MOUNT],
   ["systemd:talkative", "FATAL: the last word", TALKATIVE],
+  ["systemd:chatty", "FATAL: the last word", ALIAS],
+  ["systemd:talkative", "the last word", `${TALKATIVE}; ${OLD_JOURNALCTL}`],
 ];
 
 describe.skipIf(skip !== undefined)("the cause of a failure", () => {
@@ -96,5 +102,16 @@ describe.skipIf(skip !== undefined)("the cause of a failure", () => {
       );
       await lab.must("server7", MEND);
     }
+  });
+
+  test("the log of a unit is found by a path in its environment", async () => {
+    await lab.must("server7", OWN_LOG);
+    const resource = "primitive r systemd:reticent\nlocation l r 0: server7";
+    await lab.must("server6", `crm -F configure <<END\n${resource}\nEND\ncrm_resource --wait`);
+    const explained = await until("the evidence is kept", 20_000, async () => {
+      const text = await lab.must("server6", "quorate explain r");
+      return text.includes("Written on server7") ? text : undefined;
+    });
+    expect(explained).toMatch(/ \/home\/data\/log\/today.log:\n +[\d:]{8} FATAL: no rules\n/);
   });
 });

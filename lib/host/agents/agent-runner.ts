@@ -199,13 +199,14 @@ export class AgentRunner {
     const request = { unit, action, timeoutMs, isUnmanaged, isHurried, liftsLater: true };
     const running = this.units.run(request, queued);
     this.running.set(job, running);
-    const service = () => ({ resource, agent: effect.agent, unit, paths: [], secrets: [] });
+    const known = { resource, agent: effect.agent, paths: [], secrets: [] };
+    const service = () => ({ ...known, unit: running.realName() });
     const ended = this.evidence?.began({ ...effect, service });
     const end = await running.done;
     this.running.delete(job);
     this.records?.ended(resource, action);
     const execMs = monotonicMs() - started;
-    const cause = end ? await findCause(end.result.rc).catch(() => "") : "";
+    const cause = end ? await findCause(end.result.rc, running.realName()).catch(() => "") : "";
     ended?.({ exit: end?.result.rc, timedOut: end?.result.status === OpStatus.timeout, cause });
     if (end === undefined) return { execMs };
     const { result, complaint: stderr } = end;

@@ -6,11 +6,13 @@ import { stat } from "node:fs/promises";
 import { Exit } from "../../base/exit.ts";
 import type { RunEffect } from "../../pacemaker/manager/api.ts";
 import { causeIn, journaled, logged, printed, type Utterance } from "../../pacemaker/ocf/cause.ts";
-import { epochMs, monotonicMs, sleepMs } from "../../runtime/clock.ts";
+import { epochMs, monotonicMs } from "../../runtime/clock.ts";
 import { type RunResult, runProgram } from "../../runtime/spawn.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
+import { journalLines, syncJournal, unitWords } from "../evidence/journal.ts";
 import { GOOD } from "../evidence/keeper.ts";
 import { fileEnd, trustedPath } from "../evidence/logs.ts";
+import { inTime } from "../evidence/search.ts";
 import { allSecrets } from "../secrets.ts";
 
 const READ_MS = 500;
@@ -23,8 +25,8 @@ const SERVICE_LOG = /^OCF_RESKEY_(err(or)?_?)?log(_?file)?$/;
 const STARTING_MS = 120_000;
 
 /** A source that fails, or hangs on its disk, has said nothing. */
-function inTime(text: Promise<string>): Promise<string> {
-  return Promise.race([text.catch(() => ""), sleepMs(READ_MS).then(() => "")]);
+async function saidInTime(text: Promise<string>): Promise<string> {
+  return (await inTime(text, READ_MS).catch(() => "")) ?? "";
 }
 
 /** Returns a function that reads what has been added to a file since this call. */
@@ -37,19 +39,17 @@ function follow(path: string): () => Promise<string> {
     const [start, real] = [await before, await trustedPath(path)];
     return (real && (await fileEnd(real, ({ size }) => (start > size ? 0 : start)))) ?? "";
   };
-  return () => inTime(read());
+  return () => saidInTime(read());
 }
 
-function output(...argv: readonly string[]): Promise<string> {
-  return inTime(runProgram({ argv, timeoutMs: READ_MS }).done.then(({ stdout }) => stdout));
-}
-
-async function journal(sinceMs: number, ...matches: readonly string[]): Promise<string> {
-  const since = `--since=@${(sinceMs / 1000).toFixed(3)}`;
-  const options = ["--no-pager", "--quiet", "--output=cat", `--lines=${JOURNAL_LINES}`];
-  // Before systemd 254, --since with --lines gives the oldest lines unless they are reversed.
-  const newestFirst = await output("journalctl", ...options, "--reverse", since, ...matches);
-  return newestFirst.split("\n").reverse().join("\n");
+async function journal(
+  since: number,
+  by: "unit" | "identifier",
+  ...names: readonly string[]
+): Promise<string> {
+  const question = { by, names, since, mostLines: JOURNAL_LINES };
+  const lines = await journalLines(question, READ_MS).catch(() => []);
+  return (lines ?? []).map(({ text }) => text).join("\n");
 }
 
 /** Returns what an agent logs from now on: into the manager's file, or without one into syslog. */
@@ -61,20 +61,18 @@ function followAgentLog(
   return async (pid) => {
     const isOwn = (head: string) => head.includes(`(${resource})[`) || head.includes(`[${pid}]:`);
     if (added !== undefined) return logged(await added(), isOwn);
-    const text = hasSystemd() ? await journal(began, `--identifier=${agent}(${resource})`) : "";
+    const text = hasSystemd() ? await journal(began, "identifier", `${agent}(${resource})`) : "";
     return text.split("\n").flatMap((line) => logged(line, () => true));
   };
 }
 
 /** Returns the journal of a unit, and of those that it requires if one of them has failed. */
 async function unitJournal(unit: string, sinceMs: number): Promise<string> {
-  const own = await journal(sinceMs, `--unit=${unit}`);
+  const own = await journal(sinceMs, "unit", unit);
   if (!own.includes("Dependency failed")) return own;
-  const show = ["show", "--value", "--property=Requires,Requisite,BindsTo", "--", unit];
-  const needed = (await output("systemctl", ...show)).match(/[^\s"]+/g) ?? [];
-  const units = [unit, ...needed.filter((name) => !name.endsWith(".slice"))];
-  // systemctl doubles the backslashes in the names of mounts.
-  return journal(sinceMs, ...units.map((name) => `--unit=${name.replaceAll("\\\\", "\\")}`));
+  const needed = await unitWords(unit, "Requires,Requisite,BindsTo", READ_MS).catch(() => []);
+  const others = (needed ?? []).filter((name) => !name.endsWith(".slice"));
+  return (await journal(sinceMs, "unit", unit, ...others)) || own;
 }
 
 /**
@@ -139,24 +137,23 @@ export class FailureCauses {
       const logs = await Promise.all([
         ...serviceLogs.map((read) => read().then(printed)),
         agentLog?.(pid) ?? [],
-        isSilent ? inTime(askPostgres(env)).then(printed) : [],
+        isSilent ? saidInTime(askPostgres(env)).then(printed) : [],
       ]);
       return causeIn([...printed(stdout), ...logs.flat(), ...printed(stderr)], secrets);
     };
   }
 
   /** Call this before an action on a unit, and the function that it returns afterwards. */
-  ofUnit(unit: string, action: string): (rc: number) => Promise<string> {
+  ofUnit(unit: string, action: string): (rc: number, realName: string) => Promise<string> {
     const began = epochMs();
     const since = action === "status" ? this.wellSince.get(unit) : began;
-    return async (rc) => {
+    return async (rc, realName) => {
       if (action === "stop") this.wellSince.delete(unit);
       else if (rc === Exit.ok) this.wellSince.set(unit, began);
       // A probe that finds a unit stopped is no failure.
       if (rc === Exit.ok || (rc === Exit.notRunning && since === undefined)) return "";
-      // The journal takes a process's last words a moment after its end.
-      if (action === "start") await output("journalctl", "--sync");
-      return causeIn(journaled(await unitJournal(unit, since ?? began)), allSecrets());
+      if (action === "start") await syncJournal(READ_MS);
+      return causeIn(journaled(await unitJournal(realName, since ?? began)), allSecrets());
     };
   }
 

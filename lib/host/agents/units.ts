@@ -28,6 +28,8 @@ export interface RunningAction {
   readonly done: Promise<UnitEnd | undefined>;
   /** Stops waiting. A job that systemd has already got goes on, until a stop replaces it. */
   kill(): void;
+  /** The name under which the journal and the control groups know the unit, once systemd has told it. */
+  realName(): string;
 }
 
 function readOverride(unit: string): Override {
@@ -77,6 +79,7 @@ export class UnitRunner {
     clearTimeout(this.lifts.get(request.unit));
     this.lifts.delete(request.unit);
     const names = new Set([request.unit]);
+    const realName = (): string => [...names].at(-1)!;
     this.busy.add(names);
     if (request.action === "start") this.starts++;
     const { promise, resolve, reject } = Promise.withResolvers<UnitEnd | undefined>();
@@ -101,7 +104,7 @@ export class UnitRunner {
     };
     this.hosts.add(host);
     host.post({ kind: "begin" });
-    return { done: promise.finally(stop), kill: () => resolve(undefined) };
+    return { done: promise.finally(stop), kill: () => resolve(undefined), realName };
   }
 
   /** If this fails or the daemon ends first, the next probe lifts the override. */

@@ -2,10 +2,13 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import * as v from "valibot";
 import { parseJson, texts } from "../../base/json.ts";
+import { lazy } from "../../base/lazy.ts";
 import { encodeText } from "../../base/text-bytes.ts";
+import { UNIT_ROUTINE } from "../../pacemaker/ocf/cause.ts";
 import { withoutInstance } from "../../pacemaker/status/tree.ts";
 import { epochMs } from "../../runtime/clock.ts";
 import { writeNamedFile } from "../../runtime/disk.ts";
+import { allProcesses, type HostProcess } from "../../runtime/resource-processes.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
 import {
   type EvidenceAnswer,
@@ -17,9 +20,11 @@ import {
 } from "../../wire/evidence.ts";
 import { logFileOf } from "../manager-log.ts";
 import { allSecrets } from "../secrets.ts";
-import { pathsIn, pickedLines, shownLine, stemsOf } from "./lines.ts";
-import { agentLines, fileLines, journalLines, unitWords } from "./logs.ts";
-import { allProcesses, type HostProcess, hangingLines, tracesOf } from "./processes.ts";
+import { type JournalQuestion, journalLines, journalOf, unitWords } from "./journal.ts";
+import { CLUSTER_NAME, pathsIn, pickedLines, shownLine, stemsOf, withoutChatter } from "./lines.ts";
+import { agentLines, fileLines, pidFilesOf } from "./logs.ts";
+import { hangingLines, processesOfService, tracesOf } from "./processes.ts";
+import { inTime, Search, SOURCE_MS } from "./search.ts";
 import { EVIDENCE_FOLDER, type EvidenceTask, type FailedAction } from "./tasks.ts";
 
 const MOST_FILES = 1000;
@@ -27,11 +32,31 @@ const LATELY_MS = 10 * 60_000;
 /** What a service has said this long before a failure is what it says anyway. */
 const USUAL_MS = 120_000;
 const TRACES = "traces";
+const JOURNAL_LINES = 1000;
+/** The processes that hang must be read before their action is killed. */
+const PID_FILES_MS = 200;
+/** What a unit needs, what it is called, and where it keeps its files. Of the last, only paths are taken. */
+const UNIT_PROPERTIES = [
+  "Requires,Requisite,BindsTo,PartOf,ConsistsOf",
+  "Names",
+  "ExecStart,WorkingDirectory,Environment",
+];
 
 const storedTraces = v.object({ programs: texts, files: texts });
 
+const agentName = ({ agent }: WatchedService): string => agent.replace(/.*\//, "");
+
+async function inJournal(
+  search: Search,
+  question: Omit<JournalQuestion, "mostLines">,
+): Promise<readonly EvidenceLine[]> {
+  if (!hasSystemd() || question.names.length === 0) return [];
+  const lines = journalLines({ ...question, mostLines: JOURNAL_LINES }, SOURCE_MS);
+  return await search.lookIn(`the journal (${question.names.join(", ")})`, lines);
+}
+
 export class Collector {
-  private processes: readonly HostProcess[] | undefined;
+  private readonly processes = lazy(allProcesses);
 
   constructor(private readonly folder = EVIDENCE_FOLDER) {}
 
@@ -47,60 +72,77 @@ export class Collector {
     const { service } = task;
     if (task.do === "keep")
       return this.store(service.resource, task.action, await this.ofFailure(service, task));
-    this.processes ??= allProcesses();
-    if (task.do === "look") return hangingLines(this.processes, service, task, epochMs());
-    const traces = tracesOf(this.processes, service);
+    const own = await this.processesOf(service);
+    if (task.do === "look") return hangingLines(this.processes(), own, service, task, epochMs());
+    const traces = tracesOf(own);
     return traces.programs.length > 0 && this.store(service.resource, TRACES, traces);
+  }
+
+  private async processesOf(service: WatchedService): Promise<readonly HostProcess[]> {
+    const all = this.processes();
+    const { unit, paths } = service;
+    const named = unit ? undefined : pidFilesOf(paths, stemsOf([agentName(service)], paths));
+    const pidFiles = named && (await inTime(named, PID_FILES_MS).catch(() => []));
+    return processesOfService(all, service, pidFiles ?? []);
   }
 
   private async ofFailure(service: WatchedService, failure: FailedAction): Promise<KeptEvidence> {
     const { since, until, cause, hanging, printed } = failure;
-    const written = printed.length > 0 ? [] : await this.written(service, since, cause);
+    const search = new Search();
+    const written = printed.length > 0 ? [] : await this.written(search, service, since, cause);
     const secrets = [...service.secrets, ...allSecrets()];
-    const lines = [...hanging, ...printed, ...pickedLines(written, since, until)];
-    const isNew = (line: EvidenceLine): boolean => !cause.includes(line.text);
-    return { at: until, lines: lines.map((line) => shownLine(line, secrets)).filter(isNew) };
+    const lines = [...hanging, ...printed, ...pickedLines(written, since, until)]
+      .map((line) => shownLine(line, secrets))
+      .filter(({ text }) => !cause.includes(text));
+    return { at: until, lines, ...search.account(lines.length > 0 || cause !== "") };
   }
 
   /** Returns the lines in the service's own logs, and in the journal of what it needs. */
   private async written(
-    { resource, agent, unit, paths }: WatchedService,
+    search: Search,
+    service: WatchedService,
     since: number,
     cause = "",
   ): Promise<readonly EvidenceLine[]> {
+    const { resource, unit, paths } = service;
     const stored = this.read(resource, TRACES);
     const { programs = [], files = [] } = v.is(storedTraces, stored) ? stored : {};
     const [needed = [], aliases = [], settings = []] = await Promise.all(
-      ["Requires,Requisite,BindsTo,PartOf,ConsistsOf", "Names", "ExecStart,WorkingDirectory"].map(
-        (properties) => (unit === undefined ? [] : unitWords(unit, properties)),
+      UNIT_PROPERTIES.map((properties) =>
+        unit === undefined ? [] : search.ask("systemd", unitWords(unit, properties, SOURCE_MS)),
       ),
     );
     const places = [...paths, ...pathsIn(settings)];
-    const names = [agent.replace(/.*\//, ""), ...aliases, ...programs];
+    const names = [agentName(service), ...aliases, ...programs];
     const stems = stemsOf(names, [...places, ...(paths.length > 0 ? pathsIn([cause]) : [])]);
-    const units = needed.filter((name) => !/\.(slice|target)$/.test(name) && name !== "-.mount");
-    // The journal of a unit itself is in its cause. The daemon of an agent has only its name there.
-    const tags = unit === undefined ? stems.flatMap((stem) => [stem, `${stem}d`]) : [];
-    const matches = [
-      ...units.map((name) => `--unit=${name}`),
-      ...tags.map((tag) => `--identifier=${tag}`),
-    ];
+    const units = needed.filter(
+      (name) => !/\.(slice|target)$/.test(name) && name !== "-.mount" && !CLUSTER_NAME.test(name),
+    );
+    // The journal of a unit itself is in its cause, unless the recovery could not wait for it.
+    if (unit !== undefined && cause === "") units.unshift(unit);
+    // The daemon of an agent has only its name there.
+    const tags = stems.flatMap((stem) => [stem, `${stem}d`]);
+    const [by, wanted] =
+      unit === undefined ? (["identifier", tags] as const) : (["unit", units] as const);
     const found = await Promise.all([
-      fileLines({ stems, paths: places, opened: files }, since),
-      hasSystemd() ? journalLines(matches, since - USUAL_MS) : [],
+      fileLines(search, { stems, paths: places, opened: files }, since),
+      inJournal(search, { by, names: wanted, since: since - USUAL_MS }),
     ]);
-    return found.flat();
+    const isInResult = ({ source, text }: EvidenceLine): boolean =>
+      unit !== undefined && source === journalOf(unit) && UNIT_ROUTINE.test(text);
+    return found.flat().filter((line) => !isInResult(line));
   }
 
   private async lately(service: WatchedService): Promise<KeptEvidence> {
     const [at, file] = [epochMs(), logFileOf(process.env)];
     const { agent, resource } = service;
     const since = at - LATELY_MS;
+    const search = new Search();
     const sources = await Promise.all([
       file === undefined
-        ? journalLines([`--identifier=${agent}(${resource})`], since)
-        : agentLines(file, resource),
-      this.written(service, since),
+        ? inJournal(search, { by: "identifier", names: [`${agent}(${resource})`], since })
+        : search.lookIn(file, agentLines(file, resource)),
+      this.written(search, service, since),
     ]);
     // What still holds is said again and again, and the rest would only mislead.
     const newest = (lines: readonly EvidenceLine[]): readonly EvidenceLine[] => {
@@ -108,7 +150,8 @@ export class Collector {
       return pickedLines(lines, last, at).slice(-3);
     };
     const secrets = [...service.secrets, ...allSecrets()];
-    return { at, lines: sources.flatMap(newest).map((line) => shownLine(line, secrets)) };
+    const lines = withoutChatter(sources.flatMap(newest)).map((line) => shownLine(line, secrets));
+    return { at, lines, ...search.account(lines.length > 0) };
   }
 
   private async tell({ wanted }: EvidenceQuestion): Promise<EvidenceAnswer> {

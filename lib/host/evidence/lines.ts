@@ -10,11 +10,14 @@ import type { EvidenceLine, WatchedService } from "../../wire/evidence.ts";
 const DAY_S = 86_400;
 /** All time zones are multiples of this. */
 const ZONE_S = 900;
+const WIDEST_ZONE_S = 14 * 3600;
 /** How far the times of a log may run backwards, since several processes write it. */
 const DISORDER_S = 5;
 const HEAD = 120;
 const CLOCK = /(?:(?<![\d:])|(?<=\/\d{4}:))(\d?\d):([0-5]\d):([0-5]\d)(?![:\d])/;
 const DATE = /\d{4}[-/]\d\d[-/]\d\d|\d\d?[ /-][A-Z][a-z]{2}\b|\b[A-Z][a-z]{2} +\d\d?\b/;
+/** After this, a time belongs to the message: programs indent what continues one, and statements quote their values. */
+const IN_MESSAGE = /^\s|'/;
 /** Nothing says how old the lines of a log without times are. */
 const UNDATED_LINES = 5;
 const CRASH_LINES = 100;
@@ -23,18 +26,27 @@ const MOST_CANDIDATES = 2000;
 
 const GRAVE = /\b(fatal|panic|emerg|alert|crit|seg(v|fault)|killed|dumped|signal|abort)/i;
 const MILD = /\b(warn(ing)?|note|notice|info|debug)\b/i;
+const CHATTY = /\b(LOG|INFO|NOTICE|DEBUG)\b|\[(info|notice|[Nn]ote|debug)\]/;
+/** How long before a fatal error a line can still be the reason for it. */
+const PRELUDE_MS = 5000;
 /** What stops a unit also stops those that require it. */
 const STOPPED = /^(Stopp(ing|ed)|Unmount(ing|ed)) /;
 const ROUTINE =
   /^(Start(ing|ed)|Mount(ing|ed)) |: (Consumed|Deactivated|Failed with result) |^pam_unix\S+ session /;
 /** A request has the address of a visitor, and can have the key of a session. */
 const REQUEST = /"[A-Z]{3,8} \S+" \d{3}\b|(?<!: )"[A-Z]{3,8} \S+ HTTP\/[\d.]+"/;
+/** So has a connection, which is logged as an address and a date in brackets. */
+const CONNECTION = /[\da-f][.:]\d+ (\S+ \S+ )?\[\d\d\/\w{3}\/\d{4}:/;
+/** The names of the cluster's own programs and units. */
+export const CLUSTER_NAME = /^(pacemaker|corosync|quorate|crmd?\b|cibadmin|attrd|stonith)/;
+/** A program's name before its pid, or before one of corosync's subsystems. */
+const WRITER = /(?<![\w()/.-])[a-z][\w-]*(?= *\[(\d+|[A-Z]+ *)\])/;
 
 /** Below these folders, the next name is that of a program or its package. */
 const HOMES =
   /^\/(?:etc|opt|srv|run|var\/(?:lib|log|run|spool)|usr\/(?:local\/)?(?:s?bin|lib\w*|share|etc)|usr\/local|s?bin)\/([^/]+)/;
 const COMMON =
-  /^(pacemaker|corosync|cluster|quorate|heartbeat|resource|ocf|systemd?|init|default|sysconfig|env|bash|dash|sleep|true|false|kill|log|run|lib|ssl|pki|private|local)$/;
+  /^(cluster|heartbeat|resource|ocf|systemd?|init|default|sysconfig|env|bash|dash|sleep|true|false|kill|log|run|lib|ssl|pki|private|local)$/;
 
 const modulo = (value: number, by: number): number => ((value % by) + by) % by;
 
@@ -42,7 +54,7 @@ const modulo = (value: number, by: number): number => ((value % by) + by) % by;
 export function stemsOf(names: readonly string[], paths: readonly string[]): readonly string[] {
   const all = [...names, ...paths.flatMap((path) => HOMES.exec(path)?.[1] ?? [])];
   const stems = all.flatMap((name) => /^[a-z]{3,}/.exec(name.toLowerCase())?.[0] ?? []);
-  const own = stems.filter((stem) => !COMMON.test(stem));
+  const own = stems.filter((stem) => !COMMON.test(stem) && !CLUSTER_NAME.test(stem));
   return [...new Set(own.map((stem) => stem.replace(/(?<=.{4})d$/, "")))];
 }
 
@@ -60,9 +72,22 @@ export function watchedService(
   return { ...known, paths: parameters.has("fstype") ? [] : pathsIn([...parameters.values()]) };
 }
 
+/** Returns whether a date and a time of day can be an instant, in any time zone. */
+function canBeAt(instantS: number, date: string, clock: number): boolean {
+  const today = instantS - modulo(instantS, DAY_S);
+  return [today - DAY_S, today, today + DAY_S].some((day) => {
+    const iso = new Date(day * 1000).toISOString().slice(0, 10);
+    const isThatDay = /^\d{4}/.test(date)
+      ? date.replaceAll("/", "-") === iso
+      : Number(/\d+/.exec(date)) === Number(iso.slice(8));
+    return isThatDay && Math.abs(day + clock - instantS) <= WIDEST_ZONE_S + DISORDER_S;
+  });
+}
+
 /**
- * Returns the lines of a log with their times. If its last line has a time, that stands for the last change of the file, so the time
- * zone of the log does not matter. A line without a time has that of the line above, but a crash at the end has that of the file.
+ * Returns the lines of a log with their times. If the time of its last line fits the last change of the file in some time zone, the log
+ * has that zone. Otherwise the file was only touched, and the log has the zone of this host, or UTC.
+ * A line without a time has that of the line above, but a crash at the end has that of the file.
  * @param offsetS of this host's time zone
  */
 export function datedLines(
@@ -82,7 +107,7 @@ export function datedLines(
   };
   for (const text of log.split("\n").reverse()) {
     const found = CLOCK.exec(text.slice(0, HEAD));
-    if (found === null) {
+    if (found === null || IN_MESSAGE.test(text.slice(0, found.index))) {
       if (text.trim() !== "") undated.push(text);
       continue;
     }
@@ -91,10 +116,13 @@ export function datedLines(
     const gap = (later?.clock ?? changed) - clock;
     const isOtherDay = date !== undefined && (later?.date ?? date) !== date;
     if (isOtherDay && gap >= -DISORDER_S) break;
-    let back = backBy(gap, later ? DAY_S : ZONE_S);
-    if (later === undefined && undated.length > 0) {
-      back = Math.min(backBy(gap, DAY_S), backBy(gap + offsetS, DAY_S));
+    let back = backBy(gap, DAY_S);
+    if (later === undefined) {
+      const isLastChange = undated.length === 0 && backBy(gap, ZONE_S) <= DISORDER_S;
+      back = isLastChange ? backBy(gap, ZONE_S) : Math.min(back, backBy(gap + offsetS, DAY_S));
       add(undated.splice(0).slice(0, CRASH_LINES), changed);
+      const ownDate = DATE.exec(text.slice(0, found.index))?.[0];
+      if (ownDate !== undefined && !canBeAt(changed, ownDate, clock)) break;
     }
     later = { clock, date: date ?? later?.date, at: (later?.at ?? changed) - back };
     add([...undated, text], later.at);
@@ -114,6 +142,21 @@ function weightOf({ text }: EvidenceLine): number {
   const head = withoutColours(text.slice(0, 1000));
   if (!GRAVE.test(head) && !TROUBLE.test(head) && !STOPPED.test(head)) return 0;
   return (GRAVE.test(head) ? 5 : 4) - (MILD.test(head.slice(0, HEAD)) ? 1 : 0);
+}
+
+/** Returns whether a line is about the cluster or a visitor. Either can share a log with the service. */
+function isForeign({ text }: EvidenceLine): boolean {
+  const writer = WRITER.exec(text.slice(0, HEAD))?.[0] ?? "";
+  return CLUSTER_NAME.test(writer) || REQUEST.test(text) || CONNECTION.test(text.slice(0, 1000));
+}
+
+/** Beside a fatal error, leaves out the lines that only inform, unless they name a trouble that has led to it. */
+export function withoutChatter(lines: readonly EvidenceLine[]): readonly EvidenceLine[] {
+  const grave = lines.filter(({ text }) => GRAVE.test(withoutColours(text.slice(0, 1000))));
+  if (grave.length === 0) return lines;
+  const isPrelude = (line: EvidenceLine): boolean =>
+    weightOf(line) > 0 && grave.some(({ at }) => Math.abs(at - line.at) <= PRELUDE_MS);
+  return lines.filter((line) => !CHATTY.test(line.text.slice(0, HEAD)) || isPrelude(line));
 }
 
 /** Returns a line as it is stored and shown: without secrets, and without the time that it begins with. */
@@ -139,7 +182,7 @@ export function pickedLines(
   const usual = new Set(older.map(shapeOf));
   const lines = all
     .filter(({ at, text }) => at >= from && at <= until && !ROUTINE.test(text))
-    .filter(({ text }) => !REQUEST.test(text))
+    .filter((line) => !isForeign(line))
     .toSorted((a, b) => a.at - b.at);
   const troubling = lines.filter((line) => weightOf(line) > 0).slice(-MOST_CANDIDATES);
   if (troubling.length === 0) return lines.slice(-QUIET_LINES);
@@ -148,5 +191,5 @@ export function pickedLines(
     .map(([shape, line]) => ({ line, weight: weightOf(line) - (usual.has(shape) ? 2 : 0) }))
     .toSorted((a, b) => b.weight - a.weight);
   const kept = new Set(ranked.slice(0, MOST_LINES).map(({ line }) => line));
-  return troubling.filter((line) => kept.has(line));
+  return withoutChatter(troubling.filter((line) => kept.has(line)));
 }

@@ -1,32 +1,27 @@
 /**
  * Reads the logs of a service. Its user can put links among them, and root reads them, so no link is followed that root has not made.
- * A source that fails, or hangs on its disk, has said nothing.
  */
-import { constants, type Stats } from "node:fs";
+import { constants, type Dirent, type Stats } from "node:fs";
 import { lstat, open, readdir, readlink, realpath } from "node:fs/promises";
-import { dirname } from "node:path";
-import { parseJson } from "../../base/json.ts";
-import { sleepMs } from "../../runtime/clock.ts";
-import { runProgram } from "../../runtime/spawn.ts";
+import { basename, dirname } from "node:path";
 import { zoneOffset } from "../../runtime/zone.ts";
 import type { EvidenceLine } from "../../wire/evidence.ts";
 import { datedLines } from "./lines.ts";
+import type { Search } from "./search.ts";
 
-const SOURCE_MS = 2000;
 const MOST_BYTES = 1024 * 1024;
 const MOST_FILES = 20;
-const MOST_ENTRIES = 2000;
-const JOURNAL_LINES = 1000;
+const MOST_FOLDERS = 2000;
+const FILES_AT_ONCE = 500;
 const LOG_FOLDER = "/var/log";
+const PID_FOLDER = "/run";
+const PID_NAME = /\bpid$/;
+const PACKED = /\.(gz|xz|bz2|zst|lz4|zip)$/;
 const LOG_NAME = /[._-](log|err|out)$|^(error|log)s?$/;
 /** Access logs name visitors. The cluster's own logs are about all resources. */
 const SKIPPED = /access|^\/var\/log\/(pacemaker|corosync|cluster|journal)\b/i;
 
 const offsetAt = (ms: number): number => zoneOffset(Math.floor(ms / 1000));
-
-function inTime<Item>(work: Promise<readonly Item[]>): Promise<readonly Item[]> {
-  return Promise.race([work.catch(() => []), sleepMs(SOURCE_MS).then(() => [])]);
-}
 
 /** Returns where a path leads; undefined if another user than root has made a link on the way. */
 export async function trustedPath(path: string): Promise<string | undefined> {
@@ -38,6 +33,17 @@ export async function trustedPath(path: string): Promise<string | undefined> {
     if (found.uid !== 0 || (await trustedPath(decodeURI(next))) === undefined) return undefined;
   }
   return real;
+}
+
+/** Returns a log without the lines that have a NUL; undefined if it is no text. */
+function withoutNul(text: string): string | undefined {
+  if (text.includes("\0", text.lastIndexOf("\n") + 1)) return undefined;
+  // A rotation that truncates the file leaves a hole before the next line of a writer that does not append.
+  const all = text.replace(/^\0+/, "\n").split("\n");
+  const lines = all.map((line) => (line.includes("\0") ? undefined : line));
+  return lines.filter((line) => line === undefined).length > all.length / 2
+    ? undefined
+    : lines.join("\n");
 }
 
 /** Returns the end of a file whose path has no link; undefined if it is no plain file with one name, or no text. */
@@ -53,8 +59,8 @@ export async function fileEnd(
     const start = Math.max(0, from(found), found.size - MOST_BYTES);
     const bytes = Buffer.alloc(found.size - start);
     const { bytesRead } = await file.read(bytes, 0, bytes.length, start);
-    const text = bytes.toString("utf8", 0, bytesRead);
-    if (text.slice(-1000).includes("\0")) return undefined;
+    const text = withoutNul(bytes.toString("utf8", 0, bytesRead));
+    if (text === undefined) return undefined;
     // Half a line can have a password without the name that marks it.
     return start > Math.max(0, from(found)) ? text.slice(text.indexOf("\n") + 1 || Infinity) : text;
   } finally {
@@ -68,21 +74,55 @@ async function filesBelow(
   mayEnter: (name: string) => boolean,
 ): Promise<readonly string[]> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
-  const found = entries.slice(0, MOST_ENTRIES).map((entry) => {
-    const path = `${folder}/${entry.name}`;
-    if (entry.isFile()) return [path];
-    const isEntered = entry.isDirectory() && depth > 0 && mayEnter(entry.name);
-    return isEntered && !SKIPPED.test(path) ? filesBelow(path, depth - 1, mayEnter) : [];
-  });
-  return (await Promise.all(found)).flat();
+  const pathOf = ({ name }: Dirent): string => `${folder}/${name}`;
+  const below = entries
+    .filter((entry) => entry.isDirectory() && depth > 0 && mayEnter(entry.name))
+    .map(pathOf)
+    .filter((path) => !SKIPPED.test(path))
+    .slice(0, MOST_FOLDERS)
+    .map((path) => filesBelow(path, depth - 1, mayEnter));
+  const files = entries.filter((entry) => entry.isFile()).map(pathOf);
+  return [files, ...(await Promise.all(below))].flat();
 }
 
-/** Returns the logs that a parameter names, or that are in its folder or in one for logs below it. */
+/** Returns the files below a folder whose path has the name of the service. */
+async function namedFiles(
+  top: string,
+  depth: number,
+  stems: readonly string[],
+): Promise<readonly string[]> {
+  const folder = await realpath(top);
+  const isOwn = (path: string): boolean =>
+    path
+      .slice(folder.length)
+      .toLowerCase()
+      .split(/[^a-z]+/)
+      .some((word) => stems.some((stem) => word.startsWith(stem)));
+  return (await filesBelow(folder, depth, () => true)).filter(isOwn);
+}
+
+/** Returns the pid files among the paths of a service, or else those in /run that have its name. */
+export async function pidFilesOf(
+  paths: readonly string[],
+  stems: readonly string[],
+): Promise<readonly string[]> {
+  const given = paths.filter((path) => PID_NAME.test(path));
+  if (given.length === 0)
+    return (await namedFiles(PID_FOLDER, 1, stems)).filter((path) => PID_NAME.test(path));
+  const found = await Promise.all(given.map((path) => lstat(path).catch(() => undefined)));
+  return given.filter((_, at) => found[at]?.isFile());
+}
+
+/** Returns the logs that a parameter names, or that are in its folder or in one for logs below it. Rejects if it names no such place. */
 async function logsAt(given: string): Promise<readonly string[]> {
   const path = await trustedPath(given);
-  if (path === undefined || /^\/(dev|proc|sys|tmp|var\/tmp|var\/log)?$/.test(path)) return [];
-  const all = [path, ...(await filesBelow(path, 1, (name) => name.includes("log")))];
-  return all.filter((one) => LOG_NAME.test(one.slice(one.lastIndexOf("/") + 1)));
+  const isLog = (one: string): boolean => LOG_NAME.test(basename(one));
+  if (path !== undefined && !/^\/(dev|proc|sys|tmp|var\/tmp|var\/log)?$/.test(path)) {
+    if ((await lstat(path)).isDirectory())
+      return (await filesBelow(path, 1, (name) => name.includes("log"))).filter(isLog);
+    if (isLog(path) && !SKIPPED.test(path)) return [path];
+  }
+  throw new Error(`${given} has no logs`);
 }
 
 /** Returns a file that a service has had open, and those to which its name may have rotated. */
@@ -92,15 +132,29 @@ async function likeOpened(path: string): Promise<readonly string[]> {
   return beside.filter((one) => pattern(one) === pattern(path));
 }
 
-async function namedLogs(stems: readonly string[]): Promise<readonly string[]> {
-  const folder = await realpath(LOG_FOLDER);
-  const isOwn = (path: string): boolean =>
-    path
-      .slice(folder.length)
-      .toLowerCase()
-      .split(/[^a-z]+/)
-      .some((word) => stems.some((stem) => word.startsWith(stem)));
-  return (await filesBelow(folder, 3, () => true)).filter(isOwn);
+interface ChangedFile {
+  readonly path: string;
+  readonly mtimeMs: number;
+}
+
+/** Returns the logs that have changed since a time. Their names do not tell that, so each one is asked. */
+async function changedSince(
+  since: number,
+  all: readonly string[],
+): Promise<readonly ChangedFile[]> {
+  const paths = all.filter((path) => !SKIPPED.test(path) && !PACKED.test(path));
+  const changeOf = (path: string): Promise<ChangedFile> =>
+    lstat(path).then(
+      ({ mtimeMs }) => ({ path, mtimeMs }),
+      () => ({ path, mtimeMs: 0 }),
+    );
+  const changed: ChangedFile[] = [];
+  for (let at = 0; at < paths.length; at += FILES_AT_ONCE) {
+    const files = await Promise.all(paths.slice(at, at + FILES_AT_ONCE).map(changeOf));
+    // The clock of file times is coarser.
+    changed.push(...files.filter(({ mtimeMs }) => mtimeMs > since - 50));
+  }
+  return changed;
 }
 
 /** Where a service may write. */
@@ -110,23 +164,29 @@ export interface LogPlaces {
   readonly opened: readonly string[];
 }
 
-/** Returns the last lines of the service's files that have changed since a time. */
-export async function fileLines(places: LogPlaces, since: number): Promise<EvidenceLine[]> {
-  const searches = [
-    ...places.opened.map(likeOpened),
-    ...places.paths.map(logsAt),
-    namedLogs(places.stems),
-  ];
-  const paths = new Set((await Promise.all(searches.map(inTime))).flat());
-  const changes = [...paths]
-    .filter((path) => !SKIPPED.test(path))
-    .map((path) => inTime(lstat(path).then(({ mtimeMs }) => [{ path, mtimeMs }])));
-  // The clock of file times is coarser.
-  const changed = (await Promise.all(changes)).flat().filter(({ mtimeMs }) => mtimeMs > since - 50);
-  const lines = changed
+/** Returns the last lines of the newest of the service's files that have changed since a time. */
+export async function fileLines(
+  search: Search,
+  { stems, paths, opened }: LogPlaces,
+  since: number,
+): Promise<EvidenceLine[]> {
+  const lookIn = (place: string, files: Promise<readonly string[]>) =>
+    search.lookIn(
+      place,
+      files.then((all) => changedSince(since, all)),
+    );
+  const named = `${LOG_FOLDER} (names with ${stems.join(", ")})`;
+  const found = await Promise.all([
+    ...opened.filter((path) => !SKIPPED.test(path)).map((path) => lookIn(path, likeOpened(path))),
+    ...paths.map((path) => lookIn(path, logsAt(path))),
+    stems.length > 0 ? lookIn(named, namedFiles(LOG_FOLDER, 3, stems)) : [],
+  ]);
+  const lines = [...new Map(found.flat().map((file) => [file.path, file])).values()]
+    .toSorted((a, b) => b.mtimeMs - a.mtimeMs)
     .slice(0, MOST_FILES)
     .map(({ path, mtimeMs }) =>
-      inTime(
+      search.ask(
+        path,
         fileEnd(path, () => 0).then((text = "") =>
           datedLines(path, text, mtimeMs, offsetAt(mtimeMs)),
         ),
@@ -136,51 +196,10 @@ export async function fileLines(places: LogPlaces, since: number): Promise<Evide
 }
 
 /** Returns what an agent has written into the manager's log. */
-export function agentLines(file: string, resource: string): Promise<readonly EvidenceLine[]> {
-  const read = async (): Promise<readonly EvidenceLine[]> => {
-    const [log = "", { mtimeMs }] = [
-      await fileEnd(await realpath(file), () => 0),
-      await lstat(file),
-    ];
-    return datedLines("agent", log, mtimeMs, offsetAt(mtimeMs)).flatMap((line) => {
-      const [, name, text = ""] = /\(([^():\s]+)(?::\d+)?\)\[\d+\]:\s*(.*)/.exec(line.text) ?? [];
-      return name === resource ? { ...line, text: text.replace(/^.*?(?=\b[A-Z]{4,}: )/, "") } : [];
-    });
-  };
-  return inTime(read());
-}
-
-function outputLines(...argv: readonly string[]): Promise<readonly string[]> {
-  const { done } = runProgram({ argv, timeoutMs: SOURCE_MS, outputBytes: 4 * MOST_BYTES });
-  return inTime(done.then(({ stdout }) => stdout.split("\n")));
-}
-
-/** Returns the words in some properties of a unit. */
-export async function unitWords(unit: string, properties: string): Promise<readonly string[]> {
-  const show = ["show", "--value", `--property=${properties}`, "--", unit];
-  const text = (await outputLines("systemctl", ...show)).join(" ");
-  // systemctl doubles the backslashes in the names of mounts.
-  return text.replaceAll("\\\\", "\\").match(/[^\s"]+/g) ?? [];
-}
-
-/** @param matches options of journalctl that select units, or else identifiers */
-export async function journalLines(
-  matches: readonly string[],
-  since: number,
-): Promise<readonly EvidenceLine[]> {
-  if (matches.length === 0) return [];
-  const fields = "--output-fields=MESSAGE,UNIT,_SYSTEMD_UNIT,SYSLOG_IDENTIFIER";
-  const options = ["--quiet", "--output=json", fields, "--reverse", `--lines=${JOURNAL_LINES}`];
-  const from = `--since=@${Math.floor(since / 1000)}`;
-  const entries = await outputLines("journalctl", ...options, from, ...matches);
-  return entries.toReversed().flatMap((json) => {
-    const entry = (parseJson(json) ?? {}) as Readonly<Record<string, unknown>>;
-    const { MESSAGE, UNIT, _SYSTEMD_UNIT, SYSLOG_IDENTIFIER, __REALTIME_TIMESTAMP } = entry;
-    // A message with colours comes as bytes.
-    const text = Array.isArray(MESSAGE) ? Buffer.from(MESSAGE).toString() : MESSAGE;
-    if (typeof text !== "string") return [];
-    const name = matches[0]?.startsWith("--unit") ? (UNIT ?? _SYSTEMD_UNIT) : SYSLOG_IDENTIFIER;
-    const at = Math.floor(Number(__REALTIME_TIMESTAMP) / 1000);
-    return { at, source: `journal of ${String(name)}`, text };
+export async function agentLines(file: string, resource: string): Promise<readonly EvidenceLine[]> {
+  const [log = "", { mtimeMs }] = [await fileEnd(await realpath(file), () => 0), await lstat(file)];
+  return datedLines("agent", log, mtimeMs, offsetAt(mtimeMs)).flatMap((line) => {
+    const [, name, text = ""] = /\(([^():\s]+)(?::\d+)?\)\[\d+\]:\s*(.*)/.exec(line.text) ?? [];
+    return name === resource ? { ...line, text: text.replace(/^.*?(?=\b[A-Z]{4,}: )/, "") } : [];
   });
 }

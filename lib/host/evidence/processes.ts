@@ -1,9 +1,16 @@
-/** Finds the processes of a service: those that hang, and the files to which they append. */
-import { constants, readdirSync, readFileSync, readlinkSync } from "node:fs";
+/** Says what the processes of a service do: which of them hang, and to which files they append. */
+import { constants, readdirSync, readlinkSync } from "node:fs";
 import { uptime } from "node:os";
 import { durationText } from "../../base/duration-text.ts";
+import { SECRET_MASK } from "../../base/secrets.ts";
 import { table } from "../../base/table.ts";
-import { RESOURCE_MARK, statFields, TICKS_PER_SECOND } from "../../runtime/resource-processes.ts";
+import {
+  type HostProcess,
+  processesOf,
+  processesOfUnit,
+  processFile,
+  withDescendants,
+} from "../../runtime/resource-processes.ts";
 import type { EvidenceLine, WatchedService } from "../../wire/evidence.ts";
 
 const MOST_HANGING = 3;
@@ -18,57 +25,23 @@ const STATES = table<string>({
   R: "running",
 });
 
-export interface HostProcess {
-  readonly pid: number;
-  readonly parent: number;
-  readonly state: string;
-  readonly ageMs: number;
-  readonly resource: string | undefined;
-  readonly groups: string;
-}
+/** Many clients take a password as `-u user:KEY` or `-a KEY`, also under the name of a wrapper. */
+const PASSWORD_OPTION = /( -u ?[^\s:]+:| -a (?![-/]))\S+/g;
 
-function read(pid: number, name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, "utf8");
-  } catch {
-    return "";
-  }
-}
+const read = (pid: number, name: string): string => processFile(pid, name) ?? "";
 
-export function allProcesses(): readonly HostProcess[] {
-  const mark = new RegExp(`(?:^|\0)${RESOURCE_MARK}=([^\0]*)`);
-  const now = uptime();
-  return readdirSync("/proc").flatMap((name) => {
-    const fields = /^\d+$/.test(name) ? statFields(name) : undefined;
-    if (fields === undefined) return [];
-    const [pid, state = ""] = [Number(name), fields[0]];
-    return {
-      pid,
-      state,
-      parent: Number(fields[1]),
-      ageMs: (now - Number(fields[19]) / TICKS_PER_SECOND) * 1000,
-      resource: mark.exec(read(pid, "environ"))?.[1],
-      groups: read(pid, "cgroup"),
-    };
-  });
-}
-
-function withDescendants(all: readonly HostProcess[], pids: readonly number[]): HostProcess[] {
-  const own = new Set(pids);
-  for (let before = -1; before !== own.size; ) {
-    before = own.size;
-    for (const { pid, parent } of all) if (own.has(parent)) own.add(pid);
-  }
+function family(pids: readonly number[], all: readonly HostProcess[]): readonly HostProcess[] {
+  const own = withDescendants(pids, all);
   return all.filter(({ pid }) => own.has(pid));
 }
 
-function processesOfService(all: readonly HostProcess[], service: WatchedService): HostProcess[] {
-  const isOwn = ({ resource, groups }: HostProcess): boolean =>
-    service.unit ? groups.split(/[/\n]/).includes(service.unit) : resource === service.resource;
-  return withDescendants(
-    all,
-    all.filter(isOwn).map(({ pid }) => pid),
-  );
+/** Returns the processes of a service, and all that they have started. */
+export function processesOfService(
+  all: readonly HostProcess[],
+  { resource, unit }: WatchedService,
+  pidFiles: readonly string[],
+): readonly HostProcess[] {
+  return family(unit ? processesOfUnit(unit, all) : processesOf(resource, pidFiles, all), all);
 }
 
 function appendedFiles(pid: number): readonly string[] {
@@ -93,8 +66,8 @@ export interface ServiceTraces {
   readonly files: readonly string[];
 }
 
-export function tracesOf(all: readonly HostProcess[], service: WatchedService): ServiceTraces {
-  const own = processesOfService(all, service).slice(0, MOST_PROCESSES);
+export function tracesOf(ofService: readonly HostProcess[]): ServiceTraces {
+  const own = ofService.slice(0, MOST_PROCESSES);
   return {
     programs: [...new Set(own.flatMap(({ pid }) => read(pid, "comm").trim() || []))],
     files: [...new Set(own.flatMap(({ pid }) => appendedFiles(pid)))],
@@ -112,30 +85,33 @@ export interface SlowAction {
 /** Returns the processes for which an action waits: those that wait for no other, and those of the service that cannot run. */
 export function hangingLines(
   all: readonly HostProcess[],
+  ofService: readonly HostProcess[],
   service: WatchedService,
   { action, runMs, pid: agent }: SlowAction,
   at: number,
 ): readonly EvidenceLine[] {
-  const ofService = processesOfService(all, service);
+  const now = uptime();
+  const ageOf = ({ started }: HostProcess): number => (now - started) * 1000;
   // The process of built-in agents is also the parent of what it has started for other resources.
   const related = all.filter(({ resource = service.resource }) => resource === service.resource);
   // A unit has no agent: the commands of its action are in the unit, and its stop waits for all that is there.
   const awaited =
     agent === undefined
-      ? ofService.filter(({ ageMs }) => action === "stop" || ageMs <= runMs)
-      : withDescendants(related, [agent]).filter(
-          ({ pid }) => pid !== agent || action !== "monitor",
-        );
-  const isLast = ({ pid, ageMs }: HostProcess): boolean =>
-    !related.some(({ parent }) => parent === pid) &&
-    (ageMs >= Math.min(HANGS_AFTER_MS, runMs / 2) || !BETWEEN_ATTEMPTS.test(read(pid, "comm")));
+      ? ofService.filter((one) => action === "stop" || ageOf(one) <= runMs)
+      : family([agent], related).filter(({ pid }) => pid !== agent || action !== "monitor");
+  const isLast = (one: HostProcess): boolean =>
+    !related.some(({ parent }) => parent === one.pid) &&
+    (ageOf(one) >= Math.min(HANGS_AFTER_MS, runMs / 2) ||
+      !BETWEEN_ATTEMPTS.test(read(one.pid, "comm")));
   const stuck = ofService.filter(({ state }) => state === "D" || state === "T");
   const hanging = new Set([...stuck, ...awaited.filter(isLast).reverse()]);
-  return [...hanging].slice(0, MOST_HANGING).map(({ pid, state, ageMs }) => {
+  return [...hanging].slice(0, MOST_HANGING).map((one) => {
+    const { pid, state } = one;
     const command = read(pid, "cmdline").replaceAll("\0", " ").trim() || read(pid, "comm").trim();
     const wait = read(pid, "wchan").replace(/^0$/, "");
     const facts = `state ${state}, ${STATES[state] ?? "asleep"}${wait && ` in ${wait}`}`;
-    const age = durationText(Math.round(ageMs / 1000) * 1000, "exact");
-    return { at, source: `process ${pid} (${facts}, ${age} old)`, text: command };
+    const age = durationText(Math.round(ageOf(one) / 1000) * 1000, "exact");
+    const text = command.replace(PASSWORD_OPTION, `$1${SECRET_MASK}`);
+    return { at, source: `process ${pid} (${facts}, ${age} old)`, text };
   });
 }

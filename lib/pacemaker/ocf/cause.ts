@@ -22,11 +22,11 @@ const TAIL = 100;
 const MOST_CHARACTERS = 64 * 1024;
 
 export const TROUBLE =
-  /\b(err(or)?s?|fatal|panic|emerg|alert|crit|fail(ed|ure)?|cannot|can't|could ?n[o']t|unable|denied|refused|invalid|unknown|unrecognized|unexpected|no such|no space|not (found|exist|permitted)|missing|wrong|bad|in use)\b/i;
+  /\b(err(or)?s?|fatal|panic|emerg|alert|crit|fail(ed|ure)?|cannot|can't|could ?n[o']t|unable|denied|refused|invalid|unknown|unrecognized|unexpected|no such|no space|not (found|exist|permitted)|(un|not |no \w+ )available|missing|wrong|bad|in use)\b/i;
 /** The manager shows these as the exit reason. */
 const EXIT_REASON = /ocf-exit-reason:(.*)/g;
 /** What systemd says about every start and every failure. */
-const ROUTINE =
+export const UNIT_ROUTINE =
   /^(Start(ing|ed)|Mount(ing|ed)|Failed to (start|mount)) |: (Failed with result|Consumed |(Control|Mount) process exited, code=exited)/;
 
 /** Returns the lines of an output. */
@@ -34,7 +34,7 @@ export const printed = (text: string): readonly Utterance[] => [{ text, isError:
 
 /** Returns the lines of a unit's journal, without those that the result says already. */
 export function journaled(text: string): readonly Utterance[] {
-  const lines = text.split("\n").filter((line) => !ROUTINE.test(line));
+  const lines = text.split("\n").filter((line) => !UNIT_ROUTINE.test(line));
   return printed(lines.join("\n"));
 }
 

@@ -2,6 +2,8 @@
 import * as v from "valibot";
 import { durationText } from "../../../base/duration-text.ts";
 import { parseJson } from "../../../base/json.ts";
+import { listText } from "../../../base/list-text.ts";
+import { storableLine } from "../../../base/program-output.ts";
 import { maskValues, secretsIn } from "../../../base/secrets.ts";
 import { attr } from "../../../base/xml/node.ts";
 import type { Session } from "../../../cli/tool.ts";
@@ -19,6 +21,7 @@ import {
   type EvidenceAnswer,
   type EvidenceQuestion,
   evidenceAnswer,
+  type KeptEvidence,
 } from "../../../wire/evidence.ts";
 
 const PATIENCE_MS = 3000;
@@ -30,6 +33,9 @@ const ERASED_S = 86_400;
 const SLACK_S = 10;
 
 const NOTHING: EvidenceAnswer = { now: 0, found: [] };
+
+/** Why a host has told nothing: it was asked and did not answer in time, or it cannot be asked from here. */
+type Silence = "late" | "unasked";
 
 export interface WantedEvidence {
   readonly kind: Evidence["kind"];
@@ -149,44 +155,78 @@ export function replicasOf(
   });
 }
 
-/** Root reads this host itself, which needs no encrypted ring. */
+/**
+ * Root reads this host itself, which needs no encrypted ring.
+ * @param end after this time, nothing more is asked over the ring
+ */
 async function answerOf(
   session: Session,
   node: NodeState,
   wanted: EvidenceQuestion["wanted"],
-): Promise<EvidenceAnswer | undefined> {
+  end: number,
+): Promise<EvidenceAnswer | Silence> {
   const isLive = wanted.some((one) => !("actions" in one));
   let answer: unknown;
   if (node.name === session.hostName && session.user.uid === 0) {
     if (!isLive && !session.exists(EVIDENCE_FOLDER)) return NOTHING;
     answer = await evidenceHere(wanted, PATIENCE_MS);
-  } else if (node.kind === "member" && node.online) {
+    return v.is(evidenceAnswer, answer) ? answer : "late";
+  }
+  if (node.kind === "member" && node.online && session.now() < end) {
     const question = { ask: "evidence", wanted } as const;
-    const { answers } = await askHostsIfPossible(session, question, [node.name], PATIENCE_MS);
+    const { answers, reason } = await askHostsIfPossible(
+      session,
+      question,
+      [node.name],
+      PATIENCE_MS,
+    );
+    if (answers.length === 0 && reason === undefined) return "late";
     // An earlier release keeps none.
     answer = answers[0]?.isUnknown ? NOTHING : parseJson(answers[0]?.text ?? "");
   }
-  return v.is(evidenceAnswer, answer) ? answer : undefined;
+  return v.is(evidenceAnswer, answer) ? answer : "unasked";
 }
 
+/** Returns each source above its lines, and then what the search has to say of itself. */
+function keptLines({ lines, searched = [], late = [] }: KeptEvidence): readonly string[] {
+  const clock = (ms: number): string => /\d\d:\d\d:\d\d/.exec(localTime(Math.floor(ms / 1000)))![0];
+  const bySource = [...Map.groupBy(lines, ({ source }) => source)].flatMap(([source, own]) => [
+    `${storableLine(source)}:`,
+    ...own.map(({ at, text }) => `  ${clock(at)} ${text}`),
+  ]);
+  return [
+    ...bySource,
+    ...(searched.length > 0 ? [`Nothing was found in ${listText(searched)}.`] : []),
+    ...(late.length > 0 ? [`No answer came in time from ${listText(late)}.`] : []),
+  ];
+}
+
+/** Returns a heading and indented lines, or nothing. The page lays them out by their indentation. */
 function linesOf(
   { kind, node, when, notBefore, isRoutine }: WantedEvidence,
-  answer: EvidenceAnswer | undefined,
+  answer: EvidenceAnswer | Silence,
   at: number,
   now: number,
 ): readonly string[] {
-  const kept = answer?.found[at];
-  if (isRoutine && !kept?.lines.some(({ text }) => TROUBLE.test(text))) return [];
-  if (answer === undefined)
-    return kind === "fencing" ? [] : [`For what was written ${when}, ask as root on ${node.name}.`];
-  const ageMs = Math.max(0, answer.now - (kept?.at ?? 0));
-  if (!kept || now - ageMs / 1000 < notBefore - SLACK_S) return [];
-  if (kept.lines.length === 0)
-    return [`Nothing more was found in the service's own logs on ${node.name} ${when}.`];
-  const age = kind === "replica" ? "" : `, ${durationText(ageMs, "age")} ago`;
-  const clock = (ms: number): string => /\d\d:\d\d:\d\d/.exec(localTime(Math.floor(ms / 1000)))![0];
-  const lines = kept.lines.map(({ at, source, text }) => `  ${clock(at)} ${source}: ${text}`);
-  return [`Written on ${node.name} ${when}${age}:`, ...lines];
+  const section = (lines: readonly string[], time = ""): readonly string[] =>
+    lines.length === 0
+      ? []
+      : [`Written on ${node.name} ${when}${time}:`, ...lines.map((line) => `  ${line}`)];
+  if (typeof answer === "string") {
+    if (isRoutine || kind === "fencing") return [];
+    return section([
+      answer === "late"
+        ? `Not known, as ${node.name} did not answer in time.`
+        : `To see it, ask as root on ${node.name}.`,
+    ]);
+  }
+  const kept = answer.found[at];
+  if (!kept || (isRoutine && !kept.lines.some(({ text }) => TROUBLE.test(text)))) return [];
+  const keptAt = now - Math.max(0, answer.now - kept.at) / 1000;
+  if (keptAt < notBefore - SLACK_S) return [];
+  // An age would soon be wrong on a page that stays open.
+  const time = kind === "replica" ? "" : ` (${localTime(Math.floor(kept.at / 1000))})`;
+  return section(keptLines(kept), time);
 }
 
 export async function askEvidence(
@@ -198,10 +238,9 @@ export async function askEvidence(
   const secrets = all.length === 0 ? [] : leavesIn(status).flatMap(secretsOf);
   const found: Evidence[] = [];
   const end = session.now() + 2 * PATIENCE_MS;
-  // One process can be in the group of the hosts only once.
   for (const [node, wanted] of Map.groupBy(all.slice(0, MOST_WANTED), (one) => one.node)) {
     const asks = wanted.map(({ ask }) => ask);
-    const answer = session.now() < end ? await answerOf(session, node, asks) : undefined;
+    const answer = await answerOf(session, node, asks, end);
     for (const [at, one] of wanted.entries()) {
       const lines = [one.recorded ?? [], linesOf(one, answer, at, status.now)]
         .flat()

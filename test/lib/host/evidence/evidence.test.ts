@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { Collector } from "../../../../lib/host/evidence/collector.ts";
 import { EvidenceKeeper } from "../../../../lib/host/evidence/keeper.ts";
 import { datedLines, stemsOf, watchedService } from "../../../../lib/host/evidence/lines.ts";
-import { allProcesses } from "../../../../lib/host/evidence/processes.ts";
+import { Search } from "../../../../lib/host/evidence/search.ts";
+import { allProcesses } from "../../../../lib/runtime/resource-processes.ts";
 import { runProgram } from "../../../../lib/runtime/spawn.ts";
 
 const top = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "evidence-")));
@@ -23,12 +24,17 @@ const write = (name, text, agoS = 0) =>
 const serviceAt = (...paths) => ({ resource: "db", agent: "Zzz", paths, secrets: ["hunter22"] });
 const perform = async (task) => (await new Collector(store).perform([task]))[0];
 
-async function kept(service = serviceAt(home), more = {}) {
+async function stored(service = serviceAt(home), more = {}) {
   const times = { since: Date.now() - 5000, until: Date.now() + 300 };
   const failure = { action: "start", cause: "", hanging: [], printed: [], ...times, ...more };
   await perform({ do: "keep", service, ...failure });
   const { found } = await perform({ do: "tell", wanted: [{ resource: "db", actions: ["start"] }] });
-  return found[0].lines.map(({ source, text }) => `${source.replace(`${home}/`, "")}: ${text}`);
+  return found[0];
+}
+
+async function kept(service, more) {
+  const { lines } = await stored(service, more);
+  return lines.map(({ source, text }) => `${source.replace(`${home}/`, "")}: ${text}`);
 }
 
 test("the errors in the service's own log during the action are kept, for root and without secrets", async () => {
@@ -157,4 +163,137 @@ test("a service is known by its agent and its paths, and a file system by none o
   expect(stemsOf(["apache", "sh"], paths)).toEqual(["apache", "http", "mysql"]);
   const mount = new Map(Object.entries({ directory: "/var/lib/mysql", fstype: "xfs" }));
   expect(watchedService(serviceAt(), mount).paths).toEqual([]);
+});
+
+test.each([
+  ["\t  '2026-05-01 09:30:00';"],
+  ["    at backup (09:30:00)"],
+  ["Query: insert into t values ('2026-05-01 09:30:00')"],
+])("a time in a message hides no line above it: %s", async (rest) => {
+  write("db.log", `LOG: server process was terminated by signal 9\n${rest}`);
+  write("db.log", "LOG: database system is shut down");
+  expect(await kept()).toEqual(["db.log: LOG: server process was terminated by signal 9"]);
+});
+
+test.each([
+  ["a day", 86_400],
+  ["a week", 7 * 86_400],
+  ["an hour and half a minute", 3630],
+])("a log that was only touched after %s has no new lines", async (_, agoS) => {
+  write("db.log", "FATAL: long ago", agoS);
+  expect(await kept(serviceAt(home), { since: Date.now() - 60_000 })).toEqual([]);
+});
+
+test("the log is found among thousands of old ones, and dozens that have changed earlier", async () => {
+  const changedAgo = (name, agoS) => {
+    const at = Date.now() / 1000 - agoS;
+    fs.utimesSync(`${home}/${name}`, at, at);
+  };
+  for (let day = 0; day < 2500; day++) {
+    write(`old-${day}.log`, "INFO ok", day < 60 ? 3 : 9000);
+    changedAgo(`old-${day}.log`, day < 60 ? 3 : 9000);
+  }
+  // The order of a folder is that of its file system, so one name could be found by luck.
+  const names = ["a", "m", "old-30x", "z"].map((name) => `${name}.log`);
+  for (const name of names) write(name, "FATAL cannot open database");
+  expect((await kept()).sort()).toEqual(names.map((name) => `${name}: FATAL cannot open database`));
+});
+
+test.each([
+  ["a small hole", "\0".repeat(300)],
+  ["a hole larger than what is read", "\0".repeat(2_000_000)],
+  ["a dumped request", "error in \x01\0\0\x02\n"],
+])("a log with %s is still text", async (_, before) => {
+  fs.writeFileSync(`${home}/db.log`, before);
+  write("db.log", "FATAL cannot open database");
+  expect(await kept()).toEqual(["db.log: FATAL cannot open database"]);
+});
+
+test("a binary file is no log, although it has text", async () => {
+  fs.writeFileSync(`${home}/binary.log`, "\0\x01insert\nerror Sesame\nvalues\0\x07");
+  expect(await kept()).toEqual([]);
+});
+
+test("the connections of a proxy are not kept, but that it has no server is", async () => {
+  const connection = "proxy[7]: 10.0.0.1:5123 [02/Jan/2027:10:00:00.123] db db/a 1/0/5 9 -- 1/1/0";
+  write("proxy.log", connection);
+  expect(await kept()).toEqual([]);
+  write("proxy.log", "proxy[7]: backend db has no server available!");
+  for (const text of [connection, "proxy[7]: idle", "proxy[7]: still idle"])
+    write("proxy.log", text);
+  expect(await kept()).toEqual(["proxy.log: proxy[7]: backend db has no server available!"]);
+});
+
+test("the cluster's own lines are not the service's", async () => {
+  expect(stemsOf(["pacemakerd", "corosync-qdevice", "crm_attribute", "postgres"], [])).toEqual([
+    "postgres",
+  ]);
+  write("shared.log", "server6 pacemakerd          [200] error: Calculated transition 3");
+  write("shared.log", "server6 corosync[100]: [KNET  ] link has failed");
+  write("shared.log", "corosync [TOTEM ] A processor failed");
+  write("shared.log", "db[300]: cannot reach corosync[100]");
+  expect(await kept()).toEqual(["shared.log: db[300]: cannot reach corosync[100]"]);
+});
+
+test("beside a fatal error, only those informing lines stay that have led to it", async () => {
+  write("db.log", "LOG: invalid record length", 50);
+  write("db.log", 'LOG: invalid authentication method "md6"');
+  write("db.log", "FATAL: could not load the rules");
+  expect(await kept(serviceAt(home), { since: Date.now() - 60_000 })).toEqual([
+    'db.log: LOG: invalid authentication method "md6"',
+    "db.log: FATAL: could not load the rules",
+  ]);
+});
+
+test("a very long line keeps its end", async () => {
+  write("db.log", `FATAL: ${"word ".repeat(400)}for the user replica`);
+  expect(await kept()).toEqual([expect.stringMatching(/FATAL: .* … .* for the user replica$/)]);
+});
+
+test("a daemon that has overwritten its environment is found by its pid file", async () => {
+  const daemon = runProgram({ argv: ["sh", "-c", `exec env -i sleep 30 3>> ${home}/out`] });
+  while (fs.readFileSync(`/proc/${daemon.pid}/comm`, "utf8") !== "sleep\n") await Bun.sleep(5);
+  fs.writeFileSync(`${home}/db.pid`, `${daemon.pid}\n`);
+  await perform({ do: "trace", service: serviceAt(`${home}/db.pid`) });
+  daemon.kill();
+  write("out", "PANIC: could not write");
+  expect(await kept(serviceAt())).toEqual(["out: PANIC: could not write"]);
+});
+
+test("the passwords in the options of a client that hangs are masked", async () => {
+  const words = "-u admin:Sesame -a Sesame -a /srv";
+  const agent = runProgram({ argv: ["sh", "-c", `perl -e 'sleep 30' -- ${words}; true`] });
+  const isClient = ({ pid, parent }) =>
+    parent === agent.pid && fs.readFileSync(`/proc/${pid}/comm`, "utf8") === "perl\n";
+  while (!allProcesses().some(isClient)) await Bun.sleep(5);
+  const slow = { action: "monitor", runMs: 0, pid: agent.pid };
+  const hanging = await perform({ do: "look", service: serviceAt(), ...slow });
+  agent.kill();
+  expect(hanging).toMatchObject([
+    { text: "perl -e sleep 30 -- -u admin:****** -a ****** -a /srv" },
+  ]);
+});
+
+test("the places that were searched are kept only if neither a line nor a cause was found", async () => {
+  write("settings.conf", "ERROR: no log");
+  const service = serviceAt(home, `${home}/settings.conf`, `${home}/missing`);
+  const { searched } = await stored(service);
+  expect(searched.filter((place) => place.startsWith("/")).sort()).toEqual(
+    [home, "/var/log (names with zzz)"].sort(),
+  );
+  expect(await stored(service, { cause: "no licence" })).not.toHaveProperty("searched");
+  write("db.log", "FATAL: no disk");
+  expect(await stored(service)).not.toHaveProperty("searched");
+});
+
+test("a source that is late is named, and does not count as searched", async () => {
+  const search = new Search();
+  await Promise.all([
+    search.lookIn("/nfs", new Promise(() => {})),
+    search.lookIn("the journal", Promise.resolve(undefined)),
+    search.lookIn("/gone", Promise.reject(new Error("ENOENT"))),
+    search.lookIn("/srv", Promise.resolve([])),
+  ]);
+  expect(search.account(false)).toEqual({ searched: ["/srv"], late: ["/nfs", "the journal"] });
+  expect(search.account(true)).toEqual({ late: ["/nfs", "the journal"] });
 });

@@ -35,6 +35,8 @@ const DB_FILE = "/run/resource-agents/Dummy-db.state";
 const LOGIN_SOCKET = "/tmp/quorate-web-login.socket";
 const LOGIN_SERVER = `(setsid quorate web --socket ${LOGIN_SOCKET} > /tmp/web.log 2>&1 < /dev/null &)
 until [ -S ${LOGIN_SOCKET} ]; do sleep 0.1; done`;
+const LOGGED =
+  'FATAL: the <i>queue</i> in /var/spool/shop/outgoing rejects the connection for host "172.25.12.7", user "replica"';
 const SCREENS = ["Now", "Why", "Change", "History", "What if", "Nodes", "Cluster", "Log"];
 
 describe.skipIf(skip !== undefined)("the page", () => {
@@ -208,8 +210,7 @@ describe.skipIf(skip !== undefined)("the page", () => {
   });
 
   test("a failure shows its cause as text, and leads to its lines of the log", async () => {
-    const script =
-      "[ $1 != start ] || { echo 'no <b>disk</b>' >&2; exit 1; }; [ $1 = stop ] || exit 3";
+    const script = `[ $1 != start ] || { echo 'no <b>disk</b>' >&2; echo '${LOGGED}' > /var/log/spool.log; exit 1; }; [ $1 = stop ] || exit 3`;
     for (const host of lab.hosts) {
       await lab.must(
         host,
@@ -221,7 +222,19 @@ describe.skipIf(skip !== undefined)("the page", () => {
     await lab.must("server6", `crm -F configure << 'END'\nprimitive spool lsb:spool\n${here}\nEND`);
     await show("Now");
     const need = page.getByRole("article").filter({ hasText: "no <b>disk</b>" });
-    await need.getByRole("link", { name: "Its log" }).click();
+    for (const next of ["spool failed on server6", "Its log on server6"]) {
+      const evidence = page.getByRole("figure", { name: /^Written on server6 during the failed/ });
+      await evidence.getByText("/var/log/spool.log:", { exact: true }).waitFor();
+      expect(await evidence.textContent()).not.toContain("disk");
+      expect(await need.getByRole("link", { name: "Its log" }).getAttribute("href")).toContain(
+        "spool",
+      );
+      // The line fits one row.
+      expect((await evidence.getByText(LOGGED).boundingBox())?.height).toBeLessThan(25);
+      expect(await faultsOf(page)).toEqual([]);
+      await need.getByRole("link", { name: next }).click();
+      await need.getByRole("link", { name: next }).waitFor({ state: "detached" });
+    }
     await page
       .getByText("For the cause of this failure, run: quorate explain spool")
       .first()

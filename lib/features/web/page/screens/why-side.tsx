@@ -1,6 +1,5 @@
 /** What goes along with a resource, where it has been, and how to ask in a shell. */
 
-import { logPath } from "../../log/lines.ts";
 import { NOTHING, queryOf } from "../../what-if/scenario.ts";
 import type { WhyView } from "../../why/schema.ts";
 import { Mark } from "../parts/marks.tsx";
@@ -12,7 +11,7 @@ const day = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" })
 const timeOf = (at: number) => (Date.now() - at < DAY_MS ? clock : day).format(at);
 
 export function WhySide({ view }: { readonly view: WhyView }) {
-  const { companions, companionText, moves, failures, causes } = view;
+  const { companions, companionText, moves } = view;
   const name = view.resource.replace(/:\d+$/, "");
   const isSelf = (id: string) => name === id;
   return (
@@ -39,19 +38,6 @@ export function WhySide({ view }: { readonly view: WhyView }) {
           {companionText !== "" && <p class="soft">{companionText}</p>}
         </>
       )}
-      {failures.length > 0 && (
-        <>
-          <h3>Failures</h3>
-          {causes.map(({ node, lines }, i) => (
-            <blockquote key={node}>
-              {[failures[i], ...lines].join("\n")}
-              {"\n"}
-              <a href={logPath({ resource: name, node })}>Its log on {node}</a>
-            </blockquote>
-          ))}
-        </>
-      )}
-      {view.written !== undefined && <blockquote>{view.written.join("\n")}</blockquote>}
       {moves.length > 0 && (
         <>
           <h3>Recent moves</h3>

@@ -15,6 +15,7 @@ import { Mark } from "../parts/marks.tsx";
 import { TextFilter } from "../parts/text-filter.tsx";
 import { nameInPath } from "../router.ts";
 import { Configured } from "./why-details.tsx";
+import { Failures } from "./why-failures.tsx";
 import { Scores } from "./why-ledger.tsx";
 import { WhySide } from "./why-side.tsx";
 import "./why.css";
@@ -199,6 +200,7 @@ function OneResource({ name }: { readonly name: string }) {
           <Controls subject={details.id} commands={details.commands} onRun={askAgain} />
         </div>
       )}
+      {isLoaded && found.kind === "view" && <Failures view={found.view} />}
       {isLoaded && found.kind === "view" && <Explained view={found.view} />}
       {isLoaded && details !== undefined && <Configured details={details} />}
     </>

@@ -8,6 +8,7 @@ import { timed } from "../../live.ts";
 import { AdviceLines } from "../../parts/action.tsx";
 import { useFew } from "../../parts/few.tsx";
 import { concernMarks, Mark, offlineMark } from "../../parts/marks.tsx";
+import { Said } from "../../parts/said.tsx";
 
 /** Returns the page of what a concern is about; undefined if it has none. */
 function pathOf({ id }: Concern): string | undefined {
@@ -29,7 +30,7 @@ export function Need({ concern }: { readonly concern: Concern }) {
         {path === undefined ? title : <a href={path}>{title}</a>}
       </h3>
       {text !== "" && <p>{timed(text)}</p>}
-      {quote !== undefined && <blockquote>{quote}</blockquote>}
+      {quote !== undefined && <Said lines={quote.split("\n")} />}
       {source !== undefined && (
         <p class="by">
           {timed(source)} {log !== undefined && <a href={logPath(log)}>Its log</a>}

@@ -46,6 +46,12 @@ const storedTraces = v.object({ programs: texts, files: texts });
 
 const agentName = ({ agent }: WatchedService): string => agent.replace(/.*\//, "");
 
+/** That a unit has exited says no more than the result does. */
+const isTelling = (cause: string): boolean =>
+  cause
+    .split("\n")
+    .some((line) => line !== "" && !line.includes(": Main process exited, code=exited"));
+
 async function inJournal(
   search: Search,
   question: Omit<JournalQuestion, "mostLines">,
@@ -94,7 +100,7 @@ export class Collector {
     const lines = [...hanging, ...printed, ...pickedLines(written, since, until)]
       .map((line) => shownLine(line, secrets))
       .filter(({ text }) => !cause.includes(text));
-    return { at: until, lines, ...search.account(lines.length > 0 || cause !== "") };
+    return { at: until, lines, ...search.account(lines.length > 0 || isTelling(cause)) };
   }
 
   /** Returns the lines in the service's own logs, and in the journal of what it needs. */
@@ -119,7 +125,7 @@ export class Collector {
       (name) => !/\.(slice|target)$/.test(name) && name !== "-.mount" && !CLUSTER_NAME.test(name),
     );
     // The journal of a unit itself is in its cause, unless the recovery could not wait for it.
-    if (unit !== undefined && cause === "") units.unshift(unit);
+    if (unit !== undefined && !isTelling(cause)) units.unshift(unit);
     // The daemon of an agent has only its name there.
     const tags = stems.flatMap((stem) => [stem, `${stem}d`]);
     const [by, wanted] =

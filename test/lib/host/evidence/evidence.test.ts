@@ -282,6 +282,8 @@ test("the places that were searched are kept only if neither a line nor a cause 
     [home, "/var/log (names with zzz)"].sort(),
   );
   expect(await stored(service, { cause: "no licence" })).not.toHaveProperty("searched");
+  const cause = "db.service: Main process exited, code=exited, status=1/FAILURE";
+  expect(await stored(service, { cause })).toHaveProperty("searched");
   write("db.log", "FATAL: no disk");
   expect(await stored(service)).not.toHaveProperty("searched");
 });

@@ -24,7 +24,7 @@ import { type JournalQuestion, journalLines, journalOf, unitWords } from "./jour
 import { CLUSTER_NAME, pathsIn, pickedLines, shownLine, stemsOf, withoutChatter } from "./lines.ts";
 import { agentLines, fileLines, pidFilesOf } from "./logs.ts";
 import { hangingLines, processesOfService, tracesOf } from "./processes.ts";
-import { inTime, Search, SOURCE_MS } from "./search.ts";
+import { inTime, LogSearch, SOURCE_MS } from "./search.ts";
 import { EVIDENCE_FOLDER, type EvidenceTask, type FailedAction } from "./tasks.ts";
 
 const MOST_FILES = 1000;
@@ -53,7 +53,7 @@ const isTelling = (cause: string): boolean =>
     .some((line) => line !== "" && !line.includes(": Main process exited, code=exited"));
 
 async function inJournal(
-  search: Search,
+  search: LogSearch,
   question: Omit<JournalQuestion, "mostLines">,
 ): Promise<readonly EvidenceLine[]> {
   if (!hasSystemd() || question.names.length === 0) return [];
@@ -94,7 +94,7 @@ export class Collector {
 
   private async ofFailure(service: WatchedService, failure: FailedAction): Promise<KeptEvidence> {
     const { since, until, cause, hanging, printed } = failure;
-    const search = new Search();
+    const search = new LogSearch();
     const written = printed.length > 0 ? [] : await this.written(search, service, since, cause);
     const secrets = [...service.secrets, ...allSecrets()];
     const lines = [...hanging, ...printed, ...pickedLines(written, since, until)]
@@ -105,7 +105,7 @@ export class Collector {
 
   /** Returns the lines in the service's own logs, and in the journal of what it needs. */
   private async written(
-    search: Search,
+    search: LogSearch,
     service: WatchedService,
     since: number,
     cause = "",
@@ -143,7 +143,7 @@ export class Collector {
     const [at, file] = [epochMs(), logFileOf(process.env)];
     const { agent, resource } = service;
     const since = at - LATELY_MS;
-    const search = new Search();
+    const search = new LogSearch();
     const sources = await Promise.all([
       file === undefined
         ? inJournal(search, { by: "identifier", names: [`${agent}(${resource})`], since })

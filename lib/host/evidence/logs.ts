@@ -7,7 +7,7 @@ import { basename, dirname } from "node:path";
 import { zoneOffset } from "../../runtime/zone.ts";
 import type { EvidenceLine } from "../../wire/evidence.ts";
 import { datedLines } from "./lines.ts";
-import type { Search } from "./search.ts";
+import type { LogSearch } from "./search.ts";
 
 const MOST_BYTES = 1024 * 1024;
 const MOST_FILES = 20;
@@ -166,7 +166,7 @@ export interface LogPlaces {
 
 /** Returns the last lines of the newest of the service's files that have changed since a time. */
 export async function fileLines(
-  search: Search,
+  search: LogSearch,
   { stems, paths, opened }: LogPlaces,
   since: number,
 ): Promise<EvidenceLine[]> {

@@ -10,7 +10,7 @@ export function inTime<Result>(work: Promise<Result>, ms: number): Promise<Resul
   return Promise.race([work, sleepMs(ms).then(() => undefined)]);
 }
 
-export class Search {
+export class LogSearch {
   private readonly searched = new Set<string>();
   private readonly late = new Set<string>();
 

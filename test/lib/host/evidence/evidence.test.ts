@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { Collector } from "../../../../lib/host/evidence/collector.ts";
 import { EvidenceKeeper } from "../../../../lib/host/evidence/keeper.ts";
 import { datedLines, stemsOf, watchedService } from "../../../../lib/host/evidence/lines.ts";
-import { Search } from "../../../../lib/host/evidence/search.ts";
+import { LogSearch } from "../../../../lib/host/evidence/search.ts";
 import { allProcesses } from "../../../../lib/runtime/resource-processes.ts";
 import { runProgram } from "../../../../lib/runtime/spawn.ts";
 
@@ -289,7 +289,7 @@ test("the places that were searched are kept only if neither a line nor a cause 
 });
 
 test("a source that is late is named, and does not count as searched", async () => {
-  const search = new Search();
+  const search = new LogSearch();
   await Promise.all([
     search.lookIn("/nfs", new Promise(() => {})),
     search.lookIn("the journal", Promise.resolve(undefined)),

@@ -68,6 +68,9 @@ describe.skipIf(skip !== undefined)("the page", () => {
 
   beforeAll(async () => {
     lab = Lab.open(`page${process.pid}`);
+    // Evidence is only sent over an encrypted ring.
+    for (const host of lab.hosts)
+      await lab.must(host, "sed -i 's/secauth: off/secauth: on/' /etc/corosync/corosync.conf");
     const starting = openBrowser();
     await startNodes(lab);
     await allOnline(lab, "server6");
@@ -217,7 +220,6 @@ describe.skipIf(skip !== undefined)("the page", () => {
         `cat > /etc/init.d/spool <<'END'\n#!/bin/sh\n${script}\nEND\nchmod +x /etc/init.d/spool`,
       );
     }
-    // The logs of other hosts are not sent over this lab's unencrypted ring.
     const here = "location here spool rule -inf: #uname ne server6";
     await lab.must("server6", `crm -F configure << 'END'\nprimitive spool lsb:spool\n${here}\nEND`);
     await show("Now");

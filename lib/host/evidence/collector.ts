@@ -8,7 +8,7 @@ import { UNIT_ROUTINE } from "../../pacemaker/ocf/cause.ts";
 import { withoutInstance } from "../../pacemaker/status/tree.ts";
 import { epochMs } from "../../runtime/clock.ts";
 import { writeNamedFile } from "../../runtime/disk.ts";
-import { allProcesses, type HostProcess } from "../../runtime/resource-processes.ts";
+import { allProcesses } from "../../runtime/resource-processes.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
 import {
   type EvidenceAnswer,
@@ -33,8 +33,6 @@ const LATELY_MS = 10 * 60_000;
 const USUAL_MS = 120_000;
 const TRACES = "traces";
 const JOURNAL_LINES = 1000;
-/** The processes that hang must be read before their action is killed. */
-const PID_FILES_MS = 200;
 /** What a unit needs, what it is called, and where it keeps its files. Of the last, only paths are taken. */
 const UNIT_PROPERTIES = [
   "Requires,Requisite,BindsTo,PartOf,ConsistsOf",
@@ -51,6 +49,12 @@ const isTelling = (cause: string): boolean =>
   cause
     .split("\n")
     .some((line) => line !== "" && !line.includes(": Main process exited, code=exited"));
+
+async function pidFilesInTime(service: WatchedService): Promise<readonly string[]> {
+  if (service.unit !== undefined) return [];
+  const named = pidFilesOf(service.paths, stemsOf([agentName(service)], service.paths));
+  return (await inTime(named, SOURCE_MS).catch(() => [])) ?? [];
+}
 
 async function inJournal(
   search: LogSearch,
@@ -78,18 +82,10 @@ export class Collector {
     const { service } = task;
     if (task.do === "keep")
       return this.store(service.resource, task.action, await this.ofFailure(service, task));
-    const own = await this.processesOf(service);
-    if (task.do === "look") return hangingLines(this.processes(), own, service, task, epochMs());
-    const traces = tracesOf(own);
+    const [all, pidFiles] = [this.processes(), pidFilesInTime(service)];
+    if (task.do === "look") return await hangingLines(all, service, pidFiles, task, epochMs());
+    const traces = tracesOf(processesOfService(all, service, await pidFiles));
     return traces.programs.length > 0 && this.store(service.resource, TRACES, traces);
-  }
-
-  private async processesOf(service: WatchedService): Promise<readonly HostProcess[]> {
-    const all = this.processes();
-    const { unit, paths } = service;
-    const named = unit ? undefined : pidFilesOf(paths, stemsOf([agentName(service)], paths));
-    const pidFiles = named && (await inTime(named, PID_FILES_MS).catch(() => []));
-    return processesOfService(all, service, pidFiles ?? []);
   }
 
   private async ofFailure(service: WatchedService, failure: FailedAction): Promise<KeptEvidence> {

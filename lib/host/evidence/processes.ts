@@ -83,13 +83,13 @@ export interface SlowAction {
 }
 
 /** Returns the processes for which an action waits: those that wait for no other, and those of the service that cannot run. */
-export function hangingLines(
+export async function hangingLines(
   all: readonly HostProcess[],
-  ofService: readonly HostProcess[],
   service: WatchedService,
+  pidFiles: Promise<readonly string[]>,
   { action, runMs, pid: agent }: SlowAction,
   at: number,
-): readonly EvidenceLine[] {
+): Promise<readonly EvidenceLine[]> {
   const now = uptime();
   const ageOf = ({ started }: HostProcess): number => (now - started) * 1000;
   // The process of built-in agents is also the parent of what it has started for other resources.
@@ -97,21 +97,28 @@ export function hangingLines(
   // A unit has no agent: the commands of its action are in the unit, and its stop waits for all that is there.
   const awaited =
     agent === undefined
-      ? ofService.filter((one) => action === "stop" || ageOf(one) <= runMs)
+      ? processesOfService(all, service, []).filter(
+          (one) => action === "stop" || ageOf(one) <= runMs,
+        )
       : family([agent], related).filter(({ pid }) => pid !== agent || action !== "monitor");
   const isLast = (one: HostProcess): boolean =>
     !related.some(({ parent }) => parent === one.pid) &&
     (ageOf(one) >= Math.min(HANGS_AFTER_MS, runMs / 2) ||
       !BETWEEN_ATTEMPTS.test(read(one.pid, "comm")));
-  const stuck = ofService.filter(({ state }) => state === "D" || state === "T");
-  const hanging = new Set([...stuck, ...awaited.filter(isLast).reverse()]);
-  return [...hanging].slice(0, MOST_HANGING).map((one) => {
+  const lineOf = (one: HostProcess): readonly [number, EvidenceLine] => {
     const { pid, state } = one;
     const command = read(pid, "cmdline").replaceAll("\0", " ").trim() || read(pid, "comm").trim();
     const wait = read(pid, "wchan").replace(/^0$/, "");
     const facts = `state ${state}, ${STATES[state] ?? "asleep"}${wait && ` in ${wait}`}`;
     const age = durationText(Math.round(ageOf(one) / 1000) * 1000, "exact");
     const text = command.replace(PASSWORD_OPTION, `$1${SECRET_MASK}`);
-    return { at, source: `process ${pid} (${facts}, ${age} old)`, text };
-  });
+    return [pid, { at, source: `process ${pid} (${facts}, ${age} old)`, text }];
+  };
+  // These are about to be killed, so they are read before anything is waited for.
+  const last = awaited.filter(isLast).reverse().slice(0, MOST_HANGING).map(lineOf);
+  const stuck = processesOfService(all, service, await pidFiles)
+    .filter(({ state }) => state === "D" || state === "T")
+    .slice(0, MOST_HANGING)
+    .map(lineOf);
+  return [...new Map([...stuck, ...last]).values()].slice(0, MOST_HANGING);
 }

@@ -2,7 +2,6 @@
 
 import { attr, element } from "../../base/xml/node.ts";
 import type { ObjectKind } from "./kind.ts";
-import { refuseComment } from "./nvset.ts";
 import { checkId, syntaxError } from "./syntax.ts";
 
 export const tag: ObjectKind = {
@@ -15,7 +14,7 @@ export const tag: ObjectKind = {
   parse([name, ...references]) {
     const id = checkId((name ?? "").replace(/:$/, ""));
     if (references.length === 0) throw syntaxError("tag", [name ?? ""]);
-    references.forEach(refuseComment);
+    // As in crmsh, the words of a comment become references. The CIB accepts them, so such files exist.
     return {
       element: element(
         "tag",

@@ -19,6 +19,7 @@ import {
   writeCibFile,
 } from "../../client/cib-source.ts";
 import type { CibPort, CommitOutcome, ShadowPort } from "../../crm/ports.ts";
+import { clientOfCommand } from "../../pacemaker/cib/client-name.ts";
 import { type CibDoc, raiseVersion, sectionOf, withSection } from "../../pacemaker/cib/document.ts";
 import { emptyCib } from "../../pacemaker/cib/empty.ts";
 import { spelledFor } from "../../pacemaker/cib/spelling.ts";
@@ -176,7 +177,7 @@ class LiveStore implements Store {
     // Changes by crm are recorded as made by cibadmin, because the original crm runs cibadmin for them.
     const name = this.session.program;
     const traditional = name === "crm_resource" ? name : "cibadmin";
-    const program = /^(crm|cibadmin)|[_-]/.test(name) ? traditional : `quorate ${name}`;
+    const program = /^(crm|cibadmin)|[_-]/.test(name) ? traditional : clientOfCommand(name);
     return openCib({ ...this.session, program }, { ignoreShadow: true });
   }
 }

@@ -5,6 +5,7 @@ import { listText } from "../../base/list-text.ts";
 import { table } from "../../base/table.ts";
 import { fieldsOf, twoDigits } from "../../base/time/calendar.ts";
 import { visibleText } from "../../base/visible-text.ts";
+import { typedClient } from "../cib/client-name.ts";
 import { resultName } from "../ocf/result-names.ts";
 import { changesInWords, type NodeNaming, withNewServices } from "./changes.ts";
 import { withMaskedReason } from "./masking.ts";
@@ -103,7 +104,7 @@ function configurationText(entry: ConfigurationEntry, nodeName: NodeNaming): str
     patch === undefined ? [] : withNewServices(patch, changesInWords(patch, nodeName));
   const what = changes.length === 0 ? "" : `: ${listText(changes, MOST_LISTED)}`;
   const who = client === "crmd" ? `the cluster on ${node}` : `${user} on ${node}`;
-  const how = client === "crmd" ? "" : ` with ${client}`;
+  const how = client === "crmd" ? "" : ` with ${typedClient(client)}`;
   if (takenFrom !== undefined) {
     const author = user === "" ? "" : `, last changed by ${who}${how}`;
     return `configuration ${version} was taken over from ${takenFrom}${author}${what}`;

@@ -2,6 +2,7 @@
 
 import { parseScore } from "../../base/score.ts";
 import { attr } from "../../base/xml/node.ts";
+import { clientWord } from "../cib/client-name.ts";
 import { optionMs } from "../cib/option-defaults.ts";
 import { EXPECTED_VOTES, shownStack } from "../cib/plugin-stack.ts";
 import { configuredLocations } from "../scheduler/constraints/configured-locations.ts";
@@ -151,7 +152,7 @@ function summary(status: ClusterStatus, protocol: ProtocolState | undefined): Su
     changed: {
       at: attr(root, "cib-last-written") ?? "",
       user: attr(root, "update-user") ?? "",
-      client: attr(root, "update-client") ?? "",
+      client: clientWord(attr(root, "update-client") ?? ""),
       origin: attr(root, "update-origin") ?? "",
     },
     nodes: status.nodes.length,

@@ -223,7 +223,6 @@ test("a user who may only read is warned that comments are not stored", async ()
 
 test.each([
   "group g db web",
-  "tag t db",
   "order o Mandatory: db web",
   "colocation c inf: db web",
   "rsc_ticket t T: db",
@@ -232,6 +231,20 @@ test.each([
 ])("a comment after %j is named", async (line) => {
   const { exit, err } = await apply(open(), [DB, WEB, `${line} # in this order`]);
   expect([exit, err]).toEqual([2, expect.stringContaining("a comment needs a line of its own")]);
+});
+
+test("a comment after a tag loads, and its file then matches", async () => {
+  const [host, file] = [open(), [DB, WEB, "tag shop db web # both"]];
+  expect((await apply(host, file)).exit).toBe(0);
+  expect((await apply(host, file, "--check")).exit).toBe(0);
+  expect(await host.configuration()).toContain("tag shop db web");
+});
+
+test("the status names the client of the last change in one word", async () => {
+  const host = open();
+  await apply(host, [DB, WEB, MAIL]);
+  expect((await host.type("crm_mon -1")).out).toMatch(/ via quorate-apply on server6\n/);
+  expect((await host.type("cibadmin -Q")).out).toContain('update-client="quorate-apply"');
 });
 
 test("an export names its masks, and no force gets them into another cluster", async () => {

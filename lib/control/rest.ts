@@ -4,7 +4,7 @@ import type { Millis } from "../base/core.ts";
 import { listText } from "../base/list-text.ts";
 import { parseTimeoutMs } from "../base/time/interval.ts";
 import { OpStatus } from "../pacemaker/status/history.ts";
-import { holdsOf, holdText, isStale, kindOf } from "../pacemaker/status/holds.ts";
+import { holdReasonText, holdsOf, isStale, kindOf } from "../pacemaker/status/holds.ts";
 import { contextOf } from "../pacemaker/status/nvsets.ts";
 import { defineOperation } from "../pacemaker/status/operations.ts";
 import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
@@ -25,10 +25,7 @@ export function unrest(controller: string | undefined, status?: ClusterStatus): 
     (one) =>
       one.until !== undefined || isStale(one) || (!isIdle && kindOf(one).affects === "plans"),
   );
-  if (hold !== undefined) {
-    const { reason, nodes, resources = [] } = hold;
-    return holdText({ reason, nodes, resources }, String);
-  }
+  if (hold !== undefined) return holdReasonText(hold);
   if (isIdle) return undefined;
   if (controller === undefined) return "the controller does not answer";
   const operations = (status ? pendingIn(status) : []).map(

@@ -10,7 +10,7 @@ import { replicasOf } from "../../pacemaker/scheduler/replicas.ts";
 import { type Schedule, scheduleStatus } from "../../pacemaker/scheduler/schedule.ts";
 import { afterStandby } from "../../pacemaker/simulate/settle.ts";
 import { leafFailCount } from "../../pacemaker/status/failcounts.ts";
-import { holdsOf, holdText, isLoop, isSetAside } from "../../pacemaker/status/holds.ts";
+import { holdReasonText, holdsOf, isLoop, isSetAside } from "../../pacemaker/status/holds.ts";
 import { targetRoleOf } from "../../pacemaker/status/resources.ts";
 import { Role } from "../../pacemaker/status/roles.ts";
 import {
@@ -97,7 +97,7 @@ export class NodeOutlook {
     );
     if (unsure !== undefined) return `${unsure.name} is joining, leaving or unclean`;
     const hold = holdsOf(status).find((one) => !isSetAside(one) && !isLoop(one));
-    if (hold !== undefined) return holdText({ reason: hold.reason, nodes: hold.nodes }, String);
+    if (hold !== undefined) return holdReasonText(hold);
     const { unwritten = [] } = this.facts;
     return (
       this.unrest() ??

@@ -2,7 +2,7 @@
 
 import { formerIds } from "../../pacemaker/cib/former-ids.ts";
 import { OpStatus } from "../../pacemaker/status/history.ts";
-import { holdText } from "../../pacemaker/status/holds.ts";
+import { holdReasonText } from "../../pacemaker/status/holds.ts";
 import {
   addedServices,
   restOfService,
@@ -50,7 +50,7 @@ export function readyAnswer(view: ClusterView, name: string): HealthAnswer {
 /** Returns why the status can lag behind what happens to this node's own resources, if it can. */
 export function doubtAbout({ holds }: ClusterView): string | undefined {
   const hold = holds.find(({ reason }) => reason === "isolated" || reason === "round");
-  return hold && holdText({ reason: hold.reason, nodes: hold.nodes }, String);
+  return hold && holdReasonText(hold);
 }
 
 /** Roles that can be asked for. */

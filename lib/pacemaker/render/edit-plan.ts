@@ -2,7 +2,7 @@
 import { element, type XmlElement } from "../../base/xml/node.ts";
 import type { Consequence } from "../simulate/consequences.ts";
 import type { Outage } from "../simulate/timetable.ts";
-import { holdText } from "../status/holds.ts";
+import { holdReasonText } from "../status/holds.ts";
 import type { EditPlan } from "../view/edit-plan.ts";
 
 type Kind = Consequence["kind"];
@@ -85,7 +85,7 @@ function summary({ changes, prevented, longestOutage }: EditPlan): string {
 
 /** Returns what the status is going to say about a loop, if there is one. */
 export function loopTexts({ loop: resources }: EditPlan): readonly string[] {
-  return resources.length > 0 ? [holdText({ reason: "loop", nodes: [], resources }, String)] : [];
+  return resources.length > 0 ? [holdReasonText({ reason: "loop", nodes: [], resources })] : [];
 }
 
 /** Returns the whole plan as text: a summary, one line for each change, and the id. */

@@ -237,10 +237,16 @@ export function isRoutine(hold: Hold): boolean {
 
 const MOST_NAMES = 5;
 
+/** Returns what is waited for. It has no time and no words of an agent, so it stays the same while the hold lasts. */
+export function holdReasonText(hold: Hold): string {
+  const { nodes, resources = [] } = hold;
+  return kindOf(hold).text(listText(nodes, MOST_NAMES), listText(resources, MOST_NAMES));
+}
+
 /** Returns the reason and the deadline as a sentence without a full stop. */
 export function holdText(hold: Hold, formatTime: (epoch: number) => string): string {
-  const { nodes, resources = [], until, cause, retryAt } = hold;
-  const text = kindOf(hold).text(listText(nodes, MOST_NAMES), listText(resources, MOST_NAMES));
+  const { until, cause, retryAt } = hold;
+  const text = holdReasonText(hold);
   const parts = [
     cause === undefined ? text : `${text}: ${visibleText(cause)}`,
     retryAt !== undefined && `it is tried again at ${formatTime(retryAt)}`,

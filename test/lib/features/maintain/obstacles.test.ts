@@ -34,6 +34,10 @@ test.each([
   ["op db_start_0@a=193", `${BUSY} (start of db on a)`],
   [held({}), "fencing of c fails"],
   [held({ until: THEN + 1 }), "fencing of c fails"],
+  [
+    held({ reason: "stopping", resources: ["db"] }),
+    "the stop of db on c has not ended (stop-wait)",
+  ],
 ])("with %s, it waits for: %p", (lines, expected) => {
   expect(outlook(lines).uncertainty()).toBe(expected);
 });

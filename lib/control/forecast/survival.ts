@@ -3,7 +3,7 @@
 import { listText } from "../../base/list-text.ts";
 import { scheduleStatus } from "../../pacemaker/scheduler/schedule.ts";
 import { comingRuleChanges } from "../../pacemaker/simulate/timed-changes.ts";
-import { holdsOf, holdText, isStale, kindOf } from "../../pacemaker/status/holds.ts";
+import { holdReasonText, holdsOf, isStale, kindOf } from "../../pacemaker/status/holds.ts";
 import { Role } from "../../pacemaker/status/roles.ts";
 import {
   allServices,
@@ -78,7 +78,7 @@ function whyUnsettled(status: ClusterStatus, parts: Parts): string | undefined {
       kindOf(one).affects === "plans" ||
       parts.some(({ name }) => one.resources?.includes(name)),
   );
-  return hold && holdText({ reason: hold.reason, nodes: hold.nodes }, String);
+  return hold && holdReasonText(hold);
 }
 
 /** The forecast gives a new replica a promotion score. Its agent may not, if it has no data. */

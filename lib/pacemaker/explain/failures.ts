@@ -4,15 +4,14 @@ import { attr } from "../../base/xml/node.ts";
 import { leafFailCount, neverExpire, secondsOf } from "../status/failcounts.ts";
 import { causeOf } from "../status/failure-cause.ts";
 import { AgentRc } from "../status/history.ts";
+import { failuresNamed, historiesOn } from "../status/lookups.ts";
 import type {
   ClusterStatus,
   FailedOperation,
   NodeState,
   Operation,
-  ResourceHistory,
   ResourceState,
 } from "../status/state.ts";
-import { withoutInstance } from "../status/tree.ts";
 import type { Evidence, LastFailure } from "./explanation.ts";
 
 function isNewer(a: FailedOperation, b: FailedOperation | undefined): boolean {
@@ -21,13 +20,13 @@ function isNewer(a: FailedOperation, b: FailedOperation | undefined): boolean {
 
 /** Returns the history entries of a resource on a node. */
 function operationsOn(
-  { histories }: ClusterStatus,
+  status: ClusterStatus,
   node: NodeState,
-  { id, name, unique }: ResourceState,
+  { id, unique }: ResourceState,
 ): readonly Operation[] {
-  const isOwn = (history: ResourceHistory) =>
-    history.node === node && (unique ? history.id === id : withoutInstance(history.id) === name);
-  return histories.filter(isOwn).flatMap(({ operations }) => operations);
+  return historiesOn(status, node, id)
+    .filter((history) => !unique || history.id === id)
+    .flatMap(({ operations }) => operations);
 }
 
 /** Returns the last failure; undefined if none is known, or if it has expired. */
@@ -38,11 +37,9 @@ export function lastFailure(
   evidence: readonly Evidence[] = [],
 ): LastFailure | undefined {
   let found: FailedOperation | undefined;
-  for (const failure of status.failures) {
+  for (const failure of failuresNamed(status, resource.name)) {
     if (failure.node !== node) continue;
-    const same =
-      failure.resource === resource ||
-      (!resource.unique && failure.resource.name === resource.name);
+    const same = failure.resource === resource || !resource.unique;
     if (same && isNewer(failure, found)) found = failure;
   }
   const { count, last } = leafFailCount(status, node, resource, true);

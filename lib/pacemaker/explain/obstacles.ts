@@ -5,6 +5,7 @@ import { dangers } from "../../base/suggested-command.ts";
 import { parseBoolean } from "../../base/truth.ts";
 import { countedNodes } from "../status/active.ts";
 import { absentVoters, goOnAlone } from "../status/last-resorts.ts";
+import { failuresNamed } from "../status/lookups.ts";
 import { protocolState } from "../status/programs.ts";
 import { DEVICE_STATUS, missingVote } from "../status/quorum-device.ts";
 import {
@@ -143,7 +144,9 @@ function targetRole({ status }: Inquiry, leaf: ResourceState): Obstacle[] {
 
 /** Returns the node on which a failure still has consequences, the current one first. */
 function failedOn({ status }: Inquiry, leaf: ResourceState): NodeState | undefined {
-  const failed = status.failures.filter(({ resource }) => resource === leaf).map((f) => f.node);
+  const failed = failuresNamed(status, leaf.name)
+    .filter(({ resource }) => resource === leaf)
+    .map((f) => f.node);
   return failed.find((node) => leaf.active.includes(node)) ?? failed.at(-1);
 }
 

@@ -47,6 +47,7 @@ export class StatusReader {
   readonly tickets = new Map<string, TicketState>();
   readonly histories: ResourceHistory[] = [];
   readonly failures: FailedOperation[] = [];
+  readonly failuresByResource = new Map<MutableResource, readonly FailedOperation[]>();
   readonly intents: Intent[] = [];
   readonly scores: StatusScore[] = [];
   readonly expiredMonitors = new Set<XmlElement>();

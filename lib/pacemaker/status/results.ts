@@ -105,12 +105,12 @@ function setActive(resource: MutableResource): void {
 function recordFailure(reader: StatusReader, p: Progress, op: Operation): void {
   const { node, resource } = p;
   if (!node.online && node.shutdown) return;
+  const known = reader.failuresByResource.get(resource) ?? [];
   // The history has a failed operation twice: as the last operation and as the last failure.
-  const isKnown = reader.failures.some(
-    (f) => f.node === node && f.resource === resource && f.operation.key === op.key,
-  );
-  if (isKnown) return;
-  reader.failures.push({ operation: op, node, resource, xml: op.xml });
+  if (known.some((f) => f.node === node && f.operation.key === op.key)) return;
+  const failure = { operation: op, node, resource, xml: op.xml };
+  reader.failures.push(failure);
+  reader.failuresByResource.set(resource, [...known, failure]);
 }
 
 function blockIfUnstoppable(reader: StatusReader, p: Progress, op: Operation): void {

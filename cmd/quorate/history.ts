@@ -90,7 +90,8 @@ their attributes and whatever else agents write, and secrets. revert leaves the 
       "Do not mask passwords in show, diff and the raw log; only for root",
       CONFIGURATIONS,
     ),
-    force: flag("Restore or revert without asking", { alias: "f", ...CONFIGURATIONS }),
+    yes: flag("Restore or revert without asking", { alias: "y", ...CONFIGURATIONS }),
+    force: flag("The same as --yes", { alias: "f", ...CONFIGURATIONS }),
     with: list("KIND", "Also change these back: nodes, attributes, secrets", CONFIGURATIONS),
     exact: flag("Restore the version byte for byte", CONFIGURATIONS),
     source: value("FILE", "Read a report from crm_report instead of this host's history", {

@@ -192,6 +192,12 @@ describe("versions", () => {
       writeXml(version(5, primitive("web", 81) + primitive("shop", 90)).root),
     );
   });
+  test.each(["--yes", "-y", "--force"])("revert and restore take %s", async (option) => {
+    host.env["CIB_file"] = "/cib.xml";
+    host.files.set("/cib.xml", writeXml(version(3, primitive("web", 82)).root));
+    expect((await host.run(history, "revert", "0.3", option)).out).toEndWith("is reverted.\n");
+    expect((await host.run(history, "restore", "0.1", option)).exit).toBe(0);
+  });
   test("restore is refused if somebody has changed the configuration meanwhile", async () => {
     host.env["CIB_file"] = "/cib.xml";
     host.files.set("/cib.xml", writeXml(second!.root));

@@ -18,7 +18,7 @@ import type { UndoOptions } from "./undo.ts";
 
 export type HistoryArgs = CommandArgs<
   "since" | "until" | "number" | "outputAs" | "spans" | "source",
-  "xml" | "words" | "showSecrets" | "force" | "exact",
+  "xml" | "words" | "showSecrets" | "yes" | "force" | "exact",
   "resource" | "node" | "kind" | "with"
 >;
 
@@ -155,14 +155,14 @@ export async function diff(args: HistoryArgs, session: Session): Promise<ToolRes
 
 async function undoOptions(args: HistoryArgs): Promise<UndoOptions> {
   const { FACT_KINDS } = await import("../../../control/change/earlier.ts");
-  return { force: args.force, asked: chosen(args.with, FACT_KINDS) };
+  return { force: args.yes || args.force, asked: chosen(args.with, FACT_KINDS) };
 }
 
 export async function restore(args: HistoryArgs, session: Session): Promise<ToolResult> {
   refuseSecrets(args);
   const [name, ...rest] = args._;
   if (name === undefined || rest.length > 0) {
-    const usage = "usage: quorate history restore VERSION [--with KIND] [--exact] [--force]";
+    const usage = "usage: quorate history restore VERSION [--with KIND] [--exact] [--yes]";
     throw new CrmError(usage, Exit.usage);
   }
   const options = await undoOptions(args);
@@ -178,7 +178,7 @@ export async function revert(args: HistoryArgs, session: Session): Promise<ToolR
   refuseSecrets(args);
   const [name, ...rest] = args._;
   if (name === undefined || rest.length > 0 || args.exact) {
-    throw new CrmError("usage: quorate history revert VERSION [--with KIND] [--force]", Exit.usage);
+    throw new CrmError("usage: quorate history revert VERSION [--with KIND] [--yes]", Exit.usage);
   }
   const options = await undoOptions(args);
   const { revertChange } = await import("./undo.ts");

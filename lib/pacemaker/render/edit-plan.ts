@@ -69,7 +69,9 @@ function summary({ changes, prevented, longestOutage }: EditPlan): string {
   const resources = Object.entries(summaries)
     .map(([kind, what]) => {
       const found = changes.filter((change) => change.kind === kind);
-      return { count: new Set(found.map(({ resource }) => resource)).size, what };
+      const count = new Set(found.map(({ resource }) => resource)).size;
+      // Each instance of a clone has its own line.
+      return { count, what: found.length > count ? `${what} (${found.length} instances)` : what };
     })
     .filter(({ count }) => count > 0)
     .map(({ count, what }, at) => countText(count, at === 0 ? "resource" : "", what));

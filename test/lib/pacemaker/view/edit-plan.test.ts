@@ -38,6 +38,13 @@ function timed(doc: CibDoc, durations: Readonly<Record<string, number>>): CibDoc
 }
 
 describe("changes", () => {
+  test("the summary counts the instances that have a line each", () => {
+    const edited = cluster(`nodes one two\n${WEB}\n${DB}\nclone dbs db`);
+    const lines = editPlanText(planned(cluster("nodes one two"), edited)).split("\n");
+    expect(lines[0]).toBe("2 resources will start (3 instances)");
+    expect(lines.filter((line) => line.includes(" starts on "))).toHaveLength(3);
+  });
+
   test("only what the edit adds or prevents is shown, and the rest is counted", () => {
     const live = cluster(`nodes one two\nrun web one\n${WEB}\n${DB}\nprimitive log lsb:log`);
     const edited = cluster(

@@ -15,7 +15,7 @@ test.skipIf(areCasesMissing("the facts of the reference plans"))(
   () => {
     const all = CASES.map((name) => {
       const result = schedule(cibDoc(parseXml(readFileSync(caseFile(name), "utf8"))), NOW);
-      const facts = factsOfPlan(result);
+      const { copies: _copies, ...facts } = factsOfPlan(result);
       expect([name, factsOf({ steps: planSteps(result) })]).toEqual([name, facts]);
       return facts;
     });

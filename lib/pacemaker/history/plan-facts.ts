@@ -11,6 +11,8 @@ export const planFacts = v.object({
   changes: v.array(
     v.object({ verb: text, resource: text, from: text, to: text, wasPromoted: v.boolean() }),
   ),
+  /** What was found on several nodes, which the steps do not show. Up to 0.6.0, a plan lacks it. */
+  copies: v.exactOptional(v.array(v.object({ resource: text, nodes: v.array(text) }))),
 });
 
 export type PlanFacts = Checked<typeof planFacts>;

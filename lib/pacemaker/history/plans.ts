@@ -3,7 +3,7 @@
 import { visibleText } from "../../base/visible-text.ts";
 import type { NodeNaming } from "./changes.ts";
 import type { HistoryEntry, PlanEntry } from "./record.ts";
-import { historyLines, timeText } from "./sentences.ts";
+import { copiesTexts, historyLines, timeText } from "./sentences.ts";
 import { triggerText } from "./triggers.ts";
 
 const INPUT_FOLDER = "/var/lib/pacemaker/pengine";
@@ -66,6 +66,7 @@ export function planLines(
   return [
     `Plan ${number}, made by ${node} at ${time}, caused by ${triggerText(cause)}:`,
     ...steps.map((step) => `  ${step.trim()}`),
+    ...copiesTexts(plan).map((text) => `${text}.`),
     "What happened:",
     ...historyLines(events, nodeName, at, offsetAt).map((line) => `  ${line}`),
     ...(path === undefined

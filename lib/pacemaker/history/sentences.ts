@@ -129,10 +129,20 @@ const plainStep = (step: string) =>
     .replace(/\s+/g, " ")
     .trim();
 
-function planText({ number, cause, steps }: PlanEntry): string {
+/** Returns what a plan has found on several nodes. Its steps call that a move or a restart. */
+export function copiesTexts({ facts }: PlanEntry): readonly string[] {
+  return (facts?.copies ?? []).map(
+    ({ resource, nodes }) => `${resource} was active on ${listText(nodes)} at once`,
+  );
+}
+
+function planText(plan: PlanEntry): string {
+  const { number, cause, steps } = plan;
+  const copies = copiesTexts(plan);
+  const found = copies.length === 0 ? "" : `; ${listText(copies, MOST_LISTED)}`;
   const what =
     steps.length === 0 ? "no resource changes" : listText(steps.map(plainStep), MOST_LISTED);
-  return `plan ${number}, caused by ${triggerText(cause)}: ${what}`;
+  return `plan ${number}, caused by ${triggerText(cause)}: ${what}${found}`;
 }
 
 function planEndText({ number, isComplete, reason, durationMs }: PlanEndEntry): string {

@@ -5,6 +5,10 @@ import { makePatchset } from "../../../../lib/base/xml/patch.ts";
 import { changesInWords, differenceInWords } from "../../../../lib/pacemaker/history/changes.ts";
 import { eventsOf, planLines } from "../../../../lib/pacemaker/history/plans.ts";
 import { historyLines, isExpected } from "../../../../lib/pacemaker/history/sentences.ts";
+import { factsOfPlan, planSteps } from "../../../../lib/pacemaker/manager/controller/plan-log.ts";
+import { schedule } from "../../../../lib/pacemaker/scheduler/schedule.ts";
+import { cluster } from "../scheduler/notation.ts";
+import { NOW } from "../scheduler/support.ts";
 import { change, entriesFrom, operation, primitive, version } from "./entries.ts";
 
 const NOON = Date.UTC(2026, 11, 22, 12);
@@ -90,6 +94,24 @@ test("a plan is shown with what happened until its end, and how to replay it", (
     "  12:00:10 plan 12 was carried out in 1.5 s",
     "To replay it on server6: crm_simulate -S -x /var/lib/pacemaker/pengine/pe-input-5.bz2",
   ]);
+});
+
+test.each([
+  ["run web a\nrun web b", true],
+  ["run web a", false],
+])("after %j, a plan that moves a service tells of two copies: %p", (state, isTold) => {
+  const lines = `nodes a b\nprimitive web Dummy\nlocation l web inf: b\n${state}`;
+  const result = schedule(cluster(lines), NOW);
+  const made = { steps: planSteps(result), facts: factsOfPlan(result) };
+  const [plan] = entriesFrom(NOON, { ...past[9], ...made });
+  const texts = [historyLines([plan], nodeName, NOON, utc), planLines(plan, [], nodeName, utc)];
+  const told = texts.map((text) => text.join().includes("web was active on a and b at once"));
+  expect(told).toEqual([isTold, isTold]);
+});
+
+test.each(["quorate-apply", "quorate apply"])("the client %s is named as a command", (client) => {
+  const entries = entriesFrom(NOON, { ...change(version(1, "")), client });
+  expect(historyLines(entries, nodeName, NOON, utc)[0]).toEndWith("with quorate apply (0.1)");
 });
 
 const configuration = (content: string) =>

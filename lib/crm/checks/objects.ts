@@ -8,9 +8,13 @@ import { didYouMean } from "../../base/nearest.ts";
 import type { Instant } from "../../base/time/instant.ts";
 import { parseIntervalMs } from "../../base/time/interval.ts";
 import { parseDateTime } from "../../base/time/iso8601.ts";
+import { isTrue } from "../../base/truth.ts";
 import { attr, childrenOf, idOf, type XmlElement } from "../../base/xml/node.ts";
+import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
+import { STATELESS } from "../../pacemaker/cib/meta.ts";
 import type { AgentInfo } from "../../pacemaker/ocf/metadata.ts";
 import { optionsIn } from "../../pacemaker/status/option-values.ts";
+import { mayBeCutShort } from "../../pacemaker/status/stateless.ts";
 import { agentOf, agentText, noSuchAgent } from "../agent-name.ts";
 import { offeredParameters } from "../agent-page.ts";
 import { RESOURCE_ELEMENTS } from "../language/group.ts";
@@ -204,6 +208,7 @@ function checkOperations(id: string, el: XmlElement, info: AgentInfo): readonly 
   const warn = (kind: MessageKind, text: string) =>
     messages.push({ level: "warning", kind, text: `${id}: ${text}` });
   const ops = childrenOf(el, "operations").flatMap((o) => childrenOf(o, "op"));
+  const isStateless = isTrue(nvpairValue(el, "meta_attributes", STATELESS));
   for (const op of ops) {
     const name = attr(op, "name") ?? "";
     const role = attr(op, "role");
@@ -225,6 +230,7 @@ function checkOperations(id: string, el: XmlElement, info: AgentInfo): readonly 
     const timeout = attr(op, "timeout");
     const least = advised.attrs.get("timeout");
     if (timeout === undefined || least === undefined) continue;
+    if (name === "stop" && mayBeCutShort(isStateless, attr(op, "on-fail"))) continue;
     const [mine, theirs] = [parseIntervalMs(timeout), parseIntervalMs(least)];
     if (mine !== undefined && theirs !== undefined && mine < theirs) {
       const text = `${id}: specified timeout ${timeout} for ${name} is smaller than the advised ${least}`;

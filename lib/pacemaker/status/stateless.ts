@@ -58,3 +58,7 @@ export const noFencingText = ({ options }: ClusterStatus): string =>
 export function acceptsSplit({ meta }: ResourceState): boolean {
   return isTrue(meta.get(ACCEPT_SPLIT));
 }
+
+/** Returns whether a stop ends in a kill when it times out, and gets no node fenced. Its timeout may then be short. */
+export const mayBeCutShort = (isStateless: boolean, onFail: string | undefined): boolean =>
+  isStateless && onFail === "ignore";

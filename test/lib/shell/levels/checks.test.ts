@@ -22,6 +22,7 @@ test.each([
   "primitive x lsb:httpd params any=1",
   `${IP} trace_ra=1`,
   `${IP} op start interval=0s timeout=20`,
+  `${IP} meta stateless=true op stop timeout=1s on-fail=ignore`,
   "primitive x Dummy op any interval=0",
   "primitive x Dummy meta priority=#default",
   "location x t 1: A",

@@ -10,6 +10,7 @@ import { isClusterName, newClusterConfiguration } from "../../../corosync/conf/n
 import { confPath } from "../../../corosync/conf/path.ts";
 import { setEarlierStateAside } from "../../../host/earlier-state.ts";
 import { interfaceAddresses } from "../../../runtime/ffi/interfaces.ts";
+import { namingLongWait } from "../system/long-wait.ts";
 import { parseFailover, setFailover, timersKeeping } from "./failover.ts";
 import { invitationTerms, invite } from "./invite.ts";
 import { ringNetworks } from "./networks.ts";
@@ -106,7 +107,11 @@ export async function init(
   }
   await writeNewCluster(session, { name, addresses: used, failoverMs });
   session.progress?.("success", `Wrote ${confPath(session.env)} and the key of the ring`);
-  await startNewCluster(session, "quorate");
+  await namingLongWait(
+    session,
+    "Waiting for corosync and Pacemaker to start here",
+    startNewCluster(session, "quorate"),
+  );
   if (failoverMs !== undefined) await setFailover(session, failoverMs);
   printLine(
     session,

@@ -1,4 +1,5 @@
 /** `quorate join`, and what the manager and an interrupted command start with its name. */
+
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import { inputs } from "../../../base/input-kinds.ts";
@@ -6,6 +7,7 @@ import { type CommandArgs, succeed } from "../../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../../cli/tool.ts";
 import { addressesOf } from "../../../host/host-health.ts";
 import { readToken } from "../invitation.ts";
+import { namingLongWait } from "../system/long-wait.ts";
 import { finishPending, outcomeText } from "./change-lead.ts";
 import { onlineNodes } from "./cluster-facts.ts";
 import { tokenInFile } from "./invitation.ts";
@@ -64,6 +66,11 @@ export async function join(args: JoinArgs, session: Session): Promise<ToolResult
   }
   const port = invitationPort(args.port);
   const request = ownRequest(session, args.address?.split(","), args.force);
-  await joinCluster(session, request, { host, port, token, isEarly: args.tokenFile !== undefined });
+  const invitation = { host, port, token, isEarly: args.tokenFile !== undefined };
+  await namingLongWait(
+    session,
+    `Waiting until this host is online in the cluster of ${host}`,
+    joinCluster(session, request, invitation),
+  );
   return succeed(session, `Online: ${(await onlineNodes(session)).join(", ")}`);
 }

@@ -7,23 +7,24 @@ import { badHealth, mendHealth, valuesText } from "./attributes.ts";
 import { capacityDetail, moreCapacity } from "./capacity.ts";
 import type { DetailedCause, Remedy, StatusCause } from "./explanation.ts";
 import type { Inquiry } from "./inquiry.ts";
-import { liftLocation, locationDetail } from "./locations.ts";
+import { attributesOf, liftLocation, locationDetail } from "./locations.ts";
 import { cleanup, serveElsewhere } from "./recovery.ts";
 import { allowOn, command, takeTicket } from "./remedies.ts";
 import { accountOf } from "./scores.ts";
+import { checkAttributes, checkResult, joinsService, partText } from "./service-words.ts";
 
 /** Returns the failures and locations that keep a companion off a node. */
-function companionDetail(inquiry: Inquiry, id: string, node: NodeState): string {
+function companionDetail(inquiry: Inquiry, id: string, node: NodeState, called = id): string {
   const other = inquiry.resource(id);
   // The instances of a clone share their bans.
   const leaves = new Map(
     (other === undefined ? [] : leavesOf(other)).map((leaf) => [leaf.name, leaf]),
   );
-  const texts = [...leaves].flatMap(([name, leaf]) =>
+  const texts = [...leaves.values()].flatMap((leaf) =>
     accountOf(inquiry, leaf, node).bans.flatMap((ban) => {
-      if (ban.kind === "location") return `location ${ban.constraint} bans ${id} there`;
+      if (ban.kind === "location") return `location ${ban.constraint} bans ${called} there`;
       const hasFailed = ban.kind === "failures" || (ban.kind === "failed" && ban.on === node.name);
-      return hasFailed ? `${name} has failed there` : [];
+      return hasFailed ? `${partText(inquiry, leaf)} has failed there` : [];
     }),
   );
   return [...new Set(texts)].join(", ");
@@ -49,6 +50,23 @@ function detailOf(
   }
 }
 
+/** Returns those facts for a constraint of the resource's own service; undefined for any other cause. */
+function serviceDetail(
+  inquiry: Inquiry,
+  cause: DetailedCause,
+  resource: ResourceState,
+  node: NodeState,
+): string | undefined {
+  if (cause.kind === "colocation" && joinsService(inquiry, resource, cause))
+    return companionDetail(inquiry, cause.other, node, "it");
+  if (cause.kind !== "location") return undefined;
+  const checks = checkAttributes(inquiry, resource);
+  const check = attributesOf(inquiry, cause.constraint).find(
+    (name) => checks.includes(name) && cause.constraint.startsWith(`${name}-`),
+  );
+  return check && `it ${checkResult(node, check)}`;
+}
+
 /** Adds the facts that make a cause apply to a node. */
 export function detailed(
   inquiry: Inquiry,
@@ -56,8 +74,10 @@ export function detailed(
   resource: ResourceState,
   node: NodeState,
 ): DetailedCause {
-  const detail = detailOf(inquiry, cause, resource, node);
-  return detail === "" ? cause : { ...cause, detail };
+  const ofService = serviceDetail(inquiry, cause, resource, node);
+  const detail = ofService ?? detailOf(inquiry, cause, resource, node);
+  const marked = ofService === undefined ? cause : { ...cause, isOfService: true };
+  return detail === "" ? marked : { ...marked, detail };
 }
 
 /** Returns what allows more instances of a clone; bundles are changed in the editor. */

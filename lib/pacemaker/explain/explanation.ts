@@ -25,7 +25,11 @@ export type StatusCause =
   | { readonly kind: "unmanaged" };
 
 /** A cause. Its `detail` has the attributes, amounts or times behind it, as text for people. */
-export type DetailedCause = (Cause | StatusCause) & { readonly detail?: string };
+export type DetailedCause = (Cause | StatusCause) & {
+  readonly detail?: string;
+  /** It is a constraint that `quorate service` has made, so texts say what it is for. */
+  readonly isOfService?: boolean;
+};
 
 /** A location whose rule about time does not apply to a node yet. */
 export interface ComingLocation {
@@ -176,6 +180,8 @@ export interface LiveFacts {
   /** Groups of another cluster manager on the same ring. */
   readonly otherManagers?: readonly string[];
   readonly quorumDevice?: QuorumDeviceState | undefined;
+  /** Texts name the parts of a service by their ids, as the traditional tools do. */
+  readonly keepsIds?: boolean;
 }
 
 /** What keeps a resource from starting, stopping or moving, whatever the scores are. */

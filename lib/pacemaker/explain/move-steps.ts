@@ -10,6 +10,7 @@ import type { Inquiry } from "./inquiry.ts";
 import { attributesOf, dropLocation } from "./locations.ts";
 import { moveTo } from "./remedies.ts";
 import { accountOf } from "./scores.ts";
+import { checkAttributes, checkResult } from "./service-words.ts";
 
 /** Returns the mandatory location constraints that tie a resource to another node than `target`, including those of its dependents. */
 function ties(
@@ -58,6 +59,21 @@ function warningSigns(
   return [...new Set([...tested, ...badHealth(inquiry, target)])];
 }
 
+function signsText(
+  inquiry: Inquiry,
+  root: ResourceState,
+  node: NodeState,
+  names: readonly string[],
+): string {
+  const checks = checkAttributes(inquiry, root);
+  const texts = names.map((name) =>
+    checks.includes(name)
+      ? `a check of the service ${checkResult(node, name)}`
+      : valuesText(node, [name]),
+  );
+  return [...new Set(texts)].join(" and ");
+}
+
 /** Returns the steps of a move. Its constraint alone would only equal another mandatory one, and the resource would stay. */
 export function moveSteps(inquiry: Inquiry, resource: ResourceState, node: NodeState): Remedy[] {
   if (inquiry.planned(resource.id)?.managed === false) return [];
@@ -69,7 +85,7 @@ export function moveSteps(inquiry: Inquiry, resource: ResourceState, node: NodeS
   const isSingle = root.variant === "primitive" || root.variant === "group";
   const chosen = inquiry.schedule.placements.get(leavesOf(root)[0]?.id ?? "");
   const here = inquiry.status.nodes.find(({ name }) => name === chosen);
-  const signs = valuesText(node, warningSigns(inquiry, root, here, node));
+  const signs = signsText(inquiry, root, node, warningSigns(inquiry, root, here, node));
   const caution = signs === "" ? {} : { note: `only if it can work there although ${signs}` };
   const move = { ...moveTo(inquiry, resource, node), ...caution };
   if (!isSingle || here === undefined) return [move];

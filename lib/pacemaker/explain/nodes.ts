@@ -180,8 +180,9 @@ function decide(
   }
   const best = inquiry.planned(leaf.id)?.assigned ?? node;
   const inFavour = advantages(choice.best, account).map((cause) => {
-    const { detail } = detailed(inquiry, cause, leaf, best);
-    return detail === undefined ? cause : { ...cause, detail: `on ${best.name}, ${detail}` };
+    const there = detailed(inquiry, cause, leaf, best);
+    const { detail } = there;
+    return detail === undefined ? there : { ...there, detail: `on ${best.name}, ${detail}` };
   });
   return { kind: "lower", by: missing, because: [...inFavour, ...against] };
 }

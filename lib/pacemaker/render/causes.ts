@@ -51,6 +51,7 @@ function inBrackets(...facts: readonly (string | undefined)[]): string {
 export function causeText(cause: Reason["cause"], { scoreOf }: Wording): string {
   switch (cause.kind) {
     case "location":
+      if (cause.isOfService) return `a check of the service${inBrackets(cause.detail)}`;
       return `location ${cause.constraint}${inBrackets(scoreOf(cause.constraint), cause.detail)}`;
     case "health":
       return `the node's health${inBrackets(cause.detail, `node-health-strategy=${cause.strategy}`)}`;
@@ -79,6 +80,8 @@ export function causeText(cause: Reason["cause"], { scoreOf }: Wording): string 
     case "promotion-score":
       return `the promotion score from its agent${inBrackets(cause.detail)}`;
     case "colocation":
+      if (cause.isOfService)
+        return `the rest of the service${inBrackets(cause.detail) || ", which has to be with it"}`;
       return colocationText(cause) + inBrackets(cause.detail);
     case "next-role":
       return `its next role, which is ${cause.role}`;

@@ -72,7 +72,7 @@ class Causes {
   /** Explains all resources at once, because each call goes through the whole schedule first. */
   private explain(): ReadonlyMap<ResourceState, readonly Explanation[]> {
     const made = scheduleStatus(this.context.status, { traceCauses: true });
-    const ofLeaves = [...explainResources(made, this.resources)];
+    const ofLeaves = [...explainResources(made, this.resources, { keepsIds: true })];
     return new Map(this.resources.map((one) => [one, ofLeaves.splice(0, leavesOf(one).length)]));
   }
 

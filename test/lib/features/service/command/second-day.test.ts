@@ -81,6 +81,20 @@ test("it goes to a fitter node, stays if there is none, and is then reported", a
   host.stage.untilRuns("www-service", "server6");
 });
 
+test("explain speaks of units and checks, and crm_resource keeps the ids", async () => {
+  const host = open();
+  host.stage.attribute("server7", "server7", "fail-count-www-service-2#start_0", "INFINITY");
+  score(host, "server8", 0);
+  const { out } = await host.type("explain www");
+  expect(out).toContain("not now because of the rest of the service (the unit nginx has failed");
+  expect(out).toContain("because of a check of the service (on server6, it passes)");
+  expect(out).toContain("although a check of the service fails");
+  expect(out).not.toMatch(/www-(together|units|check-score)|www-check is/);
+  expect((await host.type("crm_resource --why -r www-address -N server7")).out).toContain(
+    "colocation www-together (www-units follows it) (www-service-2 has failed there)",
+  );
+});
+
 test("an outage is two messages, and a move one", async () => {
   const [host, news, told] = [open(), new ServiceNews(), []];
   let now = 0;

@@ -77,6 +77,9 @@ function value<T extends string>(of: Of<T>, world: World): T {
   return typeof of === "function" ? of(world) : of;
 }
 
+/** `init` and `join` print this only on a busy machine. */
+const LONG_WAIT = /^Waiting (for corosync and Pacemaker|until this host is online).*\n?/m;
+
 /** Returns what is wrong with an output; undefined if nothing is. Stores the facts that a correct output contains. */
 function problemIn(
   step: Pick<CrmLine, "show" | "check">,
@@ -85,7 +88,7 @@ function problemIn(
 ): string | undefined {
   if (step.show !== undefined) {
     const expected = value(step.show, world);
-    const result = compare(output, world.dialect?.(expected) ?? expected);
+    const result = compare(output.replace(LONG_WAIT, ""), world.dialect?.(expected) ?? expected);
     if (result.difference !== undefined) return result.difference;
     Object.assign(world.facts, result.found);
   }

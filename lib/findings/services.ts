@@ -185,17 +185,27 @@ export function comingStopFindings(status: ClusterStatus): readonly CheckFinding
   );
 }
 
-/** Finds what should run, or have a primary, and does not. At a standby site, that is as it should be. */
-export function missingFindings(status: ClusterStatus): readonly CheckFinding[] {
-  const parts = partsOf(status);
-  const idle = parts.filter((part) => {
+/** Returns the parts that run nowhere, although nobody has stopped them. */
+function idleParts(
+  status: ClusterStatus,
+  parts: readonly ResourceState[],
+): readonly ResourceState[] {
+  const stopped = new Set<string | undefined>(
+    status.resources.filter(isMeantToStop).map(({ name }) => name),
+  );
+  return parts.filter((part) => {
     const leaves = leavesOf(part);
     // The units of a service stop with its addresses.
     const isStopped = (leaf: ResourceState): boolean =>
-      isMeantToStop(leaf) ||
-      status.resources.some((one) => one.name === serviceOf(leaf) && isMeantToStop(one));
+      isMeantToStop(leaf) || stopped.has(serviceOf(leaf));
     return !leaves.some(isActive) && !leaves.every(isStopped);
   });
+}
+
+/** Finds what should run, or have a primary, and does not. At a standby site, that is as it should be. */
+export function missingFindings(status: ClusterStatus): readonly CheckFinding[] {
+  const parts = partsOf(status);
+  const idle = idleParts(status, parts);
   const leaderless = parts.filter(lacksPrimary);
   if (idle.length + leaderless.length === 0) return [];
   const { tickets, toStart, toPromote } = ticketWait(status);

@@ -18,6 +18,7 @@ import {
   goOnAlone,
   type RiskyCommand,
 } from "../pacemaker/status/last-resorts.ts";
+import { failuresNamed } from "../pacemaker/status/lookups.ts";
 import { protocolState } from "../pacemaker/status/programs.ts";
 import {
   type MissingVote,
@@ -326,12 +327,13 @@ function setAsideFinding(
 const countedName = ({ unique, id, name }: ResourceState) => (unique ? id : name);
 
 function lastFailed(
-  { failures }: ClusterStatus,
+  status: ClusterStatus,
   node: NodeState,
   leaf: ResourceState,
 ): Operation | undefined {
-  return failures.findLast((f) => f.node === node && countedName(f.resource) === countedName(leaf))
-    ?.operation;
+  return failuresNamed(status, leaf.name).findLast(
+    (f) => f.node === node && countedName(f.resource) === countedName(leaf),
+  )?.operation;
 }
 
 const reasonOf = ({ xml, rc }: Operation): string => attr(xml, "exit-reason") || exitCode(rc).text;

@@ -5,6 +5,7 @@
 import { element, idOf, withChild, type XmlElement } from "../base/xml/node.ts";
 import { withSection } from "../pacemaker/cib/document.ts";
 import { rawClusterOption, withNvpair } from "../pacemaker/cib/properties.ts";
+import { configuredIds } from "../pacemaker/cib/upgrade-3.ts";
 import { type CheckFinding, FORMER_IDS } from "./finding.ts";
 
 const SET = "quorate-check";
@@ -42,16 +43,21 @@ export function shownName(finding: CheckFinding): string {
   return name === undefined || others.length > 0 ? finding.id : name;
 }
 
-/** Returns ID or ID/SUBJECT with the id that the finding has today. */
-export const withCurrentId = (name: string): string =>
-  name.replace(/^[^/]+/, (id) => [...FORMER_IDS].find(([, former]) => former === id)?.[0] ?? id);
+/** Returns ID or ID/SUBJECT as the finding has it today. Up to 0.5.0, each rule of a location was a subject of its own. */
+export const currentName = (root: XmlElement, name: string): string =>
+  configuredIds(root, name).replace(
+    /^[^/]+/,
+    (id) => [...FORMER_IDS].find(([, former]) => former === id)?.[0] ?? id,
+  );
 
 /** Separates the findings that need attention from those that the configuration acknowledges. */
 export function byAcknowledgement<Finding extends CheckFinding>(
   root: XmlElement | undefined,
   findings: readonly Finding[],
 ): { readonly open: readonly Finding[]; readonly acknowledged: readonly Finding[] } {
-  const known = new Set(root === undefined ? [] : acknowledgements(root).map(withCurrentId));
+  const known = new Set(
+    root === undefined ? [] : acknowledgements(root).map((name) => currentName(root, name)),
+  );
   const isAcknowledged = (finding: Finding): boolean =>
     known.has(finding.id) || namesOf(finding).every((name) => known.has(name));
   return {

@@ -64,5 +64,7 @@ export function configurationFindings(
     ]);
   const hasNodes = cluster.status.nodes.some(({ kind }) => kind === "member");
   const found = hasNodes ? findingsOf(cluster) : findingsForAnyNodes(cluster, config, findingsOf);
-  return found.map((one) => asConfigured(cluster, one));
+  const named = found.map((one) => asConfigured(cluster, one));
+  // The rules of one location can have the same flaw.
+  return [...new Map(named.map((one) => [JSON.stringify(one), one])).values()];
 }

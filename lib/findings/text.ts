@@ -2,7 +2,8 @@
 
 import { listText } from "../base/list-text.ts";
 import { visibleText } from "../base/visible-text.ts";
-import { namesOf, shownName, withCurrentId } from "./acknowledged.ts";
+import type { XmlElement } from "../base/xml/node.ts";
+import { acknowledgements, currentName, namesOf, shownName } from "./acknowledged.ts";
 import { type CheckFinding, commandText, LEVELS, TEMPLATE_MARK, withheldText } from "./finding.ts";
 
 /** Hosts that did not report anything about themselves. */
@@ -53,10 +54,12 @@ export function acknowledgedLine(count: number): string {
 }
 
 /** Returns each acknowledgement with the findings that it keeps quiet now. */
-export function acknowledgedText(names: readonly string[], quiet: readonly CheckFinding[]): string {
+export function acknowledgedText(root: XmlElement, quiet: readonly CheckFinding[]): string {
+  const names = acknowledgements(root);
   if (names.length === 0) return "No finding is acknowledged.\n";
   const lines = names.flatMap((name) => {
-    const found = quiet.filter((one) => [one.id, ...namesOf(one)].includes(withCurrentId(name)));
+    const current = currentName(root, name);
+    const found = quiet.filter((one) => [one.id, ...namesOf(one)].includes(current));
     return [name, ...found.map(({ level, what }) => `  ${level}: ${what}`)];
   });
   return lines.map((line) => `${visibleText(line)}\n`).join("");

@@ -2,23 +2,24 @@
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import { didYouMean } from "../../../base/nearest.ts";
+import type { XmlElement } from "../../../base/xml/node.ts";
 import type { Session } from "../../../cli/tool.ts";
 import { changeNewest } from "../../../control/change/commit.ts";
 import { openControl } from "../../../control/command/ports.ts";
 import {
   acknowledgements,
+  currentName,
   namesOf,
   withAcknowledgements,
-  withCurrentId,
 } from "../../../findings/acknowledged.ts";
 import { type CheckFinding, TRIAL_IDS } from "../../../findings/finding.ts";
 
 async function changeList(
   session: Session,
-  change: (names: readonly string[]) => readonly string[],
+  change: (names: readonly string[], root: XmlElement) => readonly string[],
 ): Promise<void> {
   const outcome = await changeNewest(openControl(session), "own", ({ root }) =>
-    withAcknowledgements(root, change(acknowledgements(root))),
+    withAcknowledgements(root, change(acknowledgements(root), root)),
   );
   if (outcome.kind === "done") return;
   const reason = outcome.kind === "refused" ? outcome.text : "others keep changing it; try again";
@@ -27,15 +28,15 @@ async function changeList(
 
 /**
  * Stores acknowledgements, each as ID or ID/SUBJECT.
- * @param found what is reported now; undefined to accept any name
+ * @param now the CIB, and what is reported of it; undefined to accept any name
  * @throws CrmError for a name that fits none of these, which is usually misspelt
  */
 export async function acknowledge(
   session: Session,
   names: readonly string[],
-  found: readonly CheckFinding[] | undefined,
+  now: { readonly root: XmlElement; readonly found: readonly CheckFinding[] } | undefined,
 ): Promise<void> {
-  const known = found?.flatMap((finding) => [finding.id, ...namesOf(finding)]);
+  const known = now?.found.flatMap((finding) => [finding.id, ...namesOf(finding)]) ?? [];
   for (const name of names) {
     const [, id] = /^([a-z][a-z0-9-]*)(\/[^\s\p{Cc}]+)?$/u.exec(name) ?? [];
     if (id === undefined) {
@@ -43,8 +44,8 @@ export async function acknowledge(
       throw new CrmError(`--acknowledge needs ${form}, not '${name}'`, Exit.usage);
     }
     if (
-      known === undefined ||
-      known.includes(withCurrentId(name)) ||
+      now === undefined ||
+      known.includes(currentName(now.root, name)) ||
       TRIAL_IDS.some((one) => one === id)
     )
       continue;
@@ -56,9 +57,9 @@ export async function acknowledge(
 
 /** Removes acknowledgements. @throws CrmError if there is no such one */
 export async function withdraw(session: Session, names: readonly string[]): Promise<void> {
-  await changeList(session, (before) => {
+  await changeList(session, (before, root) => {
     const lacks = (list: readonly string[], name: string): boolean =>
-      !list.map(withCurrentId).includes(withCurrentId(name));
+      !list.some((one) => currentName(root, one) === currentName(root, name));
     const unknown = names.find((name) => lacks(before, name));
     if (unknown === undefined) return before.filter((name) => lacks(names, name));
     const hint = didYouMean(unknown, before) || "; quorate check --acknowledged shows what is";

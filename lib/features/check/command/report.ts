@@ -60,14 +60,15 @@ async function changeAcknowledgements(args: CheckArgs, session: Session): Promis
   const [added, removed] = [args.acknowledge, args.withdraw];
   if (added.length > 0) {
     const { facts, loss } = await collectFacts(session, { file: undefined, version: VERSION });
-    const isChecked = !args.force && facts.cluster !== undefined;
+    const root = facts.cluster?.root;
+    const isChecked = !args.force && root !== undefined;
     const isOfStandby =
       isChecked && added.some((name) => rowOf(name.replace(/\/.*/, ""))?.topics[0] === "standby");
     const more = isOfStandby ? await (await standbyCheck()).checkStandbys(session, facts) : [];
     await acknowledge(
       session,
       added,
-      isChecked ? [...allFindings({ facts, loss }), ...more] : undefined,
+      isChecked ? { root, found: [...allFindings({ facts, loss }), ...more] } : undefined,
     );
   }
   if (removed.length > 0) await withdraw(session, removed);
@@ -107,7 +108,7 @@ export async function check(args: CheckArgs, session: Session): Promise<ToolResu
   const names = facts.cluster === undefined ? [] : acknowledgements(facts.cluster.root);
   if (args.acknowledged && format === "text") {
     if (facts.cluster !== undefined)
-      return { exit: Exit.ok, out: acknowledgedText(names, acknowledged) };
+      return { exit: Exit.ok, out: acknowledgedText(facts.cluster.root, acknowledged) };
     throw new CrmError(
       "the cluster does not run on this host; ask another node",
       Exit.disconnected,

@@ -13,11 +13,14 @@ import {
   defineOperation,
   intervalOf,
   isEnabled,
+  OnFail,
+  onFailOf,
   operationsOf,
 } from "../pacemaker/status/operations.ts";
 import { probeDanger, removeLocation } from "../pacemaker/status/recommended.ts";
 import { parseRole, Role } from "../pacemaker/status/roles.ts";
 import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
+import { mayBeCutShort } from "../pacemaker/status/stateless.ts";
 import { leavesOf, topOf } from "../pacemaker/status/tree.ts";
 import { agentName, type ClusterFacts, primitivesOf } from "./facts.ts";
 import { type CheckFinding, crm, INTERRUPTION, type RemedyCommand } from "./finding.ts";
@@ -116,9 +119,18 @@ function timedOperations(leaf: ResourceState) {
   return [...actions, ...monitors];
 }
 
-/** Returns whether a stop with these settings ends in a kill when it times out, and gets no node fenced. */
-export const mayBeCutShort = (leaf: ResourceState, stop: ReadonlyMap<string, string>): boolean =>
-  leaf.stateless && stop.get("on-fail") === "ignore";
+/** Returns what follows from a stop that times out as a sentence after a space, or "". */
+function lateStopText(
+  { options }: ClusterStatus,
+  leaf: ResourceState,
+  stop: ReadonlyMap<string, string>,
+): string {
+  const reaction = onFailOf(leaf, options, "stop", 0, stop);
+  if (reaction === OnFail.fence) return " A stop that takes too long gets the node fenced.";
+  return reaction === OnFail.block
+    ? " A stop that takes too long blocks the resource until somebody cleans it up."
+    : "";
+}
 
 /** Finds operations that can take less time than the agent advises, including those with the default timeout. */
 function timeoutFinding(facts: ClusterFacts, leaf: ResourceState): CheckFinding | undefined {
@@ -130,9 +142,10 @@ function timeoutFinding(facts: ClusterFacts, leaf: ResourceState): CheckFinding 
     const { timeoutMs: advised } = advice(info, task, role);
     const { meta } = defineOperation(context, leaf, undefined, task, intervalMs);
     const actual = Number(meta.get("timeout"));
-    const isCutShort = task === "stop" && mayBeCutShort(leaf, meta);
+    const isCutShort = task === "stop" && mayBeCutShort(leaf.stateless, meta.get("on-fail"));
     if (advised === undefined || actual >= advised || isCutShort) return [];
-    return [`${task} ${intervalText(actual)} instead of ${intervalText(advised)}`];
+    const text = `${task} ${intervalText(actual)} instead of ${intervalText(advised)}`;
+    return { text, danger: task === "stop" ? lateStopText(status, leaf, meta) : "" };
   });
   if (short.length === 0) return undefined;
   return {
@@ -140,8 +153,8 @@ function timeoutFinding(facts: ClusterFacts, leaf: ResourceState): CheckFinding 
     level: "warning",
     id: "short-timeouts",
     subjects: [leaf.name],
-    what: `${leaf.name} has shorter timeouts than its agent advises: ${listText(short)}`,
-    why: "On a busy host, the cluster gives up too early. A stop that takes too long gets the node fenced.",
+    what: `${leaf.name} has shorter timeouts than its agent advises: ${listText(short.map(({ text }) => text))}`,
+    why: `On a busy host, the cluster gives up too early.${short.map(({ danger }) => danger).join("")}`,
     remedies: [crm("configure", "default-timeouts", leaf.name)],
   };
 }

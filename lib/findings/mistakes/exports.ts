@@ -110,7 +110,7 @@ export const exportMistakes = [
     id: "export-lease-outlasts-stop",
     level: "warning",
     when: "An export waits for the NFSv4 lease, and has at most 90 s to stop.",
-    why: "The stop waits for the NFSv4 lease, 90 s unless the hosts set less. A stop that takes too long gets the node fenced.",
+    why: "The stop waits for the NFSv4 lease, 90 s unless the hosts set less. A stop that takes too long counts as failed: the node is then fenced, or without fencing the export is blocked.",
     find: (survey) =>
       survey
         .all(waitsForLease)

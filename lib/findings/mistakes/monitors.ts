@@ -75,7 +75,7 @@ export const monitorMistakes = [
     id: "delay-outlasts-timeout",
     level: "error",
     when: "The agent Delay waits longer than its operation may take.",
-    why: "The operation always times out. After a stop that has timed out, the node is fenced.",
+    why: "The operation always times out. With fencing, a stop that times out gets the node fenced.",
     find: inEach(runs("Delay"), (one) => {
       // The defaults differ between versions of the agent.
       const task = ["start", "stop"].find(

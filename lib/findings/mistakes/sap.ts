@@ -122,7 +122,7 @@ export const sapMistakes = [
     id: "hana-timeouts-short",
     level: "warning",
     when: "SAP HANA has less than ten minutes to start or stop, five to be promoted, or two for a monitor, and the agent's own advice is not known.",
-    why: "A database that loads its tables into memory needs much longer; the guides allow an hour. A stop that takes too long gets the node fenced.",
+    why: "A database that loads its tables into memory needs much longer; the guides allow an hour. What takes longer than its timeout counts as failed.",
     find: (survey) =>
       // With the agent's meta-data, its own advice is the measure.
       survey

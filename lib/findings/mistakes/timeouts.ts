@@ -3,8 +3,9 @@
 import { intervalSetting, intervalText, parseIntervalMs } from "../../base/time/interval.ts";
 import { type ClusterOptionName, writtenOption } from "../../pacemaker/cib/option-defaults.ts";
 import { intervalOf } from "../../pacemaker/status/operations.ts";
+import { mayBeCutShort } from "../../pacemaker/status/stateless.ts";
 import { editing, template } from "../finding.ts";
-import { mayBeCutShort, monitorsOf } from "../resources.ts";
+import { monitorsOf } from "../resources.ts";
 import { isAny, runs, type ServiceTest } from "./agents.ts";
 import {
   aboutAll,
@@ -43,7 +44,7 @@ export const timeoutMistakes = [
     id: "agent-wait-outlasts-timeout",
     level: "warning",
     when: "A parameter such as shutdown_timeout lets the agent wait longer than its operation may take.",
-    why: "The cluster gives up before the agent takes its next step. After a stop that has timed out, the node is fenced.",
+    why: "The cluster gives up before the agent takes its next step. With fencing, a stop that times out gets the node fenced.",
     find: inEach(
       (one) => WAITS.some(([is]) => is(one)),
       (one) => {
@@ -60,14 +61,14 @@ export const timeoutMistakes = [
     id: "unit-stop-cut-short",
     level: "notice",
     when: "A systemd unit whose meta-data is not known has less than 90 s to stop, unless it is stateless and its stop has on-fail=ignore.",
-    why: "Unless the unit says otherwise, systemd waits 90s before it kills what is left. If the cluster gives up first, the node is fenced.",
+    why: "Unless the unit says otherwise, systemd waits 90s before it kills what is left. If the cluster gives up first, the stop has failed, which with fencing gets the node fenced.",
     find: (survey) => {
       // With the unit's meta-data, its own advice is the measure.
       const some = survey.all(
         (one) =>
           one.leaf.standard === "systemd" &&
           survey.infoOf(one) === undefined &&
-          !mayBeCutShort(one.leaf, one.operation("stop")) &&
+          !mayBeCutShort(one.leaf.stateless, one.operation("stop").get("on-fail")) &&
           one.timeoutMs("stop") < UNIT_STOP_MS,
       );
       return aboutAll(

@@ -40,3 +40,16 @@ test("without advice of the agent, a fence device is monitored less often than a
     "crm configure monitor F 10m; crm configure monitor R 30s",
   );
 });
+
+test.each([
+  [[R], " A stop that takes too long gets the node fenced."],
+  [
+    [R, "set stonith-enabled=false"],
+    " A stop that takes too long blocks the resource until somebody cleans it up.",
+  ],
+  [[`${R} op stop on-fail=ignore`], ""],
+  [[`${R} timeout=19s op stop timeout=40s`], ""],
+])("with %j, short timeouts have this danger:%s", (lines, danger) => {
+  const { why } = found(lines).find(({ id }) => id === "short-timeouts");
+  expect(why).toBe(`On a busy host, the cluster gives up too early.${danger}`);
+});

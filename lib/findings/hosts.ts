@@ -245,13 +245,15 @@ function disableCommand({ serviceTool }: HostHealth, service: string): readonly 
 function bootFinding(
   hosts: Hosts,
   service: string,
-  text: Pick<CheckFinding<"hosts">, "id" | "subjects" | "level" | "what" | "why">,
+  although: string,
+  text: Pick<CheckFinding<"hosts">, "id" | "subjects" | "level" | "why">,
 ): readonly CheckFinding[] {
   const where = [...hosts].filter(([, { bootServices }]) => bootServices.includes(service));
   if (where.length === 0) return [];
   const names = where.map(([host]) => host);
   const remedies = where.map(([on, health]) => ({ on, words: disableCommand(health, service) }));
-  return [{ topic, ...text, what: `${text.what} on ${listText(names)}`, remedies }];
+  const what = `${service} starts at boot on ${listText(names)}, although ${although}`;
+  return [{ topic, ...text, what, remedies }];
 }
 
 /** Finds services that both the cluster and the init system start. */
@@ -271,12 +273,11 @@ function serviceFindings(
       servicesOf(primitive).flatMap((service) => {
         // Without the daemon at boot, the probes of its containers get the node fenced.
         if (service === "docker" && top.kind === "clone" && resources.some(usesDocker)) return [];
-        const what = `${service} starts at boot, although the cluster manages it as ${primitive.id},`;
-        return bootFinding(hosts, service, {
+        const as = primitive.id === service ? "" : ` as the resource ${primitive.id}`;
+        return bootFinding(hosts, service, `the cluster manages it${as}`, {
           id: "service-starts-at-boot",
           subjects: [primitive.id],
           level,
-          what,
           why,
         });
       }),
@@ -285,11 +286,10 @@ function serviceFindings(
   if (config?.pacemaker?.version !== 0) return twice;
   // With systemd, corosync starts that very unit.
   const withScripts = new Map([...hosts].filter(([, one]) => one.serviceTool !== "systemctl"));
-  const manager = bootFinding(withScripts, "pacemaker", {
+  const manager = bootFinding(withScripts, "pacemaker", "corosync starts the manager itself", {
     level: "warning",
     id: "manager-started-twice",
     subjects: [],
-    what: "the service pacemaker starts at boot, although corosync starts the manager itself,",
     why: "Only one of the two can run. The other one fails at each boot.",
   });
   return [...twice, ...manager];

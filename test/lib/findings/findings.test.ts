@@ -321,12 +321,18 @@ test.each<[title: string, hosts: Hosts, expected: readonly string[]]>([
   expect(reported(factsWith([], hosts))).toEqual([...expected]);
 });
 
-test("a service that the cluster manages must not start at boot as well", () => {
-  const facts = factsWith(["primitive W ocf:heartbeat:apache op monitor interval=10s", "run W a"], {
-    b: { bootServices: ["apache2", "corosync", "pacemaker"], serviceTool: "update-rc.d" },
-  });
+test.each([
+  ["W", " as the resource W"],
+  ["apache2", ""],
+])("a service that the cluster manages as %s must not start at boot as well", (id, named) => {
+  const facts = factsWith(
+    [`primitive ${id} ocf:heartbeat:apache op monitor interval=10s`, `run ${id} a`],
+    {
+      b: { bootServices: ["apache2", "corosync", "pacemaker"], serviceTool: "update-rc.d" },
+    },
+  );
   expect(reported(facts)).toEqual([
-    "error: apache2 starts at boot, although the cluster manages it as W, on b",
+    `error: apache2 starts at boot on b, although the cluster manages it${named}`,
     "b# update-rc.d apache2 disable",
   ]);
 });

@@ -22,17 +22,17 @@ export interface CheckReport {
   readonly versions?: string | undefined;
 }
 
-/** Returns the lines that follow a finding's reason: its commands, each after its danger, or why there is none. */
+/** Returns the lines that follow a finding's reason: its commands with their dangers and conditions, or why there is none. */
 export function remedyLines({ remedies, withheld }: CheckFinding): readonly string[] {
   const lines = remedies.flatMap((remedy) => {
     const { on, danger, isTemplate, isCondition } = remedy;
     const host = on === undefined ? "" : `[${visibleText(on)}]`;
-    return [
-      ...(danger === undefined
-        ? []
-        : [`${isCondition ? "Note" : "Danger"}: ${visibleText(danger)}.`]),
-      `${host}# ${commandText(remedy)}${isTemplate === true ? TEMPLATE_MARK : ""}`,
-    ];
+    const line = `${host}# ${commandText(remedy)}${isTemplate === true ? TEMPLATE_MARK : ""}`;
+    if (danger === undefined) return line;
+    // A condition is no sentence, but a remark on its command.
+    return isCondition
+      ? [line, `  (${visibleText(danger)})`]
+      : [`Danger: ${visibleText(danger)}.`, line];
   });
   return withheld === undefined ? lines : [visibleText(withheldText(withheld)), ...lines];
 }

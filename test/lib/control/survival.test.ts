@@ -145,6 +145,24 @@ test.each([
   expect(findings.map(({ level }) => level)).toEqual(levels);
 });
 
+test.each([
+  [
+    ["transient b fail-count-web#start_0=INFINITY"],
+    "web b",
+    "once the cause of the failure is fixed",
+  ],
+  [
+    ["primitive y Dummy op monitor interval=10s on-fail=standby", "op y_monitor_10000@b=7"],
+    "b",
+    "on-fail=standby; fix it first",
+  ],
+])("after %j, the condition of a command follows it in brackets", (lines, rest, condition) => {
+  expect(ask([...PAIR, ...lines]).findings.flatMap(remedyLines)).toEqual([
+    `# crm resource cleanup ${rest}`,
+    `  (${condition})`,
+  ]);
+});
+
 test("no service is moved now to make room for a loss that has not happened", () => {
   const apart = ["primitive y ocf:pacemaker:Dummy", "run y b", "colocation n -inf: y web"];
   expect(ask([...PAIR, ...apart]).findings.flatMap(remedyLines)).toEqual(["# quorate explain y"]);

@@ -15,7 +15,7 @@ import type { Advice, Concern } from "./snapshot-schema.ts";
 function adviceFor(remedy: RemedyCommand): Advice {
   const { on, danger, isTemplate, isInquiry, isCondition } = remedy;
   const notes = [
-    ...(danger === undefined ? [] : [`${isCondition ? "Note" : "Danger"}: ${danger}`]),
+    ...(danger === undefined ? [] : [isCondition ? danger : `Danger: ${danger}`]),
     ...(isTemplate === true ? ["A template, which needs data of your site"] : []),
     ...(isInquiry === true && on === undefined ? ["For details"] : []),
     ...(on === undefined ? [] : [`On ${on}`]),

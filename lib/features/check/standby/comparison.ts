@@ -1,5 +1,6 @@
 /** Compares each node that may take a service over with the one that runs it. */
 import { listText } from "../../../base/list-text.ts";
+import { shellQuote } from "../../../base/shell-quote.ts";
 import { table } from "../../../base/table.ts";
 import {
   type CheckFinding,
@@ -43,6 +44,8 @@ interface Difference {
   readonly level: FindingLevel;
   /** The rest of a sentence about it, in which HERE stands for the standby. */
   readonly text: string;
+  /** Set if the contents of a file differ: the node whose file is the model. */
+  readonly modelOn?: string;
 }
 
 const HERE = "\0";
@@ -115,10 +118,9 @@ function differencesIn(key: string, pair: Pair): readonly Difference[] {
     return one("error", `leads to the cluster's storage on ${on}, but not on ${off}`);
   }
   const isEqual = own.digests && model.digests?.some((one, at) => own.digests?.[at] === one);
-  return [
-    ...traitDifferences(own, model, pair),
-    ...(isEqual === false ? one("warning", `differs between ${pair.active} and ${HERE}`) : []),
-  ];
+  const text = `differs between ${pair.active} and ${HERE}`;
+  const contents: Difference = { about, level: "warning", text, modelOn: pair.active };
+  return [...traitDifferences(own, model, pair), ...(isEqual === false ? [contents] : [])];
 }
 
 function differences(pair: Pair): readonly Difference[] {
@@ -136,7 +138,11 @@ function differences(pair: Pair): readonly Difference[] {
   );
 }
 
-function inquiryAbout({ kind, name = "" }: Prerequisite, id: string): RemedyCommand | undefined {
+function inquiryAbout({ about, modelOn }: Difference, id: string): RemedyCommand | undefined {
+  const { kind, name = "" } = about;
+  // The shell at the other end of ssh reads the name again.
+  if (kind === "path" && modelOn !== undefined)
+    return inquiry("ssh", modelOn, "cat", shellQuote(name), { syntax: "|" }, "diff", "-", name);
   if (kind === "validation") return inquiry("crm_resource", "--validate", "--resource", id);
   if (kind === "path") return inquiry("ls", "-ld", name);
   if (kind === "unit") return inquiry("systemctl", "status", name);
@@ -153,7 +159,7 @@ function differenceFinding(id: string, found: Difference, nodes: readonly string
   const { about, level } = found;
   const { kind, name = "", by } = about;
   const thing = kind === "path" || kind === "validation" ? name : `the ${kind} ${name}`;
-  const command = inquiryAbout(about, id);
+  const command = inquiryAbout(found, id);
   return {
     topic,
     level,

@@ -1,5 +1,6 @@
 /** What files name, and what a difference means. test/long/standby.test.ts has real hosts. */
 import { expect, test } from "bun:test";
+import { shellQuote } from "../../../../lib/base/shell-quote.ts";
 import {
   standbyFindings,
   standbySummary,
@@ -15,6 +16,7 @@ import { ConfigSurvey } from "../../../../lib/findings/mistakes/survey.ts";
 import { bareFacts } from "../../../../lib/findings/selections.ts";
 import { readStatus } from "../../../../lib/pacemaker/status/status.ts";
 import type { Prerequisite, StandbyFacts } from "../../../../lib/wire/standby-facts.ts";
+import { commandsOf } from "../../findings/short-cluster.ts";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
 import { NOW } from "../../pacemaker/scheduler/support.ts";
 
@@ -66,6 +68,18 @@ function found(text: string, a: StandbyFacts | string, b: StandbyFacts | string)
   const survey = new ConfigSurvey(bareFacts(readStatus(cluster(text), NOW)), undefined);
   return standbyFindings(survey, new Map(Object.entries({ a, b })));
 }
+
+test.each([
+  [{ digests: ["1"] }, { digests: ["2"] }, "b# ssh a cat /x | diff - /x"],
+  [{ traits: { mode: "644" } }, { traits: { mode: "640" } }, "b# ls -ld /x"],
+  [
+    { name: "/x y", digests: ["1"] },
+    { name: "/x y", digests: ["2"] },
+    `b# ssh a cat ${shellQuote("'/x y'")} | diff - '/x y'`,
+  ],
+])("the command for %j against %j shows that difference", (a, b, command) => {
+  expect(commandsOf(found(WEB, answer(a), answer(b)))).toBe(command);
+});
 
 const ABSENT = { flaw: "does not exist" };
 const INVALID = { kind: "validation", flaw: "fails: why" };

@@ -109,12 +109,15 @@ const misfit = (one: ConfiguredService, name: string, expected: string): Flaw =>
   template(setParameter(one.id, name, "VALUE")),
 ];
 
+/** The meta-data of rabbitmq-server-ha and gcp-pd-move calls these booleans, and the agents use them as texts. */
+const TEXTS: ReadonlySet<string> = new Set(["erlang_cookie", "device_name"]);
+
 /** Returns what a value should have been. Meta-data is often lax, so a type counts only if the default and the description agree with it. */
 function expectedBy(
-  { type, defaultValue, longDescription, shortDescription }: AgentParameter,
+  { name, type, defaultValue, longDescription, shortDescription }: AgentParameter,
   value: string,
 ): string | undefined {
-  const isBoolean = type === "boolean";
+  const isBoolean = type === "boolean" && !TEXTS.has(name);
   if (!isBoolean && type !== "integer" && type !== "second") return undefined;
   const fits = (text: string) =>
     isBoolean

@@ -12,6 +12,7 @@ import { NOW } from "../../pacemaker/scheduler/support.ts";
 const ANYTHING = `<resource-agent name="anything"><parameters>
   <parameter name="pause"><content type="integer" default="5"/></parameter>
   <parameter name="force"><longdesc>true, false or "safe"</longdesc><content type="boolean"/></parameter>
+  <parameter name="erlang_cookie"><content type="boolean" default="false"/></parameter>
 </parameters><actions>
   <action name="start" timeout="20s"/><action name="stop" timeout="20s"/><action name="monitor" timeout="20s"/>
 </actions></resource-agent>`;

@@ -121,7 +121,7 @@ export class Clients {
       subscriber: user,
       pid: event.pid,
       uuid: this.context.uuid(),
-      name: `pid ${event.pid}`,
+      name: `pid-${event.pid}`,
       events: 0,
       subscriptions: new Set(),
       wasRefused: false,

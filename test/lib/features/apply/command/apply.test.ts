@@ -242,6 +242,7 @@ test("a comment after a tag loads, and its file then matches", async () => {
 
 test("the status names the client of the last change in one word", async () => {
   const host = open();
+  expect((await host.type("cibadmin -Q")).out).toMatch(/update-client="\S+"/);
   await apply(host, [DB, WEB, MAIL]);
   expect((await host.type("crm_mon -1")).out).toMatch(/ via quorate-apply on server6\n/);
   expect((await host.type("cibadmin -Q")).out).toContain('update-client="quorate-apply"');

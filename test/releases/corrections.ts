@@ -17,6 +17,20 @@ export const MOVED_FILES: Readonly<Record<string, string>> = {};
 
 export const CORRECTIONS: readonly Correction[] = [
   {
+    file: "lib/features/apply/command/apply.test.ts",
+    tests: ['a comment after "tag t db" is named'],
+    reason: "0.5.0 and crmsh load a tag with a comment after it, so its refusal was a break.",
+  },
+  {
+    file: "long/service.test.ts",
+    tests: [
+      "docs/first-cluster.md does what it says",
+      "a package is upgraded on each node, and its unit runs on one",
+    ].map((title) => `quorate service > ${title}`),
+    reason:
+      "Wording: the summary of a plan now counts the instances of clones. The second test fails only because the first no longer gets to its failover.",
+  },
+  {
     file: "long/crm-sbd.test.ts",
     tests: [
       "SIGINT to the command when maintenance mode has begun leaves no maintenance mode",

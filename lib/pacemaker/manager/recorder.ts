@@ -139,10 +139,9 @@ export class Recorder {
     this.add(`${this.common}/${facts.ticket}`, { kind: "ticket", ...facts });
   }
 
-  /** Records a tool's cleanup if it covers failed starts. The cluster's own clearing of an expired failure also drops its entry. */
+  /** Records a tool's cleanup of all failures. The cluster's own clearings name an operation, or also drop the failure's entry. */
   cleanup({ node, resource, operation, dropEntry }: ClearFailure): void {
-    if (!dropEntry && (operation === "" || operation === "start"))
-      this.add(this.common, { kind: "cleanup", node, resource });
+    if (!dropEntry && operation === "") this.add(this.common, { kind: "cleanup", node, resource });
   }
 
   miss({ kind: _kind, key: _key, exitReason, ...miss }: MissAck): void {

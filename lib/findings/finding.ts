@@ -152,9 +152,10 @@ function foldedKind(same: readonly CheckFinding[], why: string): readonly CheckF
   const [next] = rest;
   if (next === undefined || next.topic === "state" || rest.length === 1) return same;
   const { id, topic, level } = next;
+  const kind = { id, topic } as FindingKind;
   const subjects = [...new Set(rest.flatMap((one) => one.subjects.slice(0, 1)))];
   const more = {
-    ...({ id, topic } as FindingKind),
+    ...kind,
     level,
     subjects,
     isList: true,

@@ -206,3 +206,98 @@ describe.skipIf(skip)("a new host with another release", () => {
       await allOnline(lab, "server6");
     }));
 });
+
+describe.skipIf(skip)("an upgrade in trouble", () => {
+  const TROUBLED = `property stonith-enabled=false
+rsc_defaults resource-stickiness=100
+primitive lacking ocf:pacemaker:Dummy params state=/run/lacking/on op monitor interval=10s
+primitive failing ocf:pacemaker:Dummy params state=/run/failing/on op monitor interval=10s meta failure-timeout=2s
+primitive unwatched ocf:pacemaker:Dummy
+location lacking-home lacking 50: server6
+location failing-home failing 50: server6
+`;
+  let lab: Lab;
+  let folder: string;
+
+  beforeAll(() => {
+    folder = mkdtempSync(join(tmpdir(), "quorate-upgrade-"));
+    lab = Lab.open(`upt${process.pid}`, "2", "--form=nodelist", `--bind=${folder}`);
+  });
+
+  afterAll(() => {
+    lab.down();
+    rmSync(folder, { recursive: true });
+  });
+
+  const holds = (line) =>
+    until(
+      line,
+      60_000,
+      async () => ((await lab.sh("server6", line)).exit === 0 ? true : undefined),
+      () => clusterOf(lab),
+    );
+  const runsAtHome = (name) => holds(`test -e /run/${name}/on`);
+
+  async function checked() {
+    const { exit, text } = await lab.sh(
+      "server6",
+      "quorate check state resources fencing --output-as=json",
+    );
+    const { findings, acknowledged } = JSON.parse(text);
+    const names = (some) => some.map(({ id, subjects }) => [id, ...subjects].join(" ")).sort();
+    const alarms = names(findings.filter(({ level }) => level !== "notice"));
+    return { exit, alarms, all: names(findings), acknowledged: names(acknowledged) };
+  }
+
+  test("check keeps its ids and acknowledgements, and the past is only a notice", async () => {
+    const programs = new Programs(lab, folder);
+    for (const host of lab.hosts) await programs.install(host, LATEST_RELEASE);
+    await startNodes(lab);
+    await allOnline(lab, "server6");
+    await lab.must("server6", "mkdir /run/lacking /run/failing");
+    await lab.must("server7", "mkdir /run/failing");
+    await lab.must("server6", `crm configure load update - <<END\n${TROUBLED}END`);
+    await Promise.all(["lacking", "failing"].map(runsAtHome));
+    expect((await lab.sh("server6", "quorate check standby")).text).toContain(
+      "standby-cannot-start",
+    );
+    await lab.must("server7", "rmdir /run/failing");
+    await lab.must("server6", "crm resource move failing server7");
+    await holds("quorate history | grep -q 'failing failed on server7: start'");
+    await lab.must("server6", "crm resource clear failing");
+    await runsAtHome("failing");
+    await holds("! crm_mon -1 --failcounts | grep -q fail-count");
+    for (const { id, level } of JSON.parse(
+      (await lab.sh("server6", "quorate check --output-as=json")).text,
+    ).findings)
+      if (level !== "notice" && id !== "no-takeover")
+        await lab.must("server6", `quorate check --acknowledge ${id}`);
+    const before = await checked();
+    expect(before).toMatchObject({ exit: 1, alarms: ["no-takeover lacking"] });
+    expect(before.acknowledged).toContain("no-monitor unwatched");
+
+    await lab.must("server6", "crm maintenance on");
+    for (const host of lab.hosts) {
+      await programs.install(host, MAIN);
+      await lab.must(host, "service corosync restart");
+      await allOnline(lab, host);
+    }
+    await lab.must("server6", "crm -w maintenance off");
+    const added = [
+      "no-takeover failing",
+      "past-failure failing server7",
+      "past-failure lacking server7",
+    ];
+    const { acknowledged } = before;
+    expect(await checked()).toEqual({
+      exit: 0,
+      alarms: [],
+      all: [...before.all, ...added].sort(),
+      acknowledged,
+    });
+
+    await lab.must("server7", "crm resource cleanup failing server7");
+    await holds("! quorate check state | grep -q failing");
+    expect((await checked()).all).toEqual([...before.all, "past-failure lacking server7"].sort());
+  });
+});

@@ -12,7 +12,6 @@ import { rootOf } from "../../pacemaker/status/tree.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import type { LossFacts } from "../forecast/node-loss.ts";
 import { isDoubtful, type Survival, survivalOf, survivalText } from "../forecast/survival.ts";
-import { PastReader } from "./past-reader.ts";
 import { ringKnowledge } from "./ring-knowledge.ts";
 
 export interface JudgedSurvival extends Survival {
@@ -36,16 +35,6 @@ export async function liveLossFacts(
     if (error instanceof IpcError || error instanceof CorosyncError) return undefined;
     throw error;
   }
-}
-
-/** Adds the doubts about the nodes. They raise no alarm, so the manager's alerts do without them. */
-export async function lossFactsWithPast(
-  session: Session,
-  status: ClusterStatus,
-  reader = new PastReader(session),
-): Promise<LossFacts | undefined> {
-  const facts = await liveLossFacts(session, status);
-  return facts && { ...facts, past: await reader.failures(status) };
 }
 
 /** Returns facts with which any node keeps quorum, for a ring or a saved CIB without votes. */

@@ -1,8 +1,8 @@
 /** Reports each doubt about a node as a notice, since it may have been repaired long ago. */
 import { type CheckFinding, cleanupAfterRepair, inquiry } from "../../findings/finding.ts";
-import type { PastFailure } from "../forecast/past-failures.ts";
+import type { PastFailure } from "../forecast/past-failure.ts";
 
-export function pastFinding({ resource, node, text, start }: PastFailure): CheckFinding {
+export function pastFinding({ resource, node, rest, start }: PastFailure): CheckFinding {
   const about = { id: "past-failure", topic: "state", level: "notice" } as const;
   const recheck = inquiry("quorate", "check", "standby");
   if (resource === "") {
@@ -10,7 +10,7 @@ export function pastFinding({ resource, node, text, start }: PastFailure): Check
     return {
       ...about,
       subjects: [node],
-      what: `${node} may not be fenced: ${text}`,
+      what: `${node} may not be fenced: ${rest}`,
       why,
       remedies: [recheck],
     };
@@ -20,7 +20,7 @@ export function pastFinding({ resource, node, text, start }: PastFailure): Check
   return {
     ...about,
     subjects: [resource, node],
-    what: `${resource} may not start on ${node}: ${text}`,
+    what: `${resource} may not start on ${node}: ${rest}`,
     why: `${since} not run there since. Unless the cause has been repaired, a move to ${node} fails.`,
     remedies: [start === undefined ? recheck : cleanupAfterRepair(resource, node)],
   };

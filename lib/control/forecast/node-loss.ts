@@ -5,7 +5,7 @@ import { scheduleStatus } from "../../pacemaker/scheduler/schedule.ts";
 import type { RingVotes } from "../../pacemaker/status/ring-votes.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { Forecast, type WhatIfFacts } from "./forecast.ts";
-import type { PastFailure } from "./past-failures.ts";
+import type { PastFailure } from "./past-failure.ts";
 import { outcomeOf, type SideOutcome, type SideQuestion } from "./side.ts";
 import type { SideVotes } from "./votes.ts";
 

@@ -22,7 +22,7 @@ import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.
 import { rootOf } from "../../pacemaker/status/tree.ts";
 import { turnOf } from "../../pacemaker/status/turns.ts";
 import type { NodeLoss } from "./node-loss.ts";
-import type { PastFailure } from "./past-failures.ts";
+import type { PastFailure } from "./past-failure.ts";
 
 export interface TakeoverObstacle {
   readonly kind:

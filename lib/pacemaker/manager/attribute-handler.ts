@@ -17,8 +17,10 @@ export class AttributeHandler {
   ) {}
 
   apply(message: AttributeUpdate | AttributeDelay | AttributesDue | ClearFailure): void {
-    if (message.kind === "clear-failure") this.write(message);
-    else for (const update of this.dueAfter(message)) this.write(update);
+    if (message.kind === "clear-failure") {
+      this.parts.recorder.cleanup(message);
+      this.write(message);
+    } else for (const update of this.dueAfter(message)) this.write(update);
   }
 
   /** Returns the changes that are written now. No plan begins between them, because they belong to one step. */

@@ -123,10 +123,7 @@ export class MessageHandler {
       case "attribute":
       case "attribute-delay":
       case "attributes-due":
-        this.attributes.apply(message);
-        return;
       case "clear-failure":
-        this.parts.recorder.cleanup(message);
         this.attributes.apply(message);
         return;
       case "executor-request":

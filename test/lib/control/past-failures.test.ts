@@ -1,7 +1,7 @@
 /** What was seen in the past is a doubt: it is told, raises no alarm, and ends with a start, a cleanup or a new standby check. */
 import { describe, expect, test } from "bun:test";
+import { pastFailures } from "../../../lib/control/command/past-failures.ts";
 import { pastFinding } from "../../../lib/control/command/past-findings.ts";
-import { pastFailures } from "../../../lib/control/forecast/past-failures.ts";
 import { pastDetails } from "../../../lib/features/check/command/past-evidence.ts";
 import { remedyLines } from "../../../lib/findings/text.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
@@ -45,14 +45,14 @@ test("an expired start is a notice with its age, its node and its evidence", () 
   const [one] = doubts(WEB, [FAILED]);
   const finding = pastFinding(one);
   expect(finding).toMatchObject({ level: "notice", subjects: ["web", "b"] });
-  expect(finding.what).toMatch(/^web may not start on b: 10 min ago, .*\(no port\)$/);
+  expect(finding.what).toMatch(
+    /^web may not start on b: its last start there, 10 min ago, .*\(no port\)$/,
+  );
   expect(pastDetails(one, [])).toEqual([
     "The output of the failed start on b:",
     "  token=1 is wrong",
   ]);
-  expect(remedyLines(finding).join("\n")).toMatch(
-    /repair the cause first.*\n# crm resource cleanup web b$/i,
-  );
+  expect(remedyLines(finding).join("\n")).toMatch(/cleanup web b\n.*repair the cause first/);
 });
 
 describe.each([

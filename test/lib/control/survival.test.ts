@@ -3,9 +3,9 @@
 import { expect, test } from "bun:test";
 import { withAttr } from "../../../lib/base/xml/node.ts";
 import { judgedSurvival } from "../../../lib/control/command/live-survival.ts";
+import { pastFailures } from "../../../lib/control/command/past-failures.ts";
 import { isAlarming, survivalFindings } from "../../../lib/control/command/survival-findings.ts";
 import type { LossFacts } from "../../../lib/control/forecast/node-loss.ts";
-import { pastFailures } from "../../../lib/control/forecast/past-failures.ts";
 import { forecastExpiry, survivalText } from "../../../lib/control/forecast/survival.ts";
 import type { VoteFacts } from "../../../lib/control/forecast/votes.ts";
 import { remedyLines } from "../../../lib/findings/text.ts";

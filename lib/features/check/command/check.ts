@@ -7,11 +7,7 @@ import type { Session } from "../../../cli/tool.ts";
 import { cibFileFromEnvironment } from "../../../client/cib-source.ts";
 import { askHostsIfPossible } from "../../../client/host-exchange.ts";
 import { clusterFacts } from "../../../control/command/cluster-facts.ts";
-import {
-  alwaysQuorate,
-  judgedSurvival,
-  lossFactsWithPast,
-} from "../../../control/command/live-survival.ts";
+import { alwaysQuorate, judgedSurvival } from "../../../control/command/live-survival.ts";
 import { pastFinding } from "../../../control/command/past-findings.ts";
 import { NO_TAKEOVER, survivalFindings } from "../../../control/command/survival-findings.ts";
 import { loopAhead } from "../../../control/forecast/loop.ts";
@@ -33,6 +29,7 @@ import type { CibDoc } from "../../../pacemaker/cib/document.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { askDeviceState } from "../../../tools/corosync/device-state.ts";
 import { fencingLoops, fullDisks } from "../../../tools/history/latest.ts";
+import { lossFactsWithPast } from "../../../tools/history/past-reader.ts";
 import { localName } from "../../../tools/host/local-name.ts";
 import { type HealthQuestion, type HostHealth, readHealth } from "../../../wire/host-health.ts";
 import { IpcError } from "../../../wire/ipc/transport.ts";

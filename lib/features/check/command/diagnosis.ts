@@ -2,7 +2,7 @@
 
 import type { Session } from "../../../cli/tool.ts";
 import { pastFailureOf } from "../../../control/command/past-findings.ts";
-import type { PastFailure } from "../../../control/forecast/past-failures.ts";
+import type { PastFailure } from "../../../control/forecast/past-failure.ts";
 import { type CheckFinding, idSet, roleOf } from "../../../findings/finding.ts";
 import { type CheckReport, summaryText } from "../../../findings/text.ts";
 import { localTime } from "../../../host/local-time.ts";

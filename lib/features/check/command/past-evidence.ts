@@ -1,12 +1,12 @@
 /** The evidence of failed starts that the status no longer has. The history has the agent's output, and the host what the service wrote. */
 import type { Session } from "../../../cli/tool.ts";
-import { PastReader } from "../../../control/command/past-reader.ts";
-import type { PastFailure } from "../../../control/forecast/past-failures.ts";
+import type { PastFailure } from "../../../control/forecast/past-failure.ts";
 import { resourcesNamed } from "../../../pacemaker/explain/explain.ts";
 import type { Evidence } from "../../../pacemaker/explain/explanation.ts";
 import { causeInReason } from "../../../pacemaker/status/history.ts";
 import { allServices } from "../../../pacemaker/status/services.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
+import { PastReader } from "../../../tools/history/past-reader.ts";
 import type { WantedEvidence } from "./evidence.ts";
 
 /** Returns the doubts that concern what a name stands for, or the service that it belongs to. */

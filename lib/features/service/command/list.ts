@@ -10,7 +10,6 @@ import { NO_QUORUM } from "../../../control/change/review.ts";
 import {
   type JudgedSurvival,
   judgedSurvival,
-  lossFactsWithPast,
   type SurvivalJson,
   survivalJson,
 } from "../../../control/command/live-survival.ts";
@@ -33,6 +32,7 @@ import {
   whyUnfit,
 } from "../../../pacemaker/status/services.ts";
 import type { ClusterStatus, NodeState } from "../../../pacemaker/status/state.ts";
+import { lossFactsWithPast } from "../../../tools/history/past-reader.ts";
 import { ServiceInCluster } from "./cluster.ts";
 import type { ServiceArgs } from "./options.ts";
 import { refuseOtherOptions } from "./options.ts";

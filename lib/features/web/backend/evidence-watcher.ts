@@ -2,7 +2,7 @@
 
 import type { Session } from "../../../cli/tool.ts";
 import { pastFailureOf } from "../../../control/command/past-findings.ts";
-import type { PastFailure } from "../../../control/forecast/past-failures.ts";
+import type { PastFailure } from "../../../control/forecast/past-failure.ts";
 import type { Evidence } from "../../../pacemaker/explain/explanation.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { askEvidence, failedActions } from "../../check/command/evidence.ts";

@@ -1,16 +1,12 @@
 /** Keeps the answers on the loss of a node, and computes them again when an input has changed. */
 
 import type { Session } from "../../../cli/tool.ts";
-import {
-  type JudgedSurvival,
-  judgedSurvival,
-  lossFactsWithPast,
-} from "../../../control/command/live-survival.ts";
-import { PastReader } from "../../../control/command/past-reader.ts";
+import { type JudgedSurvival, judgedSurvival } from "../../../control/command/live-survival.ts";
 import type { LossFacts } from "../../../control/forecast/node-loss.ts";
 import { forecastExpiry } from "../../../control/forecast/survival.ts";
 import { RelevantChanges } from "../../../pacemaker/status/relevant-changes.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
+import { lossFactsWithPast, PastReader } from "../../../tools/history/past-reader.ts";
 
 /** How old an answer can be, however often the CIB changes and however many people ask. */
 const MAX_AGE_MS = 5000;

@@ -11,7 +11,7 @@ import { isAway, nodeWord } from "../node-text.ts";
 import { lossBeforeFencing } from "./node-rows.ts";
 import { isRunning, namesOf, nodesOf, type ServiceStates, type Situation } from "./situation.ts";
 import type { ClusterRow, Concern, NodeRow, ResourceRow } from "./snapshot-schema.ts";
-import type { Story } from "./told-concerns.ts";
+import type { ToldConcern } from "./told-concerns.ts";
 import { awayText, capital, capitalised, numberWord, opening, subject } from "./words.ts";
 
 export type Headline = Pick<ClusterRow, "headline" | "detail" | "brief">;
@@ -163,7 +163,7 @@ function riskStatements({ nodes }: Situation, concerns: readonly Concern[]): Sta
 }
 
 /** Returns failures after which the cluster could carry on. */
-function failureStatements(failures: readonly Story[]): Statement[] {
+function failureStatements(failures: readonly ToldConcern[]): Statement[] {
   return failures.slice(0, 1).map(({ title }) => ({
     lead: `Everything runs, but ${title}.`,
     also: `${title}.`,
@@ -237,7 +237,10 @@ function emptyHeadline({ nodes, resources }: Situation): Headline {
 }
 
 /** A service that is down without a story is on its way to another node, or starts in a moment. */
-export function withoutPassing(states: ServiceStates, stories: readonly Story[]): ServiceStates {
+export function withoutPassing(
+  states: ServiceStates,
+  stories: readonly ToldConcern[],
+): ServiceStates {
   const held = new Set(stories.map(({ id }) => id));
   const isHeld = ({ id }: ResourceRow) => held.has(`resource ${id}`);
   return {
@@ -254,7 +257,7 @@ export function withoutPassing(states: ServiceStates, stories: readonly Story[])
 export function headlineOf(
   situation: Situation,
   concerns: readonly Concern[],
-  failures: readonly Story[],
+  failures: readonly ToldConcern[],
   states: ServiceStates,
 ): Headline {
   const urgent = [...quorumStatement(situation), ...settingStatements(situation)];

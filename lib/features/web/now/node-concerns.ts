@@ -9,7 +9,7 @@ import { ageText, ago, clockAt, literally } from "../ages.ts";
 import { nodeWord } from "../node-text.ts";
 import { lossBeforeFencing, type NodePast } from "./node-rows.ts";
 import type { ConcernKind, NodeRow } from "./snapshot-schema.ts";
-import type { Story } from "./told-concerns.ts";
+import type { ToldConcern } from "./told-concerns.ts";
 
 /** A node with its column and what happened to it. */
 export interface NodeFacts {
@@ -25,7 +25,7 @@ const about = (row: NodeRow, finding: ConcernKind) => ({
   title: `${row.id} is ${nodeWord(row)}`,
 });
 
-function silent(status: ClusterStatus, { node, row }: NodeFacts): Story {
+function silent(status: ClusterStatus, { node, row }: NodeFacts): ToldConcern {
   const { since, isReachable } = row;
   const common = {
     ...about(row, node.unclean ? "node-unclean" : "node-offline"),
@@ -48,7 +48,7 @@ function silent(status: ClusterStatus, { node, row }: NodeFacts): Story {
   };
 }
 
-function off({ row, past }: NodeFacts): Story {
+function off({ row, past }: NodeFacts): ToldConcern {
   const { id } = row;
   const { fenced, isSwitchedOff } = past;
   const lost = lossBeforeFencing(past);
@@ -69,7 +69,7 @@ function off({ row, past }: NodeFacts): Story {
   };
 }
 
-function stopped({ row, past }: NodeFacts): Story {
+function stopped({ row, past }: NodeFacts): ToldConcern {
   const { left = 0, lost = 0, joined = 0 } = past;
   const hasLeft = left > Math.max(lost, joined);
   return {
@@ -82,7 +82,7 @@ function stopped({ row, past }: NodeFacts): Story {
 }
 
 /** Standby and maintenance. */
-function setAside({ node, row, past }: NodeFacts, state: "standby" | "maintenance"): Story {
+function setAside({ node, row, past }: NodeFacts, state: "standby" | "maintenance"): ToldConcern {
   const isEmpty = node.running.every(({ fenceDevice }) => fenceDevice);
   const standby = isEmpty ? "It runs no services." : "Some services are still active there.";
   const effect = state === "standby" ? standby : "Its services are not monitored or recovered.";
@@ -98,7 +98,7 @@ function setAside({ node, row, past }: NodeFacts, state: "standby" | "maintenanc
 }
 
 /** `quorate maintain` needs a person only at the steps that have no deadline. */
-function inTurn({ row }: NodeFacts, { step, cause, until }: Turn): Story | undefined {
+function inTurn({ row }: NodeFacts, { step, cause, until }: Turn): ToldConcern | undefined {
   if (until !== undefined) return undefined;
   const isStopped = step === "stopped";
   return {
@@ -110,7 +110,7 @@ function inTurn({ row }: NodeFacts, { step, cause, until }: Turn): Story | undef
 }
 
 /** Returns what a node needs; undefined if it is well, or if it only needs a moment. */
-export function nodeConcern(status: ClusterStatus, facts: NodeFacts): Story | undefined {
+export function nodeConcern(status: ClusterStatus, facts: NodeFacts): ToldConcern | undefined {
   const { condition } = facts.row;
   // The connections of remote and guest nodes are resources, and tell why they do not run.
   const isMember = facts.node.kind === "member";

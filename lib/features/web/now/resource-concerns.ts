@@ -12,7 +12,7 @@ import { clockAt, literally } from "../ages.ts";
 import { hasFailed } from "./resource-rows.ts";
 import { idleDevices, isRunning, type Situation, serviceStates } from "./situation.ts";
 import type { CellCondition, ResourceRow } from "./snapshot-schema.ts";
-import type { Story } from "./told-concerns.ts";
+import type { ToldConcern } from "./told-concerns.ts";
 import { capitalised } from "./words.ts";
 
 interface Failure {
@@ -58,7 +58,11 @@ function consequence(situation: Situation, row: ResourceRow, failed: readonly Fa
   return others.length === 0 ? "" : `It runs on ${listText(others, 3)}.`;
 }
 
-function failureConcern(situation: Situation, row: ResourceRow, failed: readonly Failure[]): Story {
+function failureConcern(
+  situation: Situation,
+  row: ResourceRow,
+  failed: readonly Failure[],
+): ToldConcern {
   const newest = failed.reduce((a, b) => ((b.last.at ?? 0) > (a.last.at ?? 0) ? b : a));
   const { operation, at } = newest.last;
   const nodes = failed.map(({ node }) => node.name);
@@ -84,7 +88,7 @@ function failureConcern(situation: Situation, row: ResourceRow, failed: readonly
 }
 
 /** Returns what keeps resources from running that have not failed. */
-function idleConcerns(status: ClusterStatus, rows: readonly ResourceRow[]): readonly Story[] {
+function idleConcerns(status: ClusterStatus, rows: readonly ResourceRow[]): readonly ToldConcern[] {
   if (rows.length === 0) return [];
   const wanted = new Set(rows.map(({ id }) => id));
   const leaves = status.resources
@@ -101,21 +105,23 @@ function idleConcerns(status: ClusterStatus, rows: readonly ResourceRow[]): read
       return times.at(-1)!;
     },
   };
-  return explainResources(schedule, first).flatMap(({ obstacles: [obstacle] }, i): Story[] => {
-    const leaf = first[i];
-    // Without an obstacle, it starts in a moment.
-    if (leaf === undefined || obstacle === undefined) return [];
-    return [
-      {
-        id: `resource ${leaf.name}`,
-        finding: "not-running",
-        subjects: [leaf.name],
-        mark: "blocked",
-        title: `${leaf.name} does not run`,
-        text: `${capitalised(literally(obstacleText(obstacle, wording), times))}.`,
-      },
-    ];
-  });
+  return explainResources(schedule, first).flatMap(
+    ({ obstacles: [obstacle] }, i): ToldConcern[] => {
+      const leaf = first[i];
+      // Without an obstacle, it starts in a moment.
+      if (leaf === undefined || obstacle === undefined) return [];
+      return [
+        {
+          id: `resource ${leaf.name}`,
+          finding: "not-running",
+          subjects: [leaf.name],
+          mark: "blocked",
+          title: `${leaf.name} does not run`,
+          text: `${capitalised(literally(obstacleText(obstacle, wording), times))}.`,
+        },
+      ];
+    },
+  );
 }
 
 /** Returns the failures that still count, one concern for each resource. @param nodes the columns of the board */
@@ -123,7 +129,7 @@ export function failureConcerns(
   status: ClusterStatus,
   nodes: readonly NodeState[],
   situation: Situation,
-): readonly Story[] {
+): readonly ToldConcern[] {
   const rows = situation.resources.filter(({ cells }) => cells.length > 0);
   return rows.flatMap((row) => {
     const failed = failuresOf(status, nodes, row);
@@ -135,8 +141,8 @@ export function failureConcerns(
 export function resourceConcerns(
   status: ClusterStatus,
   situation: Situation,
-  failures: readonly Story[],
-): readonly Story[] {
+  failures: readonly ToldConcern[],
+): readonly ToldConcern[] {
   const explained = new Set(failures.map(({ id }) => id));
   // Without quorum, or if everything is stopped, the headline says it once for all.
   const isExpected = !situation.isQuorate || situation.isStopAll;

@@ -8,7 +8,7 @@ import { findingConcern } from "./finding-concerns.ts";
 import type { Concern, ConcernKind } from "./snapshot-schema.ts";
 
 /** A concern in the page's own words, which know the history. */
-export type Story = Omit<Concern, "advice">;
+export type ToldConcern = Omit<Concern, "advice">;
 
 const OF_NODE = idSet("node-unclean", "node-offline", "node-in-standby", "node-in-maintenance");
 const OF_FAILURE = idSet("resource-failed", "probe-failed");
@@ -36,7 +36,7 @@ function storyIds({ resources }: ClusterStatus): (finding: CheckFinding) => read
  */
 export function concernsOf(
   status: ClusterStatus,
-  stories: readonly Story[],
+  stories: readonly ToldConcern[],
   findings: readonly CheckFinding[],
   passing: ReadonlySet<string>,
 ): readonly Concern[] {

@@ -1,7 +1,7 @@
 /** Why a resource runs where it does, as a sentence to read aloud, and what to add to it. */
 
 import { listText } from "../../../base/list-text.ts";
-import type { PastFailure } from "../../../control/forecast/past-failures.ts";
+import type { PastFailure } from "../../../control/forecast/past-failure.ts";
 import type {
   Explanation,
   NodeExplanation,

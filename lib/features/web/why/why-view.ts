@@ -2,7 +2,7 @@
 
 import { commandText } from "../../../base/suggested-command.ts";
 import type { Instant } from "../../../base/time/instant.ts";
-import type { PastFailure } from "../../../control/forecast/past-failures.ts";
+import type { PastFailure } from "../../../control/forecast/past-failure.ts";
 import { constraintScore } from "../../../pacemaker/explain/explain.ts";
 import type { Explanation } from "../../../pacemaker/explain/explanation.ts";
 import { saidLines } from "../../../pacemaker/explain/failures.ts";

@@ -2,6 +2,7 @@
  * What was seen in the past is a doubt about a node: it may have been repaired since, or not. That is true of a failed start that has
  * expired, and of an error of the last standby check.
  */
+
 import { durationText } from "../../base/duration-text.ts";
 import type { RuleId } from "../../findings/ids.ts";
 import { withoutCause } from "../../pacemaker/history/masking.ts";
@@ -11,18 +12,7 @@ import { leafFailCount } from "../../pacemaker/status/failcounts.ts";
 import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf, withoutInstance } from "../../pacemaker/status/tree.ts";
 import type { StandbyResult } from "../../wire/standby-facts.ts";
-
-export interface PastFailure {
-  /** The primitive that may not start on the node; "" if the node may not be fenced. */
-  readonly resource: string;
-  readonly node: string;
-  /** In epoch milliseconds. */
-  readonly at: number;
-  /** What was seen, and how long ago. Everybody who can read the status may see this. */
-  readonly text: string;
-  /** The failed start; undefined for an error of the standby check. */
-  readonly start?: OperationEntry;
-}
+import type { PastFailure } from "../forecast/past-failure.ts";
 
 /** The operations after which a resource has run on a node. */
 export const ARRIVALS: readonly string[] = ["start", "migrate_from"];
@@ -47,17 +37,19 @@ function standbyErrors(
       }),
     };
     const error = level === "error" ? errors[id as RuleId] : undefined;
-    const text = `${ageAt(status, at)}, the standby check found that ${error}`;
-    return error === undefined ? [] : { resource, node, at, text };
+    const age = ageAt(status, at);
+    const text = `${age}, the standby check found that ${error}`;
+    const rest = `the standby check found an error ${age}`;
+    return error === undefined ? [] : { resource, node, at, text, rest };
   });
 }
 
 function failedStart(status: ClusterStatus, start: OperationEntry): PastFailure {
   const { node, at } = start;
   const resource = withoutInstance(start.resource);
-  const result = resultText(withoutCause(start) as OperationEntry);
-  const text = `${ageAt(status, at)}, ${resource} failed on ${node}: start ${result}`;
-  return { resource, node, at, text, start };
+  const [age, result] = [ageAt(status, at), resultText(withoutCause(start) as OperationEntry)];
+  const text = `${age}, the start of ${resource} failed on ${node}`;
+  return { resource, node, at, text, rest: `its last start there, ${age}, ${result}`, start };
 }
 
 /** A standby check replaces what was seen before it, unless it could not look at the node. */

@@ -1,11 +1,14 @@
 /** Reads what the history and the last standby check have seen of the nodes. */
 import type { Session } from "../../cli/tool.ts";
+import { liveLossFacts } from "../../control/command/live-survival.ts";
+import { ARRIVALS, pastFailures } from "../../control/command/past-failures.ts";
+import { lastStandbyResult } from "../../control/command/standby-result.ts";
+import type { LossFacts } from "../../control/forecast/node-loss.ts";
+import type { PastFailure } from "../../control/forecast/past-failure.ts";
 import type { HistoryEntry } from "../../pacemaker/history/record.ts";
 import { mergeEntries } from "../../pacemaker/history/timeline.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
-import { ARRIVALS, type PastFailure, pastFailures } from "../forecast/past-failures.ts";
-import { lastStandbyResult } from "./standby-result.ts";
 
 const MOST_ENTRIES = 10_000;
 /** An entry is written a moment after its time, and this host may have been away for a moment. */
@@ -27,7 +30,7 @@ export class PastReader {
       .flatMap(leavesOf)
       .some(({ failureTimeoutMs }) => failureTimeoutMs > 0);
     if (!mayExpire && !standby?.findings.some(({ level }) => level === "error")) return [];
-    const { operationsAndCleanups } = await import("../../tools/history/latest.ts");
+    const { operationsAndCleanups } = await import("./latest.ts");
     const now = status.now * 1000;
     const from = readAt === undefined ? undefined : Math.min(readAt, now) - OVERLAP_MS;
     const news = await operationsAndCleanups(session, ARRIVALS, from, MOST_ENTRIES);
@@ -36,4 +39,14 @@ export class PastReader {
     if (status.quorate) this.readAt = now;
     return pastFailures(status, this.entries, standby);
   }
+}
+
+/** Adds the doubts about the nodes. They raise no alarm, so the manager's alerts do without them. */
+export async function lossFactsWithPast(
+  session: Session,
+  status: ClusterStatus,
+  reader = new PastReader(session),
+): Promise<LossFacts | undefined> {
+  const facts = await liveLossFacts(session, status);
+  return facts && { ...facts, past: await reader.failures(status) };
 }

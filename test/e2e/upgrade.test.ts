@@ -210,8 +210,8 @@ describe.skipIf(skip)("a new host with another release", () => {
 describe.skipIf(skip)("an upgrade in trouble", () => {
   const TROUBLED = `property stonith-enabled=false
 rsc_defaults resource-stickiness=100
-primitive lacking ocf:pacemaker:Dummy params state=/run/lacking/on op monitor interval=10s
-primitive failing ocf:pacemaker:Dummy params state=/run/failing/on op monitor interval=10s meta failure-timeout=2s
+primitive lacking ocf:heartbeat:anything params binfile=/etc/lacking op monitor interval=10s
+primitive failing ocf:heartbeat:anything params binfile=/etc/failing op monitor interval=10s meta failure-timeout=2s
 primitive unwatched ocf:pacemaker:Dummy
 location lacking-home lacking 50: server6
 location failing-home failing 50: server6
@@ -221,7 +221,15 @@ location failing-home failing 50: server6
 
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), "quorate-upgrade-"));
-    lab = Lab.open(`upt${process.pid}`, "2", "--form=nodelist", `--bind=${folder}`);
+    // The standby check asks the hosts only over an encrypted ring.
+    lab = Lab.open(
+      `upt${process.pid}`,
+      "2",
+      "--form=nodelist",
+      "--transport=knet",
+      "--secauth",
+      `--bind=${folder}`,
+    );
   });
 
   afterAll(() => {
@@ -236,7 +244,13 @@ location failing-home failing 50: server6
       async () => ((await lab.sh("server6", line)).exit === 0 ? true : undefined),
       () => clusterOf(lab),
     );
-  const runsAtHome = (name) => holds(`test -e /run/${name}/on`);
+
+  const runsAtHome = (name) => holds(`crm_mon -1 | grep -q '${name}.*Started server6$'`);
+  const install = (host, name) =>
+    lab.must(
+      host,
+      `printf '#!/bin/sh\\nexec sleep 9999\\n' > /etc/${name}; chmod 755 /etc/${name}`,
+    );
 
   async function checked() {
     const { exit, text } = await lab.sh(
@@ -254,14 +268,14 @@ location failing-home failing 50: server6
     for (const host of lab.hosts) await programs.install(host, LATEST_RELEASE);
     await startNodes(lab);
     await allOnline(lab, "server6");
-    await lab.must("server6", "mkdir /run/lacking /run/failing");
-    await lab.must("server7", "mkdir /run/failing");
+    for (const host of lab.hosts) await install(host, "failing");
+    await install("server6", "lacking");
     await lab.must("server6", `crm configure load update - <<END\n${TROUBLED}END`);
     await Promise.all(["lacking", "failing"].map(runsAtHome));
     expect((await lab.sh("server6", "quorate check standby")).text).toContain(
       "standby-cannot-start",
     );
-    await lab.must("server7", "rmdir /run/failing");
+    await lab.must("server7", "rm /etc/failing");
     await lab.must("server6", "crm resource move failing server7");
     await holds("quorate history | grep -q 'failing failed on server7: start'");
     await lab.must("server6", "crm resource clear failing");

@@ -17,6 +17,21 @@ export const MOVED_FILES: Readonly<Record<string, string>> = {};
 
 export const CORRECTIONS: readonly Correction[] = [
   {
+    file: "lib/features/check/trouble.test.ts",
+    tests: [
+      "a failure comes first with its output, and what follows from it is folded",
+      "without a failure, the resource that holds the others back comes first, with its obstacle",
+    ],
+    reason:
+      "Errors that were folded into one line could be left out. Each now has its own line, as with 0.5.0.",
+  },
+  {
+    file: "lib/manual/findings-page.test.ts",
+    tests: ["(outside of its tests)"],
+    reason:
+      "It reads an inner table, whose rows now have one id each. Today's copy makes the same calls of `quorate help`.",
+  },
+  {
     file: "lib/features/apply/command/apply.test.ts",
     tests: ['a comment after "tag t db" is named'],
     reason: "0.5.0 and crmsh load a tag with a comment after it, so its refusal was a break.",

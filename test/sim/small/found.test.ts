@@ -71,6 +71,7 @@ test.each([
   ["draining-after-database", "disable refresh@133 corosync7@387"],
   ["draining-after-database", "manager6 manager6 disable@85"],
   ["replicated", "failstop stop8"],
+  ["failing-start", "refresh cut7@605 failmonitor@119 manager6@2856"],
   ["migration-from-hanging-source", "cut7@400 manager6@13 manager8@22"],
   ["unmanaged-holder-cut-off-in-refresh", "manage rename manager8@336 manager6@36 manager8@438"],
 ])("no judge objects to %s, %s", async (name, events) => {

@@ -44,7 +44,7 @@ interface Draft {
   count: number;
 }
 
-class ToldConcern {
+class Story {
   readonly drafts: Draft[] = [];
 
   add({ id, at }: HistoryEntry, mark: Moment["mark"], key: string, text: string): Draft {
@@ -71,7 +71,7 @@ class ToldConcern {
   }
 }
 
-function addChange(story: ToldConcern, entry: ConfigurationEntry, nodeName: NodeNaming): void {
+function addChange(story: Story, entry: ConfigurationEntry, nodeName: NodeNaming): void {
   // What the cluster writes itself and what a node takes over from others is nobody's change.
   if (entry.client === "crmd" || entry.takenFrom !== undefined) return;
   const deeds = deedsOf(entry, nodeName);
@@ -92,7 +92,7 @@ function addChange(story: ToldConcern, entry: ConfigurationEntry, nodeName: Node
   draft.text = `${entry.user} ${listText(shown)}`;
 }
 
-function addFailure(story: ToldConcern, entry: OperationEntry): void {
+function addFailure(story: Story, entry: OperationEntry): void {
   const text = `${withoutInstance(entry.resource)} failed on ${entry.node}`;
   const before = story.drafts.find(({ key }) => key === text);
   if (before === undefined) story.add(entry, "failed", text, text);
@@ -102,7 +102,7 @@ function addFailure(story: ToldConcern, entry: OperationEntry): void {
   }
 }
 
-function addMembers(story: ToldConcern, entry: MembersEntry): void {
+function addMembers(story: Story, entry: MembersEntry): void {
   const { joined, left, lost } = entry;
   if (left.length + lost.length > 0) story.close(["joined"]);
   if (joined.length > 0) story.close(["went offline", ...joined.map((name) => `node ${name}`)]);
@@ -118,7 +118,7 @@ function addMembers(story: ToldConcern, entry: MembersEntry): void {
   }
 }
 
-function addFencing(story: ToldConcern, entry: FencingEntry): void {
+function addFencing(story: Story, entry: FencingEntry): void {
   const { target, action, isDone } = entry;
   if (action === "on") return;
   const key = `node ${target}`;
@@ -127,7 +127,7 @@ function addFencing(story: ToldConcern, entry: FencingEntry): void {
   draft.text = isDone ? `${target} was fenced` : `${target} could not be fenced`;
 }
 
-function addMoves(story: ToldConcern, entry: PlanEntry, moves: readonly ResourceMove[]): void {
+function addMoves(story: Story, entry: PlanEntry, moves: readonly ResourceMove[]): void {
   for (const { resource, from, to } of moves) {
     const draft =
       story.recent(`node ${from}`, entry) ??
@@ -139,7 +139,7 @@ function addMoves(story: ToldConcern, entry: PlanEntry, moves: readonly Resource
 }
 
 /** @param isStart whether a manager has just started, and has not found the others yet */
-function addQuorum(story: ToldConcern, entry: QuorumEntry, isStart: boolean): void {
+function addQuorum(story: Story, entry: QuorumEntry, isStart: boolean): void {
   const before = story.drafts.findLast(({ key }) => key === "quorum");
   if (!entry.isQuorate) {
     if (!isStart) story.add(entry, "failed", "quorum", "Quorum was lost");
@@ -167,7 +167,7 @@ export function momentsOf(
   nodeName: NodeNaming,
   services: ReadonlyMap<string, string> = new Map(),
 ): readonly Moment[] {
-  const story = new ToldConcern();
+  const story = new Story();
   const moves = doneMoves(entries);
   let startedAt = Number.NEGATIVE_INFINITY;
   for (const entry of entries) {

@@ -81,13 +81,6 @@ export const INTERRUPTION = "only when an interruption is acceptable";
 /** Returns a command of the crm shell. */
 export const crm = (...words: readonly string[]): RemedyCommand => ({ words: ["crm", ...words] });
 
-/** Returns the command that makes the cluster forget a failure, where the reason of the finding does not say what comes first. */
-export const cleanupAfterRepair = (...words: readonly string[]): RemedyCommand => ({
-  ...crm("resource", "cleanup", ...words),
-  danger: "repair the cause first, since a cleanup only makes the cluster forget the failure",
-  isCondition: true,
-});
-
 /** Marks a command as one that needs the site's data. */
 export const template = (remedy: RemedyCommand): RemedyCommand => ({ ...remedy, isTemplate: true });
 

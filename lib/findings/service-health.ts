@@ -18,7 +18,7 @@ import {
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import { agentName, primitivesOf } from "./facts.ts";
 import type { CheckFinding } from "./finding.ts";
-import { cleanupAfterRepair, inquiry } from "./finding.ts";
+import { crm, inquiry } from "./finding.ts";
 
 export function healthFindings(status: ClusterStatus): readonly CheckFinding[] {
   return addedServices(status).flatMap((name): CheckFinding[] => {
@@ -53,8 +53,8 @@ export function healthFindings(status: ClusterStatus): readonly CheckFinding[] {
         subjects: [name, node.name],
         level: "warning",
         what: `${node.name} ${isPast ? "was" : "is"} not fit for ${name}: ${cause}`,
-        why: "The service goes there only if no node does better, and may then not work.",
-        ...(isPast && { remedies: [cleanupAfterRepair(name)] }),
+        why: `The service goes there only if no node does better, and may then not work.${isPast ? " Repair the cause first, then clear the failure." : ""}`,
+        ...(isPast && { remedies: [crm("resource", "cleanup", name, node.name)] }),
       };
     });
   });

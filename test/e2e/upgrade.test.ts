@@ -310,6 +310,11 @@ location failing-home failing 50: server6
       acknowledged,
     });
 
+    const [explained] = JSON.parse(
+      await lab.must("server6", "quorate explain failing --output-as=json"),
+    );
+    expect(explained.pastFailures).toMatchObject([{ node: "server7" }]);
+
     await lab.must("server7", "crm resource cleanup failing server7");
     await holds("! quorate check state | grep -q failing");
     expect((await checked()).all).toEqual([...before.all, "past-failure lacking server7"].sort());

@@ -1,5 +1,5 @@
 /** Reports each doubt about a node as a notice, since it may have been repaired long ago. */
-import { type CheckFinding, cleanupAfterRepair, inquiry } from "../../findings/finding.ts";
+import { type CheckFinding, crm, inquiry } from "../../findings/finding.ts";
 import type { PastFailure } from "../forecast/past-failure.ts";
 
 export function pastFinding({ resource, node, rest, start }: PastFailure): CheckFinding {
@@ -21,8 +21,8 @@ export function pastFinding({ resource, node, rest, start }: PastFailure): Check
     ...about,
     subjects: [resource, node],
     what: `${resource} may not start on ${node}: ${rest}`,
-    why: `${since} not run there since. Unless the cause has been repaired, a move to ${node} fails.`,
-    remedies: [start === undefined ? recheck : cleanupAfterRepair(resource, node)],
+    why: `${since} not run there since. Repair the cause first, or a move to ${node} fails. Then ${start === undefined ? "check again" : "clear the failure"}.`,
+    remedies: [start === undefined ? recheck : crm("resource", "cleanup", resource, node)],
   };
 }
 

@@ -33,9 +33,11 @@ const isError = ({ level }: CheckFinding): boolean => level === "error";
 const isNotice = ({ level }: CheckFinding): boolean => level === "notice";
 const alone = (finding: CheckFinding): Trouble => ({ finding, followers: [] });
 
-/** Returns all findings in full, the causes first. */
+/** Returns all findings in full: the causes first, and the notices last. */
 export function wholeText({ troubles, advice }: Diagnosis, detailsOf: DetailsOf): string {
-  return [...troubles.flatMap((one) => [one, ...one.followers.map(alone)]), ...advice.map(alone)]
+  const all = troubles.flatMap((one) => [one, ...one.followers.map(alone)]);
+  return [...all, ...advice.map(alone)]
+    .toSorted((a, b) => Number(isNotice(a.finding)) - Number(isNotice(b.finding)))
     .map((one) => findingText(one.finding, detailsOf(one)))
     .join("");
 }

@@ -2,9 +2,11 @@
  * Explanations as `quorate explain --output-as=json` prints them (docs/reference/json.md). Programs rely on every member that a release has printed, so
  * this adds what the texts and the web UI do not need: verdicts, the scores around each rule, and the purpose of each remedy.
  */
+
 import { INFINITY, type Score } from "../../base/score.ts";
 import type { Cause, Contribution } from "../scheduler/api.ts";
 import type { Schedule } from "../scheduler/schedule.ts";
+import { withoutInstance } from "../status/tree.ts";
 import type { Explanation, NodeExplanation, NodeStateName, StatusCause } from "./explanation.ts";
 import { Inquiry } from "./inquiry.ts";
 import { aimedRemedies } from "./nodes.ts";
@@ -141,17 +143,28 @@ function nodeJson(inquiry: Inquiry, whole: Explanation, explained: NodeExplanati
 }
 
 /** Returns the text for programs. The explanations must have been made from this schedule. */
-export function explanationsJson(schedule: Schedule, explanations: readonly Explanation[]): string {
+export function explanationsJson(
+  schedule: Schedule,
+  explanations: readonly Explanation[],
+  pastFailures: readonly {
+    readonly resource: string;
+    readonly node: string;
+    readonly text: string;
+  }[] = [],
+): string {
   const inquiry = new Inquiry(schedule, {});
   const printed = explanations.map((whole) => {
     const { next } = whole;
     const isWaiting = next?.blocked === true && next.reason !== undefined;
     const ordering = isWaiting ? [{ kind: "ordering", reason: next.reason, remedies: [] }] : [];
+    const own = pastFailures.filter(({ resource }) => resource === withoutInstance(whole.resource));
+    const past = own.map(({ node, text }) => ({ node, text }));
     return {
       format: FORMAT,
       ...whole,
       obstacles: [...whole.obstacles, ...ordering],
       nodes: whole.nodes.map((node) => nodeJson(inquiry, whole, node)),
+      ...(past.length > 0 && { pastFailures: past }),
     };
   });
   return `${JSON.stringify(printed, (key, value) => (key === "words" ? undefined : value), 2)}\n`;

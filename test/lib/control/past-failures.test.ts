@@ -52,7 +52,8 @@ test("an expired start is a notice with its age, its node and its evidence", () 
     "The output of the failed start on b:",
     "  token=1 is wrong",
   ]);
-  expect(remedyLines(finding).join("\n")).toMatch(/cleanup web b\n.*repair the cause first/);
+  expect(finding.why).toContain("Repair the cause first");
+  expect(remedyLines(finding)).toEqual(["# crm resource cleanup web b"]);
 });
 
 describe.each([

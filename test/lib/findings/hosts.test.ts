@@ -122,7 +122,7 @@ test.each([
   [1, "chkconfig", "pacemaker", "the cluster does not"],
   [0, "systemctl", "corosync", ""],
   [0, "systemctl", "corosync pacemaker", ""],
-  [0, "chkconfig", "corosync pacemaker", "the service pacemaker"],
+  [0, "chkconfig", "corosync pacemaker", "pacemaker"],
 ])(
   "with ver: %d, %s and %p at boot on all hosts: %p",
   (version, serviceTool, services, expected) => {

@@ -7,11 +7,16 @@ import type { Session } from "../../../cli/tool.ts";
 import { cibFileFromEnvironment } from "../../../client/cib-source.ts";
 import { askHostsIfPossible } from "../../../client/host-exchange.ts";
 import { clusterFacts } from "../../../control/command/cluster-facts.ts";
-import { alwaysQuorate, judgedSurvival } from "../../../control/command/live-survival.ts";
+import {
+  alwaysQuorate,
+  judgedSurvival,
+  liveLossFacts,
+} from "../../../control/command/live-survival.ts";
 import { pastFinding } from "../../../control/command/past-findings.ts";
 import { NO_TAKEOVER, survivalFindings } from "../../../control/command/survival-findings.ts";
 import { loopAhead } from "../../../control/forecast/loop.ts";
 import type { LossFacts } from "../../../control/forecast/node-loss.ts";
+import type { PastFailure } from "../../../control/forecast/past-failure.ts";
 import { readConfig } from "../../../corosync/conf/config.ts";
 import { confPath } from "../../../corosync/conf/path.ts";
 import type { AgentPort } from "../../../crm/ports.ts";
@@ -29,7 +34,7 @@ import type { CibDoc } from "../../../pacemaker/cib/document.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { askDeviceState } from "../../../tools/corosync/device-state.ts";
 import { fencingLoops, fullDisks } from "../../../tools/history/latest.ts";
-import { lossFactsWithPast } from "../../../tools/history/past-reader.ts";
+import { PastReader } from "../../../tools/history/past-reader.ts";
 import { localName } from "../../../tools/host/local-name.ts";
 import { type HealthQuestion, type HostHealth, readHealth } from "../../../wire/host-health.ts";
 import { IpcError } from "../../../wire/ipc/transport.ts";
@@ -44,6 +49,7 @@ export interface CollectedFacts {
   /** It remembers the meta-data that it has read. */
   readonly agents: AgentPort;
   readonly loss: LossFacts | undefined;
+  readonly past?: readonly PastFailure[];
 }
 
 /** Returns the CIB; undefined if the cluster does not run on this host. */
@@ -128,9 +134,14 @@ export async function collectFacts(
   const agents = new HostAgents(session);
   const cluster = doc === undefined ? undefined : await clusterFacts(session, doc, agents);
   const isSaved = (file ?? cibFileFromEnvironment(session)) !== undefined;
-  const loss =
+  const ring =
     cluster &&
-    (isSaved ? alwaysQuorate(cluster.status) : await lossFactsWithPast(session, cluster.status));
+    (isSaved ? alwaysQuorate(cluster.status) : await liveLossFacts(session, cluster.status));
+  const past =
+    cluster && !isSaved && !checksStandbys
+      ? await new PastReader(session).failures(cluster.status)
+      : [];
+  const loss = ring && { ...ring, past };
   const here =
     cluster === undefined || file !== undefined
       ? session.hostName
@@ -165,7 +176,8 @@ export async function collectFacts(
   ]);
   return {
     agents,
-    loss: loss && checksStandbys ? { ...loss, past: undefined } : loss,
+    loss,
+    past,
     facts: {
       cluster: cluster && { ...cluster, quorumDevice, votes: loss?.count },
       isSaved,
@@ -180,16 +192,21 @@ export async function collectFacts(
 
 /** Returns everything that needs attention, with what the loss of each node would do. */
 export function allFindings(
-  { facts, loss }: Pick<CollectedFacts, "facts" | "loss">,
+  { facts, loss, past = [] }: Pick<CollectedFacts, "facts" | "loss" | "past">,
   checksStandbys = false,
 ): readonly CheckFinding[] {
   const answers = facts.cluster ? judgedSurvival(facts.cluster.status, loss) : [];
   const loop = facts.cluster && facts.isSaved ? loopAhead(facts.cluster.status) : [];
   const risks = survivalFindings(answers).map((one) => asConfigured(facts.cluster!, one));
-  const past = loss?.past?.map(pastFinding) ?? [];
   // The standby check says more about replicas.
   const replicas = facts.cluster && !checksStandbys ? refusedReplicaFindings(facts.cluster) : [];
-  return bySeriousness([...findings(facts), ...replicas, ...past, ...risks, ...loopFindings(loop)]);
+  return bySeriousness([
+    ...findings(facts),
+    ...replicas,
+    ...past.map(pastFinding),
+    ...risks,
+    ...loopFindings(loop),
+  ]);
 }
 
 /** A saved status says nothing about the cluster as it is now, so it is no reason to fence a node or to clear a failure. */

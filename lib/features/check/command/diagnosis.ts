@@ -52,7 +52,7 @@ function failureLines(
 /** @param isWhole no topic was named, so that standing advice may be shortened */
 export async function diagnosisText(
   session: Session,
-  { facts: { cluster, isSaved }, loss }: Pick<CollectedFacts, "facts" | "loss">,
+  { facts: { cluster, isSaved }, past: doubts = [] }: Pick<CollectedFacts, "facts" | "past">,
   report: CheckReport,
   isWhole: boolean,
 ): Promise<string> {
@@ -61,7 +61,7 @@ export async function diagnosisText(
     (plan ??= cluster && scheduleStatus(cluster.status, { traceCauses: true }));
   const diagnosis = diagnose(report.findings, planOf, localTime);
   const pastOf = (finding: CheckFinding): PastFailure | undefined =>
-    roleOf(finding) === "doubt" ? pastFailureOf(loss?.past ?? [], finding.subjects) : undefined;
+    roleOf(finding) === "doubt" ? pastFailureOf(doubts, finding.subjects) : undefined;
   const past = report.findings.flatMap((finding) => pastOf(finding) ?? []);
   const leavesOf = ({ finding: { id, subjects } }: Trouble) =>
     plan && ABOUT_REPLICAS.has(id) ? subjects.flatMap((n) => resourcesNamed(plan!.status, n)) : [];

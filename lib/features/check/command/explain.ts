@@ -8,6 +8,7 @@ import { type CommandArgs, outputFormat } from "../../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../../cli/tool.ts";
 import { openCib } from "../../../client/cib-source.ts";
 import { pastFinding } from "../../../control/command/past-findings.ts";
+import type { PastFailure } from "../../../control/forecast/past-failure.ts";
 import { loopFindings } from "../../../findings/fencing-loops.ts";
 import type { CheckFinding } from "../../../findings/finding.ts";
 import { remedyLines } from "../../../findings/text.ts";
@@ -43,12 +44,10 @@ async function loopParagraphs(session: Session, status: ClusterStatus): Promise<
 async function pastParagraphs(
   session: Session,
   status: ClusterStatus,
-  name: string,
+  doubts: readonly PastFailure[],
   node: string | undefined,
 ): Promise<readonly string[]> {
-  const past = (await pastFailuresOf(session, status, name)).filter(
-    (one) => one.node === (node ?? one.node),
-  );
+  const past = doubts.filter((one) => one.node === (node ?? one.node));
   const evidence = await askEvidence(session, status, pastActions(status, past));
   return past.map((one) => paragraphOf(pastFinding(one), pastDetails(one, evidence)));
 }
@@ -83,7 +82,8 @@ export async function explainResource(args: ExplainArgs, session: Session): Prom
     if (node !== undefined && !plan.status.nodes.some((n) => n.name === node)) {
       throw new CrmError(`Node '${node}' not found`, Exit.noSuch);
     }
-    if (format === "json") return { exit: Exit.ok, out: explanationsJson(plan, found) };
+    const doubts = isLive ? await pastFailuresOf(session, plan.status, name) : [];
+    if (format === "json") return { exit: Exit.ok, out: explanationsJson(plan, found, doubts) };
     const display = {
       scoreOf: (id: string) => constraintScore(plan.status, id),
       formatTime: localTime,
@@ -101,7 +101,7 @@ export async function explainResource(args: ExplainArgs, session: Session): Prom
     const written = evidence.flatMap(({ kind, lines }) => (kind === "failure" ? [] : lines));
     const messages = written.length === 0 ? [] : [`${written.map(visibleText).join("\n")}\n`];
     const loops = isLive ? await loopParagraphs(session, plan.status) : [];
-    const past = isLive ? await pastParagraphs(session, plan.status, name, node) : [];
+    const past = await pastParagraphs(session, plan.status, doubts, node);
     return { exit: Exit.ok, out: [...loops, ...texts, ...past, ...messages].join("\n") };
   } finally {
     source.close();

@@ -59,7 +59,8 @@ async function changeAcknowledgements(args: CheckArgs, session: Session): Promis
   const { acknowledge, withdraw } = await import("./acknowledge.ts");
   const [added, removed] = [args.acknowledge, args.withdraw];
   if (added.length > 0) {
-    const { facts, loss } = await collectFacts(session, { file: undefined, version: VERSION });
+    const collected = await collectFacts(session, { file: undefined, version: VERSION });
+    const { facts } = collected;
     const root = facts.cluster?.root;
     const isChecked = !args.force && root !== undefined;
     const isOfStandby =
@@ -68,7 +69,7 @@ async function changeAcknowledgements(args: CheckArgs, session: Session): Promis
     await acknowledge(
       session,
       added,
-      isChecked ? { root, found: [...allFindings({ facts, loss }), ...more] } : undefined,
+      isChecked ? { root, found: [...allFindings(collected), ...more] } : undefined,
     );
   }
   if (removed.length > 0) await withdraw(session, removed);

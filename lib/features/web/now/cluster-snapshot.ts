@@ -131,13 +131,15 @@ export function clusterSnapshot(facts: SnapshotFacts): Snapshot {
     ),
   ]);
   const concerns = concernsOf(status, stories, findings, passing).toSorted(byNeed);
+  const shown = new Set(concerns.map(({ id }) => id));
+  const openFailures = failures.filter(({ id }) => shown.has(id));
   const controller = nodes.find(({ row }) => row.isController);
   const voters = situation.nodes.filter(({ isVoter }) => isVoter);
   const names = new Map(status.nodes.map(({ id, name }) => [id, name]));
   return {
     cluster: {
       name: status.options.clusterName ?? source,
-      ...headlineOf(situation, concerns, failures, services),
+      ...headlineOf(situation, concerns, openFailures, services),
       source,
       ...lastChange(status, entries),
       isQuorate: status.quorate,

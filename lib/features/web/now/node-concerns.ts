@@ -2,7 +2,6 @@
 
 import { commandText } from "../../../base/suggested-command.ts";
 import type { ClusterStatus, NodeState } from "../../../pacemaker/status/state.ts";
-import { twiceWarning } from "../../../pacemaker/status/stateless.ts";
 import type { Turn } from "../../../pacemaker/status/turns.ts";
 import { turnOf } from "../../../pacemaker/status/turns.ts";
 import { ageText, ago, clockAt, literally } from "../ages.ts";
@@ -35,7 +34,7 @@ function silent(status: ClusterStatus, { node, row }: NodeFacts): ToldConcern {
     since === undefined ? "It does not respond" : `It stopped responding at ${clockAt(since)}`;
   if (!isReachable && !(status.quorate && node.unclean)) {
     const text = status.quorate
-      ? `${loss}, and did not shut down cleanly. Check its power and its network.${twiceWarning(status)}`
+      ? `${loss}, and did not shut down cleanly. Check its power and its network.`
       : `${loss}, and may still run services. Check the network between the nodes, and its power.`;
     return { ...common, text };
   }

@@ -5,7 +5,7 @@ import { type CheckFinding, type FindingId, idSet } from "../../../findings/find
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { leavesOf, withoutInstance } from "../../../pacemaker/status/tree.ts";
 import { findingConcern } from "./finding-concerns.ts";
-import type { Concern, ConcernKind } from "./snapshot-schema.ts";
+import type { Advice, Concern, ConcernKind } from "./snapshot-schema.ts";
 
 /** A concern in the page's own words, which know the history. */
 export type ToldConcern = Omit<Concern, "advice">;
@@ -17,6 +17,17 @@ function isToldAs(kind: ConcernKind | undefined, id: FindingId): boolean {
   if (kind === undefined) return false;
   if (kind === "maintain-stopped") return OF_NODE.has(id);
   return kind === id || [OF_NODE, OF_FAILURE].some((ids) => ids.has(kind) && ids.has(id));
+}
+
+/** The reasons of these say what has to be done before their commands. */
+const HAS_CONDITION = idSet(...OF_FAILURE, "node-offline");
+
+function adviceFrom(finding: CheckFinding): readonly Advice[] {
+  const { text, advice } = findingConcern(finding);
+  const [first, ...rest] = advice;
+  if (first === undefined) return [{ note: text }];
+  if (!HAS_CONDITION.has(finding.id)) return advice;
+  return [{ ...first, note: [text, first.note ?? []].flat().join(" ") }, ...rest];
 }
 
 /** Returns a function that finds the ids of the stories which a finding can belong to. */
@@ -51,7 +62,7 @@ export function concernsOf(
     for (const one of own) told.add(one);
     const shown = own.filter((one) => open.has(one));
     if (own.length > 0 && shown.length === 0) return [];
-    return { ...story, advice: shown.flatMap((one) => findingConcern(one).advice) };
+    return { ...story, advice: shown.flatMap(adviceFrom) };
   });
   const isPassing = (one: CheckFinding): boolean =>
     one.id === "probe-failed" ||

@@ -111,3 +111,16 @@ test("the reason why a resource is down calls no node offline, since it may be l
   ]);
   expect(concerns.find(({ id }) => id === "resource x")?.text).toContain("not in the cluster");
 });
+
+test("a cleanup comes after the repair", () => {
+  const [{ advice }] = snapshotWith(["failcount mail a 1"]).concerns;
+  expect(advice).toMatchObject([{ note: expect.stringMatching(/^Find the cause, then clear/) }]);
+});
+
+test("an acknowledged failure is neither a concern nor the headline", () => {
+  const lines = ["failcount mail a 1", "set acknowledged-findings=resource-failed/mail"];
+  expect(snapshotWith(lines)).toMatchObject({
+    concerns: [],
+    cluster: { headline: "All is well." },
+  });
+});

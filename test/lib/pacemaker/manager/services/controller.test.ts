@@ -162,7 +162,7 @@ test("unknown requests are errors of the protocol, and only the first is logged"
     { status: "76" },
   ]);
   expect(a.log.slice(before).trim()).toBe(
-    "Refused new from pid 99 (pid 99) to crmd: unknown request",
+    "Refused new from pid-99 (pid 99) to crmd: unknown request",
   );
 });
 

@@ -173,9 +173,14 @@ function noteFindings(facts: Facts, tree: string): void {
   const documented = found(read("docs/reference/{check,mistakes}.md"), /^\|.*/gm).flatMap((row) =>
     found(row, /(?<=(?:^\||\| |, )`)[a-z\d]+(-[a-z\d]+)+(?=`(?:,| \|))/g),
   );
-  const listed = found(read("lib/findings/ids.ts"), /^[a-z\d -]+(?=: )/gm)
-    .join(" ")
-    .split(" ");
+  const table = read("lib/findings/ids.ts");
+  // The names of the topics count too. Until 0.6.0, the table was a text for each topic; now it has a row for each id.
+  const listed = [
+    ...found(table, /^[a-z\d -]+(?=: )/gm)
+      .join(" ")
+      .split(" "),
+    ...found(table, /(?<=")[a-z\d-]+(?=": row\()|(?<=row\(\s*\[")[a-z]+/g),
+  ];
   const reasons = found(read("lib/pacemaker/status/*.ts"), /[\w-]+(?="?: \{\s+affects:)/g);
   const ids = [
     ...[...documented, ...listed].filter((id) => code.includes(`"${id}"`)),

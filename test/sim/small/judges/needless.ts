@@ -258,6 +258,14 @@ export class Needless implements Judge {
 
   private isInTrouble(sim: SimNode): boolean {
     this.noteMinority();
-    return this.outvoted.has(sim) || this.isHit(sim);
+    return this.outvoted.has(sim) || this.isHit(sim) || this.waitsForAll(sim);
+  }
+
+  /** If all others pause one after another, no ring forms for longer than any of the pauses. */
+  private waitsForAll(sim: SimNode): boolean {
+    const others = this.trial.world.nodes.filter((one) => one !== sim);
+    const hasPaused = ({ id }: SimNode) =>
+      this.events.some(({ kind, hosts }) => kind === "pause" && hosts.includes(id));
+    return others.length > 1 && others.every(hasPaused);
   }
 }

@@ -106,13 +106,20 @@ export class Recovery implements Judge {
       able.includes(sim) ||
       (works(sim) && able.some((one) => world.view(one).membership.members.includes(sim.id)));
     const isStopped = trial.has("disable") && isDisabled(trial, status);
+    // In a split, only one side may know of that.
+    const isStoppedFor = (host: SimNode, thing: Thing) => {
+      const own = trial.has("disable") && follows(thing, [cluster.service]) && trial.statusOn(host);
+      return own && isDisabled(trial, own);
+    };
     // As in Pacemaker, fencing waits until there is a resource to manage.
     const mayFence =
       cluster.isFenced && status.resources.flatMap(leavesOf).some(({ managed }) => managed);
     const isKept = (thing: Thing) =>
       trial.holdersOf(thing).some((host) => this.staysOn(thing, host, desk)) ||
-      // An instance that is blocked may be in any role.
-      (thing.isPromoted && world.nodes.some((host) => this.isBlocked(thing, host))) ||
+      // An instance that is blocked may be in any role, and the source of a migration may still have its machine.
+      world.nodes.some(
+        (host) => (thing.isPromoted || works(host)) && this.isBlocked(thing, host),
+      ) ||
       // Without fencing, nobody can know that it has ended on a lost host.
       (!mayFence &&
         [...this.hosts.get(thing)].some(([host, isLeftAlone]) => isLeftAlone && !isWithAble(host)));
@@ -124,7 +131,9 @@ export class Recovery implements Judge {
         !(isStopped && follows(thing, [cluster.service])) &&
         thing.ids.some((id) => findObject(status.cib.doc.root, id));
       const mayStartOn = (host: SimNode) =>
-        isWilling(host, leaders) && !leaders.some((one) => trial.isLeftAlone(one, host, desk));
+        isWilling(host, leaders) &&
+        !isStoppedFor(host, thing) &&
+        !leaders.some((one) => trial.isLeftAlone(one, host, desk));
       if (isWanted && able.some(mayStartOn) && !holders.some(isWithAble))
         return `${thing.name} is not recovered`;
       if (!isWanted && holders.length > 0 && isWhole(world))

@@ -71,6 +71,7 @@ test.each([
   ["draining-after-database", "disable refresh@133 corosync7@387"],
   ["draining-after-database", "manager6 manager6 disable@85"],
   ["replicated", "failstop stop8"],
+  ["replicated", "failstop stop7 off7"],
   ["pair", "standby7 cut7to6 disable off6 longpause7 boot6@216"],
   ["promotable", "pause8 pause7@1349"],
   ["migration", "stop8 failstop standby7 cut6to7"],

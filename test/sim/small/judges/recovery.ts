@@ -35,7 +35,8 @@ export class Recovery implements Judge {
     const isSettled = world.network.isSound && desk && world.view(desk).membership.isSettled;
     for (const [thing, hosts] of this.hosts) {
       const holders = trial.holdersOf(thing);
-      for (const host of new Set([...holders, ...hosts.keys()])) {
+      const blocked = world.nodes.filter((host) => this.isBlocked(thing, host));
+      for (const host of new Set([...holders, ...blocked, ...hosts.keys()])) {
         const isPresent = isSettled && works(host) && sees(desk, host);
         const isLeftAlone = world.nodes.some(
           (viewer) => sees(viewer, host) && this.staysOn(thing, host, viewer),

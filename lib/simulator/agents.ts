@@ -181,25 +181,32 @@ export class Agents {
     const rate = this.failureRateOf?.(effect, nodeId) ?? usualRate;
     const fails = (rate !== undefined && this.prng.chance(rate)) || isBroken;
     this.watch.acting?.(nodeId, effect.resource, effect.action);
-    const play = fails || isLate ? undefined : this.playOf?.(effect, nodeId);
     const isUp = effect.action === "start" && (!fails || this.failedStartsRun) && !this.startsLate;
+    // What a failed start leaves running must be there for the agent's probe too.
+    const play = (fails && !isUp) || isLate ? undefined : this.playOf?.(effect, nodeId);
     if (isUp && play === undefined) this.set(nodeId, effect.resource, true);
     if (effect.action === "promote" && !fails) this.setPromoted(nodeId, effect.resource, true);
     const usualMs = 5 + this.prng.fraction() * (effect.action === "monitor" ? 20 : 200);
     const delayMs = execMs ?? usualMs;
-    if (play !== undefined) return this.withPlay(key, job, play, delayMs);
+    if (play !== undefined) return this.withPlay(key, job, play, delayMs, fails);
     const tool = fails || isLate ? undefined : this.toolOf?.(effect, nodeId);
     if (tool !== undefined) return this.withTool(key, job, tool, delayMs);
     return { delayMs, done: (now) => this.finish(now, key, fails || isLate) };
   }
 
-  private withPlay(key: string, job: Job, play: AgentPlay, usualMs: Millis): PendingAction {
+  private withPlay(
+    key: string,
+    job: Job,
+    play: AgentPlay,
+    usualMs: Millis,
+    fails: boolean,
+  ): PendingAction {
     const isAlive = (): boolean => this.jobs.has(key) && !job.killed;
     const tool: AgentTool = (then) =>
       play(usualMs, isAlive, (result, execMs) => {
         job.played = result;
         job.execMs = execMs;
-        then(true);
+        then(!fails);
       });
     return this.withTool(key, job, tool, 0);
   }

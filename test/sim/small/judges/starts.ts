@@ -74,9 +74,6 @@ export class Starts implements Judge {
     const rc = result?.rc ?? exit;
     const done = action === "monitor" ? FOUND[rc] : rc === 0 ? [action] : [];
     this.end(sent, done ?? []);
-    // A start that was cut off with its manager may have come to nothing.
-    if (action === "monitor" && rc === 7)
-      this.unfinished.add(`${sim.name} start ${sent.effect.resource}`);
   }
 
   private end(sent: Sent, done: readonly string[]): void {

@@ -71,6 +71,8 @@ test.each([
   ["draining-after-database", "disable refresh@133 corosync7@387"],
   ["draining-after-database", "manager6 manager6 disable@85"],
   ["replicated", "failstop stop8"],
+  ["replicated", "hangmonitor cut7and8@7609"],
+  ["failing-start", "standby7 manager6@725"],
   ["replicated", "failstop stop7 off7"],
   ["pair", "standby7 cut7to6 disable off6 longpause7 boot6@216"],
   ["promotable", "pause8 pause7@1349"],

@@ -40,7 +40,7 @@ import { agentResult } from "./exit-status.ts";
 import { knownResult } from "./known-results.ts";
 import { lastResort } from "./last-resort.ts";
 import { fallOf } from "./misses.ts";
-import { overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
+import { announcesOwnEnd, overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
 import { type ExecutorPort, type JobEnd, timerOf } from "./port.ts";
 import { RecurringOperations } from "./recurring.ts";
 import {
@@ -152,6 +152,8 @@ export class Executor {
     };
     const isUrgent = this.port.mustStop() || operation.overtakes === true;
     if (isUrgent && overtake(resource, operation, giveWay, (c) => this.abort(c))) return;
+    // The monitors stay, because quorum may return before the stop.
+    if (isUrgent && announcesOwnEnd(operation)) this.recurring.putOff(resource);
     const command = this.command(resource.prepared(operation), timeoutMs, onFail);
     if (operation.intervalMs > 0) {
       this.recurring.add(resource, command);

@@ -5,6 +5,19 @@ import type { ExecutorCommand, LocalResource } from "./resource.ts";
 /** Operations that take a resource down. */
 export const STOPPING_OPERATIONS: ReadonlySet<string> = new Set(["stop", "demote"]);
 
+/** Returns whether an operation tells an instance that it is about to be stopped or demoted itself. */
+export function announcesOwnEnd({ operation, attributes }: AgentOperation): boolean {
+  const meta = (name: string): string => attributes.get(`CRM_meta_${name}`) ?? "";
+  const announced = meta("notify_operation");
+  if (
+    operation !== "notify" ||
+    meta("notify_type") !== "pre" ||
+    !STOPPING_OPERATIONS.has(announced)
+  )
+    return false;
+  return meta(`notify_${announced}_uname`).split(" ").includes(meta("on_node"));
+}
+
 /** Returns whether an earlier operation of a resource only delays a new one that takes it down, or announces that. */
 function isObsolete(earlier: AgentOperation, next: AgentOperation): boolean {
   if (STOPPING_OPERATIONS.has(earlier.operation)) return false;

@@ -72,6 +72,20 @@ export class RecurringOperations {
     }
   }
 
+  /** Gives up the runs that are under way or queued, since they may hang. The next ones come after their intervals. */
+  putOff(resource: LocalResource): void {
+    const { active, queue } = resource;
+    const recurs = ({ operation, cancelled }: ExecutorCommand): boolean =>
+      operation.intervalMs > 0 && !cancelled;
+    resource.queue = queue.filter((one) => !recurs(one));
+    for (const command of [active ?? [], queue].flat().filter(recurs)) {
+      const name = recurringName(command.operation);
+      if (command === active) this.executor.abort(command);
+      const repeat = (): void => this.repeatNow(resource, name);
+      this.port.context.after(this.timer(resource, name), command.operation.intervalMs, repeat);
+    }
+  }
+
   dropAll(resource: LocalResource): void {
     for (const name of [...resource.recurring.keys()]) this.drop(resource, name);
   }

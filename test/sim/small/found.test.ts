@@ -73,6 +73,7 @@ test.each([
   ["replicated", "failstop stop8"],
   ["replicated", "hangmonitor cut7and8@7609"],
   ["failing-start", "standby7 manager6@725"],
+  ["migration", "manager8 unmanage hangmonitor@13 off7"],
   ["replicated", "failstop stop7 off7"],
   ["pair", "standby7 cut7to6 disable off6 longpause7 boot6@216"],
   ["promotable", "pause8 pause7@1349"],

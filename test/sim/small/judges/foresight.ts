@@ -67,8 +67,11 @@ export class Foresight implements Judge {
     const names = [cluster.service, ...cluster.things[0].ids];
     const found = survivalOf(status, facts).find(({ service }) => names.includes(service));
     if (found === undefined || found.answer === "unknown") {
-      // Nobody knows what has become of something that has failed to stop.
-      if (isWhole(world) && !trial.failures.isAnyStuck)
+      // Nobody knows what has become of something that has failed to stop, or that has failed and is left alone.
+      const isLeftFailed = status.failures.some(
+        ({ resource }) => resource.failed && !resource.managed && names.includes(resource.name),
+      );
+      if (isWhole(world) && !trial.failures.isAnyStuck && !isLeftFailed)
         throw new Violation("no forecast in a cluster that is whole and at rest");
       return undefined;
     }

@@ -252,9 +252,10 @@ export const modules: readonly Module[] = [
     folder: "control",
     mayImport: ["base", "wire", "corosync", "qdevice/server", "pacemaker", "crm"],
   },
+  // Why corosync cannot start is told by its own reader of its files.
   {
     folder: "control/command",
-    mayImport: [...FOR_COMMANDS, "corosync", "qdevice/client", "findings"],
+    mayImport: [...FOR_COMMANDS, "corosync", "daemon/corosync", "qdevice/client", "findings"],
   },
   {
     folder: "shell/levels",

@@ -2,10 +2,12 @@
  * What makes a tool: a table of options, and a `run` that receives the parsed options and a Session and returns its output and
  * exit code. cmd/main.ts writes them to stdout and stderr and exits.
  */
+
 import type { ExitCode } from "../base/exit.ts";
 import type { InputKind } from "../base/input-kinds.ts";
 import type { XmlElement } from "../base/xml/node.ts";
 import type { IpcTransport } from "../wire/ipc/transport.ts";
+import type { KnockResult, KnockTarget } from "../wire/ring-observations.ts";
 
 /** The other tools in this binary. */
 export interface Toolbox {
@@ -65,6 +67,8 @@ export interface Session {
   readonly progress?: (kind: ProgressKind, text: string) => void;
   readonly ipc: IpcTransport;
   readonly tools: Toolbox;
+  /** Tries UDP ports of other hosts for this long. Only a session on a real network has this. */
+  knock?(targets: readonly KnockTarget[], limitMs: number): Promise<readonly KnockResult[]>;
   /** Runs a program and waits until it ends. */
   runProgram(
     argv: readonly string[],

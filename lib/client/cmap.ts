@@ -127,6 +127,15 @@ export class CmapClient {
     return ids.toSorted((a, b) => a - b);
   }
 
+  /** Returns the ids of the present members, in ascending order. */
+  async presentIds(): Promise<readonly number[]> {
+    const ids = await this.memberIds();
+    const states = await Promise.all(
+      ids.map((id) => this.getString(`runtime.members.${id}.status`)),
+    );
+    return ids.filter((_, at) => states[at] === "joined");
+  }
+
   /** Selects the map for the following calls: 0 is the configuration, 1 the statistics. */
   async selectMap(map: 0 | 1): Promise<void> {
     await this.exchangeOk({ op: "select-map", map });

@@ -3,7 +3,6 @@
 import { Errno } from "../base/errno.ts";
 import { CrmError } from "../base/error.ts";
 import { Exit } from "../base/exit.ts";
-import { dangers } from "../base/suggested-command.ts";
 import { attr, childrenOf, element, type XmlElement } from "../base/xml/node.ts";
 import { IpcError } from "../wire/ipc/transport.ts";
 import {
@@ -76,7 +75,7 @@ export class RequestRefused extends CrmError {
   ) {
     super(
       `The cluster refuses to change the history of ${resource} on ${node}: no manager reaches that node, and the resource may be ` +
-        `running there. Start the cluster there, or use stonith_admin --confirm, ${dangers.confirm(node)}`,
+        `running there. Start the cluster there, or see quorate check for other ways`,
     );
   }
 }

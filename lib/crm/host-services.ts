@@ -5,7 +5,7 @@ import { AWAITING_STOPS, RESOURCES_MARK, UNSTOPPED_NOTE } from "../base/manager-
 import { commandOfService, type ServiceVerb } from "../base/service-command.ts";
 import { table } from "../base/table.ts";
 import { type CorosyncConfig, readConfig } from "../corosync/conf/config.ts";
-import { confPath, missingConfText } from "../corosync/conf/path.ts";
+import { confPath, missingConfText, missingKeyText } from "../corosync/conf/path.ts";
 import { GUARD_FOLDER, guardedUnits, guardPath } from "../pacemaker/systemd/guard.ts";
 import type { Ports, ProgramResult, SystemPort } from "./ports.ts";
 
@@ -81,10 +81,15 @@ const missingServiceHints = table<string>({
 });
 
 /** Returns the file without which corosync cannot start, and how to get it; undefined if none is missing. */
-function missingFile({ system }: Ports, conf: string, key: string | undefined): string | undefined {
+function missingFile(
+  { system }: Ports,
+  conf: string,
+  config: CorosyncConfig | undefined,
+): string | undefined {
+  const key = config?.totem.encryption.keyFile;
   if (!system.exists(conf)) return missingConfText(conf);
   if (key === undefined || system.exists(key)) return undefined;
-  return `${key} does not exist; copy it from another node`;
+  return missingKeyText(key, config?.nodes.length === 1);
 }
 
 /** `systemctl start` also succeeds if it skips a unit for an unmet condition, or if the program ends at once. */
@@ -146,7 +151,7 @@ export async function switchServices(
         : `${command.join(" ")} failed (${exit}): ${err.trim()}`;
     // What has not stopped is reported at the end, when corosync has stopped too.
     if (failure === undefined || (verb === "stop" && hasEndedUnstopped(ports.system))) continue;
-    const cause = isStart ? missingFile(ports, file, config?.totem.encryption.keyFile) : undefined;
+    const cause = isStart ? missingFile(ports, file, config) : undefined;
     throw new CrmError(cause === undefined ? failure : `${failure}\n${cause}`);
   }
   if (verb !== "stop") return;

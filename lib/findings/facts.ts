@@ -11,6 +11,8 @@ import type { RingVotes } from "../pacemaker/status/ring-votes.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import type { HostHealth } from "../wire/host-health.ts";
 import type { SbdHealth } from "../wire/sbd-health.ts";
+import type { Absence } from "./absence/sighting.ts";
+import type { StartTrouble } from "./not-running.ts";
 
 /** The configuration and its status. */
 export interface ClusterFacts {
@@ -38,6 +40,10 @@ export interface Facts {
   /** Members that could not write the configuration to their disks when they last tried, with the name of the error. */
   readonly fullDisks?: ReadonlyMap<string, string>;
   readonly fencingLoops?: FencingLoops | undefined;
+  /** What this host has seen of the missing nodes; undefined if the status is not the present one. */
+  readonly absences?: readonly Absence[] | undefined;
+  /** Why the cluster does not run on this host. */
+  readonly startTrouble?: StartTrouble | undefined;
   /** What the members with sbd say about it; undefined for one that has not answered. */
   readonly sbd?: ReadonlyMap<string, SbdHealth | undefined> | undefined;
   /** Undefined if the cluster does not run on this host. */

@@ -2,11 +2,13 @@
 
 import { memoized } from "../base/memoized.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
+import { withWitnesses } from "./absence/sighting.ts";
 import { configurationFindings } from "./configuration.ts";
 import { dlmFindings } from "./dlm.ts";
 import type { Facts } from "./facts.ts";
-import { type CheckFinding, crm, LEVELS, TOPICS, template } from "./finding.ts";
+import { type CheckFinding, LEVELS, TOPICS } from "./finding.ts";
 import { hostFindings } from "./hosts.ts";
+import { NO_CLUSTER, notRunningFinding } from "./not-running.ts";
 import { pathsToAbsent } from "./partial-links.ts";
 import { levelFindings } from "./protocol.ts";
 import { ringFindings } from "./ring.ts";
@@ -14,23 +16,6 @@ import { sbdFindings } from "./sbd.ts";
 import { diskFindings, setAsideFindings, stateFindings } from "./state.ts";
 import { unansweredFindings } from "./unanswered.ts";
 import { withoutEffectFindings } from "./without-effect.ts";
-
-const NOT_RUNNING: CheckFinding = {
-  id: "cluster-not-running",
-  subjects: [],
-  topic: "state",
-  level: "error",
-  what: "the cluster does not run on this host",
-  why: "The host cannot take over any service, and only its own files can be checked.",
-  remedies: [crm("cluster", "start")],
-};
-
-const NO_CLUSTER: CheckFinding = {
-  ...NOT_RUNNING,
-  what: "this host is not a node of a cluster",
-  why: 'It has no corosync.conf. Create a cluster here, or run "quorate invite" on a node of one, and here the command that it prints. If the host was a node before, "quorate remove" it there first.',
-  remedies: [template({ words: ["quorate", "init", "--name", "NAME"] })],
-};
 
 /** Returns everything that needs attention, the most serious first. */
 export const findings: (facts: Facts) => readonly CheckFinding[] = memoized(evaluate);
@@ -48,13 +33,13 @@ function evaluate(facts: Facts): readonly CheckFinding[] {
   const stateOf = (status: ClusterStatus): readonly CheckFinding[] =>
     facts.isSaved === true && hasRun !== true
       ? setAsideFindings(status)
-      : stateFindings(status, config, cluster?.quorumDevice, {
-          answering,
+      : stateFindings(status, cluster?.quorumDevice, {
+          absences: withWitnesses(facts.absences ?? [], answering),
           votes: cluster?.votes,
           loops: facts.fencingLoops,
         });
   const found = [
-    ...(cluster === undefined ? [NOT_RUNNING] : stateOf(cluster.status)),
+    ...(cluster === undefined ? [notRunningFinding(facts.startTrouble)] : stateOf(cluster.status)),
     ...diskFindings(fullDisks),
     ...(cluster === undefined ? [] : configurationFindings(cluster, ring)),
     ...dlmFindings(facts),

@@ -1,4 +1,5 @@
 /** Reports what the controller holds back, and a status that is stale. */
+
 import { formatTime } from "../base/time/pattern.ts";
 import {
   type Hold,
@@ -11,6 +12,7 @@ import {
   isSetAside,
   kindOf,
 } from "../pacemaker/status/holds.ts";
+import { type MissingNodes, NONE_SEEN } from "../pacemaker/status/last-resorts.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import { turnHolds } from "../pacemaker/status/turns.ts";
 import type { CheckFinding } from "./finding.ts";
@@ -26,11 +28,11 @@ const effects = {
 /** Findings have no time zone of their own. */
 const utcTime = (epoch: number): string => formatTime("%H:%M:%S UTC", epoch * 1000, 0);
 
-function findingOf(hold: Hold): CheckFinding | undefined {
+function findingOf(hold: Hold, seen = NONE_SEEN): CheckFinding | undefined {
   const { affects } = kindOf(hold);
   // state.ts reports such a disk, together with its error.
   if (affects === "changes") return undefined;
-  const advice = holdAdvice(hold);
+  const advice = holdAdvice(hold, seen);
   const isError =
     affects === "stale" || (hold.until === undefined && !isSetAside(hold) && !isLoop(hold));
   return {
@@ -53,6 +55,6 @@ export function loopFindings(resources: readonly string[]): readonly CheckFindin
     : [];
 }
 
-export function holdFindings(status: ClusterStatus): readonly CheckFinding[] {
-  return [...holdsOf(status), ...turnHolds(status)].flatMap((hold) => findingOf(hold) ?? []);
+export function holdFindings(status: ClusterStatus, seen: MissingNodes): readonly CheckFinding[] {
+  return [...holdsOf(status), ...turnHolds(status)].flatMap((hold) => findingOf(hold, seen) ?? []);
 }

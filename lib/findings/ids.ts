@@ -225,6 +225,12 @@ export const FINDINGS = {
     "A change of the ring is not finished on all nodes.",
   ),
   "link-down": row(["ring"], "plain", "A link between nodes does not work."),
+  "link-comes-and-goes": row(["ring"], "plain", "A link was down more than once within a day."),
+  "corosync-paused": row(
+    ["ring"],
+    "plain",
+    "Corosync was not scheduled for most of the token timeout, or longer, within a day.",
+  ),
   "single-link": row(["ring"], "standing", "There is only one link between the nodes."),
   "name-not-resolved": row(
     ["ring"],

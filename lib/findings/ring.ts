@@ -21,6 +21,7 @@ import {
 import { ringInterfaceFindings } from "./networks.ts";
 import { partialLinkFindings } from "./partial-links.ts";
 import { changeFindings } from "./ring-changes.ts";
+import { lossFindings } from "./ring-losses.ts";
 
 const topic = "ring";
 /** Entries that can differ between hosts. */
@@ -385,6 +386,7 @@ export function ringFindings({ hosts, savedRing }: Pick<Facts, "hosts" | "savedR
       ...(config?.nodes.length === 1 ? [] : ringInterfaceFindings(hosts)),
       ...brokenLinks(hosts, configs),
       ...(config === undefined ? [] : partialLinkFindings(hosts, config)),
+      ...(config === undefined ? [] : lossFindings(hosts, config)),
       ...nameFindings(hosts, config),
     ],
   };

@@ -17,10 +17,7 @@ export function bareFacts(status: ClusterStatus, quorumDevice?: QuorumDeviceStat
 
 /** Returns what a CIB alone shows, about its state and its configuration. */
 export function cibFindings(facts: ClusterFacts): readonly CheckFinding[] {
-  return [
-    ...stateFindings(facts.status, undefined, facts.quorumDevice),
-    ...configurationFindings(facts),
-  ];
+  return [...stateFindings(facts.status, facts.quorumDevice), ...configurationFindings(facts)];
 }
 
 const openIn = ({ root }: ClusterFacts, found: readonly CheckFinding[]): readonly CheckFinding[] =>
@@ -61,7 +58,7 @@ export function glanceFindings(
   seen: Observations = {},
 ): readonly CheckFinding[] {
   const shown = [
-    ...stateFindings(facts.status, undefined, facts.quorumDevice, seen),
+    ...stateFindings(facts.status, facts.quorumDevice, seen),
     ...openIn(facts, configurationFindings(facts)),
   ].filter(({ id, level }) => EXPLAINING.has(id) || (level !== "notice" && !ROUTINE.has(id)));
   return folded(shown, "The checks under Nodes list all of them.");

@@ -4,8 +4,6 @@ import { listText } from "../base/list-text.ts";
 import { exitCode } from "../base/result-code.ts";
 import { isTrue } from "../base/truth.ts";
 import { attr } from "../base/xml/node.ts";
-import type { CorosyncConfig } from "../corosync/conf/config.ts";
-import { ringPortsText } from "../corosync/conf/ports.ts";
 import { hasRecord, UNFINISHED } from "../pacemaker/cib/adoption-mark.ts";
 import { TURN_ATTRIBUTE } from "../pacemaker/cib/attributes.ts";
 import type { FencingLoops } from "../pacemaker/history/fencing-loops.ts";
@@ -51,6 +49,8 @@ import type {
 import { isLost, twiceWarning } from "../pacemaker/status/stateless.ts";
 import { leavesOf } from "../pacemaker/status/tree.ts";
 import { endOfTurn } from "../pacemaker/status/turns.ts";
+import { type Absence, missingNodesOf } from "./absence/sighting.ts";
+import { absenceSteps, absenceText } from "./absence/texts.ts";
 import { loopFindings } from "./fencing-loops.ts";
 import { type CheckFinding, crm, grouped, inquiry, type RemedyCommand } from "./finding.ts";
 import { holdFindings } from "./holds.ts";
@@ -68,8 +68,8 @@ const topic = "state";
 
 /** What the hosts and the history know beyond the status. */
 export interface Observations {
-  /** The nodes that are not members, although their corosync answers. */
-  readonly answering?: readonly string[];
+  /** What was seen of the missing nodes. A status from a file has none. */
+  readonly absences?: readonly Absence[];
   readonly votes?: RingVotes | undefined;
   readonly loops?: FencingLoops | undefined;
 }
@@ -123,15 +123,16 @@ const withoutQuorum: Readonly<Record<ClusterStatus["noQuorumPolicy"], string>> =
   fence: "Its nodes are turned off.",
 };
 
-/** A node behind a firewall, or with another key, looks like one that is down. */
-function unreachableHint(where: string, ring: CorosyncConfig | undefined): string {
-  if (ring === undefined) return "";
-  const { keyFile } = ring.totem.encryption;
-  const key =
-    keyFile === undefined
-      ? ""
-      : `look for "did not match our key" in crm corosync log, which means that ${keyFile} differs between the nodes. Otherwise `;
-  return ` If the cluster already runs ${where}, ${key}check the network, that corosync.conf is the same there, and that firewalls allow ${ringPortsText(ring)}.`;
+/** Returns the sentences about these missing nodes, after a space. */
+const seenText = (absences: readonly Absence[]): string =>
+  absences.length === 0 ? "" : ` ${absenceText(absences)}`;
+
+const absencesOf = (name: string, { absences = [] }: Observations): readonly Absence[] =>
+  absences.filter(({ node }) => node === name);
+
+/** Returns what brings a node back. If nothing was seen of it, that is a start. */
+function stepsFor(name: string, own: readonly Absence[]): readonly RemedyCommand[] {
+  return own.length === 0 ? [{ on: name, ...crm("cluster", "start") }] : absenceSteps(own);
 }
 
 /** Returns a command that overrides a safeguard, for when the commands before it cannot work. */
@@ -140,38 +141,43 @@ function lastResort(when: string, { words, danger }: RiskyCommand): RemedyComman
 }
 
 /** Finds the nodes that only corosync counts, in a cluster that has quorum. */
-function voterFindings({ votes, answering = [] }: Observations): readonly CheckFinding[] {
+function voterFindings(seen: Observations): readonly CheckFinding[] {
+  const { votes } = seen;
   if (votes === undefined) return [];
   const isRemovable = staleVoter(votes) !== undefined;
-  return votes.unknown.map((name) => ({
-    topic,
-    level: "warning",
-    id: "node-offline",
-    subjects: [name],
-    what: `${name} is offline and still has a vote, although it is not a node of the cluster`,
-    why: `The cluster can survive fewer failures than planned${votesNote(votes)}${isRemovable ? "" : `; ${unknownVotersText(votes)}`}.`,
-    remedies: answering.includes(name)
-      ? [inquiry("quorate", "check", "ring")]
-      : isRemovable
-        ? [removeVoter(name)]
-        : [],
-  }));
+  return votes.unknown.map((name) => {
+    const own = absencesOf(name, seen);
+    const mayBeGone = missingNodesOf(own).notOff.length === 0;
+    const removal = isRemovable || !mayBeGone ? "" : `; ${unknownVotersText(votes)}`;
+    return {
+      topic,
+      level: "warning",
+      id: "node-offline",
+      subjects: [name],
+      what: `${name} is offline and still has a vote, although it is not a node of the cluster`,
+      why: `The cluster can survive fewer failures than planned${votesNote(votes)}${removal}.${seenText(own)}`,
+      remedies: [...absenceSteps(own), ...(isRemovable && mayBeGone ? [removeVoter(name)] : [])],
+    };
+  });
 }
 
 function quorumFindings(
   status: ClusterStatus,
-  ring: CorosyncConfig | undefined,
   missing: MissingVote | undefined,
-  { answering = [], votes }: Observations,
+  seen: Observations,
 ): readonly CheckFinding[] {
+  const { absences = [], votes } = seen;
   const ofDevice = missing === undefined ? [] : [deviceFinding(missing, votes)];
-  if (status.quorate) return [...ofDevice, ...voterFindings({ answering, votes })];
+  if (status.quorate) return [...ofDevice, ...voterFindings(seen)];
   const known = absentVoters(status).map(({ name }) => name);
-  const absent = [...new Set([...known, ...(votes?.missing ?? [])])];
+  const unseen = [...new Set([...known, ...(votes?.missing ?? [])])].filter(
+    (name) => absencesOf(name, seen).length === 0,
+  );
+  const evidence = missingNodesOf(absences);
   const stale = votes !== undefined && votes.unknown.length > 0;
   // Before the first quorum, no service waits, and the others may have started a cluster of their own.
   const isNew = stale && known.length === 0 && status.resources.length === 0;
-  const alone = answering.length > 0 || isNew ? [] : goOnAlone(status);
+  const alone = isNew ? [] : goOnAlone(status, evidence);
   const hint = missing === undefined ? "" : ` Also, ${missing.what}. ${missing.hint}`;
   const when = `the others cannot be started${missing ? " and the quorum device cannot be repaired" : ""}`;
   return [
@@ -183,14 +189,13 @@ function quorumFindings(
       what: `this part of the cluster has no quorum${votesNote(votes)}`,
       why:
         withoutQuorum[status.noQuorumPolicy] +
+        seenText(absences) +
         hint +
-        (stale && !isNew ? ` Also, ${unknownVotersText(votes)}.` : "") +
-        unreachableHint("on the other nodes", ring),
+        (stale && alone.length > 0 ? ` Also, ${unknownVotersText(votes)}.` : ""),
       remedies: [
         ...(missing === undefined ? [] : deviceRemedies(missing)),
-        ...absent
-          .filter((name) => !answering.includes(name))
-          .map((on) => ({ on, ...crm("cluster", "start") })),
+        ...absenceSteps(absences),
+        ...unseen.flatMap((name) => stepsFor(name, [])),
         ...alone.map((one) => lastResort(when, one)),
       ],
     },
@@ -205,79 +210,87 @@ function servicesOn({ resources }: ClusterStatus, node: NodeState): readonly str
   return [...new Set(there.map(({ name }) => name))];
 }
 
+function uncleanFinding(
+  node: NodeState,
+  status: ClusterStatus,
+  own: readonly Absence[],
+): CheckFinding {
+  const { options, fencingPossible, quorate } = status;
+  const { name } = node;
+  const loss = `${name} is cut off at once, and what it has not written to a disk is lost`;
+  const danger = quorate
+    ? loss
+    : `this part has no quorum, so ${name} may be healthy and run the services: look there first. With this command, ${loss}`;
+  const fencing =
+    options.fencingEnabled && fencingPossible ? [{ ...crm("node", "fence", name), danger }] : [];
+  const back = node.isRemote
+    ? [{ on: name, words: ["systemctl", "start", "pacemaker_remote"] }]
+    : stepsFor(name, own);
+  const mayBeOff = missingNodesOf(own).notOff.length === 0;
+  // The cluster refuses a confirmation for a node that it can still see.
+  const confirm = node.online || node.isGuest || !mayBeOff ? [] : [confirmation(name)];
+  const services = listText(servicesOn(status, node));
+  const affected = services === "" ? "" : ` Last seen there, and possibly down: ${services}.`;
+  return {
+    topic,
+    level: "error",
+    id: "node-unclean",
+    subjects: [name],
+    what: `${name} is UNCLEAN: nobody knows what is still running there`,
+    why: `Its resources cannot start elsewhere until it is certain that the node is off.${seenText(own)}${affected}`,
+    remedies: [
+      ...(fencing.length === 0 || own.length > 0 ? back : []),
+      ...fencing,
+      ...confirm.map((one) => lastResort(`${name} cannot be fenced`, one)),
+    ],
+  };
+}
+
+function offlineFinding(
+  node: NodeState,
+  status: ClusterStatus,
+  own: readonly Absence[],
+  votes: RingVotes | undefined,
+): CheckFinding {
+  const { name } = node;
+  const unseen = isLost(node)
+    ? ` It may only be cut off: ${BEFORE_START}.`
+    : " If the host is off, as it can be after fencing, turn it on first.";
+  const advice = (isLost(node) ? twiceWarning(status) : "") + (seenText(own) || unseen);
+  const states = setAsideBy(status, node);
+  const hasTurn = permanentAttributes(status, name).has(TURN_ATTRIBUTE);
+  const ends = {
+    standby: hasTurn ? endOfTurn(name) : { words: endStandby(name) },
+    maintenance: endNodeMaintenance(name),
+  };
+  return {
+    topic,
+    level: "warning",
+    id: "node-offline",
+    subjects: [name],
+    what: `${name} is ${listText(["offline", ...states.map((state) => `in ${state}`)])}${isLost(node) ? ": it was lost" : ""}`,
+    why: `The cluster can survive fewer failures than planned${votesNote(status.quorate ? votes : undefined)}.${advice}`,
+    remedies: [...stepsFor(name, own), ...states.map((state) => ends[state])],
+  };
+}
+
 function nodeFinding(
   node: NodeState,
   status: ClusterStatus,
-  ring: CorosyncConfig | undefined,
-  votes: RingVotes | undefined,
+  seen: Observations,
 ): CheckFinding | undefined {
-  const { options, fencingPossible, quorate } = status;
-  const { name } = node;
-  const fences = options.fencingEnabled && fencingPossible;
-  const start = { on: name, ...crm("cluster", "start") };
-  if (node.unclean) {
-    const loss = `${name} is cut off at once, and what it has not written to a disk is lost`;
-    const danger = quorate
-      ? loss
-      : `this part has no quorum, so ${name} may be healthy and run the services: look there first. With this command, ${loss}`;
-    const back = node.isRemote
-      ? { on: name, words: ["systemctl", "start", "pacemaker_remote"] }
-      : start;
-    // The cluster refuses a confirmation for a node that it can still see.
-    const confirm = node.online || node.isGuest ? [] : [confirmation(name)];
-    const services = listText(servicesOn(status, node));
-    const affected = services === "" ? "" : ` Last seen there, and possibly down: ${services}.`;
-    return {
-      topic,
-      level: "error",
-      id: "node-unclean",
-      subjects: [name],
-      what: `${name} is UNCLEAN: nobody knows what is still running there`,
-      why: `Its resources cannot start elsewhere until it is certain that the node is off.${affected}`,
-      remedies: [
-        fences ? { ...crm("node", "fence", name), danger } : back,
-        ...confirm.map((one) => lastResort(`${name} cannot be fenced`, one)),
-      ],
-    };
-  }
-  if (!node.online && node.kind === "member") {
-    // A node that was lost has had the right key, and has passed the firewalls.
-    const advice = isLost(node)
-      ? `${twiceWarning(status)} It may only be cut off: ${BEFORE_START}.`
-      : ` If the host is off, as it can be after fencing, turn it on first.${unreachableHint("there", ring)}`;
-    const why = `The cluster can survive fewer failures than planned${votesNote(quorate ? votes : undefined)}.${advice}`;
-    const states = setAsideBy(status, node);
-    const hasTurn = permanentAttributes(status, name).has(TURN_ATTRIBUTE);
-    const ends = {
-      standby: hasTurn ? endOfTurn(name) : { words: endStandby(name) },
-      maintenance: endNodeMaintenance(name),
-    };
-    return {
-      topic,
-      level: "warning",
-      id: "node-offline",
-      subjects: [name],
-      what: `${name} is ${listText(["offline", ...states.map((state) => `in ${state}`)])}${isLost(node) ? ": it was lost" : ""}`,
-      why,
-      remedies: [start, ...states.map((state) => ends[state])],
-    };
-  }
+  const own = node.online ? [] : absencesOf(node.name, seen);
+  if (node.unclean) return uncleanFinding(node, status, own);
+  if (!node.online && node.kind === "member") return offlineFinding(node, status, own, seen.votes);
   return setAsideFinding(node, node.attributes.has(TURN_ATTRIBUTE), servicesOn(status, node));
 }
 
-/** Takes the usual commands from the finding about a node where they are known not to help. */
-function withKnownCause(
-  status: ClusterStatus,
+/** Takes the usual commands from the finding about a node that is fenced again and again. */
+function withKnownLoop(
   finding: CheckFinding,
   node: NodeState,
-  answering: readonly string[],
   loops: readonly CheckFinding[],
 ): CheckFinding {
-  if (!node.online && answering.includes(node.name)) {
-    const why = `Its corosync runs and answers, but has not joined this part of the cluster. For that, ${node.name} and every member must reach each other.${isLost(node) ? twiceWarning(status) : ""}`;
-    const fencing = finding.remedies.filter(({ words }) => words[2] === "fence");
-    return { ...finding, why, remedies: [inquiry("quorate", "check", "ring"), ...fencing] };
-  }
   const loop = loops.find(({ subjects }) => subjects.includes(node.name));
   if (loop === undefined || !node.online || !node.unclean) return finding;
   const why = `${finding.why} Another fencing does not help: ${loop.what} (see ${loop.id}).`;
@@ -438,24 +451,23 @@ export function setAsideFindings(status: ClusterStatus): readonly CheckFinding[]
 /** Returns what needs attention now. */
 export function stateFindings(
   status: ClusterStatus,
-  ring?: CorosyncConfig,
   device?: QuorumDeviceState,
-  { answering = [], loops, votes }: Observations = {},
+  seen: Observations = {},
 ): readonly CheckFinding[] {
   const protocol = protocolState(status);
   // Such a node does not know the state of the cluster.
   if (protocol?.condition === "outside") return outsiderFindings(status);
   const others = status.nodes.filter(({ name }) => protocol?.outsiders.has(name) !== true);
-  const looping = loopFindings(status, loops);
+  const looping = loopFindings(status, seen.loops);
   return [
     ...looping,
     ...outsiderFindings(status),
-    ...holdFindings(status),
-    ...quorumFindings(status, ring, missingVote(status, device), { answering, votes }),
+    ...holdFindings(status, missingNodesOf(seen.absences ?? [])),
+    ...quorumFindings(status, missingVote(status, device), seen),
     ...optionFindings(status),
     ...others.flatMap((node) => {
-      const found = nodeFinding(node, status, ring, votes);
-      return found === undefined ? [] : withKnownCause(status, found, node, answering, looping);
+      const found = nodeFinding(node, status, seen);
+      return found === undefined ? [] : withKnownLoop(found, node, looping);
     }),
     ...missingFindings(status),
     ...comingStopFindings(status),

@@ -48,6 +48,7 @@ import { dlmFencing } from "./dlm-fencing.ts";
 import { interfaceFacts } from "./network-owners.ts";
 import { replacedProcesses } from "./replaced-program.ts";
 import { keyFacts, keysNotInUse, keysOnDisk, pendingChange } from "./ring-files.ts";
+import { ringLosses } from "./ring-losses.ts";
 import { unitFacts } from "./service-facts.ts";
 
 /** Folders without which the cluster cannot store its configuration, its ring number or its log. */
@@ -247,15 +248,16 @@ async function ringFacts(
     opened.push(cfg);
     // With another list in the file, its names do not belong to these addresses.
     const isSameList = !notInUse.some((key) => key.startsWith("nodelist."));
-    const ring = { notInUse, keys, ...(isSameList && (await addressesInUse(cfg, config))) };
+    const ring = {
+      notInUse,
+      keys,
+      ...(await ringLosses(ipc)),
+      ...(isSameList && (await addressesInUse(cfg, config))),
+    };
     if (config.totem.transport !== "knet") return { ring: { ...ring, brokenLinks: [] } };
     const members = await cmap.memberIds();
     const broken = await brokenLinks(cfg, config, members);
-    const states = await Promise.all(
-      members.map((id) => cmap.getString(`runtime.members.${id}.status`)),
-    );
-    const present = members.filter((_, at) => states[at] === "joined");
-    const absent = await absentNodes(cfg, config, present);
+    const absent = await absentNodes(cfg, config, await cmap.presentIds());
     return { ring: { ...ring, brokenLinks: broken, ...(absent.length > 0 && { absent }) } };
   } catch (error) {
     if (error instanceof IpcError || error instanceof CorosyncError) return {};

@@ -80,6 +80,7 @@ export function realSession(program: string, tools: Toolbox): Session {
     warn: (text) => writeAll(2, text),
     ipc: localTransport("blocking"),
     tools,
+    knock: async (targets, limitMs) => (await import("./knock.ts")).knock(targets, limitMs),
     async runProgram(argv, options) {
       const { runToolProgram } = await import("./tool-program.ts");
       return runToolProgram(argv, options);

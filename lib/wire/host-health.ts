@@ -2,9 +2,11 @@
  * What a host reports about itself when `quorate check` asks: versions, clock, corosync.conf, services, disks, names.
  * Answers come from the network, so `readHealth` checks every part and bounds every length.
  */
+
 import * as v from "valibot";
 import { type Checked, parseJson, tableOf } from "../base/json.ts";
 import { keyFacts } from "./ring-change.ts";
+import { linkOutage } from "./ring-observations.ts";
 import { unitFactsSchema } from "./service-facts.ts";
 
 const MOST_ITEMS = 4096;
@@ -37,6 +39,13 @@ const folderSpace = v.object({
 const brokenLink = v.object({ nodeId: number, link: number });
 
 const absentNode = v.object({ nodeId: number, isReachable: v.boolean() });
+
+/** What can have cost a node its membership. `agoMs` of a pause is the time since its end, and the newest comes first. */
+const ringLosses = v.object({
+  tokenMs: number,
+  pauses: list(v.object({ agoMs: number, ms: number })),
+  outages: list(linkOutage),
+});
 
 /** An address whose interface does not reach other hosts. */
 const cutOffAddress = v.object({ ip: line, nic: line, reason: line, isUp: v.boolean() });
@@ -82,6 +91,7 @@ const hostHealth = v.object({
       brokenLinks: list(brokenLink),
       /** The nodes that are not members, and whether a link to them works. Only knet knows that. */
       absent: v.exactOptional(list(absentNode)),
+      losses: v.exactOptional(ringLosses),
       /** By the names that corosync.conf has for links: the address that corosync has found for it at its start. */
       addresses: v.exactOptional(byName(line)),
       /** No key is in use if the ring is not encrypted. */
@@ -146,6 +156,7 @@ export const healthQuestion = v.object({
 export type AskedAddress = Checked<typeof askedAddress>;
 export type LackingNetworkSettings = Checked<typeof lackingNetworkSettings>;
 export type AbsentNode = Checked<typeof absentNode>;
+export type RingLosses = Checked<typeof ringLosses>;
 export type FolderSpace = Checked<typeof folderSpace>;
 export type ReplacedProcess = Checked<typeof replacedProcess>;
 export type BrokenLink = Checked<typeof brokenLink>;

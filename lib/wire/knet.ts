@@ -62,6 +62,11 @@ export interface KnetPmtud extends Common {
 
 export type KnetPacket = KnetData | KnetPing | KnetPmtud;
 
+/** Returns whether bytes begin like a data packet. */
+export function isKnetData(packet: Uint8Array): boolean {
+  return packet[0] === VERSION && packet[1] === typeCodes.data;
+}
+
 /** Returns undefined if this is not a complete packet of version 1. */
 export function decodeKnet(packet: Uint8Array): KnetPacket | undefined {
   const reader = new Reader(packet, "big");

@@ -40,6 +40,11 @@ const typeCodes = {
 const TYPE_OFFSET = 3;
 const kinds = Object.keys(typeCodes) as readonly (keyof typeof typeCodes)[];
 
+/** Returns whether bytes begin like a datagram of the ring. */
+export function hasTotemMagic(data: Uint8Array): boolean {
+  return data[0] === (MAGIC & 0xff) && data[1] === MAGIC >> 8;
+}
+
 /** Returns a datagram's kind by its type byte alone; the rest may be invalid. */
 export function claimedKind(data: Uint8Array): keyof typeof typeCodes | undefined {
   return kinds[data[TYPE_OFFSET] ?? -1];

@@ -3,6 +3,7 @@
 import type { Session } from "../../cli/tool.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import { connectQuorum } from "../../client/quorum.ts";
+import { type Absence, missingNodesOf } from "../../findings/absence/sighting.ts";
 import { isForOneNode } from "../../findings/mistakes/locations.ts";
 import { ConfigSurvey } from "../../findings/mistakes/survey.ts";
 import { bareFacts } from "../../findings/selections.ts";
@@ -12,6 +13,7 @@ import { rootOf } from "../../pacemaker/status/tree.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import type { LossFacts } from "../forecast/node-loss.ts";
 import { isDoubtful, type Survival, survivalOf, survivalText } from "../forecast/survival.ts";
+import { lookForAbsent } from "./absent-nodes.ts";
 import { ringKnowledge } from "./ring-knowledge.ts";
 
 export interface JudgedSurvival extends Survival {
@@ -22,15 +24,20 @@ export interface JudgedSurvival extends Survival {
 const votersOf = ({ nodes }: ClusterStatus): readonly NodeState[] =>
   nodes.filter(({ kind }) => kind === "member");
 
-/** Returns what corosync knows; undefined if it does not answer this user. */
+/** Returns what corosync knows; undefined if it does not answer this user. @param absences if they are known already */
 export async function liveLossFacts(
   session: Session,
   status: ClusterStatus,
+  absences?: readonly Absence[],
 ): Promise<LossFacts | undefined> {
   try {
     const quorum = await connectQuorum(session.ipc);
     const countsVotes = await quorum.useModelOne().finally(() => quorum.close());
-    return countsVotes ? await ringKnowledge(session, votersOf(status)) : alwaysQuorate(status);
+    if (!countsVotes) return alwaysQuorate(status);
+    const facts = await ringKnowledge(session, votersOf(status));
+    if (facts.count === undefined || facts.count.missing.length === 0) return facts;
+    const seen = missingNodesOf(absences ?? (await lookForAbsent(session, status, "glance")));
+    return { ...facts, count: { ...facts.count, seen } };
   } catch (error) {
     if (error instanceof IpcError || error instanceof CorosyncError) return undefined;
     throw error;

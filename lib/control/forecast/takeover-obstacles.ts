@@ -7,7 +7,7 @@ import { constraintScore, resourcesNamed } from "../../pacemaker/explain/explain
 import type { NodeExplanation, Obstacle, Remedy } from "../../pacemaker/explain/explanation.ts";
 import { explainNodes } from "../../pacemaker/explain/nodes.ts";
 import { easiest, obstaclesOf } from "../../pacemaker/explain/obstacles.ts";
-import { command, risky } from "../../pacemaker/explain/remedies.ts";
+import { command, risky, WHY_MISSING } from "../../pacemaker/explain/remedies.ts";
 import { Fencers } from "../../pacemaker/fencing/fencers.ts";
 import { decisionText, obstacleText, type Wording } from "../../pacemaker/render/causes.ts";
 import {
@@ -75,6 +75,7 @@ function isMaintained({ nodes, now }: ClusterStatus, name: string): boolean {
 
 function staleVoterRemedies(count: RingVotes | undefined): readonly Remedy[] {
   if (count === undefined || count.unknown.length === 0) return [];
+  if (count.unknown.some((name) => count.seen?.notOff.includes(name))) return [WHY_MISSING];
   const stale = staleVoter(count);
   if (stale === undefined) return [advice(unknownVotersText(count))];
   return [risky(removeVoter(stale))];
@@ -100,7 +101,11 @@ export function quorumObstacles(loss: NodeLoss, parts: Parts): readonly Takeover
   ];
   const because = causes.length === 0 ? "" : `, because ${listText(causes)}`;
   const remedies = [
-    ...absent.map((name) => command(["crm", "cluster", "start"], `on ${name}`)),
+    ...absent.map((name) =>
+      count?.seen?.notStopped.includes(name)
+        ? WHY_MISSING
+        : command(["crm", "cluster", "start"], `on ${name}`),
+    ),
     ...staleVoterRemedies(count),
     ...(lacking === ""
       ? []

@@ -59,7 +59,7 @@ function readFiles(file: string): LoadedConfiguration | readonly string[] {
   if (config === undefined) return lines;
   const { encryption } = config.totem;
   if (encryption.keyFile !== undefined) {
-    const key = readKey(encryption.keyFile);
+    const key = readKey(encryption.keyFile, config.nodes.length === 1);
     if (typeof key === "string") return [...lines, key];
   }
   const pacemaker = config.pacemaker ?? serviceBeside(config, lines);

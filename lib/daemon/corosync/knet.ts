@@ -2,6 +2,7 @@
  * knet on real sockets, one for each link, bound to the link's address. Packets are sealed and opened on the way
  * (sealing.ts). The decisions are made in lib/corosync/totem/transport/knet.ts.
  */
+
 import { withoutZone } from "../../base/ip-address.ts";
 import type { NodeLink } from "../../corosync/api.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
@@ -19,10 +20,15 @@ import { monotonicMs } from "../../runtime/clock.ts";
 import { flushDatagrams } from "../../runtime/ffi/datagram-batch.ts";
 import { type Host, runCore } from "../../runtime/host.ts";
 import type { CmapValue } from "../../wire/cmap.ts";
+import { decodeKnet, isKnetData } from "../../wire/knet.ts";
+import { KNOCK } from "../../wire/ring-observations.ts";
+import { totemSender } from "../../wire/totem.ts";
 import { Compression } from "./compression.ts";
 import { KnetStatistics } from "./knet-statistics.ts";
+import { LinkOutages } from "./link-outages.ts";
 import { LinkSockets } from "./link-sockets.ts";
 import { Sealing } from "./sealing.ts";
+import { Senders } from "./senders.ts";
 import type { Transport, TransportListener } from "./transport.ts";
 
 /** Returns the links on which this node has an address, with the other nodes' addresses on them. */
@@ -99,6 +105,8 @@ class Knet implements Transport {
   private readonly counters: KnetStatistics;
   private readonly host: Host<KnetEvent>;
   private readonly sockets: LinkSockets;
+  private readonly senders: Senders;
+  private readonly outages = new LinkOutages(monotonicMs);
   private nodes: readonly NodeConfig[];
 
   /** Throws if the ring's key cannot be used. */
@@ -110,6 +118,7 @@ class Knet implements Transport {
     const { nodeId, nodes } = localNode;
     const { log, onError, onDatagram } = listener;
     this.nodes = nodes;
+    this.senders = new Senders(nodes, monotonicMs);
     this.sealing = new Sealing(config, log);
     const room = (bytes: number) => this.sealing.room(bytes);
     const links = linksOf(config, nodeId, nodes);
@@ -128,13 +137,18 @@ class Knet implements Transport {
         link: (change) => {
           this.table.set(change.nodeId, change.link, change.up);
           this.counters.changed(change.nodeId, change.link, change.up);
+          this.outages.changed(change.nodeId, change.link, change.up);
         },
         packet: (packet) => this.sendPacket(packet),
       },
       { onError: (error) => onError(error instanceof Error ? error : new Error(String(error))) },
     );
     const receive = this.receive.bind(this);
-    this.sockets = new LinkSockets({ receive, onError, log });
+    const onSocketError = (error: Error, destination?: string): void => {
+      this.senders.failed(error, destination);
+      onError(error);
+    };
+    this.sockets = new LinkSockets({ receive, onError: onSocketError, log });
   }
 
   /** Opens the sockets. Rejects with the system's error. */
@@ -161,10 +175,26 @@ class Knet implements Transport {
   }
 
   private receive(link: number, sealed: Uint8Array, address: string, port: number): void {
+    if (sealed.length <= KNOCK.length) return;
     const data = this.sealing.open(sealed, address);
-    if (data === undefined) return;
+    if (data === undefined) {
+      this.senders.refused(address, "sealed");
+      return;
+    }
+    if (!isKnetData(data)) this.observe(data, address, port);
     this.counters.received(monotonicMs(), link, data, sealed.length);
     this.host.post({ kind: "packet", link, from: { address, port }, data });
+  }
+
+  /** Notes who looks for nodes. Data is left out, as there is much of it, and it only flows between nodes that have met. */
+  private observe(data: Uint8Array, address: string, port: number): void {
+    const packet = decodeKnet(data);
+    if (packet === undefined) {
+      this.senders.refused(address, totemSender(data) === undefined ? "sealed" : "other-transport");
+      return;
+    }
+    this.senders.called(address, packet.nodeId, port, packet.kind === "pong");
+    if (packet.kind === "ping" && packet.seq === 0) this.outages.restarted(packet.nodeId);
   }
 
   send({ to, data }: SendEffect): void {
@@ -199,6 +229,8 @@ class Knet implements Transport {
     return new Map([
       ...this.counters.values(this.table.all(), this.packing.statistics()),
       ...this.sealing.fingerprints(),
+      ...this.senders.values(),
+      ...this.outages.values(),
     ]);
   }
 
@@ -212,6 +244,7 @@ class Knet implements Transport {
     const { nodeId } = this.localNode;
     this.config = next;
     this.nodes = next.nodes;
+    this.senders.list(next.nodes);
     this.packing.use(next.totem);
     const links = linksOf(next, nodeId, next.nodes);
     this.table.links = links;

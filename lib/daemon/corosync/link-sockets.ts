@@ -11,7 +11,7 @@ const RETRY_MS = 1000;
 
 export interface LinkSocketOptions {
   readonly receive: (link: number, sealed: Uint8Array, address: string, port: number) => void;
-  readonly onError: (error: Error) => void;
+  readonly onError: (error: Error, destination?: string) => void;
   readonly log: (record: LogEffect) => void;
 }
 

@@ -6,6 +6,7 @@
  * Addresses are not on the wire: they come from the nodelist, from the source addresses of joins, or from node ids that
  * were derived from addresses.
  */
+
 import type { LogEffect } from "../../base/core.ts";
 import { canonicalIp, isIpv4, withoutZone } from "../../base/ip-address.ts";
 import { limits } from "../../base/limits.ts";
@@ -17,9 +18,18 @@ import { addressOfAutomaticId, automaticNodeId } from "../../corosync/settings.t
 import type { SendEffect } from "../../corosync/totem/api.ts";
 import { monotonicMs } from "../../runtime/clock.ts";
 import type { CmapValue } from "../../wire/cmap.ts";
-import { claimedKind, decodeTotem, endOfTotem } from "../../wire/totem.ts";
+import { decodeKnet } from "../../wire/knet.ts";
+import { KNOCK } from "../../wire/ring-observations.ts";
+import {
+  claimedKind,
+  decodeTotem,
+  endOfTotem,
+  hasTotemMagic,
+  totemSender,
+} from "../../wire/totem.ts";
 import { ForeignSenders } from "./foreign-senders.ts";
 import { Sealing } from "./sealing.ts";
+import { Senders } from "./senders.ts";
 import { openUdp, type UdpOptions, type UdpSocket } from "./udp.ts";
 
 export interface Transport {
@@ -128,7 +138,7 @@ class Sockets {
 
   constructor(
     private readonly receive: (data: Uint8Array, address: string) => void,
-    private readonly onError: (error: Error) => void,
+    private readonly onError: (error: Error, destination?: string) => void,
     private readonly isEncrypted: boolean,
   ) {}
 
@@ -218,6 +228,23 @@ async function openMulticast(
   };
 }
 
+/** Returns whether this is a join or a merge detect, by which rings find members. */
+function isCall(data: Uint8Array): boolean {
+  const kind = claimedKind(data);
+  return kind === "join" || kind === "merge-detect";
+}
+
+/** Notes what can explain why a node is missing. @param data undefined if the datagram has not opened */
+function observe(senders: Senders, data: Uint8Array | undefined, address: string): void {
+  if (data === undefined || !hasTotemMagic(data)) {
+    senders.refused(address, data && decodeKnet(data) ? "other-transport" : "sealed");
+    return;
+  }
+  // A node that leaves has the id 0.
+  const nodeId = isCall(data) && totemSender(data);
+  if (nodeId) senders.called(address, nodeId);
+}
+
 /** Opens the sockets. Rejects with the system's error, or if the key cannot be used. */
 export async function openTransport(
   config: CorosyncConfig,
@@ -232,19 +259,25 @@ export async function openTransport(
   const strangers = new ForeignSenders(self, warn, monotonicMs);
   const sealing = new Sealing(config, log);
   let current: CorosyncConfig = { ...config, nodes: localNode.nodes };
+  const senders = new Senders(localNode.nodes, monotonicMs);
   const receive = (sealed: Uint8Array, address: string) => {
+    if (sealed.length <= KNOCK.length) return;
     const data = sealing.open(sealed, address);
+    observe(senders, data, address);
     if (data === undefined) return;
     if (totem.block_unlisted_ips && !book.admits(address)) {
       if (book.isComplete) strangers.unlisted(data, address);
       return;
     }
-    const kind = claimedKind(data);
-    if (kind === "join" || kind === "merge-detect") strangers.heard(data, address);
+    if (isCall(data)) strangers.heard(data, address);
     book.learn(data, address);
     onDatagram(data);
   };
-  const sockets = new Sockets(receive, onError, sealing.isEncrypted);
+  const onSocketError = (error: Error, destination?: string): void => {
+    senders.failed(error, destination);
+    onError(error);
+  };
+  const sockets = new Sockets(receive, onSocketError, sealing.isEncrypted);
   const toNode: ToNode = (socket, nodeId, data) => {
     const address = book.addressOf(nodeId);
     if (address !== undefined) socket.send(data, address, totem.interfaces[0].mcastport);
@@ -263,13 +296,14 @@ export async function openTransport(
       },
       addressOf: (nodeId) => book.addressOf(nodeId),
       linksOf: () => undefined,
-      statistics: () => new Map(sealing.fingerprints()),
+      statistics: () => new Map([...sealing.fingerprints(), ...senders.values()]),
       prepareKey: (next) => {
         if (sealing.prepareReload(current, next, localNode.nodeId)) onKeyPrepared();
       },
       update: async (next) => {
         current = next;
         book.list(next.nodes);
+        senders.list(next.nodes);
       },
       renewInterfaces: () => sockets.renewInterfaces(),
       cryptoPhase: (phase) => sealing.enterPhase(phase),

@@ -38,7 +38,7 @@ export interface UdpOptions {
    */
   readonly endOfFirst?: (data: Uint8Array) => number;
   /** Sending or receiving has failed; the socket remains open. */
-  readonly onError?: (error: Error) => void;
+  readonly onError?: (error: Error, destination?: string) => void;
 }
 
 export interface UdpSocket {
@@ -189,7 +189,7 @@ function sendUnsplit(
 
 /** Opens a socket. Rejects with the system's error if it cannot be bound to the address. */
 export async function openUdp(options: UdpOptions): Promise<UdpSocket> {
-  const onError = options.onError ?? (() => {});
+  const onError: NonNullable<UdpOptions["onError"]> = options.onError ?? (() => {});
   const deliver = deliverSeparately(options);
   const { hostname, zone } = bindingOf(options.address);
   const socket = await Bun.udpSocket({
@@ -213,7 +213,7 @@ export async function openUdp(options: UdpOptions): Promise<UdpSocket> {
     try {
       return socket.send(data, port, address);
     } catch (error) {
-      onError(error instanceof Error ? error : new Error(String(error)));
+      onError(error instanceof Error ? error : new Error(String(error)), address);
       return false;
     }
   };

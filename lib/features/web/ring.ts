@@ -11,8 +11,6 @@ export interface RingFacts {
   readonly quorum?: RingQuorum;
   readonly device?: QuorumDeviceState;
   readonly counters: RingCounters;
-  /** The names of the nodes that are not members, although their corosync answers. */
-  readonly answering?: readonly string[];
   /** By node id. */
   readonly nodes: readonly RingNode[];
 }

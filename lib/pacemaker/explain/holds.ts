@@ -21,7 +21,7 @@ export function heldBack(inquiry: Inquiry, leaf: ResourceState): Obstacle[] {
   return holdsOf(inquiry.status)
     .filter((hold) => concerns(inquiry, hold, leaf))
     .map((hold) => {
-      const note = holdAdvice(hold);
+      const note = holdAdvice(hold, inquiry.seen);
       const remedies = note === undefined ? [] : [{ command: undefined, note }];
       // Of all the resources that are held back, this explanation is about one.
       const own = hold.resources && { resources: [leaf.name] };

@@ -1,9 +1,11 @@
 /** A schedule with what explanations look up again and again. */
+
 import { memoized } from "../../base/memoized.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import type { Contribution } from "../scheduler/api.ts";
 import type { Action, Rsc } from "../scheduler/model.ts";
 import type { Schedule } from "../scheduler/schedule.ts";
+import { type MissingNodes, NONE_SEEN } from "../status/last-resorts.ts";
 import { contextOf } from "../status/nvsets.ts";
 import { parametersOf } from "../status/parameters.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
@@ -45,6 +47,10 @@ export class Inquiry {
     this.live = live;
     this.index = indexOf(schedule);
     this.leaves = this.index.leaves;
+  }
+
+  get seen(): MissingNodes {
+    return this.live.seen ?? NONE_SEEN;
   }
 
   get status() {

@@ -77,7 +77,7 @@ function withoutCommonLevel({ status }: Inquiry): Obstacle[] {
 }
 
 /** Returns the lost nodes that have to be fenced before the resource may run elsewhere. */
-function notFenced({ status, live }: Inquiry, leaf: ResourceState): Obstacle[] {
+function notFenced({ status, live, seen }: Inquiry, leaf: ResourceState): Obstacle[] {
   const isUp = leaf.active.some((node) => node.online && !node.unclean);
   const waits = status.options.fencingEnabled && leaf.needsFencing && !isUp;
   const lost = status.nodes.filter(
@@ -86,7 +86,7 @@ function notFenced({ status, live }: Inquiry, leaf: ResourceState): Obstacle[] {
   return lost.map((node) => {
     const { tries, ...why } = live.failedFencings?.get(node.name) ?? { tries: 0 };
     const active = leaf.active.includes(node);
-    const remedies = [endUnclean(node)];
+    const remedies = [endUnclean(node, seen)];
     return {
       kind: "not-fenced",
       node: node.name,
@@ -99,19 +99,28 @@ function notFenced({ status, live }: Inquiry, leaf: ResourceState): Obstacle[] {
   });
 }
 
-function withoutQuorum({ status, live }: Inquiry, leaf: ResourceState): Obstacle[] {
+function withoutQuorum({ status, live, seen }: Inquiry, leaf: ResourceState): Obstacle[] {
   const policy = status.options.noQuorumPolicy;
   if (status.quorate || policy === "ignore" || leaf.requires === "nothing") return [];
   const names = live.votes?.missing ?? absentVoters(status).map(({ name }) => name);
-  const absent = `${listText(names) || "the other nodes"}${votesNote(live.votes)}`;
+  const stopped = names.filter((name) => !seen.notStopped.includes(name));
+  const absent = `${listText(stopped) || "the other nodes"}${votesNote(live.votes)}`;
   const condition = status.nodes.some(isLost) ? `; for a lost node, ${BEFORE_START}` : "";
-  const note = `on ${absent}${condition}; the next steps are only for nodes that are off for good`;
-  const alone = goOnAlone(status).map(({ words, danger }) => dangerous(words, danger));
+  const alone = goOnAlone(status, seen).map(({ words, danger }) => dangerous(words, danger));
+  const later =
+    alone.length === 0 ? "" : "; the next steps are only for nodes that are off for good";
+  const why = command(
+    ["quorate", "check"],
+    `says why nodes are missing${votesNote(live.votes)}${stopped.length === 0 ? later : ""}`,
+  );
+  const start = command(["crm", "cluster", "start"], `on ${absent}${condition}${later}`);
+  const first =
+    seen.notStopped.length === 0 ? [start] : [why, ...(stopped.length > 0 ? [start] : [])];
   const missing = missingVote(status, live.quorumDevice);
   const device = missing
     ? [command(DEVICE_STATUS, `${missing.what}. ${missing.hint.slice(0, -1)}`)]
     : [];
-  const remedies = [...device, command(["crm", "cluster", "start"], note), ...alone];
+  const remedies = [...device, ...first, ...alone];
   return [{ kind: "no-quorum", policy, remedies }];
 }
 

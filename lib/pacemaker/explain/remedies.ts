@@ -5,7 +5,7 @@
 
 import { commandText, dangers } from "../../base/suggested-command.ts";
 import { TURN_ATTRIBUTE } from "../cib/attributes.ts";
-import type { RiskyCommand } from "../status/last-resorts.ts";
+import type { MissingNodes, RiskyCommand } from "../status/last-resorts.ts";
 import { confirmation } from "../status/last-resorts.ts";
 import { outsiderRemedy } from "../status/program-texts.ts";
 import { protocolState } from "../status/programs.ts";
@@ -37,16 +37,15 @@ export function dangerous(words: readonly string[], danger: string): Remedy {
 
 export const risky = ({ words, danger }: RiskyCommand): Remedy => dangerous(words, danger);
 
-/** Returns the confirmation that a node is off, with its warning. */
-export const confirmOff = (node: string): Remedy => risky(confirmation(node));
+export const WHY_MISSING: Remedy = command(["quorate", "check"], "says why the node is missing");
 
-/** Returns what ends the wait for a fencing. A node that is online must not be confirmed as off. */
-export function endUnclean({ name, online }: NodeState): Remedy {
-  return online
+/** Returns what ends the wait for a fencing. A node that is online, or sends, must not be confirmed as off. */
+export function endUnclean({ name, online }: NodeState, { notOff }: MissingNodes): Remedy {
+  return online || notOff.includes(name)
     ? remark(
         `wait until ${name} has been fenced; if that fails, repair its fence device or turn it off`,
       )
-    : confirmOff(name);
+    : risky(confirmation(name));
 }
 
 /** Returns what gives this site a ticket. */
@@ -82,15 +81,20 @@ export function endState(status: ClusterStatus, state: NodeStateName, node: Node
 
 /** Returns all that makes a node usable again, beginning with the end of `state`. */
 export function nodeRemedies(
-  { status }: Pick<Inquiry, "status">,
+  { status, seen }: Pick<Inquiry, "status" | "seen">,
   state: NodeStateName,
   node: NodeState,
 ): Remedy[] {
   const outside = outsideNodes(status).find((one) => one.node === node.name);
   if (outside !== undefined) return [endOutside(outside)];
-  const lost = state === "unclean" ? [endUnclean(node)] : [];
+  const lost = state === "unclean" ? [endUnclean(node, seen)] : [];
   const states = [state, ...furtherStates(status, state, node)];
-  return [...lost, ...states.map((one) => endState(status, one, node))];
+  const isFutile = (one: NodeStateName): boolean =>
+    (one === "offline" || one === "unclean") && seen.notStopped.includes(node.name);
+  return [
+    ...lost,
+    ...states.map((one) => (isFutile(one) ? WHY_MISSING : endState(status, one, node))),
+  ];
 }
 
 /** Returns the command that ends a standby: of the node, until its next restart, or after a failure. */

@@ -10,6 +10,7 @@ import { dangers } from "../../base/suggested-command.ts";
 import { visibleText } from "../../base/visible-text.ts";
 import { attr, child, type XmlElement } from "../../base/xml/node.ts";
 import { nvpairValue } from "../cib/attributes.ts";
+import type { MissingNodes } from "./last-resorts.ts";
 import type { ClusterStatus } from "./state.ts";
 
 export const HOLDS_ATTRIBUTE = "#quorate-held";
@@ -43,6 +44,8 @@ interface HoldKind {
   text(nodes: string, resources: string): string;
   /** What an administrator can do if the cluster does not end it. */
   readonly advice?: string;
+  /** It also ends when its nodes are confirmed as off. */
+  readonly isConfirmable?: true;
 }
 
 const holdKinds = {
@@ -117,7 +120,8 @@ const holdKinds = {
   fencing: {
     affects: "plans",
     text: (nodes) => `fencing of ${nodes} fails`,
-    advice: `repair the device, or use stonith_admin --confirm, ${dangers.confirm("the node")}`,
+    advice: "repair the device",
+    isConfirmable: true,
   },
   "few-managers": {
     affects: "plans",
@@ -137,7 +141,8 @@ const holdKinds = {
   blocked: {
     affects: "some",
     text: (nodes, resources) => `${resources} may be running on ${nodes}, which no manager reaches`,
-    advice: `start the cluster there, or use stonith_admin --confirm, ${dangers.confirm("the node")}`,
+    advice: "start the cluster there",
+    isConfirmable: true,
   },
   replaced: {
     affects: "some",
@@ -255,9 +260,19 @@ export function holdText(hold: Hold, formatTime: (epoch: number) => string): str
   return parts.filter(Boolean).join("; ");
 }
 
-/** Returns what an administrator can do; undefined if waiting is enough. */
-export function holdAdvice(hold: Hold): string | undefined {
-  return hold.until === undefined ? kindOf(hold).advice : undefined;
+/**
+ * Returns what an administrator can do; undefined if waiting is enough.
+ * @param seen undefined if nobody has asked corosync whether the nodes send
+ */
+export function holdAdvice(hold: Hold, seen?: MissingNodes): string | undefined {
+  const { advice, isConfirmable } = kindOf(hold);
+  if (hold.until !== undefined) return undefined;
+  if (!isConfirmable) return advice;
+  if (seen === undefined) return `${advice}, or see quorate check for other ways`;
+  const mayRun = hold.nodes.some((node) => seen.notOff.includes(node));
+  if (mayRun)
+    return `${hold.reason === "fencing" ? `${advice}, or ` : ""}let the node join again: quorate check says what was seen of it`;
+  return `${advice}, or use stonith_admin --confirm, ${dangers.confirm("the node")}`;
 }
 
 /** Returns the holds in a value of the attribute. What cannot be read is not taken for "none". */

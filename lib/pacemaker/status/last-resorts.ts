@@ -8,6 +8,17 @@ export interface RiskyCommand {
   readonly danger: string;
 }
 
+/** What this host has seen of the missing nodes, as far as it forbids advice. */
+export interface MissingNodes {
+  /** Their datagrams arrive, or something hides them. Nothing may confirm them as off, or take their votes away. */
+  readonly notOff: readonly string[];
+  /** Nothing shows that a start would help there. */
+  readonly notStopped: readonly string[];
+}
+
+/** For a status from a file, of whose nodes nothing can be seen. */
+export const NONE_SEEN: MissingNodes = { notOff: [], notStopped: [] };
+
 export const confirmation = (node: string): RiskyCommand => ({
   words: ["stonith_admin", "--confirm", node],
   danger: dangers.confirm(node),
@@ -18,7 +29,11 @@ export const absentVoters = ({ nodes }: ClusterStatus): readonly NodeState[] =>
   nodes.filter(({ online, kind }) => !online && kind === "member");
 
 /** Returns what gives quorum to the last surviving nodes. It assumes one vote each; corosync refuses a number below the votes present. */
-export function goOnAlone(status: ClusterStatus): readonly RiskyCommand[] {
+export function goOnAlone(
+  status: ClusterStatus,
+  { notOff }: MissingNodes,
+): readonly RiskyCommand[] {
+  if (notOff.length > 0) return [];
   const votes = status.nodes.filter(({ online, kind }) => online && kind === "member").length;
   return [
     ...absentVoters(status).flatMap(({ name, unclean }) => (unclean ? confirmation(name) : [])),

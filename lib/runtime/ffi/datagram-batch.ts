@@ -57,6 +57,7 @@ interface Run {
 }
 
 interface Destination {
+  readonly text: string;
   readonly address: Uint8Array;
   readonly pointer: number;
   /** The run to which another datagram can still be added. */
@@ -71,7 +72,7 @@ function setPointer(words: Uint32Array, byteOffset: number, pointer: number): vo
 /** A bound IPv4 socket; `onError` is called for each datagram, or run of datagrams, that the kernel did not accept. */
 export interface BatchSocket {
   readonly fd: number;
-  readonly onError: (error: Error) => void;
+  readonly onError: (error: Error, address: string) => void;
 }
 
 class DatagramBatch {
@@ -151,7 +152,12 @@ class DatagramBatch {
     view.setUint16(0, AF_INET, true);
     view.setUint16(2, port, false);
     for (const [index, part] of address.split(".").entries()) bytes[4 + index] = Number(part);
-    const made: Destination = { address: bytes, pointer: ptr(bytes), open: undefined };
+    const made: Destination = {
+      text: address,
+      address: bytes,
+      pointer: ptr(bytes),
+      open: undefined,
+    };
     this.destinations.set(key, made);
     return made;
   }
@@ -181,7 +187,7 @@ class DatagramBatch {
       if (code === Errno.EINTR) continue;
       if (!this.sendSeparately(socket, runs[first]!, code)) {
         sentAll = false;
-        socket.onError(new SystemError("sendmmsg", code));
+        socket.onError(new SystemError("sendmmsg", code), runs[first]!.destination.text);
         if (code === Errno.EAGAIN) return false;
       }
       first++;

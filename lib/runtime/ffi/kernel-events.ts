@@ -2,7 +2,7 @@
 import { Errno } from "../../base/errno.ts";
 import { lazy } from "../../base/lazy.ts";
 import { checked, errno, openLibc } from "./libc.ts";
-import { AF_NETLINK, openRouteSocket } from "./links.ts";
+import { AF_NETLINK, openRouteSocket } from "./netlink.ts";
 
 const libc = lazy(() =>
   openLibc({

@@ -46,7 +46,8 @@ export async function lossFactsWithPast(
   session: Session,
   status: ClusterStatus,
   reader = new PastReader(session),
+  absences?: Parameters<typeof liveLossFacts>[2],
 ): Promise<LossFacts | undefined> {
-  const facts = await liveLossFacts(session, status);
+  const facts = await liveLossFacts(session, status, absences);
   return facts && { ...facts, past: await reader.failures(status) };
 }

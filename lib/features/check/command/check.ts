@@ -6,6 +6,7 @@ import { decodeText } from "../../../base/text-bytes.ts";
 import type { Session } from "../../../cli/tool.ts";
 import { cibFileFromEnvironment } from "../../../client/cib-source.ts";
 import { askHostsIfPossible } from "../../../client/host-exchange.ts";
+import { lookForAbsent } from "../../../control/command/absent-nodes.ts";
 import { clusterFacts } from "../../../control/command/cluster-facts.ts";
 import {
   alwaysQuorate,
@@ -13,6 +14,7 @@ import {
   liveLossFacts,
 } from "../../../control/command/live-survival.ts";
 import { pastFinding } from "../../../control/command/past-findings.ts";
+import { startTrouble } from "../../../control/command/start-trouble.ts";
 import { NO_TAKEOVER, survivalFindings } from "../../../control/command/survival-findings.ts";
 import { loopAhead } from "../../../control/forecast/loop.ts";
 import type { LossFacts } from "../../../control/forecast/node-loss.ts";
@@ -119,6 +121,8 @@ interface Wanted {
   readonly reader?: Session;
   /** A standby check is about to replace the doubts about the nodes, so they do not count. */
   readonly checksStandbys?: boolean;
+  /** Nobody reads why a node is missing, so no port is tried. */
+  readonly isUnattended?: boolean;
 }
 
 /**
@@ -128,15 +132,21 @@ interface Wanted {
  */
 export async function collectFacts(
   session: Session,
-  { file, conf, version, reader = session, checksStandbys = false }: Wanted,
+  { file, conf, version, reader = session, checksStandbys = false, isUnattended = false }: Wanted,
 ): Promise<CollectedFacts> {
   const doc = await readCib(reader, file);
   const agents = new HostAgents(session);
   const cluster = doc === undefined ? undefined : await clusterFacts(session, doc, agents);
   const isSaved = (file ?? cibFileFromEnvironment(session)) !== undefined;
+  const absences =
+    cluster && !isSaved
+      ? await lookForAbsent(session, cluster.status, isUnattended ? "glance" : "knock")
+      : undefined;
   const ring =
     cluster &&
-    (isSaved ? alwaysQuorate(cluster.status) : await liveLossFacts(session, cluster.status));
+    (isSaved
+      ? alwaysQuorate(cluster.status)
+      : await liveLossFacts(session, cluster.status, absences));
   const past =
     cluster && !isSaved && !checksStandbys
       ? await new PastReader(session).failures(cluster.status)
@@ -185,6 +195,8 @@ export async function collectFacts(
       sbd: isSaved ? undefined : cluster && (await askSbd(session, cluster)),
       fullDisks: disks,
       fencingLoops: loops,
+      absences,
+      startTrouble: cluster === undefined ? await startTrouble(session) : undefined,
     },
     unchecked: missing.length === 0 ? undefined : { hosts: missing, reason },
   };

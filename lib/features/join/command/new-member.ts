@@ -1,4 +1,5 @@
 /** The new host's side of `quorate join`: asks a member for admission, takes over its configuration and key, and starts the cluster. */
+
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import { canonicalIp, isLoopback } from "../../../base/ip-address.ts";
@@ -298,7 +299,6 @@ async function beAdmitted(
 /** Starts the cluster here. If no other node appears, this host leaves again and the members remove it. @throws CrmError */
 async function arrive(session: Session, system: JoinSystem): Promise<void> {
   const forgetAttempt = (): void => nodeFs().rmSync(joiningMarker(session), { force: true });
-  const ports = ringPortsText(configOf(await readConf(session)));
   try {
     await startCluster(session, LEAST_ONLINE);
   } catch (error) {
@@ -307,7 +307,7 @@ async function arrive(session: Session, system: JoinSystem): Promise<void> {
     if (!isMember) await system.leaveCluster(session);
     forgetAttempt();
     if (isMember) throw error;
-    const text = `${error.message}. This host has left again, and can join with a new token. Does a firewall close ${ports}, here or on the other nodes?`;
+    const text = `${error.message}\nThis host has left again, and can join with a new token`;
     throw new CrmError(text, error.exit);
   }
   await followQuorumDevice(session).finally(forgetAttempt);

@@ -6,6 +6,7 @@ import { Exit } from "../../../base/exit.ts";
 import type { ServiceVerb } from "../../../base/service-command.ts";
 import type { Session } from "../../../cli/tool.ts";
 import { orError } from "../../../control/command/named-nodes.ts";
+import { whyAbsent } from "../../../control/command/why-absent.ts";
 import { serviceHere } from "../../../shell/service-here.ts";
 import { runTool } from "../../../tools/output/capture.ts";
 import { IpcError } from "../../../wire/ipc/transport.ts";
@@ -48,8 +49,9 @@ export async function startCluster(session: Session, least: number): Promise<voi
     }
     await session.sleep(POLL_MS);
   }
-  const text = `the cluster was started, but ${least === 1 ? "this node" : "the other nodes"} cannot be seen after ${durationText(ONLINE_MS, "seconds")}; "crm corosync log" shows why`;
-  throw new CrmError(text, Exit.timeout);
+  const text = `the cluster was started, but ${least === 1 ? "this node" : "the other nodes"} cannot be seen after ${durationText(ONLINE_MS, "seconds")}`;
+  const why = await whyAbsent(session);
+  throw new CrmError(text + (why || '; "crm corosync log" shows why'), Exit.timeout);
 }
 
 /** Runs a statement of crm's configuration language, with the checks and ids that a user's would get. Returns its output. @throws CrmError */

@@ -1,14 +1,14 @@
 /** What a ring's UDP port tells a host that does not have the ring's key. */
+
 import { createSocket, type Socket } from "node:dgram";
 import { isIpv6 } from "../../../base/ip-address.ts";
+import { errorOfPort } from "../../../runtime/knock.ts";
 
 export interface RingPort {
   readonly address: string;
   readonly port: number;
 }
 
-/** A host reports only one closed port a second to each sender, and most of them would go to the pings of corosync. */
-const KNOCK_MS = 10;
 const KNOCKING_MS = 4000;
 
 const socketFor = (address: string): Socket => createSocket(isIpv6(address) ? "udp6" : "udp4");
@@ -41,23 +41,6 @@ export function senderTo(
 }
 
 /** Returns whether datagrams to a port get no error: a program has it open, or they do not arrive. */
-export function takesDatagrams({ address, port }: RingPort): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = socketFor(address);
-    let knocks: ReturnType<typeof setInterval> | undefined;
-    const end = (isTaken: boolean): void => {
-      clearTimeout(timer);
-      clearInterval(knocks);
-      socket.removeAllListeners("error").on("error", () => {});
-      socket.close();
-      resolve(isTaken);
-    };
-    const timer = setTimeout(() => end(true), KNOCKING_MS);
-    socket.once("error", () => end(false));
-    socket.once("connect", () => {
-      const knock = (): void => socket.send("\n", (error) => error && socket.emit("error", error));
-      knocks = setInterval(knock, KNOCK_MS);
-    });
-    socket.connect(port, address);
-  });
+export async function takesDatagrams(port: RingPort): Promise<boolean> {
+  return (await errorOfPort(port, KNOCKING_MS)) === undefined;
 }

@@ -19,6 +19,7 @@ import {
   orError,
   statusHere,
 } from "../../../control/command/named-nodes.ts";
+import { whyAbsent } from "../../../control/command/why-absent.ts";
 import { beforeRestart } from "../../../crm/host-services.ts";
 import { CallOption } from "../../../pacemaker/cib/request.ts";
 import { nodeState } from "../../../pacemaker/manager/status-section.ts";
@@ -238,20 +239,29 @@ async function stopFromOutside(
 }
 
 /** Waits until the nodes are online, if this one can see them. @throws CrmError */
-async function awaitOnline({ session }: Setup, targets: readonly Target[]): Promise<void> {
+async function awaitOnline(setup: Setup, targets: readonly Target[]): Promise<void> {
+  const { session } = setup;
   if (!targets.some(({ isHere }) => isHere) && (await statusHere(session)) === undefined) return;
   let missing = targets;
-  await waitUntil(session, START_MS, async () => {
+  const areOnline = async (): Promise<boolean> => {
     const status = await statusHere(session);
     missing = targets.filter(({ name }) => {
       const state = stateOf(status, name);
       return state?.online !== true || state.shutdown;
     });
     return missing.length === 0;
-  });
-  if (missing.length === 0) return;
-  const text = `${namesText(missing)} has not come online; "crm cluster start" and "crm corosync log" there show why`;
-  throw new CrmError(text, Exit.timeout);
+  };
+  if (await waitUntil(session, PATIENCE_MS, areOnline)) return;
+  setup.info(`waiting up to ${START_MS / 60_000} minutes for ${namesText(missing)} to come online`);
+  if (await waitUntil(session, START_MS - PATIENCE_MS, areOnline)) return;
+  const why = await whyAbsent(
+    session,
+    missing.map(({ name }) => name),
+  );
+  throw new CrmError(
+    `${namesText(missing)} has not come online${why || '; "crm corosync log" there shows why'}`,
+    Exit.timeout,
+  );
 }
 
 /** The nodes that have left stay down until the last one has. @throws CrmError if one could not leave */

@@ -8,10 +8,13 @@ import { sameXml } from "../../../base/xml/diff.ts";
 import type { XmlElement } from "../../../base/xml/node.ts";
 import type { Session } from "../../../cli/tool.ts";
 import { ManagerError } from "../../../client/pacemaker.ts";
+import { unseenNodes } from "../../../control/command/absent-nodes.ts";
 import { type JudgedSurvival, survivalJson } from "../../../control/command/live-survival.ts";
 import { pastFinding } from "../../../control/command/past-findings.ts";
+import { startTrouble } from "../../../control/command/start-trouble.ts";
 import { isAlarming, survivalFindings } from "../../../control/command/survival-findings.ts";
 import { isDoubtful } from "../../../control/forecast/survival.ts";
+import type { StartTrouble } from "../../../findings/not-running.ts";
 import { clusterInstant } from "../../../host/local-time.ts";
 import {
   aclsEnabled,
@@ -34,6 +37,7 @@ import { outlooksOf } from "../now/outlooks.ts";
 import type { Outlook, Snapshot } from "../now/snapshot-schema.ts";
 import { linkSummary } from "../ring.ts";
 import { snapshotChange } from "../snapshot.ts";
+import { AbsenceWatcher } from "./absence-watcher.ts";
 import { EvidenceWatcher } from "./evidence-watcher.ts";
 import { Glance } from "./glance.ts";
 import { RecentHistory } from "./recent-history.ts";
@@ -83,6 +87,7 @@ class Follower {
   private readonly history: RecentHistory | undefined;
   private readonly ring: RingWatcher | undefined;
   private readonly glance: Glance;
+  private readonly absent: AbsenceWatcher | undefined;
   private readonly evidence: EvidenceWatcher | undefined;
   private readonly survival: SurvivalWatcher | undefined;
   private first: Promise<Snapshot> | undefined;
@@ -95,6 +100,8 @@ class Follower {
     state: "",
     outlooks: [],
   };
+  /** Why the cluster does not run here, and when that was found out. */
+  private stopped: { readonly at: number; readonly trouble: StartTrouble | undefined } | undefined;
   private readAt = 0;
   private visitedAt = 0;
   private isRenewing = false;
@@ -117,6 +124,7 @@ class Follower {
     this.send = send;
     this.survival = seesAll ? new SurvivalWatcher(session) : undefined;
     this.glance = new Glance(session);
+    this.absent = seesAll ? new AbsenceWatcher(session) : undefined;
     this.evidence = sight === "administrator" ? new EvidenceWatcher(session) : undefined;
     this.history = seesAll ? new RecentHistory(session) : undefined;
   }
@@ -219,9 +227,11 @@ class Follower {
     this.readAt = session.now();
     const source = session.hostName;
     if (doc === undefined) {
-      return silentSnapshot(this.known?.snapshot, source, cib.reason, this.known?.at);
+      const trouble = this.sight === "limited" ? undefined : await this.startTrouble();
+      return silentSnapshot(this.known?.snapshot, source, cib.reason, this.known?.at, trouble);
     }
     this.root = doc.root;
+    this.stopped = undefined;
     const isReader = this.sight === "reader";
     const status = statusOf(
       isReader ? { ...doc, root: withoutCauses(doc.root) } : doc,
@@ -231,14 +241,18 @@ class Follower {
     const entries = isReader ? recorded.map(withoutCause) : recorded;
     const at = session.clusterTime() * 1000;
     const ring = await this.ring?.facts();
-    const answers = (await this.survival?.current(status, hasTime)) ?? [];
+    // The first state is all that a program gets, so it is worth the time.
+    const isThorough = hasTime || this.shown === undefined;
+    const absences =
+      (await this.absent?.current(status, ring, isThorough)) ?? unseenNodes(status, "denied");
+    const answers = (await this.survival?.current(status, hasTime, absences)) ?? [];
     const survivals = answers.map((one) => ({ id: one.service, ...survivalJson(one) }));
     const isRisk = (one: JudgedSurvival): boolean =>
       isAlarming(status, one) || (one.answer === "unknown" && isDoubtful(one));
     const risks = survivalFindings(answers.filter(isRisk));
     const { past = [], count: votes } = this.survival?.facts ?? {};
     const seen = {
-      answering: ring?.answering ?? [],
+      absences,
       votes,
       loops: fencingLoopsIn(entries.filter((one) => one.at >= at - LOOP_MINUTES * 60_000)),
     };
@@ -269,6 +283,13 @@ class Follower {
     const snapshot = { ...present, concerns, outlooks, survivals };
     this.known = { snapshot, at };
     return snapshot;
+  }
+
+  private async startTrouble(): Promise<StartTrouble | undefined> {
+    const at = this.session.now();
+    if (this.stopped === undefined || Math.abs(at - this.stopped.at) >= REFRESH_MS)
+      this.stopped = { at, trouble: await startTrouble(this.session) };
+    return this.stopped.trouble;
   }
 
   /** Returns what could happen next. This is only worth its time if all is well, and only once for each state. */

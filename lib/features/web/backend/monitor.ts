@@ -74,7 +74,10 @@ export class Monitor {
     this.past = new HistoryFollower(session);
     this.errors = new CheckErrors(
       async () =>
-        errorsBeyondCib((await collectFacts(session, { file: undefined, version: VERSION })).facts),
+        errorsBeyondCib(
+          (await collectFacts(session, { file: undefined, version: VERSION, isUnattended: true }))
+            .facts,
+        ),
       (error) => session.warn(`The check for the metrics has failed: ${messageOf(error)}\n`),
     );
   }

@@ -23,7 +23,7 @@ export const answerNodes: RouteHandler = async (context) => {
   const { snapshot } = await live.current(request.user);
   const isClosed = await seesOnlyPart(context);
   const ring = isClosed ? undefined : await monitor.ring.facts();
-  const report = nodesReport(snapshot.nodes, ring, isClosed);
+  const report = nodesReport(snapshot.nodes, ring, isClosed, snapshot.concerns);
   return { status: 200, body: JSON.stringify(report) };
 };
 

@@ -146,7 +146,6 @@ export class RingWatcher {
       ...(quorum === undefined ? {} : { quorum }),
       ...(device === undefined ? {} : { device }),
       counters: await this.counters(clients),
-      answering: await this.answering(clients, nodes),
       nodes: await Promise.all(
         nodes.map(async (node) => {
           const links = node.isLocal ? [] : await this.links(clients, node.id, isMeasured);
@@ -182,12 +181,6 @@ export class RingWatcher {
     const isMeasured = ((await map.getString("totem.transport")) ?? "knet") === "knet";
     this.members = { at: session.now(), isMeasured, nodes };
     return this.members;
-  }
-
-  private async answering({ cfg }: Clients, nodes: Members["nodes"]): Promise<readonly string[]> {
-    const absent = nodes.filter(({ isMember }) => !isMember);
-    const states = await Promise.all(absent.map(({ id }) => cfg.nodeStatus(id)));
-    return absent.flatMap(({ name }, at) => (states[at]?.reachable ? name : []));
   }
 
   private async links(

@@ -4,6 +4,7 @@ import type { Session } from "../../../cli/tool.ts";
 import { type JudgedSurvival, judgedSurvival } from "../../../control/command/live-survival.ts";
 import type { LossFacts } from "../../../control/forecast/node-loss.ts";
 import { forecastExpiry } from "../../../control/forecast/survival.ts";
+import type { Absence } from "../../../findings/absence/sighting.ts";
 import { RelevantChanges } from "../../../pacemaker/status/relevant-changes.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { lossFactsWithPast, PastReader } from "../../../tools/history/past-reader.ts";
@@ -28,12 +29,16 @@ export class SurvivalWatcher {
   }
 
   /** @param isUrgent the last answers are not good enough, even if they are recent */
-  async current(status: ClusterStatus, isUrgent = false): Promise<readonly JudgedSurvival[]> {
+  async current(
+    status: ClusterStatus,
+    isUrgent = false,
+    absences?: readonly Absence[],
+  ): Promise<readonly JudgedSurvival[]> {
     const { session } = this;
     const nodes = status.nodes.map(({ online, standby }) => online && !standby).join();
     const isRecent = nodes === this.nodes && Math.abs(session.now() - this.askedAt) < MAX_AGE_MS;
     if (isRecent && !isUrgent) return this.answers;
-    const facts = await lossFactsWithPast(session, status, this.reader);
+    const facts = await lossFactsWithPast(session, status, this.reader, absences);
     this.facts = facts;
     const votes = [...(facts?.votes.nodes ?? [])];
     const inputs = JSON.stringify([this.changes.see(status.cib.doc.root), facts, votes]);

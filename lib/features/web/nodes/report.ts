@@ -5,12 +5,29 @@ import { listText } from "../../../base/list-text.ts";
 import { commandText } from "../../../base/suggested-command.ts";
 import { BEFORE_START } from "../../../pacemaker/status/recommended.ts";
 import { endOfTurn } from "../../../pacemaker/status/turns.ts";
-import type { Advice, NodeRow } from "../now/snapshot-schema.ts";
+import type { Advice, Concern, NodeRow } from "../now/snapshot-schema.ts";
 import { awayText, capital, numberWord, opening, subject } from "../now/words.ts";
 import { type RingFacts, ringNetworks } from "../ring.ts";
 import type { NodesReport } from "./schemas.ts";
 
-function choicesFor({ id, condition, hasTurn, isReachable }: NodeRow): readonly Advice[] {
+const START = "crm cluster start";
+const WHY_MISSING: Advice = { note: "To see why it is missing:", command: "quorate check" };
+
+/** The finding about a node knows whether a start can help. */
+function offersStart(concerns: readonly Concern[], node: string): boolean {
+  const own = concerns.find(({ id }) => id === `node ${node}`);
+  return own === undefined || own.advice.some(({ command }) => command === START);
+}
+
+const startOf = (id: string, condition: NodeRow["condition"]): Advice => ({
+  note: condition === "silent" ? `On ${id}, ${BEFORE_START}:` : `Once the host is up, on ${id}:`,
+  command: START,
+});
+
+function choicesFor(
+  { id, condition, hasTurn, isReachable }: NodeRow,
+  concerns: readonly Concern[],
+): readonly Advice[] {
   if (isReachable) return [];
   if (hasTurn && condition === "standby")
     return [
@@ -46,10 +63,9 @@ function choicesFor({ id, condition, hasTurn, isReachable }: NodeRow): readonly 
         },
       ];
     case "silent":
-      return [{ note: `On ${id}, ${BEFORE_START}:`, command: "crm cluster start" }];
     case "stopped":
     case "off":
-      return [{ note: `Once the host is up, on ${id}:`, command: "crm cluster start" }];
+      return offersStart(concerns, id) ? [startOf(id, condition)] : [WHY_MISSING];
     default:
       return [];
   }
@@ -144,13 +160,18 @@ export function nodesReport(
   rows: readonly NodeRow[],
   ring: RingFacts | undefined,
   isClosed = false,
+  concerns: readonly Concern[] = [],
 ): NodesReport {
   const byName = new Map(ring?.nodes.map((node) => [node.name, node]));
   return {
     ...(isClosed ? CLOSED : sentences(rows, ring)),
     nodes: rows.map((row) => {
       const found = byName.get(row.id);
-      return { ...row, choices: choicesFor(row), ...(found === undefined ? {} : { ring: found }) };
+      return {
+        ...row,
+        choices: choicesFor(row, concerns),
+        ...(found === undefined ? {} : { ring: found }),
+      };
     }),
     ...(ring === undefined ? {} : { ring: figuresOf(ring) }),
   };

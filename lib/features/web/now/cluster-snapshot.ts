@@ -1,12 +1,19 @@
 /** Makes the state that the page shows at a glance from what is known of the cluster. */
 
 import type { CheckFinding } from "../../../findings/finding.ts";
+import {
+  notRunningFinding,
+  type StartTrouble,
+  startTroubleText,
+} from "../../../findings/not-running.ts";
 import { ticketWait } from "../../../findings/services.ts";
 import { possibleNodes } from "../../../pacemaker/explain/possible-nodes.ts";
 import type { HistoryEntry } from "../../../pacemaker/history/record.ts";
 import { protocolState } from "../../../pacemaker/status/programs.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
+import { literally } from "../ages.ts";
 import { isAway } from "../node-text.ts";
+import { findingConcern } from "./finding-concerns.ts";
 import { headlineOf, silentHeadline, withoutPassing } from "./headline.ts";
 import { momentsOf } from "./moments.ts";
 import { recentMoves } from "./moves.ts";
@@ -183,6 +190,7 @@ export function silentSnapshot(
   source: string,
   reason: string,
   knownAt: number | undefined,
+  trouble?: StartTrouble,
 ): Snapshot {
   const unknown = {
     name: source,
@@ -198,13 +206,24 @@ export function silentSnapshot(
     source,
     trouble: reason,
   };
-  const start = { command: "crm cluster start", note: `On ${source}:` };
+  const { remedies, ...finding } = notRunningFinding(trouble);
+  const { advice } = findingConcern({
+    ...finding,
+    remedies: remedies.map((one) => ({ ...one, on: source })),
+  });
+  const cause =
+    trouble === undefined
+      ? "The cluster manager is stopped, or has crashed."
+      : literally(startTroubleText(trouble));
   const concern: Concern = {
     id: "manager",
     mark: "silent",
     title: `No status from ${source}`,
-    text: "The cluster manager is stopped, or has crashed. Services may still be running.",
-    advice: [start, { command: "crm_mon -1", note: "On another node, to see the present state:" }],
+    text: `${cause} Services may still be running.`,
+    advice: [
+      ...advice,
+      { command: "crm_mon -1", note: "On another node, to see the present state:" },
+    ],
   };
   return { ...(last ?? NOTHING), cluster, concerns: [concern], survivals: [] };
 }

@@ -34,8 +34,8 @@ function silent(status: ClusterStatus, { node, row }: NodeFacts): ToldConcern {
     since === undefined ? "It does not respond" : `It stopped responding at ${clockAt(since)}`;
   if (!isReachable && !(status.quorate && node.unclean)) {
     const text = status.quorate
-      ? `${loss}, and did not shut down cleanly. Check its power and its network.`
-      : `${loss}, and may still run services. Check the network between the nodes, and its power.`;
+      ? `${loss}, and did not shut down cleanly.`
+      : `${loss}, and may still run services.`;
     return { ...common, text };
   }
   const state = isReachable
@@ -54,7 +54,7 @@ function off({ row, past }: NodeFacts): ToldConcern {
   const isLost = lost !== undefined && fenced !== undefined;
   const fencing = fenced === undefined ? "It was fenced." : `It was fenced at ${clockAt(fenced)}.`;
   const story = isLost
-    ? `It was lost at ${clockAt(lost)}, and fenced ${fenced - lost < 1000 ? "at once" : `${ageText(fenced - lost)} later`}. Check its power, its network and its log.`
+    ? `It was lost at ${clockAt(lost)}, and fenced ${fenced - lost < 1000 ? "at once" : `${ageText(fenced - lost)} later`}.`
     : fencing;
   const unfence = commandText({ words: ["stonith_admin", "--unfence", id] });
   const power =
@@ -76,7 +76,7 @@ function stopped({ row, past }: NodeFacts): ToldConcern {
     mark: hasLeft ? "by-hand" : "attention",
     text: hasLeft
       ? `It left the cluster with a clean shutdown ${ago(left)} ago.`
-      : "It has not joined the cluster. Check its power and its network.",
+      : "It has not joined the cluster.",
   };
 }
 

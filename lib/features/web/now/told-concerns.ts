@@ -20,7 +20,7 @@ function isToldAs(kind: ConcernKind | undefined, id: FindingId): boolean {
 }
 
 /** The reasons of these say what has to be done before their commands. */
-const HAS_CONDITION = idSet(...OF_FAILURE, "node-offline");
+const HAS_CONDITION = idSet(...OF_FAILURE, "node-offline", "node-unclean");
 
 function adviceFrom(finding: CheckFinding): readonly Advice[] {
   const { text, advice } = findingConcern(finding);

@@ -1,0 +1,211 @@
+/** Decides what this host has seen of a node that is missing. control/command/absent-nodes.ts collects the facts, and texts.ts words the result. */
+import type { MissingNodes } from "../../pacemaker/status/last-resorts.ts";
+import type { KnockResult, Sender } from "../../wire/ring-observations.ts";
+
+/** The most telling first. Up to `other-ring`, the node's corosync is known or likely to run. */
+const KINDS = [
+  /** Only its corosync is there. */
+  "member",
+  "other-transport",
+  "sealed",
+  "unlisted-sender",
+  "other-id",
+  "other-address",
+  "other-port",
+  "lossy",
+  "answers",
+  "deaf",
+  /** It is silent beside a node that calls, on a transport where one node calls for its whole ring. */
+  "other-ring",
+  "closed",
+  /** This host's firewall refuses to send. */
+  "forbidden",
+  "rejected",
+  "silent-host",
+  "no-arp",
+  "unreachable",
+  "silent",
+  "no-carrier",
+  "no-route",
+  "unresolved",
+  "unlisted",
+  /** Nothing has arrived, and nobody has knocked. */
+  "untried",
+  /** Corosync has not told what it has seen. */
+  "unknown",
+  "denied",
+] as const;
+export type SightingKind = (typeof KINDS)[number];
+
+/** The way to a node over one link. */
+export interface NodePath {
+  readonly link: number;
+  /** Undefined if corosync has none for the node. */
+  readonly address?: string | undefined;
+  readonly port: number;
+  /** This host's address. */
+  readonly source?: string | undefined;
+}
+
+/** A sender whose datagrams keep arriving. */
+export interface Arrival extends Sender {
+  readonly address: string;
+  readonly isAnswering: boolean;
+}
+
+export interface PathFacts extends NodePath {
+  /** From the node's address, or else from another one that is probably the node's. */
+  readonly arrival?: Arrival | undefined;
+  /** The time since the last datagram; undefined if there was none. */
+  readonly silentMs?: number | undefined;
+  readonly isForbidden?: boolean;
+  /** How often the link was down of late. */
+  readonly outages?: number;
+  readonly knock?: KnockResult | undefined;
+}
+
+export interface Sighting extends NodePath {
+  readonly kind: SightingKind;
+  readonly arrival?:
+    | {
+        readonly address: string;
+        readonly nodeId: number | undefined;
+        readonly port: number | undefined;
+      }
+    | undefined;
+}
+
+/** What the sentences need to know of the ring. */
+export interface RingTraits {
+  readonly transport: string;
+  /** Undefined if the ring has no key. */
+  readonly keyFile: string | undefined;
+  readonly hasList: boolean;
+  /** Corosync tells which datagrams arrive. The original and releases before 0.7.0 do not. */
+  readonly isObserved: boolean;
+}
+
+export interface Absence {
+  /** The name of the node, or the address of a sender that has none. */
+  readonly node: string;
+  readonly nodeId?: number | undefined;
+  /** It was a member, and has not said goodbye. So its key, its file and the firewalls were right. */
+  readonly isLost?: boolean;
+  /** One for each link, the most telling first. */
+  readonly sightings: readonly [Sighting, ...Sighting[]];
+  readonly ring?: RingTraits;
+}
+
+const LEAST_OUTAGES = 2;
+/** The kernel asks for an address in use at least this often. */
+const ARP_MS = 60_000;
+/** A host that goes off can have answered ARP after its last ping. */
+const AFTER_LAST_MS = 3000;
+
+function kindOfArrival(
+  path: PathFacts,
+  arrival: Arrival,
+  nodeId: number | undefined,
+): SightingKind {
+  if (arrival.kind !== "call") return arrival.kind;
+  if (path.address !== undefined && arrival.address !== path.address) return "other-address";
+  if (nodeId !== undefined && arrival.nodeId !== nodeId) return "other-id";
+  if ((arrival.port ?? path.port) !== path.port) return "other-port";
+  if (path.isForbidden) return "forbidden";
+  if ((path.outages ?? 0) >= LEAST_OUTAGES) return "lossy";
+  return arrival.isAnswering ? "answers" : "deaf";
+}
+
+function kindOfSilence({ knock, isForbidden, silentMs }: PathFacts): SightingKind {
+  if (isForbidden || knock?.error === "EPERM") return "forbidden";
+  if (knock === undefined) return "untried";
+  const { error, arp } = knock;
+  if (error === "ECONNREFUSED") return "closed";
+  if (error === "ENETDOWN" || error === "EADDRNOTAVAIL") return "no-carrier";
+  if (arp === "none") return "no-arp";
+  if (error === "EACCES") return "rejected";
+  if (error === "EHOSTUNREACH") return arp === undefined ? "unreachable" : "rejected";
+  if (error === "ENETUNREACH" || error === "EINVAL") return "no-route";
+  if (error !== undefined) return "untried";
+  const isUp = arp !== undefined && arp < Math.min(ARP_MS, (silentMs ?? Infinity) - AFTER_LAST_MS);
+  return isUp ? "silent-host" : "silent";
+}
+
+/** @param nodeId the one that corosync.conf has for the node */
+export function sightingOf(path: PathFacts, nodeId: number | undefined): Sighting {
+  const { link, address, port, source, arrival } = path;
+  if (arrival === undefined) return { link, address, port, source, kind: kindOfSilence(path) };
+  const sender = { address: arrival.address, nodeId: arrival.nodeId, port: arrival.port };
+  return {
+    link,
+    address,
+    port,
+    source,
+    kind: kindOfArrival(path, arrival, nodeId),
+    arrival: sender,
+  };
+}
+
+const rankOf = (kind: SightingKind): number => KINDS.indexOf(kind);
+
+/** Puts the most telling sighting first. One with a datagram tells more than any silence. */
+export function ranked([first, ...rest]: Absence["sightings"]): Absence["sightings"] {
+  const [best = first, ...others] = [first, ...rest].toSorted(
+    (a, b) => Number(!a.arrival) - Number(!b.arrival) || rankOf(a.kind) - rankOf(b.kind),
+  );
+  return [best, ...others];
+}
+
+export const kindOf = ({ sightings: [first] }: Absence): SightingKind => first.kind;
+
+const as = (absence: Absence, kind: SightingKind): Absence => ({
+  ...absence,
+  sightings: [{ ...absence.sightings[0], kind }],
+});
+
+/** Returns an absence of which only the kind is known. */
+export const bareAbsence = (node: string, kind: SightingKind): Absence => ({
+  node,
+  sightings: [{ kind, link: 0, port: 0 }],
+});
+
+const SILENCES: ReadonlySet<SightingKind> = new Set(["silent-host", "silent", "untried"]);
+
+/** Explains the silences that follow from udp and udpu, where only the lowest node of a ring calls the others. */
+export function withOtherRings(all: readonly Absence[]): readonly Absence[] {
+  const callers = all.filter(({ sightings }) => sightings[0].arrival !== undefined);
+  return all.map((one) => {
+    const isLed = callers.some(({ nodeId = 0 }) => nodeId < (one.nodeId ?? Infinity));
+    return isLed && one.ring?.transport !== "knet" && SILENCES.has(kindOf(one))
+      ? as(one, "other-ring")
+      : one;
+  });
+}
+
+/** Adds what other members know. @param answering the nodes that some member's corosync reaches */
+export function withWitnesses(
+  all: readonly Absence[],
+  answering: readonly string[],
+): readonly Absence[] {
+  // A link counts as up for a moment after its other end has closed.
+  const isOpen = (one: Absence): boolean => rankOf(kindOf(one)) > rankOf("forbidden");
+  const unseen = [...new Set(answering)].filter((name) => !all.some(({ node }) => node === name));
+  return [
+    ...all.map((one) => (answering.includes(one.node) && isOpen(one) ? as(one, "answers") : one)),
+    ...unseen.map((node) => bareAbsence(node, "answers")),
+  ];
+}
+
+/** With these, a node's silence is no sign that it is off. */
+const HIDDEN: ReadonlySet<SightingKind> = new Set(["forbidden", "rejected", "unknown", "denied"]);
+const STOPPED: ReadonlySet<SightingKind> = new Set(["member", "closed", "no-arp", "untried"]);
+
+/** Returns which advice the evidence forbids. */
+export function missingNodesOf(all: readonly Absence[]): MissingNodes {
+  const names = (is: (kind: SightingKind) => boolean): readonly string[] =>
+    all.flatMap((one) => (is(kindOf(one)) ? one.node : []));
+  return {
+    notOff: names((kind) => rankOf(kind) <= rankOf("other-ring") || HIDDEN.has(kind)),
+    notStopped: names((kind) => !STOPPED.has(kind)),
+  };
+}

@@ -1,0 +1,31 @@
+/** Asks corosync for what can have cost this node its membership: its own pauses, and the outages of its links. */
+import { connectCmap } from "../client/cmap.ts";
+import { epochMs } from "../runtime/clock.ts";
+import type { RingLosses } from "../wire/host-health.ts";
+import type { IpcTransport } from "../wire/ipc/transport.ts";
+import { OUTAGES_KEY, parseOutages } from "../wire/ring-observations.ts";
+
+const STATISTICS_MAP = 1;
+const DAY_MS = 24 * 3_600_000;
+
+/** Returns those of the last day; nothing if there were none. */
+export async function ringLosses(ipc: IpcTransport): Promise<{ readonly losses?: RingLosses }> {
+  const cmap = await connectCmap(ipc);
+  try {
+    const tokenMs = (await cmap.getNumber("runtime.config.totem.token")) ?? 0;
+    await cmap.selectMap(STATISTICS_MAP);
+    const pauses: RingLosses["pauses"][number][] = [];
+    // The newest comes first.
+    for (let number = 0; ; number++) {
+      const at = await cmap.getNumber(`stats.schedmiss.${number}.timestamp`);
+      if (at === undefined || epochMs() - at > DAY_MS) break;
+      const ms = (await cmap.getNumber(`stats.schedmiss.${number}.delay`)) ?? 0;
+      pauses.push({ agoMs: epochMs() - at, ms });
+    }
+    const all = parseOutages(await cmap.getString(`stats.${OUTAGES_KEY}`));
+    const outages = all.filter(({ agoMs }) => agoMs <= DAY_MS);
+    return pauses.length + outages.length === 0 ? {} : { losses: { tokenMs, pauses, outages } };
+  } finally {
+    cmap.close();
+  }
+}

@@ -1,0 +1,266 @@
+/** `quorate check` says why a host is not in the cluster, on that host and on a healthy one. Its advice follows what it has seen. */
+import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { allOnline, startNodes } from "../e2e/cluster.ts";
+import { Lab, whyNot, whyNotAsRoot } from "../e2e/hosts.ts";
+import { retried } from "../e2e/wait.ts";
+import { whyNoPackages } from "../packages.ts";
+
+const skip = whyNotAsRoot() ?? whyNot() ?? whyNoPackages(["nftables"]);
+if (skip !== undefined) console.log(`the missing nodes are skipped: ${skip}`);
+setDefaultTimeout(240_000);
+
+const CONF = "/etc/corosync/corosync.conf";
+const START = "service corosync start";
+const KNET = ["--form=nodelist", "--transport=knet", "--secauth"];
+const SIGNAL = (name: string) => `kill -${name} $(corosync --pid)`;
+const edit = (script: string) => `sed -i '${script}' ${CONF}`;
+const firewall = (hook: string, rule: string) =>
+  `nft add table inet f; nft 'add chain inet f ${hook} { type filter hook ${hook} priority 0; }'; nft add rule inet f ${hook} ${rule}`;
+const DROP_IN = firewall("input", "udp dport 5405 drop");
+const OTHER_KEY = "rm /etc/corosync/authkey; corosync-keygen";
+const KEEP = "cp -a /etc/corosync /root/corosync; cp /etc/hosts /root";
+const MEND = `${SIGNAL("CONT")}; service corosync stop; nft flush ruleset; ip address del 172.25.12.18/24 dev eth0
+cp -a /root/corosync/. /etc/corosync; cat /root/hosts > /etc/hosts; : > /var/log/cluster/corosync.log`;
+
+const STARTS = /# crm cluster start/;
+const LAST_RESORTS = /corosync-quorumtool -e|stonith_admin --confirm|quorate remove/;
+const CLOSED = /Nothing arrives from server8, and UDP port 5405 is closed there/;
+const DEAF = /Datagrams arrive from server8, but ours get no answer\. Most likely .* a firewall there drops UDP port 5405/;
+const SILENT = /Nothing arrives from server6 and server7, although ARP was answered .* Most likely a firewall here or there drops UDP port 5405/;
+
+interface Report {
+  readonly says: RegExp;
+  readonly never?: readonly RegExp[];
+}
+
+const says = (text: RegExp, ...never: readonly RegExp[]): Report => ({ says: text, never });
+/** The other node runs, so nothing may start it, or treat it as off. */
+const runs = (text: RegExp): Report => says(text, STARTS, LAST_RESORTS);
+
+async function expectReport(lab: Lab, host: string, report: Report, limitMs = 30_000) {
+  await retried(limitMs, async () => {
+    const { stdout } = await lab.sh(host, "quorate check");
+    expect(stdout).toMatch(report.says);
+    for (const wrong of report.never ?? []) expect(stdout).not.toMatch(wrong);
+    if (process.env.SHOW) console.log(`== ${host}\n${stdout.split("\n\n")[0]}`);
+  });
+}
+
+/** Opens a lab for a group of tests, in which the last host is missing before each. */
+function labWithout(words: readonly string[], prepare = "true") {
+  const held = {} as { lab: Lab };
+  beforeAll(async () => {
+    const lab = Lab.open(`absent${process.pid}`, "3", ...words);
+    held.lab = lab;
+    for (const host of lab.hosts) await lab.must(host, `${prepare}\n${KEEP}`);
+    await startNodes(lab);
+    await allOnline(lab, "server6");
+    await lab.must("server6", "crm configure primitive power stonith:fence_lab meta target-role=Stopped; crm configure property stonith-enabled=false; crm configure primitive app ocf:pacemaker:Dummy op monitor interval=10");
+    await lab.until("server8", "crm_mon -1 | grep 'app.*Started'");
+    await lab.sh("server8", MEND);
+  });
+  afterEach(async () => {
+    for (const host of ["server6", "server7"]) await held.lab.must(host, "nft flush ruleset");
+    await held.lab.sh("server8", MEND);
+    await allOnline(held.lab, "server6", ["server6", "server7"]);
+  });
+  afterAll(() => held.lab?.down());
+  return held;
+}
+
+type Cause = readonly [name: string, fault: string, healthy: Report, missing: Report];
+
+function playCauses(held: { lab: Lab }, causes: readonly Cause[]) {
+  test.each(causes)("%s", async (_name, fault, healthy, missing) => {
+    await held.lab.sh("server8", fault);
+    await expectReport(held.lab, "server8", missing);
+    await expectReport(held.lab, "server6", healthy);
+  });
+}
+
+const KNET_CAUSES: readonly Cause[] = [
+  ["corosync is not started", "true", says(/UDP port 5405 is closed there.*\n.*\[server8\]# crm cluster start/), says(/Corosync does not run, and nothing was found that keeps it from starting/)],
+  ["its firewall drops what comes in", `${DROP_IN}; ${START}`, runs(DEAF), says(SILENT, STARTS)],
+  [
+    "its firewall drops both directions",
+    `${DROP_IN}; ${firewall("output", "udp dport 5405 drop")}; ${START}`,
+    says(/Nothing arrives from server8, .* a firewall here or there drops UDP port 5405/, STARTS),
+    runs(/The firewall of this host does not let datagrams out to UDP port 5405 of server6 and server7/),
+  ],
+  ["its firewall rejects", `${firewall("input", "udp dport 5405 reject with icmpx admin-prohibited")}; ${START}`, runs(DEAF), says(SILENT, STARTS)],
+  [
+    "another port",
+    `${edit("s/^ *version: 2/&\\n interface {\\n mcastport: 5415\\n }/")}; ${START}`,
+    says(/UDP port 5405 is closed there.* uses another port/),
+    says(/UDP port 5415 is closed there.* uses another port/),
+  ],
+  [
+    "another key",
+    `${OTHER_KEY}; ${START}`,
+    runs(/from server8, but they do not match our key\. Most likely \/etc\/corosync\/authkey differs/),
+    runs(/from server6 and server7, but they do not match our key/),
+  ],
+  [
+    "no encryption",
+    `${edit("/crypto_/d")}; ${START}`,
+    says(/do not match our key.* crypto_cipher or crypto_hash differs/, STARTS),
+    runs(/they cannot be read\. Most likely they are encrypted/),
+  ],
+  [
+    "another transport",
+    `${edit("s/transport: knet/transport: udpu/")}; ${START}`,
+    runs(/from server8, but with another transport than knet/),
+    runs(/from server6 and server7, but with another transport than udpu/),
+  ],
+  [
+    "two node ids are swapped",
+    `${edit("s/nodeid: 7/nodeid: x/; s/nodeid: 8/nodeid: 7/; s/nodeid: x/nodeid: 8/")}; ${START}`,
+    runs(/from server8, but with the node id 7, while corosync.conf on this host has 8/),
+    runs(/from server7, but with the node id 7, while corosync.conf on this host has 8/),
+  ],
+  [
+    "its file has another of its addresses",
+    `ip address add 172.25.12.18/24 dev eth0; ${edit("s/172.25.12.8/172.25.12.18/")}; ${START}`,
+    runs(/node id of server8 arrive from 172.25.12.18, while this host has the address 172.25.12.8/),
+    says(/its corosync.conf lacks this host's address/, STARTS),
+  ],
+  [
+    "its own address is mistyped",
+    `${edit("s/172.25.12.8/172.25.12.88/")}; ${START}`,
+    says(CLOSED),
+    says(/cannot find this host .* no address in the nodelist \(.*172.25.12.88\) is an address of this host/),
+  ],
+  [
+    "its name is a loopback address",
+    `echo '127.0.1.1 server8' > /etc/hosts; ${edit("s/172.25.12.8/server8/")}; ${START}`,
+    says(CLOSED),
+    says(/127.0.1.1.*[Oo]ther host/s),
+  ],
+  [
+    "its key is missing",
+    `rm /etc/corosync/authkey; ${START}`,
+    says(CLOSED),
+    says(/authkey does not exist; copy it from another node.*\n.*# scp -p server6:/, /corosync-keygen/),
+  ],
+  ["its key is open to others", `chmod 644 /etc/corosync/authkey; ${START}`, says(CLOSED), says(/cannot start: .* run chmod 400/)],
+  ["a mistake in its file", `${edit("s/^nodelist {/nodelist/")}; ${START}`, says(CLOSED), says(/cannot start: .*corosync.conf:\d+/)],
+  [
+    "an old config_version",
+    `${edit("s/config_version: 3/config_version: 2/")}; ${START}`,
+    says(CLOSED),
+    says(/Received config version \(3\) .* copy the file from one of them/),
+  ],
+  [
+    "its port is in use",
+    `timeout 3 perl -MIO::Socket -e '$s = IO::Socket::INET->new(LocalPort => 5405, Proto => "udp"); sleep' & sleep 1; ${START}; wait`,
+    says(CLOSED),
+    says(/Its last words were: .*port 5405: already in use/),
+  ],
+  [
+    "only corosync runs",
+    `${edit("/^service {/,/^}/d")}; ${START}`,
+    says(/Corosync on server8 is in the ring, but pacemakerd has not joined.*\n.*\[server8\]# crm cluster start/),
+    says(/Corosync runs, but pacemakerd does not/),
+  ],
+];
+
+describe.skipIf(skip !== undefined)("with knet", () => {
+  const held = labWithout(KNET, edit("s/^ *version: 2/&\\n config_version: 3/"));
+  const join = async () => {
+    await held.lab.must("server8", START);
+    await allOnline(held.lab, "server6");
+  };
+  playCauses(held, KNET_CAUSES);
+
+  test("all hosts drop what comes in, and no knock is logged as a wrong key", async () => {
+    const { lab } = held;
+    await lab.must("server6", ": > /var/log/cluster/corosync.log");
+    await lab.must("server8", `${DROP_IN}; ${START}`);
+    await expectReport(lab, "server8", says(SILENT));
+    expect(await lab.must("server6", "cat /var/log/cluster/corosync.log")).not.toContain("our key");
+    for (const host of ["server6", "server7"]) await lab.must(host, DROP_IN);
+    await expectReport(lab, "server8", says(SILENT, STARTS));
+    await expectReport(lab, "server6", says(/Nothing arrives from server8, .*Most likely a firewall here or there/, STARTS), 60_000);
+  });
+
+  test("restarts of a node are no fault of its link, and neither are its pauses", async () => {
+    const { lab } = held;
+    await join();
+    for (const _ of [1, 2]) {
+      await lab.must("server8", `${SIGNAL("STOP")}; sleep 10; ${SIGNAL("CONT")}; sleep 3`);
+      await allOnline(lab, "server6");
+    }
+    const paused = /notice: corosync on server8 was not scheduled for up to 1\d s; the token timeout is 3.65 s\n.* twice/;
+    for (const host of ["server6", "server8"]) await expectReport(lab, host, says(paused, /server8.* comes and goes/));
+  });
+
+  test("corosync is stopped by a signal", async () => {
+    await join();
+    await held.lab.must("server8", SIGNAL("STOP"));
+    await expectReport(held.lab, "server6", says(/although ARP was answered .* Most likely corosync hangs there/, STARTS), 90_000);
+  });
+
+  test("much of what comes in is lost", async () => {
+    await join();
+    await held.lab.must("server8", firewall("input", "udp dport 5405 numgen random mod 100 '<' 40 drop"));
+    await expectReport(held.lab, "server6", says(/link 0 .*server8.* comes and goes/), 120_000);
+  });
+
+  test("the host is off", async () => {
+    const { lab } = held;
+    await join();
+    lab.verb("kill", "server8");
+    await expectReport(lab, "server6", says(/Nothing arrives from server8 .*Most likely the host is off/));
+    await expectReport(lab, "server6", says(/ARP gets no answer.*\n.*\[server8\]# crm cluster start/), 90_000);
+    lab.verb("start", "server8");
+  });
+});
+
+describe.skipIf(skip !== undefined)("with udpu", () => {
+  playCauses(labWithout(["--form=nodelist", "--transport=udpu"]), [
+    ["corosync is not started", "true", says(CLOSED), says(/Corosync does not run/)],
+    ["its firewall drops what comes in", `${DROP_IN}; ${START}`, runs(/from server8, but no ring forms.* a firewall there drops/), says(SILENT, STARTS)],
+    [
+      "another transport",
+      `${edit("s/transport: udpu/transport: knet/")}; ${START}`,
+      runs(/from server8, but with another transport than udpu/),
+      says(/from server6, but with another transport than knet/, STARTS, LAST_RESORTS),
+    ],
+  ]);
+});
+
+const NO_MULTICAST = firewall("input", "ip daddr 224.0.0.0/4 drop") + "\n" + firewall("postrouting", "ip daddr 224.0.0.0/4 ip ttl set 0");
+
+describe.skipIf(skip !== undefined)("with multicast", () => {
+  playCauses(labWithout(["--form=nodelist", "--transport=udp"]), [
+    ["multicast is dropped", `${NO_MULTICAST}; ${START}`, says(/Most likely the network drops multicast/, STARTS), says(/Most likely the network drops multicast/, STARTS)],
+  ]);
+});
+
+describe.skipIf(skip !== undefined)("without a list of nodes", () => {
+  playCauses(labWithout(["--form=legacy"]), [
+    ["corosync is not started", "true", says(/Nothing arrives from server8\. Most likely the cluster is stopped there.*\n.*crm cluster start/), says(/Corosync does not run/)],
+    ["another key", `${OTHER_KEY}; ${START}`, runs(/from server8, but they do not match our key/), runs(/from server6, but they do not match our key.* server7\. Most likely there is a ring with/)],
+  ]);
+});
+
+const SECOND_LINK = `N=$(hostname | tr -dc 0-9); ip address add fd00::$N/64 dev eth0 nodad
+${edit("s/ring0_addr: 172.25.12.\\(.\\)/&\\n ring1_addr: fd00::\\1/")}`;
+
+describe.skipIf(skip !== undefined)("with a second link of IPv6", () => {
+  playCauses(labWithout(KNET, SECOND_LINK), [
+    ["corosync is not started", "true", says(/UDP port 5405 is closed there.* link 1, with UDP port 5406/), says(/Corosync does not run/)],
+    [
+      "each link has its own fault",
+      `${DROP_IN}; ${firewall("output", "udp dport 5406 drop")}; ${START}`,
+      runs(/Link 0: Datagrams arrive from server8, but ours get no answer/),
+      runs(/Link 1: .*firewall of this host does not let datagrams out to UDP port 5406/),
+    ],
+    [
+      "only IPv6 is rejected",
+      firewall("input", "udp dport 5406 reject with icmpx admin-prohibited"),
+      says(/Link 0: .* closed there.* Link 1: .* UDP port 5406 are rejected/),
+      says(/Corosync does not run/),
+    ],
+  ]);
+});

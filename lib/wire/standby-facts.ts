@@ -47,6 +47,10 @@ export const standbyResult = v.object({
   /** In epoch milliseconds. */
   at: integer,
   findings: v.array(v.object({ id: text, level, resource: text, node: text })),
+  /** For what this check could not look at: when one last could, and the ids of its errors. */
+  earlier: v.exactOptional(
+    v.array(v.object({ resource: text, node: text, at: integer, errors: v.array(text) })),
+  ),
 });
 
 export type Prerequisite = Checked<typeof prerequisite>;

@@ -13,6 +13,7 @@ import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.
 import { leavesOf, withoutInstance } from "../../pacemaker/status/tree.ts";
 import type { StandbyResult } from "../../wire/standby-facts.ts";
 import type { PastFailure } from "../forecast/past-failure.ts";
+import { verdictOn } from "./standby-result.ts";
 
 /** The operations after which a resource has run on a node. */
 export const ARRIVALS: readonly string[] = ["start", "migrate_from"];
@@ -25,18 +26,19 @@ function ageAt({ now }: ClusterStatus, at: number): string {
   return `${durationText(minutes * 60_000, "age")} ago`;
 }
 
-function standbyErrors(
-  status: ClusterStatus,
-  { at, findings }: StandbyResult,
-): readonly PastFailure[] {
-  return findings.flatMap(({ id, level, resource, node }) => {
+function standbyErrors(status: ClusterStatus, last: StandbyResult): readonly PastFailure[] {
+  const found = [
+    ...last.findings.flatMap((one) => (one.level === "error" ? { ...one, at: last.at } : [])),
+    ...(last.earlier ?? []).flatMap((one) => one.errors.map((id) => ({ ...one, id }))),
+  ];
+  return found.flatMap(({ id, at, resource, node }) => {
     const errors: Readonly<Partial<Record<RuleId, string>>> = {
       "standby-cannot-start": `${resource} cannot start on ${node}`,
       ...(status.options.fencingEnabled && {
         "fence-device-unreachable": `no fence device for ${node} answers`,
       }),
     };
-    const error = level === "error" ? errors[id as RuleId] : undefined;
+    const error = errors[id as RuleId];
     const age = ageAt(status, at);
     const text = `${age}, the standby check found that ${error}`;
     const rest = `the standby check found an error ${age}`;
@@ -57,11 +59,8 @@ function isRechecked(
   { resource, node, at }: PastFailure,
   last: StandbyResult | undefined,
 ): boolean {
-  if (last === undefined || last.at < at) return false;
-  const unknown: RuleId = "standby-unknown";
-  return !last.findings.some(
-    (one) => one.id === unknown && one.resource === resource && one.node === node,
-  );
+  const verdict = last && verdictOn(last, resource, node);
+  return verdict !== undefined && verdict.at >= at;
 }
 
 /**

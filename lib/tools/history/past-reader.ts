@@ -29,7 +29,8 @@ export class PastReader {
     const mayExpire = status.resources
       .flatMap(leavesOf)
       .some(({ failureTimeoutMs }) => failureTimeoutMs > 0);
-    if (!mayExpire && !standby?.findings.some(({ level }) => level === "error")) return [];
+    const hasErrors = standby?.earlier || standby?.findings.some(({ level }) => level === "error");
+    if (!mayExpire && !hasErrors) return [];
     const { operationsAndCleanups } = await import("./latest.ts");
     const now = status.now * 1000;
     const from = readAt === undefined ? undefined : Math.min(readAt, now) - OVERLAP_MS;

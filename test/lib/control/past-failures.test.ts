@@ -1,7 +1,9 @@
 /** What was seen in the past is a doubt: it is told, raises no alarm, and ends with a start, a cleanup or a new standby check. */
+
 import { describe, expect, test } from "bun:test";
 import { pastFailures } from "../../../lib/control/command/past-failures.ts";
 import { pastFinding } from "../../../lib/control/command/past-findings.ts";
+import { withEarlier } from "../../../lib/control/command/standby-result.ts";
 import { pastDetails } from "../../../lib/features/check/command/past-evidence.ts";
 import { remedyLines } from "../../../lib/findings/text.ts";
 import { readStatus } from "../../../lib/pacemaker/status/status.ts";
@@ -95,3 +97,15 @@ test.each([
   ["still counts", `${WEB}; failcount web b 1000000`],
   ["could not expire", "primitive web ocf:pacemaker:Dummy; run web a"],
 ])("a failure that %s is no doubt", (_, lines) => expect(doubts(lines, [FAILED])).toEqual([]));
+
+test("standby checks that cannot look at the node neither end a doubt nor bring one back", () => {
+  const blind = (minutes, last) =>
+    withEarlier(standby(minutes, "standby-unknown", "warning"), last);
+  const after = (last) => blind(1, blind(3, last));
+  expect(doubts(WEB, [FAILED], after(standby(5)))).toEqual([]);
+  expect(doubts(WEB, [FAILED], after(standby(15)))).toHaveLength(1);
+  expect(doubts(WEB, [], after(standby(5, "standby-cannot-start")))).toMatchObject([
+    { text: "5 min ago, the standby check found that web cannot start on b" },
+  ]);
+  expect(withEarlier(standby(0), after(standby(5, "standby-cannot-start")))).toEqual(standby(0));
+});

@@ -1,10 +1,12 @@
 /** `quorate check standby`: asks the hosts, and leaves them the result. */
+
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import { parseJson } from "../../../base/json.ts";
 import { requireRoot } from "../../../cli/own-commands.ts";
 import type { Session } from "../../../cli/tool.ts";
 import { askHostsIfPossible } from "../../../client/host-exchange.ts";
+import { lastStandbyResult, withEarlier } from "../../../control/command/standby-result.ts";
 import type { ClusterFacts, Facts } from "../../../findings/facts.ts";
 import type { CheckFinding } from "../../../findings/finding.ts";
 import { ConfigSurvey } from "../../../findings/mistakes/survey.ts";
@@ -45,7 +47,7 @@ export async function keepResult(
   cluster: ClusterFacts,
   open: readonly CheckFinding[],
 ): Promise<void> {
-  const result = standbySummary(open, session.now());
+  const result = withEarlier(standbySummary(open, session.now()), await lastStandbyResult(session));
   const question = { ask: "standby-result", result } as const;
   const { answers } = await askHostsIfPossible(
     session,

@@ -25,6 +25,18 @@ export function fencingWarnings(
       ({ name }) => `This page comes from ${name}. Open it on another node to see what follows.`,
     );
   const { votes, needed, isQuorate } = ring.quorum;
+  const apart = ring.nodes.flatMap(({ name, isMember }) =>
+    !isMember && fenced.includes(name) ? name : [],
+  );
+  if (!isQuorate && apart.length > 0) {
+    const price = {
+      headline: `This part has no quorum, so ${listText(apart)} may be healthy.`,
+      detail:
+        "The services may run there, and the nodes there may need this vote for their quorum. Look there first.",
+      isInterrupting: true,
+    };
+    return { price, notes };
+  }
   const left = members.reduce((sum, node) => sum - node.votes, votes);
   if (left >= needed || !isQuorate) return { notes };
   const price = {

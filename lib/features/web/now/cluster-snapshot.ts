@@ -125,12 +125,16 @@ export function clusterSnapshot(facts: SnapshotFacts): Snapshot {
   const isTakingPart = ({ node }: NodeFacts): boolean =>
     protocolState(status)?.outsiders.has(node.name) !== true;
   const down = new Set(serviceStates(situation).down.map(({ id }) => `resource ${id}`));
+  const isAllDown = !situation.isQuorate || situation.isStopAll;
+  // Then each service only repeats the one cause, and must not push the lost nodes off the screen.
+  const isRepeated = ({ finding }: Concern): boolean => isAllDown && finding === "not-running";
   const byNeed = (a: Concern, b: Concern): number =>
-    Number(down.has(b.id)) - Number(down.has(a.id)) || rankOf(a) - rankOf(b);
+    Number(isRepeated(a)) - Number(isRepeated(b)) ||
+    Number(down.has(b.id)) - Number(down.has(a.id)) ||
+    rankOf(a) - rankOf(b);
   const ofNodes = nodes.filter(isTakingPart).flatMap((node) => nodeConcern(status, node) ?? []);
   const stories = [...failures, ...resourceConcerns(status, situation, failures), ...ofNodes];
   const services = withoutPassing(serviceStates(situation), stories);
-  const isAllDown = !situation.isQuorate || situation.isStopAll;
   const passing = new Set([
     ...nodes.map(({ row }) => `node ${row.id}`),
     ...(isAllDown ? [] : [...services.starting, ...idleDevices(situation)]).map(

@@ -24,3 +24,15 @@ test("a fencing that costs the quorum says so instead of the scheduler's plan", 
   expect(fencingWarnings(["a"], ring(3, 2)).notes[0]).toStartWith("This page comes from a.");
   expect(fencingWarnings(["b"], undefined).notes[0]).toStartWith("The votes are not known");
 });
+
+test("a part without quorum says that the node that it would fence may be healthy", () => {
+  const { nodes, quorum } = ring(1, 2);
+  const apart = {
+    nodes: nodes.map((node) => ({ ...node, isMember: node.isLocal })),
+    quorum: { ...quorum, isQuorate: false },
+  };
+  expect(fencingWarnings(["b"], apart).price).toMatchObject({
+    headline: "This part has no quorum, so b may be healthy.",
+    isInterrupting: true,
+  });
+});

@@ -21,7 +21,15 @@ import {
 import { logFileOf } from "../manager-log.ts";
 import { allSecrets } from "../secrets.ts";
 import { type JournalQuestion, journalLines, journalOf, unitWords } from "./journal.ts";
-import { CLUSTER_NAME, pathsIn, pickedLines, shownLine, stemsOf, withoutChatter } from "./lines.ts";
+import {
+  CLUSTER_NAME,
+  pathsIn,
+  pickedLines,
+  STOPPED,
+  shownLine,
+  stemsOf,
+  withoutChatter,
+} from "./lines.ts";
 import { agentLines, fileLines, pidFilesOf } from "./logs.ts";
 import { hangingLines, processesOfService, tracesOf } from "./processes.ts";
 import { inTime, LogSearch, SOURCE_MS } from "./search.ts";
@@ -91,7 +99,8 @@ export class Collector {
   private async ofFailure(service: WatchedService, failure: FailedAction): Promise<KeptEvidence> {
     const { since, until, cause, hanging, printed } = failure;
     const search = new LogSearch();
-    const written = printed.length > 0 ? [] : await this.written(search, service, since, cause);
+    const written =
+      printed.length > 0 ? [] : await this.written(search, service, since, cause, failure.action);
     const secrets = [...service.secrets, ...allSecrets()];
     const lines = [...hanging, ...printed, ...pickedLines(written, since, until)]
       .map((line) => shownLine(line, secrets))
@@ -105,6 +114,7 @@ export class Collector {
     service: WatchedService,
     since: number,
     cause = "",
+    action?: string,
   ): Promise<readonly EvidenceLine[]> {
     const { resource, unit, paths } = service;
     const stored = this.read(resource, TRACES);
@@ -130,8 +140,11 @@ export class Collector {
       fileLines(search, { stems, paths: places, opened: files }, since),
       inJournal(search, { by, names: wanted, since: since - USUAL_MS }),
     ]);
+    // After a failed start, it is the cluster that stops the unit.
+    const isRoutine = (text: string): boolean =>
+      UNIT_ROUTINE.test(text) || (action === "start" && STOPPED.test(text));
     const isInResult = ({ source, text }: EvidenceLine): boolean =>
-      unit !== undefined && source === journalOf(unit) && UNIT_ROUTINE.test(text);
+      unit !== undefined && source === journalOf(unit) && isRoutine(text);
     return found.flat().filter((line) => !isInResult(line));
   }
 

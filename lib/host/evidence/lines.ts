@@ -30,7 +30,7 @@ const CHATTY = /\b(LOG|INFO|NOTICE|DEBUG)\b|\[(info|notice|[Nn]ote|debug)\]/;
 /** How long before a fatal error a line can still be the reason for it. */
 const PRELUDE_MS = 5000;
 /** What stops a unit also stops those that require it. */
-const STOPPED = /^(Stopp(ing|ed)|Unmount(ing|ed)) /;
+export const STOPPED = /^(Stopp(ing|ed)|Unmount(ing|ed)) /;
 const ROUTINE =
   /^(Start(ing|ed)|Mount(ing|ed)) |: (Consumed|Deactivated|Failed with result) |^pam_unix\S+ session /;
 /** A request has the address of a visitor, and can have the key of a session. */

@@ -11,7 +11,7 @@ import type { RingVotes } from "../pacemaker/status/ring-votes.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import type { HostHealth } from "../wire/host-health.ts";
 import type { SbdHealth } from "../wire/sbd-health.ts";
-import type { Absence } from "./absence/sighting.ts";
+import type { MissingNode } from "./absence/sighting.ts";
 import type { StartTrouble } from "./not-running.ts";
 
 /** The configuration and its status. */
@@ -41,7 +41,7 @@ export interface Facts {
   readonly fullDisks?: ReadonlyMap<string, string>;
   readonly fencingLoops?: FencingLoops | undefined;
   /** What this host has seen of the missing nodes; undefined if the status is not the present one. */
-  readonly absences?: readonly Absence[] | undefined;
+  readonly absences?: readonly MissingNode[] | undefined;
   /** Why the cluster does not run on this host. */
   readonly startTrouble?: StartTrouble | undefined;
   /** What the members with sbd say about it; undefined for one that has not answered. */

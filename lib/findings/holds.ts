@@ -12,7 +12,7 @@ import {
   isSetAside,
   kindOf,
 } from "../pacemaker/status/holds.ts";
-import { type MissingNodes, NONE_SEEN } from "../pacemaker/status/last-resorts.ts";
+import { type AdviceLimits, NONE_SEEN } from "../pacemaker/status/last-resorts.ts";
 import type { ClusterStatus } from "../pacemaker/status/state.ts";
 import { turnHolds } from "../pacemaker/status/turns.ts";
 import type { CheckFinding } from "./finding.ts";
@@ -55,6 +55,6 @@ export function loopFindings(resources: readonly string[]): readonly CheckFindin
     : [];
 }
 
-export function holdFindings(status: ClusterStatus, seen: MissingNodes): readonly CheckFinding[] {
+export function holdFindings(status: ClusterStatus, seen: AdviceLimits): readonly CheckFinding[] {
   return [...holdsOf(status), ...turnHolds(status)].flatMap((hold) => findingOf(hold, seen) ?? []);
 }

@@ -17,6 +17,7 @@ export type StartTrouble =
       readonly kind: "ended";
       readonly service: string;
       readonly result?: string | undefined;
+      readonly isError?: boolean;
       readonly text?: string | undefined;
     }
   /** `text` is the line in which corosync has said goodbye. */
@@ -26,13 +27,21 @@ export type StartTrouble =
 const START = crm("cluster", "start");
 const OLD_VERSION = /Received config version/;
 
-function endText({ service, result, text }: Extract<StartTrouble, { kind: "ended" }>): string {
-  const how = result === undefined ? "has not ended in order" : `has failed (${result})`;
-  const words = text === undefined ? "" : ` Its last words were: ${text.replace(/\.$/, "")}.`;
+function endText({
+  service,
+  result,
+  text,
+  isError,
+}: Extract<StartTrouble, { kind: "ended" }>): string {
+  const abruptly = isError
+    ? "has ended with an error"
+    : "has ended without a goodbye, as after a kill or a power cut";
+  const how = result === undefined ? abruptly : `has failed (${result})`;
+  const words = text === undefined ? "" : ` Its last words were "${text}".`;
   const advice = OLD_VERSION.test(text ?? "")
     ? " So config_version in corosync.conf is older than that of the other nodes: copy the file from one of them."
     : "";
-  return `The service ${service} ${how}.${words}${advice}`;
+  return `${service === "pacemaker" ? "Corosync runs, but the" : "The"} service ${service} ${how}.${words}${advice}`;
 }
 
 /** Returns whole sentences. */
@@ -50,7 +59,7 @@ export function startTroubleText(trouble: StartTrouble): string {
     case "stopped":
       return trouble.text === undefined
         ? "Corosync does not run, and nothing was found that keeps it from starting."
-        : `Corosync was stopped in order, and has not been started since: ${trouble.text}.`;
+        : `Corosync was stopped in order, and has not been started since: "${trouble.text}".`;
     case "no-manager":
       return "Corosync runs, but pacemakerd does not.";
   }

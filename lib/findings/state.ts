@@ -49,7 +49,7 @@ import type {
 import { isLost, twiceWarning } from "../pacemaker/status/stateless.ts";
 import { leavesOf } from "../pacemaker/status/tree.ts";
 import { endOfTurn } from "../pacemaker/status/turns.ts";
-import { type Absence, missingNodesOf } from "./absence/sighting.ts";
+import { adviceLimitsOf, kindOf, type MissingNode } from "./absence/sighting.ts";
 import { absenceSteps, absenceText } from "./absence/texts.ts";
 import { loopFindings } from "./fencing-loops.ts";
 import { type CheckFinding, crm, grouped, inquiry, type RemedyCommand } from "./finding.ts";
@@ -69,7 +69,7 @@ const topic = "state";
 /** What the hosts and the history know beyond the status. */
 export interface Observations {
   /** What was seen of the missing nodes. A status from a file has none. */
-  readonly absences?: readonly Absence[];
+  readonly absences?: readonly MissingNode[];
   readonly votes?: RingVotes | undefined;
   readonly loops?: FencingLoops | undefined;
 }
@@ -124,14 +124,20 @@ const withoutQuorum: Readonly<Record<ClusterStatus["noQuorumPolicy"], string>> =
 };
 
 /** Returns the sentences about these missing nodes, after a space. */
-const seenText = (absences: readonly Absence[]): string =>
+const seenText = (absences: readonly MissingNode[]): string =>
   absences.length === 0 ? "" : ` ${absenceText(absences)}`;
 
-const absencesOf = (name: string, { absences = [] }: Observations): readonly Absence[] =>
+/** In a cloud, ARP is answered for hosts that are off too, so the way on must still be found. */
+const ifOffText = (absences: readonly MissingNode[]): string =>
+  absences.some((one) => one.isLost && kindOf(one) === "silent-host")
+    ? " To go on without a host that you have found off, see Recovery in the manual."
+    : "";
+
+const absencesOf = (name: string, { absences = [] }: Observations): readonly MissingNode[] =>
   absences.filter(({ node }) => node === name);
 
 /** Returns what brings a node back. If nothing was seen of it, that is a start. */
-function stepsFor(name: string, own: readonly Absence[]): readonly RemedyCommand[] {
+function stepsFor(name: string, own: readonly MissingNode[]): readonly RemedyCommand[] {
   return own.length === 0 ? [{ on: name, ...crm("cluster", "start") }] : absenceSteps(own);
 }
 
@@ -147,7 +153,7 @@ function voterFindings(seen: Observations): readonly CheckFinding[] {
   const isRemovable = staleVoter(votes) !== undefined;
   return votes.unknown.map((name) => {
     const own = absencesOf(name, seen);
-    const mayBeGone = missingNodesOf(own).notOff.length === 0;
+    const mayBeGone = adviceLimitsOf(own).notOff.length === 0;
     const removal = isRemovable || !mayBeGone ? "" : `; ${unknownVotersText(votes)}`;
     return {
       topic,
@@ -173,7 +179,7 @@ function quorumFindings(
   const unseen = [...new Set([...known, ...(votes?.missing ?? [])])].filter(
     (name) => absencesOf(name, seen).length === 0,
   );
-  const evidence = missingNodesOf(absences);
+  const evidence = adviceLimitsOf(absences);
   const stale = votes !== undefined && votes.unknown.length > 0;
   // Before the first quorum, no service waits, and the others may have started a cluster of their own.
   const isNew = stale && known.length === 0 && status.resources.length === 0;
@@ -190,6 +196,7 @@ function quorumFindings(
       why:
         withoutQuorum[status.noQuorumPolicy] +
         seenText(absences) +
+        ifOffText(absences) +
         hint +
         (stale && alone.length > 0 ? ` Also, ${unknownVotersText(votes)}.` : ""),
       remedies: [
@@ -213,7 +220,7 @@ function servicesOn({ resources }: ClusterStatus, node: NodeState): readonly str
 function uncleanFinding(
   node: NodeState,
   status: ClusterStatus,
-  own: readonly Absence[],
+  own: readonly MissingNode[],
 ): CheckFinding {
   const { options, fencingPossible, quorate } = status;
   const { name } = node;
@@ -226,7 +233,7 @@ function uncleanFinding(
   const back = node.isRemote
     ? [{ on: name, words: ["systemctl", "start", "pacemaker_remote"] }]
     : stepsFor(name, own);
-  const mayBeOff = missingNodesOf(own).notOff.length === 0;
+  const mayBeOff = adviceLimitsOf(own).notOff.length === 0;
   // The cluster refuses a confirmation for a node that it can still see.
   const confirm = node.online || node.isGuest || !mayBeOff ? [] : [confirmation(name)];
   const services = listText(servicesOn(status, node));
@@ -237,7 +244,7 @@ function uncleanFinding(
     id: "node-unclean",
     subjects: [name],
     what: `${name} is UNCLEAN: nobody knows what is still running there`,
-    why: `Its resources cannot start elsewhere until it is certain that the node is off.${seenText(own)}${affected}`,
+    why: `Its resources cannot start elsewhere until it is certain that the node is off.${seenText(own)}${ifOffText(own)}${affected}`,
     remedies: [
       ...(fencing.length === 0 || own.length > 0 ? back : []),
       ...fencing,
@@ -249,7 +256,7 @@ function uncleanFinding(
 function offlineFinding(
   node: NodeState,
   status: ClusterStatus,
-  own: readonly Absence[],
+  own: readonly MissingNode[],
   votes: RingVotes | undefined,
 ): CheckFinding {
   const { name } = node;
@@ -462,7 +469,7 @@ export function stateFindings(
   return [
     ...looping,
     ...outsiderFindings(status),
-    ...holdFindings(status, missingNodesOf(seen.absences ?? [])),
+    ...holdFindings(status, adviceLimitsOf(seen.absences ?? [])),
     ...quorumFindings(status, missingVote(status, device), seen),
     ...optionFindings(status),
     ...others.flatMap((node) => {

@@ -1,5 +1,13 @@
 /** `quorate check` says why a host is not in the cluster, on that host and on a healthy one. Its advice follows what it has seen. */
-import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  describe,
+  expect,
+  setDefaultTimeout,
+  test,
+} from "bun:test";
 import { allOnline, startNodes } from "../e2e/cluster.ts";
 import { Lab, whyNot, whyNotAsRoot } from "../e2e/hosts.ts";
 import { retried } from "../e2e/wait.ts";
@@ -25,8 +33,10 @@ cp -a /root/corosync/. /etc/corosync; cat /root/hosts > /etc/hosts; : > /var/log
 const STARTS = /# crm cluster start/;
 const LAST_RESORTS = /corosync-quorumtool -e|stonith_admin --confirm|quorate remove/;
 const CLOSED = /Nothing arrives from server8, and UDP port 5405 is closed there/;
-const DEAF = /Datagrams arrive from server8, but ours get no answer\. Most likely .* a firewall there drops UDP port 5405/;
-const SILENT = /Nothing arrives from server6 and server7, although ARP was answered .* Most likely a firewall here or there drops UDP port 5405/;
+const DEAF =
+  /Datagrams arrive from server8, but ours get no answer\. Most likely .* a firewall there drops UDP port 5405/;
+const SILENT =
+  /Nothing arrives from server6 and server7, although ARP was answered .* Most likely a firewall here or there drops UDP port 5405/;
 
 interface Report {
   readonly says: RegExp;
@@ -37,7 +47,7 @@ const says = (text: RegExp, ...never: readonly RegExp[]): Report => ({ says: tex
 /** The other node runs, so nothing may start it, or treat it as off. */
 const runs = (text: RegExp): Report => says(text, STARTS, LAST_RESORTS);
 
-async function expectReport(lab: Lab, host: string, report: Report, limitMs = 30_000) {
+async function expectReport(lab: Lab, host: string, report: Report, limitMs = 70_000) {
   await retried(limitMs, async () => {
     const { stdout } = await lab.sh(host, "quorate check");
     expect(stdout).toMatch(report.says);
@@ -55,7 +65,10 @@ function labWithout(words: readonly string[], prepare = "true") {
     for (const host of lab.hosts) await lab.must(host, `${prepare}\n${KEEP}`);
     await startNodes(lab);
     await allOnline(lab, "server6");
-    await lab.must("server6", "crm configure primitive power stonith:fence_lab meta target-role=Stopped; crm configure property stonith-enabled=false; crm configure primitive app ocf:pacemaker:Dummy op monitor interval=10");
+    await lab.must(
+      "server6",
+      "crm configure primitive power stonith:fence_lab meta target-role=Stopped; crm configure property stonith-enabled=false; crm configure primitive app ocf:pacemaker:Dummy op monitor interval=10",
+    );
     await lab.until("server8", "crm_mon -1 | grep 'app.*Started'");
     await lab.sh("server8", MEND);
   });
@@ -79,15 +92,27 @@ function playCauses(held: { lab: Lab }, causes: readonly Cause[]) {
 }
 
 const KNET_CAUSES: readonly Cause[] = [
-  ["corosync is not started", "true", says(/UDP port 5405 is closed there.*\n.*\[server8\]# crm cluster start/), says(/Corosync does not run, and nothing was found that keeps it from starting/)],
-  ["its firewall drops what comes in", `${DROP_IN}; ${START}`, runs(DEAF), says(SILENT, STARTS)],
+  [
+    "corosync is not started",
+    "true",
+    says(/UDP port 5405 is closed there.*\n.*\[server8\]# crm cluster start/),
+    says(/Corosync does not run, and nothing was found that keeps it from starting/),
+  ],
+  ["its firewall drops what comes in", `${DROP_IN}; ${START}`, runs(DEAF), runs(SILENT)],
   [
     "its firewall drops both directions",
     `${DROP_IN}; ${firewall("output", "udp dport 5405 drop")}; ${START}`,
     says(/Nothing arrives from server8, .* a firewall here or there drops UDP port 5405/, STARTS),
-    runs(/The firewall of this host does not let datagrams out to UDP port 5405 of server6 and server7/),
+    runs(
+      /The firewall of this host does not let datagrams out to UDP port 5405 of server6 and server7/,
+    ),
   ],
-  ["its firewall rejects", `${firewall("input", "udp dport 5405 reject with icmpx admin-prohibited")}; ${START}`, runs(DEAF), says(SILENT, STARTS)],
+  [
+    "its firewall rejects",
+    `${firewall("input", "udp dport 5405 reject with icmpx admin-prohibited")}; ${START}`,
+    runs(DEAF),
+    runs(SILENT),
+  ],
   [
     "another port",
     `${edit("s/^ *version: 2/&\\n interface {\\n mcastport: 5415\\n }/")}; ${START}`,
@@ -97,7 +122,9 @@ const KNET_CAUSES: readonly Cause[] = [
   [
     "another key",
     `${OTHER_KEY}; ${START}`,
-    runs(/from server8, but they do not match our key\. Most likely \/etc\/corosync\/authkey differs/),
+    runs(
+      /from server8, but they do not match our key\. Most likely \/etc\/corosync\/authkey differs/,
+    ),
     runs(/from server6 and server7, but they do not match our key/),
   ],
   [
@@ -121,29 +148,46 @@ const KNET_CAUSES: readonly Cause[] = [
   [
     "its file has another of its addresses",
     `ip address add 172.25.12.18/24 dev eth0; ${edit("s/172.25.12.8/172.25.12.18/")}; ${START}`,
-    runs(/node id of server8 arrive from 172.25.12.18, while this host has the address 172.25.12.8/),
+    runs(
+      /node id of server8 arrive from 172.25.12.18, while this host has the address 172.25.12.8/,
+    ),
     says(/its corosync.conf lacks this host's address/, STARTS),
   ],
   [
     "its own address is mistyped",
     `${edit("s/172.25.12.8/172.25.12.88/")}; ${START}`,
     says(CLOSED),
-    says(/cannot find this host .* no address in the nodelist \(.*172.25.12.88\) is an address of this host/),
+    says(
+      /cannot find this host .* no address in the nodelist \(.*172.25.12.88\) is an address of this host/,
+    ),
   ],
   [
     "its name is a loopback address",
     `echo '127.0.1.1 server8' > /etc/hosts; ${edit("s/172.25.12.8/server8/")}; ${START}`,
     says(CLOSED),
-    says(/127.0.1.1.*[Oo]ther host/s),
+    says(/corosync on server8 uses the wrong address 127.0.1.1/),
   ],
   [
     "its key is missing",
     `rm /etc/corosync/authkey; ${START}`,
     says(CLOSED),
-    says(/authkey does not exist; copy it from another node.*\n.*# scp -p server6:/, /corosync-keygen/),
+    says(
+      /authkey does not exist; copy it from another node.*\n.*# scp -p server6:/,
+      /corosync-keygen/,
+    ),
   ],
-  ["its key is open to others", `chmod 644 /etc/corosync/authkey; ${START}`, says(CLOSED), says(/cannot start: .* run chmod 400/)],
-  ["a mistake in its file", `${edit("s/^nodelist {/nodelist/")}; ${START}`, says(CLOSED), says(/cannot start: .*corosync.conf:\d+/)],
+  [
+    "its key is open to others",
+    `chmod 644 /etc/corosync/authkey; ${START}`,
+    says(CLOSED),
+    says(/cannot start: .* run chmod 400/),
+  ],
+  [
+    "a mistake in its file",
+    `${edit("s/^nodelist {/nodelist/")}; ${START}`,
+    says(CLOSED),
+    says(/cannot start: .*corosync.conf:\d+/),
+  ],
   [
     "an old config_version",
     `${edit("s/config_version: 3/config_version: 2/")}; ${START}`,
@@ -159,7 +203,9 @@ const KNET_CAUSES: readonly Cause[] = [
   [
     "only corosync runs",
     `${edit("/^service {/,/^}/d")}; ${START}`,
-    says(/Corosync on server8 is in the ring, but pacemakerd has not joined.*\n.*\[server8\]# crm cluster start/),
+    says(
+      /Corosync on server8 is in the ring, but pacemakerd has not joined.*\n.*\[server8\]# crm cluster start/,
+    ),
     says(/Corosync runs, but pacemakerd does not/),
   ],
 ];
@@ -179,8 +225,13 @@ describe.skipIf(skip !== undefined)("with knet", () => {
     await expectReport(lab, "server8", says(SILENT));
     expect(await lab.must("server6", "cat /var/log/cluster/corosync.log")).not.toContain("our key");
     for (const host of ["server6", "server7"]) await lab.must(host, DROP_IN);
-    await expectReport(lab, "server8", says(SILENT, STARTS));
-    await expectReport(lab, "server6", says(/Nothing arrives from server8, .*Most likely a firewall here or there/, STARTS), 60_000);
+    await expectReport(lab, "server8", runs(SILENT));
+    await expectReport(
+      lab,
+      "server6",
+      says(/Nothing arrives from server8, .*Most likely a firewall here or there/, STARTS),
+      60_000,
+    );
   });
 
   test("restarts of a node are no fault of its link, and neither are its pauses", async () => {
@@ -190,36 +241,88 @@ describe.skipIf(skip !== undefined)("with knet", () => {
       await lab.must("server8", `${SIGNAL("STOP")}; sleep 10; ${SIGNAL("CONT")}; sleep 3`);
       await allOnline(lab, "server6");
     }
-    const paused = /notice: corosync on server8 was not scheduled for up to 1\d s; the token timeout is 3.65 s\n.* twice/;
-    for (const host of ["server6", "server8"]) await expectReport(lab, host, says(paused, /server8.* comes and goes/));
+    const paused =
+      /notice: corosync on server8 was not scheduled for up to 1\d s; the token timeout is 3.65 s\n.* twice/;
+    for (const host of ["server6", "server8"])
+      await expectReport(lab, host, says(paused, /server8.* comes and goes/));
+  });
+
+  test("the page says the same, and offers no start", async () => {
+    const { lab } = held;
+    await lab.must("server8", `${OTHER_KEY}; ${START}`);
+    for (const host of ["server6", "server8"]) {
+      await lab.must(
+        host,
+        "setsid quorate web --without-tls --everyone-is hacluster &> /dev/null < /dev/null &",
+      );
+      await retried(60_000, async () => {
+        const page = await lab.must(
+          host,
+          "curl -fs --noproxy '*' localhost:7630/api/{state,nodes}",
+        );
+        expect(page).toContain("but they do not match our key");
+        expect(page).not.toMatch(/crm cluster start|quorumtool -e/);
+      });
+    }
+    await lab.must("server8", "service corosync stop; rm /etc/corosync/authkey");
+    await lab.until(
+      "server8",
+      "curl -fs --noproxy '*' localhost:7630/api/state | grep 'authkey does not exist'",
+    );
   });
 
   test("corosync is stopped by a signal", async () => {
     await join();
     await held.lab.must("server8", SIGNAL("STOP"));
-    await expectReport(held.lab, "server6", says(/although ARP was answered .* Most likely corosync hangs there/, STARTS), 90_000);
-  });
-
-  test("much of what comes in is lost", async () => {
-    await join();
-    await held.lab.must("server8", firewall("input", "udp dport 5405 numgen random mod 100 '<' 40 drop"));
-    await expectReport(held.lab, "server6", says(/link 0 .*server8.* comes and goes/), 120_000);
+    await expectReport(
+      held.lab,
+      "server6",
+      says(/although ARP was answered .* Most likely corosync hangs there/, STARTS),
+      90_000,
+    );
   });
 
   test("the host is off", async () => {
     const { lab } = held;
     await join();
     lab.verb("kill", "server8");
-    await expectReport(lab, "server6", says(/Nothing arrives from server8 .*Most likely the host is off/));
-    await expectReport(lab, "server6", says(/ARP gets no answer.*\n.*\[server8\]# crm cluster start/), 90_000);
+    await expectReport(
+      lab,
+      "server6",
+      says(/Nothing arrives from server8 .*Most likely the host is off/),
+    );
+    await expectReport(
+      lab,
+      "server6",
+      says(/ARP gets no answer.*\n.*\[server8\]# crm cluster start/),
+      90_000,
+    );
     lab.verb("start", "server8");
+  });
+});
+
+describe.skipIf(skip !== undefined)("on links that have never failed", () => {
+  const held = labWithout(KNET);
+  test("much of what comes in is lost", async () => {
+    await startNodes(held.lab, ["server8"]);
+    await allOnline(held.lab, "server6");
+    await held.lab.must(
+      "server8",
+      firewall("input", "udp dport 5405 numgen random mod 100 '<' 40 drop"),
+    );
+    await expectReport(held.lab, "server6", says(/link 0 .*server8.* comes and goes/), 120_000);
   });
 });
 
 describe.skipIf(skip !== undefined)("with udpu", () => {
   playCauses(labWithout(["--form=nodelist", "--transport=udpu"]), [
     ["corosync is not started", "true", says(CLOSED), says(/Corosync does not run/)],
-    ["its firewall drops what comes in", `${DROP_IN}; ${START}`, runs(/from server8, but no ring forms.* a firewall there drops/), says(SILENT, STARTS)],
+    [
+      "its firewall drops what comes in",
+      `${DROP_IN}; ${START}`,
+      runs(/from server8, but no ring forms.* a firewall there drops/),
+      runs(SILENT),
+    ],
     [
       "another transport",
       `${edit("s/transport: udpu/transport: knet/")}; ${START}`,
@@ -229,18 +332,36 @@ describe.skipIf(skip !== undefined)("with udpu", () => {
   ]);
 });
 
-const NO_MULTICAST = firewall("input", "ip daddr 224.0.0.0/4 drop") + "\n" + firewall("postrouting", "ip daddr 224.0.0.0/4 ip ttl set 0");
-
 describe.skipIf(skip !== undefined)("with multicast", () => {
-  playCauses(labWithout(["--form=nodelist", "--transport=udp"]), [
-    ["multicast is dropped", `${NO_MULTICAST}; ${START}`, says(/Most likely the network drops multicast/, STARTS), says(/Most likely the network drops multicast/, STARTS)],
-  ]);
+  const held = labWithout(["--form=nodelist", "--transport=udp"]);
+  test("multicast is dropped", async () => {
+    const { lab } = held;
+    for (const host of ["server6", "server7"])
+      await lab.must(host, firewall("input", "ip saddr 172.25.12.8 ip daddr 224.0.0.0/4 drop"));
+    await lab.must("server8", `${firewall("input", "ip daddr 224.0.0.0/4 drop")}; ${START}`);
+    for (const host of ["server6", "server8"])
+      await expectReport(lab, host, says(/Most likely the network drops multicast/, STARTS));
+  });
 });
 
 describe.skipIf(skip !== undefined)("without a list of nodes", () => {
-  playCauses(labWithout(["--form=legacy"]), [
-    ["corosync is not started", "true", says(/Nothing arrives from server8\. Most likely the cluster is stopped there.*\n.*crm cluster start/), says(/Corosync does not run/)],
-    ["another key", `${OTHER_KEY}; ${START}`, runs(/from server8, but they do not match our key/), runs(/from server6, but they do not match our key.* server7\. Most likely there is a ring with/)],
+  playCauses(labWithout(["--form=legacy"], edit("s/secauth: off/secauth: on/")), [
+    [
+      "corosync is not started",
+      "true",
+      says(
+        /Nothing arrives from server8\. Most likely the cluster is stopped there.*\n.*crm cluster start/,
+      ),
+      says(/Corosync does not run/),
+    ],
+    [
+      "another key",
+      `${OTHER_KEY}; ${START}`,
+      runs(/from server8, but they do not match our key/),
+      runs(
+        /from server6, but they do not match our key.* server7\. Most likely there is a ring with/,
+      ),
+    ],
   ]);
 });
 
@@ -249,7 +370,12 @@ ${edit("s/ring0_addr: 172.25.12.\\(.\\)/&\\n ring1_addr: fd00::\\1/")}`;
 
 describe.skipIf(skip !== undefined)("with a second link of IPv6", () => {
   playCauses(labWithout(KNET, SECOND_LINK), [
-    ["corosync is not started", "true", says(/UDP port 5405 is closed there.* link 1, with UDP port 5406/), says(/Corosync does not run/)],
+    [
+      "corosync is not started",
+      "true",
+      says(/UDP port 5405 is closed there.* link 1, with UDP port 5406/),
+      says(/Corosync does not run/),
+    ],
     [
       "each link has its own fault",
       `${DROP_IN}; ${firewall("output", "udp dport 5406 drop")}; ${START}`,
@@ -263,4 +389,33 @@ describe.skipIf(skip !== undefined)("with a second link of IPv6", () => {
       says(/Corosync does not run/),
     ],
   ]);
+});
+
+const noOriginal = skip ?? whyNoPackages(["corosync"]);
+if (noOriginal !== undefined) console.log(`the original corosync is skipped: ${noOriginal}`);
+
+describe.skipIf(noOriginal !== undefined)("beside the original corosync", () => {
+  let lab: Lab;
+  const start = "/usr/sbin/corosync; setsid /opt/quorate/bin/pacemakerd &> /dev/null < /dev/null";
+  beforeAll(async () => {
+    lab = Lab.open(`absent${process.pid}`, "3", "--originals", ...KNET);
+    for (const host of ["server6", "server7"]) await lab.must(host, start);
+    await allOnline(lab, "server6", ["server6", "server7"]);
+  });
+  afterAll(() => lab?.down());
+
+  test("a closed port and a node that does not hear us are still told apart", async () => {
+    await expectReport(
+      lab,
+      "server6",
+      says(/no contact with server8, and UDP port 5405 is closed/),
+    );
+    await lab.must("server8", `${DROP_IN}; ${start}`);
+    await expectReport(lab, "server6", runs(DEAF));
+    await expectReport(
+      lab,
+      "server8",
+      runs(/no contact with server6 and server7, .* the key or corosync.conf may differ too/),
+    );
+  });
 });

@@ -90,6 +90,7 @@ describe.skipIf(skip !== undefined)("after crm cluster init", () => {
       await must("systemctl kill --kill-who=main -s KILL corosync; sleep 1");
     }
     await until("journalctl -u corosync | grep 'crashed five times'");
+    await until("quorate check | grep 'The service corosync has failed'");
     await must("sleep 12; systemctl is-failed corosync && systemctl start corosync");
     await until(`${RUNS} && ${IN_UNIT}`);
   });
@@ -116,6 +117,14 @@ describe.skipIf(skip !== undefined)("after crm cluster init", () => {
   test("sbd is active while the watchdog is in use", async () => {
     await must("echo SBD_WATCHDOG_DEV=/dev/watchdog > /etc/default/pacemaker; crm cluster restart");
     await until("systemctl is-active sbd");
+  });
+
+  test("check says that corosync was stopped, or that its unit is masked", async () => {
+    await must("crm cluster stop; quorate check | grep 'Corosync was stopped in order'");
+    await must("ln -s /dev/null /run/systemd/transient/corosync.service");
+    await must("quorate check | grep 'The unit corosync.service is masked'");
+    await must("rm /run/systemd/transient/corosync.service; systemctl daemon-reload; crm cluster start");
+    await until(RUNS);
   });
 
   test("if pacemaker.service is masked, corosync starts the manager itself", async () => {

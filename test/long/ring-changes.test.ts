@@ -132,7 +132,7 @@ describe.skipIf(skip !== undefined)("a change of the ring", () => {
     const before = await settled(lab, THREE);
     await lab.must("server9", CLOSE_RING_PORT);
     const failed = await lab.sh("server9", await joinLine(lab, "server6"), undefined, SLOW_MS);
-    expect(failed.stderr).toMatch(/This host has left again.*UDP port 5405/);
+    expect(failed.stderr).toMatch(/UDP port 5405.*\nThis host has left again/);
     expect(await settled(lab, THREE, SLOW_MS)).toBe(before);
     expect(await lab.must("server7", "crm_node -l")).not.toContain("server9");
     await lab.must("server9", `nft flush ruleset; ${await joinLine(lab, "server6")}`);

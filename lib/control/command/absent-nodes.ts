@@ -5,9 +5,9 @@ import { connectCfg } from "../../client/cfg.ts";
 import { connectCmap } from "../../client/cmap.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import {
-  type Absence,
-  type Arrival,
   bareAbsence,
+  type LiveSender,
+  type MissingNode,
   type PathFacts,
   ranked,
   type SightingKind,
@@ -83,7 +83,7 @@ class Search {
     private readonly members: readonly number[],
   ) {}
 
-  async run(missing: readonly Missing[], effort: Effort): Promise<readonly Absence[]> {
+  async run(missing: readonly Missing[], effort: Effort): Promise<readonly MissingNode[]> {
     const { observer, members, paths, memberAddresses } = this;
     for (const id of members)
       for (const address of await observer.addressesOf(id)) memberAddresses.add(address);
@@ -110,7 +110,7 @@ class Search {
   private async ofListed(
     one: Missing,
     observed: Observed,
-    strays: readonly Arrival[],
+    strays: readonly LiveSender[],
   ): Promise<Sought> {
     const { arrivals, silences, forbidden } = observed;
     const own = this.paths.get(one.nodeId!);
@@ -138,7 +138,7 @@ class Search {
   private async ofUnlisted(
     all: readonly Missing[],
     { arrivals, forbidden }: Observed,
-    strays: readonly Arrival[],
+    strays: readonly LiveSender[],
   ): Promise<readonly Sought[]> {
     const { observer, members, memberAddresses } = this;
     const { hasList } = observer.traits;
@@ -196,7 +196,7 @@ class Search {
     }));
   }
 
-  private absenceOf({ node, nodeId, isLost, paths, kind }: Sought): Absence {
+  private absenceOf({ node, nodeId, isLost, paths, kind }: Sought): MissingNode {
     const [first = bareAbsence(node, "unknown").sightings[0], ...rest] = paths.map((path) =>
       sightingOf(path, nodeId),
     );
@@ -209,7 +209,7 @@ async function search(
   session: Session,
   status: ClusterStatus | undefined,
   effort: Effort,
-): Promise<readonly Absence[]> {
+): Promise<readonly MissingNode[]> {
   const opened: { close(): void }[] = [];
   const kept = <Client extends { close(): void }>(client: Client): Client => {
     opened.push(client);
@@ -237,7 +237,7 @@ export async function lookForAbsent(
   session: Session,
   status: ClusterStatus | undefined,
   effort: Effort,
-): Promise<readonly Absence[]> {
+): Promise<readonly MissingNode[]> {
   try {
     return await search(session, status, effort);
   } catch (error) {
@@ -252,6 +252,6 @@ export async function lookForAbsent(
 export function unseenNodes(
   status: ClusterStatus | undefined,
   kind: "denied" | "unknown",
-): readonly Absence[] {
+): readonly MissingNode[] {
   return (status ? absentVoters(status) : []).map(({ name }) => bareAbsence(name, kind));
 }

@@ -3,7 +3,7 @@
 import type { Session } from "../../cli/tool.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import { connectQuorum } from "../../client/quorum.ts";
-import { type Absence, missingNodesOf } from "../../findings/absence/sighting.ts";
+import { adviceLimitsOf, type MissingNode } from "../../findings/absence/sighting.ts";
 import { isForOneNode } from "../../findings/mistakes/locations.ts";
 import { ConfigSurvey } from "../../findings/mistakes/survey.ts";
 import { bareFacts } from "../../findings/selections.ts";
@@ -28,7 +28,7 @@ const votersOf = ({ nodes }: ClusterStatus): readonly NodeState[] =>
 export async function liveLossFacts(
   session: Session,
   status: ClusterStatus,
-  absences?: readonly Absence[],
+  absences?: readonly MissingNode[],
 ): Promise<LossFacts | undefined> {
   try {
     const quorum = await connectQuorum(session.ipc);
@@ -36,7 +36,7 @@ export async function liveLossFacts(
     if (!countsVotes) return alwaysQuorate(status);
     const facts = await ringKnowledge(session, votersOf(status));
     if (facts.count === undefined || facts.count.missing.length === 0) return facts;
-    const seen = missingNodesOf(absences ?? (await lookForAbsent(session, status, "glance")));
+    const seen = adviceLimitsOf(absences ?? (await lookForAbsent(session, status, "glance")));
     return { ...facts, count: { ...facts.count, seen } };
   } catch (error) {
     if (error instanceof IpcError || error instanceof CorosyncError) return undefined;

@@ -4,7 +4,7 @@ import type { Session } from "../../cli/tool.ts";
 import type { CfgClient } from "../../client/cfg.ts";
 import type { CmapClient } from "../../client/cmap.ts";
 import { CorosyncError } from "../../client/corosync.ts";
-import type { Arrival, NodePath, RingTraits } from "../../findings/absence/sighting.ts";
+import type { LiveSender, NodePath, RingTraits } from "../../findings/absence/sighting.ts";
 import {
   FORBIDDEN_PREFIX,
   LISTENED_KEY,
@@ -34,7 +34,7 @@ export interface ObservedPath extends NodePath {
 
 export interface Observed {
   /** Undefined if corosync has not listened for long enough. */
-  readonly arrivals: readonly Arrival[] | undefined;
+  readonly arrivals: readonly LiveSender[] | undefined;
   /** By address: the time since its last datagram. */
   readonly silences: ReadonlyMap<string, number>;
   /** The addresses to which this host's firewall does not send. */
@@ -187,7 +187,7 @@ export class RingObserver {
   private async countedPings(
     absent: ReadonlyMap<number, readonly ObservedPath[]>,
     waits: boolean,
-  ): Promise<readonly Arrival[]> {
+  ): Promise<readonly LiveSender[]> {
     const paths = [...absent].flatMap(([nodeId, own]) => own.map((path) => ({ nodeId, ...path })));
     const counts = (kind: "ping" | "pong"): Promise<readonly number[]> =>
       Promise.all(

@@ -1,4 +1,5 @@
 /** Finds out why the cluster does not run on this host, from corosync's own test of its files, from systemd, and from the logs. */
+
 import { isRejection } from "../../base/error.ts";
 import { inputs } from "../../base/input-kinds.ts";
 import type { Session } from "../../cli/tool.ts";
@@ -10,7 +11,8 @@ import type { StartTrouble } from "../../findings/not-running.ts";
 import { isUnitUsable, unitFile } from "../../host/agents/unit-files.ts";
 import { journalLines, unitWords } from "../../host/evidence/journal.ts";
 import { logFileParts } from "../../host/host-log.ts";
-import { readTextFile } from "../../runtime/disk.ts";
+import { readTextFile, readWhole } from "../../runtime/disk.ts";
+import { nodeFs } from "../../runtime/engine/builtin.ts";
 import { COROSYNC_PID_FILE, pidOfDaemon } from "../../runtime/pidfile.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
 
@@ -22,12 +24,15 @@ const IN_ORDER = /Corosync Cluster Engine exiting normally|Stopped while waiting
 /** Lines of corosync name their subsystem. In the legacy form, the manager writes into the same file. */
 const OF_COROSYNC = /\[[A-Z]{2,6} *\]|\[pcmk +\]/;
 const OF_MANAGER = /pacemaker/;
+const STARTING = /Corosync Cluster Engine .*(starting up|started and ready)/;
 const ERROR = /\b(error|crit|ERROR|CRIT)\b/;
 /** The time at the beginning of a line, up to its seconds. */
 const STAMP = /^\w{3} +\d+ \d\d:\d\d:\d\d/;
 /** The key is named as in daemon/corosync/sealing.ts. */
 const isAboutKey = (text: string, { totem }: CorosyncConfig): boolean =>
   text.includes(totem.keyfile);
+
+const changedAt = (path: string): number => nodeFs().statSync(path).mtimeMs;
 
 /** Returns what `corosync -t` objects to. */
 async function fileTrouble(
@@ -45,7 +50,9 @@ async function fileTrouble(
     )?.name;
     if (!session.exists(key)) return { kind: "key", text, file: key, from: other };
     // Other users must not be able to read the key.
-    if (process.getuid?.() === 0) return { kind: "key", text, file: key, from: undefined };
+    const read = readWhole(key, inputs.ringKey);
+    if (!(isRejection(read) && read.code === "EACCES"))
+      return { kind: "key", text, file: key, from: undefined };
   }
   const place = config && (await lookUpLocalNode(config));
   if (place === undefined || !isRejection(place)) return undefined;
@@ -60,9 +67,13 @@ async function failureOf(unit: string): Promise<string | undefined> {
   return words?.find((word) => word !== "success" && word !== "exec-condition");
 }
 
-function linesInFiles(file: string): readonly string[] {
+/** Returns the lines of the log files that were written since corosync's last start. */
+function linesInFiles(file: string, since = 0): readonly string[] {
   try {
-    return logFileParts(file, {}).flatMap(({ text }) => text.split("\n"));
+    return logFileParts(file, {}).flatMap(({ path, text }) => {
+      const lines = changedAt(path) < since ? [] : text.split("\n");
+      return lines.slice(lines.findLastIndex((line) => STARTING.test(line)) + 1);
+    });
   } catch {
     // This user cannot read them.
     return [];
@@ -94,26 +105,28 @@ async function corosyncEnd(file: string): Promise<StartTrouble> {
   );
   const result = await failureOf("corosync");
   const lines = written.length > 0 ? written : await linesInJournal("corosync");
-  const text = lastError(lines.filter((line) => !line.includes("[pcmk"))) ?? lines.at(-1);
-  if (result === undefined && (text === undefined || IN_ORDER.test(text)))
-    return { kind: "stopped", text };
+  const error = lastError(lines.filter((line) => !line.includes("[pcmk")));
+  const text = error ?? lines.at(-1);
+  const isInOrder = text === undefined || IN_ORDER.test(text);
+  if (result === undefined && isInOrder) return { kind: "stopped", text };
   return {
     kind: "ended",
     service: "corosync",
     result,
-    text: IN_ORDER.test(text ?? "") ? undefined : text,
+    text: isInOrder ? undefined : text,
+    isError: error !== undefined,
   };
 }
 
 async function managerEnd(file: string): Promise<StartTrouble> {
   const result = await failureOf("pacemaker");
-  const written = linesInFiles(file).filter(
+  const written = linesInFiles(file, changedAt(COROSYNC_PID_FILE)).filter(
     (line) => OF_MANAGER.test(line) && !OF_COROSYNC.test(line),
   );
   const text = lastError(written) ?? (result && (await linesInJournal("pacemakerd")).at(-1));
   return result === undefined && text === undefined
     ? { kind: "no-manager" }
-    : { kind: "ended", service: "pacemaker", result, text };
+    : { kind: "ended", service: "pacemaker", result, text, isError: true };
 }
 
 /** Returns the first obstacle on the way of a start; undefined if this host has no corosync.conf. */

@@ -1,14 +1,13 @@
 /** Says why nodes have not come online, for a command that has waited in vain. */
 import type { Session } from "../../cli/tool.ts";
-import { absenceSteps, absenceText } from "../../findings/absence/texts.ts";
-import { commandText } from "../../findings/finding.ts";
+import { absenceText } from "../../findings/absence/texts.ts";
 import { startTroubleText } from "../../findings/not-running.ts";
 import { lookForAbsent } from "./absent-nodes.ts";
 import { statusHere } from "./named-nodes.ts";
 import { startTrouble } from "./start-trouble.ts";
 
 /**
- * Returns the sentences of `quorate check` on lines of their own, each after a line break; "" if nothing is known.
+ * Returns the sentences of `quorate check` after a line break; "" if nothing is known.
  * @param names the nodes that were waited for; undefined for all
  */
 export async function whyAbsent(session: Session, names?: readonly string[]): Promise<string> {
@@ -18,8 +17,5 @@ export async function whyAbsent(session: Session, names?: readonly string[]): Pr
   const all = await lookForAbsent(session, status, "knock");
   const absences = all.filter(({ node }) => names?.includes(node) ?? true);
   if (absences.length === 0) return "";
-  const steps = absenceSteps(absences).map(
-    (step) => `\n${step.on ? `[${step.on}]` : ""}# ${commandText(step)}`,
-  );
-  return `\n${absenceText(absences)}${steps.join("")}`;
+  return `\n${absenceText(absences)}`;
 }

@@ -1,5 +1,5 @@
 /** Decides what this host has seen of a node that is missing. control/command/absent-nodes.ts collects the facts, and texts.ts words the result. */
-import type { MissingNodes } from "../../pacemaker/status/last-resorts.ts";
+import type { AdviceLimits } from "../../pacemaker/status/last-resorts.ts";
 import type { KnockResult, Sender } from "../../wire/ring-observations.ts";
 
 /** The most telling first. Up to `other-ring`, the node's corosync is known or likely to run. */
@@ -48,14 +48,14 @@ export interface NodePath {
 }
 
 /** A sender whose datagrams keep arriving. */
-export interface Arrival extends Sender {
+export interface LiveSender extends Sender {
   readonly address: string;
   readonly isAnswering: boolean;
 }
 
 export interface PathFacts extends NodePath {
   /** From the node's address, or else from another one that is probably the node's. */
-  readonly arrival?: Arrival | undefined;
+  readonly arrival?: LiveSender | undefined;
   /** The time since the last datagram; undefined if there was none. */
   readonly silentMs?: number | undefined;
   readonly isForbidden?: boolean;
@@ -85,7 +85,7 @@ export interface RingTraits {
   readonly isObserved: boolean;
 }
 
-export interface Absence {
+export interface MissingNode {
   /** The name of the node, or the address of a sender that has none. */
   readonly node: string;
   readonly nodeId?: number | undefined;
@@ -104,7 +104,7 @@ const AFTER_LAST_MS = 3000;
 
 function kindOfArrival(
   path: PathFacts,
-  arrival: Arrival,
+  arrival: LiveSender,
   nodeId: number | undefined,
 ): SightingKind {
   if (arrival.kind !== "call") return arrival.kind;
@@ -149,22 +149,22 @@ export function sightingOf(path: PathFacts, nodeId: number | undefined): Sightin
 const rankOf = (kind: SightingKind): number => KINDS.indexOf(kind);
 
 /** Puts the most telling sighting first. One with a datagram tells more than any silence. */
-export function ranked([first, ...rest]: Absence["sightings"]): Absence["sightings"] {
+export function ranked([first, ...rest]: MissingNode["sightings"]): MissingNode["sightings"] {
   const [best = first, ...others] = [first, ...rest].toSorted(
     (a, b) => Number(!a.arrival) - Number(!b.arrival) || rankOf(a.kind) - rankOf(b.kind),
   );
   return [best, ...others];
 }
 
-export const kindOf = ({ sightings: [first] }: Absence): SightingKind => first.kind;
+export const kindOf = ({ sightings: [first] }: MissingNode): SightingKind => first.kind;
 
-const as = (absence: Absence, kind: SightingKind): Absence => ({
+const as = (absence: MissingNode, kind: SightingKind): MissingNode => ({
   ...absence,
   sightings: [{ ...absence.sightings[0], kind }],
 });
 
 /** Returns an absence of which only the kind is known. */
-export const bareAbsence = (node: string, kind: SightingKind): Absence => ({
+export const bareAbsence = (node: string, kind: SightingKind): MissingNode => ({
   node,
   sightings: [{ kind, link: 0, port: 0 }],
 });
@@ -172,7 +172,7 @@ export const bareAbsence = (node: string, kind: SightingKind): Absence => ({
 const SILENCES: ReadonlySet<SightingKind> = new Set(["silent-host", "silent", "untried"]);
 
 /** Explains the silences that follow from udp and udpu, where only the lowest node of a ring calls the others. */
-export function withOtherRings(all: readonly Absence[]): readonly Absence[] {
+export function withOtherRings(all: readonly MissingNode[]): readonly MissingNode[] {
   const callers = all.filter(({ sightings }) => sightings[0].arrival !== undefined);
   return all.map((one) => {
     const isLed = callers.some(({ nodeId = 0 }) => nodeId < (one.nodeId ?? Infinity));
@@ -184,11 +184,11 @@ export function withOtherRings(all: readonly Absence[]): readonly Absence[] {
 
 /** Adds what other members know. @param answering the nodes that some member's corosync reaches */
 export function withWitnesses(
-  all: readonly Absence[],
+  all: readonly MissingNode[],
   answering: readonly string[],
-): readonly Absence[] {
+): readonly MissingNode[] {
   // A link counts as up for a moment after its other end has closed.
-  const isOpen = (one: Absence): boolean => rankOf(kindOf(one)) > rankOf("forbidden");
+  const isOpen = (one: MissingNode): boolean => rankOf(kindOf(one)) > rankOf("forbidden");
   const unseen = [...new Set(answering)].filter((name) => !all.some(({ node }) => node === name));
   return [
     ...all.map((one) => (answering.includes(one.node) && isOpen(one) ? as(one, "answers") : one)),
@@ -197,11 +197,17 @@ export function withWitnesses(
 }
 
 /** With these, a node's silence is no sign that it is off. */
-const HIDDEN: ReadonlySet<SightingKind> = new Set(["forbidden", "rejected", "unknown", "denied"]);
+const HIDDEN: ReadonlySet<SightingKind> = new Set([
+  "forbidden",
+  "rejected",
+  "silent-host",
+  "unknown",
+  "denied",
+]);
 const STOPPED: ReadonlySet<SightingKind> = new Set(["member", "closed", "no-arp", "untried"]);
 
 /** Returns which advice the evidence forbids. */
-export function missingNodesOf(all: readonly Absence[]): MissingNodes {
+export function adviceLimitsOf(all: readonly MissingNode[]): AdviceLimits {
   const names = (is: (kind: SightingKind) => boolean): readonly string[] =>
     all.flatMap((one) => (is(kindOf(one)) ? one.node : []));
   return {

@@ -5,14 +5,14 @@ import { DEFAULT_CONF_PATH } from "../../corosync/conf/path.ts";
 import { BEFORE_START } from "../../pacemaker/status/recommended.ts";
 import { commandText, crm, inquiry, type RemedyCommand } from "../finding.ts";
 import {
-  type Absence,
   kindOf,
+  type MissingNode,
   type RingTraits,
   type Sighting,
   type SightingKind,
 } from "./sighting.ts";
 
-interface Case extends Sighting, Pick<Absence, "nodeId" | "isLost"> {
+interface Case extends Sighting, Pick<MissingNode, "nodeId" | "isLost"> {
   readonly ring: RingTraits | undefined;
   /** The names of the nodes. */
   readonly who: string;
@@ -74,8 +74,8 @@ const WORDINGS: Readonly<Record<SightingKind, Wording>> = {
   member: {
     seen: ({ who }) =>
       `Corosync on ${who} is in the ring, but pacemakerd has not joined from there`,
-    meaning: () =>
-      'Most likely only corosync runs there. If a start does not help, "quorate check" there says why.',
+    meaning: (one) =>
+      `Most likely only corosync runs there${isMulticast(one) ? "; otherwise the network drops multicast" : ""}. If a start does not help, "quorate check" there says why.`,
     steps: start,
   },
   "other-transport": {
@@ -239,7 +239,7 @@ const WORDINGS: Readonly<Record<SightingKind, Wording>> = {
 
 const MOST_NAMES = 5;
 
-function caseOf(same: readonly Absence[], at = 0): Case {
+function caseOf(same: readonly MissingNode[], at = 0): Case {
   const { sightings, nodeId, isLost = false, ring } = same[0]!;
   const placed = same.map(({ node, sightings: own }) => {
     const address = own[at]?.address ?? node;
@@ -253,10 +253,10 @@ function caseOf(same: readonly Absence[], at = 0): Case {
 }
 
 /** The other links only add what was observed there, if that differs. */
-function textOf(same: readonly Absence[]): string {
+function textOf(same: readonly MissingNode[]): string {
   const [best, ...others] = same[0]!.sightings.map((_, at) => caseOf(same, at));
   const { seen, meaning } = WORDINGS[best!.kind];
-  const differing = others.filter(({ kind }) => kind !== best!.kind && kind !== "untried");
+  const differing = others.filter(({ kind }) => kind !== best!.kind);
   const onLink = (one: Case): string => ` Link ${one.link}: ${WORDINGS[one.kind].seen(one)}.`;
   const ports = others.filter(({ kind, port }) => kind === best!.kind && port !== best!.port);
   const alike = ports.map(
@@ -267,7 +267,7 @@ function textOf(same: readonly Absence[]): string {
 }
 
 /** Returns the sentences about these nodes. Nodes of which the same was seen share theirs. */
-export function absenceText(all: readonly Absence[]): string {
+export function absenceText(all: readonly MissingNode[]): string {
   const alike = Map.groupBy(all, (one) =>
     textOf([{ ...one, node: "", sightings: withoutAddresses(one) }]),
   );
@@ -275,7 +275,7 @@ export function absenceText(all: readonly Absence[]): string {
 }
 
 /** An address that is not the sender's stays, as the sentence depends on it. */
-function withoutAddresses({ sightings: [first, ...rest] }: Absence): Absence["sightings"] {
+function withoutAddresses({ sightings: [first, ...rest] }: MissingNode): MissingNode["sightings"] {
   const plain = (one: Sighting): Sighting =>
     one.arrival && one.arrival.address !== one.address
       ? one
@@ -284,7 +284,7 @@ function withoutAddresses({ sightings: [first, ...rest] }: Absence): Absence["si
 }
 
 /** Returns the next step for each node, and each command once. */
-export function absenceSteps(all: readonly Absence[]): readonly RemedyCommand[] {
+export function absenceSteps(all: readonly MissingNode[]): readonly RemedyCommand[] {
   const steps = all.flatMap((one) => WORDINGS[kindOf(one)].steps(one.node, caseOf([one])));
   return [...new Map(steps.map((step) => [`${step.on} ${commandText(step)}`, step])).values()];
 }

@@ -3,7 +3,7 @@
 import type { Score } from "../../base/score.ts";
 import type { Cause, OrderCycle, Verb } from "../scheduler/api.ts";
 import type { Hold } from "../status/holds.ts";
-import type { MissingNodes } from "../status/last-resorts.ts";
+import type { AdviceLimits } from "../status/last-resorts.ts";
 import type { PlacementStrategy } from "../status/options.ts";
 import type { Program } from "../status/programs.ts";
 import type { QuorumDeviceState } from "../status/quorum-device.ts";
@@ -178,7 +178,7 @@ export interface LiveFacts {
   readonly failedFencings?: ReadonlyMap<string, FailedFencing>;
   readonly evidence?: readonly Evidence[];
   readonly votes?: RingVotes | undefined;
-  readonly seen?: MissingNodes | undefined;
+  readonly seen?: AdviceLimits | undefined;
   /** Groups of another cluster manager on the same ring. */
   readonly otherManagers?: readonly string[];
   readonly quorumDevice?: QuorumDeviceState | undefined;

@@ -5,7 +5,7 @@ import type { XmlElement } from "../../base/xml/node.ts";
 import type { Contribution } from "../scheduler/api.ts";
 import type { Action, Rsc } from "../scheduler/model.ts";
 import type { Schedule } from "../scheduler/schedule.ts";
-import { type MissingNodes, NONE_SEEN } from "../status/last-resorts.ts";
+import { type AdviceLimits, NONE_SEEN } from "../status/last-resorts.ts";
 import { contextOf } from "../status/nvsets.ts";
 import { parametersOf } from "../status/parameters.ts";
 import type { NodeState, ResourceState } from "../status/state.ts";
@@ -49,7 +49,7 @@ export class Inquiry {
     this.leaves = this.index.leaves;
   }
 
-  get seen(): MissingNodes {
+  get seen(): AdviceLimits {
     return this.live.seen ?? NONE_SEEN;
   }
 

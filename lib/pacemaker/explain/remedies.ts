@@ -5,7 +5,7 @@
 
 import { commandText, dangers } from "../../base/suggested-command.ts";
 import { TURN_ATTRIBUTE } from "../cib/attributes.ts";
-import type { MissingNodes, RiskyCommand } from "../status/last-resorts.ts";
+import type { AdviceLimits, RiskyCommand } from "../status/last-resorts.ts";
 import { confirmation } from "../status/last-resorts.ts";
 import { outsiderRemedy } from "../status/program-texts.ts";
 import { protocolState } from "../status/programs.ts";
@@ -40,7 +40,7 @@ export const risky = ({ words, danger }: RiskyCommand): Remedy => dangerous(word
 export const WHY_MISSING: Remedy = command(["quorate", "check"], "says why the node is missing");
 
 /** Returns what ends the wait for a fencing. A node that is online, or sends, must not be confirmed as off. */
-export function endUnclean({ name, online }: NodeState, { notOff }: MissingNodes): Remedy {
+export function endUnclean({ name, online }: NodeState, { notOff }: AdviceLimits): Remedy {
   return online || notOff.includes(name)
     ? remark(
         `wait until ${name} has been fenced; if that fails, repair its fence device or turn it off`,

@@ -10,7 +10,7 @@ import { dangers } from "../../base/suggested-command.ts";
 import { visibleText } from "../../base/visible-text.ts";
 import { attr, child, type XmlElement } from "../../base/xml/node.ts";
 import { nvpairValue } from "../cib/attributes.ts";
-import type { MissingNodes } from "./last-resorts.ts";
+import type { AdviceLimits } from "./last-resorts.ts";
 import type { ClusterStatus } from "./state.ts";
 
 export const HOLDS_ATTRIBUTE = "#quorate-held";
@@ -45,7 +45,7 @@ interface HoldKind {
   /** What an administrator can do if the cluster does not end it. */
   readonly advice?: string;
   /** It also ends when its nodes are confirmed as off. */
-  readonly isConfirmable?: true;
+  readonly isConfirmable?: boolean;
 }
 
 const holdKinds = {
@@ -209,8 +209,7 @@ export type HoldReason = keyof typeof holdKinds;
 
 /** Returns the kind of a hold. One that a later release reports is shown, too. */
 export function kindOf({ reason, resources, isMember }: Hold): HoldKind {
-  if (reason === "fencing" && isMember)
-    return { ...holdKinds.fencing, advice: "repair the device" };
+  if (reason === "fencing" && isMember) return { ...holdKinds.fencing, isConfirmable: false };
   const isPartial = resources && (reason === "operations" || reason === "takeover");
   if (isPartial) return { ...holdKinds[reason], affects: "some" };
   if (Object.hasOwn(holdKinds, reason)) return holdKinds[reason as HoldReason];
@@ -264,7 +263,7 @@ export function holdText(hold: Hold, formatTime: (epoch: number) => string): str
  * Returns what an administrator can do; undefined if waiting is enough.
  * @param seen undefined if nobody has asked corosync whether the nodes send
  */
-export function holdAdvice(hold: Hold, seen?: MissingNodes): string | undefined {
+export function holdAdvice(hold: Hold, seen?: AdviceLimits): string | undefined {
   const { advice, isConfirmable } = kindOf(hold);
   if (hold.until !== undefined) return undefined;
   if (!isConfirmable) return advice;

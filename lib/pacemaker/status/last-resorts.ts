@@ -9,7 +9,7 @@ export interface RiskyCommand {
 }
 
 /** What this host has seen of the missing nodes, as far as it forbids advice. */
-export interface MissingNodes {
+export interface AdviceLimits {
   /** Their datagrams arrive, or something hides them. Nothing may confirm them as off, or take their votes away. */
   readonly notOff: readonly string[];
   /** Nothing shows that a start would help there. */
@@ -17,7 +17,7 @@ export interface MissingNodes {
 }
 
 /** For a status from a file, of whose nodes nothing can be seen. */
-export const NONE_SEEN: MissingNodes = { notOff: [], notStopped: [] };
+export const NONE_SEEN: AdviceLimits = { notOff: [], notStopped: [] };
 
 export const confirmation = (node: string): RiskyCommand => ({
   words: ["stonith_admin", "--confirm", node],
@@ -31,7 +31,7 @@ export const absentVoters = ({ nodes }: ClusterStatus): readonly NodeState[] =>
 /** Returns what gives quorum to the last surviving nodes. It assumes one vote each; corosync refuses a number below the votes present. */
 export function goOnAlone(
   status: ClusterStatus,
-  { notOff }: MissingNodes,
+  { notOff }: AdviceLimits,
 ): readonly RiskyCommand[] {
   if (notOff.length > 0) return [];
   const votes = status.nodes.filter(({ online, kind }) => online && kind === "member").length;

@@ -125,6 +125,19 @@ interface Wanted {
   readonly isUnattended?: boolean;
 }
 
+/** Returns the votes, and what was seen of the missing nodes. */
+async function ringFactsOf(
+  session: Session,
+  status: ClusterStatus | undefined,
+  isSaved: boolean,
+  isUnattended: boolean,
+): Promise<Pick<Facts, "absences"> & { readonly ring?: LossFacts | undefined }> {
+  if (status === undefined) return {};
+  if (isSaved) return { ring: alwaysQuorate(status) };
+  const absences = await lookForAbsent(session, status, isUnattended ? "glance" : "knock");
+  return { absences, ring: await liveLossFacts(session, status, absences) };
+}
+
 /**
  * Collects the facts about the running cluster, or about the configuration in a file.
  * @param conf the corosync.conf that belongs to the file
@@ -138,15 +151,7 @@ export async function collectFacts(
   const agents = new HostAgents(session);
   const cluster = doc === undefined ? undefined : await clusterFacts(session, doc, agents);
   const isSaved = (file ?? cibFileFromEnvironment(session)) !== undefined;
-  const absences =
-    cluster && !isSaved
-      ? await lookForAbsent(session, cluster.status, isUnattended ? "glance" : "knock")
-      : undefined;
-  const ring =
-    cluster &&
-    (isSaved
-      ? alwaysQuorate(cluster.status)
-      : await liveLossFacts(session, cluster.status, absences));
+  const { absences, ring } = await ringFactsOf(session, cluster?.status, isSaved, isUnattended);
   const past =
     cluster && !isSaved && !checksStandbys
       ? await new PastReader(session).failures(cluster.status)

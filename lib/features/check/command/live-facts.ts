@@ -5,7 +5,7 @@ import { CorosyncError } from "../../../client/corosync.ts";
 import { connectCpg } from "../../../client/cpg.ts";
 import { hasMissingNodes, lookForAbsent } from "../../../control/command/absent-nodes.ts";
 import { liveLossFacts } from "../../../control/command/live-survival.ts";
-import { missingNodesOf } from "../../../findings/absence/sighting.ts";
+import { adviceLimitsOf } from "../../../findings/absence/sighting.ts";
 import type { LiveFacts } from "../../../pacemaker/explain/explanation.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { askDeviceState } from "../../../tools/corosync/device-state.ts";
@@ -40,7 +40,7 @@ export async function liveFacts(session: Session, status: ClusterStatus): Promis
   return {
     otherManagers: await otherManagers(session),
     ...(hasMissingNodes(status) && {
-      seen: missingNodesOf(await lookForAbsent(session, status, "listen")),
+      seen: adviceLimitsOf(await lookForAbsent(session, status, "listen")),
     }),
     ...(status.quorate ? {} : { quorumDevice: await askDeviceState(session.ipc) }),
     ...(status.quorate ? {} : { votes: (await liveLossFacts(session, status))?.count }),

@@ -2,7 +2,7 @@
 
 import type { Session } from "../../../cli/tool.ts";
 import { lookForAbsent } from "../../../control/command/absent-nodes.ts";
-import type { Absence } from "../../../findings/absence/sighting.ts";
+import type { MissingNode } from "../../../findings/absence/sighting.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import type { RingFacts } from "../ring.ts";
 
@@ -10,7 +10,7 @@ const MAX_AGE_MS = 9000;
 
 export class AbsenceWatcher {
   private last:
-    | { readonly state: string; readonly at: number; readonly found: readonly Absence[] }
+    | { readonly state: string; readonly at: number; readonly found: readonly MissingNode[] }
     | undefined;
 
   constructor(private readonly session: Session) {}
@@ -20,7 +20,7 @@ export class AbsenceWatcher {
     status: ClusterStatus,
     ring: RingFacts | undefined,
     hasTime: boolean,
-  ): Promise<readonly Absence[]> {
+  ): Promise<readonly MissingNode[]> {
     const { session, last } = this;
     const present = [
       status.quorate,

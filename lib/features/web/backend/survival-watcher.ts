@@ -4,7 +4,7 @@ import type { Session } from "../../../cli/tool.ts";
 import { type JudgedSurvival, judgedSurvival } from "../../../control/command/live-survival.ts";
 import type { LossFacts } from "../../../control/forecast/node-loss.ts";
 import { forecastExpiry } from "../../../control/forecast/survival.ts";
-import type { Absence } from "../../../findings/absence/sighting.ts";
+import type { MissingNode } from "../../../findings/absence/sighting.ts";
 import { RelevantChanges } from "../../../pacemaker/status/relevant-changes.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { lossFactsWithPast, PastReader } from "../../../tools/history/past-reader.ts";
@@ -32,7 +32,7 @@ export class SurvivalWatcher {
   async current(
     status: ClusterStatus,
     isUrgent = false,
-    absences?: readonly Absence[],
+    absences?: readonly MissingNode[],
   ): Promise<readonly JudgedSurvival[]> {
     const { session } = this;
     const nodes = status.nodes.map(({ online, standby }) => online && !standby).join();

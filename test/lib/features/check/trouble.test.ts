@@ -123,8 +123,10 @@ test("a location with two rules keeps its name", async () => {
     expect([/linked/.test(text), /pcmk__/.test(text)]).toEqual([true, false]);
 });
 
-test("the advice for a member leaves out stonith_admin --confirm", () => {
+test("the advice for a member, or a node that may send, leaves out stonith_admin --confirm", () => {
   const hold = { reason: "fencing", nodes: ["a"] };
-  expect(holdAdvice(hold)).toContain("--confirm");
+  expect(holdAdvice(hold, { notOff: [] })).toContain("--confirm");
+  expect(holdAdvice(hold, { notOff: ["a"] })).not.toContain("--confirm");
+  expect(holdAdvice(hold)).not.toContain("--confirm");
   expect(holdAdvice({ ...hold, isMember: true })).toBe("repair the device");
 });

@@ -78,7 +78,7 @@ test.each([
   [
     "state c offline",
     "1 lost c; 6 fenced c",
-    "off: It was lost at {at 1000}, and fenced 5 s later. Check its power, its network and its log.",
+    "off: It was lost at {at 1000}, and fenced 5 s later.",
   ],
   ["state c offline", "1 fenced c; 6 lost c", "off: It was fenced at {at 1000}."],
   [`${WEB}; failcount web a 1`, "", "attention: The cluster has restarted it."],

@@ -1,0 +1,32 @@
+/** Pauses of corosync, and links that come and go, are notices. */
+import { expect, test } from "bun:test";
+import { findings } from "../../../lib/findings/findings.ts";
+import { factsWith } from "./sound-cluster.ts";
+
+const MINUTE = 60_000;
+const host = (pauses, outages = []) => ({
+  ring: { notInUse: [], brokenLinks: [], losses: { tokenMs: 3000, pauses, outages } },
+});
+const down = (nodeId, ...minutes) =>
+  minutes.map((one) => ({ nodeId, link: 0, agoMs: one * MINUTE, ms: 8000 }));
+const told = (hosts) =>
+  findings(factsWith([], hosts)).map(({ level, what }) => `${level}: ${what}`);
+
+test("a pause is named beside the token timeout, and is no fault of the links", () => {
+  const pauses = [2, 9].map((minutes) => ({ agoMs: minutes * MINUTE - 8000, ms: 10_000 }));
+  expect(told({ a: host([], down(3, 2, 9)), c: host(pauses) })).toEqual([
+    "notice: corosync on c was not scheduled for up to 10 s; the token timeout is 3 s",
+  ]);
+});
+
+test("the links of one host are told together, and once", () => {
+  const hosts = {
+    a: host([], down(3, 2, 9)),
+    b: host([], down(3, 2, 9)),
+    c: host([], down(1, 2, 9, 20)),
+  };
+  expect(told(hosts)).toEqual(["notice: link 0 from c to a and b comes and goes"]);
+  expect(told({ a: hosts.a })).toEqual(["notice: link 0 between a and c comes and goes"]);
+});
+
+test("one outage is no notice", () => expect(told({ a: host([], down(3, 2)) })).toEqual([]));

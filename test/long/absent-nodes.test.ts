@@ -165,7 +165,7 @@ const KNET_CAUSES: readonly Cause[] = [
     "its name is a loopback address",
     `echo '127.0.1.1 server8' > /etc/hosts; ${edit("s/172.25.12.8/server8/")}; ${START}`,
     says(CLOSED),
-    says(/corosync on server8 uses the wrong address 127.0.1.1/),
+    says(/server8 has the wrong address 127.0.1.1.*Other hosts cannot reach 127.0.1.1/s),
   ],
   [
     "its key is missing",
@@ -198,7 +198,7 @@ const KNET_CAUSES: readonly Cause[] = [
     "its port is in use",
     `timeout 3 perl -MIO::Socket -e '$s = IO::Socket::INET->new(LocalPort => 5405, Proto => "udp"); sleep' & sleep 1; ${START}; wait`,
     says(CLOSED),
-    says(/Its last words were: .*port 5405: already in use/),
+    says(/Its last words were .*port 5405: already in use/),
   ],
   [
     "only corosync runs",

@@ -123,7 +123,9 @@ describe.skipIf(skip !== undefined)("after crm cluster init", () => {
     await must("crm cluster stop; quorate check | grep 'Corosync was stopped in order'");
     await must("ln -s /dev/null /run/systemd/transient/corosync.service");
     await must("quorate check | grep 'The unit corosync.service is masked'");
-    await must("rm /run/systemd/transient/corosync.service; systemctl daemon-reload; crm cluster start");
+    await must(
+      "rm /run/systemd/transient/corosync.service; systemctl daemon-reload; crm cluster start",
+    );
     await until(RUNS);
   });
 

@@ -17,6 +17,12 @@ export const MOVED_FILES: Readonly<Record<string, string>> = {};
 
 export const CORRECTIONS: readonly Correction[] = [
   {
+    file: "cmd/pacemaker/refresh.test.ts",
+    tests: ["a refresh on a node without a manager fails, and says what to do"],
+    reason:
+      "The refusal offered to confirm a node as off, although its corosync can be in the ring.",
+  },
+  {
     file: "lib/features/check/trouble.test.ts",
     tests: [
       "a failure comes first with its output, and what follows from it is folded",

@@ -13,7 +13,7 @@ import { rootOf } from "../../pacemaker/status/tree.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import type { LossFacts } from "../forecast/node-loss.ts";
 import { isDoubtful, type Survival, survivalOf, survivalText } from "../forecast/survival.ts";
-import { lookForAbsent } from "./absent-nodes.ts";
+import { hasMissingNodes, lookForAbsent } from "./absent-nodes.ts";
 import { ringKnowledge } from "./ring-knowledge.ts";
 
 export interface JudgedSurvival extends Survival {
@@ -33,11 +33,14 @@ export async function liveLossFacts(
   try {
     const quorum = await connectQuorum(session.ipc);
     const countsVotes = await quorum.useModelOne().finally(() => quorum.close());
-    if (!countsVotes) return alwaysQuorate(status);
-    const facts = await ringKnowledge(session, votersOf(status));
-    if (facts.count === undefined || facts.count.missing.length === 0) return facts;
-    const seen = adviceLimitsOf(absences ?? (await lookForAbsent(session, status, "glance")));
-    return { ...facts, count: { ...facts.count, seen } };
+    const facts = countsVotes
+      ? await ringKnowledge(session, votersOf(status))
+      : alwaysQuorate(status);
+    if (!hasMissingNodes(status) && !facts.count?.missing.length) return facts;
+    return {
+      ...facts,
+      seen: adviceLimitsOf(absences ?? (await lookForAbsent(session, status, "glance"))),
+    };
   } catch (error) {
     if (error instanceof IpcError || error instanceof CorosyncError) return undefined;
     throw error;

@@ -2,6 +2,7 @@
 
 import { Inquiry } from "../../pacemaker/explain/inquiry.ts";
 import { scheduleStatus } from "../../pacemaker/scheduler/schedule.ts";
+import type { AdviceLimits } from "../../pacemaker/status/last-resorts.ts";
 import type { RingVotes } from "../../pacemaker/status/ring-votes.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { Forecast, type WhatIfFacts } from "./forecast.ts";
@@ -12,6 +13,7 @@ import type { SideVotes } from "./votes.ts";
 export interface LossFacts extends Pick<WhatIfFacts, "votes" | "timers" | "members"> {
   readonly count?: RingVotes | undefined;
   readonly past?: readonly PastFailure[] | undefined;
+  readonly seen?: AdviceLimits;
 }
 
 export class NodeLoss {
@@ -63,7 +65,9 @@ export class NodeLoss {
     const { status } = isGranted
       ? this.withQuorum
       : outcomeOf({ ...this.question, lost: [], off: [this.node], isQuorate: true });
-    this.traced = new Inquiry(scheduleStatus(status, { traceCauses: true }), {});
+    this.traced = new Inquiry(scheduleStatus(status, { traceCauses: true }), {
+      seen: this.facts.seen,
+    });
     return this.traced;
   }
 }

@@ -11,7 +11,6 @@ import { command, risky, WHY_MISSING } from "../../pacemaker/explain/remedies.ts
 import { Fencers } from "../../pacemaker/fencing/fencers.ts";
 import { decisionText, obstacleText, type Wording } from "../../pacemaker/render/causes.ts";
 import {
-  type RingVotes,
   removeVoter,
   staleVoter,
   unknownVotersText,
@@ -21,7 +20,7 @@ import { allServices, rolesServed, serves } from "../../pacemaker/status/service
 import type { ClusterStatus, ResourceState } from "../../pacemaker/status/state.ts";
 import { rootOf } from "../../pacemaker/status/tree.ts";
 import { turnOf } from "../../pacemaker/status/turns.ts";
-import type { NodeLoss } from "./node-loss.ts";
+import type { LossFacts, NodeLoss } from "./node-loss.ts";
 import type { PastFailure } from "./past-failure.ts";
 
 export interface TakeoverObstacle {
@@ -73,9 +72,9 @@ function isMaintained({ nodes, now }: ClusterStatus, name: string): boolean {
   return node.maintenance || (turnOf(node, now)?.step ?? "stopped") !== "stopped";
 }
 
-function staleVoterRemedies(count: RingVotes | undefined): readonly Remedy[] {
+function staleVoterRemedies({ count, seen }: LossFacts): readonly Remedy[] {
   if (count === undefined || count.unknown.length === 0) return [];
-  if (count.unknown.some((name) => count.seen?.notOff.includes(name))) return [WHY_MISSING];
+  if (count.unknown.some((name) => seen?.notOff.includes(name))) return [WHY_MISSING];
   const stale = staleVoter(count);
   if (stale === undefined) return [advice(unknownVotersText(count))];
   return [risky(removeVoter(stale))];
@@ -102,11 +101,11 @@ export function quorumObstacles(loss: NodeLoss, parts: Parts): readonly Takeover
   const because = causes.length === 0 ? "" : `, because ${listText(causes)}`;
   const remedies = [
     ...absent.map((name) =>
-      count?.seen?.notStopped.includes(name)
+      facts.seen?.notStopped.includes(name)
         ? WHY_MISSING
         : command(["crm", "cluster", "start"], `on ${name}`),
     ),
-    ...staleVoterRemedies(count),
+    ...staleVoterRemedies(facts),
     ...(lacking === ""
       ? []
       : [advice(`see that corosync-qdevice runs on ${lacking}, and reaches corosync-qnetd`)]),

@@ -1,6 +1,6 @@
 /** The votes as corosync counts them. Its list can have nodes that the CIB does not have. */
 
-import type { AdviceLimits, RiskyCommand } from "./last-resorts.ts";
+import type { RiskyCommand } from "./last-resorts.ts";
 
 export interface RingVotes {
   readonly present: number;
@@ -12,7 +12,6 @@ export interface RingVotes {
   readonly unknown: readonly string[];
   /** One of those has only an address in corosync.conf, by which `quorate remove` does not take it. */
   readonly hasNameless?: true;
-  readonly seen?: AdviceLimits;
 }
 
 /** Returns " (now 2 of 4 votes, 3 needed; missing: a, b)"; "" if the votes are not known. */

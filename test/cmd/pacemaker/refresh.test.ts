@@ -42,5 +42,5 @@ test("a refresh on a member is done", async () => {
 test("a refresh on a node without a manager fails, and says what to do", async () => {
   const { exit, out = "", err } = await refresh("n2");
   expect([exit, out]).toEqual([1, ""]);
-  expect(err).toMatch(/refuses .* d on n2: .*stonith_admin --confirm/);
+  expect(err).toMatch(/refuses .* d on n2: .*Start the cluster there, or see quorate check/);
 });

@@ -134,7 +134,7 @@ test("if the agent always fails, resources wait until an administrator confirms 
     ${failures}
     Held Back:
       * fencing of server7 fails: device F on {node} could not fence it (Unable to connect to the power switch); it is tried again at {any}
-      * to change this, repair the device, or use stonith_admin --confirm, {any}`,
+      * to change this, repair the device, or see quorate check for other ways`,
   );
   stage.event(() => stage.fence("server6", "confirm", "server7"));
   expect(stage.untilRuns("web", "server8")).toBeLessThan(1);

@@ -5,6 +5,7 @@ import { connectCfg } from "../../client/cfg.ts";
 import { connectCmap } from "../../client/cmap.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import {
+  adviceLimitsOf,
   bareAbsence,
   type LiveSender,
   type MissingNode,
@@ -15,7 +16,7 @@ import {
   withOtherRings,
 } from "../../findings/absence/sighting.ts";
 import { addressesOf } from "../../host/host-health.ts";
-import { absentVoters } from "../../pacemaker/status/last-resorts.ts";
+import { type AdviceLimits, absentVoters } from "../../pacemaker/status/last-resorts.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { isLost } from "../../pacemaker/status/stateless.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
@@ -254,4 +255,14 @@ export function unseenNodes(
   kind: "denied" | "unknown",
 ): readonly MissingNode[] {
   return (status ? absentVoters(status) : []).map(({ name }) => bareAbsence(name, kind));
+}
+
+/** Returns which advice is forbidden now, for a command that tries no port; undefined if no node is missing. */
+export async function adviceLimits(
+  session: Session,
+  status: ClusterStatus,
+): Promise<AdviceLimits | undefined> {
+  return hasMissingNodes(status)
+    ? adviceLimitsOf(await lookForAbsent(session, status, "listen"))
+    : undefined;
 }

@@ -4,6 +4,7 @@ import { localTime } from "../../host/local-time.ts";
 import { constraintScore, explain } from "../../pacemaker/explain/explain.ts";
 import { explanationText } from "../../pacemaker/render/explanation.ts";
 import { scheduleStatus } from "../../pacemaker/scheduler/schedule.ts";
+import { absentVoters } from "../../pacemaker/status/last-resorts.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { serviceTrouble } from "../verbs/named.ts";
 
@@ -17,8 +18,11 @@ export function explanationOf(status: ClusterStatus, names: readonly string[]): 
     scores: false,
   };
   const troubles = names.flatMap((name) => serviceTrouble(status, name)?.text.concat("\n") ?? []);
+  // Nobody has asked corosync here, so the advice about missing nodes is left to the check.
+  const missing = absentVoters(status).map(({ name }) => name);
+  const seen = { notOff: missing, notStopped: missing };
   const texts = names
-    .flatMap((name) => explain(plan, name, {}))
+    .flatMap((name) => explain(plan, name, { seen }))
     .map((one) => explanationText(one, display));
   return [...troubles, ...texts].join("");
 }

@@ -1,6 +1,8 @@
 /** crm_resource --why: why resources do not run. Loaded on demand, as it may need the scheduler. */
+
 import { Exit } from "../../base/exit.ts";
 import { element, type XmlElement } from "../../base/xml/node.ts";
+import { adviceLimits } from "../../control/command/absent-nodes.ts";
 import { localTime } from "../../host/local-time.ts";
 import { constraintScore, explainResources } from "../../pacemaker/explain/explain.ts";
 import type { Explanation, Remedy } from "../../pacemaker/explain/explanation.ts";
@@ -8,6 +10,7 @@ import { decisionText, failureText, obstacleText } from "../../pacemaker/render/
 import { ListWriter } from "../../pacemaker/render/list-writer.ts";
 import { mergedCheck } from "../../pacemaker/render/older-xml.ts";
 import { scheduleStatus } from "../../pacemaker/scheduler/schedule.ts";
+import type { AdviceLimits } from "../../pacemaker/status/last-resorts.ts";
 import { locationsOf } from "../../pacemaker/status/locations.ts";
 import type { NodeState, ResourceState } from "../../pacemaker/status/state.ts";
 import { leavesOf, topOf, withoutInstance } from "../../pacemaker/status/tree.ts";
@@ -67,12 +70,15 @@ class Causes {
   constructor(
     private readonly context: ResourceContext,
     private readonly resources: readonly ResourceState[],
+    private readonly seen: AdviceLimits | undefined,
   ) {}
 
   /** Explains all resources at once, because each call goes through the whole schedule first. */
   private explain(): ReadonlyMap<ResourceState, readonly Explanation[]> {
     const made = scheduleStatus(this.context.status, { traceCauses: true });
-    const ofLeaves = [...explainResources(made, this.resources, { keepsIds: true })];
+    const ofLeaves = [
+      ...explainResources(made, this.resources, { keepsIds: true, seen: this.seen }),
+    ];
     return new Map(this.resources.map((one) => [one, ofLeaves.splice(0, leavesOf(one).length)]));
   }
 
@@ -118,7 +124,7 @@ function isInTrouble(resource: ResourceState): boolean {
 }
 
 /** -Y: the original's checks. Where they are silent about a resource that does not run, the causes that `quorate explain` knows. */
-export function why(context: ResourceContext): number {
+export async function why(context: ResourceContext): Promise<number> {
   const { output, status } = context;
   const node = wantedNode(context);
   const named = context.request.resource === undefined ? undefined : queriedResource(context);
@@ -137,6 +143,7 @@ export function why(context: ResourceContext): number {
   const causes = new Causes(
     context,
     subjects.filter((resource) => !isFine(resource)),
+    context.source.kind === "live" ? await adviceLimits(context.session, status) : undefined,
   );
   for (const resource of subjects) {
     const places = locationsOf(resource);

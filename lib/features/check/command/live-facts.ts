@@ -3,9 +3,8 @@
 import type { Session } from "../../../cli/tool.ts";
 import { CorosyncError } from "../../../client/corosync.ts";
 import { connectCpg } from "../../../client/cpg.ts";
-import { hasMissingNodes, lookForAbsent } from "../../../control/command/absent-nodes.ts";
+import { adviceLimits } from "../../../control/command/absent-nodes.ts";
 import { liveLossFacts } from "../../../control/command/live-survival.ts";
-import { adviceLimitsOf } from "../../../findings/absence/sighting.ts";
 import type { LiveFacts } from "../../../pacemaker/explain/explanation.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { askDeviceState } from "../../../tools/corosync/device-state.ts";
@@ -39,9 +38,7 @@ export async function liveFacts(session: Session, status: ClusterStatus): Promis
   const isLost = status.nodes.some(({ unclean }) => unclean);
   return {
     otherManagers: await otherManagers(session),
-    ...(hasMissingNodes(status) && {
-      seen: adviceLimitsOf(await lookForAbsent(session, status, "listen")),
-    }),
+    seen: await adviceLimits(session, status),
     ...(status.quorate ? {} : { quorumDevice: await askDeviceState(session.ipc) }),
     ...(status.quorate ? {} : { votes: (await liveLossFacts(session, status))?.count }),
     ...(isLost ? { failedFencings: await failedFencings(session) } : {}),

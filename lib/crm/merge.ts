@@ -3,7 +3,7 @@
  * merged object by object (an object is an element directly below a section and is identified by its id).
  */
 
-import { isRejection, type Rejection } from "../base/error.ts";
+import type { Rejection } from "../base/error.ts";
 import { sameXml } from "../base/xml/diff.ts";
 import { attr, idOf, withChildren, type XmlElement } from "../base/xml/node.ts";
 import { applyPatchset, makePatchset } from "../base/xml/patch.ts";
@@ -11,7 +11,7 @@ import { appendToSection, sectionOf, withSection } from "../pacemaker/cib/docume
 import { withGuardsOf, withoutGuards } from "../pacemaker/cib/guards.ts";
 import { EXPECTED_VOTES } from "../pacemaker/cib/plugin-stack.ts";
 import { likeBefore } from "./language/ids.ts";
-import { configurationOf, findObject, listObjects, uniqueName, withObject } from "./objects.ts";
+import { configurationOf, findObject, withObject } from "./objects.ts";
 import { sectionIndex } from "./section-index.ts";
 
 function byId(root: XmlElement, section: string): ReadonlyMap<string, XmlElement> {
@@ -47,55 +47,6 @@ export function carryOver(
   const patchset = makePatchset(base, mine, { versions: false });
   if (patchset === undefined) return theirs;
   return applyPatchset(theirs, patchset, { checkVersions: false });
-}
-
-const SECTIONS_OF_OPTIONS: ReadonlySet<string> = new Set([
-  "crm_config",
-  "rsc_defaults",
-  "op_defaults",
-]);
-
-type Parts = ReadonlyMap<string, XmlElement>;
-
-/** Returns the objects by name. An option counts apart from its set, a member with its container. */
-function partsOf(root: XmlElement): Parts {
-  const parts = listObjects(root).flatMap((object): (readonly [string, XmlElement])[] => {
-    const { element: el, kind, container } = object;
-    if (!SECTIONS_OF_OPTIONS.has(kind.section)) return [[uniqueName(object), container ?? el]];
-    const options = el.children.map((one) => [`${idOf(el)} ${idOf(one)}`, one] as const);
-    return [[idOf(el), withChildren(el, [])], ...options];
-  });
-  return new Map(parts);
-}
-
-/** Returns the parts that differ, as they are afterwards; undefined if they were deleted. */
-function changesOf(before: Parts, after: Parts): ReadonlyMap<string, XmlElement | undefined> {
-  const changed = [...before.keys(), ...after.keys()].filter((name) => {
-    const [old, now] = [before.get(name), after.get(name)];
-    return old === undefined || now === undefined || !sameXml(old, now);
-  });
-  return new Map(changed.map((name) => [name, after.get(name)]));
-}
-
-const valuesIn = (el: XmlElement): readonly string[] => [
-  ...el.attrs.values(),
-  ...el.children.flatMap(valuesIn),
-];
-
-/** Applies our changes to `theirs`, unless both have changed an object, or one names what the other has deleted. */
-export function carryOverIfApart(
-  base: XmlElement,
-  mine: XmlElement,
-  theirs: XmlElement,
-): XmlElement | undefined {
-  const before = partsOf(base);
-  const [ours, others] = [changesOf(before, partsOf(mine)), changesOf(before, partsOf(theirs))];
-  if ([...ours.keys()].some((name) => others.has(name))) return undefined;
-  const all = new Map([...ours, ...others]);
-  const named = [...all.values()].flatMap((el) => (el === undefined ? [] : valuesIn(el)));
-  if (named.some((name) => all.has(name) && all.get(name) === undefined)) return undefined;
-  const merged = carryOver(base, mine, theirs);
-  return isRejection(merged) ? undefined : merged;
 }
 
 /** Cluster options that the manager itself writes, at its start and when its version changes. */

@@ -8,7 +8,8 @@ import { planMismatch } from "../../control/change/checked-plan.ts";
 import { commitChange, MOST_ATTEMPTS } from "../../control/change/commit.ts";
 import type { Reviewed } from "../../control/change/review.ts";
 import { objectsToCheck } from "../../control/change/validity.ts";
-import { carryOver, carryOverIfApart, rebaseOnManagerChanges } from "../../crm/merge.ts";
+import { carryOverIfApart } from "../../crm/concurrent.ts";
+import { carryOver, rebaseOnManagerChanges } from "../../crm/merge.ts";
 import { hasErrors } from "../../crm/message.ts";
 import { listObjects } from "../../crm/objects.ts";
 import { maskAsPreferred } from "../../crm/secrets.ts";
@@ -63,6 +64,8 @@ async function commitCopy(shell: Shell, options: CommitOptions = {}): Promise<bo
     shell.info("try changing something first");
     return true;
   }
+  // The end of a script must not write what the check of its plan has refused.
+  if (options.check !== undefined || options.showsPlan) shell.hasPlanned = true;
   let change = await reviewIn(shell, "commit", copy, options.force || shell.switches.force);
   reportFindings(shell, change.findings);
   if (change.refusedBy.length > 0) {
@@ -80,20 +83,31 @@ async function commitCopy(shell: Shell, options: CommitOptions = {}): Promise<bo
 }
 
 /**
- * Playbooks run single commands side by side. Such a change goes on top of the newer version, if
- * it is about other objects and still passes the checks.
+ * Playbooks run commands side by side, and agents write to the configuration too. So a change that nobody can be asked about goes on
+ * top of the newer version, if it is about other things and still passes the checks. A plan holds only for its own version.
  */
 async function onNewerVersion(
   shell: Shell,
-  copy: WorkingCopy,
+  copy: Reviewed,
   newer: CibDoc,
+  { force }: CommitOptions,
 ): Promise<Reviewed | undefined> {
-  if (!shell.isLeavingSingleCommand) return undefined;
-  const theirs = openCopy(newer);
-  const root = carryOverIfApart(copy.base.root, copy.root, theirs.root);
+  if (shell.hasPlanned || (shell.prompts && !shell.isLeavingSingleCommand)) return undefined;
+  const root = carryOverIfApart(copy.base.root, copy.root, newer.root);
   if (root === undefined) return undefined;
-  const merged = await reviewIn(shell, "commit", { base: theirs.base, root });
-  return merged.refusedBy.length === 0 ? merged : undefined;
+  const merged = await reviewIn(
+    shell,
+    "commit",
+    { base: newer, root },
+    force || shell.switches.force,
+  );
+  if (merged.refusedBy.length > 0) return undefined;
+  const said = new Set(copy.findings.map(({ text }) => text));
+  reportFindings(
+    shell,
+    merged.findings.filter(({ text }) => !said.has(text)),
+  );
+  return merged;
 }
 
 async function write(
@@ -122,7 +136,9 @@ async function write(
     return await commitCopy(shell, options);
   }
   const merged =
-    attempt < MOST_ATTEMPTS ? await onNewerVersion(shell, copy, outcome.current) : undefined;
+    attempt < MOST_ATTEMPTS
+      ? await onNewerVersion(shell, copy, outcome.current, options)
+      : undefined;
   if (merged !== undefined) return await write(shell, merged, options, attempt + 1);
   const now = versionText(outcome.current.version);
   shell.error(
@@ -185,9 +201,11 @@ const commit: Command = {
   min: 0,
   max: 5,
   help: `
-Checks the changes and writes them to the cluster. Errors prevent this unless you add force. The commit
-also fails if someone else has changed the configuration since it was read. Changes by the cluster itself,
-such as entries for new nodes, are merged.
+Checks the changes and writes them to the cluster. Errors prevent this unless you add force.
+
+If someone else has changed the configuration since it was read, you are asked. A script's commit keeps
+both changes, and fails if they concern the same object, option or node attribute, or if the script has
+made a plan. Changes by the cluster itself, such as entries for new nodes, are merged.
 
     --plan             first show what will stop, start and move, and ask
     --check <number>   only if the plan with this number still applies (see "help plan")`,

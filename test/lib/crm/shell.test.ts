@@ -53,6 +53,7 @@ test("a script commits when it leaves configure, but a person is asked", async (
 
 test("a concurrent change is not overwritten, and the message names both versions", async () => {
   const cluster = new MemoryCluster();
+  cluster.answers = [false, false];
   const shell = cluster.shell();
   await shell.runLine("configure");
   await shell.runLine(WEBIP);
@@ -95,21 +96,25 @@ test("what the manager itself writes in the meantime is kept and does not preven
 test.each([
   ["#watchdog", true],
   ["site", false],
-])("a commit after the node attribute %s has changed succeeds: %p", async (name, isMerged) => {
-  const cluster = new MemoryCluster();
-  await cluster.run("configure node 9: server9");
-  for (const value of ["10", "20"]) {
-    const shell = cluster.shell();
-    await shell.runLine("configure");
-    await shell.runLine(`property cluster-delay=${value}`);
-    expect(await cluster.shell().runLine(`node attribute server9 set '${name}' ${value}`)).toBe(
-      true,
-    );
-    expect(await shell.runLine("commit")).toBe(isMerged);
-    expect(cluster.xml()).toContain(`name="${name}" value="${value}"`);
-    expect(cluster.xml().includes(`name="cluster-delay" value="${value}"`)).toBe(isMerged);
-  }
-});
+])(
+  "at a prompt, a commit after the node attribute %s has changed needs no answer: %p",
+  async (name, isMerged) => {
+    const cluster = new MemoryCluster();
+    await cluster.run("configure node 9: server9");
+    cluster.answers = [];
+    for (const value of ["10", "20"]) {
+      const shell = cluster.shell();
+      await shell.runLine("configure");
+      await shell.runLine(`property cluster-delay=${value}`);
+      expect(await cluster.shell().runLine(`node attribute server9 set '${name}' ${value}`)).toBe(
+        true,
+      );
+      expect(await shell.runLine("commit")).toBe(isMerged);
+      expect(cluster.xml()).toContain(`name="${name}" value="${value}"`);
+      expect(cluster.xml().includes(`name="cluster-delay" value="${value}"`)).toBe(isMerged);
+    }
+  },
+);
 
 test("an option of the manager that both sides have changed is not overwritten", async () => {
   const cluster = new MemoryCluster();

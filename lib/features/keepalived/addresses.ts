@@ -88,6 +88,13 @@ function routeOf(entry: KeepalivedEntry, remarks: ImportRemarks): FloatingPart[]
     return [];
   }
   remarks.add(entry, "virtual_routes: the agent Route is in the package resource-agents", "act");
+  // The agent's probe cannot tell the host's own route from one that the cluster has left there.
+  const lost = /^default|\/0$/.test(destination) ? "default route" : "route";
+  remarks.add(
+    entry,
+    `virtual_routes: unlike with keepalived, a standby loses this ${lost} even if it is the host's own; in that case, remove the line and import again`,
+    "act",
+  );
   const family = entry.words.some((word) => isIpv6(word.replace(/\/.*/, ""))) ? "ip6" : "ip4";
   const parameters = { destination, ...Object.fromEntries(options), family };
   return [{ entry, agent: "Route", key: `${destination} ${options.get("table")}`, parameters }];

@@ -69,6 +69,10 @@ function shellLine(words: readonly string[]): string {
   );
 }
 
+/** Returns whether a command has an operator or a substitution outside quotes. A `&` within a word is usual in URLs. */
+const needsShell = (text: string): boolean =>
+  /[|;<>`]|&&|\$\(|(^|\s)[&$]/.test(text.replace(/\\.|'[^']*'|"[^"]*"/g, "_"));
+
 /** keepalived runs no shell: it only splits the text into words. */
 export function commandOf(
   entry: KeepalivedEntry,
@@ -79,11 +83,13 @@ export function commandOf(
   const text = entry.words[1] ?? "";
   const isRedirection = /^\s*<\/dev\/tcp\//.test(text);
   const words = isRedirection ? ["sh", "-c", text] : wordsOfLine(text);
-  if (!isRedirection && words.some((word) => /^\d?[|&;<>]|^\$/.test(word))) {
+  if (!isRedirection && needsShell(text)) {
+    const isCheck = entry.words[0] === "script";
+    const effect = isCheck ? ", so the check may never succeed" : "";
     remarks.add(
       entry,
-      `${text}: as in keepalived, no shell reads this; use /bin/sh -c '...'`,
-      "same",
+      `${text}: as in keepalived, no shell reads this${effect}; use /bin/sh -c '...'`,
+      isCheck ? "act" : "same",
     );
   }
   if (user === undefined) remarks.add(entry, "this runs as root, never as keepalived_script");
@@ -138,7 +144,11 @@ export function checkOf(
     return undefined;
   }
   if (rest.length > 0)
-    remarks.add(entry, "as in keepalived, arguments outside the quotes are lost", "same");
+    remarks.add(
+      entry,
+      "as in keepalived, arguments outside the quotes are lost, so the check may never succeed",
+      "act",
+    );
   const instead = `make it exit with 1 instead${check.weight === 0 ? "" : ", and remove its weight"}`;
   const advice = `must be on each node; if it stops keepalived, ${instead}`;
   const isPlain = /^(\S*\/)?(killall -0|pidof|pgrep|test|curl|nc|ping) /.test(text);

@@ -192,6 +192,36 @@ test("what would be lost comes first, and what only VRRP needs last", async () =
   );
 });
 
+/** Returns the remarks that need attention. */
+const attention = async (text: string): Promise<string> =>
+  /^Needs your attention.*?(\n\n|$)/s.exec((await imported([text, text])).err)?.[0] ?? "";
+
+test.each([
+  ["default via 192.0.2.1", "default route"],
+  ["0.0.0.0/0 via 192.0.2.1", "default route"],
+  ["to ::/0 via 2001:db8::1", "default route"],
+  ["198.51.100.0/24 via 192.0.2.1", "route"],
+])("the import warns that a standby loses %s", async (route, lost) => {
+  expect(await attention(instance(`virtual_routes { ${route} }`))).toContain(
+    `a standby loses this ${lost} even`,
+  );
+});
+
+test.each([
+  ['"ps ax | grep nginx"', true],
+  ['"ps ax|grep nginx"', true],
+  ['"test -e /a&&test -e /b"', true],
+  ['"test -n $(pidof nginx)"', true],
+  ["killall -0 nginx", true],
+  ['"killall -0 nginx"', false],
+  ['"curl -f http://localhost/?a=1&b=2"', false],
+  [`"/bin/sh -c 'ps ax | grep nginx'"`, false],
+  [`"/bin/bash -c '</dev/tcp/127.0.0.1/80'"`, false],
+])("the check %s may never succeed: %p", async (command, isSaid) => {
+  const said = await attention(script("c", "", command) + instance("track_script { c }"));
+  expect(said.includes("may never succeed")).toBe(isSaid);
+});
+
 test("all resources of an instance belong to its service, so that none outlives it", async () => {
   const { out } = await imported([ROUTER, ROUTER]);
   expect(values(out, "quorate-service")).toEqual(out.match(/^primitive/gm).map(() => "g-vrrp"));

@@ -1,7 +1,7 @@
 /** The alert agent that posts each event as JSON to a URL. The URL is often the secret, so errors name only its host. */
 
 import { CrmError } from "../../lib/base/error.ts";
-import { monotonicMs, sleepMs } from "../../lib/runtime/clock.ts";
+import { epochMs, monotonicMs, sleepMs } from "../../lib/runtime/clock.ts";
 import { nodeFs } from "../../lib/runtime/engine/builtin.ts";
 import { basicAuthorization, unreachableText, withoutLogin } from "../http.ts";
 import type { AgentProgram, ProgramCall } from "../program.ts";
@@ -15,14 +15,24 @@ const LAST_TRY_MS = 500;
 const UNSENT =
   /^(ConnectionRefused|FailedToOpenSocket|E(CONNREFUSED|HOSTUNREACH|NETUNREACH|NETDOWN|NOTFOUND|AI_AGAIN))$/;
 
+/** All dates of HTTP are in GMT, but the oldest form does not say so. */
+const httpDateMs = (text: string): number => Date.parse(text.replace(/ \d{4}$/, "$& GMT"));
+
 type FetchError = Error & { readonly code?: string };
+
+/** `Retry-After` has seconds or a date. A date goes by the server's clock, which can differ from ours. */
+function askedPauseMs(headers: Headers): number {
+  const text = headers.get("retry-after") ?? "";
+  if (!Number.isNaN(Number(text))) return Math.max(0, 1000 * Number(text));
+  return Math.max(0, httpDateMs(text) - (httpDateMs(headers.get("date") ?? "") || epochMs())) || 0;
+}
 
 /** Returns how long to wait before the next attempt; Infinity if there must be none. */
 function pauseAfter(answer: Response | FetchError): number {
   const random = PAUSE_MS * (0.5 + 1.5 * Math.random());
   if (!(answer instanceof Response)) return UNSENT.test(answer.code ?? "") ? random : Infinity;
   if (answer.status !== 429 && answer.status < 500) return Infinity;
-  return random + (Number(answer.headers.get("retry-after")) || 0) * 1000;
+  return random + askedPauseMs(answer.headers);
 }
 
 /** One failover can raise hundreds of these, and each that waits for its next attempt is a process. */

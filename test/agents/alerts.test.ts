@@ -210,6 +210,36 @@ test("the webhook is repeated after 429, 5xx or a refused connection, but not af
   expect(got).toEqual(answers);
 }, 20_000);
 
+const SERVER_TIME = "Sun, 06 Nov 1994 08:49:37 GMT";
+
+test.concurrent.each([
+  ["3", SERVER_TIME, 3000],
+  ["Sun, 06 Nov 1994 08:49:40 GMT", SERVER_TIME, 3000],
+  ["Sun Nov  6 08:49:40 1994", SERVER_TIME, 3000],
+  ["Sun, 06 Nov 1994 08:49:00 GMT", SERVER_TIME, 500],
+  ["-60", SERVER_TIME, 500],
+  ["soon", SERVER_TIME, 500],
+  ["Sun, 06 Nov 1994 09:49:37 GMT", SERVER_TIME, undefined],
+  ["Fri, 31 Dec 9999 23:59:59 GMT", "unknown", undefined],
+])(
+  "after Retry-After: %s at %s, the webhook waits at least %p ms",
+  async (asked, date, leastMs) => {
+    const times: number[] = [];
+    await using server = Bun.serve({
+      hostname: "127.0.0.1",
+      port: 0,
+      fetch() {
+        const status = times.push(performance.now()) === 1 ? 429 : 200;
+        return new Response("", { status, headers: { "retry-after": asked, date } });
+      },
+    });
+    const { exit } = await send(webhookAgent(20_000), server.url.href, NODE);
+    expect([exit === 0, times.length]).toEqual(leastMs === undefined ? [false, 1] : [true, 2]);
+    if (leastMs !== undefined) expect(times[1] - times[0]).toBeGreaterThanOrEqual(leastMs);
+  },
+  20_000,
+);
+
 test("in a flood of alerts about resources, only some wait for another attempt", async () => {
   const flood = MOST_WAITING + 8;
   const tried = new Set();

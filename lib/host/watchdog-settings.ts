@@ -4,6 +4,7 @@
  * opened unless it has been configured: the one in sbd's own file only if the cluster relies on watchdogs.
  */
 import { parseArgs } from "node:util";
+import { parseTimeoutMs } from "../base/time/interval.ts";
 import { isTrue } from "../base/truth.ts";
 import type { SbdMode } from "../pacemaker/manager/api/fencer.ts";
 import type { WatchdogConfig } from "../pacemaker/manager/api.ts";
@@ -21,10 +22,15 @@ export interface WatchdogSettings extends WatchdogConfig {
   readonly device: string | undefined;
 }
 
-function secondsOf(variables: Variables, byDefault: number): number {
-  const value = Number(variables["SBD_WATCHDOG_TIMEOUT"]);
-  return Number.isSafeInteger(value) && value > 0 ? value : byDefault;
+/** Returns the whole seconds of a timeout, which can have a unit as for the original sbd; undefined if there are none. */
+function secondsIn(text: string): number | undefined {
+  // Earlier releases took any number, such as 1e2.
+  const seconds = Math.floor(Number(text) || (parseTimeoutMs(text) ?? 0) / 1000);
+  return Number.isSafeInteger(seconds) && seconds > 0 ? seconds : undefined;
 }
+
+const secondsOf = (variables: Variables, byDefault: number): number =>
+  secondsIn(variables["SBD_WATCHDOG_TIMEOUT"] ?? "") ?? byDefault;
 
 /** Returns the time after which sbd with these settings resets the machine. */
 export const sbdTimeoutMs = (sbd: Variables): number => 1000 * secondsOf(sbd, SBD_DEFAULT_SECONDS);
@@ -53,8 +59,11 @@ export function startingSbdMs(args: readonly string[], env: Variables): number |
   // Disks have their own timeout, and -T keeps that of the device.
   if (isOff || env["SBD_DEVICE"] || [...valuesOf("d"), ...valuesOf("T")].length > 0)
     return undefined;
-  const text = valuesOf("1").at(-1) ?? (env["SBD_WATCHDOG_TIMEOUT"] || String(SBD_DEFAULT_SECONDS));
-  return /^[1-9]\d*$/.test(text) ? 1000 * Number(text) : undefined;
+  const option = valuesOf("1").at(-1);
+  // Unlike the variable, the option takes no unit.
+  if (option !== undefined && !/^\d+$/.test(option)) return undefined;
+  const seconds = secondsIn(option ?? (env["SBD_WATCHDOG_TIMEOUT"] || String(SBD_DEFAULT_SECONDS)));
+  return seconds && 1000 * seconds;
 }
 
 /**

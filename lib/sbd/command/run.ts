@@ -6,12 +6,12 @@ import { table } from "../../base/table.ts";
 import { parseOptions } from "../../cli/options.ts";
 import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
 import type { ToolAnswer } from "../../crm/ports.ts";
+import { sbdTimeoutMs } from "../../host/watchdog-settings.ts";
 import { needNoNewThreads } from "../../runtime/engine/process-settings.ts";
 import { pidOfSbd } from "../../runtime/pidfile.ts";
 import { serviceVariables, type Variables } from "../../runtime/service-settings.ts";
 import { callTool } from "../../tools/output/capture.ts";
 import { devicesIn, watchdogIn } from "../system/settings.ts";
-import { defaultTimeouts } from "../timing.ts";
 import type { SbdContext } from "./disks.ts";
 import { sbdOptions, secondsOf } from "./options.ts";
 
@@ -107,8 +107,7 @@ const otherCommands = table<Command>({
   "test-watchdog": async (options, session) => {
     const { testWatchdog } = await import("./watchdogs.ts");
     const variables = variablesOf(options, session);
-    const seconds = Number(variables["SBD_WATCHDOG_TIMEOUT"]) || defaultTimeouts.watchdog;
-    return await testWatchdog(session, watchdogIn(variables), seconds);
+    return await testWatchdog(session, watchdogIn(variables), sbdTimeoutMs(variables) / 1000);
   },
   start: (options, session) => start(variablesOf(options, session), session),
   stop: async (_options, session) => {

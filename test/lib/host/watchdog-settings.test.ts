@@ -2,6 +2,7 @@
 
 import { expect, test } from "bun:test";
 import {
+  sbdTimeoutMs,
   spareSettings,
   startingSbdMs,
   watchdogSettings,
@@ -33,7 +34,9 @@ test.each([
   ["-W -P -p /run/sbd.pid watch", { SBD_WATCHDOG_TIMEOUT: "90" }, 90_000],
   ["-1 70 watch", { SBD_WATCHDOG_TIMEOUT: "90" }, 70_000],
   ["-P170 watch", {}, 70_000],
-  ["watch", { SBD_WATCHDOG_TIMEOUT: "2min" }, undefined],
+  ["watch", { SBD_WATCHDOG_TIMEOUT: "2min" }, 120_000],
+  ["watch", { SBD_WATCHDOG_TIMEOUT: "30x" }, undefined],
+  ["-1 40s watch", {}, undefined],
   ["watch", { SBD_WATCHDOG_DEV: "/dev/null" }, undefined],
   ["-w /dev/null watch", {}, undefined],
   ["-WW watch", {}, undefined],
@@ -54,3 +57,38 @@ test("the settings of an sbd without disks name a spare watchdog", () => {
   expect(spareSettings({}, { SBD_WATCHDOG_DEV: "/dev/null" })).toBeUndefined();
   expect(spareSettings({ SBD_WATCHDOG_DEV: "/dev/null" }, sbd)).toBeUndefined();
 });
+
+// Debian 12's sbd has given its watchdog these timeouts.
+test.each([
+  ["30s", 30],
+  ["25 s", 25],
+  ["2m", 120],
+  ["20min", 1200],
+  ["1h", 3600],
+  ["90000ms", 90],
+  ["30.9", 30],
+  ["040", 40],
+])("SBD_WATCHDOG_TIMEOUT=%s means %i s", (text, seconds) => {
+  const env = { SBD_WATCHDOG_DEV: "/dev/watchdog", SBD_WATCHDOG_TIMEOUT: text };
+  const read = [
+    watchdogSettings(env)?.timeoutMs,
+    spareSettings({}, env)?.timeoutMs,
+    sbdTimeoutMs(env),
+    startingSbdMs(["watch"], env),
+  ];
+  expect(read).toEqual(Array(4).fill(1000 * seconds));
+});
+
+test.each([
+  ["1e2", 100],
+  ["30x", 10],
+  ["500ms", 10],
+  ["0", 10],
+  ["-3", 10],
+])(
+  "SBD_WATCHDOG_TIMEOUT=%s, with which the original does not start, means %i s as in 0.6.0",
+  (text, seconds) => {
+    const env = { SBD_WATCHDOG_DEV: "/dev/watchdog", SBD_WATCHDOG_TIMEOUT: text };
+    expect(watchdogSettings(env)?.timeoutMs).toBe(1000 * seconds);
+  },
+);

@@ -46,7 +46,7 @@ const hasSaid = ({ tool }: System, words: string): string =>
 /** Returns the commands below a heading that are meant for this system, with the file `rpm`. */
 function typed({ tool }: System, page: string, title: string, rpm = ""): readonly string[] {
   return commandsOf(page, title)
-    .filter((line) => line.startsWith(`${tool} `) || line.startsWith("systemctl "))
+    .filter((line) => [tool, "rpm", "systemctl"].includes(line.split(" ")[0]!))
     .map((line) => line.replace(/\S+\.rpm/, `./${rpm}`));
 }
 
@@ -66,7 +66,12 @@ async function onSystem(
 
 async function migrateAndGoBack(packages: Packages, system: System): Promise<void> {
   const { tool, originals, neighbours } = system;
-  const migration = typed(system, "migrate", "With dnf or zypper", packages.current.rpm);
+  const [hostCheck = "", ...migration] = typed(
+    system,
+    "migrate",
+    "With dnf or zypper",
+    packages.current.rpm,
+  );
   const listed = "rpm --query --all --queryformat '%{NAME}\\n'";
   const noOriginals = fails(
     `${listed} | grep -xE '${originals.replaceAll(" ", "|")}|pacemaker-cli'`,
@@ -79,13 +84,23 @@ async function migrateAndGoBack(packages: Packages, system: System): Promise<voi
       `echo '${ringOf(lab)}' > /etc/corosync/corosync.conf`,
     );
     await run(edit(SHARED_SETTINGS));
-    // A host that cannot run the program keeps the originals.
+    // The manual's first command finds a host that cannot run the program. Whoever goes on is told again.
     await run(
-      `${listed} > /root/before; ${OLD_PROCESSOR}`,
-      fails(`${migration.find((line) => line.includes(".rpm"))} > /root/said 2>&1`),
-      `umount /proc/cpuinfo; ${hasSaid(system, "SSE 4.2")}; ${listed} | diff - /root/before`,
+      `test -z "$(${hostCheck.replace(/\s+#.*/, "")} 2>&1 || echo failed)"; ${OLD_PROCESSOR}`,
+      fails(`{ ${hostCheck}\n} > /root/said 2>&1`),
+      "grep 'SSE 4.2' /root/said",
     );
-    await run(...migration, ARE_KEPT, noOriginals, `rpm --query ${neighbours}`);
+    const installing = migration.findIndex((line) => line.includes(".rpm"));
+    await run(
+      ...migration.with(
+        installing,
+        `{ ${migration[installing]}\n} > /root/said 2>&1; umount /proc/cpuinfo`,
+      ),
+      hasSaid(system, "SSE 4.2"),
+      ARE_KEPT,
+      noOriginals,
+      `rpm --query ${neighbours}`,
+    );
     await settled(lab, lab.hosts[0]!);
     await run(
       "for unit in sbd corosync-qnetd; do systemctl is-enabled $unit; done",

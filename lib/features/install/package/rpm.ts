@@ -109,21 +109,13 @@ function fileList(steps: readonly InstallStep[]): string {
 }
 
 /**
- * Returns the script that refuses a host before the transaction changes anything. It has to be in Lua, as a new system has no shell
- * yet, and then nothing to lose either. Lua 5.1 reports success as 0, later versions as true.
- * After an error, dnf would still remove the originals, and no script can cancel a transaction. So this one ends every program
- * but rpm itself, which zypper runs. The other signals are blocked by then.
+ * Returns the lines that say why the program cannot run on this host. The installation goes on: no script can cancel a transaction,
+ * so dnf would remove the originals all the same. They belong in %pre, where they can still tell a first installation from an upgrade.
  */
-function pretrans({ hostCheck }: PackageFacts): string {
-  return `if posix.access("/bin/sh", "x") then
-    local result = os.execute([==[
-${hostCheck.replaceAll("%", "%%")}]==])
-    if result ~= true and result ~= 0 then
-        os.execute('[ "$(cat /proc/$PPID/comm)" = rpm ] || kill -KILL $PPID')
-        error("Quorate cannot run on this host", 0)
-    end
-end`;
-}
+const hostWarning = ({ hostCheck }: PackageFacts): string => `(
+${hostCheck.replaceAll("%", "%%")}) || [ -n "$1" ] || exit 1
+# Without an argument, an administrator only checks the host.
+[ -n "$1" ] || exit 0`;
 
 /**
  * Up to 0.2.0, the program is where its link is now. rpm writes that link before the new program,
@@ -144,7 +136,8 @@ const LINK_FOR_DLM = `if [ -e /usr/sbin/dlm_controld ] && [ ! -e ${DLM_LINK} ]; 
 fi`;
 
 /** The shell scripts that rpm runs. */
-const SCRIPTS = `%pre
+const scripts = (facts: PackageFacts): string => `%pre
+${hostWarning(facts)}
 getent group ${CLUSTER_GROUP} > /dev/null || groupadd -r ${CLUSTER_GROUP}
 getent passwd ${CLUSTER_USER} > /dev/null ||
     useradd -r -g ${CLUSTER_GROUP} -d ${CLUSTER_HOME} -M -s /sbin/nologin ${CLUSTER_USER}
@@ -228,10 +221,7 @@ ${DESCRIPTION.join("\n")}
 %install
 cp -a "${staged}/." "%{buildroot}"
 
-%pretrans -p <lua>
-${pretrans(facts)}
-
-${SCRIPTS}
+${scripts(facts)}
 %postun
 ${keepSettings(steps)}
 if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi

@@ -105,6 +105,23 @@ test("no unit counts starts by hand, and each that restarts quickly slows down",
   }
 });
 
+test("the RPM says what is wrong with a host, and fails only if an administrator just checks it", () => {
+  const pre = (hostCheck: string, ...args: readonly string[]): string => {
+    const spec = rpmSpec({ ...facts, hostCheck }, steps, "/staged");
+    expect(spec).not.toContain("%pretrans");
+    const script = `${/^%pre\n(.*?)^getent/ms.exec(spec)?.[1]}echo installs`;
+    const { exitCode, stdout } = Bun.spawnSync(["sh", "-c", script, "sh", ...args]);
+    return `${exitCode} ${stdout}`.trim();
+  };
+  const unfit = "echo unfit; exit 1\n";
+  expect([pre(unfit, "1"), pre(unfit), pre("true\n", "1"), pre("true\n")]).toEqual([
+    "0 unfit\ninstalls",
+    "1 unfit",
+    "0 installs",
+    "0",
+  ]);
+});
+
 test("the RPM owns nothing in /usr/local", () => {
   const all = packageSteps({
     tools: ["dlm_stonith"],

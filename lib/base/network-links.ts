@@ -27,6 +27,12 @@ const GUEST_KINDS = /^(tun|veth|dummy)$/;
 const XEN_GUEST = /^vif\d/;
 /** In a container, the host's own cable is a veth too. Only its name tells it from a guest's. */
 const CONTAINER_CABLE = /^(eth|en|host)/;
+/** The kind of each bridge and internal port of Open vSwitch. */
+const OVS = "openvswitch";
+/** The kernel lists this as the master of the other ports, to whichever bridge they belong. */
+const OVS_DATAPATH = "ovs-system";
+/** Without the kernel's module, there is this link instead. The bridges are then of the kind tun, and have no ports. */
+const OVS_IN_USERSPACE = "ovs-netdev";
 
 export class NetworkLinks {
   private readonly byName: ReadonlyMap<string, NetworkLink>;
@@ -61,29 +67,49 @@ export class NetworkLinks {
     return TUNNELS.test(kind) || (hasNoNeighbours && !STACKED.test(kind));
   }
 
-  /** Returns whether a link leads through Open vSwitch, whose bridges always have a carrier. */
-  isOnOpenVSwitch(name: string): boolean {
+  /** Returns the links of this kind through which a link leads, or the link itself if it is one. */
+  private reached(name: string, wanted: string): readonly string[] {
     const { kind = "", parent } = this.named(name) ?? {};
-    if (STACKED.test(kind) && parent !== undefined) return this.isOnOpenVSwitch(parent);
-    return (
-      kind === "openvswitch" ||
-      this.outerPorts(name).some((port) => this.isOnOpenVSwitch(port.name))
-    );
+    if (kind === wanted) return [name];
+    if (STACKED.test(kind) && parent !== undefined) return this.reached(parent, wanted);
+    return this.outerPorts(name).flatMap((port) => this.reached(port.name, wanted));
+  }
+
+  /** Whether Open vSwitch may have several bridges, so that nothing tells which port serves which. */
+  private get mayHaveSeveralSwitches(): boolean {
+    const own = [...new Set(this.byName.values())].filter(({ kind }) => kind === OVS);
+    return own.filter(({ name }) => name !== OVS_DATAPATH).length > 1;
+  }
+
+  /** Returns whether Open vSwitch can keep a link from noticing that its cable is pulled. */
+  isCableHidden(name: string): boolean {
+    const isShared = (bridge: string): boolean =>
+      this.mayHaveSeveralSwitches && this.outerPorts(bridge).length > 1;
+    const isInUserspace =
+      this.named(OVS_IN_USERSPACE) !== undefined && this.reached(name, "tun").length > 0;
+    return isInUserspace || this.reached(name, OVS).some(isShared);
+  }
+
+  private portsOf(link: NetworkLink): readonly NetworkLink[] {
+    if (link.kind !== OVS) return this.ports.get(link.name) ?? [];
+    // A port such as a VLAN on another of its bridges only leads back.
+    const all = this.ports.get(OVS_DATAPATH) ?? [];
+    return all.filter(({ name }) => this.reached(name, OVS).length === 0);
   }
 
   /** Returns the ports of a bridge or bond that lead outside. Hardware goes before all others. */
   outerPorts(name: string): readonly NetworkLink[] {
     const link = this.named(name);
-    const ports = (link && this.ports.get(link.name)) ?? [];
-    if (link?.kind !== "bridge") return BONDS.test(link?.kind ?? "") ? ports : [];
+    const ports = link ? this.portsOf(link) : [];
+    if (link?.kind !== "bridge" && link?.kind !== OVS)
+      return BONDS.test(link?.kind ?? "") ? ports : [];
     const own = ports.filter(
       ({ kind = "", name }) => !GUEST_KINDS.test(kind) && !XEN_GUEST.test(name),
     );
-    const candidates = [
-      own.filter((port) => !this.isTunnel(port.name)),
-      ports.filter((port) => port.kind === "veth" && CONTAINER_CABLE.test(port.name)),
-      own,
-    ];
+    const cables = ports.filter((port) => port.kind === "veth" && CONTAINER_CABLE.test(port.name));
+    // The hardware may belong to another bridge, while this one works through a tunnel.
+    if (link.kind === OVS && this.mayHaveSeveralSwitches) return [...own, ...cables];
+    const candidates = [own.filter((port) => !this.isTunnel(port.name)), cables, own];
     return candidates.find((some) => some.length > 0) ?? [];
   }
 

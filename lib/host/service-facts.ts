@@ -181,7 +181,7 @@ export async function serviceFacts(question: ServiceQuestion): Promise<ServiceFa
   const link = nic ? links().named(nic) : undefined;
   const nics = nic ? [link?.name ?? nic] : addresses.flatMap(({ network }) => network?.nic ?? []);
   const infiniBand = [...new Set(nics)].filter(isInfiniBand);
-  const openVSwitch = [...new Set(nics)].filter((name) => links().isOnOpenVSwitch(name));
+  const openVSwitch = [...new Set(nics)].filter((name) => links().isCableHidden(name));
   return {
     units,
     addresses,

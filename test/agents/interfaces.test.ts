@@ -256,18 +256,48 @@ test("networkd keeps an address with a lifetime only if it keeps all, which a se
   expect([lacking(false), lacking(true)]).toEqual([["KeepConfiguration=yes"], []]);
 });
 
-test("Open vSwitch is found below a VLAN and a bridge too", () => {
-  const links = new NetworkLinks(
-    [
-      { name: "eth0" },
-      { name: "ovs", kind: "openvswitch" },
-      { name: "ovs.5", kind: "vlan", parent: "ovs", master: "br0" },
-      { name: "br0", kind: "bridge" },
-    ].map((link) => ({ ...link, isUp: true, hasCarrier: true })),
-  );
-  expect(links.names.filter((name) => links.isOnOpenVSwitch(name))).toEqual([
-    "ovs",
-    "ovs.5",
-    "br0",
-  ]);
+const switchPort = (name, more = {}) => link(name, { master: "ovs-system", ...more });
+const SWITCH = [
+  link("ovs-system", { kind: "openvswitch", isUp: false, hasCarrier: false }),
+  link("ovs", { kind: "openvswitch", alternativeNames: ["clients"] }),
+  switchPort("vnet0", { kind: "tun" }),
+  link("ovs.5", { kind: "vlan", parent: "ovs", master: "br0" }),
+  link("br0", { kind: "bridge" }),
+];
+const SECOND_SWITCH = link("ovs2", { kind: "openvswitch" });
+const PULLED = switchPort("eth1", unplugged);
+const TUNNEL = switchPort("vxlan_sys_4789", { kind: "vxlan" });
+
+test.each([
+  ["only guests", [], false, false],
+  ["a cable", [switchPort("eth1")], false, false],
+  ["a pulled cable", [PULLED], true, false],
+  ["one of two cables pulled", [PULLED, switchPort("eth2")], false, false],
+  ["a tunnel beside a pulled cable", [PULLED, TUNNEL], true, false],
+  ["two bridges and a pulled cable", [SECOND_SWITCH, PULLED], true, false],
+  ["two bridges and two cables", [SECOND_SWITCH, PULLED, switchPort("eth2")], false, true],
+  ["two bridges and a tunnel", [SECOND_SWITCH, PULLED, TUNNEL], false, true],
+  [
+    "a VLAN of one bridge as the port of another",
+    [SECOND_SWITCH, PULLED, switchPort("ovs.6", { kind: "vlan", parent: "ovs" })],
+    true,
+    false,
+  ],
+])("Open vSwitch with %s, also below a VLAN and a bridge", (_, more, isCutOff, isHidden) => {
+  const links = new NetworkLinks([...SWITCH, ...more]);
+  expect(links.whyCutOff("ovs")).toBe(isCutOff ? "ovs is cut off: eth1 has no carrier" : undefined);
+  for (const name of ["ovs", "ovs.5", "br0"]) {
+    expect([links.whyCutOff(name) !== undefined, links.isCableHidden(name)]).toEqual([
+      isCutOff,
+      isHidden,
+    ]);
+  }
+  expect(links.isCableHidden("eth1")).toBe(false);
+});
+
+test("Open vSwitch hides each cable if it runs without the kernel's module", () => {
+  const own = [link("eth1"), link("ovs", { kind: "tun" })];
+  const links = new NetworkLinks([...own, link("ovs-netdev", { kind: "tun" })]);
+  expect(["ovs", "eth1"].map((name) => links.isCableHidden(name))).toEqual([true, false]);
+  expect(new NetworkLinks(own).isCableHidden("ovs")).toBe(false);
 });

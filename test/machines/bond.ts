@@ -1,6 +1,7 @@
 /** Cables of real bonds are pulled. The carrier check runs alone, in a network namespace whose switch is a second one. */
 import { check } from "../package/run.ts";
-import { type Guest, say } from "./guest.ts";
+import { carrierCause } from "./carrier.ts";
+import { say } from "./guest.ts";
 import type { Site } from "./site.ts";
 
 const wiring = (options: string): string => `
@@ -18,16 +19,6 @@ ip -n host link set bond0 up
 ip -n host address add 192.0.2.6/24 dev bond0`;
 
 const PING = "ip netns exec switch ping -c 1 -w 10 192.0.2.6";
-
-/** Returns why the carrier check calls the host unfit. */
-async function cause(guest: Guest): Promise<string | undefined> {
-  const parameters =
-    "OCF_RESKEY_attribute=carrier OCF_RESKEY_holder=address OCF_RESKEY_interfaces=bond0";
-  const state = await guest.must(`rm -f /run/carrier
-${parameters} OCF_RESKEY_state=/run/carrier ip netns exec host quorate agent Fitness start > /dev/null 2>&1
-cat /run/carrier`);
-  return JSON.parse(state).cause;
-}
 
 const CASES = [
   {
@@ -57,9 +48,12 @@ export async function bond({ node1: guest }: Site): Promise<string> {
   for (const { options, pulled, isReached, why } of CASES) {
     await guest.must(wiring(options));
     await guest.until("the bond works", PING);
-    check((await cause(guest)) === undefined, `${options}: the whole bond is unfit`);
+    check(
+      (await carrierCause(guest, "bond0", "ip netns exec host")) === undefined,
+      `${options}: the whole bond is unfit`,
+    );
     await guest.must(`ip -n switch link set ${pulled} down; sleep 2`);
-    const found = await cause(guest);
+    const found = await carrierCause(guest, "bond0", "ip netns exec host");
     check(found === why, `${options}: without ${pulled}, the cause is ${found}`);
     const hasAnswered = (await guest.sh(PING)).exit === 0;
     check(hasAnswered === isReached, `${options}: without ${pulled}, the ping's result is wrong`);

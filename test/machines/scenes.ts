@@ -12,6 +12,7 @@ import { hardened } from "./hardened.ts";
 import { HARDENED } from "./hardening.ts";
 import { imageFolder, USUAL } from "./image.ts";
 import { memory } from "./memory.ts";
+import { openvswitch, WITH_SWITCH } from "./openvswitch.ts";
 import { patch, WITH_DATABASE } from "./patch.ts";
 import { reboot } from "./reboot.ts";
 import { sbd } from "./sbd.ts";
@@ -29,12 +30,14 @@ export const scenes: Readonly<Record<string, Scene>> = {
   reboot,
   memory,
   bond,
+  openvswitch,
   hardened,
   patch,
   arm64,
 };
 
 const MODELS: Readonly<Record<string, Model>> = {
+  openvswitch: WITH_SWITCH,
   hardened: HARDENED,
   patch: WITH_DATABASE,
   arm64: ARM64,

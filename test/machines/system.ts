@@ -63,3 +63,10 @@ const FOR_PATCHING =
 export function databaseSystem(): string {
   return derivedSystem(debianSystem(12), "database", install(FOR_PATCHING) + KERNEL);
 }
+
+const FOR_SWITCHING = "udev kmod socat xz-utils busybox-static openvswitch-switch";
+
+/** With Open vSwitch, and without pcs and the programs for storage. */
+export function switchSystem(): string {
+  return derivedSystem(debianSystem(12), "switch", install(FOR_SWITCHING) + KERNEL);
+}

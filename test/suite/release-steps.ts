@@ -153,7 +153,9 @@ function machineSteps(isFull: boolean): readonly Step[] {
   return scenes.map((scene) =>
     commandStep(`machines: ${scene}`, `npm run test:machines -- ${scene} ${options}`, {
       // The command imports all scenes. Its own files are tested by the scene of the gate.
-      ...(scene === "hardened" ? GATE : { reads: [`test/machines/{${scene},consoles}*.ts`] }),
+      ...(scene === "hardened"
+        ? GATE
+        : { reads: [`test/machines/{${scene},carrier,consoles}*.ts`] }),
       runsOn: "guests",
       needs: PACKAGE,
     }),

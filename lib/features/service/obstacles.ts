@@ -311,7 +311,8 @@ export function nodeWarnings(nodes: FactsByNode): readonly ServiceObstacle[] {
     ...onNodes(
       [...nodes],
       (facts) => typeof facts !== "string" && facts.openVSwitch !== undefined,
-      (on) => `the interface on ${on} belongs to Open vSwitch, where a pulled cable is not noticed`,
+      (on) =>
+        `the interface on ${on} belongs to Open vSwitch, where a pulled cable may not be noticed`,
       "The service can then stay on a node that its clients do not reach. Use ocf:pacemaker:ping in a location rule.",
     ),
   ];

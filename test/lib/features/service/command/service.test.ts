@@ -61,7 +61,7 @@ describe("add", () => {
 
   test("so is Open vSwitch", async () => {
     const { exit, err } = await open([UNFENCED], {}, {}, { openVSwitch: ["br0"] }).type(ADD);
-    expect([exit, err]).toEqual([0, expect.stringContaining("a pulled cable is not noticed")]);
+    expect([exit, err]).toEqual([0, expect.stringContaining("a pulled cable may not be noticed")]);
   });
 
   test("a service that does not start is no success", async () => {

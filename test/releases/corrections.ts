@@ -17,6 +17,20 @@ export const MOVED_FILES: Readonly<Record<string, string>> = {};
 
 export const CORRECTIONS: readonly Correction[] = [
   {
+    file: "lib/crm/shell.test.ts",
+    tests: [
+      "a concurrent change is not overwritten, and the message names both versions",
+      "a commit after the node attribute site has changed succeeds: false",
+    ],
+    reason:
+      "A script's commit was refused for a change that it does not touch, where the original commits both. Both changes are now kept.",
+  },
+  {
+    file: "lib/features/service/command/service.test.ts",
+    tests: ["add > so is Open vSwitch"],
+    reason: "Wording: a pulled cable is now noticed in some of the cases that get the warning.",
+  },
+  {
     file: "lib/features/check/trouble.test.ts",
     tests: [
       "a failure comes first with its output, and what follows from it is folded",

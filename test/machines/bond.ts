@@ -52,7 +52,7 @@ export async function bond({ node1: guest }: Site): Promise<string> {
       (await carrierCause(guest, "bond0", "ip netns exec host")) === undefined,
       `${options}: the whole bond is unfit`,
     );
-    await guest.must(`ip -n switch link set ${pulled} down; sleep 2`);
+    await guest.must(`ip -n switch link set ${pulled} down`);
     const found = await carrierCause(guest, "bond0", "ip netns exec host");
     check(found === why, `${options}: without ${pulled}, the cause is ${found}`);
     const hasAnswered = (await guest.sh(PING)).exit === 0;

@@ -8,7 +8,8 @@ export async function carrierCause(
   enter = "",
 ): Promise<string | undefined> {
   const parameters = `OCF_RESKEY_attribute=carrier OCF_RESKEY_holder=address OCF_RESKEY_interfaces=${nic}`;
-  const state = await guest.must(`rm -f /run/carrier
+  // The kernel reports a change of the carrier up to a second late, while packets already pass.
+  const state = await guest.must(`sleep 2; rm -f /run/carrier
 ${parameters} OCF_RESKEY_state=/run/carrier ${enter} quorate agent Fitness start > /dev/null 2>&1
 cat /run/carrier`);
   return JSON.parse(state).cause;

@@ -77,12 +77,12 @@ ip link set ${nic} up
 ip address add 198.51.100.6/24 dev ${nic}`);
   await guest.until("the switch works", PING);
   check((await carrierCause(guest, nic)) === undefined, `${switches}: the whole switch is unfit`);
-  await guest.must("ip -n clients link set eth11 down; sleep 2");
+  await guest.must("ip -n clients link set eth11 down");
   const found = await carrierCause(guest, nic);
   check(found === why, `${switches}: without eth11, the cause is ${found}`);
   const hasAnswered = (await guest.sh(PING)).exit === 0;
   check(hasAnswered === isReached, `${switches}: without eth11, the ping's result is wrong`);
-  await guest.must("ip -n clients link set eth11 up; sleep 2");
+  await guest.must("ip -n clients link set eth11 up");
   check(
     (await carrierCause(guest, nic)) === undefined,
     `${switches}: it stays unfit with its cable`,

@@ -43,6 +43,17 @@ test("every link leads somewhere", () => {
   expect([...others, ...pages.map((name) => `docs/${name}`)].flatMap(brokenLinks)).toEqual([]);
 });
 
+test("no link leaves what the packages have: the manual and the changelog", () => {
+  const targets = ["CHANGELOG.md", ...pages.map((name) => `docs/${name}`)].flatMap((path) =>
+    [...textOf(path).matchAll(/\]\((?!https?:)([^)#\s]+)/g)].map(([, file]) =>
+      join(dirname(path), file),
+    ),
+  );
+  expect(new Set(targets.filter((path) => !path.startsWith("docs/")))).toEqual(
+    new Set(["CHANGELOG.md"]),
+  );
+});
+
 test("the guide has at most 15 pages", () => {
   expect(pages.filter((name) => !name.includes("/")).length).toBeLessThanOrEqual(15);
 });

@@ -22,6 +22,7 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { CrmError } from "../../../../base/error.ts";
+import { decodeText } from "../../../../base/text-bytes.ts";
 import { VERSION, VERSION_DATE } from "../../../../base/version.ts";
 import type { InstallStep } from "../../steps.ts";
 import { carryOutInstall } from "../../system/files.ts";
@@ -51,6 +52,7 @@ import { fetchRuntime } from "./runtime.ts";
 
 const root = join(import.meta.dir, "../../../../..");
 const out = join(root, "dist/packages");
+const CHANGELOG = "CHANGELOG.md";
 const DOCUMENTS = "/usr/share/doc/quorate";
 const MANUAL = "/usr/share/man/";
 
@@ -129,7 +131,7 @@ function stage(
   const steps = written.map((step) => compressed(step, folder));
   // The records for `quorate uninstall`: here, the package manager keeps them.
   rmSync(join(folder, "var/lib/quorate"), { recursive: true });
-  const all = { ...manualFiles(), ...pages };
+  const all = { ...installedManual(), ...pages };
   const added = Object.entries(all).map(([name, data]): InstallStep => {
     write(join(folder, DOCUMENTS, name), data);
     return { kind: "file", path: `${DOCUMENTS}/${name}`, mode: 0o644, text: "" };
@@ -157,6 +159,16 @@ function manualEntries(kind: "file" | "directory"): readonly string[] {
 function manualFiles(): Readonly<Record<string, Uint8Array>> {
   const paths = manualEntries("file");
   return Object.fromEntries(paths.map((path) => [path, readFileSync(join(root, "docs", path))]));
+}
+
+/** Returns the manual with the changelog among its pages, where a package has it. */
+function installedManual(): Readonly<Record<string, string | Uint8Array>> {
+  const moved = Object.entries(manualFiles()).map(([path, data]) => [
+    path,
+    path.endsWith(".md") ? decodeText(data).replaceAll(`../${CHANGELOG}`, CHANGELOG) : data,
+  ]);
+  const changelog = readFileSync(join(root, CHANGELOG), "utf8").replaceAll("](docs/", "](");
+  return { ...Object.fromEntries(moved), [CHANGELOG]: changelog };
 }
 
 function buildDebian(build: Build, folder: string, name: string): void {
@@ -259,7 +271,7 @@ function writeArchive(build: Build): string {
   copyFileSync(build.binary, join(folder, "quorate"));
   chmodSync(join(folder, "quorate"), 0o755);
   write(join(folder, "install"), archiveInstaller(build.facts), 0o755);
-  copyFileSync(join(root, "LICENSE"), join(folder, "LICENSE"));
+  for (const file of ["LICENSE", CHANGELOG]) copyFileSync(join(root, file), join(folder, file));
   write(join(folder, "copyright"), build.copyright);
   for (const [path, data] of Object.entries(manualFiles())) write(join(folder, "docs", path), data);
   const fixed = ["--sort=name", "--owner=0", "--group=0", "--numeric-owner", "--mode=u=rwX,go=rX"];

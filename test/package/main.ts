@@ -1,6 +1,7 @@
 /**
  * `npm run test:packages [WORD]`: builds the packages twice, has the distributions' checkers read them, and does with them what administrators
  * do, on lab hosts with a bare Debian and systemd. With a word, only the steps with this word in their title run.
+ * `--part gate` runs only the installation and the upgrade of the .deb, and `--part rest` the others.
  */
 import { parseArgs } from "node:util";
 import { messageOf } from "../../lib/base/error.ts";
@@ -13,7 +14,7 @@ import { npmScenes } from "./npm.ts";
 import { compareOriginals } from "./originals.ts";
 import { refusal } from "./refusal.ts";
 import { need } from "./run.ts";
-import { scenes } from "./scenes.ts";
+import { gateScenes, scenes } from "./scenes.ts";
 
 async function checkLint(packages: Packages): Promise<void> {
   const found = lint(packages);
@@ -28,9 +29,15 @@ const steps: Readonly<Record<string, (packages: Packages) => Promise<void>>> = {
 };
 
 const { values, positionals } = parseArgs({
-  options: { built: { type: "boolean", default: false } },
+  options: { built: { type: "boolean", default: false }, part: { type: "string" } },
   allowPositionals: true,
 });
+if (![undefined, "gate", "rest"].includes(values.part)) {
+  console.error("--part takes gate or rest");
+  process.exit(2);
+}
+const isInPart = (title: string) =>
+  values.part === undefined || title in gateScenes === (values.part === "gate");
 const denied = whyNoNamespaces();
 if (denied !== undefined) {
   console.error(`This cannot run: ${denied}`);
@@ -43,7 +50,7 @@ const chosen = [
   ...Object.entries(steps).map(([title, run]) => [title, () => run(packages())] as const),
   ["the record of the originals' packages is true", compareOriginals] as const,
   ...Object.entries(npmScenes),
-].filter(([title]) => title.includes(positionals[0] ?? ""));
+].filter(([title]) => isInPart(title) && title.includes(positionals[0] ?? ""));
 let failed = 0;
 for (const [title, run] of chosen) {
   const started = performance.now();

@@ -316,13 +316,18 @@ async function updateLibrary(packages: Packages): Promise<void> {
   });
 }
 
-export const scenes: Readonly<Record<string, (packages: Packages) => Promise<void>>> = {
-  "the first cluster of the guide": firstCluster,
+/** What nearly every user does, and so runs after each change of the program. */
+export const gateScenes = {
   "install, start, remove and purge": installAndRemove,
-  "install over corosync, reconfigure and remove with dpkg alone": useDpkg,
-  "the dummy corosync calls corosync.conf changed, and never touches it": useDummies,
   "upgrade a running cluster from the latest release node by node, and downgrade it":
     upgradeAndDowngrade,
+};
+
+export const scenes: Readonly<Record<string, (packages: Packages) => Promise<void>>> = {
+  "the first cluster of the guide": firstCluster,
+  ...gateScenes,
+  "install over corosync, reconfigure and remove with dpkg alone": useDpkg,
+  "the dummy corosync calls corosync.conf changed, and never touches it": useDummies,
   "after an upgrade, no process runs the replaced program": upgradeAllProcesses,
   "an update of a library restarts no service": updateLibrary,
   "take over from corosync and Pacemaker, and go back": takeOverAndGoBack,

@@ -102,8 +102,11 @@ function labSteps(isFull: boolean): readonly Step[] {
   const chapters = new Set(namesIn("compare/scenarios").map((name) => name.split("-")[0]));
   const chaos = `npm run test:chaos -- --seed ${SEED}`;
   return [
-    onHosts("packages", "npm run test:packages -- --built", {
+    onHosts("packages: install and upgrade", "npm run test:packages -- --built --part gate", {
       ...GATE,
+      needs: PACKAGE,
+    }),
+    onHosts("packages", "npm run test:packages -- --built --part rest", {
       needs: PACKAGE,
       env: matrix(isFull),
       limitMinutes: 90,

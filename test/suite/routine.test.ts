@@ -121,7 +121,7 @@ describe("the steps of a release", () => {
         ],
         [
           "agents/ocf/pacemaker/ifspeed.ts",
-          ["packages", "long: agents"],
+          ["packages: install and upgrade", "long: agents"],
           [...pairs, "long: adopt"],
         ],
         ["agents/serving.ts", ["long: agents", "long: early-monitors", "chaos: mixed"], []],

@@ -10,6 +10,10 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [test, rest, compat]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     # The tests use Debian's packages, and make hosts from namespaces.
@@ -26,4 +30,12 @@ jobs:
       # git refuses the checkout of another user.
       - run: chown -R root .
       - run: npm run fetch:reference
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
+        # Less than the job has, so that the logs are still saved.
+        timeout-minutes: 50
+      - if: failure() || cancelled()
+        uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+        with:
+          name: logs-${{ matrix.part }}
+          path: .cache/failed
+          include-hidden-files: true

@@ -40,11 +40,14 @@ jobs:
       - run: chown -R root .
       - run: npm run fetch:reference
       - run: ${{ matrix.command }}
-      - if: failure()
+        # Less than the job has, so that the logs are still saved.
+        timeout-minutes: 285
+      - if: failure() || cancelled()
         uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         with:
           name: logs-${{ strategy.job-index }}
           path: |
+            .cache/failed
             .cache/release
             .cache/search
           include-hidden-files: true

@@ -64,7 +64,9 @@ describe.skipIf(skip !== undefined)("a reader of the README", () => {
   test("gets three hosts whose address survives a power cut", async () => {
     const own = Lab.open(`readme${process.pid}`, "--bare");
     lab = own;
-    const typed = examplesOf(readme).filter(({ command }) => command.startsWith("quorate "));
+    const typed = examplesOf(readme.split("## Install it")[1]).filter(({ command }) =>
+      command.startsWith("quorate "),
+    );
     let token = "";
     for (const { host = "", command } of typed) {
       const printed = await own.must(host, command.replace(TOKEN, token).replace(FOR_NGINX, ""));

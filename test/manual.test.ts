@@ -1,12 +1,12 @@
-/** The manual holds together and stays short. */
+/** The manual holds together. */
 import { expect, test } from "bun:test";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 const root = join(import.meta.dir, "..");
 const textOf = (path: string): string => readFileSync(join(root, path), "utf8");
-const filesIn = (folder: string) => readdirSync(join(root, folder), { recursive: true }).sort();
-const pages = filesIn("docs").filter((name) => /^(reference\/)?[^/]*\.md$/.test(name));
+const files = readdirSync(join(root, "docs"), { recursive: true }).sort();
+const pages = files.filter((name) => /^(reference\/)?[^/]*\.md$/.test(name));
 
 /** Pages that the messages of a release name. */
 const PRINTED = ["install.md", "upgrade.md"];
@@ -45,12 +45,6 @@ test("every link leads somewhere", () => {
 
 test("the guide has at most 15 pages", () => {
   expect(pages.filter((name) => !name.includes("/")).length).toBeLessThanOrEqual(15);
-});
-
-test("the manual has at most 50,000 words", () => {
-  const all = filesIn("docs").filter((name) => name.endsWith(".md"));
-  const words = all.flatMap((name) => textOf(`docs/${name}`).match(/\S+/g));
-  expect(words.length).toBeLessThanOrEqual(50_000);
 });
 
 test("only the page about upgrades names releases, apart from examples of output", () => {

@@ -10,6 +10,7 @@ import { mergeEntries } from "../../pacemaker/history/timeline.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { leavesOf } from "../../pacemaker/status/tree.ts";
 
+/** A failed start is forgotten once the history has this many later starts and cleanups. */
 const MOST_ENTRIES = 10_000;
 /** An entry is written a moment after its time, and this host may have been away for a moment. */
 const OVERLAP_MS = 60_000;

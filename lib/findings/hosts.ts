@@ -298,6 +298,7 @@ function serviceFindings(
 /** Finds hosts that would not run services again after a power cut. */
 function autostartFindings(
   hosts: Hosts,
+  resources: readonly Resource[],
   config: CorosyncConfig | undefined,
 ): readonly CheckFinding[] {
   const isStarted = ({ bootServices, serviceTool }: HostHealth): boolean => {
@@ -309,6 +310,11 @@ function autostartFindings(
   const without = [...hosts].filter(([, health]) => !isStarted(health));
   if (without.length === 0) return [];
   const hasRing = without.every(([, { bootServices }]) => bootServices.includes("corosync"));
+  const hasPaf = resources.flatMap(primitivesOf).some(({ agent }) => agent === "pgsqlms");
+  const effect =
+    without.length === hosts.size
+      ? "After a power failure, no service returns until somebody starts the cluster."
+      : "It does on the other hosts. After a power failure, fewer nodes return than you may expect.";
   return [
     {
       topic,
@@ -317,11 +323,10 @@ function autostartFindings(
       isList: true,
       subjects: without.map(([host]) => host),
       what: `${hasRing ? "the manager" : "the cluster"} does not start at boot on ${listText(without.map(([host]) => host))}`,
-      why:
-        without.length === hosts.size
-          ? "After a power failure, no service returns until somebody starts the cluster."
-          : "It does on the other hosts. After a power failure, fewer nodes return than you may expect.",
-      remedies: without.map(([on]) => ({ on, ...crm("cluster", "enable") })),
+      why: hasPaf
+        ? `${effect} Leave it so: pgsqlms cannot stop a primary that has crashed, so its host would be fenced after every boot.`
+        : effect,
+      remedies: hasPaf ? [] : without.map(([on]) => ({ on, ...crm("cluster", "enable") })),
     },
   ];
 }
@@ -387,6 +392,6 @@ export function hostFindings(
     ...(facts.cluster === undefined ? [] : cutOffFindings(hosts, facts.cluster.status)),
     ...(facts.cluster === undefined ? [] : sourceFindings(hosts, facts.cluster.status)),
     ...networkFindings(hosts),
-    ...autostartFindings(hosts, config),
+    ...autostartFindings(hosts, cib?.resources ?? [], config),
   ];
 }

@@ -163,3 +163,15 @@ test.each([
   expect(findings[0].what).toEndWith(`still runs in ${names}`);
   expect(commandsOf(findings)).toBe(commands);
 });
+
+test.each<[string, boolean]>([
+  ["Dummy", true],
+  ["pgsqlms", false],
+])("with the agent %s, a start of the cluster at boot is advised: %p", (agent, isAdvised) => {
+  const lines = [`primitive db ocf:heartbeat:${agent}`, "clone database db meta promotable=true"];
+  const [notice] = found(onAll({ bootServices: [] }), lines).filter(
+    ({ id }) => id === "cluster-not-at-boot",
+  );
+  expect(notice.remedies).toHaveLength(isAdvised ? 3 : 0);
+  expect(notice.why.includes("Leave it so")).toBe(!isAdvised);
+});

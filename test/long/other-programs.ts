@@ -2,7 +2,7 @@
 import { dirname } from "node:path";
 import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { BINARY, Lab, whyNotAsRoot } from "../e2e/hosts.ts";
-import { debianSystem, derivedSystem, SUITES } from "../package/debian.ts";
+import { debianSystem, derivedSystem } from "../package/debian.ts";
 import { whyNoPackages } from "../packages.ts";
 
 export const skip = whyNotAsRoot() ?? whyNoPackages(["debootstrap"]);
@@ -12,30 +12,44 @@ if (skip !== undefined) console.log(`tests of other programs are skipped: ${skip
 export const LIMIT_MS = 1_200_000;
 
 /** apt would install the originals with the package `agents`, so dpkg installs that one. */
-const recipe = (packages: string, agents: string): string => `
+const withoutOriginals = (agents: string): string => `cd /tmp
+apt-get download ${agents}
+dpkg --ignore-depends=corosync,pacemaker --install ${agents}_*.deb`;
+
+const recipe = (packages: string, agents?: string): string => `
 echo force-unsafe-io > /etc/dpkg/dpkg.cfg.d/lab
 apt-get update
 apt-get install resource-agents ${packages}
-cd /tmp
-apt-get download ${agents}
-dpkg --ignore-depends=corosync,pacemaker --install ${agents}_*.deb
+${agents === undefined ? "" : withoutOriginals(agents)}
 systemctl mask timers.target getty.target
 test ! -e /usr/sbin/corosync -a ! -e /usr/sbin/pacemakerd -a ! -e /usr/sbin/crm_mon`;
 
 const PUPPET = "puppet-module-voxpupuli-corosync puppet-module-puppetlabs-augeas-core";
-const RECIPES = {
-  12: recipe(`${PUPPET} postgresql`, "resource-agents-paf"),
+const SYSTEMS = {
+  12: () =>
+    derivedSystem(
+      debianSystem(12),
+      "bookworm-others",
+      recipe(`${PUPPET} postgresql`, "resource-agents-paf"),
+    ),
   // The booth of Debian 12 does not start on Linux 6.9 or newer.
-  13: recipe("booth", "booth-pacemaker"),
+  13: () => derivedSystem(debianSystem(13), "trixie-others", recipe("booth", "booth-pacemaker")),
+  // A system of its own, because these packages start their services at boot.
+  patroni: () =>
+    derivedSystem(
+      debianSystem(12),
+      "bookworm-patroni",
+      recipe("postgresql patroni python3-etcd etcd-server etcd-client"),
+    ),
 } as const;
 
 /** Runs a scene on new hosts, which have no cluster yet. */
 export async function onHosts(
-  release: keyof typeof RECIPES,
+  system: keyof typeof SYSTEMS,
   count: number,
   scene: (lab: Lab) => Promise<void>,
 ): Promise<void> {
-  const root = derivedSystem(debianSystem(release), `${SUITES[release]}-others`, RECIPES[release]);
+  const root = SYSTEMS[system]();
   const words = [String(count), "--root", root, "--bind", dirname(BINARY)];
   const lab = Lab.open(`others${process.pid}`, ...words);
   try {

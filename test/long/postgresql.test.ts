@@ -1,12 +1,9 @@
-/** Follows docs/recipes.md "PostgreSQL" with Debian's PostgreSQL and PAF, while a client writes. */
+/** Follows docs/recipes.md "PostgreSQL with PAF" with Debian's packages, while a client writes. */
 import { expect, test } from "bun:test";
-import { shellQuote } from "../../lib/base/shell-quote.ts";
-import { FENCE_PROGRAM } from "../../lib/features/lab/fence-agent.ts";
-import { BINARY_FOLDER } from "../../lib/features/lab/spec.ts";
 import { clusterOf } from "../e2e/cluster.ts";
-import { BINARY, type Lab, until } from "../e2e/hosts.ts";
-import { sectionOf } from "../e2e/manual.ts";
-import { joinLine } from "./changing-hosts.ts";
+import { type Lab, OUTSIDE, until } from "../e2e/hosts.ts";
+import { blocksOf, sectionOf } from "../e2e/manual.ts";
+import { ADDRESS, formCluster, PSQL, sql } from "./database-hosts.ts";
 import { LIMIT_MS, onHosts, skip } from "./other-programs.ts";
 import { followText } from "./pages.ts";
 
@@ -16,31 +13,61 @@ create role app login password 'app';
 create table entries (id uuid primary key default gen_random_uuid());
 grant all on entries to app;
 END`;
-const PSQL = "/usr/lib/postgresql/15/bin/psql -XAtq";
-const INSERT = `timeout 5 ${PSQL} postgresql://app:app@172.25.12.210/postgres -c 'insert into entries default values returning id'`;
-const sql = (statement: string): string => `su - postgres -c "${PSQL} -c '${statement}'"`;
-
-async function formCluster(lab: Lab): Promise<void> {
-  for (const host of lab.hosts) {
-    await lab.sh(host, "install /dev/stdin /usr/sbin/fence_lab", FENCE_PROGRAM);
-    await lab.must(host, `mkdir -p ${BINARY_FOLDER}; ln -s ${shellQuote(BINARY)} ${BINARY_FOLDER}`);
-  }
-  await lab.must("server6", "quorate init");
-  for (const host of lab.hosts.slice(1)) await lab.must(host, await joinLine(lab, "server6"));
-  await lab.must(
-    "server6",
-    "crm configure primitive power stonith:fence_lab op monitor interval=60s",
-  );
-}
+const INSERT = `${PSQL} -XAtq postgresql://app:app@${ADDRESS}/postgres -c 'insert into entries default values returning id'`;
+const PAGE = sectionOf("recipes", "PostgreSQL with PAF");
+const ALL_HOSTS = "### After a power cut of all hosts";
 
 async function raisesNoAlarm(lab: Lab): Promise<void> {
   for (const command of ["quorate check --quiet", "quorate check standby --quiet"]) {
     expect(await lab.sh("server8", command)).toMatchObject({ exit: 0, text: "" });
   }
+  // Notices give advice too. The hosts of a lab have one network.
+  expect((await lab.must("server8", "quorate check")).match(/id: .*/g)).toEqual([
+    "id: single-link",
+  ]);
+}
+
+/** The replica that PAF prefers goes first, so it lacks rows that the other one has confirmed. */
+async function cutPowerUnevenly(lab: Lab, primary: string): Promise<void> {
+  const scores = await lab.must(primary, "crm_mon -1A");
+  const first = /Node: (\w+):\s+\* master-pgsqld\s+: 1000/.exec(scores)![1];
+  await lab.power("off", first);
+  await Bun.sleep(3000);
+  await Promise.all(lab.hosts.map((host) => lab.power("off", host)));
+  for (const host of lab.hosts) await lab.power("on", host);
+  for (const host of lab.hosts) await lab.until(host, "systemctl is-active multi-user.target");
+}
+
+async function comesBackFromPowerCut(lab: Lab, primary: string): Promise<void> {
+  const text = PAGE.slice(PAGE.indexOf(ALL_HOSTS));
+  const places = {
+    "all hosts": lab.hosts,
+    "the last primary": [primary],
+    "the replicas": lab.hosts.filter((host) => host !== primary),
+  };
+  const events = {
+    "all hosts lose their power, one replica first": async () => {
+      await cutPowerUnevenly(lab, primary);
+      for (const host of lab.hosts) {
+        const state = await lab.must(host, blocksOf(text)[0].text);
+        expect(state.includes("in production")).toBe(host === primary);
+      }
+    },
+  };
+  await followText(text, { lab, facts: {} }, { events, places });
+}
+
+async function keepsAll(lab: Lab, acknowledged: readonly string[]): Promise<void> {
+  for (const host of lab.hosts) {
+    await until(`${host} has all acknowledged rows`, 30_000, async () => {
+      const kept = await lab.must(host, sql("select id from entries"));
+      return acknowledged.every((id) => kept.includes(id)) ? true : undefined;
+    });
+  }
 }
 
 test.skipIf(skip !== undefined)(
-  "the recipe for PostgreSQL loses no acknowledged row in moves and power cuts",
+  "the recipe for PAF loses no acknowledged row in moves and power cuts",
   () =>
     onHosts(12, 3, async (lab) => {
       const written: string[] = [];
@@ -67,10 +94,8 @@ test.skipIf(skip !== undefined)(
       const events = {
         "a client writes": async () => {
           await lab.must("server6", TABLE);
-          // Only server8 never loses its power.
-          void lab.follow("server8", `while sleep 0.1; do ${INSERT} 2> /dev/null; done`, (id) =>
-            written.push(id),
-          );
+          const client = `while sleep 0.1; do timeout 5 chroot ${lab.spec.root} ${INSERT}; done`;
+          void lab.follow(OUTSIDE, client, (id) => written.push(id));
           await writesGoOn();
           await raisesNoAlarm(lab);
         },
@@ -91,7 +116,11 @@ test.skipIf(skip !== undefined)(
 
       await formCluster(lab);
       const places = { "all hosts": lab.hosts, "server7 and server8": lab.hosts.slice(1) };
-      await followText(sectionOf("recipes", "PostgreSQL"), { lab, facts: {} }, { events, places });
+      await followText(
+        PAGE.slice(0, PAGE.indexOf(ALL_HOSTS)),
+        { lab, facts: {} },
+        { events, places },
+      );
 
       const where = await lab.must("server8", "crm_resource --locate -Q -r database-address");
       const primary = where.trim();
@@ -103,13 +132,10 @@ test.skipIf(skip !== undefined)(
       const fenced = lab.verb("log").match(/(?<=reboot )\w+(?= power done)/g);
       expect(fenced).toEqual(["server6", "server6"]);
 
-      const acknowledged = [...written];
-      for (const host of lab.hosts) {
-        await until(`${host} has all acknowledged rows`, 30_000, async () => {
-          const kept = await lab.must(host, sql("select id from entries"));
-          return acknowledged.every((id) => kept.includes(id)) ? true : undefined;
-        });
-      }
+      await comesBackFromPowerCut(lab, primary);
+      await writesGoOn();
+      await replicates(primary);
+      await keepsAll(lab, [...written]);
     }),
   LIMIT_MS,
 );

@@ -41,7 +41,7 @@ END`;
 
 /** Returns the setup in the recipe, with the names of the guests and times for emulated processors. */
 function recipe(): string {
-  const page = sectionOf("recipes", "PostgreSQL");
+  const page = sectionOf("recipes", "PostgreSQL with PAF");
   return page
     .slice(0, page.indexOf("### Move the primary"))
     .replace(/server([678])/g, (_, number) => `node${number - 5}`)

@@ -72,17 +72,17 @@ async function patch(hosts: PatroniHosts, host: string): Promise<void> {
   const { lab } = hosts;
   const roles = await hosts.recovered();
   if (roles.primary === host) {
-    expect((await lab.sh(host, "quorate maintain -- true")).exit).toBe(Exit.unsafe);
+    expect((await lab.sh(host, "quorate maintain")).exit).toBe(Exit.unsafe);
     await switchOver(hosts, roles);
   }
   await hosts.type("Patch the hosts", host);
-  // A host of a lab does not return from a reboot by itself.
-  await hosts.until(`${host} is off`, () => lab.pidOf(host) === undefined);
-  await hosts.boot(host);
 }
 
 export const FAULTS: Readonly<Record<string, Fault>> = {
   switchover: switchOver,
+  maintain: async (hosts) => {
+    for (const host of hosts.lab.hosts) await patch(hosts, host);
+  },
   "killed postmaster": async ({ lab }, { primary }) => {
     await lab.must(primary, "kill -KILL $(head -1 /var/lib/postgresql/15/db/postmaster.pid)");
     // Its sessions can commit for a moment longer.
@@ -116,8 +116,5 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     await Bun.sleep(3000);
     await Promise.all(othersOf(hosts, synchronous).map((host) => lab.power("off", host)));
     await Promise.all(lab.hosts.map((host) => hosts.boot(host)));
-  },
-  maintain: async (hosts) => {
-    for (const host of hosts.lab.hosts) await patch(hosts, host);
   },
 };

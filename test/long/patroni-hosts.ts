@@ -6,7 +6,7 @@ import { passageOf } from "../e2e/manual.ts";
 import { ADDRESS, formCluster, PSQL, sql } from "./database-hosts.ts";
 import { followText } from "./pages.ts";
 
-export const WAIT_MS = 240_000;
+const WAIT_MS = 240_000;
 const LOOK_MS = 2000;
 const WRITE_S = 0.2;
 const CLIENT = "env PGPASSWORD=secret";
@@ -48,6 +48,12 @@ export class PatroniHosts {
         }
       },
       "Patroni is ready": () => this.roles(),
+      "the host has rebooted, and follows the primary": async () => {
+        // A host of a lab does not return from a reboot by itself.
+        await this.until(`${host} is off`, () => lab.pidOf(host) === undefined);
+        await this.boot(host);
+        await this.roles();
+      },
     };
     await followText(passageOf("recipes", title), { lab, facts: {} }, { events, places });
   }

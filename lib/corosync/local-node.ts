@@ -8,6 +8,7 @@ import {
   isIpv4,
   isLinkLocal,
   isLoopback,
+  isNodeAddress,
   isSameNetwork,
   withoutZone,
 } from "../base/ip-address.ts";
@@ -146,7 +147,12 @@ function findByNodelist(
   const text = `${file}: no address in the nodelist (${wanted}) is an address of this host; interfaces that are up have ${describe(shown)}`;
   const loopback = nodes.find(({ address }) => isLoopback(address));
   const hint = `. Other hosts cannot reach ${loopback?.address}: correct the address of that name in /etc/hosts`;
-  return reject("no-interface", loopback === undefined ? text : text + hint);
+  const unresolved = nodes.flatMap(({ address }) => (isNodeAddress(address) ? [] : address));
+  const names =
+    unresolved.length === 0
+      ? ""
+      : `. No address was found for ${unresolved.join(", ")}: add it to /etc/hosts`;
+  return reject("no-interface", text + names + (loopback === undefined ? "" : hint));
 }
 
 /** Returns whether the cause may resolve itself: an interface, an address or a host name can still appear. */

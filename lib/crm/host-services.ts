@@ -5,7 +5,8 @@ import { AWAITING_STOPS, RESOURCES_MARK, UNSTOPPED_NOTE } from "../base/manager-
 import { commandOfService, type ServiceVerb } from "../base/service-command.ts";
 import { table } from "../base/table.ts";
 import { type CorosyncConfig, readConfig } from "../corosync/conf/config.ts";
-import { confPath, missingConfText, missingKeyText } from "../corosync/conf/path.ts";
+import { keyNeedOf, missingKeyText } from "../corosync/conf/missing-key.ts";
+import { confPath, missingConfText } from "../corosync/conf/path.ts";
 import { GUARD_FOLDER, guardedUnits, guardPath } from "../pacemaker/systemd/guard.ts";
 import type { Ports, ProgramResult, SystemPort } from "./ports.ts";
 
@@ -88,8 +89,11 @@ function missingFile(
 ): string | undefined {
   const key = config?.totem.encryption.keyFile;
   if (!system.exists(conf)) return missingConfText(conf);
-  if (key === undefined || system.exists(key)) return undefined;
-  return missingKeyText(key, config?.nodes.length === 1);
+  if (config === undefined || key === undefined || system.exists(key)) return undefined;
+  return missingKeyText(
+    key,
+    keyNeedOf(config, (folder) => system.names(folder)),
+  );
 }
 
 /** `systemctl start` also succeeds if it skips a unit for an unmet condition, or if the program ends at once. */
@@ -109,6 +113,16 @@ async function stopLeftovers({ system }: Ports): Promise<void> {
   if (![RESOURCES_MARK, UNSTOPPED_NOTE].some((path) => system.exists(path))) return;
   const { exit, err } = await system.program(["pacemakerd", "--shutdown"]);
   if (exit !== 0) throw new CrmError(`pacemakerd --shutdown failed (${exit}): ${err.trim()}`);
+}
+
+/** systemd does nothing for a corosync that was started by hand, and reports success. @throws CrmError */
+async function demandNoCorosync({ system }: Ports): Promise<void> {
+  if (!["/run/systemd/system", "/run/corosync.pid"].every((path) => system.exists(path))) return;
+  const { exit, out } = await system.program(["corosync", "--pid"]);
+  if (exit === 0)
+    throw new CrmError(
+      `corosync still runs, as it was not started by systemd; end it with "kill ${out.trim()}"`,
+    );
 }
 
 /** A manager removes the guards of units when it is stopped, but it may not have been running. */
@@ -157,4 +171,5 @@ export async function switchServices(
   if (verb !== "stop") return;
   await stopLeftovers(ports);
   await removeGuards(ports);
+  await demandNoCorosync(ports);
 }

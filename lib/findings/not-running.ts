@@ -11,7 +11,8 @@ export type StartTrouble =
       readonly file: string;
       readonly from: string | undefined;
     }
-  | { readonly kind: "masked"; readonly unit: string }
+  /** `isRuntime`: the mask ends with the next boot. */
+  | { readonly kind: "masked"; readonly unit: string; readonly isRuntime: boolean }
   /** `result` is what systemd says of the unit's end, and `text` the last line that tells why. */
   | {
       readonly kind: "ended";
@@ -22,7 +23,7 @@ export type StartTrouble =
     }
   /** `text` is the line in which corosync has said goodbye. */
   | { readonly kind: "stopped"; readonly text?: string | undefined }
-  | { readonly kind: "no-manager" };
+  | { readonly kind: "no-manager" | "starting" };
 
 const START = crm("cluster", "start");
 const OLD_VERSION = /Received config version/;
@@ -62,6 +63,8 @@ export function startTroubleText(trouble: StartTrouble): string {
         : `Corosync was stopped in order, and has not been started since: "${trouble.text}".`;
     case "no-manager":
       return "Corosync runs, but pacemakerd does not.";
+    case "starting":
+      return "Corosync and pacemakerd have been started, but pacemakerd does not answer. If that lasts, most likely it waits for a ring that does not form, and the log of corosync says why.";
   }
 }
 
@@ -76,7 +79,11 @@ function stepsBeforeStart(trouble: StartTrouble): readonly RemedyCommand[] {
         ? []
         : [{ words: ["scp", "-p", `${trouble.from}:${trouble.file}`, trouble.file] }];
     case "masked":
-      return [{ words: ["systemctl", "unmask", trouble.unit] }];
+      return [
+        {
+          words: ["systemctl", "unmask", ...(trouble.isRuntime ? ["--runtime"] : []), trouble.unit],
+        },
+      ];
     default:
       return [];
   }

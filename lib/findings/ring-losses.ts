@@ -89,7 +89,7 @@ function flappingFindings(all: readonly Flapping[]): readonly CheckFinding[] {
     id: "link-comes-and-goes",
     subjects: [end, ...others],
     what: `link ${link} ${others.length === 1 ? `between ${end} and` : `from ${end} to`} ${listText(others, 5)} comes and goes`,
-    why: `It was down ${timesText(count)} within a day, for up to ${longest}, last ${last} ago, while corosync ran at both ends. A node is lost if no link works for longer than the token timeout. Most likely the network loses packets or is overloaded; otherwise a firewall or an interface was reloaded, or a host was paused.`,
+    why: `It was down ${timesText(count)} within a day, for up to ${longest}, last ${last} ago, while corosync ran at both ends. A node is lost if no link works for longer than the token timeout. Most likely the network loses or delays packets, or is overloaded; otherwise a firewall or an interface was reloaded, or a host was paused.`,
     remedies: [{ on: end, ...inquiry("ip", "-s", "link") }],
   };
   return [finding, ...flappingFindings(all.filter((one) => !same.includes(one)))];

@@ -251,6 +251,18 @@ const naming = (on: string, name: string, address: string | undefined): RemedyCo
   ...(address === undefined && { isTemplate: true }),
 });
 
+/** Returns the command that takes a name away from ::1. Corosync prefers IPv6, so an earlier line with IPv4 does not help. */
+const unnamingLoopback = (on: string, name: string): RemedyCommand => ({
+  on,
+  words: [
+    "sed",
+    "-i",
+    "-E",
+    `/^::1\\s/s/\\s${name.replace(/[^\w-]/g, ".")}(\\s|$)/\\1/`,
+    "/etc/hosts",
+  ],
+});
+
 /**
  * Finds hosts whose corosync uses an address that the node does not have.
  * @param known the addresses of the node; empty if it cannot be asked
@@ -276,7 +288,11 @@ function usedAddressFindings(
       subjects: [name],
       what: `corosync on ${on} uses the wrong address ${used} for ${name}`,
       why: `${effect}Corosync keeps the address that a name had at its start.`,
-      remedies: [...(isMended ? [] : [naming(on, name, right[0])]), { on, ...RESTART }],
+      remedies: [
+        ...(used === "::1" && resolved.includes(used) ? [unnamingLoopback(on, name)] : []),
+        ...(isMended ? [] : [naming(on, name, right[0])]),
+        { on, ...RESTART },
+      ],
     };
     return [[on, finding] as const];
   });

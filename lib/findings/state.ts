@@ -10,6 +10,7 @@ import type { FencingLoops } from "../pacemaker/history/fencing-loops.ts";
 import { isAtThreshold, leafFailCount } from "../pacemaker/status/failcounts.ts";
 import { causeOf, hasComplained } from "../pacemaker/status/failure-cause.ts";
 import { OpStatus } from "../pacemaker/status/history.ts";
+import { isIsolated } from "../pacemaker/status/holds.ts";
 import {
   absentVoters,
   confirmation,
@@ -192,7 +193,9 @@ function quorumFindings(
       level: "error",
       id: "no-quorum",
       subjects: [],
-      what: `this part of the cluster has no quorum${votesNote(votes)}`,
+      what: isIsolated(status)
+        ? "pacemakerd on this host has no quorum, as it is cut off from the ring"
+        : `this part of the cluster has no quorum${votesNote(votes)}`,
       why:
         withoutQuorum[status.noQuorumPolicy] +
         seenText(absences) +

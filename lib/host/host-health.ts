@@ -24,7 +24,7 @@ import { CorosyncError } from "../client/corosync.ts";
 import { type CorosyncConfig, readConfig } from "../corosync/conf/config.ts";
 import { LINKS } from "../corosync/conf/nodes.ts";
 import { unitName } from "../pacemaker/systemd/names.ts";
-import { epochMs, monotonicMs, sleepMs } from "../runtime/clock.ts";
+import { epochMs, inTime, monotonicMs } from "../runtime/clock.ts";
 import { selfCommand } from "../runtime/command-line.ts";
 import { readWhole } from "../runtime/disk.ts";
 import { addressHolders, interfaceAddresses } from "../runtime/ffi/interfaces.ts";
@@ -102,7 +102,10 @@ interface HealthFiles extends Pick<HostHealth, FromFiles> {
 
 /** Returns undefined if the answer fails or is late. */
 const within = <T>(ms: number, answer: Promise<T>): Promise<T | undefined> =>
-  Promise.race([answer.catch(() => undefined), sleepMs(ms).then(() => undefined)]);
+  inTime(
+    answer.catch(() => undefined),
+    ms,
+  );
 
 export async function addressesOf(name: string): Promise<readonly string[]> {
   const all = (await within(LOOKUP_MS, lookup(name, { all: true }))) ?? [];

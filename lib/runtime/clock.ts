@@ -18,3 +18,10 @@ export function epochMs(): number {
 export function sleepMs(ms: number): Promise<void> {
   return Bun.sleep(ms);
 }
+
+/** Resolves with undefined if the work takes longer, as it does on a disk that hangs. */
+export function inTime<Result>(work: Promise<Result>, ms: number): Promise<Result | undefined> {
+  const { promise: late, resolve } = Promise.withResolvers<undefined>();
+  const timer = setTimeout(resolve, ms);
+  return Promise.race([work, late]).finally(() => clearTimeout(timer));
+}

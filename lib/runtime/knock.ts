@@ -48,7 +48,10 @@ function answersOfNeighbours(): ReturnType<typeof neighbourAnswers> {
   }
 }
 
-/** Knocks at all ports at once, each from the address that the ring uses, since routes and firewalls can depend on it. */
+/**
+ * Knocks at all ports at once, each from the address that the ring uses, since routes and firewalls can depend on it.
+ * @param limitMs with 0, nothing is sent, and only the kernel's table of neighbours is read
+ */
 export async function knock(
   targets: readonly KnockTarget[],
   limitMs: number,
@@ -67,7 +70,7 @@ export async function knock(
       limitMs,
     );
   };
-  const errors = await Promise.all(targets.map(errorOf));
+  const errors = limitMs === 0 ? [] : await Promise.all(targets.map(errorOf));
   // By now, the kernel has asked for each address.
   const answers = answersOfNeighbours();
   return targets.map(({ address }, at) => ({ error: errors[at], arp: answers.get(address) }));

@@ -52,7 +52,6 @@ async function expectReport(lab: Lab, host: string, report: Report, limitMs = 70
     const { stdout } = await lab.sh(host, "quorate check");
     expect(stdout).toMatch(report.says);
     for (const wrong of report.never ?? []) expect(stdout).not.toMatch(wrong);
-    if (process.env.SHOW) console.log(`== ${host}\n${stdout.split("\n\n")[0]}`);
   });
 }
 
@@ -168,6 +167,12 @@ const KNET_CAUSES: readonly Cause[] = [
     says(/server8 has the wrong address 127.0.1.1.*Other hosts cannot reach 127.0.1.1/s),
   ],
   [
+    "its name has no address",
+    `echo > /etc/hosts; ${edit("s/172.25.12.8/server8/")}; ${START}`,
+    says(CLOSED),
+    says(/No address was found for server8/),
+  ],
+  [
     "its key is missing",
     `rm /etc/corosync/authkey; ${START}`,
     says(CLOSED),
@@ -271,6 +276,21 @@ describe.skipIf(skip !== undefined)("with knet", () => {
     );
   });
 
+  test("the advice mends a name that has the loopback address of IPv6", async () => {
+    const { lab } = held;
+    const hosts = "echo '::1 localhost server8 ip6-localhost' > /etc/hosts";
+    await lab.sh("server8", `${hosts}; ${edit("s/172.25.12.8/server8/")}; ${START}`);
+    const { stdout } = await lab.sh("server8", "quorate check");
+    // The lab binds /etc/hosts, which sed cannot replace.
+    for (const [command] of stdout.matchAll(/sed -i .*(?= \/etc\/hosts)/g)) {
+      const copy = `cp /etc/hosts /root/h; ${command.replace("ADDRESS", "172.25.12.8")} /root/h`;
+      await lab.must("server8", `${copy}; cat /root/h > /etc/hosts`);
+    }
+    expect(await lab.must("server8", "cat /etc/hosts")).toBe(
+      "172.25.12.8 server8\n::1 localhost ip6-localhost\n",
+    );
+  });
+
   test("corosync is stopped by a signal", async () => {
     await join();
     await held.lab.must("server8", SIGNAL("STOP"));
@@ -330,6 +350,22 @@ describe.skipIf(skip !== undefined)("with udpu", () => {
       says(/from server6, but with another transport than knet/, STARTS, LAST_RESORTS),
     ],
   ]);
+});
+
+describe.skipIf(skip !== undefined)("with udpu and a long token timeout", () => {
+  const held = labWithout(
+    ["--form=nodelist", "--transport=udpu"],
+    edit("/^ *token:/d; s/^ *version: 2/&\\n token: 20000/"),
+  );
+  test("a node that calls seldom is never taken for silent", async () => {
+    await held.lab.must("server8", `${DROP_IN}; ${START}`);
+    const report = runs(/from server8, but no ring forms/);
+    await expectReport(held.lab, "server6", report, 120_000);
+    for (let look = 0; look < 5; look++) {
+      const { stdout } = await held.lab.sh("server6", "sleep 1; quorate check");
+      expect(stdout).toMatch(report.says);
+    }
+  });
 });
 
 describe.skipIf(skip !== undefined)("with multicast", () => {

@@ -12,13 +12,16 @@ import {
   type PathFacts,
   ranked,
   type SightingKind,
+  seenInIsolation,
   sightingOf,
   withOtherRings,
 } from "../../findings/absence/sighting.ts";
 import { addressesOf } from "../../host/host-health.ts";
+import { isIsolated } from "../../pacemaker/status/holds.ts";
 import { type AdviceLimits, absentVoters } from "../../pacemaker/status/last-resorts.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { isLost } from "../../pacemaker/status/stateless.ts";
+import { inTime } from "../../runtime/clock.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
 import { OUTAGES_KEY, parseOutages } from "../../wire/ring-observations.ts";
 import {
@@ -32,6 +35,7 @@ import {
 export type Effort = "glance" | "listen" | "knock";
 
 const KNOCKING_MS = 1000;
+const ANSWER_MS = 2000;
 /** Outages of a link within this time can explain why a node is missing now. */
 const LOSSY_MS = 300_000;
 const STATISTICS_MAP = 1;
@@ -103,9 +107,8 @@ class Search {
       strays,
     );
     const all = [...listed, ...unlisted];
-    return withOtherRings(
-      (effort === "knock" ? await this.knocked(all) : all).map((one) => this.absenceOf(one)),
-    );
+    const found = effort === "glance" ? all : await this.withAnswers(all, effort === "knock");
+    return withOtherRings(found.map((one) => this.absenceOf(one)));
   }
 
   private async ofListed(
@@ -182,18 +185,23 @@ class Search {
     ];
   }
 
-  /** Only a node from which nothing arrives is tried, and only at the addresses of the nodelist. */
-  private async knocked(all: readonly Sought[]): Promise<readonly Sought[]> {
+  /** Adds whether the hosts and their ports answer. Only a node from which nothing arrives is tried, and only at the addresses of the nodelist. */
+  private async withAnswers(all: readonly Sought[], knocks: boolean): Promise<readonly Sought[]> {
     const silent = all.filter(
       ({ isListed, paths }) => isListed && paths.every(({ arrival }) => arrival === undefined),
     );
     const paths = silent.flatMap((one) => one.paths);
     const targets = paths.map(({ address, port, source }) => ({ address: address!, port, source }));
     const results =
-      targets.length === 0 ? undefined : await this.session.knock?.(targets, KNOCKING_MS);
+      targets.length === 0
+        ? undefined
+        : await this.session.knock?.(targets, knocks ? KNOCKING_MS : 0);
     return all.map((one) => ({
       ...one,
-      paths: one.paths.map((path) => ({ ...path, knock: results?.[paths.indexOf(path)] })),
+      paths: one.paths.map((path) => {
+        const result = results?.[paths.indexOf(path)];
+        return knocks ? { ...path, knock: result } : { ...path, arp: result?.arp };
+      }),
     }));
   }
 
@@ -212,14 +220,26 @@ async function search(
   effort: Effort,
 ): Promise<readonly MissingNode[]> {
   const opened: { close(): void }[] = [];
+  let isOver = false;
   const kept = <Client extends { close(): void }>(client: Client): Client => {
-    opened.push(client);
+    // A corosync that hangs can accept the connection when nobody waits for it any more.
+    if (isOver) client.close();
+    else opened.push(client);
     return client;
   };
   try {
-    const map = kept(await connectCmap(session.ipc));
-    const listed = await map.listedNodes();
-    const members = await map.presentIds();
+    const ring = await inTime(
+      connectCmap(session.ipc)
+        .then(kept)
+        .then(async (map) => ({
+          map,
+          listed: await map.listedNodes(),
+          members: await map.presentIds(),
+        })),
+      ANSWER_MS,
+    );
+    if (ring === undefined) return unseenNodes(status, "unknown");
+    const { map, listed, members } = ring;
     const missing = missingIn(status, listed, members);
     // Without a nodelist, a sender can be all that is known of a node.
     if (missing.length === 0 && (listed.size > 0 || status?.quorate)) return [];
@@ -227,8 +247,10 @@ async function search(
     const clients = { map, statistics, cfg: kept(await connectCfg(session.ipc)) };
     await statistics.selectMap(STATISTICS_MAP);
     const observer = await RingObserver.open(session, clients, listed.size > 0);
-    return await new Search(session, clients, observer, members).run(missing, effort);
+    const found = await new Search(session, clients, observer, members).run(missing, effort);
+    return status !== undefined && isIsolated(status) ? seenInIsolation(found) : found;
   } finally {
+    isOver = true;
     for (const client of opened) client.close();
   }
 }

@@ -1,9 +1,11 @@
 /** Reads from corosync what it knows of the nodes that are not members: the ways to them, and the datagrams that arrive. */
+
 import { canonicalIp, withoutZone } from "../../base/ip-address.ts";
 import type { Session } from "../../cli/tool.ts";
 import type { CfgClient } from "../../client/cfg.ts";
 import type { CmapClient } from "../../client/cmap.ts";
 import { CorosyncError } from "../../client/corosync.ts";
+import { DEFAULT_PORT } from "../../corosync/conf/totem.ts";
 import type { LiveSender, NodePath, RingTraits } from "../../findings/absence/sighting.ts";
 import {
   FORBIDDEN_PREFIX,
@@ -13,14 +15,14 @@ import {
   type Sender,
 } from "../../wire/ring-observations.ts";
 
-const DEFAULT_PORT = 5405;
 const DEFAULT_KEY_FILE = "/etc/corosync/authkey";
 /** A sender counts as silent after this many pings, so that a lost one does not matter. */
 const MISSED_PINGS = 3;
-/** A ring of udp or udpu calls other rings several times a second, unless it is busy. */
+/** With short timers, a busy ring of udp or udpu can take this long to call other rings. */
 const CALL_MS = 700;
 const LONGEST_WAIT_MS = 3000;
 const POLL_MS = 200;
+const TIMERS = "runtime.config.totem.";
 
 export interface RingClients {
   readonly cfg: CfgClient;
@@ -51,6 +53,17 @@ function unlessUnknown<T>(answer: Promise<T>): Promise<T | undefined> {
   });
 }
 
+/** Returns the longest time between two datagrams of a node that looks for others. It grows with the token timeout. */
+async function callInterval(map: CmapClient, hasLinks: boolean): Promise<number> {
+  const timer = async (key: string): Promise<number> => (await map.getNumber(key)) ?? 0;
+  // An idle ring of udp or udpu holds its token, and calls only when that passes.
+  if (!hasLinks)
+    return Math.max(CALL_MS, (await timer(`${TIMERS}hold`)) + (await timer(`${TIMERS}merge`)));
+  const keys = await map.keys(`${TIMERS}interface.`);
+  const pings = keys.filter((key) => key.endsWith(".knet_ping_interval"));
+  return Math.max(CALL_MS, ...(await Promise.all(pings.map(timer))));
+}
+
 export class RingObserver {
   private constructor(
     private readonly session: Session,
@@ -75,14 +88,8 @@ export class RingObserver {
       ? ((await map.getString("totem.keyfile")) ?? DEFAULT_KEY_FILE)
       : undefined;
     const isObserved = (await statistics.get(`stats.${LISTENED_KEY}`)) !== undefined;
-    const keys = hasLinks ? await map.keys("runtime.config.totem.interface.") : [];
-    const intervals = await Promise.all(
-      keys
-        .filter((key) => key.endsWith(".knet_ping_interval"))
-        .map(async (key) => (await map.getNumber(key)) ?? 0),
-    );
     const traits = { transport, keyFile, hasList, isObserved };
-    return new RingObserver(session, clients, traits, Math.max(CALL_MS, ...intervals));
+    return new RingObserver(session, clients, traits, await callInterval(map, hasLinks));
   }
 
   /** Returns the addresses of a node; none if corosync does not know it. */
@@ -137,8 +144,7 @@ export class RingObserver {
     const isRecent = (agoMs: number | undefined): boolean =>
       agoMs !== undefined && agoMs < MISSED_PINGS * pingMs;
     const hasListened = async (): Promise<boolean> =>
-      ((await this.clients.statistics.getNumber(`stats.${LISTENED_KEY}`)) ?? 0) >
-      Math.min(2 * pingMs, LONGEST_WAIT_MS);
+      ((await this.clients.statistics.getNumber(`stats.${LISTENED_KEY}`)) ?? 0) > 2 * pingMs;
     const first = await this.senders(members);
     let senders = first;
     const isInDoubt = ([address, { agoMs, count }]: readonly [string, Sender]): boolean =>

@@ -13,10 +13,13 @@ import { journalLines, unitWords } from "../../host/evidence/journal.ts";
 import { logFileParts } from "../../host/host-log.ts";
 import { readTextFile, readWhole } from "../../runtime/disk.ts";
 import { nodeFs } from "../../runtime/engine/builtin.ts";
-import { COROSYNC_PID_FILE, pidOfDaemon } from "../../runtime/pidfile.ts";
+import { COROSYNC_PID_FILE, PACEMAKERD_PID_FILE, pidOfDaemon } from "../../runtime/pidfile.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
 
 const SYSTEMD_MS = 2000;
+const LOOKUP_MS = 2000;
+/** The journal gets a line a moment after the file does. */
+const JOURNAL_LAG_MS = 1000;
 const JOURNAL_LINES = 30;
 /** Corosync's unit requires this one. */
 const SBD_UNIT = "quorate-sbd";
@@ -54,7 +57,7 @@ async function fileTrouble(
     if (!(isRejection(read) && read.code === "EACCES"))
       return { kind: "key", text, file: key, from: undefined };
   }
-  const place = config && (await lookUpLocalNode(config));
+  const place = config && (await lookUpLocalNode(config, LOOKUP_MS));
   if (place === undefined || !isRejection(place)) return undefined;
   return { kind: isTemporary(place) ? "address" : "file", text: place.text };
 }
@@ -67,28 +70,41 @@ async function failureOf(unit: string): Promise<string | undefined> {
   return words?.find((word) => word !== "success" && word !== "exec-condition");
 }
 
-/** Returns the lines of the log files that were written since corosync's last start. */
-function linesInFiles(file: string, since = 0): readonly string[] {
+interface Log {
+  readonly lines: readonly string[];
+  /** The time of the last line; 0 if there is none. */
+  readonly at: number;
+}
+
+/** Returns some lines of the log files that were written since corosync's last start. */
+function logInFiles(file: string, isWanted: (line: string) => boolean, since = 0): Log {
   try {
-    return logFileParts(file, {}).flatMap(({ path, text }) => {
-      const lines = changedAt(path) < since ? [] : text.split("\n");
-      return lines.slice(lines.findLastIndex((line) => STARTING.test(line)) + 1);
+    const logs = logFileParts(file, {}).flatMap(({ path, text }) => {
+      const [all, at] = [text.split("\n"), changedAt(path)];
+      const lines = all
+        .slice(all.findLastIndex((line) => STARTING.test(line)) + 1)
+        .filter(isWanted);
+      return at < since || lines.length === 0 ? [] : { lines, at };
     });
+    return {
+      lines: logs.flatMap(({ lines }) => lines),
+      at: Math.max(0, ...logs.map(({ at }) => at)),
+    };
   } catch {
     // This user cannot read them.
-    return [];
+    return { lines: [], at: 0 };
   }
 }
 
-async function linesInJournal(identifier: string): Promise<readonly string[]> {
+async function logInJournal(identifier: string, since = 0): Promise<Log> {
   const question = {
     by: "identifier",
     names: [identifier],
-    since: 0,
+    since,
     mostLines: JOURNAL_LINES,
   } as const;
-  const lines = hasSystemd() ? await journalLines(question, SYSTEMD_MS).catch(() => []) : [];
-  return (lines ?? []).map(({ text }) => text.trim());
+  const found = hasSystemd() ? await journalLines(question, SYSTEMD_MS).catch(() => []) : [];
+  return { lines: (found ?? []).map(({ text }) => text.trim()), at: found?.at(-1)?.at ?? 0 };
 }
 
 /** Returns the error with which a log ends. A few lines of the same second can follow it. */
@@ -99,12 +115,16 @@ function lastError(lines: readonly string[]): string | undefined {
   return last.findLast((line) => ERROR.test(line));
 }
 
-async function corosyncEnd(file: string): Promise<StartTrouble> {
-  const written = linesInFiles(file).filter(
-    (line) => line.includes("corosync") && OF_COROSYNC.test(line),
-  );
+async function corosyncEnd(
+  file: string,
+  config: CorosyncConfig | undefined,
+): Promise<StartTrouble> {
+  const isOwn = (line: string): boolean => line.includes("corosync") && OF_COROSYNC.test(line);
+  const written = config?.logging.to_logfile ? logInFiles(file, isOwn) : undefined;
   const result = await failureOf("corosync");
-  const lines = written.length > 0 ? written : await linesInJournal("corosync");
+  const journal = await logInJournal("corosync");
+  // A start can fail before it opens its file, which then ends with an earlier run.
+  const { lines } = written && journal.at <= written.at + JOURNAL_LAG_MS ? written : journal;
   const error = lastError(lines.filter((line) => !line.includes("[pcmk")));
   const text = error ?? lines.at(-1);
   const isInOrder = text === undefined || IN_ORDER.test(text);
@@ -119,12 +139,18 @@ async function corosyncEnd(file: string): Promise<StartTrouble> {
 }
 
 async function managerEnd(file: string): Promise<StartTrouble> {
-  const result = await failureOf("pacemaker");
-  const written = linesInFiles(file, changedAt(COROSYNC_PID_FILE)).filter(
+  if (pidOfDaemon(PACEMAKERD_PID_FILE) !== undefined) return { kind: "starting" };
+  // An earlier end has followed from that of corosync.
+  const since = changedAt(COROSYNC_PID_FILE);
+  const written = logInFiles(
+    file,
     (line) => OF_MANAGER.test(line) && !OF_COROSYNC.test(line),
+    since,
   );
-  const text = lastError(written) ?? (result && (await linesInJournal("pacemakerd")).at(-1));
-  return result === undefined && text === undefined
+  const result = await failureOf("pacemaker");
+  const journal = result === undefined ? undefined : await logInJournal("pacemakerd", since);
+  const text = lastError(written.lines) ?? journal?.lines.at(-1);
+  return text === undefined
     ? { kind: "no-manager" }
     : { kind: "ended", service: "pacemaker", result, text, isError: true };
 }
@@ -145,11 +171,12 @@ export async function startTrouble(session: Session): Promise<StartTrouble | und
   const masked = units
     .map((name) => `${name}.service`)
     .find((unit) => unitFile(unit) && !isUnitUsable(unit));
-  if (masked !== undefined) return { kind: "masked", unit: masked };
+  if (masked !== undefined)
+    return { kind: "masked", unit: masked, isRuntime: unitFile(masked)!.startsWith("/run/") };
   const ofFiles = await fileTrouble(session, file, config);
   if (isRunning) return ofFiles?.kind === "address" ? ofFiles : await managerEnd(file);
   if (ofFiles !== undefined) return ofFiles;
   const result = await failureOf(SBD_UNIT);
-  if (result === undefined) return await corosyncEnd(file);
-  return { kind: "ended", service: "sbd", result, text: (await linesInJournal("sbd")).at(-1) };
+  if (result === undefined) return await corosyncEnd(file, config);
+  return { kind: "ended", service: "sbd", result, text: (await logInJournal("sbd")).lines.at(-1) };
 }

@@ -9,11 +9,3 @@ export function confPath(env: Readonly<Record<string, string | undefined>>): str
 
 export const missingConfText = (path: string): string =>
   `${path} does not exist; "quorate join" adds this host to a cluster, and "quorate init" creates one. To write it by hand, copy ${DEFAULT_CONF_PATH}.example`;
-
-/** Says how to get a key. A new one would keep the host out of a cluster that has other nodes. */
-export function missingKeyText(path: string, isAlone: boolean): string {
-  const advice = isAlone
-    ? "create it with corosync-keygen"
-    : "copy it from another node, as all nodes need the same";
-  return `the key file ${path} does not exist; ${advice}`;
-}

@@ -5,7 +5,7 @@
  */
 
 import { lookup } from "node:dns/promises";
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { isRejection, messageOf, type Rejection } from "../../base/error.ts";
 import { inputs } from "../../base/input-kinds.ts";
 import { canonicalIp, isNodeAddress } from "../../base/ip-address.ts";
@@ -16,6 +16,7 @@ import {
   readConfig,
   readService,
 } from "../../corosync/conf/config.ts";
+import { keyNeedOf } from "../../corosync/conf/missing-key.ts";
 import { missingConfText } from "../../corosync/conf/path.ts";
 import type { IpVersion } from "../../corosync/conf/totem.ts";
 import {
@@ -27,6 +28,7 @@ import {
   ringAddress,
 } from "../../corosync/local-node.ts";
 import { ringIdPath } from "../../corosync/settings.ts";
+import { inTime } from "../../runtime/clock.ts";
 import { readWhole } from "../../runtime/disk.ts";
 import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
 import { readChangeNote } from "../../runtime/ring-change-note.ts";
@@ -48,6 +50,15 @@ export class ConfigurationError extends Error {
   override readonly name = "ConfigurationError";
 }
 
+function namesIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder);
+  } catch {
+    // Corosync has not made it yet, or this user may not read it.
+    return [];
+  }
+}
+
 /** Reads the file and its key; returns error lines if anything is wrong. */
 function readFiles(file: string): LoadedConfiguration | readonly string[] {
   const data = readWhole(file, inputs.corosyncConf);
@@ -59,7 +70,7 @@ function readFiles(file: string): LoadedConfiguration | readonly string[] {
   if (config === undefined) return lines;
   const { encryption } = config.totem;
   if (encryption.keyFile !== undefined) {
-    const key = readKey(encryption.keyFile, config.nodes.length === 1);
+    const key = readKey(encryption.keyFile, keyNeedOf(config, namesIn));
     if (typeof key === "string") return [...lines, key];
   }
   const pacemaker = config.pacemaker ?? serviceBeside(config, lines);
@@ -146,14 +157,15 @@ function withKnownAddresses(config: CorosyncConfig): CorosyncConfig | undefined 
 }
 
 /** Looks up all names of a configuration at once. */
-async function resolver({ nodes, totem }: CorosyncConfig): Promise<Resolve> {
+async function resolver({ nodes, totem }: CorosyncConfig, limitMs?: number): Promise<Resolve> {
   const names = [...nodes.flatMap((node) => node.links), totem.interfaces[0].bindnetaddr];
   const known = new Map<string, string | undefined>();
-  await Promise.all(
+  const lookups = Promise.all(
     names.map(async (name) => {
       if (name !== undefined) known.set(name, await addressOf(name, totem.ip_version));
     }),
   );
+  await (limitMs === undefined ? lookups : inTime(lookups, limitMs));
   return (name) => known.get(name);
 }
 
@@ -161,9 +173,12 @@ async function findNodes(config: CorosyncConfig): Promise<ResolvedNodes | Reject
   return resolveNodes(config, await resolver(config));
 }
 
-/** Finds this node among the host's current addresses. */
-export async function lookUpLocalNode(config: CorosyncConfig): Promise<LocalNode | Rejection> {
-  const resolve = await resolver(config);
+/** Finds this node among the host's current addresses. @param limitMs after this time, a name counts as having no address */
+export async function lookUpLocalNode(
+  config: CorosyncConfig,
+  limitMs?: number,
+): Promise<LocalNode | Rejection> {
+  const resolve = await resolver(config, limitMs);
   const used = (nodeId: number) => existsSync(ringIdPath(config, nodeId));
   return findLocalNode(config, interfaceAddresses(), resolve, used);
 }

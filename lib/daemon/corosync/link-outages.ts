@@ -35,9 +35,10 @@ export class LinkOutages {
       );
   }
 
-  /** Notes that a node's corosync has started anew, so its links were not to blame. */
+  /** Notes that a node's corosync has started anew, so its links were not to blame. Its pauses, which can explain earlier outages, are forgotten too. */
   restarted(nodeId: number): void {
     this.downAt.delete(nodeId);
+    this.ended = this.ended.filter((one) => one.nodeId !== nodeId);
   }
 
   /** Returns the outages that have ended, by name below `stats.`. */

@@ -9,7 +9,7 @@ import { isRejection } from "../../base/error.ts";
 import { inputs } from "../../base/input-kinds.ts";
 import { limits } from "../../base/limits.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
-import { missingKeyText } from "../../corosync/conf/path.ts";
+import { type KeyNeed, missingKeyText } from "../../corosync/conf/missing-key.ts";
 import { planReload } from "../../corosync/reload.ts";
 import { monotonicMs } from "../../runtime/clock.ts";
 import { readWhole } from "../../runtime/disk.ts";
@@ -30,10 +30,10 @@ const OPEN_TO_OTHERS = 0o077;
 /** Rejected datagrams are logged at most this often. */
 const REJECTED_LOG_MS = 60_000;
 
-/** Reads the ring's key; returns an error message if it cannot be used. @param isAlone the nodelist has no other node */
-export function readKey(path: string, isAlone = false): Uint8Array | string {
+/** Reads the ring's key; returns an error message if it cannot be used. */
+export function readKey(path: string, need: KeyNeed = "member"): Uint8Array | string {
   const key = readWhole(path, inputs.ringKey);
-  if (key === undefined) return missingKeyText(path, isAlone);
+  if (key === undefined) return missingKeyText(path, need);
   if (isRejection(key)) return key.text;
   if (key.length < limits.ringKeyMinimumBytes) {
     return `the key file ${path} has ${key.length} bytes, but needs at least ${limits.ringKeyMinimumBytes}`;

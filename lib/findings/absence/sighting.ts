@@ -6,6 +6,8 @@ import type { KnockResult, Sender } from "../../wire/ring-observations.ts";
 const KINDS = [
   /** Only its corosync is there. */
   "member",
+  /** It is in the ring, from which this host's manager is cut off. */
+  "isolated",
   "other-transport",
   "sealed",
   "unlisted-sender",
@@ -29,6 +31,8 @@ const KINDS = [
   "no-route",
   "unresolved",
   "unlisted",
+  /** Nothing has arrived, and nobody has knocked, but the host has answered ARP. */
+  "untried-host",
   /** Nothing has arrived, and nobody has knocked. */
   "untried",
   /** Corosync has not told what it has seen. */
@@ -62,6 +66,8 @@ export interface PathFacts extends NodePath {
   /** How often the link was down of late. */
   readonly outages?: number;
   readonly knock?: KnockResult | undefined;
+  /** What the kernel knows without a knock. */
+  readonly arp?: KnockResult["arp"];
 }
 
 export interface Sighting extends NodePath {
@@ -116,9 +122,13 @@ function kindOfArrival(
   return arrival.isAnswering ? "answers" : "deaf";
 }
 
-function kindOfSilence({ knock, isForbidden, silentMs }: PathFacts): SightingKind {
+const isUp = (arp: KnockResult["arp"], silentMs = Infinity): boolean =>
+  typeof arp === "number" && arp < Math.min(ARP_MS, silentMs - AFTER_LAST_MS);
+
+function kindOfSilence(path: PathFacts): SightingKind {
+  const { knock, isForbidden, silentMs } = path;
   if (isForbidden || knock?.error === "EPERM") return "forbidden";
-  if (knock === undefined) return "untried";
+  if (knock === undefined) return isUp(path.arp, silentMs) ? "untried-host" : "untried";
   const { error, arp } = knock;
   if (error === "ECONNREFUSED") return "closed";
   if (error === "ENETDOWN" || error === "EADDRNOTAVAIL") return "no-carrier";
@@ -127,8 +137,7 @@ function kindOfSilence({ knock, isForbidden, silentMs }: PathFacts): SightingKin
   if (error === "EHOSTUNREACH") return arp === undefined ? "unreachable" : "rejected";
   if (error === "ENETUNREACH" || error === "EINVAL") return "no-route";
   if (error !== undefined) return "untried";
-  const isUp = arp !== undefined && arp < Math.min(ARP_MS, (silentMs ?? Infinity) - AFTER_LAST_MS);
-  return isUp ? "silent-host" : "silent";
+  return isUp(arp, silentMs) ? "silent-host" : "silent";
 }
 
 /** @param nodeId the one that corosync.conf has for the node */
@@ -169,7 +178,12 @@ export const bareAbsence = (node: string, kind: SightingKind): MissingNode => ({
   sightings: [{ kind, link: 0, port: 0 }],
 });
 
-const SILENCES: ReadonlySet<SightingKind> = new Set(["silent-host", "silent", "untried"]);
+const SILENCES: ReadonlySet<SightingKind> = new Set([
+  "silent-host",
+  "silent",
+  "untried-host",
+  "untried",
+]);
 
 /** Explains the silences that follow from udp and udpu, where only the lowest node of a ring calls the others. */
 export function withOtherRings(all: readonly MissingNode[]): readonly MissingNode[] {
@@ -181,6 +195,10 @@ export function withOtherRings(all: readonly MissingNode[]): readonly MissingNod
       : one;
   });
 }
+
+/** Corrects what was seen for a manager that hears nothing from the ring, and so cannot tell whether the members have managers. */
+export const seenInIsolation = (all: readonly MissingNode[]): readonly MissingNode[] =>
+  all.map((one) => (kindOf(one) === "member" ? as(one, "isolated") : one));
 
 /** Adds what other members know. @param answering the nodes that some member's corosync reaches */
 export function withWitnesses(
@@ -201,6 +219,7 @@ const HIDDEN: ReadonlySet<SightingKind> = new Set([
   "forbidden",
   "rejected",
   "silent-host",
+  "untried-host",
   "unknown",
   "denied",
 ]);
@@ -208,10 +227,13 @@ const STOPPED: ReadonlySet<SightingKind> = new Set(["member", "closed", "no-arp"
 
 /** Returns which advice the evidence forbids. */
 export function adviceLimitsOf(all: readonly MissingNode[]): AdviceLimits {
-  const names = (is: (kind: SightingKind) => boolean): readonly string[] =>
-    all.flatMap((one) => (is(kindOf(one)) ? one.node : []));
+  const mayRun = (kind: SightingKind): boolean =>
+    rankOf(kind) <= rankOf("other-ring") || HIDDEN.has(kind);
+  // On a host that is up, a lost node may still listen. One that has said goodbye does not.
+  const isStopped = (one: MissingNode): boolean =>
+    STOPPED.has(kindOf(one)) || (kindOf(one) === "untried-host" && !one.isLost);
   return {
-    notOff: names((kind) => rankOf(kind) <= rankOf("other-ring") || HIDDEN.has(kind)),
-    notStopped: names((kind) => !STOPPED.has(kind)),
+    notOff: all.flatMap((one) => (mayRun(kindOf(one)) ? one.node : [])),
+    notStopped: all.flatMap((one) => (isStopped(one) ? [] : one.node)),
   };
 }

@@ -2,6 +2,7 @@
 import { isIpv6 } from "../../base/ip-address.ts";
 import { listText } from "../../base/list-text.ts";
 import { DEFAULT_CONF_PATH } from "../../corosync/conf/path.ts";
+import { DEFAULT_PORT } from "../../corosync/conf/totem.ts";
 import { BEFORE_START } from "../../pacemaker/status/recommended.ts";
 import { commandText, crm, inquiry, type RemedyCommand } from "../finding.ts";
 import {
@@ -58,6 +59,8 @@ const nothing = ({ ring }: Case, who: string): string =>
     : `Nothing arrives from ${who}`;
 
 const arp = ({ address = "" }: Case): string => (isIpv6(address) ? "neighbour discovery" : "ARP");
+const answeredArp = (one: Case): string =>
+  `${nothing(one, one.who)}, although ${arp(one)} was answered within the last minute`;
 const isMulticast = ({ ring }: Case): boolean => ring?.transport === "udp";
 const dropping = (one: Case, where: string): string =>
   `${isMulticast(one) ? "the network drops multicast, or " : ""}a firewall ${where} drops UDP port ${one.port}`;
@@ -66,6 +69,12 @@ const unobserved = ({ ring }: Case): string =>
   ring?.isObserved === false
     ? " This corosync does not tell which datagrams it refuses, so the key or corosync.conf may differ too."
     : "";
+
+function whyClosed({ isLost, link, port }: Case): string {
+  if (isLost) return "it has rebooted, or corosync has ended";
+  const usual = DEFAULT_PORT + link;
+  return `the cluster is stopped there${port === usual ? "" : `, or uses the default port ${usual}`}`;
+}
 
 const SAME_FILE =
   "Give both hosts the same corosync.conf, and restart the cluster where it has changed.";
@@ -77,6 +86,13 @@ const WORDINGS: Readonly<Record<SightingKind, Wording>> = {
     meaning: (one) =>
       `Most likely only corosync runs there${isMulticast(one) ? "; otherwise the network drops multicast" : ""}. If a start does not help, "quorate check" there says why.`,
     steps: start,
+  },
+  isolated: {
+    seen: ({ who }) =>
+      `Corosync on ${who} is in the ring, but no message of the ring reaches pacemakerd on this host`,
+    meaning: () =>
+      "If that lasts, most likely the network drops large datagrams, against which a lower netmtu in corosync.conf helps; otherwise the ring is overloaded or keeps changing.",
+    steps: (node) => [inquiry("ping", "-c", "3", "-M", "do", "-s", "1400", node)],
   },
   "other-transport": {
     seen: (one) => `${arriving(one)}, but with another transport than ${one.ring?.transport}`,
@@ -120,7 +136,7 @@ const WORDINGS: Readonly<Record<SightingKind, Wording>> = {
   lossy: {
     seen: (one) => `${arriving(one)}, but the link comes and goes`,
     meaning: () =>
-      "Most likely the network loses packets; otherwise one of the hosts is overloaded.",
+      "Most likely the network loses or delays packets; otherwise one of the hosts is overloaded.",
     steps: (node, { address = node }) => [inquiry("ping", "-c", "20", address)],
   },
   answers: {
@@ -144,8 +160,8 @@ const WORDINGS: Readonly<Record<SightingKind, Wording>> = {
   },
   closed: {
     seen: (one) => `${nothing(one, one.who)}, and UDP port ${one.port} is closed there`,
-    meaning: ({ isLost }) =>
-      `The host is up. Most likely ${isLost ? "it has rebooted, or corosync has ended" : "the cluster is stopped there"}; otherwise corosync cannot start, uses another port or address, or a firewall rejects the port. If a start does not help, "quorate check" there says why.`,
+    meaning: (one) =>
+      `The host is up. Most likely ${whyClosed(one)}; otherwise corosync cannot start, uses another port or address, or a firewall rejects the port. If a start does not help, "quorate check" there says why.`,
     steps: start,
   },
   forbidden: {
@@ -161,12 +177,11 @@ const WORDINGS: Readonly<Record<SightingKind, Wording>> = {
     steps: rulesThere,
   },
   "silent-host": {
-    seen: (one) =>
-      `${nothing(one, one.who)}, although ${arp(one)} was answered within the last minute`,
+    seen: answeredArp,
     meaning: (one) =>
       (one.isLost
         ? `Most likely corosync hangs there, or by now ${dropping(one, "here or there")}; otherwise the host has gone off.`
-        : `Most likely ${dropping(one, "here or there")}; otherwise corosync hangs there, its corosync.conf lacks this host's address, or the host has gone off.`) +
+        : `Most likely ${dropping(one, "here or there")}; otherwise corosync hangs there, its corosync.conf lacks this host's address, a cable is on the wrong interface, or the host has gone off.`) +
       unobserved(one),
     steps: checkThere,
   },
@@ -215,6 +230,11 @@ const WORDINGS: Readonly<Record<SightingKind, Wording>> = {
     meaning: () =>
       'If it is gone for good, "crm node delete" removes it; otherwise add it to corosync.conf on all nodes.',
     steps: none,
+  },
+  "untried-host": {
+    seen: answeredArp,
+    meaning: ({ port }) => `"quorate check" tries UDP port ${port} there.`,
+    steps: (node, { isLost }) => (isLost ? [] : start(node)),
   },
   untried: {
     seen: (one) => nothing(one, one.who),

@@ -6,13 +6,12 @@ import { stat } from "node:fs/promises";
 import { Exit } from "../../base/exit.ts";
 import type { RunEffect } from "../../pacemaker/manager/api.ts";
 import { causeIn, journaled, logged, printed, type Utterance } from "../../pacemaker/ocf/cause.ts";
-import { epochMs, monotonicMs } from "../../runtime/clock.ts";
+import { epochMs, inTime, monotonicMs } from "../../runtime/clock.ts";
 import { type RunResult, runProgram } from "../../runtime/spawn.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
 import { journalLines, syncJournal, unitWords } from "../evidence/journal.ts";
 import { GOOD } from "../evidence/keeper.ts";
 import { fileEnd, trustedPath } from "../evidence/logs.ts";
-import { inTime } from "../evidence/search.ts";
 import { allSecrets } from "../secrets.ts";
 
 const READ_MS = 500;

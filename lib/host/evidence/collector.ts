@@ -6,7 +6,7 @@ import { lazy } from "../../base/lazy.ts";
 import { encodeText } from "../../base/text-bytes.ts";
 import { UNIT_ROUTINE } from "../../pacemaker/ocf/cause.ts";
 import { withoutInstance } from "../../pacemaker/status/tree.ts";
-import { epochMs } from "../../runtime/clock.ts";
+import { epochMs, inTime } from "../../runtime/clock.ts";
 import { writeNamedFile } from "../../runtime/disk.ts";
 import { allProcesses } from "../../runtime/resource-processes.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
@@ -32,7 +32,7 @@ import {
 } from "./lines.ts";
 import { agentLines, fileLines, pidFilesOf } from "./logs.ts";
 import { hangingLines, processesOfService, tracesOf } from "./processes.ts";
-import { inTime, LogSearch, SOURCE_MS } from "./search.ts";
+import { LogSearch, SOURCE_MS } from "./search.ts";
 import { EVIDENCE_FOLDER, type EvidenceTask, type FailedAction } from "./tasks.ts";
 
 const MOST_FILES = 1000;

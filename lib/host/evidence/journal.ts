@@ -1,8 +1,8 @@
 /** Reads what services have written into the journal, and the properties of their units. It works from systemd 239 on. */
 import { parseJson } from "../../base/json.ts";
+import { inTime } from "../../runtime/clock.ts";
 import { runProgram } from "../../runtime/spawn.ts";
 import type { EvidenceLine } from "../../wire/evidence.ts";
-import { inTime } from "./search.ts";
 
 const MOST_BYTES = 16 * 1024 * 1024;
 

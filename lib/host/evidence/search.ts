@@ -1,14 +1,9 @@
 /** Gives each source of evidence a deadline, and remembers where the search has looked. */
-import { sleepMs } from "../../runtime/clock.ts";
+import { inTime } from "../../runtime/clock.ts";
 import type { KeptEvidence } from "../../wire/evidence.ts";
 
 export const SOURCE_MS = 2000;
 const MOST_NAMED = 10;
-
-/** Resolves with undefined if the work takes longer, as it does on a disk that hangs. */
-export function inTime<Result>(work: Promise<Result>, ms: number): Promise<Result | undefined> {
-  return Promise.race([work, sleepMs(ms).then(() => undefined)]);
-}
 
 export class LogSearch {
   private readonly searched = new Set<string>();

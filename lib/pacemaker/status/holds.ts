@@ -303,3 +303,7 @@ export function holdsOf({ nodes }: Pick<ClusterStatus, "nodes">): readonly Hold[
   if (losers.length > 0) all.push({ reason: "set-aside", nodes: losers });
   return all.toSorted((a, b) => Number(isStale(b)) - Number(isStale(a)));
 }
+
+/** Returns whether the manager that gave this status is cut off from the ring. It then shows all other nodes as missing. */
+export const isIsolated = (status: Pick<ClusterStatus, "nodes">): boolean =>
+  holdsOf(status).some(({ reason }) => reason === "isolated");

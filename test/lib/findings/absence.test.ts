@@ -2,8 +2,10 @@
 import { expect, test } from "bun:test";
 import {
   adviceLimitsOf,
+  bareAbsence,
   kindOf,
   ranked,
+  seenInIsolation,
   sightingOf,
   withOtherRings,
   withWitnesses,
@@ -79,6 +81,7 @@ const CASES = [
   [{ knock: { error: "ENETDOWN" } }, "10.0.0.1 is missing or has no carrier", false, true],
   [CLOSED, "UDP port 5405 is closed there", true, true],
   [{ knock: { error: "EHOSTUNREACH", arp: "none" } }, "ARP gets no answer", true, true],
+  [{ arp: 5000 }, "although ARP was answered", true, false],
   [{}, "Nothing arrives from c. Most likely the cluster is stopped", true, true],
 ];
 
@@ -162,4 +165,20 @@ test("another corosync leaves open whether the key differs", () => {
   expect(text).toMatch(
     /^Corosync has no contact with c.* the key or corosync.conf may differ too\.$/,
   );
+});
+
+test("without a knock, a lost node on a host that is up is neither started nor taken for off", () => {
+  const seen = adviceLimitsOf([missing("c", { arp: 5000 }, { isLost: true })]);
+  expect(seen).toEqual({ notOff: ["c"], notStopped: ["c"] });
+});
+
+test("a closed port that is not the default may be the wrong one", () => {
+  expect(absenceText([missing("c", { ...CLOSED, port: 5415 })])).toContain("default port 5405");
+  expect(absenceText([missing("c", CLOSED)])).not.toContain("default port");
+});
+
+test("a manager that is cut off does not blame the members' managers", () => {
+  const all = seenInIsolation([bareAbsence("b", "member")]);
+  expect(absenceText(all)).toContain("no message of the ring reaches pacemakerd on this host");
+  expect(adviceLimitsOf(all)).toEqual({ notOff: ["b"], notStopped: ["b"] });
 });

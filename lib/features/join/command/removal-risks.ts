@@ -1,7 +1,7 @@
 /** What would suffer if a node were taken out of the cluster. `quorate remove` asks before it changes anything. */
 
 import { listText } from "../../../base/list-text.ts";
-import { commandText, dangers } from "../../../base/suggested-command.ts";
+import { commandText } from "../../../base/suggested-command.ts";
 import type { Instant } from "../../../base/time/instant.ts";
 import { attr, child } from "../../../base/xml/node.ts";
 import { type VoteFacts, votesOf } from "../../../control/forecast/votes.ts";
@@ -10,6 +10,7 @@ import { Fencers } from "../../../pacemaker/fencing/fencers.ts";
 import { mayRun } from "../../../pacemaker/manager/activity.ts";
 import { nodeState } from "../../../pacemaker/manager/status-section.ts";
 import { afterStandby, atRest } from "../../../pacemaker/simulate/settle.ts";
+import { type AdviceLimits, confirmation } from "../../../pacemaker/status/last-resorts.ts";
 import type { ClusterStatus, NodeState } from "../../../pacemaker/status/state.ts";
 import { statusAt } from "../../../pacemaker/status/status.ts";
 import { leavesOf } from "../../../pacemaker/status/tree.ts";
@@ -49,28 +50,31 @@ function leftBehind(doc: CibDoc, status: ClusterStatus, node: NodeState): readon
     .map(({ name }) => name);
 }
 
-const confirmText = (name: string) =>
-  `Fence it with "${commandText({ words: ["crm", "node", "fence", name] })}", or run "${commandText({ words: ["stonith_admin", "--confirm", name] })}", ${dangers.confirm(name)}`;
+function confirmText(name: string, seen: AdviceLimits | undefined): string {
+  const fence = `Fence it with "${commandText({ words: ["crm", "node", "fence", name] })}"`;
+  const confirm = confirmation(name);
+  return seen === undefined || seen.notOff.includes(name)
+    ? `${fence}, or see "quorate check" for what was seen of it`
+    : `${fence}, or run "${commandText({ words: confirm.words })}", ${confirm.danger}`;
+}
 
-/** Returns why a service could end up on two hosts, or undefined. Nothing overrides this. */
-export function secondCopyRisk({
-  doc,
-  now,
-  name,
-  silent,
-}: Pick<Removal, "doc" | "now" | "name" | "silent">): string | undefined {
+/** Returns why a service could end up on two hosts, or undefined. Nothing overrides this. @param seen undefined if nobody has asked whether the nodes send */
+export function secondCopyRisk(
+  { doc, now, name, silent }: Pick<Removal, "doc" | "now" | "name" | "silent">,
+  seen?: AdviceLimits,
+): string | undefined {
   const status = statusAt(doc.root, now);
   const node = nodeIn(status, name);
   if (node?.unclean === true) {
     const how = node.online ? "must be fenced, and" : "is offline, but";
-    return `${name} ${how} may still run resources. ${confirmText(name)}`;
+    return `${name} ${how} may still run resources. ${confirmText(name, seen)}`;
   }
   const left = node === undefined ? [] : [...new Set(leftBehind(doc, status, node))];
   if (left.length > 0) {
     const later = "The cluster would later start a second copy";
     return node?.online === true
       ? `${listText(left)} would stay active on ${name} (maintenance mode, unmanaged or blocked). ${later}. Let the cluster manage it again first; "crm status" shows what holds it`
-      : `${name} is offline, but may still run ${listText(left)}. ${later}. ${confirmText(name)}`;
+      : `${name} is offline, but may still run ${listText(left)}. ${later}. ${confirmText(name, seen)}`;
   }
   if (status.quorate || silent.length === 0) return undefined;
   // With fewer nodes this side could gain a quorum, while the others still have theirs.
@@ -79,7 +83,9 @@ export function secondCopyRisk({
     const state = nodeState(doc, id);
     return !online && (state === undefined || attr(state, "expected") !== "down");
   });
-  return lost && `this side has no quorum, and ${lost} may run on another. ${confirmText(lost)}`;
+  return (
+    lost && `this side has no quorum, and ${lost} may run on another. ${confirmText(lost, seen)}`
+  );
 }
 
 /** Returns whether a new host has never been with this cluster. It then has neither its resources nor a quorum, unclean or not. */

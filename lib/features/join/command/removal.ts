@@ -12,12 +12,14 @@ import {
 import type { Session, ToolResult } from "../../../cli/tool.ts";
 import { cibIfAny } from "../../../client/cib-source.ts";
 import { askHosts } from "../../../client/host-exchange.ts";
+import { adviceLimits } from "../../../control/command/absent-nodes.ts";
 import type { ConfFile } from "../../../control/command/conf-file.ts";
 import { configOf, readConf } from "../../../control/command/conf-file.ts";
 import { nodesNamed, orError } from "../../../control/command/named-nodes.ts";
 import { setEarlierStateAside } from "../../../host/earlier-state.ts";
 import { forgetSecrets } from "../../../host/forget-secrets.ts";
 import { clusterInstant } from "../../../host/local-time.ts";
+import { statusAt } from "../../../pacemaker/status/status.ts";
 import { nodeFs } from "../../../runtime/engine/builtin.ts";
 import { isClusterRunning, lockPidFile } from "../../../runtime/pidfile.ts";
 import { remoteKeyPath } from "../../../runtime/remote-key.ts";
@@ -91,7 +93,8 @@ export async function removeNode(
   }
   const removal = await inspect(session, file, name);
   const survey = await surveyNodes(session, file, [name, ...removal.silent]);
-  const copy = secondCopyRisk(removal);
+  const seen = await adviceLimits(session, statusAt(removal.doc.root, removal.now));
+  const copy = secondCopyRisk(removal, seen);
   if (copy !== undefined) throw new CrmError(copy, Exit.unsafe);
   const risks = [...otherRisks(removal), ...survey.risks];
   const exit = removal.silent.length > 0 ? Exit.unavailable : Exit.unsafe;

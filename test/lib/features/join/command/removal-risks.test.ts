@@ -124,7 +124,7 @@ test.each(["state c offline", "no-quorum", `state c offline; ${FENCING} pcmk_hos
 );
 
 test("a node is only offered to be confirmed as off if it is known not to send", () => {
-  const lost = removal("state c unclean");
+  const lost = removal(`${FENCING}; state c unclean`);
   expect(secondCopyRisk(lost, { notOff: [], notStopped: [] })).toContain("--confirm c");
   expect(secondCopyRisk(lost, { notOff: ["c"], notStopped: [] })).not.toContain("--confirm");
   expect(secondCopyRisk(lost)).not.toContain("--confirm");

@@ -51,8 +51,9 @@ function changesOf(before: Parts, after: Parts): ReadonlyMap<string, XmlElement 
   return new Map(changed.map((name) => [name, after.get(name)]));
 }
 
+/** A fencing level names its devices in one value. */
 const valuesIn = (el: XmlElement): readonly string[] => [
-  ...el.attrs.values(),
+  ...[...el.attrs.values()].flatMap((value) => value.split(",")),
   ...el.children.flatMap(valuesIn),
 ];
 

@@ -69,9 +69,11 @@ function shellLine(words: readonly string[]): string {
   );
 }
 
-/** Returns whether a command has an operator or a substitution outside quotes. A `&` within a word is usual in URLs. */
+/** Returns whether a command has an operator or a substitution outside quotes. A `&` within a word is usual in URLs, and a `|` in the pattern of pgrep. */
 const needsShell = (text: string): boolean =>
-  /[|;<>`]|&&|\$\(|(^|\s)[&$]/.test(text.replace(/\\.|'[^']*'|"[^"]*"/g, "_"));
+  /[|;<>`]|&&|\$\(|(^|\s)[&$]/.test(
+    text.replace(/\\.|'[^']*'|"[^"]*"/g, "_").replace(/^(\S*pgrep(?: -\S+)* )\w[\w|.-]*$/, "$1"),
+  );
 
 /** keepalived runs no shell: it only splits the text into words. */
 export function commandOf(

@@ -26,6 +26,8 @@ import type { Command, Shell } from "./shell.ts";
 interface CommitOptions {
   /** Commit despite errors. */
   readonly force?: boolean;
+  /** The result must be the whole copy, so no other client's change is kept. */
+  readonly replaces?: boolean;
   /** Show the plan, and ask a person. */
   readonly showsPlan?: boolean;
   /** Commit only if this plan still applies. */
@@ -135,6 +137,8 @@ async function write(
     // A plan that was checked does not apply to another version.
     return await commitCopy(shell, options);
   }
+  // Nor may the end of the script merge what "replace" has refused to.
+  if (options.replaces) shell.hasPlanned = true;
   const merged =
     attempt < MOST_ATTEMPTS
       ? await onNewerVersion(shell, copy, outcome.current, options)
@@ -191,7 +195,12 @@ function commitOptions(words: readonly string[]): CommitOptions | undefined {
   const others = at < 0 ? words : words.toSpliced(at, 2);
   const isWrong = others.some((word) => !["force", "replace", "--plan"].includes(word));
   if (isWrong || (at >= 0 && check === undefined)) return undefined;
-  return { force: others.includes("force"), showsPlan: others.includes("--plan"), check };
+  return {
+    force: others.includes("force"),
+    replaces: others.includes("replace"),
+    showsPlan: others.includes("--plan"),
+    check,
+  };
 }
 
 const commit: Command = {
@@ -204,13 +213,12 @@ const commit: Command = {
 Checks the changes and writes them to the cluster. Errors prevent this unless you add force.
 
 If someone else has changed the configuration since it was read, you are asked. A script's commit keeps
-both changes, and fails if they concern the same object, option or node attribute, or if the script has
-made a plan. Changes by the cluster itself, such as entries for new nodes, are merged.
+both changes. It fails if both have changed the same object, option or node attribute, if the script has
+made a plan, and with replace. Changes by the cluster itself, such as entries for new nodes, are merged.
 
     --plan             first show what will stop, start and move, and ask
     --check <number>   only if the plan with this number still applies (see "help plan")`,
   async run(shell, words) {
-    // In crmsh, "replace" sends the whole configuration instead of the difference. The result is the same.
     const options = commitOptions(words);
     return options === undefined ? shell.usage(this) : await commitCopy(shell, options);
   },

@@ -146,6 +146,7 @@ test("the end of a script commits beside another change too, and force still cou
 test.each([
   [["plan"], "commit"],
   [[], "commit --plan"],
+  [[], "commit replace"],
   [[], "commit --check 0.2"],
   [[], "commit --check 0.3"],
 ])("after %j, %s is refused if a node attribute has changed", async (planning, commit) => {
@@ -158,4 +159,19 @@ test("the end of a script does not write what commit --check has refused", async
     false,
   );
   expect(cluster.writes).toBe(0);
+});
+
+test("a device is not renamed beside a new fencing level that has it among others", async () => {
+  const cluster = await started();
+  await cluster.run(
+    "configure",
+    "primitive f stonith:fence_x",
+    "primitive h stonith:fence_x",
+    "commit force",
+  );
+  const shell = cluster.shell();
+  for (const line of ["configure", "rename f z"]) expect(await shell.runLine(line)).toBe(true);
+  expect(await cluster.run("configure", "fencing_topology f,h", "commit force")).toBe(true);
+  expect(await shell.runLine("commit force")).toBe(false);
+  expect(cluster.err).toContain("someone else has changed the configuration");
 });

@@ -214,6 +214,8 @@ test.each([
   ['"test -n $(pidof nginx)"', true],
   ["killall -0 nginx", true],
   ['"killall -0 nginx"', false],
+  ['"pgrep -f nginx|haproxy"', false],
+  ['"pgrep -f nginx|wc -l"', true],
   ['"curl -f http://localhost/?a=1&b=2"', false],
   [`"/bin/sh -c 'ps ax | grep nginx'"`, false],
   [`"/bin/bash -c '</dev/tcp/127.0.0.1/80'"`, false],

@@ -41,3 +41,61 @@ test("an unrelated resource does not wait for that start", () => {
   stage.untilRuns("other", "server7", 5);
   expect(stage.count("Result of start operation for first")).toBe(0);
 });
+
+test.each(["colocation c 100: g other", "order p Optional: other g"])(
+  "nor does one that is only related by %s",
+  (constraint) => {
+    const stage = starting("");
+    stage.configure(`${free("other")}\n${constraint}`);
+    stage.untilRuns("other", "server7", 5);
+    expect(stage.count("Result of start operation for first")).toBe(0);
+  },
+);
+
+test("a start that the controller has not seen holds up only what follows it", () => {
+  const bound = (id: string, node: string) =>
+    `${free(id)}\nlocation only-${id} ${id} rule -inf: #uname ne ${node}`;
+  const stage = Stage.open(
+    [NO_FENCING, bound("db6", "server6"), bound("db7", "server7")].join("\n"),
+    { nodes: 5 },
+  );
+  const { world } = stage;
+  takes(stage, { "db6 start": 55_000, "db7 start": 55_000 });
+  for (const node of world.nodes) world.crash(node);
+  world.network.partition(new Set([6]), new Set([7]));
+  stage.pass(5);
+  stage.event(() => stage.start("server6", "server7"));
+  stage.until("both starts", () => stage.count("Initiating start operation") === 2);
+  world.network.heal();
+  stage.pass(10);
+  stage.configure(bound("web", "server6"));
+  stage.untilRuns("web", "server6", 5);
+  expect(stage.count("Result of start operation for db")).toBe(0);
+  stage.pass(60);
+  expect(stage.count("Initiating start operation")).toBe(3);
+});
+
+test("a first monitor that a short loss of quorum has put off still reports", () => {
+  const stage = Stage.open("primitive F stonith:fence_sim");
+  const { world } = stage;
+  world.agents.durationOf = ({ action, environment }) => {
+    if (environment.OCF_RESKEY_CRM_meta_interval === "120000") return 5000;
+    const isDemotion = environment.OCF_RESKEY_CRM_meta_notify_operation === "demote";
+    return action === "notify" && isDemotion ? 3000 : undefined;
+  };
+  stage.configure(`primitive p ocf:pacemaker:Stateful op monitor interval=120s role=Promoted timeout=30s on-fail=fence op monitor interval=21s role=Unpromoted
+clone ms p meta promotable=true notify=true`);
+  stage.pass(1);
+  stage.attribute("server6", "server6", "master-p", "100");
+  stage.until("the promotion", () => world.agents.promotedOn("p").length > 0);
+  stage.pass(0.5);
+  stage.event(() => {
+    for (const name of ["server7", "server8"]) world.freezeCorosync(stage.node(name), 4500);
+  });
+  stage.pass(6);
+  stage.configure("primitive x ocf:pacemaker:Dummy\norder ox Mandatory: ms:promote x:start");
+  stage.until("x starts", () => world.agents.nodesOf("x").length > 0, 20);
+  stage.pass(200);
+  expect(stage.count("pre-demote")).toBeGreaterThan(0);
+  expect(stage.count("Initiating demote")).toBe(0);
+});

@@ -2,25 +2,76 @@
  * A side that must stop makes its plans without waiting for operations. Such a plan repeats a start that is under way, and does not keep
  * what is optionally ordered after it. So its starts wait here, until the result of that one replaces the plan.
  */
+import { memoized } from "../../../base/memoized.ts";
+import { attr } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { GraphAction } from "../../scheduler/graph/model.ts";
+import { withMembers } from "../../status/dependencies.ts";
+import { pendingEntries } from "../status-section.ts";
+import { partsOf, resourcesIn, valuesIn } from "./configured-parts.ts";
+import type { AwaitedOperation } from "./in-flight.ts";
 import { relationsIn } from "./relations.ts";
 import { BRINGS_UP } from "./stopping-units.ts";
 import type { Unfinished } from "./unfinished.ts";
 
-/** What another plan has sent. Both are undefined if this controller has not seen the instruction. */
+/** What another plan has sent. Both are undefined if nothing tells this controller. */
 export type EarlierOperation = Pick<Unfinished, "operation" | "resource">;
+
+const pendingByKey = memoized(
+  (doc: CibDoc) =>
+    new Map(pendingEntries(doc).map((one) => [attr(one.entry, "transition-key"), one])),
+);
+
+/** If this controller has not seen the instruction, the history has the operation as pending. */
+export function earlierOperation(doc: CibDoc, { key, began }: AwaitedOperation): EarlierOperation {
+  if (began !== undefined) return began.operation;
+  const pending = pendingByKey(doc).get(key);
+  return { resource: pending?.resource, operation: pending && attr(pending.entry, "operation") };
+}
+
+/** Returns for each resource those that start before it. The parts of one resource, and the members of sets, count as each other's. */
+const predecessorsIn = memoized((doc: CibDoc): ReadonlyMap<string, readonly string[]> => {
+  const cib = relationsIn(doc).configurations[0]!;
+  const found = new Map<string, string[]>();
+  const order = (firsts: readonly string[], thens: readonly string[]): void => {
+    for (const then of thens) found.set(then, [...(found.get(then) ?? []), ...firsts]);
+  };
+  for (const top of cib.resources) {
+    for (const { id, meta } of partsOf(top)) {
+      order([top.id, ...valuesIn(cib, meta, ["container"])], [id]);
+      order([id], [top.id, ...valuesIn(cib, meta, ["remote-node"])]);
+    }
+  }
+  for (const constraint of cib.constraints) {
+    if (constraint.kind !== "order") continue;
+    const side = (name: string | undefined): readonly string[] =>
+      name === undefined ? resourcesIn(cib, constraint) : withMembers(cib, [name]);
+    // A stop or demotion in the order turns it round for the starts.
+    const isPlain = ["first-action", "then-action"].every((name) =>
+      BRINGS_UP.includes(attr(constraint.xml, name) ?? "start"),
+    );
+    order(
+      side(isPlain ? constraint.first : undefined),
+      side(isPlain ? constraint.then : undefined),
+    );
+  }
+  return found;
+});
 
 export function waitsForEarlierStart(
   doc: CibDoc,
-  { operation, primitive }: GraphAction,
+  { operation, primitive, node }: GraphAction,
   earlier: () => readonly EarlierOperation[],
 ): boolean {
   if (primitive === undefined || !BRINGS_UP.includes(operation)) return false;
-  const circleOf = (id: string): string => relationsIn(doc).circleOf(id);
-  return earlier().some(
-    (one) =>
-      one.resource === undefined ||
-      (BRINGS_UP.includes(one.operation!) && circleOf(one.resource) === circleOf(primitive.id)),
+  const starts = earlier().filter(
+    (one) => one.operation === undefined || BRINGS_UP.includes(one.operation),
   );
+  if (starts.length === 0) return false;
+  const nameOf = (id: string): string => relationsIn(doc).configuredName(id);
+  // A remote node has the name of its connection.
+  const before = new Set([primitive.id, ...(node ? [node.name] : [])].map(nameOf));
+  for (const name of before)
+    for (const first of predecessorsIn(doc).get(name) ?? []) before.add(first);
+  return starts.some(({ resource }) => resource === undefined || before.has(nameOf(resource)));
 }

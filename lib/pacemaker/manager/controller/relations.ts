@@ -79,7 +79,8 @@ export class Relations {
     if (resource !== undefined) this.link([resource, ...nodes.filter(isRemote)]);
   }
 
-  private configuredName(resource: string): string {
+  /** Returns the id under which the configuration has an instance of a clone, or a part of a bundle. */
+  configuredName(resource: string): string {
     const name = withoutInstance(resource);
     if (this.names.some((known) => known.has(name))) return name;
     return this.configurations.flatMap(({ doc }) => bundleOf(doc, name) ?? [])[0] ?? name;

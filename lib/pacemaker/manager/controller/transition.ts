@@ -24,7 +24,7 @@ import {
   transitionKey,
 } from "../operations/instructions.ts";
 import { unlocking } from "../shutdown-locks.ts";
-import { type EarlierOperation, waitsForEarlierStart } from "./earlier-starts.ts";
+import { type EarlierOperation, earlierOperation, waitsForEarlierStart } from "./earlier-starts.ts";
 import type { Fencing } from "./fencing.ts";
 import { type InFlight, resultWithin } from "./in-flight.ts";
 import type { Rest } from "./overlap.ts";
@@ -146,9 +146,7 @@ export class Transition {
     const begun = inFlight.operations.filter(({ key }) => !this.isOwn(key));
     const sent = [...limits.sent].flatMap(([key, { action }]) => (this.isOwn(key) ? [] : action));
     return [
-      ...begun.map(
-        ({ began }) => began?.operation ?? { operation: undefined, resource: undefined },
-      ),
+      ...begun.map((one) => earlierOperation(this.context.doc, one)),
       ...sent.map(({ operation, primitive }) => ({ operation, resource: primitive?.id })),
     ];
   }

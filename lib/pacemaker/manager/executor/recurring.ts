@@ -72,7 +72,7 @@ export class RecurringOperations {
     }
   }
 
-  /** Gives up the runs that are under way or queued, since they may hang. The next ones come after their intervals. */
+  /** Gives up the runs that are under way or queued, since they may hang. The next ones come after their intervals, or soon if a plan waits for a first result. */
   putOff(resource: LocalResource): void {
     const { active, queue } = resource;
     const recurs = ({ operation, cancelled }: ExecutorCommand): boolean =>
@@ -82,7 +82,9 @@ export class RecurringOperations {
       const name = recurringName(command.operation);
       if (command === active) this.executor.abort(command);
       const repeat = (): void => this.repeatNow(resource, name);
-      this.port.context.after(this.timer(resource, name), command.operation.intervalMs, repeat);
+      const isFirst = resource.recurring.get(name)?.reported === undefined;
+      const waitMs = isFirst ? SECOND_MS : command.operation.intervalMs;
+      this.port.context.after(this.timer(resource, name), waitMs, repeat);
     }
   }
 
@@ -122,6 +124,8 @@ export class RecurringOperations {
       notBefore: now,
       job: 0,
       cancelKeys: [],
+      // The first run is this very command, and can have been given up.
+      cancelled: false,
     });
     this.executor.advance(resource);
   }

@@ -61,5 +61,5 @@ export function linksIn(messages: readonly Buffer[]): readonly NetworkLink[] {
 
 /** @throws SystemError */
 export function hostLinks(): NetworkLinks {
-  return new NetworkLinks(linksIn(dumpTable(GET_LINKS)));
+  return new NetworkLinks(linksIn(dumpTable(GET_LINKS, LINK_BYTES)));
 }

@@ -17,7 +17,7 @@ const TICK_MS = 10;
 /** Returns by address the time since its last answer, or "none". An address behind a router has no entry. @throws SystemError */
 export function neighbourAnswers(): ReadonlyMap<string, number | "none"> {
   const found = new Map<string, number | "none">();
-  for (const message of dumpTable(GET_NEIGHBOURS)) {
+  for (const message of dumpTable(GET_NEIGHBOURS, NEIGHBOUR_BYTES)) {
     const state = message.readUInt16LE(STATE);
     const values = new Map(attributesIn(message.subarray(NEIGHBOUR_BYTES)));
     const [address, times] = [values.get(NDA.address), values.get(NDA.times)];

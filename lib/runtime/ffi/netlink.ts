@@ -22,8 +22,6 @@ const INTERRUPTED = 0x10;
 const MOST_TRIES = 20;
 /** The size of struct nlmsghdr. */
 const HEADER_BYTES = 16;
-/** A filter of zeros, which is long enough for each table. */
-const FILTER_BYTES = 16;
 const DATAGRAM_BYTES = 65_536;
 
 /** Opens a socket for NETLINK_ROUTE. @throws SystemError */
@@ -49,8 +47,9 @@ export function attributesIn(
 function dump(
   fd: number,
   command: number,
+  filterBytes: number,
 ): { readonly messages: readonly Buffer[]; readonly isWhole: boolean } {
-  const request = Buffer.alloc(HEADER_BYTES + FILTER_BYTES);
+  const request = Buffer.alloc(HEADER_BYTES + filterBytes);
   request.writeUInt32LE(request.length, 0);
   request.writeUInt16LE(command, 4);
   request.writeUInt16LE(ALL, 6);
@@ -74,12 +73,17 @@ function dump(
   }
 }
 
-/** Returns the rows of a table. @param command its RTM_GETx @throws SystemError */
-export function dumpTable(command: number): readonly Buffer[] {
+/**
+ * Returns the rows of a table.
+ * @param command its RTM_GETx
+ * @param filterBytes the size of the struct that begins each row. The kernel logs a warning for a longer request.
+ * @throws SystemError
+ */
+export function dumpTable(command: number, filterBytes: number): readonly Buffer[] {
   const fd = openRouteSocket();
   try {
     for (let tries = 1; ; tries++) {
-      const { messages, isWhole } = dump(fd, command);
+      const { messages, isWhole } = dump(fd, command, filterBytes);
       if (isWhole || tries === MOST_TRIES) return messages;
     }
   } finally {

@@ -115,16 +115,6 @@ async function stopLeftovers({ system }: Ports): Promise<void> {
   if (exit !== 0) throw new CrmError(`pacemakerd --shutdown failed (${exit}): ${err.trim()}`);
 }
 
-/** systemd does nothing for a corosync that was started by hand, and reports success. @throws CrmError */
-async function demandNoCorosync({ system }: Ports): Promise<void> {
-  if (!["/run/systemd/system", "/run/corosync.pid"].every((path) => system.exists(path))) return;
-  const { exit, out } = await system.program(["corosync", "--pid"]);
-  if (exit === 0)
-    throw new CrmError(
-      `corosync still runs, as it was not started by systemd; end it with "kill ${out.trim()}"`,
-    );
-}
-
 /** A manager removes the guards of units when it is stopped, but it may not have been running. */
 async function removeGuards({ system }: Ports): Promise<void> {
   const units = guardedUnits(system.names(GUARD_FOLDER), (path) => system.exists(path));
@@ -171,5 +161,4 @@ export async function switchServices(
   if (verb !== "stop") return;
   await stopLeftovers(ports);
   await removeGuards(ports);
-  await demandNoCorosync(ports);
 }

@@ -25,6 +25,7 @@ const edit = (script: string) => `sed -i '${script}' ${CONF}`;
 const firewall = (hook: string, rule: string) =>
   `nft add table inet f; nft 'add chain inet f ${hook} { type filter hook ${hook} priority 0; }'; nft add rule inet f ${hook} ${rule}`;
 const DROP_IN = firewall("input", "udp dport 5405 drop");
+const LONG_TOKEN = edit("/^ *token:/d; s/^ *version: 2/&\\n token: 20000/");
 const OTHER_KEY = "rm /etc/corosync/authkey; corosync-keygen";
 const KEEP = "cp -a /etc/corosync /root/corosync; cp /etc/hosts /root";
 const MEND = `${SIGNAL("CONT")}; service corosync stop; nft flush ruleset; ip address del 172.25.12.18/24 dev eth0
@@ -353,10 +354,7 @@ describe.skipIf(skip !== undefined)("with udpu", () => {
 });
 
 describe.skipIf(skip !== undefined)("with udpu and a long token timeout", () => {
-  const held = labWithout(
-    ["--form=nodelist", "--transport=udpu"],
-    edit("/^ *token:/d; s/^ *version: 2/&\\n token: 20000/"),
-  );
+  const held = labWithout(["--form=nodelist", "--transport=udpu"], LONG_TOKEN);
   test("a node that calls seldom is never taken for silent", async () => {
     await held.lab.must("server8", `${DROP_IN}; ${START}`);
     const report = runs(/from server8, but no ring forms/);
@@ -435,6 +433,8 @@ describe.skipIf(noOriginal !== undefined)("beside the original corosync", () => 
   const start = "/usr/sbin/corosync; setsid /opt/quorate/bin/pacemakerd &> /dev/null < /dev/null";
   beforeAll(async () => {
     lab = Lab.open(`absent${process.pid}`, "3", "--originals", ...KNET);
+    // With this timeout, a ping comes only every five seconds.
+    for (const host of lab.hosts) await lab.must(host, LONG_TOKEN);
     for (const host of ["server6", "server7"]) await lab.must(host, start);
     await allOnline(lab, "server6", ["server6", "server7"]);
   });
@@ -448,6 +448,8 @@ describe.skipIf(noOriginal !== undefined)("beside the original corosync", () => 
     );
     await lab.must("server8", `${DROP_IN}; ${start}`);
     await expectReport(lab, "server6", runs(DEAF));
+    for (let look = 0; look < 3; look++)
+      expect((await lab.sh("server6", "quorate check")).stdout).toMatch(DEAF);
     await expectReport(
       lab,
       "server8",

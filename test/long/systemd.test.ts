@@ -212,6 +212,17 @@ describe.skipIf(skip !== undefined)("systemd units", () => {
     expect(exit).toBe(1);
   });
 
+  test("a stop says that it has not reached a corosync that was started by hand", async () => {
+    const stop = "crm cluster stop 2>&1";
+    expect(await lab.must("server7", stop)).toContain("stopped the cluster");
+    await lab.must("server7", "corosync");
+    const said = await lab.must("server7", stop);
+    await succeeds("server7", "! kill $(corosync --pid)");
+    await lab.must("server7", "crm cluster start");
+    await shows("Online", "server7");
+    expect(said).toContain("corosync still runs");
+  });
+
   describe.each([
     ["corosync starts the manager", "server6", "server6"],
     ["it is a remote node", "server8", "server7"],

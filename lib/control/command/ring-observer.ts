@@ -20,6 +20,8 @@ const DEFAULT_KEY_FILE = "/etc/corosync/authkey";
 const MISSED_PINGS = 3;
 /** With short timers, a busy ring of udp or udpu can take this long to call other rings. */
 const CALL_MS = 700;
+/** A ping is late after this many of its intervals. */
+const LATE_PING = 1.5;
 const LONGEST_WAIT_MS = 3000;
 const POLL_MS = 200;
 const TIMERS = "runtime.config.totem.";
@@ -35,7 +37,7 @@ export interface ObservedPath extends NodePath {
 }
 
 export interface Observed {
-  /** Undefined if corosync has not listened for long enough. */
+  /** Undefined if corosync, or this look, has not listened for long enough. */
   readonly arrivals: readonly LiveSender[] | undefined;
   /** By address: the time since its last datagram. */
   readonly silences: ReadonlyMap<string, number>;
@@ -154,9 +156,13 @@ export class RingObserver {
       await session.sleep(POLL_MS);
       senders = await this.senders(members);
     }
-    const arrivals = [...senders].flatMap(([address, one]) =>
-      isRecent(one.agoMs) ? { ...one, address, isAnswering: isRecent(one.answeredAgoMs) } : [],
-    );
+    const arrivals = [...senders].flatMap(([address, one]) => {
+      const isAnswering = isRecent(one.answeredAgoMs);
+      // With long timers, the wait ends before it is certain. A node that answers and is no member has most likely just stopped.
+      const isOverdue = isAnswering || one.agoMs > LATE_PING * pingMs;
+      const mayHaveCeased = waits && isInDoubt([address, one]) && isOverdue;
+      return isRecent(one.agoMs) ? { ...one, address, isAnswering, mayHaveCeased } : [];
+    });
     const forbidden = await this.byAddress(FORBIDDEN_PREFIX, new Set());
     return {
       arrivals: (await hasListened()) ? arrivals : undefined,
@@ -193,7 +199,7 @@ export class RingObserver {
   private async countedPings(
     absent: ReadonlyMap<number, readonly ObservedPath[]>,
     waits: boolean,
-  ): Promise<readonly LiveSender[]> {
+  ): Promise<Observed["arrivals"]> {
     const paths = [...absent].flatMap(([nodeId, own]) => own.map((path) => ({ nodeId, ...path })));
     const counts = (kind: "ping" | "pong"): Promise<readonly number[]> =>
       Promise.all(
@@ -205,11 +211,13 @@ export class RingObserver {
         ),
       );
     const [pings, pongs] = [await counts("ping"), await counts("pong")];
-    const hasWaited = waits && pings.some((count) => count > 0);
-    if (hasWaited) await this.session.sleep(Math.min(1.5 * this.pingMs, LONGEST_WAIT_MS));
+    const hasSent = pings.some((count) => count > 0);
+    // A count does not tell when it has last grown, so only a whole interval shows that a node is silent.
+    if (hasSent && !waits) return undefined;
+    if (hasSent) await this.session.sleep(LATE_PING * this.pingMs);
     const [laterPings, laterPongs] = [await counts("ping"), await counts("pong")];
     return paths.flatMap(({ nodeId, address, isConnected }, at) => {
-      const isAnswering = hasWaited ? laterPongs[at] !== pongs[at] : isConnected;
+      const isAnswering = hasSent ? laterPongs[at] !== pongs[at] : isConnected;
       if (address === undefined || (!isAnswering && laterPings[at] === pings[at])) return [];
       return {
         kind: "call",

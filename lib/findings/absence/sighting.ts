@@ -17,6 +17,7 @@ const KINDS = [
   "lossy",
   "answers",
   "deaf",
+  "ceased",
   /** It is silent beside a node that calls, on a transport where one node calls for its whole ring. */
   "other-ring",
   "closed",
@@ -55,6 +56,8 @@ export interface NodePath {
 export interface LiveSender extends Sender {
   readonly address: string;
   readonly isAnswering: boolean;
+  /** No further datagram has come while this host waited. */
+  readonly mayHaveCeased?: boolean;
 }
 
 export interface PathFacts extends NodePath {
@@ -113,6 +116,7 @@ function kindOfArrival(
   arrival: LiveSender,
   nodeId: number | undefined,
 ): SightingKind {
+  if (arrival.mayHaveCeased) return "ceased";
   if (arrival.kind !== "call") return arrival.kind;
   if (path.address !== undefined && arrival.address !== path.address) return "other-address";
   if (nodeId !== undefined && arrival.nodeId !== nodeId) return "other-id";

@@ -152,6 +152,12 @@ const WORDINGS: Readonly<Record<SightingKind, Wording>> = {
       `Most likely ours do not get through, because ${dropping(one, "there")}; otherwise the network loses them, or corosync.conf there has another ${one.ring?.transport === "knet" ? "address or id for this host" : "transport, address or id"}.`,
     steps: rulesThere,
   },
+  ceased: {
+    seen: ({ who }) => `Datagrams have arrived from ${who} until a few seconds ago`,
+    meaning: () =>
+      "Most likely corosync has just stopped there. With this token timeout, that takes a while to tell, so check again.",
+    steps: none,
+  },
   "other-ring": {
     seen: (one) => nothing(one, one.who),
     meaning: ({ ring }) =>
@@ -247,7 +253,8 @@ const WORDINGS: Readonly<Record<SightingKind, Wording>> = {
   },
   unknown: {
     seen: ({ who }) => `Corosync on this host has not yet told what it has seen of ${who}`,
-    meaning: () => "If that lasts, it hangs or has ended.",
+    meaning: () =>
+      "After its start, that can take half the token timeout. If it lasts, corosync hangs or has ended.",
     steps: checkThere,
   },
   denied: {

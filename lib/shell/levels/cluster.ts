@@ -38,12 +38,21 @@ async function lacksManager(shell: Shell): Promise<boolean> {
   return false;
 }
 
+/** systemd does nothing for a corosync that was started by hand, and reports success. */
+async function hasCorosyncOutsideUnit(shell: Shell): Promise<boolean> {
+  return shell.ports.system.exists("/run/systemd/system") && (await hasRing(shell));
+}
+
 async function switchHere(shell: Shell, verb: ServiceVerb): Promise<void> {
   const wasUp = verb === "start" && (await hasRing(shell)) && (await hasManager(shell));
   await switchServices(shell.ports, verb, (text) => shell.print(text));
   if (verb === "start" && !wasUp && (await lacksManager(shell)))
     shell.warn(
       'corosync runs, but Pacemaker does not answer; if that stays, run "crm cluster restart"',
+    );
+  else if (verb === "stop" && (await hasCorosyncOutsideUnit(shell)))
+    shell.warn(
+      'corosync still runs, as systemd has not started it; "kill $(corosync --pid)" ends it',
     );
   else shell.info(doneMessages[verb]);
 }

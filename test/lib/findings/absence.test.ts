@@ -69,6 +69,7 @@ const CASES = [
   [{ arrival: {} }, "ours get no answer", false, false],
   [{ arrival: {}, outages: 3 }, "the link comes and goes", false, false],
   [{ arrival: { isAnswering: true } }, "runs and answers", false, false],
+  [{ arrival: { isAnswering: true, mayHaveCeased: true } }, "has just stopped", false, false],
   [{ arrival: {}, isForbidden: true }, "The firewall of this host", false, false],
   [{ knock: { error: "EPERM" } }, "The firewall of this host", false, false],
   [{ knock: { error: "EHOSTUNREACH", arp: 100 } }, "are rejected", false, false],

@@ -17,13 +17,12 @@ type Parts = ReadonlyMap<string, XmlElement>;
 
 const isPair = (el: XmlElement): boolean => el.name === "nvpair";
 
-/** Returns the objects and settings by name. A member counts with its container, and a setting is the same in whichever set it stands. */
+/** Returns the objects and settings by name. A member counts with its container, and a node's attribute is the same in whichever set it stands. */
 function partsOf(root: XmlElement): Parts {
   const parts = listObjects(root).flatMap((object): (readonly [string, XmlElement])[] => {
     const { element: el, kind, container } = object;
     if (!SECTIONS_OF_SETTINGS.has(kind.section)) return [[uniqueName(object), container ?? el]];
-    const [owner, sets] =
-      kind.section === "nodes" ? [uniqueName(object), el.children] : [kind.section, [el]];
+    const [owner, sets] = [uniqueName(object), kind.section === "nodes" ? el.children : [el]];
     return sets.flatMap(({ name, children }) =>
       children.filter(isPair).map((pair) => [`${owner} ${name} ${attr(pair, "name")}`, pair]),
     );
@@ -53,7 +52,7 @@ function changesOf(before: Parts, after: Parts): ReadonlyMap<string, XmlElement 
 
 /** A fencing level names its devices in one value. */
 const valuesIn = (el: XmlElement): readonly string[] => [
-  ...[...el.attrs.values()].flatMap((value) => value.split(",")),
+  ...[...el.attrs].flatMap(([name, value]) => (name === "devices" ? value.split(",") : value)),
   ...el.children.flatMap(valuesIn),
 ];
 

@@ -67,7 +67,7 @@ async function commitCopy(shell: Shell, options: CommitOptions = {}): Promise<bo
     return true;
   }
   // The end of a script must not write what the check of its plan has refused.
-  if (options.check !== undefined || options.showsPlan) shell.hasPlanned = true;
+  if (options.check !== undefined) shell.hasPlanned = true;
   let change = await reviewIn(shell, "commit", copy, options.force || shell.switches.force);
   reportFindings(shell, change.findings);
   if (change.refusedBy.length > 0) {
@@ -78,6 +78,7 @@ async function commitCopy(shell: Shell, options: CommitOptions = {}): Promise<bo
     if (!(await shell.confirm("Do you still want to commit? ", false))) return false;
     change = await reviewIn(shell, "commit", copy, true);
   } else if (hasErrors({ messages: change.findings })) shell.info("commit forced");
+  if (options.showsPlan) shell.hasPlanned = true;
   if (!(await isPlanAccepted(shell, change, options))) return false;
   const done = await write(shell, change, options);
   if (!done) shell.writeFailed = true;

@@ -47,6 +47,11 @@ test.each([
   ["node server7 attributes site=y", "node attribute server7 set rack 1"],
   ["node server7 attributes cpu=1", "node utilization server7 set cpu 4"],
   ["rsc_defaults resource-stickiness=5", "configure rsc_defaults migration-threshold=3"],
+  [
+    "rsc_defaults day: resource-stickiness=1",
+    "configure rsc_defaults night: resource-stickiness=2",
+  ],
+  [`${address("d", 4)} meta note=a,b`, "configure delete a"],
   [address("d", 4), "resource stop a"],
   ["location l a 5: server6", "resource stop a"],
   ["delete a", "node standby server6"],
@@ -62,7 +67,6 @@ test.each([
 test.each([
   ["node server6 attributes standby=off", "node standby server6"],
   ["property batch-limit=2", "configure property batch-limit=3"],
-  ["property cluster-delay=61s", "configure property $id=second cluster-delay=62s"],
   ["delete op-options", "configure op_defaults record-pending=true"],
   ["delete server7", "node attribute server7 set rack 1"],
   ["op_defaults record-pending=true", "configure delete op-options"],
@@ -174,4 +178,21 @@ test("a device is not renamed beside a new fencing level that has it among other
   expect(await cluster.run("configure", "fencing_topology f,h", "commit force")).toBe(true);
   expect(await shell.runLine("commit force")).toBe(false);
   expect(cluster.err).toContain("someone else has changed the configuration");
+});
+
+test("the end of a script commits its repair of what commit --plan has refused for errors", async () => {
+  const cluster = new MemoryCluster();
+  const shell = cluster.shell();
+  for (const line of [
+    "configure",
+    "property stonith-enabled=false",
+    "primitive z IPaddr",
+    "commit --plan",
+    "delete z",
+    address("y", 1),
+  ])
+    await shell.runLine(line);
+  expect(cluster.writes).toBe(0);
+  await shell.leaveAll();
+  expect(cluster.xml()).toContain('<primitive id="y"');
 });

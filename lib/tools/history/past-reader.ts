@@ -20,11 +20,14 @@ export class PastReader {
   private entries: readonly HistoryEntry[] = [];
   /** By the cluster's clock. */
   private readAt: number | undefined;
+  /** Without quorum, this host misses what the others record, and can fetch that only later. */
+  private readWithQuorumAt: number | undefined;
 
   constructor(private readonly session: Session) {}
 
   async failures(status: ClusterStatus): Promise<readonly PastFailure[]> {
-    const { session, readAt } = this;
+    const { session } = this;
+    const readAt = status.quorate ? this.readWithQuorumAt : this.readAt;
     const last = await lastStandbyResult(session);
     const standby = typeof last === "object" ? last : undefined;
     const mayExpire = status.resources
@@ -37,8 +40,8 @@ export class PastReader {
     const from = readAt === undefined ? undefined : Math.min(readAt, now) - OVERLAP_MS;
     const news = await operationsAndCleanups(session, ARRIVALS, from, MOST_ENTRIES);
     this.entries = mergeEntries([this.entries, news]).slice(-MOST_ENTRIES);
-    // Without quorum, this host misses what the others record, and can fetch that only later.
-    if (status.quorate) this.readAt = now;
+    this.readAt = now;
+    if (status.quorate) this.readWithQuorumAt = now;
     return pastFailures(status, this.entries, standby);
   }
 }

@@ -59,7 +59,11 @@ async function changeAcknowledgements(args: CheckArgs, session: Session): Promis
   const { acknowledge, withdraw } = await import("./acknowledge.ts");
   const [added, removed] = [args.acknowledge, args.withdraw];
   if (added.length > 0) {
-    const collected = await collectFacts(session, { file: undefined, version: VERSION });
+    const collected = await collectFacts(session, {
+      file: undefined,
+      version: VERSION,
+      isUnattended: true,
+    });
     const { facts } = collected;
     const root = facts.cluster?.root;
     const isChecked = !args.force && root !== undefined;
@@ -95,7 +99,13 @@ export async function check(args: CheckArgs, session: Session): Promise<ToolResu
     return await changeAcknowledgements(args, session);
   }
   const checksStandbys = topics.includes("standby");
-  const collected = await collectFacts(session, { file, conf, version: VERSION, checksStandbys });
+  const collected = await collectFacts(session, {
+    file,
+    conf,
+    version: VERSION,
+    checksStandbys,
+    isUnattended: args.acknowledged || (topics.length > 0 && !topics.includes("state")),
+  });
   const { facts, unchecked } = collected;
   const standby = checksStandbys ? await standbyCheck() : undefined;
   const isWanted = ({ id, topic }: CheckFinding): boolean =>

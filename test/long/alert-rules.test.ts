@@ -58,7 +58,7 @@ type Kind = Pick<CheckFinding, "id" | "topic" | "level">;
 function possibleErrors(): readonly Kind[] {
   return findingKinds
     .filter(({ topic }) => topic !== "rehearse")
-    .flatMap(({ topic, ids }) => ids.split(" ").map((id) => ({ id, topic, level: "error" })));
+    .map(({ topic, id }) => ({ id, topic, level: "error" }));
 }
 
 /** These findings reach Prometheus through a metric of their own. */

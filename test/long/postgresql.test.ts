@@ -93,6 +93,8 @@ test.skipIf(skip !== undefined)(
       };
       const events = {
         "a client writes": async () => {
+          const scores = "test $(crm_mon -1A | grep -cE 'pgsqld\\s+: [0-9]{3}') = 3";
+          await lab.until("server6", scores, WAIT_MS);
           await lab.must("server6", TABLE);
           const client = `while sleep 0.1; do timeout 5 chroot ${lab.spec.root} ${INSERT}; done`;
           void lab.follow(OUTSIDE, client, (id) => written.push(id));

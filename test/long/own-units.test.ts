@@ -121,11 +121,12 @@ describe.skipIf(skip !== undefined)("after crm cluster init", () => {
 
   test("check says that corosync was stopped, or that its unit is masked", async () => {
     await must("crm cluster stop; quorate check | grep 'Corosync was stopped in order'");
-    await must("ln -s /dev/null /run/systemd/transient/corosync.service");
-    await must("quorate check | grep 'The unit corosync.service is masked'");
     await must(
-      "rm /run/systemd/transient/corosync.service; systemctl daemon-reload; crm cluster start",
+      "mv /etc/systemd/system/corosync.service /lib/systemd/system; systemctl mask --runtime corosync",
     );
+    const { stdout } = await lab.sh("server6", "quorate check");
+    expect(stdout).toContain("The unit corosync.service is masked");
+    await must(`${/systemctl unmask.*/.exec(stdout)![0]} && crm cluster start`);
     await until(RUNS);
   });
 

@@ -42,6 +42,8 @@ import type { Login } from "./ssh.ts";
 const LEAVE_MS = 60_000;
 /** sbd can wait two minutes for its disks, or be told to start late. */
 const START_MS = 180_000;
+/** With a long token timeout, healthy nodes can take nearly this long to find each other. */
+const USUAL_START_MS = 30_000;
 const PATIENCE_MS = 10_000;
 
 type Verb = ServiceVerb | "restart";
@@ -251,9 +253,9 @@ async function awaitOnline(setup: Setup, targets: readonly Target[]): Promise<vo
     });
     return missing.length === 0;
   };
-  if (await waitUntil(session, PATIENCE_MS, areOnline)) return;
+  if (await waitUntil(session, USUAL_START_MS, areOnline)) return;
   setup.info(`waiting up to ${START_MS / 60_000} minutes for ${namesText(missing)} to come online`);
-  if (await waitUntil(session, START_MS - PATIENCE_MS, areOnline)) return;
+  if (await waitUntil(session, START_MS - USUAL_START_MS, areOnline)) return;
   const why = await whyAbsent(
     session,
     missing.map(({ name }) => name),

@@ -99,3 +99,15 @@ clone ms p meta promotable=true notify=true`);
   expect(stage.count("pre-demote")).toBeGreaterThan(0);
   expect(stage.count("Initiating demote")).toBe(0);
 });
+
+test.each(["order p Serialize: other g", "order p Optional: ( g second ) other"])(
+  "a resource waits for a slow start with %s",
+  (constraint) => {
+    const stage = starting("");
+    stage.configure(`${free("other")}\n${constraint}`);
+    stage.untilRuns("other", "server7");
+    expect(stage.when("Result of start operation for first")).toBeLessThanOrEqual(
+      stage.when("Initiating start operation other_start_0"),
+    );
+  },
+);

@@ -34,7 +34,10 @@ const predecessorsIn = memoized((doc: CibDoc): ReadonlyMap<string, readonly stri
   const cib = relationsIn(doc).configurations[0]!;
   const found = new Map<string, string[]>();
   const order = (firsts: readonly string[], thens: readonly string[]): void => {
-    for (const then of thens) found.set(then, [...(found.get(then) ?? []), ...firsts]);
+    for (const then of thens) {
+      if (!found.has(then)) found.set(then, []);
+      found.get(then)!.push(...firsts);
+    }
   };
   for (const top of cib.resources) {
     for (const { id, meta } of partsOf(top)) {
@@ -46,14 +49,16 @@ const predecessorsIn = memoized((doc: CibDoc): ReadonlyMap<string, readonly stri
     if (constraint.kind !== "order") continue;
     const side = (name: string | undefined): readonly string[] =>
       name === undefined ? resourcesIn(cib, constraint) : withMembers(cib, [name]);
-    // A stop or demotion in the order turns it round for the starts.
-    const isPlain = ["first-action", "then-action"].every((name) =>
-      BRINGS_UP.includes(attr(constraint.xml, name) ?? "start"),
-    );
-    order(
-      side(isPlain ? constraint.first : undefined),
-      side(isPlain ? constraint.then : undefined),
-    );
+    // A stop or demotion in the order turns it round for the starts, and Serialize has no direction.
+    const isPlain =
+      attr(constraint.xml, "kind") !== "Serialize" &&
+      ["first-action", "then-action"].every((name) =>
+        BRINGS_UP.includes(attr(constraint.xml, name) ?? "start"),
+      );
+    // Through one name, the members of large sets need no link to each other. No id has a space.
+    const link = [`order ${constraint.id}`];
+    order(side(isPlain ? constraint.first : undefined), link);
+    order(link, side(isPlain ? constraint.then : undefined));
   }
   return found;
 });

@@ -153,9 +153,9 @@ const WORDINGS: Readonly<Record<SightingKind, Wording>> = {
     steps: rulesThere,
   },
   ceased: {
-    seen: ({ who }) => `Datagrams have arrived from ${who} until a few seconds ago`,
+    seen: ({ who }) => `The last datagram from ${who} has arrived a few seconds ago`,
     meaning: () =>
-      "Most likely corosync has just stopped there. With this token timeout, that takes a while to tell, so check again.",
+      "With this token timeout, it takes a while to tell whether corosync has just stopped there. If a later check says the same, it runs but cannot join, as when the network drops large datagrams.",
     steps: none,
   },
   "other-ring": {

@@ -277,7 +277,7 @@ class Follower {
             hasQuorumDevice: ring.device !== undefined,
           }),
     });
-    const isQuiet = ring !== undefined && present.concerns.length <= risks.length + past.length;
+    const isQuiet = ring !== undefined && present.concerns.length <= risks.length;
     const outlooks = isQuiet ? await this.outlooks({ ...present, survivals }, status, hasTime) : [];
     const concerns = this.evidence?.addedTo(present.concerns, status, past) ?? present.concerns;
     const snapshot = { ...present, concerns, outlooks, survivals };

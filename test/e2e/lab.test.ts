@@ -96,6 +96,14 @@ describe.skipIf(skip !== undefined)("a lab", () => {
     expect(await reaches("server6", "server8")).toBe(true);
   });
 
+  test("a host can be turned off after a command of `exec` was stopped there", async () => {
+    const stopped = lab.sh("server8", "kill -STOP $$");
+    await lab.until("server8", "ps -eo stat | grep ^T");
+    lab.verb("kill", "server8");
+    expect((await stopped).exit).not.toBe(0);
+    lab.verb("start", "server8");
+  });
+
   test("orphaned processes are reaped", async () => {
     const orphan = await lab.must("server6", "(sleep 0.1 & echo $!)");
     await lab.until("server6", `test ! -e /proc/${Number(orphan)}`);

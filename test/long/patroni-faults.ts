@@ -18,32 +18,23 @@ function cutOff(hosts: PatroniHosts, host: string): void {
   hosts.lab.verb("partition", `${othersOf(hosts, host).join(",")}/${host}`);
 }
 
-function ifAlive(work: () => unknown): void {
-  try {
-    work();
-  } catch {
-    // The process has ended meanwhile.
-  }
-}
-
 /** Stops all processes of a host, as a hypervisor would. Returns what lets them go on, if they still exist. */
 function pause(hosts: PatroniHosts, host: string): () => void {
   const group = new RegExp(`/quorate-lab/${hosts.lab.name}/${host}\\b`);
-  const paused: number[] = [];
-  for (const pid of readdirSync("/proc").filter((entry) => /^\d+$/.test(entry))) {
-    ifAlive(() => {
-      if (!group.test(readFileSync(`/proc/${pid}/cgroup`, "utf8"))) return;
-      const parent = /^PPid:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1];
-      // The nsenter of a client stops with its child, from outside the host, and would keep the lab from ending.
-      paused.push(Number(pid), Number(parent));
-      process.kill(Number(pid), "SIGSTOP");
-    });
-  }
+  const signal = (name: NodeJS.Signals): void => {
+    for (const pid of readdirSync("/proc").filter((entry) => /^\d+$/.test(entry))) {
+      try {
+        if (group.test(readFileSync(`/proc/${pid}/cgroup`, "utf8")))
+          process.kill(Number(pid), name);
+      } catch {
+        // The process has ended meanwhile.
+      }
+    }
+  };
+  signal("SIGSTOP");
   // The kernel of a paused machine does not answer either.
   cutOff(hosts, host);
-  return () => {
-    for (const pid of paused.filter((one) => one > 1)) ifAlive(() => process.kill(pid, "SIGCONT"));
-  };
+  return () => signal("SIGCONT");
 }
 
 async function leadEtcd(hosts: PatroniHosts, host: string): Promise<void> {

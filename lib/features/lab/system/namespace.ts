@@ -32,6 +32,9 @@ export interface ContainerSet {
 /** What each container has of its own, as options of unshare and nsenter. */
 export const NAMESPACES: readonly string[] = ["--mount", "--uts", "--ipc", "--net", "--pid"];
 
+/** A container that has not ended after this many looks may be held from outside. */
+const SLOW_END_LOOKS = 100;
+
 const COMMAND_MARK = "quorate-lab";
 
 /** What pid 1 of a container runs: our boot script, or the init of a host that has its own system and the programs that lead to it. */
@@ -189,13 +192,29 @@ function isFirstProcess(pid: number): boolean {
   return /^NSpid:.*\s1$/m.test(status) && !/^State:\s+[ZX]/m.test(status);
 }
 
+/**
+ * nsenter stops when its command does, as all do for a moment when systemd shuts a host down, and nobody in the host can continue it.
+ * It then never collects the command, and the kernel waits for that before it ends the container.
+ */
+function continueEntries(): void {
+  const field = (pid: number, name: string): string =>
+    new RegExp(`^${name}:\\s*(\\w+)`, "m").exec(processFile(pid, "status"))?.[1] ?? "";
+  for (const pid of readdirSync("/proc").map(Number).filter(Number.isInteger)) {
+    if (field(pid, "State") !== "Z") continue;
+    const parent = Number(field(pid, "PPid"));
+    const isEntry = processFile(parent, "cmdline").startsWith("nsenter\0--target\0");
+    if (isEntry && field(parent, "State") === "T") sendSignal(parent, "SIGCONT");
+  }
+}
+
 async function kill(set: ContainerSet, step: NamespaceStep): Promise<void> {
   const host = step.place.at === "host" ? step.place.host : undefined;
   const pid = containerPid(set, host);
   if (pid === undefined) return;
   sendSignal(pid, "SIGKILL");
   const giveUp = performance.now() + limits.labBootMs;
-  while (isFirstProcess(pid)) {
+  for (let look = 1; isFirstProcess(pid); look++) {
+    if (look % SLOW_END_LOOKS === 0) continueEntries();
     if (performance.now() > giveUp) throw failure(step, -1, `process ${pid} did not end`);
     await Bun.sleep(5);
   }

@@ -4,9 +4,11 @@
  *
  * On disk, an entry is a line of JSON (HISTORY.md). Times are epoch milliseconds by the cluster's clock.
  */
+
 import * as v from "valibot";
 import { formatOfJson, whyNewer } from "../../base/formats.ts";
 import { type Checked, parseJson, texts } from "../../base/json.ts";
+import { typedClient } from "../cib/client-name.ts";
 import { planFacts } from "./plan-facts.ts";
 
 const [text, number, flag] = [v.string(), v.number(), v.boolean()];
@@ -175,7 +177,11 @@ const anyEntry = v.variant("kind", entries);
 export function parseEntry(line: string): HistoryEntry | undefined {
   const value = parseJson(line);
   if (whyNewer("history", formatOfJson(value), "an entry") !== undefined) return undefined;
-  return v.is(anyEntry, value) ? value : undefined;
+  if (!v.is(anyEntry, value)) return undefined;
+  // Members of all releases record the name that the CIB has. Scripts know it as 0.6.0 has written it.
+  return "client" in value && value.client !== undefined
+    ? { ...value, client: typedClient(value.client) }
+    : value;
 }
 
 /** How often an action was tried, and how often it failed. */

@@ -5,7 +5,6 @@
 
 import { attr, type XmlElement } from "../../base/xml/node.ts";
 import { CAUSE } from "../cib/causes.ts";
-import { typedClient } from "../cib/client-name.ts";
 import { docWithoutComments } from "../cib/comments.ts";
 import type { CibDoc } from "../cib/document.ts";
 import type {
@@ -91,12 +90,7 @@ export class Recorder {
     // While a member is being cut off, the same change can lead to another version there.
     const version = versionName(doc);
     const id = `${this.common}@${version}`;
-    const record = (): void =>
-      this.add(
-        id,
-        { kind: "configuration", version, ...who, client: typedClient(who.client) },
-        doc,
-      );
+    const record = (): void => this.add(id, { kind: "configuration", version, ...who }, doc);
     if (isAgents) this.agents.add(record);
     else {
       this.agents.flush();
@@ -112,7 +106,7 @@ export class Recorder {
     this.agents.flush();
     const author = (name: string) => attr(doc.root, name) ?? "";
     const [user, client, node] = ["update-user", "update-client", "update-origin"].map(author);
-    const who = { user: user!, client: typedClient(client!), node: node! };
+    const who = { user: user!, client: client!, node: node! };
     const facts = { version: versionName(doc), ...who, takenFrom: from };
     this.add(this.nextOwn(), { kind: "configuration", ...facts }, doc);
   }

@@ -1,9 +1,11 @@
 /** The sentences in which a history is shown. */
+
 import { expect, test } from "bun:test";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { makePatchset } from "../../../../lib/base/xml/patch.ts";
 import { changesInWords, differenceInWords } from "../../../../lib/pacemaker/history/changes.ts";
 import { eventsOf, planLines } from "../../../../lib/pacemaker/history/plans.ts";
+import { parseEntry } from "../../../../lib/pacemaker/history/record.ts";
 import { historyLines, isExpected } from "../../../../lib/pacemaker/history/sentences.ts";
 import { factsOfPlan, planSteps } from "../../../../lib/pacemaker/manager/controller/plan-log.ts";
 import { schedule } from "../../../../lib/pacemaker/scheduler/schedule.ts";
@@ -107,6 +109,16 @@ test.each([
   const texts = [historyLines([plan], nodeName, NOON, utc), planLines(plan, [], nodeName, utc)];
   const told = texts.map((text) => text.join().includes("web was active on a and b at once"));
   expect(told).toEqual([isTold, isTold]);
+});
+
+test("an entry is read with the client's name that scripts know", () => {
+  const entry = { kind: "configuration", id: "1", at: 1, version: "0.1", user: "root", node: "a" };
+  const read = (client) => parseEntry(JSON.stringify({ ...entry, client })).client;
+  expect(["quorate-apply", "pid-7", "cibadmin"].map(read)).toEqual([
+    "quorate apply",
+    "pid 7",
+    "cibadmin",
+  ]);
 });
 
 test.each(["quorate-apply", "quorate apply"])("the client %s is named as a command", (client) => {

@@ -27,6 +27,7 @@ for (const name of [
   "agents",
   "lib",
   "docs/README.md",
+  "CHANGELOG.md",
   "LICENSE",
   "package.json",
   "package-lock.json",

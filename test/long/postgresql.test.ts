@@ -17,6 +17,8 @@ const INSERT = `${PSQL} -XAtq postgresql://app:app@${ADDRESS}/postgres -c 'inser
 const PAGE = sectionOf("recipes", "PostgreSQL with PAF");
 const ALL_HOSTS = "### After a power cut of all hosts";
 
+const HAS_SCORES = "test $(crm_mon -1A | grep -cE 'pgsqld\\s+: [0-9]{3}') = 3";
+
 async function raisesNoAlarm(lab: Lab): Promise<void> {
   for (const command of ["quorate check --quiet", "quorate check standby --quiet"]) {
     expect(await lab.sh("server8", command)).toMatchObject({ exit: 0, text: "" });
@@ -81,7 +83,7 @@ test.skipIf(skip !== undefined)(
       const replicates = async (host: string) => {
         const standbys = sql("select state from pg_stat_replication");
         await lab.until(host, `test $(${standbys} | grep -c streaming) = 2`, WAIT_MS);
-        await lab.until(host, "test $(crm_mon -1A | grep -cE 'pgsqld\\s+: [0-9]{3}') = 3");
+        await lab.until(host, HAS_SCORES);
         await lab.must(host, "crm_resource --wait", WAIT_MS);
         await writesGoOn();
       };
@@ -93,8 +95,7 @@ test.skipIf(skip !== undefined)(
       };
       const events = {
         "a client writes": async () => {
-          const scores = "test $(crm_mon -1A | grep -cE 'pgsqld\\s+: [0-9]{3}') = 3";
-          await lab.until("server6", scores, WAIT_MS);
+          await lab.until("server6", HAS_SCORES, WAIT_MS);
           await lab.must("server6", TABLE);
           const client = `while sleep 0.1; do timeout 5 chroot ${lab.spec.root} ${INSERT}; done`;
           void lab.follow(OUTSIDE, client, (id) => written.push(id));

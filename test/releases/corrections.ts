@@ -23,6 +23,12 @@ export const CORRECTIONS: readonly Correction[] = [
       "The refusal offered to confirm a node as off, although its corosync can be in the ring.",
   },
   {
+    file: "lib/features/check/trouble.test.ts",
+    tests: ["the advice for a member leaves out stonith_admin --confirm"],
+    reason:
+      "The status offered to confirm a node as off without knowing whether it sends. It now refers to `quorate check`, which knows.",
+  },
+  {
     file: "lib/crm/shell.test.ts",
     tests: [
       "a concurrent change is not overwritten, and the message names both versions",

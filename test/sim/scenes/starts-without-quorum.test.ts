@@ -83,11 +83,11 @@ test("a first monitor that a short loss of quorum has put off still reports", ()
     const isDemotion = environment.OCF_RESKEY_CRM_meta_notify_operation === "demote";
     return action === "notify" && isDemotion ? 3000 : undefined;
   };
-  stage.configure(`primitive p ocf:pacemaker:Stateful op monitor interval=120s role=Promoted timeout=30s on-fail=fence op monitor interval=21s role=Unpromoted
-clone ms p meta promotable=true notify=true`);
+  stage.configure(`primitive p1 ocf:pacemaker:Stateful op monitor interval=120s role=Promoted timeout=30s on-fail=fence op monitor interval=21s role=Unpromoted
+clone ms p1 meta promotable=true notify=true`);
   stage.pass(1);
-  stage.attribute("server6", "server6", "master-p", "100");
-  stage.until("the promotion", () => world.agents.promotedOn("p").length > 0);
+  stage.attribute("server6", "server6", "master-p1", "100");
+  stage.until("the promotion", () => world.agents.promotedOn("p1").length > 0);
   stage.pass(0.5);
   stage.event(() => {
     for (const name of ["server7", "server8"]) world.freezeCorosync(stage.node(name), 4500);
@@ -96,7 +96,7 @@ clone ms p meta promotable=true notify=true`);
   stage.configure("primitive x ocf:pacemaker:Dummy\norder ox Mandatory: ms:promote x:start");
   stage.until("x starts", () => world.agents.nodesOf("x").length > 0, 20);
   stage.pass(200);
-  expect(stage.count("pre-demote")).toBeGreaterThan(0);
+  expect(stage.count("p1_pre_notify_demote_0")).toBeGreaterThan(0);
   expect(stage.count("Initiating demote")).toBe(0);
 });
 

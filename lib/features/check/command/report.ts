@@ -80,15 +80,24 @@ async function changeAcknowledgements(args: CheckArgs, session: Session): Promis
   return { exit: Exit.ok };
 }
 
+/** @throws CrmError */
+function checkTopics(topics: readonly string[]): void {
+  const unknown = topics.find((word) => !TOPICS.some((topic) => topic === word));
+  if (unknown !== undefined) {
+    throw new CrmError(`unknown topic '${unknown}'; use ${TOPICS.join(", ")}`, Exit.usage);
+  }
+}
+
+/** Returns whether the output can have a sentence about a missing node. */
+const showsNodes = ({ acknowledged, _: topics }: CheckArgs): boolean =>
+  !acknowledged && (topics.length === 0 || topics.includes("state"));
+
 export async function check(args: CheckArgs, session: Session): Promise<ToolResult> {
   if (args.thisHost) return await (await import("./standby-host.ts")).answerStandby(session);
   if (args.takeovers) return await (await import("./takeover-report.ts")).reportTakeovers(session);
   const format = outputFormat(args.outputAs, "json");
   const topics = args._;
-  const unknown = topics.find((word) => !TOPICS.some((topic) => topic === word));
-  if (unknown !== undefined) {
-    throw new CrmError(`unknown topic '${unknown}'; use ${TOPICS.join(", ")}`, Exit.usage);
-  }
+  checkTopics(topics);
   const [file, conf] = [args.xmlFile, args.corosyncConf];
   if (conf !== undefined && file === undefined) {
     const text =
@@ -99,13 +108,8 @@ export async function check(args: CheckArgs, session: Session): Promise<ToolResu
     return await changeAcknowledgements(args, session);
   }
   const checksStandbys = topics.includes("standby");
-  const collected = await collectFacts(session, {
-    file,
-    conf,
-    version: VERSION,
-    checksStandbys,
-    isUnattended: args.acknowledged || (topics.length > 0 && !topics.includes("state")),
-  });
+  const wanted = { file, conf, version: VERSION, checksStandbys, isUnattended: !showsNodes(args) };
+  const collected = await collectFacts(session, wanted);
   const { facts, unchecked } = collected;
   const standby = checksStandbys ? await standbyCheck() : undefined;
   const isWanted = ({ id, topic }: CheckFinding): boolean =>

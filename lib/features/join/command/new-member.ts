@@ -307,7 +307,9 @@ async function arrive(session: Session, system: JoinSystem): Promise<void> {
     if (!isMember) await system.leaveCluster(session);
     forgetAttempt();
     if (isMember) throw error;
-    const text = `${error.message}\nThis host has left again, and can join with a new token`;
+    // What was seen of the others stands on a line of its own, and ends with a full stop.
+    const gap = error.message.endsWith(".") ? "\n" : ". ";
+    const text = `${error.message}${gap}This host has left again, and can join with a new token`;
     throw new CrmError(text, error.exit);
   }
   await followQuorumDevice(session).finally(forgetAttempt);

@@ -126,7 +126,7 @@ test.each([
   [
     "corosync does not start",
     { online: "", failing: "start corosync" },
-    /^69: .*\nThis host has left again/,
+    /^69: .* This host has left again/,
     `${READY}, close, start corosync, leave, unlock`,
     "conf key",
   ],

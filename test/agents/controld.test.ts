@@ -1,6 +1,6 @@
 /** ocf:pacemaker:controld, with a folder for the kernel's state and a real process for the daemon. The exit codes are the original's. */
 import { afterEach, beforeEach, expect, test } from "bun:test";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { controldAgent } from "../../agents/ocf/pacemaker/controld.ts";
@@ -32,6 +32,14 @@ const addLockspace = () => mkdirSync(`${kernel}/dlm/data`, { recursive: true });
 const call = (action: string, more: Record<string, string> = {}, answer?: Answer) =>
   act(controldAgent(kernel), action, { daemon, CRM_meta_on_node: "n1", ...more }, answer);
 
+/** The kernel lets the parent go on a moment before the child has its new name, by which the agent finds it. */
+function awaitName(pid: number): void {
+  for (let look = 0; look < 2000; look++) {
+    if (readFileSync(`/proc/${pid}/comm`, "utf8").startsWith("dlm")) return;
+    Bun.sleepSync(1);
+  }
+}
+
 /** A cluster with these options, and a daemon that starts. */
 function cluster(options: Record<string, string>, joins = true): Answer {
   return (line) => {
@@ -39,6 +47,7 @@ function cluster(options: Record<string, string>, joins = true): Answer {
     if (option !== null) return { stdout: options[option[1]] ?? option[2] };
     if (!line.startsWith(daemon)) return undefined;
     child = Bun.spawn([daemon, "-c", "read line"], { stdin: "pipe" });
+    awaitName(child.pid);
     if (joins) writeFileSync(`${kernel}/config/dlm/cluster/comms/1/addr_list`, "10.0.0.1\n");
     return undefined;
   };

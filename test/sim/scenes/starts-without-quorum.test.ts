@@ -42,7 +42,7 @@ test("an unrelated resource does not wait for that start", () => {
   expect(stage.count("Result of start operation for first")).toBe(0);
 });
 
-test.each(["colocation c 100: g other", "order p Optional: other g"])(
+test.each(["colocation c 100: g other", "colocation c 100: other g"])(
   "nor does one that is only related by %s",
   (constraint) => {
     const stage = starting("");
@@ -100,14 +100,15 @@ clone ms p1 meta promotable=true notify=true`);
   expect(stage.count("Initiating demote")).toBe(0);
 });
 
-test.each(["order p Serialize: other g", "order p Optional: ( g second ) other"])(
-  "a resource waits for a slow start with %s",
-  (constraint) => {
-    const stage = starting("");
-    stage.configure(`${free("other")}\n${constraint}`);
-    stage.untilRuns("other", "server7");
-    expect(stage.when("Result of start operation for first")).toBeLessThanOrEqual(
-      stage.when("Initiating start operation other_start_0"),
-    );
-  },
-);
+test.each([
+  "order p Serialize: other g",
+  "order p Optional: other g",
+  "order p Optional: ( g second ) other",
+])("a resource waits for a slow start with %s", (constraint) => {
+  const stage = starting("");
+  stage.configure(`${free("other")}\n${constraint}`);
+  stage.untilRuns("other", "server7");
+  expect(stage.when("Result of start operation for first")).toBeLessThanOrEqual(
+    stage.when("Initiating start operation other_start_0"),
+  );
+});

@@ -72,6 +72,7 @@ test.each([
   ["draining-after-database", "manager6 manager6 disable@85"],
   ["replicated", "failstop stop8"],
   ["replicated", "hangmonitor cut7and8@7609"],
+  ["failing-start-of-unit", "cut7 refresh@15 off7 standby7 boot7@572 failmonitor@20"],
   ["failing-start", "standby7 manager6@725"],
   ["migration", "manager8 unmanage hangmonitor@13 off7"],
   ["replicated", "failstop stop7 off7"],

@@ -6,7 +6,6 @@ import { memoized } from "../../../base/memoized.ts";
 import { attr } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { GraphAction } from "../../scheduler/graph/model.ts";
-import { withMembers } from "../../status/dependencies.ts";
 import { pendingEntries } from "../status-section.ts";
 import { partsOf, resourcesIn, valuesIn } from "./configured-parts.ts";
 import type { AwaitedOperation } from "./in-flight.ts";
@@ -29,8 +28,8 @@ export function earlierOperation(doc: CibDoc, { key, began }: AwaitedOperation):
   return { resource: pending?.resource, operation: pending && attr(pending.entry, "operation") };
 }
 
-/** Returns for each resource those that start before it. The parts of one resource, and the members of sets, count as each other's. */
-const predecessorsIn = memoized((doc: CibDoc): ReadonlyMap<string, readonly string[]> => {
+/** Returns for each resource those whose starts must not overlap with its own. An order counts both ways: a resource that starts again must not do so beside one that follows it. */
+const orderedIn = memoized((doc: CibDoc): ReadonlyMap<string, readonly string[]> => {
   const cib = relationsIn(doc).configurations[0]!;
   const found = new Map<string, string[]>();
   const order = (firsts: readonly string[], thens: readonly string[]): void => {
@@ -47,18 +46,10 @@ const predecessorsIn = memoized((doc: CibDoc): ReadonlyMap<string, readonly stri
   }
   for (const constraint of cib.constraints) {
     if (constraint.kind !== "order") continue;
-    const side = (name: string | undefined): readonly string[] =>
-      name === undefined ? resourcesIn(cib, constraint) : withMembers(cib, [name]);
-    // A stop or demotion in the order turns it round for the starts, and Serialize has no direction.
-    const isPlain =
-      attr(constraint.xml, "kind") !== "Serialize" &&
-      ["first-action", "then-action"].every((name) =>
-        BRINGS_UP.includes(attr(constraint.xml, name) ?? "start"),
-      );
     // Through one name, the members of large sets need no link to each other. No id has a space.
-    const link = [`order ${constraint.id}`];
-    order(side(isPlain ? constraint.first : undefined), link);
-    order(link, side(isPlain ? constraint.then : undefined));
+    const [members, link] = [resourcesIn(cib, constraint), [`order ${constraint.id}`]];
+    order(members, link);
+    order(link, members);
   }
   return found;
 });
@@ -76,7 +67,6 @@ export function waitsForEarlierStart(
   const nameOf = (id: string): string => relationsIn(doc).configuredName(id);
   // A remote node has the name of its connection.
   const before = new Set([primitive.id, ...(node ? [node.name] : [])].map(nameOf));
-  for (const name of before)
-    for (const first of predecessorsIn(doc).get(name) ?? []) before.add(first);
+  for (const name of before) for (const first of orderedIn(doc).get(name) ?? []) before.add(first);
   return starts.some(({ resource }) => resource === undefined || before.has(nameOf(resource)));
 }

@@ -252,7 +252,7 @@ export const modules: readonly Module[] = [
     folder: "control",
     mayImport: ["base", "wire", "corosync", "qdevice/server", "pacemaker", "crm"],
   },
-  // Why corosync cannot start is told by its own reader of its files.
+  // The check uses corosync's own loader to find out why it cannot start.
   {
     folder: "control/command",
     mayImport: [...FOR_COMMANDS, "corosync", "daemon/corosync", "qdevice/client", "findings"],

@@ -181,3 +181,6 @@ export class CmapClient {
 export async function connectCmap(ipc: IpcTransport): Promise<CmapClient> {
   return new CmapClient(await ipc.connect("cmap"));
 }
+
+/** The map that has the keys below `stats.`. */
+export const STATISTICS_MAP = 1;

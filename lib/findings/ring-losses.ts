@@ -65,7 +65,7 @@ function flappingLinks(hosts: Facts["hosts"], config: CorosyncConfig): readonly 
   return [...new Map(often.map((one) => [[one.link, ...one.ends].join(" "), one])).values()];
 }
 
-/** One bad cable breaks the links of its host to all others, so those are told together. */
+/** One bad cable breaks the links of its host to all others, so they share one finding. */
 function flappingFindings(all: readonly Flapping[]): readonly CheckFinding[] {
   const byEnd = Map.groupBy(
     all.flatMap((one) => one.ends.map((end) => ({ end, one }))),

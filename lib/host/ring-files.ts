@@ -1,6 +1,6 @@
 /** Compares corosync's files on this host with what corosync uses. */
 import { inputs } from "../base/input-kinds.ts";
-import { type CmapClient, connectCmap } from "../client/cmap.ts";
+import { type CmapClient, connectCmap, STATISTICS_MAP } from "../client/cmap.ts";
 import type { CorosyncConfig } from "../corosync/conf/config.ts";
 import { configKeys } from "../corosync/conf/keys.ts";
 import { readWhole } from "../runtime/disk.ts";
@@ -18,7 +18,6 @@ import {
 export const CONF_MODE = 0o644;
 export const KEY_MODE = 0o400;
 
-const STATISTICS_MAP = 1;
 /** Keys that only corosync.conf puts into the map, and that are missed if the file loses them. */
 const ONLY_FROM_FILE =
   /^(nodelist\.node\.|quorum\.(two_node|wait_for_all|last_man_standing|auto_tie_breaker|device\.(model|net\.host))$)/;

@@ -1,11 +1,10 @@
 /** Asks corosync for what can have cost this node its membership: its own pauses, and the outages of its links. */
-import { connectCmap } from "../client/cmap.ts";
+import { connectCmap, STATISTICS_MAP } from "../client/cmap.ts";
 import { epochMs } from "../runtime/clock.ts";
 import type { RingLosses } from "../wire/host-health.ts";
 import type { IpcTransport } from "../wire/ipc/transport.ts";
 import { OUTAGES_KEY, parseOutages } from "../wire/ring-observations.ts";
 
-const STATISTICS_MAP = 1;
 const DAY_MS = 24 * 3_600_000;
 
 /** Returns those of the last day; nothing if there were none. */

@@ -10,7 +10,7 @@ const WAIT_MS = 240_000;
 const LOOK_MS = 2000;
 const WRITE_S = 0.2;
 const CLIENT = "env PGPASSWORD=secret";
-/** Without etcd, it would try for ever. */
+/** patronictl retries forever while etcd is down. */
 const LIST = "timeout 20 patronictl -c /etc/patroni/config.yml list -f tsv";
 
 /** Each promotion begins a timeline with a higher number. A replica answers with an error. */

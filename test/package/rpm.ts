@@ -84,7 +84,7 @@ async function migrateAndGoBack(packages: Packages, system: System): Promise<voi
       `echo '${ringOf(lab)}' > /etc/corosync/corosync.conf`,
     );
     await run(edit(SHARED_SETTINGS));
-    // The manual's first command finds a host that cannot run the program. Whoever goes on is told again.
+    // The manual's first command finds a host that cannot run the program. The installation repeats that warning.
     await run(
       `test -z "$(${hostCheck.replace(/\s+#.*/, "")} 2>&1 || echo failed)"; ${OLD_PROCESSOR}`,
       fails(`{ ${hostCheck}\n} > /root/said 2>&1`),

@@ -2,7 +2,7 @@
 import { isMulticast } from "../../base/ip-address.ts";
 import type { Session } from "../../cli/tool.ts";
 import { connectCfg } from "../../client/cfg.ts";
-import { connectCmap } from "../../client/cmap.ts";
+import { connectCmap, STATISTICS_MAP } from "../../client/cmap.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import {
   adviceLimitsOf,
@@ -38,7 +38,6 @@ const KNOCKING_MS = 1000;
 const ANSWER_MS = 2000;
 /** Outages of a link within this time can explain why a node is missing now. */
 const LOSSY_MS = 300_000;
-const STATISTICS_MAP = 1;
 
 interface Missing {
   readonly node: string;

@@ -129,7 +129,7 @@ export class RingObserver {
 
   /**
    * Returns what arrives from other addresses than the members'.
-   * @param waits a node that has only just stopped is told from one that sends by waiting for its next datagram
+   * @param waits waits for the next datagram of each recent sender, to see whether it has just stopped
    */
   async observe(
     absent: ReadonlyMap<number, readonly ObservedPath[]>,

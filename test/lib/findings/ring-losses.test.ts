@@ -12,14 +12,14 @@ const down = (nodeId, ...minutes) =>
 const told = (hosts) =>
   findings(factsWith([], hosts)).map(({ level, what }) => `${level}: ${what}`);
 
-test("a pause is named beside the token timeout, and is no fault of the links", () => {
+test("a pause is shown with the token timeout, and is not blamed on the links", () => {
   const pauses = [2, 9].map((minutes) => ({ agoMs: minutes * MINUTE - 8000, ms: 10_000 }));
   expect(told({ a: host([], down(3, 2, 9)), c: host(pauses) })).toEqual([
     "notice: corosync on c was not scheduled for up to 10 s; the token timeout is 3 s",
   ]);
 });
 
-test("the links of one host are told together, and once", () => {
+test("the links of one host share one finding", () => {
   const hosts = {
     a: host([], down(3, 2, 9)),
     b: host([], down(3, 2, 9)),

@@ -4,7 +4,7 @@ import { inputs } from "../../base/input-kinds.ts";
 import { decodeText, withoutKeptBytes } from "../../base/text-bytes.ts";
 import { lastAction } from "../../cli/options.ts";
 import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
-import { type CmapClient, connectCmap } from "../../client/cmap.ts";
+import { type CmapClient, connectCmap, STATISTICS_MAP } from "../../client/cmap.ts";
 import { CorosyncError } from "../../client/corosync.ts";
 import { untilTyped } from "../../runtime/terminal.ts";
 import type { CmapType, CmapValue } from "../../wire/cmap.ts";
@@ -287,7 +287,8 @@ export async function runCmapctl(options: ParsedOptions, session: Session): Prom
     (name) => `Failed to initialize the cmap API. Error ${name}`,
   );
   if (isResult(cmap)) return cmap;
-  if (options.value("map") === "stats" || options.flag("clear")) await cmap.selectMap(1);
+  if (options.value("map") === "stats" || options.flag("clear"))
+    await cmap.selectMap(STATISTICS_MAP);
   const [key = "", type = "", value = ""] = positionals;
   switch (action?.key) {
     case "file":

@@ -5,7 +5,7 @@
 
 import type { Session } from "../../../cli/tool.ts";
 import { type CfgClient, connectCfg } from "../../../client/cfg.ts";
-import { type CmapClient, connectCmap } from "../../../client/cmap.ts";
+import { type CmapClient, connectCmap, STATISTICS_MAP } from "../../../client/cmap.ts";
 import { CorosyncError } from "../../../client/corosync.ts";
 import { connectQuorum, type QuorumClient } from "../../../client/quorum.ts";
 import { connectVotequorum, type VotequorumClient } from "../../../client/votequorum.ts";
@@ -114,7 +114,7 @@ export class RingWatcher {
       quorum: await optional(connectQuorum(ipc)),
       votes: await optional(connectVotequorum(ipc)),
     };
-    await clients.statistics.selectMap(1);
+    await clients.statistics.selectMap(STATISTICS_MAP);
     clients.cfg.connection.onClose = () => this.disconnect();
     if (clients.quorum !== undefined) {
       const { promise: isKnown, resolve } = Promise.withResolvers<void>();

@@ -11,7 +11,7 @@ export interface NetworkLink {
   readonly hasNoNeighbours?: boolean;
   /** The bridge or bond of which this link is a port. */
   readonly master?: string | undefined;
-  /** The link that carries this one, as for a VLAN. */
+  /** The link that carries this one, as for a VLAN, or the other end of a veth. */
   readonly parent?: string | undefined;
   /** The link is a port on which its bridge does not forward, or which its bond keeps as a backup. */
   readonly isBlocked?: boolean;
@@ -83,11 +83,20 @@ export class NetworkLinks {
 
   /** Returns whether Open vSwitch can keep a link from noticing that its cable is pulled. */
   isCableHidden(name: string): boolean {
-    const isShared = (bridge: string): boolean =>
-      this.mayHaveSeveralSwitches && this.outerPorts(bridge).length > 1;
+    const hasOtherWay = (bridge: string): boolean => {
+      const ports = this.outerPorts(bridge);
+      if (ports.some((port) => this.isTunnel(port.name) || this.leadsToBridge(port))) return true;
+      return this.mayHaveSeveralSwitches && ports.length > 1;
+    };
     const isInUserspace =
       this.named(OVS_IN_USERSPACE) !== undefined && this.reached(name, "tun").length > 0;
-    return isInUserspace || this.reached(name, OVS).some(isShared);
+    return isInUserspace || this.reached(name, OVS).some(hasOtherWay);
+  }
+
+  /** Whether a link is a veth whose other end is in a Linux bridge that leads outside. */
+  private leadsToBridge({ kind, parent = "" }: NetworkLink): boolean {
+    const bridge = kind === "veth" ? this.named(this.named(parent)?.master ?? "") : undefined;
+    return bridge?.kind === "bridge" && this.outerPorts(bridge.name).length > 0;
   }
 
   private portsOf(link: NetworkLink): readonly NetworkLink[] {
@@ -97,7 +106,7 @@ export class NetworkLinks {
     return all.filter(({ name }) => this.reached(name, OVS).length === 0);
   }
 
-  /** Returns the ports of a bridge or bond that lead outside. Hardware goes before all others. */
+  /** Returns the ports of a bridge or bond that lead outside. In a Linux bridge, hardware goes before all others. */
   outerPorts(name: string): readonly NetworkLink[] {
     const link = this.named(name);
     const ports = link ? this.portsOf(link) : [];
@@ -107,8 +116,11 @@ export class NetworkLinks {
       ({ kind = "", name }) => !GUEST_KINDS.test(kind) && !XEN_GUEST.test(name),
     );
     const cables = ports.filter((port) => port.kind === "veth" && CONTAINER_CABLE.test(port.name));
-    // The hardware may belong to another bridge, while this one works through a tunnel.
-    if (link.kind === OVS && this.mayHaveSeveralSwitches) return [...own, ...cables];
+    // Its flows decide which port Open vSwitch uses, so it may well work beside hardware that is unplugged.
+    if (link.kind === OVS)
+      return ports.filter(
+        (port) => own.includes(port) || cables.includes(port) || this.leadsToBridge(port),
+      );
     const candidates = [own.filter((port) => !this.isTunnel(port.name)), cables, own];
     return candidates.find((some) => some.length > 0) ?? [];
   }

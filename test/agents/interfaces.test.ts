@@ -267,13 +267,30 @@ const SWITCH = [
 const SECOND_SWITCH = link("ovs2", { kind: "openvswitch" });
 const PULLED = switchPort("eth1", unplugged);
 const TUNNEL = switchPort("vxlan_sys_4789", { kind: "vxlan" });
+const PATCH = [
+  switchPort("near", { kind: "veth", parent: "far" }),
+  link("far", { kind: "veth", parent: "near", master: "br1" }),
+  link("br1", { kind: "bridge" }),
+];
 
 test.each([
   ["only guests", [], false, false],
   ["a cable", [switchPort("eth1")], false, false],
   ["a pulled cable", [PULLED], true, false],
   ["one of two cables pulled", [PULLED, switchPort("eth2")], false, false],
-  ["a tunnel beside a pulled cable", [PULLED, TUNNEL], true, false],
+  ["a tunnel beside a pulled cable", [PULLED, TUNNEL], false, true],
+  [
+    "a veth to a bridge with a cable",
+    [PULLED, ...PATCH, link("eth2", { master: "br1" })],
+    false,
+    true,
+  ],
+  [
+    "a veth to a bridge with a guest",
+    [PULLED, ...PATCH, link("tap1", { kind: "tun", master: "br1" })],
+    true,
+    false,
+  ],
   ["two bridges and a pulled cable", [SECOND_SWITCH, PULLED], true, false],
   ["two bridges and two cables", [SECOND_SWITCH, PULLED, switchPort("eth2")], false, true],
   ["two bridges and a tunnel", [SECOND_SWITCH, PULLED, TUNNEL], false, true],

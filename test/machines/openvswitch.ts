@@ -21,11 +21,16 @@ modprobe openvswitch
 ip netns add clients
 ip -n clients link add lan up type bridge
 ip -n clients address add 198.51.100.250/24 dev lan
-for port in eth11 eth12; do
+for port in eth11 eth12 eth13; do
   ip link add $port up type veth peer name $port netns clients
 done
 ip link add guest up type veth peer name inside
-ip link set inside up`;
+ip link set inside up
+ip -n clients link set eth13 master lan up
+ip link add plain up type bridge
+ip link add near up type veth peer name far
+ip link set far master plain up
+ip link set eth13 master plain`;
 
 const RESET = `set -e
 for bridge in $(ovs-vsctl list-br); do ovs-vsctl del-br $bridge; done
@@ -53,16 +58,20 @@ const CASES: readonly Case[] = [
     nic: "host",
     why: `host ${CUT_OFF}`,
   },
-  {
-    switches: `${ONE_CABLE} -- add-port br0 far -- set interface far type=vxlan options:remote_ip=203.0.113.1`,
-    why: `br0 ${CUT_OFF}`,
-  },
   { switches: "add-br br0 -- add-bond br0 both eth11 eth12", isReached: true },
   {
     switches: "add-br br0 -- add-port br0 eth12 -- add-br br1 -- add-port br1 eth11",
     isReached: true,
   },
-  // docs/reference/limits.md has these two.
+  // The VLAN keeps the two ways to the clients from forming a loop.
+  {
+    switches: "add-br br0 -- add-port br0 eth11 tag=7 -- add-port br0 near",
+    isReached: true,
+  },
+  // docs/reference/limits.md has these three.
+  {
+    switches: `${ONE_CABLE} -- add-port br0 tunnel -- set interface tunnel type=vxlan options:remote_ip=203.0.113.1`,
+  },
   { switches: `${ONE_CABLE} -- add-br br1 -- add-port br1 eth12` },
   { switches: `${ONE_CABLE} -- set bridge br0 datapath_type=netdev` },
 ];

@@ -168,6 +168,8 @@ remoteTest("when pacemaker-remoted ends, the cluster first moves the address awa
 });
 
 remoteTest("a remote host that is lost is fenced before another one gets the address", async () => {
+  // If the loss interrupts a transition, Pacemaker can keep the address stopped while it tries to connect again.
+  await lab.must(NODES[0], "crm_resource --wait");
   lab.verb("kill", REMOTE);
   await holder(NODES);
   expect(lab.verb("log")).toMatch(new RegExp(`(off|reboot) ${REMOTE} power done`));

@@ -6,6 +6,7 @@
 import { Errno } from "../base/errno.ts";
 import { fromLegacy } from "../base/result-code.ts";
 import { attr, child, element, type XmlElement } from "../base/xml/node.ts";
+import { typedClient } from "../pacemaker/cib/client-name.ts";
 import { type CibDoc, cibDoc } from "../pacemaker/cib/document.ts";
 import {
   CallOption,
@@ -171,7 +172,7 @@ export class CibClient {
     const note = attr(answer, CIB_NOTE);
     if (note !== undefined && !this.notes.has(note)) {
       this.notes.add(note);
-      this.connection.host.warn?.(`${this.connection.host.program}: ${note}\n`);
+      this.connection.host.warn?.(`${typedClient(this.connection.host.program)}: ${note}\n`);
     }
     return readReply(answer, callId);
   }

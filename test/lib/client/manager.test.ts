@@ -61,6 +61,18 @@ test("cib: an asynchronous call returns the event with its call id; notification
   expect(changes).toMatchObject([{ op: "cib_modify", rc: 0, diff: { name: "diff" } }]);
 });
 
+test("cib: a note of the manager is printed once, after the command as people type it", async () => {
+  const session = sessionOf("cib_rw", (r) => ({
+    response: cibReply(r, 0).replace(" t=", ' quorate-note="changed without quorum" t='),
+  }));
+  const printed = [];
+  const warn = (line) => printed.push(line);
+  const cib = await connectCib({ ...session, program: "quorate-service", warn });
+  await cib.call({ op: "cib_bump" });
+  await cib.call({ op: "cib_bump" });
+  expect(printed).toEqual(["quorate service: changed without quorum\n"]);
+});
+
 test("cib: legacy numbers become result codes, with text and exit code", async () => {
   let rc = -203;
   const cib = await connectCib(sessionOf("cib_rw", (r) => ({ response: cibReply(r, rc) })));

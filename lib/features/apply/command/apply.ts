@@ -121,7 +121,7 @@ async function apply(args: ApplyArgs, session: Session, report: Report): Promise
   const { path, limitMs } = checkedArguments(args);
   const content = await readContent(session, path);
   const warn = (line: string): void =>
-    report.messages([{ level: "warning", text: line.replace(/^quorate[ -]apply: /, "").trim() }]);
+    report.messages([{ level: "warning", text: line.replace(/^quorate apply: /, "").trim() }]);
   const ports = openPorts({ ...session, warn });
   const live = await ports.cib.query();
   const file = loadAlone(content, live.root, providerLookup(ports.agents));

@@ -110,7 +110,7 @@ function fileList(steps: readonly InstallStep[]): string {
 
 /**
  * Returns the lines that say why the program cannot run on this host. The installation goes on: no script can cancel a transaction,
- * so dnf would remove the originals all the same. The lines run in %pre, which knows whether this is a first installation or an upgrade.
+ * so dnf would remove the originals anyway. The lines run in %pre, which knows whether this is a first installation or an upgrade.
  */
 const hostWarning = ({ hostCheck }: PackageFacts): string => `(
 ${hostCheck.replaceAll("%", "%%")}) || [ -n "$1" ] || exit 1

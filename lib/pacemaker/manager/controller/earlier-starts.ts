@@ -32,10 +32,10 @@ export function earlierOperation(doc: CibDoc, { key, began }: AwaitedOperation):
 const orderedIn = memoized((doc: CibDoc): ReadonlyMap<string, readonly string[]> => {
   const cib = relationsIn(doc).configurations[0]!;
   const found = new Map<string, string[]>();
-  const order = (firsts: readonly string[], thens: readonly string[]): void => {
-    for (const then of thens) {
-      if (!found.has(then)) found.set(then, []);
-      found.get(then)!.push(...firsts);
+  const order = (others: readonly string[], names: readonly string[]): void => {
+    for (const name of names) {
+      if (!found.has(name)) found.set(name, []);
+      found.get(name)!.push(...others);
     }
   };
   for (const top of cib.resources) {
@@ -66,7 +66,8 @@ export function waitsForEarlierStart(
   if (starts.length === 0) return false;
   const nameOf = (id: string): string => relationsIn(doc).configuredName(id);
   // A remote node has the name of its connection.
-  const before = new Set([primitive.id, ...(node ? [node.name] : [])].map(nameOf));
-  for (const name of before) for (const first of orderedIn(doc).get(name) ?? []) before.add(first);
-  return starts.some(({ resource }) => resource === undefined || before.has(nameOf(resource)));
+  const ordered = new Set([primitive.id, ...(node ? [node.name] : [])].map(nameOf));
+  for (const name of ordered)
+    for (const other of orderedIn(doc).get(name) ?? []) ordered.add(other);
+  return starts.some(({ resource }) => resource === undefined || ordered.has(nameOf(resource)));
 }

@@ -7,6 +7,8 @@ export interface NetworkLink {
   readonly kind?: string | undefined;
   readonly isUp: boolean;
   readonly hasCarrier: boolean;
+  /** The link has had no carrier since the kernel made it. */
+  readonly neverHadCarrier?: boolean;
   /** The link is point-to-point, or uses no ARP. */
   readonly hasNoNeighbours?: boolean;
   /** The bridge or bond of which this link is a port. */
@@ -106,8 +108,17 @@ export class NetworkLinks {
     return all.filter(({ name }) => this.reached(name, OVS).length === 0);
   }
 
-  /** Returns the ports of a bridge or bond that lead outside. In a Linux bridge, hardware goes before all others. */
+  /**
+   * Returns the ports of a bridge or bond that lead outside. A spare port of Open vSwitch is not one of them, because the bridge may work
+   * through the tap of a VPN or a veth to a container, which look like guests' ports.
+   */
   outerPorts(name: string): readonly NetworkLink[] {
+    const isSwitch = this.named(name)?.kind === OVS;
+    return this.possibleOuterPorts(name).filter((port) => !(isSwitch && port.neverHadCarrier));
+  }
+
+  /** In a Linux bridge, hardware goes before all others. */
+  private possibleOuterPorts(name: string): readonly NetworkLink[] {
     const link = this.named(name);
     const ports = link ? this.portsOf(link) : [];
     if (link?.kind !== "bridge" && link?.kind !== OVS)
@@ -132,10 +143,13 @@ export class NetworkLinks {
     if (!link.hasCarrier) return `${name} has no carrier`;
     const unused =
       link.kind === "bond" ? "is a backup, but the bond has no link monitor" : "does not forward";
+    // Spare ports count too if nothing else can carry traffic, as on a host that has booted without its cable.
+    const hasLivePort = this.portsOf(link).some((port) => port.hasCarrier);
+    const ports = hasLivePort ? this.outerPorts(name) : this.possibleOuterPorts(name);
     const below =
       STACKED.test(link.kind ?? "") && link.parent !== undefined
         ? [this.whyCutOff(link.parent)]
-        : this.outerPorts(name).map(
+        : ports.map(
             (port) =>
               this.whyCutOff(port.name) ??
               (port.isBlocked && !link.hasMonitor ? `${port.name} ${unused}` : undefined),

@@ -266,6 +266,7 @@ const SWITCH = [
 ];
 const SECOND_SWITCH = link("ovs2", { kind: "openvswitch" });
 const PULLED = switchPort("eth1", unplugged);
+const SPARE = switchPort("eth3", { ...unplugged, neverHadCarrier: true });
 const TUNNEL = switchPort("vxlan_sys_4789", { kind: "vxlan" });
 const PATCH = [
   switchPort("near", { kind: "veth", parent: "far" }),
@@ -278,6 +279,8 @@ test.each([
   ["a cable", [switchPort("eth1")], false, false],
   ["a pulled cable", [PULLED], true, false],
   ["one of two cables pulled", [PULLED, switchPort("eth2")], false, false],
+  ["a spare port beside what may be the tap of a VPN", [SPARE], false, false],
+  ["a spare port beside a pulled cable", [PULLED, SPARE], true, false],
   ["a tunnel beside a pulled cable", [PULLED, TUNNEL], false, true],
   [
     "a veth to a bridge with a cable",
@@ -310,6 +313,13 @@ test.each([
     ]);
   }
   expect(links.isCableHidden("eth1")).toBe(false);
+});
+
+test("Open vSwitch is cut off if no port has a carrier, even if its cable never had one", () => {
+  const links = new NetworkLinks([...SWITCH.slice(0, 2), SPARE]);
+  expect(links.whyCutOff("ovs")).toBe("ovs is cut off: eth3 has no carrier");
+  // Otherwise the carrier check would miss that port as soon as a tap comes up.
+  expect(links.outerPorts("ovs")).toEqual([]);
 });
 
 test("Open vSwitch hides each cable if it runs without the kernel's module", () => {

@@ -14,16 +14,17 @@ export const WITH_SWITCH: Model = {
   kernelOptions: "audit=0",
 };
 
-/** The guest's port always has a carrier, as that of a running virtual machine. */
+/** The guest's port always has a carrier, as that of a running virtual machine. `vpn` looks like one, and eth14 is never plugged in. */
 const WIRING = `set -e
 modprobe openvswitch
 /usr/share/openvswitch/scripts/ovs-ctl --system-id=random start > /var/log/ovs-ctl 2>&1
 ip netns add clients
 ip -n clients link add lan up type bridge
 ip -n clients address add 198.51.100.250/24 dev lan
-for port in eth11 eth12 eth13; do
+for port in eth11 eth12 eth13 eth14 vpn; do
   ip link add $port up type veth peer name $port netns clients
 done
+ip -n clients link set vpn master lan up
 ip link add guest up type veth peer name inside
 ip link set inside up
 ip -n clients link set eth13 master lan up
@@ -68,6 +69,8 @@ const CASES: readonly Case[] = [
     switches: "add-br br0 -- add-port br0 eth11 tag=7 -- add-port br0 near",
     isReached: true,
   },
+  { switches: "add-br br0 -- add-port br0 eth14 -- add-port br0 vpn", isReached: true },
+  { switches: `${ONE_CABLE} -- add-port br0 eth14`, why: `br0 ${CUT_OFF}` },
   // docs/reference/limits.md has these three.
   {
     switches: `${ONE_CABLE} -- add-port br0 tunnel -- set interface tunnel type=vxlan options:remote_ip=203.0.113.1`,

@@ -13,7 +13,15 @@ export const IFF = {
 const GET_LINKS = 18;
 /** The size of struct ifinfomsg. */
 const LINK_BYTES = 16;
-const IFLA = { name: 3, link: 5, master: 10, info: 18, linkNamespace: 37, properties: 52 } as const;
+const IFLA = {
+  name: 3,
+  link: 5,
+  master: 10,
+  info: 18,
+  linkNamespace: 37,
+  carrierUpCount: 47,
+  properties: 52,
+} as const;
 const INFO = { kind: 1, data: 2, masterKind: 4, portData: 5 } as const;
 const PORT_STATE = 1;
 /** By the kind of its master, the state of a port that is in use: BR_STATE_FORWARDING and BOND_STATE_ACTIVE. */
@@ -41,6 +49,7 @@ export function linksIn(messages: readonly Buffer[]): readonly NetworkLink[] {
     const inUse = IN_USE.get(textIn(info.get(INFO.masterKind)) ?? "");
     const state = new Map(attributesIn(info.get(INFO.portData))).get(PORT_STATE)?.[0] ?? inUse;
     const bond = new Map(attributesIn(kind === "bond" ? info.get(INFO.data) : undefined));
+    const hasCarrier = (flags & IFF.running) !== 0;
     return {
       name,
       alternativeNames: attributesIn(values.get(IFLA.properties)).flatMap(
@@ -48,7 +57,8 @@ export function linksIn(messages: readonly Buffer[]): readonly NetworkLink[] {
       ),
       kind,
       isUp: (flags & IFF.up) !== 0,
-      hasCarrier: (flags & IFF.running) !== 0,
+      hasCarrier,
+      neverHadCarrier: !hasCarrier && values.get(IFLA.carrierUpCount)?.readUInt32LE(0) === 0,
       hasNoNeighbours: (flags & (IFF.noArp | IFF.pointToPoint)) !== 0,
       master: other(IFLA.master),
       // An index in another namespace says nothing here.

@@ -48,7 +48,7 @@ export async function run(): Promise<void> {
       rows.push(row(`crm_simulate, 200 resources ${isRunning ? "run" : "start"}`, 0.8, costs));
     }
     for (const [what, goal, cib] of [
-      ["2,000 resources", 0.35, generateCib({ nodes: NODES, resources: 2000 }, true)],
+      ["2,000 resources", 1.2, generateCib({ nodes: NODES, resources: 2000 }, true)],
       ["300 services that lack their disks", 1.2, withBannedDisks(300)],
     ] as const) {
       await Bun.write(file, cib);

@@ -86,9 +86,10 @@ export class NetworkLinks {
   /** Returns whether Open vSwitch can keep a link from noticing that its cable is pulled. */
   isCableHidden(name: string): boolean {
     const hasOtherWay = (bridge: string): boolean => {
-      const ports = this.outerPorts(bridge);
+      const ports = this.possibleOuterPorts(bridge);
       if (ports.some((port) => this.isTunnel(port.name) || this.leadsToBridge(port))) return true;
-      return this.mayHaveSeveralSwitches && ports.length > 1;
+      const hasOnlySpares = ports.length > 0 && this.outerPorts(bridge).length === 0;
+      return hasOnlySpares || (this.mayHaveSeveralSwitches && ports.length > 1);
     };
     const isInUserspace =
       this.named(OVS_IN_USERSPACE) !== undefined && this.reached(name, "tun").length > 0;

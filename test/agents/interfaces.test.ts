@@ -279,7 +279,7 @@ test.each([
   ["a cable", [switchPort("eth1")], false, false],
   ["a pulled cable", [PULLED], true, false],
   ["one of two cables pulled", [PULLED, switchPort("eth2")], false, false],
-  ["a spare port beside what may be the tap of a VPN", [SPARE], false, false],
+  ["a spare port beside what may be the tap of a VPN", [SPARE], false, true],
   ["a spare port beside a pulled cable", [PULLED, SPARE], true, false],
   ["a tunnel beside a pulled cable", [PULLED, TUNNEL], false, true],
   [
@@ -296,6 +296,12 @@ test.each([
   ],
   ["two bridges and a pulled cable", [SECOND_SWITCH, PULLED], true, false],
   ["two bridges and two cables", [SECOND_SWITCH, PULLED, switchPort("eth2")], false, true],
+  [
+    "two bridges, a spare port and a cable",
+    [SECOND_SWITCH, SPARE, switchPort("eth2")],
+    false,
+    true,
+  ],
   ["two bridges and a tunnel", [SECOND_SWITCH, PULLED, TUNNEL], false, true],
   [
     "a VLAN of one bridge as the port of another",

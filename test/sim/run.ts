@@ -118,7 +118,7 @@ export class Run {
         clientMessage: (sim, client, message) => this.workload.answer(sim, client, message),
         scheduled: (sim, effect) => auditFailureAges(this.world, sim, effect),
         recorded: (sim, entry) => {
-          this.history.check(sim.name, entry);
+          this.history.check(sim, entry);
           options.observer?.recorded(sim, entry);
         },
         stepped: (sim) => {

@@ -124,7 +124,7 @@ export class Cluster {
         },
         clientMessage: (sim, client, message) => this.workload.answer(sim, client, message),
         scheduled: () => {},
-        recorded: (sim, entry) => history.check(sim.name, entry),
+        recorded: (sim, entry) => history.check(sim, entry),
         stepped: (sim) => {
           if (world.steps > MOST_STEPS) throw new NotLive("the cluster never stops working");
           sameState.check(world, sim);

@@ -72,6 +72,20 @@ export const CORRECTIONS: readonly Correction[] = [
       "Wording: the summary of a plan now counts the instances of clones. The second test fails only because the first no longer gets to its failover.",
   },
   {
+    file: "long/firewall.test.ts",
+    tests: ["nftables", "ufw", "firewalld"].map(
+      (firewall) => `${firewall} > a remote node runs a service, and a node is fenced`,
+    ),
+    reason:
+      "For a fenced node behind an open firewall, the check advised to allow the ring's port. It now says that the host is up, and that its cluster is most likely stopped.",
+  },
+  {
+    file: "long/crm-sbd.test.ts",
+    tests: ["(outside of its tests)"],
+    reason:
+      "Three of the tests below run into their time limit, and their commands fail only afterwards.",
+  },
+  {
     file: "long/crm-sbd.test.ts",
     tests: [
       "SIGINT to the command when maintenance mode has begun leaves no maintenance mode",

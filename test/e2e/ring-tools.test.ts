@@ -94,9 +94,7 @@ describe.skipIf(skip !== undefined)("the tools of corosync", () => {
       (await hosts.run(host, `${ORIGINAL}/corosync-cmapctl`, "-m", "stats")).text
         .replace(/ = .*/g, "")
         .replace(/service0\.\d+\.0x[0-9a-f]+/g, "service0.PID.ID")
-        .split("\n")
-        // Ours also tells which datagrams arrive (lib/wire/ring-observations.ts).
-        .filter((key) => !key.startsWith("stats.quorate."));
+        .split("\n");
     expect(await keys(ourHost)).toEqual(await keys(theirHost));
   });
 

@@ -21,6 +21,7 @@ import {
   encodeCmapIterationEnd,
   encodeCmapStatus,
 } from "../../wire/ipc/services-cmap.ts";
+import { isObservation } from "../../wire/ring-observations.ts";
 import { ConfigurationMap, type TrackNotice } from "./map.ts";
 import { StatisticsTracks } from "./statistics-tracks.ts";
 
@@ -89,7 +90,7 @@ function noEffectLine(key: string): LogEffect {
 export class CmapService {
   readonly map = new ConfigurationMap();
   private readonly stats: StatisticsSource;
-  private readonly statisticsTracks = new StatisticsTracks(() => this.stats.all());
+  private readonly statisticsTracks = new StatisticsTracks(() => this.listedStatistics(""));
   private readonly selectedMaps = new Map<number, ReadableMap>();
   private readonly iterations = new Map<bigint, Iteration>();
   private nextHandle = 1n;
@@ -170,6 +171,12 @@ export class CmapService {
       case "select-map":
         return [respond(this.selectMap(client, request.map))];
     }
+  }
+
+  private listedStatistics(prefix: string): ReadonlyMap<string, CmapValue> {
+    const isListed = (key: string): boolean =>
+      key.startsWith(prefix) && isObservation(key) === isObservation(prefix);
+    return new Map([...this.stats.all()].filter(([key]) => isListed(key)));
   }
 
   private mapOf(client: number): ReadableMap {
@@ -265,7 +272,7 @@ export class CmapService {
     else {
       this.selectedMaps.set(client, {
         get: (key) => this.stats.all().get(key),
-        keys: (prefix) => [...this.stats.all().keys()].filter((k) => k.startsWith(prefix)).sort(),
+        keys: (prefix) => [...this.listedStatistics(prefix).keys()].sort(),
       });
     }
     return encodeCmapStatus("select-map", CsError.ok);

@@ -138,3 +138,23 @@ describe("the configuration map", () => {
     expect(ask(service, { op: "select-map", map: 2 }).error).toBe(CsError.notExist);
   });
 });
+
+test("Quorate's own statistics reach only a client that asks for them by name", () => {
+  const all = new Map(["stats.quorate.listened_ms", "stats.srp.x"].map((key) => [key, u32(1)]));
+  const service = new CmapService({ all: () => all, clear: () => {} });
+  ask(service, { op: "select-map", map: 1 });
+  const firstKey = (prefix) => {
+    const { handle } = decodeCmapHandle(ask(service, { op: "iterate", prefix }).message);
+    return decodeCmapIterated(ask(service, { op: "iterate-next", handle }).message).key;
+  };
+  expect(["", "stats.", "stats.quorate"].map(firstKey)).toEqual([
+    "stats.srp.x",
+    "stats.srp.x",
+    "stats.quorate.listened_ms",
+  ]);
+  const bits = CmapTrack.prefix | CmapTrack.add | CmapTrack.delete;
+  ask(service, { op: "track", key: "stats.", bits, cookie: 1n });
+  all.set("stats.quorate.sender.192.0.2.1", u32(1)).set("stats.srp.y", u32(1));
+  const events = service.statisticsEvents(2000).map(({ message }) => decodeCmapEvent(message).key);
+  expect(events).toEqual(["stats.srp.y"]);
+});

@@ -19,14 +19,16 @@ const CONF = /^transport = [^`]*/m
   .replace(/acquire-after = \d+/, "acquire-after = 5")
   .replace(/timeout = \d+/, "timeout = 1");
 
+const BOOTH_GROUP = /^crm configure <<END$[^`]*^END$/m.exec(PAGE)![0];
+/** booth must wait for its address, however long that takes. */
+const SLOW_START = "op start interval=0 timeout=20s start-delay=2s";
+
 const site = (address: string): string => `set -e
 quorate init
 crm configure property stonith-enabled=false
 crm configure primitive web IPaddr2 params ip=${VIRTUAL_ADDRESS} meta target-role=Stopped
-${rootCommands(PAGE)
-  .filter((line) => line.startsWith("crm configure "))
-  .join("\n")
-  .replace("192.0.2.100", address)}
+${rootCommands(PAGE).find((line) => line.startsWith("crm configure "))}
+${BOOTH_GROUP.replace("192.0.2.100", `${address} ${SLOW_START}`)}
 crm resource start web`;
 
 test.skipIf(skip !== undefined)(

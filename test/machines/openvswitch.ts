@@ -14,8 +14,12 @@ export const WITH_SWITCH: Model = {
   kernelOptions: "audit=0",
 };
 
-/** The guest's port always has a carrier, as that of a running virtual machine. `vpn` looks like one, and eth14 is never plugged in. */
+/**
+ * The guest's port always has a carrier, as that of a running virtual machine. `vpn` looks like one, and eth14 is never plugged in.
+ * Without `arp_ignore`, each idle port would answer for the address too, and the clients' pings could go around the switch.
+ */
 const WIRING = `set -e
+echo 1 > /proc/sys/net/ipv4/conf/all/arp_ignore
 modprobe openvswitch
 /usr/share/openvswitch/scripts/ovs-ctl --system-id=random start > /var/log/ovs-ctl 2>&1
 ip netns add clients
@@ -64,9 +68,9 @@ const CASES: readonly Case[] = [
     switches: "add-br br0 -- add-port br0 eth12 -- add-br br1 -- add-port br1 eth11",
     isReached: true,
   },
-  // The VLAN keeps the two ways to the clients from forming a loop.
+  // The VLANs keep the two ways to the clients apart. As a trunk, `near` would bring the clients their own broadcasts back.
   {
-    switches: "add-br br0 -- add-port br0 eth11 tag=7 -- add-port br0 near",
+    switches: "add-br br0 -- add-port br0 eth11 tag=7 -- add-port br0 near tag=0",
     isReached: true,
   },
   { switches: "add-br br0 -- add-port br0 eth14 -- add-port br0 vpn", isReached: true },

@@ -12,6 +12,7 @@ export const RELEASES: readonly string[] = [
   "33c110601f4b3001c9e3e16bf5791cbded42f899",
   "07d72bd887976e4b82a758119e4d259bfdeaa1e9",
   "9fa1661995ee05338535d69287fb36de2018c8ec",
+  "d1a99992671d131bd24d15dd918bd6ea65aa561e",
 ];
 
 export const LATEST_RELEASE: string = RELEASES.at(-1) ?? "";

@@ -2,8 +2,7 @@
 
 import type { Millis } from "../../base/core.ts";
 import { attr } from "../../base/xml/node.ts";
-import { CAUSE } from "../cib/causes.ts";
-import { optionFlag } from "../cib/option-defaults.ts";
+import { OpStatus } from "../status/history.ts";
 import {
   allServices,
   isCloned,
@@ -11,7 +10,7 @@ import {
   serviceHealth,
   whyUnfit,
 } from "../status/services.ts";
-import type { ClusterStatus, NodeState, ResourceState } from "../status/state.ts";
+import type { ClusterStatus, FailedOperation, NodeState, ResourceState } from "../status/state.ts";
 import { rootOf } from "../status/tree.ts";
 
 /** A shorter move or restart is not reported as an outage. */
@@ -42,17 +41,16 @@ interface FollowedService {
 }
 
 /**
- * Adds the journal of a failed unit, unless access rules could keep it from whoever has written the
- * alert. What an agent prints is never added, because agents are given passwords.
+ * Returns a cause without the exit reason of an agent that may be from another package. Such an agent
+ * can quote any program there, or its own passwords, and an alert leaves the host.
  */
-function withOutput(status: ClusterStatus, parts: readonly ResourceState[], cause: string): string {
-  const failure = optionFlag(status.options.texts, "enable-acl")
-    ? undefined
-    : newestFailure(status, parts);
-  const config = failure?.resource.config;
-  const isUnit = config?.kind === "primitive" && config.standard === "systemd";
-  const output = failure && isUnit && attr(failure.xml, CAUSE);
-  return output ? `${cause} (${output.trim().replaceAll("\n", " | ")})` : cause;
+function withoutForeignReason(failure: FailedOperation | undefined, cause: string): string {
+  if (failure?.operation.status !== OpStatus.done) return cause;
+  const { config } = failure.resource;
+  const isOwn =
+    config.kind === "primitive" && (config.standard !== "ocf" || config.provider === "quorate");
+  const quotation = `: ${attr(failure.xml, "exit-reason")}`;
+  return !isOwn && cause.endsWith(quotation) ? cause.slice(0, -quotation.length) : cause;
 }
 
 /** Returns how long a new phase must last before it is reported. */
@@ -89,9 +87,9 @@ export class ServiceNews {
       const one = before.get(rsc) ?? { told: undefined, seen, since: now, cause: undefined };
       this.followed.set(rsc, one);
       if (one.seen !== seen) Object.assign(one, { seen, since: now });
-      const isTelling =
-        condition === "unhealthy" || !status.quorate || newestFailure(status, parts) !== undefined;
-      if (seen === "down" && cause && isTelling) one.cause = withOutput(status, parts, cause);
+      const failure = newestFailure(status, parts);
+      const isTelling = condition === "unhealthy" || !status.quorate || failure !== undefined;
+      if (seen === "down" && cause && isTelling) one.cause = withoutForeignReason(failure, cause);
       const { told } = one;
       if (seen !== told && now - one.since < delayMs(one)) continue;
       const say = (task: ServiceReport["task"], text: string): number =>

@@ -144,20 +144,24 @@ test("without its units, it does not count as running", async () => {
 });
 
 test.each([
-  ["the journal of a unit", "www-service", true],
-  ["nothing of an agent", "www-address", false],
-])("without access rules, the message about an outage quotes %s", async (_, id, isQuoted) => {
+  ["no journal of a unit, but the cluster's own reason", "www-service", "quorate", ": Reason"],
+  ["the reason of a built-in agent, but not its output", "www-address", "quorate", ": Reason"],
+  ["nothing of an agent from another package", "www-address", "heartbeat", ""],
+])("the message about an outage quotes %s", async (_, id, provider, reason) => {
   const [host, news] = [open(), new ServiceNews()];
   host.fail("start", id);
   await host.crm("resource restart www");
   host.stage.pass(10);
   const { doc, context } = host.stage.view("server6");
-  const root = mapElements(doc.root, (el) =>
-    el.name === "lrm_rsc_op" ? withAttr(el, CAUSE, "Sesame") : el,
-  );
+  const root = mapElements(doc.root, (el) => {
+    if (el.attrs.has("provider")) return withAttr(el, "provider", provider);
+    if (el.name !== "lrm_rsc_op") return el;
+    return withAttr(withAttr(el, CAUSE, "Sesame"), "exit-reason", "Reason");
+  });
   const [{ desc }] = [0, 60_000].flatMap((now) => news.see(now, statusAt(root, context.epoch())));
-  expect(desc).toStartWith(`www is down: the start of ${id} has failed`);
-  expect(desc.includes("Sesame")).toBe(isQuoted);
+  expect(desc.replace(/server\d/, "NODE")).toBe(
+    `www is down: the start of ${id} has failed on NODE${reason}`,
+  );
 });
 
 test("set keeps what was changed by hand, and what it does not name runs on", async () => {

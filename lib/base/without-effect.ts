@@ -20,7 +20,7 @@ export interface IdleSettings {
   readonly names: readonly string[];
   /** Continues "… has no effect: ". */
   readonly reason: string;
-  /** Values that ask for what happens anyway, and so deserve no warning. */
+  /** Values that get what they ask for, and so deserve no warning. */
   readonly harmless: readonly string[];
 }
 
@@ -53,8 +53,8 @@ const rows: Readonly<Record<SettingKind, readonly Row[]>> = {
   device: [
     [
       "action",
-      "a request to a device is never replaced silently; use pcmk_reboot_action",
-      "reboot",
+      "only the value off counts, which leaves a fenced node off; for another command, use pcmk_reboot_action",
+      "reboot off poweroff",
     ],
   ],
   "corosync.conf": [

@@ -133,12 +133,12 @@ const fencing: readonly Deliberate[] = [
     why: "A guess can turn off another machine, or none.",
   },
   {
-    what: "A device's parameter `action` has no effect; Pacemaker 2 uses it in place of `reboot`.",
-    why: "No request to a device is replaced by another one; `pcmk_reboot_action` is for that.",
+    what: "A device's parameter `action` counts only as `off` or `poweroff`, and the agent then gets `off` for a reboot. Pacemaker 2 passes any value in place of `reboot` and `off`.",
+    why: "With `action=status` or `action=on`, a fencing would succeed and do nothing; with `action=reboot`, a node that is to stay off would come back.",
   },
   {
-    what: "After a failed `list`, a device is asked for the `status` of the node at once, not only at the next request. `list` is tried again after a minute. Plugins of cluster-glue are not asked.",
-    why: "The first request can succeed. The `status` of a plugin says nothing about a node.",
+    what: "After a failed `list`, a device is asked for the `status` of the node at once, not only at the next request. `list` is tried again after a minute. Plugins of cluster-glue are not asked. Pacemaker uses a list that is older than a minute if reading it again fails; Quorate does not.",
+    why: "The first request can succeed, and a machine may have moved since the old list. The `status` of a plugin says nothing about a node.",
   },
   {
     what: "A watchdog or sbd counts only for a node that has said that it is guarded. Pacemaker counts on those of all nodes, even of one that it has never seen, or that has left in maintenance and switched its watchdog off.",

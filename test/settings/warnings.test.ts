@@ -37,7 +37,7 @@ test("crm configure and quorate check name those of the configuration", () => {
     file,
     `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" remote-tls-port="1" remote-clear-port="2">
     <configuration><crm_config/><nodes/><resources><primitive id="f" class="stonith" type="fence_lab">
-    <instance_attributes id="i"><nvpair id="n" name="action" value="off"/></instance_attributes></primitive></resources><constraints/></configuration><status/></cib>`,
+    <instance_attributes id="i"><nvpair id="n" name="action" value="cycle"/></instance_attributes></primitive></resources><constraints/></configuration><status/></cib>`,
   );
   const set = (kind) =>
     namesOf(kind)

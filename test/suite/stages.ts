@@ -108,7 +108,7 @@ export const STAGES: readonly Stage[] = [
   endToEnd("originals", /^e2e\/remote-nodes\./, ...LAB, ...ORIGINALS, "apache2-bin"),
   endToEnd(
     "devices",
-    /^e2e\/(fencing-tools|power|sbd|watchdog)\./,
+    /^e2e\/(fence-agents|fencing-tools|power|sbd|watchdog)\./,
     ...LAB,
     ...ORIGINALS,
     "apache2-bin",

@@ -194,20 +194,16 @@ export const fenceAccessMistakes = [
   },
   {
     id: "fence-action-as-parameter",
-    level: "warning",
-    when: "A device has action, which is ignored. A notice, unless it is off and the device reboots.",
-    why: "The cluster chooses the action for each request, and Quorate ignores this parameter. To keep a fenced node off, set pcmk_reboot_action=off.",
-    find: ({ devices, status }) =>
-      devices.flatMap((one) => {
-        const action = one.value("action");
-        if (action === undefined) return [];
-        const what = `${one.id} has the parameter action=${action}`;
-        const deleting = crm("resource", "param", one.id, "delete", "action");
-        const isRebooted = fencerView(one).wordFor(status.options.fencingAction) === "reboot";
-        if (action !== "off" || !isRebooted)
-          return { ...about(one, what, deleting), level: "notice" };
-        const keeping = setParameter(one.id, "pcmk_reboot_action", "off");
-        return about(one, `${what}, but reboots its nodes`, keeping, deleting);
-      }),
+    level: "notice",
+    when: "A device has a value for action that is ignored.",
+    why: "The cluster chooses the action for each request. Only action=off counts, which leaves a fenced node off, and only without pcmk_reboot_action.",
+    find: inEach(isDevice, (one) => {
+      const action = one.value("action");
+      if (action === undefined || fencerView(one).obeysAction) return false;
+      return [
+        `has the parameter action=${action}`,
+        crm("resource", "param", one.id, "delete", "action"),
+      ];
+    }),
   },
 ] as const satisfies readonly Mistake[];

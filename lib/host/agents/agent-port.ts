@@ -11,6 +11,7 @@ import { selfCommand } from "../../runtime/command-line.ts";
 import { nodeFs } from "../../runtime/engine/builtin.ts";
 import { isExecutable } from "../../runtime/ffi/file.ts";
 import { agentCommand, agentUnit } from "./agent-command.ts";
+import { fenceEnvironment } from "./fence-environment.ts";
 import { fencePlugins, pluginMetadataCommand } from "./fence-plugins.ts";
 import { namesIn, programsIn } from "./programs.ts";
 import { toolsEnvironment } from "./tools-environment.ts";
@@ -187,13 +188,14 @@ export class HostAgents implements AgentPort {
     return isExecutable(path) ? path : undefined;
   }
 
-  private environment({ provider, type }: AgentName): Record<string, string> {
+  private environment({ standard, provider, type }: AgentName): Record<string, string> {
     const inherited = Object.entries(this.session.env).filter(
       (e): e is [string, string] => e[1] !== undefined,
     );
     return {
       ...Object.fromEntries(inherited),
       ...toolsEnvironment(this.session.env, this.session.tools.linked),
+      ...(standard === "stonith" && fenceEnvironment()),
       OCF_ROOT: this.root,
       OCF_RA_VERSION_MAJOR: "1",
       OCF_RA_VERSION_MINOR: "1",

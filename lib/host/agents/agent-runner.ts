@@ -30,6 +30,7 @@ import { agentCommand, agentUnit, isBuiltin } from "./agent-command.ts";
 import type { AgentRecords } from "./agent-records.ts";
 import { noteDelivery } from "./alert-results.ts";
 import { FailureCauses } from "./failure-causes.ts";
+import { fenceEnvironment } from "./fence-environment.ts";
 import { builtinPlugin, pluginCall } from "./fence-plugin.ts";
 import { ReadyAgent } from "./ready-agent.ts";
 import { UnitRunner } from "./units.ts";
@@ -149,7 +150,8 @@ export class AgentRunner {
     if ("exit" in call) return call;
     const mark = { [RESOURCE_MARK]: effect.resource };
     const place = isBuiltin(argv) ? {} : addressVariables(effect);
-    const env = { ...this.environment, ...effect.environment, ...place, ...call.env, ...mark };
+    const common = { ...this.environment, ...(standard === "stonith" && fenceEnvironment()) };
+    const env = { ...common, ...effect.environment, ...place, ...call.env, ...mark };
     const { input, timeoutMs } = effect;
     const secrets = secretValues(wanted, effect);
     const findCause = this.causes.ofAgent(effect, env, secrets);

@@ -5,6 +5,7 @@ import { attr, element, withAttr, withChildren, type XmlElement } from "../../ba
 import { writeXml } from "../../base/xml/write.ts";
 import type { ParsedOptions, Session } from "../../cli/tool.ts";
 import { HostAgents, isFenceAgent } from "../../host/agents/agent-port.ts";
+import { fenceEnvironment } from "../../host/agents/fence-environment.ts";
 import { readAbilities } from "../../pacemaker/manager/fencer/agent.ts";
 import { Device } from "../../pacemaker/manager/fencer/device.ts";
 import { FENCE_AGENT_FOLDER, SET_BY_FENCER } from "../../pacemaker/ocf/fence-agent.ts";
@@ -124,6 +125,7 @@ export const validate: FencingCommand = async ({ given, session, output }) => {
   const hostArgument = readAbilities(meta ?? "", agent)?.hostArgument;
   const device = new Device("", agent, new Map(Object.entries(parameters)));
   const done = await session.runProgram([`${FENCE_AGENT_FOLDER}/${agent}`], {
+    env: fenceEnvironment(),
     stdin: device.input("validate-all", PLACEHOLDER_NODE, hostArgument),
     timeoutMs: timeoutOf(given) * 1000,
   });

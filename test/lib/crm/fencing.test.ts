@@ -83,7 +83,7 @@ test.each([
   ["pcmk_delay_max=soon", 'pcmk_delay_max contains the invalid time "soon"'],
   ["pcmk_off_retries=often", "pcmk_off_retries must be a number, not often"],
   ["pcmk_host_check=static", "pcmk_host_check must be dynamic-list or"],
-  ["action=off", "action has no effect"],
+  ["action=cycle", "action has no effect"],
   ["method=of", "method must be onoff or cycle, not of"],
 ])("an invalid value causes a warning: %s", async (parameter, text) => {
   expect(await messagesOf(`${DEVICE} "${parameter}"`)).toContain(`WARNING: f: ${text}`);

@@ -81,19 +81,22 @@ test("parameters and agents determine which device can fence which node", () => 
     server6 info: T is eligible to fence (off) server8: status`);
 });
 
-test("with pcmk_reboot_action=off, a reboot only switches the node off", () => {
-  const stage = Stage.open(`${DEVICE} params pcmk_reboot_action=off\n${WEB}`);
-  stage.world.power.bootMs = [500, 500];
-  stage.event(() => stage.world.crash(stage.node("server7")));
-  stage.untilRuns("web", "server8");
-  expect(calls(stage)).toEqual(["F off"]);
-  stage.expectLog(
-    "{node}: Operation 'reboot' [{number}] targeting server7 using F returned 0 | {any}",
-  );
-  stage.pass(5);
-  stage.shows("server6", settled("server7", "server8"));
-  expect(stage.status("server6", ALL_FENCING)).toContain("* reboot of server7 by");
-});
+test.each(["pcmk_reboot_action", "action"])(
+  "with %s=off, a reboot only switches the node off",
+  (name) => {
+    const stage = Stage.open(`${DEVICE} params ${name}=off\n${WEB}`);
+    stage.world.power.bootMs = [500, 500];
+    stage.event(() => stage.world.crash(stage.node("server7")));
+    stage.untilRuns("web", "server8");
+    expect(calls(stage)).toEqual(["F off"]);
+    stage.expectLog(
+      "{node}: Operation 'reboot' [{number}] targeting server7 using F returned 0 | {any}",
+    );
+    stage.pass(5);
+    stage.shows("server6", settled("server7", "server8"));
+    expect(stage.status("server6", ALL_FENCING)).toContain("* reboot of server7 by");
+  },
+);
 
 test("fencing succeeds although the agent fails three times", () => {
   const stage = Stage.open(`${DEVICE}\n${WEB}`);

@@ -41,7 +41,7 @@ test("a node that loses power is fenced before its resources start elsewhere", (
     server6: Requesting fencing (reboot) of node server7 | action={number} timeout=60000
     server6: Client pacemaker-controld.{number} wants to fence (reboot) server7 using any device
     server6: Requesting peer fencing (reboot) targeting server7 | id={any} state=querying base_timeout=60
-    server6 info: F is eligible to fence (reboot) server7: dynamic-list
+    {node} info: F is eligible to fence (reboot) server7: dynamic-list
     server6: Requesting that {node} perform 'reboot' action targeting server7 using F | for client {any}
     {node}: Operation 'reboot' [{number}] targeting server7 using F returned 0 | {any}
     server6: Operation 'reboot' targeting server7 by {node} for pacemaker-controld.{number}@server6: OK (complete) | id={any}

@@ -4,7 +4,6 @@
  */
 
 import type { Millis } from "../../../base/core.ts";
-import { TROUBLE } from "../../ocf/cause.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { JobDoneEvent, RunEffect } from "../api.ts";
 import type { Context } from "../context.ts";
@@ -14,6 +13,7 @@ import { longerPause } from "../growing-pause.ts";
 import { linesToLog } from "../operations/agent-log.ts";
 import { type Abilities, readAbilities } from "./agent.ts";
 import type { Device, FenceAgentAction } from "./device.ts";
+import { errorIn } from "./error-output.ts";
 import { isFencingAction, seconds } from "./operations.ts";
 
 /** Pause between two attempts, so that a busy power switch can close its session. */
@@ -66,9 +66,6 @@ export function resultOf(event: JobDoneEvent, agent: string, timeoutMs: Millis):
   const { exit, stdout: output, pid } = event;
   const isDone = exit === 0 && !event.timedOut && event.missing === undefined;
   const common = { isDone, exit, output, pid, event };
-  // Many agents end with a hint about their usage.
-  const lines = linesToLog(event.stderr);
-  const error = (lines.findLast((line) => TROUBLE.test(line)) ?? lines.at(-1) ?? "").trim();
   if (event.missing !== undefined) {
     const { status, exitReason } = notStarted(event, agent);
     return { ...common, status, reason: exitReason };
@@ -80,7 +77,7 @@ export function resultOf(event: JobDoneEvent, agent: string, timeoutMs: Millis):
   if (exit === undefined) {
     return { ...common, status: OpStatus.error, reason: `${agent} was killed by a signal` };
   }
-  return { ...common, status: OpStatus.done, reason: exit === 0 ? "" : error };
+  return { ...common, status: OpStatus.done, reason: exit === 0 ? "" : errorIn(event.stderr) };
 }
 
 export class FenceCalls {

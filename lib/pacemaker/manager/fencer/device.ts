@@ -4,6 +4,7 @@
  */
 import type { Millis } from "../../../base/core.ts";
 import { parseIntervalMs, parseTimeoutMs } from "../../../base/time/interval.ts";
+import { parseBoolean } from "../../../base/truth.ts";
 import { namedTargets, parseNodeMap, unclearPlugs } from "../../cib/fencing-parameters.ts";
 import { integerIn } from "../parse.ts";
 
@@ -25,6 +26,9 @@ const HOST_CHECKS = ["static-list", "dynamic-list", "status", "none"] as const;
 /** Actions of agents and plugins that succeed without taking anything from a node. */
 const HARMLESS =
   /^(on|poweron|enable|status|stat|monitor|list|hostlist|list-status|meta-?data|manpage|validate-all)$/i;
+
+/** What agents and plugins call the action that leaves a node off. */
+const POWER_OFF = /^\s*(power)?off\s*$/i;
 
 /** Parameters that are not passed to agents. */
 const NOT_FOR_AGENTS = new Set([
@@ -128,7 +132,25 @@ export class Device {
 
   /** Returns the action name to pass to the agent. */
   wordFor(action: string): string {
-    return this.setting(`${action}_action`) ?? action;
+    const byDefault = action === "reboot" && this.obeysAction ? "off" : action;
+    return this.setting(`${action}_action`) ?? byDefault;
+  }
+
+  /** The parameter `action` takes the place of `pcmk_reboot_action=off`. Its other values could make a fencing do nothing. */
+  get obeysAction(): boolean {
+    const isOff = POWER_OFF.test(this.parameters.get("action") ?? "");
+    return isOff && this.setting("reboot_action") === undefined;
+  }
+
+  /** A node that is to be rebooted stays off. */
+  get leavesOff(): boolean {
+    return POWER_OFF.test(this.wordFor("reboot"));
+  }
+
+  /** The agent says "off" of a machine that the device does not have. */
+  get takesMissingAsOff(): boolean {
+    const value = this.parameters.get("missing_as_off") ?? this.parameters.get("missing-as-off");
+    return value !== undefined && parseBoolean(value) !== false;
   }
 
   timeoutMs(action: string, byDefault: Millis): Millis {

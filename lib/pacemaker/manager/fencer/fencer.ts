@@ -45,8 +45,6 @@ import { SelfFencing } from "./self-fencing.ts";
 import { type Offer, WATCHDOG } from "./strategy.ts";
 import { levelsOf, type TopologyLevel } from "./topology.ts";
 
-/** How long a device may take to list the nodes that it can fence. */
-const LISTS_MS = 20_000;
 /** Changes within this time share one look at the devices. */
 const PREPARATION_MS = 100;
 
@@ -160,12 +158,12 @@ export class Fencer {
     this.context.multicast({ kind: "fence-recall", label: this.membership.label, id });
   }
 
-  /** Finds out in advance which nodes the devices can fence, soon after the configuration has changed. */
+  /** Reads the meta-data of the agents soon after the configuration has changed, because every second counts when a node is lost. */
   prepare(): void {
     if (this.context.isSet("fence-devices") || !this.devices.isOutdated) return;
-    this.context.after("fence-devices", PREPARATION_MS, () =>
-      this.reach.prepare(this.devices.all, LISTS_MS),
-    );
+    this.context.after("fence-devices", PREPARATION_MS, () => {
+      for (const device of this.devices.all) this.calls.whenKnown(device, () => {});
+    });
   }
 
   /** Monitors a device for its resource: the exit code is 0, or 1 with a reason. */

@@ -38,7 +38,7 @@ export function offerOf(
       on: device.timeoutMs("on", timeoutMs),
     },
     delayMs,
-    switchesOn: canSwitchOn && !isRequired && device.wordFor("reboot") !== "off",
+    switchesOn: canSwitchOn && !isRequired && !device.leavesOff,
     isRequired,
   };
 }

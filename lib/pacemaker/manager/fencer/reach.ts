@@ -1,7 +1,6 @@
 /**
  * Determines which nodes the devices of this node can fence (FENCING.md "Devices"), from the configuration or by asking the
- * agents. If an agent's list contains a node, it is trusted regardless of its age, so that a lost node is fenced without another
- * query. If the list is wrong, the device simply refuses.
+ * agents.
  */
 import type { Millis } from "../../../base/core.ts";
 import { isSbdAgent } from "../../cib/guards.ts";
@@ -15,7 +14,7 @@ import type { FencingAction } from "./strategy.ts";
 import type { TopologyLevel } from "./topology.ts";
 import { neverLeads } from "./topology.ts";
 
-/** How long a list is trusted if it does not contain the node. */
+/** How long a list counts. Machines move between devices, and some agents report a machine that they lack as off. */
 const LIST_MS = 60_000;
 const ON = 0;
 const OFF = 2;
@@ -149,19 +148,19 @@ export class Reach {
   private askList(device: Device, question: Question, then: Then): void {
     const { target, timeoutMs } = question;
     const plug = device.nameOf(target).toLowerCase();
-    const names = () => this.lists.get(device.id)?.names.has(plug) === true;
-    const known = this.lists.get(device.id);
-    const isFresh = known !== undefined && this.context.now - known.at < LIST_MS;
-    // A list that hangs must not use up the time of every operation.
-    const hasFailed = () =>
-      this.context.now - (this.failedLists.get(device.id) ?? -Infinity) < LIST_MS;
+    const names = (): boolean => this.lists.get(device.id)?.names.has(plug) === true;
+    const isRecent = (at: Millis = -Infinity): boolean => this.context.now - at < LIST_MS;
     const hasStatus = this.calls.abilities(device.agent)?.actions.has("status") === true;
-    const needsStatus = () => hasStatus && device.check === undefined && hasFailed();
-    const answer = () => {
-      if (!names() && needsStatus()) this.askStatus(device, question, then);
-      else then(names());
+    // An old list proves nothing, but it is a reason to ask for the status even if the configuration demands a list.
+    const mayAskStatus = hasStatus && (device.check === undefined || names());
+    const answer = (): void => {
+      if (isRecent(this.lists.get(device.id)?.at)) then(names());
+      else if (!mayAskStatus) then(false);
+      else this.askStatus(device, question, then, device.takesMissingAsOff ? [ON] : [ON, OFF]);
     };
-    if (isFresh || names() || needsStatus()) answer();
+    // A list that hangs must not use up the time of every operation.
+    const isSpared = mayAskStatus && isRecent(this.failedLists.get(device.id));
+    if (isRecent(this.lists.get(device.id)?.at) || isSpared) answer();
     else this.readList(device, timeoutMs, answer);
   }
 
@@ -177,25 +176,19 @@ export class Reach {
     });
   }
 
-  private askStatus(device: Device, { target, timeoutMs }: Question, then: Then): void {
+  /** @param proofs the exit codes which show that the device has the target */
+  private askStatus(
+    device: Device,
+    { target, timeoutMs }: Question,
+    then: Then,
+    proofs: readonly (number | undefined)[] = [ON, OFF],
+  ): void {
     const limit = device.timeoutMs("status", timeoutMs);
     this.calls.begin({ device, action: "status", target, timeoutMs: limit }, ({ exit, status }) => {
-      const knows = status === OpStatus.done && (exit === ON || exit === OFF);
+      const knows = status === OpStatus.done && proofs.includes(exit);
       if (knows) this.verified.add(device.id);
       then(knows);
     });
-  }
-
-  /** Reads the lists of all devices in advance, because every second counts when a node is lost. */
-  prepare(devices: readonly Device[], timeoutMs: Millis): void {
-    for (const device of devices) {
-      this.calls.whenKnown(device, () => {
-        const isUnknown = !this.lists.has(device.id);
-        if (isUnknown && this.checkOf(device) === "dynamic-list") {
-          this.readList(device, timeoutMs, () => {});
-        }
-      });
-    }
   }
 
   /** Forgets what is known about a device that was changed or removed. */

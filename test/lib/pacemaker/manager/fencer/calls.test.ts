@@ -145,7 +145,7 @@ describe("reach", () => {
     ]);
   });
 
-  test("a list is kept for the nodes in it, and read again later for a node that is missing", () => {
+  test("a list is read again after a minute, whether or not it has the node", () => {
     const node = new TestNode();
     const reach = new Reach(node.context, node.calls, () => []);
     const answers: string[] = [];
@@ -165,9 +165,10 @@ describe("reach", () => {
     expect(answers).toEqual(["n2 true", "n1 false", "n3 false"]);
     node.context.begin(100_000);
     ask("n2");
-    ask("n3");
-    expect(answers).toHaveLength(4);
     expect(node.running).toEqual(["list"]);
+    node.end("list", 0, "n3,\n");
+    ask("n3");
+    expect(answers.slice(3)).toEqual(["n2 false", "n3 true"]);
   });
 });
 

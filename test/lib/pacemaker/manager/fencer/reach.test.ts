@@ -39,6 +39,8 @@ test.each([
   ["pcmk_host_map=c:3", UNKNOWN, ""],
   ["pcmk_host_map=c:3 pcmk_host_argument=port", UNKNOWN, "reboot"],
   ["pcmk_reboot_action=on", {}, ""],
+  [`action=off; ${device("G")}; fencing_topology c: F,G`, {}, "off off on"],
+  [`pcmk_reboot_action=OFF; ${device("G")}; fencing_topology c: F,G`, {}, "off off on"],
   ["pcmk_off_action=monitor", {}, "reboot"],
   ["pcmk_off_action=monitor", { metadata: metaData("off") }, ""],
   [`pcmk_off_action=on; ${device("G")}; fencing_topology c: G,F`, {}, "off off on on"],
@@ -46,6 +48,18 @@ test.each([
   [`pcmk_reboot_action=on; ${device("G")}; fencing_topology c: F G,F`, {}, "off"],
 ])("row %#: with %p, these actions are called", (parameters, answers, expected) => {
   expect(actions(alone(parameters, answers).ask())).toBe(expected);
+});
+
+test.each([
+  ["action=off", "off"],
+  ["action=OFF", "off"],
+  ["action=poweroff", "off"],
+  ["action=status", "reboot"],
+  ["action=on", "reboot"],
+  ["action=off pcmk_reboot_action=reboot", "reboot"],
+])("with %p, the agent is told %p for a reboot", (parameters, word) => {
+  const { runs } = alone(parameters).ask();
+  expect(runs.at(-1).input).toBe(`action=${word}\nnodename=c\nplug=c\nip=x\n`);
 });
 
 test.each([
@@ -71,36 +85,47 @@ test.each([
 });
 
 test.each([
-  [{ stdout: "c" }, 600, "", "reboot"],
+  [{ stdout: "c" }, 50, "", "reboot"],
+  [{ stdout: "c" }, 52, "", "list reboot"],
   [{ stdout: "c" }, 9, device("F", "params ip=y"), "list reboot"],
   [{ stdout: "c" }, 9, `${device("F", "params ip=x")}; attr a x=1`, "reboot"],
-  [{ stdout: "b" }, 59, "", ""],
-  [{ stdout: "b" }, 60, "", "list"],
-  [{ exit: undefined }, 59, "", "status reboot"],
-  [{ exit: undefined }, 60, "", "list status reboot"],
+  [{ stdout: "b" }, 50, "", ""],
+  [{ stdout: "b" }, 52, "", "list"],
+  [{ exit: undefined }, 50, "", "status reboot"],
+  [{ exit: undefined }, 52, "", "list status reboot"],
   [{ exit: undefined }, 9, device("F"), "list status reboot"],
-])(
-  "the list %j was read in advance, %i s ago; after the change %p: %p",
-  (list, age, lines, expected) => {
-    const all = alone("", { ...LIST, list });
-    all.a.fencer.prepare();
-    expect(all.wait(0.1).calls.splice(0)).toEqual(["0.1: a F list"]);
-    if (lines) all.configure(lines);
-    expect(actions(all.wait(age).ask())).toBe(expected);
-  },
-);
+])("the list %j was read 9 + %i s ago; after the change %p: %p", (list, age, lines, expected) => {
+  const all = alone("", { ...LIST, list });
+  expect(actions(all.ask({ target: "b" }))).toStartWith("list");
+  if (lines) all.configure(lines);
+  expect(actions(all.wait(age).ask())).toBe(expected);
+});
+
+const FAILS = { exit: undefined };
+const IS_OFF = { exit: 2 };
 
 test.each([
-  ["", "list"],
-  ["pcmk_host_list=c", ""],
-])("with %p, two changes of other things prepare %p", (parameters, expected) => {
-  const all = alone(parameters, LIST);
-  for (const value of "12")
-    all
-      .wait(1)
-      .configure(`${device("F", `params ip=x ${parameters}`)}; attr a x=${value}`)
-      .a.fencer.prepare();
-  expect(actions(all)).toBe(expected);
+  ["", { list: { stdout: "b" } }, "list"],
+  ["", { list: FAILS }, "list status reboot"],
+  ["", { list: FAILS, status: IS_OFF }, "list status reboot"],
+  ["", { list: FAILS, status: { exit: 1 } }, "list status"],
+  ["missing_as_off=1", { list: FAILS }, "list status reboot"],
+  ["missing_as_off=1", { list: FAILS, status: IS_OFF }, "list status"],
+  ["missing_as_off=0", { list: FAILS, status: IS_OFF }, "list status reboot"],
+  ["pcmk_host_check=dynamic-list", { list: FAILS }, "list status reboot"],
+  ["pcmk_host_check=dynamic-list", { list: FAILS, status: { exit: 1 } }, "list status"],
+])("an old list with the target proves nothing: %p, then %j: %p", (parameters, later, expected) => {
+  const answers = { ...LIST, list: { stdout: "b\nc" } };
+  const all = alone(parameters, answers);
+  expect(actions(all.ask({ target: "b" }))).toBe("list reboot");
+  Object.assign(answers, later);
+  expect(actions(all.wait(60).ask())).toBe(expected);
+});
+
+test("the meta-data is read in advance, and the list is not", () => {
+  const all = alone("", LIST);
+  all.a.fencer.prepare();
+  expect(all.wait(9).runs.map(({ action }) => action)).toEqual(["metadata"]);
 });
 
 test("meta-data is read once; if that fails, again after a pause that doubles", () => {

@@ -7,11 +7,15 @@
 import { table } from "../../base/table.ts";
 import { isTrue, parseBoolean } from "../../base/truth.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
-import { attr, childrenOf, mapElements, withChildren } from "../../base/xml/node.ts";
+import { attr, childrenOf, idOf, mapElements, withChildren } from "../../base/xml/node.ts";
 import { isManagerOption } from "../../crm/merge.ts";
+import { configurationOf, findObject } from "../../crm/objects.ts";
+import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
+import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { isDrbdFence } from "../../pacemaker/cib/move-constraints.ts";
 import { clusterOption } from "../../pacemaker/cib/options.ts";
 import { LEVEL_LIMIT, LEVEL_WAIVED } from "../../pacemaker/cib/protocol-settings.ts";
+import { testedAttributes } from "../../pacemaker/rules/tested-attributes.ts";
 import { isOwnStop } from "../../pacemaker/status/own-stops.ts";
 
 /** Settings that day-to-day commands turn on and off. */
@@ -47,6 +51,56 @@ export function writerOfOption(name: string): TemporaryWriter | undefined {
 export function writerOfConstraint(id: string): TemporaryWriter | undefined {
   if (isDrbdFence(id)) return "agent";
   return /^cli-(ban|prefer|standby)-/.test(id) ? "command" : undefined;
+}
+
+/** The node attributes and properties in which common agents say which replica is the primary, or how new its data is. */
+const REPLICA_STATE: readonly RegExp[] = [
+  // pgsql
+  /-(data-status|xlog-loc|master-baseline|receiver-status)$/,
+  // PAF
+  /^(lsn_location|cancel_switchover|recover_master)(-|$)/,
+  // mysql, mariadb, redis and OVN
+  /_(REPL_INFO|REPL_STATUS|master_crashed)$/,
+  // galera
+  /-(last-committed|safe-to-bootstrap|no-grastate|sync-needed)$/,
+  // SAP HANA
+  /^lpa_\w{3}_lpt$/,
+  /^hana_\w{3}_(clone_state|sync_state|roles|srmode|op_mode|remoteHost|srah|site_.+|glob_(?!filter).+)$/,
+  // Db2 and RabbitMQ
+  /^(db2hadr_|rmq-node-attr-|rabbit-(master|start-time)$)/,
+];
+
+/** Other agents name such state after their resource, with one of these words. */
+const STATE_WORD =
+  /(^|[-_])(status|state|role|primary|master|promoted|bootstrap|sync|lsn|gtid|seqno|sequence|timeline|position|offset)([-_]|$)/i;
+
+function promotableIds(root: XmlElement): readonly string[] {
+  const isPromotable = (el: XmlElement): boolean =>
+    el.name === "master" || isTrue(nvpairValue(el, "meta_attributes", "promotable"));
+  const idsIn = (el: XmlElement): readonly string[] =>
+    el.name === "primitive" ? [idOf(el)] : el.children.flatMap(idsIn);
+  return (sectionOf(root, "resources")?.children ?? []).filter(isPromotable).flatMap(idsIn);
+}
+
+/** Returns the test of whether a node attribute or a property of this configuration is the state of a replica. */
+export function replicaStateTest(root: XmlElement): (name: string) => boolean {
+  const promotable = promotableIds(root);
+  const tested = new Set(testedAttributes(configurationOf(root)));
+  const restOf = (name: string, id: string): string => {
+    if (name.startsWith(`${id}-`) || name.startsWith(`${id}_`)) return name.slice(id.length);
+    return name.endsWith(`-${id}`) ? name.slice(0, -id.length) : "";
+  };
+  return (name) => {
+    if (REPLICA_STATE.some((pattern) => pattern.test(name))) return true;
+    // A promotion score, unless the name is an administrator's own, for a rule.
+    const scored = /^master-([^:]+)/.exec(name)?.[1];
+    if (scored !== undefined) return !tested.has(name) || findObject(root, scored) !== undefined;
+    // Administrators tell mysql the address for the replication in NAME_mysql_master_IP.
+    if (/_ip$/i.test(name) || clusterOption(name) !== undefined) return false;
+    return promotable.some(
+      (id) => name === `${id}-status` || (!tested.has(name) && STATE_WORD.test(restOf(name, id))),
+    );
+  };
 }
 
 /** These agents write the needs of their virtual machine into its utilization. */

@@ -2,7 +2,7 @@
 
 import { CrmError } from "../../base/error.ts";
 import { SECRET_PLACEHOLDER } from "../../base/secrets.ts";
-import { element, idOf, withChildren, type XmlElement } from "../../base/xml/node.ts";
+import { element, withChildren, type XmlElement } from "../../base/xml/node.ts";
 import { leavingServices } from "../../control/change/dropped.ts";
 import { hasOwnStop, withoutOwnStops } from "../../control/change/temporary.ts";
 import { configurationDifference } from "../../crm/difference.ts";
@@ -12,10 +12,8 @@ import { loadText } from "../../crm/load.ts";
 import { loadXml } from "../../crm/merge.ts";
 import type { Edit } from "../../crm/message.ts";
 import {
-  changedObjects,
   configurationOf,
   findNode,
-  findObject,
   listObjects,
   nameOf,
   nodeElements,
@@ -25,11 +23,11 @@ import { withUnchangedParts } from "../../crm/same.ts";
 import { restoreSecrets, withValuesFrom } from "../../crm/secrets.ts";
 import { withCommentsOf, withoutComments } from "../../pacemaker/cib/comments.ts";
 import { sectionOf, withSection } from "../../pacemaker/cib/document.ts";
-import { isDrbdFence } from "../../pacemaker/cib/move-constraints.ts";
 import { withStopMarksOf, withWholeStarts } from "../../pacemaker/cib/service-stops.ts";
 import { spelledFor } from "../../pacemaker/cib/spelling.ts";
 import { exportedConfiguration } from "./exported.ts";
 import { withPresent } from "./present.ts";
+import { withoutReplicaState } from "./replica-state.ts";
 
 /** A text in crm's language, or a CIB. */
 export type FileContent = string | XmlElement;
@@ -97,14 +95,20 @@ export function wantedConfiguration(
 ): Edit & { readonly hasOnlyComments?: true } {
   const given = withoutOwnStops(configurationOf(spelledFor(file, file)));
   // A missing section is an empty one.
-  const whole = loadXml(now, element("cib", {}, [given]), true);
+  const { root: whole, messages: leftOut } = withoutReplicaState(
+    loadXml(now, element("cib", {}, [given]), true),
+    now,
+  );
   // A value that is no longer stashed is gone from the nodes' files.
   const unmasked = withValuesFrom(restoreSecrets(now, whole), now, (_, value, present) =>
     value === SECRET_PLACEHOLDER ? (present ?? value) : value,
   );
   const { root: kept, notes } = withPresent(unmasked, now);
   const merged = withCommentsOf(kept, withUnchangedParts(withoutComments(kept), now));
-  const messages: Edit["messages"] = notes.map((text) => ({ level: "warning", text }));
+  const messages: Edit["messages"] = [
+    ...leftOut,
+    ...notes.map((text) => ({ level: "warning", text }) as const),
+  ];
   if (isSame(now, merged, whole)) return { root: now, messages };
   const hasComments = [now, merged].some((one) => withoutComments(one) !== one);
   if (
@@ -125,9 +129,5 @@ export function whySuspect(
   const parts = typeof content === "string" ? commandLines(content) : listObjects(content);
   if (parts.length === 0) return "the file is empty";
   const [leaving, all] = [leavingServices(now, wanted).length, servicesIn(now).length];
-  if (2 * leaving > all) return `this deletes ${leaving} of ${all} resources`;
-  const fence = changedObjects(now, wanted).find(
-    ({ id }) => isDrbdFence(id) && findObject(now, id),
-  );
-  return fence && `this overwrites DRBD's constraint ${idOf(fence.element)}`;
+  return 2 * leaving > all ? `this deletes ${leaving} of ${all} resources` : undefined;
 }

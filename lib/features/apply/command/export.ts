@@ -7,6 +7,7 @@ import { visibleText } from "../../../base/visible-text.ts";
 import type { XmlElement } from "../../../base/xml/node.ts";
 import type { CommandArgs } from "../../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../../cli/tool.ts";
+import { replicaStateTest } from "../../../control/change/temporary.ts";
 import { ShellCib } from "../../../control/command/cib-port.ts";
 import { commentLines } from "../../../crm/language/comments.ts";
 import { configurationOf, listObjects, nodeElements } from "../../../crm/objects.ts";
@@ -40,7 +41,10 @@ export async function exportConfiguration(
   const root = exportedConfiguration(live);
   const isSet = (name: string): boolean =>
     nodeElements(live).some((node) => nvpairValue(node, "instance_attributes", name) !== undefined);
-  const needed = [...new Set(testedAttributes(configurationOf(root)))].filter(isSet);
+  const isState = replicaStateTest(live);
+  const needed = [...new Set(testedAttributes(configurationOf(root)))].filter(
+    (name) => isSet(name) && !isState(name),
+  );
   return {
     exit: Exit.ok,
     out: showText(openCopy(cibDoc(root)), listObjects(root), true),

@@ -213,11 +213,71 @@ describe("a difference", () => {
   });
 
   test("overwriting what an agent may have written is named", () => {
-    const { messages } = applied(
-      rootOf("attr n1 db-data-status=DISCONNECT"),
-      "node n1 attributes db-data-status=LATEST",
-    );
-    expect(messages.map(({ text }) => text).join()).toContain("overwrites db-data-status of n1");
+    const { messages } = applied(rootOf("attr n1 site=a"), "node n1 attributes site=b");
+    expect(messages.map(({ text }) => text).join()).toContain("overwrites site of n1");
+  });
+});
+
+describe("the state of replicas", () => {
+  const DB = "P db; ms m db";
+  const ofNode = (name: string) => (value: string) => [
+    `attr n1 ${name}=${value}`,
+    `node n1 attributes ${name}=${value}`,
+  ];
+  const ofCluster = (name: string) => (value: string) =>
+    Array(2).fill(`property $id=replication ${name}=${value}`);
+  const STATES = [
+    ...[
+      "db-data-status",
+      "db-status",
+      "db-master-baseline",
+      "master-db",
+      "master-db:0",
+      "lsn_location-db",
+      "galera-last-committed",
+      "db-bootstrap",
+      "lpa_ha1_lpt",
+      "hana_ha1_sync_state",
+      "rmq-node-attr-last-known-mq",
+      "db-replica-state",
+    ].map((name) => [name, ofNode(name)] as const),
+    ...["db_REPL_INFO", "redis_REPL_INFO", "hana_ha1_site_srHook_A", "hana_ha1_glob_prim"].map(
+      (name) => [name, ofCluster(name)] as const,
+    ),
+  ];
+
+  test.each(STATES)("%s is not taken from a file, and the present value stays", (name, lines) => {
+    const [[present], [, old]] = [lines("new"), lines("old")];
+    const restored = applied(rootOf("P b"), `${DB}; ${old}`);
+    expect(textOf(restored.root)).not.toContain(`${name}=`);
+    expect(restored.messages.map(({ text }) => text)).toEqual([
+      expect.stringMatching(new RegExp(`^${name} of (n1|the cluster) is not taken from the file`)),
+    ]);
+    const now = rootOf(`${DB}; ${present}`);
+    expect(applied(now, `${DB}; ${old}`).root).toBe(now);
+    expect(applied(now, `${DB}; ${lines("new")[1]}`).messages).toEqual([]);
+    expect(textOf(applied(now, `${DB}; P c; ${old}`).root)).toContain(`${name}=new`);
+  });
+
+  test("nor is it taken from XML, and neither is DRBD's constraint", () => {
+    const saved = rootOf(`${DB}; attr n1 site=x master-db=1001; set db_REPL_INFO=n1; ${DRBD}`);
+    const onto = (now: XmlElement) =>
+      textOf(wantedConfiguration(loadAlone(saved, now, () => []).root, now).root);
+    expect(onto(rootOf("P b"))).toContain("site=x");
+    expect(onto(rootOf("P b"))).not.toMatch(/master-db|REPL_INFO|drbd/);
+    expect(onto(rootOf(`${DB}; ${DRBD.replace("n1", "n2")}`))).toContain("#uname ne n2");
+  });
+
+  test.each([
+    "db_mysql_master_IP",
+    "db-site",
+    "master-eligible",
+    "db-role",
+    "hana_ha1_glob_filter",
+  ])("an administrator's %s is taken", (name) => {
+    const rule = "location l m rule -inf: not_defined master-eligible or not_defined db-role";
+    const { root } = applied(rootOf("P b"), `${DB}; ${rule}; node n1 attributes ${name}=1`);
+    expect(textOf(root)).toContain(`${name}=1`);
   });
 });
 
@@ -225,11 +285,6 @@ test.each([
   ["P a", "# nothing", "the file is empty"],
   ["P a; P b; P c", "P a", "this deletes 2 of 3 resources"],
   ["P a; P b", "P a", undefined],
-  [
-    `P a; ms m a; ${DRBD}`,
-    `P a; ms m a; ${DRBD.replace("n1", "n2")}`,
-    "this overwrites DRBD's constraint drbd-fence-by-handler-r0-m",
-  ],
 ])("from %s to %s needs force: %s", (present, file, why) => {
   const now = rootOf(present);
   expect(whySuspect(spelled(file), now, applied(now, file).root)).toBe(why);

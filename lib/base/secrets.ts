@@ -3,7 +3,7 @@
  * option of a program marks as a password. Whatever Quorate shows to people has asterisks there.
  */
 
-import { isLikelyKey, keysInUrls, type TextRange } from "./url-secrets.ts";
+import { isPlainPath, keysInUrls, type TextRange } from "./url-secrets.ts";
 
 /** What stands for a secret value. */
 export const SECRET_MASK = "******";
@@ -184,7 +184,7 @@ export const maskPasswords = (name: string, value: string): string =>
 const SENTENCE =
   /(?<=\w: +)(?:see|ask|look|use|get|is|in|on|at|from|as|the|not|same|set|stored|kept) +[a-z]+(?![\w:=])/iy;
 
-/** Masks a value for a file that is loaded again. A wrong guess would damage that, so it leaves the weak ones. */
+/** Masks a value for a file that is loaded again: as in displays, except for plain words, which another cluster needs. */
 export function maskInFile(name: string, value: string): string {
   const found = passwordPlaces(name, value, isSecretParameter);
   const keys = keysInUrls(name, value, found, SECRET_MASK);
@@ -194,7 +194,7 @@ export function maskInFile(name: string, value: string): string {
   });
   return maskPlaces(
     value,
-    joined([...passwords, ...keys.filter((place) => isLikelyKey(name, value, place))]),
+    joined([...passwords, ...keys.filter((place) => !isPlainPath(name, value, place))]),
   );
 }
 

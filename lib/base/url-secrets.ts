@@ -72,31 +72,26 @@ export function keysInUrls(
   );
 }
 
-/** The URL of a check, and prose: a description, or a comment, which has no name. */
-const LINK_NAME = /^((status\d*|test)?url|description|)$/;
-/** Prose that has a command, a parameter with a URL, or the recipient of an alert. */
-const CALLS_URL =
-  /\b(curl|wget|webhook)\s|(^|[\s#])[\w-]+=("[^"]*|'[^']*)?http|\bwebhook:|^\W*(alert .*)?to ["{ ]*http|<recipient\s/i;
+const CHECK_NAME = /^(status\d*|test)?url$/;
 const LOCAL_URL = /^:\/\/(localhost|127\.[\d.]+|\[::1\])[:/]/;
-/** What follows these is a key, unless a check or a link has only words there. */
+/** What follows these is a key, unless a check has only words there. */
 const BEFORE_KEY =
-  /\b(?:(?:web)?hooks?[/.]|(?:push|ping|heartbeats?|integrations?|(?:api)?keys?|secrets?|tokens?)\/|bot(?=\d+:))|-ping\./i;
-const ONLY_WORDS = /^(?:(?:[A-Z]?[a-z]{1,15}(?:\d[a-z]?)?)?(?:[-_./?=&,]|$))*$/;
-/** A user, or a value of the query whose name can mean a key. */
-const AT_KEY = /^:\/\/$|[?&](k|sig|jwt|code|appid|sid|sess\w*|[\w-]*(key|signature))=$/i;
+  /\b(?:(?:web)?hooks?[/.]|(?:push|ping|heartbeats?|integrations?|(?:api)?keys?|secrets?|tokens?)\/)|-ping\./i;
+const ONLY_WORDS = /^(?:(?:[A-Z]?[a-z]{1,15}(?:\d[a-z]?)?)?(?:[-_./]|$))*$/;
+const WORD = "(?:[A-Z][a-z]?|[a-z]{0,2})[aeiou](?:[a-z]?[a-z]?[aeiou])*[a-z]{0,3}";
+const NUMBERS = String.raw`(?:[A-Zv]?\d+[A-Z]?|[-_.])*`;
+/** The name of an application, with one long word and its numbers: `B2BPortalV2`, `shop2024Q3v2`. */
+const NAME_WITH_NUMBERS = new RegExp(
+  `^(?=.{1,15}$)${NUMBERS}(?=[A-Za-z][a-z]{3})${WORD}${NUMBERS}$`,
+);
 
-/** Returns whether more than its look says that a place from `keysInUrls` has a key. */
-export function isLikelyKey(name: string, value: string, [start, end]: TextRange): boolean {
-  const [head, text] = [
-    value.slice(value.lastIndexOf("://", start), start),
-    value.slice(start, end),
-  ];
-  if (WEBHOOK_NAME.test(name) || AT_KEY.test(head)) return true;
+/** Returns whether a place from `keysInUrls` is a part of a path that has words, and no key. */
+export function isPlainPath(name: string, value: string, [start, end]: TextRange): boolean {
+  const head = value.slice(value.lastIndexOf("://", start), start);
+  const text = value.slice(start, end);
+  if (WEBHOOK_NAME.test(name) || !/^:\/\/[^/?]*\/[^?]*$/.test(head)) return false;
   const sign = BEFORE_KEY.exec(head + text);
-  const isPlain = LOCAL_URL.test(head) || (LINK_NAME.test(name) && !CALLS_URL.test(value));
-  if (sign !== null)
-    return !isPlain || !ONLY_WORDS.test((head + text).slice(sign.index + sign[0].length));
-  if (isPlain) return false;
-  // Names of applications and serial numbers are shorter.
-  return text.length >= 16 || /^[\da-f]+$/.test(text) || head.includes("?");
+  if (sign === null) return NAME_WITH_NUMBERS.test(text);
+  const isCheck = CHECK_NAME.test(name) || LOCAL_URL.test(head);
+  return isCheck && ONLY_WORDS.test((head + text).slice(sign.index + sign[0].length));
 }

@@ -227,7 +227,7 @@ function commentsIn(root: XmlElement): readonly Comment[] {
 /** A comment can be a line with a password that somebody has turned off. It gets that back if nothing else in it was changed. */
 function withCommentsUnmasked(before: XmlElement, edited: XmlElement): XmlElement {
   const secret = commentsIn(before).flatMap((one) =>
-    [...new Set([maskComment(one.text), commentInFile(one.text)])]
+    [...new Set([maskParameter, maskInFile, maskPasswords].map((by) => maskComment(one.text, by)))]
       .filter((masked) => masked.includes(SECRET_MASK))
       .map((masked) => ({ ...one, masked })),
   );

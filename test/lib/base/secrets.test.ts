@@ -151,15 +151,11 @@ test("MySQL's remark on whether a password was given stays", () => {
 
 test.each([
   ["url", "http://127.0.0.1:8080/B2BPortalV2/ping.jsp"],
-  ["url", "https://shop.example.org/shop2024Q3v2/health?build=a1B2c3D4e5"],
+  ["url", "https://shop.example.org/shop2024Q3v2/health"],
   ["url", "http://192.0.2.10:5678/webhook/healthz-probe"],
   ["url", "http://127.0.0.1:9000/hooks/k8s-health2"],
-  ["statusurl", "http://192.0.2.10/static/app.3f2a9c1b7d4e8f60.js"],
-  ["script", "curl -f http://localhost/5f1c9a2e-77b0-4c1d-9e3a-0b6d2f8c4a11"],
-  ["script", "curl -f https://bmc/redfish/v1/Systems/437XR1138R2"],
-  ["description", "see https://git.example.org/ops/commit/3f2a9c1b7d4e8f60a1b2"],
-  ["", "# see https://docs.example.org/document/d/1Zx81HqT0pW3kLm9QaB7/edit"],
-  ["", "# from https://git.example.org/ops/blob/3f2a9c1b7d4e8f60/hooks/route.sh"],
+  ["script", "curl -f http://localhost:5678/webhook/healthz-probe"],
+  ["", "# see https://wiki.example.org/B2BPortalV2/start"],
   ["", "# if it asks for a password: see the vault"],
 ])("a file keeps %s=%s, which displays still mask", (name, value) => {
   expect(maskInFile(name, value)).toBe(value);
@@ -168,6 +164,14 @@ test.each([
 
 test.each([
   ["recipient", "https://ntfy.example.org/%", "sesame"],
+  ["url", "https://shop.example.org/health/%", "Zk3q9Xw7Lm2Rt8Vb4Nc6"],
+  ["url", "https://shop.example.org/%/health", "Zx81HqT0pW"],
+  ["url", "http://127.0.0.1:8080/-/readiness?access=%", "Hq7Tz2Km9Wd4Xp6Bn3Lr"],
+  ["url", "https://shop.example.org/health?build=%", "shop2024Q3v2"],
+  ["script", "curl -f http://localhost/%", "5f1c9a2e-77b0-4c1d-9e3a-0b6d2f8c4a11"],
+  ["description", "see https://monitor.example.org/p/%", "3f2a9c1b7d4e8f60a1b2"],
+  ["", "# see https://docs.example.org/document/d/%/edit", "1Zx81HqT0pW3kLm9QaB7"],
+  ["", "# was: https://chat.example.org/hooks/%", "open-sesame"],
   ["url", "http://anna:%@127.0.0.1/B2BPortalV2", "sesame"],
   ["url", "https://%@example.org/", "ghp_Zx81HqT0pW3"],
   ["url", "http://127.0.0.1/health?code=%", "Zx81HqT0pW3=="],

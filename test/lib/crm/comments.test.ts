@@ -184,11 +184,12 @@ test("a line without an id adds its comment to the set that it goes into", () =>
   expect(commentsIn(root)).toHaveLength(3);
 });
 
-test("a link stays in an export, and comes back where it was masked", () => {
+test("the key of a link is masked in an export, and comes back", () => {
   const comment = "# https://example.org/d/1Zx81HqT0pW3kLm9QaB7 passwd=sesame";
   const root = loaded(`${comment}\nprimitive a IPaddr`);
   const [exported, shown] = [exportedConfiguration(root), hideSecrets(root, root)];
-  expect(commentsIn(exported)).toEqual([comment.replace("sesame", "******")]);
-  for (const masked of [exported, shown])
+  expect(commentsIn(exported)).toEqual(["# https://example.org/d/****** passwd=******"]);
+  const partly = loaded(`${comment.replace("sesame", "******")}\nprimitive a IPaddr`);
+  for (const masked of [exported, shown, partly])
     expect(commentsIn(restoreSecrets(root, masked))).toEqual([comment]);
 });

@@ -1,11 +1,12 @@
 /**
- * Running resources that a change drops. The cluster stops them, but nothing waits for that: under a new name, the same service would
- * start elsewhere meanwhile.
+ * Running resources that a change drops. The cluster stops them, but waits for that only where it recognises a replacement
+ * (lib/pacemaker/manager/doubts/replacements.ts): with another agent or other parameters, the same service would start meanwhile.
  */
 
+import { listText } from "../../base/list-text.ts";
 import type { Instant } from "../../base/time/instant.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
-import { attr, idOf } from "../../base/xml/node.ts";
+import { attr, childrenOf, idOf } from "../../base/xml/node.ts";
 import { agentOf, agentText } from "../../crm/agent-name.ts";
 import type { EditMessage } from "../../crm/message.ts";
 import { findObject, servicesIn } from "../../crm/objects.ts";
@@ -13,6 +14,7 @@ import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import { interfaceAddresses } from "../../pacemaker/cib/service-agents.ts";
 import { upgradedIfPossible } from "../../pacemaker/cib/upgrade.ts";
+import { type Things, thingsOf } from "../../pacemaker/manager/claims/things.ts";
 import { optionsIn } from "../../pacemaker/status/option-values.ts";
 import { targetRoleOf } from "../../pacemaker/status/resources.ts";
 import { Role } from "../../pacemaker/status/roles.ts";
@@ -33,24 +35,70 @@ export function leavingServices(now: XmlElement, wanted: XmlElement): readonly s
     .map(idOf);
 }
 
+/** Returns the services that `after` adds, or no longer keeps stopped. */
+function startingServices(before: XmlElement, after: XmlElement, now: Instant): readonly string[] {
+  const [was, is] = [before, after].map((root) => {
+    const enabled = configuredPrimitives(root, now).filter(
+      (one) => targetRoleOf(one) !== Role.stopped,
+    );
+    return new Set(idsOf(enabled));
+  });
+  return servicesIn(after)
+    .map(idOf)
+    .filter((id) => is!.has(id) && !was!.has(id));
+}
+
+/** Returns what a primitive stands for, as far as its own parameters tell. */
+function thingsIn(root: XmlElement, id: string): Things | undefined {
+  const { element } = findObject(root, id)!;
+  const name = agentOf(root, element);
+  if (name === undefined) return undefined;
+  const pairs = childrenOf(element, "instance_attributes").flatMap((set) => set.children);
+  const attributes = new Map(
+    pairs.map((one) => [attr(one, "name") ?? "", attr(one, "value") ?? ""]),
+  );
+  if (element.attrs.has("template")) attributes.set("template", attr(element, "template")!);
+  return thingsOf(
+    { standard: name.standard, provider: name.provider, agent: name.type, attributes },
+    [],
+  );
+}
+
 /** Returns the messages about running resources that the configuration `after` lacks. */
 export function dropMessages(
   ids: readonly string[],
-  after: XmlElement,
+  [before, after]: readonly [XmlElement, XmlElement],
   now: Instant,
   isRefused: boolean,
 ): readonly EditMessage[] {
   if (ids.length === 0) return [];
   // Scripts replace whole configurations in maintenance mode, where nothing starts.
-  const { maintenanceMode } = optionsIn(after, now).options;
+  const { maintenanceMode, stopRemovedResources } = optionsIn(after, now).options;
   if (isRefused && !maintenanceMode)
     return ids.map((id) => ({ level: "error", text: stillRunningText(id) }));
-  const effect = maintenanceMode
-    ? "it is stopped after the maintenance, and nothing waits for that"
-    : "nothing waits for its stop, so under a new name the service can run twice";
+  const starting = startingServices(before, after, now);
+  const keysOf = (id: string): readonly string[] => thingsIn(before, id)?.keys ?? [];
+  const awaited = new Map(
+    starting.map((id) => {
+      const things = thingsIn(after, id);
+      const waits = things?.isSame === "always" || findObject(before, id) === undefined;
+      return [id, (waits && things?.keys) || []];
+    }),
+  );
+  const dropped = new Set(ids.flatMap(keysOf));
+  const unrelated = starting.filter((id) => !awaited.get(id)!.some((key) => dropped.has(key)));
+  const effectOn = (id: string): string => {
+    if (!stopRemovedResources) return "the cluster is set not to stop deleted resources";
+    const stop = maintenanceMode ? "it is stopped after the maintenance" : "the cluster stops it";
+    const keys = keysOf(id);
+    const heir = starting.find((one) => awaited.get(one)!.some((key) => keys.includes(key)));
+    if (heir !== undefined) return `${stop}, and ${heir} starts only after that`;
+    if (unrelated.length === 0) return stop;
+    return `${stop}, but the start of ${listText(unrelated, 3)} may not wait for that, so the same service with another agent or other parameters can run twice`;
+  };
   return ids.map((id) => ({
     level: "warning",
-    text: `this deletes ${id} while it is running; ${effect}`,
+    text: `this deletes ${id} while it is running; ${effectOn(id)}`,
   }));
 }
 
@@ -80,15 +128,10 @@ export function possibleRenames(
   const running = new Set(
     idsOf(present.filter(({ active, name }) => active.length > 0 || unknown.has(name))),
   );
-  const enabledIn = (leaves: readonly ResourceState[]): ReadonlySet<string> =>
-    new Set(idsOf(leaves.filter((one) => !one.removed && targetRoleOf(one) !== Role.stopped)));
-  const [was, is] = [enabledIn(present), enabledIn(configuredPrimitives(after, now))];
-  const starting = servicesIn(after)
-    .map(idOf)
-    .filter((id) => is.has(id) && !was.has(id));
+  const starting = startingServices(live.root, after, now);
   const types = new Set(starting.map((one) => typeIn(after, one)));
   const renamed = dropped.filter((id) => running.has(id) && types.has(typeIn(live.root, id)));
-  return dropMessages(renamed, after, now, true);
+  return dropMessages(renamed, [live.root, after], now, true);
 }
 
 /** Returns the resources that stay, but lose an address to another one. Nothing orders their stop before its start. */

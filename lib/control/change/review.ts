@@ -72,7 +72,7 @@ const guards: Readonly<
     const { dropMessages, leavingServices } = await loadDropped();
     const { runningAmong } = await import("./running.ts");
     const running = await runningAmong(ports, leavingServices(base.root, root), isRefusing);
-    return dropMessages(running, root, ports.cluster.now(), isRefusing);
+    return dropMessages(running, [base.root, root], ports.cluster.now(), isRefusing);
   },
   async "renames-running"({ ports, change: { base, root } }) {
     return ports.cib.live

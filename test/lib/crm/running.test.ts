@@ -87,3 +87,21 @@ test("it is only a warning as long as the cluster stays in maintenance mode", as
   expect(cluster.err).toContain("WARNING: this deletes webip while it is running");
   expect(cluster.xml()).not.toContain("webip");
 });
+
+test.each([
+  ["nothing starts", "property batch-limit=1", "the cluster stops it\n"],
+  [
+    "its address goes to another resource",
+    "primitive shopip IPaddr params ip=192.0.2.1 nic=eth1",
+    "the cluster stops it, and shopip starts only after that\n",
+  ],
+  [
+    "something else starts",
+    "primitive shopip IPaddr params ip=192.0.2.2",
+    "the cluster stops it, but the start of shopip may not wait for that",
+  ],
+])("the warning of a forced load says what happens if %s", async (_, text, effect) => {
+  cluster.files.set("other", text);
+  expect(await configure("load replace other", { force: true, edit: (all) => all })).toBe(true);
+  expect(cluster.err).toContain(`this deletes webip while it is running; ${effect}`);
+});

@@ -20,11 +20,13 @@ import { withSameComments } from "./language/comments.ts";
 import { RESOURCE_ELEMENTS } from "./language/group.ts";
 import { assignIds, collectIds, freeId } from "./language/ids.ts";
 import type { ObjectKind } from "./language/kind.ts";
+import { kinds } from "./language/kinds.ts";
 import { parseNvpair } from "./language/nvset.ts";
 import { defaultSetIds } from "./language/properties.ts";
 import { parseMember } from "./language/resource-set.ts";
 import { referencedIds } from "./language/show.ts";
 import {
+  AlreadyDone,
   type Draft,
   LanguageError,
   type ParseContext,
@@ -93,7 +95,7 @@ export function createObject(before: XmlElement, kind: ObjectKind, draft: Draft)
   if (kind.word === "fencing_topology") {
     const old = sectionOf(root, "fencing-topology");
     if (elementsIn(old).length > 0) {
-      throw new LanguageError(
+      throw new AlreadyDone(
         "there is already a fencing_topology; edit it, or delete it and define all levels in one command",
       );
     }
@@ -117,11 +119,22 @@ export function createObject(before: XmlElement, kind: ObjectKind, draft: Draft)
       : kind.word !== "node" && taken.has(id);
   if (isInUse) {
     keepIds(root, taken);
-    throw new LanguageError(`${id}: id is already in use`);
+    throw idInUse(root, kind, id);
   }
   if (draft.members !== undefined) return createContainer(root, kind, draft, taken);
   const made = assignIds(draft.element, undefined, taken, isModernCib(root));
   return { root: keepIds(appendToSection(root, kind.section, made), taken), messages: [], made };
+}
+
+/** Returns the error for an id that is taken. If something of another kind has it, the wanted object is still missing. */
+export function idInUse(root: XmlElement, kind: ObjectKind, id: string): LanguageError {
+  // Newer schemas store an ms as a clone, and a user as an acl_target.
+  const isAlike = (other: ObjectKind): boolean =>
+    other === kind ||
+    [kind, other].every(({ word }) => /^(ms|clone)$/.test(word)) ||
+    [kind, other].every(({ word }) => /^(user|acl_target)$/.test(word));
+  const exists = kinds.filter(isAlike).some((one) => findOfKind(root, one, id) !== undefined);
+  return new (exists ? AlreadyDone : LanguageError)(`${id}: id is already in use`);
 }
 
 /** Frees the id of a new object if a fencing level has it: ids of levels are generated, so the level gets another one. */
@@ -230,7 +243,7 @@ function takeMembers(
   for (const id of members) {
     const found = findObject(root, id);
     if (found === undefined || !RESOURCE_ELEMENTS.has(found.element.name)) {
-      messages.push({ level: "error", text: `object ${id} does not exist` });
+      messages.push({ level: "error", text: `object ${id} does not exist`, isLeftOut: true });
     } else if (found.container !== undefined && idOf(found.container) !== owner) {
       throw new LanguageError(
         `${id} is already in ${idOf(found.container)}; remove it from there first`,
@@ -309,7 +322,7 @@ export function addMonitor(root: XmlElement, who: string, when: string): XmlElem
   const same = operations?.children.some(
     (op) => attr(op, "name") === "monitor" && attr(op, "interval") === interval,
   );
-  if (same) throw new LanguageError(`${rsc} already has a monitor op with interval ${interval}`);
+  if (same) throw new AlreadyDone(`${rsc} already has a monitor op with interval ${interval}`);
   const op = element("op", { role, interval, timeout, name: "monitor" });
   return addOperation(root, found.element, op);
 }
@@ -332,11 +345,13 @@ export function modifyGroup(
   where?: { readonly side: "after" | "before"; readonly of: string },
 ): Edit {
   const found = findObject(root, id);
-  if (found === undefined) throw new LanguageError(`object ${id} does not exist`);
+  if (found === undefined) {
+    throw new (verb === "remove" ? AlreadyDone : LanguageError)(`object ${id} does not exist`);
+  }
   if (found.element.name !== "group") throw new LanguageError(`element ${id} is not a group`);
   const inside = found.element.children.find((c) => idOf(c) === member);
   if (verb === "remove") {
-    if (inside === undefined) throw new LanguageError(`${member} is not member of ${id}`);
+    if (inside === undefined) throw new AlreadyDone(`${member} is not member of ${id}`);
     const smaller = replaceElement(found.element, inside, undefined);
     if (!smaller.children.some((c) => RESOURCE_ELEMENTS.has(c.name))) {
       throw new LanguageError(`${member} is the last member of ${id}; delete the group instead`);
@@ -345,7 +360,7 @@ export function modifyGroup(
     return { root: appendToSection(next, "resources", inside), messages: [] };
   }
   if (verb !== "add") throw new LanguageError(`modgroup subcommand ${verb} unknown`);
-  if (inside !== undefined) throw new LanguageError(`${member} is already in ${id}`);
+  if (inside !== undefined) throw new AlreadyDone(`${member} is already in ${id}`);
   const moved = takeMembers(root, id, [member]);
   const added = moved.taken[0];
   if (added === undefined) throw new LanguageError(`object ${member} does not exist`);

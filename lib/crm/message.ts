@@ -24,6 +24,8 @@ export interface EditMessage {
   readonly line?: number;
   /** Set if an operation's timeout is shorter than the agent advises, which `default-timeouts` corrects. */
   readonly isShortTimeout?: boolean;
+  /** Set if the change was made without a part of its text, which blocks the commit of a script. */
+  readonly isLeftOut?: boolean;
   /** Set if a setting is valid, but does nothing. */
   readonly isWithoutEffect?: boolean;
 }

@@ -131,11 +131,16 @@ async function readLayout(shell: Shell, session: Session): Promise<void> {
 async function runScript(shell: Shell, text: string): Promise<boolean> {
   let ok = true;
   const lines = physicalLines(text);
-  shell.report(unfinishedCommand(text));
+  const unfinished = unfinishedCommand(text);
+  shell.report(unfinished);
   for (const { text: command, line } of commandLines(text)) {
     shell.line = line;
     ok = (await shell.runLine(command, lines)) && ok;
     if (shell.hasQuit) return ok;
+  }
+  if (unfinished.length > 0) {
+    shell.line = lines.length;
+    shell.lineFailed();
   }
   return (await shell.leaveAll()) && ok;
 }

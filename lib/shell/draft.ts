@@ -101,7 +101,8 @@ export async function tryCommands(
     const isDone = isEdit
       ? (await shell.run(["configure"])) && (await shell.run(words.slice(1)))
       : await shell.run(words);
-    if (!isDone) throw new CrmError(plainMessages(messages.join("\n"), undefined));
+    if (!isDone || shell.failedLines.blockingCopy.length > 0)
+      throw new CrmError(plainMessages(messages.join("\n"), undefined));
     if (!isEdit || shell.copy === undefined) continue;
     cib.root = shell.copy.root;
     shell.copy = undefined;

@@ -146,5 +146,7 @@ export function unfinishedCommand(text: string): readonly EditMessage[] {
   const lines = physicalLines(text);
   for (const line of lines) joiner.take(line);
   const warning = "the last command is ignored, because its line ends in a backslash";
-  return joiner.open ? [{ level: "warning", text: warning, line: lines.length }] : [];
+  return joiner.open
+    ? [{ level: "warning", text: warning, line: lines.length, isLeftOut: true }]
+    : [];
 }

@@ -55,6 +55,9 @@ export class LanguageError extends CrmError {
   }
 }
 
+/** A command fails because what it asks for is so already, as in the second run of a script. That blocks no commit. */
+export class AlreadyDone extends LanguageError {}
+
 /**
  * Returns the error `syntax in CONTEXT: REMAINING WORDS`.
  * @param allowed keywords that could come next: the error suggests the nearest one

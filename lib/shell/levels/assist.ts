@@ -29,6 +29,7 @@ function plainPrimitive(root: XmlElement, id: string): XmlElement {
 
 const template: Command = {
   name: "template",
+  changes: "working copy",
   summary: "create a template from several primitives",
   usage: "<rsc> <rsc>...",
   min: 1,
@@ -65,6 +66,7 @@ async function create(shell: Shell, word: string, ...words: readonly string[]): 
 
 const weakBond: Command = {
   name: "weak-bond",
+  changes: "working copy",
   summary: "keep independent resources on the same node",
   usage: "<rsc> <rsc>...",
   min: 2,

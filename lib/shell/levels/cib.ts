@@ -3,6 +3,7 @@ import { maskedDifference } from "../../crm/secrets.ts";
 import { isChanged } from "../../crm/working-copy.ts";
 import { cibDoc } from "../../pacemaker/cib/document.ts";
 import { changeNow, strictnessOf } from "./changes.ts";
+import { failureText } from "./failed-lines.ts";
 import type { Command, Level, Shell } from "./shell.ts";
 
 async function shadowNames(shell: Shell): Promise<readonly string[]> {
@@ -26,6 +27,7 @@ function canSwitch(shell: Shell): boolean {
 
 const fresh: Command = {
   name: "new",
+  changes: "choice of CIB",
   summary: "create a new shadow CIB",
   usage: "[<name>] [withstatus] [force] [empty]",
   min: 0,
@@ -45,6 +47,7 @@ const fresh: Command = {
       force: words.some((w) => w === "force" || w === "--force") || shell.switches.force,
       empty: words.includes("empty"),
     });
+    shell.failedLines.forgetShadow(name);
     shell.info(`${name} shadow CIB created`);
     await shell.ports.shadow.use(name);
     shell.copy = undefined;
@@ -54,6 +57,7 @@ const fresh: Command = {
 
 const use: Command = {
   name: "use",
+  changes: "choice of CIB",
   summary: "change working CIB",
   usage: "[<name>|live] [withstatus]",
   min: 0,
@@ -97,6 +101,7 @@ const reset: Command = {
     if (name === undefined || !canSwitch(shell)) return false;
     await shell.ports.shadow.create(name, { force: true, empty: false });
     shell.copy = undefined;
+    shell.failedLines.forgetShadow(name);
     shell.info(`copied live CIB to ${name}`);
     return true;
   },
@@ -112,6 +117,11 @@ const commit: Command = {
   async run(shell, [given]) {
     const name = nameOrCurrent(shell, given);
     if (name === undefined) return false;
+    const failed = shell.failedLines.blockingShadow(name);
+    if (failed.length > 0 && !shell.switches.force) {
+      shell.error(`${name}: nothing was committed to the cluster, because ${failureText(failed)}`);
+      return false;
+    }
     const { shadow } = shell.ports;
     const { root } = await shadow.read(name);
     const ports = { ...shell.ports, cib: shadow.original() };
@@ -153,6 +163,7 @@ const diff: Command = {
 
 const importFile: Command = {
   name: "import",
+  changes: "choice of CIB",
   summary: "create a shadow CIB from a file",
   usage: "<file> [<name>]",
   min: 1,
@@ -166,6 +177,7 @@ Reads the configuration from a saved CIB or a scheduler input, which can be comp
     const doc = cibDoc(await shell.ports.host.readXml(file));
     const { force } = shell.switches;
     await shell.ports.shadow.create(name, { force, empty: true });
+    shell.failedLines.forgetShadow(name);
     await shell.ports.shadow.use(name);
     shell.copy = undefined;
     const isDone = await changeNow(shell, "own", () => doc.root);

@@ -15,9 +15,9 @@ import { droppedProtections } from "../../control/change/protections.ts";
 import { heldByRunning, runningAmong } from "../../control/change/running.ts";
 import { agentOf } from "../../crm/agent-name.ts";
 import { advisedAction } from "../../crm/checks/objects.ts";
-import { addOperation, erase, modifyGroup } from "../../crm/edit.ts";
+import { addOperation, erase, idInUse, modifyGroup } from "../../crm/edit.ts";
 import { RESOURCE_ELEMENTS } from "../../crm/language/group.ts";
-import { checkId, LanguageError } from "../../crm/language/syntax.ts";
+import { AlreadyDone, checkId, LanguageError } from "../../crm/language/syntax.ts";
 import {
   findObject,
   isModernCib,
@@ -34,6 +34,7 @@ import type { Command } from "./shell.ts";
 
 const remove: Command = {
   name: "delete",
+  changes: "working copy",
   aliases: ["rm"],
   summary: "delete CIB objects",
   usage: "[--force] <id> [<id>...]",
@@ -66,13 +67,16 @@ groups, must be stopped first; it waits for one that is still stopping.`,
       ids.filter((id) => !held.has(id)),
     );
     applyEdit(shell, change);
-    return change.ok && held.size === 0;
+    // The objects that are absent have been reported.
+    if (!change.ok && held.size === 0) throw new AlreadyDone();
+    return held.size === 0;
   },
   complete: (shell) => completeIds(shell, []),
 };
 
 const rename: Command = {
   name: "rename",
+  changes: "working copy",
   summary: "rename a CIB object",
   usage: "<old-id> <new-id>",
   min: 2,
@@ -81,11 +85,12 @@ const rename: Command = {
   async run(shell, [from = "", to = ""]) {
     const { root } = await shell.workingCopy();
     const found = findObject(root, from);
-    if (found === undefined) throw new LanguageError(`object ${from} does not exist`);
-    checkId(to);
-    if (isIdInUse(root, to)) {
-      throw new LanguageError(`${to}: id is already in use`);
+    if (found === undefined) {
+      const isRenamed = findObject(root, to) !== undefined;
+      throw new (isRenamed ? AlreadyDone : LanguageError)(`object ${from} does not exist`);
     }
+    checkId(to);
+    if (isIdInUse(root, to)) throw idInUse(root, found.kind, to);
     if (found.kind.word === "node" || found.kind.word === "fencing_topology") {
       throw new LanguageError(`a ${found.kind.word} cannot be renamed`);
     }
@@ -100,6 +105,7 @@ const rename: Command = {
 
 const modgroup: Command = {
   name: "modgroup",
+  changes: "working copy",
   summary: "modify group",
   usage: "<group> {add <rsc> [{after|before} <rsc>] | remove <rsc>}",
   min: 3,
@@ -159,6 +165,7 @@ function withAdvisedTimeouts(
 
 const defaultTimeouts: Command = {
   name: "default-timeouts",
+  changes: "working copy",
   summary: "set timeouts for operations to minimums from the meta-data",
   usage: "<id> [<id>...]",
   min: 1,
@@ -192,6 +199,7 @@ const defaultTimeouts: Command = {
 
 const eraseAll: Command = {
   name: "erase",
+  changes: "working copy",
   summary: "erase the CIB",
   usage: "[nodes]",
   min: 0,
@@ -220,6 +228,7 @@ const eraseAll: Command = {
 
 const upgrade: Command = {
   name: "upgrade",
+  changes: "working copy",
   summary: "upgrade the CIB to version 1.0",
   usage: "[force]",
   min: 0,
@@ -273,6 +282,7 @@ function setValue(root: XmlElement, path: string, value: string): XmlElement {
 
 const set: Command = {
   name: "set",
+  changes: "working copy",
   summary: "set an attribute value",
   usage: "<id>.[<op>.[<interval>.]]<attribute> <value>",
   min: 2,

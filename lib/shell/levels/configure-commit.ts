@@ -17,9 +17,11 @@ import { showText } from "../../crm/show-text.ts";
 import { isChanged, openCopy, type WorkingCopy, withStateOf } from "../../crm/working-copy.ts";
 import { type CibDoc, versionText } from "../../pacemaker/cib/document.ts";
 import { reportFindings, reviewIn } from "./changes.ts";
+import { blockingLines, linesWithErrors } from "./configure-blocked.ts";
 import { announceInterruption, plan, planCopy } from "./configure-plan.ts";
 import { maskedCopy } from "./configure-show.ts";
 import { verify } from "./configure-verify.ts";
+import { failureText } from "./failed-lines.ts";
 import { settleIfWanted } from "./resource-common.ts";
 import type { Command, Shell } from "./shell.ts";
 
@@ -58,6 +60,15 @@ async function isPlanAccepted(
   return report.isEmpty || (await shell.confirm("Do you want to commit this? ", true));
 }
 
+/** Returns false, after reporting the reason, if failed lines of a script block the commit. A person who has typed one command is asked. */
+async function isComplete(shell: Shell, copy: WorkingCopy): Promise<boolean> {
+  const lines = blockingLines(shell, copy);
+  if (lines.length === 0 || (await shell.confirm("Do you still want to commit? ", false)))
+    return true;
+  shell.error(shell.failedLines.refusal(lines));
+  return false;
+}
+
 /** Verifies and sends the changes. Returns false if nothing was written, after reporting the reason. */
 async function commitCopy(shell: Shell, options: CommitOptions = {}): Promise<boolean> {
   const copy = shell.copy;
@@ -68,11 +79,15 @@ async function commitCopy(shell: Shell, options: CommitOptions = {}): Promise<bo
   }
   // The end of a script must not write what the check of its plan has refused.
   if (options.check !== undefined) shell.hasPlanned = true;
-  let change = await reviewIn(shell, "commit", copy, options.force || shell.switches.force);
+  const isForced = options.force || shell.switches.force;
+  if (!isForced && !(await isComplete(shell, copy))) return false;
+  let change = await reviewIn(shell, "commit", copy, isForced);
   reportFindings(shell, change.findings);
   if (change.refusedBy.length > 0) {
     if (!shell.interactive) {
       shell.error("nothing was committed because of these errors");
+      const lines = linesWithErrors(shell, change);
+      if (lines.length > 0) shell.info(failureText(lines));
       return false;
     }
     if (!(await shell.confirm("Do you still want to commit? ", false))) return false;
@@ -123,6 +138,8 @@ async function write(
   if (outcome.kind === "done") {
     shell.debug("CIB commit successful");
     shell.copy = undefined;
+    shell.failedLines.forgetCopy();
+    shell.failedLines.committedAt = shell.line;
     shell.hasPlanned = false;
     shell.exit = Exit.ok;
     await settleIfWanted(shell);
@@ -211,7 +228,8 @@ const commit: Command = {
   min: 0,
   max: 5,
   help: `
-Checks the changes and writes them to the cluster. Errors prevent this unless you add force.
+Checks the changes and writes them to the cluster. Errors prevent this unless you add force. In a
+script, so does a line that has failed, unless its object exists already or it deletes what is absent.
 
 If someone else has changed the configuration since it was read, you are asked. A script's commit keeps
 both changes. It fails if both have changed the same object, option or node attribute, if the script has
@@ -242,6 +260,7 @@ const refresh: Command = {
       return true;
     }
     shell.copy = openCopy(await shell.ports.cib.queryConfiguration());
+    shell.failedLines.forgetCopy();
     return true;
   },
 };
@@ -287,6 +306,8 @@ export async function leaveConfigure(shell: Shell): Promise<boolean> {
   if (isAsked && !(await shell.confirm(question, true))) return true;
   const done = await commitCopy(shell, { isAnnounced: isAsked });
   if (!done) shell.writeFailed = true;
+  // The changes are lost, which the commit of their shadow CIB has to know.
+  if (!done && shell.failedLines.blockingCopy.length === 0) shell.lineFailed();
   return done || !isAsked;
 }
 

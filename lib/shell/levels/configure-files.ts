@@ -52,7 +52,7 @@ const save: Command = {
 };
 
 /** A saved configuration contains the passwords of fence devices. */
-const SECRET_MODE = 0o600;
+export const SECRET_MODE = 0o600;
 
 export const LOAD_MODES = ["replace", "update", "push"];
 
@@ -168,6 +168,7 @@ export async function applyLoaded(
 
 const load: Command = {
   name: "load",
+  changes: "working copy",
   summary: "import the CIB from a file",
   usage: "[xml] {replace|update|push} <file>",
   min: 2,
@@ -205,6 +206,7 @@ function loadEdited(shell: Shell, { root }: WorkingCopy, selection: Selection, t
 
 const edit: Command = {
   name: "edit",
+  changes: "working copy",
   summary: "edit CIB objects",
   usage: "[xml] [<id>...]",
   min: 0,
@@ -238,6 +240,7 @@ const edit: Command = {
 
 const filter: Command = {
   name: "filter",
+  changes: "working copy",
   summary: "filter CIB objects",
   usage: "<program> [xml] [<id>...]",
   min: 1,

@@ -1,21 +1,28 @@
 /** Commands that create objects: primitive, group, location, property and so on, and monitor and xml. */
 
 import { table } from "../../base/table.ts";
-import { attr, type XmlElement } from "../../base/xml/node.ts";
+import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { providerLookup } from "../../crm/agent-name.ts";
 import { checkChangedSettings } from "../../crm/checks/settings.ts";
-import { addMonitor, createObject, parseContext, USUAL_STYLE } from "../../crm/edit.ts";
+import { addMonitor, createObject, idInUse, parseContext, USUAL_STYLE } from "../../crm/edit.ts";
 import { setOptions } from "../../crm/former-options.ts";
 import { collectIds } from "../../crm/language/ids.ts";
 import { lowerKeywords } from "../../crm/language/keywords.ts";
 import type { ObjectKind } from "../../crm/language/kind.ts";
 import { kindOfWord, kinds } from "../../crm/language/kinds.ts";
 import { showObject } from "../../crm/language/show.ts";
-import { LanguageError } from "../../crm/language/syntax.ts";
+import { type Draft, LanguageError } from "../../crm/language/syntax.ts";
 import { readXmlObject } from "../../crm/language/xml-object.ts";
 import { putObject } from "../../crm/merge.ts";
 import type { Edit } from "../../crm/message.ts";
-import { configurationOf, isModernCib, nodeNames, schemaVersionOf } from "../../crm/objects.ts";
+import {
+  configurationOf,
+  findObject,
+  isModernCib,
+  nodeNames,
+  schemaVersionOf,
+} from "../../crm/objects.ts";
+import type { WorkingCopy } from "../../crm/working-copy.ts";
 import { completeObject } from "./complete-objects.ts";
 import type { Command, Shell } from "./shell.ts";
 
@@ -25,6 +32,7 @@ export function applyEdit(shell: Shell, edit: Edit): void {
   if (copy === undefined) throw new LanguageError("no configuration is open");
   shell.copy = { ...copy, root: edit.root };
   shell.report(edit.messages);
+  if (edit.messages.some(({ isLeftOut }) => isLeftOut)) shell.lineFailed();
   // Interactive users see typos immediately, not only at the commit.
   if (shell.prompts && shell.options["check-frequency"] === "always") {
     shell.report(checkChangedSettings(copy.root, edit.root));
@@ -103,6 +111,7 @@ function objectCommand(kind: ObjectKind): Command {
   const help = helpTexts[kind.word];
   return {
     name: kind.word,
+    changes: "working copy",
     ...(kind.aliases === undefined ? {} : { aliases: kind.aliases }),
     summary: summaries[kind.word] ?? `define a ${kind.word}`,
     usage: kind.usage,
@@ -111,7 +120,8 @@ function objectCommand(kind: ObjectKind): Command {
     ...(help === undefined ? {} : { help }),
     async run(shell, words) {
       if (!shell.prompts) shell.ports.cluster.prepare?.();
-      const { root } = await shell.workingCopy();
+      const copy = await shell.workingCopy();
+      const { root } = copy;
       if (kindOfWord(kind.word, schemaVersionOf(root)) === undefined) {
         throw new LanguageError(
           `syntax: ${[kind.word, ...words].join(" ")} (the schema of this CIB does not support ${kind.word}; "upgrade force" updates it)`,
@@ -124,14 +134,31 @@ function objectCommand(kind: ObjectKind): Command {
       const context = parseContext(root, providerLookup(shell.ports.agents));
       const lowered = isModern ? lowerKeywords(words) : words;
       const draft = kind.parse(lowered, context);
+      if (!shell.prompts) refuseStrayMembers(copy, draft);
       const edit =
         kind.word === "property" ? setOptions(root, draft) : createObject(root, kind, draft);
       applyEdit(shell, edit);
+      shell.failedLines.definitions.set(idOf(draft.element) || kind.word, shell.line);
       reportUnrepresentable(shell, kind, edit);
       return true;
     },
     complete: (shell, words) => completeObject(shell, kind, words),
   };
+}
+
+/** A group that exists is not defined again, so a member that the script has added to its line would start alone. @throws LanguageError */
+function refuseStrayMembers({ base, root }: WorkingCopy, { element, members = [] }: Draft): void {
+  const id = idOf(element);
+  const old = members.length > 0 ? findObject(root, id)?.element : undefined;
+  if (old?.name !== element.name) return;
+  const stray = members.filter(
+    (member) => !findObject(base.root, member) && !findObject(root, member)?.container,
+  );
+  if (stray.length === 0) return;
+  const how = old.name === "group" ? "modgroup" : "load update";
+  throw new LanguageError(
+    `${id}: id is already in use, by a ${old.name} without ${stray.join(" ")}; "${how}" changes its members`,
+  );
 }
 
 /** Informs the user if the new object can only be shown as XML. */
@@ -151,6 +178,7 @@ function reportUnrepresentable(shell: Shell, kind: ObjectKind, { root, made }: E
 
 const monitor: Command = {
   name: "monitor",
+  changes: "working copy",
   summary: "add monitor operation to a primitive",
   usage: "<rsc>[:<role>] <interval>[:<timeout>]",
   min: 2,
@@ -170,6 +198,7 @@ Sets how often a resource is checked, and how long a check can take.
 export function createFromXml(root: XmlElement, text: string): XmlElement {
   const { kind, element } = readXmlObject(text);
   const taken = collectIds(configurationOf(root));
+  if (taken.has(idOf(element))) throw idInUse(root, kind, idOf(element));
   for (const id of collectIds(element)) {
     if (taken.has(id)) throw new LanguageError(`${id}: id is already in use`);
   }
@@ -178,6 +207,7 @@ export function createFromXml(root: XmlElement, text: string): XmlElement {
 
 const xml: Command = {
   name: "xml",
+  changes: "working copy",
   summary: "raw xml",
   usage: "'<element>'",
   min: 1,

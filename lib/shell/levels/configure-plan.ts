@@ -12,6 +12,7 @@ import type { PlanFormat, PlanReport } from "../../crm/ports.ts";
 import { isChanged, type WorkingCopy } from "../../crm/working-copy.ts";
 import { cibDoc } from "../../pacemaker/cib/document.ts";
 import { reportFindings, reviewIn } from "./changes.ts";
+import { blockingLines } from "./configure-blocked.ts";
 import { LOAD_MODES, type LoadRequest, loadFile, loadRequest } from "./configure-files.ts";
 import type { Command, Shell } from "./shell.ts";
 
@@ -91,7 +92,8 @@ The last line is the number of the plan. "commit --check NUMBER" commits only if
     if (copy === undefined) return false;
     const change = await reviewIn(shell, "commit", copy);
     reportFindings(shell, change.findings);
-    if (change.refusedBy.length > 0) {
+    const isBlocked = !shell.switches.force && blockingLines(shell, copy).length > 0;
+    if (isBlocked || change.refusedBy.length > 0) {
       shell.error("these changes cannot be committed, so there is no plan");
       return false;
     }

@@ -209,6 +209,7 @@ function typeWords(): readonly string[] {
 
 const schema: Command = {
   name: "schema",
+  changes: "working copy",
   summary: "set or display current CIB RNG schema",
   usage: "[<schema>]",
   min: 0,

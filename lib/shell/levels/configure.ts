@@ -86,6 +86,7 @@ export const configure: Level = {
     const copy = shell.copy;
     if (copy !== undefined && isChanged(copy) && !(await leaveConfigure(shell))) return false;
     shell.copy = undefined;
+    shell.failedLines.closeCopy(shell.ports.cib.name);
     return true;
   },
 };

@@ -11,12 +11,13 @@ import { columns } from "../../crm/agent-page.ts";
 import { commandNamed } from "../../crm/command-name.ts";
 import { splitWords } from "../../crm/language/lexer.ts";
 import { lineOfWord, type PastedProblem, pastedInLine } from "../../crm/language/pasted.ts";
-import { LanguageError } from "../../crm/language/syntax.ts";
+import { AlreadyDone, LanguageError } from "../../crm/language/syntax.ts";
 import { type EditMessage, hasErrors } from "../../crm/message.ts";
 import { defaultOptions, preferredProgram, type UserOptions } from "../../crm/options.ts";
 import type { Ports } from "../../crm/ports.ts";
 import { isChanged, openCopy, type WorkingCopy } from "../../crm/working-copy.ts";
 import { commandHint, findAbbreviated, levelsBelow, namesIn } from "./command-word.ts";
+import { FailedLines } from "./failed-lines.ts";
 import { helpFor } from "./help.ts";
 
 /** One command of a level. */
@@ -34,6 +35,8 @@ export interface Command {
   readonly help?: string;
   /** True if the command works but is not listed or offered by completion. */
   readonly hidden?: boolean;
+  /** What it changes. If it fails in a script, the lines after it would do something else than was meant. */
+  readonly changes?: "working copy" | "choice of CIB";
   /** Runs the command. Returns false after reporting an error if it fails. */
   run(shell: Shell, words: readonly string[]): Promise<boolean>;
   /** Returns candidates for the last of `words`. */
@@ -99,6 +102,8 @@ export class Shell {
   line: number | undefined;
   /** True once a change could not be written, so that the program must fail. */
   writeFailed = false;
+  /** Stays empty at a prompt, where the user sees each error before the commit. */
+  readonly failedLines = new FailedLines();
   /** The exit code of the program if no command has failed. */
   exit: ExitCode = Exit.ok;
   /** True if changes were planned in this level: from then on only `commit` writes them, not the end of a script. */
@@ -247,10 +252,18 @@ export class Shell {
     }
   }
 
+  /** Notes that the current line was not carried out, or only in part, so that a script does not commit the rest. */
+  lineFailed(): false {
+    if (this.prompts || this.readingPreferences) return false;
+    if (this.stack.some(({ name }) => name === "configure")) this.failedLines.addToCopy(this.line);
+    else this.failedLines.addToShadow(this.ports.cib.name, this.line);
+    return false;
+  }
+
   /** Prints the usage of a command. */
   usage(command: Command): false {
     this.terminal.err(`usage: ${command.name} ${command.usage}`.trimEnd().concat("\n"));
-    return false;
+    return this.lineFailed();
   }
 
   /** Reports pasted characters, each with its own line of `script`. Returns false if the command must not run. */
@@ -269,11 +282,12 @@ export class Shell {
 
   /** Runs one line, which can be a command of `script`. Returns false after reporting an error if it fails. */
   async runLine(text: string, script?: readonly string[]): Promise<boolean> {
-    if (!this.acceptsPasted(pastedInLine(text), script)) return false;
+    if (!this.acceptsPasted(pastedInLine(text), script)) return this.lineFailed();
     let words: readonly string[];
     try {
       words = splitWords(text);
     } catch (error) {
+      this.lineFailed();
       return this.failed(error);
     }
     return words.length === 0 ? true : await this.run(words);
@@ -329,8 +343,7 @@ export class Shell {
     const command = named(word);
     if (command !== undefined) {
       if (helpAsked([word, ...rest], []) !== undefined) return await this.help([word], level);
-      if (rest.length < command.min || rest.length > command.max) return this.usage(command);
-      return await command.run(this, rest);
+      return await this.runCommand(command, rest);
     }
     if (levelsBelow(level).includes(word)) return await this.descend(word, rest);
     if (HELP_WORDS.has(word)) return await this.help(rest, level);
@@ -345,10 +358,27 @@ export class Shell {
     const match = findAbbreviated(word, level);
     if (match === undefined) {
       this.error(`syntax: ${words.join(" ")}${commandHint(word, level, this.levelNamed("top"))}`);
-      return false;
+      return this.lineFailed();
     }
     if (!match.isPrefix) this.info(`"${word}" is accepted as "${match.word}"`);
     return await this.dispatch([match.word, ...rest]);
+  }
+
+  private async runCommand(command: Command, words: readonly string[]): Promise<boolean> {
+    let ok: boolean;
+    try {
+      const fits = words.length >= command.min && words.length <= command.max;
+      ok = fits ? await command.run(this, words) : this.usage(command);
+    } catch (error) {
+      ok = this.failed(error);
+      if (error instanceof AlreadyDone) return false;
+    }
+    if (command.changes === "working copy" && !ok) this.lineFailed();
+    if (command.changes === "choice of CIB" && !this.prompts) {
+      if (ok) this.failedLines.choiceMade();
+      else this.failedLines.choiceFailed(this.line);
+    }
+    return ok;
   }
 
   /** Enters a level. If more words follow, runs them there and returns. */

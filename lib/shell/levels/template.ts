@@ -142,6 +142,7 @@ const show: Command = {
 
 const apply: Command = {
   name: "apply",
+  changes: "working copy",
   summary: "add the objects to the working copy",
   usage: "[update|replace] [<config>]",
   min: 0,

@@ -149,7 +149,7 @@ test("verify accepts a device for every node, a watchdog, or disabled fencing", 
 
 test("unknown devices and targets in levels cause warnings, and so does deleting a device that they use", async () => {
   const levels = "server6: f,g server9: f pattern:^x f attr:rack=1 f";
-  const text = await messagesOf(DEVICE, `fencing_topology ${levels}`);
+  const text = await messagesOf(DEVICE, `fencing_topology ${levels}`, "commit force");
   for (const part of [
     "resource g does not exist",
     "target server9 not a node",
@@ -167,7 +167,11 @@ test("an incomplete level is refused, and a resource can be called fencing", asy
     "not of the form attr:NAME=VALUE or",
   );
   expect(
-    await messagesOf("fencing_topology server6: f", `primitive fencing ${DEVICE.slice(12)}`),
+    await messagesOf(
+      DEVICE,
+      "fencing_topology server6: f",
+      `primitive fencing ${DEVICE.slice(12)}`,
+    ),
   ).toBe("");
   expect(cluster.xml()).toContain('index="1" id="fencing-0"');
 });

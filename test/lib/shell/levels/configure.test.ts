@@ -63,7 +63,7 @@ test.each<Row>([
   ["rename l o", refused("already in use")],
   ["rename a c", refused("node cannot be renamed")],
   ["rename web www", refused("web is running")],
-  ["delete web l", { ...refused("web"), changes: ["-l"] }],
+  ["delete web l", refused("web is running")],
   ["delete -f web", changed("group site db", "-web")],
   ["delete typo", refused("typo")],
   ["erase", refused("resources are running: web")],

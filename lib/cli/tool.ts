@@ -47,11 +47,12 @@ export interface Session {
   readStdin(kind?: InputKind): Promise<Uint8Array>;
   /** Rejects with CrmError naming the path, also if the file is not of this kind or too large for it. XML is unpacked. */
   readFile(path: string, kind?: InputKind): Promise<Uint8Array>;
+  /** @param mode of a new file; also of an old one that everybody can read, if the mode forbids that */
   writeFile(path: string, data: Uint8Array | string, mode?: number): Promise<void>;
   /** A CIB file that exists only in memory. It is kept as a tree, since parsing a large one is slow. */
   readonly memoryCib?: { readonly path: string; root: XmlElement };
   /** Writes a long file piece by piece, so that it is never in memory as a whole. Rejects with CrmError naming the path. */
-  writePieces(path: string, pieces: Iterable<Uint8Array>): Promise<void>;
+  writePieces(path: string, pieces: Iterable<Uint8Array>, mode?: number): Promise<void>;
   /** Makes a folder with its parents. A session whose files are in memory needs none. */
   makeFolder?(path: string): void;
   exists(path: string): boolean;

@@ -122,7 +122,8 @@ export async function writeCibFile(
   { root }: CibDoc,
 ): Promise<void> {
   if (path === session.memoryCib?.path) session.memoryCib.root = root;
-  else await session.writeFile(path, writeXml(root), 0o600);
+  // A file that is edited keeps the mode that its owner has chosen.
+  else await session.writeFile(path, writeXml(root), session.exists(path) ? undefined : 0o600);
 }
 
 async function openFile(

@@ -14,9 +14,23 @@ import { diskErrorText } from "./disk-error.ts";
 import { nodeFs } from "./engine/builtin.ts";
 import { fileExists, writeFileBytes, writeFilePieces } from "./ffi/file.ts";
 
+const OTHERS_READ = 0o004;
+
 function fileError(path: string, error: unknown): CrmError {
   const { text, exit } = diskErrorText(path, error);
   return new CrmError(text, exit);
+}
+
+/** A mode applies only to a new file. One that exists and that everybody can read would show what the mode is meant to hide. @throws CrmError */
+function closeToOthers(path: string, mode: number | undefined): void {
+  if (mode === undefined || (mode & OTHERS_READ) !== 0 || !fileExists(path)) return;
+  try {
+    const old = nodeFs().statSync(path);
+    if (old.isFile() && (old.mode & OTHERS_READ) !== 0) nodeFs().chmodSync(path, old.mode & mode);
+  } catch (error) {
+    const { text, exit } = diskErrorText(path, error);
+    throw new CrmError(`${text}; everybody can read this file, so write to another one`, exit);
+  }
 }
 
 async function read(
@@ -56,6 +70,7 @@ export const namedFiles: Pick<
   readFile: (path, kind = inputs.other) => read(path, kind, () => readBounded(path, kind)),
   async writeFile(path, data, mode) {
     const bytes = typeof data === "string" ? encodeText(data) : data;
+    closeToOthers(path, mode);
     if (writeFileBytes(path, bytes, mode)) return;
     try {
       nodeFs().writeFileSync(path, bytes, mode === undefined ? {} : { mode });
@@ -63,10 +78,11 @@ export const namedFiles: Pick<
       throw fileError(path, error);
     }
   },
-  async writePieces(path, pieces) {
+  async writePieces(path, pieces, mode) {
+    closeToOthers(path, mode);
     try {
-      if (writeFilePieces(path, pieces)) return;
-      nodeFs().writeFileSync(path, "");
+      if (writeFilePieces(path, pieces, mode)) return;
+      nodeFs().writeFileSync(path, "", mode === undefined ? {} : { mode });
       for (const piece of pieces) nodeFs().appendFileSync(path, piece);
     } catch (error) {
       throw fileError(path, error);

@@ -12,6 +12,7 @@ import { nodeNames } from "../../crm/objects.ts";
 import { withStateOf } from "../../crm/working-copy.ts";
 import { type CibDoc, cibDoc, sectionOf } from "../../pacemaker/cib/document.ts";
 import type { Injections } from "../../pacemaker/simulate/inject.ts";
+import { SECRET_MODE } from "./configure-files.ts";
 import { completeResources, resourceNamed } from "./resource-common.ts";
 import type { Command, Level, Shell } from "./shell.ts";
 
@@ -73,7 +74,7 @@ const save: Command = {
   min: 1,
   max: 1,
   async run(shell, [file = ""]) {
-    await shell.ports.host.writeText(file, writeXml((await currentDoc(shell)).root));
+    await shell.ports.host.writeText(file, writeXml((await currentDoc(shell)).root), SECRET_MODE);
     return true;
   },
 };

@@ -10,6 +10,7 @@ import { FencingLevel } from "../../pacemaker/view/fencing.ts";
 import { selfCommand } from "../../runtime/command-line.ts";
 import { isStartedAsDaemon, reportReady, startDaemon } from "../../runtime/daemonize.ts";
 import { needNoNewThreads } from "../../runtime/engine/process-settings.ts";
+import { OUTPUT_MODE } from "../output/tool-output.ts";
 import { type MonitoredCib, openMonitoredCib } from "./monitored-cib.ts";
 import { type ClusterReading, noStatus, notConnected, renderStatus } from "./status-display.ts";
 import type { StatusFormat, StatusRequest } from "./status-request.ts";
@@ -87,7 +88,8 @@ async function follow(
         snapshot && (renderStatus(snapshot, asked, session, cluster.daemonState).out ?? "");
       if (screen !== undefined) screen.show((asked) => render(asked) ?? CONNECTING);
       else if (file === undefined) session.print(render(request) ?? `${CLEAR}${CONNECTING}`);
-      else await session.writeFile(file, render(request) ?? noStatus(cluster, request, session));
+      else
+        await save(session, request, file, render(request) ?? noStatus(cluster, request, session));
       reportReady();
       const changed = cluster.changed(snapshot === undefined ? 1000 : interval);
       await (screen?.until(changed) ?? changed);
@@ -101,6 +103,17 @@ async function follow(
 function outputFile(given: ParsedOptions): string | undefined {
   const file = given.value("output-to") ?? given.value("as-html");
   return file === "-" ? undefined : file;
+}
+
+/** A page is for a web server, and a file that exists has the mode that its readers need. The status has no passwords. */
+function save(
+  session: Session,
+  { format }: StatusRequest,
+  file: string,
+  text: string,
+): Promise<void> {
+  const isOpen = format === "html" || session.exists(file);
+  return session.writeFile(file, text, isOpen ? undefined : OUTPUT_MODE);
 }
 
 /** Whether to show the status once instead of following it. */
@@ -183,7 +196,7 @@ export async function runMonitor(given: ParsedOptions, session: Session): Promis
     const result = await showOnce(cluster, request, session);
     const isRead = cluster.reason === "";
     if (!isRead || file === undefined) return result;
-    await session.writeFile(file, result.out ?? "");
+    await save(session, request, file, result.out ?? "");
     return { exit: result.exit };
   } finally {
     cluster.close();

@@ -195,6 +195,9 @@ export class ToolOutput {
   }
 }
 
+/** The mode of the files that tools save, as in Pacemaker. A configuration or a graph has passwords. */
+export const OUTPUT_MODE = 0o640;
+
 export type ToolBody = (
   given: ParsedOptions,
   session: Session,
@@ -222,7 +225,7 @@ export function withOutput(body: ToolBody): Tool["run"] {
     }
     const path = options.value("output-to");
     if (path === undefined || path === "-") return result;
-    await session.writeFile(path, result.out ?? "");
+    await session.writeFile(path, result.out ?? "", OUTPUT_MODE);
     return { ...result, out: "" };
   };
 }

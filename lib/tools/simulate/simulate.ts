@@ -34,7 +34,7 @@ import {
 import { type Simulation, simulate } from "../../pacemaker/simulate/run.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
 import { logStatus } from "../monitor/status-log.ts";
-import type { ToolBody, ToolOutput } from "../output/tool-output.ts";
+import { OUTPUT_MODE, type ToolBody, type ToolOutput } from "../output/tool-output.ts";
 import {
   type Clock,
   clockOf,
@@ -110,12 +110,12 @@ async function saveGraphs(
   if (schedule === undefined) return;
   if (graph !== undefined) {
     const { graphPieces } = await import("../../pacemaker/render/graph-xml.ts");
-    await session.writePieces(graph, graphPieces(schedule.graph));
+    await session.writePieces(graph, graphPieces(schedule.graph), OUTPUT_MODE);
   }
   if (dot === undefined) return;
   const { dotText } = await import("../../pacemaker/render/dot.ts");
   const text = dotText(schedule.actions, allActions, verbosity > 0);
-  await session.writeFile(dot, text);
+  await session.writeFile(dot, text, OUTPUT_MODE);
 }
 
 function failuresOf(given: ParsedOptions) {
@@ -252,10 +252,12 @@ async function carryOut(
   }
   const stored = withInjections(steps.injections, input.stored, clock, print, output);
   const doc = stored === input.stored ? input.doc : upgraded(stored.root);
-  if (files.input !== undefined) await session.writeFile(files.input, writeXml(stored.root));
+  if (files.input !== undefined)
+    await session.writeFile(files.input, writeXml(stored.root), OUTPUT_MODE);
   // Without a simulated transition, the output is the same as the input.
   const saveOutput = execute ? undefined : files.output;
-  if (saveOutput !== undefined) await session.writeFile(saveOutput, writeXml(stored.root));
+  if (saveOutput !== undefined)
+    await session.writeFile(saveOutput, writeXml(stored.root), OUTPUT_MODE);
   if (!schedule) return output.finish(Exit.ok);
   const simulation = simulate(doc, {
     isLive: steps.isLive && !session.env["CIB_file"],
@@ -320,7 +322,7 @@ async function report(
   print.section(() => statusLines(revised, "Revised Cluster Status", shown, localTime));
   print.xml(() => statusXml("revised_cluster_status", revised, shown, localTime));
   const result = withSchemaOf(r.stored.root, execution.doc.root);
-  if (saveOutput !== undefined) await session.writeFile(saveOutput, writeXml(result));
+  if (saveOutput !== undefined) await session.writeFile(saveOutput, writeXml(result), OUTPUT_MODE);
   await r.store?.(result);
   return output.finish(isOver ? Exit.ok : Exit.error);
 }

@@ -369,6 +369,14 @@ const tools: readonly Deliberate[] = [
     why: "Directories have no fixed order.",
   },
   {
+    what: "In a script, a line of `configure` that fails or names a missing member blocks the commit, unless its object exists already or it deletes what is absent. crmsh commits the rest.",
+    why: "Without the line of its group, a database would start apart from its disk.",
+  },
+  {
+    what: "A file that everybody can read is closed to them before a tool saves a configuration or a graph in it. Pacemaker and crmsh keep its mode.",
+    why: "It gets the passwords.",
+  },
+  {
     what: "`crm` warns of the mistakes that a change adds, and `load` of the bans, standbys, maintenance modes and DRBD constraints that it drops.",
     why: "They would otherwise show only in a failure.",
   },

@@ -187,8 +187,8 @@ test("mistakes are refused, not stored", async () => {
 
 test("a second fencing topology does not replace the first", async () => {
   const host = new Host();
-  await host.crm("configure fencing_topology node1: a");
-  expect(await host.crm("configure fencing_topology node2: b")).toBe(1);
+  await host.crm("-F configure fencing_topology node1: a");
+  expect(await host.crm("-F configure fencing_topology node2: b")).toBe(1);
   expect(host.cib).toContain('target="node1"');
 });
 

@@ -6,9 +6,9 @@ import { ACCEPT_SPLIT, STATELESS, WITHOUT_QUORUM } from "../pacemaker/cib/meta.t
 import { withNeeded } from "../pacemaker/status/dependencies.ts";
 import { serviceOf } from "../pacemaker/status/services.ts";
 import type { ClusterStatus, ResourceState } from "../pacemaker/status/state.ts";
-import { acceptsSplit, mayHaveStateless } from "../pacemaker/status/stateless.ts";
+import { acceptsSplit } from "../pacemaker/status/stateless.ts";
 import { leavesOf } from "../pacemaker/status/tree.ts";
-import { type CheckFinding, crm, editing, inquiry, template } from "./finding.ts";
+import { type CheckFinding, crm, editing, template } from "./finding.ts";
 
 const WAITS = "After the loss of a node, it waits until that is fenced or confirmed to be off.";
 
@@ -63,7 +63,6 @@ export function statelessFindings(
   const level = fencingEnabled && status.fencingPossible ? "notice" : "warning";
   const isPair = lacksThirdVote(config?.quorum);
   const goesOn = noQuorumPolicy === "freeze" || noQuorumPolicy === "ignore";
-  const isLevelLow = !mayHaveStateless(status.cib.doc.root);
   const slow = withNeeded(status, fencingEnabled ? ordinary.map(({ name }) => name) : []);
   return [
     ...splitFindings(status, config),
@@ -73,10 +72,8 @@ export function statelessFindings(
         id: "stateless-without-effect",
         level: "warning",
         what: `${STATELESS}=true has no effect on ${names}`,
-        why: isLevelLow
-          ? "It needs protocol level 6, which the cluster reaches once all nodes are upgraded."
-          : "Promotable clones, bundles, guests and connections to remote nodes have a state.",
-        remedies: [isLevelLow ? inquiry("quorate", "protocol") : editing(...ids)],
+        why: "Promotable clones, bundles, guests and connections to remote nodes have a state.",
+        remedies: [editing(...ids)],
       }),
     ),
     ...about(isPair || goesOn ? stateless.filter((leaf) => !acceptsSplit(leaf)) : [], (names) => ({

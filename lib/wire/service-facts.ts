@@ -68,7 +68,7 @@ const serviceFacts = v.object({
   hasNic: v.exactOptional(v.boolean()),
   /** The interfaces for the addresses that are InfiniBand. */
   infiniBand: v.exactOptional(list(v.string())),
-  /** The interfaces on which Open vSwitch can hide a pulled cable. For 0.6.0, that is each one that leads through it. */
+  /** The interfaces on which Open vSwitch can hide a pulled cable. */
   openVSwitch: v.exactOptional(list(v.string())),
 });
 

@@ -140,7 +140,7 @@ function showXml(
   output.line(title);
   output.raw(text);
   for (const node of elements) output.xml(node);
-  // Scripts for release 0.1.0 read this member.
+  // The latest release prints this member, so scripts may read it.
   if (output.format === "json") output.xml(cdataElement("output", text));
   return output.finish(Exit.ok);
 }

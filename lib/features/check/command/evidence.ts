@@ -181,8 +181,7 @@ async function answerOf(
       PATIENCE_MS,
     );
     if (answers.length === 0 && reason === undefined) return "late";
-    // An earlier release keeps none.
-    answer = answers[0]?.isUnknown ? NOTHING : parseJson(answers[0]?.text ?? "");
+    answer = parseJson(answers[0]?.text ?? "");
   }
   return v.is(evidenceAnswer, answer) ? answer : "unasked";
 }

@@ -4,10 +4,10 @@ import { child } from "../../../../../lib/base/xml/node.ts";
 import { CIB_COMPANION } from "../../../../../lib/pacemaker/cib/request.ts";
 import { Lone } from "../lone.ts";
 
-test("a tool of 0.1.0 that asks for the finished text gets the CIB, from which it makes the text itself", () => {
+test("a tool gets the state of the launcher and the history of fencing with the CIB", () => {
   const lone = new Lone().join();
   lone.wait(5000);
-  const query = `<cib_command cib_op="cib_query" cib_callid="2" cib_callopt="4096" ${CIB_COMPANION}="1" quorate-display="{}"/>`;
+  const query = `<cib_command cib_op="cib_query" cib_callid="2" cib_callopt="4096" ${CIB_COMPANION}="1"/>`;
   const answer = lone.ask("cib_ro", query)[0]!.xml;
   expect(child(answer, "cib_calldata")?.children[0]?.name).toBe("cib");
   const companion = child(answer, CIB_COMPANION)!;

@@ -1,4 +1,4 @@
-/** Earlier releases, built from this repository's history, for tests that run them beside today's program. */
+/** The releases. Tests that run the latest one beside today's program build it from this repository's history. */
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { lockFile } from "../../lib/runtime/ffi/record-lock.ts";

@@ -2,6 +2,7 @@
  * A cluster of two lab hosts that has done a little of everything, and what its tools and its web server answer. The fixtures refer to these
  * lines, so add to them and change nothing.
  */
+import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { allOnline, clusterOf, startNodes } from "../e2e/cluster.ts";
@@ -15,13 +16,15 @@ export const HOST = "server6";
 export const DISK = "/run/sbd-disk";
 const WAIT_MS = 60_000;
 
-/** Works with hosts on which no daemon runs yet. Everything in this checkout, and so each built release, is at the same path there. */
+/** Works with hosts on which no daemon runs yet. Everything in this checkout, and so the built release, is at the same path there. */
 export async function withLab<T>(hosts: number, work: (lab: Lab) => Promise<T>): Promise<T> {
   const ring = ["--form=nodelist", "--transport=knet", "--secauth"];
   const disk = new SharedDisk();
   let lab: Lab | undefined;
   try {
-    const binds = [`--bind=${ROOT}`, `--bind=${disk.folder}`];
+    // In a worktree, node_modules can be a link out of the checkout.
+    const folders = [ROOT, realpathSync(join(ROOT, "node_modules")), disk.folder];
+    const binds = folders.map((folder) => `--bind=${folder}`);
     lab = Lab.open(`releases${process.pid}`, String(hosts), ...ring, ...binds);
     await lab.must(HOST, `ln -s ${disk.path} ${DISK}`);
     return await work(lab);
@@ -46,10 +49,6 @@ export async function succeeds(lab: Lab, line: string): Promise<void> {
   await until(line, WAIT_MS, look, () => clusterOf(lab));
 }
 
-export async function toolsOf(lab: Lab): Promise<ReadonlySet<string>> {
-  return new Set((await lab.must(HOST, "quorate help --all")).match(/(?<=^ {2})\S+/gm));
-}
-
 const CONFIGURATION = `property stonith-enabled=false cluster-name=sample
 rsc_defaults resource-stickiness=100
 primitive web ocf:pacemaker:Dummy params fake="it's Müller & <Söhne>" op monitor interval=60s
@@ -69,16 +68,12 @@ const STEPS: readonly string[] = [
   "corosync-quorumtool -e 3",
   "crm_resource --fail -r web -N server6",
   "crm_resource --wait",
+  "crm configure primitive power stonith:fence_lab op monitor interval=60s",
+  "cibsecret set off fake hidden",
+  "printf 'history\\ndetail 1\\nexclude noise\\nsession save night\\n' | crm",
+  `sbd -d ${DISK} -1 7 create && sbd -d ${DISK} allocate server6`,
+  "quorate web token add script --change > /root/token",
 ];
-
-/** Steps for the releases that have a tool. */
-const STEPS_WITH: Readonly<Record<string, string>> = {
-  check: "crm configure primitive power stonith:fence_lab op monitor interval=60s",
-  cibsecret: "cibsecret set off fake hidden",
-  history: "printf 'history\\ndetail 1\\nexclude noise\\nsession save night\\n' | crm",
-  sbd: `sbd -d ${DISK} -1 7 create && sbd -d ${DISK} allocate server6`,
-  web: "quorate web token add script --change > /root/token",
-};
 
 /** Starts the cluster and works with it. */
 export async function live(lab: Lab): Promise<void> {
@@ -96,10 +91,6 @@ export async function live(lab: Lab): Promise<void> {
     "crm_resource --locate -r web | grep server6 && crm_mon -1 | grep -E 'Promoted|Masters'",
   );
   for (const line of STEPS) await lab.must(HOST, line);
-  const tools = await toolsOf(lab);
-  for (const [tool, line] of Object.entries(STEPS_WITH)) {
-    if (tools.has(tool)) await lab.must(HOST, line);
-  }
   await lab.must(HOST, "crm_resource --wait && crm configure property batch-limit=9");
 }
 
@@ -236,8 +227,8 @@ const APPLIED = [
 ].map((line) => `'${line}'`);
 
 /**
- * The commands that came with 0.3.0 and later. They change the cluster, so they follow all other questions. They leave a service, the cause of
- * a failure, a ticket, the result of `check standby`, a turn of `maintain`, a comment, an alert and the layout of `show` behind.
+ * These commands change the cluster, so they follow all other questions. They leave a service, the cause of
+ * a failure, a ticket, the result of `check standby`, a turn of `maintain`, a comment, an alert, the layout of `show` and a cleanup behind.
  */
 const CHANGES: readonly string[] = [
   "corosync-quorumtool -e 2",
@@ -285,6 +276,15 @@ const CHANGES: readonly string[] = [
   "printf '# Why it is off\\nprimitive noted ocf:pacemaker:Dummy meta target-role=Stopped\\n' | crm configure load update -",
   "crm configure alert chat /usr/share/pacemaker/alerts/alert_webhook.sh.sample attributes webhook_format=slack select fencing",
   "crm options text-layout 4.4.1",
+  "corosync-cmapctl -m stats -g stats.quorate.listened_ms",
+  "crm resource cleanup web server6",
+  // A start fails after the standby check, and expires. It is then a failure of the past.
+  "crm resource cleanup broken && crm_resource --wait",
+  "crm resource stop broken && crm resource meta broken set failure-timeout 1s && sleep 3 && crm_resource --wait",
+  "quorate explain --output-as=json broken",
+  // In this copy, the service's own constraint bans it from every node.
+  `cibadmin -Q | sed '/<nvpair.* name="www-carrier"/s/value="[^"]*"/value="0"/' > /root/unplugged.xml`,
+  "quorate explain www -x /root/unplugged.xml --output-as=json",
   "corosync-quorumtool -e 3",
 ];
 
@@ -292,10 +292,7 @@ const CHANGES: readonly string[] = [
 export async function observeCluster(lab: Lab): Promise<Facts> {
   const facts = new Facts();
   for (const line of COMMANDS) noteCommand(facts, line, await lab.sh(HOST, line));
-  const tools = await toolsOf(lab);
-  if (tools.has("web")) await noteRequests(facts, lab);
-  for (const line of tools.has("maintain") ? CHANGES : []) {
-    noteEnd(facts, line, await lab.sh(HOST, line));
-  }
+  await noteRequests(facts, lab);
+  for (const line of CHANGES) noteEnd(facts, line, await lab.sh(HOST, line));
   return facts;
 }

@@ -102,7 +102,9 @@ if (!interruption.signal.aborted) {
   await cleanUp();
   for (const line of problems) console.log(line);
   if (problems.length > 0)
-    console.log("Repair each break. Only a correction belongs in test/releases/corrections.ts.");
+    console.log(
+      "Repair each break, or list it in test/releases/corrections.ts if users gain by it.",
+    );
   console.log(`all of it took ${secondsSince(started)}; ${total.skipped} skipped`);
   console.log(`${total.passed} passed, ${problems.length} failed`);
   process.exit(problems.length === 0 ? 0 : 1);

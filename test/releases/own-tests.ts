@@ -44,8 +44,8 @@ const OF_COMMANDS =
   /^e2e\/(compare|fencing-tools|ring-tools|terminal|trouble|walkthrough|web)\.|^long\/(adopt|apply|crm-.*|failover-changes|hasty-scripts|join|keepalived|maintain|puppet|standby)\./;
 /** These are about the checkout, not about the program. */
 const OF_CHECKOUT = /^cmd\/(demo|package|version)\.|^long\/contributing\./;
-/** These upgrade from the release before, which today's program cannot run beside. Today's suite has their successors. */
-const OF_FORMER_LEVEL = /^long\/(conversion|downgrade)\./;
+/** These run the release before, which today's program need not work with. Today's suite has their successors. */
+const OF_FORMER_RELEASE = /^long\/(conversion|downgrade)\./;
 
 /** Returns the tests of a release that run commands in their own process, and those that type them on hosts. */
 export function partsOf(release: string): readonly Part[] {
@@ -55,7 +55,7 @@ export function partsOf(release: string): readonly Part[] {
     rehearse = [],
     commands = [],
   } = Object.groupBy(all.sort(), (file) => {
-    if (OF_CHECKOUT.test(file) || OF_FORMER_LEVEL.test(file)) return "none";
+    if (OF_CHECKOUT.test(file) || OF_FORMER_RELEASE.test(file)) return "none";
     if (/^(e2e|long)\//.test(file)) {
       const isTyped = OF_COMMANDS.test(file) || reaches(release, file, /^test\/e2e\/manual\.ts$/);
       return isTyped ? "hosts" : "none";

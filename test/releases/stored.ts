@@ -1,6 +1,6 @@
 /** What a node has on its disk, and what a program reads in it. The fixtures refer to these lines, so add to them and change nothing. */
 import type { Lab } from "../e2e/hosts.ts";
-import { CURL, DISK, HOST, SITE, startWeb, succeeds, toolsOf } from "./cluster.ts";
+import { CURL, DISK, HOST, SITE, startWeb, succeeds } from "./cluster.ts";
 import { Facts } from "./facts.ts";
 
 /** A copy of the disk of sbd. */
@@ -36,26 +36,18 @@ const READINGS: readonly string[] = [
   "md5sum /etc/corosync/authkey",
   // An installation reads its records and writes them again.
   "quorate install --sysv --prefix /opt/installed > /dev/null && cat /var/lib/quorate/folders",
+  "cibsecret get off fake",
+  "corosync-cmapctl -g totem.failover runtime.config.totem.token",
+  `quorate history --until=2100-01-01 --number=10000 --output-as=raw | grep -Fxf /root/history | cut -c 1-120`,
+  "quorate history show 0.3 --xml",
+  "printf 'history\\nsession load night\\nsession\\n' | crm",
+  "crm_mon -1 --output-as=json | grep -o 'maintain-[a-z]*'",
+  `${CURL} ${SITE}/metrics | grep -o '^quorate_standby[^ ]*'`,
+  `sbd -d ${DISK} dump`,
+  `sbd -d ${DISK} list`,
+  "quorate web token list",
+  `${CURL} -o /dev/null -w '%{http_code}' ${SITE}/api/configuration`,
 ];
-
-const READINGS_WITH: Readonly<Record<string, readonly string[]>> = {
-  cibsecret: ["cibsecret get off fake"],
-  failover: ["corosync-cmapctl -g totem.failover runtime.config.totem.token"],
-  history: [
-    `quorate history --until=2100-01-01 --number=10000 --output-as=raw | grep -Fxf /root/history | cut -c 1-120`,
-    "quorate history show 0.3 --xml",
-    "printf 'history\\nsession load night\\nsession\\n' | crm",
-  ],
-  maintain: [
-    "crm_mon -1 --output-as=json | grep -o 'maintain-[a-z]*'",
-    `${CURL} ${SITE}/metrics | grep -o '^quorate_standby[^ ]*'`,
-  ],
-  sbd: [`sbd -d ${DISK} dump`, `sbd -d ${DISK} list`],
-  web: [
-    "quorate web token list",
-    `${CURL} -o /dev/null -w '%{http_code}' ${SITE}/api/configuration`,
-  ],
-};
 
 /** What a node that starts alone has taken from its disk: the number of the ring, the votes, and the rank of its configuration. */
 const AFTER_START: readonly string[] = [
@@ -69,10 +61,8 @@ const AFTER_START: readonly string[] = [
 const KEEP_HISTORY = "grep -hs . /var/lib/pacemaker/history/*.jsonl > /root/history || true";
 
 async function read(lab: Lab, first: readonly string[]): Promise<Facts> {
-  const tools = await toolsOf(lab);
-  const more = Object.entries(READINGS_WITH).filter(([tool]) => tools.has(tool));
   const facts = new Facts();
-  for (const line of [...first, ...READINGS, ...more.flatMap(([, lines]) => lines)]) {
+  for (const line of [...first, ...READINGS]) {
     const { stdout } = await lab.sh(HOST, line);
     for (const text of stdout.split("\n").filter((one) => one.trim() !== "")) {
       facts.about(line)(text.trim().replace(/\s+/g, " "));
@@ -97,6 +87,6 @@ export async function observeStored(lab: Lab, archive: Buffer): Promise<Facts> {
     cat ${IMAGE} > ${DISK} && service corosync start`,
   );
   await succeeds(lab, "crm_mon -1 | grep 'Current DC: server6'");
-  if ((await toolsOf(lab)).has("web")) await startWeb(lab);
+  await startWeb(lab);
   return await read(lab, AFTER_START);
 }

@@ -5,12 +5,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { attr } from "../../lib/base/xml/node.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
+import { verdictOn } from "../../lib/control/command/standby-result.ts";
 import { Collector } from "../../lib/host/evidence/collector.ts";
 import { cibDoc } from "../../lib/pacemaker/cib/document.ts";
+import { parseEntry } from "../../lib/pacemaker/history/record.ts";
 import { readClaims } from "../../lib/pacemaker/manager/claims/claims-file.ts";
 import { nodeClaims } from "../../lib/pacemaker/manager/claims/node-claims.ts";
 import { holdsOf, kindOf } from "../../lib/pacemaker/status/holds.ts";
 import { readStatus } from "../../lib/pacemaker/status/status.ts";
+import { isStandbyResult } from "../../lib/wire/standby-facts.ts";
 import { healthOn, serving } from "../sim/scenes/serving.ts";
 import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { RELEASES } from "./build.ts";
@@ -78,3 +81,44 @@ describe.each(withTroubles)("what %s has stored in trouble", (commit) => {
     COMPUTING_LIMIT_MS,
   );
 });
+
+const withDoubts = withTroubles.filter((commit) =>
+  existsSync(fixture(commit, "troubles/migration")),
+);
+
+describe.each(withDoubts)(
+  "what %s has stored about things that it could not be sure of",
+  (commit) => {
+    const folder = fixture(commit, "troubles");
+    const stored = (name: string): string => readFileSync(join(folder, name), "utf8");
+
+    test("evidence without a line says where the host has looked, and what was late", async () => {
+      const wanted = [{ resource: SERVICE.resource, actions: ["monitor"] }];
+      const results = await new Collector(folder).perform([{ do: "tell", wanted }]);
+      expect(results).toMatchObject([{ found: [{ searched: [SERVICE_LOG], late: ["systemd"] }] }]);
+    });
+
+    test("the history names the nodes on which a plan has found copies", () => {
+      const entries = stored("history.jsonl").trimEnd().split("\n").map(parseEntry);
+      expect(entries).not.toContain(undefined);
+      const copies = entries.flatMap((one) =>
+        one?.kind === "plan" ? (one.facts?.copies ?? []) : [],
+      );
+      expect(copies).toEqual([{ resource: "web", nodes: ["server6", "server7"] }]);
+    });
+
+    test("a standby check that could not look at a node keeps the verdict before it", () => {
+      const result = JSON.parse(stored("standby-check.json"));
+      expect(isStandbyResult(result)).toBe(true);
+      expect(verdictOn(result, "web", "server7")?.errors).toEqual(["standby-cannot-start"]);
+    });
+
+    test("the target of a migration still expects its resource", () => {
+      const state = { cib: {}, quorateSeq: 0 };
+      const { claims, errors } = readClaims(`${folder}/migration`, readFileSync, state);
+      expect(errors).toEqual([]);
+      const target = claims.nodes.find(({ uname }) => uname === "server8");
+      expect(target.arrivals).toMatchObject([{ resource: "vm", source: "server7" }]);
+    });
+  },
+);

@@ -74,9 +74,74 @@ async function recordFailedHook(tree: string, folder: string): Promise<void> {
   writeFileSync(join(folder, basename(HOOK_STATE)), files.get(HOOK_STATE));
 }
 
+/** Writes the evidence of a failure about which one log is silent, and another source did not answer in time. */
+async function recordSilence(tree: string, folder: string): Promise<void> {
+  const { LogSearch } = await loaderOf(tree)("lib/host/evidence/search");
+  const search = new LogSearch();
+  await search.lookIn(SERVICE_LOG, Promise.resolve([]));
+  await search.ask("systemd", Promise.resolve(undefined));
+  const evidence = { at: FAILURE.at, lines: [], ...search.account(false) };
+  writeFileSync(join(folder, "shop%20monitor.json"), JSON.stringify(evidence));
+}
+
+/** Writes the history of server6 after a probe on server7 has found a second copy of `web`. */
+async function recordSecondCopy(tree: string, folder: string): Promise<void> {
+  const { Stage } = await loaderOf(tree)("test/sim/scenes/stage");
+  const stage = Stage.open(`property stonith-enabled=false
+primitive web ocf:pacemaker:Dummy
+location home web 100: server6`);
+  const other = stage.node("server7");
+  // The audit of copies would end the run.
+  stage.world.agents.watch.started = () => {};
+  stage.world.agents.startByHand(other.id, "web");
+  stage.workload.cleanUp(other, other, "web");
+  stage.pass(10);
+  const lines = stage.recorded("server6").map((entry) => `${JSON.stringify(entry)}\n`);
+  writeFileSync(join(folder, "history.jsonl"), lines.join(""));
+}
+
+/** Writes the result of a standby check that could not look at server7, where the one before it has found an error. */
+async function recordStandbyResult(tree: string, folder: string): Promise<void> {
+  const { withEarlier } = await loaderOf(tree)("lib/control/command/standby-result");
+  const result = (at: number, id: string, level: string): object => ({
+    at,
+    findings: [{ id, level, resource: "web", node: "server7" }],
+  });
+  const last = result(1000, "standby-cannot-start", "error");
+  const kept = withEarlier(result(2000, "standby-unknown", "warning"), last);
+  writeFileSync(join(folder, "standby-check.json"), JSON.stringify(kept));
+}
+
+/** Writes the claims of server8 while `vm` migrates there from server7. */
+async function recordMigration(tree: string, folder: string): Promise<void> {
+  const old = loaderOf(tree);
+  const { Migrating } = await old("test/sim/scenes/migrating");
+  const { CIB_FOLDER } = await old("lib/simulator/disk");
+  const nodes = { source: "server7", target: "server8", victim: "server7" };
+  const scene = new Migrating({
+    ...nodes,
+    fault: "is left alone",
+    step: "just before the arrival",
+  });
+  scene.interrupt();
+  const claims = scene.stage.node("server8").disk.read(`${CIB_FOLDER}/quorate.claims`);
+  mkdirSync(join(folder, "migration"), { recursive: true });
+  writeFileSync(join(folder, "migration/quorate.claims"), claims);
+}
+
+const RECORDERS = [
+  recordEvidence,
+  recordTakeover,
+  recordFailedFencing,
+  recordFailedHook,
+  recordSilence,
+  recordSecondCopy,
+  recordStandbyResult,
+  recordMigration,
+];
+
 /** Writes these files of the release in `tree`. */
 export async function recordTroubles(tree: string, folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true });
-  for (const record of [recordEvidence, recordTakeover, recordFailedFencing, recordFailedHook])
-    await record(tree, folder);
+  for (const record of RECORDERS) await record(tree, folder);
 }

@@ -198,9 +198,8 @@ async function runSplits(): Promise<number> {
 /** Runs seeds with and without each addition. Returns the highest exit code. */
 async function runAdditions(): Promise<number> {
   const { JudgedRun } = await import("./additions/judge.ts");
-  const { LATEST_RELEASE } = await import("../releases/build.ts");
   for (let seed = first; seed < first + count; seed++) {
-    const run = new JudgedRun(seed, release ? LATEST_RELEASE : undefined);
+    const run = new JudgedRun(seed, release);
     try {
       run.run();
       console.log(`seed ${seed}: ${run.title}`);

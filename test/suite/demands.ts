@@ -2,11 +2,11 @@
 import { whyNot } from "../e2e/hosts.ts";
 import { whyNoNamespaces } from "../e2e/rights.ts";
 import { isPlaceNamed, requireCases } from "../reference/data.ts";
-import { RELEASES, whyNoRelease } from "../releases/build.ts";
+import { whyNoRelease } from "../releases/build.ts";
 
-/** Ends the process unless the earlier releases can be built and hosts can be made. Reference cases must be where they are said to be. */
+/** Ends the process unless the latest release can be built and hosts can be made. Reference cases must be where they are said to be. */
 export function requireJudges(whyNoHosts: () => string | undefined = whyNoNamespaces): void {
-  const why = whyNoRelease(RELEASES[0]) ?? whyNoHosts();
+  const why = whyNoRelease() ?? whyNoHosts();
   if (why !== undefined) {
     console.error(`This cannot run: ${why}`);
     process.exit(2);

@@ -46,10 +46,10 @@ export class JudgedRun {
   /** The run that has failed, for its log. */
   last: Play | undefined;
 
-  /** @param release the commit of a release whose manager all nodes have */
+  /** @param isRelease all nodes have the manager of the latest release */
   constructor(
     private readonly seed: number,
-    private readonly release?: string,
+    private readonly isRelease: boolean = false,
   ) {
     this.script = drawScript(seed);
   }
@@ -76,7 +76,7 @@ export class JudgedRun {
   }
 
   private play(additions: readonly Feature[]): { play: Play; costs: Costs } {
-    this.last = new Play(this.script, additions, this.seed, this.release);
+    this.last = new Play(this.script, additions, this.seed, this.isRelease);
     return { play: this.last, costs: this.last.run() };
   }
 }

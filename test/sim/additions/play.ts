@@ -1,7 +1,7 @@
 /** Plays a script once, and counts what it has cost the services. */
 import type { RunEffect } from "../../../lib/pacemaker/manager/api.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
-import { installRelease } from "../releases.ts";
+import { install } from "../releases.ts";
 import { Stage } from "../scenes/stage.ts";
 import { configurationOf, type Feature, type Script, type ScriptEvent, UNITS } from "./script.ts";
 
@@ -57,14 +57,14 @@ export class Play {
     private readonly script: Script,
     private readonly additions: readonly Feature[],
     seed: number,
-    release: string | undefined,
+    isRelease: boolean,
   ) {
     const hasSystemd = additions.includes("slow units");
     this.services = [...SERVICES, ...(hasSystemd ? UNITS : [])];
     this.stage = new Stage({ ...script.world, hasSystemd }, seed);
     const { world } = this.stage;
     const { agents, nodes } = world;
-    if (release !== undefined) for (const sim of nodes) installRelease(sim, release);
+    if (isRelease) for (const sim of nodes) install(sim, "release");
     world.power.callMs = USUAL_MS;
     world.power.relay = (call, _, pass) =>
       world.after(call.input?.includes("action=reboot") ? SWITCH_MS : 0, () => pass(call));

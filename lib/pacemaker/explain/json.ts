@@ -1,5 +1,5 @@
 /**
- * Explanations as `quorate explain --output-as=json` prints them (docs/reference/json.md). Programs rely on every member that a release has printed, so
+ * Explanations as `quorate explain --output-as=json` prints them (docs/reference/json.md). Programs rely on each member in the latest release's manual, so
  * this adds what the texts and the web UI do not need: verdicts, the scores around each rule, and the purpose of each remedy.
  */
 

@@ -96,10 +96,13 @@ Exit codes: 1 test found a node on which the service does not work; 7 it is conf
     acceptSplit: flag("Both sides of a split may have the address", { group }),
     withoutQuorum: flag("With that, even a single host serves; the default in a pair", { group }),
     everywhere: flag("Run the units on all nodes, and move only the addresses", { group }),
-    force: flag("Go on despite problems on nodes, or nodes that do not answer", {
-      alias: "f",
-      group,
-    }),
+    force: flag(
+      "Go on despite problems on nodes, nodes that do not answer, or fencing that is off",
+      {
+        alias: "f",
+        group,
+      },
+    ),
   },
   subCommands,
   run: () => {

@@ -93,7 +93,7 @@ describe.skipIf(skip !== undefined)("on Debian", () => {
     // What follows loads the machine, and is not about timers.
     await lab.must(
       "server8",
-      "quorate service remove www && quorate failover 15s && crm configure property stonith-enabled=false",
+      "quorate service remove www && quorate failover 15s && crm configure primitive power stonith:fence_lab op monitor interval=60s",
     );
   });
 

@@ -14,4 +14,6 @@ export type CheckStrictness = "none" | "relaxed" | "usual" | "strict";
 export interface GuardMessage extends ObjectMessage {
   /** The same in the words of crm_verify. */
   readonly verifyLine?: string | undefined;
+  /** What to do about it, in lines of its own. */
+  readonly advice?: string;
 }

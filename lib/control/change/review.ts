@@ -85,6 +85,9 @@ const guards: Readonly<
   async "loses-secret"({ ports, change }) {
     return (await import("./stashed.ts")).missingSecrets(ports, change);
   },
+  async "lacks-fencing"({ ports, change }) {
+    return (await import("./unfenced.ts")).unfencedServices(change, ports.cluster.now());
+  },
   async invalid({ ports, change, strictness }) {
     return isChanged(change)
       ? (await loadValidity()).validityMessages(ports, change, strictness)

@@ -13,6 +13,7 @@ import { cluster } from "../pacemaker/scheduler/notation.ts";
 const dummy = (id, more = "") =>
   `primitive ${id} ocf:pacemaker:Dummy ${more} op monitor interval=10s`;
 const [DB, WEB] = [dummy("db"), dummy("web")];
+const UNFENCED = "set stonith-enabled=false";
 
 /** A cluster, and a configuration that has this danger. */
 const CHANGES = {
@@ -22,21 +23,25 @@ const CHANGES = {
   "renames-running": [`${DB}; run db a`, WEB],
   "drops-protection": [`${DB}; location drbd-fence-by-handler-db db -inf: b`, DB],
   "loses-secret": [dummy("db", "params passwd=lrm://"), dummy("web", "params passwd=lrm://")],
+  "lacks-fencing": [
+    `${UNFENCED}; ${DB}`,
+    `${UNFENCED}; ${DB}; ${dummy("web", "meta quorate-service=web")}`,
+  ],
   invalid: [DB, `${DB}; primitive ip ocf:heartbeat:IPaddr2`],
   "adds-mistake": [DB, `${DB}; location x db -inf: a; location y db -inf: b`],
 };
 
 const TABLE = `
-load     -      keep  force  -       warn  -      -       -
-commit   -      keep  -      -       -     warn   force   warn
-shadow   -      keep  warn   -       warn  warn   warn    warn
-setting  -      warn  -      -       -     -      -       warn
-verb     -      warn  -      -       -     -      -       -
-apply    force  keep  stop   -       warn  force  force   warn
-service  force  keep  stop   -       -     -      -       force
-history  warn   keep  stop   refuse  warn  warn   warn    warn
-web      warn   keep  warn   refuse  warn  warn   refuse  warn
-own      -      -     -      -       -     -      -       -`;
+load     -      keep  force  -       warn  -      -       -       -
+commit   -      keep  -      -       -     warn   -       force   warn
+shadow   -      keep  warn   -       warn  warn   -       warn    warn
+setting  -      warn  -      -       -     -      -       -       warn
+verb     -      warn  -      -       -     -      -       -       -
+apply    force  keep  stop   -       warn  force  -       force   warn
+service  force  keep  stop   -       -     -      force   -       force
+history  warn   keep  stop   refuse  warn  warn   -       warn    warn
+web      warn   keep  warn   refuse  warn  warn   refuse  refuse  warn
+own      -      -     -      -       -     -      -       -       -`;
 
 const cells = TABLE.trim()
   .split("\n")

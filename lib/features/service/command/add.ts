@@ -54,12 +54,6 @@ function clusterObstacle(
   mustRun: boolean,
 ): ServiceObstacle | undefined {
   const { options, fencingPossible } = cluster.statusOf(edited);
-  if (isStateless && !cluster.partsIn(edited).every(({ stateless }) => stateless)) {
-    return {
-      what: "--stateless has no effect at the protocol level of this cluster",
-      fix: 'Finish the upgrade of all nodes; "quorate protocol" shows what is missing.',
-    };
-  }
   if (isStateless && !acceptsSplit && lacksThirdVote(ring.quorum)) {
     return {
       what: "with only two votes, a node cannot tell whether the other one is down or cut off",
@@ -190,7 +184,7 @@ async function configure(
   const doubts = [
     ...sizeObstacles(service),
     ...nodeObstacles(service, nodes, had, servingNode(serviceParts(status, name))),
-    ...change.findings.map(({ text }) => ({ what: text, fix: [] })),
+    ...change.findings.map(({ text, advice }) => ({ what: text, fix: advice ?? [] })),
   ];
   if (fatal !== undefined || (doubts.length > 0 && !args.force)) {
     const texts = [...doubts, ...(fatal ? [fatal] : [])].map((one) => obstacleText("error", one));

@@ -59,7 +59,8 @@ function problemsIn({ findings }: Reviewed, text: string): EditProblem[] {
   // What has a line in the text comes first.
   return findings
     .toSorted((a, b) => Number(!!a.verifyLine) - Number(!!b.verifyLine))
-    .map(({ object, level, text: message }) => {
+    .map(({ object, level, text: what, advice }) => {
+      const message = advice === undefined ? what : `${what}. ${advice}`;
       const line = object === undefined ? undefined : lineOf(text, object);
       return { level, text: message, ...(line === undefined ? {} : { line }) };
     });

@@ -1,11 +1,13 @@
 /** What wizards configure gives `quorate check` nothing to warn of; and the graph of what they depend on. */
 import { expect, test } from "bun:test";
+import { unfencedServices } from "../../../../lib/control/change/unfenced.ts";
 import { commandOf } from "../../../../lib/features/web/change/forms.ts";
 import { ipmiForms, serviceForms } from "../../../../lib/features/web/change/wizards.ts";
 import { figuresOf } from "../../../../lib/features/web/details/figures.ts";
 import { dependencyGraphOf } from "../../../../lib/features/web/details/graph.ts";
 import { mistakeFindings } from "../../../../lib/findings/mistakes/all.ts";
 import { documentOf, factsOf } from "../../findings/mistakes/support.ts";
+import { NOW } from "../../pacemaker/scheduler/support.ts";
 
 const site = {
   name: "site",
@@ -36,6 +38,22 @@ test("a service with address and disk, and a board for each node, have no known 
     "site-carrier-clone",
   ]);
   expect(mistakeFindings(facts).map(({ id, severity }) => `${severity} ${id}`)).toEqual([]);
+});
+
+test.each([
+  [false, {}, ["site"]],
+  [false, { isStateless: true }, ["site"]],
+  [false, { isStateless: true, device: "", directory: "", fstype: "" }, []],
+  [true, {}, []],
+])("with stonith-enabled=%p, the review of %j refuses %j", (isFenced, answers, refused) => {
+  const before = ["node 1: n1", `property stonith-enabled=${isFenced}`];
+  const added = serviceForms({ ...site, ...answers }).map((form) =>
+    commandOf(form).replace("crm configure ", ""),
+  );
+  const [base, { root }] = [before, [...before, ...added]].map((lines) =>
+    documentOf(lines.join("\n")),
+  );
+  expect(unfencedServices({ base, root }, NOW).map(({ object }) => object)).toEqual(refused);
 });
 
 test("half a disk makes no command, and a service can do without disk and address", () => {

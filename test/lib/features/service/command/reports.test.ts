@@ -80,7 +80,7 @@ describe("add --dry-run", () => {
 
   test("a remote node is neither asked nor counted, and gets no part", async () => {
     const { exit, lines } = await add(
-      {},
+      { stateless: true },
       { names: "a", lines: "primitive far ocf:pacemaker:remote" },
     );
     expect([exit, lines.at(-3)]).toEqual([0, expect.stringMatching(/^No other node/)]);

@@ -1,5 +1,6 @@
 /** When `quorate service` changes a running cluster, and what it then reports (docs/reference/services.md). */
 import { describe, expect, test } from "bun:test";
+import { DEVICE } from "../../../../sim/scenes/stage.ts";
 import { dummy, SimulatedHost, UNFENCED } from "../../../support/simulated-host.ts";
 
 describe("add", () => {
@@ -13,37 +14,46 @@ describe("add", () => {
     return host;
   }
 
+  const FENCED = [DEVICE];
   const TWO = { nodes: 2, isTwoNode: true };
   const IN_USE = { neighbour: "02:00:00:00:00:01" };
 
   test.each([
-    ["", () => open([UNFENCED])],
+    ["", () => open(FENCED)],
     ["--stateless", () => open([])],
     ["--stateless --accept-split", () => open([], TWO)],
-    ["--force", () => open([UNFENCED], {}, IN_USE)],
+    ["--force", () => open(FENCED, {}, IN_USE)],
   ])("with %p, it ends when the service runs", async (options, make) => {
     const host = make();
     host.durations.set("start www-address", 3);
     host.stage.world.agents.startsLate = true;
     const { exit, out } = await host.type(`${ADD} ${options}`);
-    expect([exit, host.running(0)]).toEqual([0, "www-address www-carrier"]);
+    expect([exit, host.running(0)]).toEqual([
+      0,
+      expect.stringContaining("www-address www-carrier"),
+    ]);
     expect(out).toContain(`www runs on ${host.stage.hostsOf("www-address")}`);
   });
 
   test.each([
-    ["--dry-run", 0, "Nothing was changed", () => open([UNFENCED])],
-    ["--force", 108, "already has www", () => open([UNFENCED, dummy("www")])],
+    ["--dry-run", 0, "Nothing was changed", () => open(FENCED)],
+    ["--force", 108, "already has www", () => open([DEVICE, dummy("www")])],
     ["--force", 113, "has no fence device", () => open([])],
     ["--force --stateless", 113, "it has other services", () => open([dummy("db")])],
     ["--force --stateless", 113, "only two votes", () => open([], TWO)],
-    ["--force", 113, "would not start www", () => open([`${UNFENCED} symmetric-cluster=false`])],
-    ["", 113, IN_USE.neighbour, () => open([UNFENCED], {}, IN_USE)],
-    ["", 113, "does not answer", () => new SimulatedHost([UNFENCED])],
+    [
+      "--force",
+      113,
+      "would not start www",
+      () => open([DEVICE, "property symmetric-cluster=false"]),
+    ],
+    ["", 113, IN_USE.neighbour, () => open(FENCED, {}, IN_USE)],
+    ["", 113, "does not answer", () => new SimulatedHost(FENCED)],
     [
       "",
       113,
       "192.0.2.10",
-      () => open([UNFENCED, "primitive old ocf:heartbeat:IPaddr2 params ip=192.0.2.10"]),
+      () => open([DEVICE, "primitive old ocf:heartbeat:IPaddr2 params ip=192.0.2.10"]),
     ],
   ])("with %p, it changes nothing: %i, %s", async (options, code, text, make) => {
     const host = make();
@@ -52,20 +62,54 @@ describe("add", () => {
     expect(await host.configuration()).not.toContain("www-address");
   });
 
+  test.each(["", "--dry-run"])("with %p, a service with data needs fencing", async (options) => {
+    const host = open([UNFENCED]);
+    const { exit, err } = await host.type(`${ADD} ${options}`);
+    expect(exit).toBe(113);
+    expect(err).toMatch(
+      /www is not stateless and fencing is off.*stonith-enabled=true.*--stateless/s,
+    );
+    expect(await host.configuration()).not.toContain("www-address");
+  });
+
+  test("--force adds it all the same, and later changes need no force", async () => {
+    const host = open([UNFENCED]);
+    const { exit, err } = await host.type(`${ADD} --force`);
+    expect([exit, err]).toEqual([0, expect.stringContaining("warning: www is not stateless")]);
+    expect(await host.type(`${ADD} --if-needed`)).toMatchObject({ exit: 0 });
+    expect(await host.type("service set www --address 192.0.2.11")).toMatchObject({ exit: 0 });
+  });
+
+  test("a stateless service gets no data while fencing is off", async () => {
+    const host = open([UNFENCED]);
+    expect(await host.type(`${ADD} --stateless`)).toMatchObject({ exit: 0 });
+    const before = await host.configuration();
+    const { exit, err } = await host.type("service set www --remove --stateless");
+    expect([exit, err]).toEqual([113, expect.stringContaining("fencing is off")]);
+    expect(await host.configuration()).toBe(before);
+    expect(await host.type("service set www --remove --stateless --force")).toMatchObject({
+      exit: 0,
+    });
+    expect(await host.configuration()).not.toContain("stateless=true");
+  });
+
   test("InfiniBand is worth a warning, but no refusal", async () => {
-    const host = open([UNFENCED], {}, {}, { infiniBand: ["ib0"] });
+    const host = open(FENCED, {}, {}, { infiniBand: ["ib0"] });
     const { exit, err } = await host.type(ADD);
-    expect([exit, host.running(0)]).toEqual([0, "www-address www-carrier"]);
+    expect([exit, host.running(0)]).toEqual([
+      0,
+      expect.stringContaining("www-address www-carrier"),
+    ]);
     expect(err).toContain("warning: the interface on server6 is InfiniBand");
   });
 
   test("so is Open vSwitch", async () => {
-    const { exit, err } = await open([UNFENCED], {}, {}, { openVSwitch: ["br0"] }).type(ADD);
+    const { exit, err } = await open(FENCED, {}, {}, { openVSwitch: ["br0"] }).type(ADD);
     expect([exit, err]).toEqual([0, expect.stringContaining("a pulled cable may not be noticed")]);
   });
 
   test("a service that does not start is no success", async () => {
-    const host = open([UNFENCED]);
+    const host = open(FENCED);
     host.fail("start", "www-address");
     expect((await host.type(ADD)).exit).toBe(7);
   });

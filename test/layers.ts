@@ -104,7 +104,7 @@ const FEATURES: readonly Module[] = [
     folder: "features/install/package",
     mayImport: ["base", "features/install", "pacemaker/systemd"],
   },
-  system("features/install/system"),
+  system("features/install/system", "pacemaker/systemd"),
   system("features/install/package/system", "features/install", "features/install/system"),
 
   { folder: "features/join", mayImport: ["base"] },
@@ -224,7 +224,10 @@ export const modules: readonly Module[] = [
   { folder: "corosync", mayImport: ["base", "wire", "corosync"] },
   ...PACEMAKER.map((folder) => ({ folder, mayImport: ["base", ...before(folder)] })),
   { folder: "pacemaker/explain", mayImport: ["base", ...PACEMAKER] },
-  { folder: "pacemaker/systemd", mayImport: ["base", "pacemaker/status"] },
+  {
+    folder: "pacemaker/systemd",
+    mayImport: ["base", "pacemaker/cib", "pacemaker/status", "pacemaker/scheduler"],
+  },
   { folder: "pacemaker/manager", mayImport: ["base", "wire", ...PACEMAKER, "pacemaker/systemd"] },
   { folder: "pacemaker/remote", mayImport: ["base", "wire", ...PACEMAKER, "pacemaker/manager"] },
   { folder: "pacemaker/fencing", mayImport: ["base", ...PACEMAKER, "pacemaker/manager/fencer"] },

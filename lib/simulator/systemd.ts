@@ -35,6 +35,10 @@ export class SimulatedSystemd {
   /** By unit, such as `web.service`. A stop of `Infinity` hangs until the unit is killed. */
   readonly startMs = new Map<string, Millis>();
   readonly stopMs = new Map<string, Millis>();
+  /** The units that start at boot, with the names under which `Agents` then has them. */
+  readonly enabled = new Map<string, string>();
+  /** Returns the units that have a guard. Guards are on disk, so they outlast the manager and the power. */
+  guarded: () => readonly string[] = () => [];
   private readonly units = new Map<string, Unit>();
   private busyUntil: Millis = 0;
   /** A reload that has not begun yet also serves all who ask until then. */
@@ -54,6 +58,15 @@ export class SimulatedSystemd {
   clear(): void {
     this.units.clear();
     this.busyUntil = this.reloadsAt = 0;
+  }
+
+  boot(): void {
+    for (const [id, resource] of this.enabled) this.startByHand(id, resource);
+  }
+
+  /** Does what `systemctl start` does. */
+  startByHand(id: string, resource: string): void {
+    this.whenFree(() => this.queue(this.unit(id, resource), "start"));
   }
 
   /** Answers a question about the unit of a resource. What it has been asked for is done even if nobody waits any more. */
@@ -132,6 +145,7 @@ export class SimulatedSystemd {
       unit.job = undefined;
       return;
     }
+    if (task === "start" && unit.files.size === 0 && this.guarded().includes(unit.id)) return;
     const job = { task };
     unit.job = job;
     if (task === "start") this.world.agents.set(this.node.id, unit.resource, true);

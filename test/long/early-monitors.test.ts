@@ -161,12 +161,14 @@ describe.skipIf(skip !== undefined)("a monitor runs early", () => {
   });
 
   test("when somebody starts a unit that the cluster has taken away", async () => {
-    await sh(`crm resource ban db ${HOST}; crm_resource --wait; crm resource refresh db; sleep 1`);
+    // A lasting ban lifts the guard, which would keep the unit from starting.
+    await sh(`crm -F configure location away db -inf: ${HOST}; crm_resource --wait`);
+    await sh("crm resource refresh db; sleep 1");
     await settle();
     await sh("systemctl start db");
     await succeeds(`grep 'Monitoring db early: db.service is active' ${LOG}`);
     await succeeds("! systemctl is-active db");
-    await sh("crm resource clear db; crm_resource --wait");
+    await sh("crm configure delete away; crm_resource --wait");
   });
 
   test("not when a unit is restarted or reloaded", () =>

@@ -154,7 +154,7 @@ describe.skipIf(skip !== undefined)("quorate service", () => {
 
   test("the guard of postgresql also holds for the server that is a part of it", async () => {
     const SERVER = "postgresql@15-main";
-    const pg = "primitive pg systemd:postgresql meta quorate-service=pg stateless=true";
+    const pg = "primitive pg systemd:postgresql meta stateless=true";
     await lab.sh("server7", "crm -F configure", `${pg}\nlocation at pg inf: server7\ncommit\n`);
     await succeeds("server8", `systemctl show ${SERVER} | grep -q quorate-guard`);
     await lab.must("server8", `systemctl start postgresql && ! pgrep -x postgres`);

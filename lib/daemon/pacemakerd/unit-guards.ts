@@ -5,17 +5,18 @@
 import { existsSync, readdirSync } from "node:fs";
 import { messageOf } from "../../base/error.ts";
 import { listText } from "../../base/list-text.ts";
-import { memoized } from "../../base/memoized.ts";
-import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
+import { attr, idOf } from "../../base/xml/node.ts";
+import { agentUnit } from "../../host/agents/agent-command.ts";
+import { unitsWithGuards } from "../../host/agents/unit-files.ts";
 import type { UnitRunner } from "../../host/agents/units.ts";
-import { type CibDoc, sectionOf } from "../../pacemaker/cib/document.ts";
-import { mentions, SERVICE_MARK } from "../../pacemaker/cib/meta.ts";
+import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import type { Settings } from "../../pacemaker/manager/settings.ts";
 import { nodeState } from "../../pacemaker/manager/status-section.ts";
 import { isKnownDown } from "../../pacemaker/status/activity.ts";
 import { historiesOf } from "../../pacemaker/status/unreached.ts";
 import type { UnitEvent } from "../../pacemaker/systemd/action.ts";
-import { GUARD_FOLDER, type GuardedUnits, guardedUnits } from "../../pacemaker/systemd/guard.ts";
+import { GUARD_FOLDER, type GuardedUnits } from "../../pacemaker/systemd/guard.ts";
+import { type IsUnit, unitsToGuard } from "../../pacemaker/systemd/guarded-units.ts";
 import { unitName } from "../../pacemaker/systemd/names.ts";
 import { overridePaths, RUNTIME_UNITS } from "../../pacemaker/systemd/override.ts";
 import { runProgram } from "../../runtime/spawn.ts";
@@ -35,20 +36,7 @@ interface GuardSource {
   readonly self: { readonly id: string; readonly uname: string };
 }
 
-const hasMark = memoized((resources: XmlElement): boolean => mentions(resources, SERVICE_MARK));
-
-/** Returns the units that need a guard on this node, sorted. */
-function unitsToGuard({ doc, settings, self }: GuardSource): readonly string[] {
-  // Reading all resources takes long, and most clusters have no such service.
-  const resources = sectionOf(doc.root, "resources");
-  if (resources === undefined || !hasMark(resources)) return [];
-  const units = [...settings.configured.primitives].flatMap(([id, { config, meta }]) => {
-    const isUnit = config.kind === "primitive" && config.standard === "systemd";
-    if (!isUnit || !meta.has(SERVICE_MARK) || settings.isUnmanaged(id, self.uname)) return [];
-    return unitName(config.agent) ?? [];
-  });
-  return [...new Set(units)].sort();
-}
+const isUnit: IsUnit = (resource) => agentUnit(resource) !== undefined;
 
 /** Returns the units that have an override. These files are in memory. */
 function overriddenUnits(): readonly string[] {
@@ -72,6 +60,7 @@ export class UnitGuards {
   private isActive = hasSystemd();
   /** Undefined after a failure. */
   private guarded: readonly string[] | undefined = [];
+  private wanted: () => readonly string[];
   private work: Promise<void> = Promise.resolve();
   private timer: NodeJS.Timeout | undefined;
   private readonly regularly: NodeJS.Timeout | undefined;
@@ -84,12 +73,13 @@ export class UnitGuards {
     private readonly units: Pick<UnitRunner, "liftUnused" | "look">,
     private readonly log: (level: "notice" | "warning", text: string) => void,
   ) {
+    this.wanted = unitsToGuard(source, isUnit);
     if (!this.isActive || !existsSync(GUARD_FOLDER)) return;
     this.regularly = setInterval(() => {
       this.isComparisonDue = true;
       this.consider();
     }, COMPARE_MS).unref();
-    this.guarded = guardedUnits(readdirSync(GUARD_FOLDER).sort(), existsSync);
+    this.guarded = unitsWithGuards();
   }
 
   /** The configuration or the time may have changed. */
@@ -97,7 +87,7 @@ export class UnitGuards {
     if (!this.isActive) return;
     const pauseMs = this.guarded === undefined ? RETRY_MS : PAUSE_MS;
     this.timer ??= setTimeout(() => {
-      this.work = this.set(() => unitsToGuard(this.source)).then(() => {
+      this.work = this.set(() => this.wanted()).then(() => {
         this.timer = undefined;
       });
     }, pauseMs);
@@ -117,6 +107,8 @@ export class UnitGuards {
   private async compare(): Promise<void> {
     this.isComparisonDue = false;
     this.states.clear();
+    // A package can have replaced an init script by a unit, or the other way round.
+    this.wanted = unitsToGuard(this.source, isUnit);
     if (this.guarded?.length) this.guarded = await inBackground("unitsWithGuards");
     await this.liftOverrides();
   }

@@ -1,4 +1,5 @@
 /** Finds the files of this host's systemd units, for checks and lists that must not depend on an answer from systemd. */
+import { GUARD_FOLDER, guardedUnits } from "../../pacemaker/systemd/guard.ts";
 import { resourceType, unitFileNames } from "../../pacemaker/systemd/names.ts";
 import { nodeFs } from "../../runtime/engine/builtin.ts";
 import { fileExists } from "../../runtime/ffi/file.ts";
@@ -43,6 +44,12 @@ export function enabledServices(): readonly string[] {
   const paths = hasSystemd() && fileExists(options.cwd) ? [...links.scanSync(options)] : [];
   const units = paths.map((path) => path.replace(/.*\//, "")).filter(isUnitUsable);
   return units.map((unit) => unit.replace(/\.service$/, ""));
+}
+
+/** Returns the units that have a guard, sorted. */
+export function unitsWithGuards(): readonly string[] {
+  const names = fileExists(GUARD_FOLDER) ? nodeFs().readdirSync(GUARD_FOLDER) : [];
+  return guardedUnits(names, (path) => fileExists(path)).toSorted();
 }
 
 /** Returns whether an init script loads the distribution's shell functions, which pass its actions on to systemctl. */

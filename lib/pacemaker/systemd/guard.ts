@@ -1,5 +1,5 @@
 /**
- * The drop-in that keeps a unit of `quorate service` from being started where the cluster does not
+ * The drop-in that keeps the unit of a resource from being started where the cluster does not
  * run it. It is in /etc, so that it holds from the boot on, whether or not a manager runs.
  */
 import { overridePaths } from "./override.ts";
@@ -18,11 +18,29 @@ export function guardText(wholes: readonly string[]): string {
   const conditions = ["%n", ...wholes].map(
     (unit) => `ConditionPathExists=${either}${overridePaths(unit)[0]}`,
   );
-  return `# Written by Quorate. Maintenance mode, "quorate service remove" and "crm cluster stop" remove it.
+  return `# Written by Quorate. Maintenance mode, deleting the resource and "crm cluster stop" remove it.
 [Unit]
 Description=%N (only the cluster may start it; see crm status)
 ${conditions.join("\n")}
 `;
+}
+
+const HOST_SERVICES = [
+  "systemd-(journald|udevd|logind|resolved|networkd(-wait-online)?)",
+  "dbus(-broker|-daemon)?",
+  "network(ing)?|NetworkManager(-wait-online)?|wickedd?",
+  "sshd?",
+  "corosync(-qdevice)?|pacemaker(_remote)?|(quorate-)?sbd",
+];
+/** The folders that hold the system and the cluster's own files. systemd writes their slashes as dashes. */
+const HOST_MOUNTS = "-|boot(-efi)?|etc|run|tmp|usr(-local)?|var(-log|-lib(-pacemaker|-corosync)?)?";
+const HOST_UNIT = new RegExp(
+  `^((${HOST_SERVICES.join("|")})\\.(service|socket)|(${HOST_MOUNTS})\\.mount)$`,
+);
+
+/** Returns whether a host needs a unit to boot, to join the cluster or to let somebody log in. Nothing could lift its guard. */
+export function isNeededByHost(unit: string): boolean {
+  return HOST_UNIT.test(unit);
 }
 
 /** By guarded unit, those that it is a part of. */

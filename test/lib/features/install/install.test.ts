@@ -17,11 +17,13 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { toolbox } from "../../../../cmd/applets.ts";
 import { type InstallOptions, installSteps } from "../../../../lib/features/install/layout.ts";
 import { rotationRules } from "../../../../lib/features/install/rotation.ts";
 import { type InstallStep, removalSteps } from "../../../../lib/features/install/steps.ts";
-import { prefixNotes } from "../../../../lib/features/install/system/commands.ts";
+import { prefixNotes, uninstall } from "../../../../lib/features/install/system/commands.ts";
 import { carryOutInstall, carryOutRemoval } from "../../../../lib/features/install/system/files.ts";
+import { realSession } from "../../../../lib/runtime/session.ts";
 import { isMissing } from "../../../missing.ts";
 
 const base = mkdtempSync(join(tmpdir(), "quorate-install-"));
@@ -310,4 +312,15 @@ test.each([
   ["/opt/100%", 1],
 ])("the prefix %s gets %d notes that services cannot start from it", (prefix, count) => {
   expect(prefixNotes(prefix)).toHaveLength(count);
+});
+
+test("uninstall removes the guards of units, and no other drop-in", async () => {
+  const host = mkdtempSync(join(tmpdir(), "guards-"));
+  const dropIns = join(host, "etc/systemd/system/db.service.d");
+  mkdirSync(dropIns, { recursive: true });
+  for (const name of ["40-quorate-guard.conf", "own.conf"]) writeFileSync(join(dropIns, name), "");
+  await uninstall({ root: host, purge: false }, realSession("quorate", toolbox));
+  const left = readdirSync(dropIns);
+  rmSync(host, { recursive: true });
+  expect(left).toEqual(["own.conf"]);
 });

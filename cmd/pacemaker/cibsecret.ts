@@ -12,8 +12,12 @@ the process list. stash moves a value out of the configuration, and unstash move
 check verifies that it is intact, and delete removes the parameter.
 
 Each host has its own copy of the secrets. If the ring is encrypted, changes reach the other hosts over it, and sync
-sends them all secrets again. Otherwise, run "cibsecret -C set" on each host. sync does not replace a value that was
-set later for all hosts.`,
+sends them all secrets again. sync does not replace a value that was set later for all hosts. A value leaves the
+configuration only if every node has stored it. set changes a secret even while a node is down, and "quorate check"
+then names that node.
+
+Without encryption, or for a resource that can run on a remote node, run "cibsecret -C set" on each host, and then set
+the parameter to lrm:// in the configuration.`,
   arguments: ["set|get|check|stash|unstash|delete|sync", "RESOURCE", "PARAMETER"],
   options: [
     {

@@ -9,11 +9,13 @@ import { attr } from "../base/xml/node.ts";
 import type { CorosyncConfig } from "../corosync/conf/config.ts";
 import type { Cib, Primitive, Resource } from "../pacemaker/cib/model.ts";
 import { FENCE_AGENT_FOLDER } from "../pacemaker/ocf/fence-agent.ts";
+import { unitName } from "../pacemaker/systemd/names.ts";
 import type { FolderSpace, HostHealth } from "../wire/host-health.ts";
 import { deliveryFindings } from "./alerts.ts";
 import { agentName, type Facts, primitivesOf, usesDocker, versionsOf } from "./facts.ts";
 import { type CheckFinding, crm, type FindingLevel, grouped, inquiry } from "./finding.ts";
 import { cutOffFindings, networkFindings, sourceFindings } from "./networks.ts";
+import { stashFindings } from "./secrets.ts";
 import { unitFindings } from "./units.ts";
 
 const topic = "hosts";
@@ -256,6 +258,28 @@ function bootFinding(
   return [{ topic, ...text, what, remedies }];
 }
 
+/** Returns what comes of a service that starts at boot. */
+function bootDanger(
+  hosts: Hosts,
+  top: Resource,
+  service: string,
+): Pick<CheckFinding, "level" | "why"> {
+  if (top.kind === "clone")
+    return { level: "notice", why: "The cluster does not decide when it starts and stops." };
+  const isGuarded = [...hosts.values()].every(
+    ({ bootServices, guardedUnits = [] }) =>
+      !bootServices.includes(service) || guardedUnits.includes(unitName(service) ?? ""),
+  );
+  if (!isGuarded)
+    return {
+      level: "error",
+      why: "After a reboot it can run on two nodes, and damage shared data.",
+    };
+  const why =
+    "The unit's guard prevents that, but not in maintenance mode, or after the cluster was stopped on that host.";
+  return { level: "warning", why };
+}
+
 /** Finds services that both the cluster and the init system start. */
 function serviceFindings(
   hosts: Hosts,
@@ -264,12 +288,8 @@ function serviceFindings(
 ): readonly CheckFinding[] {
   // In a bundle, agents run in containers, which have their own services.
   const onHosts = resources.filter(({ kind }) => kind !== "bundle");
-  const twice = onHosts.flatMap((top) => {
-    const [level, why] =
-      top.kind === "clone"
-        ? (["notice", "The cluster does not decide when it starts and stops."] as const)
-        : (["error", "After a reboot it can run on two nodes, and damage shared data."] as const);
-    return primitivesOf(top).flatMap((primitive) =>
+  const twice = onHosts.flatMap((top) =>
+    primitivesOf(top).flatMap((primitive) =>
       servicesOf(primitive).flatMap((service) => {
         // Without the daemon at boot, the probes of its containers get the node fenced.
         if (service === "docker" && top.kind === "clone" && resources.some(usesDocker)) return [];
@@ -277,12 +297,11 @@ function serviceFindings(
         return bootFinding(hosts, service, `the cluster manages it${as}`, {
           id: "service-starts-at-boot",
           subjects: [primitive.id],
-          level,
-          why,
+          ...bootDanger(hosts, top, service),
         });
       }),
-    );
-  });
+    ),
+  );
   if (config?.pacemaker?.version !== 0) return twice;
   // With systemd, corosync starts that very unit.
   const withScripts = new Map([...hosts].filter(([, one]) => one.serviceTool !== "systemctl"));
@@ -391,6 +410,7 @@ export function hostFindings(
       : [agentFindings, unitFindings, deliveryFindings].flatMap((find) => find(hosts, cib))),
     ...(facts.cluster === undefined ? [] : cutOffFindings(hosts, facts.cluster.status)),
     ...(facts.cluster === undefined ? [] : sourceFindings(hosts, facts.cluster.status)),
+    ...(facts.cluster === undefined ? [] : stashFindings(hosts, facts.cluster.status)),
     ...networkFindings(hosts),
     ...autostartFindings(hosts, cib?.resources ?? [], config),
   ];

@@ -4,6 +4,7 @@ import type { Facts } from "./facts.ts";
 import type { CheckFinding } from "./finding.ts";
 import type { TopicOf } from "./ids.ts";
 import { clusterAddresses } from "./networks.ts";
+import { stashedParameters } from "./secrets.ts";
 
 function notChecked(
   topic: TopicOf<"not-checked">,
@@ -27,6 +28,8 @@ export function unansweredFindings({
 }: Facts): readonly CheckFinding[] {
   if (cluster === undefined || isSaved === true) return [];
   const all = [...hosts];
+  const needsSecrets = (node: string): boolean =>
+    stashedParameters(cluster.status).some(({ nodes }) => nodes.includes(node));
   return [
     ...notChecked(
       "fencing",
@@ -53,6 +56,12 @@ export function unansweredFindings({
         Object.entries(agents).some(([agent, kind]) => kind === "unit" && !units?.[agent]),
       ),
       "systemd has not answered about all of them in time.",
+    ),
+    ...notChecked(
+      "resources",
+      "the values of cibsecret",
+      all.filter(([node, { secrets }]) => !secrets && needsSecrets(node)),
+      "This user may not read them, the ring has no key, or the host has an older Quorate.",
     ),
   ];
 }

@@ -46,7 +46,7 @@ export function unitFindings(hosts: Facts["hosts"], { resources }: Cib): readonl
         ...about,
         level: "warning",
         what: `${namesIn(triggers)} can start the unit of ${id} on ${listText(triggers.map(([node]) => node))}`,
-        why: "It then runs on a node that the cluster has not chosen. Without its socket, a service must listen on the network by itself.",
+        why: "Where the unit has no guard, as in maintenance mode, it then runs on a node that the cluster has not chosen. Without its socket, a service must listen on the network by itself.",
         remedies: triggers.map(([on, some]) => ({
           on,
           words: ["systemctl", "disable", "--now", ...some],

@@ -39,16 +39,17 @@ import type {
   HostHealth,
 } from "../wire/host-health.ts";
 import { IpcError, type IpcTransport } from "../wire/ipc/transport.ts";
-import { type KeyFacts, pendingChangePath } from "../wire/ring-change.ts";
+import { type KeyFacts, keyFingerprint, pendingChangePath } from "../wire/ring-change.ts";
 import type { UnitFacts } from "../wire/service-facts.ts";
 import { agentCommand, agentUnit } from "./agents/agent-command.ts";
 import { alertLoss, alertTrouble } from "./agents/alert-results.ts";
-import { enabledServices, hasOwnUnit, isUnitUsable } from "./agents/unit-files.ts";
+import { enabledServices, hasOwnUnit, isUnitUsable, unitsWithGuards } from "./agents/unit-files.ts";
 import { dlmFencing } from "./dlm-fencing.ts";
 import { interfaceFacts } from "./network-owners.ts";
 import { replacedProcesses } from "./replaced-program.ts";
 import { keyFacts, keysNotInUse, keysOnDisk, pendingChange } from "./ring-files.ts";
 import { ringLosses } from "./ring-losses.ts";
+import { secretDigests } from "./secrets.ts";
 import { unitFacts } from "./service-facts.ts";
 
 /** Folders without which the cluster cannot store its configuration, its ring number or its log. */
@@ -92,6 +93,8 @@ type FromFiles =
   | "alerts"
   | "lostAlerts"
   | "bootServices"
+  | "guardedUnits"
+  | "secrets"
   | "dlm"
   | "serviceTool"
   | "folders";
@@ -283,11 +286,23 @@ function unfinishedChange(confFile: string): Pick<HostHealth, "unfinished"> {
   }
 }
 
+/** Returns undefined if this user may not read the key or the values. */
+function secretFacts({ totem }: CorosyncConfig, folder?: string): HostHealth["secrets"] {
+  const key = readWhole(totem.keyfile, inputs.ringKey);
+  if (!(key instanceof Uint8Array)) return undefined;
+  try {
+    return { key: keyFingerprint(key), values: secretDigests(key, folder) };
+  } catch {
+    return undefined;
+  }
+}
+
 /** Returns the facts that come from this host's files. */
 export function healthFiles(
   confFile: string,
   agents: readonly string[],
   alerts: readonly AskedAlert[],
+  secretsFolder?: string,
 ): HealthFiles {
   const data = readWhole(confFile, inputs.corosyncConf);
   const configuration = data instanceof Uint8Array ? decodeText(data) : "";
@@ -303,6 +318,8 @@ export function healthFiles(
     bootServices: [
       ...new Set([...enabledServices(), ...startedScripts(), ...startedByScript("/etc/rc.local")]),
     ].sort(),
+    guardedUnits: unitsWithGuards(),
+    secrets: config && secretFacts(config, secretsFolder),
     idleVariables: idleVariables(),
     replaced: [...replacedProcesses()],
     serviceTool: serviceTool(),

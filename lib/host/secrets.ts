@@ -9,10 +9,12 @@ import {
   readFileSync,
   rmSync,
   statSync,
+  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { SECRET_PLACEHOLDER, secretsIn } from "../base/secrets.ts";
 import { callParameters } from "../pacemaker/ocf/fence-agent.ts";
+import type { SecretFacts } from "../wire/host-health.ts";
 
 const FOLDER = "/var/lib/pacemaker/lrm/secrets";
 /** Ends the name of the file with the digest. */
@@ -46,7 +48,7 @@ export function readSecret(
 export function listSecrets(
   folder = FOLDER,
 ): readonly { readonly resource: string; readonly parameter: string }[] {
-  const namesIn = (path: string) => (existsSync(path) ? readdirSync(path).sort() : []);
+  const namesIn = (path: string) => (existsSync(`${path}/`) ? readdirSync(path).sort() : []);
   return namesIn(folder).flatMap((resource) =>
     namesIn(`${folder}/${resource}`)
       .filter((name) => !name.endsWith(DIGEST) && !name.endsWith(TIME))
@@ -121,6 +123,60 @@ export function deleteSecret(resource: string, parameter: string, folder = FOLDE
   for (const end of ["", DIGEST, TIME]) rmSync(`${path}${end}`, { force: true });
   const home = path.slice(0, path.lastIndexOf("/"));
   if (existsSync(home) && readdirSync(home).length === 0) rmSync(home, { recursive: true });
+}
+
+/** The files that a host has for a value. */
+export type SecretFiles = readonly {
+  /** What follows the parameter in its name. */
+  readonly end: string;
+  readonly data: Uint8Array;
+  readonly changedAtMs: number;
+}[];
+
+export function secretFiles(resource: string, parameter: string, folder = FOLDER): SecretFiles {
+  const path = pathOf(resource, parameter, folder);
+  const ends = ["", DIGEST, TIME].filter((end) => path !== undefined && existsSync(path + end));
+  return ends.map((end) => ({
+    end,
+    data: readFileSync(`${path}${end}`),
+    changedAtMs: statSync(`${path}${end}`).mtimeMs,
+  }));
+}
+
+/** Brings back the files that `secretFiles` has returned, and removes the others of that value. */
+export function restoreSecret(
+  resource: string,
+  parameter: string,
+  files: SecretFiles,
+  folder = FOLDER,
+): void {
+  const path = pathOf(resource, parameter, folder);
+  if (path === undefined) return;
+  deleteSecret(resource, parameter, folder);
+  for (const { end, data, changedAtMs } of files) {
+    mkdirSync(path.slice(0, path.lastIndexOf("/")), { recursive: true, mode: 0o700 });
+    writeFileSync(`${path}${end}`, data, { mode: 0o600 });
+    utimesSync(`${path}${end}`, changedAtMs / 1000, changedAtMs / 1000);
+  }
+}
+
+/** Describes this host's intact values, so that hosts can be compared. @param key a secret that they share */
+export function secretDigests(key: Uint8Array, folder = FOLDER): SecretFacts["values"] {
+  return listSecrets(folder).flatMap(({ resource, parameter }) => {
+    const value = readSecret(resource, parameter, folder);
+    if (value === undefined) return [];
+    // With the names, the same password in two places has two digests.
+    const text = JSON.stringify(["cibsecret", resource, parameter, value]);
+    const digest = new Bun.CryptoHasher("sha256", key).update(text).digest("hex");
+    const isShared = sharedAt(`${folder}/${resource}/${parameter}`) !== undefined;
+    return {
+      resource,
+      parameter,
+      digest,
+      setAt: secretTime(resource, parameter, folder),
+      isShared,
+    };
+  });
 }
 
 /** The parts of an agent's call that contain parameters: environment variables and input. */

@@ -69,6 +69,10 @@ const hostQuestion = v.variant("ask", [
     setAt: v.exactOptional(integer),
     // The sender may have missed a change, so a host keeps a value that was set later.
     isResent: v.exactOptional(v.boolean()),
+    // The sender may take this value back, so a host remembers the files that it replaces.
+    isTentative: v.exactOptional(v.boolean()),
+    // Instead of a value: takes back the one with this `setAt`. A host that does not know this member removes the value.
+    takesBack: v.exactOptional(integer),
   }),
   // Asks for what crm_report collects on that host, as JSON: texts by file name. Times are in epoch seconds.
   v.object({ ask: v.literal("report"), ...timeSpan.entries, secrets: texts }),

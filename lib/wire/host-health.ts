@@ -77,6 +77,23 @@ const askedAddress = v.object({
 /** A process whose program has been replaced, with its systemd service. */
 const replacedProcess = v.object({ pid: number, service: v.exactOptional(line) });
 
+/** The stashed values of a host. Their digests are made with the ring's key, so that only root can test a guess. */
+const secretFacts = v.object({
+  /** The fingerprint of that key. */
+  key: line,
+  values: list(
+    v.object({
+      resource: line,
+      parameter: line,
+      digest: line,
+      /** In epoch milliseconds. */
+      setAt: number,
+      /** It was set for all hosts. */
+      isShared: v.boolean(),
+    }),
+  ),
+});
+
 const hostHealth = v.object({
   version: line,
   /** By how much the host's clock is ahead of the one in the question. */
@@ -104,6 +121,10 @@ const hostHealth = v.object({
   agents: byName(line),
   /** By agent, for those that are systemd units. */
   units: v.exactOptional(byName(unitFactsSchema)),
+  /** The units that have a guard. */
+  guardedUnits: v.exactOptional(list(line)),
+  /** Undefined if they cannot be read. */
+  secrets: v.optional(secretFacts),
   /** By the id of an alert: why it cannot be delivered from this host. */
   alerts: v.exactOptional(byName(line)),
   /** By the id of an alert: when and why one of its messages was lost. */
@@ -161,6 +182,7 @@ export type FolderSpace = Checked<typeof folderSpace>;
 export type ReplacedProcess = Checked<typeof replacedProcess>;
 export type BrokenLink = Checked<typeof brokenLink>;
 export type DlmFencing = Checked<typeof dlmFencing>;
+export type SecretFacts = Checked<typeof secretFacts>;
 export type HostHealth = Checked<typeof hostHealth>;
 export type AskedAlert = NonNullable<HealthQuestion["alerts"]>[number];
 export type HealthQuestion = Checked<typeof healthQuestion>;

@@ -155,16 +155,22 @@ describe.skipIf(skip !== undefined)("trouble", () => {
       "crm configure primitive power stonith:fence_talker passwd=Sesame3",
       "crm_resource --wait",
       "crm_resource -r bad -p password -v Sesame4",
-      "cibsecret set good password Sesame5",
-      "crm resource secret bad set password Sesame6",
+      "cibsecret -C set good password Sesame5",
+      "crm resource param good set password lrm://",
       "crm_resource --wait",
     ];
     await lab.must("server6", "crm configure property stonith-enabled=false");
-    for (const line of typed) await lab.must("server6", line);
+    // The ring is not encrypted, so each host stores the secret itself, and crm refuses to send one.
+    const refused = "crm resource secret bad set password Sesame6";
+    for (const line of typed) {
+      const hosts = line.startsWith("cibsecret") ? lab.hosts : ["server6"];
+      for (const host of hosts) await lab.must(host, line);
+    }
+    expect((await lab.sh("server6", refused)).text).toContain("Nothing was changed");
     await lab.sh("server6", "stonith_admin --reboot server8");
     const seen = await stop();
     // What a user types is in the process list; nothing else may repeat it.
-    expect(seen.filter((line) => !typed.some((t) => line.endsWith(t)))).toEqual([]);
+    expect(seen.filter((line) => ![...typed, refused].some((t) => line.endsWith(t)))).toEqual([]);
     expect(seen.length).toBeGreaterThan(0);
 
     const logs = "/var/log/cluster/corosync.log";

@@ -203,7 +203,7 @@ describe.skipIf(skip !== undefined)("quorate check standby", () => {
       "echo 'max_connections = 5' >> /var/lib/shop/postgresql.auto.conf",
       "sed -i /max_/d /var/lib/shop/postgresql.auto.conf",
     ],
-    ["error: nginx starts at boot", "systemctl enable nginx", "systemctl disable nginx"],
+    ["warning: nginx starts at boot", "systemctl enable nginx", "systemctl disable nginx"],
     ["error: shop: the user shop has the uid 1501", "usermod -u 1501 shop", "usermod -u 1500 shop"],
     [
       "error: shop: /opt/shop/data leads to the cluster's storage on server6, but not on server7",

@@ -27,7 +27,6 @@ import {
   type ChangeQuestion,
   decodeHostMessage,
   encodeHostMessage,
-  HAS_NEWER_SECRET,
   HOSTS_GROUP,
   type HostAnswer,
   type HostQuestion,
@@ -38,6 +37,7 @@ import { STANDBY_MS, STANDBY_RESULT_FILE } from "../../wire/standby-facts.ts";
 import { ChangeWatch } from "./change-watch.ts";
 import { inBackground } from "./host-files.ts";
 import { RingChanges } from "./ring-changes.ts";
+import { SecretChanges } from "./secret-changes.ts";
 
 const REPORT_MS = 60_000;
 const HISTORY_MS = 5000;
@@ -107,33 +107,6 @@ async function setUp(task: string, { confFile, say }: HostAnswersOptions): Promi
   return { ok: false, text: done.stderr.trim() || `the task ${read.do} has not ended in time` };
 }
 
-async function storeSecret(
-  question: HostQuestion & { ask: "secret" },
-  options: HostAnswersOptions,
-): Promise<Result> {
-  const { resource, parameter, value, setAt, isResent } = question;
-  const { secretsFolder, say } = options;
-  if (isResent && setAt !== undefined) {
-    const newer = await inBackground("newerSecret", resource, parameter, setAt, secretsFolder);
-    if (newer !== undefined)
-      return newer === value ? { ok: true, text: "" } : { ok: false, text: HAS_NEWER_SECRET };
-  }
-  if (value === undefined) await inBackground("deleteSecret", resource, parameter, secretsFolder);
-  else {
-    const refusal = await inBackground(
-      "writeSecret",
-      resource,
-      parameter,
-      value,
-      secretsFolder,
-      setAt,
-    );
-    if (refusal !== undefined) return { ok: false, text: refusal };
-  }
-  say(`The secret ${parameter} of ${resource} was changed by an administrator on another host`);
-  return { ok: true, text: "" };
-}
-
 /** Runs crm_report and returns the contents of the folder that it writes. */
 async function report({ from, to, secrets }: HostQuestion & { ask: "report" }): Promise<Result> {
   const folder = await inBackground("makeTemporaryFolder", join(tmpdir(), "host-report-"));
@@ -184,7 +157,7 @@ const isAboutChange = (question: HostQuestion): question is ChangeQuestion =>
 async function answer(
   ipc: IpcTransport,
   question: HostQuestion,
-  changes: RingChanges,
+  { changes, secrets }: { readonly changes: RingChanges; readonly secrets: SecretChanges },
   options: HostAnswersOptions,
 ): Promise<Result> {
   if (!(await isRingEncrypted(ipc))) return { ok: false, text: "its ring is not encrypted" };
@@ -203,7 +176,7 @@ async function answer(
     case "leave":
       return leave(options);
     case "secret":
-      return await storeSecret(question, options);
+      return await secrets.answer(question);
     case "report":
       return await report(question);
     case "log": {
@@ -227,11 +200,11 @@ async function answer(
       return { ok: why === undefined, text: why ?? "" };
     }
     case "health": {
-      const { confFile } = options;
+      const { confFile, secretsFolder } = options;
       const found = await hostHealth(ipc, question, {
         version: VERSION,
         confFile,
-        read: (...asked) => inBackground("healthFiles", ...asked),
+        read: (...asked) => inBackground("healthFiles", ...asked, secretsFolder),
       });
       return { ok: true, text: JSON.stringify(found) };
     }
@@ -246,16 +219,25 @@ export async function answerHosts(
   try {
     const cpg = await connectCpg(ipc);
     const [changes, watch] = [new RingChanges(ipc, options), new ChangeWatch(options)];
-    let lastStep: Promise<unknown> = Promise.resolve();
+    const parts = { changes, secrets: new SecretChanges(options.secretsFolder, options.say) };
+    const last: Record<"step" | "secret", Promise<unknown>> = {
+      step: Promise.resolve(),
+      secret: Promise.resolve(),
+    };
     let nodes: ReadonlySet<number> = new Set();
+    const answerAfter = (kind: keyof typeof last, question: HostQuestion): Promise<Result> => {
+      const answered = last[kind].then(() => answer(ipc, question, parts, options));
+      last[kind] = answered.catch(() => {});
+      return answered;
+    };
     const answerInTurn = (question: HostQuestion): Promise<Result> => {
-      if (!isAboutChange(question)) return answer(ipc, question, changes, options);
+      // A slow host must have stored a value before it takes that back.
+      if (question.ask === "secret") return answerAfter("secret", question);
+      if (!isAboutChange(question)) return answer(ipc, question, parts, options);
       if (question.ask === "stage") watch.hurry();
       else watch.postpone();
       // A node that says that it has no note must never get one from an earlier question.
-      const answered = lastStep.then(() => answer(ipc, question, changes, options));
-      lastStep = answered.catch(() => {});
-      return answered;
+      return answerAfter("step", question);
     };
     cpg.onEvent = (event) => {
       if (event.event === "configuration") {

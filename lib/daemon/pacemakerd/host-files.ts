@@ -1,29 +1,22 @@
 /** The files that other hosts ask this one to read or change. A worker does that, one after the other, so that only the answer waits for the disk. */
-import {
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmdirSync,
-  rmSync,
-  statSync,
-} from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isRejection } from "../../base/error.ts";
 import { formatOfJson, whyNewerFile } from "../../base/formats.ts";
 import { inputs } from "../../base/input-kinds.ts";
 import { parseJson } from "../../base/json.ts";
 import { encodeText } from "../../base/text-bytes.ts";
+import { unitsWithGuards } from "../../host/agents/unit-files.ts";
 import { healthFiles } from "../../host/host-health.ts";
 import { logFileParts } from "../../host/host-log.ts";
-import { deleteSecret, newerSecret, writeSecret } from "../../host/secrets.ts";
 import {
-  GUARD_FOLDER,
-  type GuardedUnits,
-  guardedUnits,
-  guardPath,
-  guardText,
-} from "../../pacemaker/systemd/guard.ts";
+  deleteSecret,
+  newerSecret,
+  restoreSecret,
+  secretFiles,
+  writeSecret,
+} from "../../host/secrets.ts";
+import { type GuardedUnits, guardPath, guardText } from "../../pacemaker/systemd/guard.ts";
 import {
   makeFolder,
   readTextFile,
@@ -45,9 +38,6 @@ function readReport(folder: string): string {
   ]);
   return JSON.stringify(Object.fromEntries(texts));
 }
-
-const unitsWithGuards = (): readonly string[] =>
-  guardedUnits(readdirSync(GUARD_FOLDER), existsSync).toSorted();
 
 /** Gives exactly these units a guard. */
 function writeGuards(guards: GuardedUnits): void {
@@ -88,6 +78,8 @@ const tasks = {
   newerSecret,
   writeSecret,
   deleteSecret,
+  secretFiles,
+  restoreSecret,
   makeTemporaryFolder: (prefix: string): string => mkdtempSync(prefix),
   removeFolder: (path: string): void => rmSync(path, { recursive: true, force: true }),
 };

@@ -28,7 +28,7 @@ export const secret: Command = {
   help: `
 A secret parameter is stored in a file on each host, not in the configuration, which many users can read.
 stash moves a value from the configuration to the files, and unstash moves it back. Other hosts receive the
-value over the ring; a warning lists those where you have to set it yourself.`,
+value over the ring, and stash changes nothing unless all of them have stored it.`,
   async run(shell, [id = "", word = "", name = "", value]) {
     const verb = verbs[word];
     if (verb === undefined || (word === "set") !== (value !== undefined)) {

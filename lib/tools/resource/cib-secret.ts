@@ -5,17 +5,17 @@
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { inputs } from "../../base/input-kinds.ts";
+import { listText } from "../../base/list-text.ts";
 import { isMasked, SECRET_PLACEHOLDER } from "../../base/secrets.ts";
 import { hasName } from "../../base/table.ts";
 import type { ParsedOptions, Session, ToolResult } from "../../cli/tool.ts";
-import { cibIfAny } from "../../client/cib-source.ts";
-import { askHostsIfPossible } from "../../client/host-exchange.ts";
-import { nodeNames } from "../../crm/objects.ts";
 import type { SecretCommand } from "../../crm/ports.ts";
 import {
   deleteSecret,
   listSecrets,
   readSecret,
+  restoreSecret,
+  secretFiles,
   secretTime,
   writeSecret,
 } from "../../host/secrets.ts";
@@ -23,6 +23,13 @@ import { HAS_NEWER_SECRET } from "../../wire/host-exchange.ts";
 import { callResources, type ResourceContext, wantedResource } from "./context.ts";
 import { deleteParameter, setParameter } from "./parameters.ts";
 import { parameterValue } from "./queries.ts";
+import {
+  type HostFailure,
+  neverReached,
+  ROLL_CALL,
+  secretHosts,
+  tellHosts,
+} from "./secret-hosts.ts";
 
 /** The maximum number of arguments after each command: resource, parameter and value. */
 export const secretCommands = {
@@ -71,59 +78,115 @@ function configure(job: SecretJob, value: string): Promise<void> {
   return onResource(job, (context) => setParameter(context, job.parameter), value);
 }
 
-/** Returns the names of the cluster's other hosts. */
-async function otherHosts({ session }: SecretJob): Promise<readonly string[]> {
-  const doc = await cibIfAny(session);
-  return doc === undefined ? [] : nodeNames(doc.root).filter((name) => name !== session.hostName);
-}
-
-/**
- * Sends the value to all other hosts or, without a value, deletes it there. @returns a warning about hosts that did not confirm
- */
+/** Sends the value to all other hosts or, without a value, deletes it there. @returns a warning about hosts that did not confirm */
 async function share(job: SecretJob, value: string | undefined, isResent = false): Promise<string> {
+  if (job.localOnly) return "";
   const { resource, parameter, session, folder } = job;
-  const others = job.localOnly ? [] : await otherHosts(job);
-  if (others.length === 0) return "";
+  const hosts = await secretHosts(session, resource);
   const given =
     value === undefined ? {} : { value, setAt: secretTime(resource, parameter, folder), isResent };
-  const question = { ask: "secret", resource, parameter, ...given } as const;
-  const { answers, reason } = await askHostsIfPossible(session, question);
-  const newer = answers.find(({ text }) => text === HAS_NEWER_SECRET)?.node;
+  const failures = await tellHosts(session, hosts, {
+    ask: "secret",
+    resource,
+    parameter,
+    ...given,
+  });
+  const newer = failures.find(({ why }) => why === HAS_NEWER_SECRET)?.node;
   if (newer !== undefined)
     return `WARNING: ${parameter} of ${resource} is out of date on ${session.hostName}, so ${newer} has kept its newer value: run "cibsecret sync" on ${newer}. If the value on ${session.hostName} is the right one, store it again with "cibsecret set"\n`;
-  const missing = others.filter((name) => !answers.some((a) => a.ok && a.node === name));
-  if (missing.length === 0) return "";
-  const why = reason ?? "no answer";
-  const names = missing.join(", ");
+  if (failures.length === 0) return "";
+  const [names, why] = [failures.map(({ node }) => node).join(", "), reasonsOf(failures)];
   const remedy = `run "cibsecret sync" on ${session.hostName} when all nodes are online. For a remote node, or without encryption, run "cibsecret -C set ${resource} ${parameter}" there`;
   return value === undefined
     ? `WARNING: the value may still be stored on ${names}: ${why}\n`
     : `WARNING: ${names} did not get the value (${why}), so ${resource} has an old one or none there: ${remedy}\n`;
 }
 
-/** Stores a value as a secret, first in the files of all hosts and then in the configuration. @returns warnings */
+const reasonsOf = (failures: readonly HostFailure[]): string =>
+  [...new Set(failures.map(({ why }) => why))].join("; ");
+
+/** Returns the error of a command that has changed nothing because of these hosts. */
+function refusal(job: SecretJob, failures: readonly HostFailure[], isSecret: boolean): CrmError {
+  const { resource, parameter } = job;
+  const names = listText(failures.map(({ node }) => node));
+  const mark = `"crm resource param ${resource} set ${parameter} ${SECRET_PLACEHOLDER}"`;
+  const byHand = `Run "cibsecret -C set ${resource} ${parameter}" on each host${isSecret ? "" : `, and then ${mark} on one`}`;
+  const later = `Try again when all nodes are online and can store it. Until then, "crm resource param ${resource} set ${parameter} VALUE" changes it in the configuration`;
+  const remedy = failures.some(({ isLasting }) => isLasting) ? byHand : later;
+  const text = `${names} cannot get ${parameter} of ${resource} (${reasonsOf(failures)}). Nothing was changed. ${remedy}`;
+  return new CrmError(text, Exit.error);
+}
+
+/** Stores a value on this host. @returns when it counts as set @throws CrmError */
+function storeHere(
+  { resource, parameter, folder, session, localOnly }: SecretJob,
+  value: string,
+): number {
+  // The new value must count as later even if the former one came from a clock that is ahead.
+  const setAt = Math.max(Math.floor(session.now()), secretTime(resource, parameter, folder) + 1);
+  const wrong = writeSecret(resource, parameter, value, folder, localOnly ? undefined : setAt);
+  if (wrong !== undefined) throw new CrmError(wrong, Exit.usage);
+  return setAt;
+}
+
+/** Replaces a value in the configuration, if all hosts have stored the secret. Otherwise their files stay as they were. @throws CrmError */
+async function moveOut(job: SecretJob, value: string): Promise<void> {
+  const { resource, parameter, folder, session } = job;
+  const hosts = await secretHosts(session, resource);
+  const absent = await tellHosts(session, hosts, ROLL_CALL);
+  if (absent.length > 0) throw refusal(job, absent, false);
+  const former = secretFiles(resource, parameter, folder);
+  const question = { ask: "secret", resource, parameter } as const;
+  let setAt: number | undefined;
+  try {
+    setAt = storeHere(job, value);
+    const failures = await tellHosts(session, hosts, {
+      ...question,
+      value,
+      setAt,
+      isTentative: true,
+    });
+    if (failures.length > 0) throw refusal(job, failures, false);
+    await configure(job, SECRET_PLACEHOLDER);
+  } catch (error) {
+    // A change whose answer was lost may have been made, and then the files have the only copy.
+    const now = await configured(job).catch(() => SECRET_PLACEHOLDER);
+    if (now === SECRET_PLACEHOLDER) throw error;
+    restoreSecret(resource, parameter, former, folder);
+    if (setAt === undefined) throw error;
+    const left = await tellHosts(session, hosts, { ...question, takesBack: setAt });
+    const names = listText(left.map(({ node }) => node));
+    if (left.length > 0)
+      session.warn(`WARNING: an unused copy of the value may be left on ${names}\n`);
+    throw error;
+  }
+}
+
+/**
+ * Stores a value as a secret, first in the files of all hosts and then in the configuration. Unless that takes a value out of the
+ * configuration, nodes may be down: the fencing of one can need the new password. @returns warnings
+ */
 async function storeSecret(job: SecretJob, value: string): Promise<string> {
-  const { resource, parameter, folder } = job;
+  const { resource, parameter, session } = job;
   if (isMasked(parameter, value)) {
     const text = `the value for ${parameter} of ${resource} has asterisks in place of a secret; enter the real value`;
     throw new CrmError(text, Exit.invalidParameter);
   }
-  // The new value must count as later even if the former one came from a clock that is ahead.
-  const setAt = Math.max(
-    Math.floor(job.session.now()),
-    secretTime(resource, parameter, folder) + 1,
-  );
-  const refusal = writeSecret(
-    resource,
-    parameter,
-    value,
-    folder,
-    job.localOnly ? undefined : setAt,
-  );
-  if (refusal !== undefined) throw new CrmError(refusal, Exit.usage);
+  if (job.localOnly) {
+    storeHere(job, value);
+    return "";
+  }
+  const had = await configured(job);
+  const isSecret = had === SECRET_PLACEHOLDER;
+  if (had !== undefined && !isSecret) {
+    await moveOut(job, value);
+    return "";
+  }
+  const cutOff = await neverReached(session, await secretHosts(session, resource));
+  if (cutOff.length > 0) throw refusal(job, cutOff, isSecret);
+  storeHere(job, value);
   const warning = await share(job, value);
-  if (!job.localOnly && (await configured(job)) !== SECRET_PLACEHOLDER)
-    await configure(job, SECRET_PLACEHOLDER);
+  if (!isSecret) await configure(job, SECRET_PLACEHOLDER);
   return warning;
 }
 

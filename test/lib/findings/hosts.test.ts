@@ -73,6 +73,18 @@ test.each<[string, Hosts, string[], string]>([
     "error service-starts-at-boot U",
   ],
   [
+    "a guarded unit at boot",
+    { b: { ...boots("app"), guardedUnits: ["app.service"] } },
+    ["primitive U systemd:app"],
+    "warning service-starts-at-boot U",
+  ],
+  [
+    "a unit at boot whose guard one host lacks",
+    { a: boots("app"), b: { ...boots("app"), guardedUnits: ["app.service"] } },
+    ["primitive U systemd:app"],
+    "error service-starts-at-boot U",
+  ],
+  [
     "a cloned unit at boot",
     { b: boots("app") },
     ["primitive U systemd:app", "clone C U"],

@@ -16,7 +16,7 @@ const folder = join(home, "secrets");
 writeFileSync(
   file,
   `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>
-  <nodes><node id="1" uname="far"/></nodes><resources><primitive id="f" class="ocf" provider="pacemaker" type="Dummy">
+  <nodes/><resources><primitive id="f" class="ocf" provider="pacemaker" type="Dummy">
   <instance_attributes id="i"><nvpair id="i-passwd" name="passwd" value="geheim"/></instance_attributes></primitive>
   </resources><constraints/></configuration><status/></cib>`,
 );
@@ -28,7 +28,7 @@ function secret(command: SecretCommand, value = "") {
 }
 
 test("stash takes a value out of the configuration, agents get it, unstash puts it back", async () => {
-  expect((await secret("stash")).err).toContain("far did not get the value");
+  expect(await secret("stash")).toEqual({ out: "", err: "" });
   expect(readFileSync(file, "utf8")).toContain('value="lrm://"');
   expect(readFileSync(join(folder, "f/passwd"), "utf8")).toBe("geheim\n");
   expect(statSync(join(folder, "f/passwd")).mode & 0o777).toBe(0o600);

@@ -104,6 +104,7 @@ const FORMAT_ROWS = {
   turnWait: "what `quorate maintain` waits for",
   handover: "a node's attributes for its next manager",
   standbyResult: "result of `quorate check standby`",
+  nodeLists: "the quorum device's lists of nodes",
   healthCheckState: "result and count of `ocf:quorate:HealthCheck`",
 };
 const [formats] = /^const formats = \{$.*?^\}/ms.exec(textOf("lib/base/formats.ts"));

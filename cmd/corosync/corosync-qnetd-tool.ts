@@ -12,16 +12,22 @@ const tool: Tool = defineTool({
     "Show which clusters and nodes use this host as their quorum device, and who has the vote",
   parsing: "getopt",
   misuseOutput: "help",
-  usage: "-s|-l|-H [-v] [-c CLUSTER] [-p FILE]",
+  usage: "-s|-l|-H|--forget [-v] [-c CLUSTER] [-p FILE]",
   examples: [["corosync-qnetd-tool -lv", "Show all connected nodes, and how the server decided"]],
   options: [
     letter("status", "s", "Show the state of the server"),
     letter("list", "l", "List the connected nodes"),
-    letter("cluster", "c", "With -l: only this cluster", "CLUSTER"),
+    {
+      key: "forget",
+      long: ["forget"],
+      kind: "flag",
+      help: "Forget which nodes a cluster has, because a new cluster has taken its name",
+    },
+    letter("cluster", "c", "With -l: only this cluster. With --forget: which one", "CLUSTER"),
     ...questionOptions,
   ],
   run: async (options) => {
-    const command = lastAction(options, ["status", "list", "shutdown"])?.key;
+    const command = lastAction(options, ["status", "list", "shutdown", "forget"])?.key;
     if (command === undefined) return { exit: 1, out: helpText(tool) };
     const question = {
       command,

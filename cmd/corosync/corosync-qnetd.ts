@@ -52,6 +52,10 @@ ${settingsText(serverDefaults)}`,
   ],
   files: [
     [
+      serverDefaults.state_file,
+      "The newest list of nodes of each cluster. A node that is not in it gets no vote.",
+    ],
+    [
       serverDefaults.certificate_file,
       "The server's certificate (common name: Qnetd Server), its key, and the certificate of the authority.",
     ],

@@ -24,6 +24,7 @@ const formats = {
   handover: 1,
   standbyResult: 1,
   healthCheckState: 1,
+  nodeLists: 1,
 } as const;
 
 export type FormatName = keyof typeof formats;

@@ -4,7 +4,7 @@
  */
 
 export interface ToolLine {
-  /** status, list or shutdown. */
+  /** status, list, shutdown or forget. */
   readonly command: string;
   readonly isVerbose: boolean;
   readonly cluster?: string | undefined;

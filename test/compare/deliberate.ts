@@ -113,6 +113,10 @@ const nodes: readonly Deliberate[] = [
     what: "With `lms`, the server of a quorum device takes its vote from one side before it gives it to the other. With the original, both can have it for two seconds.",
     why: "Both would have quorum.",
   },
+  {
+    what: "The server of a quorum device gives no vote to a node that the newest corosync.conf that it has seen does not list. The original forgets a cluster with its last client.",
+    why: "A host that was removed while it was off would fence the real nodes and start their services.",
+  },
 ];
 
 const fencing: readonly Deliberate[] = [

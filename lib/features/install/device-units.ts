@@ -82,6 +82,7 @@ Type=notify
 ${settingsOf(programs, "corosync-qnetd")}
 ExecStart=${programs}/corosync-qnetd -f $COROSYNC_QNETD_OPTIONS
 RuntimeDirectory=corosync-qnetd
+StateDirectory=corosync/qnetd
 Restart=on-failure
 RestartSec=1s
 ${slowingDown("corosync-qnetd")}

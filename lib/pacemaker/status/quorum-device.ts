@@ -16,6 +16,8 @@ export interface QuorumDeviceState {
   readonly host: string;
   readonly port: number;
   readonly withoutVote: readonly NodeWithoutVote[];
+  /** Set if the device takes this host for one that was removed from the cluster: sentences that say so, and what to do. */
+  readonly unlisted?: string | undefined;
 }
 
 export interface MissingVote {
@@ -25,6 +27,8 @@ export interface MissingVote {
   readonly what: string;
   /** Sentences about the cause. */
   readonly hint: string;
+  /** The real cluster is probably elsewhere, so this host must not be advised to go on alone. */
+  readonly isUnlisted: boolean;
 }
 
 /** This command shows the connection to the server, and the result of the heuristics. */
@@ -36,7 +40,7 @@ export function missingVote(
   device: QuorumDeviceState | undefined,
 ): MissingVote | undefined {
   if (device === undefined || device.withoutVote.length === 0) return undefined;
-  const { host, port } = device;
+  const { host, port, unlisted } = device;
   const nodes = device.withoutVote.map((one) => ({
     ...one,
     name: status.nodes.find(({ id }) => id === String(one.id))?.name ?? one.name,
@@ -54,6 +58,7 @@ export function missingVote(
   return {
     nodes,
     what: `the quorum device at ${host} (TCP port ${port}) gives no vote to ${namesOf(nodes)}`,
-    hint: hints.filter(Boolean).join(" "),
+    hint: unlisted ?? hints.filter(Boolean).join(" "),
+    isUnlisted: unlisted !== undefined,
   };
 }

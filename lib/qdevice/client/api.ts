@@ -13,6 +13,8 @@ export interface QdeviceSettings {
   readonly clusterName: string;
   /** Ids of the nodes in the nodelist. */
   readonly configured: readonly number[];
+  /** `totem.config_version`, if the file has it. */
+  readonly configVersion?: bigint;
   readonly device: DeviceConfig;
 }
 
@@ -49,5 +51,7 @@ export type QdeviceEffect =
   | { readonly kind: "start-tls" }
   /** Tells votequorum whether the device votes for this node in this ring; `poll-answered` follows. */
   | { readonly kind: "poll"; readonly castsVote: boolean; readonly ringId: RingId }
+  /** Tells the tools on this node whether the server refuses it because the cluster's newest configuration does not list it. */
+  | { readonly kind: "note-unlisted"; readonly isUnlisted: boolean }
   /** Runs the commands of the heuristics; `heuristics-done` follows with the same number. A new run ends an earlier one. */
   | { readonly kind: "run-heuristics"; readonly run: number; readonly timeoutMs: Millis };

@@ -21,6 +21,7 @@ import {
 import { type RingId, ringName, sameRing } from "../../wire/totem.ts";
 import type { QdeviceEffect, QdeviceEvent, QdeviceSettings } from "./api.ts";
 import { HeuristicsRuns } from "./heuristics.ts";
+import { unlistedText } from "./unlisted.ts";
 import { DeviceVote } from "./vote.ts";
 
 /** What the client can do about encryption. */
@@ -86,6 +87,9 @@ function sessionOf(device: DeviceConfig): string {
   return JSON.stringify([host, port, tls, forceIpVersion, choice]);
 }
 
+const reportOf = ({ configured, configVersion }: QdeviceSettings): string =>
+  `${configured} ${configVersion}`;
+
 type Handler = (message: QnetdMessage) => void;
 
 export class QdeviceClient implements Core<QdeviceEvent, QdeviceEffect> {
@@ -99,6 +103,8 @@ export class QdeviceClient implements Core<QdeviceEvent, QdeviceEffect> {
   isEncrypted = false;
   /** The server asks for our certificate if the connection is encrypted. */
   needsCertificate = false;
+  /** The server has said that the newest configuration of the cluster does not list this node. */
+  isUnlisted = false;
   connectedAt: Millis | undefined;
   echoAt: Millis | undefined;
   private readonly tls: ClientTls;
@@ -321,14 +327,16 @@ export class QdeviceClient implements Core<QdeviceEvent, QdeviceEffect> {
       this.abandon("corosync.conf has changed", 0);
       // The tick of a longer timeout would come too late for the new heartbeat.
       this.armTick();
-    } else if (this.phase === "ready" && `${before.configured}` !== `${settings.configured}`) {
+    } else if (this.phase === "ready" && reportOf(before) !== reportOf(settings)) {
       this.sendConfiguration("changed");
     }
   }
 
   private sendConfiguration(listType: "initial" | "changed"): void {
-    const nodes = this.settings.configured.map((nodeId) => ({ nodeId }));
-    this.send({ type: "node-list", seq: ++this.seq, listType, nodes });
+    const { configured, configVersion } = this.settings;
+    const nodes = configured.map((nodeId) => ({ nodeId }));
+    const version = configVersion !== undefined && { configVersion };
+    this.send({ type: "node-list", seq: ++this.seq, listType, ...version, nodes });
   }
 
   private onRing(ring: Ring): void {
@@ -385,12 +393,15 @@ export class QdeviceClient implements Core<QdeviceEvent, QdeviceEffect> {
   // --- votes ---
 
   /** Takes a vote. @param isNotice the server wants a confirmation */
-  private onVote({ vote, ringId, seq }: QnetdMessage, isNotice: boolean): void {
+  private onVote({ vote, ringId, seq, error }: QnetdMessage, isNotice: boolean): void {
     const { ring } = this;
     if (ring === undefined || this.phase !== "ready") return;
     const isCurrent = ringId !== undefined && sameRing(ringId, ring.id);
     const isDecision = vote === "ack" || vote === "nack";
     if (isCurrent && isDecision) {
+      this.noteUnlisted(
+        vote === "nack" && (isNotice ? error === QnetdError.invalidConfigList : this.isUnlisted),
+      );
       this.logDecision(vote, ring.id);
       this.vote.decide(this.now, vote === "ack", ring.id, isNotice ? seq : undefined);
     } else if (isNotice && seq !== undefined) {
@@ -399,13 +410,21 @@ export class QdeviceClient implements Core<QdeviceEvent, QdeviceEffect> {
     }
   }
 
+  /** The reason outlasts the connection: a removed host stays removed while the server is away. */
+  private noteUnlisted(isUnlisted: boolean): void {
+    if (isUnlisted === this.isUnlisted) return;
+    this.isUnlisted = isUnlisted;
+    this.out.push({ kind: "note-unlisted", isUnlisted });
+    if (isUnlisted) this.log("error", `No vote. ${unlistedText(this.settings)}`);
+  }
+
   private logDecision(vote: QnetdVote, ringId: RingId): void {
     const hadVote = this.vote.ringId !== undefined;
     const ring = `ring ${ringName(ringId)}`;
     if (vote === "ack") {
       const text = `This node has the vote of the quorum device in ${ring}`;
       this.log(hadVote ? "info" : "notice", text);
-    } else {
+    } else if (!this.isUnlisted) {
       const text = "qnetd has given it to other nodes, or to nobody";
       const what = hadVote ? "has lost" : "does not get";
       const level = hadVote ? "warning" : "info";

@@ -43,7 +43,12 @@ export function readDeviceKeys(keys: ReadonlyMap<string, string>): DeviceConfig 
 }
 
 /** Returns the prefixes of all keys that `readSettings` uses. */
-export const settingsPrefixes = [DEVICE, "nodelist.node.", "totem.cluster_name"] as const;
+export const settingsPrefixes = [
+  DEVICE,
+  "nodelist.node.",
+  "totem.cluster_name",
+  "totem.config_version",
+] as const;
 
 export const NO_DEVICE = "corosync.conf has no quorum.device.model";
 
@@ -69,5 +74,7 @@ export function readSettings(
   }
   const bad = device.heuristics.commands.find(({ line }) => !line.startsWith("/"));
   if (bad !== undefined) return `${heuristicPrefix}${bad.name} must begin with an absolute path`;
-  return { nodeId, clusterName, configured, device };
+  const version = keys.get("totem.config_version") ?? "";
+  const versioned = /^[1-9]\d*$/.test(version) && { configVersion: BigInt(version) };
+  return { nodeId, clusterName, configured, device, ...versioned };
 }

@@ -4,6 +4,7 @@ import { readToolLine } from "../../wire/tool-line.ts";
 import { ringName } from "../../wire/totem.ts";
 import { algorithmNames, heuristicsText, tieBreakerText } from "../server/words.ts";
 import type { QdeviceClient } from "./client.ts";
+import { unlistedText } from "./unlisted.ts";
 
 /** A line, or several; `isDetail` lines are only shown with -v. */
 interface Row {
@@ -89,6 +90,7 @@ function serverRows(client: QdeviceClient, time: TimeText): readonly Row[] {
     detail(`KAP Tie-breaker:\t${keepActiveText(settings)}`),
     detail(`Poll timer running:\t${vote.isUndecided ? "No" : `Yes${castsVote}`}`),
     { text: `State:\t\t\t${phaseNames[client.phase]}` },
+    ...(client.isUnlisted ? [{ text: `Refused:\t\t${unlistedText(settings)}` }] : []),
     ...(device.heuristics.mode === "off"
       ? []
       : [

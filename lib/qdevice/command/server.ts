@@ -13,9 +13,10 @@ const EXIT_USAGE = 1;
 export const SERVER_PORT = 5403;
 const MAX_PORT = 65_535;
 
-/** Names and defaults of `-S`. All but the first are the original's. */
+/** Names and defaults of `-S`. All but the first two are the original's. */
 export const serverDefaults = {
   certificate_file: SERVER_CERTIFICATES.file,
+  state_file: "/var/lib/corosync/qnetd/clusters.json",
   nss_db_dir: SERVER_CERTIFICATES.database,
   cert_nickname: SERVER_CERTIFICATES.nickname,
   listen_backlog: "10",
@@ -149,6 +150,7 @@ export async function runServer(
           maxUnreadBytes: UNREAD_MESSAGES * server.maxReplyBytes,
         },
         toolSocket: settings.local_socket_file,
+        stateFile: settings.state_file,
         log,
         onReady,
       });

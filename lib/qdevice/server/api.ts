@@ -1,6 +1,7 @@
 /** The interface of the server of the quorum device: its options, events and effects. lib/qdevice/server/system runs it on sockets. */
 import type { CommonEffect, Millis, TimerEvent } from "../../base/core.ts";
 import type { TlsSupport } from "../../wire/qnetd.ts";
+import type { NodeLists } from "./node-lists-file.ts";
 
 export interface QnetdServerOptions {
   readonly tls: TlsSupport;
@@ -33,6 +34,8 @@ export type QnetdServerEvent =
       readonly commonName: string | undefined;
     }
   | { readonly kind: "client-gone"; readonly client: number }
+  /** An administrator says that the cluster of this name is a new one. */
+  | { readonly kind: "forget"; readonly cluster: string }
   | TimerEvent;
 
 export type QnetdServerEffect =
@@ -40,5 +43,7 @@ export type QnetdServerEffect =
   | { readonly kind: "send-message"; readonly client: number; readonly message: Uint8Array }
   /** The client begins a TLS handshake. `unread` has its first bytes, if they have already arrived. */
   | { readonly kind: "start-tls"; readonly client: number; readonly unread: Uint8Array }
+  /** Writes the lists to disk before any later effect. */
+  | { readonly kind: "store"; readonly lists: NodeLists }
   /** Closes a connection; `client-gone` does not follow. */
   | { readonly kind: "disconnect"; readonly client: number };

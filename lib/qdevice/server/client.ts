@@ -29,11 +29,16 @@ export class QnetdClient implements ConnectedNode {
   keepActivePartition: boolean;
   ringId: RingId = { rep: 0, seq: 0 };
   configured: readonly number[] = [];
+  configVersion: bigint | undefined;
   members: readonly number[] = [];
   /** The result of the heuristics that ran when the ring formed, and of the last regular run since. */
   membershipHeuristics: HeuristicsResult | undefined;
   regularHeuristics: HeuristicsResult | undefined;
   decision: "ack" | "nack" | undefined;
+  /** It has got the vote, and has not confirmed since that it has given it up. */
+  mayHaveVote = false;
+  /** It was told that the newest configuration of its cluster does not list it. */
+  isUnlisted = false;
   /** The last vote that was sent, in whatever message. */
   lastVote: QnetdVote | undefined;
   /** Number of the last vote that was sent without a request. */

@@ -6,10 +6,12 @@
  */
 import type { LogEffect } from "../../base/core.ts";
 import { listText } from "../../base/list-text.ts";
-import { encodeQnetd, type QnetdMessage } from "../../wire/qnetd.ts";
+import { shellQuote } from "../../base/shell-quote.ts";
+import { encodeQnetd, QnetdError, type QnetdMessage } from "../../wire/qnetd.ts";
 import type { QnetdServerEffect } from "./api.ts";
 import { type Choice, choose } from "./choose.ts";
 import type { QnetdClient } from "./client.ts";
+import { isListed, type NodeList } from "./node-list.ts";
 
 export class QnetdCluster {
   readonly clients = new Set<QnetdClient>();
@@ -27,8 +29,14 @@ export class QnetdCluster {
   ) {}
 
   /** Decides again, because something has changed. Nobody gets the vote while nodes contradict each other. */
-  decide(): void {
-    const clients = [...this.clients];
+  decide(list: NodeList | undefined): void {
+    const isKnown = (client: QnetdClient): boolean => list === undefined || isListed(list, client);
+    const { listed: clients = [], unlisted = [] } = Object.groupBy(this.clients, (client) =>
+      isKnown(client) ? "listed" : "unlisted",
+    );
+    for (const client of clients) client.isUnlisted = false;
+    // One that has not reported its configuration yet may bring a newer one.
+    for (const client of unlisted) if (client.configured.length > 0) this.refuse(client);
     const [first] = clients;
     this.round = undefined;
     if (first === undefined) return;
@@ -39,12 +47,27 @@ export class QnetdCluster {
     }
     const losers = clients.filter(({ nodeId }) => !choice.nodes.includes(nodeId));
     const awaited = new Map(losers.map((client) => [client, this.sendVote(client, "nack")]));
+    for (const client of unlisted) if (client.mayHaveVote) awaited.set(client, client.voteSeq);
     this.round = { choice, awaited };
     this.grant();
   }
 
+  private refuse(client: QnetdClient): void {
+    if (!client.isUnlisted) {
+      const forget = `corosync-qnetd-tool --forget -c ${shellQuote(this.name)}`;
+      const why = `the newest corosync.conf of its cluster does not list it. If the cluster was built anew, run "${forget}"`;
+      this.log(
+        "warning",
+        `Cluster ${this.name}: node ${client.nodeId} at ${client.address} gets no vote: ${why}`,
+      );
+    }
+    client.isUnlisted = true;
+    this.sendVote(client, "nack");
+  }
+
   /** A client has confirmed a vote. */
   confirmed(client: QnetdClient, seq: number): void {
+    if (client.decision === "nack" && seq === client.voteSeq) client.mayHaveVote = false;
     if (this.round?.awaited.get(client) !== seq) return;
     this.round.awaited.delete(client);
     this.grant();
@@ -83,8 +106,10 @@ export class QnetdCluster {
   private sendVote(client: QnetdClient, vote: "ack" | "nack"): number {
     client.decision = vote;
     client.lastVote = vote;
+    client.mayHaveVote ||= vote === "ack";
     const seq = ++client.voteSeq;
-    this.send(client, { type: "vote-info", seq, vote, ringId: client.ringId });
+    const why = client.isUnlisted && { error: QnetdError.invalidConfigList };
+    this.send(client, { type: "vote-info", seq, vote, ringId: client.ringId, ...why });
     return seq;
   }
 

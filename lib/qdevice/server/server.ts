@@ -15,11 +15,16 @@ import {
 import type { QnetdServerEffect, QnetdServerEvent, QnetdServerOptions } from "./api.ts";
 import { QnetdClient } from "./client.ts";
 import { QnetdCluster } from "./cluster.ts";
+import { afterConfiguration, afterMeeting, type NodeList } from "./node-list.ts";
+import type { NodeLists } from "./node-lists-file.ts";
 
 /** Time for a client to introduce itself. */
 const INTRODUCTION_MS = 30_000;
 /** Connections that have not introduced themselves yet. */
 const MAX_STRANGERS = 256;
+/** Strangers can invent clusters, so only this many lists of nodes are kept, and only under names that corosync allows. */
+const MAX_LISTS = 1000;
+const MAX_NAME_LENGTH = 255;
 const SILENCE_TIMER = "silence.";
 const QUIET_TIMER = "quiet";
 
@@ -29,6 +34,8 @@ type Handler = (client: QnetdClient, message: QnetdMessage) => number;
 export class QnetdServer implements Core<QnetdServerEvent, QnetdServerEffect> {
   private readonly clients = new Map<number, QnetdClient>();
   private readonly clusters = new Map<string, QnetdCluster>();
+  /** They outlast the connections: a removed host may ask when its former cluster is stopped. */
+  private readonly lists: Map<string, NodeList>;
   private now: Millis = 0;
   private out: QnetdServerEffect[] = [];
   /** What clients can send. Everything except the first three needs an accepted `init`. */
@@ -44,7 +51,16 @@ export class QnetdServer implements Core<QnetdServerEvent, QnetdServerEffect> {
     "heuristics-change": (client, message) => this.onHeuristics(client, message),
   };
 
-  constructor(readonly options: QnetdServerOptions) {}
+  constructor(
+    readonly options: QnetdServerOptions,
+    stored: NodeLists = new Map(),
+  ) {
+    this.lists = new Map(stored);
+  }
+
+  knows(cluster: string): boolean {
+    return this.lists.has(cluster);
+  }
 
   /** Returns the nodes of all clusters, or of one. */
   *nodesOf(cluster?: string): Generator<readonly [name: string, nodes: readonly QnetdClient[]]> {
@@ -63,6 +79,7 @@ export class QnetdServer implements Core<QnetdServerEvent, QnetdServerEffect> {
     this.out = [];
     if (event.kind === "client-connected") this.onConnected(event.client, event.address);
     else if (event.kind === "timer") this.onTimer(event.name);
+    else if (event.kind === "forget") this.forget(event.cluster);
     else {
       const client = this.clients.get(event.client);
       if (client === undefined) return [];
@@ -128,7 +145,7 @@ export class QnetdServer implements Core<QnetdServerEvent, QnetdServerEffect> {
 
   private onTimer(name: string): void {
     if (name === QUIET_TIMER) {
-      for (const cluster of this.clusters.values()) cluster.decide();
+      for (const cluster of this.clusters.values()) this.decide(cluster);
       return;
     }
     const client = this.clients.get(Number(name.slice(SILENCE_TIMER.length)));
@@ -166,9 +183,35 @@ export class QnetdServer implements Core<QnetdServerEvent, QnetdServerEffect> {
   }
 
   private decide(cluster: QnetdCluster): void {
+    const list = this.lists.get(cluster.name);
+    if (list !== undefined) this.keep(cluster.name, afterMeeting(list, [...cluster.clients]));
     const delayMs = this.options.quietUntil - this.now;
-    if (delayMs <= 0) cluster.decide();
+    if (delayMs <= 0) cluster.decide(this.lists.get(cluster.name));
     else this.out.push({ kind: "set-timer", name: QUIET_TIMER, delayMs });
+  }
+
+  // --- lists of nodes ---
+
+  private keep(name: string, list: NodeList): void {
+    if (list === this.lists.get(name) || name.length > MAX_NAME_LENGTH) return;
+    this.lists.delete(name);
+    const unused = this.lists.keys().find((other) => !this.clusters.has(other));
+    if (this.lists.size >= MAX_LISTS && unused !== undefined) this.lists.delete(unused);
+    this.lists.set(name, list);
+    this.out.push({ kind: "store", lists: new Map(this.lists) });
+  }
+
+  /** Begins again with what the connected nodes have, so a cluster that still runs keeps a removed host out. */
+  private forget(name: string): void {
+    this.lists.delete(name);
+    this.log("notice", `Cluster ${name}: its list of nodes was forgotten on request`);
+    const cluster = this.clusters.get(name);
+    const clients = [...(cluster?.clients ?? [])].filter(({ configured }) => configured.length > 0);
+    for (const client of clients.toSorted((a, b) => Number(a.isUnlisted) - Number(b.isUnlisted))) {
+      this.keep(name, afterConfiguration(this.lists.get(name), client, []));
+    }
+    if (!this.lists.has(name)) this.out.push({ kind: "store", lists: new Map(this.lists) });
+    if (cluster !== undefined) this.decide(cluster);
   }
 
   // --- messages ---
@@ -237,6 +280,7 @@ export class QnetdServer implements Core<QnetdServerEvent, QnetdServerEffect> {
 
   private onInit(client: QnetdClient, message: QnetdMessage): number {
     if (client.isReady) return QnetdError.unexpectedMessage;
+    this.displaceUnlisted(client, message);
     const error = this.initError(client, message);
     const { maxRequestBytes, maxReplyBytes } = this.options;
     this.reply(client, {
@@ -260,6 +304,17 @@ export class QnetdServer implements Core<QnetdServerEvent, QnetdServerEffect> {
     this.clusterOf(client).clients.add(client);
     this.log("info", `${this.nameOf(client)}: connected`);
     return QnetdError.none;
+  }
+
+  /** A removed host must not keep out the next owner of its id, or a cluster that has changed its algorithm. */
+  private displaceUnlisted({ clusterName }: QnetdClient, message: QnetdMessage): void {
+    for (const other of [...(this.clusters.get(clusterName)?.clients ?? [])]) {
+      const isInTheWay =
+        other.nodeId === message.nodeId ||
+        other.algorithm !== message.algorithm ||
+        other.tieBreaker !== message.tieBreaker;
+      if (isInTheWay && other.isUnlisted && !other.mayHaveVote) this.disconnect(other);
+    }
   }
 
   /** Returns one of QnetdError. The checks have the original's sequence. */
@@ -378,7 +433,11 @@ export class QnetdServer implements Core<QnetdServerEvent, QnetdServerEffect> {
     if (client.algorithm === "2nodelms" && configured.length !== 2) {
       return QnetdError.unsupportedAlgorithm;
     }
+    const { clusterName: name, configured: before } = client;
     client.configured = configured;
+    // For corosync, 0 means that there is no version.
+    client.configVersion = message.configVersion || undefined;
+    this.keep(name, afterConfiguration(this.lists.get(name), client, before));
     const isFirst = client.members.length === 0;
     this.replyToList(client, message, isFirst ? "ask-later" : "no-change");
     if (!isFirst) this.decide(this.clusterOf(client));

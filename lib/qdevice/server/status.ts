@@ -4,7 +4,7 @@ import { readToolLine } from "../../wire/tool-line.ts";
 import { ringName } from "../../wire/totem.ts";
 import type { QnetdClient } from "./client.ts";
 import type { QnetdServer } from "./server.ts";
-import { algorithmNames, heuristicsText, tieBreakerText } from "./words.ts";
+import { algorithmNames, heuristicsText, NOT_LISTED, tieBreakerText } from "./words.ts";
 
 const tlsNames: Readonly<Record<TlsSupport, string>> = {
   no: "Unsupported",
@@ -57,6 +57,7 @@ function nodeText(client: QnetdClient, isVerbose: boolean): string {
       `${lastVote === undefined ? "Undefined" : voteNames[lastVote]}` +
         (decision === undefined ? "" : ` (${voteNames[decision]})`),
     ],
+    ...(client.isUnlisted ? [["Refused:\t\t", NOT_LISTED] as const] : []),
   ];
   const shown = rows.filter(([, , isDetail]) => isVerbose || isDetail !== true);
   return `    Node ID ${client.nodeId}:\n${shown.map(([title, value]) => `        ${title}${value}\n`).join("")}`;
@@ -78,12 +79,12 @@ function clusterText(name: string, nodes: readonly QnetdClient[], isVerbose: boo
   ].join("\n");
 }
 
-/** Returns the answer to a line of corosync-qnetd-tool, and whether it asks the server to end. */
+/** Returns the answer to a line of corosync-qnetd-tool, and whether it asks the server to end, or to forget a cluster. */
 export function answerTool(
   server: QnetdServer,
   address: string,
   line: string,
-): { readonly answer: string; readonly ends: boolean } {
+): { readonly answer: string; readonly ends: boolean; readonly forgets?: string } {
   const request = readToolLine(line);
   const isVerbose = request?.isVerbose === true;
   switch (request?.command) {
@@ -93,6 +94,12 @@ export function answerTool(
       const clusters = [...server.nodesOf(request.cluster)];
       const texts = clusters.map(([name, nodes]) => clusterText(name, nodes, isVerbose));
       return { answer: `OK\n${texts.join("")}`, ends: false };
+    }
+    case "forget": {
+      const { cluster = "" } = request;
+      if (server.knows(cluster)) return { answer: "OK\n", ends: false, forgets: cluster };
+      const text = `No cluster "${cluster}" is known; -c takes its totem.cluster_name`;
+      return { answer: `Error\n${text}\n`, ends: false };
     }
     case "shutdown":
       return { answer: "OK\n", ends: true };

@@ -7,6 +7,7 @@ import { CorosyncError } from "../../client/corosync.ts";
 import { connectVotequorum, type VotequorumClient } from "../../client/votequorum.ts";
 import { configuredDevice, MEMBER_STATE } from "../../control/command/ring-knowledge.ts";
 import type { NodeWithoutVote, QuorumDeviceState } from "../../pacemaker/status/quorum-device.ts";
+import { UNLISTED_KEY } from "../../qdevice/client/unlisted.ts";
 import { VotequorumFlag } from "../../wire/ipc/services-votequorum.ts";
 import { IpcError, type IpcTransport } from "../../wire/ipc/transport.ts";
 
@@ -30,7 +31,8 @@ export async function readDeviceState(
     const name = listed?.name ?? listed?.address ?? String(id);
     withoutVote.push({ id, name, client: clientState(flags) });
   }
-  return { host: device.host, port: device.port, withoutVote };
+  const unlisted = withoutVote.length > 0 ? await cmap.getString(UNLISTED_KEY) : undefined;
+  return { host: device.host, port: device.port, withoutVote, unlisted };
 }
 
 /** Returns undefined also if corosync does not answer, as for users without rights. */

@@ -33,6 +33,15 @@ test.each([
   expect(reported(withDevice(client))).toEqual(expected);
 });
 
+test("a host that the device does not list is told why, and is not advised to go on alone", () => {
+  const { hosts, cluster } = withDevice("running", false);
+  const quorumDevice = { ...cluster!.quorumDevice!, unlisted: "It is not listed." };
+  const found = findings({ hosts, cluster: { ...cluster!, quorumDevice } });
+  const { why, remedies } = found.find(({ id }) => id === "no-quorum")!;
+  expect(why).toContain(`${NO_VOTE}. It is not listed.`);
+  expect(remedies.map(({ words }) => words[0])).not.toContain("corosync-quorumtool");
+});
+
 test("the metrics and the first screen have the missing vote", () => {
   for (const select of [alertFindings, glanceFindings]) {
     expect(select(withDevice("running").cluster!).map(({ what }) => what)).toEqual([NO_VOTE]);

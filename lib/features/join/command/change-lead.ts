@@ -14,6 +14,7 @@ import { clusterInstant } from "../../../host/local-time.ts";
 import { pendingChange } from "../../../host/ring-files.ts";
 import { readStatus } from "../../../pacemaker/status/status.ts";
 import { reloadRefusal } from "../../../tools/corosync/cfg.ts";
+import { askDeviceState } from "../../../tools/corosync/device-state.ts";
 import { removeNode } from "../../../tools/manager/node.ts";
 import { callTool } from "../../../tools/output/capture.ts";
 import type { HostQuestion } from "../../../wire/host-exchange.ts";
@@ -238,9 +239,11 @@ class Lead {
     if (missing === undefined) return (await this.deleteFromCib()) ?? (await this.end(DONE));
     const { why, ms } = missing;
     const isEarly = [...states.values()].some(({ ageMs }) => ageMs < ms);
-    return isEarly || states.size < change.nodes.length
-      ? waiting(why, ms + PATIENCE_MS)
-      : await this.takeBack(`${why} within ${durationText(ms, "seconds")}`);
+    if (isEarly || states.size < change.nodes.length) return waiting(why, ms + PATIENCE_MS);
+    // Once the device is taken out again, no status shows why it has refused.
+    const device = change.awaitsVote ? await askDeviceState(this.session.ipc) : undefined;
+    const cause = device?.unlisted === undefined ? "" : `. ${device.unlisted.slice(0, -1)}`;
+    return await this.takeBack(`${why} within ${durationText(ms, "seconds")}${cause}`);
   }
 
   private async deleteFromCib(): Promise<ChangeOutcome | undefined> {

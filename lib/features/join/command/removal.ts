@@ -49,9 +49,17 @@ async function inspect(session: Session, file: ConfFile, name: string): Promise<
   return { ...(await clusterFacts(session)), name, remaining, silent, willBeTwoNode };
 }
 
-/** Returns the warning about a host that was not there when it was removed. */
-export const leftoverWarning = (name: string): string =>
-  `${name} was not online, and still has the cluster's files. If it starts, it may get a quorum of its own and run the services too. Before that, run "quorate remove --this-host" there`;
+/**
+ * Returns the warning about a host that was not there when it was removed. Quorate's quorum device gives it no vote, but a node cannot
+ * tell which program the device runs.
+ */
+export function leftoverWarning(name: string, file: ConfFile): string {
+  const risk =
+    configOf(file).quorum?.device === undefined
+      ? "If it starts, it may get a quorum of its own and run the services too"
+      : "The quorum device gives it no vote, unless that runs the original corosync-qnetd or Quorate 0.7";
+  return `${name} was not online, and still has the cluster's files and keys. ${risk}. Run "quorate remove --this-host" there`;
+}
 
 /**
  * Takes a node out, or refuses before anything is changed.
@@ -184,7 +192,8 @@ export async function remove(
   }
   const wasOnline = (await onlineNodes(session)).includes(name);
   await removeNode(session, name, args.force, (text) => printLine(session, "start", text));
-  if (!wasOnline) printWarnings(session, `warning: ${leftoverWarning(name)}\n`);
+  if (!wasOnline)
+    printWarnings(session, `warning: ${leftoverWarning(name, await readConf(session))}\n`);
   const left = (await onlineNodes(session)).join(", ");
   return succeed(session, `${name} is no longer in the cluster. Online: ${left}`);
 }

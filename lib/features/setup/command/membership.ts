@@ -166,7 +166,8 @@ async function removeOtherHost(setup: Setup, node: NamedNode): Promise<void> {
     }
   };
   const failure = await orError(clear());
-  if (failure instanceof CrmError) setup.warn(`${leftoverWarning(node.name)} (${failure.message})`);
+  if (failure instanceof CrmError)
+    setup.warn(`${leftoverWarning(node.name, before)} (${failure.message})`);
 }
 
 /** @throws CrmError */

@@ -9,6 +9,7 @@ import type { QnetdNode } from "../../../wire/qnetd.ts";
 import type { RingId } from "../../../wire/totem.ts";
 import type { QdeviceEvent, QdeviceSettings } from "../api.ts";
 import { readSettings, settingsPrefixes } from "../settings.ts";
+import { UNLISTED_KEY } from "../unlisted.ts";
 
 /** The key that corosync sets to 1 while it reloads its configuration, and then to 0. */
 const RELOAD_KEY = "config.reload_in_progress";
@@ -71,6 +72,7 @@ export class CorosyncLink {
     const register = () => votes.device({ op: "register-device", name });
     await withRetries(register, sleepMs, REGISTRATION_ATTEMPTS);
     await votes.device({ op: "master-wins", name, allowed });
+    await this.noteUnlisted(undefined);
     await votes.track();
     await cmap.track(RELOAD_KEY, CmapTrack.add | CmapTrack.modify, async (change) => {
       if (Number(change.newValue?.value) !== 0) return;
@@ -84,6 +86,15 @@ export class CorosyncLink {
   async poll(castsVote: boolean, ringId: RingId): Promise<void> {
     const { deviceName: name } = this.options;
     await this.votes.device({ op: "poll-device", name, castsVote, ringId }).catch(() => {});
+  }
+
+  /** Leaves the server's refusal for the tools, or takes it away. The vote does not depend on that, so a failure is ignored. */
+  async noteUnlisted(text: string | undefined): Promise<void> {
+    const done =
+      text === undefined
+        ? this.cmap.delete(UNLISTED_KEY)
+        : this.cmap.set(UNLISTED_KEY, { type: "string", value: text });
+    await done.catch(() => {});
   }
 
   /** Withdraws the device, and with it its vote. */

@@ -18,6 +18,7 @@ import type { QdeviceEffect, QdeviceEvent, QdeviceSettings } from "../api.ts";
 import { QdeviceClient } from "../client.ts";
 import { NO_DEVICE } from "../settings.ts";
 import { answerTool } from "../status.ts";
+import { unlistedText } from "../unlisted.ts";
 import { CorosyncLink, type LinkOptions } from "./corosync-link.ts";
 import { HeuristicsRunner } from "./heuristics.ts";
 import { ServerLink } from "./server-link.ts";
@@ -87,6 +88,8 @@ export async function runQdevice(options: QdeviceDaemonOptions): Promise<number>
       poll: ({ castsVote, ringId }) => {
         void link.poll(castsVote, ringId).then(() => post({ kind: "poll-answered" }));
       },
+      "note-unlisted": ({ isUnlisted }) =>
+        void link.noteUnlisted(isUnlisted ? unlistedText(core.settings) : undefined),
       "run-heuristics": ({ run, timeoutMs }) =>
         heuristics.run(core.settings.device.heuristics, timeoutMs, (result) =>
           post({ kind: "heuristics-done", run, result }),

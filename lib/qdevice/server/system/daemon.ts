@@ -10,12 +10,15 @@ import type { QnetdServerEffect, QnetdServerEvent, QnetdServerOptions } from "..
 import { QnetdServer } from "../server.ts";
 import { answerTool } from "../status.ts";
 import { type ListenOptions, QnetdConnections } from "./connections.ts";
+import { NodeListsStore } from "./node-lists-store.ts";
 
 export interface QnetdDaemonOptions {
   readonly server: Omit<QnetdServerOptions, "quietUntil">;
   readonly listen: ListenOptions;
   /** Path of the socket for tools. */
   readonly toolSocket: string;
+  /** Path of the file with the newest list of nodes of each cluster. */
+  readonly stateFile: string;
   readonly log: (record: LogEffect) => void;
   readonly onReady: () => void;
 }
@@ -29,7 +32,8 @@ export async function runQnetd(options: QnetdDaemonOptions): Promise<number> {
   const logText = (level: LogEffect["level"], text: string) =>
     log({ kind: "log", level, subsystem: "QNETD", text });
   const quietUntil = monotonicMs() + VOTES_EXPIRED_MS - uptime() * 1000;
-  const core = new QnetdServer({ ...options.server, quietUntil });
+  const store = new NodeListsStore(options.stateFile, (text) => logText("error", text));
+  const core = new QnetdServer({ ...options.server, quietUntil }, store.read());
   let host: Host<QnetdServerEvent> | undefined;
   const connections = new QnetdConnections(
     listen,
@@ -42,6 +46,7 @@ export async function runQnetd(options: QnetdDaemonOptions): Promise<number> {
       log,
       "send-message": (effect) => connections.send(effect),
       "start-tls": (effect) => connections.startTls(effect),
+      store: ({ lists }) => store.write(lists),
       disconnect: (effect) => connections.disconnect(effect),
     },
     { onError: (error) => logText("crit", `internal error: ${String(error)}`) },
@@ -53,7 +58,8 @@ export async function runQnetd(options: QnetdDaemonOptions): Promise<number> {
   });
   const address = `${listen.address ?? "*"}:${listen.port}`;
   const tools = await serveLines(options.toolSocket, TOOL_LINE_BYTES, (line) => {
-    const { answer, ends } = answerTool(core, address, line);
+    const { answer, ends, forgets } = answerTool(core, address, line);
+    if (forgets !== undefined) host?.post({ kind: "forget", cluster: forgets });
     if (ends) setImmediate(() => end(0));
     return answer;
   });

@@ -202,3 +202,23 @@ describe("entries of corosync.conf", () => {
     expect(["off", "sync", "on"].map(runs)).toEqual([[], [1100], [1100, 1300]]);
   });
 });
+
+test("the server hears of each new version of corosync.conf", () => {
+  const scene = new Scene().connect();
+  scene.did();
+  const settings = { ...scene.core.settings, configVersion: 4n };
+  for (const _ of "12") scene.post({ kind: "configure", settings });
+  expect(scene.sent()).toMatchObject([{ listType: "changed", configVersion: 4n }]);
+});
+
+test("a node that the server does not list says so, until it gets the vote", () => {
+  const scene = new Scene().connect();
+  const notes = () => scene.did().filter(({ kind }) => kind === "note-unlisted");
+  const status = () => answerTool(scene.core, "status", String).answer;
+  scene.serve({ type: "vote-info", seq: 1, vote: "nack", ringId: FIRST, error: 18 });
+  expect(notes()).toMatchObject([{ isUnlisted: true }]);
+  expect(status()).toMatch(/Refused:.*does not list this node.*--forget -c lab" on qnetd/);
+  scene.serve({ type: "node-list-reply", seq: 4, vote: "ack", ringId: FIRST });
+  expect(notes()).toMatchObject([{ isUnlisted: false }]);
+  expect(status()).not.toContain("Refused");
+});

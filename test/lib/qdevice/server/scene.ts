@@ -1,5 +1,6 @@
 /** The server of quorum devices, with nodes that the tests play. */
 import type { QnetdServerEffect, QnetdServerOptions } from "../../../../lib/qdevice/server/api.ts";
+import type { NodeLists } from "../../../../lib/qdevice/server/node-lists-file.ts";
 import { QnetdServer } from "../../../../lib/qdevice/server/server.ts";
 import {
   decodeQnetd,
@@ -31,8 +32,8 @@ export class Scene {
   now = 0;
   private seq = 0;
 
-  constructor(options: Partial<QnetdServerOptions> = {}) {
-    this.server = new QnetdServer({ ...OPTIONS, ...options });
+  constructor(options: Partial<QnetdServerOptions> = {}, stored?: NodeLists) {
+    this.server = new QnetdServer({ ...OPTIONS, ...options }, stored);
   }
 
   step(event: Parameters<QnetdServer["step"]>[1]): void {

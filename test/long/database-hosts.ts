@@ -1,4 +1,4 @@
-/** What the tests of both recipes for PostgreSQL begin with. */
+/** What the tests of PostgreSQL with Patroni and with PAF begin with. */
 import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { FENCE_PROGRAM } from "../../lib/features/lab/fence-agent.ts";
 import { BINARY_FOLDER } from "../../lib/features/lab/spec.ts";

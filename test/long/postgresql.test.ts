@@ -1,10 +1,11 @@
-/** Follows docs/recipes.md "PostgreSQL with PAF" with Debian's packages, while a client writes. */
+/** PAF's agent runs PostgreSQL while a client writes. After a power cut of all hosts, the test follows docs/recovery.md. */
 import { expect, test } from "bun:test";
 import { clusterOf } from "../e2e/cluster.ts";
 import { type Lab, OUTSIDE, until } from "../e2e/hosts.ts";
 import { blocksOf, sectionOf } from "../e2e/manual.ts";
 import { ADDRESS, formCluster, PSQL, sql } from "./database-hosts.ts";
 import { LIMIT_MS, onHosts, skip } from "./other-programs.ts";
+import { copyFrom, PAF_SETUP } from "./paf-setup.ts";
 import { followText } from "./pages.ts";
 
 const WAIT_MS = 120_000;
@@ -14,8 +15,7 @@ create table entries (id uuid primary key default gen_random_uuid());
 grant all on entries to app;
 END`;
 const INSERT = `${PSQL} -XAtq postgresql://app:app@${ADDRESS}/postgres -c 'insert into entries default values returning id'`;
-const PAGE = sectionOf("recipes", "PostgreSQL with PAF");
-const ALL_HOSTS = "### After a power cut of all hosts";
+const PAGE = sectionOf("recovery", "PostgreSQL with PAF after a power cut");
 
 const HAS_SCORES = "test $(crm_mon -1A | grep -cE 'pgsqld\\s+: [0-9]{3}') = 3";
 
@@ -41,7 +41,6 @@ async function cutPowerUnevenly(lab: Lab, primary: string): Promise<void> {
 }
 
 async function comesBackFromPowerCut(lab: Lab, primary: string): Promise<void> {
-  const text = PAGE.slice(PAGE.indexOf(ALL_HOSTS));
   const places = {
     "all hosts": lab.hosts,
     "the last primary": [primary],
@@ -51,12 +50,12 @@ async function comesBackFromPowerCut(lab: Lab, primary: string): Promise<void> {
     "all hosts lose their power, one replica first": async () => {
       await cutPowerUnevenly(lab, primary);
       for (const host of lab.hosts) {
-        const state = await lab.must(host, blocksOf(text)[0].text);
+        const state = await lab.must(host, blocksOf(PAGE)[0].text);
         expect(state.includes("in production")).toBe(host === primary);
       }
     },
   };
-  await followText(text, { lab, facts: {} }, { events, places });
+  await followText(PAGE, { lab, facts: {} }, { events, places });
 }
 
 async function keepsAll(lab: Lab, acknowledged: readonly string[]): Promise<void> {
@@ -69,7 +68,7 @@ async function keepsAll(lab: Lab, acknowledged: readonly string[]): Promise<void
 }
 
 test.skipIf(skip !== undefined)(
-  "the recipe for PAF loses no acknowledged row in moves and power cuts",
+  "PostgreSQL with PAF loses no acknowledged row in moves and power cuts",
   () =>
     onHosts(12, 3, async (lab) => {
       const written: string[] = [];
@@ -93,37 +92,31 @@ test.skipIf(skip !== undefined)(
         await writesGoOn();
         await lab.until(host, "systemctl is-active multi-user.target");
       };
-      const events = {
-        "a client writes": async () => {
-          await lab.until("server6", HAS_SCORES, WAIT_MS);
-          await lab.must("server6", TABLE);
-          const client = `while sleep 0.1; do timeout 5 chroot ${lab.spec.root} ${INSERT}; done`;
-          void lab.follow(OUTSIDE, client, (id) => written.push(id));
-          await writesGoOn();
-          await raisesNoAlarm(lab);
-        },
-        "the primary moves back, and loses its power": async () => {
-          await replicates("server7");
-          await raisesNoAlarm(lab);
-          await lab.must(
-            "server8",
-            `crm_resource --move --promoted -r database --node server6 &&
-            crm_resource --wait && crm_resource --clear -r database`,
-            WAIT_MS,
-          );
-          await replicates("server6");
-          expect(await lab.must("server8", "crm_mon -1")).not.toContain("Failed");
-          await cutPower("server6");
-        },
+      const moveTo = async (host: string) => {
+        const move = `crm_resource --move --promoted -r database --node ${host}`;
+        const line = `${move} && crm_resource --wait && crm resource clear database`;
+        await lab.must("server8", line, WAIT_MS);
+        await replicates(host);
       };
 
       await formCluster(lab);
-      const places = { "all hosts": lab.hosts, "server7 and server8": lab.hosts.slice(1) };
-      await followText(
-        PAGE.slice(0, PAGE.indexOf(ALL_HOSTS)),
-        { lab, facts: {} },
-        { events, places },
-      );
+      for (const { hosts, script } of PAF_SETUP)
+        for (const host of hosts) await lab.must(host, `set -e\n${script}`, WAIT_MS);
+      await lab.until("server6", HAS_SCORES, WAIT_MS);
+      await lab.must("server6", TABLE);
+      const client = `while sleep 0.1; do timeout 5 chroot ${lab.spec.root} ${INSERT}; done`;
+      void lab.follow(OUTSIDE, client, (id) => written.push(id));
+      await writesGoOn();
+      await raisesNoAlarm(lab);
+
+      await moveTo("server7");
+      await raisesNoAlarm(lab);
+      await moveTo("server6");
+      expect(await lab.must("server8", "crm_mon -1")).not.toContain("Failed");
+      await cutPower("server6");
+      // PAF fails the promotion of the replica that is behind, and a crashed primary can have rows that no replica got.
+      await lab.must("server8", "crm resource cleanup database");
+      await lab.must("server6", `set -e\n${copyFrom(ADDRESS)}\ncrm cluster start`, WAIT_MS);
 
       const where = await lab.must("server8", "crm_resource --locate -Q -r database-address");
       const primary = where.trim();

@@ -22,8 +22,8 @@ const skip =
 if (skip !== undefined) console.log(`troubleshooting and recovery are skipped: ${skip}`);
 setDefaultTimeout(300_000);
 
-/** sbd-page.test.ts has the cluster for it. */
-const WITH_SBD = "An sbd disk is lost";
+/** sbd-page.test.ts and postgresql.test.ts have the clusters for these. */
+const ELSEWHERE = ["An sbd disk is lost", "PostgreSQL with PAF after a power cut"];
 
 describe.skipIf(skip !== undefined).each(["troubleshooting", "recovery"])("docs/%s.md", (page) => {
   /** A cluster that has recovered serves the next section too. */
@@ -32,7 +32,9 @@ describe.skipIf(skip !== undefined).each(["troubleshooting", "recovery"])("docs/
 
   const sections = sectionsOf(page);
   const ending = sections.get("Back to normal") ?? "";
-  const procedures = [...sections].filter(([title, text]) => title !== WITH_SBD && text !== ending);
+  const procedures = [...sections].filter(
+    ([title, text]) => !ELSEWHERE.includes(title) && text !== ending,
+  );
   test.each(procedures)("%s", async (title, text) => {
     const lab = healthy ?? (await openCluster("broken"));
     healthy = undefined;

@@ -1,11 +1,10 @@
-/** Three nodes with nginx and the database of docs/recipes.md are patched and rebooted, while this process is their client. */
+/** Three nodes with nginx and PostgreSQL with PAF are patched and rebooted, while this process is their client. */
 import { SQL } from "bun";
-import { sectionOf } from "../e2e/manual.ts";
+import { PAF_SETUP } from "../long/paf-setup.ts";
 import { check } from "../package/run.ts";
 import { boot, checkEnds, settled, startCluster } from "./cluster.ts";
 import { eventually, type Line, type Model, say, seconds } from "./guest.ts";
 import { AS_GUEST, installOursWith } from "./image.ts";
-import { typeBlocks } from "./recipe.ts";
 import type { Site } from "./site.ts";
 import { databaseSystem } from "./system.ts";
 import { longestPause } from "./writer.ts";
@@ -39,11 +38,9 @@ create table entries (id uuid primary key default gen_random_uuid());
 grant all on entries to app;
 END`;
 
-/** Returns the setup in the recipe, with the names of the guests and times for emulated processors. */
-function recipe(): string {
-  const page = sectionOf("recipes", "PostgreSQL with PAF");
-  return page
-    .slice(0, page.indexOf("### Move the primary"))
+/** Returns a text of the lab's setup, with the names of the guests and times for emulated processors. */
+function forGuests(text: string): string {
+  return text
     .replace(/server([678])/g, (_, number) => `node${number - 5}`)
     .replaceAll("172.25.12.", "192.0.2.")
     .replace(/timeout=\d+s/g, "timeout=300s")
@@ -107,8 +104,11 @@ async function setUp(site: Site): Promise<void> {
   const { node1, guests } = site;
   await boot(guests);
   await startCluster(site, CONFIGURATION, guests);
-  await typeBlocks(site, recipe());
-  say("the commands of the recipe are typed");
+  for (const { hosts, script } of PAF_SETUP) {
+    const chosen = guests.filter(({ name }) => hosts.map(forGuests).includes(name));
+    await Promise.all(chosen.map((guest) => guest.must(forGuests(script))));
+  }
+  say("the database is set up");
   await node1.until(
     "the standbys can be promoted",
     "sleep 10; test $(crm_mon -1A | grep -cE 'pgsqld\\s+: [0-9]{3}') = 3",

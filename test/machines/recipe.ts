@@ -6,17 +6,14 @@ import { type Guest, say } from "./guest.ts";
 import type { Site } from "./site.ts";
 
 /** Runs the blocks of a text. The first line of each says where. */
-export async function typeBlocks(site: Site, text: string): Promise<void> {
+async function typeBlocks(site: Site, text: string): Promise<void> {
   const blocks = blocksOf(text).filter(
     ({ place, mark }) => place !== undefined && mark?.how !== "not run",
   );
   check(blocks.length > 0, "the page has no commands");
-  const groups: Record<string, readonly Guest[]> = {
-    "both nodes": site.nodes,
-    "all hosts": site.guests,
-  };
   for (const { place: where = "", text: script } of blocks) {
-    const guests = groups[where] ?? site.guests.filter(({ name }) => where.includes(name));
+    const guests =
+      where === "both nodes" ? site.nodes : site.guests.filter(({ name }) => name === where);
     check(guests.length > 0, `unknown place: ${where}`);
     // Each command has its own deadline, and its own place in the log.
     const isDivisible = guests.length === 1 && !script.includes("<<");

@@ -123,8 +123,9 @@ export async function init(
   return {
     exit: Exit.ok,
     out: `
-Then add a service: quorate service add NAME --address IP --unit UNIT --stateless
-One with data is not stateless. It needs a device that switches off a failed host: crm ra list stonith
+Then add a service: quorate service add NAME --address IP --unit UNIT
+One with data needs a device that switches off a failed host: crm ra list stonith
+For one that stores no data, add --stateless instead.
 
 If there will be only two hosts, let a third one outside the cluster vote: quorate qdevice HOST
 `,

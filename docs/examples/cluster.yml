@@ -24,11 +24,19 @@
         enabled: false
         state: "{{ omit if key.stat.exists else 'stopped' }}"
 
+    # Tasks that print or get a token have no_log. That also hides their errors, so the next task shows those.
     - name: Create the cluster
-      ansible.builtin.command: quorate init --name web --failover 3s --if-needed
+      ansible.builtin.command: quorate init --name web --if-needed
       when: inventory_hostname == first
       register: created
       changed_when: "'Nothing was changed' not in created.stdout"
+      failed_when: false
+      no_log: true
+
+    - name: Stop if the cluster was not created
+      ansible.builtin.fail:
+        msg: "{{ created.stderr or created.msg }}"
+      when: inventory_hostname == first and created.rc != 0
 
     - name: Make a token for each host
       ansible.builtin.command: quorate invite --new-token
@@ -50,6 +58,13 @@
         stdin: "{{ token.stdout }}"
       register: joined
       changed_when: "'Nothing was changed' not in joined.stdout"
+      failed_when: false
+      no_log: true
+
+    - name: Stop if a host has not joined
+      ansible.builtin.fail:
+        msg: "{{ joined.stderr or joined.msg }}"
+      when: joined.rc != 0
 
     - name: Close the invitations that are left
       ansible.builtin.command: quorate invite --cancel

@@ -15,6 +15,8 @@ setDefaultTimeout(SLOW_MS);
 
 const NODES = ["server6", "server7"];
 const [DEVICE, REMOTE] = ["server8", "server9"];
+/** An address in another network of the lab. */
+const STRANGER = "10.9.0.1";
 const places = {
   "each node": NODES,
   "each remote node": [REMOTE],
@@ -80,9 +82,14 @@ describe.skipIf(skip !== undefined).each(FIREWALLS)("$name", ({ name, packages, 
     expect(await run("corosync-quorumtool -s")).toMatch(/Total votes: +3\n/);
   });
 
-  test("the web UI answers", async () => {
+  test("the web UI answers, but only to the network that the commands name", async () => {
     await run(background("quorate web"));
     await lab.until(OUTSIDE, "curl -fksm 5 https://172.25.12.6:7630/ | grep -i '<html'");
+    await lab.must(OUTSIDE, `ip address add ${STRANGER}/32 dev lab0`);
+    await run(`ip route add ${STRANGER} dev eth0`);
+    const ask = `curl -fksm 2 --noproxy '*' --interface ${STRANGER} https://172.25.12.6:7630/`;
+    // curl's codes for a connection that is rejected, and for one that is dropped.
+    expect([7, 28]).toContain((await lab.sh(OUTSIDE, ask)).exit);
   });
 
   test("a remote node runs a service, and a node is fenced", async () => {

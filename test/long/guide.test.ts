@@ -94,10 +94,9 @@ async function settled(lab: Lab): Promise<true | undefined> {
   return exit === 0 && text.includes("is running on") ? true : undefined;
 }
 
-/** ipmi_sim does not list its ciphers, so that ipmitool cannot choose one, and it switches the power at once. The test has timers of its own. */
+/** ipmi_sim does not list its ciphers, so that ipmitool cannot choose one, and it switches the power at once. */
 function translate(command: string): string {
   return command
-    .replace(" --failover 3s", "")
     .replace("lanplus=1", "lanplus=1 cipher=3 power_wait=0")
     .replace("--lanplus", "--lanplus --cipher=3");
 }

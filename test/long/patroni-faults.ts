@@ -7,6 +7,8 @@ import type { PatroniHosts, Roles } from "./patroni-hosts.ts";
 
 type Fault = (hosts: PatroniHosts, roles: Roles) => Promise<void>;
 
+const STOP_MS = 120_000;
+
 const ETCDCTL =
   "etcdctl --cacert /etc/patroni/db.crt --cert /etc/patroni/db.crt --key /etc/patroni/db.key --endpoints server6:2379,server7:2379,server8:2379";
 
@@ -82,6 +84,11 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   switchover: switchOver,
   maintain: async (hosts) => {
     for (const host of hosts.lab.hosts) await patch(hosts, host);
+  },
+  "the cluster stops on the primary": async (hosts, { primary }) => {
+    await hosts.lab.must(primary, "crm cluster stop && ! pgrep -x postgres", STOP_MS);
+    await hosts.writesGoOn();
+    await hosts.lab.must(primary, "crm cluster start", STOP_MS);
   },
   "killed postmaster": async ({ lab }, { primary }) => {
     await lab.must(primary, "kill -KILL $(head -1 /var/lib/postgresql/15/db/postmaster.pid)");

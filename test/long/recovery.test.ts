@@ -25,6 +25,10 @@ setDefaultTimeout(300_000);
 /** sbd-page.test.ts and postgresql.test.ts have the clusters for these. */
 const ELSEWHERE = ["An sbd disk is lost", "PostgreSQL with PAF after a power cut"];
 
+/** Types the password that `read` asks for. */
+const translate = (command: string): string =>
+  command.replace(/^read .* new(?= &&)/, "$& <<< changed");
+
 describe.skipIf(skip !== undefined).each(["troubleshooting", "recovery"])("docs/%s.md", (page) => {
   /** A cluster that has recovered serves the next section too. */
   let healthy: Lab | undefined;
@@ -45,7 +49,7 @@ describe.skipIf(skip !== undefined).each(["troubleshooting", "recovery"])("docs/
       await followText(
         `${text}\n${ending}`,
         { lab, facts: {} },
-        { events: breakages(lab), places: { "each host": lab.hosts } },
+        { events: breakages(lab), places: { "each host": lab.hosts }, translate },
       );
       await expectHealthy(lab);
       expect(await watch.stop()).toEqual([]);

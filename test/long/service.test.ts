@@ -81,8 +81,6 @@ describe.skipIf(skip !== undefined)("quorate service", () => {
         },
       },
     );
-    // What follows loads the machine, and is not about timers.
-    await lab.must("server7", "quorate failover 12s");
     await allOnline();
     expect(await lab.must("server7", "quorate check standby")).not.toContain("id: ");
   });

@@ -13,6 +13,7 @@ setDefaultTimeout(240_000);
 
 const ADDRESS = "172.25.12.200";
 const EXAMPLES = join(ROOT, "docs/examples");
+const TOKEN = /\b(?:[\dA-Z]{4}-){3}[\dA-Z]{4}\b/g;
 const GET = "GET / HTTP/1.0\\r\\n\\r\\n";
 const HAPROXY =
   "printf 'frontend f\\n bind :80\\n http-request return status 200\\n' >> /etc/haproxy/haproxy.cfg";
@@ -84,16 +85,20 @@ describe.skipIf(skip !== undefined)("on Debian", () => {
     if (process.env["KEEP_LAB"] === undefined) lab?.down();
   });
 
-  test("the playbook builds the cluster, and its second run changes nothing", async () => {
-    const line = `LC_ALL=C.UTF-8 ANSIBLE_HOST_KEY_CHECKING=0 ansible-playbook --become-method su -i ${lab.hosts} ${shellQuote(EXAMPLES)}/cluster.yml < /dev/null 2>&1 | cat`;
+  test("the playbook builds the cluster, and its second run changes nothing, and no log has a token", async () => {
+    const line = `LC_ALL=C.UTF-8 ANSIBLE_HOST_KEY_CHECKING=0 ansible-playbook -vvv --become-method su -i ${lab.hosts} ${shellQuote(EXAMPLES)}/cluster.yml < /dev/null 2>&1 | cat`;
     const play = () => lab.must("server6", `set -o pipefail; ${line}`, 200_000);
-    expect(await play()).not.toContain("changed=0");
+    const printed = await play();
+    expect(printed).not.toContain("changed=0");
+    // Ansible's modules write their arguments to the journal of each host.
+    const journals = await onAll("journalctl");
+    for (const journal of journals) expect(journal).toContain("Invoked with");
+    expect([printed, ...journals].join("\n").match(TOKEN)).toBeNull();
     expect((await play()).match(/changed=0/g)).toHaveLength(3);
     await lab.must("server8", `curl -fs http://${ADDRESS}/ && quorate service list | grep healthy`);
-    // What follows loads the machine, and is not about timers.
     await lab.must(
       "server8",
-      "quorate service remove www && quorate failover 15s && crm configure primitive power stonith:fence_lab op monitor interval=60s",
+      "quorate service remove www && crm configure primitive power stonith:fence_lab op monitor interval=60s",
     );
   });
 

@@ -52,6 +52,9 @@ export async function drbd(site: Site, cuts: number): Promise<string> {
   await startCluster(site, POWER_SWITCH);
   await followRecipe(site, "DRBD and NFS");
   await mirrored(site.node1);
+  const server = await nodeWhere(site, "the file system is mounted", SERVES);
+  // The client writes as root, which the export takes for nobody.
+  await server.must("chown nobody /srv/data/export");
   await client.must("mount -t nfs -o vers=4.2,hard,timeo=50 192.0.2.100:/srv/data/export /mnt");
   const writer = new Writer(client, "/mnt", "client");
   const victims: Guest[] = [];

@@ -29,8 +29,13 @@ async function checkStandbys(asked: Guest): Promise<void> {
   say("each standby is ready");
 }
 
-export async function followRecipe(site: Site, title: string): Promise<void> {
-  await typeBlocks(site, sectionOf("recipes", title));
+/** @param translate replaces what the reader has to replace */
+export async function followRecipe(
+  site: Site,
+  title: string,
+  translate = (text: string): string => text,
+): Promise<void> {
+  await typeBlocks(site, translate(sectionOf("recipes", title)));
   say(`the commands of "${title}" are typed`);
   await checkStandbys(site.node1);
 }

@@ -38,7 +38,9 @@ export async function scsi(site: Site): Promise<string> {
   await site.both(INITIATOR);
   for (const node of site.nodes) await node.until("it has the disk", "test -b /dev/sda");
   await startCluster(site, "");
-  await followRecipe(site, "SCSI reservations");
+  await followRecipe(site, "SCSI reservations", (text) =>
+    text.replaceAll("/dev/disk/by-id/shared-1", "/dev/sda"),
+  );
   const loser = await nodeWhere(site, "the file system is mounted", MOUNTS);
   const heir = site.other(loser);
   await heir.must(`pcs stonith update Disks pcmk_delay_base=${heir.name}:60s`);

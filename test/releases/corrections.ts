@@ -26,7 +26,14 @@ export interface CorrectedFact extends Intended {
 export const MOVED_FILES: Readonly<Record<string, string>> = {};
 
 /** The tests of the latest release that today's program may fail (`npm run test:compat`). */
-export const CORRECTIONS: readonly Correction[] = [];
+export const CORRECTIONS: readonly Correction[] = [
+  {
+    file: "lib/features/service/earlier-scripts.test.ts",
+    tests: ["(outside of its tests)"],
+    reason:
+      "It imports the table of the ids of 0.3.0. Queries answer only for resources that exist, so none reports a state for an id that no command can change. Today's copy has all its other tests.",
+  },
+];
 
 /** The facts in the fixtures of the latest release that today's program may lack. */
 export const CORRECTED: readonly CorrectedFact[] = [

@@ -19,6 +19,7 @@ import { GUARD_FOLDER, type GuardedUnits } from "../../pacemaker/systemd/guard.t
 import { type IsUnit, unitsToGuard } from "../../pacemaker/systemd/guarded-units.ts";
 import { unitName } from "../../pacemaker/systemd/names.ts";
 import { overridePaths, RUNTIME_UNITS } from "../../pacemaker/systemd/override.ts";
+import type { UnitState } from "../../pacemaker/systemd/state.ts";
 import { runProgram } from "../../runtime/spawn.ts";
 import { hasSystemd } from "../../runtime/systemd.ts";
 import { inBackground } from "./host-files.ts";
@@ -27,6 +28,8 @@ import { inBackground } from "./host-files.ts";
 const PAUSE_MS = 20;
 const RETRY_MS = 10_000;
 const COMPARE_MS = 10_000;
+/** systemd reads the files of a stopped unit anew for each question, so a comparison asks only about the parts of this many. */
+const UNITS_PER_COMPARISON = 5;
 const SYSTEMCTL_MS = 30_000;
 
 /** What the manager knows. It is only read, and only between its steps. */
@@ -67,6 +70,8 @@ export class UnitGuards {
   private isComparisonDue = false;
   /** What systemd has said about units since the last comparison. */
   private readonly states = new Map<string, UnitEvent>();
+  /** The real names and the parts of guarded units, the oldest answer first. */
+  private readonly wholes = new Map<string, Pick<UnitState, "id" | "parts">>();
 
   constructor(
     private readonly source: GuardSource,
@@ -107,6 +112,8 @@ export class UnitGuards {
   private async compare(): Promise<void> {
     this.isComparisonDue = false;
     this.states.clear();
+    for (const unit of [...this.wholes.keys()].slice(0, UNITS_PER_COMPARISON))
+      this.wholes.delete(unit);
     // A package can have replaced an init script by a unit, or the other way round.
     this.wanted = unitsToGuard(this.source, isUnit);
     if (this.guarded?.length) this.guarded = await inBackground("unitsWithGuards");
@@ -143,14 +150,20 @@ export class UnitGuards {
     }
   }
 
+  /** @throws Error if systemd does not answer */
+  private async askForParts(unit: string): Promise<Pick<UnitState, "id" | "parts">> {
+    const seen = await this.look(unit);
+    if (seen.kind === "unanswered") throw new Error(`systemd does not respond: ${seen.reason}`);
+    const whole = seen.kind === "seen" ? seen.state : { id: unit, parts: [] };
+    this.wholes.set(unit, whole);
+    return whole;
+  }
+
   /** Returns the guards for these units and their parts. */
   private async withParts(units: readonly string[]): Promise<GuardedUnits> {
     const guards = new Map(units.map((unit): [string, readonly string[]] => [unit, []]));
     for (const unit of units) {
-      const seen = await this.look(unit);
-      if (seen.kind === "unanswered") throw new Error(`systemd does not respond: ${seen.reason}`);
-      if (seen.kind !== "seen") continue;
-      const { id, parts } = seen.state;
+      const { id, parts } = this.wholes.get(unit) ?? (await this.askForParts(unit));
       for (const part of parts) guards.set(part, [...(guards.get(part) ?? []), id]);
     }
     return guards;

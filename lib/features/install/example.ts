@@ -1,6 +1,6 @@
 /**
- * corosync.conf.example: the configuration of the walkthrough (test/e2e/walkthrough.ts) with our own comments, ready to be renamed
- * and edited.
+ * corosync.conf.example: the configuration of the walkthrough (test/e2e/walkthrough.ts) with encryption and our own comments, ready
+ * to be renamed and edited.
  */
 
 export interface ExampleAddresses {
@@ -11,10 +11,10 @@ export interface ExampleAddresses {
 /** Returns a configuration in the legacy form: UDP multicast, and corosync starts Pacemaker. */
 export function exampleConfiguration({ network }: ExampleAddresses): string {
   return `# corosync.conf.example: rename this file to corosync.conf and set bindnetaddr.
-# All nodes need the same file. With secauth they also need the same /etc/corosync/authkey (corosync-keygen).
+# All nodes need the same file, and the same /etc/corosync/authkey. Create that key once, with corosync-keygen.
 totem {
     version: 2          # version of the protocol; must be 2
-    secauth: off        # on: packets are encrypted and authenticated with the authkey
+    secauth: on         # packets are encrypted and authenticated with the authkey
     threads: 0          # accepted, but has no effect
     interface {
         ringnumber: 0           # the first ring is 0

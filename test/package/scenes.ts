@@ -10,6 +10,7 @@ import { useDpkg } from "./dpkg.ts";
 import { useDummies } from "./dummies.ts";
 import { installCommand } from "./manual.ts";
 import { upgradeAllProcesses } from "./processes.ts";
+import { refusePurge, refusePurgeBesideArchive } from "./purge.ts";
 import { rpmScenes } from "./rpm.ts";
 import { check } from "./run.ts";
 import { keepSettingsWithApt } from "./settings.ts";
@@ -332,6 +333,8 @@ export const scenes: Readonly<Record<string, (packages: Packages) => Promise<voi
   "an update of a library restarts no service": updateLibrary,
   "take over from corosync and Pacemaker, and go back": takeOverAndGoBack,
   "apt keeps every edited setting": keepSettingsWithApt,
+  "apt refuses to purge the originals' leftovers, and its advice gives a clean list": refusePurge,
+  "apt refuses to purge the originals beside the archive's installation": refusePurgeBesideArchive,
   ...rpmScenes,
   ...Object.fromEntries(
     settingsFor(0, [13, 12] as const).map((release) => [

@@ -34,7 +34,7 @@ export const ARE_KEPT = `diff /root/settings <(set +ex; ${describe("$(cat /root/
 
 const MORE_ORIGINALS = "sbd corosync-qdevice corosync-qnetd";
 
-function systemWithAllOriginals(): string {
+export function systemWithAllOriginals(): string {
   return derivedSystem(
     debianSystem(),
     "originals",

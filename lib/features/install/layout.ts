@@ -14,6 +14,7 @@ import {
   pacemakerInitScript,
   pacemakerUnit,
 } from "./init-script.ts";
+import { purgeGuardSteps } from "./purge-guard.ts";
 import { remoteInitScript, remoteUnit } from "./remote-service.ts";
 import { rotationRules } from "./rotation.ts";
 import { automaticSbdUnit, sbdUnit } from "./sbd-service.ts";
@@ -48,6 +49,8 @@ export interface InstallOptions {
   readonly isBesideOriginals?: boolean;
   /** The package manager moves DLM's own dlm_stonith out of the way. */
   readonly isDiverted?: boolean;
+  /** The host has apt, which can purge the originals. */
+  readonly hasApt?: boolean;
 }
 
 /** The folders of the daemons. */
@@ -217,6 +220,9 @@ export function installSteps(options: InstallOptions): readonly InstallStep[] {
       ...documentSteps(at(`${options.prefix}/share`), options.documents ?? {}),
       ...(isEverywhere ? [...schemaSteps(at), ...agentSteps(target, at)] : []),
     );
+    if (options.hasApt && SYSTEM_PREFIXES.has(options.prefix)) {
+      steps.push(...purgeGuardSteps(options.prefix, options.units !== undefined, at));
+    }
   }
   for (const folder of folders) steps.push({ kind: "directory", ...folder, path: at(folder.path) });
   steps.push(

@@ -3,6 +3,7 @@
  * that makes sure of `pacemaker` would remove Quorate, and stop the cluster on every node.
  */
 
+import { PURGE_HOOK } from "../purge-guard.ts";
 import type { InstallStep } from "../steps.ts";
 import { DUMMY_MARK } from "./dummies.ts";
 import { conflictingDebianPackages } from "./facts.ts";
@@ -12,7 +13,7 @@ const PIN = "/etc/apt/preferences.d/quorate";
 const HOOK = "/etc/apt/apt.conf.d/20quorate";
 
 /** They are not conffiles, because they must go when the package is removed. */
-export const APT_FILES: readonly string[] = [PIN, HOOK];
+export const APT_FILES: readonly string[] = [PIN, HOOK, PURGE_HOOK];
 
 const PIN_TEXT = `Explanation: Quorate provides these packages, and their installation would remove it.
 Explanation: To go back to corosync and Pacemaker, delete this file first.

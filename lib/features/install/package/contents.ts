@@ -84,6 +84,7 @@ export function packageSteps(options: PackageOptions): readonly InstallStep[] {
     documents: Object.fromEntries(documents),
     init: isDebian ? "both" : "systemd",
     isDiverted: isDebian,
+    hasApt: isDebian,
     prefix: "/usr",
     root: "",
     units: UNIT_FOLDER,

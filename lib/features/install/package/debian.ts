@@ -206,10 +206,6 @@ ${folders}    # The packages of the originals mask their units when they are rem
         [ "$(readlink "/proc/$pid/exe")" != "$(readlink -f /usr/sbin/corosync)" ]; then
         echo "${UPGRADE_HINT}"
     fi
-    # The originals delete the directories that are now ours.
-    if [ -z "$2" ] && dpkg-query --control-path pacemaker-common postrm > /dev/null 2>&1; then
-        echo "Do not purge the packages of corosync and Pacemaker: that would delete this cluster's configuration."
-    fi
 fi
 `;
 }
@@ -304,7 +300,8 @@ const overrides: readonly { readonly reason: string; readonly tags: readonly str
     ],
   },
   {
-    reason: "These keep apt from replacing the package unasked, and must go with it.",
+    reason:
+      "These keep apt from replacing the package or deleting its data unasked, and must go with it.",
     tags: [
       ...APT_FILES.map((path) => `file-in-etc-not-marked-as-conffile [${path.slice(1)}]`),
       "package-installs-apt-preferences [etc/apt/preferences.d/quorate]",

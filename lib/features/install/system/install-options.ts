@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import type { CommandArgs } from "../../../cli/own-commands.ts";
 import type { Toolbox } from "../../../cli/tool.ts";
 import type { InstallOptions } from "../layout.ts";
+import { APT_SETTINGS } from "../purge-guard.ts";
 import { ownBinary } from "./own-binary.ts";
 
 export type InstallArgs = Partial<CommandArgs<"prefix" | "root", "systemd" | "sysv">>;
@@ -32,5 +33,6 @@ export async function readInstallOptions(
     tools: tools.linked,
     documents: await tools.documents(),
     binary: ownBinary(),
+    hasApt: existsSync(`${root}${APT_SETTINGS}`),
   };
 }

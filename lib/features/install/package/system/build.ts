@@ -20,10 +20,11 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { CrmError } from "../../../../base/error.ts";
 import { decodeText } from "../../../../base/text-bytes.ts";
 import { VERSION, VERSION_DATE } from "../../../../base/version.ts";
+import { DUMMY_FOLDER } from "../../purge-guard.ts";
 import type { InstallStep } from "../../steps.ts";
 import { carryOutInstall } from "../../system/files.ts";
 import { gitOutput } from "../../system/source-commit.ts";
@@ -180,7 +181,8 @@ function buildDebian(build: Build, folder: string, name: string): void {
   );
 }
 
-function writeDebian(build: Build): string {
+/** @param dummies their paths below the folder of the results */
+function writeDebian(build: Build, dummies: readonly string[]): string {
   const { facts } = build;
   const { debian } = processors[build.processor];
   const folder = join(build.work, "debian");
@@ -188,6 +190,9 @@ function writeDebian(build: Build): string {
     copyright: build.copyright,
     "changelog.gz": Bun.gzipSync(debianChangelog(facts), { level: 9 }),
   });
+  for (const name of dummies) {
+    write(join(folder, DUMMY_FOLDER, basename(name)), readFileSync(join(out, name)));
+  }
   write(join(folder, "usr/share/lintian/overrides/quorate"), debianOverrides());
   const files = readdirSync(folder, { recursive: true, encoding: "utf8", withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -299,7 +304,10 @@ const FORMATS: readonly PackageFormat[] = [
   {
     name: ".deb",
     needs: ["dpkg-deb", "tar"],
-    write: (build) => [writeDebian(build), ...writeDummies(build)],
+    write: (build) => {
+      const dummies = writeDummies(build);
+      return [writeDebian(build, dummies), ...dummies];
+    },
   },
   { name: ".rpm", needs: ["rpmbuild"], write: writeRpm },
   { name: ".tar.gz", needs: ["tar", "gzip"], write: writeArchive },

@@ -18,7 +18,7 @@ export interface ReloadPlan {
   readonly waiting?: readonly string[];
 }
 
-const OF_ENCRYPTION = /^totem\.(secauth$|crypto_|key)/;
+export const OF_ENCRYPTION = /^totem\.(secauth$|crypto_|key)/;
 
 /** Returns whether a key of the configuration map shows one of the entries that wait for a restart. */
 export function isWaiting(key: string, waiting: readonly string[]): boolean {

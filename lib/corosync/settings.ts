@@ -135,9 +135,12 @@ function cmapValueOf({ type, value }: ConfKey): CmapValue {
   return { type, value: Number(value) };
 }
 
-/** Returns the keys that come from the configuration file. */
+/** Returns the keys that come from the configuration file, or from what it leaves out. */
 export function fileKeys(config: CorosyncConfig): ReadonlyMap<string, CmapValue> {
-  return new Map(configKeys(config).map((item) => [item.key, cmapValueOf(item)]));
+  const keys = new Map(configKeys(config).map((item) => [item.key, cmapValueOf(item)]));
+  // Tools tell by this key whether the ring is encrypted.
+  if (config.totem.encryption.byDefault === "on") keys.set("totem.secauth", text("on"));
+  return keys;
 }
 
 const text = (value: string): CmapValue => ({ type: "string", value });

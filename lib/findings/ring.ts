@@ -4,10 +4,15 @@ import { isLoopback, isNodeAddress, withoutZone } from "../base/ip-address.ts";
 import { listText } from "../base/list-text.ts";
 import { table } from "../base/table.ts";
 import { type CorosyncConfig, problemText, readConfig } from "../corosync/conf/config.ts";
+import {
+  CLEAR_TEXT_STEP,
+  keptInClearText,
+  splitAtRestart,
+} from "../corosync/conf/default-encryption.ts";
 import { configKeys } from "../corosync/conf/keys.ts";
 import { DEFAULT_CONF_PATH } from "../corosync/conf/path.ts";
 import { ringPortsText } from "../corosync/conf/ports.ts";
-import { needsRestart } from "../corosync/reload.ts";
+import { needsRestart, OF_ENCRYPTION } from "../corosync/reload.ts";
 import type { Facts } from "./facts.ts";
 import {
   type CheckFinding,
@@ -58,10 +63,10 @@ function applyingCommands(
 function readAll(hosts: Facts["hosts"]) {
   const configs = new Map<string, CorosyncConfig>();
   const findings: CheckFinding[] = [];
-  for (const [host, { configuration }] of hosts) {
+  for (const [host, { configuration, ranInClearText }] of hosts) {
     const { config, problems } = readConfig(configuration, DEFAULT_CONF_PATH);
     if (config !== undefined) {
-      configs.set(host, config);
+      configs.set(host, ranInClearText ? keptInClearText(config) : config);
       continue;
     }
     const [first] = problems;
@@ -166,6 +171,31 @@ function unusedEntries(
   }));
 }
 
+/** Finds hosts whose file has no entry for the encryption that their ring uses, and would start with the other. */
+function unwrittenEncryption(
+  hosts: Facts["hosts"],
+  configs: ReadonlyMap<string, CorosyncConfig>,
+): readonly CheckFinding[] {
+  return [...configs].flatMap(([host, config]) => {
+    const ring = hosts.get(host)?.ring;
+    if (ring === undefined || ring.notInUse.some((key) => OF_ENCRYPTION.test(key))) return [];
+    const usesKey = ring.keys?.inUse !== undefined;
+    // The original corosync does not tell its key, but it runs no file that encrypts by default.
+    const isKnown = usesKey || config.totem.encryption.byDefault === "on";
+    const why = isKnown ? splitAtRestart(config, usesKey) : undefined;
+    if (why === undefined) return [];
+    return {
+      topic,
+      level: "error",
+      id: "corosync-conf-not-in-use",
+      subjects: [host],
+      what: `a restart of corosync on ${host} would split the ring`,
+      why: `${why}.`,
+      remedies: [{ on: host, ...crm("corosync", "set", "totem.secauth", usesKey ? "on" : "off") }],
+    };
+  });
+}
+
 function brokenLinks(
   hosts: Facts["hosts"],
   configs: ReadonlyMap<string, CorosyncConfig>,
@@ -204,6 +234,8 @@ function securityFinding(
   const keys = others.map((host) => ({
     words: ["scp", "-p", "/etc/corosync/authkey", `${host}:/etc/corosync/authkey`],
   }));
+  const isKept = config.totem.encryption.byDefault === "kept-off";
+  const kept = isKept ? ` ${CLEAR_TEXT_STEP}.` : "";
   return {
     topic,
     level: "warning",
@@ -214,7 +246,7 @@ function securityFinding(
       hasKnet
         ? ""
         : ` Stop all nodes, give them the same key from corosync-keygen, set secauth: on, and start them again.`
-    }`,
+    }${kept}`,
     remedies: hasKnet
       ? [
           { words: ["corosync-keygen"] },
@@ -398,6 +430,7 @@ export function ringFindings({ hosts, savedRing }: Pick<Facts, "hosts" | "savedR
       ...findings,
       ...general.filter((finding) => finding !== undefined),
       ...unusedEntries(hosts, configs, new Set(different.texts.keys())),
+      ...unwrittenEncryption(hosts, configs),
       ...changeFindings(hosts),
       ...(config?.nodes.length === 1 ? [] : ringInterfaceFindings(hosts)),
       ...brokenLinks(hosts, configs),

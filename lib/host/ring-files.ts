@@ -14,6 +14,7 @@ import {
   type RingChange,
   stagedKeyPath,
 } from "../wire/ring-change.ts";
+import { LISTENED_KEY } from "../wire/ring-observations.ts";
 
 export const CONF_MODE = 0o644;
 export const KEY_MODE = 0o400;
@@ -77,6 +78,18 @@ export async function keyFacts(ipc: IpcTransport, stored: KeyFacts): Promise<Key
       inUse: await cmap.getString(`stats.${KEY_IN_USE}`),
       held: await cmap.getString(`stats.${KEY_HELD}`),
     };
+  } finally {
+    cmap.close();
+  }
+}
+
+/** Returns whether the running corosync uses a key; undefined for the original, which does not tell. */
+export async function usesKey(ipc: IpcTransport): Promise<boolean | undefined> {
+  const cmap = await connectCmap(ipc);
+  try {
+    await cmap.selectMap(STATISTICS_MAP);
+    if ((await cmap.get(`stats.${LISTENED_KEY}`)) === undefined) return undefined;
+    return (await cmap.get(`stats.${KEY_IN_USE}`)) !== undefined;
   } finally {
     cmap.close();
   }

@@ -100,6 +100,8 @@ const hostHealth = v.object({
   clockAheadMs: number,
   /** The text of corosync.conf; empty if there is none. */
   configuration: v.pipe(v.string(), v.maxLength(LONGEST_CONFIGURATION)),
+  /** The file would encrypt by default, but the ring on this host last ran without encryption, and so stays without. */
+  ranInClearText: v.exactOptional(v.boolean()),
   /** What corosync says; undefined if it does not answer. */
   ring: v.exactOptional(
     v.object({

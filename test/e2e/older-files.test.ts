@@ -11,6 +11,7 @@ setDefaultTimeout(300_000);
 
 const CONF = "/etc/corosync/corosync.conf";
 const ENCRYPT = `sed -i 's/secauth: off/secauth: on/' ${CONF}`;
+const UNSET = `sed -i /secauth/d ${CONF}`;
 const SAME_KEY = "yes key | head -c 128 | install -m 400 /dev/stdin /etc/corosync/authkey";
 const BOTH_ONLINE = "crm_mon -1 | grep 'Online: . server6 server7 .$'";
 
@@ -43,12 +44,41 @@ describe.skipIf(skip !== undefined)("files of corosync 1", () => {
     );
   });
 
-  test("members find each other by unicast, and without secauth a capture shows their resources", async () => {
+  test("members find each other by unicast, and with secauth: off a capture shows their resources", async () => {
     lab = Lab.open(`members${process.pid}`, "2");
     await onAll(`${CAPTURE}; ${UNICAST}; service corosync start`);
     await lab.until("server6", BOTH_ONLINE);
     await lab.must("server6", "crm -F configure primitive webip ocf:pacemaker:Dummy");
     await lab.until("server7", "grep -aq webip /root/capture");
+  });
+
+  test("without secauth, the ring is encrypted, and a host without the key does not start", async () => {
+    lab = Lab.open(`unset${process.pid}`, "2");
+    await onAll(`${UNSET}; rm /etc/corosync/authkey`);
+    expect((await lab.sh("server6", "service corosync start")).text).toContain("does not exist");
+    await onAll(`${CAPTURE}; ${SAME_KEY}; service corosync start`);
+    await lab.until("server6", BOTH_ONLINE);
+    await lab.must("server6", "crm -F configure primitive webip ocf:pacemaker:Dummy");
+    await lab.must("server6", "cibsecret set webip fake hidden && corosync-cfgtool -R");
+    await lab.must("server7", "service corosync restart");
+    await lab.until("server7", `${BOTH_ONLINE} && cibadmin -Q | grep webip`);
+    await lab.must("server7", "test -s /root/capture && ! grep -aq webip /root/capture");
+  });
+
+  test("a ring that has run in clear text stays whole without secauth, and maintain does not split it", async () => {
+    lab = Lab.open(`kept${process.pid}`, "2");
+    await onAll("service corosync start");
+    await lab.until("server6", BOTH_ONLINE);
+    await onAll(UNSET);
+    await lab.must("server6", "corosync-cfgtool -R");
+    expect((await lab.sh("server7", "service corosync restart")).text).toContain("secauth: off");
+    await lab.until("server7", BOTH_ONLINE);
+    expect((await lab.sh("server7", "quorate check --output-as=json")).text).toContain(
+      "add secauth: off",
+    );
+    await lab.must("server7", "crm corosync set totem.secauth on");
+    const { exit, text } = await lab.sh("server7", "quorate maintain --force -- true");
+    expect([exit, text]).toEqual([107, expect.stringContaining("would split the ring")]);
   });
 
   test("a node with another key stays out until it has ours, and the key can be changed", async () => {

@@ -14,7 +14,7 @@ const totem = {
     transport:
       "How packets travel. `knet` uses up to eight networks at once; `udpu` sends them to each node in turn, `udp` to all at once by multicast. By default, it is `udp` without a `nodelist`, or with `bindnetaddr` and no node ids, and otherwise `knet`.",
     secauth:
-      "Whether packets are encrypted and authenticated with the key in `keyfile`. `on` means aes256 and sha256. With `udp` and `udpu`, all nodes must run Quorate 0.4 or later, and turning it on or off needs a restart of all of them. Off by default.",
+      "Whether packets are encrypted and authenticated with the key in `keyfile`. `on` means aes256 and sha256. With `udp` and `udpu`, all nodes must run Quorate 0.4 or later, and turning it on or off needs a restart of all of them. It is on by default in a file that only corosync 1 or 2 can run: one without a `nodelist`, with neither node ids nor `transport`, or with two rings on `udp` or `udpu`. A host whose ring last ran without encryption keeps that with such a file, and warns. In all other files it is off by default, as in corosync 3.",
     crypto_cipher:
       "The cipher for packets, such as `aes256`. It needs `crypto_hash`. By default, `secauth` decides. `3des` is not secure any more: `knet` refuses it, and the other transports use `aes256`.",
     crypto_hash:

@@ -7,6 +7,7 @@ import { interfaceEntries, totemEntries } from "./schema.ts";
 import { merged, sectionLine, sections } from "./sections.ts";
 import {
   askedTransport,
+  isBeforeCorosync3,
   redundancyOf,
   secondRingAdvice,
   type TransportName,
@@ -27,6 +28,8 @@ export interface EncryptionConfig {
   readonly hash: "none" | "md5" | "sha1" | "sha256" | "sha384" | "sha512";
   /** Path of the key file; undefined without crypto. */
   readonly keyFile: string | undefined;
+  /** Set if a file of corosync 1 or 2 leaves it to their default, which is on. default-encryption.ts has the exception. */
+  readonly byDefault?: "on" | "kept-off";
 }
 
 type Given = Values<typeof totemEntries>;
@@ -78,16 +81,9 @@ function readInterfaces(
 /** Warns where corosync 1 and 2 would do something else. */
 function checkOlderSettings(
   totem: readonly ConfNode[],
-  { secauth, crypto_hash, encryption, rrp_mode = "none", transport }: TotemSettings,
-  form: ConfForm,
+  { rrp_mode = "none", transport }: TotemSettings,
   problems: Problem[],
 ): void {
-  const isUnset = secauth === undefined && crypto_hash === undefined && encryption.hash === "none";
-  if (form === "legacy" && isUnset) {
-    const text =
-      "totem.secauth is not set: corosync 1 would encrypt the ring, but Quorate does not; set secauth: on, or off";
-    problems.push({ line: sectionLine(totem), severity: "warning", text });
-  }
   if (rrp_mode !== "none" && transport !== "knet" && sections(totem, "interface").length < 2) {
     const text = `totem.rrp_mode ${rrp_mode} has no effect: not every node has an address on a second ring`;
     problems.push({ line: entryOf(totem, "rrp_mode")?.line ?? 0, severity: "warning", text });
@@ -95,18 +91,21 @@ function checkOlderSettings(
 }
 
 function readEncryption(
-  totem: readonly ConfNode[],
+  file: readonly ConfNode[],
   given: Given,
   asked: TransportName,
   problems: Problem[],
 ): EncryptionConfig {
+  const totem = merged(file, "totem");
   const error = (key: keyof Given, text: string) => {
     const line = entryOf(totem, key)?.line ?? sectionLine(totem);
     problems.push({ line, severity: "error", text });
   };
   // In corosync 2, the one of the two that is not given is on.
   const isAnyGiven = [given.crypto_cipher, given.crypto_hash].some((one) => one && one !== "none");
-  const isOn = given.secauth ?? (asked !== "knet" && isAnyGiven);
+  const isOpen = given.secauth === undefined && given.crypto_hash === undefined && !isAnyGiven;
+  const isByDefault = isOpen && isBeforeCorosync3(file);
+  const isOn = given.secauth ?? (isByDefault || (asked !== "knet" && isAnyGiven));
   const { crypto_cipher: cipher = isOn ? "aes256" : "none" } = given;
   const { crypto_hash: hash = isOn ? "sha256" : "none" } = given;
   if (given.key !== undefined) {
@@ -124,7 +123,8 @@ function readEncryption(
     error("crypto_cipher", "totem.crypto_cipher 3des is no longer secure; use aes256");
     return { cipher: "none", hash, keyFile: undefined };
   }
-  return { cipher, hash, keyFile: hash === "none" ? undefined : given.keyfile };
+  const keyFile = hash === "none" ? undefined : given.keyfile;
+  return { cipher, hash, keyFile, ...(isByDefault && { byDefault: "on" }) };
 }
 
 function checkMulticast(
@@ -155,9 +155,9 @@ export function readTotem(
   const interfaces = readInterfaces(children, transport, problems);
   if (transport === "udp") checkMulticast(totem, interfaces[0], problems);
   const ip_version = given.ip_version ?? (asked === "udp" || form === "legacy" ? "ipv4" : "ipv6-4");
-  const encryption = readEncryption(totem, given, asked, problems);
+  const encryption = readEncryption(children, given, asked, problems);
   const link_mode = redundancyOf(children) ?? given.link_mode;
   const settings = { ...given, transport, asked, link_mode, ip_version, interfaces, encryption };
-  checkOlderSettings(totem, settings, form, problems);
+  checkOlderSettings(totem, settings, problems);
   return settings;
 }

@@ -37,6 +37,16 @@ export function transportOf(children: readonly ConfNode[]): TransportName {
   return redundancyOf(children) === undefined ? askedTransport(children) : "knet";
 }
 
+/**
+ * Returns whether this can only be a file of corosync 1 or 2. corosync 3 does not start without a nodelist, without node ids unless the
+ * file names udp or udpu, or with two rings on those transports. It ignores all other old entries, so they prove nothing.
+ */
+export function isBeforeCorosync3(children: readonly ConfNode[]): boolean {
+  if (!hasNodelist(children) || redundancyOf(children) !== undefined) return true;
+  const isNamed = entryOf(merged(children, "totem"), "transport") !== undefined;
+  return !isNamed && askedTransport(children) === "udp";
+}
+
 /** Returns what a file with a second ring lacks, as lines to write. */
 export function secondRingAdvice(children: readonly ConfNode[]): string {
   const nodes = listedNodes(children);

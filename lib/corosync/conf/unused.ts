@@ -4,7 +4,7 @@ import { valuesOf } from "./entry.ts";
 import { hasNodelist, usesMembers } from "./nodes.ts";
 import { loggingEntries, quorumEntries } from "./schema.ts";
 import { merged, sections } from "./sections.ts";
-import { askedTransport } from "./transport.ts";
+import { askedTransport, isBeforeCorosync3 } from "./transport.ts";
 import { type ConfNode, entryOf } from "./tree.ts";
 
 type Row = readonly [applies: boolean, paths: RegExp, condition: string];
@@ -26,8 +26,9 @@ function unusedRows(children: readonly ConfNode[]): readonly Row[] {
   const quorum = valuesOf(quorumEntries, merged(children, "quorum"));
   const compression = entryOf(totem, "knet_compression_model")?.value ?? "none";
   const hasNodes = hasNodelist(children);
+  const unset = isBeforeCorosync3(children) && !entryOf(totem, "secauth") ? "on" : "off";
   const hasKey = ["secauth", "crypto_cipher", "crypto_hash"].some(
-    (key) => !/^(off|no|none)$/.test(entryOf(totem, key)?.value ?? "off"),
+    (key) => !/^(off|no|none)$/.test(entryOf(totem, key)?.value ?? unset),
   );
   const hasLogfile = logsTo(children, "to_logfile") || logsTo(children, "to_file");
   return [

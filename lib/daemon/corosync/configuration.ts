@@ -5,7 +5,7 @@
  */
 
 import { lookup } from "node:dns/promises";
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { isRejection, messageOf, type Rejection } from "../../base/error.ts";
 import { inputs } from "../../base/input-kinds.ts";
 import { canonicalIp, isNodeAddress } from "../../base/ip-address.ts";
@@ -16,6 +16,8 @@ import {
   readConfig,
   readService,
 } from "../../corosync/conf/config.ts";
+import { encryptionNote, keptInClearText } from "../../corosync/conf/default-encryption.ts";
+import { ranInClearText } from "../../corosync/conf/last-encryption.ts";
 import { keyNeedOf } from "../../corosync/conf/missing-key.ts";
 import { missingConfText } from "../../corosync/conf/path.ts";
 import type { IpVersion } from "../../corosync/conf/totem.ts";
@@ -31,6 +33,7 @@ import { ringIdPath } from "../../corosync/settings.ts";
 import { inTime } from "../../runtime/clock.ts";
 import { readWhole } from "../../runtime/disk.ts";
 import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
+import { filesIn } from "../../runtime/folder-files.ts";
 import { readChangeNote } from "../../runtime/ring-change-note.ts";
 import { allowedAccounts } from "./accounts.ts";
 import { sectionsBeside } from "./conf-folders.ts";
@@ -50,25 +53,23 @@ export class ConfigurationError extends Error {
   override readonly name = "ConfigurationError";
 }
 
-function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    // Corosync has not made it yet, or this user may not read it.
-    return [];
-  }
-}
+const namesIn = (folder: string): readonly string[] => filesIn(folder).map(({ name }) => name);
 
 /** Reads the file and its key; returns error lines if anything is wrong. */
-function readFiles(file: string): LoadedConfiguration | readonly string[] {
+function readFiles(file: string, isInClearText?: boolean): LoadedConfiguration | readonly string[] {
   const data = readWhole(file, inputs.corosyncConf);
   if (data === undefined)
     return [`Can't read file ${file}: No such file or directory`, missingConfText(file)];
   if (isRejection(data)) return [data.text];
-  const { config, problems } = readConfig(decodeText(data), file);
+  const { config: written, problems } = readConfig(decodeText(data), file);
   const lines = problems.map((problem) => problemText(file, problem));
-  if (config === undefined) return lines;
-  const { encryption } = config.totem;
+  if (written === undefined) return lines;
+  const config =
+    (isInClearText ?? ranInClearText(written, filesIn)) ? keptInClearText(written) : written;
+  const { encryption, keyfile } = config.totem;
+  const note = encryptionNote(config, existsSync(keyfile));
+  if (note !== undefined)
+    lines.push(problemText(file, { line: 0, severity: "warning", text: note }));
   if (encryption.keyFile !== undefined) {
     const key = readKey(encryption.keyFile, keyNeedOf(config, namesIn));
     if (typeof key === "string") return [...lines, key];
@@ -105,12 +106,14 @@ function changeVersions(file: string): readonly bigint[] {
 /**
  * Reads the file, its key and its accounts; returns error lines if anything is wrong.
  * @param onRead gets the file before anything is waited for
+ * @param isInClearText how the ring runs; by default, how it last ran on this host
  */
 export async function loadConfiguration(
   file: string,
   onRead?: (config: CorosyncConfig) => void,
+  isInClearText?: boolean,
 ): Promise<LoadedConfiguration | readonly string[]> {
-  const read = readFiles(file);
+  const read = readFiles(file, isInClearText);
   if (!("config" in read)) return read;
   const { config, warnings: lines } = read;
   onRead?.(config);
@@ -199,15 +202,20 @@ export class LiveConfiguration {
    * Reads the file again; errors are returned as text.
    * @param atOnce gets the file before this returns. The other nodes change their key within one rotation of the token, so that cannot
    * wait for names of hosts or users.
+   * @param isInClearText how the ring runs
    */
-  async reload(atOnce?: (config: CorosyncConfig) => void): Promise<{
+  async reload(
+    atOnce?: (config: CorosyncConfig) => void,
+    isInClearText?: boolean,
+  ): Promise<{
     readonly config: CorosyncConfig | undefined;
     readonly problems: readonly string[];
   }> {
-    const loaded = await loadConfiguration(this.config.file, (config) => {
+    const onRead = (config: CorosyncConfig): void => {
       const known = withKnownAddresses(config);
       if (known !== undefined) atOnce?.(known);
-    });
+    };
+    const loaded = await loadConfiguration(this.config.file, onRead, isInClearText);
     if (!("config" in loaded)) return { config: undefined, problems: loaded };
     const found = await this.find(loaded.config);
     if (isRejection(found)) return { config: undefined, problems: [found.text] };

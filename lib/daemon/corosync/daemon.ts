@@ -16,6 +16,7 @@ import type {
   StopProcess,
 } from "../../corosync/api.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
+import { MARKED_RING_BYTES, RING_BYTES } from "../../corosync/conf/last-encryption.ts";
 import { Corosync } from "../../corosync/corosync.ts";
 import type { LocalNode } from "../../corosync/local-node.ts";
 import { SCHEDULE_MISS_SHARE } from "../../corosync/log-lines.ts";
@@ -44,6 +45,7 @@ import { FieldReader } from "../../wire/fields.ts";
 import { serviceNames } from "../../wire/service.ts";
 import { claimedKind } from "../../wire/totem.ts";
 import { ConfigurationError, LiveConfiguration } from "./configuration.ts";
+import { EncryptionRecord } from "./encryption-record.ts";
 import { openKnet } from "./knet.ts";
 import { LogSinks } from "./log-sinks.ts";
 import { prepareManagerUnit } from "./manager-unit.ts";
@@ -67,18 +69,18 @@ export interface DaemonOptions {
 const FIRST_BIND_MS = 100;
 
 /**
- * Reads a state file with a single number of this many bytes; undefined if it is shorter, as after a crash, or cannot be read.
+ * Reads a state file with a single number of this many bytes, and at most `most` with its mark; undefined if it is shorter, as after a crash, or cannot be read.
  * @throws ConfigurationError if it is longer: these files have no version, and nothing else tells that of a newer program
  */
-function stateFile(path: string | undefined, bytes: number): FieldReader | undefined {
+function stateFile(path: string | undefined, bytes: number, most = bytes): FieldReader | undefined {
   if (path === undefined) return undefined;
-  const data = readWhole(path, bytes);
+  const data = readWhole(path, most);
   if (isRejection(data) && data.code === "EFBIG") {
     throw new ConfigurationError(
       `${path} has more than ${bytes} bytes, so it is in a format that this version does not know. The file is left as it is: install the version that wrote it, or move the file away`,
     );
   }
-  if (data === undefined || isRejection(data) || data.length !== bytes) return undefined;
+  if (data === undefined || isRejection(data) || data.length < bytes) return undefined;
   return new FieldReader(data);
 }
 
@@ -228,7 +230,9 @@ function createCore(options: DaemonOptions, transport: () => Transport | undefin
     address: localNode.address,
     hostName,
     version,
-    storedRingSeq: stateFile(ringIdPath(config, localNode.nodeId), 8)?.u64any(0) ?? 0,
+    storedRingSeq:
+      stateFile(ringIdPath(config, localNode.nodeId), RING_BYTES, MARKED_RING_BYTES)?.u64any(0) ??
+      0,
     storedExpectedVotes: stateFile(expectedVotesPath(config), 4)?.u32(0),
     boot: currentBoot(),
     managerNeedsStop: () => mayRunResources() || pidOfDaemon(PACEMAKERD_PID_FILE) !== undefined,
@@ -372,12 +376,15 @@ export async function runDaemon(options: DaemonOptions): Promise<number> {
   const children = new Children(post);
   const stateFiles = new StateFiles((level, text) => logs.log(level, "MAIN", text));
   const toClient = (effect: Parameters<IpcServer["perform"]>[0]) => server.perform(effect);
-  const reconfiguration = new Reconfiguration(live, logs, () => transport);
+  const record = new EncryptionRecord(config, localNode.nodeId, (effect) =>
+    stateFiles.persist(effect, core.tokenMs),
+  );
+  const reconfiguration = new Reconfiguration(live, logs, () => transport, record);
   host = runCore<CorosyncEvent, CorosyncEffect>(
     watchReady(core, () => options.onReady(logs.trouble())),
     {
       log: (record) => logs.write(record),
-      persist: (effect) => stateFiles.persist(effect, core.tokenMs),
+      persist: (effect) => record.persist(effect),
       send: (effect) => transport?.send(effect),
       respond: toClient,
       "send-event": toClient,

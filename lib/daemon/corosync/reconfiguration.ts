@@ -6,6 +6,7 @@ import { messageOf } from "../../base/error.ts";
 import type { CorosyncEvent } from "../../corosync/api.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import type { LiveConfiguration } from "./configuration.ts";
+import type { EncryptionRecord } from "./encryption-record.ts";
 import type { LogSinks } from "./log-sinks.ts";
 import type { Transport } from "./transport.ts";
 
@@ -15,12 +16,14 @@ export class Reconfiguration {
     private readonly live: Pick<LiveConfiguration, "reload">,
     private readonly logs: Pick<LogSinks, "use" | "log">,
     private readonly transport: () => Pick<Transport, "prepareKey" | "update"> | undefined,
+    private readonly encryption: Pick<EncryptionRecord, "isInClearText" | "use">,
   ) {}
 
   /** Reads corosync.conf again. Returns the event with the result; never rejects. */
   read(): Promise<CorosyncEvent> {
     const failed = (error: unknown) => ({ config: undefined, problems: [messageOf(error)] });
-    const read = this.live.reload((config) => this.transport()?.prepareKey(config)).catch(failed);
+    const prepare = (config: CorosyncConfig): void => this.transport()?.prepareKey(config);
+    const read = this.live.reload(prepare, this.encryption.isInClearText).catch(failed);
     return read.then((result) => ({ kind: "configuration-read", cause: "reload", ...result }));
   }
 
@@ -34,6 +37,7 @@ export class Reconfiguration {
 
   use(config: CorosyncConfig): void {
     this.useLogging(config);
+    this.encryption.use(config);
     this.transport()
       ?.update(config)
       .catch((error) => this.report(error));

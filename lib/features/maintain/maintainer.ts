@@ -263,6 +263,7 @@ export class Maintainer {
     this.line = line ?? "";
     if (this.isLate) return this.timeUp();
     const held = line === undefined ? this.obstacle(outlook, true) : undefined;
+    if (held?.kind === "splits") return this.giveUp(Exit.unsafe, held.text);
     if (held?.kind === "stays") return this.giveUp(Exit.unsafe, `${held.text}. --force goes on`);
     const cause = line ?? held?.text;
     if (cause !== undefined) return this.wait(cause, outlook);
@@ -319,6 +320,8 @@ export class Maintainer {
     const doubt = outlook.uncertainty();
     if (doubt !== undefined) return { kind: "passes", text: doubt };
     const all = [...(withServices ? outlook.serviceObstacles() : []), ...outlook.ringObstacles()];
+    const split = all.find(({ kind }) => kind === "splits");
+    if (split !== undefined) return split;
     const counted = all.filter(({ kind }) => kind === "passes" || !this.request.isForced);
     const waited = counted.find(({ kind }) => kind === "lags");
     return waited ?? counted[0];

@@ -29,8 +29,8 @@ import type { Turn } from "../../pacemaker/status/turns.ts";
 
 export interface Hindrance {
   readonly text: string;
-  /** "passes": it is waited for. "lags": the same, unless forced. "stays": refused, unless forced. */
-  readonly kind: "passes" | "lags" | "stays";
+  /** "passes": it is waited for. "lags": the same, unless forced. "stays": refused, unless forced. "splits": always refused. */
+  readonly kind: "passes" | "lags" | "stays" | "splits";
 }
 
 /** What becomes of the quorum without a node. "lost-for-now": other votes are missing. */
@@ -53,6 +53,8 @@ export interface HostFindings {
   readonly ring?: LossFacts;
   /** A clause about the quorum device, if its vote is missing. */
   readonly deviceTrouble?: string | undefined;
+  /** Why this host would form a ring of its own after a restart, and what to do. */
+  readonly split?: string | undefined;
   /** The state of the controller; undefined if it does not answer. */
   readonly controller: string | undefined;
   /** Attributes that rules test, and whose first value still waits for its delay. */
@@ -108,8 +110,14 @@ export class NodeOutlook {
   /** Returns why this node must not leave the ring. */
   ringObstacles(): readonly Hindrance[] {
     const { status, node } = this;
-    const { quorum, deviceTrouble } = this.facts;
+    const { quorum, deviceTrouble, split } = this.facts;
     const found: Hindrance[] = [];
+    if (split !== undefined) {
+      found.push({
+        kind: "splits",
+        text: `a restart of ${node.name} would split the ring. ${split}`,
+      });
+    }
     if (quorum !== "kept" && status.noQuorumPolicy !== "ignore") {
       const cause = deviceTrouble === undefined ? "" : `, and ${deviceTrouble}`;
       const text = `the cluster would lose its quorum without ${node.name}${cause}`;

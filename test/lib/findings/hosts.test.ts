@@ -161,6 +161,20 @@ test.each([
 });
 
 test.each([
+  [undefined, true, "warning ring-not-encrypted", "add secauth: off"],
+  [undefined, false, "error corosync-conf-not-in-use", "set secauth: off"],
+  ["k1", true, "error corosync-conf-not-in-use", "set secauth: on"],
+])(
+  "a file of corosync 1 without secauth, key %p, clear text on disk %p: %s",
+  (inUse, ranInClearText, kind, step) => {
+    const configuration = "totem {\nversion: 2\ninterface {\nbindnetaddr: 10.0.0.0\n}\n}\n";
+    const ring = { notInUse: [], brokenLinks: [], keys: { inUse } };
+    const findings = found(onAll({ configuration, ring, ranInClearText }));
+    expect(findings.find(({ level, id }) => `${level} ${id}` === kind)?.why).toContain(step);
+  },
+);
+
+test.each([
   [["quorate-web"], "quorate-web", "b# systemctl restart quorate-web"],
   [
     ["quorate-web", "corosync", "corosync"],

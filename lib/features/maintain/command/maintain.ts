@@ -26,6 +26,7 @@ import { IpcError } from "../../../wire/ipc/transport.ts";
 import type { MaintainEffect, MaintainEvent, MaintainRequest } from "../events.ts";
 import { Maintainer } from "../maintainer.ts";
 import { ifWritable, runIfKilled, startWork, type Work, whyNotStartable } from "../system/work.ts";
+import { clearTextWarning } from "./encryption.ts";
 import { HostObserver } from "./observer.ts";
 
 const PID_FILE = "/run/quorate-maintain.pid";
@@ -195,6 +196,8 @@ export async function maintain(args: MaintainArgs, session: Session): Promise<To
       Exit.exists,
     );
   }
+  const warning = request.mode === "begin" ? await clearTextWarning(session) : undefined;
+  if (warning !== undefined) printLine(session, "warn", warning);
   const run = new Run(
     session,
     ports,

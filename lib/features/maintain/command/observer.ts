@@ -25,6 +25,7 @@ import { askDeviceState } from "../../../tools/corosync/device-state.ts";
 import { localName } from "../../../tools/host/local-name.ts";
 import type { Sight } from "../events.ts";
 import type { QuorumOutlook } from "../obstacles.ts";
+import { splitByEncryption } from "./encryption.ts";
 
 export function quorumOutlook(
   votes: VoteFacts,
@@ -130,6 +131,7 @@ export class HostObserver {
       quorum,
       ring,
       deviceTrouble: missingVote(status, device)?.what,
+      split: voters.length > 1 ? await splitByEncryption(session) : undefined,
       unwritten,
       complaints: this.complaints.get(step),
     };

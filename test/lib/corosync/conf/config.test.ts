@@ -118,9 +118,9 @@ test("with knet, nodes can have later links only, as after link 0 was removed", 
   expect(errors(knet.replace("ring1_addr: server7", ""))).toContain(missing);
 });
 
-test("a legacy ring without secauth causes a warning, because it is not encrypted", () => {
-  const { problems } = readConfig(LEGACY(""), FILE);
-  expect(problems.map((p) => p.text)).toEqual([expect.stringContaining("secauth is not set")]);
+test("a legacy ring without secauth is encrypted, as in corosync 1", () => {
+  const { config, problems } = readConfig(LEGACY(""), FILE);
+  expect([config?.totem.encryption.keyFile, problems]).toEqual(["/etc/corosync/authkey", []]);
 });
 
 test("a # begins a comment after white space, but not within a word", () => {

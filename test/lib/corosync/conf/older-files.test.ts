@@ -24,16 +24,33 @@ const said = (text) =>
 test.each([
   ["secauth: on", "aes256 sha256"],
   ["secauth: off", "none none"],
-  ["", "none none"],
+  ["", "aes256 sha256"],
   ["crypto_cipher: aes128\ncrypto_hash: sha1", "aes128 sha1"],
   ["crypto_cipher: aes256", "aes256 sha256"],
   ["crypto_hash: sha1", "aes256 sha1"],
   ["crypto_cipher: none\ncrypto_hash: sha1", "none sha1"],
   ["crypto_cipher: 3des\ncrypto_hash: md5", "aes256 md5"],
-  ["crypto_cipher: none", "none none"],
+  ["crypto_cipher: none", "none sha256"],
+  ["crypto_cipher: none\ncrypto_hash: none", "none none"],
 ])("with multicast, %p means %s", (lines, expected) => {
   const { cipher, hash } = read(totem(lines, ring(0))).totem.encryption;
   expect(`${cipher} ${hash}`).toBe(expected);
+});
+
+const IDS = nodelist((n) => `nodeid: ${n}`);
+
+// Whether corosync 3.1.7 starts with each kind of file was tried.
+test.each([
+  ["no nodelist", totem(ring(0)) + QUORUM, "on"],
+  ["members", totem(UDPU, ring(0, 1, 2)), "on"],
+  ["neither ids nor a transport", totem(ring(0)) + nodelist(() => ""), "on"],
+  ["two rings on udpu", totem(UDPU, "rrp_mode: passive") + TWO_LINKS, "on"],
+  ["udp without ids", totem("transport: udp", ring(0)) + nodelist(() => ""), undefined],
+  ["udpu with old entries", totem(UDPU, "rrp_mode: none", "threads: 0") + IDS, undefined],
+  ["two rings with ids and no transport", totem("rrp_mode: passive") + TWO_LINKS, undefined],
+])("only a file that corosync 3 refuses encrypts by default: %s", (_what, text, expected) => {
+  const { byDefault, hash } = read(text).totem.encryption;
+  expect([byDefault, hash]).toEqual([expected, expected ? "sha256" : "none"]);
 });
 
 test("encrypted datagrams are no larger than plain ones", () => {

@@ -24,7 +24,10 @@ function made(parts: { logs?: Error; links?: Error; file?: Error }) {
   const log = (_level: string, _subsystem: string, text: string) => {
     lines.push(text);
   };
-  const reconfiguration = new Reconfiguration({ reload }, { use, log }, () => ({ update }));
+  const reconfiguration = new Reconfiguration({ reload }, { use, log }, () => ({ update }), {
+    isInClearText: true,
+    use: () => {},
+  });
   return { reconfiguration, lines, used };
 }
 

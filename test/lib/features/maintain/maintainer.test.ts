@@ -123,6 +123,7 @@ test.each([
   ["votes are missing", "", FORCE, [SHORT, TIMEOUT_S]],
   ["votes are missing for too long", "exit 124", {}, [SHORT, LATE]],
   ["quorum needs this node", "exit 107", {}, [set({ quorum: "lost" })]],
+  ["a restart would split the ring", "exit 107", FORCE, [set({ findings: { split: "No key" } })]],
   ["a service needs this node", "exit 107", {}, [`${HERE}; ${PINNED}`]],
   ["that is forced", WORKS, FORCE, [`${HERE}; ${PINNED}`, PINNED]],
   ["replicas lag", "", {}, [replicas("a", [9, -1, -1])]],

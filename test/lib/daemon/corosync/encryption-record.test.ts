@@ -1,0 +1,69 @@
+/** What a file of corosync 1 without `secauth` means on a host, after each kind of earlier run. */
+import { afterEach, beforeEach, expect, test } from "bun:test";
+import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type CorosyncConfig, readConfig } from "../../../../lib/corosync/conf/config.ts";
+import { ranInClearText } from "../../../../lib/corosync/conf/last-encryption.ts";
+import { loadConfiguration } from "../../../../lib/daemon/corosync/configuration.ts";
+import { EncryptionRecord } from "../../../../lib/daemon/corosync/encryption-record.ts";
+import { filesIn } from "../../../../lib/runtime/folder-files.ts";
+
+const ID = 0x0a000001;
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "encryption-"));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const textOf = (entry: string): string =>
+  `totem {\nversion: 2\n${entry}\nkeyfile: ${folder}/key\ninterface {\nbindnetaddr: 10.0.0.0\n}\n}\nsystem {\nstate_dir: ${folder}\n}\n`;
+const configOf = (entry: string): CorosyncConfig => readConfig(textOf(entry), "f").config!;
+const ringFile = (): string => `${folder}/ringid_${ID}`;
+
+/** Starts with the first entry, and reloads with each other. */
+function run(first: string, ...reloads: readonly string[]): void {
+  const record = new EncryptionRecord(configOf(first), ID, ({ path, data }) =>
+    data === undefined ? rmSync(path) : writeFileSync(path, data),
+  );
+  record.persist({ kind: "persist", path: ringFile(), data: new Uint8Array(8) });
+  for (const entry of reloads) record.use(configOf(entry));
+}
+
+test.each([
+  [`ringid_${ID}`, true],
+  ["ringid_10.0.0.1", false],
+  ["ringid_1", false],
+])("%s of an earlier program counts as clear text: %p", (name, expected) => {
+  writeFileSync(join(folder, name), new Uint8Array(8));
+  expect(ranInClearText(configOf(""), filesIn)).toBe(expected);
+  expect(ranInClearText(configOf("secauth: on"), filesIn)).toBe(false);
+});
+
+test.each<[readonly string[], boolean, number]>([
+  [[""], false, 9],
+  [["secauth: on"], false, 8],
+  [["secauth: off"], true, 8],
+  [["", "secauth: on"], false, 8],
+  [["secauth: on", ""], false, 9],
+  [["secauth: on", "secauth: off"], true, 8],
+])("after %p, clear text is %p, and the ring number has %d bytes", (entries, expected, bytes) => {
+  const [first = "", ...others] = entries;
+  const state = () => [ranInClearText(configOf(""), filesIn), statSync(ringFile()).size];
+  run(first, ...others);
+  expect(state()).toEqual([expected, bytes]);
+  for (const entry of entries) run(entry);
+  expect(state()).toEqual([expected, bytes]);
+});
+
+test("a missing key is an error, unless the ring runs in clear text; a reload goes by the ring, not by the disk", async () => {
+  const file = join(folder, "corosync.conf");
+  writeFileSync(file, textOf(""));
+  const refusal = [expect.stringContaining("means on"), expect.stringContaining("does not exist")];
+  const kept = { warnings: [expect.stringContaining("the ring is not encrypted")] };
+  expect(await loadConfiguration(file)).toEqual(refusal);
+  expect(await loadConfiguration(file, undefined, true)).toMatchObject(kept);
+  run("secauth: off");
+  expect(await loadConfiguration(file)).toMatchObject(kept);
+  expect(await loadConfiguration(file, undefined, false)).toEqual(refusal);
+});

@@ -22,12 +22,14 @@ import { type CfgClient, connectCfg } from "../client/cfg.ts";
 import { connectCmap } from "../client/cmap.ts";
 import { CorosyncError } from "../client/corosync.ts";
 import { type CorosyncConfig, readConfig } from "../corosync/conf/config.ts";
+import { ranInClearText } from "../corosync/conf/last-encryption.ts";
 import { LINKS } from "../corosync/conf/nodes.ts";
 import { unitName } from "../pacemaker/systemd/names.ts";
 import { epochMs, inTime, monotonicMs } from "../runtime/clock.ts";
 import { selfCommand } from "../runtime/command-line.ts";
 import { readWhole } from "../runtime/disk.ts";
 import { addressHolders, interfaceAddresses } from "../runtime/ffi/interfaces.ts";
+import { filesIn } from "../runtime/folder-files.ts";
 import { serviceVariables } from "../runtime/service-settings.ts";
 import { hasSystemd } from "../runtime/systemd.ts";
 import type {
@@ -88,6 +90,7 @@ type FromFiles =
   | "idleVariables"
   | "replaced"
   | "configuration"
+  | "ranInClearText"
   | "unfinished"
   | "agents"
   | "alerts"
@@ -309,6 +312,7 @@ export function healthFiles(
   const { config } = readConfig(configuration, confFile);
   return {
     configuration,
+    ...(config && ranInClearText(config, filesIn) && { ranInClearText: true }),
     keys: config === undefined ? {} : keysOnDisk(config),
     ...unfinishedChange(confFile),
     agents: Object.fromEntries(agents.map((agent) => [agent, agentDigest(agent)])),

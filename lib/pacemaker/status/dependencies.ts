@@ -156,11 +156,15 @@ export function withNeeded(status: ClusterStatus, names: readonly string[]): Rea
   return withBases(names, dependenciesIn(status));
 }
 
-/** Returns what the scheduler leaves running on a node that has to stop everything, but not these primitives. */
+/**
+ * Returns what stays on a node that has to stop everything, but not these primitives.
+ * @param mayWaitForClones the scheduler does so for the only active instance of a clone, unless the controller hides that
+ */
 export function withHeldUp(
   status: ClusterStatus,
   unmanaged: readonly string[],
   blocked: readonly string[],
+  mayWaitForClones = false,
 ): ReadonlySet<string> {
   const pairs = [...dependenciesIn(status)].filter(({ needs }) => needs !== "nothing");
   const alone = new Set([...unmanaged, ...blocked]);
@@ -169,13 +173,20 @@ export function withHeldUp(
   const nearBlocked = withBases(blocked, [...pairs, ...turned]);
   const inGroups = pairs.filter(({ order }) => order === undefined);
   const followsManaged = (name: string): boolean => !withBases([name], inGroups).isSubsetOf(alone);
+  const byName = resourcesByName(status);
+  // A clone counts as stopped without the instances that cannot stop, unless a failure has blocked them.
+  const isPassed = ({ dependent, order }: StopSequence): boolean =>
+    order === "symmetrical" &&
+    topOf(byName.get(dependent)!).variant === "clone" &&
+    !nearBlocked.has(dependent);
+  const waiting = pairs.filter((one) => mayWaitForClones || !isPassed(one));
   // A symmetrical order does not wait for what is only unmanaged, but for what that holds up.
-  const held = pairs.flatMap(({ base, dependent, order }) => {
+  const held = waiting.flatMap(({ base, dependent, order }) => {
     if (!alone.has(dependent)) return [];
     const waits = nearBlocked.has(dependent) || order === "one-way" || followsManaged(dependent);
     return waits ? base : [];
   });
-  return withBases(held, pairs).union(alone);
+  return withBases(held, waiting).union(alone);
 }
 
 /** Returns how many of these primitives have to go down one after another, at most. */

@@ -196,3 +196,19 @@ test.each([
   ]);
   expect(stage.count("Unknown node")).toBe(0);
 });
+
+const STATELESS = "primitive ip ocf:pacemaker:Dummy meta stateless=true";
+
+test.each([
+  ["only fenced services", ""],
+  ["a stateless service too", STATELESS],
+])("with %s, a side without quorum fences no member for a short pause", (_, more) => {
+  const stage = Stage.open(`${DEVICE}\n${WEB}\n${more}`, { nodes: 4, tokenMs: 3000 });
+  const { world } = stage;
+  world.network.partition(new Set([6, 7]), new Set([8, 9]));
+  stage.until("a ring of two", () => stage.view("server7").membership.ringMembers.length === 2);
+  world.stall(stage.node("server7"), 5000);
+  stage.pass(30);
+  expect(world.power.calls.filter(({ action }) => action === "reboot")).toEqual([]);
+  expect(stage.hostsOf("web")).toBe("");
+});

@@ -147,15 +147,54 @@ test.each([
   expect(stage.hostsOf("db")).toBe("server7");
 });
 
-test("a lost node keeps a service whose dependent is blocked on a node that is lost with it", () => {
+test("a service is taken over although its dependent is blocked on a node that is lost with it", () => {
   const app = dummy("app", BLOCKING).replace("server7", "server8");
   const stage = open([NO_FENCING, dummy("db"), app, ORDER], "", 5);
   failMonitors(stage);
   stage.pass(3);
   stage.world.network.partition(new Set([7, 8]), new Set([6, 9, 10]));
   stage.pass(30);
+  expect(stage.hostsOf("db")).toMatch(/^server(6|9|10)$/);
+  expect(stage.hostsOf("app")).toBe("server8");
+});
+
+test.each([
+  ["together", false],
+  ["one after the other", true],
+])("an unmanaged group holds up no stop on another node, if both are lost %s", (_, isInTurn) => {
+  const member = (id: string, meta = "") => `primitive ${id} ocf:pacemaker:Dummy ${meta}`;
+  const site = [member("ip"), member("app"), "group site ip app", "location l site 100: server8"];
+  const lines = [NO_FENCING, dummy("db"), ...site, "order o Mandatory: db site"];
+  const stage = open(lines, member("app", "meta is-managed=false"), 5);
+  const { network } = stage.world;
+  if (isInTurn) network.partition(new Set([8]), new Set([6, 7, 9, 10]));
+  stage.pass(20);
+  network.heal();
+  network.partition(new Set([7, 8]), new Set([6, 9, 10]));
+  stage.pass(30);
+  expect(stage.hostsOf("db")).toMatch(/^server(6|9|10)$/);
+  expect(["ip", "app"].map((id) => stage.hostsOf(id))).toEqual(["server8", "server8"]);
+});
+
+test("a lost node keeps a service for an unmanaged dependent that could still be blocked", () => {
+  const app = dummy("app", `${BLOCKING} meta is-managed=false`);
+  const stage = open([NO_FENCING, dummy("db"), dummy("app"), ORDER], app);
+  cutOff(stage);
   expect(stage.hostsOf("db")).toBe("server7");
 });
+
+test.each(["c1", "p1"])(
+  "a service is taken over if %s in a cloned group after it is unmanaged",
+  (id) => {
+    const member = (name: string, meta = "") => `primitive ${name} ocf:pacemaker:Dummy ${meta}`;
+    const fronts = [member("c1"), member("p1"), "group front c1 p1", "clone fronts front"];
+    const lines = [NO_FENCING, dummy("db"), ...fronts, "order o Mandatory: db fronts"];
+    const stage = open(lines, member(id, "meta is-managed=false"));
+    cutOff(stage);
+    expect(stage.hostsOf("db")).toMatch(/^server[68]$/);
+    expect(stage.hostsOf("c1")).toContain("server7");
+  },
+);
 
 test("a lost node keeps a service whose dependent was unmanaged during a stop that then fails", () => {
   const app = (meta: string) => dummy("app", `op stop timeout=100s interval=0 meta ${meta}`);

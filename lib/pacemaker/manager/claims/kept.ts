@@ -4,13 +4,25 @@ import { attr, idOf } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { withHeldUp, withNeeded } from "../../status/dependencies.ts";
 import { blockableIn, type LeftAlone, leftAloneOn } from "../../status/left-alone.ts";
+import { REPORT_ATTRIBUTE, readReport } from "../../status/programs.ts";
 import type { ClusterStatus } from "../../status/state.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
+import { leftRunning } from "../activity.ts";
 import type { Settings } from "../settings.ts";
 import type { NodeStanding } from "../standings/standings.ts";
-import { hasFailure, nodeState, pendingEntries } from "../status-section.ts";
+import {
+  hasFailure,
+  type NodeName,
+  nodeState,
+  nodeStates,
+  pendingEntries,
+  transientAttributes,
+} from "../status-section.ts";
 import type { Claim, NodeClaims } from "./node-claims.ts";
+
+const versionOn = (doc: CibDoc, id: string): string | undefined =>
+  readReport(transientAttributes(doc, id).get(REPORT_ATTRIBUTE) ?? "")?.program.version;
 
 /** Returns whether the cluster does not stop a resource on a node, or on any. That may be one that is deleted. */
 export function isLeftAlone(settings: Settings, resource: string, uname = ""): boolean {
@@ -75,10 +87,43 @@ function aloneOn(
 }
 
 /** An unmanaged resource counts as blocked if it can become so while its node is out of sight. */
-function stayingFor(status: ClusterStatus, { unmanaged, blocked }: Alone): ReadonlySet<string> {
+function stayingFor(
+  status: ClusterStatus,
+  { unmanaged, blocked }: Alone,
+  isMixed = false,
+): ReadonlySet<string> {
   if (unmanaged.length + blocked.length === 0) return new Set();
   const blockable = blockableIn(status).intersection(new Set(unmanaged));
-  return withHeldUp(status, unmanaged, [...blocked, ...blockable]);
+  return withHeldUp(status, unmanaged, [...blocked, ...blockable], isMixed);
+}
+
+export interface Staying {
+  readonly node: NodeName;
+  /** The ids of the histories that may be active. */
+  readonly running: readonly string[];
+  /** The primitives that it keeps. */
+  readonly staying: ReadonlySet<string>;
+  /** Those that it keeps because of the configuration, without any failure. */
+  readonly foreseen: ReadonlySet<string>;
+}
+
+/** Returns what these nodes keep without quorum, by the rule with which the others judge them. */
+export function stayingOn(
+  nodes: readonly NodeName[],
+  doc: CibDoc,
+  settings: Settings,
+): readonly Staying[] {
+  const { status } = settings.configured;
+  const ids = nodes.map(({ id }) => id);
+  const leftAlone = leftAloneOn(doc, ids, settings.surroundings.time);
+  return nodes.map((node) => {
+    const running = leftRunning(nodeState(doc, node.id));
+    const claims = new Map(running.map((id): [string, Claim] => [id, {}]));
+    const alone = aloneOn({ node, claims }, leftAlone.get(node.id) ?? [], doc, settings);
+    const unmanaged = alone.unmanaged.filter((id) => isLeftAlone(settings, id, node.uname));
+    const foreseen = stayingFor(status, { unmanaged, blocked: [] });
+    return { node, running, staying: stayingFor(status, alone), foreseen };
+  });
 }
 
 /** Marks the claims of lost nodes: what they leave alone, what waits for their fencing, and all that these need. */
@@ -90,8 +135,9 @@ export function settleKept(
 ): void {
   const busy = lost.filter(({ claims }) => claims.values().some((one) => !one.endsWithManager));
   if (busy.length === 0) return;
+  const versions = new Set(nodeStates(doc).flatMap((one) => versionOn(doc, idOf(one)) ?? []));
   try {
-    markKept(busy, all, doc, settings);
+    markKept(busy, all, doc, settings, versions.size > 1);
   } catch {
     // The round must go on, or a side without quorum would not stop. Any of these may be unmanaged.
     for (const claim of busy.flatMap(({ claims }) => [...claims.values()]))
@@ -104,6 +150,7 @@ function markKept(
   all: readonly Pick<NodeClaims, "claims">[],
   doc: CibDoc,
   settings: Settings,
+  isMixed: boolean,
 ): void {
   const { status } = settings.configured;
   const ids = busy.map(({ node }) => node.id);
@@ -115,14 +162,17 @@ function markKept(
     fenced.filter((id) => !settings.isTakenOverUnfenced(id)).map(withoutInstance),
   );
   const alone = busy.map((one) => aloneOn(one, leftAlone.get(one.node.id) ?? [], doc, settings));
-  // Nodes that are lost together may form a ring, in which a resource on one holds up a stop on another.
+  // Lost nodes may form a ring. A controller of 0.7.0 hides nothing from its scheduler, so a resource on one holds up a stop on another.
+  const together = isMixed ? alone : [];
   const onAny = {
-    unmanaged: alone.flatMap(({ unmanaged }) => unmanaged),
-    blocked: alone.flatMap(({ blocked }) => blocked),
+    unmanaged: together.flatMap(({ unmanaged }) => unmanaged),
+    blocked: together.flatMap(({ blocked }) => blocked),
   };
-  const heldByAny = stayingFor(status, onAny).difference(new Set(Object.values(onAny).flat()));
+  const heldByAny = stayingFor(status, onAny, isMixed).difference(
+    new Set(Object.values(onAny).flat()),
+  );
   for (const [at, { claims }] of busy.entries()) {
-    const staying = stayingFor(status, alone[at]!).union(heldByAny);
+    const staying = stayingFor(status, alone[at]!, isMixed).union(heldByAny);
     for (const [id, claim] of claims) {
       if (claim.endsWithManager || claim.kept === "left") continue;
       if (staying.has(withoutInstance(id))) claim.kept = "unmanaged";

@@ -55,6 +55,7 @@ import {
   withNodeState,
   withTransient,
 } from "../status-section.ts";
+import { keptCopies, withoutCopies } from "./kept-copies.ts";
 import { withLostNodes, withMemberEntries } from "./node-entries.ts";
 import { configured, withMeta } from "./overridden.ts";
 
@@ -134,6 +135,11 @@ function withStanding(doc: CibDoc, node: NodeStanding, facts: SchedulingFacts): 
   // The scheduler starts nothing that it has not probed on a pending node.
   const isGivenUp = node.until === undefined && ["voter", "left-running"].includes(node.is);
   if (isGivenUp) return applyLoss(doc, node, false);
+  // A side that must stop does not wait for a manager. It would fence a node on its own ring at once, but no other.
+  const { fencingEnabled, noQuorumPolicy } = facts.settings.options;
+  const isAwaited = node.is === "no-manager" && node.recorded === "up";
+  if (isAwaited && facts.mode === "must-stop" && fencingEnabled && noQuorumPolicy !== "fence")
+    return applyLoss(doc, node, false);
   // Without start-up fencing, it would take a node without a state for down.
   if (!node.mayRun || node.recorded !== "nothing" || facts.settings.options.startupFencing) {
     return doc;
@@ -143,15 +149,20 @@ function withStanding(doc: CibDoc, node: NodeStanding, facts: SchedulingFacts): 
   return names.reduce((all, name) => withNodeState(all, name, (s) => withAttrs(s, unclean)), doc);
 }
 
+/** Returns the members, and the remote nodes that are connected to them. */
+function nodesInReach(doc: CibDoc, { standings = [] }: SchedulingFacts): readonly NodeName[] {
+  const connected = remoteStates(doc).filter((state) => hostOf(doc, idOf(state)) !== undefined);
+  return [...standings.filter(({ is }) => is === "member"), ...connected.map(nameIn)];
+}
+
 /**
  * Returns the document in which these resources are unmanaged. A copy on a node that leaves or has
  * no quorum must still stop, because the others will assume that it has. So it is managed there.
  */
 function withHeld(doc: CibDoc, held: readonly string[], facts: SchedulingFacts): CibDoc {
   if (held.length === 0) return doc;
-  const { standings = [], mode = "normal" } = facts;
-  const connected = remoteStates(doc).filter((state) => hostOf(doc, idOf(state)) !== undefined);
-  const inReach = [...standings.filter(({ is }) => is === "member"), ...connected.map(nameIn)];
+  const { mode = "normal" } = facts;
+  const inReach = nodesInReach(doc, facts);
   const nodes = inReach.filter(({ id }) => mode !== "normal" || asksToShutDown(doc, id));
   const histories = nodes.flatMap(({ id }) => historiesOf(nodeState(doc, id)));
   const active = configured(doc, histories.filter((one) => !isKnownDown(one)).map(idOf));
@@ -195,6 +206,18 @@ function withCluster(doc: CibDoc, facts: SchedulingFacts): CibDoc {
   return cibDoc(withOptions(root, overrides(facts)));
 }
 
+/** Returns how the status shows the resources that are unmanaged because of these doubts. */
+function holdsFor(doc: CibDoc, held: readonly Doubt[]): readonly Hold[] {
+  return [...Map.groupBy(held, ({ cause }) => cause).values()].flatMap((own) => {
+    const resources = configured(
+      doc,
+      own.map(({ resource }) => resource),
+    );
+    const nodes = [...new Set(own.map(({ node }) => node.uname))];
+    return resources.length > 0 ? { reason: treatmentOf(own[0]!).heldAs!, nodes, resources } : [];
+  });
+}
+
 export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerInput {
   const { settings, mode = "normal", standings = [], doubts = [], record } = facts;
   const { options } = settings;
@@ -235,18 +258,14 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
   const words = unreachedInstances(copy, instances, settings).join(" ");
   if (words !== "")
     copy = cibDoc(withOptions(copy.root, { [OUT_OF_REACH]: words }, "quorate-doubts"));
-  const leftAlone = [...Map.groupBy(held, ({ cause }) => cause).values()].flatMap((own) => {
-    const resources = configured(
-      copy,
-      own.map(({ resource }) => resource),
-    );
-    const nodes = [...new Set(own.map(({ node }) => node.uname))];
-    return resources.length > 0 ? { reason: treatmentOf(own[0]!).heldAs!, nodes, resources } : [];
-  });
+  const leftAlone = holdsFor(copy, held);
+  const keeps = mode === "must-stop" && options.takesOverUnfenced;
+  const kept = keeps ? keptCopies(doc, nodesInReach(doc, facts), settings) : [];
+  copy = withoutCopies(copy, kept);
   const unmanaged = new Set([
     ...configured(
       copy,
-      whole.map(({ resource }) => resource),
+      [...whole, ...kept].map(({ resource }) => resource),
     ),
     ...restingConnections(copy, settings),
   ]);

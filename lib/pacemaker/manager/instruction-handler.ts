@@ -5,7 +5,10 @@
 import { element } from "../../base/xml/node.ts";
 import { OpStatus } from "../status/history.ts";
 import { isConnection } from "../status/nodes.ts";
+import { leftRunning } from "./activity.ts";
 import { modifyCib } from "./cib/apply.ts";
+import { isDeleted } from "./claims/configured.ts";
+import type { Launch } from "./claims/things.ts";
 import type { Remotes } from "./connections/remotes.ts";
 import type { Context } from "./context.ts";
 import type { Executor } from "./executor/executor.ts";
@@ -18,7 +21,13 @@ import { hostsShutDown } from "./remote/scheduling.ts";
 import { hostOf, isStoppedOnAbsent, remoteName } from "./remote/state.ts";
 import type { ReplicatedState } from "./replicated-state.ts";
 import { cleanlyDown, unlocking } from "./shutdown-locks.ts";
-import { asksToShutDown, type NodeName, withHistory, withLrm } from "./status-section.ts";
+import {
+  asksToShutDown,
+  type NodeName,
+  nodeState,
+  withHistory,
+  withLrm,
+} from "./status-section.ts";
 
 export class InstructionHandler {
   private readonly context: Context;
@@ -47,14 +56,16 @@ export class InstructionHandler {
       if (mine) this.context.ack(key, 1, OpStatus.invalid);
       return;
     }
-    this.parts.controller.doubts.instructed(operation, target);
+    const { doubts } = this.parts.controller;
+    const former = doubts.claims.on(target.id).get(operation.resource)?.launch;
+    doubts.instructed(operation, target);
     if (isRecorded(operation.operation)) {
       this.state.change(message, [target.id, target.uname], (doc) => {
         const update = pendingUpdate(operation, message.now);
         return withLrm(doc, target, (lrm) => withHistory(lrm, update));
       });
     }
-    if (mine) this.carryOut(instruction, node);
+    if (mine) this.carryOut(instruction, node, former);
   }
 
   /**
@@ -76,6 +87,7 @@ export class InstructionHandler {
   private carryOut(
     { operation, cancels, timeoutMs, onFail }: ParsedInstruction,
     node: string | undefined,
+    former: Launch | undefined,
   ): void {
     const { key, resource } = operation;
     const executor = this.executorOf(node);
@@ -85,7 +97,7 @@ export class InstructionHandler {
     } else if (operation.operation === "cancel") {
       executor.cancel(resource, cancels.operation, cancels.intervalMs, key);
     } else if (operation.operation === "delete") executor.forget(resource, key);
-    else executor.accept(operation, timeoutMs, onFail);
+    else executor.accept(operation, timeoutMs, onFail, former);
   }
 
   /** Returns the executor of this node, or of a remote node that is connected through it. */
@@ -93,12 +105,16 @@ export class InstructionHandler {
     return node === undefined ? this.parts.executor : this.parts.remotes.executorOf(node);
   }
 
-  /** The controller answers for a node without a manager. Unless that has shut down, what it may be running must not be forgotten. */
+  /** The controller answers for a node without a manager. What that may be running must not be forgotten, even if it has left cleanly. */
   private requestToAbsent({ to, task, resource, key }: ExecutorRequest): void {
     const { membership } = this.parts;
     if (!membership.isController) return;
-    const owner = cleanlyDown(this.state.doc, membership.nameOf(to));
-    if (task === "delete" && owner !== undefined) {
+    const { doc } = this.state;
+    const owner = cleanlyDown(doc, membership.nameOf(to));
+    const isLeftRunning = leftRunning(nodeState(doc, owner ?? "")).some(
+      (id) => [id, ""].includes(resource) && !isDeleted(doc, id),
+    );
+    if (task === "delete" && owner !== undefined && !isLeftRunning) {
       this.context.multicast(unlocking(owner, resource, key));
     } else this.context.ack(key, 1, OpStatus.error);
   }

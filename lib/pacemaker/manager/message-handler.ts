@@ -248,6 +248,7 @@ export class MessageHandler {
     if (own && request.id === 0) this.controller.bootstrap.delivered(request);
     if (own) this.parts.door.cib.delivered(request, applied);
     if (!changed) return;
+    this.controller.doubts.unmanaged.update();
     this.restoreOwnState(request.op);
     const tickets = ticketChanges(before, doc);
     const { user, client } = request;

@@ -366,7 +366,7 @@ export class Replica {
     this.inbox.drain();
     this.membership.configuration(event);
     this.door.clients.membersChanged(this.membership.members);
-    const { claims } = this.controller.doubts;
+    const { claims, unmanaged } = this.controller.doubts;
     claims.roundBegins(this.standings.roundBegins());
     const to = this.membership.label;
     this.membershipChange = isSynchronised ? { from: label, to, doc: this.state.doc } : undefined;
@@ -375,7 +375,8 @@ export class Replica {
     this.silence.roundBegins(this.standings.mayBringCopies);
     for (const body of this.context.port.configuration()) this.context.multicastPart(body);
     const isServing = this.executor.runningResources.length > 0;
-    this.round.begin(diverged, { isServing, claims: claims.stated, ...this.fencer.guards.stated });
+    const doubts = { claims: claims.stated, ...unmanaged.stated };
+    this.round.begin(diverged, { isServing, ...doubts, ...this.fencer.guards.stated });
   }
 
   /** The new membership has a common CIB, and starts to work with it. */
@@ -385,6 +386,7 @@ export class Replica {
     for (const one of [this.executor, ...this.remotes.executors]) one.shiftTimes(shift);
     this.state.set("cib_replace", doc);
     this.controller.doubts.claims.roundEnded();
+    this.controller.doubts.unmanaged.roundEnded();
     this.controller.doubts.migrations.roundEnded(membership);
     this.divergence.roundEnded();
     this.backlog.roundEnded();

@@ -17,6 +17,9 @@ const FOUND_PROMOTED: readonly number[] = [
 /** A node attribute in the scheduler's input: the resources that are probed there even if the configuration wants no probes. */
 export const MUST_PROBE = "#quorate-must-probe";
 
+/** The same for resources that are probed although their state there is known, wherever the configuration allows probes. */
+export const PROBE_AGAIN = "#quorate-probe-again";
+
 /** In the entry of a failed stop with `on-fail=ignore`, after which the scheduler takes the resource for stopped. */
 export const IGNORED = "quorate-ignored";
 

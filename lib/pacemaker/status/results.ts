@@ -151,7 +151,8 @@ function interpretCode(reader: StatusReader, p: Progress, r: Result): void {
       if (isProbe(op) || op.expectedRc === r.rc || !resource.managed) {
         r.status = OpStatus.done;
         resource.role = Role.stopped;
-        p.onFail = OnFail.ignore;
+        // A probe that confirms a stop ends no more than that stop did.
+        if (!isProbe(op) || p.onFail !== OnFail.standby) p.onFail = OnFail.ignore;
         resource.nextRole = Role.unknown;
       }
       return;
@@ -318,9 +319,20 @@ export function beginsLater(reader: StatusReader, p: Progress, op: Operation): b
   return Number(meta.get("start-delay")) > AWAITED_DELAY_MS;
 }
 
+/** A repeated probe replaces the entry of the last stop or start. Until it answers, the state is the one that it expects. */
+function readExpected(p: Progress, { expectedRc }: Operation): void {
+  if (expectedRc === AgentRc.ok) setActive(p.resource);
+  else if (expectedRc === AgentRc.promoted) p.resource.role = Role.promoted;
+  else if (expectedRc === AgentRc.notRunning && p.resource.role > Role.stopped) {
+    p.resource.role = Role.stopped;
+    clearPastFailures(p);
+  }
+}
+
 function readPending(reader: StatusReader, p: Progress, op: Operation): void {
   if (beginsLater(reader, p, op)) return;
   const { resource, node } = p;
+  if (isProbe(op) && reader.options.isOurCluster) readExpected(p, op);
   const last = p.lastFailure;
   if (last !== undefined && last.task === op.task && last.intervalMs === op.intervalMs) {
     if ((last.lastRcChange ?? -1) >= (op.lastRcChange ?? -1)) return;

@@ -38,12 +38,18 @@ export function allHistories(doc: CibDoc): readonly XmlElement[] {
   return (sectionOf(doc.root, "status")?.children ?? []).flatMap(historiesOf);
 }
 
+function isPendingProbe(entry: XmlElement): boolean {
+  const op = parseOperation(entry);
+  return isProbe(op) && op.status === OpStatus.pending;
+}
+
 /** Returns whether a history has no result at all. */
 export function isUnprobed(history: XmlElement): boolean {
-  return history.children.every((entry) => {
-    const op = parseOperation(entry);
-    return isProbe(op) && op.status === OpStatus.pending;
-  });
+  return history.children.every(isPendingProbe);
+}
+
+export function isBeingProbed(history: XmlElement): boolean {
+  return history.children.some(isPendingProbe);
 }
 
 /** Returns whether a resource may have been active before its node was connected again, and its probe has no result yet. */

@@ -40,6 +40,8 @@ export interface Cluster {
   readonly things: readonly Thing[];
   /** The resources besides the service that an administrator unmanages. */
   readonly others?: readonly string[];
+  /** In maintenance, an administrator moves its things from server7 to server8 by hand. */
+  readonly isMovedByHand?: boolean;
   /** Its things wait for fencing. */
   readonly isFenced?: boolean;
   /** The service also runs without quorum. */
@@ -104,6 +106,7 @@ export const FENCED: Cluster = {
   service: "db",
   things: [DATABASE],
   isFenced: true,
+  isMovedByHand: true,
 };
 
 const led = (meta = "") => `${dummy("p1")} role=Unpromoted op monitor interval=9s role=Promoted

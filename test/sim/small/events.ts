@@ -12,9 +12,9 @@ import { leavesOf } from "../../../lib/pacemaker/status/tree.ts";
 import { nodesOf } from "../../../lib/simulator/configuration.ts";
 import { DEVICE_HOST } from "../../../lib/simulator/quorum-device.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
-import { type Cluster, MIGRATING } from "./clusters.ts";
+import { type Cluster, MIGRATING, type Thing } from "./clusters.ts";
 import { failureEvents } from "./failures.ts";
-import { areLinked, works } from "./hosts.ts";
+import { areLinked, controllersOf, isWhole, works } from "./hosts.ts";
 import type { Trial } from "./trial.ts";
 
 export interface SmallEvent {
@@ -232,6 +232,30 @@ export const MANAGE = command(
     (trial.has("unmanage") && unmanagedIn(trial, desk).length > 0),
 );
 
+/** An administrator waits until the cluster has let go of the service, and makes sure that it is down before starting it elsewhere. */
+const BY_HAND: SmallEvent = {
+  name: "byhand",
+  kind: "byhand",
+  hosts: [],
+  isPossible: (trial) => {
+    const { world, stage, cluster } = trial;
+    const home = stage.node("server7");
+    const isLeftAtHome = (thing: Thing) =>
+      trial.holdersOf(thing).length === 1 &&
+      trial.holdersOf(thing).includes(home) &&
+      world.nodes.every((viewer) => trial.isLeftAlone(thing, home, viewer));
+    const isIdle = () => controllersOf(world).every((sim) => world.view(sim).controller.isIdle);
+    return isWhole(world) && cluster.things.every(isLeftAtHome) && isIdle();
+  },
+  happen: ({ world: { agents, now }, cluster }) => {
+    for (const { ids } of cluster.things) {
+      const id = ids.find((one) => agents.isRunning(7, one));
+      agents.die(now, 7, id);
+      agents.startByHand(8, id);
+    }
+  },
+};
+
 const standby = (id: number) =>
   command(
     "standby",
@@ -317,6 +341,7 @@ export function eventsOf(cluster: Cluster): readonly SmallEvent[] {
     HOME_IN_MAINTENANCE,
     unmanage(cluster.service, true),
     ...(cluster.others ?? []).map((id) => unmanage(id, false)),
+    ...(cluster.isMovedByHand ? [BY_HAND] : []),
     MANAGE,
     REFRESH,
     DISABLE,

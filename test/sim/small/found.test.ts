@@ -11,6 +11,10 @@ setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 test.each([
   ["fenced", "refresh rename@11"],
+  ["fenced", "maintenance byhand manage"],
+  ["moved-by-hand-in-maintenance7", "stop8 refresh@119"],
+  ["moved-by-hand-in-maintenance7", "manager7 off7@212"],
+  ["moved-by-hand-in-maintenance7", "stop7 manage"],
   ["fenced", "restart off7@1133"],
   ["pair", "cut7 off6"],
   ["unmanaged-holder-cut-off", "manager6 manager8"],

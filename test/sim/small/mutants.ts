@@ -229,10 +229,22 @@ export const TAKEN_BACK: readonly TakenBack[] = [
   {
     name: "a lost node does not keep what an unmanaged resource is ordered after",
     file: "pacemaker/status/dependencies.ts",
-    from: "nearBlocked.has(dependent)",
-    to: "true",
+    from: "const waits = nearBlocked.has(dependent)",
+    to: "const waits = true",
     where: ["ordered", /^unmanage-app/, /^cut7$/],
     violation: /the database is not recovered/,
+  },
+  {
+    name: "a resource is probed when it is managed again",
+    ...edit("doubts/doubts", "...unconfirmed,", ""),
+    where: ["fenced", /^maintenance$/, /^byhand$/],
+    violation: /db starts on server7 while it runs on server8/,
+  },
+  {
+    name: "a node that leaves in maintenance is probed first",
+    ...edit("doubts/unmanaged", " || asksToShutDown(this.context.doc, node.id)", ""),
+    where: ["moved-by-hand-in-maintenance", /^stop8/, /^manage$/],
+    violation: /while it runs on server8/,
   },
 ];
 

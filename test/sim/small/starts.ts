@@ -56,6 +56,19 @@ export const STARTS: readonly Start[] = [
     prepared: "maintenance refresh cut7@10",
     events: /^(manager[68]|manage$|repair|rename|delete)/,
   },
+  ...["maintenance", "maintenance7", "unmanage"].map((begin) => ({
+    name: `moved-by-hand-in-${begin}`,
+    cluster: FENCED,
+    prepared: `${begin} byhand`,
+    events: /^((off|boot|stop|manager|cut)[678]$|repair|refresh|manage$)/,
+  })),
+  {
+    // A host that is cut off in maintenance keeps what nobody knows of (docs/reference/limits.md).
+    name: "moved-by-hand-without-fencing",
+    cluster: { ...UNFENCED, isMovedByHand: true },
+    prepared: "maintenance byhand",
+    events: /^((off|boot|stop|manager)[678]$|cut7$|repair|refresh|manage$)/,
+  },
   {
     name: "slow-start",
     cluster: withSlowStart(README),

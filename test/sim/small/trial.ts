@@ -208,6 +208,11 @@ export class Trial {
     );
   }
 
+  /** Returns whether an administrator has moved a thing by hand, and the manager of `viewer` still must not look after it. */
+  isMovedUnseen(thing: Thing, viewer: SimNode): boolean {
+    return this.has("byhand") && this.isLeftAlone(thing, this.stage.node("server7"), viewer);
+  }
+
   statusOn(sim: SimNode): ClusterStatus {
     const { doc, context } = this.world.view(sim);
     return readStatus(doc, context.epoch());
@@ -228,11 +233,7 @@ export class Trial {
   unrestOn(sim: SimNode): string | undefined {
     const { controller, membership } = this.world.view(sim);
     if (!membership.isSettled) return "the managers have not met";
-    // The latest release has only the one state.
-    return unrest(
-      controller.shownState ?? controller.state,
-      controller.isIdle ? this.statusOn(sim) : undefined,
-    );
+    return unrest(controller.shownState, controller.isIdle ? this.statusOn(sim) : undefined);
   }
 
   /** Returns whether a controller leaves a plan undone because it would only repeat what a failed agent has caused. */

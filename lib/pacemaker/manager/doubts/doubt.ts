@@ -13,7 +13,7 @@ import {
   type XmlElement,
 } from "../../../base/xml/node.ts";
 import type { CibDoc } from "../../cib/document.ts";
-import { MUST_PROBE } from "../../status/activity.ts";
+import { MUST_PROBE, PROBE_AGAIN } from "../../status/activity.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { HoldReason } from "../../status/holds.ts";
 import { isMigration } from "../operations/history.ts";
@@ -31,8 +31,8 @@ export interface Doubt {
 interface Treatment {
   /** Returns the entries that the scheduler reads in the history. */
   entries?(real: readonly XmlElement[], doubt: Doubt): readonly XmlElement[];
-  /** It is probed there, whatever `resource-discovery` and `enable-startup-probes` say. */
-  readonly isProbed?: true;
+  /** The node attribute with which the scheduler is asked for a probe there. */
+  readonly probedBy?: typeof MUST_PROBE | typeof PROBE_AGAIN;
   /** It is unmanaged on all nodes, and the status gives this reason. */
   readonly heldAs?: HoldReason;
 }
@@ -46,8 +46,10 @@ function endsWith(status: number, rc: number): Treatment {
 }
 
 const treatments = {
-  "history-lost": { isProbed: true },
-  "migration-over": { isProbed: true, entries: () => [] },
+  "history-lost": { probedBy: MUST_PROBE },
+  "was-unmanaged": { probedBy: PROBE_AGAIN },
+  "may-have-moved": { probedBy: MUST_PROBE, entries: () => [] },
+  "migration-over": { probedBy: MUST_PROBE, entries: () => [] },
   // Nothing on the target may look newer than the migration, or like its second half.
   "migration-open": {
     entries: (real) =>
@@ -80,10 +82,11 @@ function withDoubt(doc: CibDoc, doubt: Doubt): CibDoc {
 
 /** Returns the CIB whose histories and demands for probes express these doubts. */
 export function withDoubts(doc: CibDoc, doubts: readonly Doubt[]): CibDoc {
-  const probed = doubts.filter((doubt) => treatmentOf(doubt).isProbed);
-  return [...Map.groupBy(probed, ({ node }) => node.id).values()].reduce(
-    (result, own) =>
-      withTransient(result, own[0]!.node, MUST_PROBE, own.map((one) => one.resource).join(" ")),
-    doubts.reduce(withDoubt, doc),
-  );
+  let result = doubts.reduce(withDoubt, doc);
+  for (const name of [MUST_PROBE, PROBE_AGAIN]) {
+    const probed = doubts.filter((doubt) => treatmentOf(doubt).probedBy === name);
+    for (const own of Map.groupBy(probed, ({ node }) => node.id).values())
+      result = withTransient(result, own[0]!.node, name, own.map((one) => one.resource).join(" "));
+  }
+  return result;
 }

@@ -15,6 +15,7 @@ import { isConnection } from "../../status/nodes.ts";
 import { stoppingUntil } from "../../status/overdue-stops.ts";
 import { isKnownDown, provesStopped } from "../activity.ts";
 import type { JobDoneEvent } from "../api.ts";
+import type { Launch } from "../claims/things.ts";
 import type { Context } from "../context.ts";
 import { AgentLog } from "../operations/agent-log.ts";
 import {
@@ -24,6 +25,7 @@ import {
   historyUpdate,
   isMigration,
   isRecorded,
+  keyOutsidePlans,
   type Outcome,
   pendingUpdate,
   probes,
@@ -37,6 +39,7 @@ import { AgentMetadata } from "./agent-metadata.ts";
 import { checksRunning, EarlyMonitors } from "./early-monitors.ts";
 import { agentRun, IS_MANAGED } from "./environment.ts";
 import { agentResult } from "./exit-status.ts";
+import { findOrFirst, formerProbe, probeAgain } from "./former-parameters.ts";
 import { knownResult } from "./known-results.ts";
 import { lastResort } from "./last-resort.ts";
 import { fallOf } from "./misses.ts";
@@ -136,10 +139,13 @@ export class Executor {
     return made;
   }
 
-  /** Takes an instruction. The CIB already has the pending entry; this adds it to our own history. */
-  accept(operation: AgentOperation, timeoutMs: Millis, onFail: string): void {
+  /**
+   * Takes an instruction. The CIB already has the pending entry; this adds it to our own history.
+   * @param former with what the resource may be running here
+   */
+  accept(operation: AgentOperation, timeoutMs: Millis, onFail: string, former?: Launch): void {
     const resource = this.resource(operation);
-    if (probes(operation)) this.forgetPast(resource.id);
+    if (probes(operation)) this.forgetPast(resource.id, keyOutsidePlans(operation));
     if (isRecorded(operation.operation))
       this.record(pendingUpdate(operation, this.context.epoch()));
     const giveWay = (key: string): void => {
@@ -155,6 +161,8 @@ export class Executor {
     // The monitors stay, because quorum may return before the stop.
     if (isUrgent && announcesOwnEnd(operation)) this.recurring.putOff(resource);
     const command = this.command(resource.prepared(operation), timeoutMs, onFail);
+    if (former !== undefined && probes(operation))
+      command.nextProbe = formerProbe(operation, former);
     if (operation.intervalMs > 0) {
       this.recurring.add(resource, command);
     } else if (operation.operation !== "monitor" && operation.operation !== "notify") {
@@ -196,15 +204,15 @@ export class Executor {
   }
 
   /** A probe replaces the entry of the last stop, without which earlier migrations and monitors would seem to go on. */
-  private forgetPast(id: string): void {
+  private forgetPast(id: string, key = ""): void {
     const history = historyIn(this.lrm, id);
     if (history === undefined || !isKnownDown(history)) return;
-    this.forgetEntries(id, (entry) => !idOf(entry).startsWith(`${id}_last_`));
+    this.forgetEntries(id, (entry) => !idOf(entry).startsWith(`${id}_last_`), key);
   }
 
-  private forgetEntries(id: string, isChosen: (entry: XmlElement) => boolean): void {
+  private forgetEntries(id: string, isChosen: (entry: XmlElement) => boolean, key = ""): void {
     const entries = historyIn(this.lrm, id)?.children.filter(isChosen) ?? [];
-    for (const entry of entries) this.forgetEntry(id, idOf(entry), "");
+    for (const entry of entries) this.forgetEntry(id, idOf(entry), key);
   }
 
   /** Cancels a recurring operation. Deleting its entry confirms the cancel, even if the operation is not known. */
@@ -386,6 +394,16 @@ export class Executor {
       }
       this.forgetPast(resource.id);
     }
+    const again = probeAgain(command, outcome, this.context.now);
+    if (again !== undefined) {
+      resource.queue.unshift(again);
+      this.next(resource);
+      return;
+    }
+    if (command.firstProbe !== undefined) {
+      this.done(resource, ...findOrFirst(command, command.firstProbe, outcome));
+      return;
+    }
     if (operation.intervalMs > 0) this.early.ended(resource, command, outcome, event.stdout);
     // A resource that cannot even demote in time will not stop either.
     const isStuck =
@@ -409,6 +427,9 @@ export class Executor {
   private done(resource: LocalResource, command: ExecutorCommand, outcome: Outcome): void {
     const { operation } = command;
     resource.ended(operation, outcome);
+    // No stop follows that would end the monitors of a resource that was stopped by hand.
+    for (const [name, one] of probes(operation) && !resource.isRunning ? resource.recurring : [])
+      if (checksRunning(one.command)) this.endRecurring(resource, name);
     if (operation.intervalMs === 0) this.early.changed(resource, command);
     const again = this.early.repeated(command, outcome);
     // After a clean-up, no mark is left to remove, and the controller needs the result like any other.

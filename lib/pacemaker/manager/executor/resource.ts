@@ -8,6 +8,7 @@ import { Exit } from "../../../base/exit.ts";
 import { OpStatus } from "../../status/history.ts";
 import { AWAITED_DELAY_MS } from "../../status/operations.ts";
 import { provesStopped } from "../activity.ts";
+import type { Launch } from "../claims/things.ts";
 import type { AgentOperation, Outcome } from "../operations/history.ts";
 import { integerIn } from "../parse.ts";
 
@@ -21,6 +22,10 @@ export interface ExecutorCommand {
   readonly onFail: string;
   /** A probe that no plan has asked for. Only a find is reported. */
   readonly isSearch?: boolean;
+  /** Of a probe: the one that follows if it finds nothing, with the former parameters. */
+  nextProbe?: AgentOperation | undefined;
+  /** Of that second probe: what the first has found. */
+  readonly firstProbe?: { readonly operation: AgentOperation; readonly outcome: Outcome };
   readonly queuedAt: Millis;
   /** A start delay holds back this command, and all behind it, until then. */
   readonly notBefore: Millis;
@@ -63,6 +68,16 @@ export function isAwaited(operation: Pick<AgentOperation, "attributes">): boolea
   return !isRecurring || startDelay(operation) <= AWAITED_DELAY_MS;
 }
 
+/** Returns an operation with the agent and the parameters of an earlier one. */
+export function withLaunch(operation: AgentOperation, launch: Launch): AgentOperation {
+  const { standard, provider, agent, attributes } = launch;
+  const isOfOperation = ([name]: readonly [string, string]): boolean =>
+    name.startsWith("CRM_meta_") || name === "crm_feature_set";
+  const remembered = [...attributes].filter((pair) => !isOfOperation(pair));
+  const own = [...operation.attributes].filter(isOfOperation);
+  return { ...operation, standard, provider, agent, attributes: new Map([...remembered, ...own]) };
+}
+
 export class LocalResource {
   readonly id: string;
   /** Its last operation, which names its agent. */
@@ -103,18 +118,7 @@ export class LocalResource {
   /** Returns an operation as it has to be carried out: a stop gets the agent and the parameters with which the resource runs. */
   prepared(operation: AgentOperation): AgentOperation {
     if (operation.operation !== "stop" || this.begun === undefined) return operation;
-    const { standard, provider, agent, attributes } = this.begun;
-    const isOfOperation = ([name]: readonly [string, string]): boolean =>
-      name.startsWith("CRM_meta_") || name === "crm_feature_set";
-    const remembered = [...attributes].filter((pair) => !isOfOperation(pair));
-    const own = [...operation.attributes].filter(isOfOperation);
-    return {
-      ...operation,
-      standard,
-      provider,
-      agent,
-      attributes: new Map([...remembered, ...own]),
-    };
+    return withLaunch(operation, this.begun);
   }
 
   /**

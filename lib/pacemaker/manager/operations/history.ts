@@ -10,7 +10,7 @@ import { CAUSE } from "../../cib/causes.ts";
 import { OUR_FEATURE_SET } from "../../cib/schema.ts";
 import type { AgentTraits } from "../../ocf/traits.ts";
 import type { GraphAction } from "../../scheduler/graph/model.ts";
-import { IGNORED } from "../../status/activity.ts";
+import { IGNORED, lastEntry } from "../../status/activity.ts";
 import { isDigested } from "../../status/digests.ts";
 import { OpStatus } from "../../status/history.ts";
 import { STILL_STOPPING } from "../../status/overdue-stops.ts";
@@ -64,6 +64,11 @@ export function targetRcOf(key: string): number {
   return integerIn(key.split(":")[2]);
 }
 
+/** Returns a key of the same controller that belongs to no plan, and expects the resource to be stopped. */
+export function keyOutsidePlans({ key }: AgentOperation): string {
+  return `0:-1:${Exit.notRunning}:${key.split(":").at(-1)}`;
+}
+
 /** Returns whether this result is recorded as a failure. */
 export function isFailure(status: number, rc: number, targetRc: number): boolean {
   if (status === OpStatus.pending || status === OpStatus.cancelled) return false;
@@ -111,6 +116,18 @@ export function operationDigest(
   intervalMs: number,
 ): string {
   return parametersDigest(digested(attributes, intervalMs));
+}
+
+/** Returns whether the last operation in a history had this agent and these parameters. */
+export function ranWith(
+  history: XmlElement,
+  { standard, agent, attributes }: Pick<AgentOperation, "standard" | "agent" | "attributes">,
+): boolean {
+  const last = lastEntry(history);
+  const isSameAgent = attr(history, "class") === standard && attr(history, "type") === agent;
+  return (
+    isSameAgent && last !== undefined && attr(last, "op-digest") === operationDigest(attributes, 0)
+  );
 }
 
 /** Operations that have the parameters of a start; their digests show whether a change needs a reload or a restart. */

@@ -1,6 +1,7 @@
 /** Probes check nodes where the state of a resource is unknown, before anything starts (RULES.md "Probes"). */
+import { memoized } from "../../../base/memoized.ts";
 import { mergeSort } from "../../../base/sorting.ts";
-import { MUST_PROBE } from "../../status/activity.ts";
+import { MUST_PROBE, PROBE_AGAIN } from "../../status/activity.ts";
 import { AgentRc } from "../../status/history.ts";
 import { Discovery } from "../../status/node-table.ts";
 import { Role } from "../../status/roles.ts";
@@ -19,11 +20,17 @@ function wantsProbes(plan: Plan, node: Node): boolean {
   return plan.options.startupProbes && node.probesAllowed;
 }
 
-/** Returns whether the controller demands a probe, because the resource may be active on this node. */
-function isDemanded(rsc: Rsc, node: Node): boolean {
-  const ids = node.attributes.get(MUST_PROBE)?.split(" ");
-  return ids?.includes(rsc.unique ? rsc.id : withoutInstance(rsc.id)) === true;
+/** Returns a function that tells whether the controller lists a resource in this attribute of a node. */
+function listedIn(name: string): (rsc: Rsc, node: Node) => boolean {
+  const idsOn = memoized((node: Node) => new Set(node.attributes.get(name)?.split(" ")));
+  return (rsc, node) =>
+    node.attributes.has(name) && idsOn(node).has(rsc.unique ? rsc.id : withoutInstance(rsc.id));
 }
+
+/** The resource may be active on this node. */
+const isDemanded = listedIn(MUST_PROBE);
+/** What is known of it there may no longer be true. */
+const isOutdated = listedIn(PROBE_AGAIN);
 
 export function scheduleProbes(plan: Plan): void {
   const { startupProbes } = plan.options;
@@ -110,7 +117,7 @@ function setExpected(rsc: Rsc, node: Node, probe: Action): void {
 export function probePrimitive(plan: Plan, rsc: Rsc, node: Node): boolean {
   if (!canExistOn(rsc, node)) return false;
   if (rsc.launcher !== undefined && !rsc.remoteConnection) return false;
-  if (rsc.removed || rsc.known.has(node.index)) return false;
+  if (rsc.removed || (rsc.known.has(node.index) && !isOutdated(rsc, node))) return false;
   const isWanted = wantsProbes(plan, node) && !discoveryForbids(rsc, node);
   if (!(isWanted || isDemanded(rsc, node)) || guestForbids(plan, rsc, node)) return false;
   const key = rsc.keyOf(Task.monitor);

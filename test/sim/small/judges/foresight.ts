@@ -62,6 +62,7 @@ export class Foresight implements Judge {
     const { trial } = this;
     const { world, cluster } = trial;
     if (!this.things.every((thing) => trial.holdersOf(thing).includes(victim))) return undefined;
+    if (this.things.some((thing) => trial.isMovedUnseen(thing, victim))) return undefined;
     const status = trial.statusOn(victim);
     const facts = this.factsOn(victim, status);
     const names = [cluster.service, ...cluster.things[0].ids];

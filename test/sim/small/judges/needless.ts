@@ -100,7 +100,9 @@ export class Needless implements Judge {
   }
 
   stopped(sim: SimNode, resource: string): void {
-    this.judge(sim, resource, false);
+    const { events, struckAt, world } = this.trial;
+    const isByHand = events.at(-1)?.kind === "byhand" && world.now === struckAt;
+    if (!isByHand) this.judge(sim, resource, false);
   }
 
   private judge(sim: SimNode, resource: string, isDemotion: boolean): void {
@@ -109,7 +111,7 @@ export class Needless implements Judge {
     // A replica has no reason to stop when only its role is wrong.
     const isOfReplica = thing.isPromoted && !isDemotion;
     if (!isOfReplica && (this.endsCopy(sim, thing) || this.goesHome(sim, thing))) return;
-    if (this.hasFailed(sim, thing) || this.losesBase(thing)) return;
+    if (this.hasFailed(sim, thing) || this.losesBase(thing) || this.mayBeSecond()) return;
     if (isOfReplica && this.seemsFailed(sim)) return;
     // The demotion was judged, and what runs with the primary follows it.
     if (!thing.isPromoted && this.demoted.has(sim)) return;
@@ -120,6 +122,11 @@ export class Needless implements Judge {
       return;
     const what = isOfReplica ? resource : thing.name;
     throw new Violation(`${what} stops on ${sim.name} needlessly`);
+  }
+
+  /** Only the host from which a service was moved by hand could tell that this is not a second copy. */
+  private mayBeSecond(): boolean {
+    return this.trial.has("byhand") && this.isHit(this.trial.stage.node("server7"));
   }
 
   /** The address stays while its unit is restarted. It leaves a host that the unit avoids as soon as there is another. */

@@ -116,6 +116,7 @@ export class Recovery implements Judge {
     const mayFence =
       cluster.isFenced && status.resources.flatMap(leavesOf).some(({ managed }) => managed);
     const isKept = (thing: Thing) =>
+      trial.isMovedUnseen(thing, desk) ||
       trial.holdersOf(thing).some((host) => this.staysOn(thing, host, desk)) ||
       // An instance that is blocked may be in any role, and the source of a migration may still have its machine.
       world.nodes.some(

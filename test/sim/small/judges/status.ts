@@ -59,8 +59,9 @@ export class TrueStatus implements Judge {
 
   atRest(): void {
     const { world, cluster } = this.trial;
-    const ids = cluster.things.flatMap((thing) => thing.ids);
     for (const sim of controllersOf(world)) {
+      const seen = cluster.things.filter((thing) => !this.trial.isMovedUnseen(thing, sim));
+      const ids = seen.flatMap((thing) => thing.ids);
       const { membership, controller } = world.view(sim);
       if (!controller.isIdle) continue;
       const { members } = membership;

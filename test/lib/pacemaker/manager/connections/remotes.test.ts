@@ -234,7 +234,7 @@ describe("a guest node", () => {
     const web = resources.find(({ id }) => id === "web");
     expect(web?.active.map(({ name }) => name)).toEqual(["far"]);
     cluster.property("maintenance-mode", "false");
-    expect(cluster.settle()).toEqual([]);
+    expect(cluster.settle()).toEqual(["monitor web"]);
     cluster.connect();
     expect(cluster.answer(() => 0)).toEqual(["monitor web"]);
     expect(cluster.settle()).toEqual([]);
@@ -245,7 +245,7 @@ describe("a guest node", () => {
     const away = '<rsc_location id="no" rsc="vm" node="n1" score="-INFINITY"/>';
     cluster.modify("constraints", `<constraints>${away}</constraints>`);
     cluster.property("maintenance-mode", "false");
-    expect(cluster.settle()).toEqual(["stop vm", "start web"]);
+    expect(cluster.settle()).toEqual(["monitor web", "stop vm", "start web"]);
   });
 });
 

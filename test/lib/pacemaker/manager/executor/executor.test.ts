@@ -213,6 +213,10 @@ describe("a recurring monitor", () => {
     expect(new Bench().play(`monitor=0 ${word}=0`).wait(10_000).runs[2]?.action ?? "").toBe(next);
   });
 
+  test("ends with a probe that finds nothing", () => {
+    expect(new Bench().play("monitor=0 probe=7").wait(10_000).runs.length).toBe(2);
+  });
+
   test("is killed for a stop, and its plan learns that it has no result", () => {
     const bench = new Bench().play("monitor stop").end(1).end(0);
     expect([bench.killed, bench.acks, bench.reported]).toEqual([

@@ -1,0 +1,207 @@
+/**
+ * While a resource is unmanaged, somebody may start, move or promote it by hand. So what the histories say from before then has to be
+ * confirmed when it is managed again (BEHAVIOUR.md "After maintenance").
+ *
+ * Differs: the originals trust those histories, and start a second copy.
+ */
+import { memoized } from "../../../base/memoized.ts";
+import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
+import { sectionOf } from "../../cib/document.ts";
+import { mentions } from "../../cib/meta.ts";
+import { isKnownDown, lastEntry, mayBePromoted } from "../../status/activity.ts";
+import { OpStatus } from "../../status/history.ts";
+import type { ResourceState } from "../../status/state.ts";
+import { leavesOf, topOf } from "../../status/tree.ts";
+import type { Claims } from "../claims/claims.ts";
+import type { Context } from "../context.ts";
+import type { Membership } from "../membership.ts";
+import { type AgentOperation, isRecorded, ranWith } from "../operations/history.ts";
+import { hostOf } from "../remote/state.ts";
+import type { Configured } from "../settings.ts";
+import {
+  asksToShutDown,
+  historyIn,
+  type NodeName,
+  nameIn,
+  nodeState,
+  nodeStates,
+  transientAttributes,
+} from "../status-section.ts";
+import type { Doubt } from "./doubt.ts";
+
+const mayUnmanage = memoized((configuration: XmlElement) =>
+  ["is-managed", "maintenance"].some((name) => mentions(configuration, name)),
+);
+
+/** The primitives by the ids of their histories. Fence devices and connections have no process that anybody could start. */
+const servicesIn = memoized(({ status }: Configured): ReadonlyMap<string, ResourceState> => {
+  const leaves = status.resources.flatMap(leavesOf);
+  const services = leaves.filter((one) => !one.fenceDevice && !one.remoteConnection);
+  return new Map(services.map((one) => [one.unique ? one.id : one.config.id, one]));
+});
+
+/** Returns whether a history shows the resource as active, and no operation is about to change that. */
+function isRunning(history: XmlElement | undefined): history is XmlElement {
+  const last = history && lastEntry(history);
+  const hasResult = last !== undefined && attr(last, "op-status") !== String(OpStatus.pending);
+  return hasResult && !isKnownDown(history!);
+}
+
+export class Unmanaged {
+  /** By CIB id, the histories that are older than the end of a maintenance. */
+  private readonly outdated = new Map<string, Set<string>>();
+  /** The nodes in maintenance. */
+  private nodes: readonly NodeName[] = [];
+  /** The settings from which those follow. */
+  private read: readonly unknown[] = [];
+
+  constructor(
+    private readonly context: Context,
+    private readonly membership: Membership,
+    private readonly claims: Claims,
+  ) {}
+
+  /** Notes what is unmanaged now. The CIB and the time can change that. */
+  update(): void {
+    const { doc, settings, options } = this.context;
+    const configuration = sectionOf(doc.root, "configuration") ?? doc.root;
+    const switches = nodeStates(doc).flatMap((state) => {
+      const value = transientAttributes(doc, idOf(state)).get("maintenance");
+      return value === undefined ? [] : `${idOf(state)}=${value}`;
+    });
+    const isPossible = options.maintenanceMode || switches.length > 0 || mayUnmanage(configuration);
+    if (!isPossible) {
+      this.nodes = this.read = [];
+      return;
+    }
+    const configured = this.configured;
+    const read = [configured, switches.join()];
+    if (configured === undefined || read.every((one, at) => one === this.read[at])) return;
+    this.read = read;
+    const all = configured.status.nodes.map(({ id, name }) => ({ id, uname: name }));
+    const services = servicesIn(configured);
+    this.nodes = all.filter(({ uname }) => settings.isInMaintenance(uname));
+    for (const ids of this.outdated.values())
+      for (const id of ids) if (!services.has(id)) ids.delete(id);
+    // What runs on a node in maintenance is unmanaged on all nodes.
+    const isHeld = (id: string): boolean =>
+      this.nodes.some((one) => this.claims.on(one.id).has(id));
+    const everywhere = [...services].flatMap(([id, { managed }]) =>
+      !managed || isHeld(id) ? id : [],
+    );
+    for (const node of all)
+      this.add(node.id, this.nodes.includes(node) ? services.keys() : everywhere);
+  }
+
+  private get configured(): Configured | undefined {
+    try {
+      return this.context.settings.configured;
+    } catch {
+      // No plan can be made either, which the log says.
+      return undefined;
+    }
+  }
+
+  private add(nodeId: string, ids: Iterable<string>): void {
+    const own = this.outdated.get(nodeId) ?? new Set();
+    this.outdated.set(nodeId, own);
+    for (const id of ids) own.add(id);
+  }
+
+  /** A resource has been out of the cluster's hands for another reason than a setting. */
+  outdate(resource: string): void {
+    for (const state of nodeStates(this.context.doc)) this.add(idOf(state), [resource]);
+  }
+
+  /** A probe has found a resource. */
+  found(resource: string, node: NodeName): void {
+    if (this.nodes.some(({ id }) => id === node.id)) this.outdate(resource);
+  }
+
+  private isManagedOn(resource: string, node: NodeName): boolean {
+    const { configured } = this;
+    const primitive = configured && servicesIn(configured).get(resource);
+    // The scheduler knows nothing of claims, and may start what no member's history shows.
+    const holds = (one: NodeName): boolean =>
+      one.id === node.id ||
+      (this.isInReach(one) && isRunning(historyIn(nodeState(this.context.doc, one.id), resource)));
+    return primitive?.managed === true && !this.nodes.some(holds);
+  }
+
+  private isInReach({ uname }: NodeName): boolean {
+    return this.membership.isMember(hostOf(this.context.doc, uname) ?? uname);
+  }
+
+  /** A node that leaves in maintenance cannot be asked later, and its history decides whether it has to be fenced. */
+  private isDue(resource: string, node: NodeName): boolean {
+    return this.isManagedOn(resource, node) || asksToShutDown(this.context.doc, node.id);
+  }
+
+  /** A node carries out an instruction. Its result will replace what the history says. */
+  instructed(operation: AgentOperation, node: NodeName): void {
+    const { resource } = operation;
+    const own = this.outdated.get(node.id);
+    if (!isRecorded(operation.operation) || !own?.has(resource)) return;
+    this.update();
+    // A monitor for the role Stopped does not hold up a start.
+    const isAnswer = operation.intervalMs === 0 || this.claims.on(node.id).has(resource);
+    if (isAnswer && this.isDue(resource, node)) own.delete(resource);
+  }
+
+  /** The outdated histories of this node. The next controller may have missed the maintenance, or its beginning. */
+  get stated(): { readonly unconfirmed?: string[] } {
+    const own = [...(this.outdated.get(this.context.self.id) ?? [])];
+    return own.length > 0 ? { unconfirmed: own } : {};
+  }
+
+  /** All members have adopted the same CIB. */
+  roundEnded(): void {
+    const { context, membership } = this;
+    for (const nodeId of membership.members) {
+      const { uname, unconfirmed = [] } = membership.statementOf(nodeId)!;
+      this.add(context.cibName(nodeId, uname).id, unconfirmed);
+    }
+    this.read = [];
+    this.update();
+  }
+
+  /** @param mustStop what is known to run stops anyway, and must not wait for a probe */
+  doubts(mustStop: boolean): readonly Doubt[] {
+    this.update();
+    return nodeStates(this.context.doc).flatMap((state) => {
+      const node = nameIn(state);
+      return [...(this.outdated.get(node.id) ?? [])].flatMap((resource): readonly Doubt[] => {
+        const history = historyIn(state, resource);
+        if (history === undefined || !this.isDue(resource, node)) return [];
+        if (isKnownDown(history)) return [{ cause: "was-unmanaged", node, resource }];
+        const cause = mustStop ? undefined : this.doubtAboutCopy(history, node);
+        return cause === undefined ? [] : [{ cause, node, resource }];
+      });
+    });
+  }
+
+  /** Where a resource is believed to run, its monitor finds out whether it does. A probe comes first only if a plan would act sooner. */
+  private doubtAboutCopy(history: XmlElement, node: NodeName): Doubt["cause"] | undefined {
+    const { doc, settings } = this.context;
+    const id = idOf(history);
+    const primitive = this.configured && settings.primitive(id);
+    if (!this.isInReach(node) || !isRunning(history) || primitive === undefined) return undefined;
+    if (!this.isManagedOn(id, node)) return "was-unmanaged";
+    const { clone, promotable } = topOf(primitive);
+    const copies = nodeStates(doc)
+      .map((state) => historyIn(state, id))
+      .filter(isRunning);
+    const isPrimary = promotable && mayBePromoted(history);
+    const isOneTooMany =
+      copies.length > (clone === undefined || primitive.unique ? 1 : clone.max) ||
+      (isPrimary && copies.filter(mayBePromoted).length > (clone?.promotedMax ?? 1));
+    if (!isOneTooMany && (!promotable || isPrimary)) return undefined;
+    // A probe would record the new parameters, and so undo the restart that they need.
+    const host = settings.configured.status.nodes.find((one) => one.id === node.id);
+    const attributes = settings.parameters(id, host);
+    const { config } = primitive;
+    if (config.kind !== "primitive" || !ranWith(history, { ...config, attributes }))
+      return undefined;
+    return isOneTooMany ? "may-have-moved" : "was-unmanaged";
+  }
+}

@@ -1,0 +1,317 @@
+/** What was done by hand while a resource was unmanaged is found before anything starts (lib/pacemaker/manager/doubts/unmanaged.ts). */
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
+import { NO_FENCING } from "./holding.ts";
+import { DEVICE, Stage } from "./stage.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
+
+const db = (more = "") =>
+  `primitive db ocf:pacemaker:Dummy ${more} meta resource-stickiness=200 op monitor interval=2s`;
+const HOME = "location home db 100: server7";
+const BASE = `${DEVICE}\n${db()}\n${HOME}`;
+const configuring = (text: string) => (stage: Stage) => stage.configure(text);
+const ON = configuring("property maintenance-mode=true");
+const OFF = configuring("property maintenance-mode=false");
+
+/** Returns the list that gets each action of a resource from now on, apart from recurring monitors. */
+function actionsOn(stage: Stage, id = "db"): string[] {
+  const seen: string[] = [];
+  stage.world.agents.durationOf = ({ resource, action, environment }, nodeId) => {
+    const isRecurring = Number(environment.OCF_RESKEY_CRM_meta_interval) > 0;
+    if (resource === id && action !== "meta-data" && !isRecurring)
+      seen.push(`${action === "monitor" ? "probe" : action} ${nodeId}`);
+    return undefined;
+  };
+  return seen;
+}
+
+function moveByHand({ world }: Stage, from: number, to: number): void {
+  world.agents.die(world.now, from, "db");
+  world.agents.startByHand(to, "db");
+}
+
+function step(stage: Stage, act: (stage: Stage) => void): void {
+  act(stage);
+  stage.pass(5);
+}
+
+function refresh(stage: Stage, ...hosts: string[]): void {
+  for (const name of hosts) stage.workload.cleanUp(stage.node("server6"), { name }, "db");
+  stage.pass(3);
+}
+
+const ofNode = (name: string, value: string) =>
+  configuring(`node ${name} attributes maintenance=${value}`);
+const untilReboot = (value: string) => (stage: Stage) =>
+  stage.attribute("server6", "server7", "maintenance", value);
+const withMeta = (pair: string) => configuring(db().replace("meta", `meta ${pair}`));
+
+const WAYS = [
+  ["the cluster", ON, OFF],
+  ["the resource", withMeta("maintenance=true"), withMeta("maintenance=false")],
+  ["is-managed", withMeta("is-managed=false"), withMeta("")],
+  [
+    "the defaults",
+    configuring("rsc_defaults is-managed=false"),
+    configuring("rsc_defaults is-managed=true"),
+  ],
+  ["its node", ofNode("server7", "on"), ofNode("server7", "off")],
+  ["its node, until a reboot", untilReboot("on"), untilReboot("off")],
+] as const;
+
+test.each(
+  WAYS.flatMap((way) => [DEVICE, NO_FENCING].map((fencing) => [way[0], fencing, way[1], way[2]])),
+)(
+  "after maintenance by %s, with %s, a service goes on where it was moved",
+  (_, fencing, on, off) => {
+    const stage = Stage.open(`${fencing}\n${db()}\n${HOME}`);
+    step(stage, on);
+    step(stage, () => moveByHand(stage, 7, 8));
+    const actions = actionsOn(stage);
+    step(stage, off);
+    expect(stage.hostsOf("db")).toBe("server8");
+    expect(actions.filter((one) => one.endsWith("8"))).toEqual(["probe 8"]);
+    expect(stage.status("server6")).toMatch(/db\s.*Started server8/);
+  },
+);
+
+test.each(WAYS)("after maintenance by %s, only the other nodes are probed, once", (_, on, off) => {
+  const stage = Stage.open(BASE);
+  const actions = actionsOn(stage);
+  step(stage, on);
+  expect(actions).toEqual([]);
+  step(stage, off);
+  step(stage, () => stage.workload.mark(stage.node("server6")));
+  expect(actions.sort()).toEqual(["probe 6", "probe 8"]);
+});
+
+test("a machine that the cluster has migrated goes on where it was moved back by hand", () => {
+  const stage = Stage.open(
+    `${DEVICE}\n${db().replace("meta", "meta allow-migrate=true")}\n${HOME}`,
+  );
+  step(stage, configuring("location away db 500: server8"));
+  step(stage, configuring("location away db 1: server8"));
+  step(stage, ON);
+  moveByHand(stage, 8, 7);
+  const actions = actionsOn(stage);
+  step(stage, OFF);
+  expect(actions.sort()).toEqual(["probe 6", "probe 7", "probe 8"]);
+  expect(stage.status("server6")).toMatch(/db\s.*Started server7/);
+});
+
+test("a window of maintenance ends by its rule", () => {
+  const stage = Stage.open(BASE);
+  const end = new Date(stage.world.epochMs(stage.node("server6")) + 30_000).toISOString();
+  step(stage, configuring(`${db()} meta rule date lt ${end.slice(0, 19)}Z maintenance=true`));
+  moveByHand(stage, 7, 8);
+  stage.pass(40);
+  expect(stage.hostsOf("db")).toBe("server8");
+});
+
+test("a second copy on a node in maintenance is found when that ends", () => {
+  const stage = Stage.open(BASE);
+  step(stage, ofNode("server8", "on"));
+  stage.world.agents.running.get("db").add(8);
+  step(stage, ofNode("server8", "off"));
+  expect(stage.hostsOf("db")).toMatch(/^server\d$/);
+});
+
+test("a clean-up of the node in maintenance starts no second copy", () => {
+  const stage = Stage.open(BASE);
+  step(stage, ofNode("server7", "on"));
+  moveByHand(stage, 7, 8);
+  refresh(stage, "server7");
+  expect(stage.hostsOf("db")).toBe("server8");
+  expect(stage.status("server6")).toMatch(/db\s.*Started server8/);
+});
+
+test("the clean-up of a blocked service finds it where it was moved", () => {
+  const stage = Stage.open(`${DEVICE}\n${db()} on-fail=block\n${HOME}`);
+  step(stage, () => stage.world.agents.die(stage.world.now, 7, "db"));
+  stage.world.agents.startByHand(8, "db");
+  refresh(stage, "server7");
+  expect(stage.hostsOf("db")).toBe("server8");
+});
+
+test("a service is found on a remote node", () => {
+  const far = "primitive far ocf:pacemaker:remote op monitor interval=10s";
+  const stage = Stage.open(`${BASE}\n${far}`, { remoteHosts: ["far"] });
+  step(stage, ON);
+  moveByHand(stage, 7, 500);
+  step(stage, OFF);
+  expect(stage.hostsOf("db")).toBe("server500");
+  expect(stage.status("server6")).toMatch(/db\s.*Started far/);
+});
+
+test("a node that leaves in maintenance tells what runs there", () => {
+  const stage = Stage.open(BASE);
+  step(stage, ON);
+  moveByHand(stage, 7, 8);
+  step(stage, () => stage.world.terminate(stage.node("server8")));
+  OFF(stage);
+  stage.pass(30);
+  expect(stage.world.power.calls.map(({ target }) => target)).toContain("server8");
+  expect(stage.hostsOf("db")).toBe("server7");
+});
+
+test("a node that leaves in maintenance is not fenced for a service that was stopped by hand", () => {
+  const stage = Stage.open(BASE);
+  step(stage, ON);
+  moveByHand(stage, 7, 8);
+  step(stage, () => stage.world.terminate(stage.node("server7")));
+  OFF(stage);
+  stage.pass(30);
+  expect(stage.world.power.calls).toEqual([]);
+  expect(stage.hostsOf("db")).toBe("server8");
+});
+
+test("a clean-up does not forget what a node has left running", () => {
+  const stage = Stage.open(BASE);
+  step(stage, ON);
+  step(stage, () => stage.world.terminate(stage.node("server7")));
+  refresh(stage, "server7");
+  OFF(stage);
+  stage.pass(30);
+  expect(stage.world.power.calls.map(({ target }) => target)).toContain("server7");
+  expect(stage.hostsOf("db")).toMatch(/^server[68]$/);
+});
+
+test("a node that was away at the end of the maintenance is probed by managers that have not seen it", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${db()}\n${HOME}`);
+  const { world } = stage;
+  step(stage, ON);
+  world.network.partition(new Set([8]), new Set([6, 7]));
+  stage.pass(15);
+  world.agents.running.get("db").add(8);
+  step(stage, OFF);
+  for (const name of ["server6", "server7"]) step(stage, () => world.killManager(stage.node(name)));
+  world.network.heal();
+  stage.pass(30);
+  expect(stage.hostsOf("db")).toMatch(/^server\d$/);
+});
+
+test("resource-discovery=never spares a node that once had the service", () => {
+  const stage = Stage.open(BASE);
+  step(stage, configuring("location no db resource-discovery=never -inf: server7"));
+  const other = stage.hostsOf("db") === "server6" ? "probe 8" : "probe 6";
+  const actions = actionsOn(stage);
+  step(stage, ON);
+  step(stage, OFF);
+  expect(actions).toEqual([other]);
+});
+
+test.each([DEVICE, NO_FENCING])(
+  "with %s, a slow probe where it has failed before disturbs nothing",
+  (fencing) => {
+    const stage = Stage.open(
+      `${fencing}\n${db().replace("meta", "meta migration-threshold=1")}\n${HOME}`,
+    );
+    step(stage, () => stage.world.agents.die(stage.world.now, 7, "db"));
+    const shown = stage.status("server6");
+    step(stage, ON);
+    const actions = actionsOn(stage);
+    const note = stage.world.agents.durationOf;
+    stage.world.agents.durationOf = (run, id) => note(run, id) ?? (id === 7 ? 8000 : undefined);
+    step(stage, OFF);
+    expect(stage.status("server6")).toBe(shown);
+    step(stage, () => stage.workload.mark(stage.node("server6")));
+    stage.pass(10);
+    expect(stage.status("server6")).toBe(shown);
+    expect(actions.filter((one) => !one.startsWith("probe"))).toEqual([]);
+  },
+);
+
+test("a node stays in the standby that a failure has caused", () => {
+  const stage = Stage.open(`${DEVICE}\n${db()} on-fail=standby\n${HOME}`);
+  step(stage, () => stage.world.agents.die(stage.world.now, 7, "db"));
+  step(stage, ON);
+  step(stage, OFF);
+  expect(stage.status("server6")).toContain("server7: standby (on-fail)");
+});
+
+const LED = `${DEVICE}
+primitive p1 ocf:pacemaker:Stateful op monitor interval=2s role=Promoted op monitor interval=3s role=Unpromoted
+clone led p1 meta promotable=true resource-stickiness=100
+location lead led rule role=Promoted 10: defined #uname
+location first led role=Promoted 20: server7
+location second led role=Promoted 5: server6`;
+
+test("nothing is promoted beside an instance that was promoted by hand", () => {
+  const stage = Stage.open(LED);
+  const { agents } = stage.world;
+  expect(agents.promotedOn("p1")).toEqual([7]);
+  step(stage, ON);
+  stage.world.crash(stage.node("server7"));
+  stage.pass(15);
+  agents.startByHand(8, "p1", true);
+  let most = 0;
+  agents.watch.acted = () => {
+    most = Math.max(most, agents.promotedOn("p1").length);
+  };
+  OFF(stage);
+  stage.pass(30);
+  expect([most, agents.promotedOn("p1").length]).toEqual([1, 1]);
+});
+
+test("a maintenance without any change leaves each instance in its role", () => {
+  const stage = Stage.open(LED);
+  const shown = stage.status("server6");
+  const actions = actionsOn(stage, "p1");
+  step(stage, ON);
+  step(stage, OFF);
+  expect(actions.sort()).toEqual(["probe 6", "probe 8"]);
+  expect(stage.status("server6")).toBe(shown);
+});
+
+test("a parameter that was changed in maintenance restarts each instance", () => {
+  const stage = Stage.open(LED);
+  step(stage, ON);
+  step(stage, configuring(LED.replace("Stateful", "Stateful params state=b")));
+  const actions = actionsOn(stage, "p1");
+  step(stage, OFF);
+  expect(actions.filter((one) => one.startsWith("start")).length).toBe(3);
+});
+
+/** Makes the agent find only what was started with the same `state`. Returns the stops and starts with their values. */
+function byState(stage: Stage): string[] {
+  const seen: string[] = [];
+  let started = "a";
+  stage.world.agents.exitOf = ({ resource, action, environment }, usual) => {
+    const state = environment.OCF_RESKEY_state;
+    if (resource !== "db") return usual;
+    if (action === "start") started = state;
+    if (action === "start" || action === "stop") seen.push(`${action} ${state}`);
+    return action === "monitor" && usual === 0 && state !== started ? 7 : usual;
+  };
+  return seen;
+}
+
+function restartCluster(stage: Stage): void {
+  step(stage, () => stage.world.terminate(stage.node("server7")));
+  step(stage, () => stage.world.start(stage.node("server7")));
+}
+
+test.each([
+  ["a refresh", (stage: Stage) => refresh(stage, "server6", "server7", "server8")],
+  ["two refreshes", (stage: Stage) => [1, 2].map(() => refresh(stage, "server7"))],
+  ["a restart of the cluster on its node", restartCluster],
+])("what runs with former parameters is stopped in spite of %s", (_, forget) => {
+  const stage = Stage.open(`${DEVICE}\n${db("params state=a")}\n${HOME}`);
+  const seen = byState(stage);
+  step(stage, ON);
+  step(stage, configuring(db("params state=b")));
+  forget(stage);
+  step(stage, OFF);
+  expect(seen).toEqual(["stop a", "start b"]);
+});
+
+test("a refresh still takes new parameters without a restart if they find the service", () => {
+  const stage = Stage.open(`${DEVICE}\n${db("params state=a")}\n${HOME}`);
+  const actions = actionsOn(stage);
+  step(stage, ON);
+  step(stage, configuring(db("params state=b")));
+  refresh(stage, "server7");
+  step(stage, OFF);
+  expect(actions.filter((one) => !one.startsWith("probe"))).toEqual([]);
+});

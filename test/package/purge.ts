@@ -40,8 +40,10 @@ export async function refusePurge(packages: Packages): Promise<void> {
       "aptitude -y purge '~c'",
     ];
     for (const purge of purges) await run(refused(purge), ARE_KEPT);
-    // aptitude has left the packages selected for a purge, which no later run may carry out.
-    await run("apt-get purge logrotate", "apt-get autoremove --purge", ARE_KEPT);
+    // aptitude leaves packages selected for a purge, which no later run may carry out.
+    for (const other of ["apt-get purge logrotate", "apt-get autoremove --purge"]) {
+      await run("echo corosync purge | dpkg --set-selections", other, ARE_KEPT);
+    }
     await run(`eval "$(grep '^ *apt install' /root/said)"`, ARE_KEPT);
     await run(`if ${LEFTOVERS}; then exit 1; fi`, "systemctl is-enabled corosync pacemaker sbd");
     await run("apt-get purge quorate", `test -e ${CONF}`, `test ! -e ${CIB}`);

@@ -9,7 +9,7 @@ import { type Contender, programOf } from "./contenders.ts";
 import { clients } from "./outage/clients.ts";
 import { failover } from "./outage/failover.ts";
 import { faults } from "./outage/faults.ts";
-import { copies, load, memory, size } from "./outage/load.ts";
+import { copies, load, maintenance, memory, size } from "./outage/load.ts";
 import type { Options } from "./outage/options.ts";
 import { apply, services } from "./outage/services.ts";
 import { unit } from "./outage/unit.ts";
@@ -37,6 +37,7 @@ export const PARTS: Readonly<Record<string, Part>> = {
   load: { measure: load },
   size: { measure: size },
   copies: { measure: copies },
+  maintenance: { measure: maintenance },
   services: { measure: services },
   apply: { measure: apply },
   memory: { measure: memory },

@@ -123,6 +123,39 @@ export function size({ stacks, resources }: Options): Promise<readonly Measure[]
   });
 }
 
+async function maintenanceFigures(cluster: MarkerCluster, count: number) {
+  const untilRest = async (line: string, stdin?: string): Promise<number> => {
+    const from = performance.now();
+    await cluster.run(line, stdin);
+    await cluster.settle();
+    return (performance.now() - from) / 1000;
+  };
+  const set = (name: string, value: boolean) =>
+    untilRest(`crm_attribute --name ${name} --update ${value}`);
+  await set("stop-all-resources", true);
+  const all = Array.from({ length: count }, (_, at) => markerXml(`r${at}`, MONITOR_S));
+  const probes = await untilRest(
+    "cibadmin --replace --scope resources --xml-pipe",
+    `<resources>${all.join("")}</resources>`,
+  );
+  await set("stop-all-resources", false);
+  await set("maintenance-mode", true);
+  return { probes, end: await set("maintenance-mode", false) };
+}
+
+export async function maintenance({ stacks, resources }: Options): Promise<readonly Measure[]> {
+  const figures = new Map<Contender, { probes: number; end: number }>();
+  for (const who of stacks.filter((one) => one !== "original"))
+    figures.set(who, await MarkerCluster.use(who, HOSTS, (c) => maintenanceFigures(c, resources)));
+  const { probes, end } = figures.get("quorate")!;
+  const what = `${HOSTS} nodes, ${resources} resources: the first probes`;
+  return [
+    { what, unit: "s", ...columns((who) => figures.get(who)?.probes) },
+    { what: "the end of maintenance", unit: "s", ...columns((who) => figures.get(who)?.end) },
+    { ...onlyOurs("its ratio to the first probes", "times", end / probes), limit: 1 },
+  ];
+}
+
 /** Returns how long a resource stays on two hosts after one of them has paused until it was taken over. */
 async function secondCopySeconds(cluster: MarkerCluster, count: number): Promise<number> {
   const { lab } = cluster;

@@ -32,6 +32,7 @@ export const CORRECTIONS: readonly Correction[] = [
     tests: ["(outside of its tests)"],
     reason:
       "It imports the table of the ids of 0.3.0. Queries answer only for resources that exist, so none reports a state for an id that no command can change. Today's copy has all its other tests.",
+    step: "In scripts and load balancers, replace such an id",
   },
 ];
 
@@ -40,5 +41,10 @@ export const CORRECTED: readonly CorrectedFact[] = [
   {
     lost: /^findings \| (agent-needs-upgrade|hold-other-version) \| /,
     reason: "Only nodes of 0.3.0 and earlier could cause these findings.",
+  },
+  {
+    lost: /^quorate service add brief .* \| exit \| /,
+    reason: "A service with data could run twice without fencing.",
+    step: "Set up fencing, add `--stateless`, or pass `--force`",
   },
 ];

@@ -5,12 +5,15 @@ import { table } from "../../base/table.ts";
 import { decodeText } from "../../base/text-bytes.ts";
 import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
+import { readConfig } from "../../corosync/conf/config.ts";
+import { ranInClearText } from "../../corosync/conf/last-encryption.ts";
 import { confPath } from "../../corosync/conf/path.ts";
 import { type ConfNode, parseConf } from "../../corosync/conf/tree.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { SERVICE_MARK } from "../../pacemaker/cib/meta.ts";
 import { OUR_SCHEMA, schemaName, schemaOf } from "../../pacemaker/cib/schema.ts";
+import { filesIn } from "../../runtime/folder-files.ts";
 
 /**
  * What this version knows and the latest release does not, such as "agent ocf:quorate:New",
@@ -106,10 +109,18 @@ export function confObstacles(
   return problems.map(({ line, text }) => `${file}:${line}: ${text}: ${remedy}`);
 }
 
+/** The release would run such a file in clear text, and so refuses to start. */
+function encryptionObstacles(text: string, file: string): readonly string[] {
+  const { config } = readConfig(text, file);
+  if (config?.totem.encryption.byDefault !== "on" || ranInClearText(config, filesIn)) return [];
+  const remedy = "crm corosync set totem.secauth on && crm corosync push && crm corosync reload";
+  return [`${file}: encryption without secauth: ${remedy}`];
+}
+
 /** Returns the obstacles in a CIB and in this host's corosync.conf. */
 export async function obstacles(session: Session, root: XmlElement): Promise<readonly string[]> {
   const file = confPath(session.env);
   if (!session.exists(file)) return cibObstacles(root);
   const text = decodeText(await session.readFile(file, inputs.corosyncConf));
-  return [...cibObstacles(root), ...confObstacles(text, file)];
+  return [...cibObstacles(root), ...confObstacles(text, file), ...encryptionObstacles(text, file)];
 }

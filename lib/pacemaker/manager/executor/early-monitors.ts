@@ -11,12 +11,7 @@ import { targetRoleOf } from "../../status/resources.ts";
 import { Role } from "../../status/roles.ts";
 import type { ChangeCause, NoticedEvent, Subject } from "../api/watching.ts";
 import type { Context } from "../context.ts";
-import {
-  type AgentOperation,
-  isFailure,
-  keyOutsidePlans,
-  type Outcome,
-} from "../operations/history.ts";
+import { type AgentOperation, isFailure, type Outcome } from "../operations/history.ts";
 import { announces, subjectsAtRest, subjectsOf } from "../watching/subjects.ts";
 import { EarlyFailures } from "./early-failures.ts";
 import { AFTER_MEETING_MS, HookRepeats } from "./hook-repeats.ts";
@@ -65,7 +60,8 @@ function mostFrequentMonitor({ recurring }: LocalResource): Recurring | undefine
 
 /** Returns a probe that belongs to no plan. */
 function probeAfter(stop: AgentOperation): AgentOperation {
-  return { ...stop, operation: "monitor", key: keyOutsidePlans(stop), targetRc: Exit.notRunning };
+  const key = `0:-1:${Exit.notRunning}:${stop.key.split(":").at(-1)}`;
+  return { ...stop, operation: "monitor", key, targetRc: Exit.notRunning };
 }
 
 /** What early monitors need from their executor. */

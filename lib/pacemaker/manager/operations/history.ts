@@ -64,9 +64,9 @@ export function targetRcOf(key: string): number {
   return integerIn(key.split(":")[2]);
 }
 
-/** Returns a key of the same controller that belongs to no plan, and expects the resource to be stopped. */
+/** Returns a key of the same controller that no operation has. A deletion with it confirms nothing, and aborts no plan. */
 export function keyOutsidePlans({ key }: AgentOperation): string {
-  return `0:-1:${Exit.notRunning}:${key.split(":").at(-1)}`;
+  return `1:-1:0:${key.split(":").at(-1)}`;
 }
 
 /** Returns whether this result is recorded as a failure. */

@@ -98,7 +98,7 @@ describe.skipIf(skip !== undefined)("on Debian", () => {
     await lab.must("server8", `curl -fs http://${ADDRESS}/ && quorate service list | grep healthy`);
     await lab.must(
       "server8",
-      "quorate service remove www && crm configure primitive power stonith:fence_lab op monitor interval=60s",
+      "quorate service remove www && crm configure property stonith-enabled=false",
     );
   });
 
@@ -127,12 +127,14 @@ describe.skipIf(skip !== undefined)("on Debian", () => {
         `while sleep 0.2; do ${ask(0.5)}; done > /dev/null 2>&1 & echo $!`,
       );
       try {
-        let added = await add(`--unit ${unit}`);
-        if (added.exit === 113) {
-          await onAll(/Run there: (.*)/.exec(added.text)?.[1] ?? ":");
-          added = await add(/--unit .*/.exec(added.text)?.[0] ?? `--unit ${unit}`);
-        }
-        expect(added).toMatchObject({ exit: 0 });
+        const { text } = await add(`--unit ${unit} --dry-run`);
+        await onAll(/Run there: (.*)/.exec(text)?.[1] ?? ":");
+        // These hosts have no fence device. Nothing else may need the force.
+        const added = await add(`${/--unit .*/.exec(text)?.[0] ?? `--unit ${unit}`} --force`);
+        expect([added.exit, added.text.match(/^warning: .*/gm)]).toEqual([
+          0,
+          [expect.stringContaining("fencing is off")],
+        ]);
         await lab.must(await servesOnce(), `pkill -KILL -x ${program}; sleep 1`);
         const former = await servesOnce();
         await lab.must(former, `crm -w resource ban it ${former}; crm resource clear it`);

@@ -78,12 +78,12 @@ describe.skipIf(skip !== undefined)("quorate failover", () => {
     expect(await refusal("quorate failover 2s")).toContain(
       "with a quorum device; the least time is 2.6s",
     );
-    await run("quorate qdevice --remove && quorate failover 2s");
+    await run("quorate qdevice --remove --force && quorate failover 2s");
     expect((await lab.sh("server6", "quorate qdevice server8")).stderr).toContain(
       "now takes up to 2.6s",
     );
     expect(await inUse("quorum.device.timeout")).toBe("1250");
-    await run("crm configure property takeover-delay=60s && quorate qdevice --remove");
+    await run("crm configure property takeover-delay=60s && quorate qdevice --remove --force");
     expect(await delay()).toBe("60s");
     expect((await lab.sh("server6", "quorate failover 3s")).stderr).toContain("is cut from 60s");
     await run(await joinLine(lab, "server6"), "server8");

@@ -96,7 +96,9 @@ describe.skipIf(skip !== undefined)("hosts without any configuration", () => {
     const isTrue = async (host: string, command: string) =>
       (await lab.sh(host, command)).exit === 0 || undefined;
     await until("d is running", 10_000, () => isTrue("server7", "crm_mon -1 | grep Started"));
-    expect(await lab.must("server7", "quorate remove server6")).toContain(
+    const refused = await lab.sh("server7", "quorate remove server6");
+    expect(refused.stderr).toContain("two nodes that lose each other would both run d.");
+    expect(await lab.must("server7", "quorate remove --force server6")).toContain(
       "Online: server7, server8\n",
     );
     expect(await lab.must("server7", "crm_mon -1")).toMatch(/d\s.*Started server[78]/);
@@ -117,7 +119,7 @@ describe.skipIf(skip !== undefined)("hosts without any configuration", () => {
     const refused = await lab.sh("server7", "quorate remove server6");
     expect(refused.stderr).toContain("server8 does not answer");
     await lab.must("server6", "test -e /etc/corosync/authkey");
-    expect(await lab.must("server7", "quorate remove server8")).toContain(
+    expect(await lab.must("server7", "quorate remove --force server8")).toContain(
       "Online: server6, server7\n",
     );
   });

@@ -48,7 +48,7 @@ describe.skipIf(skip !== undefined)("a change of the ring", () => {
   test("a join goes on without its terminal", async () => {
     await interrupt(lab, "server8", await joinLine(lab, "server6"), `[ -e ${CONF}.joining ]`);
     await settled(lab, THREE);
-    await lab.must("server6", "quorate remove server8");
+    await lab.must("server6", "quorate remove --force server8");
     await lab.until("server8", "test ! -e /run/quorate-leave.pid");
     await interrupt(lab, "server8", await joinLine(lab, "server6"), `[ -e ${CONF} ]`);
     await settled(lab, THREE);
@@ -149,7 +149,7 @@ describe.skipIf(skip !== undefined)("a change of the ring", () => {
   test("the service has never stopped, not even when its node is the last", async () => {
     await lab.must(
       "server6",
-      "quorate remove server8 && quorate remove server7 && crm_resource --wait",
+      "quorate remove --force server8 && quorate remove server7 && crm_resource --wait",
     );
     const history = await lab.must("server6", "quorate history --resource d --kind operation");
     expect(history).toContain("d started on server6");

@@ -13,7 +13,9 @@ import { WATCHDOG_AGENT } from "../../../pacemaker/cib/watchdog-device.ts";
 import { Fencers } from "../../../pacemaker/fencing/fencers.ts";
 import { hasSelfFencing } from "../../../pacemaker/status/option-values.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
+import { acceptsSplit } from "../../../pacemaker/status/stateless.ts";
 import { statusAt } from "../../../pacemaker/status/status.ts";
+import { leavesOf } from "../../../pacemaker/status/tree.ts";
 import type { ChangeState } from "../../../wire/ring-change.ts";
 import type { CibAndVotes } from "./cluster-facts.ts";
 
@@ -63,6 +65,25 @@ export function twoNodeRisks(status: ClusterStatus, leaving?: string): readonly 
   if (hasDevice && !pair.some(({ name }) => fencers.gapOf(name, pair))) return [];
   return [
     'fencing by watchdog does not work with two nodes, so a lost node would not be taken over. Add fence devices, or a third vote with "quorate qdevice"',
+  ];
+}
+
+/**
+ * Returns what suffers if a cluster without fencing is left with `two_node`. Only Quorate's own commands refuse that: `crm cluster init`
+ * turns fencing off, and crmsh's scripts go on from there.
+ */
+export function unfencedPairRisks({ doc, now, votes }: CibAndVotes): readonly string[] {
+  if (votes.isTwoNode || votes.tieBreaker !== undefined) return [];
+  const { options, resources } = statusAt(doc.root, now);
+  if (options.fencingEnabled || options.isFencingIdle) return [];
+  const single = resources
+    .filter(({ variant, promotable }) => variant !== "clone" || promotable)
+    .flatMap(leavesOf)
+    .filter((one) => !one.fenceDevice && !acceptsSplit(one));
+  if (single.length === 0) return [];
+  const names = listText([...new Set(single.map(({ name }) => name))], 5);
+  return [
+    `fencing is off, so two nodes that lose each other would both run ${names}. Add fence devices and run "crm configure property stonith-enabled=true", or have a third vote: a node, or a device ("quorate qdevice HOST")`,
   ];
 }
 

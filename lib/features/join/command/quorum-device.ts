@@ -18,7 +18,7 @@ import type { CorosyncConfig } from "../../../corosync/conf/config.ts";
 import type { DeviceEntries } from "../../../corosync/conf/edit.ts";
 import { readStatus } from "../../../pacemaker/status/status.ts";
 import { whyUnreachable } from "../system/reachable.ts";
-import { acceptRisks, deviceRisks } from "./change-risks.ts";
+import { acceptRisks, deviceRisks, unfencedPairRisks } from "./change-risks.ts";
 import { clusterFacts } from "./cluster-facts.ts";
 import { followFailover } from "./failover.ts";
 import { withQuorumDevice } from "./node-changes.ts";
@@ -54,7 +54,7 @@ async function changeDevice(
   before: ConfFile,
   host: string | undefined,
   force: boolean,
-  entries?: DeviceEntries,
+  { entries, refusesUnfencedPair }: { entries?: DeviceEntries; refusesUnfencedPair?: boolean },
 ): Promise<void> {
   const after = withQuorumDevice(before, host, entries);
   const config = configOf({ ...before, text: after });
@@ -62,13 +62,16 @@ async function changeDevice(
   const facts = await clusterFacts(session);
   const risks = [...deviceRisks(facts, config), ...survey.risks];
   const refused = `the device was not ${host === undefined ? "removed" : "added"}`;
-  printWarnings(session, acceptRisks(risks, force, { refused, anyway: "does it" }));
-  const { fencingEnabled, isFencingIdle } = readStatus(facts.doc, facts.now).options;
-  if (config.quorum?.two_node && !fencingEnabled) {
-    const result = isFencingIdle
-      ? "take over only stateless services that have accept-split=true"
-      : "both run the services";
-    printWarnings(session, `warning: without fencing, two nodes that lose each other ${result}\n`);
+  const isPair = config.quorum?.two_node === true;
+  const pair = isPair ? unfencedPairRisks(facts) : [];
+  const isAccepted = force || (risks.length === 0 && !refusesUnfencedPair);
+  const words = { refused, anyway: "does it" };
+  printWarnings(session, acceptRisks([...risks, ...pair], isAccepted, words));
+  if (isPair && readStatus(facts.doc, facts.now).options.isFencingIdle) {
+    printWarnings(
+      session,
+      "warning: without fencing, two nodes that lose each other take over only stateless services that have accept-split=true\n",
+    );
   }
   const what = `quorate qdevice ${host ?? "--remove"}`;
   await makeChange(session, newChange(survey, { what, after, awaitsVote: host !== undefined }));
@@ -86,16 +89,23 @@ export async function setQuorumDevice(
   const before = await settledConf(session);
   requireOutsider(configOf(before), host);
   await requireServer(host, Number(entries.net?.["port"] ?? DEVICE_PORT));
-  await changeDevice(session, before, host, force, entries);
+  await changeDevice(session, before, host, force, { entries });
 }
 
-/** @throws CrmError if there is no device, or not all nodes can do without it */
-export async function removeQuorumDevice(session: Session, force: boolean): Promise<void> {
+/**
+ * @param refusesUnfencedPair otherwise, that risk is only a warning
+ * @throws CrmError if there is no device, or not all nodes can do without it
+ */
+export async function removeQuorumDevice(
+  session: Session,
+  force: boolean,
+  refusesUnfencedPair = false,
+): Promise<void> {
   const before = await settledConf(session);
   if (configOf(before).quorum?.device === undefined) {
     throw new CrmError(`${before.path} has no quorum device`, Exit.noSuch);
   }
-  await changeDevice(session, before, undefined, force);
+  await changeDevice(session, before, undefined, force, { refusesUnfencedPair });
 }
 
 /**
@@ -134,7 +144,7 @@ export async function changeQuorumDevice(
   }
   const [host, ...more] = args._;
   if (args.remove && host === undefined) {
-    await removeQuorumDevice(session, args.force);
+    await removeQuorumDevice(session, args.force, true);
     return succeed(session, "The cluster has no quorum device any more.");
   }
   if (host === undefined || more.length > 0 || args.remove) {

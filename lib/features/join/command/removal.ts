@@ -29,7 +29,7 @@ import { localName } from "../../../tools/host/local-name.ts";
 import { pendingChangePath, stagedKeyPath } from "../../../wire/ring-change.ts";
 import type { SetupTask } from "../../../wire/setup-task.ts";
 import { finishPending, outcomeText } from "./change-lead.ts";
-import { acceptRisks } from "./change-risks.ts";
+import { acceptRisks, unfencedPairRisks } from "./change-risks.ts";
 import { clusterFacts, onlineNodes } from "./cluster-facts.ts";
 import { withoutHost } from "./node-changes.ts";
 import { switchClient } from "./quorum-device.ts";
@@ -65,6 +65,7 @@ export function leftoverWarning(name: string, file: ConfFile): string {
  * Takes a node out, or refuses before anything is changed.
  * @param force accepts all risks but a second copy of a service
  * @param say receives what is going on
+ * @param refusesUnfencedPair otherwise, that risk is only a warning
  * @throws CrmError
  */
 export async function removeNode(
@@ -72,6 +73,7 @@ export async function removeNode(
   name: string,
   force: boolean,
   say: (text: string) => void,
+  refusesUnfencedPair = false,
 ): Promise<void> {
   const earlier = await finishPending(session, EARLIER_MS);
   if (earlier?.outcome.kind === "done" && earlier.change.removes === name) return;
@@ -104,10 +106,12 @@ export async function removeNode(
   const seen = await adviceLimits(session, statusAt(removal.doc.root, removal.now));
   const copy = secondCopyRisk(removal, seen);
   if (copy !== undefined) throw new CrmError(copy, Exit.unsafe);
+  const pair = removal.willBeTwoNode ? unfencedPairRisks(removal) : [];
   const risks = [...otherRisks(removal), ...survey.risks];
   const exit = removal.silent.length > 0 ? Exit.unavailable : Exit.unsafe;
   const words = { refused: `${name} was not removed`, anyway: "removes it" };
-  printWarnings(session, acceptRisks(risks, force, words, exit));
+  const isAccepted = force || (risks.length === 0 && !refusesUnfencedPair);
+  printWarnings(session, acceptRisks([...risks, ...pair], isAccepted, words, exit));
   if ((await onlineNodes(session)).includes(name)) say(`${name} moves its resources and stops.`);
   const after = withoutHost(file, name);
   const change = newChange(survey, { what: `quorate remove ${name}`, after, removes: name });
@@ -191,7 +195,7 @@ export async function remove(
     throw new CrmError("name the node to take out", Exit.usage);
   }
   const wasOnline = (await onlineNodes(session)).includes(name);
-  await removeNode(session, name, args.force, (text) => printLine(session, "start", text));
+  await removeNode(session, name, args.force, (text) => printLine(session, "start", text), true);
   if (!wasOnline)
     printWarnings(session, `warning: ${leftoverWarning(name, await readConf(session))}\n`);
   const left = (await onlineNodes(session)).join(", ");

@@ -3,11 +3,14 @@ import { expect, test } from "bun:test";
 import { configOf } from "../../../../../lib/control/command/conf-file.ts";
 import {
   changeQuorumDevice,
+  removeQuorumDevice,
   requireOutsider,
   setQuorumDevice,
 } from "../../../../../lib/features/join/command/quorum-device.ts";
+import { ACCEPT_SPLIT, STATELESS } from "../../../../../lib/pacemaker/cib/meta.ts";
 import { CONF, confOf, DEVICE, endOf, ScriptedHost, WATCHDOGS } from "../scripted-host.ts";
 
+const DB = "set stonith-enabled=false; primitive db ocf:pacemaker:Dummy";
 const open = (quorum: string, lines = "", names = "ab") =>
   new ScriptedHost(names, lines, confOf(names, { quorum }));
 const run = (host: ScriptedHost, args: object) =>
@@ -29,12 +32,13 @@ test.each(["b", "203.0.113.2"])("the node %s cannot be the device", (name) => {
 });
 
 test.each([
-  [
-    "ab",
-    "",
-    false,
-    /^warning: without fencing, .* both run the services\nThe cluster has no .*\nok$/,
-  ],
+  ["ab", "", false, /^The cluster has no quorum device any more.\nok$/],
+  ["ab", DB, false, /^107: the device was not removed.*\n {2}- fencing is off, .* both run db\./],
+  ["ab", DB, true, /^warning: fencing is off.*\nThe cluster has no .*\nok$/],
+  ["ab", `${DB} meta ${STATELESS}=true ${ACCEPT_SPLIT}=true`, false, /^The cluster has no/],
+  ["ab", `${DB}; clone dbs db`, false, /^The cluster has no/],
+  ["ab", `${DB}; clone dbs db meta promotable=true`, false, /^107: /],
+  ["abcd", DB, false, /^The cluster has no/],
   ["abcd", "", false, /^The cluster has no quorum device any more.\nok$/],
   ["ab", WATCHDOGS, false, /^107: the device was not removed.*\n {2}- fencing by watchdog/],
   ["ab", WATCHDOGS, true, /^warning: fencing by watchdog.*\nThe cluster has no .*\nok$/],
@@ -43,6 +47,12 @@ test.each([
   const end = await run(host, { remove: true, force });
   expect(host.printed + end).toMatch(text);
   expect(host.states.b.text.includes("arbiter")).toBe(end !== "ok");
+});
+
+test("crm only warns of a pair without fencing, as its scripts need", async () => {
+  const host = open(DEVICE, DB);
+  await removeQuorumDevice(host.session(), false);
+  expect(host.printed).toStartWith("warning: fencing is off");
 });
 
 test.each([

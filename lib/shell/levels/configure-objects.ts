@@ -98,7 +98,7 @@ Starts the first resource before the second one, and stops them in reverse order
 Sets options of the whole cluster, such as stonith-enabled or no-quorum-policy. If there are several
 sets of options, $id selects one of them; the default is the standard set.
 
-    property stonith-enabled=false`,
+    property stonith-timeout=120s`,
   fencing_topology: `
 Defines which devices fence which node. Each word is a level, which is tried if the previous one fails.
 Devices joined by a comma are used together. Without a target, the levels apply to all current nodes.

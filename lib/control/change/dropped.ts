@@ -64,6 +64,10 @@ function thingsIn(root: XmlElement, id: string): Things | undefined {
   );
 }
 
+/** A second copy of a fence device does no harm. */
+const isFenceDevice = (root: XmlElement, id: string): boolean =>
+  agentOf(root, findObject(root, id)!.element)?.standard === "stonith";
+
 /** Returns the messages about running resources that the configuration `after` lacks. */
 export function dropMessages(
   ids: readonly string[],
@@ -72,11 +76,11 @@ export function dropMessages(
   isRefused: boolean,
 ): readonly EditMessage[] {
   if (ids.length === 0) return [];
-  // Scripts replace whole configurations in maintenance mode, where nothing starts.
+  // Scripts replace whole configurations in maintenance mode, where nothing starts. What starts after it is judged below.
   const { maintenanceMode, stopRemovedResources } = optionsIn(after, now).options;
   if (isRefused && !maintenanceMode)
     return ids.map((id) => ({ level: "error", text: stillRunningText(id) }));
-  const starting = startingServices(before, after, now);
+  const starting = startingServices(before, after, now).filter((id) => !isFenceDevice(after, id));
   const keysOf = (id: string): readonly string[] => thingsIn(before, id)?.keys ?? [];
   const awaited = new Map(
     starting.map((id) => {
@@ -87,19 +91,21 @@ export function dropMessages(
   );
   const dropped = new Set(ids.flatMap(keysOf));
   const unrelated = starting.filter((id) => !awaited.get(id)!.some((key) => dropped.has(key)));
-  const effectOn = (id: string): string => {
-    if (!stopRemovedResources) return "the cluster is set not to stop deleted resources";
-    const stop = maintenanceMode ? "it is stopped after the maintenance" : "the cluster stops it";
+  const stop = maintenanceMode ? "it is stopped after the maintenance" : "the cluster stops it";
+  return ids.map((id) => {
+    const saying = (effect: string, level: EditMessage["level"] = "warning"): EditMessage => ({
+      level,
+      text: `this deletes ${id} while it is running; ${effect}`,
+    });
+    if (!stopRemovedResources) return saying("the cluster is set not to stop deleted resources");
     const keys = keysOf(id);
     const heir = starting.find((one) => awaited.get(one)!.some((key) => keys.includes(key)));
-    if (heir !== undefined) return `${stop}, and ${heir} starts only after that`;
-    if (unrelated.length === 0) return stop;
-    return `${stop}, but the start of ${listText(unrelated, 3)} may not wait for that, so the same service with another agent or other parameters can run twice`;
-  };
-  return ids.map((id) => ({
-    level: "warning",
-    text: `this deletes ${id} while it is running; ${effectOn(id)}`,
-  }));
+    if (heir !== undefined) return saying(`${stop}, and ${heir} starts only after that`);
+    if (unrelated.length === 0 || isFenceDevice(before, id)) return saying(stop);
+    const twice = `${stop}, but the start of ${listText(unrelated, 3)} may not wait for that, so the same service with another agent or other parameters can run twice`;
+    const advice = `Give what is new target-role=Stopped, and start it when ${id} has stopped`;
+    return isRefused ? saying(`${twice}. ${advice}`, "error") : saying(twice);
+  });
 }
 
 function typeIn(root: XmlElement, id: string): string {

@@ -182,7 +182,8 @@ Loads a file into the working copy without committing it. The lines can be in an
 
 Bans, standbys, maintenance modes and DRBD's constraints that this removes are named in warnings.
 An empty file is refused for replace and push, unless you confirm it or use crm -F. A file that lacks a
-running resource is refused, unless you use crm -F or the cluster stays in maintenance mode.`,
+running resource is refused, unless you use crm -F. If the cluster stays in maintenance mode, it is refused
+only if it also starts a resource that may not wait for the stop.`,
   async run(shell, words) {
     const request = loadRequest(words);
     if (request === undefined) return shell.usage(this);

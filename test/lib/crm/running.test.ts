@@ -105,3 +105,16 @@ test.each([
   expect(await configure("load replace other", { force: true, edit: (all) => all })).toBe(true);
   expect(cluster.err).toContain(`this deletes webip while it is running; ${effect}`);
 });
+
+test.each([
+  ["another address", "primitive shopip IPaddr params ip=192.0.2.2", false],
+  ["another agent", "primitive shop ocf:pacemaker:Dummy", false],
+  ["nothing", "", true],
+  ["something stopped", "primitive shop ocf:pacemaker:Dummy meta target-role=Stopped", true],
+  ["a fence device", "primitive power stonith:fence_x", true],
+])("in maintenance mode, a load puts %s in place of what runs", async (_, text, isDone) => {
+  await cluster.run("configure property maintenance-mode=true");
+  cluster.files.set("other", `property maintenance-mode=true\n${text}`);
+  expect(await configure("load replace other", { edit: (all) => all }), cluster.err).toBe(isDone);
+  expect(cluster.err.includes("can run twice. Give what is new target-role=Stopped")).toBe(!isDone);
+});

@@ -227,3 +227,7 @@ export function servicesIn(root: XmlElement): readonly XmlElement[] {
     el.name === "primitive" || el.name === "bundle" ? [el] : [],
   );
 }
+
+export function groupsIn(root: XmlElement): readonly XmlElement[] {
+  return listObjects(root).flatMap(({ element: el }) => (el.name === "group" ? [el] : []));
+}

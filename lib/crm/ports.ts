@@ -310,4 +310,11 @@ export interface Ports {
   hasSecret?(resource: string, parameter: string): Promise<boolean>;
   /** Returns the errors and warnings of `quorate check` that a change adds. @throws CrmError */
   addedRisks?(change: WorkingCopy): Promise<readonly ObjectMessage[]>;
+  tiesAmong?(root: XmlElement, ids: readonly string[]): Promise<TiesAmong>;
+}
+
+/** Whether groups and mandatory constraints keep some primitives on one node, and order their starts. */
+export interface TiesAmong {
+  readonly areTogether: boolean;
+  readonly areInOrder: boolean;
 }

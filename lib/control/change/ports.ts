@@ -3,7 +3,8 @@
 import type { ObjectMessage } from "../../crm/message.ts";
 import type { ClusterPort, Ports } from "../../crm/ports.ts";
 
-export interface ControlPorts extends Pick<Ports, "cib" | "agents" | "addedRisks" | "hasSecret"> {
+export interface ControlPorts
+  extends Pick<Ports, "cib" | "agents" | "addedRisks" | "hasSecret" | "tiesAmong"> {
   readonly cluster: Pick<ClusterPort, "now" | "verify" | "places" | "catchUp" | "settle">;
 }
 

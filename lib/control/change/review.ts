@@ -1,6 +1,8 @@
 /** May this change be made, and what does it drop? The guards are loaded on demand, so that simple commands start fast. */
 
+import { idOf, type XmlElement } from "../../base/xml/node.ts";
 import { hasErrors } from "../../crm/message.ts";
+import { findObject, groupsIn } from "../../crm/objects.ts";
 import type { WorkingCopy } from "../../crm/working-copy.ts";
 import { isChanged } from "../../crm/working-copy.ts";
 import type { ChangeCaller, ChangeGuard, GuardRule } from "./policy.ts";
@@ -11,6 +13,8 @@ import { withTurnsOf } from "./turns.ts";
 export interface ReviewOptions {
   readonly isForced?: boolean;
   readonly strictness?: CheckStrictness;
+  /** The objects that were deleted by force, although the change as a whole is not forced. */
+  readonly forcedDeletions?: ReadonlySet<string>;
 }
 
 export interface GuardFinding extends GuardMessage {
@@ -33,6 +37,7 @@ interface Question {
   /** An error will keep the change from being made. */
   readonly isRefusing: boolean;
   readonly strictness: CheckStrictness;
+  readonly forcedDeletions: ReadonlySet<string>;
   readonly stopsFirst: boolean;
   readonly endedTurns: readonly string[];
   readonly said: readonly GuardMessage[];
@@ -79,6 +84,17 @@ const guards: Readonly<
       ? (await loadDropped()).possibleRenames(base, root, ports.cluster.now())
       : [];
   },
+  async "parts-group"({ ports, change: { base, root }, isRefusing, forcedDeletions }) {
+    // Who takes a member out of a group that stays has meant just that.
+    const isDeleted = (group: XmlElement): boolean =>
+      findObject(root, idOf(group))?.element.name !== "group";
+    const deleted = ports.cib.live ? groupsIn(base.root).filter(isDeleted) : [];
+    if (deleted.length === 0) return [];
+    const { partedGroups } = await import("./ungrouped.ts");
+    return partedGroups(ports, deleted, root, (id) =>
+      levelIf(isRefusing && !forcedDeletions.has(id)),
+    );
+  },
   async "drops-protection"({ change: { base, root } }) {
     return (await import("./protections.ts")).droppedProtections(base.root, root);
   },
@@ -115,7 +131,7 @@ export async function review(
   ports: ControlPorts,
   caller: ChangeCaller,
   wanted: WorkingCopy,
-  { isForced = false, strictness = "usual" }: ReviewOptions = {},
+  { isForced = false, strictness = "usual", forcedDeletions = new Set() }: ReviewOptions = {},
 ): Promise<Reviewed> {
   const [rules, { base }] = [POLICY[caller], wanted];
   const turns = withTurnsOf(base.root, wanted.root);
@@ -133,6 +149,7 @@ export async function review(
       rule,
       isRefusing,
       strictness,
+      forcedDeletions,
       endedTurns: turns.ended,
       said: findings,
       stopsFirst,

@@ -23,7 +23,11 @@ export function reviewIn(
   change: WorkingCopy,
   isForced = shell.switches.force,
 ): Promise<Reviewed> {
-  return review(shell.ports, caller, change, { isForced, strictness: strictnessOf(shell) });
+  return review(shell.ports, caller, change, {
+    isForced,
+    strictness: strictnessOf(shell),
+    forcedDeletions: shell.forcedDeletions,
+  });
 }
 
 export function reportFindings(shell: Shell, findings: readonly GuardMessage[]): void {

@@ -42,8 +42,9 @@ const remove: Command = {
   max: Number.POSITIVE_INFINITY,
   help: `
 Deletes objects by id. Constraints on a deleted resource are deleted as well, or shortened if they also
-apply to other resources. The members of a deleted group or clone are kept. Running resources, except
-groups, must be stopped first; it waits for one that is still stopping.`,
+apply to other resources. The members of a deleted group or clone are kept. Running resources must be
+stopped first; it waits for one that is still stopping. A running group can be deleted if the same commit
+ties its members together again, by another group or by a colocation and an order.`,
   async run(shell, words) {
     const { root } = await shell.workingCopy();
     const modern = isModernCib(root);
@@ -52,15 +53,12 @@ groups, must be stopped first; it waits for one that is still stopping.`,
     const held = new Map(
       force || !shell.ports.cib.live ? [] : await heldByRunning(shell.ports, root, ids),
     );
-    // If another object is refused, the user has not meant the members to run on.
+    if (force) for (const id of ids) shell.forcedDeletions.add(id);
+    // The commit judges a group, since its members can be grouped again until then. But if another object is refused, the user has not
+    // meant the members to run on.
     const groups = [...held.keys()].map((id) => findObject(root, id));
-    if (groups.every((one) => one?.kind.word === "group" && one.container === undefined)) {
-      for (const id of held.keys())
-        shell.warn(
-          `the members of ${id} keep running, but nothing keeps them together or in order any more`,
-        );
+    if (groups.every((one) => one?.kind.word === "group" && one.container === undefined))
       held.clear();
-    }
     for (const [id, resource] of held) shell.error(stillRunningText(resource, id));
     const change = deleteObjects(
       root,

@@ -260,6 +260,7 @@ const refresh: Command = {
       return true;
     }
     shell.copy = openCopy(await shell.ports.cib.queryConfiguration());
+    shell.forcedDeletions.clear();
     shell.failedLines.forgetCopy();
     return true;
   },

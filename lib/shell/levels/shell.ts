@@ -108,6 +108,8 @@ export class Shell {
   exit: ExitCode = Exit.ok;
   /** True if changes were planned in this level: from then on only `commit` writes them, not the end of a script. */
   hasPlanned = false;
+  /** What `delete --force` has taken out of the working copy. */
+  readonly forcedDeletions = new Set<string>();
   /** True once the user has quit. */
   hasQuit = false;
   /** True while leaving a level that was entered only for one command (`configure primitive …` at the top level). */
@@ -164,6 +166,7 @@ export class Shell {
   async workingCopy(): Promise<WorkingCopy> {
     if (this.copy === undefined || !(this.isCopyNew || isChanged(this.copy))) {
       this.copy = openCopy(await this.ports.cib.queryConfiguration());
+      this.forcedDeletions.clear();
     }
     this.isCopyNew = false;
     return this.copy;

@@ -21,6 +21,7 @@ const CHANGES = {
   "ends-turn": [`${DB}; attr b standby=YES quorate-maintain={}`, `${DB}; attr b standby=off`],
   "drops-running": [`${DB}; ${WEB}; run db a`, WEB],
   "renames-running": [`${DB}; run db a`, WEB],
+  "parts-group": [`${DB}; ${WEB}; group g db web; run db a; run web a`, `${DB}; ${WEB}`],
   "drops-protection": [`${DB}; location drbd-fence-by-handler-db db -inf: b`, DB],
   "loses-secret": [dummy("db", "params passwd=lrm://"), dummy("web", "params passwd=lrm://")],
   "lacks-fencing": [
@@ -32,16 +33,16 @@ const CHANGES = {
 };
 
 const TABLE = `
-load     -      keep  force  -       warn  -      -       -       -
-commit   -      keep  -      -       -     warn   -       force   warn
-shadow   -      keep  warn   -       warn  warn   -       warn    warn
-setting  -      warn  -      -       -     -      -       -       warn
-verb     -      warn  -      -       -     -      -       -       -
-apply    force  keep  stop   -       warn  force  -       force   warn
-service  force  keep  stop   -       -     -      force   -       force
-history  warn   keep  stop   refuse  warn  warn   -       warn    warn
-web      warn   keep  warn   refuse  warn  warn   refuse  refuse  warn
-own      -      -     -      -       -     -      -       -       -`;
+load     -      keep  force  -       -       warn  -      -       -       -
+commit   -      keep  -      -       force   -     warn   -       force   warn
+shadow   -      keep  warn   -       warn    warn  warn   -       warn    warn
+setting  -      warn  -      -       -       -     -      -       -       warn
+verb     -      warn  -      -       -       -     -      -       -       -
+apply    force  keep  stop   -       force   warn  force  -       force   warn
+service  force  keep  stop   -       -       -     -      force   -       force
+history  warn   keep  stop   refuse  warn    warn  warn   -       warn    warn
+web      warn   keep  warn   refuse  refuse  warn  warn   refuse  refuse  warn
+own      -      -     -      -       -       -     -      -       -       -`;
 
 const cells = TABLE.trim()
   .split("\n")

@@ -215,11 +215,7 @@ test.each<[string, Setting, Effects]>([
 test.each([
   ["node delete gone", {}, refused("node gone not found in the CIB")],
   ["node ls", {}, { out: expect.stringMatching(/fence.*standby/s) }],
-  [
-    "configure delete site",
-    { running: { site: "b", web: "b" } },
-    { changes: ["-site"], err: expect.stringContaining("keep running") },
-  ],
+  ["configure delete site", { running: { site: "b", web: "b" } }, { changes: ["-site"] }],
   ["configure delete site web", { running: { site: "b", web: "b" } }, refused("site is running")],
   ["ra info cluster", {}, { out: expect.stringContaining("stonith-enabled (boolean, [true])") }],
   [

@@ -6,17 +6,22 @@
 import { table } from "../base/table.ts";
 import {
   attr,
+  child,
   element,
   idOf,
   mapElements,
   withAttr,
+  withChild,
   withChildren,
   type XmlElement,
 } from "../base/xml/node.ts";
+import { nvpairValue } from "../pacemaker/cib/attributes.ts";
 import { elementsIn } from "../pacemaker/cib/comments.ts";
 import { appendToSection, sectionOf } from "../pacemaker/cib/document.ts";
 import { referencesOf } from "../pacemaker/cib/forms.ts";
+import { withNvpair } from "../pacemaker/cib/properties.ts";
 import { RESOURCE_ELEMENTS } from "./language/group.ts";
+import { collectIds, freeId } from "./language/ids.ts";
 import { kindOfElement } from "./language/kinds.ts";
 import type { Edit, EditMessage } from "./message.ts";
 import {
@@ -266,6 +271,24 @@ function simpleForm(
   return element(constraint.name, attrs, others);
 }
 
+/** Returns the members that a deleted container leaves. Those of a stopped group would start, each on any node. */
+function membersLeft(root: XmlElement, { element: el, container }: ConfigObject): XmlElement[] {
+  const members = el.children.filter((c) => RESOURCE_ELEMENTS.has(c.name));
+  const roleOf = (one?: XmlElement) => one && nvpairValue(one, "meta_attributes", "target-role");
+  const isStopped = (roleOf(el) ?? roleOf(container))?.toLowerCase() === "stopped";
+  if (el.name !== "group" || members.length < 2 || !isStopped) return members;
+  const taken = collectIds(root);
+  return members.map((member) => {
+    if (roleOf(member) !== undefined) return member;
+    const id = freeId(`${idOf(member)}-meta_attributes`, taken);
+    const isPlain = (set: XmlElement): boolean =>
+      set.name === "meta_attributes" && set.attrs.has("id") && child(set, "rule") === undefined;
+    return withChild(member, isPlain, (set = element("meta_attributes", { id })) =>
+      withNvpair(set, freeId(`${idOf(set)}-target-role`, taken), "target-role", "Stopped"),
+    );
+  });
+}
+
 /** Deletes one object and everything that depends on it. */
 function deleteOne(root: XmlElement, found: ConfigObject): Edit {
   const { element: el, id, kind } = found;
@@ -277,7 +300,7 @@ function deleteOne(root: XmlElement, found: ConfigObject): Edit {
     return kind.word === "role" ? dropRole(next, id) : { root: next, messages: [] };
   }
   if (kind.word === "rsc_template") return deleteTemplate(root, found);
-  const members = el.children.filter((c) => RESOURCE_ELEMENTS.has(c.name));
+  const members = membersLeft(root, found);
   let next = withObject(root, el, undefined);
   const messages: EditMessage[] = [];
   const first = members[0];

@@ -59,3 +59,14 @@ test.each([
   expect(hasGroup).toBe(false);
   expect(err).toMatch(/WARNING: .*this deletes the running group shop/);
 });
+
+test("the members of a stopped group stay stopped when it is deleted", async () => {
+  const cluster = new MemoryCluster();
+  const lines = ["primitive disk lsb:httpd", "primitive db lsb:httpd meta priority=1"];
+  await cluster.run("configure", ...lines, "group shop disk db meta target-role=Stopped");
+  expect(await cluster.run("configure", "delete shop")).toBe(true);
+  expect(cluster.xml().match(/id="\S+" name="target-role" value="Stopped"/g)).toEqual([
+    'id="disk-meta_attributes-target-role" name="target-role" value="Stopped"',
+    'id="db-meta_attributes-target-role" name="target-role" value="Stopped"',
+  ]);
+});

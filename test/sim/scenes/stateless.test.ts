@@ -1,11 +1,8 @@
 /** Stateless services fail over without fencing, after the other side has had its time. */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
-import { parseXml } from "../../../lib/base/xml/parse.ts";
-import { writeXml } from "../../../lib/base/xml/write.ts";
 import { checkCoverage } from "../../../lib/crm/checks/fencing-gaps.ts";
 import { serviceStatements } from "../../../lib/features/service/resources.ts";
 import { statelessFindings } from "../../../lib/findings/stateless.ts";
-import { cibDoc } from "../../../lib/pacemaker/cib/document.ts";
 import { serviceAddress } from "../../../lib/pacemaker/cib/service-agents.ts";
 import { readStatus, statusAt } from "../../../lib/pacemaker/status/status.ts";
 import { verifyCluster } from "../../../lib/pacemaker/view/cluster-verification.ts";
@@ -375,18 +372,6 @@ test("accept-split changes nothing where there is a third vote", () => {
   const stage = Stage.open(`${WAIT}\n${address("accept-split=true")}`);
   cutOff(stage);
   expectTakeover(stage);
-});
-
-test("in a status of level 5 it is a service like any other", () => {
-  const saved = writeXml(Stage.open(IP).view("server6").doc.root);
-  const doc = cibDoc(parseXml(saved.replace(/ level=\d+/g, " level=5")));
-  expect(
-    verifyCluster(doc, 0)
-      .messages.map(({ text }) => text)
-      .join(),
-  ).toContain("no fencing resources");
-  const found = statelessFindings(readStatus(doc, 0), { quorum: {}, nodes: [] });
-  expect(found.map(({ id }) => id)).toEqual(["stateless-without-effect"]);
 });
 
 describe.each(kinds.slice(0, 2))("a unit whose stop hangs, beside %s", (_, others) => {

@@ -323,10 +323,9 @@ export function beginsLater(reader: StatusReader, p: Progress, op: Operation): b
 function readExpected(p: Progress, { expectedRc }: Operation): void {
   if (expectedRc === AgentRc.ok) setActive(p.resource);
   else if (expectedRc === AgentRc.promoted) p.resource.role = Role.promoted;
-  else if (expectedRc === AgentRc.notRunning && p.resource.role > Role.stopped) {
-    p.resource.role = Role.stopped;
-    clearPastFailures(p);
-  }
+  else if (p.resource.role > Role.stopped) p.resource.role = Role.stopped;
+  else return;
+  clearPastFailures(p);
 }
 
 function readPending(reader: StatusReader, p: Progress, op: Operation): void {

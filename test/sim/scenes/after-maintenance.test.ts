@@ -273,6 +273,92 @@ test("a parameter that was changed in maintenance restarts each instance", () =>
   expect(actions.filter((one) => one.startsWith("start")).length).toBe(3);
 });
 
+const SPARE = `${LED.replace("promotable=true", "promotable=true clone-max=2")}
+location one led 50: server6
+location other led 50: server7`;
+
+test("a primary is found on a node that has had no instance", () => {
+  const stage = Stage.open(SPARE);
+  const { agents, now } = stage.world;
+  expect(stage.hostsOf("p1")).toBe("server6 server7");
+  step(stage, ON);
+  agents.die(now, 7, "p1");
+  agents.startByHand(8, "p1", true);
+  OFF(stage);
+  stage.pass(20);
+  expect([agents.nodesOf("p1").length, agents.promotedOn("p1").length]).toEqual([2, 1]);
+});
+
+test("nothing is promoted beside such an instance if it has to reload", () => {
+  const stage = Stage.open(LED);
+  const { agents } = stage.world;
+  step(stage, ON);
+  stage.world.crash(stage.node("server7"));
+  stage.pass(15);
+  agents.startByHand(8, "p1", true);
+  step(stage, configuring(LED.replace("Stateful", "Stateful params fake=b")));
+  const actions = actionsOn(stage, "p1");
+  const note = agents.durationOf;
+  agents.durationOf = (run, id) =>
+    note(run, id) ?? (id === 8 && run.action === "monitor" ? 2000 : undefined);
+  let most = 0;
+  agents.watch.acted = () => {
+    most = Math.max(most, agents.promotedOn("p1").length);
+  };
+  OFF(stage);
+  stage.pass(30);
+  expect([most, agents.promotedOn("p1").length]).toEqual([1, 1]);
+  expect(actions.filter((one) => /^(reload-agent|start) 8/.test(one)).length).toBe(1);
+});
+
+test.each([
+  ["maintenance-mode", ON, OFF],
+  [
+    "is-managed",
+    configuring("rsc_defaults is-managed=false"),
+    configuring("rsc_defaults is-managed=true"),
+  ],
+])(
+  "after %s, a replica that has once failed goes on, and its next failure counts",
+  (_, on, off) => {
+    const stage = Stage.open(LED);
+    const fail = () => step(stage, () => stage.world.agents.die(stage.world.now, 8, "p1"));
+    fail();
+    const actions = actionsOn(stage, "p1");
+    step(stage, on);
+    step(stage, off);
+    expect(actions.splice(0).sort()).toEqual(["probe 6", "probe 8"]);
+    fail();
+    expect(actions).toEqual(["stop 8", "start 8"]);
+  },
+);
+
+test("a probe that fails on a node that leaves in maintenance has no consequences", () => {
+  const stage = Stage.open(BASE);
+  step(stage, ON);
+  stage.world.agents.broken.add("8 db monitor");
+  const actions = actionsOn(stage);
+  step(stage, () => stage.world.terminate(stage.node("server8")));
+  OFF(stage);
+  stage.pass(30);
+  expect(actions).toEqual(["probe 8", "probe 6"]);
+  expect(stage.world.power.calls).toEqual([]);
+});
+
+test("nothing starts without what it needs, if that was stopped by hand", () => {
+  const disk = "primitive disk ocf:pacemaker:Dummy op monitor interval=2s\ngroup shop disk db";
+  const stopped = db().replace("meta", "meta target-role=Stopped");
+  const stage = Stage.open(`${DEVICE}\n${stopped}\n${disk}\n${HOME}`);
+  const { agents } = stage.world;
+  step(stage, ON);
+  agents.die(stage.world.now, Number(stage.hostsOf("disk").at(-1)), "disk");
+  step(stage, configuring(db()));
+  const starts: string[] = [];
+  agents.watch.acted = (_, resource, action) => action === "start" && starts.push(resource);
+  step(stage, OFF);
+  expect(starts).toEqual(["disk", "db"]);
+});
+
 /** Makes the agent find only what was started with the same `state`. Returns the stops and starts with their values. */
 function byState(stage: Stage): string[] {
   const seen: string[] = [];

@@ -9,9 +9,11 @@ import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { sectionOf } from "../../cib/document.ts";
 import { mentions } from "../../cib/meta.ts";
 import { isKnownDown, lastEntry, mayBePromoted } from "../../status/activity.ts";
+import { withNeeded } from "../../status/dependencies.ts";
 import { OpStatus } from "../../status/history.ts";
 import type { ResourceState } from "../../status/state.ts";
-import { leavesOf, topOf } from "../../status/tree.ts";
+import { leavesOf, topOf, withoutInstance } from "../../status/tree.ts";
+import { allHistories } from "../../status/unreached.ts";
 import type { Claims } from "../claims/claims.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
@@ -168,40 +170,78 @@ export class Unmanaged {
   /** @param mustStop what is known to run stops anyway, and must not wait for a probe */
   doubts(mustStop: boolean): readonly Doubt[] {
     this.update();
-    return nodeStates(this.context.doc).flatMap((state) => {
+    const { doc } = this.context;
+    let needed: ReadonlySet<string> | undefined;
+    const isNeeded = (id: string): boolean => {
+      needed ??= this.neededByStopped();
+      return needed.has(withoutInstance(id));
+    };
+    return nodeStates(doc).flatMap((state) => {
       const node = nameIn(state);
+      const keepsHistory = this.keepsHistory(node);
       return [...(this.outdated.get(node.id) ?? [])].flatMap((resource): readonly Doubt[] => {
         const history = historyIn(state, resource);
         if (history === undefined || !this.isDue(resource, node)) return [];
-        if (isKnownDown(history)) return [{ cause: "was-unmanaged", node, resource }];
-        const cause = mustStop ? undefined : this.doubtAboutCopy(history, node);
-        return cause === undefined ? [] : [{ cause, node, resource }];
+        const isManaged = this.isManagedOn(resource, node);
+        const doubt: Doubt = { cause: "was-unmanaged", node, resource };
+        if (isKnownDown(history)) return isManaged || keepsHistory ? [doubt] : [];
+        if (mustStop || !this.isInReach(node) || !isRunning(history)) return [];
+        if (isManaged && this.mayHaveMoved(history, node))
+          return [{ ...doubt, cause: "may-have-moved" }];
+        // Its monitor would find out too, but a plan would act sooner.
+        const isReliedOn =
+          !isManaged || this.mayHaveOtherRole(resource, history) || isNeeded(resource);
+        return isReliedOn && keepsHistory ? [doubt] : [];
       });
     });
   }
 
-  /** Where a resource is believed to run, its monitor finds out whether it does. A probe comes first only if a plan would act sooner. */
-  private doubtAboutCopy(history: XmlElement, node: NodeName): Doubt["cause"] | undefined {
-    const { doc, settings } = this.context;
-    const id = idOf(history);
-    const primitive = this.configured && settings.primitive(id);
-    if (!this.isInReach(node) || !isRunning(history) || primitive === undefined) return undefined;
-    if (!this.isManagedOn(id, node)) return "was-unmanaged";
-    const { clone, promotable } = topOf(primitive);
-    const copies = nodeStates(doc)
+  /** Returns whether a probe without news leaves the history as it is. That of 0.7.0 does not (executor/repeated-probes.ts). */
+  private keepsHistory({ uname }: NodeName): boolean {
+    const { context, membership } = this;
+    const nodeId = membership.nodeIdOf(hostOf(context.doc, uname) ?? uname) ?? -1;
+    return membership.statementOf(nodeId)?.version === context.config.program.version;
+  }
+
+  private copiesOf(id: string): readonly XmlElement[] {
+    return nodeStates(this.context.doc)
       .map((state) => historyIn(state, id))
       .filter(isRunning);
-    const isPrimary = promotable && mayBePromoted(history);
+  }
+
+  /** Returns the primitives that are needed by one which runs nowhere, and so may be about to start. */
+  private neededByStopped(): ReadonlySet<string> {
+    const { configured } = this;
+    if (configured === undefined) return new Set();
+    const running = new Set(allHistories(this.context.doc).filter(isRunning).map(idOf));
+    const stopped = [...servicesIn(configured).keys()].filter((id) => !running.has(id));
+    return withNeeded(configured.status, stopped.map(withoutInstance));
+  }
+
+  private hasTooManyPrimaries(id: string): boolean {
+    const { clone } = topOf(this.context.settings.primitive(id)!);
+    return this.copiesOf(id).filter(mayBePromoted).length > (clone?.promotedMax ?? 1);
+  }
+
+  /** Returns whether an instance may have another role than the plan assumes for its promotions. */
+  private mayHaveOtherRole(id: string, history: XmlElement): boolean {
+    const { promotable } = topOf(this.context.settings.primitive(id)!);
+    return promotable && (!mayBePromoted(history) || this.hasTooManyPrimaries(id));
+  }
+
+  /** Returns whether a resource is known on too many nodes, so that this copy may be the one that somebody has moved away. */
+  private mayHaveMoved(history: XmlElement, node: NodeName): boolean {
+    const { settings } = this.context;
+    const id = idOf(history);
+    const primitive = settings.primitive(id)!;
+    const { clone, promotable } = topOf(primitive);
     const isOneTooMany =
-      copies.length > (clone === undefined || primitive.unique ? 1 : clone.max) ||
-      (isPrimary && copies.filter(mayBePromoted).length > (clone?.promotedMax ?? 1));
-    if (!isOneTooMany && (!promotable || isPrimary)) return undefined;
-    // A probe would record the new parameters, and so undo the restart that they need.
-    const host = settings.configured.status.nodes.find((one) => one.id === node.id);
-    const attributes = settings.parameters(id, host);
+      this.copiesOf(id).length > (clone === undefined || primitive.unique ? 1 : clone.max) ||
+      (promotable && mayBePromoted(history) && this.hasTooManyPrimaries(id));
     const { config } = primitive;
-    if (config.kind !== "primitive" || !ranWith(history, { ...config, attributes }))
-      return undefined;
-    return isOneTooMany ? "may-have-moved" : "was-unmanaged";
+    if (!isOneTooMany || config.kind !== "primitive") return false;
+    // A probe from scratch would record new parameters, and so undo the restart that they need.
+    const host = settings.configured.status.nodes.find((one) => one.id === node.id);
+    return ranWith(history, { ...config, attributes: settings.parameters(id, host) });
   }
 }

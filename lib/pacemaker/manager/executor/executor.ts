@@ -46,6 +46,7 @@ import { fallOf } from "./misses.ts";
 import { announcesOwnEnd, overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
 import { type ExecutorPort, type JobEnd, timerOf } from "./port.ts";
 import { RecurringOperations } from "./recurring.ts";
+import { lastResult, withHistoryKept } from "./repeated-probes.ts";
 import {
   type ExecutorCommand,
   isAwaited,
@@ -145,6 +146,7 @@ export class Executor {
    */
   accept(operation: AgentOperation, timeoutMs: Millis, onFail: string, former?: Launch): void {
     const resource = this.resource(operation);
+    const history = probes(operation) ? historyIn(this.lrm, resource.id) : undefined;
     if (probes(operation)) this.forgetPast(resource.id, keyOutsidePlans(operation));
     if (isRecorded(operation.operation))
       this.record(pendingUpdate(operation, this.context.epoch()));
@@ -162,7 +164,8 @@ export class Executor {
     if (isUrgent && announcesOwnEnd(operation)) this.recurring.putOff(resource);
     const command = this.command(resource.prepared(operation), timeoutMs, onFail);
     if (former !== undefined && probes(operation))
-      command.nextProbe = formerProbe(operation, former);
+      command.nextProbe = formerProbe(command.operation, former);
+    command.replaced = history && lastResult(history);
     if (operation.intervalMs > 0) {
       this.recurring.add(resource, command);
     } else if (operation.operation !== "monitor" && operation.operation !== "notify") {
@@ -424,8 +427,9 @@ export class Executor {
   }
 
   /** Records the result of a command and starts the next one. */
-  private done(resource: LocalResource, command: ExecutorCommand, outcome: Outcome): void {
+  private done(resource: LocalResource, command: ExecutorCommand, result: Outcome): void {
     const { operation } = command;
+    const outcome = withHistoryKept(this.port, command, result);
     resource.ended(operation, outcome);
     // No stop follows that would end the monitors of a resource that was stopped by hand.
     for (const [name, one] of probes(operation) && !resource.isRunning ? resource.recurring : [])
@@ -471,7 +475,8 @@ export class Executor {
     const outcome = operation.intervalMs > 0 ? afterEarlierRuns(result, before) : result;
     const recorded = this.resources.get(operation.resource)?.recorded(operation, outcome);
     const isStopped = provesStopped({ ...operation, ...outcome });
-    const plain = historyUpdate(recorded ?? operation, outcome, this.metadata.of(operation));
+    const made = historyUpdate(recorded ?? operation, outcome, this.metadata.of(operation));
+    const plain = outcome.confirms ?? made;
     // What may run on a remote node is stored, and ends only with a proof (rule 25).
     const isIgnored = operation.operation === "stop" && onFail === "ignore" && !this.port.remote;
     const entries = isIgnored && !isStopped ? withIgnored(plain) : plain;

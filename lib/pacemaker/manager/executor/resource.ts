@@ -5,11 +5,12 @@
 
 import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
+import type { XmlElement } from "../../../base/xml/node.ts";
 import { OpStatus } from "../../status/history.ts";
 import { AWAITED_DELAY_MS } from "../../status/operations.ts";
 import { provesStopped } from "../activity.ts";
 import type { Launch } from "../claims/things.ts";
-import type { AgentOperation, Outcome } from "../operations/history.ts";
+import { type AgentOperation, type Outcome, probes } from "../operations/history.ts";
 import { integerIn } from "../parse.ts";
 
 /** Operations whose parameters a later stop uses; of monitors, only probes. */
@@ -26,6 +27,8 @@ export interface ExecutorCommand {
   nextProbe?: AgentOperation | undefined;
   /** Of that second probe: what the first has found. */
   readonly firstProbe?: { readonly operation: AgentOperation; readonly outcome: Outcome };
+  /** Of a probe: the history with only the entry that it has replaced. */
+  replaced?: XmlElement | undefined;
   readonly queuedAt: Millis;
   /** A start delay holds back this command, and all behind it, until then. */
   readonly notBefore: Millis;
@@ -115,9 +118,10 @@ export class LocalResource {
     return [...single, ...unreported.map(({ command }) => command)].map((c) => c.operation.key);
   }
 
-  /** Returns an operation as it has to be carried out: a stop gets the agent and the parameters with which the resource runs. */
+  /** Returns an operation as it has to be carried out: a stop, or a probe that expects the resource to run, gets the agent and the parameters with which it does. */
   prepared(operation: AgentOperation): AgentOperation {
-    if (operation.operation !== "stop" || this.begun === undefined) return operation;
+    const confirms = probes(operation) && operation.targetRc !== Exit.notRunning && this.isRunning;
+    if ((operation.operation !== "stop" && !confirms) || this.begun === undefined) return operation;
     return withLaunch(operation, this.begun);
   }
 

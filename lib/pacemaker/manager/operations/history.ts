@@ -49,6 +49,8 @@ export interface Outcome extends AgentResult {
   readonly aheadMs?: number;
   /** Of a stop that goes on after its `stop-wait`: how long it can take in all. Its true result follows, with 0. */
   readonly endsWithinMs?: number;
+  /** Of a probe that has brought no news: the history with the entry that it has replaced, which is recorded again. */
+  readonly confirms?: XmlElement;
 }
 
 export function isProbe(action: GraphAction): boolean {

@@ -30,7 +30,7 @@ function listedIn(name: string): (rsc: Rsc, node: Node) => boolean {
 /** The resource may be active on this node. */
 const isDemanded = listedIn(MUST_PROBE);
 /** What is known of it there may no longer be true. */
-const isOutdated = listedIn(PROBE_AGAIN);
+export const isOutdated: (rsc: Rsc, node: Node) => boolean = listedIn(PROBE_AGAIN);
 
 export function scheduleProbes(plan: Plan): void {
   const { startupProbes } = plan.options;

@@ -2,9 +2,9 @@
 import { MUST_PROBE } from "../../status/activity.ts";
 import { Discovery } from "../../status/node-table.ts";
 import { Role } from "../../status/roles.ts";
-import { leavesOf } from "../../status/tree.ts";
+import { isActive, leavesOf } from "../../status/tree.ts";
 import { makeNotifications } from "../actions/notify.ts";
-import { byNumber } from "../actions/probes.ts";
+import { byNumber, isOutdated } from "../actions/probes.ts";
 import { Task } from "../actions/task.ts";
 import {
   addAsDependent,
@@ -125,7 +125,9 @@ function isPlannedOn(instance: Rsc, node: Node): boolean {
 function instanceToProbe(clone: Rsc, node: Node): Rsc | undefined {
   let planned: Rsc | undefined;
   for (const instance of clone.children) {
-    if (isKnownOn(instance, node)) return instance;
+    // Once all instances are taken, a further history gets a removed one, which is never probed.
+    const isSpare = instance.removed && leavesOf(instance).some((leaf) => isOutdated(leaf, node));
+    if (isKnownOn(instance, node) && !(isSpare && !isActive(instance, false))) return instance;
     if (planned === undefined && isPlannedOn(instance, node)) planned = instance;
   }
   return planned ?? clone.children[0];

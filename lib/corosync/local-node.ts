@@ -15,7 +15,7 @@ import {
 import type { CorosyncConfig } from "./conf/config.ts";
 import type { NodeConfig } from "./conf/nodes.ts";
 import { LINKS } from "./conf/nodes.ts";
-import { automaticNodeId } from "./settings.ts";
+import { automaticNodeId, derivedNodeId } from "./settings.ts";
 
 /** An address of this host. */
 export interface LocalAddress {
@@ -68,9 +68,6 @@ function findByNetwork(
   return matching.find((a) => usedBefore(automaticNodeId(a.address, clearHighBit))) ?? matching[0];
 }
 
-/** knet has 16 bits for a node id. */
-const KNET_IDS = 0x10000;
-
 const FAMILY_WORDS = { ipv4: "IPv4", ipv6: "IPv6", "ipv4-6": "IP", "ipv6-4": "IP" } as const;
 
 /**
@@ -112,8 +109,7 @@ export function resolveNodes(
       const text = `${file}:${node.line}: ring0_addr ${address} is an IPv6 address: the node needs a nodeid`;
       return reject("no-node-id", text);
     }
-    const derived = automaticNodeId(address, totem.clear_node_high_bit);
-    const nodeId = node.nodeId ?? (totem.transport === "knet" ? derived % KNET_IDS : derived);
+    const nodeId = node.nodeId ?? derivedNodeId({ totem }, address);
     if (
       totem.transport === "knet" &&
       (nodeId === 0 || nodes.some((one) => one.nodeId === nodeId))

@@ -3,6 +3,8 @@
  * run, and one of two marks that it was encrypted; daemon/corosync/encryption-record.ts writes them. corosync 1 and 2 put an address
  * into the name of their file, so theirs do not count.
  */
+import { isIpv4 } from "../../base/ip-address.ts";
+import { derivedNodeId } from "../settings.ts";
 import type { CorosyncConfig } from "./config.ts";
 
 export const RING_BYTES = 8;
@@ -16,7 +18,7 @@ export const MARKED_RING_BYTES: number = RING_BYTES + 1;
 /** This empty file is the mark for encryption that corosync.conf asks for. It counts once that entry is deleted. */
 export const ENCRYPTED_MARK = "encrypted";
 
-/** Ids that come from addresses are at least this large. */
+/** Ids that come from whole addresses are at least this large. */
 const LOWEST_AUTOMATIC_ID = 2 ** 24;
 
 export interface StateFile {
@@ -26,9 +28,18 @@ export interface StateFile {
 }
 
 /** The sample cluster of Debian's corosync leaves a ring number too, which says nothing about this file. */
+const SAMPLE_ID = 1;
+
+/** An automatic id need not be that of a present address: the host can have had another one. */
 function canBeOwnId({ totem, nodes }: CorosyncConfig, id: number): boolean {
-  const given = [totem.nodeid, ...nodes.map(({ nodeId }) => nodeId)].flatMap((one) => one ?? []);
-  return given.length > 0 ? given.includes(id) : id >= LOWEST_AUTOMATIC_ID;
+  const isShortened = totem.transport === "knet" || totem.clear_node_high_bit;
+  const isAutomatic = isShortened ? id > SAMPLE_ID : id >= LOWEST_AUTOMATIC_ID;
+  if (nodes.length === 0) return totem.nodeid === undefined ? isAutomatic : id === totem.nodeid;
+  return nodes.some(({ nodeId, address }) => {
+    if (nodeId !== undefined) return id === nodeId;
+    if (id !== SAMPLE_ID) return isAutomatic;
+    return isIpv4(address) ? id === derivedNodeId({ totem }, address) : isShortened;
+  });
 }
 
 /** Returns true only for a file that encrypts by default. @param filesIn lists a folder */

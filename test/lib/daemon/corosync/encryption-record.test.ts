@@ -40,6 +40,26 @@ test.each([
   expect(ranInClearText(configOf("secauth: on"), filesIn)).toBe(false);
 });
 
+const members = (ring: number, ...hosts: readonly string[]): string =>
+  `interface {\nringnumber: ${ring}\n${hosts.map((host) => `member {\nmemberaddr: ${host}\n}\n`).join("")}}\n`;
+const UNICAST = "transport: udpu\n";
+const TWO_RINGS = `${UNICAST}rrp_mode: passive\n${members(1, "10.1.0.1", "10.1.0.2")}`;
+const HIGH_NETWORK = "clear_node_high_bit: yes\ninterface {\nbindnetaddr: 128.0.0.0\n}\n";
+
+test.each([
+  ["two rings", TWO_RINGS + members(0, "10.0.12.6", "10.0.12.7"), 0x0c06, true],
+  ["two rings with low addresses", TWO_RINGS + members(0, "10.0.0.1", "10.0.0.2"), 1, true],
+  ["two rings with names", TWO_RINGS + members(0, "one", "two"), 0x0c06, true],
+  ["two rings, after Debian's sample", TWO_RINGS + members(0, "10.0.0.6", "10.0.0.7"), 1, false],
+  ["members and an unused nodeid", `${UNICAST}nodeid: 7\n${members(0, "10.0.0.1")}`, ID, true],
+  ["members, after a change of address", UNICAST + members(0, "10.0.0.9"), ID, true],
+  ["an address without its high bit", HIGH_NETWORK, 5, true],
+])("the ring number is found under the id that the node has with %s", (_, totem, id, expected) => {
+  const text = `totem {\nversion: 2\n${totem}}\nsystem {\nstate_dir: ${folder}\n}\n`;
+  writeFileSync(join(folder, `ringid_${id}`), new Uint8Array(8));
+  expect(ranInClearText(readConfig(text, "f").config!, filesIn)).toBe(expected);
+});
+
 test.each<[readonly string[], boolean, number]>([
   [[""], false, 9],
   [["secauth: on"], false, 8],

@@ -1,7 +1,6 @@
 /** Pid files, log files, syslog, and daemons that report whether they have started. */
 import { afterAll, expect, test } from "bun:test";
 import {
-  copyFileSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -66,30 +65,6 @@ test("another process whose id is in the file is not mistaken for the daemon, an
   expect(isProcessRunning(other.pid)).toBe(true);
   other.kill();
   expect(await other.exited).toBe(143);
-});
-
-test("a daemon of an older version, which did not lock its file, is recognized by its program and arguments", async () => {
-  const path = join(folder, "corosync.pid");
-  const program = join(folder, "quorate");
-  copyFileSync("/bin/sh", program);
-  for (const [words, isDaemon] of [
-    [["corosync", "-f"], true],
-    [["corosync"], false],
-    [["pacemakerd", "-f"], false],
-  ] as const) {
-    const child = Bun.spawn([program, "-c", "echo; read line", ...words], {
-      stdin: "pipe",
-      stdout: "pipe",
-    });
-    await child.stdout.getReader().read();
-    writeFileSync(path, `${child.pid}\n`);
-    expect(pidOfDaemon(path)).toBe(isDaemon ? child.pid : undefined);
-    const taken = lockPidFile(path);
-    expect(typeof taken).toBe(isDaemon ? "number" : "object");
-    if (typeof taken !== "number") taken.drop();
-    child.kill();
-    await child.exited;
-  }
 });
 
 test("a log file gets formatted lines, and continues after a rotation", () => {

@@ -15,6 +15,7 @@ const BLOCKED_SCRIPTS: Readonly<Record<string, string>> = {
   "error-then-ok": BLOCKED,
   "group-dup-member": BLOCKED,
   "group-missing-member": "Differs: a script commits no group that lacks a member",
+  "location-same-id-twice": `${BLOCKED}; two different objects have one id`,
   "modgroup-bad-sub": BLOCKED,
   "modgroup-not-group": BLOCKED,
   "monitor-cmd-bad-role": BLOCKED,

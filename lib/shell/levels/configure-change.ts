@@ -81,14 +81,18 @@ const rename: Command = {
   max: 2,
   help: "Changes the id of an object and all references to it. Nodes and running resources cannot be renamed.",
   async run(shell, [from = "", to = ""]) {
-    const { root } = await shell.workingCopy();
+    const { base, root } = await shell.workingCopy();
     const found = findObject(root, from);
     if (found === undefined) {
       const isRenamed = findObject(root, to) !== undefined;
       throw new (isRenamed ? AlreadyDone : LanguageError)(`object ${from} does not exist`);
     }
     checkId(to);
-    if (isIdInUse(root, to)) throw idInUse(root, found.kind, to);
+    if (isIdInUse(root, to)) {
+      const error = idInUse(root, found.kind, to);
+      // A second run has defined the object again under its first name, and would commit it as a second copy.
+      throw findObject(base.root, from) ? error : new LanguageError(...error.lines);
+    }
     if (found.kind.word === "node" || found.kind.word === "fencing_topology") {
       throw new LanguageError(`a ${found.kind.word} cannot be renamed`);
     }

@@ -2,6 +2,7 @@
 
 import { table } from "../../base/table.ts";
 import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
+import { writeXml } from "../../base/xml/write.ts";
 import { providerLookup } from "../../crm/agent-name.ts";
 import { checkChangedSettings } from "../../crm/checks/settings.ts";
 import { addMonitor, createObject, idInUse, parseContext, USUAL_STYLE } from "../../crm/edit.ts";
@@ -11,7 +12,7 @@ import { lowerKeywords } from "../../crm/language/keywords.ts";
 import type { ObjectKind } from "../../crm/language/kind.ts";
 import { kindOfWord, kinds } from "../../crm/language/kinds.ts";
 import { showObject } from "../../crm/language/show.ts";
-import { type Draft, LanguageError } from "../../crm/language/syntax.ts";
+import { AlreadyDone, type Draft, LanguageError } from "../../crm/language/syntax.ts";
 import { readXmlObject } from "../../crm/language/xml-object.ts";
 import { putObject } from "../../crm/merge.ts";
 import type { Edit } from "../../crm/message.ts";
@@ -136,7 +137,7 @@ function objectCommand(kind: ObjectKind): Command {
       const draft = kind.parse(lowered, context);
       if (!shell.prompts) refuseStrayMembers(copy, draft);
       const edit =
-        kind.word === "property" ? setOptions(root, draft) : createObject(root, kind, draft);
+        kind.word === "property" ? setOptions(root, draft) : create(shell, root, kind, draft);
       applyEdit(shell, edit);
       shell.failedLines.definitions.set(idOf(draft.element) || kind.word, shell.line);
       reportUnrepresentable(shell, kind, edit);
@@ -144,6 +145,21 @@ function objectCommand(kind: ObjectKind): Command {
     },
     complete: (shell, words) => completeObject(shell, kind, words),
   };
+}
+
+/** An id that one script gives to two different objects is a mistake, not a second run: the later object would be missing. @throws LanguageError */
+function create(shell: Shell, root: XmlElement, kind: ObjectKind, draft: Draft): Edit {
+  const { creations } = shell.failedLines;
+  const key = `${kind.word} ${idOf(draft.element)}`;
+  const text = [writeXml(draft.element), ...(draft.members ?? [])].join(" ");
+  try {
+    const edit = createObject(root, kind, draft);
+    creations.set(key, text);
+    return edit;
+  } catch (error) {
+    if (!(error instanceof AlreadyDone) || (creations.get(key) ?? text) === text) throw error;
+    throw new LanguageError(...error.lines);
+  }
 }
 
 /** A group that exists is not defined again, so a member that the script has added to its line would start alone. @throws LanguageError */

@@ -13,6 +13,8 @@ export class FailedLines {
   committedAt: ScriptLine;
   /** The lines that define the objects of the working copy, for errors that only its commit finds. */
   readonly definitions = new Map<string, ScriptLine>();
+  /** How these objects were defined, by kind and id. */
+  readonly creations = new Map<string, string>();
   private ofCopy: ScriptLine[] = [];
   private readonly ofShadows = new Map<string, readonly ScriptLine[]>();
   /** After a failed choice of a shadow CIB, changes would go to a configuration that they are not meant for. */
@@ -23,8 +25,9 @@ export class FailedLines {
     return [...this.ofChoice, ...this.ofCopy];
   }
 
+  /** A shadow CIB that `cib new` could not create is left from an earlier run, and is outdated or incomplete. */
   blockingShadow(name: string): readonly ScriptLine[] {
-    return [...(this.ofShadows.get(name) ?? []), ...this.ofCopy];
+    return [...(this.ofShadows.get(name) ?? []), ...this.blockingCopy];
   }
 
   addToCopy(...lines: readonly ScriptLine[]): void {
@@ -47,6 +50,7 @@ export class FailedLines {
   forgetCopy(): void {
     this.ofCopy = [];
     this.definitions.clear();
+    this.creations.clear();
   }
 
   /** The shadow CIB starts anew. */

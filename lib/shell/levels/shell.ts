@@ -361,6 +361,8 @@ export class Shell {
     const match = findAbbreviated(word, level);
     if (match === undefined) {
       this.error(`syntax: ${words.join(" ")}${commandHint(word, level, this.levelNamed("top"))}`);
+      // The word may be a mistyped `new` or `use`.
+      if (level.name === "cib" && !this.prompts) this.failedLines.choiceFailed(this.line);
       return this.lineFailed();
     }
     if (!match.isPrefix) this.info(`"${word}" is accepted as "${match.word}"`);

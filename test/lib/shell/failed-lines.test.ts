@@ -56,6 +56,8 @@ test.each([
   "load update /cut",
   "assist weak-bond disks db",
   "cib use missing",
+  `${primitive("db")} params fake=other`,
+  "rename db ip",
   "group shop disk db \\",
 ])("%s blocks the commit", async (line) => {
   const ends = line.endsWith("\\") ? [[]] : [[], ["commit"], ["up"], ["quit"], ["cd ../node"]];
@@ -112,7 +114,33 @@ test("changes for a shadow CIB that is missing do not go to the cluster", async 
   expect(cib()).toContain('id="db"');
 });
 
+test("a mistyped choice of a shadow CIB sends no changes to the cluster", async () => {
+  expect(await script(["cib nwe next", "configure", ...PARTS, "commit"])).toBe(1);
+  expect(cib()).toBe(before);
+});
+
+test("the corrected script does not commit the shadow CIB that its first run has left", async () => {
+  const lines = (group: string): readonly string[] => [
+    "cib new next",
+    ...[...PARTS, `${group} shop disk db`].map((line) => `configure ${line}`),
+    "cib commit next",
+  ];
+  await script(lines("gruop"));
+  expect(await script(lines("group"))).toBe(1);
+  expect(host.err).toContain("next: nothing was committed to the cluster, because line");
+  expect(cib()).toBe(before);
+});
+
+test("two constraints with one id block the commit, but a repeated line does not", async () => {
+  const lines = ["configure", ...PARTS, "colocation c inf: old db"];
+  expect(await script([...lines, "colocation c inf: db disk"])).toBe(1);
+  expect(cib()).toBe(before);
+  await script([...lines, "colocation c inf: old db"]);
+  expect(cib()).toContain('id="c"');
+});
+
 test.each([
+  [["rename ip address", primitive("ip")]],
   [[...PARTS, "group shop disk db", "colocation c inf: shop old", "tag t disk db"]],
   [["tag t disk db # both", ...PARTS]],
   [[...PARTS, "ms m db", "clone c disk", "monitor db 10s"]],

@@ -14,6 +14,13 @@ function hasPair(owner: XmlElement | undefined, pair: XmlElement): boolean {
   return owner?.children.some((set) => set.children.some(isSame)) === true;
 }
 
+/** What a move of the primary leaves behind promotes its node, even if the agent has given that no score. */
+function movesPrimary(el: XmlElement): boolean {
+  const isPromoted = (one: XmlElement): boolean =>
+    /^(promoted|master)$/i.test(attr(one, "role") ?? "");
+  return idOf(el).startsWith("cli-prefer-") && [el, ...el.children].some(isPromoted);
+}
+
 /** Returns a file's configuration without that state, and a warning for each part of it that the cluster does not have. */
 export function withoutReplicaState(file: XmlElement, now: XmlElement): Edit {
   const isState = replicaStateTest(file);
@@ -36,8 +43,10 @@ export function withoutReplicaState(file: XmlElement, now: XmlElement): Edit {
     return withChildren(owner, sets);
   };
   const constraint = (el: XmlElement): readonly XmlElement[] => {
-    if (writerOfConstraint(idOf(el)) !== "agent") return [el];
-    if (findObject(now, idOf(el)) === undefined) warn(`DRBD's constraint ${idOf(el)}`);
+    const isFence = writerOfConstraint(idOf(el)) === "agent";
+    if (!isFence && !movesPrimary(el)) return [el];
+    if (findObject(now, idOf(el)) === undefined)
+      warn(`${isFence ? "DRBD's constraint" : "the move"} ${idOf(el)}`);
     return [];
   };
   const node = (el: XmlElement): XmlElement => without(el, findNode(now, nameOf(el)));

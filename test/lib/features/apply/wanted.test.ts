@@ -268,6 +268,18 @@ describe("the state of replicas", () => {
     expect(onto(rootOf(`${DB}; ${DRBD.replace("n1", "n2")}`))).toContain("#uname ne n2");
   });
 
+  test.each(["role=Promoted inf:", "rule $role=Master inf: #uname eq"])(
+    "nor is a move of the primary: %s",
+    (how) => {
+      const saved = `${DB}; location cli-prefer-m m ${how} n1`;
+      const { root, messages } = applied(rootOf("P b"), saved);
+      expect(textOf(root)).not.toContain("cli-prefer");
+      expect(messages.map(({ text }) => text).join()).toContain("the move cli-prefer-m is not");
+      const moved = rootOf(`${DB}; location cli-prefer-m m ${how} n2`);
+      expect(textOf(applied(moved, saved).root)).toMatch(/cli-prefer-m .* n2/);
+    },
+  );
+
   test.each([
     "db_mysql_master_IP",
     "db-site",

@@ -401,3 +401,28 @@ test("a refresh still takes new parameters without a restart if they find the se
   step(stage, OFF);
   expect(actions.filter((one) => !one.startsWith("probe"))).toEqual([]);
 });
+
+test("a node that leaves tells of what runs there with the new parameters", () => {
+  const stage = Stage.open(`${DEVICE}\n${db("params state=a")}\n${HOME}`);
+  step(stage, ON);
+  step(stage, configuring(db("params state=b")));
+  stage.world.agents.exitOf = ({ action, environment }, usual) =>
+    action === "monitor" && environment.OCF_RESKEY_state === "a" ? 7 : usual;
+  step(stage, () => stage.world.terminate(stage.node("server7")));
+  OFF(stage);
+  stage.pass(30);
+  expect(stage.world.power.calls.map(({ target }) => target)).toContain("server7");
+  expect(stage.hostsOf("db")).toMatch(/^server[68]$/);
+});
+
+test("a blocked resource stays blocked, although a stopped one needs it", () => {
+  const app = "primitive app ocf:pacemaker:Dummy\ngroup shop db app";
+  const stage = Stage.open(`${DEVICE}\n${db()} on-fail=block\n${app}\n${HOME}`);
+  step(stage, () => stage.world.agents.die(stage.world.now, 7, "db"));
+  const shown = stage.status("server6");
+  const actions = actionsOn(stage);
+  step(stage, ON);
+  step(stage, OFF);
+  expect(actions.sort()).toEqual(["probe 6", "probe 8"]);
+  expect(stage.status("server6")).toBe(shown);
+});

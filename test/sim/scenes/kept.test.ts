@@ -226,3 +226,20 @@ test.each([
   cutOff(stage);
   expect(stage.hostsOf("db")).toMatch(/^server[68]$/);
 });
+
+test("what a side without quorum keeps is not treated as stopped there", () => {
+  const lines = [
+    NO_FENCING,
+    dummy("db", "op monitor interval=2s op monitor interval=3s role=Stopped"),
+    dummy("app"),
+    "group shop db app",
+    "primitive other ocf:pacemaker:Dummy meta requires=nothing",
+    "colocation apart -inf: other shop",
+  ];
+  const stage = open(lines, UNMANAGE);
+  cutOff(stage);
+  expect(stage.hostsOf("other")).not.toContain("server7");
+  stage.world.network.heal();
+  stage.pass(20);
+  expect(stage.status("server6")).not.toMatch(/FAILED|Failed/);
+});

@@ -9,6 +9,7 @@ import type { ClusterStatus } from "../../status/state.ts";
 import { withoutInstance } from "../../status/tree.ts";
 import { historiesOf } from "../../status/unreached.ts";
 import { leftRunning } from "../activity.ts";
+import { isBefore08 } from "../gates.ts";
 import type { Settings } from "../settings.ts";
 import type { NodeStanding } from "../standings/standings.ts";
 import {
@@ -135,9 +136,9 @@ export function settleKept(
 ): void {
   const busy = lost.filter(({ claims }) => claims.values().some((one) => !one.endsWithManager));
   if (busy.length === 0) return;
-  const versions = new Set(nodeStates(doc).flatMap((one) => versionOn(doc, idOf(one)) ?? []));
+  const isMixed = nodeStates(doc).some((one) => isBefore08(versionOn(doc, idOf(one)) ?? ""));
   try {
-    markKept(busy, all, doc, settings, versions.size > 1);
+    markKept(busy, all, doc, settings, isMixed);
   } catch {
     // The round must go on, or a side without quorum would not stop. Any of these may be unmanaged.
     for (const claim of busy.flatMap(({ claims }) => [...claims.values()]))

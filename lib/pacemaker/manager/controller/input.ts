@@ -55,7 +55,7 @@ import {
   withNodeState,
   withTransient,
 } from "../status-section.ts";
-import { keptCopies, withoutCopies } from "./kept-copies.ts";
+import { type HiddenCopy, keptCopies, withoutCopies } from "./kept-copies.ts";
 import { withLostNodes, withMemberEntries } from "./node-entries.ts";
 import { configured, withMeta } from "./overridden.ts";
 
@@ -92,6 +92,8 @@ export interface SchedulerInput {
   readonly cib: CibDoc;
   /** What it leaves alone, for the status. */
   readonly leftAlone: readonly Hold[];
+  /** The copies that look stopped in it. */
+  readonly hidden: readonly HiddenCopy[];
 }
 
 /** Returns the options that differ from the configuration's in this plan. */
@@ -272,5 +274,6 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
   // Nobody connects to hosts that have shut down, until they are back (connections/returning.ts).
   const stopped = [...hostsShutDown(copy), ...waitingConnections(copy, options)];
   copy = withHeld(withoutUnreachedHistories(copy), [...unmanaged], facts);
-  return { cib: upgradedIfPossible(withMeta(copy, stopped, "target-role", "Stopped")), leftAlone };
+  const cib = upgradedIfPossible(withMeta(copy, stopped, "target-role", "Stopped"));
+  return { cib, leftAlone, hidden: kept };
 }

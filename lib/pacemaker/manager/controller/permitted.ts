@@ -1,6 +1,7 @@
 /** The part of a plan that may be carried out now: every change that the controller makes to a graph is here or in overlap.ts. */
 
 import { durationText } from "../../../base/duration-text.ts";
+import type { CibDoc } from "../../cib/document.ts";
 import {
   type GraphAction,
   isFencing,
@@ -12,6 +13,8 @@ import type { Waiting } from "../doubts/replacements.ts";
 import type { Membership } from "../membership.ts";
 import { isProbe } from "../operations/history.ts";
 import type { ActiveHold } from "./holds.ts";
+import type { HiddenCopy } from "./kept-copies.ts";
+import { Relations } from "./relations.ts";
 
 function bringsUp({ kind, operation, attributes }: GraphAction): boolean {
   const meant = operation === "notify" ? attributes.get("CRM_meta_notify_operation") : operation;
@@ -36,6 +39,22 @@ function without(graph: TransitionGraph, isMeant: (one: GraphAction) => boolean)
   if (dropped.size === 0) return graph;
   const acts = kept.some(({ actions }) => actions.some(({ kind }) => kind !== "pseudo_event"));
   return { ...graph, synapses: acts ? kept : [] };
+}
+
+/** Returns the plan without what follows only from taking these copies for stopped: their own actions, and the starts of related resources. */
+export function withoutHidden(
+  graph: TransitionGraph,
+  hidden: readonly HiddenCopy[],
+  doc: CibDoc,
+): TransitionGraph {
+  if (hidden.length === 0) return graph;
+  const relations = new Relations(doc, []);
+  const circles = new Set(hidden.map(({ resource }) => relations.circleOf(resource)));
+  const places = new Set(hidden.map(({ resource, node }) => `${resource} on ${node.id}`));
+  return without(graph, (one) => {
+    if (bringsUp(one)) return circles.has(relations.circleOf(one.primitive?.id ?? ""));
+    return one.operation === "monitor" && places.has(placeOf(one));
+  });
 }
 
 /** A fencing can wait for a node to leave, and a stop for that fencing. */

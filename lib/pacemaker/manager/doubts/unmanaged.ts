@@ -4,18 +4,23 @@
  *
  * Differs: the originals trust those histories, and start a second copy.
  */
+import { Exit } from "../../../base/exit.ts";
 import { memoized } from "../../../base/memoized.ts";
+import { childById } from "../../../base/xml/by-id.ts";
 import { attr, idOf, type XmlElement } from "../../../base/xml/node.ts";
 import { sectionOf } from "../../cib/document.ts";
 import { mentions } from "../../cib/meta.ts";
 import { isKnownDown, lastEntry, mayBePromoted } from "../../status/activity.ts";
 import { withNeeded } from "../../status/dependencies.ts";
-import { OpStatus } from "../../status/history.ts";
+import { OpStatus, parseOperation } from "../../status/history.ts";
+import { blockableIn } from "../../status/left-alone.ts";
+import { isProbe } from "../../status/results.ts";
 import type { ResourceState } from "../../status/state.ts";
 import { leavesOf, topOf, withoutInstance } from "../../status/tree.ts";
 import { allHistories } from "../../status/unreached.ts";
 import type { Claims } from "../claims/claims.ts";
 import type { Context } from "../context.ts";
+import { isBefore08 } from "../gates.ts";
 import type { Membership } from "../membership.ts";
 import { type AgentOperation, isRecorded, ranWith } from "../operations/history.ts";
 import { hostOf } from "../remote/state.ts";
@@ -48,6 +53,17 @@ function isRunning(history: XmlElement | undefined): history is XmlElement {
   const hasResult = last !== undefined && attr(last, "op-status") !== String(OpStatus.pending);
   return hasResult && !isKnownDown(history!);
 }
+
+/** Returns whether no operation has followed the last failure. A probe that has found the resource is none. */
+function hasOpenFailure(history: XmlElement): boolean {
+  const entry = childById(history, `${idOf(history)}_last_failure_0`);
+  if (entry === undefined) return false;
+  const failure = parseOperation(entry);
+  const isFind = isProbe(failure) && [Exit.ok, Exit.promoted].some((rc) => rc === failure.rc);
+  return !isFind && failure.callId >= parseOperation(lastEntry(history)!).callId;
+}
+
+const blockable = memoized(({ status }: Configured) => blockableIn(status));
 
 export class Unmanaged {
   /** By CIB id, the histories that are older than the end of a maintenance. */
@@ -186,12 +202,14 @@ export class Unmanaged {
         const doubt: Doubt = { cause: "was-unmanaged", node, resource };
         if (isKnownDown(history)) return isManaged || keepsHistory ? [doubt] : [];
         if (mustStop || !this.isInReach(node) || !isRunning(history)) return [];
+        // The probe would replace the entry of a failure that the cluster has yet to act on, or that blocks the resource.
+        if (this.mayBeBlocked(history)) return [];
         if (isManaged && this.mayHaveMoved(history, node))
           return [{ ...doubt, cause: "may-have-moved" }];
         // Its monitor would find out too, but a plan would act sooner.
         const isReliedOn =
           !isManaged || this.mayHaveOtherRole(resource, history) || isNeeded(resource);
-        return isReliedOn && keepsHistory ? [doubt] : [];
+        return isReliedOn && keepsHistory && !hasOpenFailure(history) ? [doubt] : [];
       });
     });
   }
@@ -200,7 +218,17 @@ export class Unmanaged {
   private keepsHistory({ uname }: NodeName): boolean {
     const { context, membership } = this;
     const nodeId = membership.nodeIdOf(hostOf(context.doc, uname) ?? uname) ?? -1;
-    return membership.statementOf(nodeId)?.version === context.config.program.version;
+    const version = membership.statementOf(nodeId)?.version;
+    return version !== undefined && !isBefore08(version);
+  }
+
+  /** Returns whether the cluster may have left a resource alone since its failure. */
+  mayBeBlocked(history: XmlElement): boolean {
+    const configured = isRunning(history) && hasOpenFailure(history) && this.configured;
+    if (!configured) return false;
+    const last = parseOperation(lastEntry(history)!);
+    const isOfMonitor = isProbe(last) || last.rc === Exit.ok;
+    return !isOfMonitor || blockable(configured).has(withoutInstance(idOf(history)));
   }
 
   private copiesOf(id: string): readonly XmlElement[] {

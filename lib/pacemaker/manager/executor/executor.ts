@@ -39,7 +39,7 @@ import { AgentMetadata } from "./agent-metadata.ts";
 import { checksRunning, EarlyMonitors } from "./early-monitors.ts";
 import { agentRun, IS_MANAGED } from "./environment.ts";
 import { agentResult } from "./exit-status.ts";
-import { findOrFirst, formerProbe, probeAgain } from "./former-parameters.ts";
+import { findOrFirst, probeAgain, probeWith } from "./former-parameters.ts";
 import { knownResult } from "./known-results.ts";
 import { lastResort } from "./last-resort.ts";
 import { fallOf } from "./misses.ts";
@@ -163,8 +163,9 @@ export class Executor {
     // The monitors stay, because quorum may return before the stop.
     if (isUrgent && announcesOwnEnd(operation)) this.recurring.putOff(resource);
     const command = this.command(resource.prepared(operation), timeoutMs, onFail);
-    if (former !== undefined && probes(operation))
-      command.nextProbe = formerProbe(command.operation, former);
+    const other = command.operation === operation ? former : operation;
+    if (other !== undefined && probes(operation))
+      command.nextProbe = probeWith(command.operation, other);
     command.replaced = history && lastResult(history);
     if (operation.intervalMs > 0) {
       this.recurring.add(resource, command);

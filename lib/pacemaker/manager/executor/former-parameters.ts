@@ -1,12 +1,12 @@
 /**
- * A probe has the configured parameters. If those have changed since the start, it can miss what still runs with the former ones, such as
- * an address. So a probe that finds nothing is repeated with them (BEHAVIOUR.md "Running operations").
+ * If the parameters of a resource have changed since its start, it may run with the former ones, or by somebody's hand with the new ones.
+ * So a probe that finds nothing with one set is repeated with the other (BEHAVIOUR.md "Running operations").
  *
- * Differs: after a clean-up, the originals forget such a resource, and it runs on.
+ * Differs: after a clean-up, the originals forget what runs with the former ones.
  */
 import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
-import { provesStopped } from "../activity.ts";
+import { OpStatus } from "../../status/history.ts";
 import type { Launch } from "../claims/things.ts";
 import {
   type AgentOperation,
@@ -19,9 +19,12 @@ import { type ExecutorCommand, withLaunch } from "./resource.ts";
 const textOf = ({ standard, provider, agent, attributes }: Launch): string =>
   [standard, provider, agent, operationDigest(attributes, 0)].join(" ");
 
-/** Returns the probe with the former agent and parameters; undefined if they are the same. */
-export function formerProbe(probe: AgentOperation, former: Launch): AgentOperation | undefined {
-  return textOf(probe) === textOf(former) ? undefined : withLaunch(probe, former);
+const isFind = ({ rc }: Outcome): boolean =>
+  effectiveRc(rc) === Exit.ok || effectiveRc(rc) === Exit.promoted;
+
+/** Returns the probe with another agent and other parameters; undefined if they are the same. */
+export function probeWith(probe: AgentOperation, other: Launch): AgentOperation | undefined {
+  return textOf(probe) === textOf(other) ? undefined : withLaunch(probe, other);
 }
 
 /** Returns the second probe, if one is due. Both share the timeout of the first. */
@@ -31,7 +34,8 @@ export function probeAgain(
   now: Millis,
 ): ExecutorCommand | undefined {
   const { operation, nextProbe, timeoutMs, startedAt } = command;
-  if (nextProbe === undefined || !provesStopped({ ...operation, ...outcome })) return undefined;
+  if (nextProbe === undefined || isFind(outcome) || outcome.status === OpStatus.timeout)
+    return undefined;
   return {
     ...command,
     operation: nextProbe,
@@ -41,13 +45,12 @@ export function probeAgain(
   };
 }
 
-/** Returns what is reported after the second probe. Only a find counts, because the former parameters may be what made the agent fail. */
+/** Returns what is reported after the second probe. Only a find counts, because its parameters may be what makes the agent fail. */
 export function findOrFirst(
   second: ExecutorCommand,
   first: NonNullable<ExecutorCommand["firstProbe"]>,
   outcome: Outcome,
 ): readonly [ExecutorCommand, Outcome] {
-  const rc = effectiveRc(outcome.rc);
-  if (rc === Exit.ok || rc === Exit.promoted) return [second, outcome];
+  if (isFind(outcome)) return [{ ...second, replaced: undefined }, outcome];
   return [{ ...second, operation: first.operation }, first.outcome];
 }

@@ -11,7 +11,7 @@ import { asksToShutDown } from "../status-section.ts";
 import type { ExecutorPort } from "./port.ts";
 import type { ExecutorCommand } from "./resource.ts";
 
-const ANSWERS: readonly number[] = [Exit.ok, Exit.promoted, Exit.notRunning];
+const ANSWERS: readonly number[] = [Exit.ok, Exit.promoted, Exit.failedPromoted, Exit.notRunning];
 
 /** Returns a history with only the entry of its last operation; undefined if that has no result. */
 export function lastResult(history: XmlElement): XmlElement | undefined {

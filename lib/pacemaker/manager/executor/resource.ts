@@ -23,7 +23,7 @@ export interface ExecutorCommand {
   readonly onFail: string;
   /** A probe that no plan has asked for. Only a find is reported. */
   readonly isSearch?: boolean;
-  /** Of a probe: the one that follows if it finds nothing, with the former parameters. */
+  /** Of a probe: the one that follows if it finds nothing, with the other parameters. */
   nextProbe?: AgentOperation | undefined;
   /** Of that second probe: what the first has found. */
   readonly firstProbe?: { readonly operation: AgentOperation; readonly outcome: Outcome };

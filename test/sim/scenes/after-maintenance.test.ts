@@ -402,17 +402,32 @@ test("a refresh still takes new parameters without a restart if they find the se
   expect(actions.filter((one) => !one.startsWith("probe"))).toEqual([]);
 });
 
-test("a node that leaves tells of what runs there with the new parameters", () => {
+test.each([
+  ["finds it", 0],
+  ["fails", 1],
+])("a node that leaves may run its service with the new parameters, if their probe %s", (_, rc) => {
   const stage = Stage.open(`${DEVICE}\n${db("params state=a")}\n${HOME}`);
   step(stage, ON);
   step(stage, configuring(db("params state=b")));
   stage.world.agents.exitOf = ({ action, environment }, usual) =>
-    action === "monitor" && environment.OCF_RESKEY_state === "a" ? 7 : usual;
+    action !== "monitor" || usual !== 0 ? usual : environment.OCF_RESKEY_state === "a" ? 7 : rc;
   step(stage, () => stage.world.terminate(stage.node("server7")));
+  stage.world.agents.exitOf = undefined;
   OFF(stage);
   stage.pass(30);
   expect(stage.world.power.calls.map(({ target }) => target)).toContain("server7");
   expect(stage.hostsOf("db")).toMatch(/^server[68]$/);
+});
+
+test("a replica whose failure was ignored is probed too", () => {
+  const stage = Stage.open(LED.replace("role=Unpromoted", "role=Unpromoted on-fail=ignore"));
+  const { broken } = stage.world.agents;
+  step(stage, () => broken.add("8 p1 monitor"));
+  step(stage, () => broken.clear());
+  const actions = actionsOn(stage, "p1");
+  step(stage, ON);
+  step(stage, OFF);
+  expect(actions.sort()).toEqual(["probe 6", "probe 8"]);
 });
 
 test("a blocked resource stays blocked, although a stopped one needs it", () => {

@@ -208,8 +208,9 @@ export class Unmanaged {
           return [{ ...doubt, cause: "may-have-moved" }];
         // Its monitor would find out too, but a plan would act sooner.
         const isReliedOn =
-          !isManaged || this.mayHaveOtherRole(resource, history) || isNeeded(resource);
-        return isReliedOn && keepsHistory && !hasOpenFailure(history) ? [doubt] : [];
+          (isManaged && this.mayHaveOtherRole(resource, history)) ||
+          (!hasOpenFailure(history) && (!isManaged || isNeeded(resource)));
+        return isReliedOn && keepsHistory ? [doubt] : [];
       });
     });
   }

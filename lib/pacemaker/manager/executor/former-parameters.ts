@@ -7,6 +7,7 @@
 import type { Millis } from "../../../base/core.ts";
 import { Exit } from "../../../base/exit.ts";
 import { OpStatus } from "../../status/history.ts";
+import { provesStopped } from "../activity.ts";
 import type { Launch } from "../claims/things.ts";
 import {
   type AgentOperation,
@@ -45,12 +46,18 @@ export function probeAgain(
   };
 }
 
-/** Returns what is reported after the second probe. Only a find counts, because its parameters may be what makes the agent fail. */
+/** Returns what is reported after the second probe. After a clean-up, only a find counts, because its parameters may be what makes the agent fail. */
 export function findOrFirst(
   second: ExecutorCommand,
   first: NonNullable<ExecutorCommand["firstProbe"]>,
   outcome: Outcome,
 ): readonly [ExecutorCommand, Outcome] {
   if (isFind(outcome)) return [{ ...second, replaced: undefined }, outcome];
+  // What was known to run is stopped only if both probes prove that.
+  const wasRunning = second.operation.targetRc !== Exit.notRunning;
+  const isDown = (operation: AgentOperation, result: Outcome): boolean =>
+    provesStopped({ ...operation, ...result });
+  if (wasRunning && isDown(first.operation, first.outcome) && !isDown(second.operation, outcome))
+    return [second, outcome];
   return [{ ...second, operation: first.operation }, first.outcome];
 }

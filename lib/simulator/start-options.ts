@@ -87,6 +87,7 @@ export class StartOptions {
       processId: this.nextPid++,
       seed,
       bootId: String(boots),
+      bootAt: 0,
       form,
       listedNodes: form === "legacy" ? [] : this.nodes.map((node) => [node.id, node.name] as const),
       cibFolder: CIB_FOLDER,

@@ -29,7 +29,7 @@ import { Pacemakerd } from "../../pacemaker/manager/pacemakerd.ts";
 import { ENDPOINTS } from "../../pacemaker/manager/services/endpoints.ts";
 import type { StartState } from "../../pacemaker/manager/start-state.ts";
 import { nodeState, transientAttributes } from "../../pacemaker/manager/status-section.ts";
-import { bootIdentity } from "../../runtime/boot-identity.ts";
+import { bootIdentity, currentBoot } from "../../runtime/boot-identity.ts";
 import { epochMs, sleepMs } from "../../runtime/clock.ts";
 import { type DurableOptions, makeFolder } from "../../runtime/disk.ts";
 import { entropyBytes } from "../../runtime/entropy.ts";
@@ -130,6 +130,7 @@ function configOf(
     processId: process.pid,
     seed: Buffer.from(entropyBytes(32)).toString("hex"),
     bootId: bootIdentity(),
+    bootAt: currentBoot()?.at,
     form: place.form,
     hasVotequorum: place.hasVotequorum === true,
     ...(place.clusterName === undefined ? {} : { clusterName: place.clusterName }),

@@ -485,6 +485,8 @@ export interface PacemakerdConfig {
   readonly seed: string;
   /** Identifies this boot of the machine: nothing started before a reboot is still running. */
   readonly bootId: string;
+  /** When that boot began, by this manager's steady time; undefined if that is not known. */
+  readonly bootAt?: Millis | undefined;
   /** "legacy": CIB and log as with the plugin of corosync 1 (ARCHITECTURE.md "Decisions": text form, node ids). */
   readonly form: "legacy" | "nodelist";
   /** corosync.conf has a quorum section, so it was not written for corosync 1, even without a nodelist. */

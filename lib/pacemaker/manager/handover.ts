@@ -5,15 +5,16 @@
  */
 import * as v from "valibot";
 import { formatOfJson, whyNewer } from "../../base/formats.ts";
-import { parseJson } from "../../base/json.ts";
+import { type Checked, parseJson } from "../../base/json.ts";
 import { element, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import type { Context } from "./context.ts";
 import type { Membership } from "./membership.ts";
 import type { Statement } from "./messages.ts";
+import { tryParse } from "./parse.ts";
 import type { ReplicatedState } from "./replicated-state.ts";
 import { lastingAttributes, transientElement } from "./status-section.ts";
-import { shiftToOwn } from "./timekeeper.ts";
+import { secondsBetween, shiftToOwn } from "./timekeeper.ts";
 import { shiftedTimes } from "./times.ts";
 
 type StatedAttributes = Pick<Statement, "body" | "privateAttributes" | "dampened">;
@@ -21,6 +22,8 @@ type StatedAttributes = Pick<Statement, "body" | "privateAttributes" | "dampened
 const note = v.object({
   bootId: v.string(),
   ringSeq: v.number(),
+  /** When this boot began, by the clock of the times in the note. */
+  bootEpochMs: v.optional(v.number()),
   attributes: v.object({
     body: v.string(),
     privateAttributes: v.exactOptional(v.string()),
@@ -67,9 +70,23 @@ export class Handover {
       const rest = "It is replaced, and this node keeps only the attributes that the others know";
       this.context.log("warning", `${newer}. ${rest}`);
     } else if (!v.is(note, found) || found.bootId !== config.bootId) return { body: "" };
-    else if (found.ringSeq === this.membership.ringSeq) return found.attributes;
+    else if (found.ringSeq === this.membership.ringSeq) return this.byOwnClock(found);
     // The node may have left the ring meanwhile. If not, the other members still have them.
     return { body: textOf(element("transient_attributes", { id: self.id })) };
+  }
+
+  private get bootEpochMs(): number | undefined {
+    const { config, clock } = this.context;
+    return config.bootAt === undefined ? undefined : clock.own(config.bootAt);
+  }
+
+  /** The clock may have been set since the predecessor last read it. */
+  private byOwnClock({ attributes, bootEpochMs }: Checked<typeof note>): StatedAttributes {
+    const own = this.bootEpochMs;
+    const shift = own === undefined ? 0 : secondsBetween(bootEpochMs ?? own, own);
+    const hasTimes = shift !== 0 && attributes.body !== "";
+    const body = hasTimes ? tryParse(attributes.body, "the previous manager's note") : undefined;
+    return body ? { ...attributes, body: textOf(shiftedTimes(body, shift)) } : attributes;
   }
 
   /** Called at the end of every step. */
@@ -82,7 +99,9 @@ export class Handover {
     if (parts.every((part, at) => part === this.noted[at])) return;
     this.noted = parts;
     const attributes = this.stated(own && lastingAttributes(shiftedTimes(own, shift)));
-    const text = JSON.stringify({ bootId: this.context.config.bootId, ringSeq, attributes });
+    const { bootEpochMs } = this;
+    const { bootId } = this.context.config;
+    const text = JSON.stringify({ bootId, ringSeq, bootEpochMs, attributes });
     this.context.effect({ kind: "handover", text });
   }
 }

@@ -13,7 +13,7 @@ const SAME_CLOCK_MS = 10_000;
 const CLOCK_SET_MS = 1000;
 
 /** Returns the seconds from one clock to another; 0 if they count as equal. */
-function secondsBetween(fromMs: number, toMs: number): number {
+export function secondsBetween(fromMs: number, toMs: number): number {
   const difference = toMs - fromMs;
   return Math.abs(difference) < SAME_CLOCK_MS ? 0 : Math.round(difference / 1000);
 }

@@ -30,6 +30,24 @@ function update(stage, task, words) {
   stage.pass(0.5);
 }
 
+test.each([3600, -3600])(
+  "a failure keeps its age if the clock is set by %d s as the manager dies",
+  (seconds) => {
+    const stage = Stage.open(
+      `${NO_FENCING}\nprimitive web ocf:pacemaker:Dummy op monitor interval=1s`,
+      { nodes: 1 },
+    );
+    stage.world.agents.die(stage.world.now, 6, "web");
+    stage.pass(3);
+    stage.node("server6").clockMs += 1000 * seconds;
+    kill(stage, "server6");
+    stage.pass(3);
+    const { doc, context } = stage.view("server6");
+    const failedAt = transientAttributes(doc, "6").get("last-failure-web#monitor_1000");
+    expect(Math.abs(context.epoch() - Number(failedAt) - 6)).toBeLessThan(3);
+  },
+);
+
 describe("a service that needs an attribute stays as it is", () => {
   test.each([[["server7"]], [["server6", "server7"]], [["server6", "server7", "server8"]]])(
     "when the managers of %j die",

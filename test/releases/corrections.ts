@@ -34,6 +34,100 @@ export const CORRECTIONS: readonly Correction[] = [
       "It imports the table of the ids of 0.3.0. Queries answer only for resources that exist, so none reports a state for an id that no command can change. Today's copy has all its other tests.",
     step: "In scripts and load balancers, replace such an id",
   },
+  {
+    file: "lib/control/policy.test.ts",
+    tests: ["the table has all guards and callers"],
+    reason: "It lists an inner table, which has two more guards.",
+  },
+  {
+    file: "lib/crm/comments.test.ts",
+    tests: ["a link stays in an export, and comes back where it was masked"],
+    reason: "The key in a comment's link stays out of git.",
+    step: "Expect a difference in a stored export",
+  },
+  {
+    file: "lib/crm/configurations.test.ts",
+    tests: ["a second fencing topology does not replace the first"],
+    reason: "Its level names a device that does not exist, so the node could not be fenced.",
+    step: "Define fence devices no later than in the commit of their `fencing_topology`",
+  },
+  {
+    file: "lib/crm/fencing.test.ts",
+    tests: [
+      "unknown devices and targets in levels cause warnings, and so does deleting a device that they use",
+      "an incomplete level is refused, and a resource can be called fencing",
+    ],
+    reason: "Their levels name a device that does not exist, so the node could not be fenced.",
+    step: "Define fence devices no later than in the commit of their `fencing_topology`",
+  },
+  {
+    file: "lib/crm/fencing.test.ts",
+    tests: ["an invalid value causes a warning: action=off"],
+    reason: "action=off has its effect.",
+    step: "If you want reboots, run `crm resource param DEVICE delete action`",
+  },
+  {
+    file: "lib/findings/mistakes/examples.test.ts",
+    tests: [
+      "fence-action-as-parameter: meant to keep the node off",
+      "fence-action-as-parameter: meant to keep the node off, varied: nodes 2",
+      "fence-action-as-parameter: meant to keep the node off, varied: add property stonith-action=off",
+    ],
+    reason: "action=off has its effect.",
+    step: "If you want reboots, run `crm resource param DEVICE delete action`",
+  },
+  {
+    file: "lib/features/join/command/quorum-device.test.ts",
+    tests: ['it is removed from ab with "", and force false'],
+    reason: "It expects a warning about services in a cluster that has none.",
+  },
+  {
+    file: "lib/features/service/command/reports.test.ts",
+    tests: ["add --dry-run > a remote node is neither asked nor counted, and gets no part"],
+    reason: "It adds a service with data while fencing is off, which a split would run twice.",
+    step: "Set up fencing, add `--stateless`, or pass `--force`",
+  },
+  {
+    file: "lib/features/service/command/service.test.ts",
+    tests: [
+      'add > with "", it ends when the service runs',
+      'add > with "--dry-run", it changes nothing: 0, Nothing was changed',
+      "add > InfiniBand is worth a warning, but no refusal",
+      "add > so is Open vSwitch",
+      "add > a service that does not start is no success",
+    ],
+    reason: "They add a service with data while fencing is off, which a split would run twice.",
+    step: "Set up fencing, add `--stateless`, or pass `--force`",
+  },
+  {
+    file: "lib/features/service/command/second-day.test.ts",
+    tests: ["without access rules, the message about an outage quotes the journal of a unit"],
+    reason: "A journal can have secrets, and the message leaves the host.",
+    step: "Read the cause with `quorate explain`",
+  },
+  {
+    file: "lib/shell/levels/configure.test.ts",
+    tests: ["delete web l"],
+    reason:
+      "The refused deletion of web blocks that of its constraint, without which web could move.",
+    step: "Correct the lines that `crm` names, or use `crm -F`",
+  },
+  {
+    file: "lib/shell/levels/resource.test.ts",
+    tests: ["as in crmsh: configure delete site"],
+    reason: "It expects a warning for a group of one, whose deletion parts nothing.",
+  },
+  {
+    file: "lib/tools/cib-secret.test.ts",
+    tests: [
+      "stash takes a value out of the configuration, agents get it, unstash puts it back",
+      "a damaged file is an error, and set repairs it",
+      "a secret cannot have the name of another one's digest",
+    ],
+    reason:
+      "They take a value out of the configuration although another node cannot get it, where the resource could then not start.",
+    step: "Run these commands while all nodes are online",
+  },
 ];
 
 /** The facts in the fixtures of the latest release that today's program may lack. */

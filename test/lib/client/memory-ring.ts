@@ -10,6 +10,7 @@ import {
   decodeCmapRequest,
   encodeCmapGet,
   encodeCmapGetError,
+  encodeCmapStatus,
 } from "../../../lib/wire/ipc/services-cmap.ts";
 import {
   type CpgEvent,
@@ -91,6 +92,7 @@ export class MemoryRing {
   private answer(service: string, nodeId: number, connection: IpcConnection, message: Uint8Array) {
     if (service === "cmap") {
       const request = decodeCmapRequest(message);
+      if (request?.op === "select-map") return encodeCmapStatus("select-map", CsError.ok);
       if (request?.op !== "get") return encodeCmapGetError(CsError.ok);
       const value = this.settings[request.key];
       if (value === undefined) return encodeCmapGetError(CsError.notExist);

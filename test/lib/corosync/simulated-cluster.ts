@@ -13,6 +13,7 @@ import { audited } from "../../sim/audits/internal-error.ts";
 
 export const LEGACY_CONF = `totem {
   version: 2
+  secauth: off
   interface {
     bindnetaddr: 10.0.0.0
   }

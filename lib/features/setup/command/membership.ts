@@ -133,7 +133,7 @@ async function removeThisHost(
       continue;
     }
     // -F only says that this host is meant, so it accepts no risks.
-    const line = `quorate remove ${shellQuote(name)}`;
+    const line = `crm cluster remove -y ${shellQuote(name)}`;
     const done = await orError(setup.ssh.must(login, line));
     if (done instanceof CrmError) throw new CrmError(`"${line}" has failed on ${done.message}`);
     // A host that was stopped has not heard of it.

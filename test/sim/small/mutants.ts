@@ -238,13 +238,13 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     name: "a resource is probed when it is managed again",
     ...edit("doubts/doubts", "...unconfirmed,", ""),
     where: ["fenced", /^maintenance$/, /^byhand$/],
-    violation: /db starts on server7 while it runs on server8/,
+    violation: /the database is on server7 and server8/,
   },
   {
     name: "a node that leaves in maintenance is probed first",
     ...edit("doubts/unmanaged", " || asksToShutDown(this.context.doc, node.id)", ""),
     where: ["moved-by-hand-in-maintenance", /^stop8/, /^manage$/],
-    violation: /while it runs on server8/,
+    violation: /the database is on server7 and server8/,
   },
 ];
 

@@ -13,9 +13,9 @@ import {
   withoutZone,
 } from "../base/ip-address.ts";
 import type { CorosyncConfig } from "./conf/config.ts";
+import { automaticNodeId, derivedNodeId } from "./conf/node-ids.ts";
 import type { NodeConfig } from "./conf/nodes.ts";
 import { LINKS } from "./conf/nodes.ts";
-import { automaticNodeId, derivedNodeId } from "./settings.ts";
 
 /** An address of this host. */
 export interface LocalAddress {

@@ -4,8 +4,8 @@
  * into the name of their file, so theirs do not count.
  */
 import { isIpv4 } from "../../base/ip-address.ts";
-import { derivedNodeId } from "../settings.ts";
 import type { CorosyncConfig } from "./config.ts";
+import { derivedNodeId } from "./node-ids.ts";
 
 export const RING_BYTES = 8;
 

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "bun:test";
 import { isRejection } from "../../../lib/base/error.ts";
 import { isIpv4 } from "../../../lib/base/ip-address.ts";
+import { addressOfAutomaticId, automaticNodeId } from "../../../lib/corosync/conf/node-ids.ts";
 import {
   findLocalNode,
   isTemporary,
   type LocalAddress,
   ringAddress,
 } from "../../../lib/corosync/local-node.ts";
-import { addressOfAutomaticId, automaticNodeId } from "../../../lib/corosync/settings.ts";
 import { configOf, LEGACY_CONF } from "./simulated-cluster.ts";
 
 const address = (interfaceName: string, ip: string, netmask = "255.255.255.0"): LocalAddress => ({
@@ -58,7 +58,7 @@ describe("bindnetaddr", () => {
     const refused = find("10.9.9.0", [LO, address("eth0", "10.1.1.1")]);
     expect(isRejection(refused)).toBeTrue();
     expect(refused).toMatchObject({
-      text: expect.stringMatching(/conf:4: no interface .* eth0 10.1.1.1\/255.255.255.0/),
+      text: expect.stringMatching(/conf:5: no interface .* eth0 10.1.1.1\/255.255.255.0/),
     });
     expect(isRejection(find("127.0.0.0", [LO]))).toBeTrue();
   });

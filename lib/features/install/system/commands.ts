@@ -43,7 +43,7 @@ export async function install(args: InstallArgs, session: Session): Promise<Tool
 }
 
 /** A manager that was not running has left the guards of units, and no other will come to remove them. */
-async function removeGuards(root: string): Promise<void> {
+export async function removeGuards(root: string): Promise<void> {
   const folder = `${root}${GUARD_FOLDER}`;
   const names = existsSync(folder) ? readdirSync(folder) : [];
   const units = guardedUnits(names, (path) => existsSync(`${root}${path}`));

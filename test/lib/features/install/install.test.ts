@@ -17,13 +17,11 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { toolbox } from "../../../../cmd/applets.ts";
 import { type InstallOptions, installSteps } from "../../../../lib/features/install/layout.ts";
 import { rotationRules } from "../../../../lib/features/install/rotation.ts";
 import { type InstallStep, removalSteps } from "../../../../lib/features/install/steps.ts";
-import { prefixNotes, uninstall } from "../../../../lib/features/install/system/commands.ts";
+import { prefixNotes, removeGuards } from "../../../../lib/features/install/system/commands.ts";
 import { carryOutInstall, carryOutRemoval } from "../../../../lib/features/install/system/files.ts";
-import { realSession } from "../../../../lib/runtime/session.ts";
 import { isMissing } from "../../../missing.ts";
 
 const base = mkdtempSync(join(tmpdir(), "quorate-install-"));
@@ -319,7 +317,7 @@ test("uninstall removes the guards of units, and no other drop-in", async () => 
   const dropIns = join(host, "etc/systemd/system/db.service.d");
   mkdirSync(dropIns, { recursive: true });
   for (const name of ["40-quorate-guard.conf", "own.conf"]) writeFileSync(join(dropIns, name), "");
-  await uninstall({ root: host, purge: false }, realSession("quorate", toolbox));
+  await removeGuards(host);
   const left = readdirSync(dropIns);
   rmSync(host, { recursive: true });
   expect(left).toEqual(["own.conf"]);

@@ -6,4 +6,14 @@ export interface Difference {
   readonly cases: readonly string[];
 }
 
-export const DIFFERENCES: readonly Difference[] = [];
+export const DIFFERENCES: readonly Difference[] = [
+  {
+    reason:
+      "A device's list of hosts is read before a fencing, so the node that is cut off has the time to stop its services before it is reset.",
+    cases: [
+      "fenced, cut7and8: stop of db",
+      "promotable, cut7and8: demote of p1",
+      "promotable, cut7and8: stop of p1",
+    ],
+  },
+];

@@ -106,6 +106,12 @@ export const CORRECTIONS: readonly Correction[] = [
     step: "Read the cause with `quorate explain`",
   },
   {
+    file: "lib/features/service/command/second-day.test.ts",
+    tests: ["maintain does not drain the only node that is fit"],
+    reason:
+      "Its stand-in for corosync has no statistics, which the release's corosync has. maintain reads in them whether the ring is encrypted.",
+  },
+  {
     file: "lib/shell/levels/configure.test.ts",
     tests: ["delete web l"],
     reason:

@@ -1,6 +1,6 @@
 /**
  * A Redfish board for a host of a lab, with a self-signed certificate. It has what fence_redfish asks for, and the lab's power switch does
- * what the board is told. This file is also the board's program.
+ * what the board is told. When run as a program, this file is the board.
  */
 import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { switchFolder } from "../../lib/features/lab/switch.ts";

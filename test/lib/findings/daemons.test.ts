@@ -33,7 +33,7 @@ test.each([
   expect(reported(withDevice(client))).toEqual(expected);
 });
 
-test("a host that the device does not list is told why, and is not advised to go on alone", () => {
+test("a host that the device does not list gets the reason, and no advice to continue alone", () => {
   const { hosts, cluster } = withDevice("running", false);
   const quorumDevice = { ...cluster!.quorumDevice!, unlisted: "It is not listed." };
   const found = findings({ hosts, cluster: { ...cluster!, quorumDevice } });

@@ -72,7 +72,7 @@ describe("add", () => {
     expect(await host.configuration()).not.toContain("www-address");
   });
 
-  test("--force adds it all the same, and later changes need no force", async () => {
+  test("--force adds it anyway, and later changes do not need --force", async () => {
     const host = open([UNFENCED]);
     const { exit, err } = await host.type(`${ADD} --force`);
     expect([exit, err]).toEqual([0, expect.stringContaining("warning: www is not stateless")]);

@@ -57,7 +57,7 @@ test.each([
   ["action=status", "reboot"],
   ["action=on", "reboot"],
   ["action=off pcmk_reboot_action=reboot", "reboot"],
-])("with %p, the agent is told %p for a reboot", (parameters, word) => {
+])("with %p, a reboot calls the agent with the action %p", (parameters, word) => {
   const { runs } = alone(parameters).ask();
   expect(runs.at(-1).input).toBe(`action=${word}\nnodename=c\nplug=c\nip=x\n`);
 });

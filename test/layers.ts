@@ -126,7 +126,7 @@ const FEATURES: readonly Module[] = [
   },
   command("features/keepalived/command"),
 
-  { folder: "features/lab", mayImport: ["base", "features/install"] },
+  { folder: "features/lab", mayImport: ["base", "corosync/conf", "features/install"] },
   system("features/lab/system", "features/install/system", "agents"),
 
   {

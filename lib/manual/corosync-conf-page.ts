@@ -1,6 +1,7 @@
 /** corosync.conf(5), made of the schema and its descriptions in lib/corosync/conf. */
 import { describeSection } from "../corosync/conf/descriptions.ts";
 import type { EntryRule, ValueRule } from "../corosync/conf/entry.ts";
+import { newClusterTimerLines } from "../corosync/conf/new-cluster.ts";
 import { rootRule, type SectionRule } from "../corosync/conf/schema.ts";
 import {
   type Block,
@@ -19,6 +20,7 @@ const EXAMPLE = `totem {
     cluster_name: web
     transport: knet
     secauth: on
+${newClusterTimerLines().join("\n")}
 }
 
 nodelist {
